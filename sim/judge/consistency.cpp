@@ -84,6 +84,16 @@ constexpr std::array<std::pair<std::string_view, Consistency>, 16> kOtherNames{{
     {"WFR", writes_follow_reads},
 }};
 
+/// By model: one bit for each model that it implies, directly or through others.
+constexpr std::array<std::uint64_t, kInfo.size()> kAllImplied = [] {
+  std::array<std::uint64_t, kInfo.size()> out{};
+  for (std::size_t model = 0; model < out.size(); ++model) out[model] = std::uint64_t{1} << model;
+  for (std::size_t round = 0; round < out.size(); ++round) {
+    for (const auto& [strong, weak] : kImplied) out[static_cast<std::size_t>(strong)] |= out[static_cast<std::size_t>(weak)];
+  }
+  return out;
+}();
+
 }  // namespace
 
 std::span<const ConsistencyInfo> all_consistencies() { return kInfo; }
@@ -101,8 +111,7 @@ std::optional<Consistency> consistency_named(std::string_view text) {
 }
 
 bool implies(Consistency strong, Consistency weak) {
-  return strong == weak || std::any_of(kImplied.begin(), kImplied.end(),
-                                       [&](const auto& pair) { return pair.first == strong && implies(pair.second, weak); });
+  return (kAllImplied[static_cast<std::size_t>(strong)] >> static_cast<unsigned>(weak) & 1U) != 0;
 }
 
 std::vector<Consistency> strongest(std::span<const Consistency> models) {

@@ -337,9 +337,12 @@ class Weak {
     return !over();
   }
 
+  // The last writer of a session comes first. Its bound also orders all earlier ones, and each bound is expensive.
   bool bind_past(std::uint32_t t, const Sight& read) {
     bool more = false;
-    for (const auto& w : sights_.writers(read.key)) {
+    const auto writers = sights_.writers(read.key);
+    for (std::size_t i = writers.size(); i-- > 0;) {
+      const auto& w = writers[i];
       ++out_.steps;
       const std::uint32_t a = number_[w.txn];
       if (a == kNone || w.txn == read.from || w.txn == t || !happens(number_[t], a)) continue;
