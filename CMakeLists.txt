@@ -118,7 +118,7 @@ function(faultline_warnings target)
 endfunction()
 
 # Programs that are started thousands of times, and often end after milliseconds. The loader would spend a third of that time in
-# libraries and in moving the program about. (fmt is header-only for that reason too.) The sanitizers bring their own parts of it.
+# libraries and in moving the program about. (fmt is compiled in for that reason too.) The sanitizers bring their own parts of it.
 check_linker_flag(CXX "-static-libstdc++;-static-libgcc;-no-pie;-Wl,-z,norelro" FAULTLINE_STARTS_SOON)
 function(faultline_starts_soon target)
   if(FAULTLINE_STARTS_SOON AND NOT FAULTLINE_SANITIZE)
@@ -264,7 +264,9 @@ faultline_library(protocols FOLDER protocols EXCLUDE protocols/catalog.cpp ${par
   SEES sim/core sim/disk sim/node sim/script sim/check protocols/parts)
 faultline_library(protocols_catalog FOLDER protocols/catalog FILES protocols/catalog.cpp
   SEES sim/core sim/disk sim/node sim/script sim/check sim/scenario protocols)
-target_compile_options(sim_engine PRIVATE $<$<CONFIG:Release>:-O2>)
+foreach(target sim_core sim_disk sim_net sim_node sim_engine)  # every event passes through these
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O2>)
+endforeach()
 faultline_precompile(protocols sim/check/spec.hpp)
 faultline_precompile(protocols_catalog REUSE_FROM protocols)
 faultline_precompile(protocols_parts REUSE_FROM protocols)
@@ -279,13 +281,17 @@ if(FAULTLINE_VIEW)
 endif()
 if(FAULTLINE_COMMAND)
   faultline_library(sim_cli FOLDER sim/cli EXCLUDE sim/cli/main.cpp EXCEPTIONS
-    LIBRARIES fmt::fmt-header-only CLI11::CLI11 ${zstd}
+    LIBRARIES CLI11::CLI11 ${zstd}
               $<TARGET_NAME_IF_EXISTS:OpenMP::OpenMP_CXX> ${CMAKE_DL_LIBS}
     SEES sim/core sim/node sim/script sim/net sim/disk sim/trace sim/check sim/judge sim/engine sim/fault sim/scenario sim/explore
          viz/model viz/app)
   target_compile_definitions(sim_cli PRIVATE $<$<BOOL:${FAULTLINE_VIEW}>:FAULTLINE_VIEW> $<$<BOOL:${MPI_CXX_FOUND}>:FAULTLINE_MPI>)
   target_include_directories(sim_cli SYSTEM PRIVATE ${MPI_CXX_INCLUDE_DIRS})  # MPI itself is loaded under mpirun only
   faultline_precompile(sim_cli sim/scenario/run.hpp <fmt/core.h>)
+  # Both libraries are all headers, and take ten seconds to compile. So each is compiled in one place.
+  target_include_directories(sim_cli SYSTEM PRIVATE $<TARGET_PROPERTY:fmt::fmt-header-only,INTERFACE_INCLUDE_DIRECTORIES>)
+  set_source_files_properties(sim/cli/format_library.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
+  set_source_files_properties(sim/cli/cli.cpp sim/cli/completion.cpp sim/cli/lab/options.cpp PROPERTIES UNITY_GROUP sim_cli_options)
 endif()
 
 # What an outside project links. `engine` has every command of `simulate` behind sim::cli::run, but no protocols: students write

@@ -52,11 +52,8 @@ Attention::Claims Attention::after(const Sight& changed, Time now, bool told) {
   }
   std::uint64_t* before = seen.values.data();
   const auto compare = [&](std::uint64_t value, Claims claims) {
-    if (value != *before) {
-      out |= claims;
-      *before = value;
-    }
-    ++before;
+    out |= claims & (Claims{0} - (value != *before ? 1 : 0));  // the processor could not predict a branch
+    *before++ = value;
   };
   const std::byte* node = start(changed);
   for (const Watched& field : placed_) {

@@ -140,14 +140,4 @@ std::vector<Error> read_config(C& into, const Value& from, const std::string& pa
   return errors;
 }
 
-/// The fields of a config, with the values in `defaults`. It asserts that every field has a doc, and every doc a field.
-template <Described C>
-std::vector<ConfigField> config_fields(C defaults, const std::vector<FieldDoc>& docs) {
-  std::vector<ConfigField> out;
-  detail::with_settings(defaults, [&](std::span<const detail::Setting> settings) {
-    out = detail::describe_settings(C::field_list(), settings, docs);
-  });
-  return out;
-}
-
 }  // namespace sim::check

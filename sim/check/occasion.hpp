@@ -10,10 +10,12 @@
 #include <cstdint>
 #include <cstring>
 #include <functional>
+#include <initializer_list>
 #include <optional>
 #include <type_traits>
 #include <vector>
 
+#include "sim/core/compiled_once.hpp"
 #include "sim/node/view.hpp"
 
 namespace sim::check {
@@ -28,18 +30,17 @@ struct Occasion {
     std::size_t size = 0;                            ///< number of its bytes; at most 8
   };
 
+  Occasion() = default;
+  Occasion(std::initializer_list<Field> changed, Duration time, bool when_told);
+  SIM_DECLARE_COPIES(Occasion)
+
   std::vector<Field> fields{};  ///< after an event that has changed one of these
   Duration every{};             ///< at the first event after this time; 0: not because of the time
   bool told = false;            ///< after an event at which the node told observers something
   bool always() const { return fields.empty() && every == Duration{} && !told; }
 
   /// On either occasion.
-  friend Occasion operator|(Occasion a, const Occasion& b) {
-    a.fields.insert(a.fields.end(), b.fields.begin(), b.fields.end());
-    if (a.every == Duration{} || (b.every != Duration{} && b.every < a.every)) a.every = b.every;
-    a.told = a.told || b.told;
-    return a;
-  }
+  friend Occasion operator|(const Occasion& a, const Occasion& b);
 };
 
 namespace detail {
@@ -65,13 +66,17 @@ std::uint64_t value_of(const Sight& at) {
   using N = decltype(node_of(What));
   if constexpr (std::is_same_v<N, Sight>) {
     return number(What(at));
+  } else if constexpr (std::is_member_function_pointer_v<decltype(What)>) {
+    return number((at.node->template as<N>()->*What)());
+  } else if constexpr (std::is_member_object_pointer_v<decltype(What)>) {
+    return number(at.node->template as<N>()->*What);
   } else {
-    return number(std::invoke(What, *at.node->template as<N>()));
+    return number(What(*at.node->template as<N>()));
   }
 }
 template <auto Member>
 const void* place_of(const Sight& at) {
-  return &std::invoke(Member, *at.node->template as<decltype(node_of(Member))>());
+  return &(at.node->template as<decltype(node_of(Member))>()->*Member);
 }
 
 template <auto What>
@@ -90,12 +95,12 @@ Occasion::Field field() {
 /// number, a Time, an enum or a NodeId, or an optional one of these.
 template <auto... What>
 Occasion after() {
-  return {.fields = {detail::field<What>()...}};
+  return {{detail::field<What>()...}, {}, false};
 }
 /// At the first event after each such time, whatever has changed.
-inline Occasion every(Duration time) { return {.every = time}; }
+inline Occasion every(Duration time) { return {{}, time, false}; }
 /// After events at which the node told observers something (ctx.tell).
-inline Occasion when_told() { return {.told = true}; }
+inline Occasion when_told() { return {{}, {}, true}; }
 
 /// For after(): the node has written to its disk, or its disk has made something durable.
 inline std::uint64_t written(const Sight& at) { return at.disk->written(); }

@@ -1,14 +1,74 @@
 // PerNode: memory of a claim, with one value per node.
 #pragma once
 
-#include <algorithm>
+#include <cstddef>
 #include <cstdint>
-#include <utility>
-#include <vector>
+#include <new>
+#include <type_traits>
 
+#include "sim/core/compiled_once.hpp"
 #include "sim/core/ids.hpp"
 
 namespace sim::check {
+
+namespace detail {
+
+/// How values of one type are made, copied and destroyed.
+struct ValueType {
+  std::size_t size;
+  void (*make)(void* at);
+  void (*copy)(void* to, const void* from);  ///< nullptr: its bytes can be copied
+  void (*destroy)(void* at);                 ///< nullptr: it needs no destructor
+};
+
+template <class T>
+void make_value(void* at) {
+  new (at) T();
+}
+template <class T>
+void copy_value(void* to, const void* from) {
+  new (to) T(*static_cast<const T*>(from));
+}
+template <class T>
+void end_value(void* at) {
+  static_cast<T*>(at)->~T();
+}
+template <class T>
+constexpr ValueType value_type() {
+  if constexpr (std::is_trivially_copyable_v<T>) {
+    return {sizeof(T), make_value<T>, nullptr, nullptr};
+  } else {
+    return {sizeof(T), make_value<T>, copy_value<T>, end_value<T>};
+  }
+}
+template <class T>
+inline constexpr ValueType kValueType = value_type<T>();
+
+/// The values of a PerNode, without their static type. Nearly every claim remembers a type of its own, and the compiler would write
+/// about sixty functions for a std::vector of each.
+class NodeValues {
+ public:
+  NodeValues() = default;
+  SIM_DECLARE_COPIES(NodeValues)
+
+  /// The value of a node, which has `size` bytes. nullptr if there is no room for it yet.
+  void* find(NodeId id, std::size_t size) const {
+    const std::uint32_t place = index(id) - first_;  // of a node before the first one: very large
+    return place < count_ ? bytes_ + place * size : nullptr;
+  }
+  /// Makes room for the value of a node, and returns it. `type` must always be the same.
+  void* add(NodeId id, const ValueType& type);
+
+ private:
+  NodeValues(const NodeValues& other, const ValueType& type, std::uint32_t first, std::uint32_t count);
+
+  std::byte* bytes_ = nullptr;  // by the node's number, from the first one on. A group's nodes have neighbouring numbers
+  std::uint32_t first_ = 0;
+  std::uint32_t count_ = 0;
+  const ValueType* type_ = nullptr;
+};
+
+}  // namespace detail
 
 /// A value that a claim keeps for each node, for example the last state that it saw there. The first access to a node gives a
 /// T{}. A restart of the node changes nothing. A claim that must reset then can compare Cluster::incarnation().
@@ -18,26 +78,13 @@ template <class T>
 class PerNode {
  public:
   T& operator[](NodeId id) {
-    const std::uint32_t place = index(id) - first_;  // of a node before the first one: very large
-    return place < held_.size() ? held_[place] : add(index(id));
+    static_assert(alignof(T) <= alignof(std::max_align_t));
+    void* value = values_.find(id, sizeof(T));
+    return *static_cast<T*>(value != nullptr ? value : values_.add(id, detail::kValueType<T>));
   }
 
  private:
-  T& add(std::uint32_t number) {
-    // One new vector for growth at either end, because each type that is held compiles this. It grows by at least a half, so that
-    // nodes that appear one by one cost little. A value that nobody has asked for yet is a T{} anyway.
-    const auto size = static_cast<std::uint32_t>(held_.size());
-    const std::uint32_t first = size == 0 ? number : std::min(first_, number);
-    const std::uint32_t end = size == 0 ? number + 1 : std::max(first_ + size, number + 1);
-    std::vector<T> more(std::max(end - first, size + size / 2));
-    std::move(held_.begin(), held_.end(), more.begin() + (size == 0 ? 0 : first_ - first));
-    held_.swap(more);
-    first_ = first;
-    return held_[number - first_];
-  }
-
-  std::vector<T> held_;  // by the node's number, from the first one on. A group's nodes have neighbouring numbers
-  std::uint32_t first_ = 0;
+  detail::NodeValues values_;
 };
 
 }  // namespace sim::check

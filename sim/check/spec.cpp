@@ -2,6 +2,13 @@
 
 #include <algorithm>
 
+namespace sim::check {
+
+SystemInfo::SystemInfo() = default;
+SIM_DEFINE_COPIES(SystemInfo)
+
+}  // namespace sim::check
+
 namespace sim::check::detail {
 
 SpecBase::SpecBase(std::string_view name, std::string_view summary) {
@@ -9,9 +16,9 @@ SpecBase::SpecBase(std::string_view name, std::string_view summary) {
   info_.summary = summary;
 }
 
-void SpecBase::add_claim(std::string_view name, ClaimKind kind, std::string_view doc, Duration within,
-                         std::unique_ptr<AnyClaim> claim, Occasion when) {
-  info_.claims.push_back({std::string(name), kind, std::string(doc), within, {}, std::move(claim), std::move(when)});
+void SpecBase::add_claim(std::string_view name, ClaimKind kind, std::string_view doc, Duration within, AnyClaim* claim,
+                         const Occasion& when) {
+  info_.claims.push_back({std::string(name), kind, std::string(doc), within, {}, std::shared_ptr<const AnyClaim>(claim), when});
 }
 
 void SpecBase::add_mark(std::string_view name, std::string_view doc) {
@@ -30,10 +37,17 @@ void SpecBase::add_workload(std::string_view name, std::string_view doc, Workloa
   info_.workloads.push_back({std::string(name), std::string(doc), kind, make});
 }
 
-void SpecBase::add_measure(std::string_view name, std::string_view doc,
-                           std::function<Value(const View&, std::span<const NodeId> members)> take) {
-  info_.measures.push_back({std::string(name), std::string(doc), std::move(take)});
+void SpecBase::add_measure(std::string_view name, std::string_view doc, AnyObserver* observer, bool looks) {
+  info_.measures.push_back({std::string(name), std::string(doc), std::shared_ptr<const AnyObserver>(observer), looks});
 }
+
+void SpecBase::set_settings(std::string_view names, std::span<const Setting> defaults, const std::vector<FieldDoc>& docs,
+                            std::string_view mutant_names) {
+  info_.config = describe_settings(names, defaults, docs);
+  if (!mutant_names.empty()) info_.mutant_names = sim::detail::enum_names(mutant_names);
+}
+
+void SpecBase::set_roles(std::initializer_list<std::string_view> names) { info_.roles.assign(names.begin(), names.end()); }
 
 bool SpecBase::has_no_settings(const Value& config, const std::string& path, std::vector<Error>& errors) {
   if (config.map() == nullptr || config.map()->empty()) return true;
@@ -41,7 +55,9 @@ bool SpecBase::has_no_settings(const Value& config, const std::string& path, std
   return false;
 }
 
-bool SpecBase::none_of(std::vector<Error> found, std::vector<Error>& errors) {
+bool SpecBase::read_fields(std::string_view names, std::span<const Setting> fields, const Value& value, const std::string& path,
+                           std::vector<Error>& errors) {
+  const std::vector<Error> found = read_settings(names, fields, value, path);
   errors.insert(errors.end(), found.begin(), found.end());
   return found.empty();
 }

@@ -17,6 +17,7 @@
 #include "sim/check/config.hpp"
 #include "sim/check/occasion.hpp"
 #include "sim/check/workload.hpp"
+#include "sim/core/compiled_once.hpp"
 #include "sim/node/node.hpp"
 #include "sim/node/view.hpp"
 
@@ -206,12 +207,15 @@ struct HistoryInfo {
 struct MeasureInfo {
   std::string name;
   std::string doc;
-  std::function<Value(const View&, std::span<const NodeId> members)> take;  ///< computed at the end of the run
-  std::shared_ptr<const AnyObserver> observer{};  ///< used instead of `take`: a fresh copy of an observer of the run
+  std::shared_ptr<const AnyObserver> observer;  ///< a fresh copy
+  bool looks = false;                           ///< it needs every event; false: only its value() is called, at the end of the run
 };
 
 /// All facts about a protocol that the command `simulate` needs.
 struct SystemInfo {
+  SystemInfo();
+  SIM_DECLARE_COPIES(SystemInfo)
+
   std::string name;
   std::string summary;
   std::vector<ConfigField> config;
@@ -248,19 +252,27 @@ class SpecBase {
 
  protected:
   SpecBase(std::string_view name, std::string_view summary);
-  void add_claim(std::string_view name, ClaimKind kind, std::string_view doc, Duration within, std::unique_ptr<AnyClaim> claim,
-                 Occasion when);
+  /// It owns `claim` from now on.
+  void add_claim(std::string_view name, ClaimKind kind, std::string_view doc, Duration within, AnyClaim* claim,
+                 const Occasion& when);
   void add_mark(std::string_view name, std::string_view doc);
   void add_history(std::string_view model, std::string_view workload);
   void add_mutant(std::string_view name, std::string_view doc, std::string_view source);
   void add_workload(std::string_view name, std::string_view doc, WorkloadKind kind, NodeBox (*make)(const Workload&));
-  void add_measure(std::string_view name, std::string_view doc,
-                   std::function<Value(const View&, std::span<const NodeId> members)> take);
+  /// It owns `observer` from now on. `looks`: as in MeasureInfo.
+  void add_measure(std::string_view name, std::string_view doc, AnyObserver* observer, bool looks);
+  /// `names` and `mutant_names` have the form of field_list(). The latter is empty if there are no mutants.
+  void set_settings(std::string_view names, std::span<const Setting> defaults, const std::vector<FieldDoc>& docs,
+                    std::string_view mutant_names);
+  void set_roles(std::initializer_list<std::string_view> names);
 
   /// For a protocol without settings: true if the scenario gives none. Otherwise adds an error.
   static bool has_no_settings(const Value& config, const std::string& path, std::vector<Error>& errors);
-  /// Appends `found` to `errors`. Returns true if `found` is empty.
-  static bool none_of(std::vector<Error> found, std::vector<Error>& errors);
+  /// Sets the fields that `value` names, as read_config() does. Appends the mistakes to `errors`, and returns true if there are
+  /// none.
+  static bool read_fields(std::string_view names, std::span<const Setting> fields, const Value& value, const std::string& path,
+                          std::vector<Error>& errors);
+  /// Appends `wrong` to `errors` unless it is empty. Returns true if it is empty.
   static bool none_of(std::string wrong, const std::string& path, std::vector<Error>& errors);
   /// The index of `mutant` among an enum's names, or 0 if it is not there.
   static std::size_t mutant_number(std::string_view enum_names, const std::string& mutant);
@@ -295,7 +307,7 @@ class Spec : public detail::SpecBase {
   /// - `std::vector<std::string> starts() const`: the protocols whose nodes N starts itself. Reports include their claims.
   template <Described C>
   requires std::constructible_from<N, const C&> Spec& config(const std::vector<FieldDoc>& docs) {
-    info_.config = config_fields(C{}, docs);
+    describe<C>(docs, {});
     note_dependencies<C>();
     info_.make_node = [](const Value& value, const std::string&, std::size_t nodes, const std::string& path,
                          std::vector<Error>& errors) -> std::optional<NodeBox> {
@@ -313,8 +325,7 @@ class Spec : public detail::SpecBase {
   /// The same, but the function Make creates the node. Use it if several protocols share one node type.
   template <Described C, NamedEnum M, N (*Make)(const C&, M)>
   Spec& config(const std::vector<FieldDoc>& docs) {
-    info_.config = config_fields(C{}, docs);
-    info_.mutant_names = sim::detail::enum_names(sim_enum_names(M{}));
+    describe<C>(docs, sim_enum_names(M{}));
     note_dependencies<C>();
     info_.make_node = [](const Value& value, const std::string& mutant, std::size_t nodes, const std::string& path,
                          std::vector<Error>& errors) -> std::optional<NodeBox> {
@@ -329,16 +340,18 @@ class Spec : public detail::SpecBase {
   /// returns a Violation. It may keep memory of earlier events. `when` makes runs faster: after<&Node::term>() or every(100_ms),
   /// if nothing else can change the answer.
   template <class Claim>
-  Spec& always(std::string_view name, std::string_view doc, Claim claim, Occasion when = {}) {
+  Spec& always(std::string_view name, std::string_view doc, Claim claim, const Occasion& when = {}) {
     static_assert(!std::same_as<std::invoke_result_t<Claim&, const Cluster<N>&, NodeId>, bool>,
                   "an always claim returns a sim::check::Violation: {} if it holds, or a sentence about what is wrong");
-    return add(name, ClaimKind::always, doc, {}, std::move(claim), std::move(when));
+    add_claim(name, ClaimKind::always, doc, {}, new Model<Claim>(claim), when);
+    return *this;
   }
   /// A claim that at least one seed of a sweep must reach. It is a callable (const Cluster<N>&, NodeId changed) that returns true
   /// when it is reached.
   template <class Claim>
-  Spec& sometimes(std::string_view name, std::string_view doc, Claim claim, Occasion when = {}) {
-    return add(name, ClaimKind::sometimes, doc, {}, std::move(claim), std::move(when));
+  Spec& sometimes(std::string_view name, std::string_view doc, Claim claim, const Occasion& when = {}) {
+    add_claim(name, ClaimKind::sometimes, doc, {}, new Model<Claim>(claim), when);
+    return *this;
   }
   /// At least one seed of a sweep must reach the line that calls ctx.mark(name).
   Spec& sometimes(std::string_view name, std::string_view doc) {
@@ -350,7 +363,9 @@ class Spec : public detail::SpecBase {
   /// after each.
   template <class Claim>
   Spec& eventually(std::string_view name, std::string_view doc, Claim claim, Duration within) {
-    return add(name, ClaimKind::eventually, doc, within, std::move(claim));
+    constexpr bool sees = requires(const Cluster<N>& cluster, NodeId id) { claim.see(cluster, id); };
+    add_claim(name, ClaimKind::eventually, doc, within, new std::conditional_t<sees, SeeingModel<Claim>, Model<Claim>>(claim), {});
+    return *this;
   }
   /// The clients' history must satisfy this model, for example "linearizable-kv", "strict-serializable-list-append" or "bank". If
   /// a workload is given, only the history of clients with that workload counts, in scenarios that have such clients.
@@ -377,8 +392,7 @@ class Spec : public detail::SpecBase {
   /// or a list of numbers. A list is a series over the time of the run, and is drawn as a curve.
   template <class Take>
   Spec& measure(std::string_view name, std::string_view doc, Take take) {
-    add_measure(name, doc,
-                [take](const View& view, std::span<const NodeId> members) { return Value(take(Cluster<N>(view, members))); });
+    add_measure(name, doc, new Measurer<Take>(std::move(take)), false);
     return *this;
   }
   /// Adds a measure that needs the whole run. `observer` is copyable and is called after every event at a member, with the
@@ -386,11 +400,12 @@ class Spec : public detail::SpecBase {
   /// Cluster<N>&) const`.
   template <class Observer>
   Spec& observe(std::string_view name, std::string_view doc, Observer observer) {
-    info_.measures.push_back({std::string(name), std::string(doc), {}, std::make_shared<Onlooker<Observer>>(std::move(observer))});
+    add_measure(name, doc, new Onlooker<Observer>(std::move(observer)), true);
     return *this;
   }
   /// Claims are checked after events at all nodes of the scenario, not only at members. Use it for claims about several systems.
-  /// `changed` may then be a node of another system.
+  /// `changed` may then be a node of another system. A claim whose only occasion is when_told() keeps it; all others are
+  /// checked after every event.
   Spec& watches_all() {
     info_.watches_all = true;
     return *this;
@@ -404,7 +419,7 @@ class Spec : public detail::SpecBase {
   /// list the `names`, a scenario with a fault for an unknown role is refused.
   template <std::string_view (*Role)(const N&)>
   Spec& role(std::initializer_list<std::string_view> names = {}) {
-    info_.roles.assign(names.begin(), names.end());
+    set_roles(names);
     info_.role = [](const AnyNode& node) -> std::string_view {
       const N* own = node.as<N>();
       return own == nullptr ? std::string_view() : Role(*own);
@@ -430,6 +445,20 @@ class Spec : public detail::SpecBase {
     return N(config, mutant);
   }
 
+  template <class Take>
+  class Measurer final : public AnyObserver {
+   public:
+    explicit Measurer(Take take) : take_(std::move(take)) {}
+    std::unique_ptr<AnyObserver> clone() const override { return std::unique_ptr<AnyObserver>(new Measurer(*this)); }
+    void look(const View&, std::span<const NodeId>, NodeId) override {}
+    Value value(const View& view, std::span<const NodeId> members) const override {
+      return Value(take_(Cluster<N>(view, members)));
+    }
+
+   private:
+    Take take_;
+  };
+
   template <class Observer>
   class Onlooker final : public AnyObserver {
    public:
@@ -451,9 +480,9 @@ class Spec : public detail::SpecBase {
   };
 
   template <class Claim>
-  class Model final : public AnyClaim {
+  class Model : public AnyClaim {
    public:
-    explicit Model(Claim claim) : claim_(std::move(claim)) {}
+    explicit Model(const Claim& claim) : claim_(claim) {}  // a move would be one more function for each type
     std::unique_ptr<AnyClaim> clone() const override { return std::unique_ptr<AnyClaim>(new Model(*this)); }
     Violation check(const View& view, std::span<const NodeId> members, const Sight& changed) override {
       const Cluster<N> cluster(view, members, changed);
@@ -463,22 +492,38 @@ class Spec : public detail::SpecBase {
         return claim_(cluster, changed.id);
       }
     }
-    bool sees() const override { return kSees; }
-    void see([[maybe_unused]] const View& view, [[maybe_unused]] std::span<const NodeId> members,
-             [[maybe_unused]] const Sight& changed) override {
-      if constexpr (kSees) claim_.see(Cluster<N>(view, members, changed), changed.id);
-    }
 
-   private:
-    static constexpr bool kSees = requires(Claim & claim, const Cluster<N>& cluster, NodeId id) { claim.see(cluster, id); };
+   protected:
     Claim claim_;
   };
+
+  /// The same for an `eventually` claim that has see().
+  template <class Claim>
+  class SeeingModel final : public Model<Claim> {
+   public:
+    using Model<Claim>::Model;
+    std::unique_ptr<AnyClaim> clone() const override { return std::unique_ptr<AnyClaim>(new SeeingModel(*this)); }
+    bool sees() const override { return true; }
+    void see(const View& view, std::span<const NodeId> members, const Sight& changed) override {
+      this->claim_.see(Cluster<N>(view, members, changed), changed.id);
+    }
+  };
+
+  template <class C>
+  void describe(const std::vector<FieldDoc>& docs, std::string_view mutant_names) {
+    C defaults{};
+    detail::with_settings(
+        defaults, [&](std::span<const detail::Setting> fields) { set_settings(C::field_list(), fields, docs, mutant_names); });
+  }
 
   /// For 0 nodes, their number is not known yet.
   template <class C>
   static bool read_into(C& config, const Value& value, std::size_t nodes, const std::string& path, std::vector<Error>& errors) {
     if (value.is_nil()) return nodes == 0 || none_of(wrong_together(config, nodes), path, errors);
-    return none_of(read_config(config, value, path), errors) && none_of(wrong_together(config, nodes), path, errors);
+    bool read = false;
+    detail::with_settings(
+        config, [&](std::span<const detail::Setting> fields) { read = read_fields(C::field_list(), fields, value, path, errors); });
+    return read && none_of(wrong_together(config, nodes), path, errors);
   }
 
   template <class C>
@@ -515,12 +560,6 @@ class Spec : public detail::SpecBase {
   template <class Client>
   Spec& add_workload(std::string_view name, std::string_view doc, WorkloadKind kind) {
     SpecBase::add_workload(name, doc, kind, [](const Workload& workload) { return NodeBox(Client(workload)); });
-    return *this;
-  }
-
-  template <class Claim>
-  Spec& add(std::string_view name, ClaimKind kind, std::string_view doc, Duration within, Claim claim, Occasion when = {}) {
-    add_claim(name, kind, doc, within, std::unique_ptr<AnyClaim>(new Model<Claim>(std::move(claim))), std::move(when));
     return *this;
   }
 };

@@ -37,4 +37,7 @@ std::optional<Duration> Workload::wait_by_rate(Time now, Duration usual) const {
   return at - now;
 }
 
+void hash_into(Digest& d, const Workload& workload) { sim::hash_into<Workload>(d, workload); }
+void json_into(std::string& out, const Workload& workload) { sim::json_into<Workload>(out, workload); }
+
 }  // namespace sim::check

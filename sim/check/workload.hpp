@@ -57,6 +57,10 @@ struct Workload {
   std::optional<Duration> wait_by_rate(Time now, Duration usual) const;
 };
 
+/// As for every described type. Each kind of client holds a Workload, so these are compiled once.
+void hash_into(Digest& d, const Workload& workload);
+void json_into(std::string& out, const Workload& workload);
+
 /// A client begins an operation. `process` is unique to one sequence of operations that do not overlap.
 struct Invoked {
   std::uint64_t process = 0;

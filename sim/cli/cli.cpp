@@ -194,8 +194,9 @@ void add_mutants(CLI::App& app, const std::string& program, const Registry& regi
                    "With --shrink: the longest time for each scenario, for example 30s.\nThen the smallest run so far counts")
       ->type_name("TIME")
       ->needs("--shrink");
-  command->add_flag("--why", options->why,
-                    "Also name the decisive event in one failing run of each scenario,\nas `simulate why` does");
+  command->add_flag(
+      "--why", options->why,
+      "Also name the decisive event in one failing run of each scenario,\nand where its mutant acts, as `simulate why` does");
   command
       ->add_option("--correct", options->correct,
                    "No hunts: run these seeds of each scenario without its mutant.\nNo claim may be violated")

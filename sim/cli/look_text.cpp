@@ -210,6 +210,17 @@ std::string event_text(const Value& line) {
   return out;
 }
 
+std::string event_sentence(const Value& line) {
+  const std::string kind = text_of(line, "kind");
+  const std::string node = text_of(line, "node");
+  const std::string what = kind == "deliver" ? fmt::format("{} gets {} from {}", node, text_of(line, "type"), text_of(line, "from"))
+                           : kind == "timer" ? fmt::format("timer {} at {}", text_of(line, "type"), node)
+                           : kind == "fault" ? text_of(line, "text")
+                                             : fmt::format("{} at {}", kind, node);
+  const Time at{static_cast<std::int64_t>(number_of(line, "t"))};
+  return fmt::format("event {} at {}: {}", grouped(number_of(line, "event")), clock_text(at), what);
+}
+
 std::string differences_text(const std::vector<Difference>& all, std::size_t indent, std::string_view between, std::size_t most) {
   std::size_t width = 0;
   for (const Difference& d : all) {

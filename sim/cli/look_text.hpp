@@ -21,6 +21,8 @@ std::string short_text(const Value& value, std::size_t width);
 /// An event, or a line that belongs to one, from its line of a trace: number, time, node, content, and sender. It ends with a
 /// line break. Text beyond 80 columns continues under the fourth column.
 std::string event_text(const Value& line);
+/// The same in a few words: "event 84 at 0.288616s: n1 gets Vote from n3". They are those of a timeline's event.
+std::string event_sentence(const Value& line);
 /// A text under the fourth column of events.
 std::string under_event(std::string_view text);
 

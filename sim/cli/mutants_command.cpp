@@ -12,6 +12,7 @@
 #include "sim/cli/crew.hpp"
 #include "sim/cli/files.hpp"
 #include "sim/cli/interrupt.hpp"
+#include "sim/cli/misstep_text.hpp"
 #include "sim/cli/mutants.hpp"
 #include "sim/cli/reasons.hpp"
 #include "sim/cli/terminal.hpp"
@@ -32,6 +33,7 @@ struct Mutant {
   explore::Hunts hunts;
   std::optional<Shrunk> shrunk;  ///< one shrunk failing run, if it was requested
   std::string decisive;          ///< the decisive event of one failing run, if it was requested
+  std::string misstep;           ///< the event of the same run in which the mutant acts
 
   /// Its smallest run as a bundle. It has no digest, so it can still be opened after a change of the protocol.
   std::string bundle() const {
@@ -79,6 +81,8 @@ constexpr std::array kTableColumns{
            [](const Mutant& m) { return m.shrunk.has_value(); }},
     Column{"found by", 30, [](const Mutant& m, std::uint64_t) { return found_by(m.hunts); }},
     Column{"decided by", 30, [](const Mutant& m, std::uint64_t) { return m.decisive; },
+           [](const Mutant& m) { return !m.decisive.empty(); }},
+    Column{"the mutant acts in", 30, [](const Mutant& m, std::uint64_t) { return m.misstep; },
            [](const Mutant& m) { return !m.decisive.empty(); }},
 };
 
@@ -168,7 +172,8 @@ std::string mutants_json(const std::vector<Mutant>& mutants, std::uint64_t range
                                 {"seeds", Value(std::move(taken))},
                                 {"claims", Value(std::move(claims))},
                                 {"shrunk", shrunk_json(m)},
-                                {"decided_by", m.decisive.empty() ? Value() : Value(m.decisive)}});
+                                {"decided_by", m.decisive.empty() ? Value() : Value(m.decisive)},
+                                {"acts_in", m.misstep.empty() ? Value() : Value(m.misstep)}});
   }
   return Value(Value::Map{{"ranges", count(ranges)},
                           {"limit", count(limit)},
@@ -184,7 +189,7 @@ std::optional<std::vector<Mutant>> open_mutants(const MutantsOptions& options, c
   std::vector<Mutant> out;
   for (const std::string& path : *files) {
     auto scenario = open_scenario(path, {}, registry);
-    if (scenario) out.push_back({path, *std::move(scenario), {}, {}, {}});
+    if (scenario) out.push_back({path, *std::move(scenario), {}, {}, {}, {}});
   }
   return out.size() == files->size() ? std::optional(std::move(out)) : std::nullopt;
 }
@@ -290,16 +295,14 @@ bool shrink_all(std::vector<Mutant>& mutants, std::uint64_t limit, double second
   return !Interrupt::requested();
 }
 
-/// The decisive event of one failing run, as in `simulate why`.
-std::string decided_by(const Mutant& m, std::uint64_t limit) {
+/// Explains one failing run, as `simulate why` does: the shrunk one, or else the first that was found.
+void explain(Mutant& m, std::uint64_t limit) {
   const std::vector<std::uint64_t> seeds = found_seeds(m, limit);
-  if (seeds.empty()) return {};
-  const ShrinkCase failing{m.scenario, seeds.front(), {}};
-  const auto reasons = explore::glance(failing, [] { return !Interrupt::requested(); });
-  if (!reasons) return {};
-  if (reasons->inevitable) return no_event_text(*reasons);
-  const Decisive decisive = decisive_events(failing, *reasons, 1);
-  return decisive.lines.empty() ? no_event_text(*reasons) : decisive.lines.front();
+  if (seeds.empty()) return;
+  const ShrinkCase failing = m.shrunk ? m.shrunk->smallest : ShrinkCase{m.scenario, seeds.front(), {}};
+  if (const auto reasons = explore::glance(failing, [] { return !Interrupt::requested(); }))
+    m.decisive = decisive_text(failing, *reasons);
+  if (const auto found = explore::misstep(failing)) m.misstep = misstep_text(*found);
 }
 
 /// The same for each mutant, in this number of threads. False: interrupted.
@@ -312,7 +315,7 @@ bool explain_all(std::vector<Mutant>& mutants, std::uint64_t limit, unsigned job
     for (std::size_t i = begun++; i < mutants.size() && !Interrupt::requested(); i = begun++) {
       if (main)
         progress.show(static_cast<double>(done.load()), static_cast<double>(mutants.size()), done.load(), "finds explained");
-      mutants[i].decisive = decided_by(mutants[i], limit);
+      explain(mutants[i], limit);
       ++done;
     }
   });
@@ -414,8 +417,8 @@ Exit hunt_mutants(const MutantsOptions& options, const Registry& registry) {
   const double begun = wall_seconds();
   const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
   if (!hunt_all(*mutants, ranges, options.limit, jobs) ||
-      (options.why && !options.check && !explain_all(*mutants, options.limit, jobs)) ||
-      (options.shrink && !options.check && !shrink_all(*mutants, options.limit, *seconds, jobs, registry))) {
+      (options.shrink && !options.check && !shrink_all(*mutants, options.limit, *seconds, jobs, registry)) ||
+      (options.why && !options.check && !explain_all(*mutants, options.limit, jobs))) {
     complain("interrupted: nothing is written");
     return Exit::undecided;
   }

@@ -103,18 +103,6 @@ class Departures final : public Sink {
   std::string timers_;
 };
 
-/// The same words as for a timeline's event.
-std::string event_words(const Value& event) {
-  const auto member = [&](std::string_view name) {
-    const Value* value = event.find(name);
-    return value == nullptr || value->text() == nullptr ? std::string() : *value->text();
-  };
-  const std::string kind = member("kind");
-  if (kind == "deliver") return fmt::format("{} gets {} from {}", member("node"), member("type"), member("from"));
-  if (kind == "timer") return fmt::format("timer {} at {}", member("type"), member("node"));
-  return kind == "fault" ? member("text") : fmt::format("{} at {}", kind, member("node"));
-}
-
 Run run_before(const ShrinkCase& of, EventId event) {
   Run run(of.scenario, of.seed, {.claims = false, .history = false, .decisions = of.decisions});
   advance(run, index(event) - 1);
@@ -183,10 +171,10 @@ std::string operation_words(const Value& aside) {
                      writes ? " " + short_text(*written, most) : "");
 }
 
-/// "n1 gets Vote from n3; n1 is leader now; AppendEntries reaches n2 never".
+/// "event 84 at 0.288616s: n1 gets Vote from n3; n1 is leader now; AppendEntries reaches n2 never".
 std::string headline(const World& world, const Told& told) {
   const Look& look = told.looks.front();
-  std::string out = event_words(look.event);
+  std::string out = event_sentence(look.event);
   for (const NodeChange& node : look.nodes) {
     for (const Difference& change : node.changes) {
       if (!change.path.ends_with("/role") || !change.right || change.right->text() == nullptr) continue;
@@ -216,9 +204,8 @@ Decisive decisive_events(const ShrinkCase& of, const explore::Reasons& reasons, 
   for (const Told& told : look_at(of, causality, turns)) {
     const Value& event = told.looks.front().event;
     const auto number = static_cast<std::uint64_t>(*event.find("event")->integer());
-    out.lines.push_back(fmt::format("event {} at {}: {} ({} % -> {} %)", grouped(number),
-                                    clock_text(Time{*event.find("t")->integer()}), headline(run.world(), told),
-                                    told.turn.before.percent(), told.turn.after.percent()));
+    out.lines.push_back(
+        fmt::format("{} ({} % -> {} %)", headline(run.world(), told), told.turn.before.percent(), told.turn.after.percent()));
     out.events.push_back(count(number));
     if (told.turn.event == turns.front().event) out.strongest = EventId{number};
   }
@@ -246,10 +233,9 @@ std::string no_event_text(const explore::Reasons& reasons) {
                      brief(curve[steepest - 1].at - Time{}), curve[steepest].percent(), brief(curve[steepest].at - Time{}));
 }
 
-std::string decisive_line(const ShrinkCase& of, const explore::Reasons& reasons) {
+std::string decisive_text(const ShrinkCase& of, const explore::Reasons& reasons) {
   const Decisive decisive = decisive_events(of, reasons, 1);
-  if (!decisive.lines.empty()) return decisive.text();
-  return "decisive   " + wrapped(no_event_text(reasons), 80, 11, 11) + "\n";
+  return decisive.lines.empty() ? no_event_text(reasons) : decisive.lines.front();
 }
 
 }  // namespace sim::cli

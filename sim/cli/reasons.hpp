@@ -47,7 +47,7 @@ Decisive decisive_events(const ShrinkCase& of, const explore::Reasons& reasons, 
 /// at 5.48s, in small steps".
 std::string no_event_text(const explore::Reasons& reasons);
 
-/// The most decisive event after the label "decisive"; or the reason why there is none.
-std::string decisive_line(const ShrinkCase& of, const explore::Reasons& reasons);
+/// The most decisive event, or the reason why there is none.
+std::string decisive_text(const ShrinkCase& of, const explore::Reasons& reasons);
 
 }  // namespace sim::cli

@@ -7,6 +7,7 @@
 #include "sim/cli/commands.hpp"
 #include "sim/cli/files.hpp"
 #include "sim/cli/interrupt.hpp"
+#include "sim/cli/misstep_text.hpp"
 #include "sim/cli/reasons.hpp"
 #include "sim/cli/story.hpp"
 #include "sim/cli/terminal.hpp"
@@ -96,7 +97,8 @@ std::string shrunk_text(const Shrunk& shrunk, const Report& report, const std::s
   const ShrinkCase& it = shrunk.smallest;
   Run run(it.scenario, it.seed, {.decisions = it.decisions});
   std::string out = fmt::format("{}  seed {}\n\n", bold(it.scenario.name), it.seed);
-  if (const auto reasons = reasons_of(it)) out += decisive_line(it, *reasons);
+  if (const auto reasons = reasons_of(it)) out += "decisive   " + wrapped(decisive_text(it, *reasons), 80, 11, 11) + "\n";
+  out += misstep_line(it);
   out += story_text(run, kStoryLines);
   out += "\nverdict    " + violation_text(*report.violation());
   out += fmt::format("omitted    {} of this seed's messages and timers\n\n", grouped(it.decisions.omissions.size()));

@@ -3,6 +3,7 @@
 
 #include "sim/cli/look.hpp"
 #include "sim/cli/look_text.hpp"
+#include "sim/cli/misstep_text.hpp"
 #include "sim/cli/reasons.hpp"
 #include "sim/cli/terminal.hpp"
 
@@ -81,6 +82,12 @@ std::string inevitable_text(const explore::Reasons& reasons, const std::vector<s
   return out;
 }
 
+Value misstep_json(const ShrinkCase& failing) {
+  const std::optional<explore::Misstep> found = explore::misstep(failing);
+  if (!found) return {};
+  return Value::Map{{"what", found->event}, {"summary", Value(misstep_text(*found))}};
+}
+
 std::string reasons_json(const OpenedBundle& opened, const explore::Reasons& reasons, const std::vector<Told>& told,
                          const std::vector<std::string>& settings) {
   Value::List curve;
@@ -93,6 +100,7 @@ std::string reasons_json(const OpenedBundle& opened, const explore::Reasons& rea
                                   {"what", one.looks.back().event},
                                   {"departures", Value(one.departures)}});
   }
+  const ShrinkCase failing{opened.scenario, opened.bundle.seed, opened.decisions};
   return Value(Value::Map{{"scenario", Value(opened.scenario.name)},
                           {"seed", count(opened.bundle.seed)},
                           {"claim", Value(reasons.violation.name)},
@@ -105,7 +113,9 @@ std::string reasons_json(const OpenedBundle& opened, const explore::Reasons& rea
                           {"complete", Value(reasons.complete)},
                           {"continuations", count(reasons.futures)},
                           {"curve", Value(std::move(curve))},
-                          {"decisive", Value(std::move(turns))}})
+                          {"decisive", Value(std::move(turns))},
+                          {"summary", Value(decisive_text(failing, reasons))},
+                          {"mutant", misstep_json(failing)}})
              .to_json() +
          "\n";
 }
@@ -119,9 +129,10 @@ std::string question_text(const explore::Reasons& reasons) {
 std::string reasons_text(const OpenedBundle& opened, const Survey& survey, const explore::Reasons& reasons,
                          const std::vector<Told>& told, const std::vector<std::string>& settings, double wall) {
   const ClaimReport& violation = reasons.violation;
-  std::string out = fmt::format("{}  seed {}\nviolation of {}{}\nat {}, event {}\n\n", bold(opened.scenario.name),
-                                opened.bundle.seed, red(violation.name), violation.node.empty() ? "" : " at " + violation.node,
-                                clock_text(violation.at), grouped(index(violation.event)));
+  const std::string event = index(violation.event) == 0 ? "the end of the run" : "event " + grouped(index(violation.event));
+  std::string out =
+      fmt::format("{}  seed {}\nviolation of {}{}\nat {}, {}\n\n", bold(opened.scenario.name), opened.bundle.seed,
+                  red(violation.name), violation.node.empty() ? "" : " at " + violation.node, clock_text(violation.at), event);
   if (reasons.inevitable) {
     out += "decisive   " + wrapped(inevitable_text(reasons, settings), 69, 11) + "\n";
   } else {
@@ -136,6 +147,8 @@ std::string reasons_text(const OpenedBundle& opened, const Survey& survey, const
       if (!one.departures.empty()) out += under_event(one.departures);
     }
   }
+  if (const std::string line = misstep_line({opened.scenario, opened.bundle.seed, opened.decisions}); !line.empty())
+    out += "\n" + line;
   out += fmt::format("\ntried      {} continuations in {:.1f} s{}\n", grouped(reasons.futures), wall,
                      reasons.complete ? "" : yellow("; stopped before its end: more time may tell more"));
   if (!told.empty()) out += "           the risk before and after an event may be wrong by six points\n";

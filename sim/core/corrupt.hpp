@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -83,7 +84,7 @@ void corrupt_in(Corruption& c, std::map<K, T>& value) {
 }
 template <Described T>
 void corrupt_in(Corruption& c, T& value) {
-  value.fields([&](auto&... field) { (corrupt_in(c, field), ...); });
+  if constexpr (!std::is_trivially_copyable_v<T>) value.fields([&](auto&... field) { (corrupt_in(c, field), ...); });
 }
 
 }  // namespace sim

@@ -26,7 +26,7 @@ void json_number(std::string& out, std::int64_t value) {
   out.append(text, std::to_chars(text, text + sizeof text, value).ptr);
 }
 
-void json_object(std::string& out, std::string_view names, std::span<const JsonField> fields) {
+void json_object(std::string& out, std::string_view names, std::initializer_list<JsonField> fields) {
   out += '{';
   for (const JsonField& field : fields) {
     const std::size_t comma = std::min(names.size(), names.find(','));
@@ -37,7 +37,7 @@ void json_object(std::string& out, std::string_view names, std::span<const JsonF
     out += ',';
     names.remove_prefix(std::min(names.size(), comma + 1));
   }
-  if (fields.empty()) {
+  if (fields.size() == 0) {
     out += '}';
   } else {
     out.back() = '}';
@@ -50,6 +50,9 @@ template void json_field<std::uint64_t>(std::string&, const void*);
 template void json_field<std::string>(std::string&, const void*);
 template void json_field<Duration>(std::string&, const void*);
 template void json_field<Time>(std::string&, const void*);
+template void json_field<NodeId>(std::string&, const void*);
+template void json_field<std::vector<NodeId>>(std::string&, const void*);
+template void json_field<std::optional<NodeId>>(std::string&, const void*);
 
 }  // namespace sim::detail
 

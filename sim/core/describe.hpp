@@ -10,6 +10,7 @@
 #include <array>
 #include <concepts>
 #include <cstdint>
+#include <initializer_list>
 #include <map>
 #include <optional>
 #include <set>
@@ -348,7 +349,7 @@ struct JsonField {
   void (*write)(std::string& out, const void* value);
 };
 /// Writes a JSON object with these fields. `names` has the form of field_list().
-void json_object(std::string& out, std::string_view names, std::span<const JsonField> fields);
+void json_object(std::string& out, std::string_view names, std::initializer_list<JsonField> fields);
 
 template <class T>
 void json_field(std::string& out, const void* value) {
@@ -360,14 +361,15 @@ extern template void json_field<std::uint64_t>(std::string&, const void*);
 extern template void json_field<std::string>(std::string&, const void*);
 extern template void json_field<Duration>(std::string&, const void*);
 extern template void json_field<Time>(std::string&, const void*);
+extern template void json_field<NodeId>(std::string&, const void*);
+extern template void json_field<std::vector<NodeId>>(std::string&, const void*);
+extern template void json_field<std::optional<NodeId>>(std::string&, const void*);
 }  // namespace detail
 
 template <Described T>
 void json_into(std::string& out, const T& v) {
   v.fields([&](const auto&... field) {
-    const std::array<detail::JsonField, sizeof...(field)> all{
-        detail::JsonField{&field, detail::json_field<std::remove_cvref_t<decltype(field)>>}...};
-    detail::json_object(out, T::field_list(), all);
+    detail::json_object(out, T::field_list(), {{&field, detail::json_field<std::remove_cvref_t<decltype(field)>>}...});
   });
 }
 

@@ -49,9 +49,13 @@ class Digest {
 
   static constexpr std::uint64_t word(std::string_view bytes, std::size_t count) {
     std::uint64_t out = 0;
-    if (!std::is_constant_evaluated() && std::endian::native == std::endian::little) {
-      std::memcpy(&out, bytes.data(), count);
-      return out;
+    if (!std::is_constant_evaluated() && std::endian::native == std::endian::little && count >= 4) {
+      // Two halves, which may overlap: to copy a number of bytes that varies would need a call.
+      std::uint32_t low = 0;
+      std::uint32_t high = 0;
+      std::memcpy(&low, bytes.data(), sizeof low);
+      std::memcpy(&high, bytes.data() + count - sizeof high, sizeof high);
+      return low | std::uint64_t{high} << (8 * (count - sizeof high));
     }
     for (std::size_t i = 0; i < count; ++i) out |= std::uint64_t{static_cast<unsigned char>(bytes[i])} << (8 * i);
     return out;

@@ -51,15 +51,28 @@ void destroy_value(const void* value) {
 }
 
 template <class T>
+std::uint64_t digest_value(const void* value) {
+  return digest_of(*static_cast<const T*>(value));
+}
+
+template <class T>
+bool equal_values(const void* a, const void* b) {
+  return *static_cast<const T*>(a) == *static_cast<const T*>(b);
+}
+
+template <class T>
 constexpr PayloadType describe_payload() {
-  return {T::type_name(),
-          digest_of_text(T::type_name()),
-          kPayloadHeader + sizeof(T),
-          std::is_trivially_destructible_v<T> ? nullptr : destroy_value<T>,
-          [](const void* value) { return digest_of(*static_cast<const T*>(value)); },
-          [](const void* a, const void* b) { return *static_cast<const T*>(a) == *static_cast<const T*>(b); },
-          [](std::string& out, const void* value) { json_into(out, *static_cast<const T*>(value)); },
-          std::is_trivially_copyable_v<T> ? nullptr : corrupted_copy<T>};
+  PayloadType out{.name = T::type_name(),
+                  .name_digest = digest_of_text(T::type_name()),
+                  .block_size = kPayloadHeader + sizeof(T),
+                  .destroy = nullptr,
+                  .digest = digest_value<T>,
+                  .equal = equal_values<T>,
+                  .json = json_field<T>,
+                  .corrupted = nullptr};
+  if constexpr (!std::is_trivially_destructible_v<T>) out.destroy = destroy_value<T>;
+  if constexpr (!std::is_trivially_copyable_v<T>) out.corrupted = corrupted_copy<T>;
+  return out;
 }
 
 }  // namespace detail

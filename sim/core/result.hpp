@@ -2,9 +2,9 @@
 #pragma once
 
 #include <cassert>
+#include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 
 namespace sim {
 
@@ -20,38 +20,35 @@ struct Error {
 template <class T>
 class [[nodiscard]] Result {
  public:
-  Result(T value) : state_(std::in_place_index<0>, std::move(value)) {}      // NOLINT(google-explicit-constructor)
-  Result(Error error) : state_(std::in_place_index<1>, std::move(error)) {}  // NOLINT(google-explicit-constructor)
+  Result(T value) : value_(std::move(value)) {}      // NOLINT(google-explicit-constructor)
+  Result(Error error) : error_(std::move(error)) {}  // NOLINT(google-explicit-constructor)
 
-  bool ok() const { return state_.index() == 0; }
+  bool ok() const { return value_.has_value(); }
   explicit operator bool() const { return ok(); }
 
-  const T& value() const& { return *get<0>(); }
-  T& value() & { return *get<0>(); }
-  T&& value() && { return std::move(*get<0>()); }
+  const T& value() const& {
+    assert(ok());
+    return *value_;
+  }
+  T& value() & {
+    assert(ok());
+    return *value_;
+  }
+  T&& value() && { return std::move(value()); }
   const T& operator*() const& { return value(); }
   T& operator*() & { return value(); }
   T&& operator*() && { return std::move(*this).value(); }
   const T* operator->() const { return &value(); }
   T* operator->() { return &value(); }
 
-  const Error& error() const { return *get<1>(); }
+  const Error& error() const {
+    assert(!ok());
+    return error_;
+  }
 
  private:
-  template <std::size_t I>
-  auto* get() {
-    auto* held = std::get_if<I>(&state_);
-    assert(held != nullptr);
-    return held;
-  }
-  template <std::size_t I>
-  const auto* get() const {
-    const auto* held = std::get_if<I>(&state_);
-    assert(held != nullptr);
-    return held;
-  }
-
-  std::variant<T, Error> state_;
+  std::optional<T> value_;  // a std::variant of both would cost the compiler three times as many functions
+  Error error_;
 };
 
 }  // namespace sim

@@ -79,6 +79,27 @@ void append_json_string(std::string& out, std::string_view text) {
   out += '"';
 }
 
+Value::Value() = default;
+Value::Value(bool v) : held_(v) {}
+Value::Value(std::int64_t v) : held_(v) {}
+Value::Value(double v) : held_(v) {}
+Value::Value(std::string v) : held_(std::move(v)) {}
+Value::Value(std::string_view v) : held_(std::string(v)) {}
+Value::Value(const char* v) : held_(std::string(v)) {}
+Value::Value(List v) : held_(std::move(v)) {}
+Value::Value(Map v) : held_(std::move(v)) {}
+SIM_DEFINE_COPIES(Value)
+
+bool Value::is_nil() const { return std::holds_alternative<std::monostate>(held_); }
+const bool* Value::boolean() const { return std::get_if<bool>(&held_); }
+const std::int64_t* Value::integer() const { return std::get_if<std::int64_t>(&held_); }
+const double* Value::real() const { return std::get_if<double>(&held_); }
+const std::string* Value::text() const { return std::get_if<std::string>(&held_); }
+const Value::List* Value::list() const { return std::get_if<List>(&held_); }
+const Value::Map* Value::map() const { return std::get_if<Map>(&held_); }
+
+bool operator==(const Value& a, const Value& b) { return a.held_ == b.held_; }
+
 const Value* Value::find(std::string_view key) const {
   if (const auto* members = map()) {
     for (const auto& [name, value] : *members) {

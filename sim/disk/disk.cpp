@@ -4,15 +4,27 @@
 
 namespace sim {
 
+Disk::Disk() = default;
+Disk::Disk(Disk&&) noexcept = default;
+Disk& Disk::operator=(Disk&&) noexcept = default;
+Disk::~Disk() = default;
+
 Disk::Disk(const Disk& other) : written_(other.written_), synced_(other.synced_), slots_(other.slots_), files_(other.files_) {
   logs_.reserve(other.logs_.size());
-  for (const NamedLog& log : other.logs_) logs_.push_back({log.name, log.store->clone()});
+  for (const NamedLog& log : other.logs_) logs_.push_back({log.name, log.type, log.store->clone()});
 }
 
 Disk& Disk::operator=(const Disk& other) {
   Disk copy(other);
   *this = std::move(copy);
   return *this;
+}
+
+void Disk::wipe() { *this = Disk(); }
+
+const Disk::NamedLog* Disk::add_log(std::string_view name, const void* type, std::unique_ptr<LogStore> store) {
+  logs_.push_back({std::string(name), type, std::move(store)});
+  return &logs_.back();
 }
 
 void Disk::save(std::string_view slot, Payload value) {

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/core/compiled_once.hpp"
 #include "sim/core/payload.hpp"
 #include "sim/disk/durable_log.hpp"
 #include "sim/disk/file.hpp"
@@ -22,12 +23,8 @@ namespace sim {
 /// one file system.
 class Disk {
  public:
-  Disk() = default;
-  Disk(const Disk& other);
-  Disk(Disk&&) noexcept = default;
-  Disk& operator=(const Disk& other);
-  Disk& operator=(Disk&&) noexcept = default;
-  ~Disk() = default;
+  Disk();
+  SIM_DECLARE_COPIES(Disk)
 
   /// Replaces the whole content of a slot. It writes a new copy and renames it, so a crash leaves either the old or the new
   /// value.
@@ -38,16 +35,17 @@ class Disk {
   /// The log of that name. The first use creates it, empty. Each log has one record type; another type is a bug and asserts.
   template <Hashable T>
   DurableLog<T> log(std::string_view name) {
-    return DurableLog<T>(typed_log<T>(name), written_);
+    const NamedLog* log = find_log(name);
+    if (log == nullptr) log = add_log(name, &detail::kRecordType<T>, std::unique_ptr<LogStore>(new TypedLog<T>()));
+    assert(log->type == &detail::kRecordType<T>);
+    return DurableLog<T>(static_cast<TypedLog<T>&>(*log->store), written_);
   }
   /// The records of a log, for claims and tools. nullptr if there is no log of that name and type.
   template <Hashable T>
   const CowLog<T>* records(std::string_view name) const {
-    for (const auto& [known, store] : logs_) {
-      if (is_called(known, name) && store->type() == &detail::kRecordType<T>)
-        return &static_cast<const TypedLog<T>&>(*store).records();
-    }
-    return nullptr;
+    const NamedLog* log = find_log(name);
+    if (log == nullptr || log->type != &detail::kRecordType<T>) return nullptr;
+    return &static_cast<const TypedLog<T>&>(*log->store).records();
   }
 
   /// Raw files: write at an offset, append, read. A missing file reads as empty.
@@ -70,7 +68,7 @@ class Disk {
   enum class Damage : std::uint8_t { rot, sector, misdirected_write, misdirected_read };
   std::uint32_t destroy(Damage damage, Rng& rng, std::uint32_t count);
   /// A new, empty disk.
-  void wipe() { *this = Disk(); }
+  void wipe();
 
   void hash(Digest& d) const;
   /// The content as one JSON object: {"slots":{...},"logs":{...},"files":{name: size}}. Call name_nodes() afterwards.
@@ -79,7 +77,7 @@ class Disk {
  private:
   // Handlers and claims ask for names all the time, so this avoids a call of memcmp: a short name is two numbers, which may
   // overlap.
-  static bool is_called(std::string_view known, std::string_view name) {
+  [[gnu::always_inline]] static bool is_called(std::string_view known, std::string_view name) {
     if (known.size() != name.size()) return false;
     if (name.size() >= 4 && name.size() <= 8) return have_same_ends<std::uint32_t>(known, name);
     if (name.size() == 2 || name.size() == 3) return have_same_ends<std::uint16_t>(known, name);
@@ -102,6 +100,7 @@ class Disk {
   };
   struct NamedLog {
     std::string name;
+    const void* type;  // identifies the type of its records within this program
     std::unique_ptr<LogStore> store;
   };
   struct NamedFile {
@@ -109,17 +108,14 @@ class Disk {
     File file;
   };
 
-  template <Hashable T>
-  TypedLog<T>& typed_log(std::string_view name) {
-    for (auto& log : logs_) {
-      if (is_called(log.name, name)) {
-        assert(log.store->type() == &detail::kRecordType<T>);
-        return static_cast<TypedLog<T>&>(*log.store);
-      }
+  // Inline, because the name is mostly a literal: then the comparison needs no branches for its length.
+  [[gnu::always_inline]] const NamedLog* find_log(std::string_view name) const {
+    for (const NamedLog& log : logs_) {
+      if (is_called(log.name, name)) return &log;
     }
-    logs_.push_back({std::string(name), std::make_unique<TypedLog<T>>()});
-    return static_cast<TypedLog<T>&>(*logs_.back().store);
+    return nullptr;
   }
+  const NamedLog* add_log(std::string_view name, const void* type, std::unique_ptr<LogStore> store);
   const File* find_file(std::string_view name) const;
 
   std::uint64_t written_ = 0;  // these two are first, because the engine reads them after every event

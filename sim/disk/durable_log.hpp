@@ -30,8 +30,6 @@ class LogStore {
   virtual std::uint32_t destroy(Rng& rng, std::uint32_t count) = 0;
   virtual void hash(Digest& d) const = 0;
   virtual void json(std::string& out) const = 0;
-  /// Identifies the record type within this program.
-  virtual const void* type() const = 0;
 
  protected:
   LogStore(const LogStore&) = default;
@@ -64,7 +62,7 @@ class TypedLog final : public LogStore {
     std::erase_if(damaged_, [&](std::uint64_t i) { return i < records_.first() || i > records_.last(); });
   }
 
-  std::unique_ptr<LogStore> clone() const override { return std::make_unique<TypedLog>(*this); }
+  std::unique_ptr<LogStore> clone() const override { return std::unique_ptr<LogStore>(new TypedLog(*this)); }
   void sync(std::uint64_t up_to) override {
     std::size_t done = 0;
     while (done < unsynced_.size() && unsynced_[done].number <= up_to) ++done;
@@ -104,7 +102,6 @@ class TypedLog final : public LogStore {
     }
   }
   void json(std::string& out) const override { json_into(out, records_); }
-  const void* type() const override { return &detail::kRecordType<T>; }
 
  private:
   struct Undo {

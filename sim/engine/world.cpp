@@ -11,6 +11,9 @@ namespace sim {
 
 // ---- before the start -----------------------------------------------------------------------------------------------
 
+World::World(std::uint64_t seed) : seed_(seed), stage_(seed) {}
+SIM_DEFINE_COPIES(World)
+
 NodeId World::add(NodeBox node, const NodeOptions& options) {
   const HostId host =
       options.host ? *options.host : add_host({.name = options.name, .fsync = options.fsync, .clock = options.clock});
@@ -93,12 +96,18 @@ void World::prepare(NodeId id, NodeSlot& s) {
   environment_.works = false;
 }
 
+[[gnu::noinline]] void World::keep_effects() {
+  watched_effects_ = effects_;
+  watched_event_ = last().event;
+}
+
 template <class Handler>
 void World::run(NodeId id, Handler&& handler) {
   NodeSlot& s = change(id);  // its address stays the same during the event
   prepare(id, s);
   Ctx ctx(environment_);
   handler(*s.node, ctx);
+  if (watched()) keep_effects();
   if (s.line) s.line.write().worked(now());
   if (s.disk.written() > s.disk.synced()) persist(id);
   if (!births_.none()) births_.begin(stage_, id);

@@ -53,7 +53,8 @@ struct NodeOptions {
 class World final : public View, private Starter {
  public:
   /// An empty world. The seed decides all random choices.
-  explicit World(std::uint64_t seed) : seed_(seed), stage_(seed) {}
+  explicit World(std::uint64_t seed);
+  SIM_DECLARE_COPIES(World)  // NOLINT(modernize-use-override)
 
   // ---- before the start ----
   /// Adds a host; ids count from 0.
@@ -93,6 +94,10 @@ class World final : public View, private Starter {
   /// Sets the receiver of this run's records; nullptr: none. A copy of the world has none.
   void watch(Sink* sink);
   bool watched() const { return stage_.observers.watched(); }
+  /// What the handler of the last event asked for. Only kept while a sink watches. Empty after a sync or a fault.
+  std::span<const Effect> effects() const {
+    return watched_event_ == last().event ? std::span<const Effect>(watched_effects_) : std::span<const Effect>();
+  }
   /// Reports to the sink that a node's role or epoch changed at the last event.
   void tell_role(NodeId node, std::string_view role, std::uint64_t epoch) {
     stage_.record(RecordKind::role, node, node, nullptr, role, {}, {}, epoch);
@@ -183,6 +188,7 @@ class World final : public View, private Starter {
   bool on_wake(const Event& wake);
   bool wait_in_line(Event& event) { return slot(event.to).line && stand_in_line(event); }
   bool stand_in_line(Event& event);
+  void keep_effects();
   void refused(const Event& event);
   void begin_event(EventKind kind, NodeId node, NodeId from, EventId cause, std::uint64_t digest);
   void prepare(NodeId id, NodeSlot& s);
@@ -219,10 +225,12 @@ class World final : public View, private Starter {
   FaultBook faults_;
   Digest trace_;
   Rarities rarities_;
-  Environment environment_;      // of the current handler; a member, because creating a new one for each event takes 10 ns
-  std::vector<Effect> effects_;  // effects of the current handler; empty between events
-  std::uint64_t works_ = 0;      // number of pieces of work so far
-  bool serving_ = false;         // the current event has already waited in line
+  Environment environment_;              // of the current handler; a member, because creating a new one for each event takes 10 ns
+  std::vector<Effect> effects_;          // effects of the current handler; empty between events
+  std::vector<Effect> watched_effects_;  // of the last handler that a sink watched...
+  EventId watched_event_{};              // ...in this event
+  std::uint64_t works_ = 0;              // number of pieces of work so far
+  bool serving_ = false;                 // the current event has already waited in line
 };
 
 }  // namespace sim

@@ -81,7 +81,8 @@ class Listener final : public Sink {
   Look* look_;
 };
 
-/// The same tree without the names of mutants, at any depth.
+}  // namespace
+
 Value without_mutants(const Value& value) {
   if (const Value::List* list = value.list()) {
     Value::List out;
@@ -96,7 +97,11 @@ Value without_mutants(const Value& value) {
   return out;
 }
 
-}  // namespace
+Value payload_value(const World& world, const Payload& what) {
+  std::string text;
+  what.json(text);
+  return parsed(std::move(text), world.directory().node_names);
+}
 
 Value node_state(const Run& run, NodeId node) {
   const World& world = run.world();
@@ -106,9 +111,7 @@ Value node_state(const Run& run, NodeId node) {
   std::string text;
   world.node(node).json(text);
   Value state = parsed(std::move(text), names);
-  const std::vector<SystemPlan>& systems = run.scenario().systems;
-  if (std::any_of(systems.begin(), systems.end(), [](const SystemPlan& s) { return s.mutant_hidden; }))
-    state = without_mutants(state);
+  if (run.scenario().hides_mutant()) state = without_mutants(state);
   return Value(Value::Map{{"status", Value(status)}, {"state", by_node(state)}, {"disk", disk_tree(world.disk(node), names)}});
 }
 
@@ -121,12 +124,9 @@ std::string_view node_role(const Run& run, NodeId node) {
 Value node_timers(const Run& run, NodeId node) {
   std::vector<std::pair<Time, Value>> set;
   if (index(node) >= run.world().size()) return Value(Value::List{});
-  const auto& names = run.world().directory().node_names;
   run.world().for_each_timer(node, [&](const Payload& what, Time due) {
-    std::string text;
-    what.json(text);
     set.emplace_back(
-        due, Value(Value::Map{{"type", Value(what.name())}, {"value", parsed(std::move(text), names)}, {"due", Value(due.ns)}}));
+        due, Value(Value::Map{{"type", Value(what.name())}, {"value", payload_value(run.world(), what)}, {"due", Value(due.ns)}}));
   });
   std::stable_sort(set.begin(), set.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
   Value::List out;

@@ -16,6 +16,12 @@ namespace sim {
 /// - "disk": "written" and "synced" (numbers of writes), "slots", "logs" and "files".
 Value node_state(const Run& run, NodeId node);
 
+/// A message or a timer as a tree, with the names of nodes. Nil for an empty payload.
+Value payload_value(const World& world, const Payload& what);
+
+/// The same tree without its members named "mutant", at any depth.
+Value without_mutants(const Value& value);
+
 /// The role of a node ("leader"), or empty.
 std::string_view node_role(const Run& run, NodeId node);
 

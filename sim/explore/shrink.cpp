@@ -5,6 +5,7 @@
 #include <limits>
 #include <utility>
 
+#include "sim/explore/misstep.hpp"
 #include "sim/explore/shrink_search.hpp"
 
 namespace sim {
@@ -240,22 +241,10 @@ bool resists(ShrinkSearch& search, const ShrinkOptions& options) {
   return hardly;
 }
 
-/// The same scenario without its mutants.
-Scenario without_mutants(Scenario scenario) {
-  for (SystemPlan& system : scenario.systems) system.mutant.clear();
-  for (VersionPlan& version : scenario.versions) version.mutant.reset();
-  return scenario;
-}
-
-bool has_mutants(const Scenario& scenario) {
-  return std::any_of(scenario.systems.begin(), scenario.systems.end(), [](const SystemPlan& s) { return !s.mutant.empty(); }) ||
-         std::any_of(scenario.versions.begin(), scenario.versions.end(), [](const VersionPlan& v) { return v.mutant.has_value(); });
-}
-
 }  // namespace
 
 bool fails_without_mutants(const ShrinkCase& it, const WantedClaim& claim, Time until, std::uint64_t& work) {
-  const Scenario correct = without_mutants(it.scenario);
+  const Scenario correct = explore::without_mutants(it.scenario);
   Run run(correct, it.seed, {.claims = true, .history = claim.at_end(), .decisions = it.decisions, .only = claim.name});
   if (claim.kind != "always") until = Time::max();
   while (run.world().now() <= until && run.step()) {
@@ -386,8 +375,9 @@ Result<Shrunk> shrink(ShrinkCase failing, const Registry& registry, const Shrink
   out.before = size_of(run, report);
   WantedClaim claim{violation->name, violation->kind};
   std::uint64_t work = 0;
-  out.also_without_mutants = has_mutants(failing.scenario) && fails_without_mutants(failing, claim, run.world().now(), work);
-  claim.by_mutant = has_mutants(failing.scenario) && !out.also_without_mutants;
+  out.also_without_mutants =
+      explore::has_mutants(failing.scenario) && fails_without_mutants(failing, claim, run.world().now(), work);
+  claim.by_mutant = explore::has_mutants(failing.scenario) && !out.also_without_mutants;
   if (claim.of_liveness()) claim.bound = usual_bound(failing, claim, work);
   ShrinkSearch search({std::move(failing), out.before}, std::move(claim), registry, options);
   // Earlier omissions refer to the nodes and the seed of the current case.

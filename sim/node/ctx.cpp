@@ -16,6 +16,10 @@ std::uint32_t Directory::find_or_add(std::string_view system) {
   return by_name[systems.back().name] = static_cast<std::uint32_t>(systems.size() - 1);
 }
 
+void Ctx::push(EffectKind kind, NodeId to, Duration after, Payload&& what) {
+  env_->effects->push_back({kind, to, after, std::move(what)});
+}
+
 void Ctx::note(std::string text) { push(EffectKind::note, env_->self, {}, Payload::unhashed(*env_->pool, Text{std::move(text)})); }
 
 void Ctx::mark(std::string_view name) {

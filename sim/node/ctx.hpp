@@ -169,7 +169,7 @@ class Ctx {
   void broadcast(M message) {
     const Payload payload = Payload::of(*env_->pool, std::move(message));
     for (const NodeId peer : env_->peers) {
-      if (peer != env_->self) push(EffectKind::send, peer, {}, payload);
+      if (peer != env_->self) push(EffectKind::send, peer, {}, Payload(payload));
     }
   }
 
@@ -282,9 +282,7 @@ class Ctx {
   void exit(std::int32_t code = 0);
 
  private:
-  void push(EffectKind kind, NodeId to, Duration after, Payload what) {
-    env_->effects->push_back({kind, to, after, std::move(what)});
-  }
+  void push(EffectKind kind, NodeId to, Duration after, Payload&& what);
   Environment* env_;
 };
 

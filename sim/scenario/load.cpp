@@ -411,6 +411,13 @@ void read_claims(const Object& object, const Registry& registry, Scenario& scena
 
 }  // namespace
 
+Scenario::Scenario() = default;
+SIM_DEFINE_COPIES(Scenario)
+
+bool Scenario::hides_mutant() const {
+  return std::any_of(systems.begin(), systems.end(), [](const SystemPlan& system) { return system.mutant_hidden; });
+}
+
 bool Scenario::add_node(std::string fresh_name, std::vector<NodeId>& members) {
   const NodeId id{static_cast<std::uint32_t>(node_names.size())};
   const bool fresh = node_ids.emplace(fresh_name, id).second;

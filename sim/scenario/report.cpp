@@ -282,8 +282,8 @@ std::vector<MeasureReport> Run::measures() const {
     const SystemPlan& system = scenario_->systems[group];
     for (const check::MeasureInfo& measure : system.protocol->measures) {
       const std::string name = scenario_->claim_name(system, measure.name);
-      if (!measure.observer) {
-        out.push_back({name, measure.doc, measure.take(world_, world_.directory().systems[group].members)});
+      if (!measure.looks) {
+        out.push_back({name, measure.doc, measure.observer->value(world_, world_.directory().systems[group].members)});
         continue;
       }
       const auto at = std::find_if(observing_.begin(), observing_.end(),

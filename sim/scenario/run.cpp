@@ -31,6 +31,8 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, Options options)
   for (std::uint32_t group = 0; group < world_.directory().systems.size(); ++group) watch_group(group);
 }
 
+SIM_DEFINE_COPIES(Run)
+
 bool Run::wanted(const std::string& claim) const {
   if (!options_.only.empty() && claim != options_.only) return false;
   return scenario_->looks_at(claim);
@@ -53,11 +55,16 @@ void Run::watch_group(std::uint32_t group) {
     const Watched& watched = watched_[claim];
     if (watched.kind == check::ClaimKind::eventually && !watched.sees) asked.in_quiet |= bit;
   };
+  // Nodes of other systems have other fields, and the time of a claim is kept for each group. But each node can tell something.
+  const auto ask_everywhere = [&](Asked& asked, std::uint32_t claim) {
+    const check::Occasion& when = watched_[claim].info->when;
+    ask(asked, claim, when.fields.empty() && when.every == Duration{} ? when : check::Occasion());
+  };
   asked_.emplace_back();
-  for (const std::uint32_t claim : everywhere_) ask(asked_.back(), claim, {});
+  for (const std::uint32_t claim : everywhere_) ask_everywhere(asked_.back(), claim);
   if (options_.measures && plan != nullptr) {
     for (const check::MeasureInfo& measure : protocol->measures) {
-      if (measure.observer) observing_.push_back({group, &measure, Cloned<check::AnyObserver>(measure.observer.get())});
+      if (measure.looks) observing_.push_back({group, &measure, Cloned<check::AnyObserver>(measure.observer.get())});
     }
   }
   if (!options_.claims || protocol == nullptr) return;
@@ -68,7 +75,7 @@ void Run::watch_group(std::uint32_t group) {
     watched_.emplace_back(group, claim, name, *scenario_).born = world_.now();
     if (claim.claim && protocol->watches_all) {
       everywhere_.push_back(number);
-      for (Asked& asked : asked_) ask(asked, number, {});
+      for (Asked& asked : asked_) ask_everywhere(asked, number);
     } else if (claim.claim) {
       ask(asked_.back(), number, claim.when);
     }
@@ -133,27 +140,35 @@ void Run::check_claims(const Step& step) {
   const Sight changed = world_.sight(step.node);
   if (!changed.up) return;
   const std::uint32_t group = world_.directory().system_of[index(step.node)];
-  const std::span<const NodeId> members = world_.directory().systems[group].members;
   const bool quiet_now = quiet();
   Asked& asked = asked_[group];
   check::Attention::Claims now = asked.attention.after(changed, world_.now(), !world_.told().empty());
   if (!quiet_now) now &= ~asked.in_quiet;
-  asked.attention.for_each(now, [&](std::size_t n) {
-    Watched& watched = watched_[asked.claims[n]];
-    const std::span<const NodeId> own = watched.group == group ? members : members_of(watched);
+  // Several systems together have a hundred claims for each event. So this loop has only what happens when they all hold.
+  const Directory::System* groups = world_.directory().systems.data();
+  Watched* all = watched_.data();
+  const std::uint32_t* numbers = asked.claims.data();
+  const auto ask = [&](std::size_t n) __attribute__((always_inline)) {
+    Watched& watched = all[numbers[n]];
     if (watched.kind == check::ClaimKind::eventually) {
-      if (watched.sees) watched.claim->see(world_, own, changed);
-      if (quiet_now) check_eventual(watched, step);
+      if (watched.sees) watched.claim->see(world_, groups[watched.group].members, changed);
+      if (quiet_now && world_.now() >= watched.next_look) check_eventual(watched, step);
     } else if (!watched.reached) {
-      const check::Violation found = watched.claim->check(world_, own, changed);
-      const bool always = watched.kind == check::ClaimKind::always;
-      if (found.has_value() != always) return;
-      if (always) return violate(watched, step, found->empty() ? "not true any more: \"" + watched.info->doc + '"' : *found);
-      reach(watched, step, ClaimStatus::reached);
-      watched.reached = true;
-      asked.attention.drop(n);
+      const check::Violation found = watched.claim->check(world_, groups[watched.group].members, changed);
+      if (found.has_value() == (watched.kind == check::ClaimKind::always)) [[unlikely]]
+        decide(asked, n, step, found);
     }
-  });
+  };
+  asked.attention.for_each(now, ask);
+}
+
+// The n-th claim of `asked` is violated, or reached.
+[[gnu::noinline]] void Run::decide(Asked& asked, std::size_t n, const Step& step, const check::Violation& found) {
+  Watched& watched = watched_[asked.claims[n]];
+  if (found) return violate(watched, step, found->empty() ? "not true any more: \"" + watched.info->doc + '"' : *found);
+  reach(watched, step, ClaimStatus::reached);
+  watched.reached = true;
+  asked.attention.drop(n);
 }
 
 // From the time when faults stop until the end, the claim must not be false for longer than its bound. While it is false, it is

@@ -108,6 +108,7 @@ class Run {
   Run(const Scenario& scenario, std::uint64_t seed) : Run(scenario, seed, Options{}) {}
   Run(const Scenario&& temporary, std::uint64_t seed, Options options) = delete;
   Run(const Scenario&& temporary, std::uint64_t seed) = delete;
+  SIM_DECLARE_COPIES(Run)
 
   /// Handles one event. False: the run is over, because of its duration or a violation.
   bool step();
@@ -190,6 +191,8 @@ class Run {
   std::span<const NodeId> members_of(const Watched& watched) const { return world_.directory().systems[watched.group].members; }
   void watch_group(std::uint32_t group);
   void check_claims(const Step& step);
+  struct Asked;
+  void decide(Asked& asked, std::size_t n, const Step& step, const check::Violation& found);
   void check_eventual(Watched& watched, const Step& step);
   void reach(Watched& watched, const Step& step, ClaimStatus status);
   void violate(Watched& watched, const Step& step, const std::string& message);

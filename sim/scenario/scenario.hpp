@@ -102,6 +102,9 @@ struct Swarm {
 
 /// A scenario that can be built for any seed. It refers to its registry, which must outlive it.
 struct Scenario {
+  Scenario();
+  SIM_DECLARE_COPIES(Scenario)
+
   std::string name;
   std::string description;
   std::vector<SystemPlan> systems;
@@ -139,6 +142,8 @@ struct Scenario {
   std::string name_of(NodeId node) const;
   /// Whether the node is a client.
   bool is_client(NodeId node) const;
+  /// Whether a system has a mutant whose name must not be told.
+  bool hides_mutant() const;
   /// The full name of a claim, for example "raft.election-safety". If several systems run one protocol, it begins with the
   /// system's name and not the protocol's.
   std::string claim_name(const SystemPlan& system, std::string_view claim) const;

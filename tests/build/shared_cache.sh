@@ -7,6 +7,7 @@ launch=$PWD/tests/build/launch.sh
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 export CCACHE_DIR="$scratch/cache"
+unset CCACHE_DISABLE
 
 # built NAME COMMENT VALUE: a checkout of one header and one source that needs it, compiled as CMake does.
 built() {

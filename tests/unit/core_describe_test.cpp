@@ -112,6 +112,16 @@ std::vector<Everything> neighbours() {
 
 }  // namespace
 
+TEST_CASE("the digest of a text is the same in a run as in the compiler, for each length", "[core]") {
+  static constexpr std::string_view text = "abcdefghijklmnop\xF1\xF2\xF3";
+  constexpr auto expected = [] {
+    std::array<std::uint64_t, text.size() + 1> out{};
+    for (std::size_t n = 0; n < out.size(); ++n) out[n] = digest_of_text(text.substr(text.size() - n));
+    return out;
+  }();
+  for (std::size_t n = 0; n < expected.size(); ++n) CHECK(digest_of_text(std::string(text.substr(text.size() - n))) == expected[n]);
+}
+
 TEST_CASE("a digest is the same on every compiler: golden values", "[core]") {
   CHECK(digest_of_text("") == 0x2FECE2EC973F14E5U);
   CHECK(digest_of_text("a") == 0xCC82438FBA02F5C2U);

@@ -2,6 +2,7 @@
 // are compared with the same runs in which every claim is asked after every event.
 #include "sim/check/attention.hpp"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -119,31 +120,50 @@ TEST_CASE("claims beyond the 63rd are asked after every event") {
   CHECK(w.asked().size() == 7);
 }
 
+namespace {
+
+/// Compares both ways to ask, for one seed. Returns whether a claim is violated.
+bool violated_in_both_ways(const sim::Scenario& scenario, std::uint64_t seed) {
+  INFO(scenario.name << " seed " << seed);
+  const auto report = [&](bool asks_all) {
+    sim::Run run(scenario, seed, {.history = false, .asks_all = asks_all});
+    run.finish();
+    return run.report();
+  };
+  const sim::Report often = report(true);
+  const sim::Report seldom = report(false);
+  CHECK(seldom.digest == often.digest);
+  REQUIRE(seldom.claims.size() == often.claims.size());
+  for (std::size_t i = 0; i < often.claims.size(); ++i) {
+    INFO(often.claims[i].name);
+    CHECK(seldom.claims[i].status == often.claims[i].status);
+    CHECK(seldom.claims[i].event == often.claims[i].event);
+    CHECK(seldom.claims[i].message == often.claims[i].message);
+  }
+  return often.violation() != nullptr;
+}
+
+}  // namespace
+
 TEST_CASE("asked on their occasions, claims find the same as when they are asked after every event") {
   std::size_t found = 0;
   for (const std::string protocol : {"raft", "paxos"}) {
     for (const sim::check::MutantInfo& mutant : catalog_support::registry().find(protocol)->mutants) {
       const sim::Scenario scenario = catalog_support::scenario("mutants/" + protocol + "-" + mutant.name + ".json");
-      for (const std::uint64_t seed : {1U, 2U, 3U}) {
-        INFO(scenario.name << " seed " << seed);
-        const auto report = [&](bool asks_all) {
-          sim::Run run(scenario, seed, {.history = false, .asks_all = asks_all});
-          run.finish();
-          return run.report();
-        };
-        const sim::Report often = report(true);
-        const sim::Report seldom = report(false);
-        CHECK(seldom.digest == often.digest);
-        REQUIRE(seldom.claims.size() == often.claims.size());
-        for (std::size_t i = 0; i < often.claims.size(); ++i) {
-          INFO(often.claims[i].name);
-          CHECK(seldom.claims[i].status == often.claims[i].status);
-          CHECK(seldom.claims[i].event == often.claims[i].event);
-          CHECK(seldom.claims[i].message == often.claims[i].message);
-        }
-        found += often.violation() != nullptr ? 1 : 0;
-      }
+      for (const std::uint64_t seed : {1U, 2U, 3U}) found += violated_in_both_ways(scenario, seed) ? 1 : 0;
     }
   }
   CHECK(found > 30);
+}
+
+TEST_CASE("claims that watch all systems find the same if they are asked only when a node tells something") {
+  std::size_t found = 0;
+  for (const sim::check::SystemInfo& protocol : catalog_support::registry().systems()) {
+    const auto rests = [](const sim::check::ClaimInfo& claim) { return claim.when.told; };
+    if (!protocol.watches_all || std::none_of(protocol.claims.begin(), protocol.claims.end(), rests)) continue;
+    for (const sim::check::MutantInfo& mutant : protocol.mutants)
+      found +=
+          violated_in_both_ways(catalog_support::scenario("mutants/" + protocol.name + "-" + mutant.name + ".json"), 1) ? 1 : 0;
+  }
+  CHECK(found > 80);
 }

@@ -61,11 +61,12 @@ std::uint64_t crash_after_events(const sim::Scenario& scenario, const std::strin
   const auto members = whole.world().directory().members(name);
   REQUIRE(members.size() == 1);
   std::uint64_t runs = 0;
+  sim::Run undisturbed(scenario, 1);
   for (std::uint64_t event = 1; event <= whole.world().counters().events; event += step, ++runs) {
     INFO(name << " crashes after event " << event);
-    sim::Run run(scenario, 1);
-    while (run.world().counters().events < event && run.step()) {
+    while (undisturbed.world().counters().events < event && undisturbed.step()) {
     }
+    sim::Run run = undisturbed;
     sim::Fault crash;
     crash.kind = sim::FaultKind::crash;
     crash.target.nodes = {members.front()};

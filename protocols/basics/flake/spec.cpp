@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "protocols/basics/flake/client.hpp"
+#include "sim/check/per_node.hpp"
 
 namespace protocols::flake {
 
@@ -62,7 +63,7 @@ class IdsTellTime {
     std::pair<std::uint64_t, std::uint64_t> id;  // the last one
     std::uint64_t issued = 0;
   };
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// After a restart, a server goes on at the millisecond that its disk has reserved. So no id may have a later one, nor the same.

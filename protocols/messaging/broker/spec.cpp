@@ -85,7 +85,7 @@ void add_claims(Spec<Node>& s) {
            sim::check::when_told());
   s.always("assignments-are-told", "each member of a group is told its partitions as soon as they are given out",
            AssignmentsAreTold{});
-  s.always("waits-as-set", "a producer waits for followers only if acks is all", waits_as_set, sim::check::when_told());
+  s.always("waits-as-set", "a producer waits for followers only if acks is all", waits_as_set);
   s.always("leaders-are-spread", "no broker is the first replica of more partitions than its share", LeadersAreSpread{},
            sim::check::every(1_s));
   s.always("leader-has-joined", "a generation of a group is led by a member that has joined it", LeaderHasJoined{},

@@ -12,6 +12,7 @@
 #include "protocols/services/shop/customer.hpp"
 #include "protocols/services/shop/node.hpp"
 #include "protocols/services/shop/worker.hpp"
+#include "sim/check/per_node.hpp"
 #include "sim/check/spec.hpp"
 
 namespace protocols::shop {
@@ -35,7 +36,7 @@ class Diaries {
   }
 
  private:
-  std::map<sim::NodeId, std::uint64_t> seen_;
+  sim::check::PerNode<std::uint64_t> seen_;
 };
 
 /// The orders that customers have placed.

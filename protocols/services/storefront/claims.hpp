@@ -7,6 +7,7 @@
 
 #include "protocols/services/storefront/node.hpp"
 #include "protocols/transactions/saga/customers.hpp"
+#include "sim/check/per_node.hpp"
 #include "sim/check/spec.hpp"
 
 namespace protocols::storefront {
@@ -43,7 +44,7 @@ class OpenLetsNobodyIn {
     std::uint64_t generation = 0;
     std::uint64_t last_script = 0;
   };
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// The breaker stays open for `breaker_open_for`, by the clock of its host. Then the next customer is let in as a test.
@@ -57,7 +58,7 @@ class OpenForAsSet {
     std::uint64_t generation = 0;
     std::optional<sim::Time> opened;
   };
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// A customer hears that the shop is closed only while the breaker is open, or while it waits for its test orders. If it waits for
@@ -77,7 +78,7 @@ class ClosedForReason {
     sim::Time at{};  // of its last question
   };
   std::map<sim::NodeId, Front> fronts_;
-  std::map<sim::NodeId, Customer> customers_;
+  sim::check::PerNode<Customer> customers_;
 };
 
 /// The breaker opens when half of the calls in a full window had no answer, or half of its test calls. It does not open for any
@@ -92,7 +93,7 @@ class OpensOnSilence {
     std::uint64_t generation = 0;
     std::vector<bool> answered;  // the calls of this generation
   };
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// Every order that a customer was told is approved, at any time before faults stopped, is found in the store.

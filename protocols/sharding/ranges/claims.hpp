@@ -103,7 +103,7 @@ class WrongClockStops {
     std::map<sim::NodeId, std::pair<sim::Time, bool>> others;  // when they were compared last, and whether they were too far apart
     std::optional<sim::Time> wrong;                            // since when it is too far from most of them
   };
-  std::map<sim::NodeId, Clock> clocks_;
+  sim::check::PerNode<Clock> clocks_;
 };
 
 /// If a store is down and nothing else is wrong, its shards get other leaders, although nobody asks for their keys.

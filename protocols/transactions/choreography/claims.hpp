@@ -9,6 +9,7 @@
 #include "protocols/transactions/choreography/client.hpp"
 #include "protocols/transactions/choreography/node.hpp"
 #include "protocols/transactions/saga/customers.hpp"
+#include "sim/check/per_node.hpp"
 #include "sim/check/spec.hpp"
 
 namespace protocols::choreography {
@@ -28,7 +29,7 @@ class ToldIsTrue {
  private:
   static Violation judge(const Cluster& cluster, const saga::Known& known);
   saga::Customers<Client> customers_;
-  std::map<sim::NodeId, std::uint32_t> incarnations_;
+  sim::check::PerNode<std::uint32_t> incarnations_;
 };
 
 /// Stock and payment take exactly the ordered amount, from the account that the client named.
@@ -52,7 +53,7 @@ class Conserved {
     std::vector<std::int64_t> out;  // by account: set aside or sold
   };
   static void take(Seen& seen, OrderId order, const Entry& entry);
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// Stock and payment refuse a step only if the account has less than the ordered amount, unless they refuse at random.
@@ -66,7 +67,7 @@ class RefusalNeedsReason {
     std::map<OrderId, Standing> entries;
     std::vector<std::uint64_t> available;  // by account
   };
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// One message brings at most `batch` events.
@@ -79,7 +80,7 @@ class BatchesBounded {
     std::uint32_t incarnation = 0;
     std::map<sim::NodeId, std::uint64_t> consumed;
   };
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// A service sends no event again that the subscriber has acknowledged. After a crash, the service has forgotten what was
@@ -93,7 +94,7 @@ class ConfirmedIsDone {
     std::uint32_t incarnation = 0;
     std::map<sim::NodeId, std::uint64_t> confirmed;  // by subscriber: the last event
   };
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// Every order that was open when faults stopped is approved or rejected, and its goods are sold or put back.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "protocols/transactions/occ_store/node.hpp"
+#include "sim/check/per_node.hpp"
 #include "sim/check/spec.hpp"
 #include "sim/core/cow_log.hpp"
 
@@ -34,9 +35,9 @@ class AbortNeedsConflict {
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:
-  std::uint64_t last_ = 0;                      // entry
-  std::map<Key, std::uint64_t> written_;        // the entry that wrote the row last
-  std::map<sim::NodeId, std::uint64_t> asked_;  // the last transaction of each client
+  std::uint64_t last_ = 0;                    // entry
+  std::map<Key, std::uint64_t> written_;      // the entry that wrote the row last
+  sim::check::PerNode<std::uint64_t> asked_;  // the last transaction of each client
 };
 
 /// A commit that comes late is not decided any more once its client has begun another transaction. The client has given it up, or
@@ -46,8 +47,8 @@ class LateIsNotDecided {
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:
-  std::uint64_t last_ = 0;                       // entry
-  std::map<sim::NodeId, std::uint64_t> newest_;  // the newest transaction of each client that was decided
+  std::uint64_t last_ = 0;                     // entry
+  sim::check::PerNode<std::uint64_t> newest_;  // the newest transaction of each client that was decided
 };
 
 /// A server keeps all versions of a row that a snapshot within the window can ask for.
@@ -81,7 +82,7 @@ class OpenIsTold {
     bool leads = false;
     std::map<sim::NodeId, std::uint64_t> open;  // by client: its transaction
   };
-  std::map<sim::NodeId, Leads> servers_;
+  sim::check::PerNode<Leads> servers_;
 };
 
 /// A server keeps one version of a row that is older than the window, and no more.

@@ -11,6 +11,7 @@
 #include "protocols/transactions/saga/customers.hpp"
 #include "protocols/transactions/saga/node.hpp"
 #include "protocols/transactions/saga/service.hpp"
+#include "sim/check/per_node.hpp"
 #include "sim/check/spec.hpp"
 
 namespace protocols::saga {
@@ -26,7 +27,7 @@ class AllOrNothing {
  private:
   // For each orchestrator: its number of restarts, and the last order that it finished. After a restart it may wrongly finish the
   // same order again.
-  std::map<sim::NodeId, std::pair<std::uint32_t, OrderId>> seen_;
+  sim::check::PerNode<std::pair<std::uint32_t, OrderId>> seen_;
 };
 
 /// After a saga has ended, none of its steps takes effect any more.
@@ -48,7 +49,7 @@ class StepsInOrder {
     std::optional<Standing> standing;
     friend bool operator==(const Seen&, const Seen&) = default;
   };
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// Nothing is given back after the pivot.
@@ -61,7 +62,7 @@ class RefusedForReason {
 
  private:
   std::map<OrderId, sim::Time> begun_;
-  std::map<sim::NodeId, std::pair<std::uint32_t, OrderId>> seen_;  // number of restarts, and the last order that it finished
+  sim::check::PerNode<std::pair<std::uint32_t, OrderId>> seen_;  // number of restarts, and the last order that it finished
 };
 
 /// A step counts as failed when all its attempts have waited for `timeout`. Until then it holds the goods of the steps before it.
@@ -83,7 +84,7 @@ class StepsEndInTime {
     std::map<OrderId, Begun> steps;
   };
   Violation look_at(const Cluster& cluster, sim::NodeId id);
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// A service answers a command that comes again: the first answer may be lost. An answer can be lost, too, so only many in a row
@@ -140,7 +141,7 @@ class ToldIsTrue {
   static Violation judge(const Cluster& cluster, const Known& known);
   static Violation unavailable(const Cluster& cluster, sim::NodeId changed);
   Customers<Client> customers_;
-  std::map<sim::NodeId, std::uint32_t> incarnations_;
+  sim::check::PerNode<std::uint32_t> incarnations_;
 };
 
 /// A service takes exactly the ordered amount, from the account that the client named.
@@ -164,7 +165,7 @@ class Conserved {
     std::vector<std::int64_t> out;  // by account: held or sold
   };
   static void take(Seen& seen, OrderId order, const Entry& entry);
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// What a service has decided about an order stays, also after a crash. Only a held amount can still be released or sold. A
@@ -185,7 +186,7 @@ class DecisionsStay {
     std::map<OrderId, Standing> told;
     std::vector<Decision> fresh;  // not told yet
   };
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// A service that refuses nothing at random refuses a step only if there is not enough.
@@ -194,7 +195,7 @@ class RefusalNeedsReason {
   Violation operator()(const sim::check::Cluster<Service>& cluster, sim::NodeId changed);
 
  private:
-  std::map<sim::NodeId, std::pair<std::uint32_t, OrderId>> last_;  // number of restarts, and the order that changed last
+  sim::check::PerNode<std::pair<std::uint32_t, OrderId>> last_;  // number of restarts, and the order that changed last
 };
 
 }  // namespace protocols::saga

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "protocols/transactions/saga/client.hpp"
+#include "sim/check/per_node.hpp"
 #include "sim/check/spec.hpp"
 
 namespace protocols::saga {
@@ -51,7 +52,7 @@ class Customers {
 
  private:
   std::map<OrderId, Known> orders_;
-  std::map<sim::NodeId, std::uint64_t> answered_;
+  sim::check::PerNode<std::uint64_t> answered_;
   bool changed_mind_ = false;
 };
 

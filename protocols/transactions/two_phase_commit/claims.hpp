@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "protocols/transactions/two_phase_commit/node.hpp"
+#include "sim/check/per_node.hpp"
 #include "sim/check/spec.hpp"
 
 namespace protocols::two_phase_commit {
@@ -30,7 +31,7 @@ class Decisions {
     std::uint32_t incarnation = 0;
     std::vector<std::pair<News, std::uint64_t>> pending;  // oldest first, with the write that makes each durable
   };
-  std::map<sim::NodeId, Watched> watched_;
+  sim::check::PerNode<Watched> watched_;
 };
 
 /// The clients' requests, and the transactions that carry them out.
@@ -58,7 +59,7 @@ class Agreement {
   };
   static Violation forgotten(const Cluster& cluster, sim::NodeId changed, const Own& own);
   Decisions decisions_;
-  std::map<sim::NodeId, Own> own_;
+  sim::check::PerNode<Own> own_;
   std::map<TxId, std::pair<Decision, sim::NodeId>> decided_;
 };
 
@@ -73,8 +74,8 @@ class AbortNeedsReason {
  private:
   Violation refused(const Cluster& cluster, sim::NodeId changed, const Settled& news);
   Violation gave_up(const Cluster& cluster, const Node& coordinator, const Settled& news) const;
-  std::map<sim::NodeId, std::set<TxId>> promised_;  // by participant
-  std::map<TxId, sim::Time> begun_;                 // by the coordinator's clock
+  sim::check::PerNode<std::set<TxId>> promised_;  // by participant
+  std::map<TxId, sim::Time> begun_;               // by the coordinator's clock
 };
 
 /// The coordinator does not wait for votes longer than `vote_timeout`, by its own clock. Meanwhile the accounts are locked. If it
@@ -122,7 +123,7 @@ class RepeatsPatiently {
     std::uint32_t incarnation = 0;
     std::map<TxId, sim::Time> last;
   };
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// A participant in doubt asks when the time for votes is over and it has waited for `resend`, and then every `resend`. The
@@ -140,7 +141,7 @@ class RepeatsInTime {
     std::uint32_t late = 0;         // in a row; those at the same moment count as one, for example after a pause
     sim::Time last_late{};
   };
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// If `ask_others` is false, participants in doubt ask the coordinator alone.
@@ -156,7 +157,7 @@ class ToldIsDecided {
   Violation told(const Cluster& cluster, sim::NodeId client);
   Decisions decisions_;
   Requests requests_;
-  std::map<sim::NodeId, std::uint64_t> answered_;
+  sim::check::PerNode<std::uint64_t> answered_;
   std::map<RequestId, bool> told_;       // true: it was committed
   std::map<RequestId, TxId> committed_;  // durably
 };
@@ -172,7 +173,7 @@ class AnswersAtOnce {
   Requests requests_;
   std::map<RequestId, sim::NodeId> waits_;  // and which client
   std::map<RequestId, sim::EventId> made_;  // decisions of which the client has not heard yet, and the event that made each
-  std::map<sim::NodeId, std::uint64_t> answered_;
+  sim::check::PerNode<std::uint64_t> answered_;
   std::uint32_t missed_[2] = {};  // in a row: aborts, commits
 };
 
@@ -189,7 +190,7 @@ class MoneyIsConserved {
   };
   void book(const Cluster& cluster, sim::NodeId where, TxId tx, Books& books) const;
   Requests requests_;
-  std::map<sim::NodeId, Books> books_;
+  sim::check::PerNode<Books> books_;
 };
 
 /// An account is locked exactly while a transaction is in doubt about it, and only by that one.
@@ -204,7 +205,7 @@ class LocksExclude {
     std::map<std::uint64_t, TxId> in_doubt;  // by account
   };
   static Violation promised(const Cluster& cluster, sim::NodeId where, TxId tx, Seen& seen);
-  std::map<sim::NodeId, Seen> seen_;
+  sim::check::PerNode<Seen> seen_;
 };
 
 /// AC5: once faults have stopped, every participant that was in doubt learns the decision.

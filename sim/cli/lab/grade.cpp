@@ -4,10 +4,11 @@
 // student may change. It may include only the engine. It runs in a process of its own for each stage, with limits, and without
 // the key.
 #include <fmt/core.h>
+#include <regex.h>
 
 #include <algorithm>
 #include <atomic>
-#include <regex>
+#include <cassert>
 #include <sstream>
 
 #include "sim/cli/commands.hpp"
@@ -103,21 +104,41 @@ std::string foreign_header(const fs::path& folder, const Home& home, const Limit
   return {};
 }
 
+/// A regular expression in the extended syntax of POSIX. The compiler needs seconds for std::regex.
+class Expression {
+ public:
+  explicit Expression(const char* text) {
+    const int mistake = regcomp(&compiled_, text, REG_EXTENDED | REG_NOSUB);
+    assert(mistake == 0);
+  }
+  Expression(const Expression&) = delete;
+  Expression& operator=(const Expression&) = delete;
+  ~Expression() { regfree(&compiled_); }
+
+  bool found_in(std::string text) const {
+    std::replace(text.begin(), text.end(), '\0', ' ');  // the search would end there, but a compiler does not
+    return regexec(&compiled_, text.c_str(), 0, nullptr, 0) == 0;
+  }
+
+ private:
+  regex_t compiled_{};
+};
+
 /// A function that a node cannot need, because it reaches the world outside of the simulation.
 std::string foreign_function(const Lab& lab, const fs::path& folder, const Limits& limits) {
-  static const std::regex assembler(R"(\b(asm|__asm|__asm__)\b)");
-  static const std::regex outside(
-      R"((^|[^\w:])(open(at)?(64)?|fopen(64)?|freopen(64)?|p?read(64|v)?|fread|fgets|fgetc|getc(har)?|getline|scanf|fscanf|getenv|secure_getenv|environ|syscall|dlsym|dlopen|mmap(64)?|ptrace|v?fork|exec[vl]p?e?|posix_spawnp?|system|popen|socket|connect|process_vm_readv)(@|$)|std::cin|std::basic_[io]?fstream|std::basic_filebuf|std::filesystem)");
+  static const Expression assembler("(^|[^[:alnum:]_])(asm|__asm|__asm__)([^[:alnum:]_]|$)");
+  static const Expression outside(
+      R"((^|[^[:alnum:]_:])(open(at)?(64)?|fopen(64)?|freopen(64)?|p?read(64|v)?|fread|fgets|fgetc|getc(har)?|getline|scanf|fscanf|getenv|secure_getenv|environ|syscall|dlsym|dlopen|mmap(64)?|ptrace|v?fork|exec[vl]p?e?|posix_spawnp?|system|popen|socket|connect|process_vm_readv)(@|$)|std::cin|std::basic_[io]?fstream|std::basic_filebuf|std::filesystem)");
   for (const std::string& file : lab.edit) {
     const auto text = read_file((folder / file).string());
-    if (text && std::regex_search(*text, assembler)) return "assembler (in " + file + ")";
+    if (text && assembler.found_in(*text)) return "assembler (in " + file + ")";
   }
   const Ended ended =
       run_child({"nm", "-C", "--undefined-only", "build/CMakeFiles/lab.dir/lab.cpp.o"}, folder.string(), "", limits);
   std::istringstream lines(ended.out);
   for (std::string line; std::getline(lines, line);) {
     const std::string name = line.substr(std::min(line.size(), line.find("U ") + 2));
-    if (std::regex_search(name, outside)) return name.substr(0, name.find('@'));
+    if (outside.found_in(name)) return name.substr(0, name.find('@'));
   }
   return ended.ok() ? "" : "nm, which is needed to check the program";
 }
