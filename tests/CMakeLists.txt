@@ -1,6 +1,7 @@
 # Every test is a test of ctest: a Catch2 case, a script, or a whole outside project.
 # A script exits 0 when it passed, 77 when it cannot run here, anything else when it failed.
-# `./faultline test` leaves out the labels `pages`, `labs` and `long` (tests that compile programs, or take over 15 s); CI does not.
+# `./faultline test` leaves out the labels `pages`, `labs` and `long`; CI does not. Long tests compile programs, or only repeat
+# runs for many seconds. A Catch2 case gets this label by the tag [long].
 
 find_package(Catch2 REQUIRED)
 include(Catch)
@@ -32,8 +33,12 @@ function(faultline_catch_tests name prefix)
   if(Catch2_VERSION VERSION_LESS 3)
     set(strict EXTRA_ARGS --warn NoTests)
   endif()
-  catch_discover_tests(${name} ${strict} TEST_PREFIX ${prefix} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+  catch_discover_tests(${name} ${strict} TEST_SPEC "~[long]" TEST_PREFIX ${prefix} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
                        PROPERTIES TIMEOUT 300 LABELS ${name})
+  if(name STREQUAL unit_tests)
+    catch_discover_tests(${name} ${strict} TEST_SPEC "[long]" WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+                         PROPERTIES TIMEOUT 300 LABELS long)
+  endif()
 endfunction()
 
 # A script of POSIX sh, run in the source folder so that it can name scenarios as a reader would.

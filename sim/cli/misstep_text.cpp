@@ -122,7 +122,7 @@ std::string misstep_text(const explore::Misstep& misstep) {
 
 std::string misstep_line(const ShrinkCase& of) {
   const std::optional<explore::Misstep> found = explore::misstep(of);
-  return found ? "mutant     " + wrapped("acts in " + misstep_text(*found), 80, 11, 11) + "\n" : "";
+  return found ? "mutant     " + wrapped("first acts in " + misstep_text(*found), 80, 11, 11) + "\n" : "";
 }
 
 }  // namespace sim::cli

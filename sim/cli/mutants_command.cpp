@@ -33,7 +33,7 @@ struct Mutant {
   explore::Hunts hunts;
   std::optional<Shrunk> shrunk;  ///< one shrunk failing run, if it was requested
   std::string decisive;          ///< the decisive event of one failing run, if it was requested
-  std::string misstep;           ///< the event of the same run in which the mutant acts
+  std::string misstep;           ///< the event in which the mutant acts, if it was requested
 
   /// Its smallest run as a bundle. It has no digest, so it can still be opened after a change of the protocol.
   std::string bundle() const {
@@ -82,7 +82,7 @@ constexpr std::array kTableColumns{
     Column{"found by", 30, [](const Mutant& m, std::uint64_t) { return found_by(m.hunts); }},
     Column{"decided by", 30, [](const Mutant& m, std::uint64_t) { return m.decisive; },
            [](const Mutant& m) { return !m.decisive.empty(); }},
-    Column{"the mutant acts in", 30, [](const Mutant& m, std::uint64_t) { return m.misstep; },
+    Column{"the mutant acts in", 30, [](const Mutant& m, std::uint64_t) { return m.misstep.empty() ? "-" : m.misstep; },
            [](const Mutant& m) { return !m.decisive.empty(); }},
 };
 
@@ -295,14 +295,15 @@ bool shrink_all(std::vector<Mutant>& mutants, std::uint64_t limit, double second
   return !Interrupt::requested();
 }
 
-/// Explains one failing run, as `simulate why` does: the shrunk one, or else the first that was found.
+/// Explains failing runs as `simulate why` does. The risk needs a whole run: in a shrunk one, nearly every other random choice
+/// loses the failure. But the mutant is seen best in the shrunk run, where it hardly ever acts without harm.
 void explain(Mutant& m, std::uint64_t limit) {
   const std::vector<std::uint64_t> seeds = found_seeds(m, limit);
   if (seeds.empty()) return;
-  const ShrinkCase failing = m.shrunk ? m.shrunk->smallest : ShrinkCase{m.scenario, seeds.front(), {}};
+  const ShrinkCase failing{m.scenario, seeds.front(), {}};
   if (const auto reasons = explore::glance(failing, [] { return !Interrupt::requested(); }))
     m.decisive = decisive_text(failing, *reasons);
-  if (const auto found = explore::misstep(failing)) m.misstep = misstep_text(*found);
+  if (const auto found = explore::misstep(m.shrunk ? m.shrunk->smallest : failing)) m.misstep = misstep_text(*found);
 }
 
 /// The same for each mutant, in this number of threads. False: interrupted.

@@ -1,6 +1,7 @@
 // simulate shrink.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <filesystem>
 
 #include "sim/cli/bundle.hpp"
@@ -92,13 +93,16 @@ std::string shrunk_json(const Shrunk& shrunk, const Report& report, const Value&
          "\n";
 }
 
-/// `replay` is the command that runs the result again. Empty: the bundle could not be written.
-std::string shrunk_text(const Shrunk& shrunk, const Report& report, const std::string& replay, double wall) {
+/// `replay` is the command that runs the result again. Empty: the bundle could not be written. `limit` is the time that
+/// shrinking had, in seconds. The search for the decisive event gets a tenth of it more.
+std::string shrunk_text(const Shrunk& shrunk, const Report& report, const std::string& replay, double wall, double limit) {
   const ShrinkCase& it = shrunk.smallest;
   Run run(it.scenario, it.seed, {.decisions = it.decisions});
   std::string out = fmt::format("{}  seed {}\n\n", bold(it.scenario.name), it.seed);
-  if (const auto reasons = reasons_of(it)) out += "decisive   " + wrapped(decisive_text(it, *reasons), 80, 11, 11) + "\n";
   out += misstep_line(it);
+  Patience patience;
+  patience.seconds = std::clamp(limit / 10, 1.0, patience.seconds);
+  if (const auto reasons = reasons_of(it, patience)) out += "decisive   " + wrapped(decisive_text(it, *reasons), 80, 11, 11) + "\n";
   out += story_text(run, kStoryLines);
   out += "\nverdict    " + violation_text(*report.violation());
   out += fmt::format("omitted    {} of this seed's messages and timers\n\n", grouped(it.decisions.omissions.size()));
@@ -152,7 +156,7 @@ Exit shrink_bundle(const ShrinkArguments& arguments, const Registry& registry) {
   if (*out == "-") return exit;  // the bundle itself is the output
   const bool kept = why.empty();
   print(arguments.json ? shrunk_json(*shrunk, report, kept ? Value(*out) : Value(), wall)
-                       : shrunk_text(*shrunk, report, kept ? replay_command(arguments.program, *out) : "", wall));
+                       : shrunk_text(*shrunk, report, kept ? replay_command(arguments.program, *out) : "", wall, *seconds));
   return exit;
 }
 

@@ -50,6 +50,7 @@ shrunk 0 "$bundle"
 cmp -s "$bundle" "$scratch/original" || fail "the bundle itself was changed"
 if grep -v "^reproduce" "$scratch/out" | grep -E '^.{81}'; then fail "a line of more than 80 columns"; fi
 [ "$(wc -l <"$scratch/out")" -le 80 ] || fail "the story is longer than a screen: $(wc -l <"$scratch/out") lines"
+sed -n 3p "$scratch/out" | grep -q "^mutant     first acts in event" || fail "the story does not begin with the mutant: $(cat "$scratch/out")"
 for word in "is leader now" "^verdict    violation of raft.election-safety" "were both elected leader of term" \
   "^deliveries .* -> " "^shrunk .* none of what is left can go" "^reproduce .* replay $small"; do
   grep -q -e "$word" "$scratch/out" || fail "nothing says \"$word\": $(cat "$scratch/out")"

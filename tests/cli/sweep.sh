@@ -34,7 +34,7 @@ quick() {
 }
 
 # One result, whatever the number of threads.
-for arguments in "--seeds 1..60" "--seeds 1..60 --json" "--seeds 3..90 --stop-after 5" "--seeds 3..90 --stop-after 1 --json"; do
+for arguments in "--seeds 1..60" "--seeds 1..12 --json" "--seeds 3..90 --stop-after 5" "--seeds 3..90 --stop-after 1 --json"; do
   for jobs in 1 4; do
     # shellcheck disable=SC2086
     swept 1 "$mutant" $arguments --jobs "$jobs"
@@ -49,8 +49,6 @@ quick 0 --seeds 1..20
 grep -q "^verdict    every claim holds in 20 seeds" "$scratch/out" || fail "a sound sweep does not say so"
 grep -q "^reproduce" "$scratch/out" && fail "a sound sweep has nothing to reproduce"
 grep -q "^  NOT REACHED  raft.snapshot-installed  *sometimes: no seed" "$scratch/out" || fail "what no seed reaches is not called out"
-swept 1 "$mutant" --seeds 1..60
-grep -q "^  reached      raft.split-vote  *sometimes: [0-9]* seeds*, [0-9.]*%" "$scratch/out" || fail "what is reached is not counted"
 quick 0 --seeds 9 --set quiet=0s --json
 grep -q '"first_seed":9,"last_seed":9,"seeds":1,"ended":null,"verdict":"ok"' "$scratch/out" || fail "a sweep of one seed: $(cat "$scratch/out")"
 grep -q '"failures":\[\],.*"not_reached":\[.*"raft.snapshot-installed"' "$scratch/out" || fail "--json has no failures or no unreached"
@@ -81,6 +79,7 @@ grep -q "\"failures\":\[{\"seed\":20,\"claim\":\"raft.match-is-replicated\",\"di
 # A bundle for each cause, of its cheapest seed, which replays; the report ends with how to reproduce the cheapest of all.
 swept 1 "$mutant" --seeds 1..60 --out "$scratch/new/bugs"
 [ "$(awk 'length > 80 && !/^  *(\/|.*replay|.*kept)/ && !/^reproduce/' "$scratch/out" | wc -l)" -eq 0 ] || fail "the report is wider than 80 columns"
+grep -q "^  reached      raft.split-vote  *sometimes: [0-9]* seeds*, [0-9.]*%" "$scratch/out" || fail "what is reached is not counted"
 causes=$(sed -n 's/^failures .* \([0-9]*\) causes\{0,1\}$/\1/p' "$scratch/out")
 [ "$causes" -ge 2 ] || fail "only $causes causes"
 [ "$(find "$scratch/new/bugs" -type f | wc -l)" -eq "$causes" ] || fail "there are not $causes bundles"

@@ -25,6 +25,23 @@ tr -s ' \n' ' ' <"$scratch/one" | grep -q 'RequestVote reaches [^;]*n2 after [^;
 "$SIMULATE" why "$small" --json >"$scratch/json"
 grep -q '"claim":"raft.election-safety"' "$scratch/json" && grep -q '"decisive":\[{"event":' "$scratch/json" || fail "the JSON lacks something"
 
+# The mutant acts where the second copy of a vote makes a leader. A run without a mutant has no such line.
+tr -s ' \n' ' ' <"$scratch/first" | grep -q 'mutant first acts in event [0-9]* at [0-9.]*s: n[0-9] gets Vote from n[0-9]; role is leader instead of candidate' ||
+  fail "the mutant is not told: $(cat "$scratch/first")"
+grep -q '"mutant":{"what":{"event":' "$scratch/json" || fail "the JSON lacks the mutant"
+
+# acts MUTANT WORDS: what is told of its small run.
+acts() {
+  "$SIMULATE" why "docs/museum/runs/$1.json" --events 1 | tr -s ' \n' ' ' >"$scratch/out"
+  grep -qF -e "$2" "$scratch/out" || fail "$1: no \"$2\" in: $(cat "$scratch/out")"
+}
+acts raft-vote-before-fsync 'before its writes are durable'
+acts raft-heartbeats-too-often 'it sets the timer HeartbeatTimeout for 5ms instead of 50ms'
+acts raft-log-check-or 'in which granted is true instead of false'
+acts raft-repeated-unanswered 'it does not send Reply'
+acts raft-vote-not-persisted 'disk/slots/HardState is missing'
+acts paxos-stands-once '(left out of this run)'
+
 # What every run does is no question of luck; the setting is named.
 "$SIMULATE" run scenarios/mutants/paxos-rot-forgotten.json --seed 1 --bundle "$scratch/always.json" >"$scratch/out" || [ $? -eq 1 ]
 "$SIMULATE" why "$scratch/always.json" | tr -s ' \n' ' ' | grep -q 'not without systems.0.mutant (rot-forgotten)' || fail "the setting is not named"
@@ -32,6 +49,7 @@ grep -q '"claim":"raft.election-safety"' "$scratch/json" && grep -q '"decisive":
 # Without the violation that ended the run, its tokens double at every hop. That must not take forever.
 "$SIMULATE" run scenarios/mutex/ring.json --set network.duplicate=20% --bundle "$scratch/doubled.json" >"$scratch/out" || [ $? -eq 1 ]
 timeout 60 "$SIMULATE" why "$scratch/doubled.json" >"$scratch/out" || fail "tokens that double: exit $?"
+if grep -q "^mutant" "$scratch/out"; then fail "a mutant is told, but the scenario has none"; fi
 
 # expect STATUS SENTENCE ARGUMENT...
 expect() {

@@ -93,7 +93,7 @@ Crashes crash_everywhere(const sim::Scenario& scenario, std::size_t enough) {
 
 }  // namespace
 
-TEST_CASE("broker: exactly once, with a crash of any node after every event of a transaction", "[broker]") {
+TEST_CASE("broker: exactly once, with a crash of any node after every event of a transaction", "[broker][long]") {
   const sim::Scenario scenario = copying("");
   Crashes crashes = crash_everywhere(scenario, 1);
   INFO(crashes.first);

@@ -255,7 +255,7 @@ TEST_CASE("dynamo: hints are sent at 1,024,000 bytes a second") {
   CHECK(tenths <= 76);
 }
 
-TEST_CASE("dynamo: the share of fresh reads is that of Bailis and others") {
+TEST_CASE("dynamo: the share of fresh reads is that of Bailis and others", "[long]") {
   const auto measured = [](const std::string& file, const std::vector<std::string>& sets) {
     const sim::Scenario scenario = catalog_support::scenario("dynamo/" + file, sets);
     sim::Run run(scenario, 1, {.measures = true});
@@ -275,7 +275,7 @@ TEST_CASE("dynamo: the share of fresh reads is that of Bailis and others") {
   CHECK(std::abs(exponential("10ms") - 42.0) < 1.5);
 }
 
-TEST_CASE("dynamo: the slowest of a thousand requests take as long as in table 4 of Bailis and others") {
+TEST_CASE("dynamo: the slowest of a thousand requests take as long as in table 4 of Bailis and others", "[long]") {
   struct Line {
     std::string r;
     std::string w;

@@ -83,7 +83,7 @@ std::uint64_t crash_after_events(const sim::Scenario& scenario, const std::strin
   return runs;
 }
 
-TEST_CASE("shop: each server may crash after any event, and every accepted order has one outcome") {
+TEST_CASE("shop: each server may crash after any event, and every accepted order has one outcome", "[long]") {
   const sim::Scenario scenario = catalog_support::scenario("storefront/one-customer.json");
   for (const std::string name : {"front", "workers", "orders", "payment", "queue"})
     CHECK(crash_after_events(scenario, name, 7, sim::Duration{300'000'000}) > 20);
