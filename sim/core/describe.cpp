@@ -29,13 +29,16 @@ void json_number(std::string& out, std::int64_t value) {
 void json_object(std::string& out, std::string_view names, std::initializer_list<JsonField> fields) {
   out += '{';
   for (const JsonField& field : fields) {
-    const std::size_t comma = std::min(names.size(), names.find(','));
+    std::size_t length = 0;  // names are short: a search by the library would take longer
+    while (length < names.size() && names[length] != ',' && names[length] != ' ') ++length;
     out += '"';
-    out += nth_name(names.substr(0, comma), 0);
-    out += "\":";
+    out += names.substr(0, length);
+    out += '"';
+    out += ':';
     field.write(out, field.value);
     out += ',';
-    names.remove_prefix(std::min(names.size(), comma + 1));
+    while (length < names.size() && (names[length] == ',' || names[length] == ' ')) ++length;
+    names.remove_prefix(length);
   }
   if (fields.size() == 0) {
     out += '}';

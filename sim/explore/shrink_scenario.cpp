@@ -102,6 +102,24 @@ void thin_out(ShrinkSearch& search, std::uint64_t until) {
     thin_out(search, "clients." + std::to_string(i) + ".count", until);
 }
 
+/// Clients of a store leave out one kind of operation after the other. If a bug needs twenty deletions, the operations between them
+/// cannot be left out one by one, because each answer begins the next request.
+void fewer_operations(ShrinkSearch& search, std::uint64_t until) {
+  for (std::size_t i = 0; i < search.best().scenario.clients.size(); ++i) {
+    const std::string group = "clients." + std::to_string(i) + ".";
+    const check::Workload had = search.best().scenario.clients[i].workload;
+    if (had.kind != check::WorkloadKind::kv) continue;
+    const auto without = [&](bool has, const char* field, const Value& none) {
+      if (has && search.spent() < until) search.attempt(with(roomy(search), group + field, none), search.size().events - 1);
+    };
+    without(had.reads != Ratio{}, "reads", Value("0%"));
+    without(had.cas, "cas", Value(false));
+    without(had.appends, "appends", Value(false));
+    without(had.deletes, "deletes", Value(false));
+    without(had.puts, "puts", Value(false));
+  }
+}
+
 /// Liveness claims never get less time than this.
 constexpr Duration kShortestBound = 100_ms;
 
@@ -397,6 +415,7 @@ void shrink_scenario(ShrinkSearch& search, std::uint64_t until, Simplifying how)
     thin_out(search, until);
     if (how.periods || search.claim().of_liveness()) lengthen_periods(search, until);
     if (how.periods) change_counts(search, until);
+    if (how.periods && !search.fair()) fewer_operations(search, until);
     shorten_bound(search, until);
     hasten(search, until);
     calm_clients(search, until);
