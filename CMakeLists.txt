@@ -32,7 +32,8 @@ if(PROJECT_IS_TOP_LEVEL)
   set(CMAKE_CXX_FLAGS_RELEASE "-O2")
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # -O1 with those passes of -O2 that cost g++ nothing: five sixths of the build time, and runs take up to 3 % longer.
-    # The engine alone gets all of -O2. g++ also frees its memory less often: 3 % faster, 130 MB more for each process.
+    # The engine and the libraries below it get all of -O2. g++ also frees its memory less often: 3 % faster, 130 MB more for
+    # each process.
     string(JOIN " " CMAKE_CXX_FLAGS_RELEASE -O1 -fstrict-aliasing -fcaller-saves -fpeephole2 -foptimize-sibling-calls
       -finline-functions -finline-small-functions -findirect-inlining -fpartial-inlining
       -falign-functions -falign-jumps -falign-loops -freorder-functions -freorder-blocks-algorithm=stc

@@ -7,6 +7,7 @@
 #include "sim/explore/ddmin.hpp"
 #include "sim/explore/shrink.hpp"
 #include "sim/explore/shrink_search.hpp"
+#include "tests/unit/catalog_support.hpp"
 #include "tests/unit/scenario_support.hpp"
 
 namespace {
@@ -446,4 +447,17 @@ TEST_CASE("a run that violates nothing cannot be shrunk", "[shrink]") {
   const auto shrunk = shrink(failing({}), registry(), kQuick);
   REQUIRE_FALSE(shrunk.ok());
   CHECK(shrunk.error().what == "the run violates no claim");
+}
+
+TEST_CASE("clients leave out the kinds of operations that a bug does not need", "[shrink]") {
+  // The claim counts twenty deletions. With all kinds of operations, these need several hundred events.
+  const Scenario scenario = catalog_support::scenario(
+      "mutants/gossip-same-retention-sites.json",
+      {"systems.0.nodes=2", R"(systems.0.config={"retention_sites":1})", "clients.0.count=1", "clients.0.keys=1"});
+  const auto shrunk = shrink({scenario, 1, {}}, catalog_support::registry(), {.seeds = 3, .effort = 10'000, .work = 2'000'000});
+  REQUIRE(shrunk.ok());
+  const check::Workload& left = shrunk->smallest.scenario.clients.at(0).workload;
+  CHECK(left.reads == Ratio{});
+  CHECK(left.deletes);
+  CHECK(shrunk->after.events <= 200);
 }
