@@ -265,8 +265,11 @@ faultline_library(protocols FOLDER protocols EXCLUDE protocols/catalog.cpp ${par
   SEES sim/core sim/disk sim/node sim/script sim/check protocols/parts)
 faultline_library(protocols_catalog FOLDER protocols/catalog FILES protocols/catalog.cpp
   SEES sim/core sim/disk sim/node sim/script sim/check sim/scenario protocols)
+# Without these, g++ stops inlining in the middle of a large unit. Then even the destructor of a message is a call.
+set(inlining -ftree-pta -fipa-pure-const -fipa-modref --param=early-inlining-insns=14 --param=inline-unit-growth=200)
 foreach(target sim_core sim_disk sim_net sim_node sim_engine)  # every event passes through these
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O2>)
+  target_compile_options(${target} PRIVATE "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:${inlining}>")
 endforeach()
 faultline_precompile(protocols sim/check/spec.hpp)
 faultline_precompile(protocols_catalog REUSE_FROM protocols)

@@ -4,6 +4,8 @@
 #include <cassert>
 #include <charconv>
 
+#include "sim/core/names.hpp"
+
 namespace sim::check::detail {
 
 namespace {
@@ -103,14 +105,15 @@ std::vector<Error> read_settings(std::string_view names, std::span<const Setting
                                  const std::string& path) {
   const Value::Map* members = from.map();
   if (members == nullptr) return {{path, found(from) + "expected an object"}};
-  std::vector<std::string> known;
-  for (std::size_t i = 0; i < settings.size(); ++i) known.emplace_back(nth_name(names, i));
+  if (members->empty()) return {};
+  const std::vector<std::string_view> known = split_names(names);
   std::vector<Error> errors;
   for (const auto& [key, value] : *members) {
     std::size_t i = 0;
     while (i < known.size() && known[i] != key) ++i;
     std::string wrong = i < known.size() ? settings[i].type->read(settings[i].value, value)
-                                         : "unknown setting \"" + key + "\", " + expected_one_of(key, known);
+                                         : "unknown setting \"" + key + "\", " +
+                                               expected_one_of(key, std::vector<std::string>(known.begin(), known.end()));
     if (!wrong.empty()) errors.push_back({path_to(path, key), std::move(wrong)});
   }
   return errors;
@@ -119,8 +122,10 @@ std::vector<Error> read_settings(std::string_view names, std::span<const Setting
 std::vector<ConfigField> describe_settings(std::string_view names, std::span<const Setting> settings,
                                            const std::vector<FieldDoc>& docs) {
   std::vector<ConfigField> out;
+  out.reserve(settings.size());
+  const std::vector<std::string_view> known = split_names(names);
   for (std::size_t i = 0; i < settings.size(); ++i) {
-    const std::string_view name = nth_name(names, i);
+    const std::string_view name = known[i];
     std::string_view doc;
     for (const FieldDoc& d : docs) {
       if (d.field == name) doc = d.doc;

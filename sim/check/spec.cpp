@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/core/names.hpp"
+
 namespace sim::check {
 
 SystemInfo::SystemInfo() = default;
@@ -70,8 +72,10 @@ bool SpecBase::none_of(std::string wrong, const std::string& path, std::vector<E
 
 std::size_t SpecBase::mutant_number(std::string_view enum_names, const std::string& mutant) {
   if (mutant.empty()) return 0;
-  const std::vector<std::string> names = sim::detail::enum_names(enum_names);
-  const auto at = std::find(names.begin(), names.end(), mutant);
+  std::string in_code = mutant;
+  std::replace(in_code.begin(), in_code.end(), '-', '_');
+  const std::vector<std::string_view> names = split_names(enum_names);
+  const auto at = std::find(names.begin(), names.end(), in_code);
   return at == names.end() ? 0 : static_cast<std::size_t>(at - names.begin());
 }
 

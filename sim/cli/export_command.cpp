@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/cli/commands.hpp"
+#include "sim/cli/reasons.hpp"
 #include "sim/cli/source.hpp"
 #include "sim/cli/story.hpp"
 #include "sim/cli/terminal.hpp"
@@ -122,9 +123,8 @@ Exit write_story(const RunSource& source, OutputFile& file) {
 
 /// Adds the reasons of the failure to the timeline.
 void add_reasons(const RunSource& source, Timeline& timeline) {
-  const Waiting waiting("looking for the decisive events");
-  const auto reasons = explore::glance(source.bundle ? ShrinkCase{source.bundle->scenario, source.seed, source.bundle->decisions}
-                                                     : ShrinkCase{*source.scenario, source.seed, {}});
+  const auto reasons = reasons_of(source.bundle ? ShrinkCase{source.bundle->scenario, source.seed, source.bundle->decisions}
+                                                : ShrinkCase{*source.scenario, source.seed, {}});
   if (reasons) explore::tell(*reasons, timeline);
 }
 

@@ -11,8 +11,8 @@
 #include "sim/cli/bundle.hpp"
 #include "sim/cli/crew.hpp"
 #include "sim/cli/files.hpp"
+#include "sim/cli/infection_text.hpp"
 #include "sim/cli/interrupt.hpp"
-#include "sim/cli/misstep_text.hpp"
 #include "sim/cli/mutants.hpp"
 #include "sim/cli/reasons.hpp"
 #include "sim/cli/terminal.hpp"
@@ -33,7 +33,7 @@ struct Mutant {
   explore::Hunts hunts;
   std::optional<Shrunk> shrunk;  ///< one shrunk failing run, if it was requested
   std::string decisive;          ///< the decisive event of one failing run, if it was requested
-  std::string misstep;           ///< the event in which the mutant acts, if it was requested
+  std::string infection;         ///< the event in which the mutant acts, if it was requested
 
   /// Its smallest run as a bundle. It has no digest, so it can still be opened after a change of the protocol.
   std::string bundle() const {
@@ -82,7 +82,7 @@ constexpr std::array kTableColumns{
     Column{"found by", 30, [](const Mutant& m, std::uint64_t) { return found_by(m.hunts); }},
     Column{"decided by", 30, [](const Mutant& m, std::uint64_t) { return m.decisive; },
            [](const Mutant& m) { return !m.decisive.empty(); }},
-    Column{"the mutant acts in", 30, [](const Mutant& m, std::uint64_t) { return m.misstep.empty() ? "-" : m.misstep; },
+    Column{"the mutant acts in", 30, [](const Mutant& m, std::uint64_t) { return m.infection.empty() ? "-" : m.infection; },
            [](const Mutant& m) { return !m.decisive.empty(); }},
 };
 
@@ -173,7 +173,7 @@ std::string mutants_json(const std::vector<Mutant>& mutants, std::uint64_t range
                                 {"claims", Value(std::move(claims))},
                                 {"shrunk", shrunk_json(m)},
                                 {"decided_by", m.decisive.empty() ? Value() : Value(m.decisive)},
-                                {"acts_in", m.misstep.empty() ? Value() : Value(m.misstep)}});
+                                {"acts_in", m.infection.empty() ? Value() : Value(m.infection)}});
   }
   return Value(Value::Map{{"ranges", count(ranges)},
                           {"limit", count(limit)},
@@ -303,7 +303,7 @@ void explain(Mutant& m, std::uint64_t limit) {
   const ShrinkCase failing{m.scenario, seeds.front(), {}};
   if (const auto reasons = explore::glance(failing, [] { return !Interrupt::requested(); }))
     m.decisive = decisive_text(failing, *reasons);
-  if (const auto found = explore::misstep(m.shrunk ? m.shrunk->smallest : failing)) m.misstep = misstep_text(*found);
+  if (const auto found = explore::first_infection(m.shrunk ? m.shrunk->smallest : failing)) m.infection = infection_text(*found);
 }
 
 /// The same for each mutant, in this number of threads. False: interrupted.

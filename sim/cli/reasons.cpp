@@ -118,7 +118,7 @@ Result<explore::Reasons> reasons_of(const ShrinkCase& of, const Patience& patien
       [&](const explore::Sought& sought, std::uint64_t end, std::span<const explore::Future> futures) {
         return oracle.answer(sought, end, futures);
       },
-      patience.events);
+      patience.events, patience.precision);
 }
 
 std::vector<Told> look_at(const ShrinkCase& of, const Causality& causality, const std::vector<explore::Turn>& turns) {

@@ -13,9 +13,10 @@ namespace sim::cli {
 
 /// Limits for the search.
 struct Patience {
-  std::uint64_t events = 15'000'000;  ///< maximum number of events in all continuations
-  double seconds = 20;                ///< wall-clock time
-  unsigned jobs = 0;                  ///< number of threads; 0: one per processor
+  explore::Precision precision = explore::Precision::quick;
+  std::uint64_t events = explore::kQuickWork;  ///< maximum number of events in all continuations
+  double seconds = 20;                         ///< wall-clock time
+  unsigned jobs = 0;                           ///< number of threads; 0: one per processor
 };
 
 /// Runs explore::why() in many threads. It shows its progress on stderr. It ends early if the time is up, or at Ctrl-C.

@@ -7,8 +7,8 @@
 #include "sim/cli/bundle.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/files.hpp"
+#include "sim/cli/infection_text.hpp"
 #include "sim/cli/interrupt.hpp"
-#include "sim/cli/misstep_text.hpp"
 #include "sim/cli/reasons.hpp"
 #include "sim/cli/story.hpp"
 #include "sim/cli/terminal.hpp"
@@ -99,7 +99,7 @@ std::string shrunk_text(const Shrunk& shrunk, const Report& report, const std::s
   const ShrinkCase& it = shrunk.smallest;
   Run run(it.scenario, it.seed, {.decisions = it.decisions});
   std::string out = fmt::format("{}  seed {}\n\n", bold(it.scenario.name), it.seed);
-  out += misstep_line(it);
+  out += infection_line(it);
   Patience patience;
   patience.seconds = std::clamp(limit / 10, 1.0, patience.seconds);
   if (const auto reasons = reasons_of(it, patience)) out += "decisive   " + wrapped(decisive_text(it, *reasons), 80, 11, 11) + "\n";

@@ -1,9 +1,9 @@
 // simulate why.
 #include <fmt/core.h>
 
+#include "sim/cli/infection_text.hpp"
 #include "sim/cli/look.hpp"
 #include "sim/cli/look_text.hpp"
-#include "sim/cli/misstep_text.hpp"
 #include "sim/cli/reasons.hpp"
 #include "sim/cli/terminal.hpp"
 
@@ -82,10 +82,10 @@ std::string inevitable_text(const explore::Reasons& reasons, const std::vector<s
   return out;
 }
 
-Value misstep_json(const ShrinkCase& failing) {
-  const std::optional<explore::Misstep> found = explore::misstep(failing);
+Value infection_json(const ShrinkCase& failing) {
+  const std::optional<explore::Infection> found = explore::first_infection(failing);
   if (!found) return {};
-  return Value::Map{{"what", found->event}, {"summary", Value(misstep_text(*found))}};
+  return Value::Map{{"what", found->event}, {"summary", Value(infection_text(*found))}};
 }
 
 std::string reasons_json(const OpenedBundle& opened, const explore::Reasons& reasons, const std::vector<Told>& told,
@@ -115,7 +115,7 @@ std::string reasons_json(const OpenedBundle& opened, const explore::Reasons& rea
                           {"curve", Value(std::move(curve))},
                           {"decisive", Value(std::move(turns))},
                           {"summary", Value(decisive_text(failing, reasons))},
-                          {"mutant", misstep_json(failing)}})
+                          {"mutant", infection_json(failing)}})
              .to_json() +
          "\n";
 }
@@ -147,7 +147,7 @@ std::string reasons_text(const OpenedBundle& opened, const Survey& survey, const
       if (!one.departures.empty()) out += under_event(one.departures);
     }
   }
-  if (const std::string line = misstep_line({opened.scenario, opened.bundle.seed, opened.decisions}); !line.empty())
+  if (const std::string line = infection_line({opened.scenario, opened.bundle.seed, opened.decisions}); !line.empty())
     out += "\n" + line;
   out += fmt::format("\ntried      {} continuations in {:.1f} s{}\n", grouped(reasons.futures), wall,
                      reasons.complete ? "" : yellow("; stopped before its end: more time may tell more"));
@@ -167,7 +167,8 @@ Exit explain_failure(const WhyOptions& options, const Registry& registry) {
 
   const ShrinkCase failing{opened->scenario, opened->bundle.seed, opened->decisions};
   const double begun = wall_seconds();
-  const auto reasons = reasons_of(failing, {.events = options.events, .seconds = *seconds, .jobs = options.jobs});
+  const auto reasons = reasons_of(
+      failing, {.precision = explore::Precision::full, .events = options.events, .seconds = *seconds, .jobs = options.jobs});
   const double wall = wall_seconds() - begun;
   if (!reasons) {
     complain(fmt::format("{}: {}: there is nothing to explain", options.path, reasons.error().what));

@@ -1,6 +1,7 @@
 // CowLog: a long sequence that is cheap to copy. Copies share blocks and copy a block only when one of them writes to it.
 #pragma once
 
+#include <algorithm>
 #include <cassert>
 #include <cstdint>
 #include <string>
@@ -44,6 +45,7 @@ class CowLog {
     assert(i >= first_);
     assert(i <= next_);
     if (i == next_) return;
+    if (i < hashed_.next) hashed_ = {};
     next_ = i;
     const std::uint64_t kept = next_ - base_;
     blocks_.resize((kept + kBlock - 1) / kBlock);
@@ -58,6 +60,7 @@ class CowLog {
     assert(i <= next_);
     if (i <= first_) return;
     first_ = i;
+    hashed_ = {};
     const std::uint64_t whole = (first_ - base_) / kBlock;
     blocks_.erase(blocks_.begin(), blocks_.begin() + static_cast<std::ptrdiff_t>(whole));
     base_ += whole * kBlock;
@@ -67,6 +70,7 @@ class CowLog {
   void reset(std::uint64_t next) {
     blocks_.clear();
     base_ = first_ = next_ = next;
+    hashed_ = {};
   }
 
   friend bool operator==(const CowLog& a, const CowLog& b) {
@@ -76,9 +80,11 @@ class CowLog {
     }
     return true;
   }
+  /// Only new elements are read. So a run can compare its states after every event, however long its logs are.
   friend void hash_into(Digest& d, const CowLog& log) {
-    d.add(log.first_, log.next_);
-    for (std::uint64_t i = log.first_; i < log.next_; ++i) hash_into(d, log.at(i));
+    for (std::uint64_t i = std::max(log.first_, log.hashed_.next); i < log.next_; log.hashed_.next = ++i)
+      hash_into(log.hashed_.digest, log.at(i));
+    d.add(log.first_, log.hashed_.digest.value());
   }
   friend void json_into(std::string& out, const CowLog& log) {
     out += "{\"first\":" + std::to_string(log.first_) + ",\"elements\":[";
@@ -95,6 +101,11 @@ class CowLog {
   std::uint64_t base_ = 1;
   std::uint64_t first_ = 1;
   std::uint64_t next_ = 1;
+  struct Hashed {
+    Digest digest;  // of the elements from first_ up to...
+    std::uint64_t next = 0;
+  };
+  mutable Hashed hashed_;
 };
 
 }  // namespace sim

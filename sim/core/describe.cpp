@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sim/core/names.hpp"
+
 namespace sim::detail {
 
 std::string enum_name(std::string_view list, std::size_t n) {
@@ -13,7 +15,7 @@ std::string enum_name(std::string_view list, std::size_t n) {
 
 std::vector<std::string> enum_names(std::string_view list) {
   std::vector<std::string> out;
-  for (std::size_t i = 0; !nth_name(list, i).empty(); ++i) out.push_back(enum_name(list, i));
+  for (const std::string_view name : split_names(list)) out.push_back(enum_name(name, 0));
   return out;
 }
 

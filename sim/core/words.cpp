@@ -35,6 +35,8 @@ Near near_to(std::string_view word, std::span<const std::string> known) {
   for (const std::string& candidate : known) {
     // A beginning of a word counts as one mistake, even if many letters are missing.
     const bool beginning = word.size() >= 3 && candidate.starts_with(word);
+    const std::size_t at_least = std::max(word.size(), candidate.size()) - std::min(word.size(), candidate.size());
+    if (!beginning && at_least > best_distance) continue;
     const std::size_t d = beginning ? 1 : distance(word, candidate);
     if (d == best_distance) best.alone = false;
     if (d >= best_distance) continue;

@@ -28,20 +28,19 @@ class EventQueue {
 
   /// `at` must not be before the last time taken.
   [[gnu::always_inline]] void push(Time at, Event&& event) {
-    std::uint32_t slot = free_;
-    if (slot == kNone) {
-      slot = static_cast<std::uint32_t>(slab_.size());
-      slab_.push_back(std::move(event));
-    } else {
-      free_ = slab_[slot].detail.next_free;
-      std::construct_at(&slab_[slot], std::move(event));  // the old event was moved away
-    }
+    if (free_ == kNone) [[unlikely]]
+      grow();
+    const std::uint32_t slot = free_;
+    free_ = slab_[slot].detail.next_free;
+    std::construct_at(&slab_[slot], std::move(event));  // the old event was moved away
     ++size_;
     const Key key{static_cast<std::uint64_t>(at.ns), slot};
-    if (key.time < horizon_) {
-      insert(key);
-    } else {
+    if (key.time >= horizon_) {
       put(key);
+    } else if (front_.empty() || key.time < front_.back().time) {
+      front_.push_back(key);
+    } else {
+      insert(key);
     }
   }
 
@@ -74,7 +73,7 @@ class EventQueue {
       for (const Key& key : keys) f(Time{static_cast<std::int64_t>(key.time)}, slab_[key.slot]);
     };
     all(front_);
-    for (const std::vector<Key>& bucket : buckets_) all(bucket);
+    for (const std::vector<Key>& bucket : lists_) all(bucket);
   }
 
  private:
@@ -88,6 +87,12 @@ class EventQueue {
   static constexpr unsigned kBits = 4;     // bits per digit
   static constexpr unsigned kValues = 1U << kBits;
   static constexpr unsigned kDigits = 64 / kBits;
+
+  // Adds a free place.
+  [[gnu::noinline]] void grow() {
+    free_ = static_cast<std::uint32_t>(slab_.size());
+    slab_.emplace_back().detail.next_free = kNone;
+  }
 
   // ---- the sorted array ----
   void insert(Key key) {
@@ -126,7 +131,8 @@ class EventQueue {
       const auto value = static_cast<unsigned>(std::countr_zero(values_[digit]));
       values_[digit] = static_cast<std::uint16_t>(values_[digit] & ~(1U << value));
       if (values_[digit] == 0) digits_ &= ~(1U << digit);
-      std::vector<Key> bucket = std::move(buckets_[digit * kValues + value]);
+      const std::uint8_t list = lists_of_[digit * kValues + value];
+      std::vector<Key> bucket = std::move(lists_[list]);
       horizon_ = digits_ == 0 ? kForever : (bucket.front().time | ((std::uint64_t{1} << (digit * kBits)) - 1)) + 1;
       if (bucket.size() <= kFew) {
         for (const Key& key : bucket) {
@@ -140,7 +146,8 @@ class EventQueue {
         spread(bucket);
       }
       bucket.clear();
-      spare_.push_back(std::move(bucket));
+      lists_[list] = std::move(bucket);
+      spare_.push_back(list);
     }
     return !front_.empty();
   }
@@ -150,14 +157,23 @@ class EventQueue {
     assert(key.time >= passed_);
     const unsigned digit = highest_digit(key.time ^ passed_);
     const auto value = static_cast<unsigned>(key.time >> (digit * kBits)) % kValues;
-    std::vector<Key>& bucket = buckets_[digit * kValues + value];
-    if (bucket.capacity() == 0 && !spare_.empty()) {
-      bucket = std::move(spare_.back());
-      spare_.pop_back();
+    std::uint8_t& list = lists_of_[digit * kValues + value];
+    if ((values_[digit] & 1U << value) == 0) {
+      list = empty_list();
+      values_[digit] = static_cast<std::uint16_t>(values_[digit] | 1U << value);
+      digits_ |= 1U << digit;
     }
-    bucket.push_back(key);
-    values_[digit] = static_cast<std::uint16_t>(values_[digit] | 1U << value);
-    digits_ |= 1U << digit;
+    lists_[list].push_back(key);
+  }
+  // Only the lowest digit has a bucket for the value 0. So 241 buckets exist, and a byte can name their lists.
+  std::uint8_t empty_list() {
+    if (spare_.empty()) {
+      lists_.emplace_back().reserve(kFew);
+      return static_cast<std::uint8_t>(lists_.size() - 1);
+    }
+    const std::uint8_t list = spare_.back();
+    spare_.pop_back();
+    return list;
   }
   static unsigned highest_digit(std::uint64_t bits) { return static_cast<unsigned>(63 - std::countl_zero(bits | 1U)) / kBits; }
   // Distributes the entries over buckets of lower digits.
@@ -172,10 +188,12 @@ class EventQueue {
   std::vector<Key> front_;            // the next entry is the last element
   std::uint64_t horizon_ = kForever;  // entries from this time on are in buckets
   std::uint64_t passed_ = 0;          // no entry in a bucket is earlier
-  std::array<std::vector<Key>, std::size_t{kDigits} * kValues> buckets_;
-  std::array<std::uint16_t, kDigits> values_{};  // by digit: a bit for each value that has entries
-  std::uint32_t digits_ = 0;                     // a bit for each digit that has entries
-  std::vector<std::vector<Key>> spare_;          // memory of empty buckets, for reuse
+  // Few buckets have entries at a time. Only these have a list, so that a queue is quickly made and copied.
+  std::vector<std::vector<Key>> lists_;
+  std::array<std::uint8_t, std::size_t{kDigits} * kValues> lists_of_{};  // by bucket, if it has entries
+  std::array<std::uint16_t, kDigits> values_{};                          // by digit: a bit for each value that has entries
+  std::uint32_t digits_ = 0;                                             // a bit for each digit that has entries
+  std::vector<std::uint8_t> spare_;                                      // lists that no bucket has
   std::size_t size_ = 0;
   std::vector<Event> slab_;
   std::uint32_t free_ = kNone;  // first free place; the list continues in EventDetail::next_free

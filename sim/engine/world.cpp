@@ -9,6 +9,33 @@
 
 namespace sim {
 
+namespace {
+
+/// Starts nothing, and remembers that it was asked.
+class Refusal final : public Starter {
+ public:
+  NodeId spawn(NodeBox, Launch) override { return refuse(); }
+  NodeId spawn(std::string_view, std::string_view, Launch) override { return refuse(); }
+  NodeId join(std::string_view, std::span<const NodeId>, NodeBox) override { return refuse(); }
+  NodeId join(std::string_view, std::span<const NodeId>, std::string_view, std::string_view) override { return refuse(); }
+  bool asked() const { return asked_; }
+
+ private:
+  NodeId refuse() {
+    asked_ = true;
+    return {};
+  }
+  bool asked_ = false;
+};
+
+std::uint64_t digest_of(const AnyNode& node) {
+  Digest d;
+  node.hash(d);
+  return d.value();
+}
+
+}  // namespace
+
 // ---- before the start -----------------------------------------------------------------------------------------------
 
 World::World(std::uint64_t seed) : seed_(seed), stage_(seed) {}
@@ -53,7 +80,7 @@ bool World::step(Time limit) {
   return false;
 }
 
-inline bool World::handle(Event& event) {
+[[gnu::always_inline]] inline bool World::handle(Event& event) {
   switch (event.kind) {
     case EventKind::message: return on_message(event);
     case EventKind::timer: return on_timer(event);
@@ -79,7 +106,7 @@ inline bool World::handle(Event& event) {
   trace_.add(static_cast<std::uint64_t>(now().ns) ^ mix(who, 0x9E3779B97F4A7C15U), digest);
 }
 
-void World::prepare(NodeId id, NodeSlot& s) {
+[[gnu::always_inline]] inline void World::prepare(NodeId id, NodeSlot& s) {
   if (stage_.topology.draws_by_time()) stage_.topology.draw_at(now(), id, s);
   environment_.self = id;
   environment_.process = s.process;
@@ -87,13 +114,16 @@ void World::prepare(NodeId id, NodeSlot& s) {
   environment_.now = environment_.steady + s.clock.offset;
   environment_.peers = directory().systems[s.system].members;
   environment_.directory = &directory();
-  environment_.pool = &*stage_.pool;
   environment_.disk = &s.disk;
   environment_.streams = &s.streams;
+  environment_.works = false;
+  if (environment_.starter == this) [[likely]]
+    return;
+  // This world is new, or a copy.
+  environment_.pool = &*stage_.pool;
   environment_.effects = &effects_;
   environment_.rarities = &rarities_;
   environment_.starter = this;
-  environment_.works = false;
 }
 
 [[gnu::noinline]] void World::keep_effects() {
@@ -102,7 +132,7 @@ void World::prepare(NodeId id, NodeSlot& s) {
 }
 
 template <class Handler>
-void World::run(NodeId id, Handler&& handler) {
+[[gnu::always_inline]] inline void World::run(NodeId id, Handler&& handler) {
   NodeSlot& s = change(id);  // its address stays the same during the event
   prepare(id, s);
   Ctx ctx(environment_);
@@ -154,7 +184,7 @@ bool World::on_start(Event& event) {
   return true;
 }
 
-bool World::on_message(Event& event) {
+[[gnu::always_inline]] inline bool World::on_message(Event& event) {
   const NodeSlot& s = slot(event.to);
   const EventDetail::Message detail = event.detail.message;
   // Messages that arrive before start() has run are lost. If a pause delays start(), messages within the process wait behind it.
@@ -187,7 +217,42 @@ void World::refused(const Event& event) {
   }
 }
 
-bool World::on_timer(Event& event) {
+// Handles an omitted timer on a copy of its node. If only timers change, these changes are kept, and the messages count as lost.
+// So the rest of the run could happen without any omission. If more changes, the timer must fire as usual.
+bool World::fires_unseen(NodeId id, const Timer& timer) {
+  NodeSlot& s = change(id);
+  NodeBox node = s.node;
+  Disk disk = s.disk;
+  Refusal refusal;
+  const EventId cause = timer.cause;
+  prepare(id, s);
+  Streams streams = s.streams;
+  environment_.disk = &disk;
+  environment_.streams = &streams;
+  environment_.starter = &refusal;
+  Ctx ctx(environment_);
+  node->deliver(ctx, id, Payload(timer.what));
+  const auto lost = [&](const Effect& e) {
+    return (e.kind == EffectKind::send || e.kind == EffectKind::send_at_once) && !stage_.topology.together(id, e.to);
+  };
+  const auto allowed = [&](const Effect& e) {
+    return lost(e) || e.kind == EffectKind::tell || e.kind == EffectKind::set_timer || e.kind == EffectKind::cancel_timer ||
+           e.kind == EffectKind::note || e.kind == EffectKind::mark;
+  };
+  const bool unseen = !refusal.asked() && !environment_.works && disk.written() == s.disk.written() &&
+                      digest_of(*node) == digest_of(*s.node) && std::all_of(effects_.begin(), effects_.end(), allowed);
+  const std::vector<Effect> effects = std::exchange(effects_, {});
+  if (!unseen) return false;
+  s.streams = std::move(streams);
+  for (const Effect& effect : effects) {
+    if (lost(effect)) ++s.sent;  // the network decides by this number, so later messages keep theirs
+    if (effect.kind == EffectKind::set_timer) set_timer(id, s, effect.what, effect.after, cause);
+    if (effect.kind == EffectKind::cancel_timer) s.timers.cancel(effect.what);
+  }
+  return true;
+}
+
+[[gnu::noinline]] bool World::on_timer(Event& event) {
   const EventDetail::Timer entry = event.detail.timer;
   if (event.incarnation != incarnation(event.to) || !slot(event.to).timers.knows(entry.place, entry.generation)) return false;
   if (wait_in_line(event)) return false;

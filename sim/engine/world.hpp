@@ -182,6 +182,7 @@ class World final : public View, private Starter {
   bool on_start(Event& event);
   bool on_message(Event& event);
   bool on_timer(Event& event);
+  bool fires_unseen(NodeId id, const Timer& timer);
   bool on_sync(Event& event);
   bool on_cores(const Event& event);
   bool on_fault(const Event& event);
@@ -207,7 +208,6 @@ class World final : public View, private Starter {
               std::string_view settings) override {
     return births_.join(stage_, group, processes, protocol, settings);
   }
-  bool fires_unseen(NodeId id, const Timer& timer);
   void apply_effects(NodeId id, NodeSlot& s);
   void apply_rare(NodeId id, const Effect& effect);
   void set_timer(NodeId id, NodeSlot& s, const Payload& what, Duration after, EventId cause);

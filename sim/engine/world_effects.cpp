@@ -7,68 +7,6 @@
 
 namespace sim {
 
-namespace {
-
-/// Starts nothing, and remembers that it was asked.
-class Refusal final : public Starter {
- public:
-  NodeId spawn(NodeBox, Launch) override { return refuse(); }
-  NodeId spawn(std::string_view, std::string_view, Launch) override { return refuse(); }
-  NodeId join(std::string_view, std::span<const NodeId>, NodeBox) override { return refuse(); }
-  NodeId join(std::string_view, std::span<const NodeId>, std::string_view, std::string_view) override { return refuse(); }
-  bool asked() const { return asked_; }
-
- private:
-  NodeId refuse() {
-    asked_ = true;
-    return {};
-  }
-  bool asked_ = false;
-};
-
-std::uint64_t digest_of(const AnyNode& node) {
-  Digest d;
-  node.hash(d);
-  return d.value();
-}
-
-}  // namespace
-
-// Handles an omitted timer on a copy of its node. If only timers change, these changes are kept, and the messages count as lost.
-// So the rest of the run could happen without any omission. If more changes, the timer must fire as usual.
-bool World::fires_unseen(NodeId id, const Timer& timer) {
-  NodeSlot& s = change(id);
-  NodeBox node = s.node;
-  Disk disk = s.disk;
-  Refusal refusal;
-  const EventId cause = timer.cause;
-  prepare(id, s);
-  Streams streams = s.streams;
-  environment_.disk = &disk;
-  environment_.streams = &streams;
-  environment_.starter = &refusal;
-  Ctx ctx(environment_);
-  node->deliver(ctx, id, Payload(timer.what));
-  const auto lost = [&](const Effect& e) {
-    return (e.kind == EffectKind::send || e.kind == EffectKind::send_at_once) && !stage_.topology.together(id, e.to);
-  };
-  const auto allowed = [&](const Effect& e) {
-    return lost(e) || e.kind == EffectKind::tell || e.kind == EffectKind::set_timer || e.kind == EffectKind::cancel_timer ||
-           e.kind == EffectKind::note || e.kind == EffectKind::mark;
-  };
-  const bool unseen = !refusal.asked() && !environment_.works && disk.written() == s.disk.written() &&
-                      digest_of(*node) == digest_of(*s.node) && std::all_of(effects_.begin(), effects_.end(), allowed);
-  const std::vector<Effect> effects = std::exchange(effects_, {});
-  if (!unseen) return false;
-  s.streams = std::move(streams);
-  for (const Effect& effect : effects) {
-    if (lost(effect)) ++s.sent;  // the network decides by this number, so later messages keep theirs
-    if (effect.kind == EffectKind::set_timer) set_timer(id, s, effect.what, effect.after, cause);
-    if (effect.kind == EffectKind::cancel_timer) s.timers.cancel(effect.what);
-  }
-  return true;
-}
-
 void World::apply_effects(NodeId id, NodeSlot& s) {
   for (Effect& effect : effects_) {
     switch (effect.kind) {
@@ -87,7 +25,7 @@ void World::apply_effects(NodeId id, NodeSlot& s) {
   effects_.clear();
 }
 
-void World::apply_rare(NodeId id, const Effect& effect) {
+[[gnu::noinline]] void World::apply_rare(NodeId id, const Effect& effect) {
   switch (effect.kind) {
     case EffectKind::observe:
       stage_.observers.observe({now(), id, last().event, effect.what});

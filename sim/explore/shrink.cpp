@@ -5,7 +5,7 @@
 #include <limits>
 #include <utility>
 
-#include "sim/explore/misstep.hpp"
+#include "sim/explore/infection.hpp"
 #include "sim/explore/shrink_search.hpp"
 
 namespace sim {
@@ -244,7 +244,7 @@ bool resists(ShrinkSearch& search, const ShrinkOptions& options) {
 }  // namespace
 
 bool fails_without_mutants(const ShrinkCase& it, const WantedClaim& claim, Time until, std::uint64_t& work) {
-  const Scenario correct = explore::without_mutants(it.scenario);
+  const Scenario correct = explore::correct_version(it.scenario);
   Run run(correct, it.seed, {.claims = true, .history = claim.at_end(), .decisions = it.decisions, .only = claim.name});
   if (claim.kind != "always") until = Time::max();
   while (run.world().now() <= until && run.step()) {

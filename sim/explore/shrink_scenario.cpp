@@ -280,6 +280,7 @@ void calm_clients(ShrinkSearch& search, std::uint64_t until) {
     }
     while (workload().think > Duration{} && calmer(group + "think", workload().think * 2)) {
     }
+    if (workload().think > Duration{}) calmer(group + "think", {});  // a pause is an event too
     while (workload().interval > Duration{} && calmer(group + "interval", workload().interval * 2)) {
     }
   }

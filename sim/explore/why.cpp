@@ -1,6 +1,7 @@
 #include "sim/explore/why.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <memory>
 #include <utility>
@@ -67,16 +68,30 @@ Fates fates_of(const ShrinkCase& of) {
 
 namespace {
 
-constexpr std::uint64_t kParts = 40;  // number of parts of the curve
-constexpr std::uint64_t kLeast = 12;  // number of futures per moment, at first...
-constexpr std::uint64_t kMost = 192;
-constexpr std::uint64_t kFine = 64;   // ...if the risk rises there...
-constexpr std::uint64_t kSure = 256;  // ...and for events in the report
-constexpr std::size_t kGaps = 4;      // gaps that are searched at the same time
-constexpr std::size_t kCandidates = 8;
-constexpr std::size_t kTurns = 5;       // maximum number of decisive events
-constexpr std::uint64_t kOften = 60;    // percent: failures are too frequent to find the moment when they became likely
-constexpr std::uint64_t kCertain = 90;  // percent
+constexpr std::uint64_t kParts = 40;      // number of parts of the curve
+constexpr std::uint64_t kAtFirst = 64;    // number of futures that decide which failures count
+constexpr std::size_t kGaps = 4;          // gaps that are searched at the same time
+constexpr std::int64_t kLargeRise = 150;  // thousandths
+constexpr std::size_t kTurns = 5;         // maximum number of decisive events
+constexpr std::uint64_t kOften = 60;      // percent: failures are too frequent to find the moment when they became likely
+constexpr std::uint64_t kCertain = 90;    // percent
+
+/// How many futures each moment gets.
+struct Samples {
+  bool whole_curve;     // at first, all moments of the curve are tried, or only those of kFewParts...
+  std::uint64_t least;  // ...with at least and at most this number of futures, as the budget allows
+  std::uint64_t most;
+  std::uint64_t fine;      // for a moment next to which the risk rises
+  std::uint64_t sure;      // for a moment next to one of...
+  std::size_t candidates;  // ...so many events
+  std::int64_t rise;       // the smallest rise that is searched, in thousandths
+};
+constexpr Samples kFull{.whole_curve = true, .least = 12, .most = 192, .fine = 64, .sure = 256, .candidates = 8, .rise = 50};
+constexpr Samples kQuick{.whole_curve = false, .least = 32, .most = 32, .fine = 32, .sure = 128, .candidates = 3, .rise = 120};
+/// The risk often falls and rises again near the end, and futures are short there.
+constexpr std::array<std::size_t, 8> kFewParts{0, 10, 20, 30, 35, 38, 39, kParts};
+/// If futures have at most this number of events, the full precision is quick too.
+constexpr std::uint64_t kShortFuture = 200;
 
 /// The risk at the moments of one run. Every moment is tried with the same sets of random choices, numbered from 1. So a message
 /// has the same latency and loss after each moment. Two moments then differ only by the events between them.
@@ -113,13 +128,18 @@ class Risks {
     return {moment, (*times_)[moment], static_cast<std::uint64_t>(std::count(fates.begin(), fates.end(), true)), fates.size()};
   }
 
-  /// Two neighbouring moments between which the risk rises.
+  /// The last moment that was tried, up to this one.
+  std::uint64_t known_until(std::uint64_t moment) const { return std::prev(known_.upper_bound(moment))->first; }
+
+  /// Two neighbouring moments between which the risk seems to rise.
   struct Gap {
     std::uint64_t from = 0;
     std::uint64_t to = 0;
-    std::int64_t rise = 0;  // in thousandths
+    std::uint64_t futures = 0;  // that both moments have
+    std::int64_t rise = 0;      // in thousandths
+    bool significant = false;   // two and a half standard deviations
   };
-  /// The gaps with a significant rise (two and a half standard deviations), the greatest first.
+  /// All such gaps, the greatest rise first.
   std::vector<Gap> gaps() const {
     std::vector<Gap> out;
     for (auto to = known_.begin(); to != known_.end(); ++to) {
@@ -133,8 +153,12 @@ class Risks {
         better += from->second[i] && !to->second[i] ? 1 : 0;
       }
       const std::int64_t rise = worse - better;
-      if (rise <= 0 || 4 * rise * rise < 25 * (worse + better)) continue;
-      out.push_back({from->first, to->first, 1000 * rise / static_cast<std::int64_t>(both)});
+      if (rise <= 0) continue;
+      out.push_back({.from = from->first,
+                     .to = to->first,
+                     .futures = both,
+                     .rise = 1000 * rise / static_cast<std::int64_t>(both),
+                     .significant = 4 * rise * rise >= 25 * (worse + better)});
     }
     std::stable_sort(out.begin(), out.end(), [](const Gap& a, const Gap& b) { return a.rise > b.rise; });
     return out;
@@ -162,23 +186,59 @@ std::vector<std::uint64_t> parts_of(const std::vector<Time>& times) {
   return out;
 }
 
-/// Narrows the gaps down to the events at which the risk rises. False: the budget ran out, or the search was stopped.
-bool close_in(Risks& risks) {
+/// Narrows the gaps down to the events at which the risk rises. A large rise that may be chance gets more futures first. False: the
+/// budget ran out, or the search was stopped.
+bool close_in(Risks& risks, const Samples& samples) {
   while (true) {
     std::vector<std::uint64_t> next;
+    std::optional<Risks::Gap> doubtful;
     for (const Risks::Gap& gap : risks.gaps()) {
-      if (gap.to - gap.from < 2 || gap.rise < 50) continue;
+      if (!gap.significant && !doubtful && gap.rise >= kLargeRise && gap.futures < samples.sure) doubtful = gap;
+      if (!gap.significant || gap.to - gap.from < 2 || gap.rise < samples.rise) continue;
       next.insert(next.end(), {gap.from, gap.from + (gap.to - gap.from) / 2, gap.to});
       if (next.size() == 3 * kGaps) break;
     }
-    if (next.empty()) return true;
-    if (!risks.ask(next, kFine)) return false;
+    if (next.empty() && !doubtful) return true;
+    const bool asked = next.empty() ? risks.ask({doubtful->from, doubtful->to}, std::min(2 * doubtful->futures, samples.sure))
+                                    : risks.ask(next, samples.fine);
+    if (!asked) return false;
   }
+}
+
+/// Tries the moments of the curve, and then more and more where the risk rises. False: the budget ran out, or the search was
+/// stopped.
+bool measure(Risks& risks, const std::vector<std::uint64_t>& parts, std::uint64_t each, const Samples& samples) {
+  std::vector<std::uint64_t> first;
+  for (const std::size_t i : kFewParts) first.push_back(parts[i]);
+  if (samples.whole_curve) first = parts;
+  if (!risks.ask(first, std::clamp(each, samples.least, samples.most)) || !close_in(risks, samples)) return false;
+  std::vector<std::uint64_t> ends;
+  for (const Risks::Gap& gap : risks.gaps()) {
+    if (gap.significant && gap.to - gap.from == 1 && ends.size() < 2 * samples.candidates)
+      ends.insert(ends.end(), {gap.from, gap.to});
+  }
+  return risks.ask(ends, samples.sure);
+}
+
+/// The single events at which the risk rises, the greatest rise first.
+std::vector<Turn> turns_of(const Risks& risks) {
+  std::vector<Turn> out;
+  for (const Risks::Gap& gap : risks.gaps()) {
+    if (!gap.significant || gap.to - gap.from != 1 || gap.rise < 30 || out.size() == kTurns) continue;
+    out.push_back({EventId{gap.to}, risks.at(gap.from), risks.at(gap.to)});
+  }
+  // Random choices at the start of a node are not a useful answer. So a start is reported only if it caused half of the risk,
+  // or if there is no other event.
+  const auto at_birth = [](const Turn& turn) {
+    return turn.after.at == Time{} && turn.after.percent() < turn.before.percent() + 50;
+  };
+  if (!std::all_of(out.begin(), out.end(), at_birth)) std::erase_if(out, at_birth);
+  return out;
 }
 
 }  // namespace
 
-Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work) {
+Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work, Precision precision) {
   Reasons out;
   std::vector<Time> times{Time{}};  // time of each event
   {
@@ -205,31 +265,20 @@ Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work
     out.sought = sought;
     out.inevitable = false;
     Risks risks(times, sought, fates, out, work);
-    if (!risks.ask({0}, kFine)) return out;
+    const std::uint64_t spent = out.events;
+    if (!risks.ask({0}, kAtFirst)) return out;
+    const std::uint64_t length = std::max<std::uint64_t>(times.size(), (out.events - spent) / kAtFirst / 2);  // of a future
     const std::uint64_t at_first = risks.at(0).percent();
     out.inevitable = at_first >= kCertain;
     if (out.inevitable || (&sought != &questions.back() && at_first >= kOften)) continue;
     const std::vector<std::uint64_t> parts = parts_of(times);
-    const std::uint64_t each = work / 3 / (kParts * times.size() + 1);
-    bool all = risks.ask(parts, std::clamp(each, kLeast, kMost));
-    all = all && close_in(risks);
-    std::vector<std::uint64_t> ends;
-    for (const Risks::Gap& gap : risks.gaps()) {
-      if (gap.to - gap.from == 1 && ends.size() < 2 * kCandidates) ends.insert(ends.end(), {gap.from, gap.to});
+    const Samples& samples = precision == Precision::full || length <= kShortFuture ? kFull : kQuick;
+    out.complete = measure(risks, parts, work / 3 / (kParts * length), samples);
+    for (const std::uint64_t part : parts) {
+      const std::uint64_t moment = risks.known_until(part);
+      if (samples.whole_curve || out.curve.empty() || out.curve.back().event != moment) out.curve.push_back(risks.at(moment));
     }
-    all = all && risks.ask(ends, kSure);
-    for (const std::uint64_t part : parts) out.curve.push_back(risks.at(part));
-    for (const Risks::Gap& gap : risks.gaps()) {
-      if (gap.to - gap.from != 1 || gap.rise < 30 || out.turns.size() == kTurns) continue;
-      out.turns.push_back({EventId{gap.to}, risks.at(gap.from), risks.at(gap.to)});
-    }
-    // Random choices at the start of a node are not a useful answer. So a start is reported only if it caused half of the risk,
-    // or if there is no other event.
-    const auto at_birth = [](const Turn& turn) {
-      return turn.after.at == Time{} && turn.after.percent() < turn.before.percent() + 50;
-    };
-    if (!std::all_of(out.turns.begin(), out.turns.end(), at_birth)) std::erase_if(out.turns, at_birth);
-    out.complete = all;
+    out.turns = turns_of(risks);
     return out;
   }
   out.complete = true;
@@ -237,7 +286,6 @@ Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work
 }
 
 std::optional<Reasons> glance(const ShrinkCase& of, const std::function<bool()>& goes_on) {
-  constexpr std::uint64_t work = 20'000'000;
   const Fates fates = fates_of(of);
   std::uint64_t events = 0;
   const auto asked = [&](const Sought& sought, std::uint64_t end,
@@ -245,13 +293,13 @@ std::optional<Reasons> glance(const ShrinkCase& of, const std::function<bool()>&
     std::vector<Fate> out;
     for (const Future& future : futures) {
       // The budget is checked only between two questions. For a long run, one question can cost many times the budget.
-      if (events > 2 * work || !goes_on()) return std::nullopt;
+      if (events > 2 * kQuickWork || !goes_on()) return std::nullopt;
       out.push_back(fates(sought, end, {&future, 1})->front());
       events += out.back().events;
     }
     return out;
   };
-  auto out = why(of, asked, work);
+  auto out = why(of, asked, kQuickWork, Precision::quick);
   return out.ok() ? std::optional(*std::move(out)) : std::nullopt;
 }
 

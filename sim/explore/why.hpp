@@ -86,7 +86,7 @@ struct Turn {
 struct Reasons {
   ClaimReport violation;
   Sought sought;
-  std::vector<Risk> curve;  ///< risks at equal distances in time, from the start to just before the violation
+  std::vector<Risk> curve;  ///< risks from the start to just before the violation; Precision::full: at equal distances in time
   std::vector<Turn> turns;  ///< the greatest rise first; empty: all rises were too small to be significant
   bool inevitable = false;  ///< it fails with any random choices
   bool complete = false;    ///< false: the budget ran out, or the search was stopped
@@ -102,12 +102,20 @@ using Fates =
 /// The same in the current thread only.
 Fates fates_of(const ShrinkCase& of);
 
-/// Finds the reasons for a case's violation. `work` is the budget in events. The same case and budget give the same answer.
-/// Error: the case violates no claim.
-Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work);
+/// How many futures a search tries.
+enum class Precision : std::uint8_t {
+  full,   ///< the whole curve, and rises from three points on; a risk may be wrong by six points
+  quick,  ///< a quarter of the work: only where the risk rises much; a risk may be wrong by nine points
+};
 
-/// A quick version for a picture of the run, in the current thread. Its budget is some seconds, and it stops when `goes_on`
-/// returns false. Empty: the run violates no claim.
+/// The budget of a quick search, in events.
+inline constexpr std::uint64_t kQuickWork = 15'000'000;
+
+/// Finds the reasons for a case's violation. `work` is the budget in events. The same arguments give the same answer.
+/// Error: the case violates no claim.
+Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work, Precision precision = Precision::full);
+
+/// A quick search in the current thread. It stops when `goes_on` returns false. Empty: the run violates no claim.
 std::optional<Reasons> glance(
     const ShrinkCase& of, const std::function<bool()>& goes_on = [] { return true; });
 

@@ -64,15 +64,19 @@ class OptionalSearch {
     constexpr std::size_t states = 256;
     if (among.size() > 64) return true;
     std::vector<std::pair<std::uint32_t, Slots>> reached{{machine_.initial(), 0}};  // states, each by the first way there
+    const auto gives_result = [&](std::uint32_t state) { return machine_.next(state, ops_[op].cls) != kNoIndex; };
+    if (gives_result(machine_.initial())) return true;
+    ++searches_;
+    is_new(machine_.initial());
     for (std::size_t at = 0; at < reached.size(); ++at) {
-      if (reached.size() > states || machine_.next(reached[at].first, ops_[op].cls) != kNoIndex) return true;
       for (std::size_t i = 0; i < among.size(); ++i) {
         const auto [state, used] = reached[at];
         const Slots bit = Slots{1} << i;
         if (among[i] == op || (used & bit) != 0 || ops_[among[i]].call > ops_[op].ret) continue;
         const std::uint32_t next = machine_.next(state, ops_[among[i]].cls);
-        const auto same = [&](const auto& other) { return other.first == next; };
-        if (next != kNoIndex && std::none_of(reached.begin(), reached.end(), same)) reached.emplace_back(next, used | bit);
+        if (next == kNoIndex || !is_new(next)) continue;
+        if (reached.size() == states || gives_result(next)) return true;
+        reached.emplace_back(next, used | bit);
       }
     }
     return false;
@@ -83,6 +87,9 @@ class OptionalSearch {
   // By state and finished required operations: the optional ones that took effect. A smaller set is always as good as a larger
   // one.
   using Configurations = std::map<std::pair<std::uint32_t, Slots>, std::vector<Slots>>;
+
+  // Whether has_origin() comes to this state for the first time in its search.
+  bool is_new(std::uint32_t state) { return std::exchange(reached_in_.at(state), searches_) != searches_; }
 
   bool add(Configurations& to, std::uint32_t state, Slots done) const {
     std::vector<Slots>& known = to[{state, done & must_}];
@@ -120,6 +127,8 @@ class OptionalSearch {
   Problem problem_;
   std::uint64_t& left_;
   Slots must_ = 0;  // slots of required operations
+  std::uint32_t searches_ = 0;
+  WordMap reached_in_;  // by state: the last search that came to it
 };
 
 /// Finishes a core. `all` has all operations of the violated partition. `steps` limits the work.

@@ -65,15 +65,16 @@ void Run::build() {
   };
   std::vector<Error> none;  // empty: the loader has already made each node once as a test
   for (const SystemPlan& system : scenario.systems) {
+    if (system.members.empty()) continue;
+    const auto node = system.protocol->make_node(system.config, system.mutant, system.members.size(), "", none);
+    assert(node.has_value());
     for (const NodeId id : system.members) {
-      auto node = system.protocol->make_node(system.config, system.mutant, system.members.size(), "", none);
-      assert(node.has_value());
-      world_.add(std::move(*node), {.system = system.name,
-                                    .name = scenario.node_names[index(id)],
-                                    .cost = system.cost,
-                                    .role = system.protocol->role,
-                                    .host = host_of(id, system.fsync),
-                                    .limits = system.limits});
+      world_.add(*node, {.system = system.name,
+                         .name = scenario.node_names[index(id)],
+                         .cost = system.cost,
+                         .role = system.protocol->role,
+                         .host = host_of(id, system.fsync),
+                         .limits = system.limits});
     }
   }
   for (const ClientPlan& group : scenario.clients) {

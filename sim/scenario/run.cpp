@@ -69,6 +69,7 @@ void Run::watch_group(std::uint32_t group) {
   }
   if (!options_.claims || protocol == nullptr) return;
   for (const check::ClaimInfo& claim : protocol->claims) {
+    if (!options_.only.empty() && !options_.only.ends_with(claim.name)) continue;  // a search makes thousands of such runs
     const std::string name = plan == nullptr ? protocol->name + "." + claim.name : scenario_->claim_name(*plan, claim.name);
     if (!wanted(name)) continue;
     const auto number = static_cast<std::uint32_t>(watched_.size());

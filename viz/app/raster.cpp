@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 
 #include "stb_image_write.h"
 
@@ -36,6 +37,19 @@ std::int64_t bias(const Corner& a, const Corner& b) {
   return dy < 0 || (dy == 0 && dx > 0) ? 0 : -1;
 }
 
+/// Pixels of one line, from `begin` up to but not including `end`.
+struct Row {
+  std::int64_t begin = 0, end = 0;
+};
+
+/// The part of a row whose centres are on the inner side of the edge from a to b. `y` is the height of the centres.
+Row inside(const Corner& a, const Corner& b, std::int64_t y, Row row) {
+  const std::int64_t first = edge(a, b, row.begin * kOne + kOne / 2, y) + bias(a, b);
+  const std::int64_t step = (a.y - b.y) * kOne;  // from one pixel to the next
+  if (first < 0) return {step > 0 ? row.begin + (step - 1 - first) / step : row.end, row.end};
+  return {row.begin, step < 0 ? std::min(row.end, row.begin + first / -step + 1) : row.end};
+}
+
 class Painter {
  public:
   Painter(Image& image, const Coverage& atlas) : image_(image), atlas_(atlas) {}
@@ -65,23 +79,21 @@ class Painter {
     const std::int64_t only = one_texel ? coverage(a.u, a.v) : 0;
     for (std::int64_t y = box.y0; y < box.y1; ++y) {
       const std::int64_t py = y * kOne + kOne / 2;
-      std::int64_t wa = edge(b, c, box.x0 * kOne + kOne / 2, py);
-      std::int64_t wb = edge(c, a, box.x0 * kOne + kOne / 2, py);
-      std::int64_t wc = edge(a, b, box.x0 * kOne + kOne / 2, py);
-      for (std::int64_t x = box.x0; x < box.x1; ++x) {
-        if (wa + bias(b, c) >= 0 && wb + bias(c, a) >= 0 && wc + bias(a, b) >= 0) {
-          const auto mixed = [&](std::int64_t of_a, std::int64_t of_b, std::int64_t of_c) {
-            return (wa * of_a + wb * of_b + wc * of_c) / area;
-          };
-          std::array<std::int64_t, 4> colour = a.colour;
-          if (!one_colour) {
-            for (std::size_t i = 0; i < 4; ++i) colour[i] = mixed(a.colour[i], b.colour[i], c.colour[i]);
-          }
-          blend(x, y, colour, one_texel ? only : coverage(mixed(a.u, b.u, c.u), mixed(a.v, b.v, c.v)));
-        }
-        wa -= (c.y - b.y) * kOne;
-        wb -= (a.y - c.y) * kOne;
-        wc -= (b.y - a.y) * kOne;
+      const Row row = inside(a, b, py, inside(b, c, py, inside(c, a, py, {box.x0, box.x1})));
+      if (one_colour && one_texel) {
+        blend(row, y, a.colour, only);
+        continue;
+      }
+      for (std::int64_t x = row.begin; x < row.end; ++x) {
+        const std::int64_t px = x * kOne + kOne / 2;
+        const std::int64_t wa = edge(b, c, px, py);
+        const std::int64_t wb = edge(c, a, px, py);
+        const auto mixed = [&](std::int64_t of_a, std::int64_t of_b, std::int64_t of_c) {
+          return of_a == of_b && of_b == of_c ? of_a : (wa * of_a + wb * of_b + (area - wa - wb) * of_c) / area;
+        };
+        std::array<std::int64_t, 4> colour{};
+        for (std::size_t i = 0; i < 4; ++i) colour[i] = mixed(a.colour[i], b.colour[i], c.colour[i]);
+        blend({x, x + 1}, y, colour, one_texel ? only : coverage(mixed(a.u, b.u, c.u), mixed(a.v, b.v, c.v)));
       }
     }
   }
@@ -106,12 +118,19 @@ class Painter {
     return (above * (kOne - down) + below * down + kOne * kOne / 2) / (kOne * kOne);
   }
 
-  void blend(std::int64_t x, std::int64_t y, const std::array<std::int64_t, 4>& colour, std::int64_t covered) {
-    const std::int64_t alpha = (colour[3] * covered + 127) / 255;
+  void blend(Row row, std::int64_t y, const std::array<std::int64_t, 4>& colour, std::int64_t covered) {
+    const auto alpha = static_cast<std::uint32_t>((colour[3] * covered + 127) / 255);
     if (alpha == 0) return;
-    std::uint8_t* pixel = &image_.rgba[static_cast<std::size_t>(y * image_.width + x) * 4];
-    for (std::size_t i = 0; i < 3; ++i)
-      pixel[i] = static_cast<std::uint8_t>((colour[i] * alpha + pixel[i] * (255 - alpha) + 127) / 255);
+    const auto share = [&](std::size_t i) { return static_cast<std::uint32_t>(colour[i]) * alpha + 127; };
+    const std::array<std::uint32_t, 3> ours{share(0), share(1), share(2)};
+    std::uint8_t* line = &image_.rgba[static_cast<std::size_t>(y * image_.width) * 4];
+    for (std::int64_t x = row.begin; x < row.end; ++x) {
+      std::uint8_t* pixel = line + x * 4;
+      const auto over = [&](std::size_t i) { return static_cast<std::uint8_t>((ours[i] + pixel[i] * (255 - alpha)) / 255); };
+      pixel[0] = over(0);
+      pixel[1] = over(1);
+      pixel[2] = over(2);
+    }
   }
 
   Image& image_;
@@ -125,8 +144,9 @@ std::int64_t pixel(float v, int most) { return std::clamp<std::int64_t>(static_c
 Image rasterise(const ImDrawData& data, const Coverage& atlas, ImU32 background) {
   Image out{static_cast<int>(data.DisplaySize.x), static_cast<int>(data.DisplaySize.y), {}};
   out.rgba.resize(static_cast<std::size_t>(out.width) * static_cast<std::size_t>(out.height) * 4);
-  for (std::size_t i = 0; i < out.rgba.size(); ++i)
-    out.rgba[i] = static_cast<std::uint8_t>(i % 4 == 3 ? 255U : (background >> (8 * (i % 4))) & 255U);
+  const auto part = [&](unsigned i) { return static_cast<std::uint8_t>(background >> (8 * i)); };
+  const std::array<std::uint8_t, 4> empty{part(0), part(1), part(2), 255};
+  for (std::size_t i = 0; i < out.rgba.size(); i += 4) std::memcpy(&out.rgba[i], empty.data(), 4);
   Painter painter(out, atlas);
   for (int n = 0; n < data.CmdListsCount; ++n) {
     const ImDrawList& list = *data.CmdLists[n];
@@ -151,11 +171,8 @@ std::string encode_png(const Image& image) {
     static_cast<std::string*>(context)->append(static_cast<const char*>(data), static_cast<std::size_t>(size));
   };
   // There is no transparency, so three bytes per pixel are enough.
-  std::vector<std::uint8_t> rgb;
-  rgb.reserve(image.rgba.size() / 4 * 3);
-  for (std::size_t i = 0; i < image.rgba.size(); ++i) {
-    if (i % 4 != 3) rgb.push_back(image.rgba[i]);
-  }
+  std::vector<std::uint8_t> rgb(image.rgba.size() / 4 * 3);
+  for (std::size_t i = 0; i < image.rgba.size() / 4; ++i) std::memcpy(&rgb[i * 3], &image.rgba[i * 4], 3);
   stbi_write_png_to_func(append, &out, image.width, image.height, 3, rgb.data(), image.width * 3);
   return out;
 }

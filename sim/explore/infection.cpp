@@ -1,7 +1,9 @@
-#include "sim/explore/misstep.hpp"
+#include "sim/explore/infection.hpp"
 
 #include <algorithm>
 #include <utility>
+
+#include "sim/explore/document.hpp"
 
 namespace sim::explore {
 
@@ -16,17 +18,39 @@ class Nobody final : public Sink {
 /// Notes and marks only describe what happens.
 bool counts(const Effect& effect) { return effect.kind != EffectKind::note && effect.kind != EffectKind::mark; }
 
-std::vector<Deed> deeds_of(const World& world) {
-  std::vector<Deed> out;
+std::vector<ShownEffect> effects_of(const World& world) {
+  std::vector<ShownEffect> out;
   for (const Effect& effect : world.effects()) {
     if (!counts(effect)) continue;
     out.push_back({.kind = effect.kind,
                    .to = world.directory().node_names[index(effect.to)],
                    .after = effect.after,
                    .type = effect.what ? std::string(effect.what.name()) : "",
-                   .value = sim::without_mutants(payload_value(world, effect.what))});
+                   .value = without_mutants(payload_value(world, effect.what))});
   }
   return out;
+}
+
+/// A map is described as a list of pairs. This puts the key where a path has the number of its pair: "/state/open/0/1/sent" becomes
+/// "/state/open/c1/sent". Keys that have parts keep their number.
+std::string with_keys(std::string_view path, const Value& root) {
+  std::string out;
+  for (const Value* here = &root; here != nullptr && !path.empty();) {
+    std::string step(path.substr(1, path.find('/', 1) - 1));
+    path.remove_prefix(step.size() + 1);
+    const Value::List* list = here->list();
+    here = at(*here, step);
+    const bool into_pair = path == "/1" || path.starts_with("/1/");
+    if (list != nullptr && here != nullptr && here->list() != nullptr && here->list()->size() == 2 && into_pair) {
+      const Value& key = here->list()->front();
+      if (key.text() != nullptr) step = *key.text();
+      if (key.integer() != nullptr) step = std::to_string(*key.integer());
+      here = &here->list()->back();
+      path.remove_prefix(2);
+    }
+    out += "/" + step;
+  }
+  return out + std::string(path);
 }
 
 /// A run with its mutants and the same run without them. Neither ends at a violation.
@@ -42,8 +66,8 @@ class Twins {
 
   /// What the next event does.
   enum class Next : std::uint8_t {
-    same_deeds,
-    other_deeds,
+    same_effects,
+    other_effects,
     other_event,  ///< or only one run has an event
   };
   Next step() {
@@ -58,7 +82,7 @@ class Twins {
       return x.kind == y.kind && x.to == y.to && x.after == y.after && x.what == y.what;
     };
     const bool equal = std::equal(a.effects().begin(), a.effects().end(), b.effects().begin(), b.effects().end(), same);
-    return equal || deeds_of(a) == deeds_of(b) ? Next::same_deeds : Next::other_deeds;
+    return equal || effects_of(a) == effects_of(b) ? Next::same_effects : Next::other_effects;
   }
   /// Both runs must have the same events until then.
   void advance(std::uint64_t event) {
@@ -77,13 +101,13 @@ class Twins {
     return out;
   }
 
-  Misstep look_at_next() {
-    Misstep out{.event = sim::look_at_next(wrong_, {}).event, .done = deeds_of(wrong_.world()), .left_undone = {}, .state = {}};
+  Infection look_at_next() {
+    Infection out{.event = sim::look_at_next(wrong_, {}).event, .done = effects_of(wrong_.world()), .left_undone = {}, .state = {}};
     sim::look_at_next(right_, {});
-    for (Deed& deed : deeds_of(right_.world())) {
-      const auto both = std::find(out.done.begin(), out.done.end(), deed);
+    for (ShownEffect& effect : effects_of(right_.world())) {
+      const auto both = std::find(out.done.begin(), out.done.end(), effect);
       if (both == out.done.end()) {
-        out.left_undone.push_back(std::move(deed));
+        out.left_undone.push_back(std::move(effect));
       } else {
         out.done.erase(both);
       }
@@ -94,7 +118,7 @@ class Twins {
 
   /// An event that only one run has.
   struct Lone {
-    Misstep misstep;
+    Infection infection;
     std::optional<Omission> omission;  ///< for a timer: the decision that would leave it out
   };
   /// The earlier one of the next events, if they are not the same. Empty if neither run has one.
@@ -105,20 +129,20 @@ class Twins {
     if (std::min(wrong, right) == Time::max()) return std::nullopt;
     Run& run = wrong <= right ? wrong_ : right_;
     Lone out;
-    out.misstep.in = wrong <= right ? Runs::with_mutant : Runs::without_mutant;
-    out.misstep.event = sim::look_at_next(run, {}).event;
+    out.infection.in = wrong <= right ? Runs::with_mutant : Runs::without_mutant;
+    out.infection.event = sim::look_at_next(run, {}).event;
     const Step& step = run.world().last();
     if (step.kind == EventKind::timer) out.omission = {Omission::Kind::timer, step.node, run.world().timers_fired(step.node) - 1};
     return out;
   }
 
   /// The first event of a node that the mutant has made in another way. Both runs must be new, and alike for `events` events.
-  std::optional<Misstep> first_of_misshapen(std::uint64_t events) {
+  std::optional<Infection> first_of_misshapen(std::uint64_t events) {
     while (this->events() < events) {
       Value event = sim::look_at_next(wrong_, {}).event;
       const Step& step = wrong_.world().last();
       if (step.kind == EventKind::fault || index(step.node) >= given_.size() || given_[index(step.node)].empty()) continue;
-      return Misstep{.event = std::move(event), .done = {}, .left_undone = {}, .state = given_[index(step.node)]};
+      return Infection{.event = std::move(event), .done = {}, .left_undone = {}, .state = given_[index(step.node)]};
     }
     return std::nullopt;
   }
@@ -128,7 +152,11 @@ class Twins {
 
   std::vector<Difference> state_differences(NodeId node) const {
     if (wrong_.world().node_digest(node) == right_.world().node_digest(node)) return {};
-    return differences(sim::without_mutants(node_state(wrong_, node)), sim::without_mutants(node_state(right_, node)));
+    const Value wrong = without_mutants(node_state(wrong_, node));
+    const Value right = without_mutants(node_state(right_, node));
+    std::vector<Difference> out = differences(wrong, right);
+    for (Difference& d : out) d.path = with_keys(d.path, d.left ? wrong : right);
+    return out;
   }
 
   Run wrong_;
@@ -138,11 +166,11 @@ class Twins {
 
 /// A timer that `shrink` has left out still fires if its handler changes the node (see Omission). If it does so in only one of the
 /// runs, the mutant acts in this handler. So both runs are repeated with the timer.
-std::optional<Misstep> misstep_in(const Twins::Lone& lone, const ShrinkCase& of) {
+std::optional<Infection> infection_in(const Twins::Lone& lone, const ShrinkCase& of) {
   ShrinkCase with_timer = of;
-  if (!lone.omission || std::erase(with_timer.decisions.omissions, *lone.omission) == 0) return lone.misstep;
-  std::optional<Misstep> out = misstep(with_timer);
-  if (out) out->omitted = lone.misstep.in == Runs::without_mutant;
+  if (!lone.omission || std::erase(with_timer.decisions.omissions, *lone.omission) == 0) return lone.infection;
+  std::optional<Infection> out = first_infection(with_timer);
+  if (out) out->omitted = lone.infection.in == Runs::without_mutant;
   return out;
 }
 
@@ -153,7 +181,7 @@ bool has_mutants(const Scenario& scenario) {
          std::any_of(scenario.versions.begin(), scenario.versions.end(), [](const VersionPlan& v) { return v.mutant.has_value(); });
 }
 
-Scenario without_mutants(Scenario scenario) {
+Scenario correct_version(Scenario scenario) {
   for (SystemPlan& system : scenario.systems) system.mutant.clear();
   for (VersionPlan& version : scenario.versions) version.mutant.reset();
   return scenario;
@@ -161,25 +189,25 @@ Scenario without_mutants(Scenario scenario) {
 
 // To compare all states takes much longer than an event. So it finds the first event that others can see, and then bisects the
 // events before it.
-std::optional<Misstep> misstep(const ShrinkCase& of) {
+std::optional<Infection> first_infection(const ShrinkCase& of) {
   if (!has_mutants(of.scenario) || of.scenario.hides_mutant()) return std::nullopt;
   Run judged(of.scenario, of.seed, {.decisions = of.decisions});
   judged.finish();
-  const Scenario correct = without_mutants(of.scenario);
+  const Scenario correct = correct_version(of.scenario);
   Twins equal(of, correct);
 
   Twins ahead = equal;
-  Twins::Next next = Twins::Next::same_deeds;
-  std::uint64_t alike = 0;  // number of events with the same deeds
-  while (alike < judged.world().counters().events && (next = ahead.step()) == Twins::Next::same_deeds) ++alike;
+  Twins::Next next = Twins::Next::same_effects;
+  std::uint64_t alike = 0;  // number of events with the same effects
+  while (alike < judged.world().counters().events && (next = ahead.step()) == Twins::Next::same_effects) ++alike;
 
   ahead = equal;
   ahead.advance(alike);
   if (ahead.strayed().empty()) {
-    if (next == Twins::Next::other_deeds) return ahead.look_at_next();
-    if (next == Twins::Next::same_deeds) return equal.first_of_misshapen(alike);
+    if (next == Twins::Next::other_effects) return ahead.look_at_next();
+    if (next == Twins::Next::same_effects) return equal.first_of_misshapen(alike);
     const std::optional<Twins::Lone> lone = ahead.lone_event();
-    return lone ? misstep_in(*lone, of) : std::nullopt;
+    return lone ? infection_in(*lone, of) : std::nullopt;
   }
   for (std::uint64_t differs = alike; differs - equal.events() > 1;) {
     Twins middle = equal;

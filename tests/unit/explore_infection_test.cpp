@@ -3,11 +3,11 @@
 #include <optional>
 #include <string>
 
-#include "sim/explore/misstep.hpp"
+#include "sim/explore/infection.hpp"
 #include "sim/scenario/json.hpp"
 #include "tests/unit/catch.hpp"
 
-namespace misstep_test {
+namespace infection_test {
 
 using namespace sim;  // NOLINT(google-build-using-namespace)
 
@@ -46,7 +46,7 @@ struct Adder {
   }
 };
 
-std::optional<explore::Misstep> misstep_of(const std::string& mutant) {
+std::optional<explore::Infection> infection_of(const std::string& mutant) {
   static const Registry registry = [] {
     check::Spec<Adder> spec("adder", "Adds");
     spec.config<Settings, Bug>({{"unused", "nothing"}});
@@ -59,15 +59,15 @@ std::optional<explore::Misstep> misstep_of(const std::string& mutant) {
       R"({"name":"a","duration":"50ms","systems":[{"protocol":"adder","nodes":1,"mutant":")" + mutant + "\"}]}";
   const Loaded loaded = load_scenario(*parse_json(text), registry);
   REQUIRE(loaded.scenario);
-  return explore::misstep({*loaded.scenario, 1, {}});
+  return explore::first_infection({*loaded.scenario, 1, {}});
 }
 
-std::int64_t event_of(const std::optional<explore::Misstep>& found) { return found ? *found->event.find("event")->integer() : 0; }
+std::int64_t event_of(const std::optional<explore::Infection>& found) { return found ? *found->event.find("event")->integer() : 0; }
 
 TEST_CASE("a mutant acts where the state goes wrong, and not where a message shows it", "[why]") {
   for (const std::string mutant : {"miscounts", "wavers"}) {
     INFO(mutant);
-    const auto found = misstep_of(mutant);
+    const auto found = infection_of(mutant);
     REQUIRE(event_of(found) == 13);
     CHECK(found->state == std::vector<Difference>{{"/state/sum", Value(std::int64_t{1}), Value(std::int64_t{0})}});
     CHECK(found->done.empty());
@@ -76,29 +76,29 @@ TEST_CASE("a mutant acts where the state goes wrong, and not where a message sho
 }
 
 TEST_CASE("a mutant acts by a message that it does not send, or by the length of a timer", "[why]") {
-  const auto silent = misstep_of("silent");
+  const auto silent = infection_of("silent");
   REQUIRE(event_of(silent) == 31);
   CHECK(silent->done.empty());
   REQUIRE(silent->left_undone.size() == 1);
   CHECK(silent->left_undone[0].type == "Sum");
   CHECK(silent->state.empty());
 
-  const auto hasty = misstep_of("hasty");
+  const auto hasty = infection_of("hasty");
   REQUIRE(event_of(hasty) == 21);
   CHECK(hasty->done.at(0).after == 1_us);
   CHECK(hasty->left_undone.at(0).after == 1_ms);
 }
 
 TEST_CASE("a mutant that only makes the node in another way acts at its start", "[why]") {
-  const auto found = misstep_of("misshapen");
+  const auto found = infection_of("misshapen");
   REQUIRE(event_of(found) == 1);
   CHECK(found->state.at(0).path == "/state/shape");
 }
 
-TEST_CASE("no misstep is told without a mutant, of one that does nothing, or of a hidden one", "[why]") {
-  CHECK_FALSE(misstep_of(""));
-  CHECK_FALSE(misstep_of("harmless"));
-  CHECK_FALSE(misstep_of(hidden_mutant("miscounts")));
+TEST_CASE("no infection is told without a mutant, of one that does nothing, or of a hidden one", "[why]") {
+  CHECK_FALSE(infection_of(""));
+  CHECK_FALSE(infection_of("harmless"));
+  CHECK_FALSE(infection_of(hidden_mutant("miscounts")));
 }
 
-}  // namespace misstep_test
+}  // namespace infection_test
