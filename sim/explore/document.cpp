@@ -40,10 +40,23 @@ Value with(Value document, const std::string& path, const Value& value) {
   return wrong ? Value() : document;
 }
 
-Value without(const Value& document, std::string_view member) {
-  Value::Map out = *document.map();
-  std::erase_if(out, [&](const auto& entry) { return entry.first == member; });
-  return Value(std::move(out));
+Value without(Value document, std::string_view path) {
+  const Value* gone = at(document, path);
+  if (gone == nullptr) return document;
+  const std::size_t dot = path.rfind('.');
+  const std::string above(dot == std::string_view::npos ? "" : path.substr(0, dot));
+  const Value& holder = *at(document, above);
+  Value rest;
+  if (holder.list() != nullptr) {
+    Value::List list = *holder.list();
+    list.erase(list.begin() + (gone - holder.list()->data()));
+    rest = std::move(list);
+  } else {
+    Value::Map map = *holder.map();
+    std::erase_if(map, [&](const auto& member) { return member.first == path.substr(dot + 1); });
+    rest = std::move(map);
+  }
+  return above.empty() ? rest : with(std::move(document), above, rest);
 }
 
 Value with_setting(Value document, const std::string& path, const Value& value) {

@@ -12,12 +12,6 @@
 
 namespace sim {
 
-/// Periods of systems never become longer than this.
-constexpr Duration kLongestPeriod = 10_s;
-
-/// No count among the settings of systems becomes greater than this.
-constexpr std::int64_t kMostOfAnything = 10'000;
-
 /// nullptr: there is nothing at this path.
 const Value* at(const Value& document, std::string_view path);
 /// The duration that a text stands for. Empty for any other value.
@@ -26,8 +20,8 @@ std::optional<Duration> time_of(const Value* value);
 std::size_t length_at(const Value& document, std::string_view path);
 /// The document with one member changed or added. If this is impossible, nil, which never loads as a scenario.
 Value with(Value document, const std::string& path, const Value& value);
-/// The document without one of its members.
-Value without(const Value& document, std::string_view member);
+/// The document without the member or element at this path. If there is none, it stays as it is.
+Value without(Value document, std::string_view path);
 /// The document with another setting. Its group may be missing, if all settings have their defaults.
 Value with_setting(Value document, const std::string& path, const Value& value);
 /// The document with a run of this length, and with a quiet time at its end.

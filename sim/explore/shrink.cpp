@@ -1,10 +1,10 @@
 #include "sim/explore/shrink.hpp"
 
 #include <algorithm>
-#include <initializer_list>
 #include <limits>
 #include <utility>
 
+#include "sim/explore/document.hpp"
 #include "sim/explore/infection.hpp"
 #include "sim/explore/shrink_search.hpp"
 
@@ -36,89 +36,20 @@ void shrink_run(ShrinkSearch& search, std::uint64_t until) {
   }
 }
 
-/// A person can read a run with this number of events. A shorter one is hardly worth the work.
-constexpr std::uint64_t kShort = 100;
-
-/// With so few events, two variants of the scenario are enough.
-constexpr std::uint64_t kTiny = 60;
-
-/// A longer run may also get other settings: longer periods and smaller counts. They make it differ more from the original.
-constexpr std::uint64_t kReadable = 150;
-
-/// A run with more events than this needs much work to shrink, so the search for a good start must come first.
-constexpr std::uint64_t kLong = 400;
-
 /// Number of other seeds to start from, for each simple scenario. It is not known in advance which one shrinks most.
 constexpr std::size_t kOthers = 100;
-constexpr std::size_t kScenarios = 3;
 
-/// A case that is this many times as long as the shortest one is not worth rough work.
-constexpr std::uint64_t kTimesLonger = 8;
+/// In the first round, a change of the scenario is tried with at most so many seeds.
+constexpr std::uint64_t kFirstSeeds = 8;
 
-/// A change of the scenario is never tried with more than this many times ShrinkOptions::effort.
-constexpr std::uint64_t kMostEffort = 16;
-
-/// The budget is used up to these points, in thousandths, by one stage after the other.
-constexpr std::uint64_t kForEnd = 200;
-constexpr std::uint64_t kForVariants = 350;
-constexpr std::uint64_t kForScenario = 450;
-constexpr std::uint64_t kForSeeds = 500;
-constexpr std::uint64_t kForRoughWork = 620;
-constexpr std::uint64_t kForEvents = 700;
-constexpr std::uint64_t kForRandomChanges = 800;
-constexpr std::uint64_t kForOtherScenarios = 850;
+/// The budget is used up to these points, in thousandths.
+constexpr std::uint64_t kForRounds = 850;
+constexpr std::uint64_t kForPolish = 980;
 constexpr std::uint64_t kAll = 1000;
 /// For a stage that must finish, even if that takes a little more than the budget.
 constexpr std::uint64_t kNoEnd = std::numeric_limits<std::uint64_t>::max();
 
 bool shorter(const FailingCase& a, const FailingCase& b) { return a.size.events < b.size.events; }
-bool same_size(const RunSize& a, const RunSize& b) {
-  return a.events == b.events && a.delivered == b.delivered && a.timers == b.timers && a.virtual_time == b.virtual_time;
-}
-
-/// Simpler scenarios for the current case, and then other seeds that fail in them. In both parts, the shortest run is first. An
-/// early change decides which later changes can work. So it makes several variants, each from the beginning, with more and more
-/// work for each change. At last it tries the best ones again with all the work.
-std::vector<FailingCase> simple_cases(ShrinkSearch& search, const ShrinkOptions& options) {
-  const FailingCase original = search.failing();
-  std::vector<FailingCase> out;
-  const auto shortest = [&] {
-    return out.empty() ? original.size.events : std::min_element(out.begin(), out.end(), shorter)->size.events;
-  };
-  const auto is_long = [&] { return !out.empty() && shortest() > kLong; };
-  const auto is_readable = [&] { return out.empty() || shortest() <= kReadable; };
-  for (const std::uint64_t part : std::initializer_list<std::uint64_t>{64, 32, 16, 8}) {
-    // For a long run, more work on the best case is better than another beginning.
-    if (part == 8 && is_long()) break;
-    if (part <= 16 && shortest() <= kTiny) break;
-    search.restart(original);
-    search.set_effort(options.effort / part);
-    shrink_scenario(search, kForVariants, {.times_first = is_long() && part == 32, .periods = !is_readable()});
-    out.push_back(search.failing());
-  }
-  if (shortest() > kTiny) {
-    search.restart(*std::min_element(out.begin(), out.end(), shorter));
-    search.set_effort(options.effort / 2);
-    shrink_scenario(search, kForScenario, {.times_first = true, .periods = !is_readable()});
-    out.push_back(search.failing());
-  }
-  search.begin_stage("seeds");
-  std::stable_sort(out.begin(), out.end(), shorter);
-  const std::size_t variants = out.size();
-  for (std::size_t i = 0, simple = std::min(variants, kScenarios); i < simple; ++i) {
-    search.restart(out[i]);
-    const std::vector<FailingCase> others = search.others(kOthers, kForSeeds);
-    out.insert(out.end(), others.begin(), others.end());
-  }
-  std::stable_sort(out.begin() + static_cast<std::ptrdiff_t>(variants), out.end(), shorter);
-  // If there are few random choices, many seeds give the same run.
-  std::vector<FailingCase> different;
-  for (FailingCase& it : out) {
-    const auto same_run = [&](const FailingCase& other) { return same_size(other.size, it.size); };
-    if (std::none_of(different.begin(), different.end(), same_run)) different.push_back(std::move(it));
-  }
-  return different;
-}
 
 /// Leaves out the cheap parts of each case.
 void shrink_roughly(ShrinkSearch& search, std::vector<FailingCase>& cases, std::uint64_t until) {
@@ -130,75 +61,67 @@ void shrink_roughly(ShrinkSearch& search, std::vector<FailingCase>& cases, std::
   }
 }
 
-/// The shortest run, and the case from which it was made by leaving out events.
-struct Shortest {
-  FailingCase start;
-  FailingCase run;
-};
-
-/// Leaves out single events of these cases. If the shortest run is still long, it ends when `until` thousandths of the budget are
-/// used, because other stages can do more for it.
-Shortest shrink_each(ShrinkSearch& search, std::vector<FailingCase> starts, std::uint64_t until) {
-  if (starts.size() > 1 && starts.front().size.events > kLong) {
-    const std::uint64_t most = std::min_element(starts.begin(), starts.end(), shorter)->size.events * kTimesLonger;
-    std::erase_if(starts, [&](const FailingCase& it) { return it.size.events > most; });
-    shrink_roughly(search, starts, kForRoughWork);
-  }
+/// Leaves out single events of these cases, and returns the shortest run. The first case is always finished; the others only until
+/// `until` thousandths of the budget are used.
+FailingCase shrink_each(ShrinkSearch& search, std::vector<FailingCase> starts, std::uint64_t until) {
+  if (starts.size() > 1 && starts.front().size.events > kLong) shrink_roughly(search, starts, (search.spent() + until) / 2);
   std::stable_sort(starts.begin(), starts.end(), shorter);
-  Shortest out{.start = starts.front(), .run = starts.front()};
+  FailingCase out = starts.front();
   for (std::size_t i = 0; i < starts.size(); ++i) {
-    const std::uint64_t times = out.run.size.events > kShort ? 8 : 4;
-    const bool hopeless = starts[i].size.events / times > out.run.size.events;
-    const std::uint64_t end = i > 0 && out.run.size.events > kReadable && !search.fair() ? until : kNoEnd;
-    if (i > 0 && (hopeless || search.spent() >= end || search.stopped())) continue;
-    search.restart(starts[i]);
+    const std::uint64_t end = i == 0 ? kNoEnd : until;
+    if (search.spent() >= end || search.stopped()) break;
+    search.restart(std::move(starts[i]));
     shrink_run(search, end);
-    if (i > 0 && search.size().events >= out.run.size.events) continue;
+    if (i > 0 && search.size().events >= out.size.events) continue;
     if (search.spent() >= end) shrink_run(search, kNoEnd);  // the new best run was cut off, so it is not 1-minimal yet
-    out = {.start = std::move(starts[i]), .run = search.failing()};
+    out = search.failing();
   }
   return out;
 }
 
-/// Spends more of the budget on the scenario of a run that is still long, with more and more work for each change.
-void simplify_again(ShrinkSearch& search, const ShrinkOptions& options, Shortest& found) {
-  for (std::uint64_t times = 1; times <= kMostEffort; times *= 2) {
-    if (found.run.size.events <= kReadable || search.spent() >= kForOtherScenarios || search.stopped()) return;
-    search.restart(found.start);
-    search.set_effort(options.effort * times);
-    const auto left = [&] { return kForOtherScenarios - std::min(kForOtherScenarios, search.spent()); };
-    shrink_scenario(search, search.spent() + left() / 2, {.times_first = true, .periods = true});
+/// Another lease or timeout can make a correct system unsafe. So settings change only if a run without the bug can show that.
+Freedom greatest_freedom(const ShrinkSearch& search) {
+  if (search.fair()) return Freedom::parts;
+  return search.claim().by_mutant || search.claim().of_liveness() ? Freedom::settings : Freedom::times;
+}
+
+/// Each round simplifies the scenario, and then leaves out events of several of its seeds. It has twice the seeds of the round
+/// before. An early change decides which later ones can work. So every other round begins with the original again.
+FailingCase shrink_in_rounds(ShrinkSearch& search, Freedom greatest, std::uint64_t most_seeds) {
+  const FailingCase original = search.failing();
+  FailingCase simplest = original;
+  FailingCase out = original;
+  Descending how{.freedom = search.claim().of_liveness() ? greatest : std::min(greatest, Freedom::times),
+                 .most_seeds = std::min(kFirstSeeds, most_seeds)};
+  for (std::uint64_t round = 0, in_vain = 0; search.spent() < kForRounds && !search.stopped(); ++round) {
+    const std::uint64_t begun = search.spent();
+    const bool anew = round % 2 == 0;
+    search.restart(anew ? original : simplest);
+    how.least_seeds = anew ? 1 : std::max<std::uint64_t>(1, how.most_seeds / 8);
+    how.until = begun + (kForRounds - begun + 1) * 2 / 3;
+    shrink_scenario(search, how);
+    if (search.size().events > kReadable && how.freedom < greatest) {
+      how.freedom = greatest;
+      shrink_scenario(search, how);
+    }
     std::vector<FailingCase> starts{search.failing()};
-    search.begin_stage("seeds");
-    const std::vector<FailingCase> others = search.others(kOthers, search.spent() + left() / 4);
-    starts.insert(starts.end(), others.begin(), others.end());
-    Shortest again = shrink_each(search, std::move(starts), kForOtherScenarios);
-    if (again.run.size.events < found.run.size.events) found = std::move(again);
+    const bool promising = search.size().events <= simplest.size.events + simplest.size.events / 2;
+    if (search.size().events <= simplest.size.events) simplest = search.failing();
+    if (promising) {
+      const std::uint64_t until = std::min(kForRounds, 2 * search.spent() - begun + 2);
+      search.begin_stage("seeds");
+      for (FailingCase& it : search.others(16 * how.most_seeds, (search.spent() + until) / 2)) starts.push_back(std::move(it));
+      FailingCase found = shrink_each(search, std::move(starts), until);
+      in_vain = found.size.events < out.size.events ? 0 : in_vain + 1;
+      if (found.size.events < out.size.events || round == 0) out = std::move(found);
+    } else {
+      ++in_vain;
+    }
+    const std::uint64_t patience = out.size.events <= kReadable ? 2 : kNoEnd;
+    if (in_vain >= patience || how.most_seeds >= most_seeds) break;
+    how.most_seeds = std::min(2 * how.most_seeds, most_seeds);
   }
-}
-
-/// Scenarios that are made from this one by random changes, and then other seeds of the best one.
-std::vector<FailingCase> varied_cases(ShrinkSearch& search, const ShrinkOptions& options, const FailingCase& start,
-                                      std::uint64_t until) {
-  const auto part = [&](std::uint64_t of) { return search.spent() + (until - std::min(until, search.spent())) / of; };
-  std::vector<FailingCase> out = vary(search, start, part(2), 2 * options.effort);
-  search.restart(out.front());
-  search.begin_stage("seeds");
-  const std::vector<FailingCase> others = search.others(kOthers, part(4));
-  out.insert(out.end(), others.begin(), others.end());
   return out;
-}
-
-/// Makes random changes of the scenario of a run that is still long, as long as they help.
-void vary_again(ShrinkSearch& search, const ShrinkOptions& options, Shortest& found) {
-  const Value original = found.start.it.scenario.source;
-  while (found.run.size.events > kReadable && search.spent() < kForRandomChanges && !search.stopped()) {
-    Shortest again = shrink_each(search, varied_cases(search, options, found.start, kForRandomChanges), kForRandomChanges);
-    if (again.run.size.events >= found.run.size.events) return;
-    search.restart(std::move(again.run));
-    take_back(search, original);
-    found = {.start = std::move(again.start), .run = search.failing()};
-  }
 }
 
 // See WantedClaim::of_liveness.
@@ -229,16 +152,6 @@ Duration usual_bound(const ShrinkCase& failing, WantedClaim claim, std::uint64_t
   usual.within.erase(claim.name);
   claim.bound = time_to_come_true(usual, claim);
   return claim.bound > bound && fails_for_good(failing, claim, work) ? claim.bound : bound;
-}
-
-/// Whether a first attempt hardly simplifies the scenario. It leaves the case as it was.
-bool resists(ShrinkSearch& search, const ShrinkOptions& options) {
-  const FailingCase before = search.failing();
-  search.set_effort(options.effort / 64);
-  shrink_scenario(search, kForVariants, {});
-  const bool hardly = search.size().events > before.size.events / 2;
-  search.restart(before);
-  return hardly;
 }
 
 }  // namespace
@@ -300,14 +213,44 @@ bool ShrinkSearch::attempt(Decisions decisions, std::uint64_t most) {
   return attempt(ShrinkCase{best().scenario, best().seed, std::move(decisions)}, most);
 }
 
-bool ShrinkSearch::attempt(const Value& document, std::uint64_t most) {
-  if (stopped_) return false;
-  const Loaded loaded = load_scenario(document, *registry_);
+std::optional<FailingCase> ShrinkSearch::if_failing(const ShrinkCase& candidate, std::uint64_t most) {
+  if (!claim_.at_end()) {
+    const auto size = size_if_failing(candidate, claim_, most, work_);
+    return size ? std::optional(FailingCase{candidate, *size}) : std::nullopt;
+  }
+  Run run(candidate.scenario, candidate.seed, {.only = claim_.name});
+  while (run.world().counters().events <= most && run.step()) {
+  }
+  work_ += kBuilding + run.world().counters().events;
+  if (!run.violated() && !run.history_broken()) return std::nullopt;
+  const bool cut = run.world().counters().events > most;
+  Loaded ended = load_scenario(lasting(candidate.scenario.source, run.world().now() - Time{} - (cut ? 1_ns : 0_ns)), *registry_);
+  if (!ended.scenario) return std::nullopt;
+  ShrinkCase it{*std::move(ended.scenario), candidate.seed, {}};
+  const auto size = size_if_failing(it, claim_, most, work_);
+  return size ? std::optional(FailingCase{std::move(it), *size}) : std::nullopt;
+}
+
+Trial ShrinkSearch::attempt_changed(const Value& document, std::uint64_t most) {
+  Loaded loaded = load_scenario(document, *registry_);
+  work_ += kBuilding;
+  if (!loaded.scenario || !go_on()) return Trial::invalid;
+  std::optional<FailingCase> found = if_failing({*std::move(loaded.scenario), best().seed, {}}, std::max(most, size().events));
+  if (!found) return Trial::holds;
+  if (found->size.events > most) return found->size == size() ? Trial::no_effect : Trial::holds;
+  best_ = *std::move(found);
+  return Trial::fails;
+}
+
+bool ShrinkSearch::attempt_seeds(const Value& document, std::uint64_t first, std::uint64_t runs, std::uint64_t most) {
+  Loaded loaded = load_scenario(document, *registry_);
   if (!loaded.scenario) return false;
-  if (attempt(ShrinkCase{*loaded.scenario, best().seed, best().decisions}, most)) return true;
-  const std::uint64_t enough = work_ + effort_;
-  for (std::uint64_t seed = 1; seed <= options_->seeds && work_ < enough && !stopped_; ++seed) {
-    if (attempt(ShrinkCase{*loaded.scenario, seed, best().decisions}, most)) return true;
+  const std::uint64_t enough = work_ + runs * (kBuilding + size().events) - kBuilding;
+  for (ShrinkCase it{*std::move(loaded.scenario), first, {}}; work_ < enough && go_on(); ++it.seed) {
+    if (std::optional<FailingCase> found = if_failing(it, most)) {
+      best_ = *std::move(found);
+      return true;
+    }
   }
   return false;
 }
@@ -316,23 +259,6 @@ bool ShrinkSearch::attempt_same(const Value& document, std::uint64_t most) {
   if (stopped_) return false;
   const Loaded loaded = load_scenario(document, *registry_);
   return loaded.scenario && attempt(ShrinkCase{*loaded.scenario, best().seed, best().decisions}, most);
-}
-
-bool ShrinkSearch::attempt_shortest(const Value& document, std::uint64_t seeds, std::uint64_t most) {
-  const Loaded loaded = load_scenario(document, *registry_);
-  if (!loaded.scenario) return false;
-  bool found = false;
-  for (std::uint64_t seed = 1; seed <= seeds && !stopped_; ++seed)
-    found = attempt(ShrinkCase{*loaded.scenario, seed, {}}, found ? size().events - 1 : most) || found;
-  return found;
-}
-
-bool ShrinkSearch::attempt_seeds(const Value& document, std::uint64_t first, std::uint64_t last, std::uint64_t most) {
-  const Loaded loaded = load_scenario(document, *registry_);
-  for (std::uint64_t seed = first; loaded.scenario && seed < last && !stopped_; ++seed) {
-    if (attempt(ShrinkCase{*loaded.scenario, seed, {}}, most)) return true;
-  }
-  return false;
 }
 
 bool ShrinkSearch::holds_usually(const Value& document) {
@@ -345,22 +271,17 @@ bool ShrinkSearch::holds_usually(const Value& document) {
   return true;
 }
 
-void ShrinkSearch::other_seeds() {
-  const std::uint64_t enough = work_ + 2 * effort_;
-  for (std::uint64_t seed = 1; work_ < enough && size().events > 1 && !stopped_; ++seed)
-    attempt(ShrinkCase{best().scenario, seed, best().decisions}, size().events - 1);
-}
-
-std::vector<FailingCase> ShrinkSearch::others(std::size_t most, std::uint64_t until) {
+std::vector<FailingCase> ShrinkSearch::others(std::uint64_t seeds, std::uint64_t until) {
   std::vector<FailingCase> out;
-  const std::uint64_t enough = work_ + 2 * effort_;
-  for (std::uint64_t seed = 1; work_ < enough && spent() < until && go_on(); ++seed) {
-    ShrinkCase other{best().scenario, seed, best().decisions};
-    const auto size = size_if_failing(other, claim_, 2 * best_.size.events, work_);
-    if (size && seed != best().seed) out.push_back({std::move(other), *size});
+  for (ShrinkCase it{best().scenario, 1, {}}; it.seed <= seeds && spent() < until && go_on(); ++it.seed) {
+    const auto size = size_if_failing(it, claim_, 2 * best_.size.events, work_);
+    // If there are few random choices, many seeds give the same run.
+    const auto same_run = [&](const FailingCase& other) { return other.size == *size; };
+    if (!size || same_run(best_) || std::any_of(out.begin(), out.end(), same_run)) continue;
+    const auto longer = [&](const FailingCase& other) { return other.size.events > size->events; };
+    out.insert(std::find_if(out.begin(), out.end(), longer), {it, *size});
+    if (out.size() > kOthers) out.pop_back();
   }
-  std::stable_sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.size.events < b.size.events; });
-  if (out.size() > most) out.resize(most);
   return out;
 }
 
@@ -380,29 +301,18 @@ Result<Shrunk> shrink(ShrinkCase failing, const Registry& registry, const Shrink
   claim.by_mutant = explore::has_mutants(failing.scenario) && !out.also_without_mutants;
   if (claim.of_liveness()) claim.bound = usual_bound(failing, claim, work);
   ShrinkSearch search({std::move(failing), out.before}, std::move(claim), registry, options);
-  // Earlier omissions refer to the nodes and the seed of the current case.
-  const bool simplify = search.best().decisions.empty();
-  if (simplify && !options.fair && search.size().events > kLong && is_rare(search)) {
-    keep_end(search, kForEnd);
-    if (search.size().events > kLong && resists(search, options)) evolve(search, kForSeeds);
+  const Value original = search.best().scenario.source;
+  const Freedom freedom = greatest_freedom(search);
+  // Earlier omissions refer to the nodes and the seed of the current case, so its scenario must stay much as it is.
+  if (search.best().decisions.empty()) {
+    search.restart(shrink_in_rounds(search, freedom, options.seeds));
+  } else {
+    shrink_run(search, kNoEnd);
   }
-  std::vector<FailingCase> starts{search.failing()};
-  if (simplify) starts = simple_cases(search, options);
-  const FailingCase shortest = *std::min_element(starts.begin(), starts.end(), shorter);
-  if (simplify && !options.fair && shortest.size.events > kLong) {
-    const std::vector<FailingCase> varied = varied_cases(search, options, shortest, kForRoughWork);
-    starts.insert(starts.end(), varied.begin(), varied.end());
-  }
-  Shortest found = shrink_each(search, std::move(starts), kForEvents);
-  if (simplify && !options.fair) vary_again(search, options, found);
-  if (simplify) simplify_again(search, options, found);
-  if (found.run.size.events > kReadable && !search.stopped() && !options.fair) {
-    search.restart(std::move(found.run));
-    polish(search, kAll);
-    found.run = search.failing();
-  }
-  out.smallest = std::move(found.run.it);
-  out.after = found.run.size;
+  if (search.size().events > kReadable && !options.fair) polish(search, freedom, kForPolish);
+  tidy(search, original);
+  out.smallest = search.best();
+  out.after = search.size();
   out.runs = search.runs();
   out.complete = !search.stopped();
   return out;

@@ -30,6 +30,8 @@ struct RunSize {
   std::uint64_t timers = 0;     ///< number of fired timers
   std::uint64_t faults = 0;     ///< number of faults with an effect, and of their ends
   Duration virtual_time{};
+
+  friend bool operator==(const RunSize&, const RunSize&) = default;
 };
 
 /// Is asked before each run whether to continue.
@@ -51,10 +53,9 @@ class ShrinkWatcher {
 
 /// Limits for the work.
 struct ShrinkOptions {
-  std::uint64_t runs = 1'000'000;    ///< maximum number of runs
-  std::uint64_t seeds = 3'000;       ///< number of other seeds to try for each change of the scenario...
-  std::uint64_t effort = 3'000'000;  ///< ...as long as they need no more work than this. The unit of work is one event
-  /// Maximum work in all, if there is no time limit. A little more may be used to make the last result 1-minimal.
+  std::uint64_t runs = 1'000'000;  ///< maximum number of runs
+  std::uint64_t seeds = 3'000;     ///< maximum number of seeds for one change of the scenario
+  /// Maximum number of events in all runs, if there is no time limit. A little more may be used to make the last result 1-minimal.
   std::uint64_t work = 100'000'000;
   ShrinkWatcher* watcher = nullptr;  ///< nullptr: no watcher
   /// true: a correct program must hold in the smaller run too. So the scenario only gets fewer parts. There is still a client, each

@@ -14,6 +14,13 @@
 
 namespace sim {
 
+/// A longer run may also get other settings, and random choices that depend on the time. They make it differ more from the
+/// original.
+constexpr std::uint64_t kReadable = 150;
+
+/// To leave out events of a longer run needs much work. So a shorter scenario must be found first.
+constexpr std::uint64_t kLong = 400;
+
 /// The failure that a smaller run must show.
 struct WantedClaim {
   std::string name;
@@ -74,7 +81,15 @@ enum class Sameness : std::uint8_t {
   alike,  ///< Removable::alike: after an omitted write, all later entries of a log have other numbers
 };
 
-/// The smallest case so far.
+/// What the current seed does in a changed scenario.
+enum class Trial : std::uint8_t {
+  invalid,    ///< the scenario does not load
+  no_effect,  ///< it fails as before, and that is too late
+  holds,      ///< it does not fail in time
+  fails,      ///< it is the best case now
+};
+
+/// The current case, and the ways to try another one. A candidate that fails becomes the current case.
 class ShrinkSearch {
  public:
   ShrinkSearch(FailingCase failing, WantedClaim claim, const Registry& registry, const ShrinkOptions& options)
@@ -96,18 +111,17 @@ class ShrinkSearch {
   /// As in ShrinkOptions.
   bool fair() const { return options_->fair; }
   void begin_stage(std::string_view name) { stage_ = name; }
-  /// Sets the work for the seeds of each change of the scenario, from now on.
-  void set_effort(std::uint64_t work) { effort_ = work; }
 
   /// Whether the candidate fails by the claim within `most` events. If so, it becomes the best one.
   bool attempt(ShrinkCase candidate, std::uint64_t most);
   /// The same with other decisions.
   bool attempt(Decisions decisions, std::uint64_t most);
-  /// The same with another document. It tries the current seed and others, as many as the effort allows. Also false if the
-  /// document does not load.
-  bool attempt(const Value& document, std::uint64_t most);
-  /// The same with only the current seed.
+  /// The same with another document. Also false if it does not load.
   bool attempt_same(const Value& document, std::uint64_t most);
+  /// The same for a case without decisions, but it tells more. A wrong history counts as soon as it has `most` events.
+  Trial attempt_changed(const Value& document, std::uint64_t most);
+  /// The same with other seeds from `first` on, as many as the work of `runs` runs of the current case allows.
+  bool attempt_seeds(const Value& document, std::uint64_t first, std::uint64_t runs, std::uint64_t most);
   /// The same, but it leaves out events by a pattern. In another scenario, events have other numbers and times, but the third
   /// heartbeat from n1 to n2 is still the third.
   bool attempt_alike(const Value& document, const Pattern& pattern, std::uint64_t most);
@@ -119,26 +133,18 @@ class ShrinkSearch {
   /// and these are left out too.
   bool attempt_nothing_new(const std::vector<std::uint32_t>& without_faults, const std::vector<std::uint64_t>& kept,
                            Sameness sameness, std::uint64_t most);
-  /// The same with this number of seeds, and without decisions. It takes the shortest run.
-  bool attempt_shortest(const Value& document, std::uint64_t seeds, std::uint64_t most);
-  /// The same with this seed, and without decisions.
-  bool attempt_seed(const Value& document, std::uint64_t seed, std::uint64_t most) {
-    return attempt_seeds(document, seed, seed + 1, most);
-  }
-  /// The same with the seeds from `first` up to `last`, which is not among them.
-  bool attempt_seeds(const Value& document, std::uint64_t first, std::uint64_t last, std::uint64_t most);
   /// Whether the claim holds with other settings and without the mutants. It tries several seeds.
   bool holds_usually(const Value& document);
   /// The messages and timers of the smallest run, in order.
   Happenings happenings();
-  /// Looks for a seed that fails earlier.
-  void other_seeds();
-  /// Other seeds that fail after not many more events. At most `most`, the shortest first. It ends when `until` thousandths of the
-  /// budget are used.
-  std::vector<FailingCase> others(std::size_t most, std::uint64_t until);
+  /// Other seeds that fail after not many more events, the shortest first. It tries so many, but ends when `until` thousandths of
+  /// the budget are used.
+  std::vector<FailingCase> others(std::uint64_t seeds, std::uint64_t until);
 
  private:
   bool go_on();
+  /// The candidate and its size, if it fails within `most` events. For a wrong history, it ends there.
+  std::optional<FailingCase> if_failing(const ShrinkCase& candidate, std::uint64_t most);
   bool take(ShrinkCase candidate, std::uint64_t most);
   /// Ends a run in which a censor decides what is left out, and collects it in `omitted`. Takes the candidate if it then fails.
   bool take_run(Run& run, const std::vector<Omission>& omitted, ShrinkCase candidate, std::uint64_t most);
@@ -152,36 +158,32 @@ class ShrinkSearch {
   std::string_view stage_;
   std::uint64_t runs_ = 0;
   std::uint64_t work_ = 0;
-  std::uint64_t effort_ = 0;
   bool stopped_ = false;
 };
 
-/// How shrink_scenario() works.
-struct Simplifying {
-  bool times_first = false;  ///< it changes times before anything else
-  bool periods = false;      ///< periods become longer also for claims that are not about liveness, and draws depend on the time
+/// What shrinking may change in a scenario. Each includes the ones before it.
+enum class Freedom : std::uint8_t {
+  parts,     ///< parts go, and clients ask less often. There is still a client, and each fault keeps its time
+  times,     ///< faults come sooner and are shorter
+  settings,  ///< periods and counts of the systems change, and a liveness claim gets less time
 };
 
-/// Simplifies the scenario: fewer clients, nodes, faults and keys, a simpler network, shorter times, other seeds. It ends when no
-/// change works with the given work for each, or when `until` thousandths of the budget are used.
-void shrink_scenario(ShrinkSearch& search, std::uint64_t until, Simplifying how);
+/// How shrink_scenario() works.
+struct Descending {
+  Freedom freedom{};
+  std::uint64_t least_seeds = 1;  ///< each move is first tried with so many seeds...
+  std::uint64_t most_seeds = 1;   ///< ...and at last with so many
+  std::uint64_t until = 0;        ///< it ends earlier when so many thousandths of the budget are used
+};
+
+/// Simplifies the scenario: fewer clients, nodes, faults and keys, a simpler network, shorter times, other seeds.
+void shrink_scenario(ShrinkSearch& search, const Descending& how);
 /// Changes the scenario of a run that is shrunk already, but still long. The seed and all omissions stay, so each change needs
 /// little work. After a change that works, more events can often be left out. It ends when `until` thousandths of the budget are
 /// used.
-void polish(ShrinkSearch& search, std::uint64_t until);
-/// Makes random changes of this scenario, several at a time, and continues from those with the shortest runs. Returns these, the
-/// shortest first. It ends when `until` thousandths of the budget are used, or when `patience` work has brought no shorter run.
-std::vector<FailingCase> vary(ShrinkSearch& search, const FailingCase& start, std::uint64_t until, std::uint64_t patience);
-/// Gives the scenario the values of the original document again, except those that the run needs to be so short.
-void take_back(ShrinkSearch& search, const Value& original);
-/// Whether none of the next 60 seeds fails in this scenario.
-bool is_rare(ShrinkSearch& search);
-/// Looks for a seed that fails with only the faults of the run's last seconds. It ends when `until` thousandths of the budget are
-/// used.
-void keep_end(ShrinkSearch& search, std::uint64_t until);
-/// Looks for a small scenario by many random changes, several in each run. For failures that hardly any other seed shows. It ends
-/// when `until` thousandths of the budget are used.
-void evolve(ShrinkSearch& search, std::uint64_t until);
+void polish(ShrinkSearch& search, Freedom freedom, std::uint64_t until);
+/// Takes back the changes of settings that the run does not need, and removes members that have no effect any more.
+void tidy(ShrinkSearch& search, const Value& original);
 /// Ends the run as early as possible, while it still fails.
 void shrink_duration(ShrinkSearch& search);
 /// Leaves out faults that the seed planned.

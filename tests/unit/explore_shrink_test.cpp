@@ -6,7 +6,6 @@
 
 #include "sim/explore/ddmin.hpp"
 #include "sim/explore/shrink.hpp"
-#include "sim/explore/shrink_search.hpp"
 #include "tests/unit/catalog_support.hpp"
 #include "tests/unit/scenario_support.hpp"
 
@@ -34,7 +33,7 @@ bool has(const std::vector<int>& items, int wanted) { return std::find(items.beg
 
 ShrinkCase failing(const std::vector<std::string>& sets) { return {scenario(sets), 1, {}}; }
 
-constexpr ShrinkOptions kQuick{.runs = 20'000, .seeds = 5, .effort = 50'000};
+constexpr ShrinkOptions kQuick{.seeds = 16, .work = 1'500'000};
 
 /// The report of a case, run to its end.
 Report report_of(const ShrinkCase& it) {
@@ -138,7 +137,7 @@ struct Writer {
   using Inbox = Accepts<Letter, Tick>;
   void start(Ctx& ctx) { ctx.set_timer(Tick{}, 10_ms); }
   void on(Ctx& ctx, const Tick&) {
-    if (ctx.self() == ctx.peers().front()) ctx.send(ctx.peers()[1], Letter{ctx.now()});
+    if (ctx.self() == ctx.peers().front() && ctx.peers().size() > 1) ctx.send(ctx.peers()[1], Letter{ctx.now()});
     ctx.set_timer(Tick{}, 10_ms);
   }
   void on(Ctx& ctx, NodeId, const Letter& letter) { late = ++letters > 50 && ctx.now() - letter.sent > 49'996'700_ns; }
@@ -260,9 +259,9 @@ TEST_CASE("a claim of liveness is not made to fail by timers that never fire", "
 }
 
 TEST_CASE("what is done again and again is done less often while a claim of liveness fails", "[shrink]") {
-  const auto shrunk =
-      shrink(failing({"systems.0.mutant=stuck-after-crash", "clients=[]", R"(faults=[{"at":"2s","for":"1s","crash":"n2"}])"}),
-             registry(), kQuick);
+  const auto shrunk = shrink(
+      failing({"systems.0.mutant=stuck-after-late-crash", "clients=[]", R"(faults=[{"at":"3s","for":"10ms","crash":"n2"}])"}),
+      registry(), kQuick);
   REQUIRE(shrunk.ok());
   const Value* config = shrunk->smallest.scenario.source.find("systems")->list()->front().find("config");
   REQUIRE(config != nullptr);
@@ -286,7 +285,7 @@ TEST_CASE("a run that is still long gets several changes at a time, if none of t
                            R"( "nodes": 1, "mutant": "stops", "config": {"period": "10ms", "beats": 200}}]})"),
                     metronomes());
   REQUIRE(loaded.scenario);
-  const ShrinkOptions options{.runs = 50'000, .seeds = 5, .effort = 500'000};
+  const ShrinkOptions options{.runs = 50'000, .seeds = 32};
   const auto shrunk = shrink({*loaded.scenario, 1, {}}, metronomes(), options);
   REQUIRE(shrunk.ok());
   CHECK(shrunk->claim == "metronome.beats");
@@ -303,7 +302,7 @@ TEST_CASE("of a rare failure, only the faults of the last seconds are kept", "[s
   REQUIRE(loaded.scenario);
   std::uint64_t seed = 0;
   while (report_of({*loaded.scenario, ++seed, {}}).violation() == nullptr) REQUIRE(seed < 5000);
-  const auto shrunk = shrink({*loaded.scenario, seed, {}}, sentries(), {.runs = 20'000, .seeds = 5, .effort = 20'000});
+  const auto shrunk = shrink({*loaded.scenario, seed, {}}, sentries(), {.seeds = 32, .work = 5'000'000});
   REQUIRE(shrunk.ok());
   CHECK(shrunk->before.events > 1000);
   CHECK(shrunk->after.events < 50);
@@ -323,26 +322,19 @@ TEST_CASE("of a failure that is rare in every scenario, the same seed is kept in
     if (report.violation() != nullptr) events = report.counters.events;
     REQUIRE(seed < 20'000);
   }
-  const ShrinkOptions options{.seeds = 5, .effort = 20'000, .work = 20'000'000};
+  const ShrinkOptions options{.work = 6'000'000};
   const ShrinkCase rare{*loaded.scenario, seed, {}};
-  ShrinkSearch search({rare, {.nodes = 8, .events = events, .virtual_time = 1_s}}, {.name = "writers.in-time", .kind = "always"},
-                      writers(), options);
-  evolve(search, 300);
-  CHECK(search.size().events < events / 4);
-  CHECK(search.best().scenario.systems.front().members.size() < 8);
-  REQUIRE(report_of(search.best()).violation() != nullptr);
-
-  // There are few variants of this scenario. When all are tried, the search ends.
   const auto shrunk = shrink(rare, writers(), options);
   REQUIRE(shrunk.ok());
   CHECK(shrunk->complete);
+  CHECK(shrunk->after.nodes < 8);
   CHECK(shrunk->after.events < 170);
 }
 
 TEST_CASE("a claim of liveness gets less time in a small run, and fails also with all its time", "[shrink]") {
-  const auto shrunk =
-      shrink(failing({"systems.0.mutant=stuck-after-crash", "clients=[]", R"(faults=[{"at":"2s","for":"1s","crash":"n2"}])"}),
-             registry(), kQuick);
+  const auto shrunk = shrink(failing({"systems.0.mutant=stuck-after-crash", R"(systems.0.nodes=["n1","n2","n3"])", "clients=[]",
+                                      R"(faults=[{"at":"2s","for":"1s","crash":"n2"}])"}),
+                             registry(), kQuick);
   REQUIRE(shrunk.ok());
   ShrinkCase small = shrunk->smallest;
   const Duration bound = small.scenario.bound_of("toy.all-ticking", 2_s);
@@ -361,7 +353,8 @@ TEST_CASE("a fault comes sooner, up to the moment that it needs", "[shrink]") {
   REQUIRE(shrunk.ok());
   const Value* faults = shrunk->smallest.scenario.source.find("faults");
   REQUIRE((faults != nullptr && faults->list()->size() == 1));
-  CHECK(faults->list()->front().find("at")->to_json() == R"("2.625s")");
+  const Duration at = *parse_duration(*faults->list()->front().find("at")->text());
+  CHECK((at >= 2490_ms && at < 2700_ms));
 }
 
 TEST_CASE("a claim of liveness that has little time also fails with the time of its protocol", "[shrink]") {
@@ -375,7 +368,7 @@ TEST_CASE("a claim of liveness that has little time also fails with the time of 
     REQUIRE(shrunk.ok());
     const Value* left = shrunk->smallest.scenario.source.find("faults");
     REQUIRE((left != nullptr && left->list()->size() == 1));
-    CHECK(left->list()->front().find("crash")->to_json() == R"("n2")");
+    CHECK(*parse_duration(*left->list()->front().find("at")->text()) >= 2490_ms);
   }
 }
 
@@ -387,20 +380,31 @@ TEST_CASE("the settings of a system without a mutant stay as they are", "[shrink
   CHECK(config->find("period") == nullptr);
 }
 
-TEST_CASE("shrinking leaves out every node that a fault does not need", "[shrink]") {
+TEST_CASE("a fault hits another node if its own is not needed", "[shrink]") {
   const auto shrunk = shrink(failing({"systems.0.mutant=stuck-after-crash", "systems.0.nodes=12", "clients=[]",
                                       R"(faults=[{"at":"2s","for":"1s","crash":"n7"}])"}),
                              registry(), kQuick);
   REQUIRE(shrunk.ok());
-  CHECK(shrunk->after.nodes == 7);
+  CHECK(shrunk->after.nodes == 1);
 }
 
-TEST_CASE("a node can go although a fault names it among others", "[shrink]") {
+TEST_CASE("in a fair run, a node can go although a fault names it among others, but no fault hits another node", "[shrink]") {
   const auto shrunk = shrink(failing({"systems.0.mutant=stuck-after-crash", "systems.0.nodes=5", "clients=[]",
                                       R"(faults=[{"at":"1s","for":"1s","crash":["n2","n4","n5"]}])"}),
-                             registry(), kQuick);
+                             registry(), {.seeds = 8, .fair = true});
   REQUIRE(shrunk.ok());
   CHECK(shrunk->after.nodes == 2);
+}
+
+TEST_CASE("zones do not keep nodes in a run, and a small scenario has no members without effect", "[shrink]") {
+  const auto shrunk =
+      shrink(failing({"systems.0.mutant=stuck-after-crash", "systems.0.nodes=5", "clients=[]",
+                      R"(zones={"east":["n1","n2"],"west":["n5"]})", R"(maybe={"on":"50%","fires":"10%"})",
+                      R"(faults=[{"at":"1s","for":"1s","crash":"n2"},{"at":"1s","for":"1s","pause":{"random":"zone"}}])"}),
+             registry(), kQuick);
+  REQUIRE(shrunk.ok());
+  CHECK(shrunk->after.nodes == 1);
+  for (const char* member : {"zones", "maybe"}) CHECK(shrunk->smallest.scenario.source.find(member) == nullptr);
 }
 
 TEST_CASE("what shrinking decided survives JSON and runs the same", "[shrink]") {
@@ -428,7 +432,7 @@ TEST_CASE("shrinking is deterministic, and what is small already stays", "[shrin
 
 TEST_CASE("a budget and a watcher stop shrinking with the smallest so far", "[shrink]") {
   const auto whole = shrink(failing({"systems.0.config.limit=4"}), registry(), kQuick);
-  const auto few = shrink(failing({"systems.0.config.limit=4"}), registry(), {.runs = 3, .seeds = 5, .effort = 50'000});
+  const auto few = shrink(failing({"systems.0.config.limit=4"}), registry(), {.runs = 3, .seeds = 32});
   REQUIRE((whole.ok() && few.ok()));
   CHECK(few->runs == 3);
   CHECK_FALSE(few->complete);
@@ -454,7 +458,7 @@ TEST_CASE("clients leave out the kinds of operations that a bug does not need", 
   const Scenario scenario = catalog_support::scenario(
       "mutants/gossip-same-retention-sites.json",
       {"systems.0.nodes=2", R"(systems.0.config={"retention_sites":1})", "clients.0.count=1", "clients.0.keys=1"});
-  const auto shrunk = shrink({scenario, 1, {}}, catalog_support::registry(), {.seeds = 3, .effort = 10'000, .work = 2'000'000});
+  const auto shrunk = shrink({scenario, 1, {}}, catalog_support::registry(), {.seeds = 8, .work = 2'000'000});
   REQUIRE(shrunk.ok());
   const check::Workload& left = shrunk->smallest.scenario.clients.at(0).workload;
   CHECK(left.reads == Ratio{});

@@ -150,8 +150,7 @@ std::optional<Failure> failure_of(const Scenario& scenario, std::uint64_t seed, 
 
 /// Tells the smallest run that fails in the same way, and its violation.
 void add_story(Failure& failure, const Scenario& scenario, const Registry& registry, const std::string& keep) {
-  const auto shrunk =
-      shrink({scenario, failure.seed, {}}, registry, {.seeds = 300, .effort = 200'000, .work = 4'000'000, .fair = true});
+  const auto shrunk = shrink({scenario, failure.seed, {}}, registry, {.seeds = 300, .work = 4'000'000, .fair = true});
   if (!shrunk) return;
   const ShrinkCase& it = shrunk->smallest;
   Run run(it.scenario, it.seed, {.decisions = it.decisions});

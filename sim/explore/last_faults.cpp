@@ -1,20 +1,12 @@
-// A stage of shrink(): keeps only the end of a long run. Hardly any other seed shows a rare failure, so each change of its scenario
-// loses it. But often it needs only the faults of its last seconds. With these faults, and without all that happened before, many
-// short runs can be tried.
-#include <algorithm>
-#include <array>
-
+// A move of shrink(): writes down the faults that a seed had at the end of its run, and leaves out all that happened before.
 #include "sim/explore/document.hpp"
-#include "sim/explore/shrink_search.hpp"
+#include "sim/explore/moves.hpp"
 #include "sim/scenario/format.hpp"
 #include "sim/scenario/run.hpp"
 
 namespace sim {
 
 namespace {
-
-/// The lengths of the end that is kept.
-constexpr std::array<Duration, 4> kEnds{1_s, 2_s, 4_s, 8_s};
 
 /// In this time the system starts, before the first fault.
 constexpr Duration kStart = 1_s;
@@ -59,18 +51,18 @@ Value with_choices(Value document, const Scenario& chosen) {
   return with(std::move(document), "swarm", Value(Value::Map{{"faults", Value(false)}, {"operations", Value(false)}}));
 }
 
-/// The scenario with only the faults of this seed that are active in the last `part` before the failure. If that is the whole run,
-/// nothing is shifted.
-Value end_of(const FailingCase& failing, const WantedClaim& claim, Duration part) {
-  const Run run(failing.it.scenario, failing.it.seed, {});
+}  // namespace
+
+Value with_last_faults(const FailingCase& from, const WantedClaim& claim, Duration part) {
+  const Run run(from.it.scenario, from.it.seed, {});
   const Scenario& scenario = run.scenario();
   const bool quiet = claim.of_liveness();
-  const Time end = quiet ? scenario.faults_stop : Time{} + failing.size.virtual_time;
+  const Time end = quiet ? scenario.faults_stop : Time{} + from.size.virtual_time;
   const bool whole = end - Time{} <= part + kStart;
   const Time begin = whole ? Time{} : end - part;
   const Duration start = whole ? Duration{} : kStart;
   Value::List faults;
-  for (const Drawn& drawn : sim::drawn(scenario.plan, failing.it.seed, scenario.faults_stop, scenario.node_names)) {
+  for (const Drawn& drawn : sim::drawn(scenario.plan, from.it.seed, scenario.faults_stop, scenario.node_names)) {
     if (drawn.at >= end || (drawn.lasts && drawn.at + *drawn.lasts <= begin)) continue;
     const Duration gone = drawn.at < begin ? begin - drawn.at : Duration{};
     const std::optional<Duration> left = drawn.lasts ? std::optional(*drawn.lasts - gone) : std::nullopt;
@@ -80,36 +72,6 @@ Value end_of(const FailingCase& failing, const WantedClaim& claim, Duration part
   const Duration length = start + (end - begin) + (quiet ? Duration{} : part / 4);
   const Duration rest = quiet ? scenario.duration - scenario.faults_stop : Duration{};
   return lasting(document, length + rest, rest);
-}
-
-}  // namespace
-
-bool is_rare(ShrinkSearch& search) {
-  constexpr std::uint64_t kSeeds = 60;
-  search.begin_stage("seeds");
-  const FailingCase original = search.failing();
-  const std::uint64_t next = original.it.seed + 1;
-  const bool found = search.attempt_seeds(original.it.scenario.source, next, next + kSeeds, 2 * original.size.events);
-  search.restart(original);
-  return !found;
-}
-
-void keep_end(ShrinkSearch& search, std::uint64_t until) {
-  search.begin_stage("the end alone");
-  const FailingCase original = search.failing();
-  std::vector<Value> ends;
-  for (const Duration part : kEnds) {
-    ends.push_back(end_of(original, search.claim(), part));
-    if (part + kStart >= original.size.virtual_time) break;
-  }
-  constexpr std::uint64_t kSeedsAtATime = 50;
-  for (std::uint64_t first = 1; search.spent() < until && !search.stopped(); first += kSeedsAtATime) {
-    const std::uint64_t runs = search.runs();
-    for (const Value& document : ends) {
-      if (search.attempt_seeds(document, first, first + kSeedsAtATime, 2 * original.size.events)) return;
-    }
-    if (search.runs() == runs) return;  // none of them loads
-  }
 }
 
 }  // namespace sim
