@@ -85,12 +85,23 @@ Freedom greatest_freedom(const ShrinkSearch& search) {
   return search.claim().by_mutant || search.claim().of_liveness() ? Freedom::settings : Freedom::times;
 }
 
-/// Each round simplifies the scenario, and then leaves out events of several of its seeds. It has twice the seeds of the round
-/// before. An early change decides which later ones can work. So every other round begins with the original again.
+/// Leaves out events of the current case, and of other seeds of its scenario. It ends when `until` thousandths of the budget are
+/// used.
+FailingCase shrink_seeds(ShrinkSearch& search, std::uint64_t seeds, std::uint64_t until) {
+  search.begin_stage("seeds");
+  std::vector<FailingCase> starts = search.others(seeds, (search.spent() + until) / 2);
+  starts.insert(starts.begin(), search.failing());
+  return shrink_each(search, std::move(starts), until);
+}
+
+/// Each round simplifies the scenario, and then leaves out events. It has twice the seeds of the round before. An early change
+/// decides which later ones can work. So every other round begins with the original again.
 FailingCase shrink_in_rounds(ShrinkSearch& search, Freedom greatest, std::uint64_t most_seeds) {
+  constexpr std::uint64_t kPatience = 2;  // rounds without a shorter run, if that is readable
   const FailingCase original = search.failing();
   FailingCase simplest = original;
   FailingCase out = original;
+  // Settings stay as long as the run can become readable with them. But nothing else shortens the quiet time of a liveness claim.
   Descending how{.freedom = search.claim().of_liveness() ? greatest : std::min(greatest, Freedom::times),
                  .most_seeds = std::min(kFirstSeeds, most_seeds)};
   for (std::uint64_t round = 0, in_vain = 0; search.spent() < kForRounds && !search.stopped(); ++round) {
@@ -100,25 +111,17 @@ FailingCase shrink_in_rounds(ShrinkSearch& search, Freedom greatest, std::uint64
     how.least_seeds = anew ? 1 : std::max<std::uint64_t>(1, how.most_seeds / 8);
     how.until = begun + (kForRounds - begun + 1) * 2 / 3;
     shrink_scenario(search, how);
-    if (search.size().events > kReadable && how.freedom < greatest) {
-      how.freedom = greatest;
-      shrink_scenario(search, how);
-    }
-    std::vector<FailingCase> starts{search.failing()};
-    const bool promising = search.size().events <= simplest.size.events + simplest.size.events / 2;
+    if (round == 0 && search.size().events > kLong && std::exchange(how.freedom, greatest) < greatest) shrink_scenario(search, how);
+    const bool promising = round == 0 || search.size().events <= simplest.size.events * 3 / 2;
     if (search.size().events <= simplest.size.events) simplest = search.failing();
+    ++in_vain;
     if (promising) {
-      const std::uint64_t until = std::min(kForRounds, 2 * search.spent() - begun + 2);
-      search.begin_stage("seeds");
-      for (FailingCase& it : search.others(16 * how.most_seeds, (search.spent() + until) / 2)) starts.push_back(std::move(it));
-      FailingCase found = shrink_each(search, std::move(starts), until);
-      in_vain = found.size.events < out.size.events ? 0 : in_vain + 1;
-      if (found.size.events < out.size.events || round == 0) out = std::move(found);
-    } else {
-      ++in_vain;
+      FailingCase found = shrink_seeds(search, 16 * how.most_seeds, std::min(kForRounds, 2 * search.spent() - begun + 2));
+      if (found.size.events < out.size.events) in_vain = 0;
+      if (in_vain == 0 || (round == 0 && found.size.events == out.size.events)) out = std::move(found);
     }
-    const std::uint64_t patience = out.size.events <= kReadable ? 2 : kNoEnd;
-    if (in_vain >= patience || how.most_seeds >= most_seeds) break;
+    if (out.size.events > kReadable) how.freedom = greatest;
+    if ((in_vain >= kPatience && out.size.events <= kReadable) || how.most_seeds >= most_seeds) break;
     how.most_seeds = std::min(2 * how.most_seeds, most_seeds);
   }
   return out;
@@ -190,7 +193,8 @@ std::optional<RunSize> size_if_failing(const ShrinkCase& it, const WantedClaim& 
 
 std::uint64_t ShrinkSearch::spent() const {
   const std::uint64_t time = options_->watcher == nullptr ? 0 : options_->watcher->used();
-  return time > 0 ? time : work_ / std::max<std::uint64_t>(1, options_->work / kAll);
+  const std::uint64_t work = work_ / std::max<std::uint64_t>(1, options_->work / kAll);
+  return std::max(time > 0 ? time : work, runs_ * kAll / std::max<std::uint64_t>(1, options_->runs));
 }
 
 bool ShrinkSearch::go_on() {
@@ -304,11 +308,8 @@ Result<Shrunk> shrink(ShrinkCase failing, const Registry& registry, const Shrink
   const Value original = search.best().scenario.source;
   const Freedom freedom = greatest_freedom(search);
   // Earlier omissions refer to the nodes and the seed of the current case, so its scenario must stay much as it is.
-  if (search.best().decisions.empty()) {
-    search.restart(shrink_in_rounds(search, freedom, options.seeds));
-  } else {
-    shrink_run(search, kNoEnd);
-  }
+  if (search.best().decisions.empty()) search.restart(shrink_in_rounds(search, freedom, options.seeds));
+  shrink_run(search, kNoEnd);
   if (search.size().events > kReadable && !options.fair) polish(search, freedom, kForPolish);
   tidy(search, original);
   out.smallest = search.best();

@@ -16,6 +16,9 @@ namespace {
 /// Seeds are not greater than this, because a person may have to type them.
 constexpr std::uint64_t kGreatestSeed = 100'000;
 
+/// Other seeds of the same scenario get as much work as so many moves.
+constexpr std::uint64_t kMovesForSeeds = 16;
+
 /// A small scenario has few moves. It still gets so many combinations of them in each turn.
 constexpr std::size_t kLeastMixed = 16;
 
@@ -47,6 +50,8 @@ class Descent {
   void run() {
     for (std::uint64_t seeds = how_.least_seeds; seeds <= how_.most_seeds && !over();) {
       const std::uint64_t before = search_->size().events;
+      while (!over() && search_->attempt_seeds(roomy(*search_), new_seed(), kMovesForSeeds * seeds, search_->size().events - 1))
+        shrink_duration(*search_);
       for (const Move& move : shuffled_moves(seeds > 2)) {
         while (shortens(move, seeds)) {
         }
@@ -57,6 +62,8 @@ class Descent {
 
  private:
   bool over() const { return search_->spent() >= how_.until || search_->stopped(); }
+
+  std::uint64_t new_seed() { return 1 + rng_.below(kGreatestSeed); }
 
   /// `late`: the easy moves are done. Then several are tried together too.
   std::vector<Move> shuffled_moves(bool late) {
@@ -110,13 +117,12 @@ class Descent {
     // If random choices depend on the time, a later change mostly leaves the failure of the same seed as it is.
     if (how_.freedom != Freedom::parts && events > kReadable)
       document = with(std::move(document), "draws", Value(enum_name(Draws::by_time)));
-    if (trial == Trial::holds && !search_->attempt_seeds(document, 1 + rng_.below(kGreatestSeed), seeds, most)) return false;
+    if (trial == Trial::holds && !search_->attempt_seeds(document, new_seed(), seeds, most)) return false;
     if (move.risky && !search_->holds_usually(search_->best().scenario.source)) {
       search_->restart(before);
       return false;
     }
     shrink_duration(*search_);
-    search_->begin_stage("scenario");
     return search_->size().events < events;
   }
 
@@ -128,8 +134,8 @@ class Descent {
 }  // namespace
 
 void shrink_scenario(ShrinkSearch& search, const Descending& how) {
-  shrink_duration(search);
   search.begin_stage("scenario");
+  shrink_duration(search);
   Descent(search, how).run();
 }
 
@@ -200,7 +206,6 @@ Duration time_to_come_true(const Scenario& scenario, const WantedClaim& claim) {
 // An `always` claim ends the run by itself. A wrong history stays wrong if the run continues, so the time when it became wrong
 // can be found by bisection. The same works for the time of faults before a liveness claim fails.
 void shrink_duration(ShrinkSearch& search) {
-  search.begin_stage("duration");
   const Value document = search.best().scenario.source;
   if (search.claim().kind == "always") {
     search.attempt_same(lasting(document, search.size().virtual_time + 1_ns), search.size().events);

@@ -102,8 +102,6 @@ class ShrinkSearch {
   void restart(FailingCase from) { best_ = std::move(from); }
   const WantedClaim& claim() const { return claim_; }
   std::uint64_t runs() const { return runs_; }
-  /// Number of events handled in all runs, plus the work to build the runs.
-  std::uint64_t work() const { return work_; }
   /// The share of the time that is used already, in thousandths. If there is no time limit, the share of the work.
   std::uint64_t spent() const;
   /// Whether the budget is used up or the watcher has stopped the search. Then nothing is tried any more.
@@ -157,7 +155,7 @@ class ShrinkSearch {
   const ShrinkOptions* options_;
   std::string_view stage_;
   std::uint64_t runs_ = 0;
-  std::uint64_t work_ = 0;
+  std::uint64_t work_ = 0;  // number of events in all runs, plus the work to build the runs
   bool stopped_ = false;
 };
 
