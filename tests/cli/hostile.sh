@@ -80,7 +80,7 @@ ends 0 'was cut off after event' export "$scratch/cut.jsonl" --to csv
 
 # A few hundred bytes that unpack to more than any scenario.
 if command -v zstd >/dev/null 2>&1; then
-  head -c 200000000 /dev/zero | tr '\0' ' ' | zstd -q >"$scratch/bomb.json.zst"
+  head -c 80000000 /dev/zero | tr '\0' ' ' | zstd -q >"$scratch/bomb.json.zst"
   for command in run replay validate; do ends 2 "more than 64 MiB in one piece" "$command" "$scratch/bomb.json.zst"; done
 fi
 

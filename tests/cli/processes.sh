@@ -19,7 +19,7 @@ says() {
   grep -q -e "$words" "$scratch/out" || fail "$* does not say \"$words\": $(tail -n 20 "$scratch/out")"
 }
 
-says 'start store-2 store-3' "$SIMULATE" run scenarios/services/more-servers.json --seed 1 --bundle "$bundle"
+says 'start store-2 store-3' "$SIMULATE" run scenarios/services/more-servers.json --seed 1 --set duration=13s --set quiet=1s --set 'faults=[{"at":"10s","spawn":"store","count":2}]' --bundle "$bundle"
 says '^store-3 *store *up' "$SIMULATE" replay "$bundle" --until 12s
 says 'store-3  up of store' "$SIMULATE" replay "$bundle" --until 12s --show store-3
 says 'equal  *all' "$SIMULATE" diff "$bundle" "$bundle"

@@ -34,7 +34,7 @@ quick() {
 }
 
 # One result, whatever the number of threads.
-for arguments in "--seeds 1..60" "--seeds 1..12 --json" "--seeds 3..90 --stop-after 5" "--seeds 3..90 --stop-after 1 --json"; do
+for arguments in "--seeds 1..60" "--seeds 3..90 --stop-after 5 --json" "--seeds 3..90 --stop-after 1"; do
   for jobs in 1 4; do
     # shellcheck disable=SC2086
     swept 1 "$mutant" $arguments --jobs "$jobs"

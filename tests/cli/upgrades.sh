@@ -4,7 +4,9 @@ set -eu
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
-bad=scenarios/raft/bad-upgrade.json
+# The upgrade comes sooner, because the search for decisive events goes on from each moment before it many times.
+bad=$scratch/bad-upgrade.json
+sed 's/"at": "5s"/"at": "500ms"/' scenarios/raft/bad-upgrade.json >"$bad"
 good=scenarios/raft/rolling-upgrade.json
 bundle=$scratch/bug.json
 
