@@ -183,9 +183,10 @@ void tidy(ShrinkSearch& search, const Value& original) {
   };
   for (std::size_t i = 0; i < length_at(original, "systems"); ++i) {
     const std::string config = "systems." + std::to_string(i) + ".config";
+    const std::string group = config + ".";
     const Value* now = at(search.best().scenario.source, config);
     for (const auto& [name, value] : now == nullptr || now->map() == nullptr ? Value::Map() : *now->map())
-      restore(config + "." + name, at(original, config + "." + name));
+      restore(group + name, at(original, group + name));
   }
   for (std::size_t i = 0; i < length_at(search.best().scenario.source, "clients"); ++i) {
     for (const char* member : {".from", ".operations"}) restore("clients." + std::to_string(i) + member, nullptr);

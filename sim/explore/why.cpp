@@ -209,6 +209,7 @@ bool close_in(Risks& risks, const Samples& samples) {
 /// stopped.
 bool measure(Risks& risks, const std::vector<std::uint64_t>& parts, std::uint64_t each, const Samples& samples) {
   std::vector<std::uint64_t> first;
+  first.reserve(kFewParts.size());
   for (const std::size_t i : kFewParts) first.push_back(parts[i]);
   if (samples.whole_curve) first = parts;
   if (!risks.ask(first, std::clamp(each, samples.least, samples.most)) || !close_in(risks, samples)) return false;
