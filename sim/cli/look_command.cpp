@@ -247,13 +247,13 @@ struct Story {
 Story story_of(const OpenedBundle& opened, const Survey& survey, EventId violation) {
   const ShrinkCase failing{opened.scenario, opened.bundle.seed, opened.decisions};
   const auto reasons = reasons_of(failing);
-  if (!reasons || reasons->turns.empty()) return {{}, violation};
+  if (!reasons) return {{}, violation};
   Decisive all = decisive_events(failing, *reasons);
   const std::vector<EventId> past = survey.causality.past(violation, index(violation)).events;
   const auto number = [](const Value& event) { return EventId{static_cast<std::uint64_t>(*event.integer())}; };
   const bool among = std::any_of(all.events.begin(), all.events.end(),
                                  [&](const Value& event) { return std::binary_search(past.begin(), past.end(), number(event)); });
-  const EventId told = among ? violation : all.strongest;
+  const EventId told = among || all.strongest == EventId{} ? violation : all.strongest;
   return {std::move(all), told};
 }
 

@@ -121,12 +121,14 @@ Result<explore::Reasons> reasons_of(const ShrinkCase& of, const Patience& patien
       patience.events, patience.precision);
 }
 
-std::vector<Told> look_at(const ShrinkCase& of, const Causality& causality, const std::vector<explore::Turn>& turns) {
+std::vector<Told> look_at(const ShrinkCase& of, const Causality& causality, const explore::Reasons& reasons, std::size_t most) {
   constexpr Duration patience{2'000'000'000};  // messages with a longer latency are rare
   constexpr std::uint64_t enough = 100'000;    // events; without a claim that ends the run, messages may multiply without end
   std::vector<Told> out;
-  out.reserve(turns.size());
-  for (const explore::Turn& turn : turns) out.push_back({turn, {}, {}});
+  for (const explore::Turn& turn : reasons.turns) {
+    if (out.size() < most && !(reasons.fault && reasons.fault->event == turn.event)) out.push_back({turn, false, {}, {}});
+  }
+  if (reasons.fault) out.push_back({*reasons.fault, true, {}, {}});
   std::sort(out.begin(), out.end(), [](const Told& a, const Told& b) { return a.turn.event < b.turn.event; });
   for (Told& told : out) {
     const EventId event = told.turn.event;
@@ -139,7 +141,7 @@ std::vector<Told> look_at(const ShrinkCase& of, const Causality& causality, cons
     while (rest.world().now() <= entry.at + patience && rest.world().counters().events < last && rest.step()) {
     }
     rest.world().watch(nullptr);
-    told.departures = departures.text();
+    if (entry.kind != RecordKind::fault) told.departures = departures.text();
     // The messages of a handler wait for its disk. So the text names the handler and not the sync.
     const EventId handler = index(departures.sender()) != 0 ? departures.sender() : entry.cause;
     if (entry.kind == RecordKind::sync && index(handler) != 0) {
@@ -192,22 +194,21 @@ std::string headline(const World& world, const Told& told) {
 }  // namespace
 
 Decisive decisive_events(const ShrinkCase& of, const explore::Reasons& reasons, std::size_t most) {
-  std::vector<explore::Turn> turns = reasons.turns;
-  turns.resize(std::min(most, turns.size()));
-  if (turns.empty()) return {};
+  if (reasons.turns.empty() && !reasons.fault) return {};
   Run run(of.scenario, of.seed, {.claims = false, .history = false, .decisions = of.decisions});
   Causality causality(run.world());
   run.world().watch(&causality);
-  for (const explore::Turn& turn : turns) advance(run, index(turn.event));
+  for (const explore::Turn& turn : reasons.turns) advance(run, index(turn.event));
+  if (reasons.fault) advance(run, index(reasons.fault->event));
   run.world().watch(nullptr);
   Decisive out;
-  for (const Told& told : look_at(of, causality, turns)) {
+  for (const Told& told : look_at(of, causality, reasons, most)) {
     const Value& event = told.looks.front().event;
     const auto number = static_cast<std::uint64_t>(*event.find("event")->integer());
-    out.lines.push_back(
-        fmt::format("{} ({} % -> {} %)", headline(run.world(), told), told.turn.before.percent(), told.turn.after.percent()));
+    out.lines.push_back(fmt::format("{} ({} % -> {} %{})", headline(run.world(), told), told.turn.before.percent(),
+                                    told.turn.after.percent(), told.condition()));
     out.events.push_back(count(number));
-    if (told.turn.event == turns.front().event) out.strongest = EventId{number};
+    if (!reasons.turns.empty() && told.turn.event == reasons.turns.front().event) out.strongest = EventId{number};
   }
   return out;
 }
@@ -234,8 +235,10 @@ std::string no_event_text(const explore::Reasons& reasons) {
 }
 
 std::string decisive_text(const ShrinkCase& of, const explore::Reasons& reasons) {
+  std::string out;
   const Decisive decisive = decisive_events(of, reasons, 1);
-  return decisive.lines.empty() ? no_event_text(reasons) : decisive.lines.front();
+  for (const std::string& line : decisive.lines) out += (out.empty() ? "" : ". Then ") + line;
+  return out.empty() ? no_event_text(reasons) : out;
 }
 
 }  // namespace sim::cli

@@ -162,8 +162,8 @@ std::string earlier_text(const SweepReport& report) {
     out = fmt::format("no: {} is still violated, in {} of {} ({})", claim, grouped(violations_of(tally, claim)),
                       plural(tally.seeds(), "seed"), once);
   } else {
-    out = fmt::format("{}, {} % certain: {} seeds without a violation of {} ({})", *certain >= 95 ? "yes" : "not known yet",
-                      *certain, grouped(tally.seeds()), claim, once);
+    out = fmt::format("{}, {} % certain: {} without a violation of {} ({})", *certain >= 95 ? "yes" : "not known yet", *certain,
+                      plural(tally.seeds(), "seed"), claim, once);
     const std::string all = grouped(explore::clean_seeds_for(before, 0.01));
     if (*certain < 95)
       out += fmt::format("; {} make it 95 % certain, {} 99 %", grouped(explore::clean_seeds_for(before, 0.05)), all);

@@ -66,18 +66,20 @@ std::vector<std::string> settings_to_blame(const OpenedBundle& opened, const exp
   std::vector<std::string> out;
   for (const Simpler& one : simpler(opened.bundle.scenario)) {
     const Loaded loaded = load_scenario(one.document, registry);
+    if (!loaded.scenario) continue;
+    const Scenario scenario = explore::long_enough(*loaded.scenario, reasons.sought);
     std::uint64_t failed = 0;
-    for (std::uint64_t seed = 1; loaded.scenario && seed <= tries; ++seed) {
-      Run run(*loaded.scenario, seed, {.history = false, .only = reasons.sought.claim});
+    for (std::uint64_t seed = 1; seed <= tries; ++seed) {
+      Run run(scenario, seed, {.history = false, .only = reasons.sought.claim});
       failed += explore::fails(run, reasons.sought, explore::most_events(index(reasons.violation.event))) ? 1 : 0;
     }
-    if (loaded.scenario && 2 * failed < tries) out.push_back(one.without);
+    if (2 * failed < tries) out.push_back(one.without);
   }
   return out;
 }
 
-std::string inevitable_text(const explore::Reasons& reasons, const std::vector<std::string>& settings) {
-  std::string out = no_event_text(reasons);
+std::string inevitable_text(const std::vector<std::string>& settings) {
+  std::string out = "nearly every run fails";
   for (const std::string& setting : settings) out += (&setting == &settings.front() ? ", but not without " : " or ") + setting;
   return out;
 }
@@ -97,6 +99,7 @@ std::string reasons_json(const OpenedBundle& opened, const explore::Reasons& rea
     turns.emplace_back(Value::Map{{"event", count(index(one.turn.event))},
                                   {"before", risk_json(one.turn.before)},
                                   {"after", risk_json(one.turn.after)},
+                                  {"no_other_fault", Value(one.calm)},
                                   {"what", one.looks.back().event},
                                   {"departures", Value(one.departures)}});
   }
@@ -122,8 +125,9 @@ std::string reasons_json(const OpenedBundle& opened, const explore::Reasons& rea
 
 /// The failures that count.
 std::string question_text(const explore::Reasons& reasons) {
-  return fmt::format("how often it is violated{} by {} if the run goes on from that moment with other random choices",
-                     reasons.sought.node.empty() ? "" : " at " + reasons.sought.node, brief(reasons.sought.until - Time{}));
+  return fmt::format("how often it is violated{} by {} if the run goes on from that moment with other random choices{}",
+                     reasons.sought.node.empty() ? "" : " at " + reasons.sought.node, brief(reasons.sought.until - Time{}),
+                     reasons.sought.calm ? ", no new faults and nothing left out" : "");
 }
 
 std::string reasons_text(const OpenedBundle& opened, const Survey& survey, const explore::Reasons& reasons,
@@ -134,18 +138,19 @@ std::string reasons_text(const OpenedBundle& opened, const Survey& survey, const
       fmt::format("{}  seed {}\nviolation of {}{}\nat {}, {}\n\n", bold(opened.scenario.name), opened.bundle.seed,
                   red(violation.name), violation.node.empty() ? "" : " at " + violation.node, clock_text(violation.at), event);
   if (reasons.inevitable) {
-    out += "decisive   " + wrapped(inevitable_text(reasons, settings), 69, 11) + "\n";
+    out += "risk       " + wrapped(inevitable_text(settings), 69, 11) + "\n";
   } else {
     const std::string end = brief(violation.at - Time{});
     out += "risk       " + curve_text(reasons.curve) + "\n";
     out += fmt::format("           0s{:>{}}\n", end, reasons.curve.size() > 2 ? reasons.curve.size() - 2 : 0);
     out += "           " + wrapped(question_text(reasons), 69, 11) + "\n";
     if (told.empty()) out += "decisive   " + wrapped(no_event_text(reasons), 69, 11) + "\n";
-    for (const Told& one : told) {
-      out += fmt::format("\nfrom {} % to {} %\n", one.turn.before.percent(), bold(std::to_string(one.turn.after.percent())));
-      for (const Look& look : one.looks) out += step_text(survey, look);
-      if (!one.departures.empty()) out += under_event(one.departures);
-    }
+  }
+  for (const Told& one : told) {
+    out += fmt::format("\nfrom {} % to {} %{}\n", one.turn.before.percent(), bold(std::to_string(one.turn.after.percent())),
+                       one.condition());
+    for (const Look& look : one.looks) out += step_text(survey, look);
+    if (!one.departures.empty()) out += under_event(one.departures);
   }
   if (const std::string line = infection_line({opened.scenario, opened.bundle.seed, opened.decisions}); !line.empty())
     out += "\n" + line;
@@ -174,7 +179,7 @@ Exit explain_failure(const WhyOptions& options, const Registry& registry) {
     complain(fmt::format("{}: {}: there is nothing to explain", options.path, reasons.error().what));
     return Exit::usage;
   }
-  const std::vector<Told> told = look_at(failing, whole->causality, reasons->turns);
+  const std::vector<Told> told = look_at(failing, whole->causality, *reasons);
   const std::vector<std::string> settings =
       reasons->inevitable ? settings_to_blame(*opened, *reasons, registry) : std::vector<std::string>();
   print(options.json ? reasons_json(*opened, *reasons, told, settings)

@@ -134,7 +134,7 @@ class Moves {
   std::vector<Move> all() && {
     nodes_and_network();
     for (std::size_t i = 0; i < scenario_->clients.size(); ++i) clients(i);
-    for (Move& move : out_) move.calms = true;
+    for (Move& move : out_) move.kind = Move::Kind::less_traffic;
     for (std::size_t i = 0; i < scenario_->clients.size(); ++i) beginning(i);
     // From the last to the first, so that the others keep their numbers.
     for (const char* list : {"network.links", "nemesis.mix", "faults"}) {
@@ -266,7 +266,7 @@ class Moves {
       const auto edit = [part, claim = claim_](const Value&, const FailingCase& from) {
         return with_last_faults(from, *claim, part);
       };
-      out_.push_back({.edit = edit, .removes = nemesis, .cuts = true});
+      out_.push_back({.edit = edit, .removes = nemesis, .kind = Move::Kind::last_faults});
       if (part >= scenario_->duration - Time{}) break;
     }
     for (const std::int64_t percent : {25, 50, 75}) {
@@ -300,7 +300,7 @@ class Moves {
         return with(lasting(document, scenario.faults_stop - Time{} + quiet, quiet), "within",
                     Value::Map{{claim->name, Value(to_text(half))}});
       };
-      out_.push_back({.edit = edit, .risky = true, .late = true});
+      out_.push_back({.edit = edit, .risky = true, .kind = Move::Kind::shorter_bound});
     }
   }
 
@@ -318,7 +318,7 @@ class Moves {
         document = with_longer(std::move(document), some, most);
         return with_faults ? with_slower_faults(std::move(document), scenario) : document;
       };
-      out_.push_back({.edit = edit, .risky = true, .slows = some.size() < all.size()});
+      out_.push_back({.edit = edit, .risky = true, .kind = some.size() < all.size() ? Move::Kind::one_period : Move::Kind::other});
     };
     longer(all, false);
     if (now("faults") != nullptr) longer(all, true);

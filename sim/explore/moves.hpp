@@ -12,14 +12,19 @@ namespace sim {
 
 /// One way to change a scenario.
 struct Move {
+  /// The search combines moves by their kinds.
+  enum class Kind : std::uint8_t {
+    other,
+    less_traffic,   ///< there are fewer events in each second, whatever the faults are
+    last_faults,    ///< it keeps only the last faults, and ignores `document`
+    one_period,     ///< it doubles one period
+    shorter_bound,  ///< a liveness claim gets less time. This stands in the way of other moves, so these are tried first
+  };
   /// Returns the changed document, or nil if there is nothing to change. `document` is that of `from`, or comes from another move.
   std::function<Value(Value document, const FailingCase& from)> edit;
   bool removes = false;  ///< a part of the scenario goes. That is worth a slightly longer run
   bool risky = false;    ///< a correct system may depend on what it changes
-  bool late = false;     ///< it stands in the way of other moves, so these are tried first
-  bool cuts = false;     ///< it keeps only the last faults, and ignores `document`
-  bool slows = false;    ///< it doubles one period
-  bool calms = false;    ///< there are fewer events in each second, whatever the faults are
+  Kind kind = Kind::other;
 };
 
 /// All moves that are allowed for this case.

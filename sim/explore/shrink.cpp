@@ -209,12 +209,12 @@ bool ShrinkSearch::attempt(ShrinkCase candidate, std::uint64_t most) { return go
 bool ShrinkSearch::take(ShrinkCase candidate, std::uint64_t most) {
   const auto size = size_if_failing(candidate, claim_, most, work_);
   if (!size) return false;
-  best_ = {std::move(candidate), *size};
+  current_ = {std::move(candidate), *size};
   return true;
 }
 
 bool ShrinkSearch::attempt(Decisions decisions, std::uint64_t most) {
-  return attempt(ShrinkCase{best().scenario, best().seed, std::move(decisions)}, most);
+  return attempt(ShrinkCase{current().scenario, current().seed, std::move(decisions)}, most);
 }
 
 std::optional<FailingCase> ShrinkSearch::if_failing(const ShrinkCase& candidate, std::uint64_t most) {
@@ -239,10 +239,10 @@ Trial ShrinkSearch::attempt_changed(const Value& document, std::uint64_t most) {
   Loaded loaded = load_scenario(document, *registry_);
   work_ += kBuilding;
   if (!loaded.scenario || !go_on()) return Trial::invalid;
-  std::optional<FailingCase> found = if_failing({*std::move(loaded.scenario), best().seed, {}}, std::max(most, size().events));
+  std::optional<FailingCase> found = if_failing({*std::move(loaded.scenario), current().seed, {}}, std::max(most, size().events));
   if (!found) return Trial::holds;
   if (found->size.events > most) return found->size == size() ? Trial::no_effect : Trial::holds;
-  best_ = *std::move(found);
+  current_ = *std::move(found);
   return Trial::fails;
 }
 
@@ -252,7 +252,7 @@ bool ShrinkSearch::attempt_seeds(const Value& document, std::uint64_t first, std
   const std::uint64_t enough = work_ + runs * (kBuilding + size().events) - kBuilding;
   for (ShrinkCase it{*std::move(loaded.scenario), first, {}}; work_ < enough && go_on(); ++it.seed) {
     if (std::optional<FailingCase> found = if_failing(it, most)) {
-      best_ = *std::move(found);
+      current_ = *std::move(found);
       return true;
     }
   }
@@ -262,7 +262,7 @@ bool ShrinkSearch::attempt_seeds(const Value& document, std::uint64_t first, std
 bool ShrinkSearch::attempt_same(const Value& document, std::uint64_t most) {
   if (stopped_) return false;
   const Loaded loaded = load_scenario(document, *registry_);
-  return loaded.scenario && attempt(ShrinkCase{*loaded.scenario, best().seed, best().decisions}, most);
+  return loaded.scenario && attempt(ShrinkCase{*loaded.scenario, current().seed, current().decisions}, most);
 }
 
 bool ShrinkSearch::holds_usually(const Value& document) {
@@ -277,11 +277,11 @@ bool ShrinkSearch::holds_usually(const Value& document) {
 
 std::vector<FailingCase> ShrinkSearch::others(std::uint64_t seeds, std::uint64_t until) {
   std::vector<FailingCase> out;
-  for (ShrinkCase it{best().scenario, 1, {}}; it.seed <= seeds && spent() < until && go_on(); ++it.seed) {
-    const auto size = size_if_failing(it, claim_, 2 * best_.size.events, work_);
+  for (ShrinkCase it{current().scenario, 1, {}}; it.seed <= seeds && spent() < until && go_on(); ++it.seed) {
+    const auto size = size_if_failing(it, claim_, 2 * current_.size.events, work_);
     // If there are few random choices, many seeds give the same run.
     const auto same_run = [&](const FailingCase& other) { return other.size == *size; };
-    if (!size || same_run(best_) || std::any_of(out.begin(), out.end(), same_run)) continue;
+    if (!size || same_run(current_) || std::any_of(out.begin(), out.end(), same_run)) continue;
     const auto longer = [&](const FailingCase& other) { return other.size.events > size->events; };
     out.insert(std::find_if(out.begin(), out.end(), longer), {it, *size});
     if (out.size() > kOthers) out.pop_back();
@@ -305,14 +305,14 @@ Result<Shrunk> shrink(ShrinkCase failing, const Registry& registry, const Shrink
   claim.by_mutant = explore::has_mutants(failing.scenario) && !out.also_without_mutants;
   if (claim.of_liveness()) claim.bound = usual_bound(failing, claim, work);
   ShrinkSearch search({std::move(failing), out.before}, std::move(claim), registry, options);
-  const Value original = search.best().scenario.source;
+  const Value original = search.current().scenario.source;
   const Freedom freedom = greatest_freedom(search);
   // Earlier omissions refer to the nodes and the seed of the current case, so its scenario must stay much as it is.
-  if (search.best().decisions.empty()) search.restart(shrink_in_rounds(search, freedom, options.seeds));
+  if (search.current().decisions.empty()) search.restart(shrink_in_rounds(search, freedom, options.seeds));
   shrink_run(search, kNoEnd);
   if (search.size().events > kReadable && !options.fair) polish(search, freedom, kForPolish);
   tidy(search, original);
-  out.smallest = search.best();
+  out.smallest = search.current();
   out.after = search.size();
   out.runs = search.runs();
   out.complete = !search.stopped();

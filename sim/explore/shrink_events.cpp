@@ -157,9 +157,9 @@ void add_range(std::vector<T>& to, const std::vector<T>& from, std::size_t begin
 }  // namespace
 
 Happenings ShrinkSearch::happenings() {
-  Decisions decisions = best().decisions;
+  Decisions decisions = current().decisions;
   const std::vector<Omission> omissions = std::exchange(decisions.omissions, {});
-  Run run(best().scenario, best().seed, {.claims = true, .history = false, .decisions = decisions, .only = claim_.name});
+  Run run(current().scenario, current().seed, {.claims = true, .history = false, .decisions = decisions, .only = claim_.name});
   Recorder recorder(run, omissions, Editable(run, claim_));
   run.world().set_censor(&recorder);
   run.finish();
@@ -180,19 +180,19 @@ bool ShrinkSearch::take_run(Run& run, const std::vector<Omission>& omitted, Shri
 bool ShrinkSearch::attempt_nothing_new(const std::vector<std::uint32_t>& without_faults, const std::vector<std::uint64_t>& kept,
                                        Sameness sameness, std::uint64_t most) {
   if (!go_on()) return false;
-  Decisions decisions = best().decisions;
+  Decisions decisions = current().decisions;
   decisions.faults = without_faults;
   decisions.omissions.clear();
-  Run run(best().scenario, best().seed, {.claims = true, .history = false, .decisions = decisions, .only = claim_.name});
+  Run run(current().scenario, current().seed, {.claims = true, .history = false, .decisions = decisions, .only = claim_.name});
   NothingNew censor(kept, sameness, Editable(run, claim_));
   run.world().set_censor(&censor);
-  return take_run(run, censor.omitted, {best().scenario, best().seed, std::move(decisions)}, most);
+  return take_run(run, censor.omitted, {current().scenario, current().seed, std::move(decisions)}, most);
 }
 
 bool ShrinkSearch::attempt_alike(const Scenario& scenario, std::uint64_t seed, const Pattern& pattern, bool others,
                                  std::uint64_t most) {
   if (!go_on()) return false;
-  Decisions decisions = best().decisions;
+  Decisions decisions = current().decisions;
   decisions.omissions.clear();
   Run run(scenario, seed, {.claims = true, .history = false, .decisions = decisions, .only = claim_.name});
   ByPattern censor(run, pattern, others, Editable(run, claim_));
@@ -202,17 +202,17 @@ bool ShrinkSearch::attempt_alike(const Scenario& scenario, std::uint64_t seed, c
 
 bool ShrinkSearch::attempt_alike(const Value& document, const Pattern& pattern, std::uint64_t most) {
   const Loaded loaded = load_scenario(document, *registry_);
-  return loaded.scenario && (attempt_alike(*loaded.scenario, best().seed, pattern, true, most) ||
-                             attempt_alike(*loaded.scenario, best().seed, pattern, false, most));
+  return loaded.scenario && (attempt_alike(*loaded.scenario, current().seed, pattern, true, most) ||
+                             attempt_alike(*loaded.scenario, current().seed, pattern, false, most));
 }
 
 void shrink_faults(ShrinkSearch& search) {
   search.begin_stage("faults");
-  std::vector<std::uint32_t> faults = remaining_faults(search.best());
+  std::vector<std::uint32_t> faults = remaining_faults(search.current());
   std::vector<std::uint64_t> kept = keys_without(search.happenings().events, 0, 0, Sameness::exact);
   ddmin([&] { return faults.size(); },
         [&](std::size_t begin, std::size_t end) {
-          Decisions fewer = search.best().decisions;
+          Decisions fewer = search.current().decisions;
           add_range(fewer.faults, faults, begin, end);
           const std::vector<std::uint32_t> without = fewer.faults;
           const bool nothing_new =
@@ -243,16 +243,16 @@ void omit_events(ShrinkSearch& search, std::uint64_t until, std::size_t parts, O
         [&](std::size_t begin, std::size_t end) {
           const std::uint64_t most = search.size().events - 1;
           const auto nothing_new = [&](Sameness sameness) {
-            return search.attempt_nothing_new(search.best().decisions.faults, keys_without(now.events, begin, end, sameness),
+            return search.attempt_nothing_new(search.current().decisions.faults, keys_without(now.events, begin, end, sameness),
                                               sameness, most);
           };
           const auto in_pattern = [&] {
             Pattern pattern = now.pattern;
             for (std::size_t i = begin; i < end; ++i) pattern[now.events[i].group][now.events[i].place] = true;
-            return search.attempt_alike(search.best().seed, pattern, most);
+            return search.attempt_alike(search.current().seed, pattern, most);
           };
           const auto as_it_comes = [&] {
-            Decisions decisions = search.best().decisions;
+            Decisions decisions = search.current().decisions;
             for (std::size_t i = begin; i < end; ++i) decisions.omissions.push_back(now.events[i].omission);
             std::sort(decisions.omissions.begin(), decisions.omissions.end());
             return search.attempt(std::move(decisions), most);

@@ -24,7 +24,7 @@ constexpr std::size_t kLeastMixed = 16;
 
 /// The current document with more time, because fewer nodes need longer for the same work. A liveness claim has a fixed end.
 Value roomy(const ShrinkSearch& search) {
-  const Value& document = search.best().scenario.source;
+  const Value& document = search.current().scenario.source;
   return search.claim().of_liveness() ? document : lasting(document, search.size().virtual_time * 3);
 }
 
@@ -45,7 +45,7 @@ Move together(std::vector<Move> moves) {
 class Descent {
  public:
   Descent(ShrinkSearch& search, const Descending& how)
-      : search_(&search), how_(how), rng_(search.best().seed, "descent", search.runs()) {}
+      : search_(&search), how_(how), rng_(search.current().seed, "descent", search.runs()) {}
 
   void run() {
     for (std::uint64_t seeds = how_.least_seeds; seeds <= how_.most_seeds && !over();) {
@@ -68,7 +68,7 @@ class Descent {
   /// `late`: the easy moves are done. Then several are tried together too.
   std::vector<Move> shuffled_moves(bool late) {
     std::vector<Move> single = moves_of(search_->failing(), search_->claim(), how_.freedom);
-    if (!late) std::erase_if(single, [](const Move& move) { return move.late; });
+    if (!late) std::erase_if(single, [](const Move& move) { return move.kind == Move::Kind::shorter_bound; });
     if (single.empty()) return single;
     std::vector<Move> out = single;
     for (std::size_t i = 0; late && i < std::max(kLeastMixed, single.size() / 2); ++i) out.push_back(several(single));
@@ -85,7 +85,7 @@ class Descent {
     some.pop_back();
     const std::uint64_t one_in = 2 + rng_.below(4);
     for (const Move& move : single) {
-      if (move.slows && rng_.below(one_in) == 0) some.push_back(move);
+      if (move.kind == Move::Kind::one_period && rng_.below(one_in) == 0) some.push_back(move);
     }
     return together(std::move(some));
   }
@@ -93,12 +93,13 @@ class Descent {
   /// Many moves at once. If hardly any seed fails, only a much shorter scenario can be tried with enough of them.
   Move bold_move(const std::vector<Move>& single) {
     std::vector<Move> cuts;
-    std::copy_if(single.begin(), single.end(), std::back_inserter(cuts), [](const Move& move) { return move.cuts; });
+    std::copy_if(single.begin(), single.end(), std::back_inserter(cuts),
+                 [](const Move& move) { return move.kind == Move::Kind::last_faults; });
     std::vector<Move> some;
     if (!cuts.empty() && rng_.below(4) != 0) some.push_back(any_of(cuts));
     const std::uint64_t one_in = std::uint64_t{4} << rng_.below(3);
     for (const Move& move : single) {
-      if (move.calms && rng_.below(one_in) == 0) some.push_back(move);
+      if (move.kind == Move::Kind::less_traffic && rng_.below(one_in) == 0) some.push_back(move);
     }
     return together(std::move(some));
   }
@@ -118,7 +119,7 @@ class Descent {
     if (how_.freedom != Freedom::parts && events > kReadable)
       document = with(std::move(document), "draws", Value(enum_name(Draws::by_time)));
     if (trial == Trial::holds && !search_->attempt_seeds(document, new_seed(), seeds, most)) return false;
-    if (move.risky && !search_->holds_usually(search_->best().scenario.source)) {
+    if (move.risky && !search_->holds_usually(search_->current().scenario.source)) {
       search_->restart(before);
       return false;
     }
@@ -184,11 +185,11 @@ void tidy(ShrinkSearch& search, const Value& original) {
   for (std::size_t i = 0; i < length_at(original, "systems"); ++i) {
     const std::string config = "systems." + std::to_string(i) + ".config";
     const std::string group = config + ".";
-    const Value* now = at(search.best().scenario.source, config);
+    const Value* now = at(search.current().scenario.source, config);
     for (const auto& [name, value] : now == nullptr || now->map() == nullptr ? Value::Map() : *now->map())
       restore(group + name, at(original, group + name));
   }
-  for (std::size_t i = 0; i < length_at(search.best().scenario.source, "clients"); ++i) {
+  for (std::size_t i = 0; i < length_at(search.current().scenario.source, "clients"); ++i) {
     for (const char* member : {".from", ".operations"}) restore("clients." + std::to_string(i) + member, nullptr);
   }
   for (const char* member : {"requires", "swarm", "maybe", "core", "zones", "nemesis", "faults"}) restore(member, nullptr);
@@ -207,15 +208,15 @@ Duration time_to_come_true(const Scenario& scenario, const WantedClaim& claim) {
 // An `always` claim ends the run by itself. A wrong history stays wrong if the run continues, so the time when it became wrong
 // can be found by bisection. The same works for the time of faults before a liveness claim fails.
 void shrink_duration(ShrinkSearch& search) {
-  const Value document = search.best().scenario.source;
+  const Value document = search.current().scenario.source;
   if (search.claim().kind == "always") {
     search.attempt_same(lasting(document, search.size().virtual_time + 1_ns), search.size().events);
     return;
   }
   const bool liveness = !search.claim().at_end();
-  const Duration quiet = liveness ? time_to_come_true(search.best().scenario, search.claim()) : Duration{};
+  const Duration quiet = liveness ? time_to_come_true(search.current().scenario, search.claim()) : Duration{};
   Duration holds{};
-  Duration fails = liveness ? search.best().scenario.faults_stop - Time{} : search.size().virtual_time;
+  Duration fails = liveness ? search.current().scenario.faults_stop - Time{} : search.size().virtual_time;
   const auto shortened = [&](Duration to) {
     return search.attempt_same(lasting(document, to + quiet, quiet), search.size().events);
   };

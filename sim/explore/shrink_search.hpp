@@ -1,4 +1,4 @@
-// The search behind shrink(): the smallest case so far, and how candidates are tried against it. Internal to sim/explore.
+// The search behind shrink(): the current case, and how candidates are tried against it. Internal to sim/explore.
 #pragma once
 
 #include <cstddef>
@@ -86,20 +86,20 @@ enum class Trial : std::uint8_t {
   invalid,    ///< the scenario does not load
   no_effect,  ///< it fails as before, and that is too late
   holds,      ///< it does not fail in time
-  fails,      ///< it is the best case now
+  fails,      ///< it is the current case now
 };
 
 /// The current case, and the ways to try another one. A candidate that fails becomes the current case.
 class ShrinkSearch {
  public:
   ShrinkSearch(FailingCase failing, WantedClaim claim, const Registry& registry, const ShrinkOptions& options)
-      : best_(std::move(failing)), claim_(std::move(claim)), registry_(&registry), options_(&options) {}
+      : current_(std::move(failing)), claim_(std::move(claim)), registry_(&registry), options_(&options) {}
 
-  const ShrinkCase& best() const { return best_.it; }
-  const RunSize& size() const { return best_.size; }
-  const FailingCase& failing() const { return best_; }
+  const ShrinkCase& current() const { return current_.it; }
+  const RunSize& size() const { return current_.size; }
+  const FailingCase& failing() const { return current_; }
   /// Continues from that case.
-  void restart(FailingCase from) { best_ = std::move(from); }
+  void restart(FailingCase from) { current_ = std::move(from); }
   const WantedClaim& claim() const { return claim_; }
   std::uint64_t runs() const { return runs_; }
   /// The share of the time that is used already, in thousandths. If there is no time limit, the share of the work.
@@ -110,7 +110,7 @@ class ShrinkSearch {
   bool fair() const { return options_->fair; }
   void begin_stage(std::string_view name) { stage_ = name; }
 
-  /// Whether the candidate fails by the claim within `most` events. If so, it becomes the best one.
+  /// Whether the candidate fails by the claim within `most` events. If so, it becomes the current one.
   bool attempt(ShrinkCase candidate, std::uint64_t most);
   /// The same with other decisions.
   bool attempt(Decisions decisions, std::uint64_t most);
@@ -125,7 +125,7 @@ class ShrinkSearch {
   bool attempt_alike(const Value& document, const Pattern& pattern, std::uint64_t most);
   /// The same with the current scenario and this seed.
   bool attempt_alike(std::uint64_t seed, const Pattern& pattern, std::uint64_t most) {
-    return attempt_alike(best().scenario, seed, pattern, true, most);
+    return attempt_alike(current().scenario, seed, pattern, true, most);
   }
   /// Tries the current seed without these faults. Only events in `kept` (in order) may happen. An omission can cause new events,
   /// and these are left out too.
@@ -133,7 +133,7 @@ class ShrinkSearch {
                            Sameness sameness, std::uint64_t most);
   /// Whether the claim holds with other settings and without the mutants. It tries several seeds.
   bool holds_usually(const Value& document);
-  /// The messages and timers of the smallest run, in order.
+  /// The messages and timers of the current run, in order.
   Happenings happenings();
   /// Other seeds that fail after not many more events, the shortest first. It tries so many, but ends when `until` thousandths of
   /// the budget are used.
@@ -149,7 +149,7 @@ class ShrinkSearch {
   /// `others`: also leaves out all events beyond the pattern.
   bool attempt_alike(const Scenario& scenario, std::uint64_t seed, const Pattern& pattern, bool others, std::uint64_t most);
 
-  FailingCase best_;
+  FailingCase current_;
   WantedClaim claim_;
   const Registry* registry_;
   const ShrinkOptions* options_;

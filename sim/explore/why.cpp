@@ -12,9 +12,34 @@ namespace {
 
 std::uint64_t events_of(const Run& run) { return run.world().counters().events; }
 
+/// The decisions that a run has followed so far. All faults that have not begun are left out.
+Decisions past_decisions(const ShrinkCase& of, const Run& run) {
+  Decisions all = of.decisions;
+  const World& world = run.world();
+  const auto to_come = [&](Omission::Kind kind, NodeId node, std::uint64_t number) {
+    return index(node) >= world.size() ||
+           number >= (kind == Omission::Kind::message ? world.messages_sent(node) : world.timers_fired(node));
+  };
+  std::erase_if(all.omissions, [&](const Omission& it) { return to_come(it.kind, it.node, it.number); });
+  std::erase_if(all.delays, [&](const Delay& it) { return to_come(Omission::Kind::message, it.node, it.number); });
+  std::erase_if(all.interventions, [&](const Intervention& it) { return index(it.after) > events_of(run); });
+  const Scenario& scenario = run.scenario();
+  const std::vector<Occurrence> planned = expand(scenario.plan, of.seed, scenario.faults_stop, scenario.node_names).occurrences;
+  const std::vector<std::uint32_t> omitted = std::exchange(all.faults, {});
+  for (std::uint32_t i = 0; i < planned.size(); ++i) {
+    if (planned[i].at > world.now() || std::binary_search(omitted.begin(), omitted.end(), i)) all.faults.push_back(i);
+  }
+  return all;
+}
+
 }  // namespace
 
 std::uint64_t most_events(std::uint64_t end) { return 8 * end + 2'000; }
+
+Scenario long_enough(Scenario scenario, const Sought& sought) {
+  scenario.duration = std::max(scenario.duration, sought.until);
+  return scenario;
+}
 
 bool fails(Run& run, const Sought& sought, std::uint64_t most) {
   while (run.world().now() <= sought.until && events_of(run) < most && run.step()) {
@@ -27,8 +52,12 @@ bool fails(Run& run, const Sought& sought, std::uint64_t most) {
 }
 
 Futures::Futures(const ShrinkCase& of, Sought sought, std::uint64_t end)
-    : sought_(std::move(sought)), most_(most_events(end)), apart_(end / 64 + 1) {
-  known_.emplace_back(of.scenario, of.seed, Run::Options{.history = false, .decisions = of.decisions, .only = sought_.claim});
+    : of_(&of),
+      scenario_(std::make_unique<const Scenario>(long_enough(of.scenario, sought))),
+      sought_(std::move(sought)),
+      most_(most_events(end)),
+      apart_(end / 64 + 1) {
+  known_.emplace_back(*scenario_, of.seed, Run::Options{.history = false, .decisions = of.decisions, .only = sought_.claim});
 }
 
 // Moments are requested in any order, but usually in ascending order.
@@ -44,8 +73,18 @@ const Run& Futures::after(std::uint64_t event) {
   return *here_;
 }
 
+// A world has its faults from the beginning. So this run is made again, with only those that have begun by then.
+const Run& Futures::calm_after(std::uint64_t event) {
+  if (calm_ && events_of(*calm_) == event) return *calm_;
+  calm_.emplace(*scenario_, of_->seed,
+                Run::Options{.history = false, .decisions = past_decisions(*of_, after(event)), .only = sought_.claim});
+  while (events_of(*calm_) < event && calm_->step()) {
+  }
+  return *calm_;
+}
+
 Fate Futures::fate(const Future& future) {
-  Run run = after(future.after);
+  Run run = sought_.calm ? calm_after(future.after) : after(future.after);
   run.world().reseed(future.luck);
   const std::uint64_t before = events_of(run);
   const bool failed = fails(run, sought_, most_);
@@ -99,6 +138,10 @@ class Risks {
  public:
   Risks(const std::vector<Time>& times, Sought sought, const Fates& fates, Reasons& out, std::uint64_t work)
       : times_(&times), sought_(std::move(sought)), fates_(&fates), out_(&out), work_(work) {}
+
+  const std::vector<Time>& times() const { return *times_; }
+  const Sought& sought() const { return sought_; }
+  std::uint64_t work() const { return work_; }
 
   /// Tries each moment with this number of futures. False: the budget ran out, or the search was stopped.
   bool ask(const std::vector<std::uint64_t>& moments, std::uint64_t futures) {
@@ -237,52 +280,108 @@ std::vector<Turn> turns_of(const Risks& risks) {
   return out;
 }
 
+/// The fault at which the risk rises most. It goes back from the last of these events, until hardly any future fails.
+std::optional<Turn> decisive_fault(Risks risks, const std::vector<std::uint64_t>& faults, const Samples& samples) {
+  constexpr std::size_t kMost = 16;    // events
+  constexpr std::uint64_t kEach = 24;  // futures
+  constexpr std::uint64_t kRare = 10;  // percent
+  for (std::size_t back = 1; back <= std::min(kMost, faults.size()); ++back) {
+    const std::uint64_t event = faults[faults.size() - back];
+    if (!risks.ask({event - 1, event}, kEach)) return std::nullopt;
+    if (risks.at(event - 1).percent() < kRare) break;
+  }
+  for (const Risks::Gap& gap : risks.gaps()) {
+    if (gap.to - gap.from != 1 || !std::binary_search(faults.begin(), faults.end(), gap.to)) continue;
+    if (!risks.ask({gap.from, gap.to}, samples.sure)) break;
+    const Turn turn{EventId{gap.to}, risks.at(gap.from), risks.at(gap.to)};
+    return turn.after.percent() >= turn.before.percent() + kRare ? std::optional(turn) : std::nullopt;
+  }
+  return std::nullopt;
+}
+
+/// Whether shrink() has made this case. Then its faults and omissions were chosen to make it fail, and it may end at once.
+bool is_shrunk(const ShrinkCase& of, const ClaimReport& violation) {
+  const bool cut = violation.kind != "eventually" && index(violation.event) != 0 && of.scenario.duration - violation.at <= 1_us;
+  return cut || !of.decisions.omissions.empty() || !of.decisions.faults.empty();
+}
+
+/// Which failures count.
+struct Questions {
+  Sought usual;
+  std::optional<Sought> narrower;  // if most runs fail sooner or later
+  std::optional<Sought> wider;     // if the start of a node seems decisive: perhaps it only decides how soon the run fails
+};
+
+Questions questions_about(const ShrinkCase& of, const ClaimReport& violation) {
+  const Time end = of.scenario.duration;
+  const bool shrunk = is_shrunk(of, violation);
+  Questions out{{.claim = violation.name, .kind = violation.kind, .node = {}, .until = end, .calm = shrunk}, {}, {}};
+  if (violation.kind == "eventually") return out;
+  // With other random choices, the same bug may take longer to show.
+  const auto later_by = [&](std::int64_t percent) { return violation.at + (violation.at - Time{}) * percent / 100; };
+  out.wider = out.usual;
+  out.wider->until = shrunk ? later_by(300) + 1_s : std::min(end, later_by(300) + 1_s);
+  out.usual.until = shrunk ? later_by(50) : std::min(end, later_by(25));
+  if (shrunk) return out;
+  out.narrower = out.usual;
+  out.narrower->until = std::min(end, later_by(2));
+  if (violation.kind == "always") out.narrower->node = violation.node;
+  return out;
+}
+
+/// Writes the curve and the decisive events of one question into `out`. False: the risk at the start is at least `too_often`
+/// percent, so nothing more was measured.
+bool answer(Risks risks, std::uint64_t too_often, Precision precision, Reasons& out) {
+  out.sought = risks.sought();
+  out.complete = out.inevitable = false;
+  out.curve.clear();
+  out.turns.clear();
+  const std::uint64_t spent = out.events;
+  if (!risks.ask({0}, kAtFirst)) return true;
+  out.complete = out.inevitable = risks.at(0).percent() >= kCertain;
+  if (risks.at(0).percent() >= too_often) return false;
+  const std::uint64_t length = std::max<std::uint64_t>(risks.times().size(), (out.events - spent) / kAtFirst / 2);  // of a future
+  const std::vector<std::uint64_t> parts = parts_of(risks.times());
+  const Samples& samples = precision == Precision::full || length <= kShortFuture ? kFull : kQuick;
+  out.complete = measure(risks, parts, risks.work() / 3 / (kParts * length), samples);
+  for (const std::uint64_t part : parts) {
+    const std::uint64_t moment = risks.known_until(part);
+    if (samples.whole_curve || out.curve.empty() || out.curve.back().event != moment) out.curve.push_back(risks.at(moment));
+  }
+  out.turns = turns_of(risks);
+  return true;
+}
+
 }  // namespace
 
 Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work, Precision precision) {
   Reasons out;
-  std::vector<Time> times{Time{}};  // time of each event
+  std::vector<Time> times{Time{}};    // time of each event
+  std::vector<std::uint64_t> faults;  // events at which a fault begins or ends
   {
     Run run(of.scenario, of.seed, {.decisions = of.decisions});
-    while (run.step()) times.push_back(run.world().now());
+    while (run.step()) {
+      if (run.world().last().kind == EventKind::fault) faults.push_back(times.size());
+      times.push_back(run.world().now());
+    }
     const Report report = run.report();
     if (report.violation() == nullptr) return Error{"", "the run violates no claim"};
     out.violation = *report.violation();
   }
-  const Time at = out.violation.at;
   if (index(out.violation.event) != 0 && index(out.violation.event) < times.size()) times.resize(index(out.violation.event) + 1);
-  const Time end = of.scenario.duration;
-  const bool late = out.violation.kind == "eventually";
-  // With other random choices, the same bug may take longer to show.
-  const Time until = late ? end : std::min(end, at + (at - Time{}) / 4);
+  std::erase_if(faults, [&](std::uint64_t event) { return event + 1 >= times.size(); });
 
-  // If most runs fail sooner or later, only failures at this node and no later count.
-  std::vector<Sought> questions{{out.violation.name, out.violation.kind, {}, until}};
-  if (!late) {
-    const std::string node = out.violation.kind == "always" ? out.violation.node : "";
-    questions.push_back({out.violation.name, out.violation.kind, node, std::min(end, at + (at - Time{}) / 50)});
+  const auto risks_of = [&](const Sought& sought) { return Risks(times, sought, fates, out, work); };
+  const auto [usual, narrower, wider] = questions_about(of, out.violation);
+  if (!usual.calm) {
+    Sought calm = usual;
+    calm.calm = true;
+    out.fault = decisive_fault(risks_of(calm), faults, precision == Precision::full ? kFull : kQuick);
   }
-  for (const Sought& sought : questions) {
-    out.sought = sought;
-    out.inevitable = false;
-    Risks risks(times, sought, fates, out, work);
-    const std::uint64_t spent = out.events;
-    if (!risks.ask({0}, kAtFirst)) return out;
-    const std::uint64_t length = std::max<std::uint64_t>(times.size(), (out.events - spent) / kAtFirst / 2);  // of a future
-    const std::uint64_t at_first = risks.at(0).percent();
-    out.inevitable = at_first >= kCertain;
-    if (out.inevitable || (&sought != &questions.back() && at_first >= kOften)) continue;
-    const std::vector<std::uint64_t> parts = parts_of(times);
-    const Samples& samples = precision == Precision::full || length <= kShortFuture ? kFull : kQuick;
-    out.complete = measure(risks, parts, work / 3 / (kParts * length), samples);
-    for (const std::uint64_t part : parts) {
-      const std::uint64_t moment = risks.known_until(part);
-      if (samples.whole_curve || out.curve.empty() || out.curve.back().event != moment) out.curve.push_back(risks.at(moment));
-    }
-    out.turns = turns_of(risks);
-    return out;
-  }
-  out.complete = true;
+  if (!answer(risks_of(usual), narrower ? kOften : kCertain, precision, out) && narrower)
+    answer(risks_of(*narrower), kCertain, precision, out);
+  const bool by_start = !out.turns.empty() && out.turns.front().after.at == Time{};
+  if (by_start && out.complete && wider && *wider != out.sought) answer(risks_of(*wider), kCertain, precision, out);
   return out;
 }
 
@@ -344,6 +443,13 @@ void tell(const Reasons& reasons, Timeline& timeline) {
     const auto after = static_cast<std::uint32_t>(turn.after.percent());
     const auto [at, fresh] = decisive.try_emplace(told, Timeline::Decisive{told, before, after});
     if (!fresh) at->second = {told, std::min(at->second.before, before), std::max(at->second.after, after)};
+  }
+  if (const std::optional<Turn>& fault = reasons.fault) {
+    const auto event = static_cast<std::uint32_t>(index(fault->event));
+    decisive[event] = {.event = event,
+                       .before = static_cast<std::uint32_t>(fault->before.percent()),
+                       .after = static_cast<std::uint32_t>(fault->after.percent()),
+                       .calm = true};
   }
   for (const auto& [number, one] : decisive) timeline.decisive.push_back(one);
 }

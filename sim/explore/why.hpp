@@ -1,12 +1,15 @@
 // Why: finds out when a failure became likely, and which events made it so.
 //
 // A run is a value. So it can continue from each of its moments with other random choices: other latencies, losses and random
-// numbers of its nodes. Scenario and faults stay the same. The risk at a moment is the share of these runs that violate the
-// claim. The risk rises where the bug happened. This is often long before the claim failed, and at another node.
+// numbers of its nodes. The risk at a moment is the share of these runs that violate the claim. The risk rises where the bug
+// happened. This is often long before the claim failed, and at another node.
+//
+// If every future has the same faults, the risk cannot rise at a fault. So futures can also be calm: they have no new faults.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -23,7 +26,8 @@ struct Sought {
   std::string claim;  ///< its full name
   std::string kind;   ///< always, eventually or history
   std::string node;   ///< the node where it is violated; empty: any node. Only for an `always` claim
-  Time until{};       ///< the latest time for the violation
+  Time until{};       ///< the latest time for the violation; it may be after the scenario's end
+  bool calm = false;  ///< in a future no new fault begins, and the later decisions of the run do not apply
 
   friend bool operator==(const Sought&, const Sought&) = default;
 };
@@ -31,6 +35,9 @@ struct Sought {
 /// The number of events after which a future of a run with `end` events is given up. Without the violation that ended the run, some
 /// messages multiply without end.
 std::uint64_t most_events(std::uint64_t end);
+
+/// The scenario, but it does not end before the time that is sought.
+Scenario long_enough(Scenario scenario, const Sought& sought);
 
 /// Whether a run fails in this way if it continues to its end, to `until` or to this number of events. It checks only this claim,
 /// and judges no history by itself (Run::Options).
@@ -57,12 +64,16 @@ class Futures {
 
  private:
   const Run& after(std::uint64_t event);
+  const Run& calm_after(std::uint64_t event);
 
+  const ShrinkCase* of_;
+  std::unique_ptr<const Scenario> scenario_;  // long enough
   Sought sought_;
   std::uint64_t most_;      // events of a future
   std::uint64_t apart_;     // number of events between two of...
   std::vector<Run> known_;  // ...these moments, beginning with the start
   std::optional<Run> here_;
+  std::optional<Run> calm_;  // the last result of calm_after()
 };
 
 /// The risk of the failure at a moment.
@@ -88,6 +99,8 @@ struct Reasons {
   Sought sought;
   std::vector<Risk> curve;  ///< risks from the start to just before the violation; Precision::full: at equal distances in time
   std::vector<Turn> turns;  ///< the greatest rise first; empty: all rises were too small to be significant
+  /// The fault at which the risk of calm futures rises most. It is only sought if the futures of the curve are not calm.
+  std::optional<Turn> fault;
   bool inevitable = false;  ///< it fails with any random choices
   bool complete = false;    ///< false: the budget ran out, or the search was stopped
   std::uint64_t futures = 0;

@@ -72,7 +72,14 @@ const Timeline::Claim* Timeline::violation() const {
 }
 
 std::string Timeline::Decisive::text() const {
-  return std::to_string(before) + " % before it, " + std::to_string(after) + " % after it";
+  return std::to_string(before) + " % before it, " + std::to_string(after) + " % after it" +
+         (calm ? ", if no other fault follows" : "");
+}
+
+std::uint32_t Timeline::risk_after(const Decisive& it) const {
+  if (!it.calm) return it.after;
+  const auto later = std::partition_point(risk.begin(), risk.end(), [&](const Risk& one) { return one.event <= it.event; });
+  return later == risk.begin() ? 0 : std::prev(later)->percent;
 }
 
 const Timeline::Decisive* Timeline::most_decisive() const {

@@ -142,6 +142,7 @@ struct Timeline {
     std::uint32_t event = 0;
     std::uint32_t before = 0;  ///< percent
     std::uint32_t after = 0;
+    bool calm = false;  ///< it is a fault, and its two figures are of runs in which no other fault follows
     /// "27 % before it, 73 % after it".
     std::string text() const;
   };
@@ -191,6 +192,8 @@ struct Timeline {
   const Claim* violation() const;
   /// The event at which the risk rose most, or nullptr.
   const Decisive* most_decisive() const;
+  /// The height of `risk` after this event, in percent.
+  std::uint32_t risk_after(const Decisive& it) const;
   /// Its approximate size in memory, in bytes.
   std::size_t bytes() const;
   /// An event in one line: "n2 gets AppendEntries from n1", "timer ElectionTimeout at n3", "partition n1, n2 | n3, n4, n5".

@@ -1,5 +1,6 @@
 // The event in which a mutant acts, tested with a protocol whose mutants act at a known tick.
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -11,8 +12,8 @@ namespace infection_test {
 
 using namespace sim;  // NOLINT(google-build-using-namespace)
 
-enum class Bug : std::uint8_t { none, miscounts, wavers, silent, hasty, harmless, misshapen };
-SIM_DESCRIBE_ENUM(Bug, none, miscounts, wavers, silent, hasty, harmless, misshapen)
+enum class Bug : std::uint8_t { none, miscounts, wavers, silent, hasty, harmless, misshapen, generous };
+SIM_DESCRIBE_ENUM(Bug, none, miscounts, wavers, silent, hasty, harmless, misshapen, generous)
 
 struct Settings {
   std::uint64_t unused = 0;
@@ -33,7 +34,8 @@ struct Adder {
   std::uint64_t shape;
   std::uint64_t ticks = 0;
   std::uint64_t sum = 0;
-  SIM_DESCRIBE(Adder, mutant, shape, ticks, sum)
+  std::map<std::string, Sum> accounts{{"alice", {}}, {"bob", {}}};
+  SIM_DESCRIBE(Adder, mutant, shape, ticks, sum, accounts)
   using Inbox = Accepts<Tick, Sum>;
   void start(Ctx& ctx) { ctx.set_timer(Tick{}, 1_ms); }
   void on(Ctx&, NodeId, const Sum&) {}
@@ -41,7 +43,8 @@ struct Adder {
     ++ticks;
     if (mutant == Bug::wavers && (ticks == 3 || ticks == 4)) sum = ticks == 3 ? 5 : 0;
     if ((mutant == Bug::miscounts || mutant == Bug::wavers) && ticks == 12) ++sum;
-    if (ticks == 30 && mutant != Bug::silent) ctx.send(ctx.self(), Sum{sum});
+    if (mutant == Bug::generous && ticks == 12) ++accounts["bob"].value;
+    if (ticks == 30 && mutant != Bug::silent) ctx.send(ctx.self(), Sum{sum + accounts["bob"].value});
     ctx.set_timer(Tick{}, mutant == Bug::hasty && ticks == 20 ? 1_us : 1_ms);
   }
 };
@@ -50,7 +53,8 @@ std::optional<explore::Infection> infection_of(const std::string& mutant) {
   static const Registry registry = [] {
     check::Spec<Adder> spec("adder", "Adds");
     spec.config<Settings, Bug>({{"unused", "nothing"}});
-    for (const char* name : {"miscounts", "wavers", "silent", "hasty", "harmless", "misshapen"}) spec.mutant(name, "a bug", "none");
+    for (const char* name : {"miscounts", "wavers", "silent", "hasty", "harmless", "misshapen", "generous"})
+      spec.mutant(name, "a bug", "none");
     Registry all;
     all.add(spec);
     return all;
@@ -73,6 +77,12 @@ TEST_CASE("a mutant acts where the state goes wrong, and not where a message sho
     CHECK(found->done.empty());
     CHECK(found->left_undone.empty());
   }
+}
+
+TEST_CASE("the path of a difference names the key of a map", "[why]") {
+  const auto found = infection_of("generous");
+  REQUIRE(event_of(found) == 13);
+  CHECK(found->state.at(0).path == "/state/accounts/bob/value");
 }
 
 TEST_CASE("a mutant acts by a message that it does not send, or by the length of a timer", "[why]") {

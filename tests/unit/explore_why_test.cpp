@@ -239,3 +239,128 @@ TEST_CASE("a glance ends when nobody wants to know more", "[why]") {
   CHECK(timeline.risk.empty());  // an event that was not tried has an unknown risk, not a risk of zero
   CHECK_FALSE(explore::glance({toy::scenario(), 1, {}}));
 }
+
+namespace {
+
+struct Confide {
+  SIM_DESCRIBE(Confide)
+};
+struct Secret {
+  SIM_DESCRIBE(Secret)
+};
+
+/// The first node tells the second a secret, once, at a random time. The second keeps it only in its memory.
+struct Confidant {
+  bool knows = false;
+  SIM_DESCRIBE(Confidant, knows)
+  using Inbox = Accepts<Tick, Confide, Secret>;
+  void start(Ctx& ctx) {
+    knows = ctx.self() == ctx.peers().front();
+    if (knows) ctx.set_timer(Confide{}, ctx.jitter(50_ms, 60_ms));
+    ctx.set_timer(Tick{}, ctx.jitter(5_ms, 15_ms));
+  }
+  void on(Ctx& ctx, const Tick&) { ctx.set_timer(Tick{}, ctx.jitter(5_ms, 15_ms)); }
+  void on(Ctx& ctx, const Confide&) { ctx.send(ctx.peers().back(), Secret{}); }
+  void on(Ctx&, NodeId, const Secret&) { knows = true; }
+};
+
+Scenario confidants(const std::string& faults, const std::string& duration = "1s") {
+  static const Registry all = [] {
+    check::Spec<Confidant> spec("confidant", "Keeps a secret");
+    spec.always("known", "after 500 ms, all know it", [](const check::Cluster<Confidant>& c, NodeId changed) -> check::Violation {
+      if (c.now() < Time{} + 500_ms || !c.up(changed) || c.node(changed).knows) return {};
+      return c.name(changed) + " does not know it";
+    });
+    Registry out;
+    out.add(spec);
+    return out;
+  }();
+  Loaded loaded = load_scenario(parsed(R"({"name": "secret", "systems": [{"protocol": "confidant", "nodes": 2}], "faults": )" +
+                                       faults + R"(, "duration": ")" + duration + "\"}"),
+                                all);
+  REQUIRE(loaded.scenario);
+  return *std::move(loaded.scenario);
+}
+
+}  // namespace
+
+TEST_CASE("the decisive fault is the one that does the harm, and not the first or the last", "[why]") {
+  const ShrinkCase of{confidants(R"([{"at": "10ms", "for": "10ms", "crash": "n2"}, {"at": "200ms", "for": "10ms", "crash": "n2"},
+                                     {"at": "300ms", "for": "10ms", "crash": "n2"}, {"at": "400ms", "for": "10ms", "pause": "n1"}])"),
+                      1,
+                      {}};
+  const Reasons found = reasons(of);
+  REQUIRE(found.fault);
+  CHECK(found.fault->after.at == Time{} + 200_ms);
+  CHECK(found.fault->before.percent() == 0);
+  CHECK(found.fault->after.percent() == 100);
+
+  Timeline timeline;
+  timeline.events.resize(index(found.violation.event));
+  explore::tell(found, timeline);
+  REQUIRE(timeline.most_decisive() != nullptr);
+  CHECK(timeline.most_decisive()->event == index(found.fault->event));
+  CHECK(timeline.most_decisive()->text() == "0 % before it, 100 % after it, if no other fault follows");
+}
+
+TEST_CASE("a fault that changes nothing is not decisive", "[why]") {
+  const std::string faults = R"([{"at": "40ms", "for": "100ms", "partition": "n1"}])";
+  const Reasons cut = reasons({confidants(faults), 1, {}});
+  REQUIRE(cut.fault);
+  CHECK(cut.fault->after.at == Time{} + 40_ms);
+
+  Loaded loaded = load_scenario(parsed(R"({"name": "casino", "systems": [{"protocol": "gambler", "nodes": 3}], "duration": "2s",
+                                           "faults": [{"at": "200ms", "for": "1s", "partition": "n1"}]})"),
+                                gamblers());
+  REQUIRE(loaded.scenario);
+  const Reasons gambled = reasons({*loaded.scenario, failing_seed(*loaded.scenario), {}});
+  CHECK_FALSE(gambled.fault);
+  CHECK(gambled.turns.size() == 1);
+}
+
+TEST_CASE("in a shrunk run, the risk rises at the message that is left out, although the run ends at its violation", "[why]") {
+  const Decisions lost{.omissions = {{Omission::Kind::message, NodeId{0}, 0}}};
+  const Time violated = reasons({confidants("[]"), 1, lost}).violation.at;
+  const Reasons found = reasons({confidants("[]", to_text(violated - Time{} + 1_ns)), 1, lost});
+  CHECK(found.sought.calm);
+  CHECK_FALSE(found.inevitable);
+  REQUIRE(found.turns.size() == 1);
+  CHECK(found.turns[0].after.at >= Time{} + 50_ms);
+  CHECK(found.turns[0].after.at <= Time{} + 60_ms);
+  CHECK(found.turns[0].before.percent() == 0);
+  CHECK(found.turns[0].after.percent() == 100);
+}
+
+namespace {
+
+/// Breaks its claim at its first tick, whenever that is.
+struct Doomed {
+  bool ticked = false;
+  SIM_DESCRIBE(Doomed, ticked)
+  using Inbox = Accepts<Tick>;
+  void start(Ctx& ctx) { ctx.set_timer(Tick{}, ctx.jitter(1_ms, 500_ms)); }
+  void on(Ctx&, const Tick&) { ticked = true; }
+};
+
+}  // namespace
+
+TEST_CASE("a start is not decisive if it only decides how soon the run fails", "[why]") {
+  static const Registry all = [] {
+    check::Spec<Doomed> spec("doomed", "Fails sooner or later");
+    spec.always("quiet", "nobody has ticked", [](const check::Cluster<Doomed>& c, NodeId changed) -> check::Violation {
+      if (!c.node(changed).ticked) return {};
+      return c.name(changed) + " has ticked";
+    });
+    Registry out;
+    out.add(spec);
+    return out;
+  }();
+  Loaded loaded =
+      load_scenario(parsed(R"({"name": "doom", "systems": [{"protocol": "doomed", "nodes": 1}], "duration": "2s"})"), all);
+  REQUIRE(loaded.scenario);
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    const Reasons found = reasons({*loaded.scenario, seed, {}});
+    CHECK(found.inevitable);
+    CHECK(found.turns.empty());
+  }
+}

@@ -199,6 +199,7 @@ void add_flags(Frame& frame) {
     const auto kind = claim.status == "violated" ? Flag::Kind::violated : Flag::Kind::reached;
     flags.add(kind, frame.place(claim.event), claim.event, i, [&] { return claim.name; });
   }
+  if (t.risk.empty()) return;  // decisive events are drawn on its line
   for (std::uint32_t i = 0; i < t.decisive.size(); ++i) {
     const std::uint32_t event = t.decisive[i].event;
     flags.add(Flag::Kind::decisive, frame.place(event), event, i, [&] { return t.decisive[i].text(); });

@@ -356,7 +356,7 @@ class Plot {
   }
 
   void decisive(const Flag& flag) {
-    const ImVec2 centre = at(std::floor(flag.x) + 0.5F, risk_y(in_.timeline->decisive[flag.index].after));
+    const ImVec2 centre = at(std::floor(flag.x) + 0.5F, risk_y(in_.timeline->risk_after(in_.timeline->decisive[flag.index])));
     const float r = px(hovered(Hit::Kind::flag, static_cast<std::uint32_t>(&flag - scene_.flags.data())) ? 6 : 5);
     list_.AddCircleFilled(centre, r + px(1.5F), theme_.plot, 20);
     list_.AddCircleFilled(centre, r, theme_.bad, 20);

@@ -147,8 +147,9 @@ class Plot {
     for (const Timeline::Decisive& decisive : timeline_.decisive) {
       const Time at = timeline_.event(decisive.event).at;
       if (!s_.covers(at)) continue;
-      out_ += "<circle" + attribute("class", "decisive") + attribute("cx", d_.x10(at)) + attribute("cy", top(decisive.after)) +
-              attribute("r", 45) + attribute("data-e", number(decisive.event)) + "><title>" +
+      out_ += "<circle" + attribute("class", "decisive") + attribute("cx", d_.x10(at)) +
+              attribute("cy", top(timeline_.risk_after(decisive))) + attribute("r", 45) +
+              attribute("data-e", number(decisive.event)) + "><title>" +
               xml("decisive: " + decisive.text() + ": " + timeline_.describe(decisive.event)) + "</title></circle>\n";
     }
   }
