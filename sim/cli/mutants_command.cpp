@@ -295,8 +295,8 @@ bool shrink_all(std::vector<Mutant>& mutants, std::uint64_t limit, double second
   return !Interrupt::requested();
 }
 
-/// Explains failing runs as `simulate why` does. The risk needs a whole run: in a shrunk one, nearly every other random choice
-/// loses the failure. But the mutant is seen best in the shrunk run, where it hardly ever acts without harm.
+/// Explains failing runs as `simulate why` does. The risk is measured in a whole run, as a user first gets it. But the mutant is
+/// seen best in the shrunk run, where it hardly ever acts without harm.
 void explain(Mutant& m, std::uint64_t limit) {
   const std::vector<std::uint64_t> seeds = found_seeds(m, limit);
   if (seeds.empty()) return;

@@ -230,6 +230,8 @@ std::string no_event_text(const explore::Reasons& reasons) {
   };
   for (std::size_t i = 2; i < curve.size(); ++i) steepest = rise(i) > rise(steepest) ? i : steepest;
   if (curve.size() < 2 || steepest + 1 == curve.size()) return "no event before the violation itself";
+  if (curve[steepest].at == Time{})
+    return fmt::format("no single event: {} % of the runs fail from the start", curve.front().percent());
   return fmt::format("no single event: from {} % at {} to {} % at {}, in small steps", curve[steepest - 1].percent(),
                      brief(curve[steepest - 1].at - Time{}), curve[steepest].percent(), brief(curve[steepest].at - Time{}));
 }

@@ -60,20 +60,26 @@ std::vector<Simpler> simpler(const Value& scenario) {
   return out;
 }
 
-/// For an inevitable failure: the settings without which it happens in less than half of the runs.
+/// For an inevitable failure: the settings without which less than half as many seeds fail, at any node and time.
 std::vector<std::string> settings_to_blame(const OpenedBundle& opened, const explore::Reasons& reasons, const Registry& registry) {
   constexpr std::uint64_t tries = 12;
+  explore::Sought anywhere = reasons.sought;
+  anywhere.node.clear();
+  anywhere.until = std::max(anywhere.until, opened.scenario.duration);
+  const auto failures = [&](const Scenario& given) {
+    const Scenario scenario = explore::long_enough(given, anywhere);
+    std::uint64_t failed = 0;
+    for (std::uint64_t seed = 1; seed <= tries; ++seed) {
+      Run run(scenario, seed, {.history = false, .only = anywhere.claim});
+      failed += explore::fails(run, anywhere, explore::most_events(index(reasons.violation.event))) ? 1 : 0;
+    }
+    return failed;
+  };
+  const std::uint64_t with_all = failures(opened.scenario);
   std::vector<std::string> out;
   for (const Simpler& one : simpler(opened.bundle.scenario)) {
     const Loaded loaded = load_scenario(one.document, registry);
-    if (!loaded.scenario) continue;
-    const Scenario scenario = explore::long_enough(*loaded.scenario, reasons.sought);
-    std::uint64_t failed = 0;
-    for (std::uint64_t seed = 1; seed <= tries; ++seed) {
-      Run run(scenario, seed, {.history = false, .only = reasons.sought.claim});
-      failed += explore::fails(run, reasons.sought, explore::most_events(index(reasons.violation.event))) ? 1 : 0;
-    }
-    if (2 * failed < tries) out.push_back(one.without);
+    if (loaded.scenario && 2 * failures(*loaded.scenario) < with_all) out.push_back(one.without);
   }
   return out;
 }
@@ -138,13 +144,13 @@ std::string reasons_text(const OpenedBundle& opened, const Survey& survey, const
       fmt::format("{}  seed {}\nviolation of {}{}\nat {}, {}\n\n", bold(opened.scenario.name), opened.bundle.seed,
                   red(violation.name), violation.node.empty() ? "" : " at " + violation.node, clock_text(violation.at), event);
   if (reasons.inevitable) {
-    out += "risk       " + wrapped(inevitable_text(settings), 69, 11) + "\n";
+    out += "risk       " + wrapped(inevitable_text(settings), 80, 11, 11) + "\n";
   } else {
     const std::string end = brief(violation.at - Time{});
     out += "risk       " + curve_text(reasons.curve) + "\n";
     out += fmt::format("           0s{:>{}}\n", end, reasons.curve.size() > 2 ? reasons.curve.size() - 2 : 0);
-    out += "           " + wrapped(question_text(reasons), 69, 11) + "\n";
-    if (told.empty()) out += "decisive   " + wrapped(no_event_text(reasons), 69, 11) + "\n";
+    out += "           " + wrapped(question_text(reasons), 80, 11, 11) + "\n";
+    if (told.empty()) out += "decisive   " + wrapped(no_event_text(reasons), 80, 11, 11) + "\n";
   }
   for (const Told& one : told) {
     out += fmt::format("\nfrom {} % to {} %{}\n", one.turn.before.percent(), bold(std::to_string(one.turn.after.percent())),
