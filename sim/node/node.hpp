@@ -36,11 +36,13 @@ concept Node = std::copyable<N> && Described<N> && requires(N node, Ctx& ctx) {
   node.start(ctx);
 };
 
-// These two are never defined. The compiler prints their names as an error message.
+// These are never defined. The compiler prints their names as an error message.
 template <class Message, class N>
 struct NoHandlerFor;  // the Inbox lists it: write on(sim::Ctx&, sim::NodeId from, const Message&), or on(sim::Ctx&, const Timer&)
 template <class Message, class N>
 struct NotInTheInbox;  // it has a handler, and would never arrive: add it to `using Inbox = sim::Accepts<...>`
+template <class Message, class N>
+struct BothMessageAndTimer;  // it has both handlers, and the timer's would never run: give the timer its own type
 
 namespace detail {
 
@@ -75,6 +77,7 @@ struct Sound {
   template <class M>
   static constexpr bool handled() {
     if constexpr (!HandlesMessage<N, M> && !HandlesTimer<N, M>) return sizeof(NoHandlerFor<M, N>) == 0;
+    if constexpr (HandlesMessage<N, M> && HandlesTimer<N, M>) return sizeof(BothMessageAndTimer<M, N>) == 0;
     return true;
   }
   template <class... M>

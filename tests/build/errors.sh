@@ -54,6 +54,7 @@ refused() {
 
 compiled '' || { cat "$scratch/said"; exit 1; }
 refused '/const Grant&/d' 'NoHandlerFor<Grant, Member>'
+refused 's/.*const Grant&.*/& void on(sim::Ctx\&, const Grant\&) {}/' 'BothMessageAndTimer<Grant, Member>'
 refused 's/Ask, Grant, Try/Ask, Try/' 'NotInTheInbox<Grant, Member>'
 refused 's/Ask, Grant, Try/Ask, Grant/' 'NotInTheInbox<Try, Member>'
 refused 's/Ask, Grant, Try/Try/' 'NotInTheInbox<Ask, Member>'
