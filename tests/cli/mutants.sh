@@ -80,8 +80,7 @@ sh -c "$(sed -n 's/^reproduce  //p' "$scratch/out")" >"$scratch/run" || status=$
 [ "$status" -eq 1 ] || fail "what --correct found is not reproduced: exit $status"
 "$SIMULATE" mutants "$folder" --correct 1..1000000000 --jobs 1 >"$scratch/out" 2>"$scratch/err" &
 runner=$!
-sleep 1
-kill -INT "$runner"
+sh tests/support/interrupt.sh "$runner" || fail "it ended before Ctrl-C"
 status=0
 wait "$runner" || status=$?
 [ "$status" -eq 3 ] || fail "--correct, Ctrl-C: exit $status, should be 3"

@@ -99,8 +99,7 @@ grep -q "stopped before its end" "$scratch/out" || fail "a time limit of nothing
 "$SIMULATE" run scenarios/mutants/raft-commit-old-term.json --seed 163 --bundle "$scratch/long.json" >"$scratch/report" && fail "commit-old-term was not caught"
 "$SIMULATE" shrink "$scratch/long.json" --out "$scratch/stopped.json" >"$scratch/out" 2>"$scratch/err" &
 shrinker=$!
-sleep 1
-kill -INT "$shrinker"
+sh tests/support/interrupt.sh "$shrinker" || fail "it ended before Ctrl-C"
 status=0
 wait "$shrinker" || status=$?
 [ "$status" -eq 0 ] || fail "Ctrl-C: exit $status: $(cat "$scratch/err")"

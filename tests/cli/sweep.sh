@@ -158,8 +158,7 @@ timeless "$scratch/out" | grep -v -e " seeds 1\.\." -e "^$" | cmp -s - "$scratch
 # So does Ctrl-C.
 "$SIMULATE" sweep "$mutant" --seeds 1..1000000000 --jobs 1 >"$scratch/out" 2>"$scratch/err" &
 sweeper=$!
-sleep 1
-kill -INT "$sweeper"
+sh tests/support/interrupt.sh "$sweeper" || fail "it ended before Ctrl-C"
 status=0
 wait "$sweeper" || status=$?
 [ "$status" -eq 1 ] || fail "Ctrl-C: exit $status, should be 1"
