@@ -287,7 +287,7 @@ void add_why(CLI::App& app, const Registry& registry, Action& chosen) {
   command->footer(
       "\nFrom many moments of the run, the simulation continues many times, with other random choices.\n"
       "The risk at a moment is the share of these continuations that violate the claim.\n"
-      "An event that raises the risk is decisive.\n\n"
+      "An event that raises the risk is decisive. The command also names the fault that matters most.\n\n"
       "Exit codes:\n  0  done\n  2  bad input, or the bundle has no violation\n  4  the run differs from the saved "
       "one\n\nExample:\n"
       "  simulate run scenarios/mutants/raft-commit-old-term.json --seed 149 --bundle bug.json\n  simulate why bug.json");

@@ -30,18 +30,22 @@ struct Gambler {
   }
 };
 
+/// A registry with one protocol, whose claim is that no node ever has this flaw.
+template <class N>
+Registry never(const std::string& protocol, const std::string& claim, bool (*flawed)(const N&)) {
+  check::Spec<N> spec(protocol, "A protocol with one flaw");
+  spec.always(claim, "no node has the flaw", [flawed](const check::Cluster<N>& c, NodeId changed) -> check::Violation {
+    if (!flawed(c.node(changed))) return {};
+    return c.name(changed) + " has the flaw";
+  });
+  Registry out;
+  out.add(spec);
+  return out;
+}
+
 const Registry& gamblers() {
-  static const Registry all = [] {
-    check::Spec<Gambler> spec("gambler", "Throws dice once");
-    spec.always("solvent", "nobody has lost", [](const check::Cluster<Gambler>& c, NodeId changed) -> check::Violation {
-      const Gambler& it = c.node(changed);
-      if (!it.lost || it.ticks < kNotice) return {};
-      return c.name(changed) + " has lost";
-    });
-    Registry out;
-    out.add(spec);
-    return out;
-  }();
+  static const Registry all =
+      never<Gambler>("gambler", "solvent", [](const Gambler& it) { return it.lost && it.ticks >= kNotice; });
   return all;
 }
 
@@ -88,16 +92,7 @@ struct Heir {
 }  // namespace
 
 TEST_CASE("what a node draws at its start is not told if a later event decided more", "[why]") {
-  static const Registry all = [] {
-    check::Spec<Heir> spec("heir", "Draws twice");
-    spec.always("solvent", "nobody has lost", [](const check::Cluster<Heir>& c, NodeId changed) -> check::Violation {
-      if (!c.node(changed).lost || c.node(changed).ticks < kNotice) return {};
-      return c.name(changed) + " has lost";
-    });
-    Registry out;
-    out.add(spec);
-    return out;
-  }();
+  static const Registry all = never<Heir>("heir", "solvent", [](const Heir& it) { return it.lost && it.ticks >= kNotice; });
   Loaded loaded =
       load_scenario(parsed(R"({"name": "heirs", "systems": [{"protocol": "heir", "nodes": 1}], "duration": "2s"})"), all);
   REQUIRE(loaded.scenario);
@@ -345,16 +340,7 @@ struct Doomed {
 }  // namespace
 
 TEST_CASE("a start is not decisive if it only decides how soon the run fails", "[why]") {
-  static const Registry all = [] {
-    check::Spec<Doomed> spec("doomed", "Fails sooner or later");
-    spec.always("quiet", "nobody has ticked", [](const check::Cluster<Doomed>& c, NodeId changed) -> check::Violation {
-      if (!c.node(changed).ticked) return {};
-      return c.name(changed) + " has ticked";
-    });
-    Registry out;
-    out.add(spec);
-    return out;
-  }();
+  static const Registry all = never<Doomed>("doomed", "quiet", [](const Doomed& it) { return it.ticked; });
   Loaded loaded =
       load_scenario(parsed(R"({"name": "doom", "systems": [{"protocol": "doomed", "nodes": 1}], "duration": "2s"})"), all);
   REQUIRE(loaded.scenario);
