@@ -1,0 +1,24 @@
+// Source lines: the places in its source that addresses of a program stand for. `addr2line`, which comes with the linker, reads
+// them.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace sim::cli {
+
+struct SourcePlace {
+  std::string function;  ///< empty: unknown
+  std::string file;      ///< without its folders. If the line is unknown, the binary and the address: "ring+0x11a9"
+  unsigned line = 0;     ///< 0: unknown, because the program was built without -g
+
+  /// "ring.c:12", or "ring+0x11a9".
+  std::string text() const;
+};
+
+/// One place for each address. Addresses are relative to where `binary` was loaded (dl_phdr_info::dlpi_addr). For a call, pass its
+/// return address minus 1. Code that was inlined from a header of the system gets the place that uses it.
+std::vector<SourcePlace> source_places(const std::string& binary, const std::vector<std::uint64_t>& addresses);
+
+}  // namespace sim::cli
