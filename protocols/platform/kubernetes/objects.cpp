@@ -1,0 +1,114 @@
+#include "protocols/platform/kubernetes/objects.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+namespace protocols::kubernetes {
+
+namespace {
+
+std::optional<std::int64_t> label_number(const std::string& text) {
+  std::int64_t n = 0;
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), n);
+  return read.ec == std::errc() && read.ptr == text.data() + text.size() ? std::optional(n) : std::nullopt;
+}
+
+bool requirement_holds(const Requirement& r, const Labels& labels) {
+  const auto label = labels.find(r.key);
+  if (label == labels.end()) return r.op == Operator::not_in || r.op == Operator::does_not_exist;
+  if (r.op == Operator::exists || r.op == Operator::does_not_exist) return r.op == Operator::exists;
+  if (r.op == Operator::in || r.op == Operator::not_in)
+    return (std::find(r.values.begin(), r.values.end(), label->second) != r.values.end()) == (r.op == Operator::in);
+  const auto has = label_number(label->second);
+  const auto bound = r.values.size() == 1 ? label_number(r.values.front()) : std::nullopt;
+  return has && bound && (r.op == Operator::gt ? *has > *bound : *has < *bound);
+}
+
+void raise_resources(Resources& all, const Resources& least) {
+  all.cpu = std::max(all.cpu, least.cpu);
+  all.memory = std::max(all.memory, least.memory);
+  for (const auto& [name, amount] : least.other) all.other[name] = std::max(all.other[name], amount);
+}
+
+}  // namespace
+
+Selector Selector::of(const Labels& labels) {
+  Selector out;
+  for (const auto& [key, value] : labels) out.all.push_back({key, Operator::in, {value}});
+  return out;
+}
+
+bool Selector::matches(const Labels& labels) const {
+  return std::all_of(all.begin(), all.end(), [&](const Requirement& r) { return requirement_holds(r, labels); });
+}
+
+Resources& Resources::operator+=(const Resources& more) {
+  cpu += more.cpu;
+  memory += more.memory;
+  for (const auto& [name, amount] : more.other) other[name] += amount;
+  return *this;
+}
+
+Resources& Resources::operator-=(const Resources& less) {
+  cpu -= less.cpu;
+  memory -= less.memory;
+  for (const auto& [name, amount] : less.other) other[name] -= amount;
+  return *this;
+}
+
+bool Toleration::tolerates(const Taint& taint) const {
+  return (!effect || *effect == taint.effect) && (key.empty() || key == taint.key) && (exists || value == taint.value);
+}
+
+Resources PodSpec::requests() const {
+  Resources running;
+  Resources peak;
+  for (const Container& init : init_containers) {
+    Resources during = running;
+    raise_resources(peak, during += init.requests);
+    if (init.sidecar) running = during;
+  }
+  for (const Container& container : containers) running += container.requests;
+  raise_resources(running, peak);
+  return running;
+}
+
+std::size_t PodSpec::server() const {
+  const auto first = std::find_if(containers.begin(), containers.end(), [](const Container& c) { return c.has_ports; });
+  return first == containers.end() ? 0 : static_cast<std::size_t>(first - containers.begin());
+}
+
+balancer::Config mesh_defaults() {
+  balancer::Config out;
+  out.policy = balancer::Policy::least_request;
+  out.panic_threshold = {};
+  out.connect_timeout = 10_s;
+  out.max_requests = 0;
+  out.max_pending = ~std::uint32_t{0};
+  out.max_retries = 0;
+  return out;
+}
+
+const Meta& meta_of(const Object& object) {
+  return std::visit([](const auto& held) -> const Meta& { return held.meta; }, object);
+}
+
+Meta& meta_of(Object& object) {
+  return std::visit([](auto& held) -> Meta& { return held.meta; }, object);
+}
+
+std::string_view word_for(Kind kind) {
+  static constexpr std::array<std::string_view, std::variant_size_v<Object>> kWords{
+      "node",        "priorityclass", "pvc", "service", "route", "destinationrule", "pdb",   "pod",  "replicaset", "deployment",
+      "statefulset", "daemonset",     "job", "cronjob", "hpa",   "endpointslice",   "lease", "drain"};
+  return kWords[static_cast<std::size_t>(kind)];
+}
+
+std::string Key::text() const {
+  return std::string(word_for(kind)) + "/" + (space.empty() || space == "default" ? "" : space + "/") + name;
+}
+
+Key key_of(const Object& object) { return {kind_of(object), meta_of(object).space, meta_of(object).name}; }
+
+}  // namespace protocols::kubernetes
