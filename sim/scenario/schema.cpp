@@ -26,6 +26,7 @@ Value type_of(std::string_view type) {
   if (type == "text") return Map{{"type", "string"}};
   if (type == "texts") return Map{{"type", "array"}, {"items", Map{{"type", "string"}}}};
   if (type == "names") return Map{{"oneOf", List{type_of("text"), type_of("texts")}}};
+  if (type == "object") return Map{{"type", "object"}};
   if (type == "objects") return Map{{"type", "array"}, {"items", Map{{"type", "object"}}}};
   if (type == "rates") return Map{{"type", "object"}, {"additionalProperties", ref("ratio")}};
   if (type == "count") return Map{{"type", "integer"}, {"minimum", std::int64_t{0}}};
