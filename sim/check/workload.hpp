@@ -1,13 +1,20 @@
 // Workload: the operations of a store's clients, as a scenario describes them, and the clients' reports for the history.
 #pragma once
 
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+#include <vector>
 
 #include "sim/check/outcome.hpp"
 #include "sim/core/describe.hpp"
+#include "sim/core/rc.hpp"
 
 namespace sim::check {
 
@@ -21,6 +28,52 @@ SIM_DESCRIBE_ENUM(Outcome, ok, fail, info)
 /// The kind of store that clients expect. own: no store, but a workload of the protocol's own clients.
 enum class WorkloadKind : std::uint8_t { kv, reg, cas_register, own };
 SIM_DESCRIBE_ENUM(WorkloadKind, kv, reg, cas_register, own)
+
+/// One recorded request.
+struct Arrival {
+  Time at{};                        ///< by the client's steady clock
+  std::optional<Duration> takes{};  ///< how long serving it took, if that was recorded
+  std::uint32_t function = 0;       ///< index in Recording::functions, if that has any
+};
+
+/// The recorded requests of a group of clients. A constant of a run.
+struct Recording {
+  std::vector<Arrival> arrivals;       ///< in the order of their times
+  std::vector<std::string> functions;  ///< empty: the requests name none
+  std::string source;                  ///< the file that they came from, for reports
+  std::uint64_t digest = 0;            ///< of arrivals and functions
+};
+
+/// A client's place in a recording. The clients of a group take the arrivals in turns.
+struct Replay {
+  Rc<Recording> recording;  ///< empty: the client replays nothing
+  std::size_t place = 0;    ///< index of its next arrival
+  std::size_t stride = 1;   ///< number of clients in the group
+
+  explicit operator bool() const { return static_cast<bool>(recording); }
+  /// The client's next arrival. Null: there is none.
+  const Arrival* next() const { return recording && place < recording->arrivals.size() ? &recording->arrivals[place] : nullptr; }
+  /// Returns next() and moves on. Call it when a request is due.
+  const Arrival* take() {
+    const Arrival* due = next();
+    if (due != nullptr) place += stride;
+    return due;
+  }
+  /// Passes over the arrivals before `now`. Call it at a start: a client that was down does not make up for that time.
+  void skip_to(Time now) {
+    while (next() != nullptr && next()->at < now) place += stride;
+  }
+
+  friend bool operator==(const Replay& a, const Replay& b) {
+    if (!a || !b) return !a && !b;
+    return a.place == b.place && a.stride == b.stride && a.recording->digest == b.recording->digest;
+  }
+};
+
+/// A client that replays `Workload::arrivals` says so, or the program of its script does: `static constexpr bool kReplays = true`.
+/// Scenarios refuse "arrivals" for all others.
+template <class Client>
+concept Replaying = Client::kReplays || std::remove_cvref_t<decltype(std::declval<const Client&>().program())>::kReplays;
 
 /// The behaviour of one group of clients.
 struct Workload {
@@ -45,15 +98,42 @@ struct Workload {
   Duration from{};                   ///< no request begins before this time
   Duration until{};                  ///< no request begins from this time on; 0: until the run ends
   std::map<Duration, Ratio> rate;    ///< factors for the request rate from these times on: 3 is three times the usual, 0 is none
-  SIM_DESCRIBE(Workload, target, kind, keys, key_offset, skew, writes_per_key, reads, puts, cas, appends, deletes, unique_values,
-               think, interval, in_flight, retry_after, give_up_after, operations, from, until, rate)
+  Replay arrivals{};                 ///< recorded requests, in place of `think`, `interval` and `rate`
+
+  // As SIM_DESCRIBE, but without `arrivals`: they are no setting, and only clients that have some get them into hash and JSON.
+  static constexpr std::string_view type_name() { return "Workload"; }
+  static constexpr std::string_view field_list() {
+    return "target, kind, keys, key_offset, skew, writes_per_key, reads, puts, cas, appends, deletes, unique_values, think, "
+           "interval, in_flight, retry_after, give_up_after, operations, from, until, rate";
+  }
+  template <class Visitor>
+  constexpr void fields(Visitor&& visitor) const {
+    visit(*this, visitor);
+  }
+  template <class Visitor>
+  constexpr void fields(Visitor&& visitor) {
+    visit(*this, visitor);
+  }
+  friend bool operator==(const Workload&, const Workload&) = default;
 
   /// How long a client waits before its next request. `usual` is the wait at its usual rate. Empty: no request follows.
-  std::optional<Duration> wait(Time now, Duration usual) const { return steady() ? usual : wait_by_rate(now, usual); }
+  std::optional<Duration> wait(Time now, Duration usual) const {
+    if (!arrivals) return steady() ? usual : wait_by_rate(now, usual);
+    if (arrivals.next() == nullptr) return std::nullopt;
+    return std::max(arrivals.next()->at, now) - now;
+  }
   /// Whether the request rate is the same from the beginning of the run to its end.
-  bool steady() const { return from == Duration{} && until == Duration{} && rate.empty(); }
+  bool steady() const { return from == Duration{} && until == Duration{} && rate.empty() && !arrivals; }
+  /// Whether requests arrive independently of replies.
+  bool open_loop() const { return interval > Duration{} || static_cast<bool>(arrivals); }
 
  private:
+  template <class Self, class Visitor>
+  static constexpr void visit(Self& w, Visitor& visitor) {
+    visitor(w.target, w.kind, w.keys, w.key_offset, w.skew, w.writes_per_key, w.reads, w.puts, w.cas, w.appends, w.deletes,
+            w.unique_values, w.think, w.interval, w.in_flight, w.retry_after, w.give_up_after, w.operations, w.from, w.until,
+            w.rate);
+  }
   std::optional<Duration> wait_by_rate(Time now, Duration usual) const;
 };
 

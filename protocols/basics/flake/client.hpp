@@ -18,6 +18,7 @@ using clients::Next;
 using clients::Retry;
 
 struct Client {
+  static constexpr bool kReplays = true;
   explicit Client(const sim::check::Workload& workload);
 
   clients::ClosedLoop loop;

@@ -37,6 +37,7 @@ struct Caller {
 };
 
 struct Visitor {
+  static constexpr bool kReplays = true;
   explicit Visitor(const sim::check::Workload& workload) : caller{.loop = {.workload = workload}, .ask = {}} {}
 
   Caller caller;
@@ -55,6 +56,7 @@ struct Visitor {
 };
 
 struct Shopper {
+  static constexpr bool kReplays = true;
   explicit Shopper(const sim::check::Workload& workload) : caller{.loop = {.workload = workload}, .ask = {}} {}
 
   Caller caller;

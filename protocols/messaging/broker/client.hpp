@@ -55,6 +55,7 @@ enum class Phase : std::uint8_t { idle, polling, commanding };
 SIM_DESCRIBE_ENUM(Phase, idle, polling, commanding)
 
 struct Client {
+  static constexpr bool kReplays = true;
   explicit Client(const sim::check::Workload& workload);
 
   clients::ClosedLoop loop{};

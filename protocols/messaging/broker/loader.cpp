@@ -48,6 +48,12 @@ void Loader::fill(sim::Ctx& ctx) {
     if (slots[i].request != 0 || loop.done()) continue;
     const std::uint32_t partition = loop.workload.key_offset + next % loop.workload.keys;
     if (too_far_ahead(partition)) return;
+    if (loop.workload.arrivals) {
+      const auto after = loop.workload.wait(ctx.steady_now(), {});
+      if (!after) return;
+      if (*after > sim::Duration{}) return ctx.set_timer(clients::Next{}, *after);
+      loop.workload.arrivals.take();
+    }
     ++next;
     ++loop.issued;
     Records records;

@@ -12,6 +12,7 @@
 namespace protocols::broker {
 
 struct Loader {
+  static constexpr bool kReplays = true;
   static constexpr std::uint32_t kBatch = 100;   ///< records; Kafka's batch.size is 16384 bytes
   static constexpr std::uint32_t kInFlight = 5;  ///< max.in.flight.requests.per.connection
 

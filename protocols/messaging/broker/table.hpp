@@ -13,6 +13,7 @@
 namespace protocols::broker {
 
 struct Table {
+  static constexpr bool kReplays = true;
   static constexpr std::uint32_t kKeys = 20;  ///< in each partition
 
   explicit Table(const sim::check::Workload& workload);

@@ -24,6 +24,7 @@ enum class TransactorStep : std::uint8_t { idle, polling, looking, preparing, ad
 SIM_DESCRIBE_ENUM(TransactorStep, idle, polling, looking, preparing, adding, writing, ending)
 
 struct Transactor {
+  static constexpr bool kReplays = true;
   struct Write {
     std::uint32_t partition = 0;
     std::int64_t value = 0;

@@ -20,6 +20,7 @@ struct Repeat {
 /// A client with the workload `send`. `keys` is the number of message groups. With `interval`, it sends at random times (a Poisson
 /// process), as long as each answer comes before the next time. `reads` has no meaning.
 struct Producer {
+  static constexpr bool kReplays = true;
   explicit Producer(const sim::check::Workload& workload) : loop{.workload = workload} {}
 
   clients::ClosedLoop loop;

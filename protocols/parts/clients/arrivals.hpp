@@ -2,7 +2,7 @@
 //
 // Closed loop (`interval` 0): one request at a time, the next one `think` after the reply. Open loop: requests arrive as a
 // Poisson process, independently of the answers, up to `in_flight` at once. Further arrivals are dropped, as by a client with a
-// bounded queue.
+// bounded queue. Recorded arrivals are an open loop too.
 #pragma once
 
 #include <algorithm>
@@ -15,16 +15,18 @@
 namespace protocols::clients {
 
 /// The base of a Client with a slot for each request in flight. It has no state. The client has a `workload`, the counters
-/// `issued` and `shed`, busy(slot) and begin(ctx, slot). Next is its timer.
+/// `issued` and `shed`, busy(slot) and begin(ctx, slot). Next is its timer. Its start() calls Replay::skip_to().
 template <class Client, class Next>
 class Arrivals {
  public:
   /// The highest number of slots that fits into the numbers of processes.
   static constexpr std::uint32_t kMaxSlots = 1000;
+  static constexpr bool kReplays = true;
   friend bool operator==(const Arrivals&, const Arrivals&) = default;
 
   void on(sim::Ctx& ctx, const Next&) {
     if (done()) return;
+    client().workload.arrivals.take();
     const std::uint32_t slots = slots_for(client().workload);
     std::uint32_t slot = 0;
     while (slot < slots && client().busy(slot)) ++slot;
@@ -33,12 +35,12 @@ class Arrivals {
     } else {
       client().begin(ctx, slot);
     }
-    if (open_loop(client().workload)) arm_next(ctx);
+    if (client().workload.open_loop()) arm_next(ctx);
   }
 
  protected:
   static std::uint32_t slots_for(const sim::check::Workload& w) {
-    return open_loop(w) ? std::clamp(w.in_flight, 1U, kMaxSlots) : 1U;
+    return w.open_loop() ? std::clamp(w.in_flight, 1U, kMaxSlots) : 1U;
   }
   /// The process of a slot in the history. A slot that gives up a request continues as the next generation.
   static std::uint64_t process_of(const sim::Ctx& ctx, std::uint32_t slot, std::uint64_t generation) {
@@ -48,13 +50,13 @@ class Arrivals {
   void arm_next(sim::Ctx& ctx) {
     if (done()) return;
     const sim::check::Workload& w = client().workload;
-    const sim::Duration usual = open_loop(w) ? sim::exponential(ctx.stream("arrival"), w.interval) : w.think;
+    const sim::Duration usual = w.interval > sim::Duration{} ? sim::exponential(ctx.stream("arrival"), w.interval) : w.think;
     if (const auto after = w.wait(ctx.steady_now(), usual)) ctx.set_timer(Next{}, *after);
   }
   /// Call it when the request of a slot has ended.
   void ended(sim::Ctx& ctx, std::uint32_t slot) {
     const sim::check::Workload& w = client().workload;
-    if (open_loop(w) || done()) return;
+    if (w.open_loop() || done()) return;
     if (w.think > sim::Duration{} || !w.steady()) {
       arm_next(ctx);
     } else {
@@ -63,7 +65,6 @@ class Arrivals {
   }
 
  private:
-  static bool open_loop(const sim::check::Workload& w) { return w.interval > sim::Duration{}; }
   Client& client() { return static_cast<Client&>(*this); }
   bool done() { return client().workload.operations > 0 && client().issued >= client().workload.operations; }
 };

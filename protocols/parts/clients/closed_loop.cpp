@@ -19,6 +19,7 @@ void ClosedLoop::start(sim::Ctx& ctx) {
   const std::uint64_t lives = ctx.saved<Lives>().count;
   ctx.save(Lives{lives + 1});
   ctx.send(ctx.self(), Begin{});
+  workload.arrivals.skip_to(ctx.steady_now());
   generation = lives * 1'000'000;
   sequence = lives << 32U;
   value =
@@ -39,6 +40,7 @@ void ClosedLoop::arm_next(sim::Ctx& ctx) const {
 bool ClosedLoop::next(sim::Ctx& ctx) {
   if (done()) return false;
   ++issued;
+  workload.arrivals.take();
   began = ctx.steady_now();
   return true;
 }

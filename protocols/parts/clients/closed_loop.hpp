@@ -30,7 +30,7 @@ inline constexpr std::int64_t kValuesPerClient = 1'000'000;
 inline constexpr std::int64_t kMostClients = 10'000'000;
 
 /// The part of such a client that does not depend on its requests. The client owns one, passes Begin and Next to it, and calls
-/// finish() when an operation has ended.
+/// finish() when an operation has ended. It replays recorded arrivals; one that comes during an operation waits for its end.
 ///
 /// In the history it is a process, numbered `generation * 10^9 + client * 1000`. After an operation whose outcome is unknown it
 /// continues as the next generation. After a crash it is a million generations later, with new values and higher sequence

@@ -59,6 +59,7 @@ void Client::start(sim::Ctx& ctx) {
     s.generation = lives * kProcessesPerLife;
     s.sequence = lives << 32U;
   }
+  workload.arrivals.skip_to(ctx.steady_now());
   ctx.save(Lives{lives + 1});
   ctx.send(ctx.self(), Begin{});
 }

@@ -25,6 +25,7 @@ enum class Phase : std::uint8_t { idle, reading, committing };
 SIM_DESCRIBE_ENUM(Phase, idle, reading, committing)
 
 struct Client {
+  static constexpr bool kReplays = true;
   Client(const sim::check::Workload& workload, Does does);
 
   clients::ClosedLoop loop;

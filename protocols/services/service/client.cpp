@@ -17,6 +17,7 @@ std::uint64_t Client::process(const sim::Ctx& ctx, std::uint32_t caller) const {
 
 void Client::start(sim::Ctx& ctx) {
   calls.life = ctx.saved<Lives>().count;
+  workload.arrivals.skip_to(ctx.steady_now());
   ctx.save(Lives{calls.life + 1});
   for (Caller& c : callers) c.generation = calls.life * 1'000'000;
   ctx.send(ctx.self(), Begin{});

@@ -129,6 +129,7 @@ sim::Task<> follow(Visit& visit) {
 }  // namespace
 
 sim::Task<> Shopping::run(sim::Proc p, Shopping self, State& state) {
+  self.workload.arrivals.skip_to(p.now());
   const sim::check::Workload& w = self.workload;
   if (p.members(w.target).empty()) co_return;
   Visit visit{p, w, state, std::uint64_t{index(p.self())} << 40U | p.script() << 24U};
@@ -139,6 +140,7 @@ sim::Task<> Shopping::run(sim::Proc p, Shopping self, State& state) {
     const auto after = w.wait(p.now(), w.think);
     if (!after && visit.open.empty()) co_return;
     co_await p.sleep(after.value_or(w.think));
+    self.workload.arrivals.take();
     for (std::size_t left = visit.open.size(); left > 0; --left) co_await follow(visit);
     if (!after || n >= orders) continue;  // it only waits for its outcomes
     const Number number = first + n++;

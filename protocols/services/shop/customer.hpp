@@ -42,6 +42,7 @@ struct Entry {
 /// The program of a customer. It uses these fields of a workload: target, think, retry_after, give_up_after and operations, the
 /// number of its orders.
 struct Shopping {
+  static constexpr bool kReplays = true;
   sim::check::Workload workload;
   SIM_DESCRIBE(Shopping, workload)
 

@@ -31,6 +31,7 @@ std::string text(const std::optional<Outcome>& outcome) {
 }  // namespace
 
 sim::Task<> Shopper::run(sim::Proc p, Shopper self, State& state) {
+  self.workload.arrivals.skip_to(p.now());
   const sim::check::Workload& w = self.workload;
   const auto attempts =
       static_cast<std::uint32_t>(std::max<std::int64_t>(1, w.give_up_after.ns / std::max<std::int64_t>(1, w.retry_after.ns)));
@@ -42,6 +43,7 @@ sim::Task<> Shopper::run(sim::Proc p, Shopper self, State& state) {
     const auto after = w.wait(p.now(), w.think);
     if (!after) co_return;  // it has left the system
     co_await p.sleep(*after);
+    self.workload.arrivals.take();
     const bool again = !earlier.empty() && p.choose("again", kOneInAgain) == 0;
     const Place order = again ? earlier[p.choose("which", earlier.size())] : draw(p, w, number_of(p, state.asked + 1));
     if (!again && earlier.size() < kRemembered) {

@@ -13,6 +13,7 @@ namespace protocols::saga {
 /// it gave up an order, it does not know the outcome. Clients also send requests that make little sense. They order nothing, or
 /// more than there is, and they repeat very old orders, with or without a known outcome.
 struct Shopper {
+  static constexpr bool kReplays = true;
   sim::check::Workload workload;
   bool any_member = true;  ///< any member of the target takes orders; false: only the first
   SIM_DESCRIBE(Shopper, workload, any_member)

@@ -31,6 +31,7 @@ Transfer draw(sim::Proc& p, const sim::check::Workload& w, std::uint64_t number,
 }  // namespace
 
 sim::Task<> Payer::run(sim::Proc p, Payer self, State& state) {
+  self.workload.arrivals.skip_to(p.now());
   const sim::check::Workload& w = self.workload;
   const auto members = p.members(w.target);
   const std::int64_t wait = std::max<std::int64_t>(1, w.retry_after.ns);
@@ -41,6 +42,7 @@ sim::Task<> Payer::run(sim::Proc p, Payer self, State& state) {
     const auto after = w.wait(p.now(), w.think);
     if (!after) co_return;  // it has left the system
     co_await p.sleep(*after);
+    self.workload.arrivals.take();
     const bool again = !earlier.empty() && p.choose("again", kOneInAgain) == 0;
     const Transfer transfer =
         again ? earlier[p.choose("which", earlier.size())] : draw(p, w, number_of(p, state.asked + 1), members.size() - 1);

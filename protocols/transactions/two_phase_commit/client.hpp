@@ -11,6 +11,7 @@ namespace protocols::two_phase_commit {
 /// operations. An aborted transfer counts as failed. Clients also send requests that make little sense. They move nothing, or
 /// more than there is, and they repeat very old requests, with or without a known answer.
 struct Payer {
+  static constexpr bool kReplays = true;
   sim::check::Workload workload;
   SIM_DESCRIBE(Payer, workload)
 
