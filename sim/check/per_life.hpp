@@ -30,6 +30,17 @@ class PerLife {
   T& of(const Cluster& cluster, NodeId id) {
     return enter(cluster, id).value;
   }
+  /// As PerNode::hash().
+  template <class Add>
+  void hash(Digest& d, const Add& add) const {
+    kept_.hash(d, [&](Digest& into, const Kept& kept) {
+      into.add(kept.life);
+      add(into, kept.value);
+    });
+  }
+  void hash(Digest& d) const {
+    hash(d, [](Digest& into, const T& value) { hash_into(into, value); });
+  }
 
  private:
   struct Kept {
@@ -47,6 +58,7 @@ class Restarts {
   bool noticed(const Cluster& cluster, NodeId id) {
     return lives_.enter(cluster, id).restarted;
   }
+  void hash(Digest& d) const { lives_.hash(d); }
 
  private:
   PerLife<bool> lives_;

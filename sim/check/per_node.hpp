@@ -7,6 +7,7 @@
 #include <type_traits>
 
 #include "sim/core/compiled_once.hpp"
+#include "sim/core/describe.hpp"
 #include "sim/core/ids.hpp"
 
 namespace sim::check {
@@ -58,6 +59,8 @@ class NodeValues {
   }
   /// Makes room for the value of a node, and returns it. `type` must always be the same.
   void* add(NodeId id, const ValueType& type);
+  std::uint32_t first() const { return first_; }
+  std::uint32_t count() const { return count_; }
 
  private:
   NodeValues(const NodeValues& other, const ValueType& type, std::uint32_t first, std::uint32_t count);
@@ -81,6 +84,20 @@ class PerNode {
     static_assert(alignof(T) <= alignof(std::max_align_t));
     void* value = values_.find(id, sizeof(T));
     return *static_cast<T*>(value != nullptr ? value : values_.add(id, detail::kValueType<T>));
+  }
+  /// For a claim's hash(): calls add(Digest&, const T&) for each value. One that hashes like a T{} does not count.
+  template <class Add>
+  void hash(Digest& d, const Add& add) const {
+    Digest fresh;
+    add(fresh, T{});
+    for (std::uint32_t i = values_.first(); i < values_.first() + values_.count(); ++i) {
+      Digest one;
+      add(one, *static_cast<const T*>(values_.find(NodeId{i}, sizeof(T))));
+      if (one.value() != fresh.value()) d.add(i, one.value());
+    }
+  }
+  void hash(Digest& d) const {
+    hash(d, [](Digest& into, const T& value) { hash_into(into, value); });
   }
 
  private:

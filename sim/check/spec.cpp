@@ -56,6 +56,10 @@ void SpecBase::set_settings(std::string_view names, std::span<const Setting> def
   if (!mutant_names.empty()) info_.mutant_names = sim::detail::enum_names(mutant_names);
 }
 
+void SpecBase::add_show(std::string_view name, std::string_view doc, AnyObserver* observer) {
+  info_.shows.push_back({std::string(name), std::string(doc), std::shared_ptr<const AnyObserver>(observer), false});
+}
+
 void SpecBase::set_roles(std::initializer_list<std::string_view> names) { info_.roles.assign(names.begin(), names.end()); }
 
 bool SpecBase::has_no_settings(const Value& config, const std::string& path, std::vector<Error>& errors) {

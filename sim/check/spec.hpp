@@ -14,253 +14,9 @@
 #include <utility>
 #include <vector>
 
-#include "sim/check/config.hpp"
-#include "sim/check/occasion.hpp"
-#include "sim/check/workload.hpp"
-#include "sim/core/compiled_once.hpp"
-#include "sim/node/node.hpp"
-#include "sim/node/view.hpp"
+#include "sim/check/system_info.hpp"
 
 namespace sim::check {
-
-/// Empty if a claim holds. Otherwise one sentence with the values that break it.
-using Violation = std::optional<std::string>;
-/// The answer of a `sometimes` or `eventually` claim that is not true yet, if it has no details to give.
-inline Violation not_yet() { return std::string(); }
-
-/// All values of type T that a node told observers at one event.
-template <Described T>
-class Told {
- public:
-  class Iterator {
-   public:
-    Iterator(const Payload* at, const Payload* end) : at_(at), end_(end) { skip(); }
-    const T& operator*() const { return *at_->as<T>(); }
-    Iterator& operator++() {
-      ++at_;
-      skip();
-      return *this;
-    }
-    bool operator!=(const Iterator& other) const { return at_ != other.at_; }
-
-   private:
-    void skip() {
-      while (at_ != end_ && at_->as<T>() == nullptr) ++at_;
-    }
-    const Payload* at_;
-    const Payload* end_;
-  };
-  explicit Told(std::span<const Payload> all) : all_(all) {}
-  Iterator begin() const { return {all_.data(), all_.data() + all_.size()}; }
-  Iterator end() const { return {all_.data() + all_.size(), all_.data() + all_.size()}; }
-  bool empty() const { return !(begin() != end()); }
-
- private:
-  std::span<const Payload> all_;
-};
-
-/// The nodes of one system, as its claims see them.
-template <class N>
-class Cluster {
- public:
-  Cluster(const View& view, std::span<const NodeId> members) : view_(&view), members_(members), changed_(&kNobody) {}
-  /// Claims mostly read `changed`, the node of the last event. So it is looked up in advance.
-  Cluster(const View& view, std::span<const NodeId> members, const Sight& changed)
-      : view_(&view), members_(members), changed_(&changed) {}
-
-  std::span<const NodeId> members() const { return members_; }
-  bool up(NodeId id) const { return id == changed_->id ? changed_->up : view_->up(id); }
-  /// When a node last started or went down: since then it has been up, or down.
-  Time since(NodeId id) const { return view_->since(id); }
-  /// Whether two nodes can work together: both run, no fault affects either, and messages pass between them both ways.
-  bool in_touch(NodeId a, NodeId b) const { return view_->in_touch(a, b); }
-  /// The state of a member. If the member is down, its state when it crashed.
-  [[gnu::always_inline]] const N& node(NodeId id) const {
-    const N* node = (id == changed_->id ? *changed_->node : view_->node(id)).template as<N>();
-    assert(node != nullptr);
-    return *node;
-  }
-  /// A log on a member's disk. Empty if there is none yet.
-  template <Hashable T>
-  const CowLog<T>& log(NodeId id, std::string_view name) const {
-    static const CowLog<T> none;
-    const CowLog<T>* records = disk(id).template records<T>(name);
-    return records == nullptr ? none : *records;
-  }
-  /// The D that a member saved last, durable or not. If there is none, a default D.
-  template <Described D>
-  D saved(NodeId id) const {
-    const Payload held = disk(id).saved(D::type_name());
-    const D* value = held.template as<D>();
-    return value == nullptr ? D{} : *value;
-  }
-  /// A member's disk, with durable and unsynced writes.
-  const Disk& disk(NodeId id) const { return id == changed_->id ? *changed_->disk : view_->disk(id); }
-  /// How many times a member was restarted.
-  std::uint32_t incarnation(NodeId id) const { return id == changed_->id ? changed_->incarnation : view_->incarnation(id); }
-  /// The members of another system of the scenario ("clients": all clients). Empty if there is no system of that name.
-  std::span<const NodeId> members(std::string_view system) const { return view_->directory().members(system); }
-  /// The state of a node of another system, or nullptr if it is not an M.
-  template <class M>
-  const M* other(NodeId id) const {
-    return view_->node(id).template as<M>();
-  }
-  const std::string& name(NodeId id) const { return view_->directory().node_names[index(id)]; }
-  /// A value as JSON, with the names of nodes. Use it in the messages of claims.
-  template <Hashable T>
-  std::string text(const T& value) const {
-    return to_json(value, view_->directory().node_names);
-  }
-  Time now() const { return view_->now(); }
-  /// What the clock of a member's host shows now; now() is the true time.
-  Time clock(NodeId id) const { return view_->clock(id); }
-  /// The same as if nobody had ever set this clock (Ctx::steady_now).
-  Time steady_clock(NodeId id) const { return view_->steady_clock(id); }
-  /// The last event, and which event caused it. CausalFuture (causal_future.hpp) makes "happened before" of these.
-  Happening happening() const { return view_->happening(); }
-  /// Every T that the node of the last event told observers at that event (ctx.tell), in order. A range for a loop.
-  template <Described T>
-  Told<T> told() const {
-    return Told<T>(view_->told());
-  }
-
- private:
-  static constexpr Sight kNobody{NodeId{~std::uint32_t{0}}, nullptr, nullptr, 0, false};
-
-  const View* view_;
-  std::span<const NodeId> members_;
-  const Sight* changed_;
-};
-
-/// When a claim is checked.
-enum class ClaimKind : std::uint8_t { always, sometimes, eventually };
-SIM_DESCRIBE_ENUM(ClaimKind, always, sometimes, eventually)
-
-/// One claim, with its memory of the run so far. It is copied together with the run.
-class AnyClaim {
- public:
-  AnyClaim() = default;
-  virtual ~AnyClaim() = default;
-  virtual std::unique_ptr<AnyClaim> clone() const = 0;
-  /// Checks the claim after an event at `changed` (a member). An empty result means that an `always` or `eventually` claim holds,
-  /// or that a `sometimes` claim is reached.
-  virtual Violation check(const View& view, std::span<const NodeId> members, const Sight& changed) = 0;
-  /// Whether see() must be called after every event. For `eventually` claims, check() is called in the quiet time only, and not
-  /// after each event.
-  virtual bool sees() const { return false; }
-  virtual void see(const View&, std::span<const NodeId>, const Sight&) {}
-
- protected:
-  AnyClaim(const AnyClaim&) = default;
-  AnyClaim& operator=(const AnyClaim&) = default;
-};
-
-/// Watches a run, and gives a figure or a series at its end. It is copied together with the run.
-class AnyObserver {
- public:
-  AnyObserver() = default;
-  virtual ~AnyObserver() = default;
-  virtual std::unique_ptr<AnyObserver> clone() const = 0;
-  /// Called after an event at `changed`, a member.
-  virtual void look(const View& view, std::span<const NodeId> members, NodeId changed) = 0;
-  /// The result, at the end of the run.
-  virtual Value value(const View& view, std::span<const NodeId> members) const = 0;
-
- protected:
-  AnyObserver(const AnyObserver&) = default;
-  AnyObserver& operator=(const AnyObserver&) = default;
-};
-
-/// One claim of a spec.
-struct ClaimInfo {
-  std::string name;
-  ClaimKind kind{};
-  std::string doc;
-  Duration within{};                      ///< eventually: the time that it has after faults stop
-  std::string mark;                       ///< sometimes: the mark that reaches it; empty if a function decides
-  std::shared_ptr<const AnyClaim> claim;  ///< a fresh copy of the claim; nullptr for a mark, and for Ctx::expect
-  Occasion when{};                        ///< always, sometimes: when it is checked
-  bool conformance = false;               ///< it says that the code obeys a setting; otherwise it is a promise of the protocol
-};
-
-/// Where a mutant comes from.
-enum class Origin : std::uint8_t {
-  ours,     ///< made for this project, or of unknown origin
-  paper,    ///< a paper or a book describes the mistake
-  shipped,  ///< a real system had it, and the source shows this
-};
-SIM_DESCRIBE_ENUM(Origin, ours, paper, shipped)
-
-/// The declaration of a bug, as SIM_BUGS (bugs.hpp) writes it.
-struct Bug {
-  std::string_view name;  ///< as in the code, with '_'
-  Origin origin{};
-  std::string_view doc;
-  std::string_view source;
-};
-
-/// A mutant: a known bug that can be planted on purpose.
-struct MutantInfo {
-  std::string name;
-  std::string doc;     ///< the change and its effect
-  std::string source;  ///< where it is described
-  Origin origin = Origin::ours;
-};
-
-/// A workload that clients of a system can run. Scenarios name it as "workload".
-struct WorkloadInfo {
-  std::string name;
-  std::string doc;
-  WorkloadKind kind{};
-  NodeBox (*make)(const Workload&) = nullptr;
-};
-
-/// The model that the clients' history must satisfy at the end of a run.
-struct HistoryInfo {
-  std::string model;     ///< "linearizable-kv"; also the claim's name
-  std::string workload;  ///< only clients with this workload count; empty: all clients
-};
-
-/// A figure, a text or a series over time, for the report of a finished run.
-struct MeasureInfo {
-  std::string name;
-  std::string doc;
-  std::shared_ptr<const AnyObserver> observer;  ///< a fresh copy
-  bool looks = false;                           ///< it needs every event; false: only its value() is called, at the end of the run
-};
-
-/// All facts about a protocol that the command `simulate` needs.
-struct SystemInfo {
-  SystemInfo();
-  SIM_DECLARE_COPIES(SystemInfo)
-
-  std::string name;
-  std::string summary;
-  std::vector<ConfigField> config;
-  std::vector<ClaimInfo> claims;
-  std::vector<MutantInfo> mutants;
-  std::vector<std::string> mutant_names;  ///< the values of the enum given to config(), with '-' for '_'; the first is `none`
-  std::vector<HistoryInfo> histories;
-  /// Makes a node from settings (a map), the name of a mutant ("" for none) and the number of nodes in the system. If there are
-  /// mistakes, it reports all of them.
-  std::optional<NodeBox> (*make_node)(const Value& config, const std::string& mutant, std::size_t nodes, const std::string& path,
-                                      std::vector<Error>& errors) = nullptr;
-  /// The names of the other systems that nodes with these settings call. nullptr: they call none.
-  std::vector<std::string> (*dependencies)(const Value& config) = nullptr;
-  /// The names of the protocols whose nodes they start themselves (ctx.spawn, ctx.join). nullptr: none.
-  std::vector<std::string> (*starts)(const Value& config) = nullptr;
-  std::vector<WorkloadInfo> workloads;  ///< the first is the default; empty: the protocol has no clients
-  std::vector<MeasureInfo> measures;
-  bool watches_all = false;  ///< claims are checked after events at all nodes of the scenario
-  /// The role of a node ("leader"), or empty.
-  std::string_view (*role)(const AnyNode&) = nullptr;
-  std::vector<std::string> roles;  ///< every value of `role`; empty: unknown
-  std::string family;              ///< the kind of protocol ("consensus"), for lists; or empty
-  std::string epoch_name;          ///< the protocol's word for an epoch ("term", "ballot"), or empty
-  /// The epoch of a node. It never decreases while the node is up.
-  std::uint64_t (*epoch)(const AnyNode&) = nullptr;
-  bool intercepts = false;  ///< its nodes handle Intercepted, so a scenario can put them between others
-};
 
 namespace detail {
 
@@ -281,6 +37,7 @@ class SpecBase {
   void add_workload(std::string_view name, std::string_view doc, WorkloadKind kind, NodeBox (*make)(const Workload&));
   /// It owns `observer` from now on. `looks`: as in MeasureInfo.
   void add_measure(std::string_view name, std::string_view doc, AnyObserver* observer, bool looks);
+  void add_show(std::string_view name, std::string_view doc, AnyObserver* observer);
   /// `names` and `mutant_names` have the form of field_list(). The latter is empty if there are no mutants.
   void set_settings(std::string_view names, std::span<const Setting> defaults, const std::vector<FieldDoc>& docs,
                     std::string_view mutant_names);
@@ -311,6 +68,7 @@ class Spec : public detail::SpecBase {
  public:
   Spec(std::string_view name, std::string_view summary) : SpecBase(name, summary) {
     info_.intercepts = sim::detail::lists<Intercepted>(typename N::Inbox{});
+    info_.hands_over = sim::detail::lists<admin::HandOver>(typename N::Inbox{});
     if constexpr (std::default_initializable<N>) {
       info_.make_node = [](const Value& config, const std::string&, std::size_t, const std::string& path,
                            std::vector<Error>& errors) -> std::optional<NodeBox> {
@@ -326,6 +84,7 @@ class Spec : public detail::SpecBase {
   ///   empty string means that they fit.
   /// - `std::vector<std::string> dependencies() const`: the names of other systems that N calls. A scenario must contain them.
   /// - `std::vector<std::string> starts() const`: the protocols whose nodes N starts itself. Reports include their claims.
+  /// - `std::vector<std::string> programs() const`: the paths of programs that N runs. The command line must allow each.
   template <Described C>
   requires std::constructible_from<N, const C&> Spec& config(const std::vector<FieldDoc>& docs) {
     describe<C>(docs, {});
@@ -437,6 +196,17 @@ class Spec : public detail::SpecBase {
     add_measure(name, doc, new Onlooker<Observer>(std::move(observer)), true);
     return *this;
   }
+  /// A text that `replay --until WHEN --show NAME` prints. It is a callable (const Cluster<N>&) that returns a std::string.
+  template <class Take>
+  Spec& show(std::string_view name, std::string_view doc, Take take) {
+    add_show(name, doc, new Measurer<Take>(std::move(take)));
+    return *this;
+  }
+  /// States that events or starts of this protocol are much slower than usual.
+  Spec& costs(const Costs& costs) {
+    info_.costs = costs;
+    return *this;
+  }
   /// Claims are checked after events at all nodes of the scenario, not only at members. Use it for claims about several systems.
   /// `changed` may then be a node of another system. A claim whose only occasion is when_told() keeps it; all others are
   /// checked after every event.
@@ -538,6 +308,20 @@ class Spec : public detail::SpecBase {
         return claim_(cluster, changed.id);
       }
     }
+    bool hash([[maybe_unused]] Digest& d) const override {
+      if constexpr (Described<Claim>) {
+        hash_into(d, claim_);
+      } else if constexpr (requires { claim_.hash(d); }) {
+        claim_.hash(d);
+      } else {
+        return Model::stateless();
+      }
+      return true;
+    }
+    bool stateless() const override {
+      if constexpr (requires(const Cluster<N>& cluster, NodeId id, Claim& it) { it.see(cluster, id); }) return false;
+      return std::is_invocable_v<const Claim&, const Cluster<N>&, NodeId>;
+    }
 
    protected:
     Claim claim_;
@@ -578,6 +362,8 @@ class Spec : public detail::SpecBase {
       info_.dependencies = [](const Value& value) { return config_of<C>(value).dependencies(); };
     if constexpr (requires(const C& config) { config.starts(); })
       info_.starts = [](const Value& value) { return config_of<C>(value).starts(); };
+    if constexpr (requires(const C& config) { config.programs(); })
+      info_.programs = [](const Value& value) { return config_of<C>(value).programs(); };
   }
   // It ignores errors, because make_node reports them.
   template <class C>
@@ -606,6 +392,7 @@ class Spec : public detail::SpecBase {
   template <class Client>
   Spec& add_workload(std::string_view name, std::string_view doc, WorkloadKind kind) {
     SpecBase::add_workload(name, doc, kind, [](const Workload& workload) { return NodeBox(Client(workload)); });
+    info_.workloads.back().replays = Replaying<Client>;
     return *this;
   }
 };

@@ -12,6 +12,7 @@
 #include "sim/core/words.hpp"
 #include "sim/os/ending.hpp"
 #include "sim/os/guard.hpp"
+#include "sim/os/programs.hpp"
 #include "sim/os/terminal.hpp"
 #include "sim/os/version.hpp"
 #include "sim/report/words.hpp"
@@ -124,6 +125,14 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
         ->type_name("FILE")
         ->allow_extra_args(false);
   }
+  std::vector<std::string> programs;
+  for (const char* name : {"run", "sweep", "mutants", "soak", "replay", "shrink", "why", "diff", "export", "view"}) {
+    app.get_subcommand(name)
+        ->add_option("--allow", programs,
+                     "Let a scenario or a bundle run this program, with all your rights.\nYou can repeat this option")
+        ->type_name("PROGRAM")
+        ->allow_extra_args(false);
+  }
   if (argc > 2 && std::string_view(argv[1]) == "completion" && std::string_view(argv[2]) == "--words") {  // called by a shell
     program.prepare_completion();
     for (const std::string& word : completions(app, {argv + 3, argv + argc}, registry)) print(word + "\n");
@@ -157,6 +166,11 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   }
   if (!app.got_subcommand("check") && !program.prepare(modules)) return static_cast<int>(Exit::usage);  // it needs no protocols
   repeat_with_modules(modules);
+  if (app.got_subcommand("validate")) allow_all_programs();
+  for (const std::string& path : programs) {
+    allow_program(path);
+    repeat_with_program(path);
+  }
   guard_files(app, modules);
   if (const std::vector<std::string> mistakes = registry.mistakes(); !mistakes.empty()) {
     for (const std::string& mistake : mistakes) complain(mistake);

@@ -177,6 +177,21 @@ Value step_value(const Survey& survey, const Look& look) {
   return Value(std::move(out));
 }
 
+/// The texts of that name which the systems offer (Spec::show), at a moment. Nothing: no system has one.
+std::optional<std::string> offered_text(const OpenedBundle& opened, const std::string& name, EventId moment) {
+  std::optional<Run> run;
+  std::optional<std::string> out;
+  for (const SystemPlan& system : opened.scenario.systems) {
+    for (const check::MeasureInfo& show : system.protocol->shows) {
+      if (show.name != name) continue;
+      if (!run) run = run_before(opened, EventId{index(moment) + 1});
+      const Value text = show.observer->value(run->world(), run->world().directory().members(system.name));
+      out = out.value_or("") + (text.text() == nullptr ? text.to_json() + "\n" : *text.text());
+    }
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string step_text(const Survey& survey, const Look& look) {
@@ -201,11 +216,21 @@ std::string step_text(const Survey& survey, const Look& look) {
 Exit show_nodes(const OpenedBundle& opened, const ReplayOptions& options) {
   const auto whole = survey(opened);
   if (!whole) return Exit::nondeterministic;
-  const auto nodes = nodes_to_show(*whole, options.show);
-  if (!nodes) return Exit::usage;
   std::optional<Moment> moment = Moment{whole->last(), whole->run.world().now()};
   if (!options.until.empty()) moment = moment_of("--until", options.until, *whole);
   if (!moment) return Exit::usage;
+
+  const std::vector<std::string>& node_names = whole->run.world().directory().node_names;
+  std::vector<std::string> names;
+  Value::Map texts;
+  for (const std::string& name : options.show) {
+    const bool is_node = std::find(node_names.begin(), node_names.end(), name) != node_names.end();
+    const auto text = is_node ? std::nullopt : offered_text(opened, name, moment->event);
+    if (text) texts.emplace_back(name, *text);
+    if (!text) names.push_back(name);
+  }
+  const auto nodes = names.empty() && !texts.empty() ? std::vector<NodeId>() : nodes_to_show(*whole, names);
+  if (!nodes) return Exit::usage;
 
   std::vector<Seen> all = look_at_nodes(opened, *whole, *moment, *nodes);
   const auto absent = [](const Seen& seen) { return *seen.state.find("status") == Value("absent"); };
@@ -223,7 +248,8 @@ Exit show_nodes(const OpenedBundle& opened, const ReplayOptions& options) {
                        {"event", count(index(moment->event))},
                        {"end", Value(moment->event == whole->last())},
                        {"beyond_end", Value(moment->beyond)},
-                       {"nodes", Value(std::move(seen))}}));
+                       {"nodes", Value(std::move(seen))},
+                       {"shown", Value(std::move(texts))}}));
     return Exit::ok;
   }
   std::string text = head_of(opened) + moment_text(*moment) + "\n";
@@ -232,6 +258,7 @@ Exit show_nodes(const OpenedBundle& opened, const ReplayOptions& options) {
   if (options.show.empty()) {
     text += table_text(*whole, all);
   } else {
+    for (const auto& [name, shown] : texts) text += "\n" + *shown.text();
     for (const Seen& seen : all) text += node_text(*whole, seen, moment->at);
   }
   print(text);

@@ -41,6 +41,11 @@ class CowTable {
     Box* box = boxes_[place];
     return box->owners == 1 ? box->value : own_copy(place);
   }
+  /// The element at `place` is dropped, and is that at `model` from now on. This needs no memory.
+  void share(std::size_t place, std::size_t model) {
+    ++boxes_[model]->owners;
+    release(std::exchange(boxes_[place], boxes_[model]));
+  }
   T& push_back(T element) {
     boxes_.push_back(new Box{1, std::move(element)});
     return boxes_.back()->value;

@@ -28,7 +28,9 @@ struct PayloadType {
   std::uint64_t (*digest)(const void* value);
   bool (*equal)(const void* a, const void* b);
   void (*json)(std::string& out, const void* value);
-  Payload (*corrupted)(Corruption& c, const void* value);  ///< a copy in which `c` may flip a bit; nullptr: there is no text
+  Payload (*corrupted)(Corruption& c, const void* value);     ///< a copy in which `c` may flip a bit; nullptr: there is no text
+  std::uint64_t (*wire_bytes)(const void* value) = nullptr;   ///< if the type has this member: its size on a link with a bandwidth
+  std::string_view (*shown_as)(const void* value) = nullptr;  ///< if the type has this member: its name in traces
 };
 
 namespace detail {
@@ -72,6 +74,10 @@ constexpr PayloadType describe_payload() {
                   .corrupted = nullptr};
   if constexpr (!std::is_trivially_destructible_v<T>) out.destroy = destroy_value<T>;
   if constexpr (!std::is_trivially_copyable_v<T>) out.corrupted = corrupted_copy<T>;
+  if constexpr (requires(const T& it) { it.wire_bytes(); })
+    out.wire_bytes = [](const void* value) -> std::uint64_t { return static_cast<const T*>(value)->wire_bytes(); };
+  if constexpr (!std::is_empty_v<T> && requires(const T& it) { it.shown_as(); })
+    out.shown_as = [](const void* value) -> std::string_view { return static_cast<const T*>(value)->shown_as(); };
   return out;
 }
 
@@ -123,7 +129,10 @@ class Payload {
 
   explicit operator bool() const { return held_ != nullptr; }
   const PayloadType& type() const { return *held_->type; }
-  std::string_view name() const { return held_->type->name; }
+  /// The name of its type, or the one that the value gives itself.
+  std::string_view name() const { return held_->type->shown_as == nullptr ? held_->type->name : held_->type->shown_as(value()); }
+  /// The size that the value states for itself, if `type().wire_bytes` is set.
+  std::uint64_t wire_bytes() const { return held_->type->wire_bytes(value()); }
   std::uint64_t digest() const {
     if (held_ == nullptr) return 0;
     return held_->digest != 0 ? held_->digest : hash_now();

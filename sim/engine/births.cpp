@@ -24,41 +24,63 @@ std::string next_name(const Directory& directory, const std::string& group) {
   return group + "-" + std::to_string(known == Directory::kNone ? 1 : directory.systems[known].begun + 1);
 }
 
-/// The data that an earlier process left in the volume. Empty if there is none.
-Disk take_volume(Topology& topology, HostId host, const std::string& name) {
-  const auto named = [&](const auto& volume) { return volume.first == name; };
-  const auto& known = topology.host(host).volumes;
-  if (name.empty() || std::none_of(known.begin(), known.end(), named)) return {};
-  auto& volumes = topology.change(host).volumes;
-  const auto volume = std::find_if(volumes.begin(), volumes.end(), named);
-  Disk out = std::move(volume->second);
-  volumes.erase(volume);
-  return out;
-}
-
 }  // namespace
 
 // ---- requests of handlers --------------------------------------------------------------------------------------------
 
-NodeId Births::next_address(const Stage& stage) const {
-  const std::size_t known = stage.topology.size();
-  const auto fresh = std::count_if(waiting_.begin(), waiting_.end(), [&](const Birth& b) { return index(b.id) >= known; });
-  return NodeId{static_cast<std::uint32_t>(known + static_cast<std::size_t>(fresh))};
-}
-
 NodeId Births::spawn(const Stage& stage, NodeBox node, Launch how) {
-  const NodeId id = next_address(stage);
+  const NodeId id = how.seat ? *how.seat : fresh_address(stage);
   const RoleOf role = role_of(node);
   waiting_.push_back({.id = id, .origin = Origin::spawned, .node = std::move(node), .role = role, .launch = std::move(how)});
   return id;
 }
 
-NodeId Births::spawn(const Stage& stage, std::string_view protocol, std::string_view settings, Launch how) {
-  if (how.group.empty()) how.group = protocol;
-  std::optional<Image> image = images_ == nullptr ? std::nullopt : images_->make(protocol, settings);
+NodeId Births::spawn(const Stage& stage, const Launch::Program& program, Launch how) {
+  if (how.group.empty()) how.group = program.protocol;
+  std::size_t nodes = 1;
+  if (how.seat) {
+    const auto has_it = [&](const Birth& birth) { return birth.seat && birth.id == *how.seat; };
+    const auto declared = std::find_if(waiting_.begin(), waiting_.end(), has_it);
+    assert(declared != waiting_.end() || index(*how.seat) < stage.topology.size());
+    const Directory& directory = stage.topology.directory();
+    how.group = declared != waiting_.end() ? declared->launch.group : directory.systems[directory.system_of[index(*how.seat)]].name;
+    nodes = seats_of(stage, how.group).size();
+  }
+  std::optional<Image> image = images_ == nullptr ? std::nullopt : images_->image_of(program, nodes);
   const NodeId id = spawn(stage, image ? std::move(image->node) : NodeBox(NotFound{}), std::move(how));
   waiting_.back().found = image.has_value();
   return id;
+}
+
+std::vector<NodeId> Births::seats_of(const Stage& stage, std::string_view group) const {
+  const Directory& directory = stage.topology.directory();
+  const std::uint32_t known = directory.find(group);
+  std::vector<NodeId> out = known == Directory::kNone ? std::vector<NodeId>() : directory.systems[known].seats;
+  for (const Birth& birth : waiting_) {
+    if (birth.seat && birth.launch.group == group) out.push_back(birth.id);
+  }
+  return out;
+}
+
+std::vector<NodeId> Births::declare(const Stage& stage, std::string_view group, std::size_t count, const Launch::Program& program,
+                                    const NodeBox* node) {
+  std::vector<NodeId> seats = seats_of(stage, group);
+  std::optional<Image> image;
+  if (node != nullptr) image = Image{*node, role_of(*node)};
+  if (node == nullptr && seats.size() < count && images_ != nullptr) image = images_->image_of(program, count);
+  if (seats.size() < count && !image) return {};
+  seats.resize(std::min(seats.size(), count));
+  for (const NodeId seat : seats) memberships_.emplace_back(seat, true);
+  while (image && seats.size() < count) {
+    seats.push_back(fresh_address(stage));
+    waiting_.push_back({.id = seats.back(),
+                        .origin = Origin::spawned,
+                        .node = image->node,
+                        .role = image->role,
+                        .launch = {.group = std::string(group)},
+                        .seat = true});
+  }
+  return seats;
 }
 
 std::optional<NodeId> Births::address_of(const Stage& stage, std::string_view group, NodeId process) const {
@@ -79,7 +101,7 @@ NodeId Births::join(const Stage& stage, std::string_view group, std::span<const 
   NodeId out{};
   for (const NodeId process : processes) {
     const std::optional<NodeId> known = address_of(stage, group, process);
-    const NodeId id = known.value_or(next_address(stage));
+    const NodeId id = known ? *known : fresh_address(stage);
     if (process == own) out = id;
     if (known && process != own) continue;
     Launch how;
@@ -105,31 +127,60 @@ NodeId Births::join(const Stage& stage, std::string_view group, std::span<const 
 // ---- births ---------------------------------------------------------------------------------------------------------
 
 void Births::begin(Stage& stage, NodeId by) {
-  for (const Birth& birth : std::exchange(waiting_, {})) {
+  Topology& topology = stage.topology;
+  fresh_ = 0;
+  const std::vector<Birth> births = std::exchange(waiting_, {});
+  for (const Birth& birth : births) {
     if (birth.origin == Origin::joined) {
       begin_member(stage, birth, by);
+    } else if (birth.seat) {
+      begin_seat(stage, birth, by);
     } else {
       begin_process(stage, birth, by);
     }
   }
+  for (const Birth& birth : births) {
+    const std::uint32_t group = topology.directory().system_of[index(birth.id)];
+    if (birth.origin == Origin::spawned && topology.directory().systems[group].founders.empty()) topology.found(group);
+  }
+  for (const auto& [id, member] : std::exchange(memberships_, {})) topology.set_member(id, member);
+}
+
+void Births::begin_seat(Stage& stage, const Birth& birth, NodeId by) {
+  stage.topology.add_seat(birth.node, birth.launch.group, stage.topology[by].host).role = birth.role;
+  record_birth(stage, birth.id, by);
 }
 
 void Births::begin_process(Stage& stage, const Birth& birth, NodeId by) {
   Topology& topology = stage.topology;
   const Launch& how = birth.launch;
   const std::string& group = how.group.empty() ? (how.name.empty() ? "process" : how.name) : how.group;
-  const HostId host = topology[how.beside.value_or(by)].host;
-  NodeSlot& node = topology.add(birth.node, group, how.name.empty() ? next_name(topology.directory(), group) : how.name, host);
+  const std::string name = how.seat           ? topology.directory().node_names[index(birth.id)]
+                           : how.name.empty() ? next_name(topology.directory(), group)
+                                              : how.name;
+  // An address and a volume have one holder at a time.
+  if (how.seat && !topology[birth.id].vacant) end_process(stage, birth.id, Ending::killed, 137);
+  if (const auto holder = how.volume_moves ? topology.holder_of(how.volume) : std::nullopt)
+    end_process(stage, *holder, Ending::killed, 137);
+  const NodeId beside = how.beside.value_or(by);
+  const HostId host = how.machine ? topology.add_machine(*how.machine, name, beside, birth.id) : topology[beside].host;
+  NodeSlot& node = how.seat ? topology.take_seat(birth.id, host) : topology.add(birth.node, group, name, host);
   assert(birth.id == node.process);
+  const bool fits = birth.found && (!how.seat || node.node->type() == birth.node->type());
   node.origin = Origin::spawned;
-  node.role = birth.role;
+  if (!how.seat) node.role = birth.role;
   node.parent = by;
   node.parent_incarnation = topology[by].incarnation;
   node.launch = Rc<Launch>::make(how);
-  node.disk = take_volume(topology, host, how.volume);
-  if (how.through) topology.set_sidecar(birth.id, *how.through);
-  record_birth(stage, birth.id, by);
-  if (birth.found && !topology.host(host).down) return begin_node(stage, birth.id, birth.node, how.takes);
+  node.disk = topology.take_volume(birth.id);
+  topology.set_sidecar(birth.id, how.through);
+  if (how.seat) {
+    const std::string version = how.version.empty() ? "" : ", " + how.version;
+    stage.record(RecordKind::note, by, by, nullptr, name + " runs on " + topology.host(host).name + version);
+  } else {
+    record_birth(stage, birth.id, by);
+  }
+  if (fits && !topology.host(host).down) return begin_node(stage, birth.id, birth.node, how.takes);
   node.up = false;  // it never runs
   stage.end_later(birth.id, Ending::not_found, 127);
 }

@@ -33,6 +33,12 @@ Cores::Share& Cores::find(NodeId process) {
   return *shares_.insert(at, std::move(fresh));
 }
 
+void Cores::set_speed(Time now, std::uint64_t speed) {
+  advance(now);
+  speed_ = speed;
+  look_ahead();
+}
+
 void Cores::add(Time now, NodeId process, std::uint64_t number, Duration work) {
   assert(work > Duration{});
   advance(now);
@@ -55,6 +61,7 @@ void Cores::halt(Time now, NodeId process, bool halted) {
 
 void Cores::drop(Time now, NodeId process) {
   advance(now);
+  used_by_ended_ = used_by_ended_ + use(process).used;
   std::erase_if(shares_, [&](const Share& s) { return s.process == process; });
   std::erase_if(done_, [&](const auto& d) { return d.first == process; });
   divide();
@@ -73,6 +80,12 @@ bool Cores::take_done(Time now, NodeId& process, std::uint64_t& number) {
 CpuUse Cores::use(NodeId process) const {
   const auto at = std::find_if(shares_.begin(), shares_.end(), [&](const Share& s) { return s.process == process; });
   return at == shares_.end() ? CpuUse{} : at->use;
+}
+
+Duration Cores::used() const {
+  Duration out = used_by_ended_;
+  for (const Share& share : shares_) out = out + share.use.used;
+  return out;
 }
 
 // Goes from one change to the next, because all rates are constant in between.

@@ -30,6 +30,8 @@ class Cores {
 
   /// Sets the limits of a process. Without this call, they are Limits{}.
   void limit(NodeId process, const Limits& limits) { find(process).limits = limits; }
+  /// The speed from `now` on.
+  void set_speed(Time now, std::uint64_t speed);
   /// The process wants a core for this long, from `now` on. take_done() returns `number` when the work is done.
   void add(Time now, NodeId process, std::uint64_t number, Duration work);
   /// The process stops, or continues.
@@ -42,6 +44,8 @@ class Cores {
   bool take_done(Time now, NodeId& process, std::uint64_t& number);
   /// The core time that a process has used, up to the last call with a time.
   CpuUse use(NodeId process) const;
+  /// The same for all processes, also those that have ended.
+  Duration used() const;
 
  private:
   struct Piece {
@@ -75,6 +79,7 @@ class Cores {
 
   std::uint32_t count_ = 0;
   std::uint64_t speed_ = 1'000'000'000;
+  Duration used_by_ended_{};
   Time now_{};
   Time next_ = Time::max();
   std::vector<Share> shares_;                           // in the order of their first work

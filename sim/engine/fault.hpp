@@ -10,7 +10,7 @@
 namespace sim {
 
 /// The kinds of faults. A crash and faults of disks, clocks and messages affect hosts, with everything on them. The others affect
-/// processes. `stop`, `spawn` and `upgrade` are not faults but actions of an operator. `restart`, `resume`, `heal` and `core`
+/// processes. `stop`, `spawn`, `upgrade` and the kinds after it are actions of an operator. `restart`, `resume`, `heal` and `core`
 /// repair: they end the effects of other faults. Add new kinds at the end, because digests contain the numbers of kinds.
 enum class FaultKind : std::uint8_t {
   crash,
@@ -28,10 +28,13 @@ enum class FaultKind : std::uint8_t {
   resume,
   heal,
   core,
-  upgrade
+  upgrade,
+  retire,
+  replace,
+  transfer
 };
 SIM_DESCRIBE_ENUM(FaultKind, crash, kill, pause, slow, partition, clog, link, disk, clock, stop, spawn, restart, resume, heal, core,
-                  upgrade)
+                  upgrade, retire, replace, transfer)
 
 /// The kinds of disk faults.
 enum class DiskEffect : std::uint8_t {
@@ -57,6 +60,11 @@ struct Target {
   std::string role;
   SIM_DESCRIBE(Target, nodes, system, role)
 
+  /// Roles in every system: one of its members at that time, whether it is up or not.
+  static constexpr std::string_view kOldest = "oldest member";
+  static constexpr std::string_view kNewest = "newest member";
+  static constexpr std::string_view kAnyone = "random member";
+
   bool empty() const { return nodes.empty() && role.empty(); }
 };
 
@@ -78,7 +86,7 @@ struct Fault {
   Duration burst{};                    ///< link: losses come in bursts of this length; 0: each message is lost independently
   std::uint64_t bandwidth{};           ///< link: maximum bytes per second; 0: no change
   DiskEffect effect{};                 ///< disk
-  std::uint32_t count = 1;             ///< disk: number of records or pages to destroy; spawn: number of processes to start
+  std::uint32_t count = 1;             ///< disk: records or pages to destroy; spawn: processes to start; retire: members to keep
   Duration clock_offset{};             ///< clock: the node's clock jumps by this; may be negative
   std::int64_t drift_per_billion = 0;  ///< clock: it gains this many more nanoseconds per second; negative: it loses them
   SIM_DESCRIBE(Fault, kind, target, others, both_ways, ring, wipe, in_save, timers_first, loss, duplicate, corrupt, delay, jitter,

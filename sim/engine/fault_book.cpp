@@ -33,6 +33,9 @@ std::vector<NodeId> FaultBook::ailed_by(std::uint32_t number, const Topology& to
     case FaultKind::stop:
     case FaultKind::upgrade: std::erase_if(out, [&](NodeId id) { return topology[id].up; }); return out;
     case FaultKind::spawn:
+    case FaultKind::retire:
+    case FaultKind::replace:
+    case FaultKind::transfer:
     case FaultKind::restart:
     case FaultKind::resume:
     case FaultKind::heal:

@@ -75,7 +75,7 @@ void FaultInjector::begin(std::uint32_t number) {
   InjectedFault& planned = book_->change(number);
   const Fault& fault = planned.fault;
   // A ring keeps the given order of its nodes. For other faults the order does not matter.
-  const std::vector<NodeId> aimed = fault.ring ? fault.target.nodes : topology_->resolve(fault.target);
+  const std::vector<NodeId> aimed = fault.ring ? fault.target.nodes : topology_->resolve(fault.target, stage_->now);
   planned.hit.clear();
   planned.hosts.clear();
   book_->set_active(number, true);
@@ -93,7 +93,7 @@ void FaultInjector::begin(std::uint32_t number) {
       planned.others = topology_->resolve(fault.others);
       if (!aimed.empty()) topology_->network().disturb(number, disturbance(fault, aimed));
       return;
-    case FaultKind::kill: return each([&](NodeId id) { return halt_node(*stage_, id, number, false); });
+    case FaultKind::kill: return each([&](NodeId id) { return kill(id, number); });
     case FaultKind::restart: return each([&](NodeId id) { return restart_node(*stage_, id); });
     case FaultKind::pause: return each([&](NodeId id) { return pause_node(*stage_, id, number); });
     case FaultKind::resume: return each([&](NodeId id) { return resume(id); });
@@ -108,7 +108,15 @@ void FaultInjector::begin(std::uint32_t number) {
         return (*topology_)[id].up;
       });
     case FaultKind::upgrade: return each([&](NodeId id) { return install(*planned.version, id, fault.delay); });
-    case FaultKind::spawn: return spawn_more(fault, planned.hit);
+    case FaultKind::spawn: return spawn_more(fault.target.system, fault.count, planned.hit);
+    case FaultKind::retire:
+    case FaultKind::replace: return retire(fault, aimed, planned.hit);
+    case FaultKind::transfer:
+      return each([&](NodeId id) {
+        if ((*topology_)[id].process != id || !(*topology_)[id].up) return false;
+        stage_->deliver_within(id, id, Payload::of(*stage_->pool, admin::HandOver{}), stage_->last.event);
+        return true;
+      });
     case FaultKind::heal: return topology_->network().calm_all();
     case FaultKind::core: planned.hit = aimed; return heal_core(aimed);
   }
@@ -119,7 +127,7 @@ void FaultInjector::begin_on_hosts(std::uint32_t number, const std::vector<NodeI
   const Fault& fault = planned.fault;
   for (const HostId id : topology_->hosts_of(aimed)) {
     if (fault.kind == FaultKind::crash) {
-      lose_power(id, number, planned.hit);
+      power_off(*stage_, id, number, fault.wipe, planned.hit);
       continue;
     }
     planned.hosts.push_back(id);
@@ -131,6 +139,13 @@ void FaultInjector::begin_on_hosts(std::uint32_t number, const std::vector<NodeI
       if (!destroying || destroy_data(fault, node)) planned.hit.push_back(node);
     }
   }
+}
+
+// A spawned process ends for good, so that the node that started it can start the next one.
+bool FaultInjector::kill(NodeId id, std::uint32_t number) {
+  if (!halt_node(*stage_, id, number, false)) return false;
+  if ((*topology_)[id].origin == Origin::spawned) stage_->end_later(id, Ending::killed, 137);
+  return true;
 }
 
 bool FaultInjector::set_trap(NodeId id, std::uint32_t number) {
@@ -147,34 +162,9 @@ bool FaultInjector::still_strikes(const Event& event) const {
 
 void FaultInjector::strike(std::uint32_t number, NodeId id) {
   std::vector<NodeId>& hit = book_->change(number).hit;
-  lose_power((*topology_)[id].host, number, hit);
+  power_off(*stage_, (*topology_)[id].host, number, (*book_)[number].fault.wipe, hit);
   std::sort(hit.begin(), hit.end());
   hit.erase(std::unique(hit.begin(), hit.end()), hit.end());
-}
-
-// Everything on the host stops. Processes that were spawned during the run end for good.
-bool FaultInjector::lose_power(HostId id, std::uint32_t by, std::vector<NodeId>& hit) {
-  bool any = false;
-  const bool wipe = (*book_)[by].fault.wipe;
-  for (const NodeId node : topology_->nodes_on(id)) {
-    if (!halt_node(*stage_, node, by, true)) continue;
-    any = true;
-    hit.push_back(node);
-    if (!wipe) continue;
-    change(node).disk.wipe();
-    change(node).wiped = true;
-  }
-  if (!any) return false;
-  Host& host = topology_->change(id);
-  host.down = true;
-  host.commit_ends = host.next_commit_ends = stage_->now;
-  for (const NodeId node : topology_->nodes_on(id)) {
-    if ((*topology_)[(*topology_)[node].process].origin != Origin::spawned) continue;
-    stage_->record(RecordKind::exit, node, node, nullptr, "its host crashed");
-    topology_->bury(node);
-  }
-  if (wipe) host.volumes.clear();
-  return true;
 }
 
 bool FaultInjector::destroy_data(const Fault& fault, NodeId id) {
@@ -196,8 +186,8 @@ bool FaultInjector::install(const Version& version, NodeId id, Duration grace) {
 }
 
 // Starts new nodes of the group, on hosts like that of its first member, and with proxies like its own.
-void FaultInjector::spawn_more(const Fault& fault, std::vector<NodeId>& hit) {
-  const std::span<const NodeId> members = topology_->directory().members(fault.target.system);
+void FaultInjector::spawn_more(const std::string& group, std::uint32_t count, std::vector<NodeId>& hit) {
+  const std::span<const NodeId> members = topology_->directory().members(group);
   if (members.empty()) return;
   const NodeId first = members.front();
   const NodeSlot& model = (*topology_)[first];
@@ -212,8 +202,7 @@ void FaultInjector::spawn_more(const Fault& fault, std::vector<NodeId>& hit) {
     return node.process;
   };
   const Host& like = topology_->host(model.host);
-  const std::string group = topology_->directory().systems[model.system].name;
-  for (std::uint32_t i = 0; i < fault.count; ++i) {
+  for (std::uint32_t i = 0; i < count; ++i) {
     const std::string name = group + "-" + std::to_string(topology_->directory().systems[model.system].begun + 1);
     const HostId host = topology_->add_host({.name = name,
                                              .cores = like.core_count,
@@ -228,6 +217,19 @@ void FaultInjector::spawn_more(const Fault& fault, std::vector<NodeId>& hit) {
       const std::string& sidecars = topology_->directory().systems[(*topology_)[*sidecar].system].name;
       topology_->set_sidecar(id, add_like(*sidecar, std::string(name).append("-").append(sidecars), host));
     }
+  }
+}
+
+// With `replace`, `hit` has each old node, then its successor.
+void FaultInjector::retire(const Fault& fault, std::span<const NodeId> aimed, std::vector<NodeId>& hit) {
+  for (const NodeId id : aimed) {
+    if (index(id) >= topology_->size()) continue;
+    const Directory::System& group = topology_->directory().systems[(*topology_)[id].system];
+    const bool replaces = fault.kind == FaultKind::replace;
+    if (!contains<NodeId>(group.members, id) || (!replaces && group.members.size() <= fault.count)) continue;
+    hit.push_back(id);
+    if (replaces) spawn_more(std::string(group.name), 1, hit);
+    topology_->set_member(id, false);
   }
 }
 

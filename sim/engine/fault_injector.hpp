@@ -34,10 +34,11 @@ class FaultInjector {
   void begin_on_processes(std::uint32_t number, const std::vector<NodeId>& aimed, Act&& act);
   void begin_on_hosts(std::uint32_t number, const std::vector<NodeId>& aimed);
   bool set_trap(NodeId id, std::uint32_t number);
-  bool lose_power(HostId id, std::uint32_t by, std::vector<NodeId>& hit);
+  bool kill(NodeId id, std::uint32_t number);
   bool destroy_data(const Fault& fault, NodeId id);
   bool install(const Version& version, NodeId id, Duration grace);
-  void spawn_more(const Fault& fault, std::vector<NodeId>& hit);
+  void spawn_more(const std::string& group, std::uint32_t count, std::vector<NodeId>& hit);
+  void retire(const Fault& fault, std::span<const NodeId> aimed, std::vector<NodeId>& hit);
   bool resume(NodeId id);
   Disturbance disturbance(const Fault& fault, std::span<const NodeId> side) const;
 

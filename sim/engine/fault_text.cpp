@@ -92,6 +92,13 @@ std::string others_text(const InjectedFault& planned, const Directory& directory
   return all ? "" : names_text(others, directory);
 }
 
+std::string replace_text(const std::vector<NodeId>& hit, const Directory& directory) {
+  std::string out = "replace";
+  for (std::size_t i = 0; i < hit.size(); ++i)
+    out.append(i % 2 == 1 ? " by " : i == 0 ? " " : ", ").append(directory.node_names[index(hit[i])]);
+  return out;
+}
+
 // A partition, a clog or bad links. `who` is the first side.
 std::string network_text(const Fault& fault, const std::string& who, const std::string& others, bool ends) {
   const std::string both = fault.both_ways ? "between " + who + " and " + others : "from " + who + " to " + others;
@@ -126,6 +133,9 @@ std::string fault_text(const InjectedFault& planned, const Directory& directory,
       if (ends) return "start " + who;
       return "upgrade " + who + (planned.version->name.empty() ? "" : ": " + planned.version->name);
     case FaultKind::spawn: return ends ? "" : "start " + who;
+    case FaultKind::retire: return "retire " + who;
+    case FaultKind::replace: return replace_text(planned.hit, directory);
+    case FaultKind::transfer: return "ask " + who + " to hand over";
     case FaultKind::pause: return (ends ? "resume " : "pause ") + who;
     case FaultKind::slow: return ends ? who + " is fast again" : who + " is slow, " + to_text(fault.delay) + " an event";
     case FaultKind::partition:

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -83,6 +84,15 @@ struct Host {
   std::uint64_t memory = 0;
   std::uint64_t memory_used = 0;
   std::vector<std::pair<std::string, Disk>> volumes{};  ///< of ended processes
+
+  host::Usage usage{};  ///< without `cpu`, which `cores` has
+  host::Throttle throttle{};
+  Time next_sync{};  ///< the throttle lets none begin before this
+
+  // A Launch::Machine has the first two, and its site the third.
+  std::optional<NodeId> keeper{};  ///< the process with which it ends
+  HostId site{};
+  std::vector<HostId> machines{};
 
   bool shared() const { return first != last; }
   /// When a sync that is requested now is done, if it takes this long. While the disk is busy, all new requests wait for one

@@ -126,6 +126,7 @@ bool resume_node(Stage& stage, NodeId id, bool timers_first) {
 
 void end_process(Stage& stage, NodeId id, Ending how, std::int32_t code) {
   Topology& topology = stage.topology;
+  if (topology[id].gone || topology[id].vacant) return;
   const NodeId process = topology[id].process;
   const std::vector<NodeId> nodes = topology.nodes_of(process);
   for (const NodeId node : nodes) halt_node(stage, node, kNoFault, false);
@@ -133,13 +134,49 @@ void end_process(Stage& stage, NodeId id, Ending how, std::int32_t code) {
   const NodeSlot& s = topology[process];
   if (s.origin != Origin::spawned) return;
   const NodeSlot& parent = topology[s.parent];
-  if (parent.up && parent.incarnation == s.parent_incarnation && parent.host == s.host)
+  const HostId host = s.host;
+  const bool keeps_host = topology.host(host).keeper == process;
+  const bool near = parent.host == host || (keeps_host && parent.host == topology.host(host).site);
+  if (parent.up && parent.incarnation == s.parent_incarnation && near)
     stage.deliver_within(s.parent, process, Payload::of(*stage.pool, Exited{how, code}), stage.last.event);
   for (const NodeId node : nodes) topology.bury(node);
+  std::vector<NodeId> hit;
+  if (keeps_host) power_off(stage, host, kNoFault, false, hit);
+}
+
+bool power_off(Stage& stage, HostId id, std::uint32_t by_fault, bool wipe, std::vector<NodeId>& hit) {
+  Topology& topology = stage.topology;
+  const std::size_t before = hit.size();
+  for (const NodeId node : topology.nodes_on(id)) {
+    if (!halt_node(stage, node, by_fault, true)) continue;
+    hit.push_back(node);
+    NodeSlot& s = topology.change(node);
+    if (!wipe || (s.launch && s.launch->volume_moves)) continue;
+    s.disk.wipe();
+    s.wiped = true;
+  }
+  for (const HostId machine : std::vector<HostId>(topology.host(id).machines)) power_off(stage, machine, by_fault, wipe, hit);
+  const bool is_machine = topology.host(id).keeper.has_value();
+  if (hit.size() == before && !is_machine) return false;
+  Host& host = topology.change(id);
+  host.down = true;
+  host.commit_ends = host.next_commit_ends = stage.now;
+  for (const NodeId node : topology.nodes_on(id)) {
+    if (topology[topology[node].process].origin != Origin::spawned) continue;
+    stage.record(RecordKind::exit, node, node, nullptr, by_fault == kNoFault ? "its host is gone" : "its host crashed");
+    topology.bury(node);
+  }
+  if (wipe || is_machine) host.volumes.clear();
+  if (is_machine) std::erase(topology.change(host.site).machines, id);
+  return hit.size() > before;
 }
 
 void ask_to_stop(Stage& stage, NodeId by, NodeId who, Duration grace) {
   const NodeSlot& s = stage.topology[who];
+  if (s.gone) return;
+  if (stage.topology.network().blocked(by, who))
+    return stage.record(RecordKind::note, by, by, nullptr,
+                        "cannot reach " + stage.topology.directory().node_names[index(who)] + " to stop it");
   if (s.origin == Origin::joined) return leave_group(stage, who);
   if (!s.up) return;
   if (grace > Duration{}) stage.deliver_within(who, by, Payload::of(*stage.pool, Stopping{grace}), stage.last.event);
@@ -158,8 +195,13 @@ void use_memory(Stage& stage, NodeId id, std::uint64_t bytes) {
   if (s.launch && s.launch->limits.memory > 0 && bytes > s.launch->limits.memory) {
     victim = process;
   } else if (host.memory > 0 && host.memory_used > host.memory) {
+    const auto adjustment = [&](NodeId it) { return topology[it].launch ? topology[it].launch->oom_score_adj : 0; };
+    const auto badness = [&](NodeId it) {
+      return static_cast<std::int64_t>(topology[it].memory) + adjustment(it) * static_cast<std::int64_t>(host.memory / 1000);
+    };
     for (const NodeId other : topology.nodes_on(s.host)) {
-      if (!victim || topology[other].memory > topology[*victim].memory) victim = other;
+      if (topology[other].memory == 0 || adjustment(other) <= -1000) continue;
+      if (!victim || badness(other) > badness(*victim)) victim = other;
     }
   }
   if (victim) stage.end_later(*victim, Ending::out_of_memory, 137);

@@ -26,6 +26,9 @@ bool resume_node(Stage& stage, NodeId id, bool timers_first);
 
 /// The process of this node ends. The node that spawned it gets a message if both are on the same host.
 void end_process(Stage& stage, NodeId id, Ending how, std::int32_t code);
+/// The host loses power, with the machines at its site. Processes that were spawned end for good. The nodes that were up are added
+/// to `hit`; false: there were none. `wipe`: their disks are lost too.
+bool power_off(Stage& stage, HostId id, std::uint32_t by_fault, bool wipe, std::vector<NodeId>& hit);
 /// A process is asked to end, and killed after `grace`. A node that joined a group leaves it.
 void ask_to_stop(Stage& stage, NodeId by, NodeId who, Duration grace);
 /// The process of this node uses this much memory from now on. If the host does not have it, a process is killed.

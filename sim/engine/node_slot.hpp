@@ -79,7 +79,9 @@ struct NodeSlot {
   std::uint32_t paused_by = kNoFault;
   bool wiped = false;  ///< it has lost its disk once
   Origin origin = Origin::scenario;
-  NodeId parent{};  ///< the node that spawned it, and that node's incarnation
+  bool seat = false;    ///< its address outlives its processes
+  bool vacant = false;  ///< a seat without a process; it is not in the list of its last host
+  NodeId parent{};      ///< the node that spawned it, and that node's incarnation
   std::uint32_t parent_incarnation = 0;
   std::uint64_t memory = 0;
   RoleOf role = nullptr;

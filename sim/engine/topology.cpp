@@ -46,7 +46,7 @@ void Topology::settle(NodeId id, HostId host) {
   Host& h = change(host);
   node.host = host;
   node.clock = h.clock;
-  node.instant_sync = h.fsync.is_zero();
+  node.instant_sync = h.fsync.is_zero() && h.throttle.between_syncs == Duration{};
   node.previous = h.last;
   if (h.last == kNobody) {
     h.first = index(id);
@@ -63,17 +63,40 @@ void Topology::put_into_process(NodeId id, NodeId process) {
   has_members_ = true;
 }
 
-void Topology::bury(NodeId id) {
+void Topology::unsettle(NodeId id) {
   NodeSlot& node = change(id);
-  if (node.gone) return;
-  node.gone = true;
-  std::erase(directory_.write().systems[node.system].members, id);
   Host& host = change(node.host);
   (node.previous == kNobody ? host.first : nodes_.change(node.previous).next) = node.next;
   (node.next == kNobody ? host.last : nodes_.change(node.next).previous) = node.previous;
-  if (node.launch && !node.launch->volume.empty()) host.volumes.emplace_back(node.launch->volume, std::move(node.disk));
-  node.disk = Disk();
-  node.pristine = {};
+  node.next = node.previous = kNobody;
+}
+
+void Topology::found(std::uint32_t group) {
+  Directory::System& system = directory_.write().systems[group];
+  system.founders = system.members;
+}
+
+void Topology::set_member(NodeId id, bool member) {
+  std::vector<NodeId>& members = directory_.write().systems[(*this)[id].system].members;
+  const auto at = std::lower_bound(members.begin(), members.end(), id);  // later members have higher numbers
+  const bool is_member = at != members.end() && *at == id;
+  if (member && !is_member) members.insert(at, id);
+  if (!member && is_member) members.erase(at);
+}
+
+void Topology::name_places(std::vector<std::string> zones, std::vector<std::string> regions) {
+  extras_.write().zones = std::move(zones);
+  extras_.write().regions = std::move(regions);
+}
+
+std::string_view Topology::zone_of(NodeId id) const {
+  const std::uint32_t at = host_of(id).place.zone - 1;
+  return at < extras_->zones.size() ? extras_->zones[at] : std::string_view();
+}
+
+std::string_view Topology::region_of(NodeId id) const {
+  const std::uint32_t at = host_of(id).place.region - 1;
+  return at < extras_->regions.size() ? extras_->regions[at] : std::string_view();
 }
 
 void Topology::connect(const Network& network) {
@@ -86,6 +109,7 @@ void Topology::reseed(std::uint64_t luck) {
   luck_ = luck;
   network_.reseed(luck);
   for (std::uint32_t i = 0; i < nodes_.size(); ++i) {
+    if (nodes_[i].gone) continue;
     NodeSlot& node = nodes_.change(i);
     node.streams = Streams(luck, NodeId{i});
     node.disk_luck = Rng(luck, "disk", i);
@@ -107,7 +131,7 @@ std::vector<NodeId> Topology::nodes_on(HostId host) const {
 }
 
 std::vector<NodeId> Topology::nodes_of(NodeId process) const {
-  if (!has_members_) return {process};
+  if (!has_members_ || (*this)[process].vacant) return {process};
   std::vector<NodeId> out = nodes_on((*this)[process].host);
   std::erase_if(out, [&](NodeId id) { return (*this)[id].process != process; });
   return out;
@@ -122,10 +146,17 @@ std::vector<HostId> Topology::hosts_of(std::span<const NodeId> nodes) const {
   return out;
 }
 
-std::vector<NodeId> Topology::resolve(const Target& target) const {
+std::vector<NodeId> Topology::resolve(const Target& target, Time now) const {
   std::vector<NodeId> out = target.nodes;
-  if (!target.role.empty()) {
-    for (const NodeId id : directory_->members(target.system)) {
+  const std::span<const NodeId> members = directory_->members(target.system);
+  if (target.role == Target::kOldest && !members.empty()) {
+    out.push_back(members.front());
+  } else if (target.role == Target::kNewest && !members.empty()) {
+    out.push_back(members.back());
+  } else if (target.role == Target::kAnyone && !members.empty()) {
+    out.push_back(members[Rng(luck_, "anyone", static_cast<std::uint64_t>(now.ns)).below(members.size())]);
+  } else if (!target.role.empty()) {
+    for (const NodeId id : members) {
       const NodeSlot& node = (*this)[id];
       if (node.up && node.role != nullptr && node.role(*node.node) == target.role) out.push_back(id);
     }
@@ -137,7 +168,8 @@ std::vector<NodeId> Topology::resolve(const Target& target) const {
 
 // ---- proxies --------------------------------------------------------------------------------------------------------
 
-void Topology::set_sidecar(NodeId process, NodeId sidecar) {
+void Topology::set_sidecar(NodeId process, std::optional<NodeId> sidecar) {
+  if (!sidecar && directory_->sidecars.size() <= index(process)) return;
   std::vector<std::optional<NodeId>>& sidecars = directory_.write().sidecars;
   if (sidecars.size() <= index(process)) sidecars.resize(index(process) + 1);
   sidecars[index(process)] = sidecar;

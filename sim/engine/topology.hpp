@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -30,8 +31,28 @@ class Topology {
   NodeSlot& add(NodeBox node, std::string_view group, std::string name, HostId host);
   /// The node runs in the process that another node began.
   void put_into_process(NodeId id, NodeId process);
-  /// The node has ended for good, and its address is not used again. Its volume stays with the host.
+  /// Adds a group that has no node yet.
+  void add_group(std::string_view group) { directory_.write().find_or_add(group); }
+  /// The present members of a group are its founders.
+  void found(std::uint32_t group);
+  /// Adds a host at the site of the node `beside`. It ends with the process `keeper`.
+  HostId add_machine(const Launch::Machine& machine, std::string_view name, NodeId beside, NodeId keeper);
+  /// The process of this node has ended, and gives up its volume. A seat is empty now. Any other address is never used again.
   void bury(NodeId id);
+  /// Adds an empty seat to a group.
+  NodeSlot& add_seat(NodeBox node, std::string_view group, HostId host);
+  /// A process on that host takes an empty seat.
+  NodeSlot& take_seat(NodeId id, HostId host);
+  /// Takes a node out of the members of its group, or puts it back.
+  void set_member(NodeId id, bool member);
+  /// The process that has a volume of the network, if any.
+  std::optional<NodeId> holder_of(const std::string& volume) const;
+  /// The data that an earlier process left in the volume of this one. Empty if there is none.
+  Disk take_volume(NodeId id);
+  /// The names of zones and regions, by their numbers in a Place, from 1.
+  void name_places(std::vector<std::string> zones, std::vector<std::string> regions);
+  std::string_view zone_of(NodeId id) const;
+  std::string_view region_of(NodeId id) const;
   /// Creates a network between all hosts.
   void connect(const Network& network);
   /// From now on, all random choices come from another seed.
@@ -68,12 +89,12 @@ class Topology {
   std::vector<NodeId> nodes_of(NodeId process) const;
   /// The hosts of these nodes, in the order of the nodes.
   std::vector<HostId> hosts_of(std::span<const NodeId> nodes) const;
-  /// The nodes that a target means now, in the order of their ids.
-  std::vector<NodeId> resolve(const Target& target) const;
+  /// The nodes that a target means now, in the order of their ids. `now` decides which one is "anyone".
+  std::vector<NodeId> resolve(const Target& target, Time now = {}) const;
 
   // ---- proxies ----
-  /// From now on, every message from and to that process goes to `sidecar`.
-  void set_sidecar(NodeId process, NodeId sidecar);
+  /// From now on, every message from and to that process goes to `sidecar`; empty: to nobody else.
+  void set_sidecar(NodeId process, std::optional<NodeId> sidecar);
   /// From now on, messages between that process and the group `called` go to a member of the group `proxies`.
   void set_front(NodeId process, std::string_view called, std::string_view proxies);
   /// A process goes through the same groups of proxies as `model`.
@@ -94,13 +115,29 @@ class Topology {
     std::uint32_t called = 0;
     std::uint32_t proxies = 0;
   };
+  struct Volume {
+    Disk disk;
+    std::optional<NodeId> holder;
+  };
+  /// What only runs with spawned processes or places need.
+  struct Extras {
+    std::map<std::string, Volume> volumes;  // of the network
+    std::vector<NodeId> graves;             // a ring of the nodes that ended last
+    std::size_t buried = 0;
+    std::map<std::pair<std::uint32_t, HostId>, NodeId> tombs;  // by group and host: the node that stands for all older ones
+    std::vector<std::string> zones;
+    std::vector<std::string> regions;
+  };
   void settle(NodeId id, HostId host);
+  void unsettle(NodeId id);
+  void forget_oldest(NodeId newest);
   std::optional<NodeId> front_of(NodeId caller, NodeId called) const;
 
   std::uint64_t luck_;
   CowTable<NodeSlot> nodes_;
   CowTable<Host> hosts_;
   Rc<Directory> directory_ = Rc<Directory>::make();
+  Rc<Extras> extras_ = Rc<Extras>::make();
   Network network_;
   bool has_members_ = false;  // at least one process has several nodes
   bool intercepts_ = false;

@@ -5,6 +5,17 @@
 
 namespace sim {
 
+namespace {
+
+void meter(Topology& topology, NodeId from, NodeId to, MessageSize& size) {
+  const Distance distance = topology.network().distance(topology[from].host, topology[to].host);
+  if (distance < Distance::region) return;
+  host::Usage& usage = topology.change(topology[from].host).usage;
+  (distance == Distance::region ? usage.to_zones : usage.to_regions) += size.bytes();
+}
+
+}  // namespace
+
 // An exit is not a message. The process ends when its writes are durable: this is when its last message to itself would leave.
 void Transport::send_within(Stage& stage, NodeId from, NodeId to, Payload&& what, EventId cause) {
   if (const auto* call = what.as<tcp::SocketCall>(); call != nullptr) return tcp::Sockets::call(stage, *this, from, *call, cause);
@@ -46,6 +57,7 @@ void Transport::transmit(Stage& stage, NodeId from, NodeId to, std::uint64_t num
       network.draws_by_time() ? mix(static_cast<std::uint64_t>(stage.now.ns), what.type().name_digest) : number;
   MessageSize size(what, text_);
   Route route = network.route(from, to, draw, stage.now, size);
+  if (stage.topology.host_of(from).keeper) meter(stage.topology, from, to, size);
   if (!stage.edits.none()) route.arrives = route.arrives + stage.edits.delay_of(from, number);
   switch (route.fate) {
     case Fate::lost: ++stage.counters.lost; return stage.record(RecordKind::drop, to, from, &what, "loss", cause, {}, number);

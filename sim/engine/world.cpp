@@ -14,10 +14,20 @@ namespace {
 /// Starts nothing, and remembers that it was asked.
 class Refusal final : public Starter {
  public:
+  explicit Refusal(const World& world) : world_(&world) {}
   NodeId spawn(NodeBox, Launch) override { return refuse(); }
   NodeId spawn(std::string_view, std::string_view, Launch) override { return refuse(); }
   NodeId join(std::string_view, std::span<const NodeId>, NodeBox) override { return refuse(); }
   NodeId join(std::string_view, std::span<const NodeId>, std::string_view, std::string_view) override { return refuse(); }
+  std::vector<NodeId> declare(std::string_view, std::size_t count, const Launch::Program&, const NodeBox*) override {
+    return std::vector<NodeId>(count, refuse());
+  }
+  void retire(NodeId) override { refuse(); }
+  void throttle(NodeId, const host::Throttle&) override { refuse(); }
+  host::Usage usage(NodeId id) const override { return world_->usage(id); }
+  CpuUse cpu_use(NodeId id) const override { return world_->cpu_use(id); }
+  std::string_view zone_of(NodeId id) const override { return world_->zone_of(id); }
+  std::string_view region_of(NodeId id) const override { return world_->region_of(id); }
   bool asked() const { return asked_; }
 
  private:
@@ -25,6 +35,7 @@ class Refusal final : public Starter {
     asked_ = true;
     return {};
   }
+  const World* world_;
   bool asked_ = false;
 };
 
@@ -57,6 +68,7 @@ NodeId World::add(NodeBox node, const NodeOptions& options) {
 
 void World::start(const Link& standard) {
   stage_.topology.connect(Network(seed_, standard));
+  for (std::uint32_t group = 0; group < directory().systems.size(); ++group) stage_.topology.found(group);
   for (std::uint32_t i = 0; i < size(); ++i)
     stage_.queue.push(now(), {.to = NodeId{i}, .incarnation = incarnation(NodeId{i}), .kind = EventKind::start});
 }
@@ -70,6 +82,8 @@ void World::start(const Link& standard) {
 }
 
 bool World::step(Time limit) {
+  if (following_) [[unlikely]]
+    return step_as_told();
   while (stage_.queue.due(limit)) {
     stage_.now = stage_.queue.time();
     Event event = stage_.queue.take();
@@ -133,7 +147,7 @@ bool World::step(Time limit) {
 }
 
 template <class Handler>
-[[gnu::always_inline]] inline void World::run(NodeId id, Handler&& handler) {
+[[gnu::always_inline]] inline void World::call(NodeId id, Handler&& handler) {
   NodeSlot& s = change(id);  // its address stays the same during the event
   prepare(id, s);
   Ctx ctx(environment_);
@@ -142,7 +156,7 @@ template <class Handler>
   if (s.line) s.line.write().worked(now());
   if (s.disk.written() > s.disk.synced()) persist(id);
   if (!births_.none()) births_.begin(stage_, id);
-  if (environment_.works) put_off_messages(id);
+  if (environment_.works && !following_) put_off_messages(id);
   apply_effects(id, s);
 }
 
@@ -181,7 +195,7 @@ bool World::on_start(Event& event) {
   change(event.to).starting = false;
   begin_event(EventKind::start, event.to, event.to, event.cause, 0);
   stage_.record(RecordKind::start, event.to, event.to, nullptr, {}, event.cause);
-  run(event.to, [](AnyNode& node, Ctx& ctx) { node.start(ctx); });
+  call(event.to, [](AnyNode& node, Ctx& ctx) { node.start(ctx); });
   return true;
 }
 
@@ -205,7 +219,7 @@ bool World::on_start(Event& event) {
   stage_.record(RecordKind::deliver, event.to, event.from, &event.what, {}, event.cause, detail.sent, detail.number);
   if (watched()) note_names(event, from, what);
   bool handled = false;
-  run(event.to, [&](AnyNode& node, Ctx& ctx) { handled = node.deliver(ctx, from, what); });
+  call(event.to, [&](AnyNode& node, Ctx& ctx) { handled = node.deliver(ctx, from, what); });
   if (!handled) refused(event.to, what);
   return true;
 }
@@ -251,7 +265,7 @@ bool World::fires_unseen(NodeId id, const Timer& timer) {
   NodeSlot& s = change(id);
   NodeBox node = s.node;
   Disk disk = s.disk;
-  Refusal refusal;
+  Refusal refusal(*this);
   const EventId cause = timer.cause;
   prepare(id, s);
   Streams streams = s.streams;
@@ -303,7 +317,7 @@ bool World::fires_unseen(NodeId id, const Timer& timer) {
   ++stage_.counters.timers;
   begin_event(EventKind::timer, event.to, event.to, timer.cause, what.digest());
   stage_.record(RecordKind::timer, event.to, event.to, &what, {}, timer.cause, {}, fired);
-  run(event.to, [&](AnyNode& node, Ctx& ctx) { stage_.counters.unhandled += node.deliver(ctx, event.to, what) ? 0 : 1; });
+  call(event.to, [&](AnyNode& node, Ctx& ctx) { stage_.counters.unhandled += node.deliver(ctx, event.to, what) ? 0 : 1; });
   return true;
 }
 
@@ -334,6 +348,26 @@ bool World::on_sync(Event& event) {
   }
   s.held.erase(s.held.begin(), s.held.begin() + static_cast<std::ptrdiff_t>(released));
   return true;
+}
+
+// Handles the event with the choices of the move.
+bool World::handle_move(const search::Move& move, Event event) {
+  class Told final : public search::Chooser {
+   public:
+    explicit Told(std::span<const std::uint64_t> left) : left_(left) {}
+    std::uint64_t choose(Purpose what, std::uint64_t options) override {
+      if (search::is_jitter(what) || left_.empty()) return 0;
+      return std::min(std::exchange(left_, left_.subspan(1)).front(), options - 1);
+    }
+
+   private:
+    std::span<const std::uint64_t> left_;
+  };
+  Told told(move.choices);
+  environment_.chooser = &told;
+  const bool handled = handle(event);
+  environment_.chooser = nullptr;
+  return handled;
 }
 
 // ---- faults ---------------------------------------------------------------------------------------------------------
@@ -405,6 +439,13 @@ bool World::linked(NodeId a, NodeId b) const {
 CpuUse World::cpu_use(NodeId id) const {
   const Host& host = stage_.topology.host_of(id);
   return host.cores ? host.cores->use(process_of(id)) : CpuUse{};
+}
+
+host::Usage World::usage(NodeId id) const {
+  const Host& host = stage_.topology.host_of(id);
+  host::Usage out = host.usage;
+  if (host.cores) out.cpu = host.cores->used();
+  return out;
 }
 
 std::uint64_t World::node_digest(NodeId id) const {

@@ -32,6 +32,7 @@
 #include "sim/engine/births.hpp"
 #include "sim/engine/fault_book.hpp"
 #include "sim/engine/fault_text.hpp"
+#include "sim/engine/move.hpp"
 #include "sim/engine/stage.hpp"
 #include "sim/engine/transport.hpp"
 #include "sim/node/view.hpp"
@@ -60,6 +61,12 @@ class World final : public View, private Starter {
   // ---- before the start ----
   /// Adds a host; ids count from 0.
   HostId add_host(const HostOptions& options) { return stage_.topology.add_host(options); }
+  /// Adds a system whose nodes begin during the run.
+  void add_group(std::string_view group) { stage_.topology.add_group(group); }
+  /// The names of zones and regions, by their numbers in a Place, from 1.
+  void name_places(std::vector<std::string> zones, std::vector<std::string> regions) {
+    stage_.topology.name_places(std::move(zones), std::move(regions));
+  }
   /// Adds a node; ids count from 0.
   NodeId add(NodeBox node, const NodeOptions& options);
   /// Every message from and to that process goes to `sidecar`, as an Intercepted.
@@ -85,6 +92,10 @@ class World final : public View, private Starter {
   std::optional<Time> omitted_at() const { return stage_.edits.omitted_at(); }
   /// Makes these messages take longer.
   void delay(const std::vector<Delay>& delays) { stage_.edits.delay(delays); }
+
+  /// The run has these events and no others, whatever its network and its faults. It ends early at a move that is not possible.
+  /// Call it after start().
+  void follow(std::vector<search::Move> moves);
 
   // ---- running ----
   /// Handles the next event that is due at or before `limit`. False: there is none. The time is then `limit`, if that is finite.
@@ -133,12 +144,19 @@ class World final : public View, private Starter {
   const Directory& directory() const override { return stage_.topology.directory(); }
   bool gone(NodeId id) const override { return slot(id).gone; }
   CpuUse cpu_use(NodeId id) const override;
+  host::Usage usage(NodeId id) const override;
+  std::string_view zone_of(NodeId id) const override { return stage_.topology.zone_of(id); }
+  std::string_view region_of(NodeId id) const override { return stage_.topology.region_of(id); }
+  /// The name of a node's host; of an empty seat, that of its last one.
+  const std::string& host_name(NodeId id) const { return stage_.topology.host_of(id).name; }
+  /// The Launch::version of a node's last process.
+  std::string_view version(NodeId id) const { return slot(id).launch ? slot(id).launch->version : std::string_view(); }
   std::span<const Payload> told() const override { return stage_.observers.told(); }
   Happening happening() const override { return {last().event, last().cause, last().from}; }
   Time clock(NodeId id) const override { return slot(id).clock.local(now()); }
   Time steady_clock(NodeId id) const override { return slot(id).clock.steady(now()); }
   /// The first node of its process.
-  NodeId process_of(NodeId id) const { return slot(id).process; }
+  NodeId process_of(NodeId id) const { return directory().process_of[index(id)]; }
   /// How many nodes there have been in all.
   std::size_t size() const { return stage_.topology.size(); }
   std::uint64_t seed() const { return seed_; }
@@ -205,13 +223,33 @@ class World final : public View, private Starter {
   void begin_event(EventKind kind, NodeId node, NodeId from, EventId cause, std::uint64_t digest);
   void prepare(NodeId id, NodeSlot& s);
   template <class Handler>
-  void run(NodeId id, Handler&& handler);
+  void call(NodeId id, Handler&& handler);
+
+  // world_moves.cpp: a run whose order is given.
+  struct Following {
+    std::vector<search::Move> moves;
+    std::size_t next = 0;
+    std::vector<Event> pending{};  // starts and messages, in the order of their making
+    std::uint32_t crash = 0;       // the number of the last one
+    std::optional<Disk> synced{};  // what is left of the disk of the node that crashes next
+  };
+  bool step_as_told();
+  bool make_move(const search::Move& move);
+  bool handle_move(const search::Move& move, Event event);
+  void gather_pending();
 
   // world_effects.cpp: requests of handlers.
   NodeId spawn(NodeBox node, Launch how) override { return births_.spawn(stage_, std::move(node), std::move(how)); }
   NodeId spawn(std::string_view protocol, std::string_view settings, Launch how) override {
-    return births_.spawn(stage_, protocol, settings, std::move(how));
+    return run({.protocol = std::string(protocol), .settings = std::string(settings)}, std::move(how));
   }
+  NodeId run(const Launch::Program& program, Launch how) override { return births_.spawn(stage_, program, std::move(how)); }
+  std::vector<NodeId> declare(std::string_view group, std::size_t count, const Launch::Program& program,
+                              const NodeBox* node) override {
+    return births_.declare(stage_, group, count, program, node);
+  }
+  void retire(NodeId member) override { births_.retire(member); }
+  void throttle(NodeId id, const host::Throttle& to) override;
   NodeId join(std::string_view group, std::span<const NodeId> processes, NodeBox node) override {
     return births_.join(stage_, group, processes, std::move(node));
   }
@@ -228,12 +266,14 @@ class World final : public View, private Starter {
   bool persist_ailing(NodeId id);
   void begin_sync(NodeId id, Duration takes);
   Duration sync_time(NodeId id);
+  void count_sync(NodeId id);
 
   std::uint64_t seed_;
   Stage stage_;
   Transport transport_;
   Births births_;
   FaultBook faults_;
+  Rc<Following> following_;  // empty: events come by their times
   Digest trace_;
   Rarities rarities_;
   Environment environment_;              // of the current handler; a member, because creating a new one for each event takes 10 ns

@@ -7,6 +7,15 @@
 
 namespace sim {
 
+namespace {
+
+std::uint64_t throttled_speed(const Host& host) {
+  __extension__ using Wide = unsigned __int128;
+  return std::max<std::uint64_t>(1, static_cast<std::uint64_t>(Wide{host.core_speed} * host.throttle.cpu.billionths / Ratio::kOne));
+}
+
+}  // namespace
+
 void World::apply_effects(NodeId id, NodeSlot& s) {
   for (Effect& effect : effects_) {
     switch (effect.kind) {
@@ -56,6 +65,17 @@ void World::set_timer(NodeId id, NodeSlot& s, const Payload& what, Duration afte
 
 // ---- work -----------------------------------------------------------------------------------------------------------
 
+void World::throttle(NodeId id, const host::Throttle& to) {
+  const HostId at = slot(id).host;
+  Host& host = stage_.topology.change(at);
+  host.throttle = to;
+  for (const NodeId node : stage_.topology.nodes_on(at))
+    change(node).instant_sync = host.fsync.is_zero() && to.between_syncs == Duration{};
+  if (!host.cores) return;
+  host.cores.write().set_speed(now(), throttled_speed(host));
+  stage_.await_cores(at);
+}
+
 // Messages from before the handler's first work leave now. Later ones wait for the work. All other effects happen now.
 void World::put_off_messages(NodeId id) {
   const auto waits = [](const Effect& e) {
@@ -86,7 +106,7 @@ void World::go_on(NodeId id, Shift shift) {
   shift.number = works_++;
   NodeSlot& s = change(id);
   Host& host = stage_.topology.change(s.host);
-  if (!host.cores) host.cores = Rc<Cores>::make(host.core_count, host.core_speed);
+  if (!host.cores) host.cores = Rc<Cores>::make(host.core_count, throttled_speed(host));
   Cores& cores = host.cores.write();
   if (const Rc<Launch>& launch = slot(s.process).launch; launch) cores.limit(s.process, launch->limits);
   cores.add(now(), s.process, shift.number, core_time);
@@ -125,11 +145,17 @@ Duration World::sync_time(NodeId id) {
   return host.fsync.sample(change(id).disk_luck) + host.disk.delay;
 }
 
+// Only a machine counts them, because a change of a host costs its copy in each copy of the world.
+void World::count_sync(NodeId id) {
+  if (stage_.topology.host_of(id).keeper) ++stage_.topology.change(slot(id).host).usage.syncs;
+}
+
 void World::persist(NodeId id) {
   NodeSlot& s = change(id);
   if (s.ailing && persist_ailing(id)) return;
   if (s.instant_sync) {
     s.disk.sync(s.disk.written());
+    if (s.launch) count_sync(id);
   } else if (!s.syncing) {
     begin_sync(id, sync_time(id));
   }
@@ -169,6 +195,13 @@ bool World::persist_ailing(NodeId id) {
 void World::begin_sync(NodeId id, Duration takes) {
   NodeSlot& s = change(id);
   s.syncing = true;
+  count_sync(id);
+  if (const Duration between = stage_.topology.host(s.host).throttle.between_syncs; between > Duration{}) {
+    Host& host = stage_.topology.change(s.host);
+    const Time begins = std::max(now(), host.next_sync);
+    host.next_sync = begins + between;
+    takes = takes + (begins - now());
+  }
   const bool shared = stage_.topology.host(s.host).shared();
   const Time done = shared ? stage_.topology.change(s.host).sync_done(now(), takes) : now() + takes;
   stage_.queue.push(done, {.cause = last().event,

@@ -39,6 +39,9 @@ Target choose(const Pick& pick, Rng& rng) {
 bool has_end(const Fault& fault) {
   switch (fault.kind) {
     case FaultKind::spawn:
+    case FaultKind::retire:
+    case FaultKind::replace:
+    case FaultKind::transfer:
     case FaultKind::restart:
     case FaultKind::resume:
     case FaultKind::heal:

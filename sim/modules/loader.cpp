@@ -15,6 +15,7 @@
 #include "sim/check/catalog.hpp"
 #include "sim/os/exit.hpp"
 #include "sim/os/home.hpp"
+#include "sim/os/programs.hpp"
 #include "sim/os/terminal.hpp"
 
 namespace sim::cli {
@@ -58,6 +59,8 @@ class StockShelf final : public Shelf {
       if (!listed.name.empty()) modules_.back().listed.push_back(std::move(listed));
     }
   }
+
+  bool allows(const std::string& program) const override { return program_allowed(program); }
 
   std::vector<Listing> listing() const override {
     std::vector<Listing> out;

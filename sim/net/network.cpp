@@ -76,6 +76,16 @@ void Network::put_host(HostId host, Place place) {
   all_alike_ = plain_ = false;
 }
 
+void Network::put_at_site(HostId host, HostId site, NodeId like) {
+  if (sites_.size() <= index(host)) sites_.resize(index(host) + 1);
+  sites_[index(host)] = site_of(site) == nullptr ? Site{site, like} : *site_of(site);
+}
+
+bool Network::hits(const Disturbance& d, HostId from, HostId to) const {
+  const auto counted = [&](HostId host) { return site_of(host) == nullptr ? host : d.stand_in(host, site_of(host)->host); };
+  return d.hits(counted(from), counted(to));
+}
+
 Distance Network::distance(HostId from, HostId to) const {
   if (from == to) return Distance::host;
   const auto place = [&](HostId host) { return index(host) < places_.size() ? places_[index(host)] : Place{}; };
@@ -88,6 +98,9 @@ const Link& Network::link(NodeId from, NodeId to) const {
   if (all_alike_) return links_[static_cast<std::size_t>(Distance::zone)];
   if (!exceptions_.empty()) {
     if (const Link* own = exceptions_.find(index(from), index(to)); own != nullptr) return *own;
+    const auto like = [&](NodeId id) { return site_of(host_of(id)) == nullptr ? id : site_of(host_of(id))->like; };
+    const Link* of_sites = like(from) == like(to) ? nullptr : exceptions_.find(index(like(from)), index(like(to)));
+    if (of_sites != nullptr) return *of_sites;
   }
   return links_[static_cast<std::size_t>(distance(host_of(from), host_of(to)))];
 }
@@ -108,7 +121,7 @@ bool Network::disturbed(NodeId from, NodeId to) const {
   const HostId a = host_of(from);
   const HostId b = host_of(to);
   return !spared(a, b) &&
-         std::any_of(disturbances_.begin(), disturbances_.end(), [&](const auto& d) { return d.second.hits(a, b); });
+         std::any_of(disturbances_.begin(), disturbances_.end(), [&](const auto& d) { return hits(d.second, a, b); });
 }
 
 Time Network::arrival(const Link& link, std::uint64_t bytes_per_second, NodeId from, NodeId to, Time now, Duration latency,
@@ -140,7 +153,7 @@ Network::Trouble Network::trouble(const Link& link, NodeId from, NodeId to, Time
   const HostId b = host_of(to);
   if (spared(a, b)) return out;
   for (const auto& [number, d] : disturbances_) {
-    if (!d.hits(a, b)) continue;
+    if (!hits(d, a, b)) continue;
     out.cut = out.cut || d.cut;
     out.clog = out.clog || d.clog;
     if (d.burst > Duration{}) {
@@ -166,7 +179,12 @@ bool Network::clogged(NodeId from, NodeId to) const {
   const HostId b = host_of(to);
   if (spared(a, b)) return false;
   return std::any_of(disturbances_.begin(), disturbances_.end(),
-                     [&](const auto& d) { return d.second.clog && d.second.hits(a, b); });
+                     [&](const auto& d) { return d.second.clog && hits(d.second, a, b); });
+}
+
+bool Network::blocked(NodeId from, NodeId to) const {
+  const Trouble now = trouble(link(from, to), from, to, {});
+  return now.cut || now.clog;
 }
 
 Route Network::route(NodeId from, NodeId to, std::uint64_t n, Time now, MessageSize& size) {

@@ -99,6 +99,10 @@ struct Disturbance {
     if (ring_size > 0) return too_far(at(ring, sender), at(ring, receiver));
     return (at(from, sender) != 0 && at(to, receiver) != 0) || (both_ways && at(from, receiver) != 0 && at(to, sender) != 0);
   }
+  /// The host that counts for one at the site of another: the site, unless the disturbance is aimed at the host itself.
+  HostId stand_in(HostId host, HostId site) const {
+    return at(ring, host) != 0 || at(from, host) != 0 || (at(to, host) != 0 && at(from, site) == 0) ? host : site;
+  }
 
  private:
   template <class T>
@@ -122,7 +126,8 @@ struct Route {
   std::optional<Time> again{};  ///< arrival time of the duplicate, if there is one
 };
 
-/// The size of a message: the length of its text. Only a link with a bandwidth asks for it, so most texts are never written.
+/// The size of a message: what it states (wire_bytes), or the length of its text. Only a link with a bandwidth asks for it, so most
+/// texts are never written.
 class MessageSize {
  public:
   MessageSize(std::uint64_t bytes) : bytes_(bytes) {}  // NOLINT(google-explicit-constructor)
@@ -130,6 +135,7 @@ class MessageSize {
   MessageSize(const Payload& what, std::string& text) : what_(&what), text_(&text) {}
 
   std::uint64_t bytes() {
+    if (!bytes_ && what_->type().wire_bytes != nullptr) bytes_ = what_->wire_bytes();
     if (!bytes_) {
       what_->json(*text_);
       bytes_ = text_->size();
@@ -180,6 +186,9 @@ class Network {
   void put_node(NodeId node, HostId host);
   /// Sets the place of a host.
   void put_host(HostId host, Place place);
+  /// The host stands at the site of another. It has that host's disturbances, and the links of its node `like`.
+  void put_at_site(HostId host, HostId site, NodeId like);
+  Distance distance(HostId from, HostId to) const;
   HostId host_of(NodeId node) const { return index(node) < hosts_.size() ? hosts_[index(node)] : HostId{index(node)}; }
 
   /// Adds a disturbance with a number that the caller chooses. The next functions remove one, or all.
@@ -199,6 +208,8 @@ class Network {
   bool disturbed(NodeId from, NodeId to) const;
   /// Whether a message sent now would be held.
   bool clogged(NodeId from, NodeId to) const;
+  /// Whether it would be held, or lost to a partition.
+  bool blocked(NodeId from, NodeId to) const;
 
   /// Whether every message arrives exactly once, unchanged, after the latency of its link. Then the caller needs only flight().
   bool plain() const { return plain_; }
@@ -245,7 +256,14 @@ class Network {
   bool spared(HostId from, HostId to) const {
     return index(from) < spared_.size() && index(to) < spared_.size() && spared_[index(from)] != 0 && spared_[index(to)] != 0;
   }
-  Distance distance(HostId from, HostId to) const;
+  bool hits(const Disturbance& d, HostId from, HostId to) const;
+  struct Site {
+    HostId host{};
+    NodeId like{};
+  };
+  const Site* site_of(HostId host) const {
+    return index(host) < sites_.size() && sites_[index(host)] ? &*sites_[index(host)] : nullptr;
+  }
   Time arrival(const Link& link, std::uint64_t bytes_per_second, NodeId from, NodeId to, Time now, Duration latency,
                MessageSize& size);
   void note_needs(const Link& link);
@@ -257,8 +275,9 @@ class Network {
   bool by_time_ = false;  // see draw_by_time()
   bool has_wires_ = false;
   Ratio greatest_loss_{};
-  std::vector<HostId> hosts_;  // by node; nodes beyond the end have a host with their own number
-  std::vector<Place> places_;  // by host; hosts beyond the end are in zone 0
+  std::vector<HostId> hosts_;               // by node; nodes beyond the end have a host with their own number
+  std::vector<Place> places_;               // by host; hosts beyond the end are in zone 0
+  std::vector<std::optional<Site>> sites_;  // by host
   PairTable<Link> exceptions_;
   std::vector<std::pair<std::uint32_t, Disturbance>> disturbances_;
   std::vector<std::uint8_t> spared_;  // by host

@@ -25,6 +25,8 @@ void hash_into(Digest& d, const Launch& launch) {
   const auto add = [&](const auto&... field) { (detail::hash_field(d, field), ...); };
   add(launch.name, launch.group, launch.beside, launch.takes, launch.volume, launch.limits);
   if (launch.through) add(launch.through);
+  if (launch.seat || launch.volume_moves || !launch.version.empty() || launch.machine || launch.oom_score_adj != 0)
+    add(launch.seat, launch.volume_moves, launch.version, launch.machine, launch.oom_score_adj);
 }
 
 void Ctx::forward(const Intercepted& message, NodeId to) { send(to, detail::Forwarded{message.from, message.what, message.cause}); }

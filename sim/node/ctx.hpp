@@ -29,6 +29,10 @@ struct Directory {
     std::string name;
     std::vector<NodeId> members;  ///< current members; nodes that ended for good are not included
     std::uint32_t begun = 0;      ///< number of nodes that ever belonged to it
+    /// The members with which it began: those of the scenario, or those that one handler spawned or declared. They stay in this
+    /// list. Empty for a group that nodes join.
+    std::vector<NodeId> founders{};
+    std::vector<NodeId> seats{};  ///< by their numbers, also retired ones
     friend bool operator==(const System&, const System&) = default;
   };
   static constexpr std::uint32_t kNone = ~std::uint32_t{0};
@@ -67,6 +71,8 @@ class Streams {
     if (first_name_ == purpose.digest) return first_;  // most nodes have only one stream
     return find(purpose.digest);
   }
+  /// A fresh stream that is the same at every node.
+  Rng common(Purpose purpose) const { return Rng(Rng::derive(seed_, purpose.digest, ~std::uint64_t{0})); }
 
  private:
   Rng& find(std::uint64_t name) {
@@ -114,6 +120,22 @@ class Rarities {
   std::vector<Site> sites_;
 };
 
+namespace search {
+/// Makes the choices of a node in place of its streams, so that each outcome can be tried, or one can be repeated.
+class Chooser {
+ public:
+  Chooser() = default;
+  virtual ~Chooser() = default;
+  virtual std::uint64_t choose(Purpose what, std::uint64_t options) = 0;
+  /// The node draws from a stream, which is no choice among few.
+  virtual void draws(Purpose) {}
+
+ protected:
+  Chooser(const Chooser&) = default;
+  Chooser& operator=(const Chooser&) = default;
+};
+}  // namespace search
+
 /// The parts of the engine that a handler may use during one event.
 struct Environment {
   NodeId self{};
@@ -128,8 +150,10 @@ struct Environment {
   std::vector<Effect>* effects = nullptr;
   Rarities* rarities = nullptr;  ///< nullptr: no place fires
   Starter* starter = nullptr;
-  bool works = false;             ///< whether the handler has asked for a core
-  std::uint64_t connections = 0;  ///< how many were opened in this run
+  bool works = false;                  ///< whether the handler has asked for a core
+  std::uint64_t connections = 0;       ///< how many were opened in this run
+  search::Chooser* chooser = nullptr;  ///< nullptr: choices are random
+  bool read_clock = false;             ///< whether a handler has asked for the time
 };
 
 /// The only way from a node to the outside world. Each call records an effect. The effects happen after the handler returns.
@@ -139,12 +163,23 @@ class Ctx {
 
   NodeId self() const { return env_->self; }
   /// The clock of this node's host. It may be wrong, drift or jump.
-  Time now() const { return env_->now; }
+  Time now() const {
+    env_->read_clock = true;
+    return env_->now;
+  }
   /// The time since the run began, by the same clock. It drifts too, but nobody can set it, as with CLOCK_MONOTONIC. Measure
   /// durations with it: patience, silence, the age of what only this node remembers. It means nothing to other nodes.
-  Time steady_now() const { return env_->steady; }
+  Time steady_now() const {
+    env_->read_clock = true;
+    return env_->steady;
+  }
   /// The current members of this node's group, including itself, in the order in which they joined.
   std::span<const NodeId> peers() const { return env_->peers; }
+  /// The members with which this node's group began. A protocol that agrees on its members starts from these, and takes peers() as
+  /// the operator's wish. Empty in a group that nodes join().
+  std::span<const NodeId> founders() const {
+    return env_->directory->systems[env_->directory->system_of[index(env_->self)]].founders;
+  }
   /// The smallest number of peers that is more than half.
   std::size_t majority() const { return env_->peers.size() / 2 + 1; }
   /// The members of another group, such as a system of the scenario. Empty if there is no group of that name.
@@ -156,6 +191,10 @@ class Ctx {
   /// The same two for any node.
   const std::string& name_of(NodeId id) const { return env_->directory->node_names[index(id)]; }
   const std::string& group_of(NodeId id) const { return env_->directory->systems[env_->directory->system_of[index(id)]].name; }
+
+  /// The scenario's names of the zone and the region of a node's host. Empty if it has none.
+  std::string_view zone_of(NodeId id) const { return env_->starter->zone_of(id); }
+  std::string_view region_of(NodeId id) const { return env_->starter->region_of(id); }
 
   /// Sends a message when everything that this node has written is durable ("persist before you promise"). This includes all
   /// writes of this handler, also those after this call. A message to itself crosses no network and cannot be lost.
@@ -243,9 +282,14 @@ class Ctx {
   /// Raw files, for protocols with their own format. Messages wait for the writes, as with save().
   Disk& disk() { return *env_->disk; }
 
-  /// A number from 0 to `options` - 1; `options` is at least 1. It is random in a run. A search of all states would try each
-  /// number.
-  std::uint64_t choose(Purpose what, std::uint64_t options) { return env_->streams->of(what).below(options); }
+  /// A number from 0 to `options` - 1; `options` is at least 1. It is random in a run. `simulate explore` tries each number.
+  std::uint64_t choose(Purpose what, std::uint64_t options) {
+    if (env_->chooser != nullptr) [[unlikely]]
+      return env_->chooser->choose(what, options);
+    return env_->streams->of(what).below(options);
+  }
+  /// The same, but each call in one run gives the same number, at every node.
+  std::uint64_t choose_for_run(Purpose what, std::uint64_t options) const { return env_->streams->common(what).below(options); }
   /// A random duration from `low` to `high`, both included.
   Duration jitter(Duration low, Duration high) {
     assert(low <= high);
@@ -255,10 +299,15 @@ class Ctx {
   /// sweeps, such as a short batch or an early snapshot.
   bool maybe(Purpose name) {
     if (env_->rarities == nullptr || !env_->rarities->possible()) return false;
+    if (env_->chooser != nullptr) return env_->chooser->choose(name, 2) == 1;
     return env_->rarities->fires(name, *env_->streams);
   }
   /// This node's random stream for a purpose, for use with the samplers.
-  Rng& stream(Purpose purpose) { return env_->streams->of(purpose); }
+  Rng& stream(Purpose purpose) {
+    if (env_->chooser != nullptr) [[unlikely]]
+      env_->chooser->draws(purpose);
+    return env_->streams->of(purpose);
+  }
 
   /// Reports an event of a client for the history: an operation begins or ends.
   template <class O>
@@ -302,14 +351,34 @@ class Ctx {
   /// largest process is killed.
   void use_memory(std::uint64_t bytes);
 
-  /// Starts a process that runs this node. Returns its address, which no other process ever gets. If it runs on the same host,
-  /// this node gets an Exited message when it ends.
+  /// The core time that a running process has used, and what the host of a node has used. Both count up to the last time that work
+  /// began or ended there.
+  CpuUse cpu_use(NodeId process) const { return env_->starter->cpu_use(process); }
+  host::Usage usage(NodeId id) const { return env_->starter->usage(id); }
+  /// Slows the host of that node down from now on. The default Throttle ends this.
+  void throttle(NodeId id, const host::Throttle& to) { env_->starter->throttle(id, to); }
+
+  /// Starts a process that runs this node. Returns its address, which no other process ever gets, unless it is a seat. If it runs
+  /// on the same host, this node gets an Exited message when it ends.
   template <class N>
   NodeId spawn(N node, Launch how = {});
   /// The same for a protocol of the catalogue, by name. `settings` is JSON; empty means the defaults.
   NodeId spawn(std::string_view protocol, std::string_view settings, Launch how = {}) {
     return env_->starter->spawn(protocol, settings, std::move(how));
   }
+  /// The same, and it can have a mutant.
+  NodeId spawn(const Launch::Program& program, Launch how = {}) { return env_->starter->run(program, std::move(how)); }
+  /// The first `count` seats of a group, which are named GROUP-0, GROUP-1 and so on. Missing ones are added, and retired ones come
+  /// back. A seat is an address that outlives its processes (Launch::seat). It is a peer also while it is empty: then it is down,
+  /// and claims see its last state and disk. All its processes must run the same protocol. Empty if there is no such program.
+  std::vector<NodeId> declare(std::string_view group, std::size_t count, const Launch::Program& program) {
+    return env_->starter->declare(group, count, program, nullptr);
+  }
+  /// The same for seats whose processes run a node of this type.
+  template <class N>
+  std::vector<NodeId> declare(std::string_view group, std::size_t count, N node);
+  /// A member is no peer any more. Its process runs on until it is stopped.
+  void retire(NodeId member) { env_->starter->retire(member); }
   /// Joins a group with a second node in this process. The peers are the nodes that `processes` have joined with, or will join
   /// with. Returns the new node's address. After a restart of the process, join again: the node then has the same address and the
   /// same disk.
@@ -323,7 +392,8 @@ class Ctx {
   NodeId process() const { return env_->process; }
   /// The first node of the process of `id`.
   NodeId process_of(NodeId id) const { return env_->directory->process_of[index(id)]; }
-  /// Asks a process to end, and kills it after `grace`. A node that was created by join() leaves its group.
+  /// Asks a process to end, and kills it after `grace`. A node that was created by join() leaves its group. Nothing happens
+  /// if a partition or a clog lies between the two hosts.
   void stop(NodeId who, Duration grace = {}) { push(EffectKind::stop, who, grace, {}); }
   /// Ends this process, after all its writes are durable and all its work is done.
   void exit(std::int32_t code = 0);

@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "sim/core/describe.hpp"
+#include "sim/core/ratio.hpp"
 
 namespace sim {
 
@@ -15,6 +16,26 @@ struct Limits {
   std::uint64_t memory = 0;          ///< bytes (memory.max); 0: all memory of the host
   SIM_DESCRIBE(Limits, cpu_weight, cpu_quota, cpu_period, memory)
 };
+
+namespace host {
+
+/// What a host has used since it began.
+struct Usage {
+  Duration cpu{};                ///< core time
+  std::uint64_t syncs = 0;       ///< of its disk; this and the next two are counted only for a Launch::Machine
+  std::uint64_t to_zones = 0;    ///< bytes that it sent to other zones of its region
+  std::uint64_t to_regions = 0;  ///< the same to other regions
+  SIM_DESCRIBE(Usage, cpu, syncs, to_zones, to_regions)
+};
+
+/// Holds a host below what its hardware can do.
+struct Throttle {
+  Ratio cpu = Ratio::one();  ///< its cores run at this share of their speed; above 0
+  Duration between_syncs{};  ///< its disk begins a sync at most this often
+  SIM_DESCRIBE(Throttle, cpu, between_syncs)
+};
+
+}  // namespace host
 
 /// The core time that a process has used, with the counters of cpu.stat.
 struct CpuUse {

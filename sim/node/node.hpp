@@ -207,6 +207,12 @@ NodeId Ctx::spawn(N node, Launch how) {
 }
 
 template <class N>
+std::vector<NodeId> Ctx::declare(std::string_view group, std::size_t count, N node) {
+  const NodeBox box(std::move(node));
+  return env_->starter->declare(group, count, {}, &box);
+}
+
+template <class N>
 NodeId Ctx::join(std::string_view group, std::span<const NodeId> processes, N node) {
   return env_->starter->join(group, processes, NodeBox(std::move(node)));
 }

@@ -6,6 +6,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/core/describe.hpp"
 #include "sim/node/limits.hpp"
@@ -14,18 +15,52 @@ namespace sim {
 
 class NodeBox;
 
+namespace detail {
+
+/// Launch::Program: a protocol of the catalogue, as a process runs it.
+struct Program {
+  std::string protocol{};
+  std::string settings{};  ///< JSON; empty: the defaults
+  std::string mutant{};    ///< a bug to plant; empty: none
+  SIM_DESCRIBE(Program, protocol, settings, mutant)
+};
+
+/// Launch::Machine: a host that begins with a process, and loses power for good when that process ends. It stands at the site of
+/// another host, as a virtual machine does: it has that host's zone, links, disk and clock, and its crashes and network faults.
+struct Machine {
+  std::string name{};          ///< empty: that of the process
+  std::uint32_t cores = 0;     ///< 0: unlimited
+  std::uint64_t memory = 0;    ///< bytes; 0: unlimited
+  Ratio speed = Ratio::one();  ///< of a core
+  SIM_DESCRIBE(Machine, name, cores, memory, speed)
+};
+
+}  // namespace detail
+
 /// Options for the start of a process.
 struct Launch {
-  std::string name;              ///< name of the node; empty: the name of its group and a number
-  std::string group;             ///< group to join; empty: the protocol's name, or a new group if there is none
-  std::optional<NodeId> beside;  ///< run on the host of that node; empty: on the same host
-  Duration takes{};              ///< time until the process begins, for example to load an image or boot a machine
-  std::string volume;            ///< name of a disk area of the host that survives the process, for its next user; empty: none
-  Limits limits;
+  using Program = detail::Program;
+  using Machine = detail::Machine;
+
+  std::string name{};              ///< name of the node; empty: the name of its group and a number
+  std::string group{};             ///< group to join; empty: the protocol's name, or a new group if there is none
+  std::optional<NodeId> beside{};  ///< run on the host of that node; empty: on the same host
+  Duration takes{};                ///< time until the process begins, for example to load an image or boot a machine
+  std::string volume{};            ///< name of a disk area of the host that survives the process, for its next user; empty: none
+  Limits limits{};
   std::optional<NodeId> through{};  ///< its sidecar: that node gets every message from it and to it, as an Intercepted
-  SIM_DESCRIBE(Launch, name, group, beside, takes, volume, limits, through)
+  /// Its address, from Ctx::declare(), with the seat's name and group. A process that still has the seat is killed.
+  std::optional<NodeId> seat{};
+  /// `volume` is on the network: it follows its name to any host, and survives a wipe. A process that still has it is killed.
+  bool volume_moves = false;
+  std::string version{};             ///< a violated claim that names this node names its version too
+  std::optional<Machine> machine{};  ///< run on a new host, at the site of `beside`
+  /// If its host runs out of memory, it counts as larger by so many thousandths of the host's memory. -1000: it is never killed.
+  std::int32_t oom_score_adj = 0;
+  SIM_DESCRIBE(Launch, name, group, beside, takes, volume, limits, through, seat, volume_moves, version, machine, oom_score_adj)
 };
-/// `through` counts only if it is set, so that a run with a Launch in a message has one digest in every release.
+/// The fields from `through` on count only if they are set, so that a run with a Launch in a message has one digest in every
+/// release.
 void hash_into(Digest& d, const Launch& launch);
 
 /// How a process ended.
@@ -39,7 +74,7 @@ enum class Ending : std::uint8_t {
 SIM_DESCRIBE_ENUM(Ending, exited, stopped, killed, out_of_memory, not_found)
 
 /// Message to the node that started a process: the process (the sender) has ended. It is sent only if both run on the same host,
-/// as with wait(). For a process on another host, use timeouts.
+/// as with wait(), or if the process has a Launch::Machine at this host's site. For a process on another host, use timeouts.
 struct Exited {
   Ending how{};
   std::int32_t code = 0;
@@ -53,13 +88,21 @@ struct Stopping {
   SIM_DESCRIBE(Stopping, grace)
 };
 
+namespace admin {
+/// Message of the fault `transfer`: an operator asks this node to hand its role over to another.
+struct HandOver {
+  SIM_DESCRIBE(HandOver)
+};
+}  // namespace admin
+
 /// Carries the code of exit() to the engine. No node ever receives it.
 struct ExitNow {
   std::int32_t code = 0;
   SIM_DESCRIBE(ExitNow, code)
 };
 
-/// The engine's part of ctx.spawn() and ctx.join(). Both return the address at once. The node begins after the handler returns.
+/// The engine's part of what a Ctx does to processes and hosts. spawn() and join() return the address at once. The node begins
+/// after the handler returns.
 class Starter {
  public:
   Starter() = default;
@@ -69,6 +112,21 @@ class Starter {
   virtual NodeId join(std::string_view group, std::span<const NodeId> processes, NodeBox node) = 0;
   virtual NodeId join(std::string_view group, std::span<const NodeId> processes, std::string_view protocol,
                       std::string_view settings) = 0;
+
+  // Without a world these do nothing.
+  virtual NodeId run(const Launch::Program& program, Launch how) {
+    return spawn(program.protocol, program.settings, std::move(how));
+  }
+  /// Seats are for `node` if it is not nullptr, and else for `program`.
+  virtual std::vector<NodeId> declare(std::string_view, std::size_t, const Launch::Program& /*program*/, const NodeBox* /*node*/) {
+    return {};
+  }
+  virtual void retire(NodeId) {}
+  virtual void throttle(NodeId, const host::Throttle&) {}
+  virtual host::Usage usage(NodeId) const { return {}; }
+  virtual CpuUse cpu_use(NodeId) const { return {}; }
+  virtual std::string_view zone_of(NodeId) const { return {}; }
+  virtual std::string_view region_of(NodeId) const { return {}; }
 
  protected:
   Starter(const Starter&) = default;

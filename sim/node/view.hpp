@@ -37,6 +37,8 @@ class View {
   virtual bool gone(NodeId) const { return false; }
   /// The core time that a process has used on its host.
   virtual CpuUse cpu_use(NodeId) const { return {}; }
+  /// What the host of a node has used.
+  virtual host::Usage usage(NodeId) const { return {}; }
   /// The values that the node of the last event told observers at that event (ctx.tell), in order.
   virtual std::span<const Payload> told() const { return {}; }
   /// The last event.

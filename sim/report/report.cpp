@@ -284,9 +284,16 @@ std::string closing_lines(const Scenario& scenario, const Report& report, double
          verdict_text(scenario, report);
 }
 
+std::string remarks_text(const Scenario& scenario) {
+  std::string out;
+  for (const std::string& remark : scenario.remarks) out += "- " + wrapped(remark, 78, 2) + "\n";
+  return out;
+}
+
 std::string report_text(const Scenario& scenario, const Report& report, double wall) {
   std::string out = fmt::format("{}  seed {}\n", bold(scenario.name), report.seed);
   if (!scenario.description.empty()) out += wrapped(scenario.description, 80, 0) + "\n";
+  out += remarks_text(scenario);
   out += "\n" + cluster_text(scenario) + choices_text(report) + faults_text(scenario, report) + traffic_text(report) +
          services_text(report) + measures_text(report) + "claims\n";
   for (const ClaimReport& claim : report.claims) out += claim_line(scenario, claim);
@@ -323,6 +330,7 @@ std::string report_json(const Scenario& scenario, const Report& report, double w
       {"events", count(n.events)},
       {"virtual_seconds", Value(virtual_seconds)},
       {"wall_seconds", Value(wall)},
+      {"remarks", Value::List(scenario.remarks.begin(), scenario.remarks.end())},
       {"claims", Value(std::move(claims))},
       {"clients", Value::Map{{"invoked", count(c.invoked)},
                              {"ok", count(c.ok)},

@@ -16,6 +16,8 @@ inline constexpr std::uint64_t kReportFormat = 1;
 Exit exit_of(const Report& report);
 /// The report on one screen, which it shares with `last_lines`.
 std::string summary_text(const Scenario& scenario, const Report& report, double wall, const std::string& last_lines = {});
+/// The scenario's remarks, as a list.
+std::string remarks_text(const Scenario& scenario);
 /// The full report, for `--verbose`.
 std::string report_text(const Scenario& scenario, const Report& report, double wall);
 /// The report as one JSON object.

@@ -182,7 +182,7 @@ std::string summary_text(const Scenario& scenario, const Report& report, double 
   const bool terse = has_table && report.violation() != nullptr;
   const std::string description = terse ? "" : clipped_lines(scenario.description, has_table ? 2 : 3, 0) + "\n";
   std::vector<ScreenPart> parts{{{fmt::format("{}  seed {}\n", bold(scenario.name), report.seed) + description +
-                                  cluster_summary(scenario) + clients_summary(scenario)}},
+                                  remarks_text(scenario) + cluster_summary(scenario) + clients_summary(scenario)}},
                                 {.items = {network_lines(scenario)}, .least = 0},
                                 choices_part(report)};
   for (ScreenPart& part : fault_parts(scenario, report)) parts.push_back(std::move(part));

@@ -61,6 +61,8 @@ void repeat_with_modules(const std::vector<std::string>& paths) {
   for (const std::string& path : paths) load_options() += " --load " + shell_path(path);
 }
 
+void repeat_with_program(const std::string& path) { load_options() += " --allow " + shell_path(path); }
+
 std::string replay_command(const std::string& program, const std::string& bundle) {
   return shell_quoted(program) + " replay " + (bundle == "-" ? "- < BUNDLE" : shell_path(bundle)) + load_options();
 }

@@ -30,6 +30,8 @@ std::string shell_quoted(const std::string& word);
 std::string shell_path(const std::string& path);
 /// The commands that reports suggest load these modules too, as this call did with `--load`.
 void repeat_with_modules(const std::vector<std::string>& paths);
+/// They also allow this program. Call it after repeat_with_modules().
+void repeat_with_program(const std::string& path);
 /// "simulate run FILE --seed 7 --set ...", or another command that takes the same, quoted for a shell.
 std::string run_command(const RunCall& options, std::string_view command = "run");
 /// "simulate replay BUNDLE", quoted for a shell.

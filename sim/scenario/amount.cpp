@@ -48,7 +48,8 @@ class Amount {
   void add(const PlannedFault& planned, double times, Duration span, const std::string& path) {
     const double faults = times * faults_of(planned, span);
     check(faults_, faults, kMostFaults, path, " faults");
-    if (planned.fault.kind == FaultKind::spawn) check(spawned_, times * planned.fault.count, kMostSpawned, path, " new nodes");
+    if (planned.fault.kind == FaultKind::spawn || planned.fault.kind == FaultKind::replace)
+      check(spawned_, times * planned.fault.count, kMostSpawned, path, " new nodes");
   }
 
  private:

@@ -107,6 +107,7 @@ void Run::build() {
   };
   std::vector<Error> none;  // empty: the loader has already made each node once as a test
   for (const SystemPlan& system : scenario.systems) {
+    world_.add_group(system.name);
     if (system.members.empty()) continue;
     const auto node = system.protocol->make_node(system.config, system.mutant, system.members.size(), "", none);
     assert(node.has_value());
@@ -126,6 +127,10 @@ void Run::build() {
     }
   }
   put_proxies(scenario, owners, world_);
+  std::vector<std::string> zones;
+  zones.reserve(scenario.zones.size());
+  for (const Zone& zone : scenario.zones) zones.push_back(zone.name);
+  if (!zones.empty()) world_.name_places(std::move(zones), scenario.regions);
   world_.set_images(scenario.registry);
   world_.start(scenario.network);
   for (const DistancePlan& plan : scenario.distances) world_.network().set_link(plan.distance, plan.link);
@@ -146,6 +151,9 @@ void Run::build() {
   world_.omit(options_.decisions.omissions);
   world_.delay(options_.decisions.delays);
   quiet_from_ = scenario.faults_stop;
+  if (options_.decisions.moves.empty()) return;
+  world_.follow(options_.decisions.moves);
+  quiet_from_ = scenario.duration;  // nothing says that the last state has had time to come to rest
 }
 
 void Run::intervene() {

@@ -1,6 +1,7 @@
 #include "sim/scenario/decisions.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 
 #include "sim/core/words.hpp"
@@ -142,6 +143,49 @@ std::optional<Error> read_interventions(const Value& value, const std::string& p
   return std::nullopt;
 }
 
+Value to_value(const search::Move& move, const Scenario& scenario) {
+  using enum search::Move::Kind;
+  Value::Map out{{enum_name(move.kind), Value(scenario.name_of(move.node))}};
+  if (move.kind == deliver || move.kind == duplicate || move.kind == lose) out.emplace_back("from", scenario.name_of(move.from));
+  if (move.what != 0) out.emplace_back("what", std::to_string(move.what));
+  if (move.clock != Duration{}) out.emplace_back("clock", to_text(move.clock));
+  Value::List choices;
+  for (const std::uint64_t choice : move.choices) choices.emplace_back(static_cast<std::int64_t>(choice));
+  if (!choices.empty()) out.emplace_back("choices", std::move(choices));
+  if (move.unsynced) out.emplace_back("unsynced", true);
+  return out;
+}
+
+/// False: the member has another name or form.
+bool read_member(const std::string& key, const Value& member, const Scenario& scenario, search::Move& into) {
+  const std::string text = member.text() == nullptr ? "" : *member.text();
+  if (key == "what")
+    return !text.empty() && std::from_chars(text.data(), text.data() + text.size(), into.what).ptr == text.data() + text.size();
+  if (key == "clock") return check::detail::read(into.clock, member).empty();
+  if (key == "unsynced") return check::detail::read(into.unsynced, member).empty();
+  if (key == "choices") {
+    const auto add = [&](const Value& choice) { return check::detail::read(into.choices.emplace_back(), choice).empty(); };
+    return member.list() != nullptr && std::all_of(member.list()->begin(), member.list()->end(), add);
+  }
+  const auto node = scenario.find_node(text);
+  if (node) (key == "from" ? into.from : into.node) = *node;
+  return node && (key == "from" || check::detail::read(into.kind, Value(key)).empty());
+}
+
+std::optional<Error> read_moves(const Value& value, const std::string& path, const Scenario& scenario, Decisions& into) {
+  if (value.list() == nullptr) return Error{path, "found " + value.to_json() + ", expected a list"};
+  for (const Value& entry : *value.list()) {
+    search::Move move;
+    const auto read = [&](const auto& member) { return read_member(member.first, member.second, scenario, move); };
+    if (entry.map() == nullptr || entry.map()->empty() || !std::all_of(entry.map()->begin(), entry.map()->end(), read)) {
+      return Error{path_to(path, std::to_string(into.moves.size())),
+                   "found " + entry.to_json() + ", expected a move as `simulate explore` writes it"};
+    }
+    into.moves.push_back(std::move(move));
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 Value to_value(const Decisions& decisions, const Scenario& scenario) {
@@ -154,6 +198,9 @@ Value to_value(const Decisions& decisions, const Scenario& scenario) {
   Value::List interventions;
   for (const Intervention& it : decisions.interventions) interventions.push_back(to_value(it, scenario));
   if (!interventions.empty()) out.emplace_back("interventions", std::move(interventions));
+  Value::List moves;
+  for (const search::Move& move : decisions.moves) moves.push_back(to_value(move, scenario));
+  if (!moves.empty()) out.emplace_back("moves", std::move(moves));
   return out;
 }
 
@@ -176,8 +223,10 @@ Result<Decisions> read_decisions(const Value& value, const Scenario& scenario, c
       wrong = read_delays(member, at, scenario, out);
     } else if (key == "interventions") {
       wrong = read_interventions(member, at, scenario, out);
+    } else if (key == "moves") {
+      wrong = read_moves(member, at, scenario, out);
     } else {
-      return Error{at, "unknown member, expected faults, messages, timers, delays or interventions"};
+      return Error{at, "unknown member, expected faults, messages, timers, delays, interventions or moves"};
     }
     if (wrong) return *wrong;
   }

@@ -34,12 +34,13 @@ struct Decisions {
   std::vector<Omission> omissions{};          ///< omitted messages and timers, in order
   std::vector<Delay> delays{};                ///< in order
   std::vector<Intervention> interventions{};  ///< in the order of their events
-  bool empty() const { return faults.empty() && omissions.empty() && delays.empty() && interventions.empty(); }
+  std::vector<search::Move> moves{};          ///< if there are any, they are the whole run (World::follow)
+  bool empty() const { return faults.empty() && omissions.empty() && delays.empty() && interventions.empty() && moves.empty(); }
 };
 
 /// As JSON: {"faults": [3], "messages": {"n1": [4, 7]}, "timers": {"c1": [0]}}. If there are delays or interventions, also
 /// "delays": {"n1": [[5, "31ms"]]}, and "interventions": [{"after": 1204, "crash": ["n2"], "for": "2s"}, {"after": 1300,
-/// "reseed": 9}].
+/// "reseed": 9}]. Moves: [{"deliver": "n2", "from": "n1", "what": DIGEST, "clock": "150ms", "choices": [1], "unsynced": true}].
 Value to_value(const Decisions& decisions, const Scenario& scenario);
 /// Error: the value has another form; `where` is a JSON path that begins with `path`.
 Result<Decisions> read_decisions(const Value& value, const Scenario& scenario, const std::string& path);

@@ -24,6 +24,7 @@ inline constexpr std::array kScenario{
     Field{"format", "format", "The format of this file. A program refuses a format that is newer than itself. Default: 1."},
     Field{"name", "text", "A short name, in kebab-case.", true},
     Field{"description", "text", "What the scenario shows, and what to look for in its report."},
+    Field{"remarks", "texts", "Lines that every report prints: what was assumed, and what is not simulated."},
     Field{"systems", "systems", "The systems that run, each a protocol and its nodes.", true},
     Field{"network", "network", "How messages travel."},
     Field{"clocks", "clocks", "Clocks that are wrong, by the name of the node."},
@@ -51,13 +52,15 @@ inline constexpr std::array kScenario{
     Field{"checks", "checks", "Full names of the claims to check, for example \"raft.election-safety\". Default: all."},
     Field{"requires", "checks",
           "Full names of `sometimes` claims. A sweep fails if none of its seeds reaches one of them. Default: none."},
+    Field{"explore", "config", "Bounds for `simulate explore`, by the names of its options. Other commands do not use them."},
     Field{"expect", "text", "\"no violation\", or \"violation of CLAIM\" if the scenario must fail."},
 };
 
 inline constexpr std::array kSystem{
     Field{"name", "text", "The name of the system in the rest of the file. Default: the protocol's name."},
     Field{"protocol", "protocol", "The protocol that its nodes run (see: simulate list).", true},
-    Field{"nodes", "nodes", "How many nodes, or a list of their names. Required, unless there is `beside`."},
+    Field{"nodes", "nodes",
+          "How many nodes, or a list of their names. 0: another system starts them. Required, unless there is `beside`."},
     Field{
         "beside", "names",
         "For a proxy, instead of `nodes`: earlier systems, or \"clients\". Each of their processes gets one node as its sidecar."},
@@ -134,6 +137,10 @@ inline constexpr std::array kFaultVerbs{
           "An operator installs a new version, with `config` and `mutant`, on one node after the other. The disks stay."},
     Field{"spawn", "text",
           "An operator adds `count` nodes to this system, each like its first node and on its own host. Not for fixed members."},
+    Field{"retire", "target",
+          "An operator takes a node out of its system, unless only `keep` are left. Its process runs on. Not for fixed members."},
+    Field{"replace", "target", "An operator adds a node and retires this one, in one step."},
+    Field{"transfer", "target", "An operator asks the node to hand its role over, as in a transfer of leadership."},
     Field{"restart", "target", "Nodes that are down start again."},
     Field{"resume", "target", "Paused nodes continue."},
     Field{"heal", "heal", "\"all\": all partitions, clogs and bad links end."},
@@ -148,6 +155,7 @@ inline constexpr std::array kFaultTimes{
 
 /// The settings of a fault, in `faults` and in a nemesis.
 inline constexpr std::array kFault{
+    Field{"keep", "count", "retire: the system keeps at least this many members. Default: 1."},
     Field{"for", "latency",
           "How long the fault lasts. Default: until faults stop. upgrade: how long each node is down. Default: 1s."},
     Field{"flap", "duration", "The fault is on for this time, then off for this time, and so on. Default: always on."},

@@ -44,7 +44,7 @@ void read_nodes(const Object& object, bool only_system, Scenario& scenario, Syst
   if (nodes == nullptr) return;
   const std::string path = object.path("nodes");
   if (const std::int64_t* count = nodes->integer();
-      count != nullptr && *count >= 1 && *count <= static_cast<std::int64_t>(kMostNodes)) {
+      count != nullptr && *count >= (only_system ? 1 : 0) && *count <= static_cast<std::int64_t>(kMostNodes)) {
     if (!has_room(scenario, static_cast<std::size_t>(*count), path, object.errors())) return;
     const std::string stem = only_system ? "n" : system.name + "-";
     for (std::int64_t i = 1; i <= *count; ++i) add_node(scenario, system.members, stem + std::to_string(i), path, object.errors());
@@ -160,6 +160,26 @@ void check_dependencies(const Scenario& scenario, Errors& errors) {
     for (const std::string& wanted : system.protocol->dependencies(system.config)) {
       const std::string wrong = wrong_dependency(scenario, wanted);
       if (!wrong.empty()) errors.push_back({"/systems/" + std::to_string(i) + "/config", wrong});
+    }
+  }
+}
+
+/// A system without nodes needs one that starts them. A program needs the user's word.
+void check_starts(const Scenario& scenario, Errors& errors) {
+  for (std::size_t i = 0; i < scenario.systems.size(); ++i) {
+    const SystemPlan& system = scenario.systems[i];
+    const std::string path = "/systems/" + std::to_string(i);
+    const auto starts_it = [&](const SystemPlan& other) {
+      const auto started = other.protocol->starts == nullptr ? std::vector<std::string>() : other.protocol->starts(other.config);
+      return std::find(started.begin(), started.end(), system.protocol->name) != started.end();
+    };
+    if (system.members.empty() && std::none_of(scenario.systems.begin(), scenario.systems.end(), starts_it))
+      errors.push_back({path + "/nodes", "found 0, but no other system starts the protocol " + system.protocol->name});
+    if (system.protocol->programs == nullptr) continue;
+    for (const std::string& program : system.protocol->programs(system.config)) {
+      if (scenario.registry->allows(program)) continue;
+      errors.push_back({path + "/config", "it runs the program " + Value(program).to_json() +
+                                              ", with all your rights; if you trust it, name it with --allow"});
     }
   }
 }
@@ -537,10 +557,13 @@ Loaded load_document(const Value& document, const Registry& registry, bool store
   object.read("name", scenario.name);
   check_one_line(scenario.name, object.path("name"), out.errors);
   object.read("description", scenario.description);
+  if (const Value* remarks = object.find("remarks"); remarks != nullptr && !check::detail::read(scenario.remarks, *remarks).empty())
+    object.wrong("remarks", "found " + remarks->to_json() + ", expected a list of texts");
   read_duration(object, scenario);
   // Names come first, because the rest of the file refers to them.
   if (const Value* systems = object.find("systems"); systems != nullptr) read_systems(*systems, registry, scenario, out.errors);
   if (out.errors.empty()) check_dependencies(scenario, out.errors);
+  if (out.errors.empty()) check_starts(scenario, out.errors);
   if (const Value* clients = object.find("clients"); clients != nullptr) read_clients(*clients, scenario, out.errors);
   if (const Value* clocks = object.find("clocks"); clocks != nullptr) reading::read_clocks(*clocks, scenario, out.errors);
   if (const Value* hosts = object.find("hosts"); hosts != nullptr) reading::read_hosts(*hosts, scenario, out.errors);

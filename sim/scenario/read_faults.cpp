@@ -115,7 +115,11 @@ void read_choice(const Value& value, const std::string& path, const Scenario& sc
     object.read("role", into.role);
     if (role->text() != nullptr && into.role.empty()) object.wrong("role", "found \"\", expected a role, as \"leader\"");
     const std::vector<std::string>& roles = system->protocol->roles;
-    if (system->protocol->role == nullptr) {
+    const std::string member = into.role + " member";
+    if (std::find(roles.begin(), roles.end(), into.role) == roles.end() &&
+        (member == Target::kOldest || member == Target::kNewest || member == Target::kAnyone)) {
+      into.role = member;
+    } else if (system->protocol->role == nullptr) {
       object.wrong("role", "the protocol " + system->protocol->name + " has no roles");
     } else if (!into.role.empty() && !roles.empty() && std::find(roles.begin(), roles.end(), into.role) == roles.end()) {
       object.wrong("role", "unknown role \"" + into.role + "\", " + expected_one_of(into.role, roles));
@@ -175,6 +179,7 @@ void check_members(const Object& object, const Fault& fault) {
   for (const std::string_view key : {"offset", "drift"}) belongs(key, {clock});
   belongs("effect", {disk});
   belongs("count", {disk, spawn});
+  belongs("keep", {retire});
   belongs("delay", {link, slow, disk});
   belongs("for", {crash, kill, pause, slow, partition, clog, link, disk, clock, stop, upgrade});
   belongs("flap", {crash, kill, pause, slow, partition, clog, link, disk, clock, stop});
@@ -211,7 +216,8 @@ void read_effect(const Object& object, Fault& fault) {
   object.read("jitter", fault.jitter);
   object.read("bandwidth", fault.bandwidth);
   object.read("effect", fault.effect);
-  object.read("count", fault.count);
+  object.read(fault.kind == FaultKind::retire ? "keep" : "count", fault.count);
+  if (object.find("keep") != nullptr && fault.count == 0) object.wrong("keep", "expected at least 1");
   object.read_signed("offset", fault.clock_offset);
   object.read_drift("drift", fault.drift_per_billion);
   for (const auto& [key, ratio] :
@@ -258,8 +264,30 @@ void read_growing_system(const Object& object, std::string_view key, const Scena
     object.wrong(key, "unknown system \"" + into.system + "\", " + expected_one_of(into.system, names));
   } else if (!system->beside.empty()) {
     object.wrong(key, "sidecars come with their processes: spawn those");
+  } else if (system->members.empty()) {
+    object.wrong(key, "another system starts the nodes of " + system->name);
   } else if (has_fixed_members(*system->protocol)) {
     object.wrong(key, "the protocol " + system->protocol->name + std::string(kFixedMembers));
+  }
+}
+
+/// Refuses `retire`, `replace` and `transfer` for a protocol that cannot do them.
+void check_operator(const Object& object, const std::string& verb, const Scenario& scenario, const PlannedFault& planned) {
+  const FaultKind kind = planned.fault.kind;
+  if (kind != FaultKind::retire && kind != FaultKind::replace && kind != FaultKind::transfer) return;
+  const std::vector<NodeId>& aimed = planned.target.nodes;
+  if (!planned.target.zones.empty() || std::any_of(aimed.begin(), aimed.end(), [&](NodeId id) { return scenario.is_client(id); }))
+    object.wrong(verb, "expected servers of one system");
+  for (const SystemPlan& system : scenario.systems) {
+    const bool has_it = std::find_first_of(aimed.begin(), aimed.end(), system.members.begin(), system.members.end()) != aimed.end();
+    if (!has_it && system.name != planned.target.system) continue;
+    if (kind == FaultKind::transfer && !system.protocol->hands_over) {
+      object.wrong(verb, "the protocol " + system.protocol->name + " cannot hand a role over");
+    } else if (kind != FaultKind::transfer && (system.members.empty() || !system.beside.empty())) {
+      object.wrong(verb, "the nodes of " + system.name + " come and go with those of another system");
+    } else if (kind != FaultKind::transfer && has_fixed_members(*system.protocol)) {
+      object.wrong(verb, "the protocol " + system.protocol->name + " has fixed members");
+    }
   }
 }
 
@@ -287,6 +315,7 @@ bool read_verb(const Object& object, const Scenario& scenario, PlannedFault& pla
       read_growing_system(object, verb, scenario, planned.target);
     } else if (planned.fault.kind != FaultKind::heal) {
       read_pick(*target, object.path(verb), scenario, planned.target, object.errors());
+      check_operator(object, verb, scenario, planned);
     } else if (target->text() == nullptr || *target->text() != "all") {
       object.wrong(verb, "found " + target->to_json() + ", expected \"all\"");
     }

@@ -86,11 +86,17 @@ std::vector<std::string> Registry::mistakes() const {
 }
 
 std::optional<Image> Registry::make(std::string_view protocol, std::string_view settings) const {
-  const check::SystemInfo* system = find(protocol);
-  const auto config = parse_json(settings.empty() ? "{}" : settings);
+  return image_of({.protocol = std::string(protocol), .settings = std::string(settings)}, 1);
+}
+
+std::optional<Image> Registry::image_of(const Launch::Program& program, std::size_t nodes) const {
+  const check::SystemInfo* system = find(program.protocol);
+  const auto config = parse_json(program.settings.empty() ? std::string_view("{}") : program.settings);
   if (system == nullptr || !config.ok()) return std::nullopt;
+  const std::vector<std::string>& mutants = system->mutant_names;
+  if (!program.mutant.empty() && std::find(mutants.begin(), mutants.end(), program.mutant) == mutants.end()) return std::nullopt;
   std::vector<Error> errors;
-  std::optional<NodeBox> node = system->make_node(*config, "", 1, "", errors);
+  std::optional<NodeBox> node = system->make_node(*config, program.mutant, nodes, "", errors);
   if (!node) return std::nullopt;
   return Image{std::move(*node), system->role};
 }

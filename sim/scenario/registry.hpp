@@ -29,6 +29,8 @@ class Shelf {
   virtual const check::SystemInfo* find(std::string_view name) const = 0;
   /// The first protocol with this type of node, or nullptr.
   virtual const check::SystemInfo* system_of(const AnyNode& node) const = 0;
+  /// Whether a scenario may run this program.
+  virtual bool allows(const std::string& /*program*/) const { return true; }
 };
 
 /// All protocols of a program, in the order in which they were added. Nodes can start processes by these names (ctx.spawn).
@@ -55,11 +57,14 @@ class Registry final : public Images {
   std::vector<Listing> listing() const;
   std::vector<const check::SystemInfo*> all() const;
   std::vector<std::string> names() const;
+  /// Whether a scenario may run this program.
+  bool allows(const std::string& program) const { return shelf_ == nullptr || shelf_->allows(program); }
   /// Mistakes in the specs themselves, one sentence each. For example, a mutant without a value in its enum would never be
   /// planted.
   std::vector<std::string> mistakes() const;
 
   std::optional<Image> make(std::string_view protocol, std::string_view settings) const override;
+  std::optional<Image> image_of(const Launch::Program& program, std::size_t nodes) const override;
   RoleOf role_of(const AnyNode& node) const override;
 
  private:

@@ -238,6 +238,11 @@ void Run::violate(Watched& watched, const Step& step, const std::string& message
   reach(watched, step, ClaimStatus::violated);
   const bool of_scenario = watched.group < scenario_->systems.size();
   watched.report.message = (of_scenario ? "" : "in " + world_.directory().systems[watched.group].name + ": ") + message;
+  for (const NodeId id : members_of(watched)) {
+    const std::string& name = world_.directory().node_names[index(id)];
+    if (!world_.version(id).empty() && (id == step.node || message.find(name) != std::string::npos))
+      watched.report.message.append("; ").append(name).append(" runs ").append(world_.version(id));
+  }
   violated_ = true;
 }
 

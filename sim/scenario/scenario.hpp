@@ -110,6 +110,7 @@ struct Scenario {
 
   std::string name;
   std::string description;
+  std::vector<std::string> remarks;  ///< lines for every report: what was assumed, what is not simulated
   std::vector<SystemPlan> systems;
   std::vector<ClientPlan> clients;
   std::vector<std::string> node_names;  ///< by id: the nodes of the systems in order, then the clients; add_node() adds them

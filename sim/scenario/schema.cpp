@@ -38,7 +38,7 @@ Value type_of(std::string_view type) {
   if (type == "effect") return Map{{"enum", names_of<DiskEffect>()}};
   if (type == "config") return Map{{"type", "object"}};
   if (type == "nodes") {
-    return Map{{"oneOf", List{Map{{"type", "integer"}, {"minimum", std::int64_t{1}}},
+    return Map{{"oneOf", List{Map{{"type", "integer"}, {"minimum", std::int64_t{0}}},
                               Map{{"type", "array"}, {"items", Map{{"type", "string"}}}, {"minItems", std::int64_t{1}}}}}};
   }
   if (type.find('|') != std::string_view::npos) {

@@ -41,6 +41,7 @@ std::string header_text(const SweepReport& report) {
   const std::size_t lines = tally.failed() > 0 ? 1 : 3;  // failures need the room
   if (!description.empty())
     out += report.options.verbose ? wrapped(description, 80, 0) + "\n" : clipped_lines(description, lines, 0);
+  out += remarks_text(report.scenario);
   if (report.swept.ended == Ended::all_run) return out;
   const std::string why = report.swept.ended == Ended::stop_after   ? "at failure " + grouped(tally.failed())
                           : report.swept.ended == Ended::time_limit ? "by the time limit"

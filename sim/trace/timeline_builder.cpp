@@ -47,6 +47,7 @@ std::uint16_t TimelineBuilder::intern(std::string_view text) {
 
 std::uint16_t TimelineBuilder::type_of(const Payload* what) {
   if (what == nullptr || !*what) return 0;
+  if (what->type().shown_as != nullptr) return intern(what->name());
   const auto [place, fresh] = types_.emplace(&what->type(), std::uint16_t{0});
   if (fresh) place->second = intern(what->name());
   return place->second;

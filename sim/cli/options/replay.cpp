@@ -16,7 +16,8 @@ void add_replay(CLI::App& app, const Registry& registry, Action& chosen) {
       ->type_name("WHEN");
   command
       ->add_option("--show", options->show,
-                   "Show everything about this node, at that moment or at the end.\nYou can repeat this option")
+                   "Show everything about this node, at that moment or at the end;\nor a table of a system, as pods. You can "
+                   "repeat this option")
       ->type_name("NODE");
   command
       ->add_option(

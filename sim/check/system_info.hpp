@@ -1,0 +1,166 @@
+// SystemInfo: a protocol as the tools know it, without the type of its nodes. A Spec (spec.hpp) fills it in.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/check/cluster.hpp"
+#include "sim/check/config.hpp"
+#include "sim/check/occasion.hpp"
+#include "sim/check/workload.hpp"
+#include "sim/core/compiled_once.hpp"
+
+namespace sim::check {
+
+/// When a claim is checked.
+enum class ClaimKind : std::uint8_t { always, sometimes, eventually };
+SIM_DESCRIBE_ENUM(ClaimKind, always, sometimes, eventually)
+
+/// One claim, with its memory of the run so far. It is copied together with the run.
+class AnyClaim {
+ public:
+  AnyClaim() = default;
+  virtual ~AnyClaim() = default;
+  virtual std::unique_ptr<AnyClaim> clone() const = 0;
+  /// Checks the claim after an event at `changed` (a member). An empty result means that an `always` or `eventually` claim holds,
+  /// or that a `sometimes` claim is reached.
+  virtual Violation check(const View& view, std::span<const NodeId> members, const Sight& changed) = 0;
+  /// Whether see() must be called after every event. For `eventually` claims, check() is called in the quiet time only, and not
+  /// after each event.
+  virtual bool sees() const { return false; }
+  virtual void see(const View&, std::span<const NodeId>, const Sight&) {}
+  /// Adds its memory of the run to a digest. False: it has memory, and neither SIM_DESCRIBE nor a member `hash(Digest&) const`.
+  virtual bool hash(Digest&) const { return false; }
+  /// Whether it has no memory.
+  virtual bool stateless() const { return false; }
+
+ protected:
+  AnyClaim(const AnyClaim&) = default;
+  AnyClaim& operator=(const AnyClaim&) = default;
+};
+
+/// Watches a run, and gives a figure or a series at its end. It is copied together with the run.
+class AnyObserver {
+ public:
+  AnyObserver() = default;
+  virtual ~AnyObserver() = default;
+  virtual std::unique_ptr<AnyObserver> clone() const = 0;
+  /// Called after an event at `changed`, a member.
+  virtual void look(const View& view, std::span<const NodeId> members, NodeId changed) = 0;
+  /// The result, at the end of the run.
+  virtual Value value(const View& view, std::span<const NodeId> members) const = 0;
+
+ protected:
+  AnyObserver(const AnyObserver&) = default;
+  AnyObserver& operator=(const AnyObserver&) = default;
+};
+
+/// One claim of a spec.
+struct ClaimInfo {
+  std::string name;
+  ClaimKind kind{};
+  std::string doc;
+  Duration within{};                      ///< eventually: the time that it has after faults stop
+  std::string mark;                       ///< sometimes: the mark that reaches it; empty if a function decides
+  std::shared_ptr<const AnyClaim> claim;  ///< a fresh copy of the claim; nullptr for a mark, and for Ctx::expect
+  Occasion when{};                        ///< always, sometimes: when it is checked
+  bool conformance = false;               ///< it says that the code obeys a setting; otherwise it is a promise of the protocol
+};
+
+/// Where a mutant comes from.
+enum class Origin : std::uint8_t {
+  ours,     ///< made for this project, or of unknown origin
+  paper,    ///< a paper or a book describes the mistake
+  shipped,  ///< a real system had it, and the source shows this
+};
+SIM_DESCRIBE_ENUM(Origin, ours, paper, shipped)
+
+/// The declaration of a bug, as SIM_BUGS (bugs.hpp) writes it.
+struct Bug {
+  std::string_view name;  ///< as in the code, with '_'
+  Origin origin{};
+  std::string_view doc;
+  std::string_view source;
+};
+
+/// A mutant: a known bug that can be planted on purpose.
+struct MutantInfo {
+  std::string name;
+  std::string doc;     ///< the change and its effect
+  std::string source;  ///< where it is described
+  Origin origin = Origin::ours;
+};
+
+/// A workload that clients of a system can run. Scenarios name it as "workload".
+struct WorkloadInfo {
+  std::string name;
+  std::string doc;
+  WorkloadKind kind{};
+  NodeBox (*make)(const Workload&) = nullptr;
+  bool replays = false;  ///< its clients replay Workload::arrivals
+};
+
+/// The model that the clients' history must satisfy at the end of a run.
+struct HistoryInfo {
+  std::string model;     ///< "linearizable-kv"; also the claim's name
+  std::string workload;  ///< only clients with this workload count; empty: all clients
+};
+
+/// A figure, a text or a series over time, for the report of a finished run.
+struct MeasureInfo {
+  std::string name;
+  std::string doc;
+  std::shared_ptr<const AnyObserver> observer;  ///< a fresh copy
+  bool looks = false;                           ///< it needs every event; false: only its value() is called, at the end of the run
+};
+
+/// What a protocol costs to run, in events of an ordinary one. A search that nobody asked for keeps within a budget of these.
+struct Costs {
+  std::uint64_t event = 1;
+  std::uint64_t start = 0;  ///< of one node
+};
+
+/// All facts about a protocol that the command `simulate` needs.
+struct SystemInfo {
+  SystemInfo();
+  SIM_DECLARE_COPIES(SystemInfo)
+
+  std::string name;
+  std::string summary;
+  std::vector<ConfigField> config;
+  std::vector<ClaimInfo> claims;
+  std::vector<MutantInfo> mutants;
+  std::vector<std::string> mutant_names;  ///< the values of the enum given to config(), with '-' for '_'; the first is `none`
+  std::vector<HistoryInfo> histories;
+  /// Makes a node from settings (a map), the name of a mutant ("" for none) and the number of nodes in the system. If there are
+  /// mistakes, it reports all of them.
+  std::optional<NodeBox> (*make_node)(const Value& config, const std::string& mutant, std::size_t nodes, const std::string& path,
+                                      std::vector<Error>& errors) = nullptr;
+  /// The names of the other systems that nodes with these settings call. nullptr: they call none.
+  std::vector<std::string> (*dependencies)(const Value& config) = nullptr;
+  /// The names of the protocols whose nodes they start themselves (ctx.spawn, ctx.join). nullptr: none.
+  std::vector<std::string> (*starts)(const Value& config) = nullptr;
+  std::vector<WorkloadInfo> workloads;  ///< the first is the default; empty: the protocol has no clients
+  std::vector<MeasureInfo> measures;
+  bool watches_all = false;  ///< claims are checked after events at all nodes of the scenario
+  /// The role of a node ("leader"), or empty.
+  std::string_view (*role)(const AnyNode&) = nullptr;
+  std::vector<std::string> roles;  ///< every value of `role`; empty: unknown
+  std::string family;              ///< the kind of protocol ("consensus"), for lists; or empty
+  std::string epoch_name;          ///< the protocol's word for an epoch ("term", "ballot"), or empty
+  /// The epoch of a node. It never decreases while the node is up.
+  std::uint64_t (*epoch)(const AnyNode&) = nullptr;
+  bool intercepts = false;  ///< its nodes handle Intercepted, so a scenario can put them between others
+  bool hands_over = false;  ///< its nodes handle admin::HandOver
+  /// The paths of the programs that nodes with these settings run. nullptr: none.
+  std::vector<std::string> (*programs)(const Value& config) = nullptr;
+  Costs costs{};
+  std::vector<MeasureInfo> shows{};  ///< texts for `replay --show NAME`
+};
+
+}  // namespace sim::check

@@ -1,0 +1,47 @@
+// Move: one step of a run whose order is given, and not drawn. `simulate explore` finds such runs.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/node/node.hpp"
+
+namespace sim::search {
+
+struct Move {
+  enum class Kind : std::uint8_t {
+    start,
+    deliver,
+    duplicate,  ///< the message is delivered, and a copy stays on its way
+    lose,
+    timer,
+    crash,    ///< the node loses its memory and its timers
+    restart,  ///< of the node that crashed in the move before; its `start` follows
+  };
+  Kind kind{};
+  NodeId node{};
+  NodeId from{};                         ///< of a message
+  std::uint64_t what = 0;                ///< the digest of the message or the timer
+  Duration clock{};                      ///< what the node's clock shows
+  std::vector<std::uint64_t> choices{};  ///< the outcomes of Ctx::choose() in its handler
+  bool unsynced = false;                 ///< its writes are lost, with the messages that wait for them; its crash follows
+
+  friend bool operator==(const Move&, const Move&) = default;
+};
+SIM_DESCRIBE_ENUM(Move::Kind, start, deliver, duplicate, lose, timer, crash, restart)
+
+/// In true time, this is the distance between two moves.
+inline constexpr Duration kBetweenMoves{1'000'000};
+
+/// The streams of a node in a move. They depend on its state alone, so that equal states have equal futures.
+inline Streams streams_in(std::uint64_t seed, NodeId id, const AnyNode& node) {
+  Digest d;
+  node.hash(d);
+  return {mix(seed, d.value()), id};
+}
+
+/// Whether a choice is the length of a duration. A move has no outcome for it: it is always the shortest.
+inline bool is_jitter(Purpose what) { return what.name == "jitter"; }
+
+}  // namespace sim::search
