@@ -29,7 +29,7 @@ faultline_library(sim_import FOLDER sim/import ${room} SEES ${host})
 faultline_library(sim_lab FOLDER sim/lab ${room} SEES ${host} ${search})
 
 # ---- sim/cli: the options of all commands belong to the host. Each command is compiled for its tool.
-faultline_library(sim_cli FOLDER sim/cli FILES arguments.cpp completion.cpp options/*.cpp run.cpp info.cpp ${room} CLI11::CLI11
+faultline_library(sim_cli FOLDER sim/cli FILES arguments.cpp completion.cpp options/*.cpp run.cpp info.cpp cc.cpp ${room} CLI11::CLI11
                   SEES ${host})
 set_source_files_properties(sim/cli/arguments.cpp sim/cli/completion.cpp PROPERTIES UNITY_GROUP sim_cli_options_0)
 file(GLOB options sim/cli/options/*.cpp)
@@ -90,3 +90,5 @@ foreach(folder IN ITEMS scenarios labs docs)
   file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${folder} ${PROJECT_BINARY_DIR}/share/faultline/${folder} SYMBOLIC)
 endforeach()
 configure_file(cmake/build-on-demand.sh.in build-on-demand.sh @ONLY)
+
+include(cmake/programs.cmake)

@@ -88,7 +88,7 @@ install(TARGETS simulate DESTINATION bin COMPONENT engine)
 install(TARGETS module_host DESTINATION lib/faultline COMPONENT engine)
 install(TARGETS ${modules} DESTINATION lib/faultline COMPONENT engine OPTIONAL)  # the target `libraries` does not wait for them
 install(FILES ${PROJECT_BINARY_DIR}/lib/faultline/index.tsv DESTINATION lib/faultline COMPONENT engine)
-install(DIRECTORY labs scenarios DESTINATION share/faultline COMPONENT engine)
+install(DIRECTORY examples labs scenarios DESTINATION share/faultline COMPONENT engine)
 # The lessons link to the pages, and these to one another.
 install(DIRECTORY docs DESTINATION share/faultline COMPONENT engine)
 install(FILES README.md LICENSE DESTINATION share/faultline COMPONENT engine)

@@ -7,6 +7,7 @@
 #include <memory>
 #include <sstream>
 
+#include "sim/cli/cc.hpp"
 #include "sim/cli/completion.hpp"
 #include "sim/cli/options/options.hpp"
 #include "sim/core/words.hpp"
@@ -85,6 +86,9 @@ void guard_files(const CLI::App& app, const std::vector<std::string>& modules) {
 
 int run_arguments(int argc, char** argv, const Registry& registry, const Program& program) {
   prepare_ending();
+  if (const std::vector<std::string> words(argv, argv + argc); argc > 2 && (words[1] == "cc" || words[1] == "c++")) {
+    if (words[2] != "--help" && words[2] != "-h") return compile_program(words[1] == "c++", {words.begin() + 2, words.end()});
+  }
   CLI::App app{"Faultline is a deterministic simulator for distributed systems.\nThe same seed always gives the same run.",
                "simulate"};
   app.require_subcommand(0, 1);  // with no command, the help is printed
@@ -110,6 +114,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   add_import(app, registry, chosen);
   add_view(app, registry, chosen);
   add_check(app, chosen);
+  add_cc(app, chosen);
   add_list(app, registry, chosen);
   add_describe(app, registry, chosen);
   add_validate(app, registry, chosen);

@@ -110,6 +110,7 @@ run_page() { # PAGE
   solution=$root/tests/labs/$(basename "$(dirname "$1")")
   ln -s "$root/scenarios" "$folder/scenarios"
   ln -s "$root/docs" "$folder/docs"
+  ln -s "$root/examples" "$folder/examples"
   commands=0 outputs=0 wrong=0 block='' number=0 begun=0 ran=0
   while IFS= read -r line || [ -n "$line" ]; do
     number=$((number + 1))
