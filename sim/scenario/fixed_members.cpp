@@ -15,7 +15,6 @@ bool has_fixed_members(const check::SystemInfo& protocol) {
       "basics/snapshot",
       "basics/termination",
       "consensus/paxos",
-      "consensus/raft",
       "consensus/synod",
       "eventual/dynamo",
       "gossip/swim",

@@ -285,8 +285,8 @@ void check_operator(const Object& object, const std::string& verb, const Scenari
       object.wrong(verb, "the protocol " + system.protocol->name + " cannot hand a role over");
     } else if (kind != FaultKind::transfer && (system.members.empty() || !system.beside.empty())) {
       object.wrong(verb, "the nodes of " + system.name + " come and go with those of another system");
-    } else if (kind != FaultKind::transfer && has_fixed_members(*system.protocol)) {
-      object.wrong(verb, "the protocol " + system.protocol->name + " has fixed members");
+    } else if (kind != FaultKind::transfer && !system.protocol->family.empty() && !system.protocol->hands_over) {
+      object.wrong(verb, "the protocol " + system.protocol->name + " cannot lose members");
     }
   }
 }

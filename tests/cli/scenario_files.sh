@@ -93,7 +93,8 @@ refused 'unknown field "a"' run "$plain" --set "network$(steps 199)=1"
 for more in 200 20000; do refused 'deeper than 200 levels' run "$plain" --set "network$(steps "$more")=1"; done
 
 # Only a protocol without fixed members takes new nodes.
-refused '/faults/0/spawn: the protocol raft cannot take spawn, because its members are fixed' validate "$files/raft-grows.json"
+refused '/faults/0/spawn: the protocol paxos cannot take spawn, because its members are fixed' run "$files/raft-grows.json" \
+  --set systems.0.protocol=paxos
 for protocol in paxos chain isr; do
   refused "$protocol cannot take spawn" run "$files/raft-grows.json" --set "systems.0.protocol=$protocol"
 done

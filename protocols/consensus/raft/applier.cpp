@@ -7,6 +7,7 @@ namespace protocols::raft {
 
 void Node::on(sim::Ctx& ctx, sim::NodeId, const log::Propose& proposal) {
   if (role != Role::leader) return;
+  successor.reset();  // the attached node cannot take a refusal
   wake(ctx);
   propose(ctx, proposal.command);
   replicate(ctx, false);

@@ -90,6 +90,12 @@ SIM_BUGS(
     (heartbeats_too_often, ours, "sends ten times as many heartbeats as heartbeat_interval says", ""),
     (reads_as_usual, ours, "always puts reads into the log, whatever reads says: each of them waits for the disks", ""),
     (snapshots_too_often, ours, "takes a snapshot after each entry, whatever snapshot_after says: the disk is always busy",
-     "etcd: snapshot-count"))
+     "etcd: snapshot-count"),
+    (config_before_noop, paper,
+     "changes one server before an entry of its own term is committed: the quorums of two leaders need not meet",
+     "Ongaro's dissertation, 4.1, corrected on raft-dev in July 2015"),
+    (lease_over_transfer, shipped, "keeps its lease when it hands the leadership over: it serves stale reads", "tikv/tikv#1593"),
+    (learner_counted, ours, "counts learners in its quorums: a committed entry can be on a minority of the voters",
+     "Ongaro's dissertation, 4.2.1"))
 
 }  // namespace protocols::raft

@@ -15,6 +15,11 @@ std::uint64_t term_at(const Node& node, const sim::CowLog<Entry>& log, std::uint
   return i < log.first() || i > log.last() ? node.base_term : log.at(i).term;
 }
 
+// The configuration of a server. In a group that nodes join, it is the members.
+Members members_of(const Cluster& cluster, const Node& node) {
+  return node.members.voters.empty() ? Members::of(cluster.members(), 0) : node.members;
+}
+
 }  // namespace
 
 bool DiskWatch::changed(const Cluster& cluster, sim::NodeId id) {
@@ -168,10 +173,14 @@ Violation ReadsAreConfirmed::operator()(const Cluster& cluster, sim::NodeId chan
     return cluster.name(changed) + " takes round " + text(found->acked_round) + " as confirmed by " + cluster.name(found->node) +
            ", but only now begins round " + text(node.read_round) + " of term " + text(node.term);
   }
-  if (node.reading || node.read_round <= node.quorum_round) return {};
+  if (node.reading || node.read_round <= node.quorum_round || std::exchange(confirmed_[changed], now) == now) return {};
   const auto confirmed = [&](const Progress& p) { return p.node == changed || p.acked_round >= node.read_round; };
   const auto servers = std::count_if(node.progress.begin(), node.progress.end(), confirmed);
-  if (static_cast<std::size_t>(servers) > node.progress.size() / 2) return {};
+  const auto confirms = [&](sim::NodeId id) {
+    return std::any_of(node.progress.begin(), node.progress.end(), [&](const Progress& p) { return p.node == id && confirmed(p); });
+  };
+  if (node.members.voters.empty() ? static_cast<std::size_t>(servers) > node.progress.size() / 2 : node.members.is_quorum(confirms))
+    return {};
   return cluster.name(changed) + " answers reads after round " + text(node.read_round) + ", but only " +
          text(static_cast<std::uint64_t>(servers)) + " servers have confirmed it";
 }
@@ -281,7 +290,8 @@ Violation MatchIsReplicated::operator()(const Cluster& cluster, sim::NodeId chan
   for (std::size_t place = 0; place < seen.match.size(); ++place) {
     const std::uint64_t match = leader.progress[place].match;
     if (std::exchange(seen.match[place], match) >= match || match <= leader.base_index) continue;
-    const sim::NodeId id = cluster.members()[place];
+    const sim::NodeId id = leader.progress[place].node;
+    if (!cluster.up(id) && !has(cluster.members(), id)) continue;  // its disk may be gone with it
     const Node& server = cluster.node(id);
     const auto& log = log_of(cluster, id);
     if (server.term > leader.term || server.repair_until >= match || match <= server.base_index || match < log.first()) continue;
@@ -352,9 +362,11 @@ Violation LeaderCompleteness::lacks(const Cluster& cluster, sim::NodeId id) cons
 
 Violation CommittedStays::operator()(const Cluster& cluster, sim::NodeId changed) {
   if (committed_.look(cluster, changed)) {
-    if (const std::size_t holders = holders_of(cluster, committed_.index()); holders <= cluster.members().size() / 2) {
+    const Node& leader = cluster.node(changed);
+    if (members_ != leader.members) members_ = leader.members;
+    if (const std::string few = too_few(cluster, committed_.index()); !few.empty()) {
       return cluster.name(changed) + " takes entry " + text(committed_.index()) + " of term " + text(committed_.term()) +
-             " for committed, but only " + text(holders) + " of " + text(cluster.members().size()) + " servers hold it";
+             " for committed, but " + few;
     }
   }
   if (!disks_.changed(cluster, changed)) return {};
@@ -366,22 +378,27 @@ Violation CommittedStays::operator()(const Cluster& cluster, sim::NodeId changed
   seen = {log.last(), last_term};
   if ((grew && !replaced) || committed_.index() == 0) return {};
   const std::uint64_t i = committed_.index();
-  const std::size_t holders = holders_of(cluster, i);
-  if (holders > cluster.members().size() / 2) return {};
+  const std::string few = too_few(cluster, i);
+  if (few.empty()) return {};
   return "entry " + text(i) + " of term " + text(committed_.term()) + " was committed in term " + text(committed_.committed_in(i)) +
-         ", but now that " + cluster.name(changed) + " lost it only " + text(holders) + " of " + text(cluster.members().size()) +
-         " servers hold it";
+         ", but now that " + cluster.name(changed) + " lost it " + few;
 }
 
 // A server that knows its loss counts as a holder: it lets no leader be elected without the entry. After a restart, before it has
 // started, that knowledge is on its disk.
-std::size_t CommittedStays::holders_of(const Cluster& cluster, std::uint64_t i) const {
+std::string CommittedStays::too_few(const Cluster& cluster, std::uint64_t i) const {
   const auto guards = [&](sim::NodeId id) {
     return cluster.node(id).repair_until >= i || (!cluster.up(id) && cluster.saved<Repair>(id).until >= i);
   };
-  const auto members = cluster.members();
-  return static_cast<std::size_t>(
-      std::count_if(members.begin(), members.end(), [&](sim::NodeId id) { return committed_.held(cluster, id, i) || guards(id); }));
+  const auto has_left = [&](sim::NodeId id) { return !cluster.up(id) && !has(cluster.members(), id); };
+  const auto holds = [&](sim::NodeId id) { return committed_.held(cluster, id, i) || guards(id) || has_left(id); };
+  const std::span<const sim::NodeId> voters = members_.voters.empty() ? cluster.members() : members_.voters;
+  for (const std::span<const sim::NodeId> half : {voters, std::span<const sim::NodeId>(members_.outgoing)}) {
+    const auto holders = static_cast<std::size_t>(std::count_if(half.begin(), half.end(), holds));
+    if (!half.empty() && holders <= half.size() / 2)
+      return "only " + text(holders) + " of " + text(half.size()) + " servers hold it";
+  }
+  return {};
 }
 
 // ---- what is applied ------------------------------------------------------------------------------------------------
@@ -457,9 +474,14 @@ Violation leader_exists(const Cluster& cluster, sim::NodeId) {
     const Node& node = cluster.node(id);
     if (node.applier.pulse == log::Pulse::closed) return {};  // this log is over
     if (!cluster.up(id) || node.role != Role::leader) continue;
-    std::size_t in_term = 0;
-    for (const sim::NodeId other : cluster.members()) in_term += cluster.up(other) && cluster.node(other).term == node.term ? 1 : 0;
-    if (in_term > cluster.members().size() / 2) return {};
+    const Members own = members_of(cluster, node);
+    if (!own.is_quorum([&](sim::NodeId other) { return cluster.up(other) && cluster.node(other).term == node.term; })) continue;
+    if (node.members.voters.empty()) return {};
+    const auto waits = [&](sim::NodeId other) { return !own.votes(other) && cluster.in_touch(id, other); };
+    const Members wish = Members::of(cluster.members(), node.config.learners);
+    const bool changed = own.everyone() == wish.everyone() && std::none_of(wish.voters.begin(), wish.voters.end(), waits);
+    if (changed && own.outgoing.empty()) return {};
+    return "the leader " + cluster.name(id) + " has not made the operator's changes: its members are " + cluster.text(own);
   }
   return "no server leads a term that a majority is in";
 }

@@ -36,6 +36,7 @@ class DiskWatch {
 class ElectionSafety {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const { hash_into(d, leaders_); }
 
  private:
   PerNode<std::uint64_t> led_;                                  // the newest term in which each was seen as leader
@@ -110,6 +111,7 @@ bool may_vote(const Node& node);
 class NamesElected {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const { hash_into(d, leaders_); }
 
  private:
   std::vector<std::pair<std::uint64_t, sim::NodeId>> leaders_;  // by term
@@ -123,6 +125,7 @@ class ReadsAreConfirmed {
 
  private:
   PerNode<std::pair<std::uint64_t, std::uint64_t>> begun_;  // term and round
+  PerNode<std::pair<std::uint64_t, std::uint64_t>> confirmed_;
 };
 
 /// The waiting reads of a server, for ReadsAreAsked.
@@ -234,9 +237,11 @@ class CommittedStays {
     std::uint64_t last = 0;
     std::uint64_t last_term = 0;
   };
-  std::size_t holders_of(const Cluster& cluster, std::uint64_t i) const;
+  /// "only 2 of 5 servers hold it"; empty if a quorum does.
+  std::string too_few(const Cluster& cluster, std::uint64_t i) const;
 
   Committed committed_;
+  Members members_;  // of the leader that committed the newest entry
   DiskWatch disks_;
   PerNode<Seen> seen_;
 };
@@ -277,7 +282,7 @@ class RepairIsComplete {
 /// A leader does not flood a follower: there is a limit on messages that are not answered (§10.2.1), and on entries in a message.
 Violation flow_is_limited(const Cluster& cluster, sim::NodeId changed);
 
-/// Liveness: there is a leader, and a majority is in its term.
+/// Liveness: there is a leader, a majority is in its term, and it has made the operator's changes of the members.
 Violation leader_exists(const Cluster& cluster, sim::NodeId changed);
 
 }  // namespace protocols::raft

@@ -13,8 +13,16 @@ namespace protocols::raft {
 enum class ReadMode : std::uint8_t {
   read_index,  ///< from the leader's state, once a quorum has confirmed that it still leads
   log,         ///< as a command in the log
+  lease,       ///< as read_index, and then without asking for as long as nobody else can be elected (§6.4.1)
 };
-SIM_DESCRIBE_ENUM(ReadMode, read_index, log)
+SIM_DESCRIBE_ENUM(ReadMode, read_index, log, lease)
+
+/// How the voters change.
+enum class ChangeMode : std::uint8_t {
+  single,  ///< one server at a time (§4.1)
+  joint,   ///< several at once, by joint consensus (§4.3)
+};
+SIM_DESCRIBE_ENUM(ChangeMode, single, joint)
 
 using namespace sim::literals;  // NOLINT(google-build-using-namespace)
 
@@ -30,8 +38,10 @@ struct Config {
   ReadMode reads = ReadMode::read_index;
   bool pre_vote = true;      // §9.6; etcd: PreVote
   bool check_quorum = true;  // §6.2; etcd: CheckQuorum
+  ChangeMode changes = ChangeMode::single;
+  std::uint32_t learners = 0;
   SIM_DESCRIBE(Config, election_timeout_min, election_timeout_max, heartbeat_interval, max_entries_per_append, max_in_flight,
-               snapshot_after, snapshot_resend, reads, pre_vote, check_quorum)
+               snapshot_after, snapshot_resend, reads, pre_vote, check_quorum, changes, learners)
 
   /// The first problem with this combination of settings, or "".
   std::string wrong() const;

@@ -22,13 +22,17 @@ void Node::step_down(sim::Ctx& ctx, std::uint64_t to_term) {
     UNLESS_BUG(term_not_persisted) persist(ctx);
     draw_election_timeout(ctx);
   }
-  if (role == Role::leader) {
-    ctx.cancel_timer(HeartbeatTimeout{});
-    arm_election_timer(ctx);
-    drop_reads(ctx);
-  }
+  if (role == Role::leader) resign(ctx);
   role = Role::follower;
   if (applier.pulse == log::Pulse::resting) arm_election_timer(ctx);
+}
+
+void Node::resign(sim::Ctx& ctx) {
+  ctx.cancel_timer(HeartbeatTimeout{});
+  arm_election_timer(ctx);
+  drop_reads(ctx);
+  successor.reset();
+  role = Role::follower;
 }
 
 // Called for a message that only the leader of `of_term` can have sent. That term is not earlier than this server's.
@@ -46,7 +50,7 @@ void Node::on(sim::Ctx& ctx, const ElectionTimeout&) {
     if (config.check_quorum) check_quorum(ctx);
     return;
   }
-  if (repair_until > 0) {
+  if (repair_until > 0 || !may_stand(ctx)) {
     arm_election_timer(ctx);
     return;
   }
@@ -65,17 +69,19 @@ void Node::ask_for_pre_votes(sim::Ctx& ctx) {
   draw_election_timeout(ctx);
   arm_election_timer(ctx);
   pre_votes = {ctx.self()};
-  if (pre_votes.size() >= ctx.majority()) {
+  if (elect(ctx, pre_votes)) {
     stand(ctx);
     return;
   }
   const Log mine = log(ctx);
-  broadcast_at_once(
-      ctx, ctx.share(RequestPreVote{.term = term + 1, .last_index = mine.last(), .last_term = term_at(mine, mine.last())}));
+  const sim::Payload ask =
+      ctx.share(RequestPreVote{.term = term + 1, .last_index = mine.last(), .last_term = term_at(mine, mine.last())});
+  for (const sim::NodeId voter : other_voters(ctx)) ctx.send_at_once(voter, ask);
 }
 
-void Node::stand(sim::Ctx& ctx) {
-  expect_silence(ctx);
+void Node::stand(sim::Ctx& ctx, bool on_invitation) {
+  invited = on_invitation;
+  if (!invited) expect_silence(ctx);
   pre_votes.clear();
   ++term;
   role = Role::candidate;
@@ -86,7 +92,9 @@ void Node::stand(sim::Ctx& ctx) {
   draw_election_timeout(ctx);
   arm_election_timer(ctx);
   const Log mine = log(ctx);
-  ctx.broadcast(RequestVote{.term = term, .last_index = mine.last(), .last_term = term_at(mine, mine.last())});
+  const RequestVote ask{.term = term, .last_index = mine.last(), .last_term = term_at(mine, mine.last())};
+  const sim::Payload message = invited ? ctx.share(RequestVoteNow{ask}) : ctx.share(ask);
+  for (const sim::NodeId voter : other_voters(ctx)) ctx.send(voter, message);
   ctx.send(ctx.self(), Vote{.term = term, .granted = true});  // its own vote counts once it is durable, like any other
 }
 
@@ -132,10 +140,22 @@ void Node::on(sim::Ctx& ctx, sim::NodeId from, const PreVote& vote) {
   if (pre_votes.empty() || vote.term != term + 1) return;
   if (std::find(pre_votes.begin(), pre_votes.end(), from) != pre_votes.end()) return;
   pre_votes.push_back(from);
-  if (pre_votes.size() >= ctx.majority()) stand(ctx);
+  if (elect(ctx, pre_votes)) stand(ctx);
+}
+
+// §4.2.3: a server that was removed may never learn it, and must not depose leader after leader. §6.4.1: a lease is the promise of
+// a majority to elect nobody for the shortest election timeout.
+bool Node::shields_leader(const sim::Ctx& ctx, sim::NodeId candidate) const {
+  if (config.reads == ReadMode::lease) return role == Role::leader || ctx.steady_now() - heard_leader < config.election_timeout_min;
+  return !fixed(ctx) && !members.votes(candidate) && hears_leader(ctx);
 }
 
 void Node::on(sim::Ctx& ctx, sim::NodeId from, const RequestVote& ask) {
+  if (!shields_leader(ctx, from)) on(ctx, from, RequestVoteNow{ask});
+}
+
+void Node::on(sim::Ctx& ctx, sim::NodeId from, const RequestVoteNow& now) {
+  const RequestVote& ask = now.ask;
   wake(ctx);
   if (ask.term > term) step_down(ctx, ask.term);
   const bool granted = would_vote(ctx, from, ask);
@@ -161,7 +181,7 @@ void Node::on(sim::Ctx& ctx, sim::NodeId from, const Vote& vote) {
   BUG(votes_not_voters) counted = false;
   if (role != Role::candidate || vote.term < term || !granted || counted) return;
   votes.push_back(from);
-  if (votes.size() >= ctx.majority()) lead(ctx);
+  if (elect(ctx, votes)) lead(ctx);
 }
 
 void Node::lead(sim::Ctx& ctx) {
@@ -175,14 +195,16 @@ void Node::lead(sim::Ctx& ctx) {
   }
   const std::uint64_t last = log(ctx).last();
   progress.clear();
-  for (const sim::NodeId peer : ctx.peers()) progress.push_back({.node = peer, .next = last + 1});
+  track_members(ctx);
   reads.clear();
-  reading = false;
+  reading = handed_over = false;
+  lease_ends = {};
   read_round = quorum_round = disk_round = 0;
   // Entries of earlier terms commit only behind an entry of this term (§3.6.2). Until then the leader does not know which entries
   // are committed (§6.4). So it begins with an entry that does nothing.
   noop_index = last + 1;
   UNLESS_BUG(noop_missing) propose(ctx, {});
+  change_members(ctx);
   replicate(ctx, true);
   ctx.set_timer(HeartbeatTimeout{}, config.heartbeat_interval);
 }
@@ -191,12 +213,9 @@ void Node::lead(sim::Ctx& ctx) {
 // elsewhere, and its heartbeats no longer prevent an election. Answers to older messages do not count: they may have waited in a
 // long queue. The leader itself does not count while its disk hangs.
 void Node::check_quorum(sim::Ctx& ctx) {
-  std::size_t active = disk_round >= quorum_round ? 1 : 0;
-  BUG(disk_unchecked) active = 1;
-  for (std::size_t i = 0; i < progress.size(); ++i) {
-    active += ctx.peers()[i] != ctx.self() && progress[i].acked_round >= quorum_round ? 1 : 0;
-  }
-  if (active >= ctx.majority()) {
+  bool disk_answers = disk_round >= quorum_round;
+  BUG(disk_unchecked) disk_answers = true;
+  if (quorum(ctx, [&](const Progress& p) { return p.node == ctx.self() ? disk_answers : p.acked_round >= quorum_round; })) {
     quorum_round = reading ? read_round : ++read_round;  // heartbeats carry it; reads that wait for a round keep theirs
     ctx.send(ctx.self(), Persisted{.term = term, .index = log(ctx).last(), .round = read_round});
     arm_election_timer(ctx);

@@ -56,6 +56,7 @@ std::uint64_t Node::merge(sim::Ctx& ctx, const AppendEntries& append) {
   const std::uint64_t before = mine.last();
   BUG(heartbeat_race) mine.truncate(std::max(append.prev_index, base_index) + 1);
   std::uint64_t i = append.prev_index;
+  bool reconfigures = members.index > mine.last();
   for (const Entry& entry : append.entries) {
     if (++i <= base_index) continue;  // committed, and in the snapshot
     if (i <= mine.last()) {
@@ -64,7 +65,9 @@ std::uint64_t Node::merge(sim::Ctx& ctx, const AppendEntries& append) {
       mine.truncate(i);
     }
     mine.append(entry);
+    reconfigures = reconfigures || i <= members.index || entry.command.as<Members>() != nullptr;
   }
+  if (reconfigures) read_members(ctx);
   ctx.expect("messages-are-small", mine.last() <= before + config.max_entries_per_append);
   return std::max(i, base_index);
 }

@@ -10,7 +10,8 @@
 
 namespace protocols::raft {
 
-/// One entry of the log. The command is shared by all logs and messages that hold it; a no-op has none.
+/// One entry of the log. The command is shared by all logs and messages that hold it; a no-op has none. It can be
+/// a configuration (members.hpp).
 struct Entry {
   std::uint64_t term = 0;
   sim::Payload command;
@@ -69,6 +70,18 @@ struct RequestVote {
   std::uint64_t last_index = 0;
   std::uint64_t last_term = 0;
   SIM_DESCRIBE(RequestVote, term, last_index, last_term)
+};
+
+/// A leader tells its successor to stand at once (§3.10).
+struct TimeoutNow {
+  std::uint64_t term = 0;
+  SIM_DESCRIBE(TimeoutNow, term)
+};
+
+/// The successor's RequestVote. It counts also at a server that hears from its leader (§4.2.3).
+struct RequestVoteNow {
+  RequestVote ask;
+  SIM_DESCRIBE(RequestVoteNow, ask)
 };
 
 /// The answer to a RequestVote. A candidate also sends one to itself, as its own vote.
@@ -165,6 +178,11 @@ struct LeaderProtected {
 /// The server has heard no leader for this time, and starts an election. A leader checks which servers have answered it.
 struct ElectionTimeout {
   SIM_DESCRIBE(ElectionTimeout)
+};
+
+/// The leader gives a transfer up, and takes commands again.
+struct TransferTimeout {
+  SIM_DESCRIBE(TransferTimeout)
 };
 
 /// Time for the leader's next heartbeat.

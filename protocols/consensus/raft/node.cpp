@@ -21,6 +21,8 @@ void Node::start(sim::Ctx& ctx) {
   restore_snapshot(ctx);
   restore_hard_state(ctx);
   open_log(ctx);
+  read_members(ctx);
+  if (config.reads == ReadMode::lease) heard_leader = ctx.steady_now();  // it may have confirmed a lease just before its crash
   draw_election_timeout(ctx);
   arm_election_timer(ctx);
 }
@@ -63,6 +65,7 @@ void Node::on(sim::Ctx& ctx, sim::NodeId, const LossSaved&) {
   opening = false;
   Log mine = log(ctx);
   if (const std::uint64_t damaged = mine.first_damaged(); damaged != 0) mine.truncate(damaged);
+  read_members(ctx);
 }
 
 void Node::repaired(sim::Ctx& ctx, std::uint64_t up_to) const {
@@ -91,7 +94,7 @@ void Node::on(sim::Ctx& ctx, sim::NodeId, const kv::Request& request) {
     return;
   }
   const bool is_read = request.command.function == kv::Function::read;
-  bool without_log = is_read && config.reads == ReadMode::read_index;
+  bool without_log = is_read && config.reads != ReadMode::log;
   BUG(reads_as_usual) without_log = false;
   if (without_log) {
     read(ctx, request);
@@ -103,6 +106,7 @@ void Node::on(sim::Ctx& ctx, sim::NodeId, const kv::Request& request) {
     if (request.sequence == last->sequence) answer(ctx, request.session, request.sequence, last->answer);
     return;
   }
+  if (successor) return refuse(ctx, request.session, request.sequence);
   ctx.expect("reads-as-set", !is_read || config.reads == ReadMode::log);
   propose(ctx, ctx.share(request));
   replicate(ctx, false);

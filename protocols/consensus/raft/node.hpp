@@ -37,8 +37,11 @@
 // it (§6.2). It counts itself only if its own disk answers: a leader whose disk hangs may be heard by a majority and still commit
 // nothing.
 //
-// Deliberately left out: membership changes (§4), the leader's side of a leadership transfer (§3.10), leases (§6.4.1), learners,
-// and snapshots in chunks (§5.3).
+// Changing members (§4). The log also says who the servers are, and "a majority" is one of the newest configuration in a server's
+// own log. Majorities of two configurations in a row always share a server: they differ by one voter, or the second is joint and
+// needs a majority of both the old and the new voters.
+//
+// Deliberately left out: snapshots in chunks (§5.3).
 #pragma once
 
 #include <cstdint>
@@ -47,6 +50,7 @@
 #include <vector>
 
 #include "protocols/consensus/raft/config.hpp"
+#include "protocols/consensus/raft/members.hpp"
 #include "protocols/consensus/raft/messages.hpp"
 #include "protocols/parts/kv/log_server.hpp"
 #include "sim/node/node.hpp"
@@ -73,9 +77,15 @@ struct Progress {
   std::uint64_t acked_round = 0;  ///< the newest round of reads in which it confirmed the leader
   std::uint32_t in_flight = 0;    ///< messages with entries that it has not answered
   Feed feed = Feed::probe;
-  bool waiting = false;  ///< probe: an answer is still missing
-  sim::Time resend{};    ///< snapshot: time to send it again
-  SIM_DESCRIBE(Progress, node, next, match, acked_round, in_flight, feed, waiting, resend)
+  bool waiting = false;      ///< probe: an answer is still missing
+  sim::Time resend{};        ///< snapshot: time to send it again
+  bool voter = true;         ///< it is among Members::voters...
+  bool outgoing = false;     ///< ...and among Members::outgoing
+  std::uint32_t rounds = 0;  ///< a learner that is to vote: its rounds of catching up, and the goal and the end of the last one
+  std::uint64_t round_until = 0;
+  sim::Time round_ends{};
+  SIM_DESCRIBE(Progress, node, next, match, acked_round, in_flight, feed, waiting, resend, voter, outgoing, rounds, round_until,
+               round_ends)
 };
 
 /// A read that waits until the leader has confirmed that it still leads.
@@ -110,6 +120,9 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
   bool opening = false;              ///< the loss is being saved; until then the log is not changed
   sim::Duration election_timeout{};  ///< drawn again for every election
   sim::Time heard_leader{};          ///< when it last heard from the leader, by its own clock
+  Members members;                   ///< the newest configuration in its log
+  Members base_members;              ///< that of its snapshot; index 0: it has none
+  bool invited = false;              ///< its last election began with a TimeoutNow
 
   // For servers that would like an election: the servers that would vote for them in the next term, themselves included. Empty:
   // not asked.
@@ -119,23 +132,29 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
   std::vector<sim::NodeId> votes;
 
   // For leaders.
-  std::vector<Progress> progress;  ///< in the order of ctx.peers()
+  std::vector<Progress> progress;  ///< in the order of the addresses
   std::uint64_t noop_index = 0;    ///< the first entry of its term
   std::uint64_t read_round = 0;    ///< the newest round of reads
   std::uint64_t quorum_round = 0;  ///< the round that a majority must have answered at the next check of the quorum
   std::uint64_t disk_round = 0;    ///< all writes before this round began are durable on its own disk
   bool reading = false;            ///< read_round is not confirmed yet
   std::vector<PendingRead> reads;
+  sim::Time round_began{};               ///< with leases: when read_round began...
+  sim::Time lease_ends{};                ///< ...and until when it reads without one
+  std::optional<sim::NodeId> successor;  ///< it is handing the leadership over to this server
+  bool handed_over = false;              ///< it has sent a TimeoutNow in this term
 
   Config config;
   Mutant mutant = Mutant::none;
   SIM_DESCRIBE(Node, term, voted_for, role, leader, commit_index, applied_index, base_index, base_term, saving_index, machine,
-               applier, repair_until, opening, election_timeout, heard_leader, pre_votes, votes, progress, noop_index, read_round,
-               quorum_round, disk_round, reading, reads, config, mutant)
+               applier, repair_until, opening, election_timeout, heard_leader, members, base_members, invited, pre_votes, votes,
+               progress, noop_index, read_round, quorum_round, disk_round, reading, reads, round_began, lease_ends, successor,
+               handed_over, config, mutant)
 
   using Inbox = sim::Accepts<AppendEntries, AppendReply, kv::Request, Persisted, HeartbeatTimeout, ElectionTimeout, RequestVote,
                              Vote, RequestPreVote, PreVote, InstallSnapshot, SnapshotSaved, LossSaved, LossMended, log::Attach,
-                             log::Propose, log::Snapshot, log::Rest, log::MayRest, log::Wake, log::Lead, log::Close>;
+                             log::Propose, log::Snapshot, log::Rest, log::MayRest, log::Wake, log::Lead, log::Close,
+                             sim::admin::HandOver, TimeoutNow, RequestVoteNow, TransferTimeout>;
   using LogServer::on;
   void start(sim::Ctx& ctx);
   void on(sim::Ctx& ctx, sim::NodeId from, const kv::Request& request);
@@ -145,6 +164,7 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
   // election.cpp
   void on(sim::Ctx& ctx, const ElectionTimeout&);
   void on(sim::Ctx& ctx, sim::NodeId from, const RequestVote& ask);
+  void on(sim::Ctx& ctx, sim::NodeId from, const RequestVoteNow& now);
   void on(sim::Ctx& ctx, sim::NodeId from, const Vote& vote);
   void on(sim::Ctx& ctx, sim::NodeId from, const RequestPreVote& ask);
   void on(sim::Ctx& ctx, sim::NodeId from, const PreVote& vote);
@@ -154,6 +174,11 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
   void on(sim::Ctx& ctx, sim::NodeId from, const AppendEntries& append);
   void on(sim::Ctx& ctx, sim::NodeId from, const AppendReply& reply);
   void on(sim::Ctx& ctx, sim::NodeId from, const Persisted& own);
+
+  // transfer.cpp
+  void on(sim::Ctx& ctx, sim::NodeId from, const sim::admin::HandOver&);
+  void on(sim::Ctx& ctx, sim::NodeId from, const TimeoutNow& now);
+  void on(sim::Ctx& ctx, const TransferTimeout&);
 
   // snapshot.cpp
   void on(sim::Ctx& ctx, sim::NodeId from, const InstallSnapshot& install);
@@ -197,10 +222,43 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
   bool up_to_date(const RequestVote& ask, const Log& mine) const;
   bool hears_leader(const sim::Ctx& ctx) const;
   void ask_for_pre_votes(sim::Ctx& ctx);
-  void stand(sim::Ctx& ctx);
+  void stand(sim::Ctx& ctx, bool on_invitation = false);
+  bool shields_leader(const sim::Ctx& ctx, sim::NodeId candidate) const;
+  void resign(sim::Ctx& ctx);
   void check_quorum(sim::Ctx& ctx);
   void lead(sim::Ctx& ctx);
   bool rests(sim::Ctx& ctx);
+
+  // Members. A group that nodes join has no founders: its members are its peers, and the log says nothing about them.
+  static bool fixed(const sim::Ctx& ctx) { return ctx.founders().empty(); }
+  Members members_at(sim::Ctx& ctx, std::uint64_t index) const;
+  void read_members(sim::Ctx& ctx);
+  bool may_stand(sim::Ctx& ctx) const;
+  bool elect(const sim::Ctx& ctx, const std::vector<sim::NodeId>& ayes) const;
+  std::vector<sim::NodeId> other_voters(const sim::Ctx& ctx) const;
+  void track_members(sim::Ctx& ctx);
+  /// The place of a server in `progress`, or its size.
+  std::size_t line_of(sim::NodeId id) const;
+  bool has_caught_up(sim::Ctx& ctx, Progress& p) const;
+  Members next_members(sim::Ctx& ctx, const Members& wish);
+  void change_members(sim::Ctx& ctx);
+  /// Whether a leader has a quorum in the servers for which `holds(const Progress&)` is true.
+  template <class Holds>
+  bool quorum(const sim::Ctx& ctx, const Holds& holds) const {
+    std::size_t voters = 0;
+    std::size_t outgoing = 0;
+    for (const Progress& p : progress) {
+      if (!holds(p)) continue;
+      voters += p.voter ? 1 : 0;
+      outgoing += p.outgoing ? 1 : 0;
+    }
+    return members.voters.empty() ? voters >= ctx.majority() : members.is_quorum(voters, outgoing);
+  }
+
+  // Leadership transfer.
+  std::optional<sim::NodeId> best_successor(const sim::Ctx& ctx) const;
+  void invite(sim::Ctx& ctx);
+  void leave(sim::Ctx& ctx);
 
   // The leader's side of replication.
   void propose(sim::Ctx& ctx, sim::Payload command);
@@ -217,6 +275,7 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
 
   // Snapshots.
   void restore_snapshot(sim::Ctx& ctx);
+  void restore_state(sim::Ctx& ctx, const Snapshot& snapshot);
   void save_snapshot(sim::Ctx& ctx, std::uint64_t index, sim::Payload state) const;
   void adopt_snapshot(sim::Ctx& ctx, const Snapshot& snapshot);
   void resend_snapshot(sim::Ctx& ctx, std::size_t peer);
@@ -225,6 +284,8 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
 
   // Reads.
   void read(sim::Ctx& ctx, const kv::Request& request);
+  bool has_lease(const sim::Ctx& ctx) const;
+  void answer_read(sim::Ctx& ctx, const kv::Session& session, std::uint64_t sequence, std::uint32_t key) const;
   void begin_reads(sim::Ctx& ctx);
   void finish_reads(sim::Ctx& ctx);
   void drop_reads(sim::Ctx& ctx);

@@ -15,7 +15,7 @@ void Node::propose(sim::Ctx& ctx, sim::Payload command) {
 void Node::replicate(sim::Ctx& ctx, bool heartbeat) {
   Batch batch;
   for (std::size_t i = 0; i < progress.size(); ++i) {
-    if (ctx.peers()[i] != ctx.self()) send_next(ctx, i, heartbeat, batch);
+    if (progress[i].node != ctx.self()) send_next(ctx, i, heartbeat, batch);
   }
 }
 
@@ -54,7 +54,7 @@ bool Node::send_next(sim::Ctx& ctx, std::size_t peer, bool heartbeat, Batch& bat
     for (std::uint64_t i = next; i < next + count; ++i) append.entries.push_back(mine.at(i));
     batch = {next, count, ctx.share(std::move(append))};
   }
-  ctx.send_at_once(ctx.peers()[peer], batch.message);
+  ctx.send_at_once(p.node, batch.message);
   if (p.feed == Feed::probe) p.waiting = true;
   if (p.feed == Feed::replicate && count > 0) {
     p.next += count;
@@ -65,7 +65,10 @@ bool Node::send_next(sim::Ctx& ctx, std::size_t peer, bool heartbeat, Batch& bat
 
 void Node::on(sim::Ctx& ctx, const HeartbeatTimeout&) {
   if (role != Role::leader || rests(ctx)) return;
+  change_members(ctx);
+  if (role != Role::leader) return;
   replicate(ctx, true);
+  invite(ctx);
   ctx.tell(Heartbeat{term});
   BUG(heartbeats_too_often) return ctx.set_timer(HeartbeatTimeout{}, config.heartbeat_interval / 10);
   ctx.set_timer(HeartbeatTimeout{}, config.heartbeat_interval);
@@ -75,10 +78,11 @@ void Node::on(sim::Ctx& ctx, const HeartbeatTimeout&) {
 
 void Node::on(sim::Ctx& ctx, sim::NodeId from, const Persisted& own) {
   if (role != Role::leader || own.term != term) return;
-  Progress& p = progress[place_of(ctx, from)];
+  Progress& p = progress[line_of(from)];
   p.match = std::max(p.match, own.index);
   disk_round = std::max(disk_round, own.round);
   advance_commit(ctx);
+  if (members.index > 0) finish_reads(ctx);  // it may be the only voter by now
 }
 
 void Node::on(sim::Ctx& ctx, sim::NodeId from, const AppendReply& reply) {
@@ -87,7 +91,8 @@ void Node::on(sim::Ctx& ctx, sim::NodeId from, const AppendReply& reply) {
     return;
   }
   if (role != Role::leader || reply.term < term) return;
-  const std::size_t peer = place_of(ctx, from);
+  const std::size_t peer = line_of(from);
+  if (peer == progress.size()) return;  // it has been removed
   if (reply.read_round > progress[peer].acked_round) {
     progress[peer].acked_round = reply.read_round;
     finish_reads(ctx);
@@ -118,6 +123,7 @@ void Node::accepted(sim::Ctx& ctx, std::size_t peer, std::uint64_t index) {
     p.next = p.match + 1;
   }
   if (news) advance_commit(ctx);
+  if (news && successor == p.node) invite(ctx);
   Batch batch;
   while (send_next(ctx, peer, false, batch)) {
   }
@@ -155,9 +161,7 @@ void Node::advance_commit(sim::Ctx& ctx) {
   std::uint64_t held = commit_index;
   for (const Progress& candidate : progress) {
     if (candidate.match <= held) continue;
-    std::size_t holders = 0;
-    for (const Progress& p : progress) holders += p.match >= candidate.match ? 1 : 0;
-    if (holders >= ctx.majority()) held = candidate.match;
+    if (quorum(ctx, [&](const Progress& p) { return p.match >= candidate.match; })) held = candidate.match;
   }
   if (held == commit_index) return;
   bool of_this_term = term_at(log(ctx), held) == term;

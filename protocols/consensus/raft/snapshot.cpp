@@ -8,9 +8,7 @@ namespace protocols::raft {
 // end has lost the entries between. That happens only if a disk lied about durability.)
 void Node::restore_snapshot(sim::Ctx& ctx) {
   const auto snapshot = ctx.saved<Snapshot>();
-  base_index = commit_index = applied_index = snapshot.index;
-  base_term = snapshot.term;
-  applier.restore(ctx, {snapshot.index, snapshot.state}, machine);
+  restore_state(ctx, snapshot);
   Log mine = log(ctx);
   if (mine.first() == base_index + 1) return;
   const bool agrees = mine.first() <= base_index && base_index <= mine.last() && mine.at(base_index).term == base_term;
@@ -21,8 +19,18 @@ void Node::restore_snapshot(sim::Ctx& ctx) {
   }
 }
 
+void Node::restore_state(sim::Ctx& ctx, const Snapshot& snapshot) {
+  base_index = commit_index = applied_index = snapshot.index;
+  base_term = snapshot.term;
+  const auto* both = snapshot.state.as<StateAndMembers>();
+  if (both != nullptr) base_members = both->members;
+  applier.restore(ctx, {snapshot.index, both == nullptr ? snapshot.state : both->state}, machine);
+}
+
 // The log is cut only when the snapshot is durable, after SnapshotSaved.
 void Node::save_snapshot(sim::Ctx& ctx, std::uint64_t index, sim::Payload state) const {
+  if (const Members then = members.index == 0 ? Members() : members_at(ctx, index); then.index > 0)
+    state = ctx.share(StateAndMembers{std::move(state), then});
   ctx.save(Snapshot{index, term_at(log(ctx), index), std::move(state)});
   ctx.send(ctx.self(), SnapshotSaved{index, false});
 }
@@ -46,7 +54,7 @@ void Node::send_snapshot(sim::Ctx& ctx, std::size_t peer) {
   p.waiting = false;
   p.in_flight = 0;
   p.resend = resend_clock(ctx) + config.snapshot_resend;
-  ctx.send_at_once(ctx.peers()[peer], InstallSnapshot{.term = term, .snapshot = ctx.saved<Snapshot>()});
+  ctx.send_at_once(p.node, InstallSnapshot{.term = term, .snapshot = ctx.saved<Snapshot>()});
 }
 
 void Node::on(sim::Ctx& ctx, sim::NodeId from, const InstallSnapshot& install) {
@@ -85,6 +93,7 @@ void Node::on(sim::Ctx& ctx, sim::NodeId, const SnapshotSaved& saved) {
     Log mine = log(ctx);
     base_term = term_at(mine, saved.index);
     base_index = saved.index;
+    if (const auto* both = snapshot.state.as<StateAndMembers>()) base_members = both->members;
     mine.compact(base_index + 1);
   }
   if (saved.installed && role == Role::follower && leader)
@@ -103,9 +112,8 @@ void Node::adopt_snapshot(sim::Ctx& ctx, const Snapshot& snapshot) {
   } else {
     mine.reset(snapshot.index + 1);
   }
-  base_index = commit_index = applied_index = snapshot.index;
-  base_term = snapshot.term;
-  applier.restore(ctx, {snapshot.index, snapshot.state}, machine);
+  restore_state(ctx, snapshot);
+  read_members(ctx);
   repaired(ctx, snapshot.index);
 }
 

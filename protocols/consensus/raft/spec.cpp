@@ -1,6 +1,7 @@
 #include "protocols/consensus/raft/spec.hpp"
 
 #include "protocols/consensus/raft/claims.hpp"
+#include "protocols/consensus/raft/settled.hpp"
 #include "protocols/parts/kv/calm.hpp"
 #include "protocols/parts/kv/client.hpp"
 #include "sim/check/periodic.hpp"
@@ -44,6 +45,16 @@ std::uint64_t matches(const Node& node) {
   return out;
 }
 
+std::string members_text(const Cluster& cluster) {
+  std::string out;
+  for (const sim::NodeId id : cluster.members()) {
+    const Node& node = cluster.node(id);
+    out.append(cluster.name(id)).append("  ").append(cluster.up(id) ? role_of(node) : "down").append("  ");
+    out.append(cluster.text(node.members)).append("\n");
+  }
+  return out;
+}
+
 void add_claims(Spec<Node>& s) {
   s.always("election-safety", "at most one leader is elected in a term", ElectionSafety{}, after<&Node::role, &Node::term>());
   s.always("one-vote-per-term", "a server votes for one candidate in each term, even if it crashes in between", OneVotePerTerm{},
@@ -56,7 +67,7 @@ void add_claims(Spec<Node>& s) {
                 "a server protects its leader from elections only if it has heard from it within election_timeout_min",
                 ProtectionEnds{}, after<&Node::heard_leader>() | when_told());
   s.always("leader-in-time", "while a majority can work with each other, somebody leads within 5 s, or 20 election timeouts",
-           LeaderInTime<Node, standing, may_vote>{}, every(50_ms));
+           WhileSettled<LeaderInTime<Node, standing, may_vote>>{}, every(50_ms));
   s.always("names-elected", "a server names only the elected leader of its term, and itself only while it leads", NamesElected{},
            after<&Node::role, &Node::term, &Node::leader, pulse_of>());
   s.always("reads-are-confirmed", "a leader answers reads only after a majority has confirmed that it still leads",
@@ -79,22 +90,22 @@ void add_claims(Spec<Node>& s) {
   s.always("commit-monotone", "the commit index of a running server never goes down", CommitMonotone{},
            after<&Node::commit_index>());
   s.always("keeps-up", "a server applies each committed entry within 3 s, if no fault separates it from its leader",
-           KeepsUp<Node, standing>{}, every(100_ms));
-  s.always("knows-leader", "a server knows its leader within 1 s, if no fault separates them", KnowsLeader<Node, standing>{},
-           every(50_ms));
+           WhileSettled<KeepsUp<Node, standing>>{}, every(100_ms));
+  s.always("knows-leader", "a server knows its leader within 1 s, if no fault separates them",
+           WhileSettled<KnowsLeader<Node, standing>>{}, every(50_ms));
   s.conformance("log-is-cut", "a log keeps no more than twice snapshot_after applied entries for longer than 3 s",
                 LogIsCut<Node, kept_log>{}, every(100_ms));
   s.conformance("snapshots-as-set", "a server takes a snapshot as soon as snapshot_after entries are applied, and not before");
   s.always("steady-leader",
            "at most 5 leaders follow each other within 3 s (10 without pre-vote), if a majority can work with each of them",
-           SteadyLeader<Node, standing>{}, after<&Node::role, &Node::term>() | every(20_ms));
+           WhileSettled<SteadyLeader<Node, standing>>{}, after<&Node::role, &Node::term>() | every(20_ms));
   s.conformance("leader-is-answered", "a leader steps down soon after a majority has stopped answering it",
-                LeaderIsAnswered<Node, answers_to>{}, every(50_ms));
+                WhileSettled<LeaderIsAnswered<Node, answers_to>>{}, every(50_ms));
   s.conformance("stands-in-silence", "a server starts an election only if it has heard no leader for election_timeout_min");
   s.always("repair-is-complete", "a server that has lost entries votes again only when its log is as long as before",
            RepairIsComplete{}, after<&Node::repair_until>());
   s.conformance("snapshots-are-spaced", "a leader sends a snapshot again only after snapshot_resend",
-                SnapshotsAreSpaced<Node, sent_snapshots>{}, every(100_ms));
+                WhileSettled<SnapshotsAreSpaced<Node, sent_snapshots>>{}, every(100_ms));
   s.conformance("flow-is-limited", "no follower has more than max_in_flight * max_entries_per_append entries to answer",
                 flow_is_limited, every(100_ms));
   s.conformance("messages-are-small", "one message gives a follower at most max_entries_per_append entries");
@@ -104,7 +115,7 @@ void add_claims(Spec<Node>& s) {
                 when_told());
   s.conformance("reads-as-set", "reads are entries of the log, or are served without it, as reads says");
   s.always("clients-served", "while all servers can work with each other, each client gets its answers before it gives up",
-           ClientsServed<Node>{}, every(100_ms));
+           WhileSettled<ClientsServed<Node>>{}, every(100_ms));
   s.history("linearizable-kv");
 
   s.sometimes("leader-deposed", "a leader hears of a later term and steps down");
@@ -136,14 +147,17 @@ Spec<Node> spec() {
       {"snapshot_resend", "how long a leader waits for an answer before it sends a snapshot again"},
       {"reads",
        "read-index: the leader answers from its own state after a majority has confirmed it; log: each read is an entry in the "
-       "log"},
+       "log; lease: after a confirmation it asks nobody for 0.9 election_timeout_min"},
       {"pre_vote", "before an election a server asks who would vote for it; servers that hear from a leader say no"},
       {"check_quorum", "a leader steps down if no majority answers it for an election timeout; its own disk must answer too"},
+      {"changes", "how voters change after spawn, retire or replace; single: one at a time; joint: at once, by joint consensus"},
+      {"learners", "the newest so many members get the log but do not vote"},
   });
   s.clients<kv::Client>();
   s.role<&role_of>({"follower", "candidate", "leader"});
   s.epoch<&epoch_of>("term");
   add_claims(s);
+  s.show("members", "the configuration that each server has", members_text);
   s.mutants<Mutant>();
   return s;
 }

@@ -7,7 +7,7 @@ namespace protocols::clients {
 Leader::Then Leader::refused(std::span<const sim::NodeId> servers, sim::NodeId from, const std::optional<sim::NodeId>& hint,
                              Asked& asked) {
   constexpr std::uint32_t kMostHops = 2;
-  if (servers[asked.place] != from) return Then::ignore;
+  if (servers[asked.place % servers.size()] != from) return Then::ignore;
   const auto at = hint ? std::find(servers.begin(), servers.end(), *hint) : servers.end();
   if (at == servers.end() || *at == from || asked.hops >= kMostHops) return Then::wait;
   ++asked.hops;

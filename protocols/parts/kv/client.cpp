@@ -136,8 +136,10 @@ std::string& Client::last_seen(std::uint32_t key) {
 
 void Client::ask(sim::Ctx& ctx, std::uint32_t slot, std::uint32_t server) {
   ClientSession& s = sessions[slot];
+  const auto servers = ctx.members(workload.target);
   s.asked.place = server;
-  ctx.send(ctx.members(workload.target)[server], Request{{ctx.self(), slot}, s.sequence, s.command});
+  ctx.send(servers[server % servers.size()],  // there may be fewer by now
+           Request{{ctx.self(), slot}, s.sequence, s.command});
 }
 
 void Client::wait(sim::Ctx& ctx, std::uint32_t slot, sim::Duration at_most) {
