@@ -26,6 +26,7 @@ if(OpenMP_CXX_FOUND)
 endif()
 set(search sim/explore sim/story sim/sweep)
 faultline_library(sim_import FOLDER sim/import ${room} SEES ${host})
+include(cmake/manifests.cmake)
 faultline_library(sim_lab FOLDER sim/lab ${room} SEES ${host} ${search})
 
 # ---- sim/cli: the options of all commands belong to the host. Each command is compiled for its tool.
@@ -42,7 +43,7 @@ faultline_library(cli_import FOLDER sim/cli FILES import.cpp ${room} SEES ${host
 faultline_library(cli_check FOLDER sim/cli FILES check*.cpp ${room} SEES ${host} sim/history)
 faultline_library(cli_view_absent FOLDER sim/cli FILES view_absent.cpp ${room} SEES ${host})
 # sim::cli::run, for programs that link everything.
-faultline_library(cli_linked FOLDER sim/cli FILES cli.cpp ${room} SEES ${host} sim/lab)
+faultline_library(cli_linked FOLDER sim/cli FILES cli.cpp ${room} SEES ${host} sim/lab sim/manifests)
 set_property(GLOBAL APPEND PROPERTY FAULTLINE_ARROWS "sim/cli sim/modules")
 
 faultline_tool(search OBJECTS sim_explore sim_story sim_sweep cli_sweep cli_replay USES host LIBRARIES ${OpenMP_CXX_LIBRARIES})

@@ -21,6 +21,7 @@ set(CPACK_INSTALL_CMAKE_PROJECTS ${PROJECT_BINARY_DIR} faultline ALL /)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PACKAGE_DEPENDS libyaml-0-2)  # opened at run time, so shlibdeps does not see it
 # For labs, and for programs with their own protocols.
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS
     "g++, cmake, ninja-build, libfmt-dev, nlohmann-json3-dev, libcli11-dev, libzstd-dev, fonts-dejavu-core")

@@ -1,4 +1,5 @@
 # The catalogue: a line for each folder, in the order of `simulate list`. cmake/modules.cmake explains the arguments.
+faultline_system(parts/admission)
 faultline_system(parts/balancing)
 faultline_system(parts/billing)
 faultline_system(parts/channels)

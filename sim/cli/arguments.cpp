@@ -16,6 +16,7 @@
 #include "sim/os/programs.hpp"
 #include "sim/os/terminal.hpp"
 #include "sim/os/version.hpp"
+#include "sim/report/together.hpp"
 #include "sim/report/words.hpp"
 
 namespace sim::cli {
@@ -76,10 +77,12 @@ void guard_files(const CLI::App& app, const std::vector<std::string>& modules) {
   const CLI::App& command = *app.get_subcommands().front();
   if (command.get_name() == "lab") return;  // a lab reads and renews files of its own, and no argument of it is a file
   guard_every_write();
+  std::vector<std::string> paths;
   for (const CLI::Option* option : command.get_options()) {
-    if (!option->get_positional()) continue;
-    for (const std::string& path : option->results()) note_input(path);
+    if (option->get_positional()) paths.insert(paths.end(), option->results().begin(), option->results().end());
   }
+  for (const std::string& path : paths) note_input(path);
+  if (command.get_option_no_throw("MORE") != nullptr) take_together(paths);
 }
 
 }  // namespace
@@ -121,6 +124,9 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   add_schema(app, registry, chosen);
   lab::add_options(app, registry, chosen);
   add_completion(app, argc > 0 ? argv[0] : "simulate", chosen);
+  std::vector<std::string> more;
+  for (const char* name : {"run", "sweep", "replay", "export", "view"})
+    app.get_subcommand(name)->add_option("MORE", more, "More manifests, which run together");
   std::vector<std::string> modules;
   for (const char* name : {"run", "sweep", "mutants", "soak", "replay", "shrink", "why", "diff", "export", "view", "list",
                            "describe", "validate", "schema"}) {

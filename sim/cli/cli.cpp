@@ -3,12 +3,14 @@
 #include "sim/cli/arguments.hpp"
 #include "sim/lab/program.hpp"
 #include "sim/os/terminal.hpp"
+#include "sim/store/manifest_files.hpp"
 
 namespace sim::cli {
 
 namespace {
 
 int run_linked(int argc, char** argv, const Registry& registry, const std::function<void()>& fill) {
+  convert_manifests_with(convert_manifests);
   const auto prepare = [&](const std::vector<std::string>& modules) {
     if (!modules.empty()) {
       complain("--load: this program is linked with its protocols. Only `simulate` itself loads modules");

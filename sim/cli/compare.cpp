@@ -9,6 +9,7 @@
 #include "sim/os/files.hpp"
 #include "sim/os/outputs.hpp"
 #include "sim/os/terminal.hpp"
+#include "sim/store/scenario_document.hpp"
 #include "sim/store/scenario_file.hpp"
 #include "sim/sweep/bounds.hpp"
 #include "sim/sweep/compare/grid_report.hpp"
@@ -204,11 +205,8 @@ Exit compare_settings(const CompareOptions& options, const Registry& registry) {
   const auto axes = axes_of(options);
   if (!seeds || !limit || !axes) return Exit::usage;
   const SweepBounds bounds{.seeds = *seeds, .stop_after = 0, .seconds = options.time_limit.empty() ? 0 : *limit};
-  auto text = read_file(located(options.path));
-  if (!text) {
-    complain(fmt::format("{}: cannot read it: {}", options.path, text.error().what));
-    return Exit::usage;
-  }
+  auto text = read_scenario_text(options.path);
+  if (!text) return Exit::usage;
   const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
   const Source source{options, registry, *axes, *std::move(text)};
   return options.find.empty() ? compare(source, bounds, jobs) : find(source, bounds, jobs);

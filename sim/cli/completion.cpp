@@ -51,7 +51,8 @@ Words files(const std::string& begun, bool scenarios) {
     const std::string name = entry.path().filename();
     const bool is_folder = entry.is_directory(failed);
     const bool hidden = name.starts_with('.') && begun.size() == folder.size();
-    if (!hidden && (is_folder || !scenarios || name.ends_with(".json"))) out.push_back(folder + name + (is_folder ? "/" : ""));
+    const bool runs = name.ends_with(".json") || name.ends_with(".yaml") || name.ends_with(".yml");
+    if (!hidden && (is_folder || !scenarios || runs)) out.push_back(folder + name + (is_folder ? "/" : ""));
   }
   return out;
 }

@@ -15,6 +15,7 @@
 #include "sim/lab/commands.hpp"
 #include "sim/modules/loader.hpp"
 #include "sim/os/terminal.hpp"
+#include "sim/store/manifest_files.hpp"
 
 // The commands of the tools. Each passes its call on to the function of the same name in its module.
 #define IN_TOOL(tool, function) reinterpret_cast<decltype(&(function))>(tool_function(tool, #function))
@@ -50,6 +51,9 @@ Exit export_run(const ExportArguments& arguments, const Registry& registry) {
 Exit import_files(const ImportOptions& options, const Registry& registry) {
   return IN_TOOL("import", import_files)(options, registry);
 }
+void convert_manifests(const ManifestCall& call, const Registry& registry, Converted& out) {
+  IN_TOOL("manifests", convert_manifests)(call, registry, out);
+}
 Exit view_run(const ViewArguments& arguments, const Registry& registry) { return IN_TOOL("view", view_run)(arguments, registry); }
 Exit check_histories(const CheckOptions& options) { return IN_TOOL("check", check_histories)(options); }
 
@@ -69,6 +73,7 @@ Exit lab_judge(const Registry& registry) { return IN_TOOL("lab", lab_judge)(regi
 
 int main(int argc, char** argv) {
   sim::Registry registry;
+  sim::cli::convert_manifests_with(sim::cli::convert_manifests);
   const auto prepare = [&](const std::vector<std::string>& modules) {
     registry.fall_back_on(sim::cli::stock_shelf());
     for (const std::string& path : modules) {

@@ -5,12 +5,17 @@
 #include "sim/cli/replay.hpp"
 #include "sim/os/exit.hpp"
 #include "sim/os/terminal.hpp"
+#include "sim/os/version.hpp"
 #include "sim/report/partitions.hpp"
 #include "sim/report/report.hpp"
 #include "sim/report/running.hpp"
 #include "sim/report/services.hpp"
+#include "sim/report/together.hpp"
+#include "sim/scenario/lenient_json.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/store/bundle.hpp"
+#include "sim/store/scenario_document.hpp"
+#include "sim/store/scenario_file.hpp"
 
 namespace sim::cli {
 
@@ -40,10 +45,30 @@ std::string with_replay(std::string report, const Bundle& bundle, bool same) {
   return report.insert(report.rfind('}'), ",\"replay\":" + replay.to_json());
 }
 
+/// To look inside a run, a scenario and a seed do as well as a bundle.
+std::optional<OpenedBundle> open_run(const ReplayOptions& options, const Registry& registry) {
+  const auto text = read_scenario_text(options.path);
+  if (!text) return std::nullopt;
+  const auto document = parse_lenient_json(*text);
+  const bool looks = !options.until.empty() || !options.show.empty() || !options.follow.empty();
+  const bool is_scenario = document && (document->find("systems") != nullptr || document->find("manifests") != nullptr);
+  if (means_manifests(options.path, *text) || (looks && is_scenario)) {
+    auto scenario = open_scenario(options.path, *text, options.sets, registry);
+    if (!scenario) return std::nullopt;
+    const Bundle bundle{scenario->source,      {}, options.seed.value_or(1),   {}, {},
+                        std::string(kVersion), {}, std::string(built_commit())};
+    return OpenedBundle{options.path, bundle, *std::move(scenario), {}};
+  }
+  if (!options.seed && options.sets.empty() && taken_with(options.path).size() == 1)
+    return open_bundle(options.path, *text, registry);
+  complain("--seed, --set and more files are for a scenario or manifests, with --until, --show or --follow");
+  return std::nullopt;
+}
+
 }  // namespace
 
 Exit replay_bundle(const ReplayOptions& options, const Registry& registry) {
-  const auto opened = open_bundle(options.path, registry);
+  const auto opened = open_run(options, registry);
   if (!opened) return Exit::usage;
   if (!options.follow.empty()) return follow_event(*opened, options);
   if (!options.until.empty() || !options.show.empty()) return show_nodes(*opened, options);

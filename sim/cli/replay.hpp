@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,8 @@ struct ReplayOptions {
   std::uint64_t hops = 20;        ///< maximum number of causes to show
   bool json = false;
   bool verbose = false;
+  std::optional<std::uint64_t> seed;  ///< these two are for a scenario or manifests
+  std::vector<std::string> sets;
 };
 
 extern "C" Exit replay_bundle(const ReplayOptions& options, const Registry& registry);

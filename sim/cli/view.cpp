@@ -18,6 +18,7 @@
 #include "sim/os/guard.hpp"
 #include "sim/os/outputs.hpp"
 #include "sim/scenario/lenient_json.hpp"
+#include "sim/store/scenario_document.hpp"
 #include "sim/store/scenario_file.hpp"
 #include "sim/store/source.hpp"
 #include "viz/app/app.hpp"
@@ -101,18 +102,16 @@ Result<viz::Wish> wish_of(std::string path, const std::vector<std::string>& sets
   }
   const auto text = read_file(located(path));
   if (!text.ok()) return Error{path, text.error().what};
-  auto document = parse_lenient_json(*text);
-  if (!document.ok()) return document.error();
-  if (has_kind(*document, "bundle")) {
+  const auto document = parse_lenient_json(*text);
+  if (document.ok() && has_kind(*document, "bundle")) {
     auto opened = open_bundle(path, *text, registry);
     if (!opened) return Error{path, "this bundle cannot be opened"};
     return viz::Wish{std::make_shared<const Scenario>(std::move(opened->scenario)), opened->bundle.seed,
                      std::move(opened->decisions)};
   }
-  for (const std::string& set : sets) {
-    if (const auto wrong = set_member(*document, set)) return *wrong;
-  }
-  Loaded loaded = load_scenario(*document, registry);
+  const Converted whole = scenario_document(path, *text, sets, registry);
+  if (!whole.errors.empty()) return whole.errors.front();
+  Loaded loaded = load_scenario(whole.scenario, registry);
   if (!loaded.scenario) return loaded.errors.front();
   return viz::Wish{std::make_shared<const Scenario>(*std::move(loaded.scenario)), seed, {}};
 }
@@ -235,7 +234,7 @@ Exit view_run(const ViewArguments& arguments, const Registry& registry) {
   options.light = arguments.light;
   options.help = arguments.keys;
   std::error_code error;
-  const bool picks = arguments.path.empty() || fs::is_directory(arguments.path, error);
+  const bool picks = arguments.path.empty() || (fs::is_directory(arguments.path, error) && !is_manifest_folder(arguments.path));
   if (picks && (arguments.seed || !arguments.sets.empty() || !arguments.beside.empty() || arguments.stored || arguments.today)) {
     complain("--stored, --today, --seed, --set and --beside are for a run: name one, or choose one in the window");
     return Exit::usage;

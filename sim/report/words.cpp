@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "sim/os/files.hpp"
+#include "sim/report/together.hpp"
 #include "sim/scenario/lenient_json.hpp"
 #include "sim/trace/format.hpp"
 
@@ -17,6 +18,11 @@ std::string& load_options() {
   return words;
 }
 
+std::vector<std::string>& paths_together() {
+  static std::vector<std::string> paths;
+  return paths;
+}
+
 /// The file that the shell has put on standard input. Empty for a pipe.
 std::string file_on_standard_input() {
   std::error_code error;
@@ -24,17 +30,27 @@ std::string file_on_standard_input() {
   return std::filesystem::is_regular_file(path, error) ? path.string() : "";
 }
 
-/// "simulate COMMAND PATH". A pipe cannot be read again, so the command line brings its text along.
+/// "simulate COMMAND PATH". A pipe cannot be read again, so the command line brings its text along, if that is a scenario.
+/// Manifests may have Secrets.
 std::string call_with(const std::string& program, std::string_view command, const std::string& path) {
-  const std::string call = fmt::format("{} {} ", shell_quoted(program), command);
+  std::string call = fmt::format("{} {}", shell_quoted(program), command);
   const std::string& text = standard_input_text();
-  if (path != "-" || text.empty()) return call + (path == "-" ? path : shell_path(path));
-  if (const std::string file = file_on_standard_input(); !file.empty()) return call + shell_path(file);
+  const std::string file = text.empty() ? "" : file_on_standard_input();
+  for (const std::string& one : taken_with(path))
+    call += " " + (one != "-" ? shell_path(one) : file.empty() ? one : shell_path(file));
+  if (path != "-" || text.empty() || !file.empty()) return call;
   const auto document = parse_lenient_json(text);
-  return "printf %s " + shell_quoted(document ? document->to_json() : text) + " | " + call + "-";
+  if (!document || document->find("apiVersion") != nullptr) return call;
+  return "printf %s " + shell_quoted(document->to_json()) + " | " + call;
 }
 
 }  // namespace
+
+void take_together(std::vector<std::string> paths) { paths_together() = std::move(paths); }
+
+std::vector<std::string> taken_with(const std::string& path) {
+  return !paths_together().empty() && paths_together().front() == path ? paths_together() : std::vector{path};
+}
 
 std::string json_report(Value::Map members) {
   members.emplace_back("format", Value(kRunFormat));

@@ -9,7 +9,7 @@
 #include "sim/os/files.hpp"
 #include "sim/os/home.hpp"
 #include "sim/os/terminal.hpp"
-#include "sim/scenario/lenient_json.hpp"
+#include "sim/store/scenario_document.hpp"
 
 namespace sim::cli {
 
@@ -56,7 +56,7 @@ std::optional<std::vector<std::string>> scenario_files(const std::vector<std::st
   for (const std::string& given : paths) {
     const std::string path = located(given);
     std::error_code error;
-    if (!std::filesystem::is_directory(path, error)) {
+    if (!std::filesystem::is_directory(path, error) || is_manifest_folder(path)) {
       out.push_back(path);
       continue;
     }
@@ -74,7 +74,8 @@ std::optional<std::vector<std::string>> scenario_files(const std::vector<std::st
   return out;
 }
 
-std::optional<Scenario> open_scenario(const std::string& path, const std::vector<std::string>& sets, const Registry& registry) {
+std::optional<std::string> read_scenario_text(const std::string& path) {
+  if (is_manifest_folder(located(path))) return "";
   if (std::error_code none; std::filesystem::is_directory(located(path), none)) {
     constexpr std::size_t most = 8;
     const auto files = scenario_files({path});
@@ -84,30 +85,27 @@ std::optional<Scenario> open_scenario(const std::string& path, const std::vector
     complain(path + (files ? ": this is a folder; name one of its scenarios: " + names : ": cannot read it: this is a folder"));
     return std::nullopt;
   }
-  const auto text = read_file(located(path));
+  auto text = read_file(located(path));
   if (!text) {
     const std::string meant = located(path) == path ? nearest(path, stock_scenarios()) : "";
     complain(fmt::format("{}: cannot read it: {}{}", path, text.error().what,
                          meant.empty() ? "" : "; did you mean the stock scenario " + meant + "?"));
     return std::nullopt;
   }
-  return open_scenario(path, *text, sets, registry);
+  return *std::move(text);
+}
+
+std::optional<Scenario> open_scenario(const std::string& path, const std::vector<std::string>& sets, const Registry& registry) {
+  const auto text = read_scenario_text(path);
+  return text ? open_scenario(path, *text, sets, registry) : std::nullopt;
 }
 
 std::optional<Scenario> open_scenario(const std::string& path, std::string_view text, const std::vector<std::string>& sets,
                                       const Registry& registry) {
-  auto document = parse_lenient_json(text);
-  if (!document) {
-    complain_all(path, {document.error()});
-    return std::nullopt;
-  }
-  for (const std::string& assignment : sets) {
-    if (auto error = set_member(*document, assignment)) {
-      complain_all("--set " + assignment, {*error});
-      return std::nullopt;
-    }
-  }
-  Loaded loaded = load_scenario(*document, registry);
+  const Converted document = scenario_document(path, text, sets, registry);
+  complain_of_files(document.errors);
+  if (!document.errors.empty()) return std::nullopt;
+  Loaded loaded = load_scenario(document.scenario, registry);
   complain_all(path, loaded.errors);
   return std::move(loaded.scenario);
 }

@@ -6,9 +6,11 @@
 
 #include "sim/os/terminal.hpp"
 #include "sim/report/running.hpp"
+#include "sim/report/together.hpp"
 #include "sim/report/words.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/lenient_json.hpp"
+#include "sim/store/scenario_document.hpp"
 #include "sim/store/scenario_file.hpp"
 
 namespace sim::cli {
@@ -96,7 +98,8 @@ bool take_document(RunSource& source, const std::string& text, const std::vector
       complain(fmt::format("{}: {} is a bundle, which already has a seed and settings; expected a scenario", fixed, source.path));
     return bundle && fixed.empty() && take_bundle(source, *bundle, registry, which);
   }
-  const bool is_scenario = document && document->find("systems") != nullptr;
+  const bool is_scenario = (document && (document->find("systems") != nullptr || document->find("manifests") != nullptr)) ||
+                           means_manifests(source.path, text);
   if (!is_scenario && begins_like_history(text)) {
     complain(fmt::format("{}: this is a history of operations, not a run; to draw it: simulate check {} --html history.html",
                          source.path, source.path == "-" ? "-" : shell_path(source.path)));
@@ -106,7 +109,7 @@ bool take_document(RunSource& source, const std::string& text, const std::vector
     complain(source.path + ": line 1: a trace has its header alone on the first line, and one object on each other line");
     return false;
   }
-  if (document && !is_scenario) {
+  if (document && !is_scenario && taken_with(source.path).size() == 1) {
     if (const Value* kind = document->find("kind")) complain(source.path + ": /kind: found " + kind->to_json());
     complain(source.path + ": expected a trace or a bundle, as `simulate run` writes with --trace and --bundle, or a scenario");
     return false;
@@ -120,7 +123,7 @@ bool take_document(RunSource& source, const std::string& text, const std::vector
 std::optional<RunSource> open_source(const std::string& path, std::optional<std::uint64_t> seed,
                                      const std::vector<std::string>& sets, const Registry& registry, WhichRun which) {
   RunSource out{.path = path, .header = {}, .trace = {}, .bundle = {}, .scenario = {}, .seed = seed.value_or(1)};
-  auto file = InputFile::open(located(path));
+  auto file = is_manifest_folder(located(path)) ? InputFile::of_text("") : InputFile::open(located(path));
   if (!file) {
     complain(fmt::format("{}: cannot read it: {}", path, file.error().what));
     return std::nullopt;
@@ -142,6 +145,10 @@ std::optional<RunSource> open_source(const std::string& path, std::optional<std:
       return std::nullopt;
     }
     if (!take_document(out, text, sets, fixed, registry, which)) return std::nullopt;
+  }
+  if (!out.scenario && taken_with(path).size() > 1) {
+    complain(fmt::format("{}: only manifests can be given together, and {} is a finished run", taken_with(path)[1], path));
+    return std::nullopt;
   }
   if (which == WhichRun::fitting || !out.label.empty()) return out;
   complain(fmt::format("--{}: it is for a bundle, and {} is none", which == WhichRun::stored ? "stored" : "today", path));

@@ -10,7 +10,15 @@ namespace sim::cli {
 void add_replay(CLI::App& app, const Registry& registry, Action& chosen) {
   auto options = std::make_shared<ReplayOptions>();
   CLI::App* command = app.add_subcommand("replay", "Repeat a saved run and confirm its digest, or look inside it");
-  command->add_option("BUNDLE", options->path, "A bundle: a file that `simulate run --bundle` wrote")->required();
+  command
+      ->add_option(
+          "BUNDLE", options->path,
+          "A bundle: a file that `simulate run --bundle` wrote. With --until,\n--show or --follow also a scenario or manifests")
+      ->required();
+  command->add_option("--seed", options->seed, "For a scenario or manifests: the seed. Default: 1")
+      ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX}))
+      ->type_name("N");
+  command->add_option("--set", options->sets, "For a scenario or manifests: change a field")->type_name("PATH=VALUE");
   command
       ->add_option("--until", options->until, "Show the nodes at a moment: a time, the number of an event, or\nthe word violation")
       ->type_name("WHEN");

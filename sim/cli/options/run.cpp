@@ -11,7 +11,10 @@ void add_run(CLI::App& app, const std::string& program, const Registry& registry
   auto options = std::make_shared<RunOptions>();
   options->program = program;
   CLI::App* command = app.add_subcommand("run", "Run one seed of a scenario and check its claims");
-  command->add_option("SCENARIO", options->path, "A scenario file, or - for standard input")->required();
+  command
+      ->add_option("SCENARIO", options->path,
+                   "A scenario file, Kubernetes manifests (a file or a folder), a compose\nfile, or - for standard input")
+      ->required();
   command->add_option("--seed", options->seed, "The seed decides all random choices. The same seed gives the same run")
       ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX}))
       ->type_name("N")
@@ -34,7 +37,8 @@ void add_run(CLI::App& app, const std::string& program, const Registry& registry
     verify->excludes(other);
   command->footer(
       "\nA file whose name ends in .zst is compressed.\n\nExample:\n"
-      "  simulate run scenarios/raft/partition.json --seed 7 --set systems.0.nodes=3 --history h.jsonl");
+      "  simulate run scenarios/raft/partition.json --seed 7 --set systems.0.nodes=3 --history h.jsonl\n"
+      "  helm template ./chart | simulate run -");
   command->callback([&registry, &chosen, options] { chosen = [&registry, options] { return run_scenario(*options, registry); }; });
 }
 

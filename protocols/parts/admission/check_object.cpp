@@ -1,0 +1,213 @@
+// The rules for each kind of object.
+#include <algorithm>
+#include <set>
+
+#include "protocols/parts/admission/steps.hpp"
+
+namespace protocols::admission {
+
+namespace {
+
+void check_metadata(const Field& meta, const std::string& kind) {
+  const Field name = meta["name"];
+  if (kind.find("Role") != std::string::npos) {
+    name.refuse_if(name.text().empty() || name.text().find_first_of("/%") != std::string::npos,
+                   "expected a name without '/' and '%'");
+  } else {
+    const bool label = kind == "Namespace" || kind == "StatefulSet";
+    check_name(name, kind == "Service" ? NameRule::service : label ? NameRule::label : NameRule::subdomain);
+  }
+  name.refuse_if(kind == "CronJob" && name.text().size() > 52, "the name of a CronJob has at most 52 characters");
+  if (!meta["namespace"].text().empty()) check_name(meta["namespace"], NameRule::label);
+  check_labels(meta["labels"]);
+}
+
+/// Annotations by which a real cluster, or Helm, acts otherwise.
+void note_annotations(const Field& meta) {
+  for (const auto& entry : meta["annotations"].members()) {
+    const std::vector<std::string> acting = words_of(
+        "controller.kubernetes.io/ service.kubernetes.io/ autoscaling.alpha.kubernetes.io/metrics "
+        "autoscaling.alpha.kubernetes.io/behavior service.beta.kubernetes.io/ cluster-autoscaler.kubernetes.io/ karpenter.sh/ "
+        "sidecar.istio.io/ traffic.sidecar.istio.io/ proxy.istio.io/ linkerd.io/inject",
+        ' ');
+    const auto begins = [&](const std::string& prefix) { return entry.first.starts_with(prefix); };
+    if (entry.first == "helm.sh/hook" || std::any_of(acting.begin(), acting.end(), begins)) entry.second.not_simulated();
+  }
+}
+
+/// A number of pods or a percentage. Returns that number.
+std::int64_t check_amount(const Field& amount, bool at_most_all) {
+  const auto share = percent(amount.value);
+  if (amount.value.text() != nullptr && !share)
+    amount.refuse("found " + amount.value.to_json() + ", expected a number without quotes, or a string that ends in %");
+  amount.refuse_if(amount.number() < 0, "it must not be negative");
+  amount.refuse_if(at_most_all && share > 100, "it must not be above 100%");
+  return amount.value.text() != nullptr ? share.value_or(1) : amount.number();
+}
+
+void check_strategy(const Field& strategy, const std::string& kind) {
+  const Field rolling = strategy["rollingUpdate"];
+  if (!rolling) return;
+  if (strategy["type"].text() != "RollingUpdate")
+    return rolling.refuse_if(kind != "DaemonSet", "it is only for the type RollingUpdate");
+  if (kind == "StatefulSet") return;
+  const std::int64_t unavailable = check_amount(rolling["maxUnavailable"], true);
+  const std::int64_t surge = check_amount(rolling["maxSurge"], kind == "DaemonSet");
+  rolling["maxUnavailable"].refuse_if(unavailable == 0 && surge == 0, "maxUnavailable and maxSurge must not both be 0");
+  rolling["maxSurge"].refuse_if(kind == "DaemonSet" && unavailable != 0 && surge != 0, "with a surge, maxUnavailable must be 0");
+}
+
+void check_controller(const Field& spec, const std::string& kind) {
+  const Field selector = spec["selector"];
+  const Value wanted = kind == "ReplicationController" ? Value(Value::Map{{"matchLabels", selector.value}}) : selector.value;
+  check_selector(selector);
+  selector.refuse_if(tree::members(wanted, "matchLabels").empty() && tree::items(wanted, "matchExpressions").empty(),
+                     "it must not be empty");
+  const Field labels = spec["template/metadata/labels"];
+  labels.refuse_if(!selects(wanted, labels.value), "spec.selector does not match these labels");
+  const Field pod = spec["template/spec"];
+  if (pod["restartPolicy"].text() != "Always") pod["restartPolicy"].refuse("a " + kind + " allows only Always");
+  if (pod["activeDeadlineSeconds"]) pod["activeDeadlineSeconds"].refuse("a " + kind + " must not have it");
+  check_strategy(spec[kind == "Deployment" ? "strategy" : "updateStrategy"], kind);
+  const Field deadline = spec["progressDeadlineSeconds"];
+  deadline.refuse_if(deadline && deadline.number() <= spec["minReadySeconds"].number(), "it must be above minReadySeconds");
+}
+
+void check_workload(const Field& object, const std::string& kind, const std::string& pointer) {
+  const Field pod = pointer.empty() ? object : object[pointer.substr(1)];
+  check_pod(pod, tree::items(object.value, "spec/volumeClaimTemplates"));
+  if (pointer.empty()) return;
+  note_annotations(pod["metadata"]);
+  if (!kind.ends_with("Job")) return check_controller(object["spec"], kind);
+  const Field policy = pod["spec/restartPolicy"];
+  policy.refuse_if(policy.text() == "Always", "a Job needs OnFailure or Never");
+}
+
+void check_service(const Field& spec) {
+  const std::string type = spec["type"].text();
+  const bool headless = spec["clusterIP"].text() == "None";
+  const std::vector<Field> ports = spec["ports"].items();
+  check_labels(spec["selector"]);
+  spec["ports"].refuse_if(ports.empty() && !headless && type != "ExternalName", "it is required");
+  spec["externalName"].refuse_if(type == "ExternalName" && spec["externalName"].text().empty(), "it is required");
+  if (headless && type != "ClusterIP") spec["clusterIP"].refuse("a Service of the type " + type + " cannot be headless");
+  spec["externalTrafficPolicy"].refuse_if(
+      spec["externalTrafficPolicy"].text() == "Local" && type == "ClusterIP" && !spec["externalIPs"],
+      "it is only for a Service that is reached from outside");
+  check_unique(ports, "name");
+  std::set<std::string> seen;
+  for (const Field& port : ports) {
+    if (ports.size() > 1 || !port["name"].text().empty()) check_name(port["name"], NameRule::label);
+    if (const Field target = port["targetPort"]; target.number() != 0 || !target.text().empty()) check_port(target);
+    port["port"].refuse_if(!seen.insert(port["protocol"].text() + port["port"].value.to_json()).second,
+                           "an earlier entry has this port");
+    if (port["nodePort"].number() == 0) continue;
+    // The range of node ports is a flag of the API server, so any port may be right.
+    check_port(port["nodePort"]);
+    port["nodePort"].refuse_if(type == "ClusterIP", "a Service of the type ClusterIP has none");
+  }
+}
+
+void check_metric(const Field& metric) {
+  std::string source = metric["type"].text();
+  source[0] = static_cast<char>(source[0] - 'A' + 'a');
+  metric[source].refuse_if(!metric[source], "it is required");
+  metric.refuse_if(metric.members().size() > 2, "a metric has only the source that its type names");
+  if (!metric["resource"]) return;
+  const Field target = metric["resource/target"];
+  target.refuse_if(!target["averageUtilization"] == !target["averageValue"], "it needs either averageUtilization or averageValue");
+  target["averageValue"].refuse_if(milli(target["averageValue"].value) == 0, "it must be above 0");
+  if (const Field name = metric["resource/name"]; name.text() != "cpu" && name.text() != "memory") name.not_simulated();
+}
+
+void check_autoscaler(const Field& spec) {
+  spec["maxReplicas"].refuse_if(spec["maxReplicas"].number() < spec["minReplicas"].number(), "it must not be below minReplicas");
+  for (const Field& metric : spec["metrics"].items()) check_metric(metric);
+  for (const auto& entry : spec["behavior"].members()) {
+    const Field window = entry.second["stabilizationWindowSeconds"];
+    window.refuse_if(window.number() > 3'600, "it must not be above 3600");
+    for (const Field& policy : entry.second["policies"].items())
+      policy["periodSeconds"].refuse_if(policy["periodSeconds"].number() > 1'800, "it must not be above 1800");
+  }
+  const std::string target = spec["scaleTargetRef/kind"].text();
+  if (target != "Deployment" && target != "StatefulSet" && target != "ReplicaSet" && target != "ReplicationController")
+    spec["scaleTargetRef/kind"].not_simulated();
+}
+
+void check_budget(const Field& spec) {
+  check_selector(spec["selector"]);
+  check_amount(spec["minAvailable"], true);
+  check_amount(spec["maxUnavailable"], true);
+  spec["maxUnavailable"].refuse_if(spec["minAvailable"] && spec["maxUnavailable"],
+                                   "a budget has either minAvailable or maxUnavailable");
+}
+
+bool is_base64(std::string text) {
+  std::erase_if(text, [](char c) { return c == '\n' || c == '\r'; });
+  const std::size_t end =
+      std::min(text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"), text.size());
+  return text.size() % 4 == 0 && text.size() - end <= 2 && text.find_first_not_of('=', end) == std::string::npos;
+}
+
+void check_data(const Field& object, std::string_view encoded) {
+  for (const std::string_view map : {"data", "stringData", "binaryData"}) {
+    for (const auto& [key, value] : object[map].members()) {
+      const bool plain =
+          key.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.") == std::string::npos;
+      // A value with a mistake in its indentation or quotes can turn into such a key, so the key is not repeated.
+      object[map].refuse_if(!plain || key.empty(), "a key has only letters, digits, '-', '_' and '.'");
+      value.refuse_if(plain && map == encoded && !is_base64(value.text()), "it is not base64");
+    }
+  }
+}
+
+/// Requests have headers, but no paths: they count as "/".
+void check_routes(const Field& spec) {
+  for (const Field& rule : spec["http"].items()) {
+    rule["route"].refuse_if(rule["route"].items().empty() && !rule["redirect"] && !rule["directResponse"] && !rule["delegate"],
+                            "it is required");
+    if (rule["mirrors"].items().size() > 1) rule["mirrors"].not_simulated();
+    for (const Field& match : rule["match"].items()) {
+      if (match["uri"] && match["uri/prefix"].text() != "/") match["uri"].not_simulated();
+      for (const auto& header : match["headers"].members()) {
+        if (!header.second["exact"]) header.second.not_simulated();
+      }
+    }
+  }
+  for (const Field& gateway : spec["gateways"].items()) {
+    if (gateway.text() != "mesh") gateway.not_simulated();
+  }
+  for (const Field& parent : spec["parentRefs"].items()) {
+    if (parent["kind"].text() != "Service") parent.not_simulated();
+  }
+  for (const Field& rule : spec["rules"].items()) {
+    for (const Field& match : rule["matches"].items()) {
+      if (match["path"] && (match["path/value"].text() != "/" || match["path/type"].text() != "PathPrefix"))
+        match["path"].not_simulated();
+      for (const Field& header : match["headers"].items()) {
+        if (header["type"].text() != "Exact") header.not_simulated();
+      }
+    }
+  }
+}
+
+}  // namespace
+
+void check_object(const Field& object, const std::string& kind) {
+  const Field spec = object["spec"];
+  check_metadata(object["metadata"], kind);
+  note_annotations(object["metadata"]);
+  if (const auto pointer = template_of(kind)) return check_workload(object, kind, *pointer);
+  if (kind == "Service") return check_service(spec);
+  if (kind == "HorizontalPodAutoscaler") return check_autoscaler(spec);
+  if (kind == "PodDisruptionBudget") return check_budget(spec);
+  if (kind == "Secret" || kind == "ConfigMap") return check_data(object, kind == "Secret" ? "data" : "binaryData");
+  if (kind == "VirtualService" || kind == "HTTPRoute") return check_routes(spec);
+  if (kind == "DestinationRule") return check_unique(spec["subsets"].items(), "name");
+  const Field storage = spec["resources/requests/storage"];
+  storage.refuse_if(kind == "PersistentVolumeClaim" && !storage, "it is required");
+  const bool users_class = kind == "PriorityClass" && !object["metadata/name"].text().starts_with("system-");
+  object["value"].refuse_if(users_class && object["value"].number() > 1'000'000'000, "it must not be above 1000000000");
+}
+
+}  // namespace protocols::admission

@@ -1,0 +1,26 @@
+// Convert: makes a scenario of the files that describe a real system. Their content says which format they have.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/store/manifest_files.hpp"
+#include "sim/yaml/yaml.hpp"
+
+namespace sim::manifests {
+
+struct Input {
+  std::vector<yaml::Document> documents;  ///< of all files; the items of a `kind: List` stand in its place
+  std::string name;
+  Value given;  ///< the scenario that names the files, or nil. It is laid over the result
+  std::string folder;
+  std::string path;  ///< of `given`, for errors
+  const Registry& registry;
+};
+
+using Output = cli::Converted;
+
+/// Kubernetes objects, with those of Istio and the Gateway API.
+Output from_kubernetes(const Input& input);
+
+}  // namespace sim::manifests

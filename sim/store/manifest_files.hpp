@@ -1,0 +1,45 @@
+// Manifest files: which files describe a real system and not a scenario, and the tool that makes a scenario of them.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/core/result.hpp"
+#include "sim/core/value.hpp"
+#include "sim/scenario/registry.hpp"
+
+namespace sim::cli {
+
+struct TextFile {
+  std::string path;
+  std::string text;
+};
+
+struct ManifestCall {
+  std::vector<TextFile> files;
+  std::string name;    ///< for the scenario
+  Value given;         ///< the scenario that names the files, without "manifests"; nil if there is none
+  std::string folder;  ///< where the other files are that it names
+  std::string path;    ///< as on the command line
+};
+
+/// A scenario document that needs no file, or the mistakes. Their `where` begins with the file.
+struct Converted {
+  Value scenario;
+  std::vector<Error> errors;
+};
+
+/// The entry of the tool. The host does not have it, so each program says how it is reached.
+extern "C" void convert_manifests(const ManifestCall& call, const Registry& registry, Converted& out);
+void convert_manifests_with(decltype(&convert_manifests) function);
+
+/// Whether a file has manifests or a compose file: by its content, and by its name if the content does not tell.
+bool is_manifest(const std::string& path, std::string_view text);
+/// Whether a folder has YAML files, at any depth, and no scenario directly in it.
+bool is_manifest_folder(const std::string& path);
+
+/// Adds these files to the call, and of folders all manifests in the order of their paths. Then converts it.
+Converted scenario_of_manifests(ManifestCall call, const std::vector<std::string>& paths, const Registry& registry);
+
+}  // namespace sim::cli

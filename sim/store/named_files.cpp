@@ -1,0 +1,24 @@
+#include "sim/store/named_files.hpp"
+
+#include <filesystem>
+
+#include "sim/os/files.hpp"
+
+namespace sim::cli {
+
+std::string NamedFiles::path_of(const std::string& name) const {
+  return (std::filesystem::path(folder.empty() && name == "-" ? "." : folder) / name).string();
+}
+
+Result<std::string> NamedFiles::read(const std::string& name) const {
+  auto text = read_file(path_of(name));
+  if (!text) return Error{path_of(name), "cannot read it: " + text.error().what};
+  return text;
+}
+
+std::vector<Error> inline_named_files([[maybe_unused]] Value& scenario, [[maybe_unused]] const NamedFiles& files) {
+  std::vector<Error> errors;
+  return errors;
+}
+
+}  // namespace sim::cli
