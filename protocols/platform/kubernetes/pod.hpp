@@ -285,7 +285,8 @@ struct Node {
   bool unschedulable = false;
   bool ready = true;  ///< false: its kubelet is silent
   std::optional<NodeId> kubelet;
-  SIM_DESCRIBE(Node, meta, allocatable, max_pods, taints, unschedulable, ready, kubelet)
+  std::map<std::string, std::int64_t> images;  ///< status.images: bytes by name, with the tag
+  SIM_DESCRIBE(Node, meta, allocatable, max_pods, taints, unschedulable, ready, kubelet, images)
 };
 
 }  // namespace protocols::kubernetes
