@@ -25,11 +25,17 @@ Admitted admit(const sim::Value& object);
 
 /// For each object, whether a controller among them owns it, as in the output of `kubectl get`. That controller makes it anew.
 std::vector<bool> owned(const std::vector<Admitted>& all);
+/// Sentences that name the kinds and the fields that are not simulated.
+std::vector<std::string> not_simulated(const std::vector<Admitted>& all);
 
 /// The pointer to an object's pod or pod template: "/spec/template", or "" for a Pod. Nothing for other kinds.
 std::optional<std::string> template_of(std::string_view kind);
 /// Whether a label selector, with matchLabels and matchExpressions, selects these labels.
 bool selects(const sim::Value& selector, const sim::Value& labels);
+/// The Service that a DNS name means in that namespace: "web.shop.svc.cluster.local" is "shop/web".
+std::string service_of(std::string_view host, const std::string& space);
+/// It does not depend on the order of a map's keys.
+std::uint64_t digest_of(const sim::Value& value);
 /// "default" if it names none.
 std::string namespace_of(const sim::Value& object);
 

@@ -1,9 +1,9 @@
 // Finds the type of an object, and takes it through the steps.
 #include <algorithm>
-#include <set>
 
 #include "protocols/parts/admission/steps.hpp"
 #include "protocols/parts/admission/types.hpp"
+#include "sim/core/digest.hpp"
 #include "sim/core/words.hpp"
 
 namespace protocols::admission {
@@ -110,29 +110,6 @@ Admitted admit(const Value& object) {
   return out;
 }
 
-std::vector<bool> owned(const std::vector<Admitted>& all) {
-  const auto key = [](const Value& in, const std::string& kind, const std::string& name) {
-    return namespace_of(in) + "/" + kind + "/" + name;
-  };
-  std::set<std::string> present;
-  for (const Admitted& it : all) {
-    if (template_of(it.simulated)) present.insert(key(it.object, it.simulated, tree::text(it.object, "metadata/name")));
-  }
-  std::vector<bool> out;
-  for (const Admitted& it : all) {
-    const Value::List& owners = tree::items(it.object, "metadata/ownerReferences");
-    out.push_back(template_of(it.simulated) && std::any_of(owners.begin(), owners.end(), [&](const Value& owner) {
-                    const std::string kind = tree::text(owner, "kind");
-                    const std::string name = tree::text(owner, "name");
-                    // The owner between them may have been left out. Its name is that of its own owner, and a suffix.
-                    const std::string above = kind == "ReplicaSet" ? "Deployment" : kind == "Job" ? "CronJob" : "";
-                    return present.contains(key(it.object, kind, name)) ||
-                           present.contains(key(it.object, above, name.substr(0, name.rfind('-'))));
-                  }));
-  }
-  return out;
-}
-
 std::optional<std::string> template_of(std::string_view kind) {
   if (kind == "Pod") return "";
   if (kind == "CronJob") return "/spec/jobTemplate/spec/template";
@@ -152,6 +129,22 @@ bool selects(const Value& selector, const Value& labels) {
     const bool found = label != nullptr && (values.empty() || std::find(values.begin(), values.end(), *label) != values.end());
     return found == (op == "In" || op == "Exists");
   });
+}
+
+std::string service_of(std::string_view host, const std::string& space) {
+  const std::vector<std::string> parts = words_of(host, '.');
+  const bool qualified = parts.size() == 2 || (parts.size() > 2 && parts[2] == "svc");
+  return qualified ? parts[1] + "/" + parts[0] : space + "/" + std::string(host);
+}
+
+std::uint64_t digest_of(const Value& value) {
+  if (value.map() == nullptr && value.list() == nullptr) return sim::digest_of_text(value.to_json());
+  sim::Digest out;
+  for (const Value& item : tree::items(value)) out.add(digest_of(item));
+  std::uint64_t members = 0;
+  for (const auto& [key, member] : tree::members(value)) members += sim::mix(sim::digest_of_text(key), digest_of(member));
+  out.add(members);
+  return out.value();
 }
 
 std::string namespace_of(const Value& object) {

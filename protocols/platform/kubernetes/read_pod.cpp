@@ -1,0 +1,158 @@
+// Reads pods and their templates.
+#include <utility>
+
+#include "protocols/platform/kubernetes/read_parts.hpp"
+
+namespace protocols::kubernetes::reading {
+
+namespace {
+
+constexpr std::string_view kMust = "requiredDuringSchedulingIgnoredDuringExecution";
+constexpr std::string_view kShould = "preferredDuringSchedulingIgnoredDuringExecution";
+
+std::optional<Probe> probe_at(const Value& container, std::string_view name) {
+  const Value& in = tree::at(container, name);
+  if (in.is_nil()) return std::nullopt;
+  return Probe{.kind = tree::has(in, "httpGet")     ? ProbeKind::http
+                       : tree::has(in, "grpc")      ? ProbeKind::grpc
+                       : tree::has(in, "tcpSocket") ? ProbeKind::tcp
+                                                    : ProbeKind::exec,
+               .initial_delay = seconds_at(in, "initialDelaySeconds"),
+               .period = seconds_at(in, "periodSeconds"),
+               .timeout = seconds_at(in, "timeoutSeconds"),
+               .failure_threshold = int_at(in, "failureThreshold"),
+               .success_threshold = int_at(in, "successThreshold")};
+}
+
+Container container_of(const Value& in, bool host_network) {
+  Container out;
+  out.name = tree::text(in, "name");
+  out.image = tree::text(in, "image");
+  out.limits = resources_at(in, "resources/limits");
+  Value requests = tree::members(in, "resources/limits");
+  tree::merge(requests, tree::members(in, "resources/requests"));
+  out.requests = resources_at(requests, "");
+  for (const Value& port : tree::items(in, "ports")) {
+    out.has_ports = true;
+    if (const std::int32_t taken = int_at(port, host_network ? "containerPort" : "hostPort"); taken != 0)
+      out.host_ports.push_back(taken);
+  }
+  out.startup = probe_at(in, "startupProbe");
+  out.readiness = probe_at(in, "readinessProbe");
+  out.liveness = probe_at(in, "livenessProbe");
+  out.pre_stop = seconds_of(admission::sleep_of(tree::at(in, "lifecycle/preStop")).value_or(0));
+  out.sidecar = tree::text(in, "restartPolicy") == "Always";
+  return out;
+}
+
+void read_node_affinity(PodSpec& into, const Value& in) {
+  // A term without requirements matches no node, unlike a selector without any.
+  const auto term = [](const Value& it) {
+    const Selector selector = selector_at(it, "").value_or(Selector{});
+    return selector.all.empty() ? Selector{{{std::string(kHostLabel), Operator::in, {}}}} : selector;
+  };
+  for (const Value& it : tree::items(tree::at(in, kMust), "nodeSelectorTerms")) into.required_nodes.push_back(term(it));
+  for (const Value& it : tree::items(in, kShould))
+    into.preferred_nodes.push_back({int_at(it, "weight"), term(tree::at(it, "preference"))});
+}
+
+std::vector<PodTerm> pod_terms(const Value& in) {
+  std::vector<PodTerm> out;
+  const auto add = [&](const Value& it, std::int32_t weight) {
+    out.push_back({.selector = selector_at(it, "labelSelector"),
+                   .topology_key = tree::text(it, "topologyKey"),
+                   .spaces = texts_at(it, "namespaces"),
+                   .all_spaces = tree::has(it, "namespaceSelector"),
+                   .weight = weight});
+  };
+  for (const Value& it : tree::items(in, kMust)) add(it, 0);
+  for (const Value& it : tree::items(in, kShould)) add(tree::at(it, "podAffinityTerm"), int_at(it, "weight"));
+  return out;
+}
+
+Spread spread_of(const Value& in) {
+  return {.max_skew = int_at(in, "maxSkew"),
+          .topology_key = tree::text(in, "topologyKey"),
+          .required = tree::text(in, "whenUnsatisfiable") == "DoNotSchedule",
+          .selector = selector_at(in, "labelSelector"),
+          .match_label_keys = texts_at(in, "matchLabelKeys"),
+          .min_domains = int_at(in, "minDomains", 1),
+          .honor_affinity = tree::text(in, "nodeAffinityPolicy") != "Ignore",
+          .honor_taints = tree::text(in, "nodeTaintsPolicy") == "Honor"};
+}
+
+Toleration toleration_of(const Value& in) {
+  return {.key = tree::text(in, "key"),
+          .exists = tree::text(in, "operator") == "Exists",
+          .value = tree::text(in, "value"),
+          .effect = tree::has(in, "effect") ? std::optional(effect_of(in)) : std::nullopt,
+          .seconds = optional_seconds(in, "tolerationSeconds")};
+}
+
+}  // namespace
+
+std::vector<std::string> texts_at(const Value& in, std::string_view path) {
+  std::vector<std::string> out;
+  for (const Value& item : tree::items(in, path)) out.push_back(tree::text(item, ""));
+  return out;
+}
+
+Labels labels_at(const Value& in, std::string_view path) {
+  Labels out;
+  for (const auto& [key, value] : tree::members(in, path)) out[key] = tree::text(value, "");
+  return out;
+}
+
+std::optional<Selector> selector_at(const Value& in, std::string_view path) {
+  const Value& selector = tree::at(in, path);
+  if (selector.is_nil()) return std::nullopt;
+  Selector out = Selector::of(labels_at(selector, "matchLabels"));
+  for (const std::string_view list : {"matchExpressions", "matchFields"}) {
+    for (const Value& it : tree::items(selector, list)) {
+      out.all.push_back({list == "matchFields" ? std::string(kHostLabel) : tree::text(it, "key"),
+                         word_at<Operator>(it, "operator", {"In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"}),
+                         texts_at(it, "values")});
+    }
+  }
+  return out;
+}
+
+Resources resources_at(const Value& in, std::string_view path) {
+  constexpr std::int64_t kMostMillicores = 1'000'000'000;
+  Resources out;
+  for (const auto& [name, amount] : tree::members(in, path)) {
+    if (name == "cpu") {
+      out.cpu = std::min(admission::milli(amount).value_or(0), kMostMillicores);
+    } else if (const std::int64_t units = admission::units(amount).value_or(0); units > 0) {
+      (name == "memory" ? out.memory : out.other[name]) = units;
+    }
+  }
+  return out;
+}
+
+Effect effect_of(const Value& in) { return word_at<Effect>(in, "effect", {"NoSchedule", "PreferNoSchedule", "NoExecute"}); }
+
+Template pod_template(const Value& pod) {
+  const Value& in = tree::at(pod, "spec");
+  PodSpec out;
+  const bool host_network = tree::flag(in, "hostNetwork");
+  for (const Value& it : tree::items(in, "initContainers")) out.init_containers.push_back(container_of(it, host_network));
+  for (const Value& it : tree::items(in, "containers")) out.containers.push_back(container_of(it, host_network));
+  out.restart = word_at<Restart>(in, "restartPolicy", {"Always", "OnFailure", "Never"});
+  out.grace = seconds_at(in, "terminationGracePeriodSeconds");
+  out.node_name = tree::text(in, "nodeName");
+  out.node_selector = labels_at(in, "nodeSelector");
+  read_node_affinity(out, tree::at(in, "affinity/nodeAffinity"));
+  out.affinity = pod_terms(tree::at(in, "affinity/podAffinity"));
+  out.anti_affinity = pod_terms(tree::at(in, "affinity/podAntiAffinity"));
+  for (const Value& it : tree::items(in, "topologySpreadConstraints")) out.spread.push_back(spread_of(it));
+  for (const Value& it : tree::items(in, "tolerations")) out.tolerations.push_back(toleration_of(it));
+  out.priority_class = tree::text(in, "priorityClassName");
+  for (const Value& it : tree::items(in, "volumes")) {
+    if (tree::has(it, "persistentVolumeClaim")) out.claims.push_back(tree::text(it, "persistentVolumeClaim/claimName"));
+  }
+  out.rest = admission::digest_of(pod);
+  return {labels_at(pod, "metadata/labels"), std::move(out)};
+}
+
+}  // namespace protocols::kubernetes::reading
