@@ -37,7 +37,14 @@ std::optional<Duration> Workload::wait_by_rate(Time now, Duration usual) const {
   return at - now;
 }
 
-void hash_into(Digest& d, const Workload& workload) { sim::hash_into<Workload>(d, workload); }
-void json_into(std::string& out, const Workload& workload) { sim::json_into<Workload>(out, workload); }
+void hash_into(Digest& d, const Workload& workload) {
+  sim::hash_into<Workload>(d, workload);
+  if (workload.arrivals) d.add(workload.arrivals.place, workload.arrivals.stride);
+}
+
+void json_into(std::string& out, const Workload& workload) {
+  sim::json_into<Workload>(out, workload);
+  if (workload.arrivals) out.insert(out.size() - 1, ",\"next_arrival\":" + std::to_string(workload.arrivals.place));
+}
 
 }  // namespace sim::check

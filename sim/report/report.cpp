@@ -231,10 +231,14 @@ std::string system_line(const Scenario& scenario, const SystemPlan& system) {
 
 std::string clients_line(const ClientPlan& group) {
   const check::Workload& w = group.workload;
-  const std::string loop = w.interval == Duration{} ? "closed loop" : "open loop, one every " + to_text(w.interval);
+  std::string loop = w.interval == Duration{} ? "closed loop" : "open loop, one every " + to_text(w.interval);
+  if (w.arrivals) loop = grouped(w.arrivals.recording->arrivals.size()) + " recorded arrivals";
   std::string out = fmt::format("clients    {} x {} on {}, {}", group.members.size(), group.kind->name, w.target, loop);
   if (w.kind != check::WorkloadKind::own) out += fmt::format(", {} key{}", w.keys, w.keys == 1 ? "" : "s");
-  return out + presence_text(group) + "\n";
+  out += presence_text(group) + "\n";
+  if (w.arrivals && !w.arrivals.recording->source.empty())
+    out += fmt::format("{:<11}{}\n", "", wrapped(w.arrivals.recording->source, 69, 11));
+  return out;
 }
 
 std::string network_lines(const Scenario& scenario) {

@@ -121,9 +121,11 @@ void Run::build() {
     }
   }
   for (const ClientPlan& group : scenario.clients) {
+    check::Workload workload = group.workload;
     for (const NodeId id : group.members) {
-      world_.add(group.kind->make(group.workload),
+      world_.add(group.kind->make(workload),
                  {.system = "clients", .name = scenario.node_names[index(id)], .host = host_of(id, {}), .client = true});
+      if (workload.arrivals) ++workload.arrivals.place;  // the clients take turns
     }
   }
   put_proxies(scenario, owners, world_);

@@ -115,6 +115,7 @@ inline constexpr std::array kClientsOnly{
     Field{"through", "names", "A system of proxies in front of their target. Messages in both directions pass it. Default: none."},
     Field{"workload", "workload",
           "What the clients do (see: simulate describe PROTOCOL). Default: the first workload of their target."},
+    Field{"arrivals", "arrivals", "Recorded requests that the clients replay: the path of a CSV file, or an object."},
 };
 
 /// The verbs of a fault. Each is the name of a FaultKind. An object has exactly one verb, and its value is the target.

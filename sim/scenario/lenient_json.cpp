@@ -39,16 +39,6 @@ Result<std::string> from_utf16(std::string_view bytes, bool big_endian) {
   return out;
 }
 
-// A document begins with an ASCII character. So without a byte order mark, its zero bytes show the encoding (RFC 4627, section 3).
-Result<std::string> as_utf8(std::string_view bytes) {
-  const auto zero = [&](std::size_t at) { return at < bytes.size() && bytes[at] == '\0'; };
-  const bool little = bytes.starts_with("\xFF\xFE") || (!zero(0) && zero(1));
-  const bool big = bytes.starts_with("\xFE\xFF") || (zero(0) && !zero(1));
-  if ((little && zero(2) && zero(3)) || (zero(0) && zero(1) && bytes.size() > 3 && !zero(3)))
-    return Error{"", "it is encoded in UTF-32: save it as UTF-8"};
-  return little || big ? from_utf16(bytes, big) : std::string(bytes);
-}
-
 std::string place_in(std::string_view text, std::size_t at) {
   const std::string_view before = text.substr(0, at);
   return "line " + std::to_string(std::count(before.begin(), before.end(), '\n') + 1) + ", column " +
@@ -110,6 +100,16 @@ Error with_cause(Error error) {
 }
 
 }  // namespace
+
+// A document begins with an ASCII character. So without a byte order mark, its zero bytes show the encoding (RFC 4627, section 3).
+Result<std::string> as_utf8(std::string_view bytes) {
+  const auto zero = [&](std::size_t at) { return at < bytes.size() && bytes[at] == '\0'; };
+  const bool little = bytes.starts_with("\xFF\xFE") || (!zero(0) && zero(1));
+  const bool big = bytes.starts_with("\xFE\xFF") || (zero(0) && !zero(1));
+  if ((little && zero(2) && zero(3)) || (zero(0) && zero(1) && bytes.size() > 3 && !zero(3)))
+    return Error{"", "it is encoded in UTF-32: save it as UTF-8"};
+  return little || big ? from_utf16(bytes, big) : std::string(bytes);
+}
 
 Result<Value> parse_lenient_json(std::string_view text) {
   if (auto strict = parse_json(text); strict && text.find('\0') == std::string_view::npos) return strict;

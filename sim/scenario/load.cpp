@@ -3,6 +3,7 @@
 #include <charconv>
 #include <set>
 
+#include "sim/scenario/arrivals.hpp"
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/reading.hpp"
 
@@ -293,6 +294,7 @@ void read_group(const Value& value, const std::string& path, Scenario& scenario,
   for (const ClientPlan& other : scenario.clients) already += other.members.size();
   for (std::uint32_t i = 1; i <= std::min(count, kMostClients); ++i)
     add_node(scenario, group.members, "c" + std::to_string(already + i), path, errors);
+  if (value.find("arrivals") != nullptr) read_arrivals(value, path, scenario.duration, group, errors);
   scenario.clients.push_back(std::move(group));
 }
 

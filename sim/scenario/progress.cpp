@@ -25,12 +25,21 @@ struct Asker {
 // A client that gives up sooner may never see an answer, even if the system sends one.
 constexpr Duration kPatience = 300_ms;
 
+/// Clients that replay ask from their first to their last arrival in that time: a recording may be silent for long.
+Duration asking(const std::vector<check::Arrival>& arrivals, Time begin, Time end) {
+  const auto before = [](const check::Arrival& arrival, Time time) { return arrival.at < time; };
+  const auto first = std::lower_bound(arrivals.begin(), arrivals.end(), begin, before);
+  const auto last = std::lower_bound(first, arrivals.end(), end, before);
+  return first == last ? Duration{} : std::prev(last)->at - first->at;
+}
+
 /// The part of that time in which clients send requests. Before they come and after they leave, they need no answers.
 Duration asking(const check::Workload& workload, Time begin, Time end) {
   if (workload.steady()) return end - begin;
   Duration out{};
   begin = std::max(begin, Time{} + workload.from);
   if (workload.until > Duration{}) end = std::min(end, Time{} + workload.until);
+  if (workload.arrivals) return asking(workload.arrivals.recording->arrivals, begin, end);
   while (begin < end) {
     const auto next = workload.rate.upper_bound(begin - Time{});
     const Time stop = next == workload.rate.end() ? end : std::min(end, Time{} + next->first);

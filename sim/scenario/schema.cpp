@@ -3,6 +3,7 @@
 #include <string>
 
 #include "sim/check/config.hpp"
+#include "sim/scenario/arrivals.hpp"
 #include "sim/scenario/format.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -30,6 +31,9 @@ Value type_of(std::string_view type) {
   if (type == "objects") return Map{{"type", "array"}, {"items", Map{{"type", "object"}}}};
   if (type == "rates") return Map{{"type", "object"}, {"additionalProperties", ref("ratio")}};
   if (type == "count") return Map{{"type", "integer"}, {"minimum", std::int64_t{0}}};
+  if (type == "counts") return Map{{"type", "array"}, {"items", type_of("count")}};
+  if (type == "durations") return Map{{"type", "array"}, {"items", Map{{"oneOf", List{ref("duration"), Map{{"type", "null"}}}}}}};
+  if (type == "column") return Map{{"oneOf", List{type_of("text"), type_of("count")}}};
   if (type == "boolean") return Map{{"type", "boolean"}};
   if (type == "format") return Map{{"const", format::kNumber}};
   if (type == "heal") return Map{{"const", "all"}};
@@ -193,6 +197,7 @@ std::string scenario_schema(const Registry& registry) {
       {"links", links},
       {"clocks", Map{{"type", "object"}, {"additionalProperties", object({format::kClock})}}},
       {"clients", clients()},
+      {"arrivals", Map{{"oneOf", List{type_of("text"), object({format::kArrivals})}}}},
       {"workload", workloads(registry)},
       {"link", object({format::kLink})},
       {"limits", limits()},

@@ -6,6 +6,7 @@
 #include "sim/os/terminal.hpp"
 #include "sim/os/version.hpp"
 #include "sim/report/words.hpp"
+#include "sim/scenario/arrivals.hpp"
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/lenient_json.hpp"
 #include "sim/store/scenario_file.hpp"
@@ -61,7 +62,7 @@ std::string bundle_of(const Scenario& scenario, const Report& report, const Deci
     out.emplace_back("frequency", Value::Map{{"seeds", count(frequency->seeds)}, {"failed", count(frequency->failed)}});
   }
   out.emplace_back("decisions", to_value(decisions, scenario));
-  out.emplace_back("scenario", scenario.source);
+  out.emplace_back("scenario", with_needed_arrivals(scenario));
   out.emplace_back("format", Value(kRunFormat));
   if (!built_commit().empty()) out.emplace_back("commit", Value(built_commit()));
   if (const auto run = StoredRun::record(scenario, report, decisions)) {

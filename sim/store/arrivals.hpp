@@ -1,0 +1,16 @@
+// Arrivals: reads the CSV files that groups of clients name into the scenario's document, so that a bundle needs no other file.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "sim/core/result.hpp"
+#include "sim/core/value.hpp"
+
+namespace sim::cli {
+
+/// `options` is the object "arrivals" (sim/scenario/arrivals.hpp), and `bytes` the content of its file. Returns the object with the
+/// members "times", "read_as" and so on. The `where` of an error is a line of the file, or empty.
+Result<Value> arrivals_of_csv(std::string_view bytes, const Value& options);
+
+}  // namespace sim::cli
