@@ -55,3 +55,5 @@ faultline_system(services/shop USES eventual/dynamo messaging/queue parts/client
 faultline_system(services/lock_service USES parts/log SPECS lock_service::spec lock_service::user_spec lock_service::storage_spec)
 faultline_system(services/balancer USES parts/balancing parts/kv services/service)
 faultline_system(services/mesh USES services/balancer services/service SPECS mesh::spec mesh::control_spec)
+
+faultline_system(platform/serverless USES messaging/broker messaging/queue parts/billing parts/clients)

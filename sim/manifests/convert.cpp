@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/core/tree.hpp"
+#include "sim/manifests/knative.hpp"
 
 namespace sim::manifests {
 
@@ -16,7 +17,7 @@ struct Format {
 
 /// The first that fits reads all files. Kubernetes takes the rest.
 const std::vector<Format>& other_formats() {
-  static const std::vector<Format> kFormats{};
+  static const std::vector<Format> kFormats{{is_knative, from_knative}};
   return kFormats;
 }
 

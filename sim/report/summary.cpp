@@ -42,8 +42,9 @@ std::string cluster_summary(const Scenario& scenario) {
 
 std::string clients_summary(const Scenario& scenario) {
   if (scenario.clients.empty()) return {};
-  if (std::string line = clients_line(scenario.clients.front()); scenario.clients.size() == 1 && line.size() <= kScreenColumns)
-    return line;
+  const bool replays = static_cast<bool>(scenario.clients.front().workload.arrivals);  // a misread file must show
+  std::string line = clients_line(scenario.clients.front());
+  if (scenario.clients.size() == 1 && (replays || line.size() <= kScreenColumns)) return line;
   std::string out;
   for (const ClientPlan& group : scenario.clients)
     out += fmt::format(", {} x {} on {}", group.members.size(), group.kind->name, group.workload.target);

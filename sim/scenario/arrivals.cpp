@@ -61,12 +61,15 @@ std::vector<check::Arrival> rows_of(const reading::Object& arrivals, const Value
 
 void refuse_other_paces(const ClientPlan& group, const std::string& path, reading::Errors& errors) {
   const check::Workload& w = group.workload;
-  for (const auto& [name, given] : {std::pair{"think", w.think > Duration{}}, {"interval", w.interval > Duration{}}, {"rate", !w.rate.empty()}}) {
-    if (given) errors.push_back({path + "/" + name, R"("arrivals" already says when requests begin; its "speed" changes their rate)"});
+  for (const auto& [name, given] :
+       {std::pair{"think", w.think > Duration{}}, {"interval", w.interval > Duration{}}, {"rate", !w.rate.empty()}}) {
+    if (given)
+      errors.push_back({path + "/" + name, R"("arrivals" already says when requests begin; its "speed" changes their rate)"});
   }
   if (group.kind->replays) return;
-  errors.push_back({path + "/arrivals", "the clients of the workload " + group.kind->name +
-                                            " cannot replay arrivals: their type does not declare kReplays (sim/check/workload.hpp)"});
+  errors.push_back(
+      {path + "/arrivals", "the clients of the workload " + group.kind->name +
+                               " cannot replay arrivals: their type does not declare kReplays (sim/check/workload.hpp)"});
 }
 
 std::uint64_t digest_of_recording(const check::Recording& recording) {
@@ -136,8 +139,8 @@ void read_arrivals(const Value& clients, const std::string& group_path, Time end
                                        R"(, and none falls into the run: change "skip", "unit" or the run's "duration")"});
   }
   if (const std::size_t others = rows.size() - recording.arrivals.size(); others > 0) {
-    recording.source += (recording.source.empty() ? "" : "; ") + std::to_string(others) + " more lie outside the run (the last at " +
-                        to_text(rows.back().at) + ")";
+    recording.source += (recording.source.empty() ? "" : "; ") + std::to_string(others) +
+                        " more lie outside the run (the last at " + to_text(rows.back().at) + ")";
   }
   // Bursts are the point of a recording, so the usual limit must not drop them.
   constexpr std::size_t kMostInFlight = 1000;

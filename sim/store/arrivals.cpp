@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/core/time.hpp"
+#include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/core/words.hpp"
 #include "sim/scenario/lenient_json.hpp"
@@ -26,7 +27,8 @@ constexpr std::string_view kStartNames =
     " start starttime starttimestamp startedat started begin arrival arrivals arrivaltime arrivedat arrived requesttimestamp "
     "timestamp timestamps datetime time times ts t at offset createdat epoch unix unixtime date ";
 constexpr std::string_view kEndNames = " end endtime endtimestamp endedat ended finish finishtime finishedat completedat ";
-constexpr std::string_view kDurationNames = " duration durations servicetime executiontime exectime runtime takes latency responsetime elapsed ";
+constexpr std::string_view kDurationNames =
+    " duration durations servicetime executiontime exectime runtime takes latency responsetime elapsed ";
 constexpr std::string_view kFunctionNames = " function functionname functionid func fn hashfunction ";
 constexpr std::string_view kAppNames = " app application hashapp ";
 constexpr std::string_view kCountNames = " count requests invocations calls hits ";
@@ -106,8 +108,11 @@ class Reader {
   std::optional<Error> find_header() {
     const auto has_times = [](const Row& row) { return std::any_of(row.cells.begin(), row.cells.end(), is_time); };
     const auto is_header = [&](const Row& row) {
-      const auto given = [&](const std::string& cell) { return !cell.empty() && (cell == option("time") || cell == option("end")); };
-      return !has_times(row) && (named(row, kStartNames) || named(row, kEndNames) || std::any_of(row.cells.begin(), row.cells.end(), given));
+      const auto given = [&](const std::string& cell) {
+        return !cell.empty() && (cell == option("time") || cell == option("end"));
+      };
+      return !has_times(row) &&
+             (named(row, kStartNames) || named(row, kEndNames) || std::any_of(row.cells.begin(), row.cells.end(), given));
     };
     const auto near = rows_.begin() + static_cast<std::ptrdiff_t>(std::min<std::size_t>(rows_.size(), 50));
     const auto header = std::find_if(rows_.begin(), near, is_header);
@@ -127,7 +132,8 @@ class Reader {
 
   // A file with one column has no separator, so its commas belong to its numbers or dates.
   std::optional<Error> mend_widths() {
-    const bool one_column = header_.cells.size() == 1 && separator_ == ',' && (named(header_, kStartNames) || option("decimal") == "comma");
+    const bool one_column =
+        header_.cells.size() == 1 && separator_ == ',' && (named(header_, kStartNames) || option("decimal") == "comma");
     for (Row& row : rows_) {
       if (one_column || (header_.cells.empty() && separator_ == ',' && option("decimal") == "comma"))
         row.cells = {fmt::format("{}", fmt::join(row.cells, ","))};
@@ -156,15 +162,18 @@ class Reader {
   std::string titles(bool only_unused = false) const {
     std::vector<std::string> out;
     for (std::size_t column = 0; column < width_; ++column) {
-      const bool used = column == time_ || column == end_ || column == date_ || column == duration_ || column == function_ || column == app_;
+      const bool used =
+          column == time_ || column == end_ || column == date_ || column == duration_ || column == function_ || column == app_;
       if (!only_unused || !used) out.push_back(title(column));
     }
     return fmt::format("{}", fmt::join(out, ", "));
   }
 
   std::optional<Error> find_columns() {
-    for (const auto& [key, names, into] : {std::tuple{"time", kStartNames, &time_}, {"end", kEndNames, &end_},
-                                           {"duration", kDurationNames, &duration_}, {"function", kFunctionNames, &function_}}) {
+    for (const auto& [key, names, into] : {std::tuple{"time", kStartNames, &time_},
+                                           {"end", kEndNames, &end_},
+                                           {"duration", kDurationNames, &duration_},
+                                           {"function", kFunctionNames, &function_}}) {
       if (auto wrong = find_column(key, names, *into)) return wrong;
     }
     if (options_->find("time") == nullptr && (!option("end").empty() || time_ == duration_)) time_.reset();
@@ -172,15 +181,19 @@ class Reader {
     if (time_ && (duration_ || options_->find("duration") != nullptr)) end_.reset();
     if (!time_ && !end_) time_ = only_column_of_times();
     if (!time_ && !end_) {
-      return Error{"", fmt::format("it is not clear which of {} has the times: name it, as in \"arrivals\": {{\"file\": ..., \"time\": 1}}{}",
-                                   titles(), header_.cells.empty() && separator_ == ',' ? R"(; or "decimal": "comma" if these are numbers)" : "")};
+      return Error{
+          "", fmt::format(
+                  "it is not clear which of {} has the times: name it, as in \"arrivals\": {{\"file\": ..., \"time\": 1}}{}",
+                  titles(), header_.cells.empty() && separator_ == ',' ? R"(; or "decimal": "comma" if these are numbers)" : "")};
     }
     const auto clock = time_ ? Moment::of(rows_.front()[*time_]) : std::nullopt;
     if (clock && clock->year == 0) date_ = named(header_, " date ");
     const Column count = named(header_, kCountNames);
     if (count && options_->find("time") == nullptr) {
-      return at_row(header_, fmt::format("the column {} seems to count requests, but each row is one request: write a row for each, "
-                                         "or name the column of times with \"time\" to read the file as it is", title(*count)));
+      return at_row(header_,
+                    fmt::format("the column {} seems to count requests, but each row is one request: write a row for each, "
+                                "or name the column of times with \"time\" to read the file as it is",
+                                title(*count)));
     }
     return {};
   }
@@ -262,7 +275,8 @@ class Reader {
       const Nanos size = value_of(row, column, 1).value_or(0);
       const bool serial_date = size >= 36'526 && size < 54'789 && number->mark() != Reading::any;  // 2000 to 2049
       if (serial_date) {
-        return at_row(row, in_quotes(row[column]) + R"( is ambiguous: seconds, or a spreadsheet's date in days; add "unit": "s" or "d")");
+        return at_row(
+            row, in_quotes(row[column]) + R"( is ambiguous: seconds, or a spreadsheet's date in days; add "unit": "s" or "d")");
       }
       unit_ = kSecond;
       for (Nanos limit = Nanos{100} * kSecond; size >= limit && unit_ > 1; limit *= 1000) unit_ /= 1000;
@@ -308,7 +322,8 @@ class Reader {
     if (!time_ && duration_ && !out.takes) return refuse(*duration_, "a duration: the start is the end less the duration");
     if (!time_) out.at -= out.takes.value_or(0);
     if (function_ && row[*function_].empty()) return refuse(*function_, "a name");
-    if (function_) out.function = exports::valid(app_ ? fmt::format("{}/{}", row[*app_], row[*function_]) : std::string(row[*function_]));
+    if (function_)
+      out.function = exports::valid(app_ ? fmt::format("{}/{}", row[*app_], row[*function_]) : std::string(row[*function_]));
     return out;
   }
 
@@ -336,7 +351,8 @@ class Reader {
     });
     const Nanos first = requests_.front().at;
     origin_ = numbers && first >= 0 && first < Nanos{1000} * kDay ? 0 : first;
-    if (requests_.back().at - origin_ > Duration::longest().ns) return Error{"", R"(the times span more than 73 years: is "unit" right?)"};
+    if (requests_.back().at - origin_ > Duration::longest().ns)
+      return Error{"", R"(the times span more than 73 years: is "unit" right?)"};
     describe(numbers);
     return {};
   }
@@ -369,7 +385,8 @@ class Reader {
     Value::Map out = *options_->map();
     const std::string file = option("file");
     out.emplace_back("read_as", fmt::format("{}: {}", file.substr(file.rfind('/') + 1), fmt::join(notes_, "; ")));
-    for (const auto& [key, list] : {std::pair{"times", &times}, {"durations", &durations}, {"functions", &names}, {"calls", &calls}}) {
+    for (const auto& [key, list] :
+         {std::pair{"times", &times}, {"durations", &durations}, {"functions", &names}, {"calls", &calls}}) {
       if (!list->empty()) out.emplace_back(key, std::move(*list));
     }
     return out;
@@ -395,13 +412,31 @@ Result<Value> arrivals_of_csv(std::string_view bytes, const Value& options) {
   for (const char* key : {"durations", "functions", "calls", "read_as"}) {
     if (options.find(key) != nullptr) return Error{"", fmt::format(R"("{}" goes with "times", and not with a "file")", key)};
   }
-  if (bytes.starts_with("PK\x03\x04") || bytes.starts_with("\xD0\xCF\x11\xE0")) return Error{"", "this is a workbook or an archive: save it as CSV"};
+  if (bytes.starts_with("PK\x03\x04") || bytes.starts_with("\xD0\xCF\x11\xE0"))
+    return Error{"", "this is a workbook or an archive: save it as CSV"};
   if (bytes.starts_with("\x1F\x8B")) return Error{"", "it is compressed with gzip: unpack it, or compress it with zstd"};
   const auto text = as_utf8(bytes);
   if (!text) return text.error();
   auto table = cells::table_of(*text);
   if (!table) return table.error();
   return cells::Reader(*std::move(table), options).read();
+}
+
+void inline_arrivals(Value& scenario, const NamedFiles& files, std::vector<Error>& errors) {
+  for (std::size_t i = 0; i < tree::items(scenario, "clients").size(); ++i) {
+    const std::string path = fmt::format("clients/{}/arrivals", i);
+    const Value& given = tree::at(scenario, path);
+    const Value options = given.text() != nullptr ? Value(Value::Map{{"file", given}}) : given;
+    const std::string file = tree::text(options, "file");
+    if (file.empty() || tree::has(options, "times")) continue;
+    const auto bytes = files.read(file);
+    auto read = bytes ? arrivals_of_csv(*bytes, options) : Error{"", bytes.error().what};
+    if (read) {
+      tree::put(scenario, path, *std::move(read));
+    } else {
+      errors.push_back({files.path_of(file) + (read.error().where.empty() ? "" : ": ") + read.error().where, read.error().what});
+    }
+  }
 }
 
 }  // namespace sim::cli

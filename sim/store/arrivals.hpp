@@ -3,14 +3,17 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
-#include "sim/core/result.hpp"
-#include "sim/core/value.hpp"
+#include "sim/store/named_files.hpp"
 
 namespace sim::cli {
 
 /// `options` is the object "arrivals" (sim/scenario/arrivals.hpp), and `bytes` the content of its file. Returns the object with the
 /// members "times", "read_as" and so on. The `where` of an error is a line of the file, or empty.
 Result<Value> arrivals_of_csv(std::string_view bytes, const Value& options);
+
+/// Does so for each group of clients that names a file.
+void inline_arrivals(Value& scenario, const NamedFiles& files, std::vector<Error>& errors);
 
 }  // namespace sim::cli

@@ -193,7 +193,8 @@ std::optional<Number> Number::of(std::string_view text) {
   take_one(text, "+-");
   for (;;) {
     out.digits += take_all(text, "0123456789.,");
-    const bool group = text.size() > 3 && (text[0] == ' ' || text[0] == '\'') && is_digit(text[1]) && is_digit(text[2]) && is_digit(text[3]);
+    const bool group =
+        text.size() > 3 && (text[0] == ' ' || text[0] == '\'') && is_digit(text[1]) && is_digit(text[2]) && is_digit(text[3]);
     if (!group) break;
     text.remove_prefix(1);
   }
@@ -217,7 +218,8 @@ Reading Number::mark() const {
   if (first == kNowhere) return Reading::any;
   const std::size_t last = digits.find_last_of(".,");
   const bool groups = first != last && digits[first] == digits[last];
-  const bool may_group = first == last && first >= 1 && first <= 3 && digits[0] != '0' && digits.size() - last == 4 && exponent == 0;
+  const bool may_group =
+      first == last && first >= 1 && first <= 3 && digits[0] != '0' && digits.size() - last == 4 && exponent == 0;
   if (may_group) return Reading::open;
   return (digits[last] == '.') != groups ? Reading::first : Reading::second;
 }

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "sim/os/files.hpp"
+#include "sim/store/arrivals.hpp"
 
 namespace sim::cli {
 
@@ -16,8 +17,9 @@ Result<std::string> NamedFiles::read(const std::string& name) const {
   return text;
 }
 
-std::vector<Error> inline_named_files([[maybe_unused]] Value& scenario, [[maybe_unused]] const NamedFiles& files) {
+std::vector<Error> inline_named_files(Value& scenario, const NamedFiles& files) {
   std::vector<Error> errors;
+  inline_arrivals(scenario, files, errors);
   return errors;
 }
 

@@ -50,7 +50,8 @@ constexpr std::string_view kScenarios[] = {"clocks/chat",
                                            "storefront/three-regions",
                                            "lock-service/tokens",
                                            "balancer/nemesis",
-                                           "mesh/nemesis"};
+                                           "mesh/nemesis",
+                                           "serverless/nemesis"};
 
 std::optional<sim::Scenario> load(const sim::Registry& registry, const std::string& name, std::optional<sim::Time> duration) {
   std::ifstream file(FAULTLINE_SOURCE_DIR "/scenarios/" + name + ".json");

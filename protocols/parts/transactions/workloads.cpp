@@ -10,7 +10,7 @@ using sim::check::Workload;
 template <Does D>
 sim::check::WorkloadInfo workload(const char* name, const char* doc) {
   return {name, doc, sim::check::WorkloadKind::own, [](const Workload& w) { return sim::NodeBox(Client(w, D)); },
- sim::check::Replaying<Client>};
+          sim::check::Replaying<Client>};
 }
 
 }  // namespace
