@@ -57,3 +57,5 @@ faultline_system(services/balancer USES parts/balancing parts/kv services/servic
 faultline_system(services/mesh USES services/balancer services/service SPECS mesh::spec mesh::control_spec)
 
 faultline_system(platform/serverless USES messaging/broker messaging/queue parts/billing parts/clients)
+faultline_system(platform/kubernetes USES parts/admission parts/log services/balancer services/service TESTS_USE consensus/raft
+                 SPECS kubernetes::spec kubernetes::kubelet_spec kubernetes::load_spec)

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/check/measure_names.hpp"
 #include "sim/fault/left_out.hpp"
 #include "sim/os/terminal.hpp"
 #include "sim/report/pieces.hpp"
@@ -116,8 +117,18 @@ std::vector<std::uint64_t> series_of(const Value& value) {
   return out;
 }
 
-// A list of texts, or a map of series: each has a line of its own, below the name of the measure. The bars of all series have one
-// scale.
+// The members of a map, without the empty ones.
+std::string row_text(const Value& row) {
+  std::string out;
+  for (const auto& [name, cell] : *row.map()) {
+    const std::string text = cell.to_json();
+    if (text != "{}" && text != "[]") out += fmt::format("{}{} {}", out.empty() ? "" : ", ", name, text);
+  }
+  return out;
+}
+
+// A list of texts, or a map of maps or of series: each has a line of its own, below the name of the measure. The bars of all series
+// have one scale.
 std::string lines_text(const Value& value) {
   std::string out;
   if (const Value::List* list = value.list()) {
@@ -127,6 +138,10 @@ std::string lines_text(const Value& value) {
     }
   }
   if (value.map() == nullptr) return out;
+  if (std::all_of(value.map()->begin(), value.map()->end(), [](const auto& row) { return row.second.map() != nullptr; })) {
+    for (const auto& [name, row] : *value.map()) out += fmt::format("\n    {}\n      {}", name, wrapped(row_text(row), 74, 6));
+    return out;
+  }
   std::uint64_t top = 0;
   for (const auto& [name, line] : *value.map()) {
     const std::vector<std::uint64_t> numbers = series_of(line);
@@ -151,7 +166,7 @@ std::string measures_text(const Report& report) {
   for (const MeasureReport& measure : report.measures) wide = std::max(wide, measure.value.is_nil() ? 0 : measure.name.size());
   for (const MeasureReport& measure : report.measures) {
     if (measure.value.is_nil()) continue;  // it has no value in this run
-    if (measure.name == kServiceTable || measure.name == kCriticalPath) continue;
+    if (measure.name == kServiceTable || measure.name == kCriticalPath || is_remarks(measure)) continue;
     const std::string value = measure_text(measure.value);
     const bool lines = value.starts_with('\n');
     const std::string doc = lines || value.size() <= 12 ? (lines ? "" : "  ") + faint(measure.doc) : "";
@@ -294,10 +309,24 @@ std::string remarks_text(const Scenario& scenario) {
   return out;
 }
 
+bool is_remarks(const MeasureReport& measure) { return measure.name.substr(measure.name.rfind('.') + 1) == check::kRemarks; }
+
+std::string run_remarks_text(const Scenario& scenario, const Report& report) {
+  std::string out;
+  for (const MeasureReport& measure : report.measures) {
+    if (!is_remarks(measure) || measure.value.list() == nullptr) continue;
+    for (const Value& remark : *measure.value.list()) {
+      const std::string text = measure_text(remark);
+      if (std::count(scenario.remarks.begin(), scenario.remarks.end(), text) == 0) out += "- " + wrapped(text, 78, 2) + "\n";
+    }
+  }
+  return out;
+}
+
 std::string report_text(const Scenario& scenario, const Report& report, double wall) {
   std::string out = fmt::format("{}  seed {}\n", bold(scenario.name), report.seed);
   if (!scenario.description.empty()) out += wrapped(scenario.description, 80, 0) + "\n";
-  out += remarks_text(scenario);
+  out += remarks_text(scenario) + run_remarks_text(scenario, report);
   out += "\n" + cluster_text(scenario) + choices_text(report) + faults_text(scenario, report) + traffic_text(report) +
          services_text(report) + measures_text(report) + "claims\n";
   for (const ClaimReport& claim : report.claims) out += claim_line(scenario, claim);

@@ -182,10 +182,11 @@ std::string summary_text(const Scenario& scenario, const Report& report, double 
   const bool has_table = measure_named(report, kServiceTable) != nullptr;
   const bool terse = has_table && report.violation() != nullptr;
   const std::string description = terse ? "" : clipped_lines(scenario.description, has_table ? 2 : 3, 0) + "\n";
-  std::vector<ScreenPart> parts{{{fmt::format("{}  seed {}\n", bold(scenario.name), report.seed) + description +
-                                  remarks_text(scenario) + cluster_summary(scenario) + clients_summary(scenario)}},
-                                {.items = {network_lines(scenario)}, .least = 0},
-                                choices_part(report)};
+  std::vector<ScreenPart> parts{
+      {{fmt::format("{}  seed {}\n", bold(scenario.name), report.seed) + description + remarks_text(scenario) +
+        run_remarks_text(scenario, report) + cluster_summary(scenario) + clients_summary(scenario)}},
+      {.items = {network_lines(scenario)}, .least = 0},
+      choices_part(report)};
   for (ScreenPart& part : fault_parts(scenario, report)) parts.push_back(std::move(part));
   parts.push_back({{traffic_summary(report, terse)}});
   parts.push_back({{claims_summary(scenario, report) + labelled("", faint("--verbose lists every fault, measure and claim")) +

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/check/measure_names.hpp"
 #include "sim/scenario/ailments.hpp"
 
 namespace sim {
@@ -102,8 +103,10 @@ bool Run::step() {
   const Step& step = world_.last();
   while (protocols_.size() < world_.directory().systems.size()) watch_group(static_cast<std::uint32_t>(protocols_.size()));
   for (Observing& one : observing_) {
-    const bool own = step.kind != EventKind::fault && world_.directory().system_of[index(step.node)] == one.group;
-    if (own && world_.up(step.node)) one.observer->look(world_, world_.directory().systems[one.group].members, step.node);
+    if (step.kind == EventKind::fault) break;
+    const bool sees = world_.directory().system_of[index(step.node)] == one.group ||
+                      (!world_.told().empty() && one.info->doc.ends_with(check::kOfAllNodes));
+    if (sees && world_.up(step.node)) one.observer->look(world_, world_.directory().systems[one.group].members, step.node);
   }
   if (step.kind == EventKind::fault) {
     note_fault(step);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <utility>
 
 namespace protocols::kubernetes {
 
@@ -88,6 +89,48 @@ balancer::Config mesh_defaults() {
   out.max_pending = ~std::uint32_t{0};
   out.max_retries = 0;
   return out;
+}
+
+void hash_into(sim::Digest& d, const Object& object) {
+  std::visit([&](const auto& held) { sim::hash_into(d, held); }, object);
+}
+
+void json_into(std::string& out, const Object& object) {
+  std::visit([&](const auto& held) { sim::json_into(out, held); }, object);
+}
+
+bool operator==(const Object& a, const Object& b) { return std::operator==(a, b); }
+
+const Template* template_of(const Object& object) {
+  if (const auto* set = std::get_if<ReplicaSet>(&object)) return &set->pod;
+  if (const auto* deployment = std::get_if<Deployment>(&object)) return &deployment->pod;
+  if (const auto* set = std::get_if<StatefulSet>(&object)) return &set->pod;
+  if (const auto* set = std::get_if<DaemonSet>(&object)) return &set->pod;
+  if (const auto* job = std::get_if<Job>(&object)) return &job->spec.pod;
+  const auto* cron = std::get_if<CronJob>(&object);
+  return cron == nullptr ? nullptr : &cron->job.pod;
+}
+
+Template* template_of(Object& object) { return const_cast<Template*>(template_of(std::as_const(object))); }
+
+const Selector* selector_of(const Object& object) {
+  if (const auto* set = std::get_if<ReplicaSet>(&object)) return &set->selector;
+  if (const auto* deployment = std::get_if<Deployment>(&object)) return &deployment->selector;
+  const auto* set = std::get_if<StatefulSet>(&object);
+  return set == nullptr ? nullptr : &set->selector;
+}
+
+std::optional<std::int32_t> replicas_of(const Object& object) {
+  if (const auto* set = std::get_if<ReplicaSet>(&object)) return set->replicas;
+  if (const auto* deployment = std::get_if<Deployment>(&object)) return deployment->replicas.value_or(1);
+  if (const auto* set = std::get_if<StatefulSet>(&object)) return set->replicas.value_or(1);
+  return std::nullopt;
+}
+
+void set_replicas(Object& object, std::int32_t replicas) {
+  if (auto* set = std::get_if<ReplicaSet>(&object)) set->replicas = replicas;
+  if (auto* deployment = std::get_if<Deployment>(&object)) deployment->replicas = replicas;
+  if (auto* set = std::get_if<StatefulSet>(&object)) set->replicas = replicas;
 }
 
 const Meta& meta_of(const Object& object) {

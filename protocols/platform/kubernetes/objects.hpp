@@ -326,9 +326,30 @@ struct Drain {
 using Object = std::variant<Node, PriorityClass, Claim, Service, Route, DestinationRule, Budget, Pod, ReplicaSet, Deployment,
                             StatefulSet, DaemonSet, Job, CronJob, Autoscaler, EndpointSlice, Lease, Drain>;
 
+// Compiled once, in place of the templates for any variant.
+void hash_into(sim::Digest& d, const Object& object);
+void json_into(std::string& out, const Object& object);
+bool operator==(const Object& a, const Object& b);
+
+/// One version of an object.
+using Ref = Frozen<Object>;
+
+/// Nullptr if there is no object, or it is no T.
+template <class T>
+const T* as(const Ref& object) {
+  return object ? std::get_if<T>(&*object) : nullptr;
+}
+
 inline Kind kind_of(const Object& object) { return static_cast<Kind>(object.index()); }
 const Meta& meta_of(const Object& object);
 Meta& meta_of(Object& object);
+/// Each of these is nullptr for a kind that has none.
+const Template* template_of(const Object& object);
+Template* template_of(Object& object);
+const Selector* selector_of(const Object& object);
+/// What the subresource `scale` shows. Empty for a kind that has none.
+std::optional<std::int32_t> replicas_of(const Object& object);
+void set_replicas(Object& object, std::int32_t replicas);
 /// As kubectl writes it: "statefulset".
 std::string_view word_for(Kind kind);
 
@@ -342,6 +363,8 @@ struct Key {
 
   /// "deployment/web", or "deployment/shop/web" outside the namespace "default".
   std::string text() const;
+  /// "NAMESPACE/NAME"
+  std::string host() const { return space + "/" + name; }
 };
 Key key_of(const Object& object);
 

@@ -155,7 +155,7 @@ inline constexpr std::string_view kUnschedulableTaint = "node.kubernetes.io/unsc
 
 struct Taint {
   std::string key;
-  std::string value;
+  std::string value{};
   Effect effect{};
   Time added{};
   SIM_DESCRIBE(Taint, key, value, effect, added)
@@ -164,9 +164,9 @@ struct Taint {
 struct Toleration {
   std::string key;      ///< empty, with `exists`: every taint
   bool exists = false;  ///< the operator Exists; otherwise Equal
-  std::string value;
-  std::optional<Effect> effect;     ///< empty: every effect
-  std::optional<Duration> seconds;  ///< empty: for ever
+  std::string value{};
+  std::optional<Effect> effect;       ///< empty: every effect
+  std::optional<Duration> seconds{};  ///< empty: for ever
   SIM_DESCRIBE(Toleration, key, exists, value, effect, seconds)
 
   bool tolerates(const Taint& taint) const;

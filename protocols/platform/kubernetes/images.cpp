@@ -1,0 +1,122 @@
+#include "protocols/platform/kubernetes/images.hpp"
+
+#include <type_traits>
+
+namespace protocols::kubernetes {
+
+namespace {
+
+/// Copies the fields of these names.
+template <class T>
+void overlay(T& into, const T& from, const std::set<std::string>& names) {
+  if (names.empty()) return;
+  std::vector<const void*> sources;
+  from.fields([&](const auto&... field) { sources = {&field...}; });
+  std::size_t n = 0;
+  const auto copy = [&](auto& field) {
+    if (names.contains(std::string(sim::nth_name(T::field_list(), n))))
+      field = *static_cast<const std::remove_cvref_t<decltype(field)>*>(sources[n]);
+    ++n;
+  };
+  into.fields([&](auto&... field) { (copy(field), ...); });
+}
+
+template <class T>
+std::string read_given(T& into, std::set<std::string>& given, const sim::Value::Map& members, const std::string& path) {
+  for (const auto& [name, value] : members) given.insert(name);
+  const std::vector<sim::Error> errors = sim::check::read_config(into, sim::Value(members), path);
+  return errors.empty() ? "" : errors.front().where + ": " + errors.front().what;
+}
+
+std::string wrong_image(const ImageRule& rule) {
+  if (rule.values.workers == 0) return "\"workers\" must be at least 1";
+  if (rule.values.protocol.empty() && !(rule.values.mutant.empty() && rule.values.system.empty()))
+    return R"("mutant" and "system" need "protocol" in the same entry)";
+  if (!rule.service.registry.empty()) return "a pod finds others by their Services, and has no \"registry\"";
+  if (!rule.values.calls.empty() && !rule.service.endpoints.empty()) return R"(each of the "endpoints" has its own "calls")";
+  for (const char* name : {"cost", "workers", "queue", "calls", "keep_alive", "on_term", "crash_after", "run_for", "exit_code",
+                           "memory", "memory_per_request"}) {
+    if (!rule.values.protocol.empty() && rule.given.contains(name))
+      return std::string("\"").append(name).append(R"(" is for a stand-in, and this entry has "protocol")");
+  }
+  return rule.service.wrong();
+}
+
+}  // namespace
+
+std::string_view without_tag(std::string_view image) {
+  image = image.substr(0, image.find('@'));
+  const std::size_t colon = image.rfind(':');
+  return colon == std::string_view::npos || image.find('/', colon) != std::string_view::npos ? image : image.substr(0, colon);
+}
+
+bool ImageRule::matches_image(std::string_view name) const {
+  std::string_view core = image;
+  const bool any_beginning = core.starts_with('*');
+  if (any_beginning) core.remove_prefix(1);
+  const bool any_end = core.ends_with('*');
+  if (any_end) core.remove_suffix(1);
+  if (core.empty() || (any_beginning && any_end)) return name.find(core) != std::string_view::npos;
+  if (any_end) return name.starts_with(core);
+  return any_beginning ? name.ends_with(core) || without_tag(name).ends_with(core) : name == core || without_tag(name) == core;
+}
+
+std::vector<std::string> ImageRule::callees() const {
+  std::vector<std::string> out = service.callees();
+  out.insert(out.end(), values.calls.begin(), values.calls.end());
+  return out;
+}
+
+Behaviour behaviour_of(const std::vector<ImageRule>& rules, const std::string& image, const std::string& workload, bool serves) {
+  std::vector<const ImageRule*> matching;
+  for (const ImageRule& rule : rules) {
+    const bool meant = rule.workload.empty() || (rule.workload == workload && (serves || !rule.image.empty()));
+    if (meant && rule.matches_image(image)) matching.push_back(&rule);
+  }
+  Behaviour out;
+  for (const ImageRule* rule : matching) overlay(out.image, rule->values, rule->given);
+  services::Config& service = out.service;
+  service.workers = out.image.workers;
+  service.queue = out.image.queue;
+  service.service_time = out.image.cost;
+  service.timeout = 10_s;
+  service.memory_base = out.image.memory;
+  service.memory_per_job = out.image.memory_per_request;
+  for (const std::string& callee : out.image.calls) service.calls += callee + ",";
+  for (const ImageRule* rule : matching) overlay(service, rule->service, rule->service_given);
+  if (!serves) {
+    service.calls.clear();
+    service.endpoints.clear();
+  }
+  return out;
+}
+
+std::string read_image_rule(ImageRule& into, const sim::Value& from, const std::string& path) {
+  if (from.map() == nullptr)
+    return path + ": found " + from.to_json() + R"(, expected an object such as {"image": "web", "start": "5s"})";
+  sim::Value::Map own;
+  const sim::Value* settings = from.find("settings");
+  for (const auto& [name, value] : *from.map()) {
+    if (name == "image" || name == "workload") {
+      const std::string wrong = sim::check::detail::read(name == "image" ? into.image : into.workload, value);
+      if (!wrong.empty()) return std::string(path).append("/").append(name).append(": ").append(wrong);
+    } else if (name != "settings") {
+      own.emplace_back(name, value);
+    }
+  }
+  if (std::string wrong = read_given(into.values, into.given, own, path); !wrong.empty()) return wrong;
+  if (into.values.protocol == "service" && into.values.mutant.empty()) into.values.protocol.clear();  // a stand-in is one
+  if (into.given.contains("protocol")) into.given.insert({"settings", "mutant"});
+  if (settings != nullptr && settings->map() == nullptr)
+    return path + "/settings: found " + settings->to_json() + ", expected an object";
+  if (settings != nullptr && !into.values.protocol.empty()) {
+    into.values.settings = settings->to_json();
+  } else if (settings != nullptr) {
+    if (std::string wrong = read_given(into.service, into.service_given, *settings->map(), path + "/settings"); !wrong.empty())
+      return wrong;
+  }
+  const std::string wrong = wrong_image(into);
+  return wrong.empty() ? "" : path + ": " + wrong;
+}
+
+}  // namespace protocols::kubernetes
