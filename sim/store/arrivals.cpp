@@ -56,6 +56,14 @@ struct Heading {
   }
 };
 
+/// A row below the header, with the units of its columns.
+bool is_units(const Row& row) {
+  const auto has_unit = [](const std::string& cell) { return Heading(cell).unit != 0; };
+  const auto filled = [](const std::string& cell) { return !is_missing(cell); };
+  return std::none_of(row.cells.begin(), row.cells.end(), is_time) &&
+         (std::any_of(row.cells.begin(), row.cells.end(), has_unit) || std::none_of(row.cells.begin(), row.cells.end(), filled));
+}
+
 struct Request {
   Nanos at = 0;
   std::optional<Nanos> takes;
@@ -115,12 +123,22 @@ class Reader {
              (named(row, kStartNames) || named(row, kEndNames) || std::any_of(row.cells.begin(), row.cells.end(), given));
     };
     const auto near = rows_.begin() + static_cast<std::ptrdiff_t>(std::min<std::size_t>(rows_.size(), 50));
-    const auto header = std::find_if(rows_.begin(), near, is_header);
+    auto header = std::find_if(rows_.begin(), near, is_header);
+    const auto is_title = [&](auto row) {  // such as "Arrivals"
+      return row + 1 < near && row->cells.size() == 1 && !has_times(row[1]) && (row[1].cells.size() > 1 || is_header(row[1]));
+    };
+    while (header != near && is_title(header) && !is_units(header[1])) ++header;
     const auto first = header != near ? header + 1 : std::find_if(rows_.begin(), rows_.end(), has_times);
     if (first == rows_.end()) return Error{"", "found no row with a time: expected a number or a date for each request"};
     if (first != rows_.begin()) header_ = *(first - 1);
     rows_.erase(rows_.begin(), first);
     std::erase_if(rows_, [&](const Row& row) { return row.cells == header_.cells; });  // files that were joined
+    if (!rows_.empty() && is_units(rows_.front())) {
+      for (std::size_t column = 0; column < header_.cells.size(); ++column) {
+        if (!is_missing(rows_.front()[column])) header_.cells[column] += fmt::format(" {}", rows_.front()[column]);
+      }
+      rows_.erase(rows_.begin());
+    }
     if (rows_.empty()) return Error{"", "it has a header, but no requests"};
     const std::vector<std::string> last = words_of(rows_.back()[0]);
     if (rows_.size() > 1 && !last.empty() && (last[0] == "total" || last[0] == "totals" || last[0] == "sum")) {
@@ -343,6 +361,14 @@ class Reader {
       if (!request) return request.error();
       if (clocks && !requests_.empty() && requests_.back().at - request->at > kDay / 2)
         return at_row(row, "the clock jumps back by more than 12 hours: it is ambiguous whether a new day begins, so add dates");
+      const std::string_view cell = row[time_ ? *time_ : *end_];
+      const bool no_hours =
+          clocks && std::count(cell.begin(), cell.end(), ':') == 1 && cell.find_first_of(".,") != std::string_view::npos;
+      if (no_hours && !requests_.empty() && requests_.back().at - request->at > kDay / 48) {
+        return at_row(row, in_quotes(cell) +
+                               " is ambiguous: it has only minutes and seconds, and these jump back; "
+                               "save the column in a format with date and hour");
+      }
       requests_.push_back(*std::move(request));
     }
     // The order of the rows must not matter, also not among those with one time.
@@ -364,6 +390,8 @@ class Reader {
     if (time_ && end_) parts.push_back("ends in " + title(*end_));
     if (function_) parts.push_back("functions in " + (app_ ? title(*app_) + " and " : "") + title(*function_));
     notes_.insert(notes_.begin(), fmt::format("{}", fmt::join(parts, ", ")));
+    const auto untimed = std::count_if(requests_.begin(), requests_.end(), [](const Request& r) { return !r.takes; });
+    if (untimed > 0 && (duration_ || (time_ && end_))) notes_.push_back(fmt::format("{} without a duration", untimed));
     if (const std::string others = titles(true); !others.empty()) notes_.push_back("not read: " + others);
   }
 

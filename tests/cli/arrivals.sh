@@ -29,6 +29,7 @@ reads 'when,size\n2024-02-29T23:59:59Z,1\n2024-03-01T01:00:00.5+01:00,2\n2024-03
 reads 'Date\tTime\n1/13/2024\t11:59:59 PM\n1/14/2024\t12:00:00.5 AM\n1/14/2024\t12:00:01.25 AM\n' "$three"
 reads 'timestamp\n31.12.2023 23:59:59\n1.1.2024 00:00:00,5\n1 Jan 2024 00:00:01.25\n' "$three"
 reads '\0377\0376t\0\n\0000\0060\0\n\0000\0061\0.\0000\0065\0\n\0000\0062\0.\0000\0062\0000\0065\0' "$three"
+reads 'Arrivals\n\nid;start\n;[ms]\n1;0\n2;1500\n3;2250\n' "$three"
 reads 'a,b\n7,0\n8,1500\n9,2250\n' "$three" '"time": "b", "unit": "ms"'
 reads 'time\n01/02/2024 23:59:59\n02/02/2024 00:00:01\n' '"times":["0s","2s"]' '"dates": "day-first"'
 reads 'start,end\n1,1.5\n2,\n' '"times":["1s","2s"],"durations":["500ms",null]'
@@ -47,6 +48,7 @@ refused 'time,duration\n1,-2\n' 'expected a duration from 0'
 refused 'time,duration\n1,5,2,5\n' 'line 2: it has 4 cells, and the header 2'
 refused 'time\n"1\n' 'never closed'
 refused 'time\n23:59:00\n00:01:00\n' 'whether a new day begins'
+refused 'time\n59:58.1\n00:01.0\n' 'line 3: .*only minutes and seconds'
 refused '' 'found no row'
 refused 'time\n500\n' 'none falls into the run'
 refused 'time\n1\n' 'names the column "x"' '"time": "x"'
@@ -62,13 +64,13 @@ says out '2 recorded arrivals.*2 more lie outside the run'
 rm a.csv
 exits 0 "$SIMULATE" replay b.json
 
-# Every client begins an operation for each arrival, and not before its time. The clients of a group take turns.
+# Every client begins one operation for each arrival. The clients of a group take turns.
 printf 'time\n1\n1\n1.5\n2\n2\n3\n9\n' >a.csv
 each() {
   scenario=$1
   shift
   for workload; do
-    exits 0 "$SIMULATE" run "$scenario" --json --set duration=8s --set quiet=0s --set 'faults=[]' --set 'requires=[]' \
+    exits 0 "$SIMULATE" run "$scenario" --json --set duration=8s --set quiet=0s --set 'faults=[]' --set nemesis=null --set 'requires=[]' \
       --set "clients=[{\"workload\": \"$workload\", \"count\": 2, \"keys\": 2, \"arrivals\": \"$scratch/a.csv\"}]"
     says out '"clients":{"invoked":6,'
   done
@@ -77,3 +79,9 @@ each s.json invoke events
 each queue/fifo send
 each broker/absent-worker kafka kafka-transactions kafka-batches kafka-tables
 each raft/partition kv
+each flake/clocks generate
+each occ-store/append append
+each dynamo/sessions session cart
+each saga/orders orders
+each two-phase-commit/chaos transfers
+each services/duplicates-with-keys calls

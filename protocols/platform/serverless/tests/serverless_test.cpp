@@ -3,6 +3,7 @@
 #include <map>
 
 #include "protocols/platform/serverless/node.hpp"
+#include "protocols/platform/serverless/spec.hpp"
 #include "sim/core/random.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/unit/catalog_support.hpp"
@@ -266,4 +267,26 @@ TEST_CASE("busy instances have a Poisson distribution, and provisioned ones over
   double tail = 1;
   for (int n = 0; n <= 7; ++n) tail -= std::exp(-5.0) * std::pow(5.0, n) / std::tgamma(n + 1);
   CHECK(std::abs(static_cast<double>(above) / 7000 - tail) < 0.013);
+}
+
+// ---- recorded arrivals -----------------------------------------------------------------------------------------------
+
+TEST_CASE("requests begin at their recorded times, but not those of a client that is down") {
+  const Played run(R"("cold_start": "0s", "init": "0s")",
+                   bursts({{"4s", 1}, {"1s", 2}, {"2.5s", 1}, {"6s", 1}}, R"(, "from": "1s", "until": "7s")"), "9s",
+                   R"(, "faults": [{"at": "3s", "for": "1s", "kill": "c1"}])");
+  CHECK(run.began == std::vector<std::int64_t>{2000, 2000, 5000});
+}
+
+TEST_CASE("a client that does not replay arrivals refuses them") {
+  sim::check::SystemInfo info = spec();
+  info.workloads.front().replays = false;
+  sim::Registry registry;
+  registry.add(info);
+  const auto document =
+      sim::parse_json(R"({"name": "test", "systems": [{"protocol": "serverless", "nodes": 2}], "duration": "9s", "clients": [)" +
+                      bursts({{"1s", 1}}) + "]}");
+  const sim::Loaded loaded = sim::load_scenario(*document, registry);
+  REQUIRE(loaded.errors.size() == 1);
+  CHECK(loaded.errors.front().where == "/clients/0/arrivals");
 }
