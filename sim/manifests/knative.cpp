@@ -263,8 +263,8 @@ class Converter {
     std::map<std::string, std::int64_t> requests;
     for (std::size_t i = 0; i < containers.size(); ++i) {
       for (const std::string resource : {"cpu", "memory"}) {
-        const std::string path =
-            (tree::has(containers[i], "resources/requests/" + resource) ? "resources/requests/" : "resources/limits/") + resource;
+        const std::string request = "resources/requests/" + resource;
+        const std::string path = tree::has(containers[i], request) ? request : "resources/limits/" + resource;
         if (!tree::has(containers[i], path)) continue;
         const auto amount = (resource == "cpu" ? admission::milli : admission::units)(tree::at(containers[i], path));
         if (!amount)

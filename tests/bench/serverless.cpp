@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include "measure.hpp"
-#include "protocols/catalog.hpp"
+#include "protocols/platform/serverless/spec.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 
@@ -28,7 +28,7 @@ bool play(const sim::Registry& registry, const std::string& duration) {
 
 int main(int argc, char** argv) {
   sim::Registry registry;
-  protocols::add_all(registry);
+  registry.add(protocols::serverless::spec());
   if (bench::options(argc, argv).smoke) return play(registry, "60s") ? 0 : 1;
   return play(registry, "24h") && play(registry, "240h") ? 0 : 1;
 }
