@@ -56,6 +56,7 @@ faultline_system(services/lock_service USES parts/log SPECS lock_service::spec l
 faultline_system(services/balancer USES parts/balancing parts/kv services/service)
 faultline_system(services/mesh USES services/balancer services/service SPECS mesh::spec mesh::control_spec)
 
+faultline_system(platform/container SPECS container::spec container::registry_spec)
 faultline_system(platform/serverless USES messaging/broker messaging/queue parts/billing parts/clients)
 faultline_system(platform/kubernetes USES parts/admission parts/log services/balancer services/service TESTS_USE consensus/raft
                  SPECS kubernetes::spec kubernetes::kubelet_spec kubernetes::load_spec)

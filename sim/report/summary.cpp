@@ -117,6 +117,16 @@ ScreenPart measures_part(const Report& report) {
   return out;
 }
 
+/// The lines of measures that are named "table". For a user's own files, which have remarks, they may run over the screen.
+ScreenPart tables_part(const Scenario& scenario, const Report& report) {
+  ScreenPart out{.items = {}, .least = scenario.remarks.empty() ? 0U : 40U, .counted = true};
+  for (const MeasureReport& measure : report.measures) {
+    if (!measure.name.ends_with(".table") || measure.name == kServiceTable || measure.value.list() == nullptr) continue;
+    for (const Value& line : *measure.value.list()) out.items.push_back(clipped(measure_text(line), kScreenColumns) + "\n");
+  }
+  return out;
+}
+
 /// The lines of a screen that the parts leave free, if they show as little as they may.
 std::size_t free_lines(std::vector<ScreenPart> parts) {
   std::size_t used = 0;
@@ -189,6 +199,7 @@ std::string summary_text(const Scenario& scenario, const Report& report, double 
       choices_part(report)};
   for (ScreenPart& part : fault_parts(scenario, report)) parts.push_back(std::move(part));
   parts.push_back({{traffic_summary(report, terse)}});
+  if (ScreenPart tables = tables_part(scenario, report); !tables.items.empty()) parts.push_back(std::move(tables));
   parts.push_back({{claims_summary(scenario, report) + labelled("", faint("--verbose lists every fault, measure and claim")) +
                     closing_lines(scenario, report, wall) + last_lines}});
   const std::vector<ScreenPart> figures = figure_parts(report, free_lines(parts));

@@ -51,6 +51,7 @@ constexpr std::string_view kScenarios[] = {"clocks/chat",
                                            "lock-service/tokens",
                                            "balancer/nemesis",
                                            "mesh/nemesis",
+                                           "container/raft",
                                            "serverless/nemesis"};
 
 std::optional<sim::Scenario> load(const sim::Registry& registry, const std::string& name, std::optional<sim::Time> duration) {
