@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/core/tree.hpp"
+#include "sim/manifests/compose.hpp"
 #include "sim/manifests/knative.hpp"
 
 namespace sim::manifests {
@@ -17,7 +18,7 @@ struct Format {
 
 /// The first that fits reads all files. Kubernetes takes the rest.
 const std::vector<Format>& other_formats() {
-  static const std::vector<Format> kFormats{{is_knative, from_knative}};
+  static const std::vector<Format> kFormats{{is_compose, from_compose}, {is_oci, from_oci}, {is_knative, from_knative}};
   return kFormats;
 }
 
@@ -72,7 +73,7 @@ std::string scenario_name(const std::string& wanted) {
 }
 
 Output convert(const cli::ManifestCall& call, const Registry& registry) {
-  Input input{{}, scenario_name(call.name), call.given, call.folder, call.path, registry};
+  Input input{{}, scenario_name(call.name), call.given, call.folder, call.path, registry, call.files};
   Output out;
   for (const cli::TextFile& file : call.files) {
     auto documents = yaml::read(file.text, file.path);

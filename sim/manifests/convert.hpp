@@ -16,6 +16,7 @@ struct Input {
   std::string folder;
   std::string path;  ///< of `given`, for errors
   const Registry& registry;
+  const std::vector<cli::TextFile>& files;
 };
 
 using Output = cli::Converted;

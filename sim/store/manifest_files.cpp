@@ -52,10 +52,16 @@ Result<std::vector<std::string>> manifests_in(const std::string& folder, bool wi
 
 void convert_manifests_with(decltype(&convert_manifests) function) { manifest_converter() = function; }
 
+bool is_image_file(const Value& document) {
+  const auto has = [&](std::string_view key) { return document.find(key) != nullptr; };
+  return has("rootfs") || (has("schemaVersion") && (has("layers") || has("manifests")));
+}
+
 bool is_manifest(const std::string& path, std::string_view text) {
   if (const auto document = parse_lenient_json(text)) {
+    if (is_image_file(*document)) return true;
     if (document->find("systems") != nullptr || document->find("manifests") != nullptr) return false;
-    return document->find("apiVersion") != nullptr || is_named_yaml(path);
+    return document->find("apiVersion") != nullptr || document->find("services") != nullptr || is_named_yaml(path);
   }
   if (is_named_yaml(path)) return true;
   std::string plain = "\n" + std::string(text);

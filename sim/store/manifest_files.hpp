@@ -34,6 +34,8 @@ struct Converted {
 extern "C" void convert_manifests(const ManifestCall& call, const Registry& registry, Converted& out);
 void convert_manifests_with(decltype(&convert_manifests) function);
 
+/// Whether it is the index, the manifest or the config of a container image.
+bool is_image_file(const Value& document);
 /// Whether a file has manifests or a compose file: by its content, and by its name if the content does not tell.
 bool is_manifest(const std::string& path, std::string_view text);
 /// Whether a folder has YAML files, at any depth, and no scenario directly in it.
