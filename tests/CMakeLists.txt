@@ -8,10 +8,11 @@ set(check_tests ${engine_tests})
 set(tool_tests ${engine_tests})
 list(FILTER check_tests INCLUDE REGEX ${of_checkers})
 list(FILTER tool_tests INCLUDE REGEX ${of_tools})
-list(FILTER engine_tests EXCLUDE REGEX "${of_checkers}|${of_tools}")
+list(FILTER engine_tests EXCLUDE REGEX "${of_checkers}|${of_tools}|/states_test")
 faultline_catch_tests(unit_tests FILES ${engine_tests} USES raft)
 faultline_catch_tests(check_tests FILES ${check_tests} USES tool_check)
 faultline_catch_tests(tool_tests FILES ${tool_tests} USES tool_export tool_check part_kv)
+faultline_catch_tests(states_tests FILES unit/states_test.cpp USES tool_search)
 target_sources(tool_tests PRIVATE $<TARGET_OBJECTS:viz_model>)
 # Tests of one topic are compiled together: most of their time goes into the same headers. The tests of the checkers stay apart,
 # because their helpers have the same names.

@@ -109,6 +109,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   add_sweep(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
   add_mutants(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
   add_soak(app, registry, chosen);
+  add_explore(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
   add_replay(app, registry, chosen);
   add_shrink(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
   add_why(app, registry, chosen);
@@ -128,8 +129,8 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   for (const char* name : {"run", "sweep", "replay", "export", "view"})
     app.get_subcommand(name)->add_option("MORE", more, "More manifests, which run together");
   std::vector<std::string> modules;
-  for (const char* name : {"run", "sweep", "mutants", "soak", "replay", "shrink", "why", "diff", "export", "view", "list",
-                           "describe", "validate", "schema"}) {
+  for (const char* name : {"run", "sweep", "mutants", "soak", "explore", "replay", "shrink", "why", "diff", "export", "view",
+                           "list", "describe", "validate", "schema"}) {
     app.get_subcommand(name)
         ->add_option("--load", modules,
                      "Also offer the protocols of this module, which you have built.\nYou can repeat this option")

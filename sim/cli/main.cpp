@@ -2,6 +2,7 @@
 #include "sim/cli/arguments.hpp"
 #include "sim/cli/check.hpp"
 #include "sim/cli/diff.hpp"
+#include "sim/cli/explore.hpp"
 #include "sim/cli/export.hpp"
 #include "sim/cli/import.hpp"
 #include "sim/cli/mutants.hpp"
@@ -34,6 +35,9 @@ Exit hunt_mutants(const MutantsOptions& options, const Registry& registry) {
 }
 Exit soak_scenarios(const SoakOptions& options, const Registry& registry) {
   return IN_TOOL("search", soak_scenarios)(options, registry);
+}
+Exit explore_states(const ExploreOptions& options, const Registry& registry) {
+  return IN_TOOL("search", explore_states)(options, registry);
 }
 Exit replay_bundle(const ReplayOptions& options, const Registry& registry) {
   return IN_TOOL("search", replay_bundle)(options, registry);

@@ -6,6 +6,7 @@
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/client_end.hpp"
 #include "sim/scenario/json.hpp"
+#include "sim/scenario/observed.hpp"
 #include "sim/scenario/run.hpp"
 
 namespace sim {
@@ -120,6 +121,18 @@ bool has_clients(const ClientPlan& group, std::string_view system, std::string_v
 }
 
 }  // namespace
+
+check::History history_of(std::span<const Observation> seen, const Scenario& scenario, std::string_view system,
+                          std::string_view workload) {
+  check::HistoryBuilder builder;
+  for (const Observation& o : seen) {
+    const auto counts = [&](const ClientPlan& group) {
+      return group.members.front() <= o.node && o.node <= group.members.back() && has_clients(group, system, workload);
+    };
+    if (std::any_of(scenario.clients.begin(), scenario.clients.end(), counts)) add_to(builder, o);
+  }
+  return std::move(builder).finish();
+}
 
 check::History Run::history_until(std::uint64_t last, std::string_view system, std::string_view workload) const {
   check::HistoryBuilder builder;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "protocols/basics/mutex/node.hpp"
+#include "sim/check/memory.hpp"
 #include "sim/check/per_life.hpp"
 #include "sim/check/spec.hpp"
 
@@ -21,6 +22,7 @@ using sim::check::Violation;
 class OneInside {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const { hash_all(d, inside_); }
 
  private:
   std::optional<sim::NodeId> inside_;
@@ -30,6 +32,7 @@ class OneInside {
 class InOrder {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const { hash_all(d, last_); }
 
  private:
   Stamp last_;
@@ -39,6 +42,10 @@ class InOrder {
 class FewMessages {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const {
+    hash_all(d, sent_, requests_);
+    seen_.hash(d);
+  }
 
  private:
   std::optional<std::uint64_t> most_;  // 0: there is no limit
@@ -69,6 +76,7 @@ class StaysInside {
 class FoundInTime {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const { hash_all(d, without_ping_, without_pong_); }
 
  private:
   std::uint64_t without_ping_ = 0;  // hops of the pong since the ping was seen
@@ -82,6 +90,7 @@ Violation token_moves_on(const Cluster& cluster, sim::NodeId changed);
 class LostIsLost {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const { hash_all(d, highest_); }
 
  private:
   std::array<std::int64_t, 2> highest_{};  // of the ping and of the pong
@@ -91,6 +100,7 @@ class LostIsLost {
 class FirstComeFirstServed {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const { queues_.hash(d); }
 
  private:
   sim::check::PerNode<std::vector<sim::NodeId>> queues_;
@@ -101,6 +111,9 @@ class FirstComeFirstServed {
 class LaterThanKnown {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const {
+    seen_.hash(d, [](sim::Digest& into, const Seen& it) { hash_all(into, it.own, it.heard); });
+  }
 
  private:
   struct Seen {

@@ -13,6 +13,7 @@
 #include "protocols/consensus/raft/node.hpp"
 #include "protocols/parts/kv/liveness.hpp"
 #include "protocols/parts/log/safety.hpp"
+#include "sim/check/memory.hpp"
 #include "sim/check/per_life.hpp"
 #include "sim/check/spec.hpp"
 #include "sim/core/cow_log.hpp"
@@ -49,6 +50,16 @@ class ElectionSafety {
 class OneVotePerTerm {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const {
+    promises_.hash(
+        d, [](sim::Digest& into, const Promise& it) { hash_all(into, it.term, it.vote, it.told, it.told_term, it.told_vote); });
+    counted_.hash(d, [](sim::Digest& into, const Count& it) { hash_all(into, it.term, it.votes); });
+    for (const auto& [term, all] : cast_) {
+      std::uint64_t in_any_order = 0;
+      for (const Cast& it : all) in_any_order += sim::digest_of(std::pair(it.voter, it.candidate));
+      d.add(term, in_any_order);
+    }
+  }
 
  private:
   struct Promise {
@@ -80,6 +91,9 @@ class OneVotePerTerm {
 class TermStays {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const {
+    seen_.hash(d, [](sim::Digest& into, const Seen& it) { hash_all(into, it.term, it.told); });
+  }
 
  private:
   struct Seen {

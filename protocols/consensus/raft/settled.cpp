@@ -12,7 +12,7 @@ bool settled(const Cluster& cluster, sim::NodeId changed) {
     if (committed && node.role != Role::leader) continue;
     const Members& own = node.members;
     const bool as_wished = own.outgoing.empty() && own.learners.empty() && std::ranges::equal(own.voters, cluster.members());
-    if (node.role == Role::leader && !as_wished) return false;
+    if (node.role == Role::leader && (!as_wished || node.successor)) return false;
     committed = committed || (as_wished && own.index <= node.commit_index);
   }
   return committed;

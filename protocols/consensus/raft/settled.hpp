@@ -2,16 +2,18 @@
 #pragma once
 
 #include <cstdint>
+#include <utility>
 
 #include "protocols/consensus/raft/claims.hpp"
 
 namespace protocols::raft {
 
-/// Whether all members vote, a committed configuration says so, and no leader among them has another one.
+/// Whether all members vote, a committed configuration says so, and no leader among them has another one or is handing over.
 bool settled(const Cluster& cluster, sim::NodeId changed);
 
-/// The claim rests while the members change, and begins anew afterwards and after each transfer of the leadership.
-template <class Claim>
+/// The claim rests while the members change, and begins anew afterwards and after each transfer of the leadership. What it
+/// says in the next `kMuteSeconds` does not count.
+template <class Claim, std::int64_t kMuteSeconds = 0>
 class WhileSettled {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed) {
@@ -19,9 +21,13 @@ class WhileSettled {
     const bool transferred = node.invited && node.role == Role::leader && node.term > invited_in_;
     if (transferred) invited_in_ = node.term;
     const bool steady = settled(cluster, changed);
-    if (transferred || !steady || members_ != size_and_newest(cluster)) claim_ = {};
-    members_ = size_and_newest(cluster);
-    return steady ? claim_(cluster, changed) : Violation();
+    const auto before = std::exchange(members_, size_and_newest(cluster));
+    if (transferred || !steady || (before.first > 0 && before != members_)) {
+      claim_ = {};
+      muted_until_ = cluster.now() + sim::Duration{kMuteSeconds * 1'000'000'000};
+    }
+    Violation found = steady ? claim_(cluster, changed) : Violation();
+    return cluster.now() < muted_until_ ? Violation() : std::move(found);
   }
 
  private:
@@ -31,6 +37,7 @@ class WhileSettled {
   }
 
   Claim claim_{};
+  sim::Time muted_until_{};
   std::uint64_t invited_in_ = 0;
   std::pair<std::size_t, sim::NodeId> members_{};
 };

@@ -115,7 +115,7 @@ void add_claims(Spec<Node>& s) {
                 when_told());
   s.conformance("reads-as-set", "reads are entries of the log, or are served without it, as reads says");
   s.always("clients-served", "while all servers can work with each other, each client gets its answers before it gives up",
-           WhileSettled<ClientsServed<Node>>{}, every(100_ms));
+           WhileSettled<ClientsServed<Node>, 4>{}, every(100_ms));
   s.history("linearizable-kv");
 
   s.sometimes("leader-deposed", "a leader hears of a later term and steps down");

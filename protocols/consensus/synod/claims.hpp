@@ -5,10 +5,12 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "protocols/consensus/synod/node.hpp"
+#include "sim/check/memory.hpp"
 #include "sim/check/per_life.hpp"
 #include "sim/check/spec.hpp"
 
@@ -33,6 +35,12 @@ class BallotClaim {
  public:
   explicit BallotClaim(Rule rule) : rule_(rule) {}
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const {
+    watches_.hash(d, [](sim::Digest& into, const Watch& it) { hash_all(into, it.accepted, it.counted, it.proposed); });
+    restarts_.hash(d);
+    hash_all(d, std::set(wished_.begin(), wished_.end()), chosen_ ? chosen_->ballot : Ballot());
+    for (const auto& [ballot, it] : proposals_) hash_all(d, ballot, it.value, std::set(it.acceptors.begin(), it.acceptors.end()));
+  }
 
  private:
   struct Proposal {
@@ -64,6 +72,10 @@ class BallotClaim {
 class AcceptorRemembers {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const {
+    seen_.hash(d,
+               [](sim::Digest& into, const Seen& it) { hash_all(into, it.promised, it.accepted, it.told_promise, it.told_vote); });
+  }
 
  private:
   struct Seen {
@@ -80,6 +92,10 @@ class AcceptorRemembers {
 class ProposerRemembers {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const {
+    seen_.hash(d, [](sim::Digest& into, const Seen& it) { hash_all(into, it.rounds, it.begun, it.told); });
+    restarts_.hash(d);
+  }
 
  private:
   struct Seen {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "protocols/transactions/two_phase_commit/node.hpp"
+#include "sim/check/memory.hpp"
 #include "sim/check/per_life.hpp"
 #include "sim/check/per_node.hpp"
 #include "sim/check/spec.hpp"
@@ -27,6 +28,12 @@ class Decisions {
   using News = std::pair<TxId, Decision>;
   /// The decisions that became durable with the event at `changed`, a member that is up. One may come again after a restart.
   std::vector<News> look(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const {
+    pending_.hash(d, [](sim::Digest& into, const auto& all) {
+      for (const auto& pending : all) hash_all(into, pending.first);
+    });
+    returned_.hash(d);
+  }
 
  private:
   sim::check::PerLife<std::vector<std::pair<News, std::uint64_t>>>
@@ -40,6 +47,7 @@ class Requests {
   void look(const Cluster& cluster, sim::NodeId changed);
   /// The client's request for a transaction; nullptr if no client asked for it.
   const Transfer* of(TxId tx) const;
+  void hash(sim::Digest& d) const { hash_all(d, asked_, request_of_); }
 
  private:
   sim::NumberedMap<Transfer> asked_;
@@ -51,6 +59,12 @@ class Requests {
 class Agreement {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const {
+    decisions_.hash(d);
+    own_.hash(d);
+    restarts_.hash(d);
+    hash_all(d, decided_);
+  }
 
  private:
   using Own = sim::NumberedMap<Decision>;
@@ -144,6 +158,12 @@ class RepeatsInTime {
 class ToldIsDecided {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const {
+    decisions_.hash(d);
+    requests_.hash(d);
+    answered_.hash(d);
+    hash_all(d, told_, committed_);
+  }
 
  private:
   Violation decided(const Cluster& cluster, sim::NodeId where, TxId tx);
@@ -174,12 +194,18 @@ class AnswersAtOnce {
 class MoneyIsConserved {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const {
+    requests_.hash(d);
+    restarts_.hash(d);
+    books_.hash(d, [](sim::Digest& into, const Books& it) { hash_all(into, it.balance, it.decided); });
+  }
 
  private:
   struct Change {
     Decision decision{};
     std::size_t account = 0;
     std::int64_t amount = 0;
+    SIM_DESCRIBE(Change, decision, account, amount)
   };
   struct Books {
     std::vector<std::int64_t> balance;
@@ -195,6 +221,9 @@ class MoneyIsConserved {
 class LocksExclude {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+  void hash(sim::Digest& d) const {
+    seen_.hash(d, [](sim::Digest& into, const Seen& it) { hash_all(into, it.started, it.in_doubt); });
+  }
 
  private:
   struct Seen {

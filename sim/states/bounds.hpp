@@ -1,0 +1,49 @@
+// Bounds: which runs a search of all states looks at.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "sim/core/result.hpp"
+#include "sim/core/value.hpp"
+
+namespace sim::states {
+
+inline constexpr std::uint32_t kAny = ~std::uint32_t{0};
+
+/// Each is the most in one run, over all nodes.
+struct Bounds {
+  std::uint32_t losses = 0;
+  std::uint32_t duplicates = 0;  ///< kAny: every message stays, as in the set of messages of a TLA+ model
+  std::uint32_t crashes = 0;
+  std::uint32_t timers = kAny;      ///< that fire
+  std::uint32_t operations = kAny;  ///< that clients begin
+  std::uint32_t depth = kAny;       ///< steps
+  std::uint32_t choices = 8;        ///< a choice with more outcomes is drawn
+  /// A reduction: a message whose delivery would change nothing stays on its way. A state with it can do all that one without it
+  /// can.
+  bool skip_idle = false;
+
+  struct Field {
+    std::string_view name;
+    std::uint32_t Bounds::*member;
+  };
+  static constexpr std::array<Field, 7> fields() {
+    return {{{"losses", &Bounds::losses},
+             {"duplicates", &Bounds::duplicates},
+             {"crashes", &Bounds::crashes},
+             {"timers", &Bounds::timers},
+             {"operations", &Bounds::operations},
+             {"depth", &Bounds::depth},
+             {"choices", &Bounds::choices}}};
+  }
+};
+
+/// Sets the bounds that an object names, each to a number or "any", and skip_idle to true or false. Error: `where` is the name.
+Result<Bounds> with_bounds(Bounds bounds, const Value& stated);
+/// The same form, with all of them.
+Value to_value(const Bounds& bounds);
+
+}  // namespace sim::states

@@ -1,0 +1,214 @@
+// The search of all states: published counts, a slow reference, and counterexamples that the engine repeats.
+#include <algorithm>
+
+#include "sim/scenario/json.hpp"
+#include "sim/states/search.hpp"
+#include "tests/support/models.hpp"
+#include "tests/unit/catch.hpp"
+
+namespace {
+
+using sim::Ctx;
+using sim::NodeId;
+using sim::states::Bounds;
+using sim::states::kAny;
+using sim::states::search_all;
+using sim::states::Searched;
+
+struct Letter {
+  std::uint32_t kind = 0;
+  SIM_DESCRIBE(Letter, kind)
+};
+struct Bell {
+  SIM_DESCRIBE(Bell)
+};
+struct Stored {
+  std::uint32_t value = 0;
+  SIM_DESCRIBE(Stored, value)
+};
+
+/// A random protocol: `table` decides what each input makes of each value. A node sends at most twice in one life.
+struct Automaton {
+  struct Config {
+    std::uint64_t table = 0;
+    SIM_DESCRIBE(Config, table)
+  };
+  explicit Automaton(const Config& c) : config(c) {}
+  Config config;
+  std::uint32_t value = 0;
+  std::uint32_t sent = 0;
+  SIM_DESCRIBE(Automaton, config, value, sent)
+
+  using Inbox = sim::Accepts<Letter, Bell>;
+  void start(Ctx& ctx) {
+    value = ctx.saved<Stored>().value;
+    ctx.set_timer(Bell{}, {});
+  }
+  void on(Ctx& ctx, const Bell&) { react(ctx, 2 + ctx.choose("coin", 2)); }
+  void on(Ctx& ctx, NodeId, const Letter& letter) { react(ctx, letter.kind); }
+
+  void react(Ctx& ctx, std::uint64_t input) {
+    sim::Rng rng(sim::Rng::derive(config.table, value, input));
+    if (rng.below(3) == 0) return;
+    value = static_cast<std::uint32_t>(rng.below(8));
+    if (rng.below(3) == 0) ctx.save(Stored{value});
+    const NodeId to{1 - index(ctx.self())};
+    const Letter letter{static_cast<std::uint32_t>(rng.below(2))};
+    if (sent == 2) return;
+    ++sent;
+    if (rng.below(2) == 0) return ctx.send(to, letter);
+    ctx.send_at_once(to, letter);
+  }
+
+  static sim::check::Spec<Automaton> spec() {
+    sim::check::Spec<Automaton> s("automaton", "a random protocol");
+    s.config<Config>({{"table", "its rules"}});
+    s.always("small", "the values add up to less than 13", [](const sim::check::Cluster<Automaton>& c, NodeId) {
+      const bool both_run = c.up(NodeId{0}) && c.up(NodeId{1});
+      return both_run && c.node(NodeId{0}).value + c.node(NodeId{1}).value >= 13 ? sim::check::Violation("too much") : std::nullopt;
+    });
+    return s;
+  }
+};
+
+struct Bench {
+  Bench(const std::string& protocol, int nodes, const std::string& config = "{}") {
+    registry.add(models::TwoPhase::spec());
+    registry.add(models::Election::spec());
+    registry.add(Automaton::spec());
+    const std::string text = R"({"name": "t", "duration": "1s", "systems": [{"protocol": ")" + protocol + R"(", "nodes": )" +
+                             std::to_string(nodes) + R"(, "config": )" + config + "}]}";
+    scenario = sim::load_scenario(*sim::parse_json(text), registry).scenario.value();
+  }
+  Searched search(const Bounds& bounds, unsigned jobs = 1) const { return *search_all(scenario, 1, bounds, {.jobs = jobs}); }
+
+  sim::Registry registry;
+  sim::Scenario scenario;
+};
+
+// ---- the reference: every path, each run by the engine from its beginning ----------------------------------------------
+
+using Moves = std::vector<sim::search::Move>;
+using Kind = sim::search::Move::Kind;
+
+/// The fewest steps to a violation, found by trying all steps on the engine, which refuses those that are not possible.
+class Reference {
+ public:
+  Reference(const sim::Scenario& scenario, const Bounds& bounds) : scenario_(&scenario), bounds_(bounds) {}
+
+  bool violated_within(std::uint32_t steps) const {
+    return deepen({{.kind = Kind::start, .node = NodeId{0}}, {.kind = Kind::start, .node = NodeId{1}}}, steps);
+  }
+
+ private:
+  static std::uint32_t count(const Moves& moves, Kind kind) {
+    return static_cast<std::uint32_t>(std::count_if(moves.begin(), moves.end(), [&](const auto& it) { return it.kind == kind; }));
+  }
+  std::vector<Moves> steps_after(const Moves& moves) const {
+    std::vector<Moves> out;
+    for (const NodeId id : {NodeId{0}, NodeId{1}}) {
+      Moves single;
+      for (const std::uint64_t coin : {0U, 1U})
+        single.push_back({.kind = Kind::timer, .node = id, .what = sim::digest_of(Bell{}), .choices = {coin}});
+      for (const std::uint32_t kind : {0U, 1U}) {
+        const sim::search::Move letter{
+            .kind = Kind::deliver, .node = id, .from = NodeId{1 - index(id)}, .what = sim::digest_of(Letter{kind})};
+        single.push_back(letter);
+        if (count(moves, Kind::duplicate) < bounds_.duplicates) single.emplace_back(letter).kind = Kind::duplicate;
+      }
+      const Moves crash{{.kind = Kind::crash, .node = id}, {.kind = Kind::restart, .node = id}, {.kind = Kind::start, .node = id}};
+      for (const sim::search::Move& move : single) out.push_back({move});
+      if (count(moves, Kind::crash) == bounds_.crashes) continue;
+      out.push_back(crash);
+      for (const sim::search::Move& move : single) {
+        Moves& cut_short = out.emplace_back(crash);
+        cut_short.insert(cut_short.begin(), move)->unsynced = true;
+      }
+    }
+    return out;
+  }
+  bool deepen(const Moves& moves, std::uint32_t steps) const {
+    sim::Run run(*scenario_, 1, {.decisions = {.moves = moves}});
+    run.finish();
+    if (run.violated()) return true;
+    if (steps == 0 || run.world().counters().events < moves.size()) return false;
+    for (const Moves& step : steps_after(moves)) {
+      Moves longer = moves;
+      longer.insert(longer.end(), step.begin(), step.end());
+      if (deepen(longer, steps - 1)) return true;
+    }
+    return false;
+  }
+
+  const sim::Scenario* scenario_;
+  Bounds bounds_;
+};
+
+}  // namespace
+
+// The counts of TLC and of Stateright for Gray and Lamport's specification.
+TEST_CASE("two-phase commit has the published numbers of states", "[states]") {
+  const Searched three = Bench("two-phase", 4).search({.duplicates = kAny});
+  CHECK(three.end == Searched::End::complete);
+  CHECK(three.tally.states == 288);
+  CHECK(three.tally.depth == 10);  // TLC counts the first state too, and says 11
+  CHECK(Bench("two-phase", 6).search({.duplicates = kAny}).tally.states == 8'832);
+  CHECK(Bench("two-phase", 8).search({.duplicates = kAny}, 2).tally.states == 296'448);
+}
+
+TEST_CASE("the election model has as many states as a search of its packed bits", "[states]") {
+  CHECK(Bench("elect", 3).search({.duplicates = kAny}, 3).tally.states == 773'198);
+}
+
+TEST_CASE("any number of workers finds the same shortest counterexample", "[states]") {
+  const Bench hasty("two-phase", 7, R"({"hasty": true})");
+  const Searched alone = hasty.search({.duplicates = kAny});
+  REQUIRE(alone.counterexample);
+  CHECK(alone.tally.depth == 12);  // five prepare and are heard, the sixth aborts, the first node commits
+  for (const unsigned jobs : {2U, 5U}) {
+    const Searched together = hasty.search({.duplicates = kAny}, jobs);
+    REQUIRE(together.counterexample);
+    CHECK(together.counterexample->decisions.moves == alone.counterexample->decisions.moves);
+    CHECK(together.tally.states == alone.tally.states);
+    CHECK(together.tally.steps == alone.tally.steps);
+  }
+}
+
+TEST_CASE("a search that is stopped, or bounded in depth, says how far it is complete", "[states]") {
+  const Bench bench("two-phase", 6);
+  const Searched bounded = bench.search({.duplicates = kAny, .depth = 3});
+  CHECK(bounded.end == Searched::End::depth_bound);
+  const auto stopped =
+      search_all(bench.scenario, 1, {.duplicates = kAny}, {.go_on = [](const auto& tally) { return tally.depth < 3; }});
+  CHECK(stopped->end == Searched::End::stopped);
+  CHECK(stopped->tally.depth == 3);
+  CHECK(stopped->tally.states == bounded.tally.states);
+}
+
+TEST_CASE("random protocols: the search agrees with all paths on the engine, with and without its reduction", "[states]") {
+  constexpr std::uint32_t kDepth = 4;
+  int violations = 0;
+  int reduced = 0;
+  for (std::uint32_t table = 1; table <= 120; ++table) {
+    CAPTURE(table);
+    const Bench bench("automaton", 2, R"({"table": )" + std::to_string(table) + "}");
+    Bounds bounds{.duplicates = table % 2, .crashes = table / 2 % 2, .depth = kDepth};
+    const Searched found = bench.search(bounds);
+    const Reference reference(bench.scenario, bounds);
+    CHECK(found.notes.lessons.unchecked.empty());
+    CHECK(found.counterexample.has_value() == reference.violated_within(kDepth));
+    if (found.counterexample) CHECK_FALSE(reference.violated_within(found.tally.depth - 1));
+    violations += found.counterexample ? 1 : 0;
+
+    bounds.depth = kAny;
+    const Searched whole = bench.search(bounds);
+    bounds.skip_idle = true;
+    const Searched less = bench.search(bounds);
+    CHECK(less.end == whole.end);
+    if (whole.counterexample) CHECK(less.tally.depth == whole.tally.depth);
+    reduced += less.tally.states < whole.tally.states ? 1 : 0;
+  }
+  CHECK(violations > 10);
+  CHECK(violations < 110);
+  CHECK(reduced > 10);
+}
