@@ -86,7 +86,7 @@ std::string scope_text(const Exploration& it) {
   for (const auto& [name, most] : *all.map()) {
     if (most.integer() != nullptr) bounds.push_back(name + " " + most.to_json());
     if (name == "duplicates" && it.bounds.duplicates == states::kAny) bounds.emplace_back("any duplicates");
-    if (most == Value(true)) bounds.emplace_back("idle deliveries skipped");
+    if (most == Value(true)) bounds.push_back(name);
   }
   std::vector<std::string> unused;
   for (const char* key : {"faults", "nemesis", "clocks"}) {

@@ -13,16 +13,16 @@ Result<Bounds> with_bounds(Bounds bounds, const Value& stated) {
   constexpr auto fields = Bounds::fields();
   for (const auto& member : *stated.map()) {
     const auto& [name, value] = member;
-    if (name == "skip_idle") {
+    if (name == "skip_idle" || name == "instant_self") {
       if (value != Value(true) && value != Value(false))
         return Error{name, "found " + value.to_json() + ", expected true or false"};
-      bounds.skip_idle = value == Value(true);
+      (name == "skip_idle" ? bounds.skip_idle : bounds.instant_self) = value == Value(true);
       continue;
     }
     const auto* field =
         std::find_if(fields.begin(), fields.end(), [&](const Bounds::Field& it) { return it.name == member.first; });
     if (field == fields.end()) {
-      std::vector<std::string> names{"skip_idle"};
+      std::vector<std::string> names{"skip_idle", "instant_self"};
       for (const Bounds::Field& known : fields) names.emplace_back(known.name);
       return Error{name, "unknown bound, " + expected_one_of(name, names)};
     }
@@ -43,6 +43,7 @@ Value to_value(const Bounds& bounds) {
     out.emplace_back(field.name, most == kAny ? Value("any") : Value(std::int64_t{most}));
   }
   out.emplace_back("skip_idle", bounds.skip_idle);
+  out.emplace_back("instant_self", bounds.instant_self);
   return out;
 }
 

@@ -25,6 +25,8 @@ struct Bounds {
   /// A reduction: a message whose delivery would change nothing stays on its way. A state with it can do all that one without it
   /// can.
   bool skip_idle = false;
+  /// What a node sends to itself arrives within the same step, as if its disk and its work took no time.
+  bool instant_self = false;
 
   struct Field {
     std::string_view name;
@@ -41,7 +43,7 @@ struct Bounds {
   }
 };
 
-/// Sets the bounds that an object names, each to a number or "any", and skip_idle to true or false. Error: `where` is the name.
+/// Sets the bounds that an object names, each to a number or "any", or to true or false. Error: `where` is the name.
 Result<Bounds> with_bounds(Bounds bounds, const Value& stated);
 /// The same form, with all of them.
 Value to_value(const Bounds& bounds);

@@ -134,7 +134,7 @@ void Space::handle(Words state, const SharedRecall& recall, search::Move move, c
       visitor_->violate(*violated);
     } else if (outcome.unsynced) {
       crash(next, later, move.node);
-    } else if (move.kind == Kind::start) {
+    } else if (move.kind == Kind::start || plan_->bounds.instant_self) {
       go_on(next, later);
     } else {
       visitor_->reach(print_of(next, later), next, later);
@@ -156,13 +156,21 @@ void Space::crash(Words state, const SharedRecall& recall, NodeId id) {
   if (keeps_moves_) moves_.resize(moves_.size() - 2);
 }
 
-// Starts the first node that waits for it. The step is over if there is none.
+// Makes the moves that belong to the same step: starts, and instant messages.
 void Space::go_on(Words state, const SharedRecall& recall) {
   for (std::size_t word = kNodes; word < first_message_; ++word) {
     const Local& local = locals_[state[word]];
     if (!local.started)
       return handle(state, recall, {.kind = Kind::start, .node = local.id, .from = local.id, .clock = local.clock},
                     locals_.start(state[word]));
+  }
+  constexpr std::size_t kMostMoves = 1000;
+  for (std::size_t place = first_message_; place < state.size() && plan_->bounds.instant_self; ++place) {
+    const Message& message = locals_.message(state[place]);
+    if (message.from != message.to || locals_[state[kNodes + index(message.to)]].exited) continue;
+    if (depth_ < kMostMoves + first_message_) return carry(state, recall, place);
+    notes_.refused.insert(plan_->scenario->name_of(message.to) + " sends to itself without end");
+    return;
   }
   visitor_->reach(print_of(state, recall), state, recall);
 }

@@ -1,4 +1,5 @@
-// `simulate explore` on the election model of 773,198 states, with one worker: processor time, and bytes for each state.
+// `simulate explore` on the election model of three servers and three terms, with one worker: processor time, and bytes for each
+// state.
 #include <fmt/format.h>
 #include <sys/resource.h>
 

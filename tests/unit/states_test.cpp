@@ -120,12 +120,20 @@ class Reference {
       for (const sim::search::Move& move : single) out.push_back({move});
       if (count(moves, Kind::crash) == bounds_.crashes) continue;
       out.push_back(crash);
-      for (const sim::search::Move& move : single) {
+      for (sim::search::Move move : single) {
+        move.unsynced = true;
+        if (!writes(moves, move)) continue;
         Moves& cut_short = out.emplace_back(crash);
-        cut_short.insert(cut_short.begin(), move)->unsynced = true;
+        cut_short.insert(cut_short.begin(), move);
       }
     }
     return out;
+  }
+  bool writes(Moves moves, const sim::search::Move& last) const {
+    moves.push_back(last);
+    sim::Run run(*scenario_, 1, {.decisions = {.moves = moves}});
+    run.finish();
+    return run.world().disk(last.node).written() > run.world().disk(last.node).synced();
   }
   bool deepen(const Moves& moves, std::uint32_t steps) const {
     sim::Run run(*scenario_, 1, {.decisions = {.moves = moves}});
@@ -157,7 +165,7 @@ TEST_CASE("two-phase commit has the published numbers of states", "[states]") {
 }
 
 TEST_CASE("the election model has as many states as a search of its packed bits", "[states]") {
-  CHECK(Bench("elect", 3).search({.duplicates = kAny}, 3).tally.states == 773'198);
+  CHECK(Bench("elect", 3).search({.duplicates = kAny}, 3).tally.states == 38'263);
 }
 
 TEST_CASE("any number of workers finds the same shortest counterexample", "[states]") {

@@ -24,6 +24,8 @@ void add_explore(CLI::App& app, const std::string& program, const Registry& regi
   bound("choices", "Try all outcomes of a ctx.choose() with at most so many. A\nwider one is drawn. Default: 8");
   command->add_flag("--skip-idle{true},--no-skip-idle{false}", options->bounds["skip_idle"],
                     "A reduction: do not deliver a message while that changes nothing");
+  command->add_flag("--instant-self{true},--no-instant-self{false}", options->bounds["instant_self"],
+                    "What a node sends to itself arrives in the same step");
   command->add_option("--set", options->sets, "Change a field of the scenario, for example systems.0.nodes=3")
       ->type_name("PATH=VALUE");
   command->add_option("--seed", options->seed, "Decides what is drawn and not chosen, as the operations of clients")
