@@ -1,6 +1,6 @@
 # The tests of the engine and the tools. Those of a system lie in its folder. cmake/testing.cmake has the functions.
 
-# Each file of unit/ belongs to one of three programs, by the first word of its name.
+# Each file of unit/ belongs to a program, by the first word of its name.
 file(GLOB engine_tests CONFIGURE_DEPENDS unit/*_test.cpp)
 set(of_checkers "/unit/(check|history)_[^/]*$")
 set(of_tools "/unit/(cap|cli|compare|explore|export|node_names|os|report|run|store|story|sweep|timeline|viz)_[^/]*$")
@@ -8,11 +8,12 @@ set(check_tests ${engine_tests})
 set(tool_tests ${engine_tests})
 list(FILTER check_tests INCLUDE REGEX ${of_checkers})
 list(FILTER tool_tests INCLUDE REGEX ${of_tools})
-list(FILTER engine_tests EXCLUDE REGEX "${of_checkers}|${of_tools}|/states_test")
+list(FILTER engine_tests EXCLUDE REGEX "${of_checkers}|${of_tools}|/(states|seats)_test")
 faultline_catch_tests(unit_tests FILES ${engine_tests} USES raft)
 faultline_catch_tests(check_tests FILES ${check_tests} USES tool_check)
 faultline_catch_tests(tool_tests FILES ${tool_tests} USES tool_export tool_check part_kv)
 faultline_catch_tests(states_tests FILES unit/states_test.cpp USES tool_search)
+faultline_catch_tests(seats_tests FILES unit/seats_test.cpp USES raft)
 target_sources(tool_tests PRIVATE $<TARGET_OBJECTS:viz_model>)
 # Tests of one topic are compiled together: most of their time goes into the same headers. The tests of the checkers stay apart,
 # because their helpers have the same names.
