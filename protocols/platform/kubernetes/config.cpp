@@ -14,7 +14,7 @@ namespace {
 using sim::Value;
 using sim::check::detail::read;
 
-constexpr std::int32_t kMostReplicas = 1'000'000;
+constexpr std::int32_t kMostReplicas = 150'000;  // the pods that Kubernetes supports in one cluster
 
 /// A command, and the other members that its action may have.
 struct Form {
@@ -39,6 +39,7 @@ std::string read_manifests(Manifests& into, const Value& from) {
   std::map<Key, Ref> by_key;
   for (Object& object : reading.objects) {
     const Key key = key_of(object);
+    if (replicas_of(object).value_or(0) > kMostReplicas) return key.text() + " has more than 150000 replicas";
     by_key[key] = std::move(object);
   }
   into = {.objects = {}, .remarks = std::move(reading.remarks)};
@@ -75,7 +76,7 @@ std::string read_member(Action& into, const Form& form, const std::string& name,
   if (name == "force") return read(into.force, value);
   if (name == "cascade") return read(into.cascade, value);
   const std::string wrong = read(into.replicas, value);
-  return wrong.empty() && (into.replicas < 0 || into.replicas > kMostReplicas) ? "expected 0 to 1000000" : wrong;
+  return wrong.empty() && (into.replicas < 0 || into.replicas > kMostReplicas) ? "expected 0 to 150000" : wrong;
 }
 
 std::string read_action(Action& into, const Value& from, const std::string& path) {

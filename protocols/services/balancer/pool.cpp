@@ -35,7 +35,9 @@ void Pool::set_members(sim::Ctx& ctx, std::span<const NodeId> members) {
     group.table = {};
     ctx.tell(Deed{.did = Did::marked, .router = router, .host = place, .standing = host.standing});
   }
-  for (Host& host : hosts) host.draining = host.draining || std::find(members.begin(), members.end(), host.node) == members.end();
+  std::vector<bool> listed(hosts.size());
+  for (const NodeId node : members) listed[places.at(node)] = true;
+  for (std::size_t place = 0; place < hosts.size(); ++place) hosts[place].draining = hosts[place].draining || !listed[place];
   if (first && config.ejection == Ejection::outliers) ctx.set_timer(Sweep{router}, config.ejection_interval);
   share_load();
   review(ctx);

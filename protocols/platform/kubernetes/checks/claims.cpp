@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace protocols::kubernetes {
 
@@ -89,7 +90,8 @@ Violation RolloutWithinBounds::see_set(const Change& change) {
   const auto known = deployments.find(controller_of(set.meta));
   if (known == deployments.end()) return {};
   Books& books = known->second;
-  owners[set.meta.uid] = known->first;
+  if (const std::uint64_t earlier = std::exchange(owners[set.meta.uid], known->first); earlier != 0 && earlier != known->first)
+    books.sets.insert(deployments[earlier].sets.extract(set.meta.uid));
   const auto staying = [&] {
     std::int64_t all = 0;
     for (const auto& [uid, one] : books.sets) {
@@ -206,6 +208,18 @@ std::string unrest_of_service(const Store& store, const Service& service) {
   return listed.empty() ? "" : "lists a pod that is not ready";
 }
 
+std::string unrest_of_deployment(const Store& store, const Deployment& deployment) {
+  std::int32_t asked = 0;
+  bool has_version = false;
+  for (const Ref* object : store.dependents(deployment.meta)) {
+    const auto* set = as<ReplicaSet>(*object);
+    asked += set == nullptr ? 0 : set->replicas;
+    has_version = has_version || (set != nullptr && set->pod.spec == deployment.pod.spec);
+  }
+  if (deployment.paused || deployment.recreate) return {};
+  return !has_version ? "has no ReplicaSet for its template" : asked < *deployment.replicas ? "asks for too few pods" : "";
+}
+
 std::string unrest_of(const Store& store, const Ref& object, Time now) {
   const Meta& meta = meta_of(*object);
   const auto exists = [&](const Owner& owner) { return static_cast<bool>(store.get(owner, meta.space)); };
@@ -214,6 +228,7 @@ std::string unrest_of(const Store& store, const Ref& object, Time now) {
   if (const auto* pod = as<Pod>(object)) return unrest_of_pod(store, *pod, now);
   if (meta.deleted) return {};
   if (const auto* service = as<Service>(object)) return unrest_of_service(store, *service);
+  if (const auto* deployment = as<Deployment>(object)) return unrest_of_deployment(store, *deployment);
   const auto* set = as<ReplicaSet>(object);
   if (set == nullptr || !set->pod.spec->node_name.empty()) return {};
   const Store::Refs pods = store.dependents(meta);

@@ -134,7 +134,8 @@ void WorkloadTable::see(const ControlPlane& cluster, const Change& change) {
 
 // A request that reached no pod counts for each workload of its Service.
 void WorkloadTable::see(const Requested& request) {
-  if (request.server) return void(++rows_[workloads_.at(*request.server)].fates[request.fate]);
+  if (const auto served = request.server ? workloads_.find(*request.server) : workloads_.end(); served != workloads_.end())
+    return void(++rows_[served->second].fates[request.fate]);
   const auto found = services_.find(request.host);
   if (found == services_.end()) return;
   const Service& service = *as<Service>(found->second);

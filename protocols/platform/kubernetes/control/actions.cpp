@@ -81,9 +81,20 @@ void roll_out(Round& r, const Action& action, const Key& key) {
   if (previous) pod = *previous;
 }
 
-std::vector<Key> targets_of(const Store& store, const Action& action) {
-  if (action.target) return {*action.target};
+// Controllers draw the names of pods, so a name that ends in * stands for a random one that begins so.
+std::vector<Key> targets_of(Round& r, const Action& action) {
+  const Store& store = r.store;
   std::vector<Key> out;
+  if (action.target) {
+    const std::string& name = action.target->name;
+    if (!name.ends_with('*')) return store.get(*action.target) ? std::vector{*action.target} : out;
+    for (const Ref* object : store.all(action.target->kind)) {
+      const Meta& meta = meta_of(**object);
+      if (meta.space == action.target->space && !meta.deleted && meta.name.starts_with(name.substr(0, name.size() - 1)))
+        out.push_back(key_of(**object));
+    }
+    return out.empty() ? out : std::vector{out[r.ctx.choose("target", out.size())]};
+  }
   for (const Kind kind : {Kind::node, Kind::deployment, Kind::stateful_set, Kind::daemon_set}) {
     if ((kind == Kind::node) != (action.command >= Command::drain)) continue;
     for (const Ref* object : store.all(kind)) out.push_back(key_of(**object));
@@ -101,14 +112,14 @@ void Round::act(const Action& action) {
   const std::string text = (action.command == Command::remove ? "delete" : sim::enum_name(action.command)) + " " +
                            (action.target ? action.target->text() : "all");
   ctx.note(text);
-  const bool found = !action.target || store.get(*action.target);
-  ctx.expect("actions-apply", found,
+  const std::vector<Key> targets = targets_of(*this, action);
+  ctx.expect("actions-apply", !action.target || !targets.empty(),
              [&] { return "the action \"" + text + "\" at " + to_text(action.at) + " finds no such object"; });
-  if (!found) return;
+
   Drain drain;
   drain.meta.name = "action-" + std::to_string(store.position.actions);
   drain.pause = action.pause;
-  for (const Key& key : targets_of(store, action)) {
+  for (const Key& key : targets) {
     switch (action.command) {
       case Command::scale: set_replicas(edit(key), action.replicas); break;
       case Command::drain: drain.nodes.push_back(key.name); break;

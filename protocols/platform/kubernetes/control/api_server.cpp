@@ -99,7 +99,7 @@ void ApiServer::acknowledge(sim::Ctx& ctx, const Origin& origin, Outbox& outbox)
   if (known == streams.end() || known->second.connection != origin.connection) return;
   Stream& stream = known->second;
   if (!stream.open) {
-    bool too_old = stream.watch.after != 0 && stream.watch.after < forgotten;
+    bool too_old = stream.watch.after != 0 && (stream.watch.after < forgotten || stream.watch.after > store.position.revision);
     BUG(too_old_ignored) too_old = false;
     if (too_old) return ctx.send_on(stream.connection, TooOld{});
     Events& events = outbox[client] = stream.watch.after == 0 ? list(stream.watch) : Events{};

@@ -10,7 +10,7 @@ namespace {
 
 // A round takes time, as a controller does, and meanwhile the changes of one key merge.
 constexpr Duration kLeastPause = 10_ms;
-constexpr Duration kPausePerLook = 10_us;
+constexpr Duration kPausePerLook = 30_us;
 constexpr Duration kRetry = 1_s;
 
 /// Whether Services and budgets see a difference.
@@ -18,6 +18,13 @@ bool serves_alike(const Pod* a, const Pod* b) {
   if (a == nullptr || b == nullptr) return false;
   return a->status.ready == b->status.ready && a->status.address == b->status.address && a->meta.deleted == b->meta.deleted &&
          a->meta.labels == b->meta.labels;
+}
+
+/// The same for the pod's controller.
+bool counts_alike(const Pod* a, const Pod* b) {
+  if (a == nullptr || b == nullptr) return false;
+  return a->status.ready == b->status.ready && a->finished() == b->finished() && a->status.restarts == b->status.restarts &&
+         a->meta.deleted == b->meta.deleted && a->meta.owners == b->meta.owners && a->meta.finalizers.empty();
 }
 
 }  // namespace
@@ -45,12 +52,16 @@ void Controllers::notice(sim::Ctx& ctx, const Store& store, const Change& change
   const Kind kind = kind_of(*change.object());
   if (kind == Kind::lease) {
     heard[meta.name] = ctx.steady_now();
-    if (const Node* node = store.node(meta.name); node != nullptr && !node->ready) dirty.insert({Kind::node, "", meta.name});
+    if (const Node* own = store.node(meta.name); own != nullptr && !own->ready) dirty.insert({Kind::node, "", meta.name});
     return;
   }
   if (change.seen == 0) streak = 0;
-  dirty.insert({kind, meta.space, meta.name});
-  for (const Owner& owner : meta.owners) dirty.insert({owner.kind, meta.space, owner.name});
+  const Pod* pod = as<Pod>(change.after);
+  const Node* node = pod != nullptr && change.verb == Verb::report ? store.node(pod->node) : nullptr;
+  if (node == nullptr || !node->ready) dirty.insert({kind, meta.space, meta.name});
+  if (!counts_alike(as<Pod>(change.before), pod)) {
+    for (const Owner& owner : meta.owners) dirty.insert({owner.kind, meta.space, owner.name});
+  }
   if (change.before && meta.owners.empty()) {
     for (const Owner& owner : meta_of(*change.before).owners) dirty.insert({owner.kind, meta.space, owner.name});
   }
@@ -150,7 +161,8 @@ bool Round::collect(const Key& key, const Meta& meta) {
   };
   const auto exists = [&](const Owner& owner) { return static_cast<bool>(store.get(owner, meta.space)); };
   const bool owned = std::any_of(meta.owners.begin(), meta.owners.end(), exists);
-  if (has(kJobFinalizer) && (!owned || meta_of(*store.get({Kind::job, meta.space, meta.owners.front().name})).deleted))
+  const auto tracks = [&](const Owner& owner) { return exists(owner) && !meta_of(*store.get(owner, meta.space)).deleted; };
+  if (has(kJobFinalizer) && std::none_of(meta.owners.begin(), meta.owners.end(), tracks))
     std::erase(meta_of(edit(key)).finalizers, kJobFinalizer);
   if (!owned && !meta.owners.empty() && !meta.deleted) {
     ctx.mark("collected");

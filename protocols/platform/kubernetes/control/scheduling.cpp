@@ -9,7 +9,7 @@ namespace protocols::kubernetes {
 namespace {
 
 constexpr std::size_t kPodsInARound = 100;
-constexpr std::uint64_t kLooksPerPod = 200;
+constexpr std::uint64_t kLooksPerPod = 50;
 
 bool takes_room(const Pod* pod) { return pod != nullptr && !pod->node.empty() && !pod->finished(); }
 

@@ -45,6 +45,10 @@ std::vector<std::uint64_t> terms_of(const Ref& object) {
   return out;
 }
 
+bool listed_alike(const Pod* a, const Pod* b) {
+  return a != nullptr && b != nullptr && a->node == b->node && a->meta.owners == b->meta.owners && a->meta.labels == b->meta.labels;
+}
+
 // ---- what a write makes of an object ------------------------------------------------------------------------------
 
 bool has_finalizer(const Meta& meta, std::string_view name) {
@@ -94,6 +98,7 @@ Object changed_by(const Write& write, const Object& stored, Time now) {
 // ---- writes ---------------------------------------------------------------------------------------------------------
 
 Verdict Store::write(const Write& write, Time now, std::vector<Change>& changes) {
+  if (write.object && meta_of(*write.object).name != write.key.name) return Verdict::missing;
   const Ref before = get(write.key);
   if (before ? write.uid != 0 && write.uid != meta_of(*before).uid : !write.object || write.verb == Verb::update)
     return Verdict::missing;
@@ -150,14 +155,12 @@ void Store::put(const Key& key, Ref object) {
     slots.emplace_back();
   }
   const std::uint32_t slot = place->second;
-  const std::vector<std::uint64_t> old_terms = terms_of(slots[slot]);
-  const std::vector<std::uint64_t> new_terms = terms_of(object);
-  if (old_terms != new_terms) {
-    for (const std::uint64_t one : old_terms) {
+  if (!listed_alike(as<Pod>(slots[slot]), as<Pod>(object))) {
+    for (const std::uint64_t one : terms_of(slots[slot])) {
       index[one].erase(slot);
       if (index[one].empty()) index.erase(one);
     }
-    for (const std::uint64_t one : new_terms) index[one].insert(slot);
+    for (const std::uint64_t one : terms_of(object)) index[one].insert(slot);
   }
   slots[slot] = std::move(object);
   if (slots[slot]) return;

@@ -197,7 +197,7 @@ void Kubelet::launch(sim::Ctx& ctx, Worker& worker, std::size_t n) {
   const Pod& pod = worker.pod();
   const Image& image = box.behaviour->image;
   sim::Launch how = options_for(worker, n);
-  box.restarts += box.process ? 1 : 0;
+  const bool again = box.process.has_value();
   if (image.protocol.empty()) {
     box.process = ctx.spawn(StandIn(*box.behaviour, pod, cache.table, run_time(worker, n)), std::move(how));
   } else {
@@ -208,6 +208,7 @@ void Kubelet::launch(sim::Ctx& ctx, Worker& worker, std::size_t n) {
     if (how.seat && pods.contains(*how.seat)) return void(box.due = ctx.steady_now() + 1_s);
     box.process = ctx.spawn(image.program(), std::move(how));
   }
+  box.restarts += again ? 1 : 0;
   pods[*box.process] = pod.meta.uid;
   save_children(ctx);
   box.life = Life::running;

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::int32_t kTerminated = 143;
 
-// The service sends every call to its own node, for the proxy. So each must name its Service, as a URL does: "shop/cart|add".
+// The service sends every call to its own node, for the proxy. So each must name its Service, as a URL does: "shop/cart/add".
 services::Config with_urls(services::Config config, const std::string& space) {
   if (config.endpoints.empty()) {
     services::Endpoint only;
@@ -23,7 +23,7 @@ services::Config with_urls(services::Config config, const std::string& space) {
   config.calls.clear();
   config.calls_in_turn = false;
   for (services::Endpoint& endpoint : config.endpoints) {
-    for (services::Downstream& call : endpoint.calls) call.endpoint = host_of(call.to, space) + "|" + call.endpoint;
+    for (services::Downstream& call : endpoint.calls) call.endpoint = host_of(call.to, space) + "/" + call.endpoint;
   }
   services::Endpoint& probe = config.endpoints.emplace_back();
   probe.name = kProbeEndpoint;
@@ -74,9 +74,9 @@ void StandIn::on(sim::Ctx& ctx, NodeId from, const sim::Call<services::Invoke>& 
   const std::string& endpoint = call.body.endpoint;
   if (from == ctx.self()) {
     sim::Call<services::Invoke> out = call;
-    const std::size_t bar = endpoint.find('|');
-    out.body.endpoint.erase(0, bar + 1);
-    return proxy.send(ctx, endpoint.substr(0, bar), std::move(out));
+    const std::size_t host_ends = endpoint.find('/', endpoint.find('/') + 1);
+    out.body.endpoint.erase(0, host_ends + 1);
+    return proxy.send(ctx, endpoint.substr(0, host_ends), std::move(out));
   }
   const bool probe = endpoint == kProbeEndpoint;
   if (!listening || (!image.ready && !probe))
