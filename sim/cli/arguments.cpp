@@ -31,6 +31,7 @@ Examples:
   simulate sweep raft/chaos --seeds 1..1000
   simulate shrink bug.json
   simulate check history.edn --model cas-register
+  simulate drill app.yaml
   simulate describe raft
   simulate list --scenarios
 
@@ -116,6 +117,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   add_diff(app, registry, chosen);
   add_export(app, registry, chosen);
   add_import(app, registry, chosen);
+  add_drill(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
   add_view(app, registry, chosen);
   add_check(app, chosen);
   add_cc(app, chosen);
@@ -126,11 +128,11 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   lab::add_options(app, registry, chosen);
   add_completion(app, argc > 0 ? argv[0] : "simulate", chosen);
   std::vector<std::string> more;
-  for (const char* name : {"run", "sweep", "replay", "export", "view"})
+  for (const char* name : {"run", "sweep", "replay", "export", "view", "drill"})
     app.get_subcommand(name)->add_option("MORE", more, "More manifests, which run together");
   std::vector<std::string> modules;
-  for (const char* name : {"run", "sweep", "mutants", "soak", "explore", "replay", "shrink", "why", "diff", "export", "view",
-                           "list", "describe", "validate", "schema"}) {
+  for (const char* name : {"run", "sweep", "drill", "import", "mutants", "soak", "explore", "replay", "shrink", "why", "diff",
+                           "export", "view", "list", "describe", "validate", "schema"}) {
     app.get_subcommand(name)
         ->add_option("--load", modules,
                      "Also offer the protocols of this module, which you have built.\nYou can repeat this option")
@@ -138,7 +140,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
         ->allow_extra_args(false);
   }
   std::vector<std::string> programs;
-  for (const char* name : {"run", "sweep", "mutants", "soak", "replay", "shrink", "why", "diff", "export", "view"}) {
+  for (const char* name : {"run", "sweep", "drill", "mutants", "soak", "replay", "shrink", "why", "diff", "export", "view"}) {
     app.get_subcommand(name)
         ->add_option("--allow", programs,
                      "Let a scenario or a bundle run this program, with all your rights.\nYou can repeat this option")

@@ -8,14 +8,19 @@
 #include <map>
 #include <set>
 
+#include "sim/core/tree.hpp"
 #include "sim/import/documents.hpp"
 #include "sim/import/model.hpp"
 #include "sim/os/outputs.hpp"
 #include "sim/os/terminal.hpp"
 #include "sim/report/screen.hpp"
 #include "sim/report/services.hpp"
+#include "sim/report/together.hpp"
+#include "sim/report/words.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/store/scenario_document.hpp"
+#include "sim/store/scenario_file.hpp"
 
 namespace sim::cli {
 
@@ -33,13 +38,42 @@ void complain_of(const std::string& path, const Error& error) {
   complain(fmt::format("{}: {}{}{}", path, error.where, error.where.empty() ? "" : ": ", spans::printable(error.what)));
 }
 
-bool read_recording(const std::vector<std::string>& paths, imports::Recording& recording) {
+/// A file, and the beginning by which its kind is told.
+struct Peeked {
+  std::string path;
+  std::string head{};
+  std::optional<InputFile> pipe{};  ///< it cannot be opened again
+  bool manifests = false;           ///< also a scenario that names some
+};
+
+Peeked peek(const std::string& path) {
+  constexpr std::size_t kHead = std::size_t{1} << 16U;
+  std::error_code none;
+  Peeked out{path};
+  auto file = std::filesystem::is_directory(path, none) ? Error{} : InputFile::open(path);
+  std::string head(kHead, '\0');
+  std::size_t filled = 0;
+  for (std::size_t got = 1; file && got > 0 && filled < kHead; filled += got)
+    got = file->read(head.data() + filled, kHead - filled);
+  head.resize(filled);
+  const auto has = [&](std::string_view word) { return head.find(word) != std::string::npos; };
+  const bool traces = has("\"traceId\"") || has("\"traceID\"") || has("\"resourceSpans\"");
+  out.manifests = !traces && (means_manifests(path, head) || has("\"manifests\""));
+  if (!file || (path != "-" && std::filesystem::is_regular_file(path, none))) return out;
+  out.head = std::move(head);
+  out.pipe = *std::move(file);
+  return out;
+}
+
+bool read_recording(std::vector<Peeked>& files, imports::Recording& recording) {
   const Waiting waiting("reading the traces");
-  for (const std::string& path : paths) {
+  for (Peeked& peeked : files) {
+    const std::string& path = peeked.path;
     const std::size_t before = recording.spans.size() + recording.edges.size();
-    auto file = InputFile::open(path);
+    auto file = peeked.pipe ? Result<InputFile>(*std::move(peeked.pipe)) : InputFile::open(path);
     std::optional<Error> error =
-        file ? imports::read_documents(*file, [&](const Value& document) { return imports::add_document(recording, document); })
+        file ? imports::read_documents(
+                   *file, [&](const Value& document) { return imports::add_document(recording, document); }, peeked.head)
              : Error{"", "cannot read it: " + file.error().what};
     if (!error && recording.spans.size() + recording.edges.size() == before) error = Error{"", "it has no spans"};
     if (!error && !recording.spans.empty() && !recording.edges.empty())
@@ -53,18 +87,18 @@ bool read_recording(const std::vector<std::string>& paths, imports::Recording& r
   return true;
 }
 
-std::optional<Imported> import_traces(const std::vector<std::string>& paths, double sampled) {
+std::optional<Imported> import_traces(std::vector<Peeked>& files, double sampled) {
   imports::Recording recording;
-  if (!read_recording(paths, recording)) return std::nullopt;
+  if (!read_recording(files, recording)) return std::nullopt;
   if (!recording.edges.empty()) return Imported{imports::model_of(recording.edges, recording.names)};
   const auto forest = imports::assemble(std::move(recording.spans));
   if (!forest) {
-    complain_of(paths[std::stoul(forest.error().where)], {"", forest.error().what});
+    complain_of(files[std::stoul(forest.error().where)].path, {"", forest.error().what});
     return std::nullopt;
   }
   auto model = imports::model_of(*forest, recording.names, sampled);
   if (!model) {
-    complain_of(paths.front(), model.error());
+    complain_of(files.front().path, model.error());
     return std::nullopt;
   }
   spans::Summary summary;
@@ -132,6 +166,50 @@ std::string imported_text(const Imported& it, const std::string& out) {
                  {{critical_path_lines(it.path, 3) + assumed + (out.empty() ? "" : fmt::format("wrote      {}\n", out))}}});
 }
 
+bool write_scenario(const std::string& path, const std::string& text) {
+  const std::string why = write_file(path, text);
+  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
+  return why.empty();
+}
+
+/// Traces among the files give the figures of the images.
+Converted convert_peeked(std::vector<Peeked>& files, const ImportOptions& options, const Registry& registry) {
+  const auto traces = std::stable_partition(files.begin(), files.end(), [](const Peeked& it) { return it.manifests; });
+  // A pipe has been opened, so it must be the file whose text is handed over.
+  std::stable_partition(files.begin(), traces, [](const Peeked& it) { return it.pipe.has_value(); });
+  std::vector<std::string> paths;
+  Value::List traced;
+  for (const Peeked& it : files) {
+    std::error_code none;
+    if (it.pipe && &it != &files.front())
+      return {{}, {{it.path, "with manifests, only they can come from a pipe, and only from one"}}};
+    it.manifests ? paths.push_back(it.path) : traced.push_back(std::filesystem::absolute(it.path, none).string());
+  }
+  Peeked& first = files.front();
+  const auto text = first.pipe ? first.head + first.pipe->rest() : read_scenario_text(first.path);
+  if (!text || (first.pipe && !first.pipe->error().empty()))
+    return {{}, {{first.path, "nothing is imported, since it cannot be read whole"}}};
+  take_together(paths);
+  std::vector<std::string> sets = options.sets;
+  if (!traced.empty()) sets.push_back("traces=" + Value(Value::Map{{"files", traced}, {"sampled", options.sampled}}).to_json());
+  return scenario_document(first.path, *text, sets, registry);
+}
+
+Exit import_manifests(std::vector<Peeked>& files, const ImportOptions& options, const Registry& registry) {
+  const Converted whole = convert_peeked(files, options, registry);
+  complain_of_files(whole.errors);
+  const Loaded loaded = whole.errors.empty() ? load_scenario(whole.scenario, registry) : Loaded{};
+  complain_all(files.front().path, loaded.errors);
+  if (!loaded.scenario || (!options.out.empty() && !write_scenario(options.out, tree::pretty(whole.scenario)))) return Exit::usage;
+  const std::vector<std::string>& remarks = loaded.scenario->remarks;
+  std::string text;
+  for (const std::string& remark : remarks) text += "- " + wrapped(remark, 78, 2) + "\n";
+  if (!options.out.empty()) text += fmt::format("wrote      {}\n", options.out);
+  if (options.json) text = json_report({{"assumed", Value::List(remarks.begin(), remarks.end())}, {"scenario", whole.scenario}});
+  if (options.out != "-") print(text);
+  return Exit::ok;
+}
+
 }  // namespace
 
 Exit import_files(const ImportOptions& options, const Registry& registry) {
@@ -145,17 +223,22 @@ Exit import_files(const ImportOptions& options, const Registry& registry) {
     return Exit::usage;
   }
   if (!all_writable({options.out})) return Exit::usage;
-  auto imported = import_traces(options.paths, static_cast<double>(sampled->billionths) / 1e9);
+  std::vector<Peeked> files;
+  files.reserve(options.paths.size());
+  for (const std::string& path : options.paths) files.push_back(peek(path));
+  if (std::any_of(files.begin(), files.end(), [](const Peeked& it) { return it.manifests; }))
+    return import_manifests(files, options, registry);
+  if (!options.sets.empty()) {
+    complain("--set is for manifests; the scenario of traces can be changed when it runs");
+    return Exit::usage;
+  }
+  auto imported = import_traces(files, static_cast<double>(sampled->billionths) / 1e9);
   if (!imported) return Exit::usage;
   note_new_names(imported->model);
   if (!options.out.empty()) {
     const std::string name = options.out == "-" ? "imported" : std::filesystem::path(options.out).stem().string();
     const std::string text = imports::scenario_text(imported->model, name);
-    if (!can_run(text, registry)) return Exit::usage;
-    if (const std::string why = write_file(options.out, text); !why.empty()) {
-      complain(fmt::format("{}: cannot write it: {}", options.out, why));
-      return Exit::usage;
-    }
+    if (!can_run(text, registry) || !write_scenario(options.out, text)) return Exit::usage;
   }
   if (options.out != "-") print(options.json ? imported_json(*imported) : imported_text(*imported, options.out));
   return Exit::ok;

@@ -2,6 +2,7 @@
 #include "sim/cli/arguments.hpp"
 #include "sim/cli/check.hpp"
 #include "sim/cli/diff.hpp"
+#include "sim/cli/drill.hpp"
 #include "sim/cli/explore.hpp"
 #include "sim/cli/export.hpp"
 #include "sim/cli/import.hpp"
@@ -54,6 +55,9 @@ Exit export_run(const ExportArguments& arguments, const Registry& registry) {
 }
 Exit import_files(const ImportOptions& options, const Registry& registry) {
   return IN_TOOL("import", import_files)(options, registry);
+}
+Exit drill_manifests(const DrillOptions& options, const Registry& registry) {
+  return IN_TOOL("drill", drill_manifests)(options, registry);
 }
 void convert_manifests(const ManifestCall& call, const Registry& registry, Converted& out) {
   IN_TOOL("manifests", convert_manifests)(call, registry, out);

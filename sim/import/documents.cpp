@@ -58,13 +58,15 @@ std::optional<Error> take_text(std::string_view text, std::size_t line,
 
 }  // namespace
 
-std::optional<Error> read_documents(cli::InputFile& file, const std::function<std::optional<Error>(const Value&)>& take) {
+std::optional<Error> read_documents(cli::InputFile& file, const std::function<std::optional<Error>(const Value&)>& take,
+                                    std::string_view head) {
   std::string buffer(std::size_t{1} << 20U, '\0');
   std::string text;
   std::size_t line = 1;
   Brackets brackets;
   for (bool first = true;; first = false) {
-    std::string_view piece(buffer.data(), file.read(buffer.data(), buffer.size()));
+    std::string_view piece =
+        first && !head.empty() ? head : std::string_view(buffer.data(), file.read(buffer.data(), buffer.size()));
     if (piece.empty()) break;
     if (first && (piece.starts_with("\xFF\xFE") || piece.starts_with("\xFE\xFF"))) {  // UTF-16, as PowerShell redirects
       const auto value = parse_lenient_json(std::string(piece) + file.rest());

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <optional>
+#include <string_view>
 
 #include "sim/core/result.hpp"
 #include "sim/core/value.hpp"
@@ -11,6 +12,8 @@
 namespace sim::imports {
 
 /// Calls `take` for each value, until the first error. Errors have their line in the file. A value may have 256 MiB.
-std::optional<Error> read_documents(cli::InputFile& file, const std::function<std::optional<Error>(const Value&)>& take);
+/// `head` is what was read from the file already.
+std::optional<Error> read_documents(cli::InputFile& file, const std::function<std::optional<Error>(const Value&)>& take,
+                                    std::string_view head = {});
 
 }  // namespace sim::imports

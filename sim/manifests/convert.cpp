@@ -6,6 +6,7 @@
 #include "sim/core/tree.hpp"
 #include "sim/manifests/compose.hpp"
 #include "sim/manifests/knative.hpp"
+#include "sim/manifests/trials.hpp"
 
 namespace sim::manifests {
 
@@ -42,19 +43,24 @@ void add_flattened(std::vector<yaml::Document>& into, yaml::Document document) {
 
 std::string system_name(const Value& system) { return tree::text(system, "name", tree::text(system, "protocol")); }
 
-/// Members replace, but systems are merged by name, and remarks add up.
+/// Members replace, but remarks add up, and systems are merged by name. The given systems come first, so that they keep their
+/// places.
 void lay_over(Value& scenario, const Value& given) {
   for (const auto& [key, member] : tree::members(given)) {
     if (member.list() == nullptr || (key != "systems" && key != "remarks")) {
       tree::slot(scenario, key) = member;
       continue;
     }
-    Value::List& all = tree::list_at(scenario, key);
+    Value::List& made = tree::list_at(scenario, key);
+    const bool of_systems = key == "systems";
+    Value::List own;
     for (const Value& entry : *member.list()) {
-      const auto same = [&](const Value& it) { return key == "systems" && system_name(it) == system_name(entry); };
-      const auto found = std::find_if(all.begin(), all.end(), same);
-      tree::merge(found == all.end() ? all.emplace_back() : *found, entry);
+      const auto same = [&](const Value& it) { return of_systems && system_name(it) == system_name(entry); };
+      const auto found = std::find_if(made.begin(), made.end(), same);
+      tree::merge(own.emplace_back(found == made.end() ? Value() : *found), entry);
+      if (found != made.end()) made.erase(found);
     }
+    made.insert(of_systems ? made.begin() : made.end(), own.begin(), own.end());
   }
 }
 
@@ -75,17 +81,9 @@ std::string scenario_name(const std::string& wanted) {
 Output convert(const cli::ManifestCall& call, const Registry& registry) {
   Input input{{}, scenario_name(call.name), call.given, call.folder, call.path, registry, call.files};
   Output out;
-  for (const cli::TextFile& file : call.files) {
-    auto documents = yaml::read(file.text, file.path);
-    if (!documents) {
-      out.errors.push_back(documents.error());
-      continue;
-    }
-    for (yaml::Document& document : *documents) add_flattened(input.documents, std::move(document));
-  }
+  add_documents(input.documents, call.files, out.errors);
   if (out.errors.empty() && input.documents.empty())
-    out.errors.push_back(
-        {call.files.empty() ? call.name : call.files.front().path, "it is empty; expected manifests or a compose file"});
+    out.errors.push_back({call.files.front().path, "it is empty; expected manifests or a compose file"});
   if (!out.errors.empty()) return out;
   const std::vector<Format>& formats = other_formats();
   const auto format = std::find_if(formats.begin(), formats.end(), [&](const Format& it) { return it.fits(input); });
@@ -96,8 +94,25 @@ Output convert(const cli::ManifestCall& call, const Registry& registry) {
 
 }  // namespace
 
+void add_documents(std::vector<yaml::Document>& into, const std::vector<cli::TextFile>& files, std::vector<Error>& errors) {
+  for (const cli::TextFile& file : files) {
+    auto documents = yaml::read(file.text, file.path);
+    if (!documents) {
+      errors.push_back(documents.error());
+      continue;
+    }
+    for (yaml::Document& document : *documents) add_flattened(into, std::move(document));
+  }
+}
+
 }  // namespace sim::manifests
 
 void sim::cli::convert_manifests(const ManifestCall& call, const Registry& registry, Converted& out) {
-  out = manifests::convert(call, registry);
+  out = call.files.empty() ? Converted{call.given, {}} : manifests::convert(call, registry);
+  if (!out.errors.empty() || !tree::has(out.scenario, "trial")) return;
+  const std::string trial = tree::text(out.scenario, "trial", tree::at(out.scenario, "trial").to_json());
+  tree::erase(out.scenario, "trial");
+  auto changed = manifests::with_trial(std::move(out.scenario), trial);
+  out.scenario = changed ? *std::move(changed) : Value();
+  if (!changed) out.errors.push_back({call.path + ": /trial", changed.error().what});
 }

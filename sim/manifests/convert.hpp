@@ -21,7 +21,10 @@ struct Input {
 
 using Output = cli::Converted;
 
-/// Kubernetes objects, with those of Istio and the Gateway API.
-Output from_kubernetes(const Input& input);
+/// Reads the documents of these files.
+void add_documents(std::vector<yaml::Document>& into, const std::vector<cli::TextFile>& files, std::vector<Error>& errors);
+
+/// Kubernetes objects, with those of Istio and the Gateway API. It takes the fields that it uses out of `given`.
+Output from_kubernetes(Input& input);
 
 }  // namespace sim::manifests

@@ -40,7 +40,7 @@ std::string call_with(const std::string& program, std::string_view command, cons
     call += " " + (one != "-" ? shell_path(one) : file.empty() ? one : shell_path(file));
   if (path != "-" || text.empty() || !file.empty()) return call;
   const auto document = parse_lenient_json(text);
-  if (!document || document->find("apiVersion") != nullptr) return call;
+  if (!document || document->find("apiVersion") != nullptr || text.find("\"Secret\"") != std::string::npos) return call;
   return "printf %s " + shell_quoted(document->to_json()) + " | " + call;
 }
 

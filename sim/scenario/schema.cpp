@@ -3,6 +3,7 @@
 #include <string>
 
 #include "sim/check/config.hpp"
+#include "sim/core/tree.hpp"
 #include "sim/scenario/arrivals.hpp"
 #include "sim/scenario/format.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -13,6 +14,19 @@ namespace {
 
 using Map = Value::Map;
 using List = Value::List;
+
+/// The command replaces these fields before a scenario is loaded.
+constexpr std::array kOfManifests{
+    format::Field{"manifests", "names",
+                  "Files or folders with Kubernetes manifests, or a compose file. They give the other fields their defaults."},
+    format::Field{"images", "objects", "With manifests: how images behave, as in the setting of `kubernetes`."},
+    format::Field{"traces", "any", "With manifests: trace files, which give the times and calls of images, and the load."},
+    format::Field{"machines", "any", "With manifests: the number of machines, or their count, cpu and memory. Default: enough."},
+    format::Field{"load", "any",
+                  "With manifests: requests a second to each Service that no other calls, or by Service. Default: 10."},
+    format::Field{"actions", "objects", "With manifests: what an operator does during the run. `apply` may name files."},
+    format::Field{"trial", "text", "A trial of `simulate drill`, in place of the actions, the faults and the duration."},
+};
 
 Value ref(std::string_view name) { return Map{{"$ref", Value("#/$defs/" + std::string(name))}}; }
 
@@ -27,6 +41,7 @@ Value type_of(std::string_view type) {
   if (type == "text") return Map{{"type", "string"}};
   if (type == "texts") return Map{{"type", "array"}, {"items", Map{{"type", "string"}}}};
   if (type == "names") return Map{{"oneOf", List{type_of("text"), type_of("texts")}}};
+  if (type == "any") return Map{};
   if (type == "object") return Map{{"type", "object"}};
   if (type == "objects") return Map{{"type", "array"}, {"items", Map{{"type", "object"}}}};
   if (type == "rates") return Map{{"type", "object"}, {"additionalProperties", ref("ratio")}};
@@ -214,7 +229,10 @@ std::string scenario_schema(const Registry& registry) {
       {"bounds", Map{{"type", "object"}, {"additionalProperties", ref("duration")}}},
   };
   Map root{{"$schema", "https://json-schema.org/draft/2020-12/schema"}, {"title", "Faultline scenario"}};
-  const Value body = object({format::kScenario});
+  Value body = object({format::kScenario, kOfManifests});
+  tree::put(body, "if/required", List{"manifests"});
+  tree::put(body, "else/required", Value(tree::at(body, "required")));
+  tree::erase(body, "required");
   root.insert(root.end(), body.map()->begin(), body.map()->end());
   root.emplace_back("$defs", std::move(defs));
   return Value(std::move(root)).to_json();

@@ -79,19 +79,27 @@ bool is_manifest_folder(const std::string& path) {
   return manifests_in(path, false).ok();
 }
 
-Converted scenario_of_manifests(ManifestCall call, const std::vector<std::string>& paths, const Registry& registry) {
+Result<std::vector<TextFile>> read_manifest_files(const std::vector<std::string>& paths) {
+  std::vector<TextFile> out;
   for (const std::string& path : paths) {
     std::error_code none;
     const auto files = std::filesystem::is_directory(path, none) ? manifests_in(path, true) : std::vector{path};
-    if (!files) return {{}, {files.error()}};
+    if (!files) return files.error();
     for (const std::string& file : *files) {
       auto text = read_file(file);
-      if (!text) return {{}, {{file, "cannot read it: " + text.error().what}}};
+      if (!text) return Error{file, "cannot read it: " + text.error().what};
       if (!is_manifest(file, *text) && text->find("\"systems\"") != std::string::npos)
-        return {{}, {{file, "expected manifests; a scenario must be the first file, and there can be only one"}}};
-      call.files.push_back({file, *std::move(text)});
+        return Error{file, "expected manifests; a scenario must be the first file, and there can be only one"};
+      out.push_back({file, *std::move(text)});
     }
   }
+  return out;
+}
+
+Converted scenario_of_manifests(ManifestCall call, const std::vector<std::string>& paths, const Registry& registry) {
+  auto files = read_manifest_files(paths);
+  if (!files) return {{}, {files.error()}};
+  for (TextFile& file : *files) call.files.push_back(std::move(file));
   if (manifest_converter() == nullptr)
     return {{}, {{call.name, "this program reads no manifests: `simulate import` makes a scenario of them"}}};
   Converted out;

@@ -1,6 +1,7 @@
 // Manifest files: which files describe a real system and not a scenario, and the tool that makes a scenario of them.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,8 @@ struct ManifestCall {
 struct Converted {
   Value scenario;
   std::vector<Error> errors;
+  /// "app.yaml:12", for a field of one of the scenario's Kubernetes objects. Only after manifests.
+  std::function<std::string(std::size_t object, std::string_view pointer)> place_of{};
 };
 
 /// The entry of the tool. The host does not have it, so each program says how it is reached.
@@ -41,7 +44,9 @@ bool is_manifest(const std::string& path, std::string_view text);
 /// Whether a folder has YAML files, at any depth, and no scenario directly in it.
 bool is_manifest_folder(const std::string& path);
 
-/// Adds these files to the call, and of folders all manifests in the order of their paths. Then converts it.
+/// These files, and of folders all manifests in the order of their paths.
+Result<std::vector<TextFile>> read_manifest_files(const std::vector<std::string>& paths);
+/// Adds these to the files of the call, and converts it.
 Converted scenario_of_manifests(ManifestCall call, const std::vector<std::string>& paths, const Registry& registry);
 
 }  // namespace sim::cli

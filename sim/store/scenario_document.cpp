@@ -22,16 +22,18 @@ namespace {
 /// The fields that say how manifests become a scenario. The tool takes them out.
 constexpr std::array<std::string_view, 7> kManifestFields{"manifests", "images", "traces", "machines", "load", "actions", "trial"};
 
-bool sets_manifest_field(std::string_view assignment) {
+std::string_view field_set_by(std::string_view assignment) {
   if (assignment.starts_with('/')) assignment.remove_prefix(1);
-  const std::string_view field = assignment.substr(0, assignment.find_first_of("./="));
-  return std::find(kManifestFields.begin(), kManifestFields.end(), field) != kManifestFields.end();
+  return assignment.substr(0, assignment.find_first_of("./="));
 }
 
-/// Those of the fields above come before the conversion, and the others after it.
+/// Those of the fields above come before the conversion, and the others after it. The duration does both: it decides the quiet
+/// time.
 void apply_sets(Converted& it, const std::vector<std::string>& sets, bool before) {
   for (const std::string& assignment : sets) {
-    if (!it.errors.empty() || sets_manifest_field(assignment) != before) continue;
+    const std::string_view field = field_set_by(assignment);
+    const bool early = std::find(kManifestFields.begin(), kManifestFields.end(), field) != kManifestFields.end();
+    if (!it.errors.empty() || (early != before && field != "duration")) continue;
     if (const auto error = set_member(it.scenario, assignment))
       it.errors.push_back({"--set " + assignment + (error->where.empty() ? "" : ": ") + error->where, error->what});
   }

@@ -57,7 +57,20 @@ Found find_in(const Document& document, std::string_view rest) {
   return at;
 }
 
+Place place_without_lines(const Value& value) {
+  Place out;
+  for (const Value& item : tree::items(value)) out.inner.push_back(place_without_lines(item));
+  for (const auto& [key, member] : tree::members(value)) out.inner.push_back(place_without_lines(member));
+  return out;
+}
+
 }  // namespace
+
+Document document_of(const Value& value, const std::string& file) { return {file, value, place_without_lines(value)}; }
+
+std::string Document::place_of(std::string_view pointer) const {
+  return place.line == 0 ? file : file + ":" + std::to_string(line_of(pointer));
+}
 
 std::uint32_t Document::line_of(std::string_view pointer) const { return find_in(*this, pointer).place->line; }
 
@@ -73,7 +86,8 @@ std::string Document::tag_of(std::string_view pointer) const {
 
 Error Document::mistake(std::string_view pointer, std::string what) const {
   const Found found = find_in(*this, pointer);
-  return {file + ": line " + std::to_string(found.place->line) + (found.field.empty() ? "" : ": ") + found.field, std::move(what)};
+  const std::string line = found.place->line == 0 ? "" : ": line " + std::to_string(found.place->line);
+  return {file + line + (found.field.empty() ? "" : ": ") + found.field, std::move(what)};
 }
 
 Document Document::part(std::string_view pointer) const {

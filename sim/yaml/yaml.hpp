@@ -40,9 +40,14 @@ struct Document {
   std::string tag_of(std::string_view pointer) const;
   /// An error at "app.yaml: line 12: spec.containers[0].image".
   Error mistake(std::string_view pointer, std::string what) const;
+  /// "app.yaml:12"
+  std::string place_of(std::string_view pointer) const;
   /// That member as a document of its own.
   Document part(std::string_view pointer) const;
 };
+
+/// A value that has no lines of its own.
+Document document_of(const Value& value, const std::string& file);
 
 /// The documents that are not empty, with aliases and merge keys resolved. An error begins with `file`, and never repeats a value,
 /// which may be a secret.
