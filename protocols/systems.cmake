@@ -60,3 +60,5 @@ faultline_system(platform/container SPECS container::spec container::registry_sp
 faultline_system(platform/serverless USES messaging/broker messaging/queue parts/billing parts/clients)
 faultline_system(platform/kubernetes USES parts/admission parts/log services/balancer services/service TESTS_USE consensus/raft
                  SPECS kubernetes::spec kubernetes::kubelet_spec kubernetes::load_spec)
+
+faultline_system(compute/openmp)
