@@ -95,3 +95,4 @@ endforeach()
 configure_file(cmake/build-on-demand.sh.in build-on-demand.sh @ONLY)
 
 include(cmake/programs.cmake)
+include(cmake/openmp.cmake)

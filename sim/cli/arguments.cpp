@@ -121,6 +121,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   add_view(app, registry, chosen);
   add_check(app, chosen);
   add_cc(app, chosen);
+  add_omp(app, argc > 0 ? argv[0] : "simulate", chosen);
   add_list(app, registry, chosen);
   add_describe(app, registry, chosen);
   add_validate(app, registry, chosen);

@@ -7,6 +7,7 @@
 #include "sim/cli/export.hpp"
 #include "sim/cli/import.hpp"
 #include "sim/cli/mutants.hpp"
+#include "sim/cli/omp.hpp"
 #include "sim/cli/replay.hpp"
 #include "sim/cli/run.hpp"
 #include "sim/cli/shrink.hpp"
@@ -63,6 +64,7 @@ void convert_manifests(const ManifestCall& call, const Registry& registry, Conve
   IN_TOOL("manifests", convert_manifests)(call, registry, out);
 }
 Exit view_run(const ViewArguments& arguments, const Registry& registry) { return IN_TOOL("view", view_run)(arguments, registry); }
+Exit run_openmp(const OmpOptions& options) { return IN_TOOL("omp", run_openmp)(options); }
 Exit check_histories(const CheckOptions& options) { return IN_TOOL("check", check_histories)(options); }
 
 namespace lab {

@@ -35,7 +35,8 @@ std::vector<SourcePlace> source_places(const std::string& binary, const std::vec
     const std::size_t colon = place.rfind(':');
     const auto line = colon == std::string::npos ? 0 : std::strtoul(place.c_str() + colon + 1, nullptr, 10);
     if (line == 0) continue;
-    it.file = std::filesystem::path(place.substr(0, colon)).filename().string();
+    it.path = place.substr(0, colon);
+    it.file = std::filesystem::path(it.path).filename().string();
     it.line = static_cast<unsigned>(line);
     settled = !place.starts_with("/usr/include/") && !place.starts_with("/usr/lib/");
   }

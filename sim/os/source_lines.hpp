@@ -12,6 +12,7 @@ struct SourcePlace {
   std::string function;  ///< empty: unknown
   std::string file;      ///< without its folders. If the line is unknown, the binary and the address: "ring+0x11a9"
   unsigned line = 0;     ///< 0: unknown, because the program was built without -g
+  std::string path{};    ///< the file with its folders; empty if the line is unknown
 
   /// "ring.c:12", or "ring+0x11a9".
   std::string text() const;

@@ -28,6 +28,7 @@ void add_export(CLI::App& app, const Registry& registry, Action& chosen);
 void add_view(CLI::App& app, const Registry& registry, Action& chosen);
 void add_cc(CLI::App& app, Action& chosen);
 void add_check(CLI::App& app, Action& chosen);
+void add_omp(CLI::App& app, const std::string& program, Action& chosen);
 void add_list(CLI::App& app, const Registry& registry, Action& chosen);
 void add_describe(CLI::App& app, const Registry& registry, Action& chosen);
 void add_validate(CLI::App& app, const Registry& registry, Action& chosen);
