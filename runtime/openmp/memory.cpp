@@ -1,6 +1,8 @@
 // What the compiler reports of a program: accesses and calls (-fsanitize=thread), and basic blocks (-fsanitize-coverage=trace-pc).
 #include <malloc.h>
 
+#include <cstdarg>
+#include <cstdio>
 #include <cstring>
 
 #include "runtime/openmp/team.hpp"
@@ -170,6 +172,27 @@ OMP_ENTRY void __tsan_atomic_thread_fence(int order) {
 OMP_ENTRY void* __wrap_memcpy(void* to, const void* from, std::size_t size) { return copy(to, from, size, OMP_CALLER); }
 OMP_ENTRY void* __wrap_memmove(void* to, const void* from, std::size_t size) { return copy(to, from, size, OMP_CALLER); }
 OMP_ENTRY void* __wrap_strcpy(char* to, const char* from) { return copy(to, from, std::strlen(from) + 1, OMP_CALLER); }
+OMP_ENTRY char* __wrap_strcat(char* to, const char* from) {
+  touch(to, std::strlen(to), kRead, OMP_CALLER);
+  copy(to + std::strlen(to), from, std::strlen(from) + 1, OMP_CALLER);
+  return to;
+}
+OMP_ENTRY int __wrap_sprintf(char* to, const char* format, ...) {
+  va_list values;
+  va_start(values, format);
+  const int size = std::vsprintf(to, format, values);
+  va_end(values);
+  if (size >= 0) touch(to, static_cast<std::size_t>(size) + 1, kWrite, OMP_CALLER);
+  return size;
+}
+OMP_ENTRY int __wrap_snprintf(char* to, std::size_t room, const char* format, ...) {
+  va_list values;
+  va_start(values, format);
+  const int size = std::vsnprintf(to, room, format, values);
+  va_end(values);
+  if (size >= 0) touch(to, std::min(static_cast<std::size_t>(size) + 1, room), kWrite, OMP_CALLER);
+  return size;
+}
 OMP_ENTRY void* __wrap_memset(void* to, int byte, std::size_t size) {
   std::memset(to, byte, size);
   touch(to, size, kWrite, OMP_CALLER);

@@ -24,9 +24,11 @@ namespace {
 
 constexpr std::string_view kOpenMpCompile =
     "-fopenmp -fsanitize=thread -fsanitize-coverage=trace-pc -fno-inline-atomics -fno-builtin-memcpy -fno-builtin-memmove "
-    "-fno-builtin-memset -fno-builtin-strcpy -U_FORTIFY_SOURCE -Wno-tsan";
+    "-fno-builtin-memset -fno-builtin-strcpy -fno-builtin-strcat -fno-builtin-sprintf -fno-builtin-snprintf -U_FORTIFY_SOURCE "
+    "-Wno-tsan";
 constexpr std::string_view kOpenMpLink =
-    "-Wl,--wrap=memcpy,--wrap=memmove,--wrap=memset,--wrap=strcpy,--wrap=pthread_mutex_lock,--wrap=pthread_mutex_trylock,"
+    "-Wl,--wrap=memcpy,--wrap=memmove,--wrap=memset,--wrap=strcpy,--wrap=strcat,--wrap=sprintf,--wrap=snprintf,"
+    "--wrap=pthread_mutex_lock,--wrap=pthread_mutex_trylock,"
     "--wrap=pthread_mutex_unlock,--wrap=__cxa_guard_acquire,--wrap=__cxa_guard_release,--wrap=__cxa_guard_abort";
 
 using Command = std::vector<std::string>;

@@ -1,6 +1,7 @@
 // One mistake for each argument. A comment with its name marks the lines that the report must have.
 #include <omp.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -43,6 +44,14 @@ static void races(char** argv) {
       memcpy(text + 3, "abcdefgh", 8);  // overlap
 #pragma omp section
       text[10] = 1;  // overlap
+    }
+  }
+  CASE("text") {
+#pragma omp parallel sections
+    {
+      snprintf(text, 32, "%d", x);  // text
+#pragma omp section
+      strcat(text, "!");  // text
     }
   }
   CASE("atomic") {
