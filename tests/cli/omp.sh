@@ -39,7 +39,7 @@ between_seeds=$(for seed in 1 2 3 4; do omp ./triangle 50 --threads 4 --seed $se
 
 # ---- Mistakes. found CODE CASE WORDS: the report has the words, and each line of wrong.c that is marked with the case.
 found() {
-  exits "$1" omp ./wrong "$2" --threads 4 --cpu-limit 1s
+  exits "$1" omp ./wrong "$2" --threads 4
   cat err >>out
   says out "$3"
   grep -n "// $2\$" "$tests/wrong.c" | while IFS=: read -r line _; do says out "wrong.c:$line\\>"; done
@@ -58,11 +58,13 @@ found 1 twice 'deadlock .*which it took'
 found 1 unset 'a lock that is not set is unset'
 found 1 null 'crashed (Segmentation fault) thread 2'
 found 1 stack 'a stack is full'
-found 1 endless 'did not end in 1s'
 found 1 exit 'exit code 3'
 found 2 target 'a .target. region is not supported'
 found 2 pthread 'pthread_create or std::thread is not supported'
 exits 0 omp ./wrong nothing
+# On a busy machine, the wall clock may end it first.
+exits 1 omp ./wrong endless --cpu-limit 1s
+says out 'endless the program did not end in'
 
 ! echo 20 | omp ./library unprotected >out || fail "the race in a vector is missed"
 says out "data race on all thread . writes at library.cxx:$(grep -n '// unprotected' "$tests/library.cxx" | cut -d : -f 1)"

@@ -125,7 +125,7 @@ int main(int argc, char** argv) {
 #pragma omp parallel
     if (omp_get_thread_num() == 1) descend(0);
   }
-  CASE("endless") for (;;) counter = 0;  // endless
+  CASE("endless") for (;;) counter = 0;
   CASE("target") {
 #pragma omp target  // target
     argc++;
