@@ -71,9 +71,7 @@ void Controllers::notice(sim::Ctx& ctx, const Store& store, const Change& change
   }
   if (kind == Kind::pod) notice_pod(store, change);
   if (kind == Kind::node) notice_node(ctx, store, change);
-  if (!track(change)) return;
-  dirty.merge(parked);
-  parked.clear();
+  if (track(change)) unpark(store, change);
 }
 
 void Controllers::notice_pod(const Store& store, const Change& change) {

@@ -63,7 +63,8 @@ struct Controllers {
   Scheduler scheduler;
   std::set<Turn> queue;
   std::map<Key, Attempts> attempts;
-  std::set<Key> parked;        ///< unschedulable until the cluster changes
+  std::set<Key> parked;    ///< unschedulable until the cluster changes
+  std::set<Key> sociable;  ///< those of them that another pod can help by its presence: they have spread constraints or affinity
   std::map<Key, Ref> assumed;  ///< in `scheduler`, though the store has no such binding yet
   // Nodes.
   std::map<std::string, Time> heard;         ///< when each lease was last seen to change
@@ -71,7 +72,7 @@ struct Controllers {
   // Autoscalers.
   std::map<Key, Scaling> scaling;
   std::map<std::uint64_t, Sample> samples;  ///< by pod
-  SIM_DESCRIBE(Controllers, dirty, planned, writing, pause, streak, scheduler, queue, attempts, parked, assumed, heard,
+  SIM_DESCRIBE(Controllers, dirty, planned, writing, pause, streak, scheduler, queue, attempts, parked, sociable, assumed, heard,
                next_tainted, scaling, samples)
 
   void take_over(sim::Ctx& ctx, const Store& store);
@@ -85,6 +86,7 @@ struct Controllers {
 
   /// Keeps `scheduler` equal to the store. True if a pod that did not fit may fit now.
   bool track(const Change& change);
+  void unpark(const Store& store, const Change& change);
   void unassume(const Key& key);
 
  private:

@@ -78,12 +78,33 @@ bool Controllers::track(const Change& change) {
     unassume(key);
     attempts.erase(key);
     parked.erase(key);
+    sociable.erase(key);
   }
   if (takes_room(before) && !takes_room(after)) scheduler.remove_pod(*before);
   if (!takes_room(after)) return takes_room(before);
   const bool news = !takes_room(before) || before->meta.deleted != after->meta.deleted || before->meta.labels != after->meta.labels;
   if (news || before->status.started != after->status.started) scheduler.add_pod(change.after);
   return news;
+}
+
+// As with the real scheduler's queueing hints, a pod that comes or stays wakes only those whose constraints count it.
+void Controllers::unpark(const Store& store, const Change& change) {
+  const Pod* before = as<Pod>(change.before);
+  const Pod* after = as<Pod>(change.after);
+  if (!takes_room(after) || (before != nullptr && before->meta.labels != after->meta.labels)) {
+    dirty.merge(parked);
+    parked.clear();
+    sociable.clear();
+    return;
+  }
+  const auto counts = [&](const auto& rule) { return rule.selector && rule.selector->matches(after->meta.labels); };
+  for (auto key = sociable.begin(); key != sociable.end();) {
+    const Pod* pod = as<Pod>(store.get(*key));
+    const bool helped = pod != nullptr && (std::any_of(pod->spec->spread.begin(), pod->spec->spread.end(), counts) ||
+                                           std::any_of(pod->spec->affinity.begin(), pod->spec->affinity.end(), counts));
+    if (helped) dirty.insert(parked.extract(*key));
+    key = helped ? sociable.erase(key) : std::next(key);
+  }
 }
 
 void sync_unbound_pod(Round& r, const Pod& pod, const Key& key) {
@@ -114,9 +135,18 @@ void Round::place(const Pod& pod, const Key& key) {
     Attempts& tried = memory.attempts[key];
     tried.next = now + std::min(1_s * (std::int64_t{1} << std::min(tried.failed++, 4U)), 10_s);
     memory.parked.insert(key);
+    if (!pod.spec->spread.empty() || !pod.spec->affinity.empty()) memory.sociable.insert(key);
     for (const Key& victim : placement.victims) {
       ctx.mark("preempted");
-      if (const Ref& object = store.get(victim)) remove(Kind::pod, meta_of(*object));
+      const Pod* other = as<Pod>(store.get(victim));
+      if (other != nullptr && other->node.empty() && !other->status.nominated.empty()) {
+        memory.unassume(victim);  // it only had the promise of that room
+        if (memory.parked.erase(victim) == 1) memory.dirty.insert(victim);
+        memory.parked.erase(key);
+        memory.dirty.insert(key);
+      } else if (other != nullptr) {
+        remove(Kind::pod, other->meta);
+      }
     }
     if (placement.nominated.empty()) return;
   } else {
