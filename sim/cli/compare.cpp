@@ -39,7 +39,10 @@ std::optional<std::vector<Axis>> axes_of(const CompareOptions& options) {
       complain(fmt::format("--vary: {} stands there twice: write all its values behind one --vary", axis->path));
       right = false;
     }
-    cells *= axis->values.size();
+    std::vector<std::string>& values = axis->values;
+    if (axis->path == kScenarioAxis && std::find(values.begin(), values.end(), options.path) == values.end())
+      values.insert(values.begin(), options.path);
+    cells *= values.size();
     if (cells > kMostCells) {
       complain(fmt::format("--vary: more than {} combinations of settings", grouped(kMostCells)));
       return std::nullopt;
@@ -75,13 +78,14 @@ struct Source {
   /// Reports the mistakes. `more` is a further assignment, or empty.
   std::optional<Scenario> make(const std::vector<std::string>& values, const std::string& more = {}) const {
     std::vector<std::string> sets = options.sets;
-    for (std::size_t i = 0; i < axes.size(); ++i) sets.push_back(axes[i].path + "=" + values[i]);
+    std::string path = options.path;
+    apply_values(axes, values, path, sets);
     if (!more.empty()) sets.push_back(more);
-    auto out = open_scenario(options.path, text, sets, registry);
+    auto out = path == options.path ? open_scenario(path, text, sets, registry) : open_scenario(path, sets, registry);
     if (out) return out;
-    std::string which;
+    std::string which = path == options.path ? "" : " " + path;
     for (std::size_t i = options.sets.size(); i < sets.size(); ++i) which += " " + sets[i];
-    complain("this is the mistake with" + which);
+    if (!which.empty()) complain("this is the mistake with" + which);
     return std::nullopt;
   }
 };
@@ -111,7 +115,8 @@ bool knows_measures(const CompareOptions& options, const std::vector<Figure>& kn
   bool all = true;
   for (const std::string& wanted : options.measures) {
     if (std::find(names.begin(), names.end(), wanted) != names.end()) continue;
-    complain(fmt::format("--measure: found \"{}\", {}", wanted, expected_one_of(wanted, names)));
+    const std::string_view option = wanted == options.against ? "--against" : "--measure";
+    complain(fmt::format("{}: found \"{}\", {}", option, wanted, expected_one_of(wanted, names)));
     all = false;
   }
   return all;

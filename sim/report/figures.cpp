@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 
 #include "sim/report/partitions.hpp"
 #include "sim/scenario/watched_claims.hpp"
@@ -107,6 +108,15 @@ void add_order(Values& out, const Run& run, const Report& report) {
   out.emplace_back(kLinearizable, all ? 100 : 0);
 }
 
+/// All that systems charge, so that designs with different protocols have one column.
+void add_cost(Values& out) {
+  std::optional<double> sum;
+  for (const auto& [name, number] : out) {
+    if (name.ends_with(".cost")) sum = sum.value_or(0) + number;
+  }
+  if (sum) out.emplace_back("cost", *sum);
+}
+
 void add_measures(Values& out, const std::vector<MeasureReport>& measures) {
   for (const MeasureReport& measure : measures) {
     if (const std::int64_t* n = measure.value.integer()) out.emplace_back(measure.name, static_cast<double>(*n));
@@ -151,6 +161,8 @@ std::vector<Figure> figures_of(const Scenario& scenario) {
     for (const check::MeasureInfo& measure : system.protocol->measures)
       out.push_back({scenario.claim_name(system, measure.name), measure.doc});
   }
+  if (std::any_of(out.begin(), out.end(), [](const Figure& figure) { return figure.name.ends_with(".cost"); }))
+    out.push_back({"cost", "the bills of all systems together", false});
   for (const explore::ClaimName& claim : explore::claims_of(scenario)) {
     const bool sometimes = claim.kind == "sometimes";
     out.push_back(
@@ -176,6 +188,7 @@ std::vector<std::pair<std::string, double>> figures_in(const Run& run, const Rep
   if (partitions != nullptr) {
     add_partitions(out, partitions->stores(run, report));
     add_measures(out, run.measures());
+    add_cost(out);
   }
   for (const ClaimReport& claim : report.claims) {
     const bool came = claim.status == ClaimStatus::violated || claim.status == ClaimStatus::reached;

@@ -1,6 +1,7 @@
 // The options of `simulate sweep`.
 #include "sim/cli/sweep.hpp"
 
+#include <algorithm>
 #include <memory>
 
 #include "sim/cli/options/options.hpp"
@@ -16,7 +17,8 @@ void add_comparison(CLI::App& command, CompareOptions& options) {
           .add_option(
               "--vary", options.vary,
               "Compare settings: run the same seeds with each of these values. PATH is\nas in --set. A value can be a range: "
-              "0ms..100ms/10ms. With several --vary,\nall combinations. Default of --seeds: 1..100")
+              "0ms..100ms/10ms. With several --vary,\nall combinations. scenario=B,C compares SCENARIO with other "
+              "scenarios.\nDefault of --seeds: 1..100")
           ->type_name("PATH=A,B,C")
           ->allow_extra_args(false);
   CLI::Option* find = command
@@ -33,6 +35,10 @@ void add_comparison(CLI::App& command, CompareOptions& options) {
       ->allow_extra_args(false);
   command.add_option("--csv", options.csv, "With --vary: write all measures as a table")->type_name("FILE");
   command.add_option("--svg", options.svg, "With --vary: draw the measures")->type_name("FILE");
+  command.add_option("--against", options.against, "With --svg: draw each --measure against this one, for example cost")
+      ->type_name("NAME")
+      ->needs("--svg")
+      ->needs("--measure");
   command.add_flag("--plot", options.plot, "With --vary: also show the measures as bars");
   for (const char* name : {"--measure", "--csv", "--svg", "--plot"}) command.get_option(name)->needs(vary)->excludes(find);
   for (const char* name : {"--stop-after", "--out", "--after", "--as-expected", "--verbose"}) {
@@ -89,6 +95,9 @@ void add_sweep(CLI::App& app, const std::string& program, const Registry& regist
       chosen = [&registry, options] { return sweep_seeds(*options, registry); };
       return;
     }
+    std::vector<std::string>& measures = comparison->measures;
+    if (!comparison->against.empty() && std::find(measures.begin(), measures.end(), comparison->against) == measures.end())
+      measures.insert(measures.begin(), comparison->against);
     comparison->program = options->program;
     comparison->path = options->path;
     if (command->count("--seeds") > 0) comparison->seeds = options->seeds;

@@ -161,6 +161,17 @@ Result<std::pair<std::string, std::string>> split_assignment(std::string_view te
   return std::pair(std::string(text.substr(0, equals)), std::string(text.substr(equals + 1)));
 }
 
+void apply_values(const std::vector<Axis>& axes, const std::vector<std::string>& values, std::string& scenario,
+                  std::vector<std::string>& sets) {
+  for (std::size_t i = 0; i < axes.size(); ++i) {
+    if (axes[i].path == kScenarioAxis) {
+      scenario = values[i];
+    } else {
+      sets.push_back(axes[i].path + "=" + values[i]);
+    }
+  }
+}
+
 Result<Axis> parse_axis(std::string_view text) {
   const auto parts = split_assignment(text, "PATH=A,B,C, as in systems.0.nodes=3,5,7");
   if (!parts) return parts.error();
@@ -168,7 +179,11 @@ Result<Axis> parse_axis(std::string_view text) {
   for (std::string_view rest = parts->second;;) {
     const std::size_t end = end_of_value(rest);
     if (end == 0) return Error{"", fmt::format("found \"{}\", expected a value before and behind each comma", text)};
-    if (std::string why = add_values(out.values, rest.substr(0, end)); !why.empty()) return Error{"", std::move(why)};
+    if (out.path == kScenarioAxis) {
+      out.values.emplace_back(rest.substr(0, end));  // ".." is a folder here
+    } else if (std::string why = add_values(out.values, rest.substr(0, end)); !why.empty()) {
+      return Error{"", std::move(why)};
+    }
     if (end == rest.size()) break;
     rest.remove_prefix(end + 1);
   }

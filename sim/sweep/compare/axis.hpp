@@ -16,6 +16,13 @@ struct Axis {
   std::vector<std::string> values;  ///< at least one, each different
 };
 
+/// The path of an axis whose values are whole scenarios. No scenario has such a field.
+inline constexpr std::string_view kScenarioAxis = "scenario";
+
+/// Makes a call's scenario and its `--set`s those of one combination of values.
+void apply_values(const std::vector<Axis>& axes, const std::vector<std::string>& values, std::string& scenario,
+                  std::vector<std::string>& sets);
+
 /// Numbers with one unit, at equal distances. They are exact.
 struct Range {
   std::int64_t low = 0;

@@ -147,14 +147,6 @@ std::string tables_text(const GridReport& report) {
   return out;
 }
 
-/// "nodes=3, loss=5%".
-std::string cell_name(const GridReport& report, std::size_t cell) {
-  const std::vector<std::string> names = short_names(report.axes);
-  std::string out;
-  for (std::size_t i = 0; i < names.size(); ++i) out += (i == 0 ? "" : ", ") + names[i] + "=" + report.cells[cell].values[i];
-  return out;
-}
-
 std::string bar_text(double part) {
   constexpr std::array<std::string_view, 8> ends{"", "▏", "▎", "▍", "▌", "▋", "▊", "▉"};
   constexpr double wide = 36;
@@ -206,7 +198,7 @@ std::string command_for(const GridReport& report, std::size_t cell, std::uint64_
   run.program = report.options.program;
   run.path = report.options.path;
   run.sets = report.options.sets;
-  for (std::size_t i = 0; i < report.axes.size(); ++i) run.sets.push_back(report.axes[i].path + "=" + report.cells[cell].values[i]);
+  apply_values(report.axes, report.cells[cell].values, run.path, run.sets);
   run.seed = seed;
   return run_command(run);
 }
@@ -279,6 +271,13 @@ std::vector<std::string> short_names(const std::vector<Axis>& axes) {
     const auto ends_so = [&](const Axis& other) { return other.path.substr(other.path.find_last_of("./") + 1) == last; };
     out.push_back(std::count_if(axes.begin(), axes.end(), ends_so) == 1 ? last : axis.path);
   }
+  return out;
+}
+
+std::string cell_name(const GridReport& report, std::size_t cell) {
+  const std::vector<std::string> names = short_names(report.axes);
+  std::string out;
+  for (std::size_t i = 0; i < names.size(); ++i) out += (i == 0 ? "" : ", ") + names[i] + "=" + report.cells[cell].values[i];
   return out;
 }
 

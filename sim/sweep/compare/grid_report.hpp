@@ -30,6 +30,8 @@ void choose_figures(GridReport& report);
 
 /// The short names of the axes, for a heading: "nodes" for "systems.0.nodes", unless two would be equal.
 std::vector<std::string> short_names(const std::vector<Axis>& axes);
+/// "nodes=3, loss=5%".
+std::string cell_name(const GridReport& report, std::size_t cell);
 /// A number to three digits: "0.0123", "12.3", "1,234".
 std::string short_number(double number);
 
@@ -40,6 +42,7 @@ std::string grid_json(const GridReport& report);
 /// One line for each cell.
 std::string grid_csv(const GridReport& report);
 /// One diagram for each figure. The first axis goes from left to right, and each combination of the others has its own line.
+/// With `against`, that figure goes from left to right, and each cell is a numbered point.
 std::string grid_svg(const GridReport& report);
 
 }  // namespace sim::cli

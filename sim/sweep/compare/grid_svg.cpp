@@ -116,11 +116,66 @@ class Panel {
   bool numbers_ = false;  ///< the values of the first axis are numbers or times
 };
 
+/// The marks of an axis that has room for the means of a figure.
+struct Scale {
+  Scale(const GridReport& report, const std::string& figure) {
+    for (std::size_t i = 0; i < report.cells.size(); ++i) {
+      if (const Spread* one = report.at(i, figure)) top = std::max(top, one->mean() + one->deviation());
+    }
+    if (top <= 0) top = 1;
+    step = step_for(top);
+    marks = static_cast<int>(std::ceil(top / step));
+    top = marks * step;
+  }
+  double part(double number) const { return std::max(0.0, number) / top; }
+
+  double top = 0;
+  double step = 1;
+  int marks = 0;
+};
+
+/// One figure against another. Each cell is a point with its number in the legend.
+std::string scatter(const GridReport& report, const std::string& figure, const std::string& against) {
+  const Scale across(report, against);
+  const Scale up(report, figure);
+  const auto x_of = [&](double number) { return kLeft + (kRight - kLeft) * across.part(number); };
+  const auto y_of = [&](double number) { return kBottom - (kBottom - kTop) * up.part(number); };
+  std::string out = text_at(kLeft, 20, "start", figure, " font-weight=\"bold\"");
+  for (int i = 0; i <= up.marks; ++i) {
+    out += fmt::format("<path d=\"M{:.1f} {:.1f}H{:.1f}\" stroke=\"#ddd\"/>\n", kLeft, y_of(i * up.step), kRight);
+    out += text_at(kLeft - 6, y_of(i * up.step) + 4, "end", short_number(i * up.step));
+  }
+  for (int i = 0; i <= across.marks; ++i)
+    out += text_at(x_of(i * across.step), kBottom + 18, "middle", short_number(i * across.step));
+  out += text_at((kLeft + kRight) / 2, kBottom + 38, "middle", against);
+  for (std::size_t i = 0; i < report.cells.size(); ++i) {
+    const Spread* x = report.at(i, against);
+    const Spread* y = report.at(i, figure);
+    if (x == nullptr || y == nullptr) continue;
+    const std::string_view color = kColors[i % kColors.size()];
+    out += fmt::format("<path d=\"M{0:.1f} {1:.1f}V{2:.1f}\" stroke=\"{3}\" opacity=\"0.5\"/>\n", x_of(x->mean()),
+                       y_of(y->mean() - y->deviation()), y_of(y->mean() + y->deviation()), color);
+    out += fmt::format("<circle cx=\"{:.1f}\" cy=\"{:.1f}\" r=\"4\" fill=\"{}\" stroke=\"{}\" stroke-width=\"2\"/>\n",
+                       x_of(x->mean()), y_of(y->mean()), report.tally.cells[i].violated > 0 ? "#fff" : color, color);
+    out += text_at(x_of(x->mean()) + 7, y_of(y->mean()) - 5, "start", std::to_string(i + 1));
+  }
+  return out;
+}
+
+std::vector<Line> points_of(const GridReport& report) {
+  std::vector<Line> out;
+  for (std::size_t i = 0; i < report.cells.size(); ++i) out.push_back({fmt::format("{}: {}", i + 1, cell_name(report, i)), {i}});
+  return out;
+}
+
 }  // namespace
 
 std::string grid_svg(const GridReport& report) {
-  const std::vector<Line> lines = lines_of(report);
-  const std::size_t figures = std::max<std::size_t>(1, report.shown.size());
+  const std::string& against = report.options.against;
+  const std::vector<Line> lines = against.empty() ? lines_of(report) : points_of(report);
+  std::vector<Figure> shown = report.shown;
+  if (shown.size() > 1) std::erase_if(shown, [&](const Figure& figure) { return figure.name == against; });
+  const std::size_t figures = std::max<std::size_t>(1, shown.size());
   const std::size_t columns = std::min<std::size_t>(2, figures);
   const double width = kPanelWidth * static_cast<double>(columns);
   const double legend = 24 * static_cast<double>(lines.size() > 1 ? lines.size() : 0);
@@ -132,11 +187,11 @@ std::string grid_svg(const GridReport& report) {
       "font-family=\"sans-serif\" font-size=\"12\" fill=\"#222\">\n<rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>\n",
       width, height);
   out += text_at(12, 20, "start", fmt::format("{}, {} seeds", report.cells.front().scenario.name, report.tally.seeds));
-  for (std::size_t i = 0; i < report.shown.size(); ++i) {
+  for (std::size_t i = 0; i < shown.size(); ++i) {
     const std::size_t row = i / columns;
     out += fmt::format("<g transform=\"translate({:.0f} {:.0f})\">\n", kPanelWidth * static_cast<double>(i % columns),
                        30 + kPanelHeight * static_cast<double>(row));
-    out += Panel(report, report.shown[i]).draw(lines) + "</g>\n";
+    out += (against.empty() ? Panel(report, shown[i]).draw(lines) : scatter(report, shown[i].name, against)) + "</g>\n";
   }
   for (std::size_t i = 0; i < lines.size() && lines.size() > 1; ++i) {
     const double y = 30 + panels + 24 * static_cast<double>(i);

@@ -20,6 +20,7 @@ struct CompareOptions {
   std::vector<std::string> measures;  ///< the figures to show; empty: those that change
   std::string csv;                    ///< file for the table; empty: none
   std::string svg;                    ///< file for the drawing; empty: none
+  std::string against;                ///< the figure on the horizontal axis of the drawing; empty: the first setting
   bool plot = false;                  ///< also print bars
 
   /// Whether there is anything to compare. If not, it is a usual sweep.

@@ -32,7 +32,7 @@ std::string command_for(const CompareOptions& options, const std::vector<Axis>& 
   run.path = options.path;
   run.sets = options.sets;
   run.seed = seed;
-  for (std::size_t i = 0; i < axes.size(); ++i) run.sets.push_back(axes[i].path + "=" + row.values[i]);
+  apply_values(axes, row.values, run.path, run.sets);
   run.sets.push_back(assignment);
   return run_command(run);
 }
