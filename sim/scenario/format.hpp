@@ -94,6 +94,7 @@ inline constexpr std::array kNetworkOnly{
     Field{"between_zones", "link", "Links between zones of one region. Default: like all others."},
     Field{"between_regions", "link", "Links between regions. Default: like those between zones."},
     Field{"links", "links", "Links that differ from the others."},
+    Field{"latency_files", "names", "Files with round trips between regions, or their folder. They become `links`."},
     Field{"checksum", "boolean", "true: receivers drop corrupt messages. false: they get them. Default: true."},
 };
 

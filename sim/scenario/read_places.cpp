@@ -59,6 +59,7 @@ void read_network(const Value& value, Scenario& scenario, Errors& errors) {
   const Object object(value, "/network", {format::kLink, format::kNetworkOnly}, errors);
   read_link(object, scenario.network);
   object.read("checksum", scenario.checksums);
+  if (object.find("latency_files") != nullptr) object.wrong("latency_files", "files are not read here: state `links`");
   read_distances(value, scenario, errors);
   const Value* links = object.find("links");
   if (links == nullptr) return;

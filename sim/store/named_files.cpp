@@ -4,6 +4,7 @@
 
 #include "sim/os/files.hpp"
 #include "sim/store/arrivals.hpp"
+#include "sim/store/latency_files.hpp"
 
 namespace sim::cli {
 
@@ -20,6 +21,7 @@ Result<std::string> NamedFiles::read(const std::string& name) const {
 std::vector<Error> inline_named_files(Value& scenario, const NamedFiles& files) {
   std::vector<Error> errors;
   inline_arrivals(scenario, files, errors);
+  inline_latency_files(scenario, files, errors);
   return errors;
 }
 
