@@ -6,6 +6,7 @@ namespace protocols::balancer {
 
 void Node::start(sim::Ctx& ctx) {
   discover(ctx);
+  if (const auto targets = ctx.saved<Targets>(); targets.version > 0) keep_to(ctx, targets);
   std::vector<std::string> names;
   names.reserve(router.pool.hosts.size());
   for (const Host& host : router.pool.hosts) names.push_back(ctx.name_of(host.node));

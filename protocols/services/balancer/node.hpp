@@ -26,6 +26,7 @@
 
 #include "protocols/parts/kv/messages.hpp"
 #include "protocols/services/balancer/router.hpp"
+#include "protocols/services/balancer/targets.hpp"
 #include "sim/node/node.hpp"
 
 namespace protocols::balancer {
@@ -58,7 +59,7 @@ struct Node {
   SIM_DESCRIBE(Node, router, probes)
 
   using Inbox = sim::Accepts<sim::Intercepted, sim::tcp::Connected, sim::tcp::Disconnected, sim::Answer, kv::Reply, Due, Opening,
-                             Sweep, Checkup, Drain>;
+                             Sweep, Checkup, Drain, Targets>;
   void start(sim::Ctx& ctx);
   void on(sim::Ctx& ctx, NodeId hop, const sim::Intercepted& message);
   void on(sim::Ctx& ctx, NodeId from, const sim::tcp::Connected& news);
@@ -67,6 +68,9 @@ struct Node {
   void on(sim::Ctx& ctx, const Opening& timer);
   void on(sim::Ctx& ctx, const Sweep& timer);
   void on(sim::Ctx& ctx, const Drain& timer);
+
+  // targets.cpp
+  void on(sim::Ctx& ctx, NodeId from, const Targets& targets);
 
   // checks.cpp
   void on(sim::Ctx& ctx, const Checkup& timer);
@@ -78,6 +82,7 @@ struct Node {
 
  private:
   void discover(sim::Ctx& ctx);
+  void keep_to(sim::Ctx& ctx, const Targets& targets);
   void from_caller(sim::Ctx& ctx, const sim::Intercepted& message);
   void from_host(sim::Ctx& ctx, const sim::Intercepted& message);
 
