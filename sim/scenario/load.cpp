@@ -5,6 +5,7 @@
 
 #include "sim/scenario/arrivals.hpp"
 #include "sim/scenario/fixed_members.hpp"
+#include "sim/scenario/programs.hpp"
 #include "sim/scenario/reading.hpp"
 
 namespace sim {
@@ -116,7 +117,8 @@ void read_systems(const Value& value, const Registry& registry, Scenario& scenar
     return;
   }
   for (std::size_t i = 0; i < systems->size(); ++i) {
-    read_system((*systems)[i], "/systems/" + std::to_string(i), registry, systems->size() == 1, scenario, errors);
+    read_system(reading::with_programs((*systems)[i], *systems), "/systems/" + std::to_string(i), registry, systems->size() == 1,
+                scenario, errors);
   }
 }
 

@@ -120,7 +120,8 @@ void check_proxies(const Scenario& scenario, Errors& errors) {
   const auto check = [&](const auto& callers, const std::vector<std::string>& called, const std::string& path) {
     for (const std::string& name : callers.through) {
       used.push_back(name);
-      std::string wrong = wrong_way(scenario, callers.members.front(), called, name);
+      std::string wrong = callers.members.empty() ? "the calls of a system without nodes cannot go through a proxy"
+                                                  : wrong_way(scenario, callers.members.front(), called, name);
       if (!wrong.empty()) errors.push_back({path + "/through", std::move(wrong)});
     }
   };
