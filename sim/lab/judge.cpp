@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <iostream>
 #include <iterator>
 #include <random>
@@ -112,6 +113,15 @@ std::string promise_of(const Scenario& scenario, const ClaimReport& claim) {
   return claim.kind == "history" ? "the answers of the system fit together (" + claim.name + ")" : "each client gets answers";
 }
 
+/// A measure with decimals, such as a cost, is a text.
+std::optional<double> number_of(const Value& measure) {
+  if (measure.integer() != nullptr) return static_cast<double>(*measure.integer());
+  if (measure.text() == nullptr || measure.text()->empty()) return std::nullopt;
+  char* end = nullptr;
+  const double number = std::strtod(measure.text()->c_str(), &end);
+  return *end == '\0' ? std::optional(number) : std::nullopt;
+}
+
 /// Compares a run with the goals.
 std::optional<Failure> missed_goal(const std::vector<Goal>& goals, const Run& run, const Report& report) {
   if (goals.empty()) return std::nullopt;
@@ -121,10 +131,10 @@ std::optional<Failure> missed_goal(const std::vector<Goal>& goals, const Run& ru
   measures.push_back({"clients.p99-ms", "", Value(report.clients.p99.ns / 1'000'000)});
   for (const Goal& goal : goals) {
     const auto at = std::find_if(measures.begin(), measures.end(), [&](const auto& m) { return m.name == goal.measure; });
-    const std::int64_t* number = at == measures.end() ? nullptr : at->value.integer();
-    if (number != nullptr && *number >= goal.at_least && *number <= goal.at_most) continue;
+    const std::optional<double> number = at == measures.end() ? std::nullopt : number_of(at->value);
+    if (number && *number >= static_cast<double>(goal.at_least) && *number <= static_cast<double>(goal.at_most)) continue;
     return Failure{.promise = goal.promise,
-                   .happened = fmt::format("{} is {}", goal.measure, number == nullptr ? "unknown" : std::to_string(*number))};
+                   .happened = fmt::format("{} is {}", goal.measure, number ? fmt::format("{:.15g}", *number) : "unknown")};
   }
   return std::nullopt;
 }
