@@ -99,6 +99,10 @@ void read_system(const Value& value, const std::string& path, const Registry& re
     if (system.limits.cpu_period < 1_ms) errors.push_back({object.path("limits") + "/cpu_period", "expected at least 1ms"});
   }
   read_nodes(object, only_system, scenario, system);
+  for (const char* key : {"fsync", "cost", "limits"}) {
+    const bool nodeless = value.find("nodes") != nullptr && *value.find("nodes") == Value(std::int64_t{0});
+    if (nodeless && value.find(key) != nullptr) object.wrong(key, "a system without nodes gets this from the one that starts it");
+  }
   reading::read_names(object, "through", system.through);
   if (system.protocol != nullptr) reading::read_mutant(object, *system.protocol, system.mutant);
   const Value* mutant = object.find("mutant");

@@ -37,6 +37,7 @@ const sidebar = [
     page('Compare settings', '/guides/compare-settings'),
     page('Check a real system', '/guides/check-a-real-system'),
     page('From a trace to an answer', '/guides/from-a-trace'),
+    page('What does it cost?', '/guides/cost-and-latency'),
     page('Plant a mutant', '/guides/plant-a-mutant'),
   ]),
   group('Concepts', [

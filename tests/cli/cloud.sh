@@ -158,6 +158,7 @@ exits 0 "$SIMULATE" run cloud/retry-without-token --set systems.2.config.calls.0
 measure cloud.launched 1 1
 exits 0 "$SIMULATE" sweep cloud/target-tracking --seeds 1..3
 exits 0 "$SIMULATE" sweep cloud/raft-on-spot --seeds 1..10
+exits 0 "$SIMULATE" sweep cloud/nemesis --seeds 1..30
 
 # Mistakes.
 refused() {
@@ -166,6 +167,7 @@ refused() {
 }
 refused $cloud.images.0.type=m5.larg 'did you mean "m5.large"'
 refused $cloud.images.2.runs=ops 'expected the name of a system that has "nodes": 0'
+refused systems.4.cost=1ms 'a system without nodes'
 refused systems.4.config.worker=1 '/systems/4/config/worker: unknown setting'
 refused "$cloud.groups=[{\"name\": \"vm\", \"min\": 3, \"max\": 2}]" 'group "vm": "max" must be'
 refused "$cloud.types=[{\"name\": \"own\"}]" 'needs the price of an hour of "own"'
