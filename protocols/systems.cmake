@@ -62,5 +62,6 @@ faultline_system(platform/kubernetes USES parts/admission parts/log services/bal
                  SPECS kubernetes::spec kubernetes::kubelet_spec kubernetes::load_spec)
 faultline_system(platform/cloud USES parts/billing parts/kv parts/resilience services/balancer
                  SPECS cloud::spec cloud::rack_spec cloud::storage_spec cloud::user_spec cloud::shuffle_spec)
+faultline_system(platform/cluster_autoscaler USES parts/billing platform/cloud platform/kubernetes)
 
 faultline_system(compute/openmp)
