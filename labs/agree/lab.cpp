@@ -1,7 +1,7 @@
 // Hungry friends, and what they expect of an agreement. Read it, but change only friends.hpp.
 #include <algorithm>
 #include <array>
-#include <vector>
+#include <set>
 
 #include "friends.hpp"
 #include "sim/check/spec.hpp"
@@ -68,6 +68,7 @@ using Friends = sim::check::Cluster<Person>;
 struct OneRestaurant {
   std::string first;
   std::string restaurant;
+  void hash(sim::Digest& digest) const { digest.add(restaurant); }  // for the search of stage 6: what it remembers
   sim::check::Violation operator()(const Friends& friends, sim::NodeId changed) {
     const std::string& decided = friends.node(changed).me.decided;
     if (decided.empty() || decided == restaurant) return {};
@@ -83,11 +84,12 @@ struct OneRestaurant {
 
 // They go only where somebody wanted to go.
 struct SomebodyWantedIt {
-  std::vector<std::string> wishes;
+  std::set<std::string> wishes;
+  void hash(sim::Digest& digest) const { sim::hash_into(digest, wishes); }
   sim::check::Violation operator()(const Friends& friends, sim::NodeId changed) {
-    for (const Wish& wish : friends.told<Wish>()) wishes.push_back(wish.restaurant);
+    for (const Wish& wish : friends.told<Wish>()) wishes.insert(wish.restaurant);
     const std::string& decided = friends.node(changed).me.decided;
-    if (decided.empty() || std::find(wishes.begin(), wishes.end(), decided) != wishes.end()) return {};
+    if (decided.empty() || wishes.contains(decided)) return {};
     return friends.name(changed) + " goes to " + decided + ", but nobody wanted to go there";
   }
 };

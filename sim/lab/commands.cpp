@@ -38,10 +38,10 @@ std::vector<std::pair<std::string, Standing>> begun_labs() {
 std::string solved_text(const Lab& lab, const std::vector<std::pair<std::string, Standing>>& begun) {
   const auto at = std::find_if(begun.begin(), begun.end(), [&](const auto& it) { return it.second.lab == lab.name(); });
   if (at == begun.end()) return faint("not begun");
-  const auto solved =
-      std::count_if(lab.stages.begin(), lab.stages.end(), [&](const FullStage& s) { return at->second.has_solved(s.name); });
-  const std::string text = fmt::format("{} of {} solved", solved, lab.stages.size());
-  return static_cast<std::size_t>(solved) == lab.stages.size() ? green(text) : yellow(text);
+  const auto solved = std::count_if(lab.required().begin(), lab.required().end(),
+                                    [&](const FullStage& s) { return at->second.has_solved(s.name); });
+  const std::string text = fmt::format("{} of {} solved", solved, lab.required().size());
+  return static_cast<std::size_t>(solved) == lab.required().size() ? green(text) : yellow(text);
 }
 
 std::optional<Lab> find_lab(const std::string& name, const Home& home) {
@@ -224,7 +224,7 @@ Exit lab_start(const Arguments& arguments) {
 Exit lab_check(const Arguments& arguments, const Registry& registry) {
   auto here = lab_here(arguments);
   if (!here) return Exit::usage;
-  std::size_t last = here->lab.stages.size() - 1;
+  std::size_t last = here->lab.required().size() - 1;
   if (!arguments.stage.empty()) {
     const auto found = find_stage(*here, arguments.stage);
     if (!found) return Exit::usage;
@@ -250,14 +250,17 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
     here->progress.solve(stage.name, solved);
     saved = saved && here->save();  // at once, because Ctrl-C may come in the next stage
     print(stage_line(i, stage,
-                     !solved ? yellow("not yet")
+                     !solved              ? yellow("not yet")
+                     : verdict.states > 0 ? green(fmt::format("solved: {} states", grouped(verdict.states)))
                      : verdict.runs == 0
                          ? green("solved")
                          : green(fmt::format("solved: {} run{}", grouped(verdict.runs), verdict.runs == 1 ? "" : "s"))));
     if (!solved) print(failure_text(*here, i, verdict, keep));
   }
-  if (solved && last + 1 == here->lab.stages.size())
+  if (solved && last + 1 >= here->lab.required().size())
     print(fmt::format("\nThis lab is solved. Now you can {}.\n", here->lab.teaches));
+  if (solved && last + 1 >= here->lab.required().size() && last + 1 < here->lab.stages.size())
+    print(fmt::format("One more stage is optional: simulate lab check {}\n", last + 2));
   return solved ? Exit::ok : Exit::violated;
 }
 

@@ -198,7 +198,7 @@ struct Grader {
     out.trouble = workshop.path().empty() ? "there is no room for temporary files" : gather(*found, submission, workshop.path());
     if (out.trouble.empty() && found->kind == Kind::build) out.trouble = build_trouble(*found, workshop.path());
     bool story = true;  // one is enough: for the first stage that fails
-    for (const FullStage& stage : found->stages) {
+    for (const FullStage& stage : found->required()) {
       out.stages.push_back(out.trouble.empty() ? mark(*found, stage, workshop.path(), story)
                                                : Mark{&stage, false, out.trouble, {}});
       story = story && out.stages.back().solved;

@@ -18,6 +18,7 @@
 #include "sim/report/words.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/states/search.hpp"
 #include "sim/store/bundle.hpp"
 #include "sim/story/story.hpp"
 
@@ -26,6 +27,7 @@ namespace sim::cli::lab {
 namespace {
 
 constexpr std::uint64_t kEvents = 4'000'000;  // most events of one run
+constexpr std::uint64_t kStates = 2'000'000;  // most states of one search
 constexpr std::size_t kStoryLines = 20;
 constexpr std::size_t kStoryColumns = 100;
 
@@ -56,7 +58,10 @@ Value to_value(const Question& question, const std::string& token) {
 }
 
 Value to_value(const Verdict& verdict) {
-  return Value::Map{{"solved", verdict.solved}, {"runs", count(verdict.runs)}, {"failure", value_of(verdict.failure)}};
+  return Value::Map{{"solved", verdict.solved},
+                    {"runs", count(verdict.runs)},
+                    {"states", count(verdict.states)},
+                    {"failure", value_of(verdict.failure)}};
 }
 
 /// A damaged text gives an empty verdict.
@@ -67,6 +72,7 @@ Verdict verdict_from(std::string_view text) {
   if (runs == nullptr || runs->integer() == nullptr) return out;
   out.solved = *value->find("solved")->boolean();
   out.runs = static_cast<std::uint64_t>(*runs->integer());
+  if (const Value* states = value->find("states")) check::detail::read(out.states, *states);
   check::read_config(out.failure, *value->find("failure"), "");
   return out;
 }
@@ -171,11 +177,8 @@ std::optional<Failure> failure_of(const Scenario& scenario, std::uint64_t seed, 
   return missed_goal(goals, run, report);
 }
 
-/// Tells the smallest run that fails in the same way, and its violation.
-void add_story(Failure& failure, const Scenario& scenario, const Registry& registry, const std::string& keep) {
-  const auto shrunk = shrink({scenario, failure.seed, {}}, registry, {.seeds = 300, .work = 4'000'000, .fair = true});
-  if (!shrunk) return;
-  const ShrinkCase& it = shrunk->smallest;
+/// Tells a failing run, and returns its violation.
+ClaimReport tell_run(Failure& failure, const ShrinkCase& it, const std::string& keep) {
   Run run(it.scenario, it.seed, {.decisions = it.decisions});
   failure.story = story_text(run, kStoryLines, kStoryColumns);
   const Report report = run.report();
@@ -184,10 +187,17 @@ void add_story(Failure& failure, const Scenario& scenario, const Registry& regis
   failure.node = violation.node;
   failure.at = to_text(violation.at);
   failure.missing = violation.kind == "eventually";
-  if (keep.empty()) return;
+  if (keep.empty()) return violation;
   std::error_code none;
   std::filesystem::create_directories(std::filesystem::path(keep).parent_path(), none);
   failure.kept = write_file(keep, bundle_of(it.scenario, report, it.decisions)).empty();
+  return violation;
+}
+
+/// Tells the smallest run that fails in the same way.
+void add_story(Failure& failure, const Scenario& scenario, const Registry& registry, const std::string& keep) {
+  const auto shrunk = shrink({scenario, failure.seed, {}}, registry, {.seeds = 300, .work = 4'000'000, .fair = true});
+  if (shrunk) tell_run(failure, shrunk->smallest, keep);
 }
 
 class Judge {
@@ -202,7 +212,9 @@ class Judge {
         const Error& first = loaded.errors.front();
         return failed(it, {.promise = it.file + " is a scenario", .happened = first.where + ": " + first.what});
       }
-      if (auto failure = it.fails ? overlooked(it, *loaded.scenario) : broken(it, *loaded.scenario))
+      if (auto failure = it.document.find("explore") != nullptr ? refuted(it, *loaded.scenario)
+                         : it.fails                             ? overlooked(it, *loaded.scenario)
+                                                                : broken(it, *loaded.scenario))
         return failed(it, *std::move(failure));
     }
     verdict_.solved = true;
@@ -246,6 +258,29 @@ class Judge {
                      .happened = fmt::format("it did not happen in any of {} runs", it.seeds.size())};
     }
     return std::nullopt;
+  }
+
+  /// All claims must hold in all states within the scenario's bounds.
+  std::optional<Failure> refuted(const Case& it, const Scenario& scenario) {
+    const auto bounds = states::with_bounds({}, *it.document.find("explore"));
+    if (!bounds) return Failure{.promise = it.file + " has bounds", .happened = bounds.error().where + ": " + bounds.error().what};
+    begin(it, 1);
+    const auto searched =
+        states::search_all(scenario, 1, *bounds, {.go_on = [](const auto& tally) { return tally.states <= kStates; }});
+    if (const Static* changed = watch_.changed()) return shared_state(*changed);
+    if (!searched) return Failure{.seed = 1, .promise = "every order can be tried", .happened = searched.error().what};
+    if (searched->end == states::Searched::End::stopped) {
+      return Failure{
+          .seed = 1,
+          .promise = "every order can be tried",
+          .happened = fmt::format("there are more than {} states: do nodes send more messages than they need?", grouped(kStates))};
+    }
+    verdict_.states += searched->tally.states;
+    if (!searched->counterexample) return std::nullopt;
+    const states::Counterexample& found = *searched->counterexample;
+    Failure failure{.seed = 1, .claim = found.claim};
+    failure.promise = promise_of(scenario, tell_run(failure, {found.scenario, 1, found.decisions}, question_->keep));
+    return failure;
   }
 
   /// A claim must fail with at least one seed.

@@ -50,7 +50,8 @@ struct Failure {
 struct Verdict {
   bool solved = false;
   std::uint64_t runs = 0;
-  Failure failure;  ///< if it is not solved
+  Failure failure;           ///< if it is not solved
+  std::uint64_t states = 0;  ///< that searches have seen
 };
 
 /// A stage is not solved.

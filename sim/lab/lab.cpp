@@ -72,6 +72,9 @@ void check_files(const Lab& lab, std::vector<Error>& errors) {
     for (const Trial& trial : stage.trials) wanted.push_back(trial.scenario);
     if (stage.run.empty() && stage.trials.empty()) errors.push_back({stage.name, "this stage has neither trials nor a run"});
   }
+  const auto is_optional = [](const FullStage& stage) { return stage.optional; };
+  if (lab.required().empty() || !std::all_of(lab.stages.begin() + std::ssize(lab.required()), lab.stages.end(), is_optional))
+    errors.push_back({"/stages", "optional stages come after all others, and at least one is not optional"});
   for (const std::string& file : wanted) {
     if (!fs::is_regular_file(lab.folder / file)) errors.push_back({file, "this file is missing"});
   }
@@ -91,12 +94,18 @@ std::string hide_mutants(std::string document) {
   return document;
 }
 
+std::span<const FullStage> Lab::required() const {
+  return {stages.begin(), std::find_if(stages.begin(), stages.end(), [](const FullStage& stage) { return stage.optional; })};
+}
+
 std::uint64_t Lab::minutes() const {
-  return std::accumulate(stages.begin(), stages.end(), std::uint64_t{0}, [](auto sum, const auto& s) { return sum + s.minutes; });
+  return std::accumulate(required().begin(), required().end(), std::uint64_t{0},
+                         [](auto sum, const auto& s) { return sum + s.minutes; });
 }
 
 std::uint64_t Lab::points() const {
-  return std::accumulate(stages.begin(), stages.end(), std::uint64_t{0}, [](auto sum, const auto& s) { return sum + s.points; });
+  return std::accumulate(required().begin(), required().end(), std::uint64_t{0},
+                         [](auto sum, const auto& s) { return sum + s.points; });
 }
 
 bool Lab::edits(const std::string& file) const { return std::find(edit.begin(), edit.end(), file) != edit.end(); }

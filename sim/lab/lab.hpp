@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <limits>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -57,8 +58,9 @@ struct Stage {
   std::vector<std::string> may_change{};  ///< an experiment: the only paths that may change, such as "systems.0.config"
   std::uint64_t most_changes = 0;         ///< maximum number of paths that change; 0: no limit
   std::vector<std::string> accepts{};     ///< an experiment: the right values of the first path in may_change; empty: any
+  bool optional = false;                  ///< it comes after the others, is checked only on request, and is not graded
   SIM_DESCRIBE(Stage, name, title, task, minutes, points, hints, explained, claims, run, rules, missing, first_digest, may_change,
-               most_changes, accepts)
+               most_changes, accepts, optional)
 };
 
 /// A stage with its trials and the goals of its runs.
@@ -83,6 +85,8 @@ struct Lab : Facts {
   std::vector<FullStage> stages;
 
   std::string name() const { return folder.filename().string(); }
+  /// The stages before the first optional one. Only they count for minutes() and points().
+  std::span<const FullStage> required() const;
   std::uint64_t minutes() const;
   std::uint64_t points() const;
   bool edits(const std::string& file) const;

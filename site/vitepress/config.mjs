@@ -38,6 +38,7 @@ const sidebar = [
     page('Check a real system', '/guides/check-a-real-system'),
     page('From a trace to an answer', '/guides/from-a-trace'),
     page('What does it cost?', '/guides/cost-and-latency'),
+    page('Sweep or explore', '/guides/sweep-or-explore'),
     page('Plant a mutant', '/guides/plant-a-mutant'),
   ]),
   group('Concepts', [
@@ -66,7 +67,7 @@ const sidebar = [
     ...by(facts.mutants, one => one.protocol).map(([protocol, all]) => group(protocol, all.map(one => page(one.name, `/museum/${one.name}`)))),
   ]),
   group('Reference', [
-    group('Commands', ['index', 'run', 'sweep', 'mutants', 'soak', 'replay', 'shrink', 'why', 'diff', 'import', 'export', 'view', 'check', 'cc', 'omp', 'lab', 'list', 'describe', 'validate',
+    group('Commands', ['index', 'run', 'sweep', 'mutants', 'soak', 'explore', 'replay', 'shrink', 'why', 'diff', 'import', 'export', 'view', 'check', 'cc', 'omp', 'lab', 'list', 'describe', 'validate',
                        'schema', 'completion'].map(name => page(name === 'index' ? 'All commands' : name, `/reference/commands/${name === 'index' ? '' : name}`))),
     page('Scenario file', '/reference/scenario-file'),
     page('Faults', '/reference/faults'),

@@ -48,7 +48,7 @@ while read -r name; do
   page=$docs/reference/commands/$name.md
   [ -s "$page" ] || fail "the command $name has no page"
   grep -qF "($name.md)" "$docs/reference/commands/index.md" || fail "reference/commands/index.md does not lead to $name"
-  simulate "$name" --help | sed -n 's/^  *\(-[a-zA-Z],\)\{0,1\}\(--[a-z-]*\).*/\2/p' | grep -v -x -e --help -e --load >"$scratch/options" || true
+  simulate "$name" --help | sed -n 's/^  *\(-[a-zA-Z],\)\{0,1\}\(--[a-z-]*\).*/\2/p' | grep -v -x -e --help -e --load -e --allow >"$scratch/options" || true
   while read -r option; do
     grep -qF -e "$option" "$page" || fail "reference/commands/$name.md does not describe $option"
   done <"$scratch/options"
