@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::int64_t kBandwidth = 50'000'000;
 constexpr std::int64_t kImageBytes = 50'000'000;  // the registry's default
+constexpr Duration kLongestRun = 3'600_s * 48;
 
 template <class Texts>
 std::string with_commas(const Texts& texts) {
@@ -27,6 +28,13 @@ std::string with_commas(const Texts& texts) {
 bool has_services(const yaml::Document& document) {
   const Value& it = document.value;
   return it.find("kind") == nullptr && (it.find("services") != nullptr || it.find("include") != nullptr);
+}
+
+/// Format 1 had the services at the top.
+bool has_first_format(const yaml::Document& document) {
+  const Value::Map& all = tree::members(document.value);
+  const auto is_service = [](const auto& it) { return !tree::text(it.second, "image").empty() || tree::has(it.second, "build"); };
+  return !all.empty() && !has_services(document) && std::all_of(all.begin(), all.end(), is_service);
 }
 
 Duration time_at(const Value& service, std::string_view path, Duration otherwise) {
@@ -106,8 +114,19 @@ void check_own(const Draft& draft, const Registry& registry) {
     const check::SystemInfo* protocol = registry.find(name);
     if (protocol == nullptr) return own["protocol"].wrong("unknown protocol, " + expected_one_of(name, registry.names()));
     protocol->make_node(tree::at(draft.own, "settings"), "", 0, "settings", errors);
+    std::vector<std::string> mutants;
+    for (const check::MutantInfo& known : protocol->mutants) mutants.push_back(known.name);
+    const std::string mutant = tree::text(draft.own, "mutant");
+    if (!mutant.empty() && std::count(mutants.begin(), mutants.end(), mutant) == 0)
+      own["mutant"].wrong("unknown mutant, " + expected_one_of(mutant, mutants));
   }
-  for (const Error& error : errors) own["settings"].wrong(error.what);
+  for (const Error& error : std::exchange(errors, {})) own["settings"].wrong(error.what);
+  if (const check::SystemInfo* daemon = registry.find("container"))
+    daemon->make_node(Value::Map{{"services", Value::List{draft.own}}}, "", 0, "", errors);
+  // The other errors are about the whole project, which is not there yet.
+  for (const Error& error : errors) {
+    if (error.what.starts_with("/0/")) own.wrong(error.what.substr(3));
+  }
 }
 
 Value finished(Draft& draft, Findings& findings) {
@@ -183,7 +202,7 @@ Duration settles_after(const Value::List& services, const Value& service, std::m
     if (other != services.end()) start = std::max(start, settles_after(services, *other, known));
   }
   const auto time = [&](std::string_view path, Duration otherwise) {
-    return std::min(time_at(service, path, otherwise), 21'600_s);
+    return std::min(time_at(service, path, otherwise), kLongestRun);
   };
   Duration own = 1_s + time("stand_in/startup", 1_s) + time("stand_in/lifetime", {}) + time("stand_in/work", {});
   if (tree::has(service, "healthcheck")) {
@@ -206,7 +225,7 @@ Duration run_time(const Value::List& services, const Value::List& images) {
     for (const Value& layer : tree::items(image, "layers")) bytes[tree::text(image, "name")] += tree::integer(layer, "size");
   }
   for (const auto& [image, size] : bytes) longest = longest + 2_s * (size / kBandwidth);
-  return 60_s * (std::min(longest + 10_s, 86'000_s).ns / (60_s).ns + 1);
+  return 60_s * (std::min(longest + 10_s, kLongestRun).ns / (60_s).ns + 1);
 }
 
 }  // namespace
@@ -249,6 +268,7 @@ Value host_scenario(const std::string& name, Value::List services, Findings find
 }  // namespace compose
 
 bool is_compose(const Input& input) {
+  if (input.documents.size() == 1 && compose::has_first_format(input.documents.front())) return true;
   const auto is_object = [](const yaml::Document& it) {
     return it.value.find("apiVersion") != nullptr && it.value.find("kind") != nullptr;
   };
@@ -267,7 +287,8 @@ Output from_compose(const Input& input) {
     }
   }
   if (project.services.empty() && findings.errors.empty())
-    findings.errors.push_back(input.documents.front().mistake("/services", "found no service"));
+    findings.errors.push_back(
+        input.documents.front().mistake("/services", "found no service; they stand under the key \"services\""));
   if (!findings.errors.empty()) return {{}, findings.errors};
   findings.remarks.insert(findings.remarks.begin(), compose::summary_of(project));
   std::set<std::string> seen;

@@ -68,8 +68,9 @@ void set_restart(Draft& draft, const Field& field) {
   if (!count.empty() && count.size() < 10 && count.find_first_not_of("0123456789") == std::string::npos) {
     tree::put(draft.settings, "restart", "on-failure");
     tree::put(draft.settings, "max_restarts", static_cast<std::int64_t>(std::stol(count)));
-  } else if (*word != "false" && *word != "none" && field.choice("no always on-failure unless-stopped") > 0U) {
-    tree::put(draft.settings, "restart", *word);
+  } else if (*word != "false" && *word != "none") {
+    const auto n = field.choice("no always on-failure unless-stopped");
+    if (n > 0U) tree::put(draft.settings, "restart", *n == 1 ? "always" : *n == 2 ? "on-failure" : "unless-stopped");
   }
 }
 

@@ -43,6 +43,10 @@ for setting in '"image":"postgres:15"' '"interval":"90s"' '"cpus":0.5,"memory":1
   tr -d ' \n' <bundle.json | grep -q "$setting" || fail "the scenario lacks $setting"
 done
 ! grep -l hunter out err bundle.json trace.jsonl || fail "a secret is in these files"
+exits 0 "$SIMULATE" import compose.yaml --out imported.json
+! grep -l hunter out err imported.json || fail "a secret is in the imported scenario"
+exits 0 "$SIMULATE" run imported.json
+says out 'web-1 exited (7)'
 exits 0 "$SIMULATE" run compose.yaml --set 'systems.0.config.profiles=["tools"]'
 says out 'debug-0 up'
 
@@ -78,3 +82,8 @@ refused 'healthcheck: {interval: 30}' 'healthcheck.interval: expected a duration
 # shellcheck disable=SC2016
 refused 'scale: ${N:?hunter2}' 'scale: it needs the variable N'
 refused 'x-faultline: {protocol: raf}' 'x-faultline.protocol: .*"raft"'
+refused 'x-faultline: {protocol: raft, mutant: none-such}' 'x-faultline.mutant: unknown mutant'
+refused 'x-faultline: {stand_in: {statup: 1s}}' 'x-faultline: stand_in/statup: unknown setting'
+echo 'web: {image: web}' >first-format.yaml
+exits 2 "$SIMULATE" run first-format.yaml
+says err 'found no service'

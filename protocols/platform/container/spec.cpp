@@ -164,8 +164,8 @@ Spec<Daemon> spec() {
        "stop_signal, "
        "stop_grace_period, init, limits, oom_score_adj, failing_hook, and either protocol, settings and mutant, or stand_in"},
       {"profiles", "a service that has profiles runs only if one of them is here; \"*\": all"},
-      {"commands",
-       R"(such as {"at": "5s", "run": "stop web"}: start, stop, restart, rm, kill NAME [SIGNAL], write or delete NAME PATH, prune)"},
+      {"commands", R"(such as {"at": "5s", "run": "stop web"}: start, stop, restart, rm, kill NAME [SIGNAL], )"
+                   "write or delete NAME PATH, prune"},
       {"registry", "the system that images are pulled from; empty: all images are there, and have no files"},
       {"max_concurrent_downloads", "layers that are downloaded at once"},
       {"max_download_attempts", "a pull fails after so many downloads of one layer with a wrong digest"},

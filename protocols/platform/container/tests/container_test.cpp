@@ -291,7 +291,8 @@ TEST_CASE("container: random commands, crashes and losses break no promise", "[c
     }
     Host h(R"({"name": "a", "image": "a", "replicas": 2, "restart": "always", "healthcheck": {"interval": "1s"},
                "stop_grace_period": "1s", "stand_in": {"on_signal": "ignore"}},
-              {"name": "b", "image": "b", "restart": "on-failure", "max_restarts": 5, "stand_in": {"lifetime": "300ms", "exit_code": 1}},
+              {"name": "b", "image": "b", "restart": "on-failure", "max_restarts": 5,
+               "stand_in": {"lifetime": "300ms", "exit_code": 1}},
               {"name": "c", "image": "a", "restart": "unless-stopped", "depends_on": [{"service": "a", "condition": "healthy"}]})",
            {commands(script), "duration=25s", "quiet=1ms", "systems.0.fsync=2ms", "systems.0.config.create_takes=100ms",
             "systems.0.config.registry=hub",
