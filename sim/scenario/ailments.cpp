@@ -47,7 +47,7 @@ class Patients {
       }
     }
     for (std::uint32_t i = 0; i < world.size(); ++i) {
-      if (!world.up(NodeId{i})) add(NodeId{i}, "down");
+      if (!world.up(NodeId{i}) && !world.gone(NodeId{i})) add(NodeId{i}, "down");
       if (world.wiped(NodeId{i})) add(NodeId{i}, "has lost its disk");
     }
   }

@@ -1,6 +1,7 @@
 #include "protocols/platform/kubernetes/control/store.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace protocols::kubernetes {
@@ -98,8 +99,9 @@ Object changed_by(const Write& write, const Object& stored, Time now) {
 // ---- writes ---------------------------------------------------------------------------------------------------------
 
 Verdict Store::write(const Write& write, Time now, std::vector<Change>& changes) {
-  if (write.object && meta_of(*write.object).name != write.key.name) return Verdict::missing;
-  const Ref before = get(write.key);
+  if (write.object && key_of(*write.object) != write.key) return Verdict::missing;
+  const auto known = places.find(write.key);
+  const Ref before = known == places.end() ? Ref() : slots[known->second];
   if (before ? write.uid != 0 && write.uid != meta_of(*before).uid : !write.object || write.verb == Verb::update)
     return Verdict::missing;
   if (before && write.verb == Verb::create) return Verdict::conflict;
@@ -113,7 +115,7 @@ Verdict Store::write(const Write& write, Time now, std::vector<Change>& changes)
   const bool gone = meta.deleted && meta.grace == Duration{} && meta.finalizers.empty();
   const Ref after = gone ? Ref() : Ref(std::move(object));
   changes.push_back({.revision = position.revision, .before = before, .after = after, .verb = write.verb, .at = now});
-  put(write.key, after);
+  put(before ? known->second : place(write.key), after);
   return Verdict::done;
 }
 
@@ -146,26 +148,33 @@ void Store::admit_pod(Pod& pod) const {
   }
 }
 
-void Store::put(const Key& key, Ref object) {
-  const auto [place, fresh] = places.try_emplace(key, static_cast<std::uint32_t>(slots.size()));
-  if (fresh && !spare.empty()) {
-    place->second = spare.back();
-    spare.pop_back();
-  } else if (fresh) {
+std::uint32_t Store::place(const Key& key) {
+  if (spare.empty()) {
+    spare.push_back(static_cast<std::uint32_t>(slots.size()));
     slots.emplace_back();
   }
-  const std::uint32_t slot = place->second;
+  const std::uint32_t slot = places[key] = spare.back();
+  spare.pop_back();
+  return slot;
+}
+
+void Store::put(std::uint32_t slot, Ref object) {
   if (!listed_alike(as<Pod>(slots[slot]), as<Pod>(object))) {
     for (const std::uint64_t one : terms_of(slots[slot])) {
-      index[one].erase(slot);
-      if (index[one].empty()) index.erase(one);
+      std::vector<std::uint32_t>& all = index[one];
+      all.erase(std::lower_bound(all.begin(), all.end(), slot));
+      if (all.empty()) index.erase(one);
     }
-    for (const std::uint64_t one : terms_of(object)) index[one].insert(slot);
+    for (const std::uint64_t one : terms_of(object)) {
+      std::vector<std::uint32_t>& all = index[one];
+      all.insert(std::lower_bound(all.begin(), all.end(), slot), slot);
+    }
+  }
+  if (!object) {
+    spare.push_back(slot);
+    places.erase(key_of(*slots[slot]));
   }
   slots[slot] = std::move(object);
-  if (slots[slot]) return;
-  spare.push_back(slot);
-  places.erase(place);
 }
 
 StoreSnapshot Store::snapshot() const {
@@ -176,7 +185,7 @@ StoreSnapshot Store::snapshot() const {
 
 void Store::restore(const StoreSnapshot& snapshot) {
   *this = {.position = snapshot.position, .slots = std::vector<Ref>(1), .spare = {}, .places = {}, .index = {}, .mutant = mutant};
-  for (const Ref& object : snapshot.objects) put(key_of(*object), object);
+  for (const Ref& object : snapshot.objects) put(place(key_of(*object)), object);
 }
 
 // ---- reads ----------------------------------------------------------------------------------------------------------

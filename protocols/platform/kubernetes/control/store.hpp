@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -41,7 +40,7 @@ struct Store {
   std::vector<Ref> slots = std::vector<Ref>(1);  ///< the first stays empty
   std::vector<std::uint32_t> spare;              ///< empty slots
   std::map<Key, std::uint32_t> places;
-  std::map<std::uint64_t, std::set<std::uint32_t>> index;  ///< by the digest of a term, such as "is on the node m1"
+  std::map<std::uint64_t, std::vector<std::uint32_t>> index;  ///< sorted slots, by the digest of a term: "is on the node m1"
   Mutant mutant = Mutant::none;
   SIM_DESCRIBE(Store, position, slots, spare, places, index, mutant)
 
@@ -70,7 +69,8 @@ struct Store {
 
  private:
   Refs listed(std::uint64_t term) const;
-  void put(const Key& key, Ref object);
+  std::uint32_t place(const Key& key);
+  void put(std::uint32_t slot, Ref object);
   void admit(Object& object, Time now) const;
   void admit_pod(Pod& pod) const;
 };

@@ -65,6 +65,13 @@ balancer::Config sidecar_settings(balancer::Config out, const HttpRule& rule, Du
   return out;
 }
 
+/// Its next request opens a new connection.
+void hang_up(Proxy::Upstream& upstream) {
+  if (upstream.router.pool.sessions.empty()) return;
+  upstream.router.pool.sessions.clear();
+  upstream.backend = 0;
+}
+
 Fate fate_of(const services::Reply& reply) {
   if (reply.status == Status::ok || reply.status == Status::rejected) return Fate::ok;
   if (reply.body == kStarting) return Fate::starting;
@@ -140,13 +147,12 @@ std::optional<Fate> Proxy::forward(sim::Ctx& ctx, const Open& request, const Des
     upstreams.back().router.shadow = mirror;
   }
   Upstream& upstream = upstreams[number->second];
+  if (!affinity && ctx.steady_now() - upstream.connected >= keep_alive) hang_up(upstream);
+  if (upstream.router.pool.sessions.empty()) upstream.connected = ctx.steady_now();
   if (upstream.backend != found->second.digest())
     refresh(ctx, upstream, found->second, subset == nullptr ? Labels() : subset->labels);
   if (!upstream.has_hosts) return Fate::no_endpoints;
-  if (!affinity && ctx.steady_now() - upstream.connected >= keep_alive) {
-    upstream.router.pool.sessions.clear();
-    upstream.connected = ctx.steady_now();
-  }
+
   upstream.router.take(ctx, tag_of(ctx, request.call.id), {.from = ctx.self(), .to = ctx.self(), .what = ctx.share(request.call)});
   return std::nullopt;
 }
@@ -162,6 +168,9 @@ void Proxy::refresh(sim::Ctx& ctx, Upstream& upstream, const Frozen<Backend>& ba
     }
   }
   if (ready.empty()) ready = std::move(terminating);
+  // Endpoints count only for new connections: one that is open stays with its pod.
+  const balancer::Pool& pool = upstream.router.pool;
+  if (keep_alive > Duration{} && !pool.sessions.empty()) ready.push_back(pool.hosts[pool.sessions.begin()->second].node);
   upstream.backend = backend.digest();
   upstream.has_hosts = !ready.empty();
   if (ready.empty()) return;
@@ -199,6 +208,7 @@ void Proxy::take_answer(sim::Ctx& ctx, NodeId from, const sim::Answer& answer) {
     if (!exchange.link || exchange.link->acceptor != from) continue;
     blame(router, exchange, fate);
     if (fate == Fate::starting || fate == Fate::refused) {
+      hang_up(upstream);
       router.turned_away(ctx, verdict->tag, from);
     } else {
       router.answered(ctx, *verdict, message);
@@ -224,13 +234,16 @@ void Proxy::blame(const balancer::Router& router, const balancer::Exchange& exch
 
 void Proxy::on(sim::Ctx& ctx, const balancer::Due& timer) {
   balancer::Router& router = upstreams[timer.router].router;
-  blame(router, router.exchanges.at(timer.exchange), Fate::timeout);
+  const balancer::Exchange& exchange = router.exchanges.at(timer.exchange);
+  if (exchange.link && !router.links.at(*exchange.link).open) hang_up(upstreams[timer.router]);
+  blame(router, exchange, Fate::timeout);
   router.on(ctx, timer);
   router.pump(ctx);
 }
 
 void Proxy::on(sim::Ctx& ctx, const balancer::Opening& timer) {
   balancer::Router& router = upstreams[timer.router].router;
+  hang_up(upstreams[timer.router]);
   blame(router, timer.connection, Fate::timeout);
   router.on(ctx, timer);
   router.pump(ctx);
@@ -246,6 +259,7 @@ void Proxy::on(sim::Ctx& ctx, const sim::tcp::Disconnected& news) {
   for (Upstream& upstream : upstreams) {
     balancer::Router& router = upstream.router;
     if (!router.links.contains(news.connection)) continue;
+    hang_up(upstream);
     blame(router, news.connection, news.why == sim::tcp::Why::refused ? Fate::refused : Fate::reset);
     router.on(ctx, news);
     router.pump(ctx);

@@ -7,12 +7,13 @@ namespace protocols::kubernetes {
 namespace {
 
 constexpr std::int32_t kTerminated = 143;
+constexpr std::string_view kAnyEndpoint = "*";
 
 // The service sends every call to its own node, for the proxy. So each must name its Service, as a URL does: "shop/cart/add".
 services::Config with_urls(services::Config config, const std::string& space) {
   if (config.endpoints.empty()) {
     services::Endpoint only;
-    only.name = "request";
+    only.name = kAnyEndpoint;
     for (const std::string& callee : config.callees()) {
       const auto step = static_cast<std::uint32_t>(config.calls_in_turn ? only.calls.size() : 0);
       only.calls.push_back(
@@ -82,7 +83,9 @@ void StandIn::on(sim::Ctx& ctx, NodeId from, const sim::Call<services::Invoke>& 
   if (!listening || (!image.ready && !probe))
     return sim::answer_at_once(ctx, from, call, {services::Status::unavailable, std::string(closing ? kClosed : kStarting)});
   if (probe && app.jobs.size() < app.config.workers) return sim::answer_at_once(ctx, from, call, {});
-  app.on(ctx, from, call);
+  sim::Call<services::Invoke> in = call;
+  if (!probe && app.config.endpoints.front().name == kAnyEndpoint) in.body.endpoint.clear();
+  app.on(ctx, from, in);
 }
 
 // Whatever a dependency suffers, this service answers 504 for it, so its own callers can tell that from its own overload.
