@@ -51,6 +51,7 @@ constexpr std::string_view kScenarios[] = {"clocks/chat",
                                            "lock-service/tokens",
                                            "balancer/nemesis",
                                            "mesh/nemesis",
+                                           "kubernetes/nemesis",
                                            "container/raft",
                                            "serverless/nemesis"};
 
