@@ -109,8 +109,7 @@ void read_system(const Value& value, const std::string& path, const Registry& re
   system.mutant_hidden = mutant != nullptr && mutant->text() != nullptr && mutant->text()->starts_with('#');
   if (const Value* config = object.find("config"); config != nullptr) system.config = *config;
   if (system.protocol == nullptr) return;
-  system.protocol->make_node(system.config, system.mutant, system.members.size(), object.path("config"),
-                             errors);  // receives the errors
+  reading::check_settings(system, object.path("config"), errors);
   scenario.systems.push_back(std::move(system));
 }
 
@@ -572,6 +571,7 @@ Loaded load_document(const Value& document, const Registry& registry, bool store
   if (const Value* systems = object.find("systems"); systems != nullptr) read_systems(*systems, registry, scenario, out.errors);
   if (out.errors.empty()) check_dependencies(scenario, out.errors);
   if (out.errors.empty()) check_starts(scenario, out.errors);
+  if (out.errors.empty()) reading::check_order(scenario, out.errors);
   if (const Value* clients = object.find("clients"); clients != nullptr) read_clients(*clients, scenario, out.errors);
   if (const Value* clocks = object.find("clocks"); clocks != nullptr) reading::read_clocks(*clocks, scenario, out.errors);
   if (const Value* hosts = object.find("hosts"); hosts != nullptr) reading::read_hosts(*hosts, scenario, out.errors);

@@ -1,5 +1,6 @@
 #include "sim/scenario/programs.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 
@@ -46,6 +47,34 @@ Value with_programs(const Value& system, const Value::List& systems) {
   };
   return with_members(
       system, [&](const std::string& key, const Value& value) { return key == "config" ? with_members(value, in_config) : value; });
+}
+
+void check_settings(const SystemPlan& system, const std::string& path, Errors& errors) {
+  constexpr std::size_t kLargestTried = 64;
+  Errors found;
+  for (std::size_t size = system.members.size();; ++size) {
+    found.clear();
+    if (system.protocol->make_node(system.config, system.mutant, size, path, found)) break;
+    if (!system.members.empty() || size == kLargestTried) break;
+  }
+  errors.insert(errors.end(), found.begin(), found.end());
+}
+
+void check_order(const Scenario& scenario, Errors& errors) {
+  const auto has = [](const std::vector<std::string>& all, const std::string& one) {
+    return std::find(all.begin(), all.end(), one) != all.end();
+  };
+  for (const SystemPlan& started : scenario.systems) {
+    if (!started.members.empty()) continue;
+    const auto starter = std::find_if(scenario.systems.begin(), scenario.systems.end(), [&](const SystemPlan& other) {
+      return other.protocol->starts != nullptr && has(other.protocol->starts(other.config), started.protocol->name);
+    });
+    for (auto caller = scenario.systems.begin(); starter != scenario.systems.end() && caller != starter; ++caller) {
+      if (caller->members.empty() || caller->protocol->intercepts || !has(systems_called(*caller), started.name)) continue;
+      errors.push_back({"/systems/" + std::to_string(caller - scenario.systems.begin()),
+                        "it calls \"" + started.name + "\", so it must stand after \"" + starter->name + "\", which starts that"});
+    }
+  }
 }
 
 }  // namespace sim::reading

@@ -13,6 +13,7 @@
 #include "sim/core/time.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/core/words.hpp"
+#include "sim/scenario/lenient_json.hpp"
 
 namespace sim::cli {
 
@@ -53,7 +54,9 @@ std::optional<RoundTrip> round_trip_in(std::string_view text) {
 void read_round_trips(const std::string& name, const NamedFiles& files, RoundTrips& into, std::vector<Error>& errors) {
   const auto content = files.read(name);
   if (!content) return errors.push_back(content.error());
-  std::string_view text = *content;
+  const auto utf8 = as_utf8(*content);
+  if (!utf8) return errors.push_back({files.path_of(name), utf8.error().what});
+  std::string_view text = *utf8;
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   const std::string from = std::filesystem::path(name).stem().string();
   const std::size_t before = into.size();

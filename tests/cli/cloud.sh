@@ -160,7 +160,18 @@ exits 0 "$SIMULATE" sweep cloud/target-tracking --seeds 1..3
 exits 0 "$SIMULATE" sweep cloud/raft-on-spot --seeds 1..10
 exits 0 "$SIMULATE" sweep cloud/nemesis --seeds 1..30
 
+# Settings that depend on the size of a system are checked when that is known.
+dynamo='systems.4={"name": "web", "protocol": "dynamo", "nodes": 0, "config": {"n": 3, "r": 2, "w": 2}}'
+calls "" --set "$dynamo" --set $cloud.images.2.addresses=3 --set "$cloud.groups=[{\"name\": \"web\", \"min\": 3}]" \
+  --set 'clients=[{"target": "web", "from": "1s", "operations": 20}]' --set duration=5s
+says out 'operations 20 ok'
+exits 1 "$SIMULATE" run "$scratch/base.json" --set "$dynamo" --set $cloud.images.2.addresses=1
+says out 'the settings of web do not go with 1 addresses'
+
 # Mistakes.
+exits 2 "$SIMULATE" run cloud/static-stability --set 'systems.3={"protocol": "cloud", "nodes": 1, "config": {"images": [{"runs": "web", "addresses": 1}]}}' \
+  --set 'systems.0={"name": "lb", "protocol": "service", "nodes": 1, "config": {"calls": "web"}}'
+says err 'it calls "web", so it must stand after "cloud"'
 refused() {
   exits 2 "$SIMULATE" run "$scratch/base.json" --set "$1"
   says err "$2"

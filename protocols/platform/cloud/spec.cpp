@@ -140,7 +140,7 @@ void add_claims(Spec<Node>& s) {
 template <class N, class Count>
 std::uint64_t sum_of(const Cluster<N>& cluster, const Count& count) {
   std::uint64_t sum = 0;
-  for (const NodeId id : cluster.members()) sum += count(cluster.node(id));
+  for (const NodeId id : cluster.members()) sum += static_cast<std::uint64_t>(count(cluster.node(id)));
   return sum;
 }
 
