@@ -92,9 +92,9 @@ constexpr std::string_view kBarred[] = {
     "csignal",    "execution"};
 
 // The rooms that deal with the world outside of a run.
-constexpr std::string_view kOutside[] = {"sim/cli",  "sim/os",        "sim/modules", "sim/report",  "sim/store",  "sim/story",
-                                         "sim/mpi",  "sim/sweep",     "sim/states",  "sim/lab",     "sim/import", "viz",
-                                         "sim/yaml", "sim/manifests", "sim/drill",   "sim/programs"};
+constexpr std::string_view kOutside[] = {"sim/cli",  "sim/os",        "sim/modules", "sim/report",   "sim/store",  "sim/story",
+                                         "sim/mpi",  "sim/sweep",     "sim/states",  "sim/lab",      "sim/import", "viz",
+                                         "sim/yaml", "sim/manifests", "sim/drill",   "sim/programs", "sim/guest",  "sim/maelstrom"};
 
 // The problem with an include from outside of this project, or nothing.
 std::string_view judge_foreign(std::string_view file, std::string_view target) {
