@@ -153,6 +153,12 @@ class Moves {
  private:
   const Value* now(const std::string& path) const { return at(scenario_->source, path); }
 
+  /// Programs know their nodes by name, and have no correct version to compare with.
+  bool runs_programs() const {
+    return std::any_of(scenario_->systems.begin(), scenario_->systems.end(),
+                       [](const SystemPlan& system) { return system.protocol->programs != nullptr; });
+  }
+
   // ---- kinds of edits ----
   void remove(const std::string& path) {
     if (now(path) == nullptr) return;
@@ -188,7 +194,8 @@ class Moves {
   /// Fewer nodes or clients. A fault that hit only some that go now hits others.
   void fewer(const std::string& path, const std::vector<NodeId>& members) {
     const std::size_t all = members.size();
-    if (!integer_of(now(path))) return;
+    const bool named = now(path) != nullptr && now(path)->list() != nullptr && runs_programs();
+    if (!integer_of(now(path)) && !named) return;
     // A correct system too makes no progress if its last node is down. If a fault stays with a node that goes, nothing loads.
     const bool stays = freedom_ == Freedom::parts || (claim_->of_liveness() && !claim_->by_mutant);
     for (const std::size_t left : std::set<std::size_t>{all - 1, all * 3 / 4, all / 2, 5, 3, 2, 1}) {
@@ -198,11 +205,12 @@ class Moves {
         heirs[scenario_->name_of(members[i])] = scenario_->name_of(members[stays ? i : left - 1 - (all - 1 - i) % left]);
       }
       const auto edit = [=, count = static_cast<std::int64_t>(left)](Value document, const FailingCase& from) {
-        if (integer_of(at(document, path)).value_or(0) <= count) return Value();
+        if (named ? length_at(document, path) <= left : integer_of(at(document, path)).value_or(0) <= count) return Value();
+        const Value rest = named ? without_nodes(*at(document, path), heirs) : Value(count);
         if (at(document, "zones") != nullptr && path.starts_with("systems"))
           document = without_zones(std::move(document), from.it.scenario);
         if (const Value* faults = at(document, "faults")) document = with(document, "faults", without_nodes(*faults, heirs));
-        return with(std::move(document), path, Value(count));
+        return with(std::move(document), path, rest);
       };
       out_.push_back({.edit = edit, .removes = true});
     }
@@ -213,6 +221,7 @@ class Moves {
     for (std::size_t i = 0; i < scenario_->systems.size(); ++i) {
       fewer(element("systems", i) + ".nodes", scenario_->systems[i].members);
       set(element("systems", i) + ".fsync", Value("0s"));
+      if (i > 0 && runs_programs()) remove(element("systems", i));
     }
     for (const char* share : {"network.loss", "network.duplicate", "network.corrupt"}) remove(share);
     if (now("network") != nullptr && !time_of(now("network.latency"))) set("network.latency", Value("5ms"));
@@ -300,7 +309,7 @@ class Moves {
         return with(lasting(document, scenario.faults_stop - Time{} + quiet, quiet), "within",
                     Value::Map{{claim->name, Value(to_text(half))}});
       };
-      out_.push_back({.edit = edit, .risky = true, .kind = Move::Kind::shorter_bound});
+      out_.push_back({.edit = edit, .risky = !runs_programs(), .kind = Move::Kind::shorter_bound});
     }
   }
 

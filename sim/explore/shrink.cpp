@@ -6,6 +6,7 @@
 
 #include "sim/explore/document.hpp"
 #include "sim/explore/infection.hpp"
+#include "sim/explore/price.hpp"
 #include "sim/explore/shrink_search.hpp"
 
 namespace sim {
@@ -193,13 +194,15 @@ std::optional<RunSize> size_if_failing(const ShrinkCase& it, const WantedClaim& 
 
 std::uint64_t ShrinkSearch::spent() const {
   const std::uint64_t time = options_->watcher == nullptr ? 0 : options_->watcher->used();
-  const std::uint64_t work = work_ / std::max<std::uint64_t>(1, options_->work / kAll);
+  const check::Costs costs = explore::costs_of(current().scenario);
+  const std::uint64_t work = (work_ * costs.event + runs_ * costs.start) / std::max<std::uint64_t>(1, options_->work / kAll);
   return std::max(time > 0 ? time : work, runs_ * kAll / std::max<std::uint64_t>(1, options_->runs));
 }
 
 bool ShrinkSearch::go_on() {
   const bool wanted = options_->watcher == nullptr || options_->watcher->go_on(stage_, size(), runs_);
-  stopped_ = stopped_ || runs_ >= options_->runs || !wanted;
+  const bool too_dear = explore::is_dear(current().scenario) && spent() > kAll;  // even to finish a stage
+  stopped_ = stopped_ || runs_ >= options_->runs || !wanted || too_dear;
   runs_ += stopped_ ? 0 : 1;
   return !stopped_;
 }

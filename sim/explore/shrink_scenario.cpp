@@ -8,6 +8,7 @@
 #include "sim/core/random.hpp"
 #include "sim/explore/document.hpp"
 #include "sim/explore/moves.hpp"
+#include "sim/explore/price.hpp"
 
 namespace sim {
 
@@ -48,6 +49,7 @@ class Descent {
       : search_(&search), how_(how), rng_(search.current().seed, "descent", search.runs()) {}
 
   void run() {
+    if (explore::is_dear(search_->current().scenario)) return run_in_order();
     for (std::uint64_t seeds = how_.least_seeds; seeds <= how_.most_seeds && !over();) {
       const std::uint64_t before = search_->size().events;
       while (!over() && search_->attempt_seeds(roomy(*search_), new_seed(), kMovesForSeeds * seeds, search_->size().events - 1))
@@ -62,6 +64,16 @@ class Descent {
 
  private:
   bool over() const { return search_->spent() >= how_.until || search_->stopped(); }
+
+  /// Only some hundred runs can be afforded. The first moves leave out nodes, which makes all later runs cheaper.
+  void run_in_order() {
+    const std::uint64_t seeds = std::max<std::uint64_t>(2, how_.most_seeds / 4);
+    for (const Move& move : moves_of(search_->failing(), search_->claim(), how_.freedom)) {
+      if (move.kind == Move::Kind::one_period || move.risky) continue;
+      while (shortens(move, move.removes ? seeds : 0)) {
+      }
+    }
+  }
 
   std::uint64_t new_seed() { return 1 + rng_.below(kGreatestSeed); }
 
@@ -222,7 +234,8 @@ void shrink_duration(ShrinkSearch& search) {
   };
   if (liveness && !shortened(fails)) return;
   const Duration exact = liveness ? 1_ms : 1_us;
-  while (fails - holds > exact && !search.stopped()) {
+  const bool roughly = liveness && explore::is_dear(search.current().scenario);
+  while (fails - holds > std::max(exact, roughly ? fails / 4 : exact) && !search.stopped()) {
     const Duration middle = holds + (fails - holds) / 2;
     (shortened(middle) ? fails : holds) = middle;
   }

@@ -6,6 +6,8 @@
 #include <memory>
 #include <utility>
 
+#include "sim/explore/price.hpp"
+
 namespace sim::explore {
 
 namespace {
@@ -108,7 +110,6 @@ Fates fates_of(const ShrinkCase& of) {
 namespace {
 
 constexpr std::uint64_t kParts = 40;      // number of parts of the curve
-constexpr std::uint64_t kAtFirst = 64;    // number of futures that decide which failures count
 constexpr std::size_t kGaps = 4;          // gaps that are searched at the same time
 constexpr std::int64_t kLargeRise = 150;  // thousandths
 constexpr std::size_t kTurns = 5;         // maximum number of decisive events
@@ -120,28 +121,40 @@ struct Samples {
   bool whole_curve;     // at first, all moments of the curve are tried, or only those of kFewParts...
   std::uint64_t least;  // ...with at least and at most this number of futures, as the budget allows
   std::uint64_t most;
-  std::uint64_t fine;      // for a moment next to which the risk rises
-  std::uint64_t sure;      // for a moment next to one of...
-  std::size_t candidates;  // ...so many events
-  std::int64_t rise;       // the smallest rise that is searched, in thousandths
+  std::uint64_t fine;           // for a moment next to which the risk rises
+  std::uint64_t sure;           // for a moment next to one of...
+  std::size_t candidates;       // ...so many events
+  std::int64_t rise;            // the smallest rise that is searched, in thousandths
+  std::uint64_t at_first = 64;  // number of futures that decide which failures count
 };
 constexpr Samples kFull{.whole_curve = true, .least = 12, .most = 192, .fine = 64, .sure = 256, .candidates = 8, .rise = 50};
 constexpr Samples kQuick{.whole_curve = false, .least = 32, .most = 32, .fine = 32, .sure = 128, .candidates = 3, .rise = 120};
+/// For runs that are dear (price.hpp).
+constexpr Samples kDear{
+    .whole_curve = false, .least = 12, .most = 12, .fine = 16, .sure = 32, .candidates = 2, .rise = 250, .at_first = 24};
 /// The risk often falls and rises again near the end, and futures are short there.
 constexpr std::array<std::size_t, 8> kFewParts{0, 10, 20, 30, 35, 38, 39, kParts};
 /// If futures have at most this number of events, the full precision is quick too.
 constexpr std::uint64_t kShortFuture = 200;
 
+/// What a search may use.
+struct Budget {
+  std::uint64_t work = 0;
+  std::uint64_t price = 0;  // of each future; 0: a future costs its own events
+  bool dear = false;
+};
+
 /// The risk at the moments of one run. Every moment is tried with the same sets of random choices, numbered from 1. So a message
 /// has the same latency and loss after each moment. Two moments then differ only by the events between them.
 class Risks {
  public:
-  Risks(const std::vector<Time>& times, Sought sought, const Fates& fates, Reasons& out, std::uint64_t work)
-      : times_(&times), sought_(std::move(sought)), fates_(&fates), out_(&out), work_(work) {}
+  Risks(const std::vector<Time>& times, Sought sought, const Fates& fates, Reasons& out, Budget budget)
+      : times_(&times), sought_(std::move(sought)), fates_(&fates), out_(&out), budget_(budget) {}
 
   const std::vector<Time>& times() const { return *times_; }
   const Sought& sought() const { return sought_; }
-  std::uint64_t work() const { return work_; }
+  std::uint64_t work() const { return budget_.work; }
+  bool dear() const { return budget_.dear; }
 
   /// Tries each moment with this number of futures. False: the budget ran out, or the search was stopped.
   bool ask(const std::vector<std::uint64_t>& moments, std::uint64_t futures) {
@@ -155,7 +168,7 @@ class Risks {
                              [](const Future& a, const Future& b) { return a.after == b.after && a.luck == b.luck; }),
                  wanted.end());
     if (wanted.empty()) return true;
-    if (out_->events >= work_) return false;
+    if (out_->events >= budget_.work || (out_->futures + wanted.size()) * budget_.price > budget_.work) return false;
     const auto answers = (*fates_)(sought_, times_->size() - 1, wanted);
     if (!answers) return false;
     for (std::size_t i = 0; i < wanted.size(); ++i) {
@@ -212,7 +225,7 @@ class Risks {
   Sought sought_;
   const Fates* fates_;
   Reasons* out_;
-  std::uint64_t work_;
+  Budget budget_;
   std::map<std::uint64_t, std::vector<bool>> known_;  // by moment: whether the run fails with random choices number 1, 2, ...
 };
 
@@ -337,12 +350,13 @@ bool answer(Risks risks, std::uint64_t too_often, Precision precision, Reasons& 
   out.curve.clear();
   out.turns.clear();
   const std::uint64_t spent = out.events;
-  if (!risks.ask({0}, kAtFirst)) return true;
+  const std::uint64_t at_first = (risks.dear() ? kDear : kFull).at_first;
+  if (!risks.ask({0}, at_first)) return true;
   out.complete = out.inevitable = risks.at(0).percent() >= kCertain;
   if (risks.at(0).percent() >= too_often) return false;
-  const std::uint64_t length = std::max<std::uint64_t>(risks.times().size(), (out.events - spent) / kAtFirst / 2);  // of a future
+  const std::uint64_t length = std::max<std::uint64_t>(risks.times().size(), (out.events - spent) / at_first / 2);  // of a future
   const std::vector<std::uint64_t> parts = parts_of(risks.times());
-  const Samples& samples = precision == Precision::full || length <= kShortFuture ? kFull : kQuick;
+  const Samples& samples = risks.dear() ? kDear : precision == Precision::full || length <= kShortFuture ? kFull : kQuick;
   out.complete = measure(risks, parts, risks.work() / 3 / (kParts * length), samples);
   for (const std::uint64_t part : parts) {
     const std::uint64_t moment = risks.known_until(part);
@@ -358,9 +372,11 @@ Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work
   Reasons out;
   std::vector<Time> times{Time{}};    // time of each event
   std::vector<std::uint64_t> faults;  // events at which a fault begins or ends
+  Budget budget{.work = work, .dear = is_dear(of.scenario)};
   {
     Run run(of.scenario, of.seed, {.decisions = of.decisions});
     while (run.step()) {
+      if (budget.dear && precision == Precision::quick) budget.price += cost_of_last_event(run);
       if (run.world().last().kind == EventKind::fault) faults.push_back(times.size());
       times.push_back(run.world().now());
     }
@@ -371,12 +387,12 @@ Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work
   if (index(out.violation.event) != 0 && index(out.violation.event) < times.size()) times.resize(index(out.violation.event) + 1);
   std::erase_if(faults, [&](std::uint64_t event) { return event + 1 >= times.size(); });
 
-  const auto risks_of = [&](const Sought& sought) { return Risks(times, sought, fates, out, work); };
+  const auto risks_of = [&](const Sought& sought) { return Risks(times, sought, fates, out, budget); };
   const auto [usual, narrower, wider] = questions_about(of, out.violation);
   if (!usual.calm) {
     Sought calm = usual;
     calm.calm = true;
-    out.fault = decisive_fault(risks_of(calm), faults, precision == Precision::full ? kFull : kQuick);
+    out.fault = decisive_fault(risks_of(calm), faults, budget.dear ? kDear : precision == Precision::full ? kFull : kQuick);
   }
   if (!answer(risks_of(usual), narrower ? kOften : kCertain, precision, out) && narrower)
     answer(risks_of(*narrower), kCertain, precision, out);

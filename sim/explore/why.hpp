@@ -125,6 +125,7 @@ enum class Precision : std::uint8_t {
 inline constexpr std::uint64_t kQuickWork = 15'000'000;
 
 /// Finds the reasons for a case's violation. `work` is the budget in events. The same arguments give the same answer.
+/// If the run is dear (price.hpp), fewer futures are tried, and in a quick search each costs as much as the whole run.
 /// Error: the case violates no claim.
 Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work, Precision precision = Precision::full);
 
