@@ -96,3 +96,4 @@ configure_file(cmake/build-on-demand.sh.in build-on-demand.sh @ONLY)
 
 include(cmake/programs.cmake)
 include(cmake/openmp.cmake)
+include(cmake/maelstrom.cmake)

@@ -74,6 +74,15 @@ extern "C" void faultline_add_@name@(sim::check::Catalog& catalog) { @arg_SPECS@
   endif()
 endfunction()
 
+# faultline_room_system(NAME FAMILY): the protocols of sim/NAME, which need the operating system. They are in the catalogue, unless
+# another project has chosen its systems.
+function(faultline_room_system name family)
+  if(FAULTLINE_TESTS OR NOT FAULTLINE_SYSTEMS)
+    set_property(GLOBAL APPEND PROPERTY FAULTLINE_ROOM_SYSTEMS ${name})
+    set_property(GLOBAL PROPERTY FAULTLINE_FAMILY_${name} ${family})
+  endif()
+endfunction()
+
 # The names of the modules of FAULTLINE_SYSTEMS, with all that they use. Parts are always among them: they belong to the engine.
 function(faultline_chosen out)
   get_property(folders GLOBAL PROPERTY FAULTLINE_FOLDERS)
@@ -96,6 +105,16 @@ function(faultline_chosen out)
     list(APPEND open ${uses})
   endwhile()
   set(${out} ${chosen} PARENT_SCOPE)
+endfunction()
+
+# Adds a system to the caller's `index`, `declarations` and `calls`.
+function(faultline_list_system name family folder)
+  file(READ ${folder}/index.tsv lines)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${folder}/index.tsv)
+  string(REGEX REPLACE "([^\n]+)\n?" "${name}\t${family}\t\\1\n" lines "${lines}")
+  set(index "${index}${lines}" PARENT_SCOPE)
+  set(declarations "${declarations}extern \"C\" void faultline_add_${name}(sim::check::Catalog&);\n" PARENT_SCOPE)
+  set(calls "${calls}  add(faultline_add_${name}, \"${family}\");\n" PARENT_SCOPE)
 endfunction()
 
 # After the last faultline_system: the index of the modules, and protocols::add_all for programs that link the static libraries.
@@ -123,12 +142,13 @@ function(faultline_catalog)
     endif()
     list(APPEND system_libraries ${library})
     cmake_path(GET folder PARENT_PATH family)
-    file(READ protocols/${folder}/index.tsv lines)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS protocols/${folder}/index.tsv)
-    string(REGEX REPLACE "([^\n]+)\n?" "${name}\t${family}\t\\1\n" lines "${lines}")
-    string(APPEND index "${lines}")
-    string(APPEND declarations "extern \"C\" void faultline_add_${name}(sim::check::Catalog&);\n")
-    string(APPEND calls "  add(faultline_add_${name}, \"${family}\");\n")
+    faultline_list_system(${name} ${family} protocols/${folder})
+  endforeach()
+  get_property(rooms GLOBAL PROPERTY FAULTLINE_ROOM_SYSTEMS)
+  foreach(name IN LISTS rooms)
+    get_property(family GLOBAL PROPERTY FAULTLINE_FAMILY_${name})
+    target_link_libraries(protocols INTERFACE sim_${name})
+    faultline_list_system(${name} ${family} sim/${name})
   endforeach()
   target_link_libraries(protocols INTERFACE ${system_libraries})
   set_property(GLOBAL PROPERTY FAULTLINE_SYSTEM_LIBRARIES ${system_libraries})

@@ -46,7 +46,12 @@ Exit codes:
 
 /// An error message for the first unknown option in `rest`, with the most similar known one.
 std::string unknown_option(const CLI::App& app, const std::vector<std::string>& rest) {
-  const CLI::App* command = app.get_subcommands().empty() ? &app : app.get_subcommands().front();
+  const CLI::App* command = &app;
+  std::string path = "simulate";
+  while (!command->get_subcommands().empty()) {
+    command = command->get_subcommands().front();
+    path += " " + command->get_name();
+  }
   std::vector<std::string> known;
   for (const CLI::Option* option : command->get_options()) {
     for (const std::string& name : option->get_lnames()) known.push_back("--" + name);
@@ -54,7 +59,7 @@ std::string unknown_option(const CLI::App& app, const std::vector<std::string>& 
   const auto unknown = std::find_if(rest.begin(), rest.end(), [](const std::string& word) { return word.starts_with('-'); });
   if (unknown == rest.end()) return {};
   const std::string meant = nearest(unknown->substr(0, unknown->find('=')), known);
-  const std::string help = command == &app ? "`simulate --help`" : "`simulate " + command->get_name() + " --help`";
+  const std::string help = "`" + path + " --help`";
   return "unknown option " + *unknown + "; " + (meant.empty() ? help + " lists the options" : "did you mean " + meant + "?");
 }
 
@@ -120,6 +125,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   add_drill(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
   add_view(app, registry, chosen);
   add_check(app, chosen);
+  add_maelstrom(app, argc > 0 ? argv[0] : "simulate", chosen);
   add_cc(app, chosen);
   add_omp(app, argc > 0 ? argv[0] : "simulate", chosen);
   add_list(app, registry, chosen);
@@ -148,6 +154,9 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
         ->type_name("PROGRAM")
         ->allow_extra_args(false);
   }
+  CLI::App* judge = app.get_subcommand("lab")->get_subcommand("judge");  // of a lab whose solution is a program
+  judge->add_option("--load", modules);
+  judge->add_option("--allow", programs);
   if (argc > 2 && std::string_view(argv[1]) == "completion" && std::string_view(argv[2]) == "--words") {  // called by a shell
     program.prepare_completion();
     for (const std::string& word : completions(app, {argv + 3, argv + argc}, registry)) print(word + "\n");
@@ -160,7 +169,8 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
     return static_cast<int>(Exit::usage);
   }
   try {
-    app.parse(argc, argv);
+    const std::vector<std::string> words = with_plain_dashes(argc, argv);
+    app.parse(std::vector<std::string>(words.rbegin(), words.rend() - std::min(argc, 1)));
   } catch (const CLI::ExtrasError& problem) {
     const std::string unknown = unknown_option(app, app.remaining(true));
     if (unknown.empty()) return app.exit(problem), static_cast<int>(Exit::usage);
@@ -182,6 +192,9 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   if (!app.got_subcommand("check") && !program.prepare(modules)) return static_cast<int>(Exit::usage);  // it needs no protocols
   repeat_with_modules(modules);
   if (app.got_subcommand("validate")) allow_all_programs();
+  for (const char* name : {"shrink", "why", "export", "view", "lab"}) {
+    if (app.got_subcommand(name)) remember_steps_of_programs();
+  }
   for (const std::string& path : programs) {
     allow_program(path);
     repeat_with_program(path);

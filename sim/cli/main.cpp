@@ -6,6 +6,7 @@
 #include "sim/cli/explore.hpp"
 #include "sim/cli/export.hpp"
 #include "sim/cli/import.hpp"
+#include "sim/cli/maelstrom.hpp"
 #include "sim/cli/mutants.hpp"
 #include "sim/cli/omp.hpp"
 #include "sim/cli/replay.hpp"
@@ -65,6 +66,8 @@ void convert_manifests(const ManifestCall& call, const Registry& registry, Conve
 }
 Exit view_run(const ViewArguments& arguments, const Registry& registry) { return IN_TOOL("view", view_run)(arguments, registry); }
 Exit run_openmp(const OmpOptions& options) { return IN_TOOL("omp", run_openmp)(options); }
+Exit maelstrom_test(const MaelstromOptions& options) { return IN_TOOL("maelstrom", maelstrom_test)(options); }
+Exit maelstrom_serve(const std::string& program) { return IN_TOOL("maelstrom", maelstrom_serve)(program); }
 Exit check_histories(const CheckOptions& options) { return IN_TOOL("check", check_histories)(options); }
 
 namespace lab {

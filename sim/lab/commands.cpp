@@ -8,6 +8,7 @@
 
 #include "sim/core/words.hpp"
 #include "sim/lab/hunt.hpp"
+#include "sim/lab/language.hpp"
 #include "sim/lab/program.hpp"
 #include "sim/lab/progress.hpp"
 #include "sim/lab/trial.hpp"
@@ -44,13 +45,16 @@ std::string solved_text(const Lab& lab, const std::vector<std::pair<std::string,
   return static_cast<std::size_t>(solved) == lab.required().size() ? green(text) : yellow(text);
 }
 
-std::optional<Lab> find_lab(const std::string& name, const Home& home) {
+std::optional<Lab> find_lab(const std::string& name, const std::string& language, const Home& home) {
   const auto labs = all_labs(home);
   if (!labs) return std::nullopt;
   std::vector<std::string> names;
   for (const Lab& lab : *labs) {
-    if (lab.name() == name || std::to_string(lab.number) == name) return lab;
     names.push_back(lab.name());
+    if (lab.name() != name && std::to_string(lab.number) != name) continue;
+    auto own = in_language(lab, language);
+    if (!own) complain(own.error().what);
+    return own ? std::optional(*std::move(own)) : std::nullopt;
   }
   complain(fmt::format("unknown lab \"{}\", {}", name, expected_one_of(name, names)));
   return std::nullopt;
@@ -94,7 +98,7 @@ std::optional<Here> lab_here(const Arguments& arguments) {
   }
   auto home = find_home(arguments.labs);
   if (!home) return std::nullopt;
-  auto lab = find_lab(progress->lab, *home);
+  auto lab = find_lab(progress->lab, progress->language, *home);
   if (!lab) return std::nullopt;
   return Here{*std::move(home), *std::move(lab), *std::move(progress), fs::current_path(), labs_option(arguments), std::move(lock)};
 }
@@ -159,7 +163,9 @@ std::string failure_text(const Here& here, std::size_t number, const Verdict& ve
 bool prepare(const Here& here) {
   if (here.lab.kind != Kind::build) return true;
   const Waiting waiting("building your program");
-  const std::string why = build(here.folder, here.home, {.seconds = 300});
+  const Limits limits{.seconds = 300};
+  const std::string why =
+      here.lab.language ? build_in_language(here.lab, here.folder, limits) : build(here.folder, here.home, limits);
   if (why.empty()) return true;
   print("Your program cannot be built yet:\n\n" + why);
   return false;
@@ -191,7 +197,7 @@ Exit lab_list(const Arguments& arguments) {
 
 Exit lab_start(const Arguments& arguments) {
   const auto home = find_home(arguments.labs);
-  const auto lab = home ? find_lab(arguments.name, *home) : std::nullopt;
+  const auto lab = home ? find_lab(arguments.name, arguments.language, *home) : std::nullopt;
   if (!lab) return Exit::usage;
   const fs::path folder = arguments.folder.empty() ? fs::path(lab->name()) : fs::path(arguments.folder);
   std::error_code error;
@@ -206,9 +212,9 @@ Exit lab_start(const Arguments& arguments) {
   std::string why = error ? error.message() : "";
   for (const std::string& file : lab->files()) {
     const auto text = lab->content(file);
-    if (why.empty()) why = text ? write_file((folder / file).string(), *text) : text.error().what;
+    if (why.empty()) why = text ? write_lab_file(folder / file, *text) : text.error().what;
   }
-  if (why.empty()) why = write_progress(folder, {.lab = lab->name()});
+  if (why.empty()) why = write_progress(folder, {.lab = lab->name(), .language = lab->language ? lab->language->name : ""});
   if (!why.empty()) {
     complain(fmt::format("{}: cannot write it: {}", folder.string(), why));
     return Exit::usage;
@@ -218,6 +224,10 @@ Exit lab_start(const Arguments& arguments) {
   print(fmt::format("{}\n\nRead {}/lesson.md. {}Then:\n\n  cd {}\n  simulate lab check{}\n", bold(lab->title), folder.string(),
                     edit.empty() ? "" : fmt::format("You change only {}. ", edit), shell_path(folder.string()),
                     labs_option(arguments)));
+  if (lab->language) return Exit::ok;
+  std::string others;
+  for (const Language& language : lab->languages) others += (others.empty() ? "" : ", ") + language.name;
+  if (!others.empty()) print(fmt::format("\nFor another language than C++, start it with --language: {}.\n", others));
   return Exit::ok;
 }
 

@@ -15,6 +15,7 @@ struct Arguments {
   std::string labs;         ///< another folder of labs; empty: those of this program
   std::string name;         ///< start: the lab
   std::string folder;       ///< start: where to write it; empty: a folder with the lab's name
+  std::string language;     ///< start: empty means C++
   std::string stage;        ///< check, hint, answer: its number or name; empty: the first one that is not solved
   std::uint64_t event = 0;  ///< answer
   std::uint64_t rule = 0;   ///< answer
@@ -25,6 +26,7 @@ struct GradeArguments {
   std::string labs;
   std::vector<std::string> submissions;  ///< folders
   std::string lab;                       ///< the lab; empty: each folder's progress.json tells it
+  bool allow_programs = false;           ///< submissions in a language of their lab may run
   std::string key;                       ///< for the secret seeds
   std::string json;                      ///< files for the results; empty: none
   std::string junit;

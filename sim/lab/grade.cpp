@@ -2,7 +2,7 @@
 //
 // Nothing that a student has written is trusted. It is built in a new folder, from the lab's own files and the files that the
 // student may change. It may include only the engine. It runs in a process of its own for each stage, with limits, and without
-// the key.
+// the key. A program in one of the lab's languages cannot be restricted like that, so it runs only with --allow-programs.
 #include <fmt/format.h>
 #include <regex.h>
 
@@ -10,11 +10,13 @@
 #include <atomic>
 #include <cassert>
 #include <map>
+#include <memory>
 #include <set>
 #include <sstream>
 
 #include "sim/core/xml.hpp"
 #include "sim/lab/commands.hpp"
+#include "sim/lab/language.hpp"
 #include "sim/lab/program.hpp"
 #include "sim/lab/progress.hpp"
 #include "sim/lab/trial.hpp"
@@ -44,8 +46,8 @@ struct Mark {
 /// The results of one submission.
 struct Marks {
   std::string name;
-  std::optional<Lab> lab;
-  std::string trouble;  ///< nothing could be tried because of this; empty: there was no such trouble
+  std::shared_ptr<const Lab> lab;  ///< the marks point at its stages
+  std::string trouble;             ///< nothing could be tried because of this; empty: there was no such trouble
   std::vector<Mark> stages;
   double seconds = 0;
 
@@ -91,10 +93,10 @@ std::string gather(const Lab& lab, const fs::path& submission, const fs::path& i
     if (own && !fs::is_regular_file(fs::symlink_status(from, error))) return file + " is missing";
     if (own && fs::file_size(from, error) > most) return file + " is longer than 1 MB";
     const auto text = own ? read_file(from.string()) : lab.content(file);
-    const std::string why = text ? write_file((into / file).string(), *text) : text.error().what;
+    const std::string why = text ? write_lab_file(into / file, *text) : text.error().what;
     if (!why.empty()) return fmt::format("{}: {}", file, why);
   }
-  return {};
+  return lab.language && lab.language->whole_folder ? copy_other_files(submission, into) : "";
 }
 
 /// A header that a student's file includes and that does not belong to the lab: of a solution, or of a protocol of Faultline.
@@ -168,10 +170,11 @@ struct Grader {
   std::vector<Lab> labs;
   std::string lab;  ///< as in GradeArguments
   std::string key;
+  bool allow_programs;
   Limits limits;
   const Registry& registry;
 
-  Result<const Lab*> lab_of(const fs::path& submission) const {
+  Result<Lab> lab_of(const fs::path& submission) const {
     if (std::error_code none; !fs::is_directory(submission, none)) return Error{"", "there is no such folder"};
     if (lab.empty() && !has_progress(submission)) return Error{"", "this is no folder of a lab: use --lab NAME"};
     const auto progress = read_progress(submission);
@@ -180,7 +183,10 @@ struct Grader {
     const auto at = std::find_if(labs.begin(), labs.end(), [&](const Lab& it) { return it.name() == name; });
     if (at == labs.end()) return Error{"", fmt::format("its lab \"{}\" is unknown: use --labs FOLDER", name)};
     if (at->kind == Kind::hunt && has_progress(submission) && !progress) return progress.error();  // it has the answers
-    return &*at;
+    auto own = in_language(*at, progress ? progress->language : "");
+    if (own && own->language && !allow_programs)
+      return Error{"", "its solution is a program, which would run with all your rights: use --allow-programs, in a container"};
+    return own;
   }
 
   Marks grade(const std::string& submission, const std::string& name) const {
@@ -192,8 +198,8 @@ struct Grader {
       out.trouble = its_lab.error().what;
       return out;
     }
-    const Lab* found = *its_lab;
-    out.lab = *found;
+    out.lab = std::make_shared<const Lab>(*its_lab);
+    const Lab* found = out.lab.get();
     const TemporaryFolder workshop;
     out.trouble = workshop.path().empty() ? "there is no room for temporary files" : gather(*found, submission, workshop.path());
     if (out.trouble.empty() && found->kind == Kind::build) out.trouble = build_trouble(*found, workshop.path());
@@ -212,8 +218,9 @@ struct Grader {
     Limits long_enough = limits;
     long_enough.seconds = 300;
     long_enough.environment = true;  // a compiler runs nothing of the student
-    const std::string why = build(folder, home, long_enough);
+    const std::string why = of.language ? build_in_language(of, folder, long_enough) : build(folder, home, long_enough);
     if (!why.empty()) return "it cannot be built: " + why.substr(0, why.find('\n'));
+    if (of.language) return {};
     if (const std::string header = foreign_header(folder, home, long_enough); !header.empty())
       return "it uses a file that is not allowed: " + header;
     if (const std::string function = foreign_function(of, folder, long_enough); !function.empty())
@@ -341,7 +348,7 @@ Exit lab_grade(const GradeArguments& arguments, const Registry& registry) {
   if (!labs || !seconds || !usable(arguments, *labs) || !all_writable({arguments.json, arguments.junit, arguments.gradescope}))
     return Exit::usage;
   const Limits limits{.seconds = *seconds, .memory = arguments.memory_mib << 20U, .environment = false};
-  const Grader grader{*home, *labs, arguments.lab, arguments.key, limits, registry};
+  const Grader grader{*home, *labs, arguments.lab, arguments.key, arguments.allow_programs, limits, registry};
   std::vector<Marks> all(arguments.submissions.size());
   const std::vector<std::string> names = names_of(arguments.submissions);
   std::atomic<std::size_t> next{0};
@@ -360,7 +367,7 @@ Exit lab_grade(const GradeArguments& arguments, const Registry& registry) {
   print(table_text(all));
   const bool written = write(arguments.json, json_text(all)) && write(arguments.junit, junit_text(all)) &&
                        (arguments.gradescope.empty() || write(arguments.gradescope, gradescope_text(all.front())));
-  const bool all_labs_found = std::all_of(all.begin(), all.end(), [](const Marks& marks) { return marks.lab.has_value(); });
+  const bool all_labs_found = std::all_of(all.begin(), all.end(), [](const Marks& marks) { return marks.lab != nullptr; });
   return written && all_labs_found ? Exit::ok : Exit::usage;
 }
 

@@ -9,6 +9,7 @@
 #include <random>
 
 #include "sim/check/config.hpp"
+#include "sim/explore/price.hpp"
 #include "sim/explore/shrink.hpp"
 #include "sim/lab/commands.hpp"
 #include "sim/lab/static_watch.hpp"
@@ -116,6 +117,7 @@ std::string promise_of(const Scenario& scenario, const ClaimReport& claim) {
   for (const auto& [name, info] : scenario.claims()) {
     if (name == claim.name) return info->doc;
   }
+  if (claim.kind == "always") return "the program keeps running, and writes only messages to its stdout";  // no spec declares these
   return claim.kind == "history" ? "the answers of the system fit together (" + claim.name + ")" : "each client gets answers";
 }
 
@@ -196,7 +198,8 @@ ClaimReport tell_run(Failure& failure, const ShrinkCase& it, const std::string& 
 
 /// Tells the smallest run that fails in the same way.
 void add_story(Failure& failure, const Scenario& scenario, const Registry& registry, const std::string& keep) {
-  const auto shrunk = shrink({scenario, failure.seed, {}}, registry, {.seeds = 300, .work = 4'000'000, .fair = true});
+  const std::uint64_t work = explore::is_dear(scenario) ? 12'000'000 : 4'000'000;
+  const auto shrunk = shrink({scenario, failure.seed, {}}, registry, {.seeds = 300, .work = work, .fair = true});
   if (shrunk) tell_run(failure, shrunk->smallest, keep);
 }
 

@@ -67,6 +67,11 @@ std::string without_far_links(std::string text) {
 void check_files(const Lab& lab, std::vector<Error>& errors) {
   std::vector<std::string> wanted = lab.edit;
   wanted.emplace_back("lesson.md");
+  for (const Language& language : lab.languages) {
+    if (language.name.empty() || language.edit.empty() || language.program.empty() || lab.kind != Kind::build)
+      errors.push_back({"/languages", "a language belongs to a build, and needs a name, files to edit and a program"});
+    for (const std::string& file : language.edit) wanted.push_back(language.name + "/" + file);
+  }
   for (const FullStage& stage : lab.stages) {
     if (!stage.run.empty()) wanted.push_back(stage.run);
     for (const Trial& trial : stage.trials) wanted.push_back(trial.scenario);
@@ -125,12 +130,20 @@ std::vector<std::string> Lab::files() const {
     const std::string name = entry.path().filename().string();
     if (entry.is_regular_file() && name != "lab.json") out.push_back(name);
   }
-  if (kind == Kind::build) out.emplace_back(kBuildFile);
+  if (language) {
+    for (const std::string& file : left_out) std::erase(out, file);
+    for (const fs::directory_entry& entry : fs::directory_iterator(folder / language->name)) {
+      if (entry.is_regular_file()) out.push_back(entry.path().filename().string());
+    }
+  } else if (kind == Kind::build) {
+    out.emplace_back(kBuildFile);
+  }
   std::sort(out.begin(), out.end());
   return out;
 }
 
 Result<std::string> Lab::content(const std::string& file) const {
+  if (language && fs::is_regular_file(folder / language->name / file)) return read_file((folder / language->name / file).string());
   auto text = read_file(((file == kBuildFile ? folder.parent_path() : folder) / file).string());  // all builds have the same one
   if (text && file == "lesson.md") return without_far_links(*std::move(text));
   if (!text || !file.ends_with(".json")) return text;
@@ -149,7 +162,8 @@ Result<Lab> read_lab(const fs::path& folder) {
   if (!document) return Error{file + ": " + document.error().where, document.error().what};
   Lab lab;
   lab.folder = folder;
-  std::vector<Error> errors = check::read_config(static_cast<Facts&>(lab), without(*document, {"stages"}), "");
+  std::vector<Error> errors = check::read_config(static_cast<Facts&>(lab), without(*document, {"stages", "languages"}), "");
+  read_list(lab.languages, *document, "languages", "", errors);
   const Value::List& stages = list_in(*document, "stages");
   if (stages.empty()) errors.push_back({"/stages", "expected a list with at least one stage"});
   for (std::size_t i = 0; i < stages.size(); ++i) {

@@ -1,7 +1,8 @@
 // Lab: a lesson in stages, and a program that tests each stage.
 //
 // A lab is a folder with a file `lab.json`. There are three kinds. In an experiment, the student changes settings of a scenario.
-// In a hunt, the student finds the decisive event of a failing run. In a build, the student writes C++ code.
+// In a hunt, the student finds the decisive event of a failing run. In a build, the student writes C++ code, or a program in
+// one of the lab's languages (language.hpp).
 #pragma once
 
 #include <cstdint>
@@ -69,6 +70,17 @@ struct FullStage : Stage {
   std::vector<Goal> goals;
 };
 
+/// A language in which a lab can be solved. Its skeleton lies in the lab's folder of that name.
+struct Language {
+  std::string name{};
+  std::vector<std::string> edit{};
+  std::vector<std::string> build{};  ///< a command that runs in the student's folder; empty: there is nothing to build
+  std::string program{};             ///< the file that runs
+  std::uint64_t seeds = 0;           ///< a trial has at most so many; 0: no limit
+  bool whole_folder = false;         ///< `grade` takes all other files of a submission too
+  SIM_DESCRIBE(Language, name, edit, build, program, seeds, whole_folder)
+};
+
 /// The facts about a lab in `lab.json`, without its stages.
 struct Facts {
   std::uint64_t number = 0;  ///< its place in the list
@@ -77,12 +89,16 @@ struct Facts {
   std::string teaches{};                  ///< what a student can do after it, as the end of "you can ..."
   std::vector<std::string> edit{};        ///< the files that the student changes
   std::vector<std::string> may_change{};  ///< the same for all stages that have no such list
-  SIM_DESCRIBE(Facts, number, title, kind, teaches, edit, may_change)
+  std::string module{};  ///< for its languages: the module that has the protocols of lab.cpp; empty: they are stock ones
+  SIM_DESCRIBE(Facts, number, title, kind, teaches, edit, may_change, module)
 };
 
 struct Lab : Facts {
   std::filesystem::path folder;  ///< with the original files
   std::vector<FullStage> stages;
+  std::vector<Language> languages;
+  std::optional<Language> language;   ///< that of this student; empty: C++, or none
+  std::vector<std::string> left_out;  ///< the files of C++ that a student with a language does not get
 
   std::string name() const { return folder.filename().string(); }
   /// The stages before the first optional one. Only they count for minutes() and points().

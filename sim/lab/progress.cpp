@@ -84,6 +84,7 @@ Result<Standing> read_progress(const std::filesystem::path& folder) {
 std::string write_progress(const std::filesystem::path& folder, const Standing& progress) {
   std::string text;
   json_into(text, progress);
+  if (progress.language.empty()) text.replace(text.rfind(",\"language\""), std::string::npos, "}");  // older releases refuse it
   return write_file((folder / kProgressFile).string(), text + "\n");
 }
 

@@ -28,7 +28,8 @@ struct Standing {
   std::vector<std::string> found{};     ///< hunts: "STAGE EVENT RULE" for each answered stage
   std::vector<std::string> receipts{};  ///< hunts: a checksum of each answer that was accepted. It is no secret and no signature
   std::int64_t format = kLabFormat;
-  SIM_DESCRIBE(Standing, lab, solved, hints, found, receipts, format)
+  std::string language{};  ///< empty: C++, or none
+  SIM_DESCRIBE(Standing, lab, solved, hints, found, receipts, format, language)
 
   bool has_solved(const std::string& stage) const;
   /// For a hunt, it also gives the stage's answer its receipt.

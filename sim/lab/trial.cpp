@@ -6,6 +6,7 @@
 
 #include "sim/core/random.hpp"
 #include "sim/lab/hunt.hpp"
+#include "sim/lab/language.hpp"
 #include "sim/os/files.hpp"
 #include "sim/os/terminal.hpp"
 #include "sim/scenario/json.hpp"
@@ -88,7 +89,7 @@ Verdict try_stage(const Work& work, const FullStage& stage, const std::string& k
                   const Limits& limits) {
   if (!stage.run.empty()) return try_stored_answer(work.lab, stage, work.folder, work.registry);
   Question question{.cases = {}, .goals = stage.goals, .story = story, .keep = keep};
-  if (work.lab.kind == Kind::build) {
+  if (work.lab.kind == Kind::build && !work.lab.language) {
     auto statics = statics_of(work.lab, work.folder);
     if (!statics)
       return wrong("", "the variables of the program can be checked", statics.error().where + ": " + statics.error().what);
@@ -114,7 +115,7 @@ Verdict try_stage(const Work& work, const FullStage& stage, const std::string& k
     }
     question.cases.push_back({trial.scenario, *present, seeds_of(work.lab, stage, trial, key), trial.fails, trial.about});
   }
-  Verdict out = ask(work.program, work.folder.string(), question, limits);
+  Verdict out = ask(work.program, work.folder.string(), question, work.lab.language ? with_room_for_runtimes(limits) : limits);
   if (!out.solved || stage.accepts.empty()) return out;
   const std::string other = other_value(question.cases.front().document, may_change.front(), stage.accepts);
   if (other.empty()) return out;

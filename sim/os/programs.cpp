@@ -1,6 +1,7 @@
 #include "sim/os/programs.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <filesystem>
 #include <system_error>
 #include <vector>
@@ -12,6 +13,7 @@ namespace {
 struct Allowed {
   std::vector<std::string> paths;
   bool all = false;
+  std::atomic<bool> remembered{false};
 };
 
 Allowed& allowed_programs() {
@@ -24,6 +26,12 @@ Allowed& allowed_programs() {
 void allow_program(const std::string& path) { allowed_programs().paths.push_back(path); }
 
 void allow_all_programs() { allowed_programs().all = true; }
+
+std::string first_allowed_program() { return allowed_programs().paths.empty() ? "" : allowed_programs().paths.front(); }
+
+void remember_steps_of_programs() { allowed_programs().remembered = true; }
+
+bool steps_are_remembered() { return allowed_programs().remembered; }
 
 bool program_allowed(const std::string& path) {
   const auto is_it = [&](const std::string& known) {

@@ -11,5 +11,12 @@ void allow_program(const std::string& path);
 void allow_all_programs();
 /// Whether this is one of them: by the same path, or by another path of the same file.
 bool program_allowed(const std::string& path);
+/// The one that was allowed first. Empty: none was.
+std::string first_allowed_program();
+
+/// From now on, a program is not asked again for a step that it has made after the same inputs. For commands that repeat much of
+/// a run, and do not have to prove that it repeats.
+void remember_steps_of_programs();
+bool steps_are_remembered();
 
 }  // namespace sim::cli

@@ -3,6 +3,7 @@
 #include <cassert>
 #include <map>
 
+#include "sim/check/schedule.hpp"
 #include "sim/scenario/reading.hpp"
 #include "sim/scenario/run.hpp"
 
@@ -73,6 +74,17 @@ void put_link(const LinkPlan& plan, World& world) {
   if (from != plan.from || to != plan.to) world.network().set_link(from, to, plan.link);
 }
 
+NodeBox client_of(const ClientPlan& group, const check::Workload& workload, const Scenario& scenario) {
+  NodeBox client = group.kind->make(workload);
+  if (group.protocol->programs == nullptr) return client;
+  Pool* const pool = Pool::create();
+  Environment nothing;
+  Ctx ctx(nothing);
+  client->deliver(ctx, {}, Payload::of(*pool, check::Schedule{.quiet = scenario.faults_stop, .end = scenario.duration}));
+  pool->release();
+  return client;
+}
+
 }  // namespace
 
 void Run::build() {
@@ -123,7 +135,7 @@ void Run::build() {
   for (const ClientPlan& group : scenario.clients) {
     check::Workload workload = group.workload;
     for (const NodeId id : group.members) {
-      world_.add(group.kind->make(workload),
+      world_.add(client_of(group, workload, scenario),
                  {.system = "clients", .name = scenario.node_names[index(id)], .host = host_of(id, {}), .client = true});
       if (workload.arrivals) ++workload.arrivals.place;  // the clients take turns
     }

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "sim/os/files.hpp"
 #include "sim/os/terminal.hpp"
 #include "sim/os/version.hpp"
@@ -9,6 +11,7 @@
 #include "sim/scenario/arrivals.hpp"
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/lenient_json.hpp"
+#include "sim/store/parting.hpp"
 #include "sim/store/scenario_file.hpp"
 #include "sim/trace/format.hpp"
 
@@ -155,6 +158,10 @@ bool confirmed(const OpenedBundle& opened, const World& today) {
   if (insists) {
     complain(fmt::format("{}: the run's digest is {}, the bundle's {}: the code has changed, or is not deterministic", opened.path,
                          hex(today.trace_digest()), bundle.digest));
+  }
+  const auto runs_programs = [](const SystemPlan& system) { return system.protocol->programs != nullptr; };
+  if (std::any_of(opened.scenario.systems.begin(), opened.scenario.systems.end(), runs_programs)) {
+    if (const std::string where = first_difference(opened); !where.empty()) complain(opened.path + ": " + where);
   }
   complain(fmt::format("{}: today's run is not the stored one: the bundle was made by {}, this is {}{}", opened.path,
                        bundle.written_by(), this_version(), insists ? "" : "; this command shows today's run"));

@@ -34,7 +34,7 @@ for run in "$root/labs/$lab"/*-run.json; do
   done
 done
 
-first=$(sed -n 's/.*"edit": \["\([^"]*\)".*/\1/p' "$root/labs/$lab/lab.json")
+first=$(sed -n 's/.*"edit": \["\([^"]*\)".*/\1/p' "$root/labs/$lab/lab.json" | head -n 1)
 cp -R given-out solution
 find "$here/$lab" -maxdepth 1 -type f -exec cp {} solution \;
 

@@ -205,6 +205,16 @@ control_update() {
   done
 }
 
+if [ $# -eq 1 ] && grep -qs -e '^<!-- needs python3 and ptrace -->$' -- "$1"; then
+  (
+    FAULTLINE_SOURCE_DIR=$root SIMULATE=$program
+    # shellcheck source=tests/maelstrom/common.sh
+    . "$root/tests/maelstrom/common.sh"
+    needs python3
+    needs_ptrace
+  )
+fi
+
 failed=0
 case ${1:-} in
   --control) control; control_update ;;

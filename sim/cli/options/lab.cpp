@@ -24,7 +24,8 @@ void add_start(CLI::App& lab, const Shared& arguments, Action& chosen) {
   CLI::App* command = add(lab, "start", "Write the files of a lab into a new folder", arguments);
   command->add_option("NAME", arguments->name, "The lab: a name or a number from `simulate lab`")->required();
   command->add_option("FOLDER", arguments->folder, "The new folder. Default: the name of the lab");
-  command->footer("\nExample:\n  simulate lab start ask-twice");
+  command->add_option("--language", arguments->language, "For some labs: python, go or any. Default: c++")->type_name("NAME");
+  command->footer("\nExamples:\n  simulate lab start ask-twice\n  simulate lab start rumours --language python");
   command->callback([&chosen, arguments] { chosen = [arguments] { return lab_start(*arguments); }; });
 }
 
@@ -67,6 +68,8 @@ void add_grade(CLI::App& lab, const Shared& common, const Registry& registry, Ac
   command->add_option("FOLDER", arguments->submissions, "The folders of the students")->required();
   command->add_option("--lab", arguments->lab, "The lab. Default: the one that a folder was started with")->type_name("NAME");
   command->add_option("--key", arguments->key, "A secret word. It adds seeds that the students do not know")->type_name("SECRET");
+  command->add_flag("--allow-programs", arguments->allow_programs,
+                    "Also run solutions in other languages than C++. They have all your rights");
   command->add_option("--json", arguments->json, "Write the results as JSON")->type_name("FILE");
   command->add_option("--junit", arguments->junit, "Write the results as JUnit XML")->type_name("FILE");
   command->add_option("--gradescope", arguments->gradescope, "Write the results of one folder as Gradescope's results.json")

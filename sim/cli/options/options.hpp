@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "sim/os/exit.hpp"
 #include "sim/scenario/registry.hpp"
@@ -27,6 +28,9 @@ void add_diff(CLI::App& app, const Registry& registry, Action& chosen);
 void add_export(CLI::App& app, const Registry& registry, Action& chosen);
 void add_view(CLI::App& app, const Registry& registry, Action& chosen);
 void add_cc(CLI::App& app, Action& chosen);
+void add_maelstrom(CLI::App& app, const std::string& program, Action& chosen);
+/// The command line. Gossip Glomers prints a flag of `maelstrom` with an en dash, which becomes a hyphen.
+std::vector<std::string> with_plain_dashes(int argc, char** argv);
 void add_check(CLI::App& app, Action& chosen);
 void add_omp(CLI::App& app, const std::string& program, Action& chosen);
 void add_list(CLI::App& app, const Registry& registry, Action& chosen);

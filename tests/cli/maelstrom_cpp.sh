@@ -1,0 +1,14 @@
+#!/bin/sh
+# Nodes in C++ follow the seed.
+set -eu
+# shellcheck source=tests/maelstrom/common.sh
+. "$FAULTLINE_SOURCE_DIR/tests/maelstrom/common.sh"
+needs g++
+needs_ptrace
+
+g++ -std=c++20 -pthread "$nodes/probe.cpp" -o probe
+probes ./probe
+g++ -std=c++20 -pthread "$examples/broadcast.cpp" -o node
+broadcasts ./node
+# It uses std::random_device. Either that follows the seed, or the report says that it does not.
+grep -q 'uses std::random_device' out || repeats -w broadcast --bin ./node --node-count 3 --time-limit 2
