@@ -17,6 +17,7 @@ const sidebar = [
     page('Break Raft', '/start/break-raft'),
     page('Find and shrink a bug', '/start/find-and-shrink'),
     page('Your first protocol', '/start/first-protocol'),
+    page('A node in any language', '/start/any-language'),
     page('Leases and fencing', '/start/lease-and-fencing'),
     page('Scripts', '/start/scripts'),
   ], false),
@@ -67,7 +68,7 @@ const sidebar = [
     ...by(facts.mutants, one => one.protocol).map(([protocol, all]) => group(protocol, all.map(one => page(one.name, `/museum/${one.name}`)))),
   ]),
   group('Reference', [
-    group('Commands', ['index', 'run', 'sweep', 'mutants', 'soak', 'explore', 'replay', 'shrink', 'why', 'diff', 'import', 'export', 'view', 'check', 'cc', 'omp', 'lab', 'list', 'describe', 'validate',
+    group('Commands', ['index', 'run', 'sweep', 'mutants', 'soak', 'explore', 'replay', 'shrink', 'why', 'diff', 'import', 'export', 'view', 'check', 'cc', 'omp', 'maelstrom', 'lab', 'list', 'describe', 'validate',
                        'schema', 'completion'].map(name => page(name === 'index' ? 'All commands' : name, `/reference/commands/${name === 'index' ? '' : name}`))),
     page('Scenario file', '/reference/scenario-file'),
     page('Faults', '/reference/faults'),
