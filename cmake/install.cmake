@@ -87,6 +87,7 @@ get_property(modules GLOBAL PROPERTY FAULTLINE_MODULES)
 install(TARGETS simulate DESTINATION bin COMPONENT engine)
 install(TARGETS module_host DESTINATION lib/faultline COMPONENT engine)
 install(TARGETS ${modules} DESTINATION lib/faultline COMPONENT engine OPTIONAL)  # the target `libraries` does not wait for them
+install(DIRECTORY runtime/mpi/include DESTINATION lib/faultline COMPONENT engine)
 install(FILES ${PROJECT_BINARY_DIR}/lib/faultline/index.tsv DESTINATION lib/faultline COMPONENT engine)
 install(DIRECTORY examples labs scenarios DESTINATION share/faultline COMPONENT engine)
 # The lessons link to the pages, and these to one another.

@@ -17,3 +17,15 @@ function(faultline_runtime target name folder)
 endfunction()
 
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/examples ${PROJECT_BINARY_DIR}/share/faultline/examples SYMBOLIC)
+
+# ---- MPI. The runtime has the ints of MPI's C interface, and sums of the program's integers may wrap.
+faultline_runtime(faultline_mpi_runtime faultline-mpi runtime/mpi)
+target_compile_options(faultline_mpi_runtime PRIVATE -fwrapv $<$<CONFIG:Release>:-O2> -Wno-sign-conversion -U_FORTIFY_SOURCE)
+target_link_options(faultline_mpi_runtime PRIVATE LINKER:-Bsymbolic-functions)
+foreach(header IN ITEMS mpi.h faultline_mpi_absent.h faultline_mpi_functions.h)
+  configure_file(runtime/mpi/include/${header} lib/faultline/include/${header} COPYONLY)
+endforeach()
+faultline_library(sim_programs_mpi FOLDER sim/programs/mpi FILES binary.cpp process.cpp ${room} SEES sim/core sim/os)
+faultline_library(cli_mpirun FOLDER sim/programs/mpi FILES job.cpp mpirun.cpp ${room} sim_programs_mpi SEES ${host} ${search})
+faultline_tool(mpirun OBJECTS cli_mpirun sim_programs_mpi USES tool_search)
+set_property(GLOBAL APPEND PROPERTY FAULTLINE_ARROWS "sim/programs/mpi protocols/compute/mpi" "sim/cli sim/programs/mpi")

@@ -128,6 +128,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   add_maelstrom(app, argc > 0 ? argv[0] : "simulate", chosen);
   add_cc(app, chosen);
   add_omp(app, argc > 0 ? argv[0] : "simulate", chosen);
+  add_mpirun(app, argc, argv, registry, chosen);
   add_list(app, registry, chosen);
   add_describe(app, registry, chosen);
   add_validate(app, registry, chosen);

@@ -11,6 +11,7 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <fstream>
 #include <sstream>
 
 #include "sim/os/child.hpp"
@@ -112,6 +113,16 @@ bool add_runtime(Command& command, const std::string& name) {
   return why.empty();
 }
 
+/// Whether this word names an object file or an archive that begins MPI. Other programs must keep the C library's clocks.
+bool calls_mpi(const std::string& word) {
+  if (!word.ends_with(".o") && !word.ends_with(".a")) return false;
+  std::ifstream file(word, std::ios::binary);
+  for (std::string name; std::getline(file, name, '\0');) {
+    if (name == "MPI_Init" || name == "MPI_Init_thread") return true;
+  }
+  return false;
+}
+
 /// With -fopenmp and -fsanitize=thread, gcc would link its own runtimes. So each source is compiled in a call of its own.
 int link_openmp(const Command& compiler, const Request& request) {
   const lab::TemporaryFolder folder;
@@ -133,7 +144,9 @@ int link_openmp(const Command& compiler, const Request& request) {
     one.insert(one.end(), {"-c", "-x", it.language, it.words[0], "-o", link.back()});
     if (const int code = call_compiler(one); code != 0) return code;
   }
+  const bool hybrid = std::any_of(link.begin(), link.end(), calls_mpi);
   add_words(link, kOpenMpLink);
+  if (hybrid && !add_runtime(link, "mpi")) return static_cast<int>(Exit::usage);
   return add_runtime(link, "omp") ? call_compiler(link) : static_cast<int>(Exit::usage);
 }
 

@@ -19,6 +19,7 @@
 #include "sim/lab/commands.hpp"
 #include "sim/modules/loader.hpp"
 #include "sim/os/terminal.hpp"
+#include "sim/programs/mpi/mpirun.hpp"
 #include "sim/store/manifest_files.hpp"
 
 // The commands of the tools. Each passes its call on to the function of the same name in its module.
@@ -68,6 +69,9 @@ Exit view_run(const ViewArguments& arguments, const Registry& registry) { return
 Exit run_openmp(const OmpOptions& options) { return IN_TOOL("omp", run_openmp)(options); }
 Exit maelstrom_test(const MaelstromOptions& options) { return IN_TOOL("maelstrom", maelstrom_test)(options); }
 Exit maelstrom_serve(const std::string& program) { return IN_TOOL("maelstrom", maelstrom_serve)(program); }
+Exit run_mpi_program(const MpirunOptions& options, const Registry& registry) {
+  return IN_TOOL("mpirun", run_mpi_program)(options, registry);
+}
 Exit check_histories(const CheckOptions& options) { return IN_TOOL("check", check_histories)(options); }
 
 namespace lab {

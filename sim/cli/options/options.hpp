@@ -27,6 +27,8 @@ void add_why(CLI::App& app, const Registry& registry, Action& chosen);
 void add_diff(CLI::App& app, const Registry& registry, Action& chosen);
 void add_export(CLI::App& app, const Registry& registry, Action& chosen);
 void add_view(CLI::App& app, const Registry& registry, Action& chosen);
+/// It takes the arguments of the MPI program off the command line.
+void add_mpirun(CLI::App& app, int& argc, char** argv, const Registry& registry, Action& chosen);
 void add_cc(CLI::App& app, Action& chosen);
 void add_maelstrom(CLI::App& app, const std::string& program, Action& chosen);
 /// The command line. Gossip Glomers prints a flag of `maelstrom` with an en dash, which becomes a hyphen.

@@ -1,0 +1,222 @@
+// Runs the program from one blocking call to the next.
+#include "protocols/compute/mpi/node.hpp"
+
+#include <algorithm>
+
+namespace protocols::mpi {
+
+namespace {
+
+/// A rank that queues more than this has a loop, and would take the simulator's memory.
+constexpr std::uint64_t kMostQueuedBytes = std::uint64_t{4} << 30U;
+constexpr std::size_t kMostPosted = 1'000'000;
+
+bool polls(Mode mode) { return mode == Mode::poll_all || mode == Mode::poll_any; }
+
+}  // namespace
+
+void Node::start(sim::Ctx& ctx) {
+  const auto peers = ctx.peers();
+  rank = static_cast<std::uint32_t>(std::find(peers.begin(), peers.end(), ctx.self()) - peers.begin());
+  ranks_ = static_cast<std::uint32_t>(peers.size());
+  addresses_ = std::make_shared<std::vector<sim::NodeId>>(peers.begin(), peers.end());
+  if (ctx.saved<Over>().over) {
+    state = State::finished;
+    return;
+  }
+  // A ring deadlocks only if no rank buffers. So the whole run has one policy. With these names of the choices, seed 1 behaves
+  // like a usual library, and the seeds 1 to 3 have all policies.
+  constexpr std::array kPolicies{Buffering::always, Buffering::never, Buffering::by_seed};
+  buffering_ = config_->buffering == Buffering::by_seed ? kPolicies[ctx.choose_for_run("eager-sends", 3)] : config_->buffering;
+  hesitates_ = ctx.choose_for_run("library-patience", 3) > 0;
+  // Enough to change the order of the ranks, and too little to show in a microsecond.
+  wait_.until = ctx.steady_now() + ctx.jitter({}, sim::Duration{31});
+  advance(ctx);
+}
+
+void Node::on(sim::Ctx& ctx, sim::NodeId, const Worked&) {
+  if (state != State::computing) return;
+  resume(ctx);
+  advance(ctx);
+}
+
+void Node::on(sim::Ctx& ctx, const Wake&) {
+  alarm_.reset();
+  if (holding_ > 0) match_all(ctx);
+  for (auto it = collectives_.begin(); it != collectives_.end();) proceed(ctx, (it++)->first);
+  advance(ctx);
+}
+
+void Node::wake_at(sim::Ctx& ctx, sim::Time at) {
+  if (alarm_ && *alarm_ <= at) return;
+  alarm_ = at;
+  ctx.set_timer(Wake{}, at - ctx.steady_now());
+}
+
+void Node::advance(sim::Ctx& ctx) {
+  burst_ = 0;
+  while (state != State::computing && state != State::finished && state != State::failed) {
+    if (std::max(burst_, unexpected_bytes_) > kMostQueuedBytes || posted_.size() > kMostPosted)
+      return fail(ctx, Promise::ranks_survive,
+                  "has more than 4 GiB of messages or a million receives in its queues: does a rank loop?");
+    const std::optional<sim::Time> due =
+        state == State::waiting ? wait_.due : std::optional(std::min(wait_.until, wait_.due.value_or(wait_.until)));
+    if (!due) return;
+    if (*due > ctx.steady_now()) return wake_at(ctx, *due);
+    resume(ctx);
+  }
+}
+
+void Node::resume(sim::Ctx& ctx) {
+  const sim::Time now = ctx.steady_now();
+  if (state == State::waiting || state == State::polling) totals.waited = totals.waited + (now - wait_.since);
+  if (!posted_.empty() && posted_.back().mode == Mode::glance) posted_.pop_back();
+  std::string replies;
+  replies.reserve(done_.size() * 256 + 256);
+  std::erase_if(done_, [&](const Done& done) {
+    if (done.at <= now) encode(replies, done.frame);
+    return done.at <= now;
+  });
+  Frame go{{.verb = Verb::resume, .peer = ranks_, .rank = rank, .tag = config_->counted_clock ? 1U : 0U, .amount = now.ns}};
+  go.context = ctx.choose("luck", kAny);
+  if (state == State::starting) go.text = ctx.name();
+  // A program that polls and polls saves the exchanges. The number is random, or a loop over two polls might always skip the same.
+  if (state == State::polling && replies.empty()) {
+    if (++vain_rounds_ > 64) go.sequence = std::min<std::uint64_t>(vain_polls_ / 8, 16'384) + ctx.choose("polls", 16);
+    vain_polls_ += 1 + go.sequence;
+  } else {
+    vain_rounds_ = vain_polls_ = 0;
+  }
+  encode(replies, go);
+  std::vector<Frame> frames = exchange(replies);
+  for (Frame& frame : frames) {
+    if (state != State::failed) obey(ctx, frame);
+  }
+  if (calls_ > config_->call_limit && state != State::failed && state != State::finished) {
+    fail(ctx, Promise::ranks_survive,
+         "has made more than " + std::to_string(config_->call_limit) + " calls, the last one " + wait_.call.text() +
+             ". If this is no endless loop, raise the call limit");
+  }
+}
+
+bool Node::well_formed(const Frame& f) const {
+  const auto all_below = [](const std::vector<std::uint32_t>& list, std::size_t end) {
+    return std::all_of(list.begin(), list.end(), [&](std::uint32_t one) { return one < end; });
+  };
+  const std::size_t members = f.numbers.empty() ? ranks_ : f.numbers.size();
+  switch (f.verb) {
+    case Verb::send: return f.peer < ranks_ && f.pieces.size() == 1;
+    case Verb::receive: return f.peer < ranks_ || f.peer == kAny;
+    case Verb::collective:
+      return f.request != 0 && f.rank < members && f.peer < members && f.amount > 0 && all_below(f.numbers, ranks_) &&
+             all_below(f.to, members) && all_below(f.from, members);
+    case Verb::work:
+    case Verb::sleep: return f.amount >= 0 && f.amount <= sim::Duration::longest().ns;
+    default: return f.verb < Verb::folded;
+  }
+}
+
+void Node::obey(sim::Ctx& ctx, Frame& frame) {
+  if (!well_formed(frame)) return fail(ctx, Promise::ranks_survive, "has overwritten the memory of the MPI library");
+  if (frame.verb == Verb::send || frame.verb == Verb::collective) vain_rounds_ = vain_polls_ = 0;
+  switch (frame.verb) {
+    case Verb::send: ++calls_; return post_send(ctx, frame);
+    case Verb::receive: return post_receive(ctx, frame);
+    case Verb::cancel: return cancel(ctx, frame.request);
+    case Verb::collective: ++calls_; return enter(ctx, frame);
+    case Verb::finalize:
+      finalized_ = true;
+      return ctx.tell(
+          Entered{.call = call_of(frame), .sequence = frame.sequence, .world_rank = rank, .rank = rank, .ranks = ranks_});
+    case Verb::finding:
+      if (frame.promise != Promise::handles_freed || config_->leaks) find(ctx, frame.promise, frame.text);
+      return;
+    case Verb::output:
+      ctx.note(frame.text.substr(0, std::min<std::size_t>(frame.text.find_last_not_of('\n') + 1, 1000)));
+      return ctx.tell(Printed{.rank = rank, .descriptor = frame.tag, .text = std::move(frame.text)});
+    case Verb::fail: return fail(ctx, frame.promise, frame.text);
+    case Verb::exit: return end(ctx, frame);
+    default: return begin_wait(ctx, frame);
+  }
+}
+
+void Node::begin_wait(sim::Ctx& ctx, Frame& frame) {
+  const sim::Time now = ctx.steady_now();
+  wait_ = {.call = call_of(frame), .mode = frame.mode, .requests = std::move(frame.numbers), .since = now};
+  if (frame.verb != Verb::wait || polls(frame.mode) || wait_.requests.empty()) ++calls_;
+  if (frame.verb == Verb::work) {
+    state = State::computing;
+    ctx.work(sim::Duration{frame.amount});
+    return ctx.send_at_once(ctx.self(), Worked{});
+  }
+  if (frame.verb == Verb::sleep) {
+    state = State::sleeping;
+    wait_.until = now + sim::Duration{frame.amount};
+    return;
+  }
+  state = polls(frame.mode) ? State::polling : State::waiting;
+  // A poll takes 100 ns, and up to a millisecond in a long row of them. It ends early if it succeeds.
+  wait_.until = now + sim::Duration{std::int64_t{100} << std::min<std::uint64_t>(vain_rounds_ / 4, 13)};
+  if (vain_rounds_ == 0 && (polls(frame.mode) || (frame.mode == Mode::any && wait_.requests.size() > 1)))
+    ctx.tell(Chose{.call = wait_.call, .rank = rank, .source = kAny});
+  std::sort(wait_.requests.begin(), wait_.requests.end());
+  if (wait_.requests.empty()) wait_.due = now;
+  for (const Done& done : done_) count_complete(ctx, done.frame.request, done.at);
+}
+
+void Node::complete(sim::Ctx& ctx, Frame frame, sim::Time at) {
+  frame.verb = Verb::done;
+  count_complete(ctx, frame.request, at);
+  done_.push_back({at, std::move(frame)});
+}
+
+void Node::count_complete(sim::Ctx& ctx, std::uint32_t request, sim::Time at) {
+  if (!std::binary_search(wait_.requests.begin(), wait_.requests.end(), request)) return;
+  if (wait_.mode == Mode::any || wait_.mode == Mode::poll_any) {
+    if (wait_.mode == Mode::any && wait_.requests.size() > 1) at = at + hesitation(ctx);
+    wait_.due = std::min(at, wait_.due.value_or(at));
+    return;
+  }
+  wait_.latest = std::max(wait_.latest, at);
+  if (++wait_.complete == wait_.requests.size()) wait_.due = wait_.latest;
+}
+
+sim::Duration Node::hesitation(sim::Ctx& ctx) const {
+  return hesitates_ && ctx.choose("hesitates", 3) > 0 ? ctx.jitter({}, config_->wildcard_delay) : sim::Duration{};
+}
+
+void Node::end(sim::Ctx& ctx, const Frame& exit) {
+  if (exit.amount != 0) return fail(ctx, Promise::ranks_succeed, "ends with exit code " + std::to_string(exit.amount));
+  if (!finalized_ && exit.tag == 0) return fail(ctx, Promise::ranks_succeed, "ends without MPI_Finalize");
+  state = State::finished;
+  wait_ = {};
+  totals.ended = std::max(ctx.steady_now(), port_free_);
+  if (config_->resend_after > sim::Duration{}) ctx.save(Over{true});
+}
+
+void Node::find(sim::Ctx& ctx, Promise promise, std::string_view text) const {
+  std::string sentence = "rank " + std::to_string(rank) + " ";
+  std::optional<std::uint64_t> site;
+  for (const char c : text) {
+    if (site && c == '\2') {
+      sentence += Call{.site = *std::exchange(site, std::nullopt), .source = guest_.source()}.at();
+    } else if (site || c == '\1') {
+      site = site ? *site * 10 + static_cast<std::uint64_t>(c - '0') : 0;
+    } else {
+      sentence += c;
+    }
+  }
+  ctx.tell(Found{promise, std::move(sentence)});
+}
+
+void Node::fail(sim::Ctx& ctx, Promise promise, std::string_view text) {
+  find(ctx, promise, text);
+  state = State::failed;
+}
+
+std::int64_t Node::activity() const {
+  const bool hopeless = state == State::polling && vain_polls_ >= config_->poll_limit && !wait_.due && holding_ == 0;
+  return balance_ + (state == State::computing || (alarm_ && !hopeless) ? 1 : 0);
+}
+
+}  // namespace protocols::mpi
