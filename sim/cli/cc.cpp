@@ -162,8 +162,10 @@ int compile_program(bool cxx, const std::vector<std::string>& words) {
     complain(fmt::format("-fopenmp needs gcc: {} calls another OpenMP runtime", command.back()));
     return static_cast<int>(Exit::usage);
   }
-  // A report names a call by its return address, which a tail call does not have.
-  command.insert(command.end(), {"-g", "-fno-optimize-sibling-calls", "-I" + (home_folder() / "lib/faultline/include").string()});
+  // A report names a call by its return address, which a tail call does not have. With DWARF 5, addr2line 2.40 names the
+  // wrong file for a function in an included one.
+  command.insert(command.end(),
+                 {"-gdwarf-4", "-fno-optimize-sibling-calls", "-I" + (home_folder() / "lib/faultline/include").string()});
   if (request.openmp && request.links) return link_openmp(command, request);
   for (const Argument& it : request.arguments) command.insert(command.end(), it.words.begin(), it.words.end());
   if (request.openmp) add_words(command, kOpenMpCompile);
