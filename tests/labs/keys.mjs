@@ -93,7 +93,9 @@ function solutionOf(row) {
     if (!existsSync(join(folder, file)) || !text.equals(readFileSync(join(folder, file)))) writeFileSync(join(folder, file), text);
   }
   rmSync(given, { recursive: true });
-  if (row.kind === 'build') {
+  if (row.kind === 'build' && !existsSync(join(folder, 'lab.cpp'))) {
+    execFileSync(simulate, ['lab', 'check', '1', '--labs', join(root, 'labs')], { cwd: folder }); // builds a program in the lab's language
+  } else if (row.kind === 'build') {
     const build = join(folder, 'build');
     const engine = resolve(dirname(simulate), '../engine');
     if (!existsSync(join(build, 'build.ninja')))

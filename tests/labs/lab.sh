@@ -66,7 +66,7 @@ for diff in "$here/$lab/wrong"/*.diff; do
 done
 [ "$wrong" -ge 5 ] || { echo "$lab has $wrong wrong solutions, and needs five" && exit 1; }
 
-"$simulate" lab grade --labs "$root/labs" --lab "$lab" --key "$key" --json marks.json given-out solution [1-9]-* >table || {
+"$simulate" lab grade --labs "$root/labs" --lab "$lab" --key "$key" --allow-programs --json marks.json given-out solution [1-9]-* >table || {
   cat table
   echo "$lab: the solutions could not be marked"
   exit 1

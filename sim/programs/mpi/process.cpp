@@ -25,9 +25,15 @@ namespace protocols::mpi {
 
 namespace {
 
-constexpr off_t kMostOutput = off_t{64} << 20;                     // between two blocking calls
 constexpr std::uint64_t kLargestBatch = std::uint64_t{16} << 30U;  // a larger length is damage
 constexpr std::int64_t kTicksPerSecond = 4;
+
+/// What a rank may print between two blocking calls. A limit on the size of files counts for files in memory too.
+off_t most_output() {
+  constexpr rlim_t kMost = rlim_t{64} << 20U;
+  rlimit files{};
+  return static_cast<off_t>(getrlimit(RLIMIT_FSIZE, &files) == 0 ? std::min(files.rlim_cur, kMost) : kMost);
+}
 
 class Descriptor {
  public:
@@ -154,7 +160,7 @@ class Child final : public Process {
   std::string spawn(const Config& config, std::uint32_t rank) {
     const std::string_view text = rank == 0 ? std::string_view(config.input) : "";
     const Descriptor input = memory_file(std::ssize(text), text);
-    outputs_ = {memory_file(kMostOutput), memory_file(kMostOutput)};
+    outputs_ = {memory_file(most_output_), memory_file(most_output_)};
     std::array<int, 2> ends{-1, -1};
     std::array<int, 2> line{-1, -1};
     const bool made = socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == 0 && pipe2(line.data(), O_CLOEXEC) == 0;
@@ -275,9 +281,9 @@ class Child final : public Process {
     const off_t size = lseek(file, 0, SEEK_CUR);
     if (size <= 0) return;
     Frame frame{{.verb = Verb::output, .tag = descriptor}};
-    frame.text.resize(static_cast<std::size_t>(std::min(size, kMostOutput)));
+    frame.text.resize(static_cast<std::size_t>(std::min(size, most_output_)));
     frame.text.resize(static_cast<std::size_t>(std::max<ssize_t>(pread(file, frame.text.data(), frame.text.size(), 0), 0)));
-    if (size > kMostOutput - 65'536) frame.text += "\n(cut off: 64 MiB of output between two MPI calls)\n";
+    if (size > most_output_ - 4096) frame.text += "\n(cut off: too much output between two MPI calls)\n";
     lseek(file, 0, SEEK_SET);
     frames.insert(frames.begin(), std::move(frame));
   }
@@ -305,6 +311,7 @@ class Child final : public Process {
 
   const Known& program_;
   sim::Duration limit_;
+  off_t most_output_ = most_output();
   pid_t pid_ = 0;
   Descriptor socket_;
   Descriptor lifeline_;
