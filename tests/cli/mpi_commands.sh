@@ -96,6 +96,9 @@ says err 'rank 2 was lost'
 exits 1 mpirun --set 'faults=[{"at": "50us", "crash": "r2"}]' ./halo
 says err 'rank 2'
 
+exits 0 mpirun --bundle good.json ./halo
+jq -r .scenario.duration good.json | grep -q '^[0-9.]*[un]s$' || fail "the bundle of a short job should end with it"
+exits 0 "$SIMULATE" replay good.json --allow ./halo
 exits 1 mpirun -n 2 --seeds 1..10 --bundle bug.json --out job.json ./head_to_head
 exits 1 "$SIMULATE" replay bug.json --allow ./head_to_head
 says out 'replay confirmed'

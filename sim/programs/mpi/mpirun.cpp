@@ -16,6 +16,7 @@
 #include "sim/report/words.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/store/bundle.hpp"
+#include "sim/store/scenario_file.hpp"
 #include "sim/sweep/bounds.hpp"
 
 namespace sim::cli {
@@ -30,6 +31,7 @@ struct Trial {
   Report report{};
   std::vector<std::string> output{};          ///< by rank: its standard output, if it was kept
   std::vector<std::vector<Chose>> choices{};  ///< by rank: the first ones
+  Time last_event{};
   Exit exit = Exit::ok;
   std::string claim{};  ///< with `message`: what is wrong
   std::string message{};
@@ -63,6 +65,7 @@ class Launcher {
     Run run(scenario, seed);
     while (run.step()) {
       listen(run, trial, shown);
+      trial.last_event = run.world().now();
       if (progress_ && run.world().counters().events % 16 == 0)
         progress_->say(fmt::format("seed {}, at {} of virtual time", seed, brief(run.world().now() - Time{})));
     }
@@ -232,12 +235,20 @@ class Launcher {
                         {"output", Value::List(trial.output.begin(), trial.output.end())}});
   }
 
+  // A job may take years, but a viewer should show only the time that it has taken. A violation ends its run anyway.
+  std::string bundle_text(const Trial& trial) {
+    const bool open_ended = options_.scenario.empty() && options_.sets.empty() && trial.report.violation() == nullptr;
+    const std::string duration = "duration=" + to_text(trial.last_event - Time{} + 1_us);
+    const auto cut = open_ended ? open_scenario("mpirun", scenario_.source.to_json(), {duration}, registry_) : std::nullopt;
+    return cut ? bundle_of(*cut, try_seed(*cut, trial.report.seed, false).report) : bundle_of(scenario_, trial.report);
+  }
+
   Exit conclude(const Trial& trial) {
     progress_.reset();
     options_.json ? print(json_of(trial)) : say(trial);
     if (unwritten_) return complain("the program's output could not be written"), Exit::usage;
     if (options_.bundle.empty()) return trial.exit;
-    const std::string why = write_file(options_.bundle, bundle_of(scenario_, trial.report));
+    const std::string why = write_file(options_.bundle, bundle_text(trial));
     if (!why.empty()) return complain(fmt::format("{}: cannot write it: {}", options_.bundle, why)), Exit::usage;
     if (!options_.json)
       complain(fmt::format("see it     {} view {} --allow {}", shell_quoted(options_.simulate), shell_path(options_.bundle),
