@@ -75,6 +75,10 @@ bool run_trials(const DrillOptions& options, const Value& document, const std::v
     }
     for (const drill::Finding& finding : result->findings)
       excused[finding.workload] = excused[finding.workload] || trial == "start";
+    for (const Value& remark : report.trials.empty() ? tree::items(result->remarks) : Value::List()) {
+      const std::string text = tree::text(remark, "");
+      if (std::count(report.assumed.begin(), report.assumed.end(), text) == 0) report.assumed.push_back(text);
+    }
     report.trials.push_back(*std::move(result));
   }
   return true;

@@ -61,6 +61,7 @@ class Examination {
       worst = std::max(worst, sum);
     }
     if (worst == 0) return;
+    cause.in_pods = unit == "restarts";
     const std::string_view counted = unit.substr(0, unit.size() - (worst == 1 ? 1 : 0));
     cause.detail = unit.starts_with("s ") ? fmt::format("{:.1f}{}", static_cast<double>(worst) / 1'000, unit)
                                           : fmt::format("{} {}", worst, counted);
@@ -196,7 +197,7 @@ class Examination {
         blocks ? fmt::format("{} evictions refused", tree::integer(row, "evictions_refused"))
                : fmt::format("{} of {} ready and {} updated{}{}", tree::integer(row, "ready"), tree::integer(row, "desired"),
                              tree::integer(row, "updated"), reason.empty() ? "" : "; ", reason.substr(0, reason.find(". ")));
-    cause.stuck = true;
+    cause.in_pods = true;
     found_.push_back(std::move(cause));
   }
 

@@ -30,7 +30,7 @@ struct Cause {
   std::vector<Cure> cures{};  ///< to be tried in this order
   std::size_t run = 0;        ///< the one that shows it best
   std::string detail{};       ///< what that run showed
-  bool stuck = false;         ///< the pods at its end show it
+  bool in_pods = false;       ///< the pods at its end show it, and not its requests
 };
 
 /// Harm that no setting can prevent has no cause: requests to a machine that was just lost, or beyond the capacity in a burst.

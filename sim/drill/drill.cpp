@@ -130,6 +130,7 @@ Result<TrialResult> run_trial(const Value& scenario, const App& app, std::string
   const auto outcomes = runner.run(scenario, trial);
   if (!outcomes) return outcomes.error();
   TrialResult out{std::string(trial), outcomes->size()};
+  if (!outcomes->empty()) out.remarks = outcomes->front().remarks;
   std::map<std::size_t, std::vector<Cause>> ailing;
   for (std::size_t i = 0; i < app.workloads.size(); ++i) {
     out.cells.push_back(cell_of(app.workloads[i], *outcomes));

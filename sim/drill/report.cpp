@@ -38,7 +38,7 @@ std::string command_of(const DrillReport& report, const Finding& finding) {
   cli::RunCall call = report.call;
   call.seed = finding.seed;
   call.sets.push_back("trial=" + finding.variant);
-  return finding.cause.stuck ? cli::run_command(call, "replay") + " --show pods" : cli::run_command(call);
+  return finding.cause.in_pods ? cli::run_command(call, "replay") + " --show pods" : cli::run_command(call);
 }
 
 std::string cell_text(const TrialResult& trial, std::size_t workload) {

@@ -32,6 +32,7 @@ std::optional<Error> observe(const Value& document, const Registry& registry, Ou
   run.finish();
   for (MeasureReport& measure : run.measures()) {
     if (measure.name.ends_with(".workloads")) out.workloads = std::move(measure.value);
+    if (measure.name.ends_with(".remarks")) out.remarks = std::move(measure.value);
     if (measure.name.ends_with(".drains")) out.drained = tree::items(measure.value, "unfinished").empty();
   }
   if (!claims) return std::nullopt;

@@ -17,6 +17,7 @@ struct Outcome {
   std::string variant;  ///< the value of `trial` that repeats it
   std::uint64_t seed = 0;
   Value workloads{};        ///< the measure of `kubernetes`
+  Value remarks{};          ///< likewise
   bool drained = true;      ///< no drain is under way at the end
   std::string violation{};  ///< "claim: message", of an image that is a system
 

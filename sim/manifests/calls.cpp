@@ -14,6 +14,8 @@ namespace sim::manifests {
 namespace {
 
 constexpr double kUsualRate = 10;
+/// A worker waits for its calls. With only a few, one lost callee would stall its callers, which is for a scenario to say.
+constexpr std::int64_t kWorkersOfACaller = 256;
 /// Each request makes all calls of its workload, so in a dense graph their number grows exponentially.
 constexpr std::size_t kMostCallsOfARequest = 100;
 
@@ -196,7 +198,9 @@ void add_named_calls(Draft& draft, const std::map<std::string, Value>& config_ma
       names.emplace_back(to->key.find('/') == std::string::npos && app.workloads[i].space != "default" ? "default/" + to->key
                                                                                                        : to->key);
     calls += names.size();
-    if (!names.empty()) draft.images.emplace_back(Value::Map{{"workload", app.workloads[i].key}, {"calls", std::move(names)}});
+    if (!names.empty())
+      draft.images.emplace_back(
+          Value::Map{{"workload", app.workloads[i].key}, {"calls", std::move(names)}, {"workers", kWorkersOfACaller}});
   }
   if (calls > 0)
     draft.remarks.push_back(

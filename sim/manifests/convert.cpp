@@ -113,6 +113,6 @@ void sim::cli::convert_manifests(const ManifestCall& call, const Registry& regis
   const std::string trial = tree::text(out.scenario, "trial", tree::at(out.scenario, "trial").to_json());
   tree::erase(out.scenario, "trial");
   auto changed = manifests::with_trial(std::move(out.scenario), trial);
-  out.scenario = changed ? *std::move(changed) : Value();
   if (!changed) out.errors.push_back({call.path + ": /trial", changed.error().what});
+  out.scenario = changed ? std::move(*changed) : Value();
 }

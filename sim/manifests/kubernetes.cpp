@@ -264,6 +264,7 @@ Output from_kubernetes(Input& input) {
   add_missing_objects(draft, later);
   note_loose_ends(draft);
   draft.remarks.insert(draft.remarks.end(), read->remarks.begin(), read->remarks.end());
+  for (std::string& remark : admission::not_simulated(app.objects)) draft.remarks.push_back(std::move(remark));
   out.errors = std::move(draft.errors);
   out.scenario = scenario_of(draft, *read, actions, seconds_for(input.given, pace));
   out.place_of = [read](std::size_t object, std::string_view pointer) {

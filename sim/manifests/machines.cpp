@@ -173,6 +173,22 @@ Value other_resources(const Pool& pool) {
   return out;
 }
 
+/// The topology keys of its pods that a kubelet does not set by itself.
+std::set<std::string> own_topologies(const Pool& pool) {
+  std::set<std::string> out;
+  for (const Workload* it : pool.workloads) {
+    for (const Value& spread : tree::items(it->pod, "spec/topologySpreadConstraints"))
+      out.insert(tree::text(spread, "topologyKey"));
+    for (const char* kind : {"spec/affinity/podAffinity", "spec/affinity/podAntiAffinity"}) {
+      for (const Value& term : tree::items(tree::at(it->pod, kind), kDemanded)) out.insert(tree::text(term, "topologyKey"));
+    }
+  }
+  std::erase_if(out, [&](const std::string& key) {
+    return key == kHostKey || key.ends_with("kubernetes.io/zone") || pool.labels.contains(key);
+  });
+  return out;
+}
+
 Size wanted_size(Draft& draft) {
   Size out;
   const Value& given = tree::at(draft.input.given, "machines");
@@ -213,7 +229,11 @@ void add_pool(Draft& draft, const Pool& pool, const std::string& suffix, Size si
     tree::append(config, "labels", labels.emplace_back(fmt::format("{}={}", key, value)));
   const Value others = other_resources(pool);
   for (const auto& [name, amount] : tree::members(others)) labels.push_back(name);
+  const std::set<std::string> topologies = own_topologies(pool);
+  for (const std::string& key : topologies) labels.push_back(key + " by zone");
   for (std::size_t zone = 0; zone < zones.size(); ++zone) {
+    Value own_config = config;
+    for (const std::string& key : topologies) tree::append(own_config, "labels", fmt::format("{}={}", key, zones[zone]));
     Value::List nodes;
     for (std::size_t i = zone; i < count; i += zones.size()) {
       const std::string own = fmt::format("m{}{}", i + 1, suffix);
@@ -224,7 +244,7 @@ void add_pool(Draft& draft, const Pool& pool, const std::string& suffix, Size si
                                             {"metadata", Value::Map{{"name", nodes.back()}}},
                                             {"status", Value::Map{{"allocatable", others}}}});
     }
-    add_kubelets(draft, "machines-" + zones[zone] + suffix, zones[zone], nodes, config);
+    add_kubelets(draft, "machines-" + zones[zone] + suffix, zones[zone], nodes, std::move(own_config));
   }
   names.clear();
   draft.remarks.push_back(fmt::format("{} cluster: {} machine{} of {:g} cores and {:g}Gi in {} zones{}{}",

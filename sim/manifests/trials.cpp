@@ -108,8 +108,8 @@ class Trial {
   bool has_figures(const Workload& workload) const {
     const Value::List& images = tree::items(scenario_, config_ + "/images");
     return std::any_of(images.begin(), images.end(), [&](const Value& rule) {
-      const bool states =
-          tree::has(rule, "cost") || tree::has(rule, "workers") || tree::has(rule, "queue") || tree::has(rule, "settings");
+      const bool states = tree::has(rule, "cost") || (tree::has(rule, "workers") && !tree::has(rule, "calls")) ||
+                          tree::has(rule, "queue") || tree::has(rule, "settings");
       return states && rule != assumed_image() && applies(rule, workload);
     });
   }

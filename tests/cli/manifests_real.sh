@@ -1,0 +1,130 @@
+#!/bin/sh
+# Manifests that others wrote, and the answers of a real API server.
+set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+data=$FAULTLINE_SOURCE_DIR/../shared/data/platform
+[ -d "$data" ] || { echo "SKIPPED: there is no $data" && exit 77; }
+needs jq
+cd "$scratch"
+
+is() { jq -e "$1" out >/dev/null || fail "not $1 in: $(cut -c1-3000 out)"; }
+workloads='.measures["kubernetes.workloads"]'
+
+# runs FILE PODS CPU MEMORY READY CALLS WORDS...
+runs() {
+  exits 0 "$SIMULATE" run "$data/$1.yaml" --json --set load=2
+  says out ": $2 pods*, requests of $3 and $4"
+  is "[$workloads // {} | to_entries[] | select(.key | startswith(\"job/\") | not).value.ready] | (add // 0) == $5"
+  is "([.remarks[] | capture(\"^(?<n>[0-9]+) calls? from\").n | tonumber] | add // 0) == $6"
+  shift 6
+  for words; do says out "$words"; done
+}
+runs kubernetes/online-boutique 12 1570m 1368Mi 12 16 '12 Deployment, 12 Service, 11 ServiceAccount' shoppingassistantservice
+runs kubernetes/sock-shop 14 799m 1700Mi 14 1 'not simulated: 1 Namespace'
+runs kubernetes/bookinfo 6 0m 0Mi 6 0
+runs kubernetes/guestbook 6 600m 600Mi 6 0
+runs kubernetes/zookeeper 3 1500m 3072Mi 3 0 '3 machines'
+runs kubernetes/cassandra 3 1500m 3072Mi 3 0 'no Service, so one is assumed: cassandra' 'not simulated: lifecycle.preStop'
+runs kubernetes/php-apache 1 200m 0Mi 1 0
+runs kubernetes/php-apache-hpa 0 0m 0Mi 0 0 'not in the files: Deployment php-apache'
+runs kubernetes/podinfo 1 100m 64Mi 1 0
+runs kubernetes/podinfo-hpa 0 0m 0Mi 0 0
+runs kubernetes/helm-etcd 3 750m 768Mi 3 1 '1 NetworkPolicy' 'helm.sh/hook'
+runs kubernetes/helm-ingress-nginx 1 100m 90Mi 2 0
+runs kubernetes-odd/list 1 0m 0Mi 1 0 '4 Service'
+runs kubernetes-odd/alias 1 0m 0Mi 1 0 '1 Broker, 1 Namespace, 1 Trigger'
+runs kubernetes-odd/crlf 0 0m 0Mi 3 0 '1 DaemonSet'
+runs kubernetes-odd/octal 0 0m 0Mi 0 0 '1 CronJob'
+runs kubernetes-odd/kyaml 1 200m 0Mi 1 0
+runs recorded/online-boutique-dump 12 1570m 1368Mi 12 16 'the 3 Nodes of the files'
+exits 0 "$SIMULATE" import "$data/kubernetes-odd/octal.yaml" --out -
+says out '"defaultMode": 493'
+exits 0 "$SIMULATE" run "$data/kubernetes/podinfo.yaml" "$data/kubernetes/podinfo-hpa.yaml" --json
+is "${workloads}[\"deployment/podinfo\"].ready == 2"
+
+for pair in 'old-version line 1: apiVersion: Deployment is not served in extensions/v1beta1' 'duplicate-key line 13: spec.selector: duplicate' \
+  'unknown-field line 6: spec.ipFamily: unknown field' 'patch line 5: .patch: this is a patch of Kustomize' 'template line 4: .* render it'; do
+  exits 2 "$SIMULATE" run "$data/kubernetes-odd/${pair%% *}.yaml"
+  says err "${pair%% *}.yaml: ${pair#* }"
+done
+
+# ---- Each line of verdicts.tsv, in a Deployment that is valid without it.
+tail -n +2 "$data/recorded/verdicts.tsv" | while IFS='	' read -r where written answer; do
+  case $written in
+    'replicas given twice') written=$(printf 'replicas: 1\n  replicas: 2') ;;
+    'app: b'*) written='app: b' ;;
+  esac
+  at() { [ "$where" != "$1" ] || printf '%s' "$written"; }
+  cat >one.yaml <<END
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: a}
+spec:
+  $(at spec)
+  selector: {matchLabels: {app: a}}
+  template:
+    metadata:
+      labels:
+        <<: {app: a}
+        $(at 'template labels')
+    spec:
+      $(at pod)
+      containers:
+      - name: c
+        image: i
+        $(at container)
+END
+  case $answer in
+    refused*)
+      exits 2 "$SIMULATE" import one.yaml
+      says err 'one.yaml: line [0-9]*: spec\.'
+      continue
+      ;;
+  esac
+  exits 0 "$SIMULATE" import one.yaml --json
+  spec='.scenario.systems[0].config.objects[0].spec'
+  case $answer in
+    [0-9]) says out ": $answer pod" ;;
+    true) is "$spec.paused" ;;
+    limits*) is "$spec.template.spec.containers[0].resources.limits == {cpu: 1, memory: \"1Gi\"}" ;;
+  esac
+done
+
+# ---- Istio's rules steer the requests.
+for file in "$data"/istio/*.yaml; do exits 0 "$SIMULATE" run "$file"; done
+# routed SERVICE HEADER FILE...
+routed() {
+  printf '{"load": {"%s": 20}, "systems": [{"name": "load-%s", "config": {"headers": ["%s"], "timeout": "10s"}}]}' "$1" "$1" "$2" >load.json
+  service=".measures[\"kubernetes.services\"][\"$1\"]"
+  shift 2
+  exits 0 "$SIMULATE" run load.json "$@" --json
+}
+bookinfo=$data/kubernetes/bookinfo.yaml
+subsets=$data/istio/bookinfo-subsets.yaml
+split='(.by_workload["deployment/reviews-v2"] / .requests | . > 0.07 and . < 0.13) and .by_workload["deployment/reviews-v3"] == null and .failed == 0'
+routed reviews a=b "$bookinfo" "$subsets" "$data/istio/bookinfo-90-10.yaml"
+is "$service | $split"
+says out 'subset v2-mysql of ratings'
+for version in v1 v2; do
+  echo "--- {apiVersion: v1, kind: Service, metadata: {name: reviews-$version}, spec: {selector: {app: reviews, version: $version}, ports: [{port: 9080}]}}"
+done >versions.yaml
+routed reviews a=b "$bookinfo" versions.yaml "$data/istio/gateway-api-90-10.yaml"
+is "$service | $split"
+routed ratings end-user=jason "$bookinfo" "$subsets" "$data/istio/bookinfo-abort.yaml"
+is "$service | .failures.injected == .requests and .requests > 100"
+routed ratings end-user=other "$bookinfo" "$subsets" "$data/istio/bookinfo-abort.yaml"
+is "$service | .failed == 0 and .requests > 100"
+routed ratings end-user=jason "$bookinfo" "$subsets" "$data/istio/bookinfo-delay.yaml"
+is "$service | .failed == 0"
+exits 0 "$SIMULATE" run load.json "$bookinfo" "$subsets" "$data/istio/bookinfo-delay.yaml" --json --set systems.0.config.timeout=6900ms
+is "$service | .failed == .requests and .requests > 100"
+
+sed 's/reviews/recommendation/g' "$bookinfo" >recommendation.yaml
+routed recommendation a=b recommendation.yaml "$data/istio/breaker.yaml" "$data/istio/mirror.yaml" --set load.recommendation=2
+is "$service.by_workload | keys == [\"deployment/recommendation-v1\"]"
+is '.measures | tostring | test("recommendation-v2")'
+routed recommendation a=b recommendation.yaml "$data/istio/timeout.yaml" --set 'images=[{"cost": "1100ms", "workers": 100, "settings": {"service_distribution": "fixed"}}]'
+is "$service | .failed == .requests and .requests > 100"
+routed recommendation a=b recommendation.yaml "$data/istio/breaker.yaml" --set 'images=[{"cost": "500ms"}]'
+is "$service.failures.overload > 100"

@@ -1,0 +1,23 @@
+// Any text, as a file of manifests, gives mistakes or a scenario; and each trial can be made of that scenario.
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+
+#include "sim/manifests/trials.hpp"
+#include "sim/store/manifest_files.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  static const sim::Registry registry;
+  const sim::cli::ManifestCall call{{{"app.yaml", std::string(data, data + size)}}, "app", {}, {}, "app.yaml"};
+  sim::cli::Converted out;
+  sim::cli::convert_manifests(call, registry, out);
+  for (const sim::Error& error : out.errors) {
+    if (error.where.empty() || error.what.empty()) std::abort();
+  }
+  if (!out.errors.empty()) return 0;
+  if (out.scenario.find("systems") == nullptr) std::abort();
+  const std::string trial(sim::manifests::kTrials[size % sim::manifests::kTrials.size()]);
+  if (const auto changed = sim::manifests::with_trial(out.scenario, trial); changed && changed->find("duration") == nullptr)
+    std::abort();
+  return 0;
+}
