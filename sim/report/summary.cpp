@@ -138,12 +138,14 @@ std::size_t free_lines(std::vector<ScreenPart> parts) {
   return kScreenLines - std::min(used, kScreenLines);
 }
 
-/// The critical path, the table of services and the measures. They get the `room` in that order.
-std::vector<ScreenPart> figure_parts(const Report& report, std::size_t room) {
+/// The critical path, the table of services and the measures. They get the `room` in that order, unless remarks have
+/// filled the screen anyway.
+std::vector<ScreenPart> figure_parts(const Report& report, std::size_t room, bool remarked) {
   ScreenPart measures = measures_part(report);
   const Value* services = measure_named(report, kServiceTable);
   if (services == nullptr) return {measures};
-  measures.least = 0;
+  if (!remarked) measures.least = 0;
+  if (remarked) room = std::max(room, kScreenLines / 2);
   const ScreenPart path{{critical_path_lines(*measure_named(report, kCriticalPath), 1)}, std::min<std::size_t>(room, 1)};
   ScreenPart table{.items = service_lines(*services), .least = 0, .counted = true};
   const bool whole = table.items.size() + 2 <= room;
@@ -202,7 +204,7 @@ std::string summary_text(const Scenario& scenario, const Report& report, double 
   if (ScreenPart tables = tables_part(scenario, report); !tables.items.empty()) parts.push_back(std::move(tables));
   parts.push_back({{claims_summary(scenario, report) + labelled("", faint("--verbose lists every fault, measure and claim")) +
                     closing_lines(scenario, report, wall) + last_lines}});
-  const std::vector<ScreenPart> figures = figure_parts(report, free_lines(parts));
+  const std::vector<ScreenPart> figures = figure_parts(report, free_lines(parts), !scenario.remarks.empty());
   parts.insert(parts.end() - 1, figures.begin(), figures.end());
   return fitted(parts);
 }
