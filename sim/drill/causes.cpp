@@ -220,7 +220,7 @@ class Examination {
 
   Cause unprotected() const {
     const std::vector<std::size_t> budgets = app_.budgets_of(it_);
-    const std::string what = "A drain evicts all of its ready pods at once.";
+    const std::string what = "A drain evicts its last ready pod.";
     if (!budgets.empty()) {
       Cause out = tight_budget({budgets.front()});
       out.what = what;
@@ -230,7 +230,7 @@ class Examination {
                                     {"kind", "PodDisruptionBudget"},
                                     {"metadata", Value::Map{{"name", it_.name}, {"namespace", it_.space}}},
                                     {"spec", Value::Map{{"maxUnavailable", whole(1)}, {"selector", own_selector()}}}};
-    return {what + " No PodDisruptionBudget selects them.",
+    return {what + " No PodDisruptionBudget selects it.",
             it_.object,
             it_.pointer + "/metadata/labels",
             {{"a PodDisruptionBudget with maxUnavailable: 1", {{kNewObject, "", budget}}}}};

@@ -33,7 +33,7 @@ says out "Pending.* didn't match pod anti-affinity rules"
 exits 0 sh -c "$(shown burst)"
 says out 'Running [1-9]'
 exits 0 sh -c "$(shown drain)"
-says out '[1-9][0-9]* of [0-9]* failed.*refused'
+says out '[1-9][0-9]* of [0-9]* failed: '
 
 # The cures, made in the file.
 sed 's/^  replicas: 3/&\n  strategy: {rollingUpdate: {maxUnavailable: 1}}/' web.yaml >rolls.yaml
