@@ -116,6 +116,9 @@ class Trial {
 
   /// Nobody knows what an unknown image can take. So it is given a small capacity, and three times as much load.
   void overload(const Service& service, Value::List& loads) {
+    // A full queue sheds requests, and not probes: these fail only by their timeout.
+    const Value request = Value::Map{{"name", "request"}, {"priority", std::int64_t{1}}};
+    const Value settings = Value::Map{{"shedding", "priority"}, {"endpoints", Value::List{request}}};
     std::int64_t pods = 0;
     for (const std::size_t place : service.workloads) {
       const Workload& it = app_.workloads[place];
@@ -127,7 +130,8 @@ class Trial {
                               {"cost", to_text(cost)},
                               {"workers", std::int64_t{1}},
                               {"queue", std::int64_t{30}},
-                              {"calls", Value::List()}});
+                              {"calls", Value::List()},
+                              {"settings", settings}});
       pods += it.kind == "DaemonSet" ? machines_ : it.replicas;
     }
     loads.push_back(load_system(control(), service.key, 3 * static_cast<double>(pods), pace_.start));

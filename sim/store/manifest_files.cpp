@@ -73,7 +73,8 @@ bool is_manifest(const std::string& path, std::string_view text) {
 bool is_manifest_folder(const std::string& path) {
   std::error_code error;
   if (!std::filesystem::is_directory(path, error)) return false;
-  for (std::filesystem::directory_iterator at(path, error), end; !error && at != end; at.increment(error)) {
+  for (std::filesystem::recursive_directory_iterator at(path, error), end; !error && at != end; at.increment(error)) {
+    if (at->path().filename().string().starts_with('.')) at.disable_recursion_pending();
     if (json_file_has(at->path(), "systems")) return false;
   }
   return manifests_in(path, false).ok();

@@ -41,7 +41,7 @@ void convert_manifests_with(decltype(&convert_manifests) function);
 bool is_image_file(const Value& document);
 /// Whether a file has manifests or a compose file: by its content, and by its name if the content does not tell.
 bool is_manifest(const std::string& path, std::string_view text);
-/// Whether a folder has YAML files, at any depth, and no scenario directly in it.
+/// Whether a folder has YAML files and no scenario, at any depth.
 bool is_manifest_folder(const std::string& path);
 
 /// These files, and of folders all manifests in the order of their paths.

@@ -63,6 +63,8 @@ Problem problem_of(const yaml_parser_t& parser, std::string_view text) {
   if (parser.context != nullptr && parser.context_mark.line != parser.problem_mark.line)
     what += " that begins in line " + std::to_string(line_at(parser.context_mark));
   if (at < text.size() && text[at] == '\t') what += "; YAML is indented with spaces, not tabs";
+  if (text.starts_with("```")) what += "; remove the code fences of Markdown";
+  if (text.find("\xC2\xA0") != std::string_view::npos) what += "; it has no-break spaces, as from a web page";
   return {line_at(parser.problem_mark), "this is not YAML: " + what};
 }
 

@@ -42,6 +42,10 @@ is '.findings | length == 1'
 found roll-out 'lifecycle.preStop$' lifecycle.preStop
 exits 0 "$SIMULATE" drill web-cured.yaml
 
+# A probe that waits long enough outlasts the burst too.
+sed 's/failureThreshold: 6/timeoutSeconds: 5/' web-cured.yaml >patient.yaml
+exits 0 "$SIMULATE" drill patient.yaml --trial burst
+
 # spoilt SED TRIAL FIELD CURE OPTION...: one mistake in the well-made example.
 spoilt() {
   sed "$1" well-made.yaml >spoilt.yaml

@@ -100,8 +100,8 @@ echo "[$(span 1 '' SERVER a x 1571896375322000000 5)]" >nanos.json
 refused 'expected microseconds since 1970' nanos.json
 echo '{"resourceSpans":[]}' >none.json
 refused 'it has no spans' none.json
-echo 'kind: Deployment' >other.yaml
-refused 'it is not JSON' other.yaml
+echo 'span,duration' >other.csv
+refused 'it is not JSON' other.csv
 refused 'expected traces of OpenTelemetry' "$FAULTLINE_SOURCE_DIR/scenarios/services/endpoints.json"
 refused 'cannot read it' absent.json
 refused 'expected a share' odd.json --sampled 0%

@@ -93,6 +93,10 @@ done
 
 # ---- Istio's rules steer the requests.
 for file in "$data"/istio/*.yaml; do exits 0 "$SIMULATE" run "$file"; done
+exits 0 "$SIMULATE" replay "$data/istio/all-fields.yaml" --until 20s --show control-1 --json
+for words in '"max_requests":33,"max_per_host":99,"max_pending":14,"max_retries":4' '"max_ejection":"11%"' '"ring-hash"' '"ring_size":42'; do
+  says out "$words"
+done
 # routed SERVICE HEADER FILE...
 routed() {
   printf '{"load": {"%s": 20}, "systems": [{"name": "load-%s", "config": {"headers": ["%s"], "timeout": "10s"}}]}' "$1" "$1" "$2" >load.json
