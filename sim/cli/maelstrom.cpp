@@ -176,8 +176,8 @@ Seeds run_seeds(const Scenario& scenario, explore::SeedRange range, unsigned job
   if (const explore::Outcome* cheapest = tally.cheapest()) {
     out.shown = cheapest->seed;
     const auto same = [&](const explore::Failure& it) { return it.claim == cheapest->claim; };
-    out.frequency = {tally.seeds(),
-                     std::max<std::uint64_t>(1, std::count_if(tally.failures().begin(), tally.failures().end(), same))};
+    const auto failed = static_cast<std::uint64_t>(std::count_if(tally.failures().begin(), tally.failures().end(), same));
+    out.frequency = {tally.seeds(), std::max<std::uint64_t>(1, failed)};
   }
   return out;
 }
