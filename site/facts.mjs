@@ -1,6 +1,6 @@
 // What the program and its scenarios know: protocols, scenarios and mutants.
 import {execFileSync} from 'node:child_process';
-import {readdirSync, readFileSync} from 'node:fs';
+import {existsSync, readdirSync, readFileSync} from 'node:fs';
 import path from 'node:path';
 
 import {expectExit, root} from './simulate.mjs';
@@ -8,7 +8,8 @@ import {expectExit, root} from './simulate.mjs';
 export const read = file => readFileSync(path.join(root, file), 'utf8');
 
 /// The labs, in their order.
-export const labs = readdirSync(path.join(root, 'labs'), {withFileTypes: true}).filter(entry => entry.isDirectory()).map(({name}) => {
+export const labs = readdirSync(path.join(root, 'labs'), {withFileTypes: true})
+    .filter(entry => existsSync(path.join(root, 'labs', entry.name, 'lab.json'))).map(({name}) => {
   const {number, title} = JSON.parse(read(`labs/${name}/lab.json`));
   return {name, number, title};
 }).sort((a, b) => a.number - b.number);

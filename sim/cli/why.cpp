@@ -3,6 +3,7 @@
 
 #include "sim/cli/look.hpp"
 #include "sim/cli/why.hpp"
+#include "sim/explore/price.hpp"
 #include "sim/os/exit.hpp"
 #include "sim/os/terminal.hpp"
 #include "sim/report/words.hpp"
@@ -165,7 +166,9 @@ std::string reasons_text(const OpenedBundle& opened, const Survey& survey, const
     out += "\n" + line;
   out += fmt::format("\ntried      {} continuations in {:.1f} s{}\n", grouped(reasons.futures), wall,
                      reasons.complete ? "" : yellow("; stopped before its end: more time may tell more"));
-  if (!told.empty()) out += "           the risk before and after an event may be wrong by six points\n";
+  if (told.empty()) return out;
+  const char* const points = explore::is_dear(opened.scenario) ? "twenty" : "six";  // it gets fewer continuations
+  out += fmt::format("           the risk before and after an event may be wrong by {} points\n", points);
   return out;
 }
 
