@@ -53,6 +53,7 @@ constexpr std::string_view kScenarios[] = {"clocks/chat",
                                            "mesh/nemesis",
                                            "kubernetes/nemesis",
                                            "container/raft",
+                                           "actors/nemesis",
                                            "serverless/nemesis"};
 
 std::optional<sim::Scenario> load(const sim::Registry& registry, const std::string& name, std::optional<sim::Time> duration) {
