@@ -229,6 +229,7 @@ Exit view_run(const ViewArguments& arguments, const Registry& registry) {
   options.node = arguments.node;
   options.find = arguments.find;
   options.lanes = arguments.lanes;
+  options.actor = arguments.actor;
   options.fork = arguments.fork;
   options.scale = arguments.scale == "events" ? viz::Scale::events : viz::Scale::time;
   options.light = arguments.light;

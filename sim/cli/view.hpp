@@ -25,6 +25,7 @@ struct ViewArguments {
   std::string node;
   std::string find;
   std::string lanes;
+  std::string actor;
   std::string fork;
   std::string scale = "time";
   bool light = false;

@@ -27,6 +27,7 @@ struct ViewOptions {
   bool help = false;   ///< show the overlay with the keys
   int width = 1280;
   int height = 800;
+  std::string actor{};  ///< the actor to follow
 };
 
 /// Draws the content of the window into a PNG file. Returns the error, or an empty text.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sim/core/words.hpp"
+#include "viz/model/pools.hpp"
 #include "viz/panels/actions.hpp"
 
 namespace viz {
@@ -144,6 +146,11 @@ std::string set_lanes(Ui& ui, const std::string& lanes) {
     view.arranged = true;
     return {};
   }
+  if (lanes == "workloads" || lanes == "machines") {
+    if (!has_pods(ui.session->branch(0).timeline())) return "--lanes " + lanes + ": this run has no pods";
+    pool_lanes(ui, lanes == "workloads" ? Pool::workload : Pool::machine);
+    return {};
+  }
   std::string known;
   for (const Log& log : view.logs) {
     if (log.name == lanes || log.system == lanes) {
@@ -152,8 +159,18 @@ std::string set_lanes(Ui& ui, const std::string& lanes) {
     }
     known += ", \"" + log.name + "\"";
   }
-  return "--lanes " + lanes + ": expected systems, hosts or all" +
+  return "--lanes " + lanes + ": expected workloads, machines, systems, hosts or all" +
          (known.empty() ? std::string() : ", or one of the logs" + known.substr(1));
+}
+
+std::string set_actor(Ui& ui, const std::string& name) {
+  if (name.empty()) return {};
+  const std::vector<std::string>& actors = ui.views[ui.active].actors;
+  if (actors.empty()) return "--actor " + name + ": this run has no actors, or their setting \"trace\" is false";
+  if (std::find(actors.begin(), actors.end(), name) == actors.end())
+    return "--actor: found \"" + name + "\", " + sim::expected_one_of(name, actors);
+  follow_actor(ui, name);
+  return {};
 }
 
 /// Reads "drop", "delay DURATION", "crash NODE", "partition NODE..." or "reseed N", each at the focus.
@@ -210,6 +227,7 @@ std::string start(Ui& ui, const ViewOptions& options) {
   if (error.empty()) error = set_zoom(ui, options);
   if (error.empty()) error = make_fork(ui, options.fork);
   if (error.empty()) error = set_panel(ui, options);
+  if (error.empty()) error = set_actor(ui, options.actor);
   return error;
 }
 

@@ -26,6 +26,9 @@ struct Lead {
   std::string words;        ///< the names of these logs, or of the leader
 };
 
+/// What the processes that share a lane have in common (pools.hpp).
+enum class Pool : std::uint8_t { none, workload, machine };
+
 /// One node's lane. If a host has further processes, their lanes are below that of the host's own node.
 struct Lane {
   std::uint32_t node = 0;
@@ -41,6 +44,7 @@ struct Lane {
   std::vector<std::uint32_t> all{};           ///< for a host with further processes: the nodes of all of them
   std::vector<Lead> led{};                    ///< the same: which logs they lead
   bool system = false;                        ///< it is the one lane of a folded system: `all` has its nodes
+  Pool pool{};  ///< for such a lane: it is that of a workload or a machine, and `led` counts its processes
 
   bool shown() const { return !hidden && !tucked; }
   /// The nodes that are drawn in this lane now.
@@ -76,6 +80,8 @@ struct Lanes {
   std::uint32_t most_led = 1;  ///< the most logs that one host leads at a time
 
   std::set<std::string> folded_systems{};
+  Pool pool{};  ///< these two: the arguments of pooled(), if that has made them
+  std::set<std::string> opened{};
 
   static Lanes of(const sim::Timeline& timeline);
   /// The same with one lane for each of these systems, and one for each host of the others.

@@ -60,13 +60,14 @@ void add_shades(Frame& frame, const FrameRow& row, std::uint32_t node, float top
 
 void add_shades(Frame& frame, const FrameRow& row) {
   const Lane& lane = *row.lane;
-  if (!lane.system) {
+  if (!lane.system || lane.pool == Pool::machine) {
     // Generations run on one host, so what happens to it happens to them.
     return add_shades(frame, row, lane.generations.empty() ? row.node : lane.host, row.y, row.y + frame.in.metrics.lane);
   }
   // Each host of a folded system has a stripe, so that the shade shows which share of the system a fault has hit.
   std::vector<std::uint32_t> hosts = lane.all;
-  std::erase_if(hosts, [&](std::uint32_t node) { return frame.timeline.nodes[node].host != sim::Timeline::kNone; });
+  if (lane.pool == Pool::none)
+    std::erase_if(hosts, [&](std::uint32_t node) { return frame.timeline.nodes[node].host != sim::Timeline::kNone; });
   const float stripe = frame.in.metrics.lane / static_cast<float>(hosts.size());
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     const float top = row.y + stripe * static_cast<float>(i);
@@ -153,10 +154,11 @@ void add_leads(Frame& frame, const std::vector<Lead>& leads, std::uint32_t most,
         x0, x1, y0, y1, 0, 0, "", static_cast<std::uint32_t>(next - i), static_cast<float>(lead.count) / static_cast<float>(most)};
     if (lead.count > 0 && ribbon.count == 1) {
       // A number is the name of a shard or a count, but never both in one picture.
-      const bool counted = most > kMostNamed;
+      const bool pooled = frame.in.lanes->pool != Pool::none;
+      const bool counted = most > kMostNamed && !pooled;
       const std::string count = std::to_string(lead.count);
       ribbon.label = Frame::fitting(counted ? count + (lead.count == 1 ? " log" : " logs") : lead.words, x1 - x0);
-      if (counted && ribbon.label.empty()) ribbon.label = Frame::fitting(count, x1 - x0);
+      if ((counted || pooled) && ribbon.label.empty()) ribbon.label = Frame::fitting(count, x1 - x0);
     }
     frame.out.ribbons.push_back(std::move(ribbon));
   });

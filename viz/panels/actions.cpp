@@ -4,6 +4,8 @@
 #include <charconv>
 #include <string>
 
+#include "viz/model/actors.hpp"
+#include "viz/model/pools.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
 
@@ -48,16 +50,19 @@ void show_decisive(Ui& ui, const sim::Timeline::Decisive& decisive) {
 void begin_view(Ui& ui, std::size_t i) {
   const Branch& branch = ui.session->branch(i);
   const sim::Timeline& timeline = branch.timeline();
-  ui.views[i].lanes = Lanes::of(timeline);
-  ui.views[i].logs = logs_of(timeline);
   ui.views[i].index.emplace(timeline);
   ui.colours.learn(timeline);
+  if (!ui.views[i].actor.empty()) return void(ui.views[i].arranged = true);  // see follow_actor()
+  ui.views[i].lanes = Lanes::of(timeline);
+  ui.views[i].logs = logs_of(timeline);
+  ui.views[i].actors = actors_of(timeline);
   if (i > 0 && ui.views[0].arranged) {
     // It looks like the first branch.
     const View& first = ui.views[0];
     const Lanes& like = first.all_lanes ? *first.all_lanes : first.lanes;
     ui.views[i].lanes = Lanes::of(timeline, like.folded_systems);
     ui.views[i].lanes.fold(like.folded());
+    if (like.pool != Pool::none) ui.views[i].lanes = pooled(timeline, like.pool, like.opened);
     ui.views[i].arranged = true;
     if (!ui.log.empty()) follow_log(ui, std::string(ui.log));
   }

@@ -39,6 +39,14 @@ void toggle_folds(Ui& ui);
 void follow_log(Ui& ui, const std::string& system);
 /// Follows the log of the focused event, or the next one if a log is followed already. After the last one, it shows all lanes.
 void follow_next_log(Ui& ui);
+/// One lane for each workload, or for each machine, in all branches. Pool::none: one for each process.
+void pool_lanes(Ui& ui, Pool by);
+/// The same, by turns.
+void next_pools(Ui& ui);
+/// Shows the steps of one of View::actors below the run.
+void follow_actor(Ui& ui, const std::string& name);
+/// Follows the actor of the focused event, or the next one if that is followed already. The run must have actors.
+void follow_next_actor(Ui& ui);
 
 void toggle_play(Ui& ui);
 /// Moves the focus forward by `seconds` of real time, at the current speed.

@@ -113,6 +113,7 @@ void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
 
 void draw(Ui& ui) {
   take_strokes(ui);
+  if (!ui.wanted_actor.empty()) follow_actor(ui, std::exchange(ui.wanted_actor, {}));
   push_font(ui.fonts.text);
   const ImVec2 size = ImGui::GetIO().DisplaySize;
   const float top = ui.em(kToolbar);

@@ -97,6 +97,7 @@ void take_character(Ui& ui, char32_t c) {
     case 'a': return toggle_whole_past(ui);
     case 'g': return follow_next_log(ui);
     case 'z': return toggle_folds(ui);
+    case 'm': return next_pools(ui);
     case 'h': return pan(ui, -kPan);
     case 'j': return pan(ui, kPan);
     case 'n': return next_branch(ui);
@@ -200,7 +201,8 @@ const std::vector<KeyGroup>& key_groups() {
                                                  {"H  J", "to the left, to the right"},
                                                  {"up, down", "scroll the lanes"},
                                                  {"Z", "unfold systems; fold or unfold hosts"},
-                                                 {"G", "only one replicated log; the next"},
+                                                 {"M", "lanes by workload, by machine"},
+                                                 {"G", "follow a log or an actor; the next"},
                                                  {"T", "axis of time, or of events"},
                                                  {"L", "light or dark"},
                                                  {"(  )", "smaller, larger letters"}}},

@@ -1,8 +1,9 @@
-// Logs: follows one replicated log over all hosts that had a copy of it.
+// Logs: folds lanes, and follows one replicated log over all hosts that had a copy of it.
 #include <algorithm>
 #include <string>
 #include <utility>
 
+#include "viz/model/pools.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
@@ -41,11 +42,39 @@ void draw_leaders(Ui& ui, const LaneGroup& group) {
 
 }  // namespace
 
+void pool_lanes(Ui& ui, Pool by) {
+  if (!ui.log.empty()) follow_log(ui, "");
+  for (std::size_t i = 0; i < ui.views.size(); ++i) {
+    View& view = ui.views[i];
+    if (!view.index || !view.actor.empty()) continue;
+    const sim::Timeline& timeline = ui.session->branch(i).timeline();
+    view.lanes = by == Pool::none ? Lanes::of(timeline) : pooled(timeline, by);
+    view.arranged = true;
+    view.scroll = 0;
+  }
+}
+
+void next_pools(Ui& ui) {
+  if (ui.timeline() == nullptr) return;
+  if (!has_pods(ui.session->branch(0).timeline())) return say(ui, "this run has no pods");
+  const Pool now = ui.views[0].lanes.pool;
+  const Pool next = now == Pool::none ? Pool::workload : now == Pool::workload ? Pool::machine : Pool::none;
+  pool_lanes(ui, next);
+  say(ui, next == Pool::workload  ? "each workload has one lane"
+          : next == Pool::machine ? "each machine has one lane"
+                                  : "each process has a lane");
+}
+
 void toggle_folds(Ui& ui) {
   if (!ui.log.empty()) follow_log(ui, "");
+  if (!ui.views.empty() && ui.views[0].lanes.pool != Pool::none) {
+    pool_lanes(ui, Pool::none);
+    return say(ui, "each process has a lane");
+  }
   if (ui.active < ui.views.size() && !ui.views[ui.active].lanes.folded_systems.empty()) {
     for (std::size_t i = 0; i < ui.views.size(); ++i) {
-      if (ui.views[i].index) ui.views[i].lanes = Lanes::of(ui.session->branch(i).timeline(), std::set<std::string>());
+      if (ui.views[i].index && ui.views[i].actor.empty())
+        ui.views[i].lanes = Lanes::of(ui.session->branch(i).timeline(), std::set<std::string>());
     }
     return say(ui, "each host has one lane");
   }
@@ -74,6 +103,7 @@ void follow_log(Ui& ui, const std::string& system) {
 void follow_next_log(Ui& ui) {
   const sim::Timeline* timeline = ui.timeline();
   if (timeline == nullptr) return;
+  if (!ui.views[ui.active].actors.empty()) return follow_next_actor(ui);
   const std::vector<Log>& logs = ui.views[ui.active].logs;
   if (logs.empty()) return say(ui, "no host of this run has further processes");
   auto next = logs.begin();

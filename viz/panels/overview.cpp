@@ -88,6 +88,7 @@ void draw_overview(Ui& ui) {
   draw_reasons(ui, timeline);
   draw_faults(ui, timeline);
   if (ui.log.empty()) draw_logs(ui);
+  draw_actors(ui);
   draw_waterfall(ui);
   heading(ui, "Where to begin");
   wrapped(ui.theme->dim,

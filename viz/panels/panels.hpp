@@ -37,6 +37,8 @@ void draw_event(Ui& ui);
 void draw_overview(Ui& ui);
 /// The replicated logs of the run. One can be chosen, and then its leaders are listed.
 void draw_logs(Ui& ui);
+/// The actors of the run, to choose one.
+void draw_actors(Ui& ui);
 /// The request of the focused event as spans, if the run has any.
 void draw_waterfall(Ui& ui);
 void draw_fork(Ui& ui);

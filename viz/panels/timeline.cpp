@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <string>
 
+#include "viz/model/pools.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
@@ -32,7 +33,7 @@ Metrics metrics_for(const Ui& ui, const Lanes& lanes, float height, bool risk) {
   const auto rows = static_cast<float>(std::max<std::size_t>(lanes.visible(), 1));
   out.lane = std::clamp((height - out.axis - groups * out.group) / rows, ui.em(kLeast), ui.em(100));
   // The ribbon of a folded host says what it leads, so it always has room for letters.
-  out.ribbon = out.lane >= ui.em(36) || lanes.folded() ? ui.em(16) : ui.em(5);
+  out.ribbon = out.lane >= ui.em(36) || lanes.folded() || lanes.pool != Pool::none ? ui.em(16) : ui.em(5);
   return out;
 }
 
@@ -56,6 +57,10 @@ struct Part {
 };
 Part part_of(const Ui& ui, const sim::Timeline& timeline, const Lane& lane, sim::Time at) {
   if (lane.client) return {};
+  if (lane.pool != Pool::none) {
+    const Lead* lead = period_at(lane.led, at);
+    return lead == nullptr || lead->count == 0 ? Part{"0 running", ui.theme->down} : Part{lead->words, ui.theme->roles[0]};
+  }
   if (lane.system) {
     const auto hosts =
         std::count_if(lane.all.begin(), lane.all.end(), [&](std::uint32_t n) { return timeline.nodes[n].host == kNone; });
@@ -110,9 +115,15 @@ void choose_lanes(Ui& ui, std::size_t branch, const Lane& lane, const std::strin
     if (ImGui::MenuItem("Show all hosts and logs")) wanted.log = "";
     ui.mark(id + "/back");
   }
-  if (ui.log.empty() && !lane.system) {
+  const View& view = ui.views[branch];
+  if (ui.log.empty() && !lane.system && view.actor.empty() && view.lanes.pool == Pool::none) {
     const std::string& system = ui.session->branch(branch).timeline().nodes[lane.host == kNone ? node : lane.host].system;
     if (ImGui::MenuItem(("One lane for " + system).c_str())) wanted.system = system;
+    ui.mark(id + "/system");
+  }
+  for (const LaneGroup& group : view.lanes.groups) {
+    if (!view.lanes.opened.contains(group.title) || &lane < group.lanes.data() || &lane > &group.lanes.back()) continue;
+    if (ImGui::MenuItem(("One lane for " + group.title).c_str())) wanted.system = group.title;
     ui.mark(id + "/system");
   }
   if (ImGui::MenuItem("Hide this lane")) hide([&](const Lane& one) { return one.hidden || one.node == node; });
@@ -219,9 +230,10 @@ void draw_names(Ui& ui, const Block& block) {
   list.PopClipRect();
   if (wanted.host) view.lanes.fold(*wanted.host, !view.lanes.find(*wanted.host)->folded);
   if (wanted.system) {
-    std::set<std::string> folded = view.lanes.folded_systems;
-    if (folded.erase(*wanted.system) == 0) folded.insert(*wanted.system);
-    view.lanes = Lanes::of(timeline, folded);
+    const Pool pool = view.lanes.pool;
+    std::set<std::string> names = pool == Pool::none ? view.lanes.folded_systems : view.lanes.opened;
+    if (names.erase(*wanted.system) == 0) names.insert(*wanted.system);
+    view.lanes = pool == Pool::none ? Lanes::of(timeline, names) : pooled(timeline, pool, names);
   }
   if (wanted.log) follow_log(ui, *wanted.log);
 }
@@ -369,7 +381,8 @@ void follow(Ui& ui, std::size_t branch) {
   View& view = ui.views[branch];
   const sim::Timeline& timeline = ui.session->branch(branch).timeline();
   const std::uint32_t event = ui.focus.event();
-  const bool there = event <= shared(*ui.session, branch, ui.active) && event <= timeline.events.size();
+  const bool alike = view.actor.empty() && ui.views[ui.active].actor.empty();  // actors count their own events
+  const bool there = alike && event <= shared(*ui.session, branch, ui.active) && event <= timeline.events.size();
   const std::uint32_t wanted = there ? event : 0;
   const Focus& focus = ui.focus;
   if (view.companion.event() != wanted || view.companion.hops() != focus.hops() || view.companion.reach() != focus.reach())
@@ -404,6 +417,7 @@ void arrange(const Ui& ui, const sim::Timeline& timeline, View& view) {
                ui.em(kLeast) * static_cast<float>(view.lanes.visible()) <=
            view.size.y;
   };
+  if (!fits() && has_pods(timeline)) return void(view.lanes = pooled(timeline, Pool::workload));
   if (!fits()) view.lanes.fold(true);
   if (const auto systems = systems_of(timeline); !fits() && systems.size() >= kMany) view.lanes = Lanes::of(timeline, systems);
 }
@@ -478,10 +492,14 @@ void draw_header(Ui& ui, const Block& block, bool& closed) {
            false);
   ui.mark(id);
   const float y = block.from.y + (height - size_of(ui.fonts.text)) / 2;
+  const std::string& actor = ui.views[block.branch].actor;
   const std::string title =
-      (block.branch == 0 || branch.compared ? std::string() : "Fork " + std::to_string(block.branch) + ": ") + branch.title() +
-      (block.branch > 0 && branch.compared && branch.forked_at > 0 ? ", the same up to event " + grouped(branch.forked_at)
-                                                                   : std::string());
+      !actor.empty()
+          ? "Actor " + actor
+          : (block.branch == 0 || branch.compared ? std::string() : "Fork " + std::to_string(block.branch) + ": ") +
+                branch.title() +
+                (block.branch > 0 && branch.compared && branch.forked_at > 0 ? ", the same up to event " + grouped(branch.forked_at)
+                                                                             : std::string());
   draw_text(list, ui.fonts.bold, ImVec2(block.from.x + ui.em(12), y), ui.theme->text, title, to.x - block.from.x - ui.em(260));
   std::string verdict = "running, " + std::to_string(static_cast<int>(branch.progress() * 100)) + "%";
   ImU32 colour = ui.theme->dim;

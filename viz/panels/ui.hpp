@@ -34,9 +34,11 @@ struct OperationNote {
 /// The view of a branch.
 struct View {
   Lanes lanes;
-  std::vector<Log> logs{};           ///< all replicated logs whose members run beside other nodes
-  std::optional<Lanes> all_lanes{};  ///< set while `lanes` has only those of one log
-  bool arranged = false;             ///< it is decided whether the lanes begin folded
+  std::vector<Log> logs{};            ///< all replicated logs whose members run beside other nodes
+  std::optional<Lanes> all_lanes{};   ///< set while `lanes` has only those of one log
+  std::vector<std::string> actors{};  ///< all of the run
+  std::string actor{};                ///< if its branch is the actors' timeline of another: the one that is followed
+  bool arranged = false;              ///< it is decided whether the lanes begin folded
   std::optional<SceneIndex> index;
   float scroll = 0;  ///< pixels that the lanes are moved up by
   Focus companion;   ///< for a branch that is not active: the focused event, if the branch also has it
@@ -120,6 +122,7 @@ struct Ui {
   bool steered = false;  ///< the user has selected an event or a range, so the focus no longer moves automatically
   Filter filter;
   std::string log;                   ///< the log whose lanes are shown alone, as in Log::system; empty: all lanes are shown
+  std::string wanted_actor;          ///< it is followed from the next frame on
   std::uint32_t message = kNone;     ///< the selected message, if a message was clicked
   std::vector<std::uint32_t> trail;  ///< for stepped()
   std::vector<Bookmark> bookmarks;

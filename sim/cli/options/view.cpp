@@ -42,9 +42,12 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
   command->add_option("--find", options->find, "Search for this text")->type_name("TEXT");
   command
       ->add_option("--lanes", options->lanes,
-                   "One lane for each of: systems, hosts, or all processes; or the name\nof a replicated log, to see only its "
-                   "members. Default: what has room")
+                   "One lane for each of: workloads, machines, systems, hosts, or all\nprocesses; or the name of a replicated log, "
+                   "to see only its "
+                   "members.\nDefault: what has room")
       ->type_name("LANES");
+  command->add_option("--actor", options->actor, "Follow this actor: show its steps and its partners below the run")
+      ->type_name("NAME");
   command
       ->add_option("--fork", options->fork,
                    "Change the run at the selected moment: drop, delay 50ms, crash n1,\npartition n1 n2, or reseed 9")
