@@ -4,7 +4,12 @@
 #include <map>
 #include <optional>
 
+// A linter reads this file where it lies, and not in a student's folder.
+#if __has_include("children.hpp")
 #include "children.hpp"
+#else
+#include "../../../labs/supervisor/children.hpp"
+#endif
 
 struct Supervisor {
   Plan plan;
