@@ -108,7 +108,7 @@ says "^  seed  6 | 7"
 made fewer 6 --set systems.0.nodes=3
 differs 1 "$scratch/same.json" "$scratch/fewer.json"
 says "^  scenario/systems/0/nodes  5 | 3"
-says "^equal  *3 events"
+says "^  state/members/voters/3  n4 | (none)"
 
 # A mutant beside the sound protocol: the event at which the bug shows in a node, before it shows in a message.
 mutant=scenarios/mutants/raft-votes-not-voters.json

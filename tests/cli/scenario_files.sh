@@ -93,11 +93,9 @@ refused 'unknown field "a"' run "$plain" --set "network$(steps 199)=1"
 for more in 200 20000; do refused 'deeper than 200 levels' run "$plain" --set "network$(steps "$more")=1"; done
 
 # Only a protocol without fixed members takes new nodes.
-refused '/faults/0/spawn: the protocol paxos cannot take spawn, because its members are fixed' run "$files/raft-grows.json" \
-  --set systems.0.protocol=paxos
 for protocol in paxos chain isr; do
-  refused "$protocol cannot take spawn" run "$files/raft-grows.json" --set "systems.0.protocol=$protocol"
+  refused "/faults/0/spawn: the protocol $protocol cannot take spawn, because its members are fixed" run "$files/raft-grows.json" --set "systems.0.protocol=$protocol"
 done
-refused 'raft cannot take spawn' run "$plain" --set 'nemesis={"every": "1s", "mix": [{"spawn": "store"}]}'
+refused 'paxos cannot take spawn' run "$plain" --set systems.0.protocol=paxos --set 'nemesis={"every": "1s", "mix": [{"spawn": "store"}]}'
 "$SIMULATE" validate scenarios/services/more-servers.json >/dev/null || fail "a service takes no new nodes"
 "$SIMULATE" run saga/orders --set 'faults=[{"at": "1s", "spawn": "orders", "count": 2}]' >/dev/null || fail "a saga takes no new nodes"

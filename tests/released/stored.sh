@@ -17,7 +17,8 @@ for bundle in stored/bundles/*.json; do
     [ "$violated" = "$(jq -r '.claim // ""' "$bundle")" ] || fail "$bundle: the violated claim is \"$violated\""
     [ "$status" -le 1 ] || fail "$bundle: exit $status"
   else
-    [ "$1" != 5d909112 ] || fail "$bundle gives another run: $(cat err)"
+    # In the run of raft-grows, two new servers changed Raft's majority without any agreement. That was a wrong result.
+    [ "$1" != 5d909112 ] || [ "$bundle" = stored/bundles/raft-grows.json ] || fail "$bundle gives another run: $(cat err)"
     [ "$status" -eq 4 ] && [ -s err ] || fail "$bundle gives another run, and replay ends with $status: $(cat err)"
   fi
   rm -f run.csv
