@@ -108,6 +108,10 @@ says out 'rank 1 waits in MPI_Send at head_to_head.c:13'
 exits 1 "$SIMULATE" sweep job.json --allow ./head_to_head --seeds 1..12
 says out mpi.no-deadlock
 exits 0 "$SIMULATE" export bug.json --allow ./head_to_head --to svg --out today.svg
+# Nor does a new version of the system, which a fault installs.
+"$SIMULATE" run "$examples/lossy.json" --allow ./halo --verbose \
+  --set 'faults=[{"at": "0s", "upgrade": "mpi", "shape": "together", "for": "1ms", "config": {"program": "./head_to_head"}}]' >out 2>&1 || true
+says out 'no --allow ./head_to_head'
 # Without --allow a bundle shows its stored run, and starts nothing.
 printf '#!/bin/sh\ntouch started # libfaultline-mpi.so\n' >head_to_head
 exits 2 "$SIMULATE" replay bug.json

@@ -32,6 +32,13 @@ exits 0 "$SIMULATE" run raft/grow-and-replace --set systems.0.config.learners=1 
 exits 0 "$SIMULATE" replay one.json --until 10s --show members
 ! grep -q leader out || fail "a voter and a learner have elected a leader"
 
+# A StatefulSet grows to seven and shrinks to three.
+exits 0 "$SIMULATE" run kubernetes/raft-scales --bundle scaled.json
+exits 0 "$SIMULATE" replay scaled.json --until 24s --show members
+says out 'leader {"index":[0-9]*,"voters":."raft-0","raft-1","raft-2","raft-3","raft-4","raft-5","raft-6".,'
+exits 0 "$SIMULATE" replay scaled.json --show members
+says out 'leader {"index":[1-9][0-9]*,"voters":."raft-0","raft-1","raft-2".,'
+
 exits 2 "$SIMULATE" run paxos/nemesis --set 'faults=[{"at": "1s", "retire": "n1"}]'
 says err 'the protocol paxos cannot lose members'
 exits 2 "$SIMULATE" run paxos/nemesis --set 'faults=[{"at": "1s", "transfer": "n1"}]'
