@@ -201,5 +201,6 @@ TEST_CASE("decisions that are none are refused with their place", "[viz][session
   CHECK(refused(R"({"interventions":[{"after":5,"crash":[]}]})").find("/decisions/interventions/0/crash: found []") == 0);
   CHECK(refused(R"({"interventions":[{"after":5,"crash":["x"]}]})") == "/decisions/interventions/0/crash: unknown node \"x\"");
   CHECK(refused(R"({"interventions":[{"after":5,"explode":["n1"]}]})").find("/decisions/interventions/0/explode: found") == 0);
-  CHECK(refused(R"({"what":1})") == "/decisions/what: unknown member, expected faults, messages, timers, delays, interventions or moves");
+  CHECK(refused(R"({"what":1})") ==
+        "/decisions/what: unknown member, expected faults, messages, timers, delays, interventions or moves");
 }

@@ -17,9 +17,9 @@
 
 #include "protocols/compute/mpi/program.hpp"
 #include "sim/os/exit.hpp"
+#include "sim/os/programs.hpp"
 #include "sim/os/source_lines.hpp"
 #include "sim/os/terminal.hpp"
-#include "sim/os/programs.hpp"
 #include "sim/programs/mpi/binary.hpp"
 
 namespace protocols::mpi {
