@@ -170,7 +170,7 @@ class Child final : public Process {
     const Descriptor their_socket(ends[1]);
     const Descriptor their_line(line[0]);
     if (!made || *input < 0 || *outputs_[0] < 0 || *outputs_[1] < 0) return "there are too many open files: raise `ulimit -n`";
-    if (!cli::program_allowed(config.program)) return "the command line has no --allow " + config.program;
+    if (!sim::cli::program_allowed(config.program)) return "the command line has no --allow " + config.program;
     const timeval tick{.tv_sec = 0, .tv_usec = 1'000'000 / kTicksPerSecond};
     for (const int option : {SO_RCVTIMEO, SO_SNDTIMEO}) setsockopt(*socket_, SOL_SOCKET, option, &tick, sizeof tick);
     if (const int error = launch(config, {*input, *outputs_[0], *outputs_[1], *their_socket, *their_line}); error != 0)
