@@ -22,6 +22,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <mutex>
 #include <system_error>
 
 #include "sim/guest/traced.hpp"
@@ -123,6 +124,7 @@ pid_t give_birth(Birth& birth) {
   sigset_t all;
   sigset_t before;
   sigfillset(&all);
+  const std::lock_guard lock(births());
   pthread_sigmask(SIG_SETMASK, &all, &before);
   const pid_t child = clone(become_guest, stack.data() + stack_bytes, CLONE_VM | CLONE_VFORK | SIGCHLD, &birth);
   if (child < 0) birth.error = errno;

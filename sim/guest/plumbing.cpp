@@ -50,8 +50,15 @@ void prepare_this_process() {
 
 }  // namespace
 
+std::shared_mutex& births() {
+  static std::shared_mutex lock;
+  return lock;
+}
+
 Fd::~Fd() {
-  if (fd_ >= 0) close(fd_);
+  if (fd_ < 0) return;
+  const std::shared_lock lock(births());
+  close(fd_);
 }
 
 Pipe::Pipe() {

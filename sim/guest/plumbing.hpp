@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <shared_mutex>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -17,6 +18,10 @@ namespace sim::guest {
 inline constexpr std::int64_t kMicrosecond = 1'000;
 inline constexpr std::int64_t kMillisecond = 1'000'000;
 inline constexpr std::int64_t kSecond = 1'000'000'000;
+
+/// A new child has all descriptors of this process for a moment, so a pipe that another thread's guest closes would not end yet.
+/// A birth holds this lock alone, and closing a descriptor shares it.
+std::shared_mutex& births();
 
 /// Owns a file descriptor.
 class Fd {
