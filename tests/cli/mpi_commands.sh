@@ -108,12 +108,13 @@ says out 'rank 1 waits in MPI_Send at head_to_head.c:13'
 exits 1 "$SIMULATE" sweep job.json --allow ./head_to_head --seeds 1..12
 says out mpi.no-deadlock
 exits 0 "$SIMULATE" export bug.json --allow ./head_to_head --to svg --out today.svg
-# Nor does a new version of the system, which a fault installs.
-"$SIMULATE" run "$examples/lossy.json" --allow ./halo --verbose \
-  --set 'faults=[{"at": "0s", "upgrade": "mpi", "shape": "together", "for": "1ms", "config": {"program": "./head_to_head"}}]' >out 2>&1 || true
-says out 'no --allow ./head_to_head'
 # Without --allow a bundle shows its stored run, and starts nothing.
 printf '#!/bin/sh\ntouch started # libfaultline-mpi.so\n' >head_to_head
+upgrade='faults=[{"at": "0s", "upgrade": "mpi", "shape": "together", "for": "1ms", "config": {"program": "./head_to_head"}}]'
+exits 1 "$SIMULATE" run "$examples/lossy.json" --set "$upgrade" --allow ./halo --allow ./head_to_head
+rm started || fail "a fault has not started the version that it installs"
+exits 1 "$SIMULATE" run "$examples/lossy.json" --set "$upgrade" --allow ./halo
+[ ! -e started ] || fail "a fault has started a program that was not allowed"
 exits 2 "$SIMULATE" replay bug.json
 says err 'name it with --allow'
 exits 0 "$SIMULATE" export bug.json --to svg --out stored.svg
