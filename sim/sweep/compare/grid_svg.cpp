@@ -181,12 +181,13 @@ std::string grid_svg(const GridReport& report) {
   const double legend = 24 * static_cast<double>(lines.size() > 1 ? lines.size() : 0);
   const std::size_t rows = (figures + columns - 1) / columns;
   const double panels = kPanelHeight * static_cast<double>(rows);
-  const double height = 30 + panels + legend + 24;
+  const double height = 30 + panels + legend + 40;
   std::string out = fmt::format(
       "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {0:.0f} {1:.0f}\" width=\"{0:.0f}\" height=\"{1:.0f}\" "
       "font-family=\"sans-serif\" font-size=\"12\" fill=\"#222\">\n<rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>\n",
       width, height);
-  out += text_at(12, 20, "start", fmt::format("{}, {} seeds", report.cells.front().scenario.name, report.tally.seeds));
+  const auto seeds = report.tally.seeds;
+  out += text_at(12, 20, "start", fmt::format("{}, {} seed{}", report.cells.front().scenario.name, seeds, seeds == 1 ? "" : "s"));
   for (std::size_t i = 0; i < shown.size(); ++i) {
     const std::size_t row = i / columns;
     out += fmt::format("<g transform=\"translate({:.0f} {:.0f})\">\n", kPanelWidth * static_cast<double>(i % columns),
@@ -198,8 +199,8 @@ std::string grid_svg(const GridReport& report) {
     out += fmt::format("<path d=\"M{:.0f} {:.0f}h24\" stroke=\"{}\" stroke-width=\"3\"/>\n", kLeft, y, kColors[i % kColors.size()]);
     out += text_at(kLeft + 32, y + 4, "start", lines[i].name);
   }
-  out +=
-      text_at(12, height - 10, "start", "Vertical lines: standard deviation over the seeds. Hollow points: a claim was violated.");
+  out += text_at(12, height - 26, "start", "Vertical lines: standard deviation over the seeds.");
+  out += text_at(12, height - 10, "start", "Hollow points: a claim was violated.");
   return out + "</svg>\n";
 }
 
