@@ -170,7 +170,8 @@ bool next_values(std::uintptr_t pc, T* from, T* to) {
   const Chunk chunk = next_chunk(pc);
   if (chunk.empty()) return false;
   const Bounds& bounds = me->member->share->bounds;
-  *from = static_cast<T>(bounds.first + chunk.begin * bounds.step);
+  const std::uint64_t first = bounds.first + chunk.begin * bounds.step;
+  *from = static_cast<T>(first);
   *to = static_cast<T>(chunk.end == bounds.count ? bounds.limit : bounds.first + chunk.end * bounds.step);
   return true;
 }
