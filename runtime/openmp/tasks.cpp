@@ -264,10 +264,10 @@ void taskloop(const Recipe& recipe, std::uint64_t wanted, bool up, T first, T li
     const Chunk part = strict ? Chunk{.begin = i * wanted, .end = std::min(count, (i + 1) * wanted)}
                               : protocols::openmp::block_of(count, tasks, i);
     const TaskPointer task = new_task(recipe);
-    const std::uint64_t first = from + part.begin * by;
-    const std::uint64_t limit = from + part.end * by;
-    static_cast<T*>(task->data)[0] = static_cast<T>(first);
-    static_cast<T*>(task->data)[1] = static_cast<T>(limit);
+    const std::uint64_t begin = from + part.begin * by;
+    const std::uint64_t end = from + part.end * by;
+    static_cast<T*>(task->data)[0] = static_cast<T>(begin);
+    static_cast<T*>(task->data)[1] = static_cast<T>(end);
     submit(task, (recipe.flags & kDeferrable) != 0, nullptr);
   }
   if ((recipe.flags & kNoGroup) == 0) end_group(recipe.pc);
