@@ -6,7 +6,7 @@
 #
 # The build has -O0, and patterns in variables that nobody initialised. It needs g++-PROCESSOR-linux-gnu and qemu-user-static.
 # It has the systems SYSTEMS (default: raft), separated by semicolons. Every scenario of these runs, except the mutants, if it has at
-# most EVENTS events (default: 50,000), with seed SEED (default: 7).
+# most EVENTS events (default: 50,000), with seed SEED (default: 7). MOST keeps only so many of them, chosen by their digests.
 set -eu
 
 [ $# -eq 3 ] || { echo "usage: elsewhere.sh PROCESSOR SCRATCH SIMULATE" >&2; exit 2; }
@@ -53,7 +53,7 @@ sh tests/support/scenarios_of.sh "$scratch/build/faultline/lib/faultline/index.t
   [ "$events" -gt "$2" ] ||
     sed -n "s|.*\"verdict\":\"\([a-z]*\)\".*\"digest\":\"\([0-9a-f]*\)\".*|\2 \1 $4|p" "$3.$$.json" >"$3.$$"
   rm "$3.$$.json"' "$simulate" "$seed" "${EVENTS:-50000}" "$scratch/here"
-sort "$scratch"/here.* >"$scratch/here"
+sort "$scratch"/here.* | sed -n "1,${MOST:-\$}p" >"$scratch/here"
 # shellcheck disable=SC2046 # names of scenarios have no spaces
 set -- $(cut -d ' ' -f 3 "$scratch/here")
 [ $# -ge 5 ] || { echo "elsewhere: only $# scenarios are short enough" >&2; exit 1; }
