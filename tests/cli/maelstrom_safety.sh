@@ -28,9 +28,10 @@ chmod +x plain
 tested 2 --bin plain
 says out 'cannot be started: plain: it is no program'
 
+cpu=60 # on a busy machine a flood must not count as a loop
 # bad SENTENCE COMMAND
 bad() {
-  tested 1 -w unique-ids --bin ./node --node-count 2 --time-limit "$seconds" --rate 50 --set systems.0.config.cpu_seconds=1 "echo my last words >&2; $2"
+  tested 1 -w unique-ids --bin ./node --node-count 2 --time-limit "$seconds" --rate 50 --set "systems.0.config.cpu_seconds=$cpu" "echo my last words >&2; $2"
   says out "n[01] $1"
   [ "${3:-}" = wordless ] || says out 'Its last lines on stderr:.* my last words'
 }
@@ -79,9 +80,10 @@ for signal in TERM KILL; do leaves_nothing "$signal" --real-time; done
 
 needs_ptrace
 misbehaves
-bad 'loops: it computed for 1 s' 'while :; do :; done'
 bad 'floods its output' 'while :; do echo my last words >&2; done'
 bad 'floods the network' 'yes "{\"src\":\"n0\",\"dest\":\"n1\",\"body\":{}}" | head -n 50001'
+cpu=1
+bad 'loops: it computed for 1 s' 'while :; do :; done'
 tested 1 --bin sleep 100
 says out 'n1 has not answered init within 10s'
 tested 1 -w unique-ids --bin ./node --time-limit 3 continue
