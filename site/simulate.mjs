@@ -10,7 +10,8 @@ export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '
 const program = process.env.SIMULATE || path.join(root, 'build/release/bin/simulate');
 const answers = path.join(root, 'build/site/answers');
 const modules = path.join(path.dirname(program), '../lib/faultline');
-const version = [program, ...readdirSync(modules).sort().map(file => path.join(modules, file))]
+const files = readdirSync(modules, {withFileTypes: true}).filter(entry => !entry.isDirectory()).map(entry => entry.name);
+const version = [program, ...files.sort().map(file => path.join(modules, file))]
     .reduce((hash, file) => hash.update(readFileSync(file)), createHash('sha256')).digest('hex');
 mkdirSync(answers, {recursive: true});
 

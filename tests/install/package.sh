@@ -25,6 +25,7 @@ done
 gzip -dc "$prefix/share/man/man1/simulate.1.gz" | grep -q 'SIMULATE LAB CHECK' || fail "the man page lacks commands"
 
 # The examples of --help, with fewer seeds and without the history that only a user has.
+cp "$prefix/share/faultline/scenarios/manifests/web.yaml" app.yaml
 "$simulate" --help | sed -n 's/^  simulate //p' | grep -v history.edn | sed 's/1\.\.1000/1..4/' >examples
 while read -r example; do
   status=0
@@ -33,6 +34,14 @@ while read -r example; do
   [ "$status" -le 1 ] || fail "simulate $example: $(cat "$scratch/out")"
 done <examples
 exits 0 "$simulate" view --screenshot picker.png
+
+# Programs find the runtimes of MPI and OpenMP.
+exits 0 "$simulate" cc "$prefix/share/faultline/examples/mpi/ring.c" -o ring
+exits 0 "$simulate" mpirun -n 4 ./ring
+echo 'int main(void) { int n = 0; _Pragma("omp parallel") ++n; return !n; }' >race.c
+exits 0 "$simulate" cc -fopenmp race.c -o race
+exits 1 "$simulate" omp ./race --threads 2
+says out 'race.c:1'
 
 # A lab can be begun and built, and the pages that its lesson links to are there.
 for lesson in "$prefix"/share/faultline/labs/*/lesson.md; do
