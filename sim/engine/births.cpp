@@ -144,6 +144,7 @@ void Births::begin(Stage& stage, NodeId by) {
     if (birth.origin == Origin::spawned && topology.directory().systems[group].founders.empty()) topology.found(group);
   }
   for (const auto& [id, member] : std::exchange(memberships_, {})) topology.set_member(id, member);
+  for (const auto& [process, sidecar] : std::exchange(sidecars_, {})) topology.set_sidecar(topology[process].process, sidecar);
 }
 
 void Births::begin_seat(Stage& stage, const Birth& birth, NodeId by) {

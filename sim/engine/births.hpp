@@ -46,11 +46,12 @@ class Births {
   std::vector<NodeId> declare(const Stage& stage, std::string_view group, std::size_t count, const Launch::Program& program,
                               const NodeBox* node);
   void retire(NodeId member) { memberships_.emplace_back(member, false); }
+  void replace_sidecar(NodeId process, NodeId sidecar) { sidecars_.emplace_back(process, sidecar); }
   NodeId join(const Stage& stage, std::string_view group, std::span<const NodeId> processes, NodeBox node);
   NodeId join(const Stage& stage, std::string_view group, std::span<const NodeId> processes, std::string_view protocol,
               std::string_view settings);
 
-  bool none() const { return waiting_.empty() && memberships_.empty(); }
+  bool none() const { return waiting_.empty() && memberships_.empty() && sidecars_.empty(); }
   /// Begins all waiting nodes. They were started by node `by`.
   void begin(Stage& stage, NodeId by);
 
@@ -79,6 +80,7 @@ class Births {
   std::vector<Birth> waiting_;
   std::size_t fresh_ = 0;                             // how many of them have a new address
   std::vector<std::pair<NodeId, bool>> memberships_;  // nodes that retire, or come back
+  std::vector<std::pair<NodeId, NodeId>> sidecars_;   // processes, and their new sidecars
 };
 
 }  // namespace sim

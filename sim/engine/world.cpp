@@ -23,6 +23,7 @@ class Refusal final : public Starter {
     return std::vector<NodeId>(count, refuse());
   }
   void retire(NodeId) override { refuse(); }
+  void replace_sidecar(NodeId, NodeId) override { refuse(); }
   void throttle(NodeId, const host::Throttle&) override { refuse(); }
   host::Usage usage(NodeId id) const override { return world_->usage(id); }
   CpuUse cpu_use(NodeId id) const override { return world_->cpu_use(id); }

@@ -249,6 +249,7 @@ class World final : public View, private Starter {
     return births_.declare(stage_, group, count, program, node);
   }
   void retire(NodeId member) override { births_.retire(member); }
+  void replace_sidecar(NodeId process, NodeId sidecar) override { births_.replace_sidecar(process, sidecar); }
   void throttle(NodeId id, const host::Throttle& to) override;
   NodeId join(std::string_view group, std::span<const NodeId> processes, NodeBox node) override {
     return births_.join(stage_, group, processes, std::move(node));

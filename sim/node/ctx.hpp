@@ -234,6 +234,8 @@ class Ctx {
   std::optional<NodeId> sidecar_of(NodeId id) const { return env_->directory->sidecar_of(id); }
   /// The processes whose sidecar this node is. It looks at all processes.
   std::vector<NodeId> sidecar_for() const;
+  /// Gives a process that runs another sidecar, as Launch::through does at its start. It counts when the handler has returned.
+  void replace_sidecar(NodeId process, NodeId sidecar) { env_->starter->replace_sidecar(process, sidecar); }
 
   /// Opens a connection to another node (connection.hpp). tcp::Connected or tcp::Disconnected follows.
   tcp::Connection connect(NodeId to);

@@ -122,6 +122,7 @@ class Starter {
     return {};
   }
   virtual void retire(NodeId) {}
+  virtual void replace_sidecar(NodeId /*process*/, NodeId /*sidecar*/) {}
   virtual void throttle(NodeId, const host::Throttle&) {}
   virtual host::Usage usage(NodeId) const { return {}; }
   virtual CpuUse cpu_use(NodeId) const { return {}; }

@@ -22,6 +22,7 @@ class NoBirths final : public Starter {
     return std::vector<NodeId>(count, refuse());
   }
   void retire(NodeId) override { refuse(); }
+  void replace_sidecar(NodeId, NodeId) override { refuse(); }
   std::string_view zone_of(NodeId id) const override { return world_->zone_of(id); }
   std::string_view region_of(NodeId id) const override { return world_->region_of(id); }
   bool asked = false;

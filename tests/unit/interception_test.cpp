@@ -93,6 +93,19 @@ struct Parent {
   }
 };
 
+/// Starts a talker behind a relay, and gives it another after its first word.
+struct Replacer {
+  NodeId child{};
+  SIM_DESCRIBE(Replacer, child)
+  using Inbox = Accepts<Speak>;
+  void start(Ctx& ctx) {
+    const NodeId first = ctx.spawn(Relay(), {.name = "first"});
+    child = ctx.spawn(Talker({.to = "b", .words = 2}), {.name = "child", .through = first});
+    ctx.set_timer(Speak{}, 15_ms);
+  }
+  void on(Ctx& ctx, const Speak&) const { ctx.replace_sidecar(child, ctx.spawn(Relay(), {.name = "second"})); }
+};
+
 const Registry& registry() {
   static const Registry all = [] {
     Registry r;
@@ -101,6 +114,7 @@ const Registry& registry() {
     check::Spec<Relay> relay("relay", "Relays");
     r.add(relay.config<RelayConfig>({{"front", "-"}}));
     r.add(check::Spec<Parent>("parent", "Spawns"));
+    r.add(check::Spec<Replacer>("replacer", "Spawns twice"));
     return r;
   }();
   return all;
@@ -199,6 +213,13 @@ TEST_CASE("interception: nodes that begin during the run get their proxies", "[i
   CHECK(Played({spawn}, kSidecars).heard("a-2-side") == Lines{"a-2>b1", "b1>a-2"});
   CHECK(Played({spawn, kThrough}, kFront).heard("a-2") == Lines{"b2:1"});
   CHECK(Played({}, R"(, {"protocol": "parent", "nodes": 1})").heard("relay") == Lines{"child>b1", "b1>child"});
+}
+
+TEST_CASE("interception: a process that runs can get another sidecar", "[interception]") {
+  Played p({}, R"(, {"protocol": "replacer", "nodes": 1})");
+  CHECK(p.heard("first") == Lines{"child>b1", "b1>child"});
+  CHECK(p.heard("second") == Lines{"child>b1", "b1>child"});
+  CHECK(p.heard("child") == Lines{"b1:1", "b1:2"});
 }
 
 TEST_CASE("interception: a Launch without a sidecar hashes its other fields alone", "[interception]") {
