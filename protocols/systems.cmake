@@ -58,7 +58,7 @@ faultline_system(services/mesh USES services/balancer services/service SPECS mes
 
 faultline_system(platform/container SPECS container::spec container::registry_spec)
 faultline_system(platform/serverless USES messaging/broker messaging/queue parts/billing parts/clients)
-faultline_system(platform/kubernetes USES parts/admission parts/log services/balancer services/service TESTS_USE consensus/raft
+faultline_system(platform/kubernetes USES parts/admission parts/log services/balancer services/mesh services/service TESTS_USE consensus/raft
                  SPECS kubernetes::spec kubernetes::kubelet_spec kubernetes::load_spec)
 faultline_system(platform/cloud USES parts/billing parts/kv parts/resilience services/balancer
                  SPECS cloud::spec cloud::rack_spec cloud::storage_spec cloud::user_spec cloud::shuffle_spec)

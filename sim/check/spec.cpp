@@ -46,8 +46,8 @@ void SpecBase::add_workload(std::string_view name, std::string_view doc, Workloa
   info_.workloads.push_back({std::string(name), std::string(doc), kind, make});
 }
 
-void SpecBase::add_measure(std::string_view name, std::string_view doc, AnyObserver* observer, bool looks) {
-  info_.measures.push_back({std::string(name), std::string(doc), std::shared_ptr<const AnyObserver>(observer), looks});
+void SpecBase::add_measure(std::string_view name, std::string_view doc, AnyObserver* observer, bool looks, bool hears_all) {
+  info_.measures.push_back({std::string(name), std::string(doc), std::shared_ptr<const AnyObserver>(observer), looks, hears_all});
 }
 
 void SpecBase::set_settings(std::string_view names, std::span<const Setting> defaults, const std::vector<FieldDoc>& docs,

@@ -36,7 +36,7 @@ class SpecBase {
   void add_bug(const Bug& bug);
   void add_workload(std::string_view name, std::string_view doc, WorkloadKind kind, NodeBox (*make)(const Workload&));
   /// It owns `observer` from now on. `looks`: as in MeasureInfo.
-  void add_measure(std::string_view name, std::string_view doc, AnyObserver* observer, bool looks);
+  void add_measure(std::string_view name, std::string_view doc, AnyObserver* observer, bool looks, bool hears_all = false);
   void add_show(std::string_view name, std::string_view doc, AnyObserver* observer);
   /// `names` and `mutant_names` have the form of field_list(). The latter is empty if there are no mutants.
   void set_settings(std::string_view names, std::span<const Setting> defaults, const std::vector<FieldDoc>& docs,
@@ -194,6 +194,13 @@ class Spec : public detail::SpecBase {
   template <class Observer>
   Spec& observe(std::string_view name, std::string_view doc, Observer observer) {
     add_measure(name, doc, new Onlooker<Observer>(std::move(observer)), true);
+    return *this;
+  }
+  /// The same, and it is also called after each event at which a node of another group has told something. Use it for what
+  /// short-lived processes tell.
+  template <class Observer>
+  Spec& observe_all(std::string_view name, std::string_view doc, Observer observer) {
+    add_measure(name, doc, new Onlooker<Observer>(std::move(observer)), true, true);
     return *this;
   }
   /// A text that `replay --until WHEN --show NAME` prints. It is a callable (const Cluster<N>&) that returns a std::string.

@@ -117,6 +117,7 @@ struct MeasureInfo {
   std::string doc;
   std::shared_ptr<const AnyObserver> observer;  ///< a fresh copy
   bool looks = false;                           ///< it needs every event; false: only its value() is called, at the end of the run
+  bool hears_all = false;                       ///< it also needs each event at which a node of another group has told something
 };
 
 /// What a protocol costs to run, in events of an ordinary one. A search that nobody asked for keeps within a budget of these.

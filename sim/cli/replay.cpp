@@ -52,7 +52,7 @@ std::optional<OpenedBundle> open_run(const ReplayOptions& options, const Registr
   const auto document = parse_lenient_json(*text);
   const bool looks = !options.until.empty() || !options.show.empty() || !options.follow.empty();
   const bool is_scenario = document && (document->find("systems") != nullptr || document->find("manifests") != nullptr);
-  if (means_manifests(options.path, *text) || (looks && is_scenario)) {
+  if (means_manifests(options.path, *text) || (looks && (is_scenario || taken_with(options.path).size() > 1))) {
     auto scenario = open_scenario(options.path, *text, options.sets, registry);
     if (!scenario) return std::nullopt;
     const Bundle bundle{scenario->source,      {}, options.seed.value_or(1),   {}, {},

@@ -206,10 +206,10 @@ std::int64_t seconds_for(const Value& given, const Pace& pace) {
   return out;
 }
 
-Value scenario_of(Draft& draft, const Objects& read, const Value::List& actions, std::int64_t seconds) {
+Value scenario_of(Draft& draft, const Value::List& actions, std::int64_t seconds) {
   Value config = Value::Map{{"objects", std::move(draft.objects)}, {"images", std::move(draft.images)}};
   if (!actions.empty()) tree::put(config, "actions", actions);
-  if (read.mesh) tree::put(config, "mesh", true);
+  tree::merge(config, draft.mesh);
   Value::List systems{
       Value::Map{{"name", draft.control}, {"protocol", "kubernetes"}, {"nodes", std::int64_t{3}}, {"config", std::move(config)}}};
   systems.insert(systems.end(), draft.systems.begin(), draft.systems.end());
@@ -217,11 +217,16 @@ Value scenario_of(Draft& draft, const Objects& read, const Value::List& actions,
                          {"remarks", Value::List(draft.remarks.begin(), draft.remarks.end())},
                          {"systems", std::move(systems)}};
   Value::Map& zones = tree::map_at(draft.zones);
-  const Value::List& own = tree::items(draft.input.given, "systems");
-  const bool sized = std::any_of(
-      own.begin(), own.end(), [](const Value& it) { return tree::text(it, "protocol") == "kubernetes" && tree::has(it, "nodes"); });
-  for (std::size_t i = 0; i < 3 && !zones.empty() && !sized; ++i)
-    tree::append(zones[i % zones.size()].second, "", fmt::format("{}-{}", draft.control, i + 1));
+  const auto spread = [&](const std::string& system, std::size_t nodes) {
+    const Value::List& own = tree::items(draft.input.given, "systems");
+    const auto sized = [&](const Value& it) {
+      return tree::text(it, "name", tree::text(it, "protocol")) == system && tree::has(it, "nodes");
+    };
+    for (std::size_t i = 0; i < nodes && !zones.empty() && std::none_of(own.begin(), own.end(), sized); ++i)
+      tree::append(zones[i % zones.size()].second, "", fmt::format("{}-{}", system, i + 1));
+  };
+  spread(draft.control, 3);
+  if (draft.meshed()) spread("mesh-control", kMeshReplicas);
   if (!zones.empty()) tree::put(out, "zones", std::move(draft.zones));
   tree::put(out, "duration", fmt::format("{}s", seconds + kQuiet));
   if (!tree::has(draft.input.given, "duration")) tree::put(out, "quiet", fmt::format("{}s", kQuiet));
@@ -255,6 +260,7 @@ Output from_kubernetes(Input& input) {
   Value::List applied;
   const Value::List actions = actions_of(draft, applied);
   const App later(applied);
+  add_mesh(draft, later, read->injected);
   add_machines(draft, later);
   add_traced_images(draft);
   add_named_calls(draft, read->config_maps);
@@ -266,7 +272,7 @@ Output from_kubernetes(Input& input) {
   draft.remarks.insert(draft.remarks.end(), read->remarks.begin(), read->remarks.end());
   for (std::string& remark : admission::not_simulated(app.objects)) draft.remarks.push_back(std::move(remark));
   out.errors = std::move(draft.errors);
-  out.scenario = scenario_of(draft, *read, actions, seconds_for(input.given, pace));
+  out.scenario = scenario_of(draft, actions, seconds_for(input.given, pace));
   out.place_of = [read](std::size_t object, std::string_view pointer) {
     return object < read->kept.size() ? read->kept[object].place_of(pointer) : "";
   };

@@ -24,6 +24,7 @@ constexpr double kMebibyte = 1 << 20;
 struct Pool {
   NodeLabels labels;
   std::vector<const Workload*> workloads;
+  bool sidecars = false;  ///< its pods need room for one
 };
 
 struct Size {
@@ -131,8 +132,9 @@ struct Need {
 
 Need need_of(const Pool& pool, const std::string& resource, double unit) {
   Need out;
+  const double sidecar = !pool.sidecars ? 0 : resource == "cpu" ? 100 : resource == "memory" ? 128 : 0;
   for (const Workload* it : pool.workloads) {
-    const double one = resource == "pods" ? 1 : static_cast<double>(it->request(resource)) / unit;
+    const double one = resource == "pods" ? 1 : static_cast<double>(it->request(resource)) / unit + sidecar;
     if (it->kind == "DaemonSet") {
       out.daemons += one;
     } else {
@@ -277,7 +279,8 @@ void add_default_machines(Draft& draft, const App& later) {
   }
   const Size size = wanted_size(draft);
   if (!draft.errors.empty()) return;
-  const std::vector<Pool> pools = pools_for(workloads);
+  std::vector<Pool> pools = pools_for(workloads);
+  for (Pool& pool : pools) pool.sidecars = draft.meshed();
   for (std::size_t i = 0; i < pools.size(); ++i)
     add_pool(draft, pools[i], i == 0 ? "" : fmt::format("-pool{}", i + 1), size, zones, names);
 }

@@ -54,8 +54,9 @@ void note_unsimulated(Objects& into, const admission::Admitted& it) {
   if (kind == "ConfigMap")
     into.config_maps[admission::namespace_of(it.object) + "/" + tree::text(it.object, "metadata/name")] =
         tree::at(it.object, "data");
-  into.mesh = into.mesh || (kind == "Namespace" &&
-                            (tree::text(labels, "istio-injection") == "enabled" || labels.find("istio.io/rev") != nullptr));
+  const bool revision = labels.find("istio.io/rev") != nullptr;
+  if (kind == "Namespace" && tree::text(labels, "istio-injection", revision ? "enabled" : "") == "enabled")
+    into.injected.insert(tree::text(it.object, "metadata/name"));
 }
 
 /// `pointer` leads to the metadata.
@@ -63,7 +64,8 @@ void strip_metadata(Value& object, const std::string& pointer, const std::vector
   if (!tree::has(object, pointer.substr(1))) return;
   Value& meta = tree::reach(object, pointer.substr(1));
   std::erase_if(tree::map_at(meta, "annotations"), [&](const auto& it) {
-    return std::find(reported.begin(), reported.end(), pointer + "/annotations/" + it.first) == reported.end();
+    return it.first != kInject &&
+           std::find(reported.begin(), reported.end(), pointer + "/annotations/" + it.first) == reported.end();
   });
   std::erase_if(tree::map_at(meta), [](const auto& it) {
     const bool used = it.first == "name" || it.first == "generateName" || it.first == "namespace" || it.first == "labels" ||

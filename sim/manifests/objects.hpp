@@ -2,17 +2,22 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/manifests/convert.hpp"
 
 namespace sim::manifests {
 
+/// The label, or the annotation, by which a pod asks for Istio's sidecar or refuses it.
+inline constexpr std::string_view kInject = "sidecar.istio.io/inject";
+
 struct Objects {
   std::vector<yaml::Document> kept;          ///< those that are simulated, and that no other one owns or replaces
   std::map<std::string, Value> config_maps;  ///< their data, by "NAMESPACE/NAME"
-  bool mesh = false;                         ///< a namespace asks for Istio's sidecars
+  std::set<std::string> injected;            ///< the namespaces that ask for Istio's sidecars
   std::string census;                        ///< "12 Deployment, 12 Service"
   std::vector<std::string> remarks;
   std::vector<Error> errors;

@@ -55,6 +55,7 @@ class Trial {
     if (trial == "burst") burst();
     if (trial == "control-outage") {
       crash(control(), kOutageSeconds);
+      if (tree::flag(scenario_, config_ + "/mesh")) crash("mesh-control", kOutageSeconds);
       last(fmt::format("The control plane is down for {}s.", kOutageSeconds), kOutageSeconds + 30, 15);
     }
     return std::move(scenario_);

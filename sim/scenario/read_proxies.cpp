@@ -136,7 +136,8 @@ void check_proxies(const Scenario& scenario, Errors& errors) {
   }
   for (std::size_t i = 0; i < scenario.systems.size() && errors.empty(); ++i) {
     const SystemPlan& system = scenario.systems[i];
-    if (system.protocol->intercepts && system.beside.empty() && !has_name(used, system.name) && !systems_called(system).empty())
+    if (system.protocol->intercepts && !system.members.empty() && system.beside.empty() && !has_name(used, system.name) &&
+        !systems_called(system).empty())
       errors.push_back(
           {"/systems/" + std::to_string(i),
            "no message passes this proxy: give it \"beside\", or give its callers \"through\": \"" + system.name + "\""});

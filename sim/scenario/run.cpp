@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/check/measure_names.hpp"
 #include "sim/scenario/ailments.hpp"
 
 namespace sim {
@@ -104,8 +103,8 @@ bool Run::step() {
   while (protocols_.size() < world_.directory().systems.size()) watch_group(static_cast<std::uint32_t>(protocols_.size()));
   for (Observing& one : observing_) {
     if (step.kind == EventKind::fault) break;
-    const bool sees = world_.directory().system_of[index(step.node)] == one.group ||
-                      (!world_.told().empty() && one.info->doc.ends_with(check::kOfAllNodes));
+    const bool sees =
+        world_.directory().system_of[index(step.node)] == one.group || (one.info->hears_all && !world_.told().empty());
     if (sees && world_.up(step.node)) one.observer->look(world_, world_.directory().systems[one.group].members, step.node);
   }
   if (step.kind == EventKind::fault) {

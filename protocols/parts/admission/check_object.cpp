@@ -28,7 +28,7 @@ void note_annotations(const Field& meta) {
     const std::vector<std::string> acting = words_of(
         "controller.kubernetes.io/ service.kubernetes.io/ autoscaling.alpha.kubernetes.io/metrics "
         "autoscaling.alpha.kubernetes.io/behavior service.beta.kubernetes.io/ cluster-autoscaler.kubernetes.io/ karpenter.sh/ "
-        "sidecar.istio.io/inject sidecar.istio.io/proxy traffic.sidecar.istio.io/ proxy.istio.io/ linkerd.io/inject",
+        "sidecar.istio.io/nativeSidecar sidecar.istio.io/proxy traffic.sidecar.istio.io/ proxy.istio.io/ linkerd.io/inject",
         ' ');
     const auto begins = [&](const std::string& prefix) { return entry.first.starts_with(prefix); };
     if (entry.first == "helm.sh/hook" || std::any_of(acting.begin(), acting.end(), begins)) entry.second.not_simulated();

@@ -190,20 +190,34 @@ std::string Config::wrong() const {
   if (std::string times = log::settings_of(*this).wrong(); !times.empty()) return times;
   if (node_grace < 15_s) return "\"node_grace\" must be at least 15s: kubelets renew their leases every 10s";
   if (watch_history == 0) return "\"watch_history\" must be at least 1";
+  for (const Ref& object : settings::all_objects(*this)) {
+    const auto* route = as<Route>(object);
+    if (!mesh && (route == nullptr ? as<DestinationRule>(object) != nullptr : !route->hosts.empty()))
+      return key_of(*object).text() +
+             R"( needs "mesh": true, and the system {"protocol": "mesh-control", "nodes": 2, "config": {"source": "NAME"}} with the name of this one)";
+  }
+  if (!mesh && inject != Config{}.inject) return R"("inject" needs "mesh": true)";
   return settings::wrong_names(*this);
 }
 
 std::vector<std::string> Config::starts() const {
   std::set<std::string> out{sim::enum_name(log)};
   for (const ImageRule& rule : images) out.insert(rule.values.protocol);
+  if (mesh) out.insert("mesh");
   out.erase("");
   return {out.begin(), out.end()};
+}
+
+std::vector<std::string> Config::dependencies() const {
+  return mesh ? std::vector<std::string>{"mesh-control:mesh-control"} : std::vector<std::string>();
 }
 
 std::vector<std::string> Config::remarks() const {
   std::vector<std::string> out = objects.remarks;
   std::set<std::string> used;
   for (const Ref& object : settings::all_objects(*this)) {
+    if (const auto* service = as<Service>(object); mesh && service != nullptr && (service->local || service->client_affinity))
+      out.push_back("sidecars ignore sessionAffinity and internalTrafficPolicy of " + key_of(*object).text());
     const Template* pod = template_of(*object);
     if (pod == nullptr && as<Pod>(object) == nullptr) continue;
     const PodSpec& spec = pod == nullptr ? *as<Pod>(object)->spec : *pod->spec;

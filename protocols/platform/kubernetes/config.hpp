@@ -50,14 +50,16 @@ struct Config {
   std::vector<Action> actions;  ///< in the order of their times
   Duration endpoint_lag = 1_s;  // kube-proxy: minSyncPeriod
   bool mesh = false;
+  std::vector<std::string> inject{"*"};
   Duration takeover = 15_s;    // kube-controller-manager: leader-elect-lease-duration
   Duration node_grace = 50_s;  // node-monitor-grace-period
   std::uint32_t watch_history = 1000;
   SIM_DESCRIBE(Config, log, election_timeout_min, election_timeout_max, heartbeat_interval, snapshot_after, objects, images,
-               actions, endpoint_lag, mesh, takeover, node_grace, watch_history)
+               actions, endpoint_lag, mesh, inject, takeover, node_grace, watch_history)
 
   std::string wrong() const;
   std::vector<std::string> starts() const;
+  std::vector<std::string> dependencies() const;
   /// What the objects have that is not simulated, and entries of `images` that match nothing.
   std::vector<std::string> remarks() const;
 };

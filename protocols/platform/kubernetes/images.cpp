@@ -32,6 +32,7 @@ std::string wrong_image(const ImageRule& rule) {
   if (rule.values.workers == 0) return "\"workers\" must be at least 1";
   if (rule.values.protocol.empty() && !(rule.values.mutant.empty() && rule.values.system.empty()))
     return R"("mutant" and "system" need "protocol" in the same entry)";
+  if (rule.image == kSidecar && rule.values.protocol != "mesh") return "the image istio-proxy has the protocol mesh";
   if (!rule.service.registry.empty()) return "a pod finds others by their Services, and has no \"registry\"";
   if (!rule.values.calls.empty() && !rule.service.endpoints.empty()) return R"(each of the "endpoints" has its own "calls")";
   for (const char* name : {"cost", "workers", "queue", "calls", "keep_alive", "on_term", "crash_after", "run_for", "exit_code",
@@ -91,6 +92,27 @@ Behaviour behaviour_of(const std::vector<ImageRule>& rules, const std::string& i
   return out;
 }
 
+// Every machine has pulled it before.
+Behaviour sidecar_behaviour(const std::vector<ImageRule>& rules, const std::string& workload) {
+  Behaviour out;
+  out.image.pull = {};
+  out.image.start = 500_ms;
+  out.image.protocol = "mesh";
+  for (const ImageRule& rule : rules) {
+    if (rule.image == kSidecar && (rule.workload.empty() || rule.workload == workload)) overlay(out.image, rule.values, rule.given);
+  }
+  return out;
+}
+
+sim::Launch::Program sidecar_program(const Image& image, const std::string& identity, const Labels& labels) {
+  sim::Value::List pairs;
+  for (const auto& [key, value] : labels) pairs.emplace_back(std::string(key).append("=").append(value));
+  sim::Launch::Program out = image.program();
+  out.settings = sim::Value(sim::Value::Map{{"identity", identity}, {"labels", std::move(pairs)}}).to_json();
+  if (image.settings.size() > 2) out.settings.replace(out.settings.size() - 1, 1, "," + image.settings.substr(1));
+  return out;
+}
+
 std::string read_image_rule(ImageRule& into, const sim::Value& from, const std::string& path) {
   if (from.map() == nullptr)
     return path + ": found " + from.to_json() + R"(, expected an object such as {"image": "web", "start": "5s"})";
@@ -106,7 +128,8 @@ std::string read_image_rule(ImageRule& into, const sim::Value& from, const std::
   }
   if (std::string wrong = read_given(into.values, into.given, own, path); !wrong.empty()) return wrong;
   if (into.values.protocol == "service" && into.values.mutant.empty()) into.values.protocol.clear();  // a stand-in is one
-  if (into.given.contains("protocol")) into.given.insert({"settings", "mutant"});
+  if (into.image == kSidecar && into.values.protocol.empty()) into.values.protocol = "mesh";
+  if (into.given.contains("protocol") || into.image == kSidecar) into.given.insert({"settings", "mutant"});
   if (settings != nullptr && settings->map() == nullptr)
     return path + "/settings: found " + settings->to_json() + ", expected an object";
   if (settings != nullptr && !into.values.protocol.empty()) {

@@ -76,6 +76,11 @@ struct Behaviour {
 /// No other container calls anything.
 Behaviour behaviour_of(const std::vector<ImageRule>& rules, const std::string& image, const std::string& workload, bool serves);
 
+/// Of the container kSidecar. Only the entries that name its image apply.
+Behaviour sidecar_behaviour(const std::vector<ImageRule>& rules, const std::string& workload);
+/// The same image, told for whom it speaks.
+sim::Launch::Program sidecar_program(const Image& image, const std::string& identity, const Labels& labels);
+
 /// "registry:5000/web:v1" without ":v1", or without a digest.
 std::string_view without_tag(std::string_view image);
 

@@ -61,7 +61,7 @@ struct Batch {
 // ---- list and watch -------------------------------------------------------------------------------------------------
 
 struct Watch {
-  std::string node;         ///< the pods of this node; empty: Services, their endpoints and their rules
+  std::string node;         ///< the pods of this node; empty: Services and their endpoints
   std::uint64_t after = 0;  ///< every change after this revision; 0: a list first
   SIM_DESCRIBE(Watch, node, after)
 };

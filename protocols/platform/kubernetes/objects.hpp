@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "protocols/platform/kubernetes/pod.hpp"
-#include "protocols/services/balancer/config.hpp"
+#include "protocols/services/mesh/messages.hpp"
 
 namespace protocols::kubernetes {
 
@@ -238,12 +238,7 @@ struct Destination {
   SIM_DESCRIBE(Destination, host, subset, weight)
 };
 
-/// All of it must hold.
-struct Match {
-  Labels headers;        ///< exact values
-  Labels source_labels;  ///< of the calling pod
-  SIM_DESCRIBE(Match, headers, source_labels)
-};
+using mesh::Match;
 
 /// The defaults are Istio's. Shares of 0 turn the faults off.
 struct HttpRule {
@@ -270,6 +265,9 @@ struct Route {
   std::vector<HttpRule> rules;
   SIM_DESCRIBE(Route, meta, hosts, rules)
 };
+
+/// No caller waits longer.
+inline constexpr Duration kLongestRequest = 60_s;
 
 /// Istio's defaults for a cluster: least request, no limits, no ejection, no panic.
 balancer::Config mesh_defaults();

@@ -47,6 +47,9 @@ SIM_DESCRIBE_ENUM(Kind, node, priority_class, claim, service, route, destination
 using Labels = std::map<std::string, std::string>;
 inline constexpr std::string_view kHostLabel = "kubernetes.io/hostname";
 inline constexpr std::string_view kZoneLabel = "topology.kubernetes.io/zone";
+inline constexpr std::string_view kInjectLabel = "sidecar.istio.io/inject";
+/// The name and the image of the container that runs `mesh`.
+inline constexpr std::string_view kSidecar = "istio-proxy";
 
 /// An object in the same namespace that owns another one. The first owner is the controller.
 struct Owner {

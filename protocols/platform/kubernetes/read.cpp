@@ -218,7 +218,7 @@ Meta metadata_of(const admission::Admitted& it) {
   out.name = tree::text(it.object, "metadata/name");
   if (it.simulated == "HTTPRoute") out.name += ".httproute";  // a VirtualService may have its name
   out.space = it.simulated == "Node" || it.simulated == "PriorityClass" ? "" : admission::namespace_of(it.object);
-  out.labels = labels_at(it.object, "metadata/labels");
+  out.labels = it.simulated == "Pod" ? pod_template(it.object).labels : labels_at(it.object, "metadata/labels");
   out.finalizers = texts_at(it.object, "metadata/finalizers");
   // Those of Kubernetes itself belong to controllers that are not simulated.
   std::erase_if(out.finalizers, [](const std::string& name) { return name.find("kubernetes.io/") != std::string::npos; });

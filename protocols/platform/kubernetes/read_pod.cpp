@@ -152,7 +152,12 @@ Template pod_template(const Value& pod) {
     if (tree::has(it, "persistentVolumeClaim")) out.claims.push_back(tree::text(it, "persistentVolumeClaim/claimName"));
   }
   out.rest = admission::digest_of(pod);
-  return {labels_at(pod, "metadata/labels"), std::move(out)};
+  Labels labels = labels_at(pod, "metadata/labels");
+  // Istio leaves these pods alone too.
+  const Value* wish = tree::at(pod, "metadata/annotations").find(kInjectLabel);
+  if (wish != nullptr && tree::text(*wish, "") == "false") labels.emplace(kInjectLabel, "false");
+  if (host_network) labels[std::string(kInjectLabel)] = "false";
+  return {std::move(labels), std::move(out)};
 }
 
 }  // namespace protocols::kubernetes::reading

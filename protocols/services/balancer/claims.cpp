@@ -67,6 +67,7 @@ Violation WeightsAreExact::see(const Deed& deed, const Pool& pool, const Names& 
   for (std::uint32_t other = 0; other < picks.size(); ++other) {
     const Server& theirs = pool.hosts[other].server;
     if (theirs.priority != server.priority || theirs.locality != server.locality || !(panic || roster.available(other))) continue;
+    if (pool.hosts[other].gone) continue;
     if (picks[other] < theirs.weight) {
       return "gives " + host_name(pool, deed.host, names) + " more requests than its weight of " + std::to_string(server.weight) +
              ", while " + host_name(pool, other, names) + " has had " + std::to_string(picks[other]) + " of its " +

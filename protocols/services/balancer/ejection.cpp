@@ -58,10 +58,11 @@ void Pool::await_returns(sim::Ctx& ctx) const {
 }
 
 void Pool::eject(sim::Ctx& ctx, Host& host) {
-  const auto is_out = [](const Host& one) { return one.record.ejected_until.has_value(); };
+  const auto is_out = [](const Host& one) { return !one.gone && one.record.ejected_until; };
+  const auto all = static_cast<std::uint64_t>(std::count_if(hosts.begin(), hosts.end(), [](const Host& one) { return !one.gone; }));
   auto out = static_cast<std::uint64_t>(std::count_if(hosts.begin(), hosts.end(), is_out));
   UNLESS_BUG(ejection_limit_lags) out += 1;
-  if (out * Ratio::kOne > config.max_ejection.billionths * hosts.size()) return ctx.mark("ejection-refused");
+  if (out * Ratio::kOne > config.max_ejection.billionths * all) return ctx.mark("ejection-refused");
   Record& record = host.record;
   const Duration longest = std::max(config.max_ejection_time, config.ejection_time);
   if (config.ejection_time * record.ejections < longest) ++record.ejections;

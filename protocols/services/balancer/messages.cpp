@@ -17,6 +17,7 @@ struct HttpRequest {
 std::optional<HttpRequest> http_request(const sim::Payload& what) {
   if (const auto* call = what.as<sim::Call<services::Request>>()) return HttpRequest{call->id, &call->body};
   if (const auto* call = what.as<sim::Call<services::Invoke>>()) return HttpRequest{call->id, &call->body.request};
+  if (const auto* named = what.as<Named>()) return http_request(named->request);
   return std::nullopt;
 }
 
@@ -43,6 +44,11 @@ std::optional<std::uint64_t> key_hash(const sim::Payload& request) {
   return std::nullopt;
 }
 
+bool has_header(const sim::Payload& request, std::string_view name, std::string_view value) {
+  const auto call = http_request(request);
+  return call && call->request->key.find(std::string(" ").append(name).append("=").append(value).append(" ")) != std::string::npos;
+}
+
 std::optional<Verdict> read_answer(NodeId caller, const sim::Payload& what) {
   if (const auto* reply = what.as<kv::Reply>())
     return Verdict{{caller, Dialect::kv, reply->slot, reply->sequence},
@@ -53,10 +59,11 @@ std::optional<Verdict> read_answer(NodeId caller, const sim::Payload& what) {
   return Verdict{{caller, Dialect::http, answer->id.script, answer->id.step}, result_of(reply->status)};
 }
 
-sim::Payload local_answer(sim::Ctx& ctx, const Tag& tag, services::Status status) {
+sim::Payload local_answer(sim::Ctx& ctx, const Tag& tag, services::Status status, std::string_view body) {
   if (tag.dialect != Dialect::http) return {};
   services::Reply reply;
   reply.status = status;
+  reply.body = body;
   return ctx.share(sim::Answer{{tag.series, static_cast<std::uint32_t>(tag.number)}, ctx.share(std::move(reply))});
 }
 

@@ -4,6 +4,8 @@
 #include <compare>
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <string_view>
 
 #include "protocols/services/balancer/config.hpp"
 #include "protocols/services/service/messages.hpp"
@@ -31,6 +33,9 @@ std::optional<Tag> request_tag(const sim::Intercepted& message);
 /// The hash of a request's idempotency key, or of its key in a store. Empty: it has none.
 std::optional<std::uint64_t> key_hash(const sim::Payload& request);
 
+/// A request's key stands for its headers, each as " name=value ".
+bool has_header(const sim::Payload& request, std::string_view name, std::string_view value);
+
 struct Verdict {
   Tag tag;
   Result result{};
@@ -38,7 +43,26 @@ struct Verdict {
 /// Empty: it is no answer that a proxy can read.
 std::optional<Verdict> read_answer(NodeId caller, const sim::Payload& what);
 /// An answer that a proxy makes itself. Empty: the dialect has no errors, so the caller must time out.
-sim::Payload local_answer(sim::Ctx& ctx, const Tag& tag, services::Status status);
+sim::Payload local_answer(sim::Ctx& ctx, const Tag& tag, services::Status status, std::string_view body = {});
+
+/// A request that its caller hands to a proxy on the same host, for a name in place of a node. A Returned answers it.
+struct Named {
+  std::string authority;
+  sim::Payload request;
+  Time deadline{};  ///< by the monotonic clock: when the caller hangs up
+  SIM_DESCRIBE(Named, authority, request, deadline)
+};
+
+/// Why a proxy has answered a request itself, as Envoy's response flags say it.
+enum class Flag : std::uint8_t { none, no_route, no_host, overflow, refused, unreachable, reset, timeout, injected };
+SIM_DESCRIBE_ENUM(Flag, none, no_route, no_host, overflow, refused, unreachable, reset, timeout, injected)
+
+struct Returned {
+  sim::Payload answer;
+  Flag flag{};
+  std::optional<NodeId> host{};  ///< of the last attempt
+  SIM_DESCRIBE(Returned, answer, flag, host)
+};
 
 /// A message between two sidecars, with the certificate of the sending one.
 struct Tunnel {

@@ -10,7 +10,7 @@ namespace {
 constexpr std::uint32_t kLeastForZones = 6;  // Envoy: min_cluster_size
 
 Standing standing_of(const Host& host) {
-  if (host.draining) return Standing::draining;
+  if (host.draining || host.gone) return Standing::draining;
   if (host.record.ejected_until) return Standing::ejected;
   return host.failing ? Standing::failing : Standing::available;
 }
@@ -37,7 +37,7 @@ void Pool::set_members(sim::Ctx& ctx, std::span<const NodeId> members) {
   }
   std::vector<bool> listed(hosts.size());
   for (const NodeId node : members) listed[places.at(node)] = true;
-  for (std::size_t place = 0; place < hosts.size(); ++place) hosts[place].draining = hosts[place].draining || !listed[place];
+  for (std::size_t place = 0; place < hosts.size(); ++place) hosts[place].gone = !listed[place];
   if (first && config.ejection == Ejection::outliers) ctx.set_timer(Sweep{router}, config.ejection_interval);
   share_load();
   review(ctx);
@@ -64,7 +64,7 @@ Census Pool::census(Places some) const {
   for (const std::uint32_t place : some) {
     out.healthy += hosts[place].standing == Standing::available ? 1 : 0;
     out.counted += hosts[place].standing == Standing::draining ? 0 : 1;
-    ++out.all;
+    out.all += hosts[place].gone ? 0 : 1;
   }
   return out;
 }
@@ -84,7 +84,9 @@ void Pool::share_load() {
     const bool panic = level.share.panic;
     for (auto& [name, group] : level.groups) {
       group.usable = group.hosts;
-      if (!panic) std::erase_if(group.usable, [&](std::uint32_t place) { return hosts[place].standing != Standing::available; });
+      std::erase_if(group.usable, [&](std::uint32_t place) {
+        return hosts[place].gone || (!panic && hosts[place].standing != Standing::available);
+      });
       const bool weighted = config.locality_policy == LocalityPolicy::weighted && !panic;
       group.weight = weighted ? std::uint64_t{group.locality.weight} * health_of(census(group.hosts), config.overprovisioning)
                               : group.usable.size();

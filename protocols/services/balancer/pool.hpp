@@ -31,6 +31,7 @@ struct Host {
   Server server;
   bool failing = false;  ///< by active health checks
   bool draining = false;
+  bool gone = false;  ///< it is no member now: not even a panic uses it, and no share counts it
   Standing standing{};
   std::uint32_t active = 0;   ///< attempts that have not ended
   std::uint64_t served = 0;   ///< attempts in all
@@ -41,7 +42,7 @@ struct Host {
   Duration cost{};  ///< peak EWMA, as it was at `measured`
   Time measured{};
   Record record;
-  SIM_DESCRIBE(Host, node, server, failing, draining, standing, active, served, turn, credit, penalty, warming_since, cost,
+  SIM_DESCRIBE(Host, node, server, failing, draining, gone, standing, active, served, turn, credit, penalty, warming_since, cost,
                measured, record)
 };
 
@@ -96,7 +97,7 @@ struct Pool {
   SIM_DESCRIBE(Pool, router, hosts, places, levels, sessions, config, mutant)
 
   // pool.cpp
-  /// New nodes join, and hosts that are missing drain.
+  /// New nodes join. Hosts that are missing get nothing new until they are back.
   void set_members(sim::Ctx& ctx, std::span<const NodeId> members);
   /// Call it after a change of the health of hosts.
   void review(sim::Ctx& ctx);

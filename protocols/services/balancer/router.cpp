@@ -51,6 +51,10 @@ void Router::begin(sim::Ctx& ctx, const Tag& tag, const sim::Intercepted& messag
   e.id = next;
   e.tag = tag;
   e.first = message;
+  if (const auto* named = message.what.as<Named>()) {
+    e.first.what = named->request;
+    e.hangs_up = named->deadline;
+  }
   e.began = ctx.steady_now();
   if (config().hashes()) {
     const auto key = config().hash_on == HashOn::key && !is_connection(e) ? key_hash(message.what) : std::nullopt;
@@ -59,7 +63,7 @@ void Router::begin(sim::Ctx& ctx, const Tag& tag, const sim::Intercepted& messag
   ctx.tell(Deed{.did = Did::began, .router = pool.router, .tag = tag});
   if (room) return attempt_or_queue(ctx, e);
   ctx.mark("overflow");
-  give_up(ctx, e, Status::unavailable);
+  give_up(ctx, e, Flag::overflow);
 }
 
 void Router::relay(sim::Ctx& ctx, Exchange& e, const sim::Intercepted& message) {
@@ -75,7 +79,7 @@ void Router::attempt_or_queue(sim::Ctx& ctx, Exchange& e) {
   if (attempt(ctx, e)) return;
   if (pending.size() >= config().max_pending) {
     ctx.mark("overflow");
-    return give_up(ctx, e, Status::unavailable);
+    return give_up(ctx, e, Flag::overflow);
   }
   ctx.mark("queued");
   pending.insert(e.id);
@@ -105,7 +109,7 @@ bool Router::attempt(sim::Ctx& ctx, Exchange& e) {
   if (!choice.host) {
     if (e.tried.empty()) ctx.tell(Deed{.did = Did::no_host, .router = pool.router, .tag = e.tag});
     ctx.mark("no-host");
-    give_up(ctx, e, Status::unavailable);
+    give_up(ctx, e, Flag::no_host);
     return true;
   }
   Host& host = pool.hosts[*choice.host];
@@ -143,11 +147,16 @@ Connection Router::link_to(sim::Ctx& ctx, std::uint32_t host, bool own) {
   return fresh;
 }
 
-// `timeout` covers all attempts and the waits between them. A `longest` of 0 is no limit, except for a backoff.
+// `timeout` covers all attempts and the waits between them.
+Time Router::deadline_of(const Exchange& e) const {
+  return std::min(config().timeout > Duration{} ? e.began + config().timeout : Time::max(), e.hangs_up.value_or(Time::max()));
+}
+
+// A `longest` of 0 is no limit, except for a backoff.
 void Router::await(sim::Ctx& ctx, Exchange& e, Wait what, Duration longest) {
-  const Duration left = std::max(e.began + config().timeout - ctx.steady_now(), Duration{});
+  const Duration left = std::max(deadline_of(e) - ctx.steady_now(), Duration{});
   const bool endless = longest == Duration{} && what != Wait::backoff;
-  const bool last = config().timeout > Duration{} && (endless || left <= longest);
+  const bool last = deadline_of(e) != Time::max() && (endless || left <= longest);
   e.wait = last ? Wait::deadline : what;
   ctx.set_timer(Due{pool.router, e.id}, last ? left : longest);
 }
@@ -156,14 +165,15 @@ void Router::on(sim::Ctx& ctx, const Due& timer) {
   Exchange& e = exchanges.at(timer.exchange);
   if (e.wait == Wait::idle) return end(ctx, e, {});
   if (e.wait == Wait::backoff) return attempt_or_queue(ctx, e);
-  if (!e.link) return give_up(ctx, e, e.wait == Wait::host ? Status::unavailable : Status::late);
+  if (!e.link) return give_up(ctx, e, e.wait == Wait::host ? Flag::overflow : Flag::timeout);
   // The connection may be half-open, so the next request gets a new one.
   if (const auto own = shared.find(e.tried.back()); own != shared.end() && own->second == *e.link) shared.erase(own);
   ctx.mark("timed-out");
-  if (e.wait == Wait::answer) return settle(ctx, e, Result::timeout);
-  pool.learn(ctx, e.tried.back(), Result::timeout, true, ctx.steady_now() - e.sent);
+  if (e.wait == Wait::answer) return fail(ctx, e, Flag::timeout);
+  // A caller that hangs up tells nothing about the host.
+  if (deadline_of(e) != e.hangs_up) pool.learn(ctx, e.tried.back(), Result::timeout, true, ctx.steady_now() - e.sent);
   release(ctx, e, Result::timeout);
-  give_up(ctx, e, Status::late);
+  give_up(ctx, e, Flag::timeout);
 }
 
 // ---- connections to hosts -------------------------------------------------------------------------------------------
@@ -201,19 +211,19 @@ void Router::on(sim::Ctx& ctx, const sim::tcp::Connected& news) {
 
 void Router::on(sim::Ctx& ctx, const sim::tcp::Disconnected& news) {
   const auto link = links.find(news.connection);
-  if (link != links.end()) break_link(ctx, news.connection, link->second.open ? Result::reset : Result::connect_failure);
+  if (link != links.end()) break_link(ctx, news.connection, link->second.open ? Flag::reset : Flag::refused);
 }
 
 // What waits for a connection that never opened has not left this host, so it is safe to send it elsewhere.
-void Router::on(sim::Ctx& ctx, const Opening& timer) { break_link(ctx, timer.connection, Result::connect_failure); }
+void Router::on(sim::Ctx& ctx, const Opening& timer) { break_link(ctx, timer.connection, Flag::unreachable); }
 
-void Router::break_link(sim::Ctx& ctx, Connection connection, Result result) {
-  ctx.mark(result == Result::reset ? "connection-reset" : "connect-failed");
+void Router::break_link(sim::Ctx& ctx, Connection connection, Flag flag) {
+  ctx.mark(flag == Flag::reset ? "connection-reset" : "connect-failed");
   drop_link(ctx, connection);
   std::erase_if(shared, [&](const auto& entry) { return entry.second == connection; });
   for (const std::uint64_t id : users_of(connection)) {
     Exchange& e = exchanges.at(id);
-    e.wait == Wait::idle ? end(ctx, e, {}) : settle(ctx, e, result);
+    e.wait == Wait::idle ? end(ctx, e, {}) : fail(ctx, e, flag);
   }
 }
 
@@ -222,7 +232,7 @@ void Router::shut_down(sim::Ctx& ctx, std::uint32_t host) {
   for (const auto& [connection, link] : links) {
     if (connection.acceptor == pool.hosts[host].node) doomed.push_back(connection);
   }
-  for (const Connection& connection : doomed) break_link(ctx, connection, Result::reset);
+  for (const Connection& connection : doomed) break_link(ctx, connection, Flag::reset);
 }
 
 void Router::retire(sim::Ctx& ctx) {
@@ -239,13 +249,13 @@ bool Router::answered(sim::Ctx& ctx, const Verdict& verdict, const sim::Intercep
   Exchange* e = any_host ? find(verdict.tag) : waiting_at(verdict.tag, answer.from);
   if (e != nullptr && !e->link) e = nullptr;
   BUG(late_answer_passed_on)
-    if (find(verdict.tag) == nullptr) reply(ctx, verdict.tag, answer);
+    if (find(verdict.tag) == nullptr) reply(ctx, {.tag = verdict.tag}, answer);
   if (e != nullptr) settle(ctx, *e, verdict.result, &answer);
   return e != nullptr;
 }
 
 void Router::turned_away(sim::Ctx& ctx, const Tag& tag, NodeId host) {
-  if (Exchange* e = waiting_at(tag, host); e != nullptr) settle(ctx, *e, Result::connect_failure);
+  if (Exchange* e = waiting_at(tag, host); e != nullptr) fail(ctx, *e, Flag::refused);
 }
 
 void Router::pass_back(sim::Ctx& ctx, sim::Intercepted message) {
@@ -265,6 +275,11 @@ void Router::pass_back(sim::Ctx& ctx, sim::Intercepted message) {
 
 // ---- the end of an attempt ------------------------------------------------------------------------------------------
 
+void Router::fail(sim::Ctx& ctx, Exchange& e, Flag flag) {
+  e.flag = flag;
+  settle(ctx, e, flag == Flag::timeout ? Result::timeout : flag == Flag::reset ? Result::reset : Result::connect_failure, nullptr);
+}
+
 void Router::settle(sim::Ctx& ctx, Exchange& e, Result result, const sim::Intercepted* answer) {
   const bool listed = (retry_bits >> static_cast<unsigned>(result) & 1U) != 0;
   pool.learn(ctx, e.tried.back(), result, listed, ctx.steady_now() - e.sent);
@@ -276,7 +291,8 @@ void Router::settle(sim::Ctx& ctx, Exchange& e, Result result, const sim::Interc
     ++tally.retries;
     return await(ctx, e, Wait::backoff, ctx.jitter({}, backoff_ceiling(config().backoff, e.tried.size())));
   }
-  if (answer == nullptr) return give_up(ctx, e, result == Result::timeout ? Status::late : Status::unavailable);
+  if (answer == nullptr) return give_up(ctx, e, e.flag);
+  e.flag = Flag::none;
   end(ctx, e, {.from = e.first.to, .to = answer->to, .what = answer->what, .cause = answer->cause});
 }
 
@@ -306,14 +322,16 @@ void Router::release(sim::Ctx& ctx, Exchange& e, Result result) {
   if (const auto own = shared.find(host); own == shared.end() || own->second != connection) drop_link(ctx, connection);
 }
 
-void Router::give_up(sim::Ctx& ctx, Exchange& e, Status status) {
+void Router::give_up(sim::Ctx& ctx, Exchange& e, Flag flag) {
   ++tally.failed;
+  e.flag = flag;
+  const Status status = flag == Flag::timeout ? Status::late : Status::unavailable;
   end(ctx, e, {.from = e.first.to, .to = e.first.from, .what = local_answer(ctx, e.tag, status)});
 }
 
 void Router::end(sim::Ctx& ctx, Exchange& e, const sim::Intercepted& answer) {
   if (e.link) release(ctx, e, Result::ok);
-  reply(ctx, e.tag, answer);
+  reply(ctx, e, answer);
   const std::uint64_t id = e.id;
   retrying -= e.retried ? 1 : 0;
   ctx.cancel_timer(Due{pool.router, id});
@@ -322,9 +340,12 @@ void Router::end(sim::Ctx& ctx, Exchange& e, const sim::Intercepted& answer) {
   exchanges.erase(id);
 }
 
-void Router::reply(sim::Ctx& ctx, const Tag& tag, const sim::Intercepted& answer) const {
-  ctx.tell(Deed{.did = Did::ended, .router = pool.router, .tag = tag, .plain = answer.what && !shadow});
-  if (answer.what && !shadow) ctx.forward(answer);
+void Router::reply(sim::Ctx& ctx, const Exchange& e, const sim::Intercepted& answer) const {
+  ctx.tell(Deed{.did = Did::ended, .router = pool.router, .tag = e.tag, .plain = answer.what && !shadow});
+  if (!answer.what || shadow) return;
+  if (!e.hangs_up) return ctx.forward(answer);
+  const std::optional<NodeId> host = e.tried.empty() ? std::nullopt : std::optional(pool.hosts[e.tried.back()].node);
+  ctx.send_at_once(e.tag.caller, Returned{answer.what, e.flag, host});
 }
 
 }  // namespace protocols::balancer

@@ -22,16 +22,18 @@ SIM_DESCRIBE_ENUM(Wait, host, answer, backoff, deadline, idle)
 struct Exchange {
   std::uint64_t id = 0;
   Tag tag;
-  sim::Intercepted first;
-  std::vector<sim::Intercepted> held;  ///< of a connection: what came after `first`, until a host has accepted
+  sim::Intercepted first{};
+  std::vector<sim::Intercepted> held{};  ///< of a connection: what came after `first`, until a host has accepted
   std::uint64_t hash = 0;
-  std::vector<std::uint32_t> tried;  ///< the hosts of its attempts
-  std::optional<Connection> link;    ///< of the attempt that is under way
+  std::vector<std::uint32_t> tried{};  ///< the hosts of its attempts
+  std::optional<Connection> link{};    ///< of the attempt that is under way
   bool retried = false;
   Wait wait{};
   Time began{};
-  Time sent{};  ///< the latest attempt; of an open connection, its caller's latest message
-  SIM_DESCRIBE(Exchange, id, tag, first, held, hash, tried, link, retried, wait, began, sent)
+  Time sent{};                     ///< the latest attempt; of an open connection, its caller's latest message
+  std::optional<Time> hangs_up{};  ///< the deadline of a request that came as a Named
+  Flag flag{};                     ///< why it has no answer of a host so far
+  SIM_DESCRIBE(Exchange, id, tag, first, held, hash, tried, link, retried, wait, began, sent, hangs_up, flag)
 };
 
 /// A connection to a host.
@@ -97,14 +99,16 @@ struct Router {
   bool attempt(sim::Ctx& ctx, Exchange& e);
   void attempt_or_queue(sim::Ctx& ctx, Exchange& e);
   Connection link_to(sim::Ctx& ctx, std::uint32_t host, bool own);
+  Time deadline_of(const Exchange& e) const;
   void await(sim::Ctx& ctx, Exchange& e, Wait what, Duration longest);
-  void break_link(sim::Ctx& ctx, Connection connection, Result result);
-  void settle(sim::Ctx& ctx, Exchange& e, Result result, const sim::Intercepted* answer = nullptr);
+  void break_link(sim::Ctx& ctx, Connection connection, Flag flag);
+  void fail(sim::Ctx& ctx, Exchange& e, Flag flag);
+  void settle(sim::Ctx& ctx, Exchange& e, Result result, const sim::Intercepted* answer);
   bool may_retry(sim::Ctx& ctx, const Exchange& e) const;
   void release(sim::Ctx& ctx, Exchange& e, Result result);
-  void give_up(sim::Ctx& ctx, Exchange& e, services::Status status);
+  void give_up(sim::Ctx& ctx, Exchange& e, Flag flag);
   void end(sim::Ctx& ctx, Exchange& e, const sim::Intercepted& answer);
-  void reply(sim::Ctx& ctx, const Tag& tag, const sim::Intercepted& answer) const;
+  void reply(sim::Ctx& ctx, const Exchange& e, const sim::Intercepted& answer) const;
 };
 
 }  // namespace protocols::balancer

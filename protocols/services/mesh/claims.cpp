@@ -10,12 +10,17 @@ Violation routes_have_clusters(const Sidecars& cluster, NodeId changed) {
   const Accepted& accepted = cluster.node(changed).accepted;
   // Before its first listener, a sidecar holds all traffic.
   if (!accepted.routes || !accepted.listener) return {};
-  for (const auto& [service, route] : accepted.routes.as<Routes>()->by_service) {
-    for (const auto& [name, weight] : route.weights) {
-      if (weight == 0 || (accepted.clusters.by_name.contains(name) && accepted.endpoints.by_cluster.contains(name))) continue;
+  const auto missing = [&](const auto& target) {
+    return target.second > 0 &&
+           !(accepted.clusters.by_name.contains(target.first) && accepted.endpoints.by_cluster.contains(target.first));
+  };
+  for (const auto& [service, routes] : accepted.routes.as<Routes>()->by_service) {
+    for (const Route& route : routes) {
+      const auto target = std::find_if(route.weights.begin(), route.weights.end(), missing);
+      if (target == route.weights.end()) continue;
       return (cluster.name(changed) + " routes requests for " + service)
           .append(" to the cluster ")
-          .append(name)
+          .append(target->first)
           .append(", which it does not have");
     }
   }
@@ -65,7 +70,8 @@ Violation configuration_converges(const Sidecars& cluster, NodeId) {
   for (const NodeId id : cluster.members()) {
     const Sidecar& node = cluster.node(id);
     const auto* control = node.dialled == 0 ? nullptr : cluster.other<Control>(node.control);
-    if (control == nullptr || !cluster.in_touch(id, node.control) || node.accepted.rejected == control->version) continue;
+    if (control == nullptr || control->version == 0 || !cluster.in_touch(id, node.control)) continue;
+    if (node.accepted.rejected == control->version) continue;
     for (const std::uint32_t version : node.accepted.versions) {
       if (version == control->version) continue;
       return cluster.name(id) + " has version " + std::to_string(version) + ", and " + cluster.name(node.control) + " has " +

@@ -49,7 +49,7 @@ std::string add_service(const Line& defaults, const Line& line, Plan& plan) {
   cluster.attempts = 3;
   if (line.name.empty()) return "a line does not begin with the name of a system";
   if (plan.routes.by_service.contains(line.name)) return line.name + " has two lines";
-  Route& route = plan.routes.by_service[line.name];
+  Route& route = plan.routes.by_service[line.name].emplace_back();
   for (const Line* one : {&defaults, &line}) {
     if (std::string wrong = read_service(*one, route.routing, cluster); !wrong.empty()) return wrong;
   }
@@ -100,13 +100,16 @@ Plan ControlConfig::plan() const {
 std::string ControlConfig::wrong() const {
   if (certificate_lifetime < 1_ms || refresh < 1_ms) return R"("certificate_lifetime" and "refresh" must be at least 1ms)";
   if (services.empty() && !defaults.empty()) return R"("defaults" is for the lines of "services", and there are none)";
+  if (!source.empty() && !(services.empty() && authorization.empty()))
+    return R"("services" and "authorization" name systems, and do not go with "source")";
   return plan().wrong;
 }
 
 std::vector<std::string> ControlConfig::dependencies() const {
+  if (!source.empty()) return {source + ":kubernetes"};
   const Plan all = plan();
   std::vector<std::string> out;
-  for (const auto& [service, route] : all.routes.by_service) out.push_back(service + ":service");
+  for (const auto& [service, routes] : all.routes.by_service) out.push_back(service + ":service");
   for (const auto& [name, cluster] : all.clusters) out.push_back(cluster.backends + ":service");
   for (const Rule& rule : all.listener.rules) out.insert(out.end(), {rule.from, rule.to});
   std::erase_if(out, [](const std::string& name) { return name == "*" || name == "clients"; });

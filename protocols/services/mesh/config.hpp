@@ -23,7 +23,8 @@ struct ControlConfig {
   Mtls mtls = Mtls::permissive;              // Istio
   Duration certificate_lifetime = 86'400_s;  // Istio
   Duration refresh = 1_s;
-  SIM_DESCRIBE(ControlConfig, services, defaults, authorization, mtls, certificate_lifetime, refresh)
+  std::string source;
+  SIM_DESCRIBE(ControlConfig, services, defaults, authorization, mtls, certificate_lifetime, refresh, source)
 
   Plan plan() const;
   std::string wrong() const;
@@ -33,7 +34,9 @@ struct ControlConfig {
 struct SidecarConfig {
   std::string control = "mesh-control";
   Duration keepalive = 1_s;
-  SIM_DESCRIBE(SidecarConfig, control, keepalive)
+  std::string identity;
+  std::vector<std::string> labels;
+  SIM_DESCRIBE(SidecarConfig, control, keepalive, identity, labels)
 
   std::string wrong() const { return keepalive < 1_ms ? "\"keepalive\" must be at least 1ms" : ""; }
   std::vector<std::string> dependencies() const { return {control + ":mesh-control"}; }

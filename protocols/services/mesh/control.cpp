@@ -6,28 +6,47 @@ namespace protocols::mesh {
 
 void Control::start(sim::Ctx& ctx) {
   Plan plan = config.plan();
-  Clusters clusters;
-  for (auto& [name, cluster] : plan.clusters) clusters.by_name[name] = ctx.share(std::move(cluster));
-  resource(Kind::clusters) = resource(Kind::removal) = ctx.share(std::move(clusters));
   resource(Kind::listener) = ctx.share(std::move(plan.listener));
-  resource(Kind::routes) = ctx.share(std::move(plan.routes));
+  set_routes(ctx, plan.clusters, plan.routes);
   on(ctx, Refresh{});
+}
+
+void Control::set_routes(sim::Ctx& ctx, const std::map<std::string, balancer::Config>& settings, const Routes& routes) {
+  Clusters clusters;
+  for (const auto& [name, cluster] : settings) clusters.by_name[name] = ctx.share(cluster);
+  resource(Kind::clusters) = resource(Kind::removal) = ctx.share(std::move(clusters));
+  resource(Kind::routes) = ctx.share(routes);
 }
 
 void Control::on(sim::Ctx& ctx, const Refresh& timer) {
   ctx.set_timer(timer, config.refresh);
+  if (!config.source.empty()) {
+    for (const NodeId server : ctx.members(config.source)) ctx.send(server, Discover{revision});
+    return;
+  }
   Endpoints endpoints;
   for (const auto& [name, cluster] : resource(Kind::clusters).as<Clusters>()->by_name) {
     const std::span<const NodeId> members = ctx.members(cluster.as<balancer::Config>()->backends);
     endpoints.by_cluster[name].assign(members.begin(), members.end());
   }
+  publish(ctx, std::move(endpoints));
+}
+
+void Control::on(sim::Ctx& ctx, NodeId, const Declared& declared) {
+  if (declared.revision <= revision) return;
+  revision = declared.revision;
+  set_routes(ctx, declared.clusters, declared.routes);
+  publish(ctx, declared.endpoints);
+}
+
+void Control::publish(sim::Ctx& ctx, Endpoints endpoints) {
   resource(Kind::endpoints) = ctx.share(std::move(endpoints));
   version = static_cast<std::uint32_t>(sim::digest_of(resources) % 999'999'999) + 1;
   for (auto& [sidecar, stream] : streams) push_next(ctx, stream);
 }
 
 void Control::push_next(sim::Ctx& ctx, Stream& stream) {
-  if (stream.nonce != 0) return;
+  if (stream.nonce != 0 || version == 0) return;
   if (stream.version != version) stream = {.connection = stream.connection, .identity = stream.identity, .version = version};
   std::array order{Kind::clusters, Kind::endpoints, Kind::listener, Kind::routes, Kind::removal};
   BUG(routes_before_clusters) order = {Kind::listener, Kind::routes, Kind::clusters, Kind::endpoints, Kind::removal};
@@ -44,7 +63,7 @@ void Control::on(sim::Ctx& ctx, NodeId from, const Subscribe& subscribe) {
     ctx.close(late ? subscribe.connection : known->second.connection);
     if (late) return;
   }
-  push_next(ctx, streams[from] = {.connection = subscribe.connection, .identity = ctx.group_of(subscribe.process)});
+  push_next(ctx, streams[from] = {.connection = subscribe.connection, .identity = subscribe.identity});
 }
 
 void Control::on(sim::Ctx& ctx, NodeId from, const Ack& ack) {

@@ -20,7 +20,7 @@ void Sidecar::on(sim::Ctx& ctx, const Keepalive& timer) {
   if (replicas.empty()) return;
   control = replicas[(index(ctx.self()) + dialled++) % replicas.size()];
   stream = ctx.connect(control);
-  ctx.send_on(*stream, Subscribe{*stream, process});
+  ctx.send_on(*stream, Subscribe{*stream, identity});
   if (renewing) ctx.send_on(*stream, Sign{});
 }
 

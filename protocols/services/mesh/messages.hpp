@@ -45,17 +45,27 @@ struct Routing {
   SIM_DESCRIBE(Routing, split, mirror, mirror_share, delay, delay_share, abort_share, abort_status)
 };
 
+using Labels = std::map<std::string, std::string>;
+
+/// All of it must hold.
+struct Match {
+  Labels headers;        ///< exact values
+  Labels source_labels;  ///< of the calling sidecar
+  SIM_DESCRIBE(Match, headers, source_labels)
+};
+
 struct Route {
+  std::vector<Match> matches;                    ///< one of them must hold; empty: every request
   std::map<std::string, std::uint32_t> weights;  ///< by cluster
   std::string mirror;                            ///< a cluster; empty: none
   Routing routing;
-  SIM_DESCRIBE(Route, weights, mirror, routing)
+  SIM_DESCRIBE(Route, matches, weights, mirror, routing)
 };
 /// The end of the name of a cluster that gets copies.
 inline constexpr std::string_view kMirror = "/mirror";
 
 struct Routes {
-  std::map<std::string, Route> by_service;
+  std::map<std::string, std::vector<Route>> by_service;  ///< the first that matches decides
   SIM_DESCRIBE(Routes, by_service)
 };
 
@@ -80,8 +90,8 @@ struct Listener {
 /// The first message on a connection. The sidecar gets everything anew.
 struct Subscribe {
   Connection connection;
-  NodeId process{};
-  SIM_DESCRIBE(Subscribe, connection, process)
+  std::string identity;
+  SIM_DESCRIBE(Subscribe, connection, identity)
 };
 
 struct Push {
@@ -116,6 +126,32 @@ struct Certificate {
   Time not_after{};
   SIM_DESCRIBE(Certificate, identity, issued, not_after)
 };
+
+/// From a control plane to its source, which answers with a Declared if it has a later revision.
+struct Discover {
+  std::uint64_t revision = 0;
+  SIM_DESCRIBE(Discover, revision)
+};
+
+/// All services of a platform, as the resources of a mesh.
+struct Declared {
+  std::uint64_t revision = 0;
+  std::map<std::string, balancer::Config> clusters;
+  Endpoints endpoints;
+  Routes routes;
+  SIM_DESCRIBE(Declared, revision, clusters, endpoints, routes)
+};
+
+/// A health check from the sidecar's own host, as Istio rewrites those of a kubelet: it needs no certificate, and no rule stops it.
+struct Probe {
+  NodeId of{};  ///< the process, or the sidecar itself: that passes once it is configured
+  sim::Call<services::Invoke> call;
+  SIM_DESCRIBE(Probe, of, call)
+};
+
+/// The bodies of a sidecar's 503 for a request that its process has not taken, or has died with.
+inline constexpr std::string_view kRefused = "connection refused";
+inline constexpr std::string_view kReset = "connection reset";
 
 /// Between sidecars: the handshake has failed, so this request has not reached its host.
 struct Alert {

@@ -9,6 +9,8 @@ namespace protocols::mesh {
 namespace {
 
 using balancer::Dialect;
+using balancer::Flag;
+using balancer::Named;
 using services::Status;
 
 constexpr std::size_t kMostRemembered = 65'536;  // of each: held messages, and requests that may never be answered
@@ -32,13 +34,16 @@ void remember(std::set<Tag>& tags, const Tag& tag) {
 
 }  // namespace
 
+// With an identity of its own, it may start before its process.
 void Sidecar::start(sim::Ctx& ctx) {
-  const std::vector<NodeId> served = ctx.sidecar_for();
-  ctx.expect("serves-one-process", served.size() == 1);
-  if (served.size() != 1) return;
-  process = served.front();
-  identity = ctx.group_of(process);
-  on(ctx, Knock{});
+  identity = config.identity;
+  if (identity.empty()) {
+    const std::vector<NodeId> served = ctx.sidecar_for();
+    ctx.expect("serves-one-process", served.size() == 1);
+    if (served.size() != 1) return;
+    identity = ctx.group_of(served.front());
+    listens(ctx, served.front());
+  }
   on(ctx, Keepalive{});
 }
 
@@ -46,12 +51,21 @@ void Sidecar::on(sim::Ctx& ctx, NodeId, const sim::Intercepted& message) { handl
 
 void Sidecar::on(sim::Ctx& ctx, NodeId, const Tunnel& tunnel) { handle(ctx, tunnel.certificate, tunnel.message); }
 
+void Sidecar::on(sim::Ctx& ctx, NodeId caller, const Named& named) {
+  handle(ctx, {}, {.from = caller, .to = ctx.self(), .what = ctx.share(named)});
+}
+
+void Sidecar::on(sim::Ctx& ctx, NodeId from, const Probe& probe) {
+  if (probe.of != ctx.self()) return ctx.forward(from, probe.of, ctx.share(probe.call));
+  sim::answer_at_once(ctx, from, probe.call, {ready() ? Status::ok : Status::unavailable, {}});
+}
+
 void Sidecar::handle(sim::Ctx& ctx, const sim::Payload& peer, const sim::Intercepted& message) {
   if (!ready()) {
     ctx.tell(News{Change::holds});
     return held.size() < kMostRemembered ? held.push_back({peer, message}) : ctx.mark("overflow");
   }
-  if (ctx.process_of(message.to) != process) return send_out(ctx, message);
+  if (ctx.sidecar_of(message.to) != ctx.self()) return send_out(ctx, message);
   if (peer && !handshake(ctx, *peer.as<Certificate>())) {
     ctx.mark("certificate-expired");
     if (const std::optional<Tag> tag = http_request(message)) ctx.send(*ctx.sidecar_of(message.from), Alert{*tag, message.to});
@@ -69,17 +83,32 @@ void Sidecar::release_held(sim::Ctx& ctx) {
 
 // ---- out ------------------------------------------------------------------------------------------------------------
 
-const Route* Sidecar::route_to(sim::Ctx& ctx, NodeId addressed) const {
+bool Sidecar::matches(const Match& match, const sim::Payload& request) const {
+  const auto has_label = [&](const auto& label) {
+    return std::find(config.labels.begin(), config.labels.end(), label.first + "=" + label.second) != config.labels.end();
+  };
+  const auto has_header = [&](const auto& header) { return balancer::has_header(request, header.first, header.second); };
+  return std::all_of(match.source_labels.begin(), match.source_labels.end(), has_label) &&
+         std::all_of(match.headers.begin(), match.headers.end(), has_header);
+}
+
+const Route* Sidecar::route_of(sim::Ctx& ctx, const sim::Intercepted& request) const {
   if (!accepted.routes) return nullptr;
   const auto& routes = accepted.routes.as<Routes>()->by_service;
-  const auto at = routes.find(ctx.group_of(addressed));
-  return at == routes.end() ? nullptr : &at->second;
+  const auto* named = request.what.as<Named>();
+  const auto at = routes.find(named == nullptr ? ctx.group_of(request.to) : named->authority);
+  if (at == routes.end()) return nullptr;
+  const auto holds = [&](const Match& match) { return matches(match, request.what); };
+  for (const Route& way : at->second) {
+    if (way.matches.empty() || std::any_of(way.matches.begin(), way.matches.end(), holds)) return &way;
+  }
+  return nullptr;
 }
 
 void Sidecar::send_out(sim::Ctx& ctx, const sim::Intercepted& message) {
-  if (ctx.process_of(message.from) != process) return ctx.forward(message);  // the process is a proxy itself
+  if (ctx.sidecar_of(message.from) != ctx.self()) return ctx.forward(message);  // the process is a proxy itself
   if (const std::optional<Tag> tag = http_request(message)) {
-    const Route* way = route_to(ctx, message.to);
+    const Route* way = route_of(ctx, message);
     if (way != nullptr && way->routing.delay > Duration{} && ctx.stream("fault").chance(way->routing.delay_share))
       return ctx.set_timer(Delayed{*tag, message}, way->routing.delay);
     return route(ctx, *tag, message);
@@ -95,7 +124,10 @@ void Sidecar::send_out(sim::Ctx& ctx, const sim::Intercepted& message) {
 void Sidecar::on(sim::Ctx& ctx, const Delayed& timer) { route(ctx, timer.tag, timer.request); }
 
 void Sidecar::route(sim::Ctx& ctx, const Tag& tag, const sim::Intercepted& request) {
-  const Route* way = route_to(ctx, request.to);
+  const auto* named = request.what.as<Named>();
+  if (named != nullptr && named->deadline <= ctx.steady_now()) return;  // its caller has hung up
+  const Route* way = route_of(ctx, request);
+  if (way == nullptr && named != nullptr) return turn_back(ctx, tag, request, Flag::no_route, Status::unavailable);
   if (way == nullptr) {
     remember(passed, tag);
     return tunnel(ctx, request);
@@ -103,7 +135,10 @@ void Sidecar::route(sim::Ctx& ctx, const Tag& tag, const sim::Intercepted& reque
   if (ctx.stream("fault").chance(way->routing.abort_share)) {
     ctx.mark("aborted");
     const std::uint32_t code = way->routing.abort_status;
-    return refuse(ctx, tag, request.to, code == 500 ? Status::failed : code == 503 ? Status::unavailable : Status::late);
+    return turn_back(ctx, tag, request, Flag::injected,
+                     code == 503   ? Status::unavailable
+                     : code == 504 ? Status::late
+                                   : Status::failed);
   }
   if (!way->mirror.empty() && ctx.stream("mirror").chance(way->routing.mirror_share)) {
     if (Router* mirror = router_of(ctx, way->mirror); mirror != nullptr) mirror->take(ctx, tag, request);
@@ -113,7 +148,7 @@ void Sidecar::route(sim::Ctx& ctx, const Tag& tag, const sim::Intercepted& reque
   auto chosen = way->weights.begin();
   for (std::uint64_t draw = ctx.choose("split", total); draw >= chosen->second; ++chosen) draw -= chosen->second;
   Router* router = router_of(ctx, chosen->first);
-  router == nullptr ? refuse(ctx, tag, request.to, Status::unavailable) : router->take(ctx, tag, request);
+  router == nullptr ? turn_back(ctx, tag, request, Flag::no_host, Status::unavailable) : router->take(ctx, tag, request);
 }
 
 // Nullptr: there is no such cluster, or it has no endpoints yet.
@@ -135,8 +170,13 @@ void Sidecar::tunnel(sim::Ctx& ctx, const sim::Intercepted& message) {
   peer&& peer != ctx.self() ? ctx.send(*peer, Tunnel{certificate, message}) : ctx.forward(message);
 }
 
-void Sidecar::refuse(sim::Ctx& ctx, const Tag& tag, NodeId in_name_of, Status status) {
-  tunnel(ctx, {.from = in_name_of, .to = tag.caller, .what = balancer::local_answer(ctx, tag, status)});
+void Sidecar::turn_back(sim::Ctx& ctx, const Tag& tag, const sim::Intercepted& request, Flag flag, Status status) {
+  if (request.what.as<Named>() == nullptr) return refuse(ctx, tag, request.to, status);
+  ctx.send_at_once(tag.caller, balancer::Returned{balancer::local_answer(ctx, tag, status), flag});
+}
+
+void Sidecar::refuse(sim::Ctx& ctx, const Tag& tag, NodeId in_name_of, Status status, std::string_view body) {
+  tunnel(ctx, {.from = in_name_of, .to = tag.caller, .what = balancer::local_answer(ctx, tag, status, body)});
 }
 
 // ---- in -------------------------------------------------------------------------------------------------------------
@@ -170,7 +210,7 @@ void Sidecar::take_in(sim::Ctx& ctx, const sim::Payload& peer, const sim::Interc
     if (tag) refuse(ctx, *tag, message.to, Status::rejected);
     return;
   }
-  if (tag && !listening) return refuse(ctx, *tag, message.to, Status::unavailable);
+  if (tag && !listens(ctx, message.to)) return refuse(ctx, *tag, message.to, Status::unavailable, kRefused);
   if (tag) {
     remember(serving, *tag);
   } else {
@@ -186,12 +226,12 @@ bool Sidecar::allows(std::string_view from, std::string_view to) const {
   bool allowed = false;
   for (const Rule& rule : accepted.listener.as<Listener>()->rules) {
     if (rule.to != "*" && rule.to != to) continue;
-    const bool matches = rule.from == "*" || rule.from == from;
+    const bool applies = rule.from == "*" || rule.from == from;
     BUG(first_rule_wins)
-      if (matches) return !rule.deny;
-    if (rule.deny && matches) return false;
+      if (applies) return !rule.deny;
+    if (rule.deny && applies) return false;
     guarded = guarded || !rule.deny;
-    allowed = allowed || matches;
+    allowed = allowed || applies;
   }
   return allowed || !guarded;
 }
@@ -224,8 +264,19 @@ void Sidecar::on(sim::Ctx& ctx, const balancer::Sweep& timer) {
   router.pump(ctx);
 }
 
+// A later process has a greater address, and replaces the earlier one.
+bool Sidecar::listens(sim::Ctx& ctx, NodeId addressed) {
+  const NodeId target = ctx.process_of(addressed);
+  if (!process || target > *process) {
+    process = target;
+    listening = true;
+    on(ctx, Knock{});
+  }
+  return target == process && listening;
+}
+
 // The connection carries nothing. Its reset tells that the process has died.
-void Sidecar::on(sim::Ctx& ctx, const Knock&) { ctx.connect(process); }
+void Sidecar::on(sim::Ctx& ctx, const Knock&) { ctx.connect(*process); }
 
 void Sidecar::on(sim::Ctx& ctx, NodeId, const sim::tcp::Connected& news) {
   if (news.connection.acceptor == process) listening = true;
@@ -237,7 +288,8 @@ void Sidecar::on(sim::Ctx& ctx, NodeId, const sim::tcp::Disconnected& news) {
   if (news.connection == stream) return lose_stream(ctx);
   if (news.connection.acceptor == process) {
     listening = false;
-    for (const Tag& tag : std::exchange(serving, {})) refuse(ctx, tag, process, Status::unavailable);
+    for (const Tag& tag : std::exchange(serving, {}))
+      refuse(ctx, tag, *process, Status::unavailable, news.why == sim::tcp::Why::refused ? kRefused : kReset);
     return ctx.set_timer(Knock{}, kKnockAgain);
   }
   for (auto& [number, upstream] : upstreams) {

@@ -3,18 +3,20 @@
 // The idea. What every service would need for its calls stands beside it instead, and a control plane (control.hpp) sets it for
 // all:
 //
-//   out   a request to a listed service   delay -> abort -> mirror -> split -> the cluster's Router: choice, timeout, retries
+//   out   a request to a listed service   match -> delay -> abort -> mirror -> split -> a Router: choice, timeout, retries
 //         any other message               to the node that it was meant for
 //   in                                    certificates -> an answer goes to its Router; all else: authorisation -> the process
 //
-// Between two sidecars a message travels in a Tunnel, with the sender's certificate. That names its system, and ends at a time. A
+// A request is for the system of the node that it addresses, or for a name (balancer::Named), as in Kubernetes.
+//
+// Between two sidecars a message travels in a Tunnel, with the sender's certificate. That names its identity, and ends at a time. A
 // sidecar asks for a new one when half of that time is over.
 //
 // Why a control plane that is down stops no traffic. No message waits for it: a sidecar decides from the last configuration that it
 // accepted. Two things end that. Certificates expire, and a sidecar that restarts has nothing, so it holds the traffic of its
 // process.
 //
-// Deliberately left out: cryptography, matches on headers and paths, rate limits, telemetry. Each message is checked as if it
+// Deliberately left out: cryptography, matches on paths, rate limits, telemetry. Each message is checked as if it
 // opened a connection, so traffic stops as soon as a certificate expires; in Envoy, connections that are open live on.
 #pragma once
 
@@ -91,7 +93,7 @@ struct Accepted {
 struct Sidecar {
   explicit Sidecar(SidecarConfig settings, Mutant bug = Mutant::none) : config(std::move(settings)), mutant(bug) {}
 
-  NodeId process{};
+  std::optional<NodeId> process;  ///< the latest: in a pod, a container that restarts is a new one
   std::string identity;
   bool listening = true;  ///< its process, as far as a connection to it tells
 
@@ -117,12 +119,15 @@ struct Sidecar {
   SIM_DESCRIBE(Sidecar, process, identity, listening, stream, control, heard, dialled, pushes, accepted, certificate, renewing,
                held, upstreams, current, routers, passed, serving, opened, config, mutant)
 
-  using Inbox = sim::Accepts<sim::Intercepted, Tunnel, Alert, Delayed, balancer::Due, balancer::Opening, balancer::Sweep,
-                             sim::tcp::Connected, sim::tcp::Disconnected, Knock, Push, Certificate, Ping, Keepalive, Renew>;
+  using Inbox =
+      sim::Accepts<sim::Intercepted, Tunnel, balancer::Named, Probe, Alert, Delayed, balancer::Due, balancer::Opening,
+                   balancer::Sweep, sim::tcp::Connected, sim::tcp::Disconnected, Knock, Push, Certificate, Ping, Keepalive, Renew>;
   // node.cpp: traffic
   void start(sim::Ctx& ctx);
   void on(sim::Ctx& ctx, NodeId hop, const sim::Intercepted& message);
   void on(sim::Ctx& ctx, NodeId peer, const Tunnel& tunnel);
+  void on(sim::Ctx& ctx, NodeId caller, const balancer::Named& named);
+  void on(sim::Ctx& ctx, NodeId from, const Probe& probe);
   void on(sim::Ctx& ctx, NodeId peer, const Alert& alert);
   void on(sim::Ctx& ctx, const Delayed& timer);
   void on(sim::Ctx& ctx, const balancer::Due& timer);
@@ -143,13 +148,16 @@ struct Sidecar {
 
  private:
   bool ready() const { return certificate && accepted.listener && accepted.routes; }
-  const Route* route_to(sim::Ctx& ctx, NodeId addressed) const;
+  const Route* route_of(sim::Ctx& ctx, const sim::Intercepted& request) const;
+  bool matches(const Match& match, const sim::Payload& request) const;
   void handle(sim::Ctx& ctx, const sim::Payload& peer, const sim::Intercepted& message);
   void send_out(sim::Ctx& ctx, const sim::Intercepted& message);
   void route(sim::Ctx& ctx, const Tag& tag, const sim::Intercepted& request);
   Router* router_of(sim::Ctx& ctx, const std::string& cluster);
   void tunnel(sim::Ctx& ctx, const sim::Intercepted& message);
-  void refuse(sim::Ctx& ctx, const Tag& tag, NodeId in_name_of, services::Status status);
+  void turn_back(sim::Ctx& ctx, const Tag& tag, const sim::Intercepted& request, balancer::Flag flag, services::Status status);
+  void refuse(sim::Ctx& ctx, const Tag& tag, NodeId in_name_of, services::Status status, std::string_view body = {});
+  bool listens(sim::Ctx& ctx, NodeId addressed);
   bool handshake(sim::Ctx& ctx, const Certificate& peer) const;
   void take_answer(sim::Ctx& ctx, const balancer::Verdict& verdict, const sim::Intercepted& answer);
   void take_in(sim::Ctx& ctx, const sim::Payload& peer, const sim::Intercepted& message);

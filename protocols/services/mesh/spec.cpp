@@ -62,6 +62,8 @@ Spec<Sidecar> spec() {
       {"keepalive",
        "the time between two pings of the control plane, and between two attempts to connect; above 1s, give "
        "configuration-converges more time"},
+      {"identity", "the name in its certificate; empty: the system of its process. A kubelet sets it to the pod's workload"},
+      {"labels", "what routes know of its process, as in \"version=v2\". A kubelet sets them to the pod's labels"},
   });
   add_claims(s);
   using enum Mutant;
@@ -83,7 +85,8 @@ Spec<Control> control_spec() {
       {"authorization", "rules such as \"allow from=web to=db\" and \"deny from=clients\", with the names of systems; deny wins"},
       {"mtls", "strict: sidecars refuse callers that have no sidecar"},
       {"certificate_lifetime", "how long a certificate is valid; a sidecar renews it after half of that"},
-      {"refresh", "the time between two looks for new nodes of the services"},
+      {"refresh", "the time between two looks for new nodes of the services, or at the source"},
+      {"source", "a system of kubernetes: its Services, VirtualServices, DestinationRules and HTTPRoutes configure the mesh"},
   });
   s.sometimes("rejected", "a sidecar answers a push with a NACK");
   s.mutants<Mutant>({Mutant::routes_before_clusters, Mutant::nack_taken_for_ack});

@@ -41,12 +41,11 @@ sim::Value remarks_value(const ControlPlane& cluster) {
 }
 
 void add_cluster_measures(Spec<ApiServer>& s) {
-  using sim::check::of_all_nodes;
   s.measure("at-rest", "the workloads that have all their pods, available and of their version", rest_line);
-  s.observe("requests", of_all_nodes("failed requests to Services, by cause"), RequestLine{});
+  s.observe_all("requests", "failed requests to Services, by cause", RequestLine{});
   s.measure("pending", "a pod that fits no node, with the scheduler's reason", pending_line);
-  s.observe("workloads", of_all_nodes("pods, downtime, requests and restarts of each workload"), WorkloadTable{});
-  s.observe("services", of_all_nodes("requests and outages of each Service"), ServiceTable{});
+  s.observe_all("workloads", "pods, downtime, requests and restarts of each workload", WorkloadTable{});
+  s.observe_all("services", "requests and outages of each Service", ServiceTable{});
   s.measure("drains", "the nodes that are still to be drained", drains_value);
   s.measure(sim::check::kRemarks, "what the objects have that is not simulated", remarks_value);
   s.show("pods", "as kubectl get pods, with the scheduler's reason for each pending one", show_pods);
@@ -73,8 +72,11 @@ Spec<ApiServer> spec() {
        R"(how containers behave, as in {"image": "web", "start": "5s", "cost": "2ms"}; every entry that matches applies)"},
       {"actions",
        R"(what an operator does, as in {"at": "60s", "restart": "deployment/web"}; also apply, set, scale, rollback, drain, cordon, uncordon, delete)"},
-      {"endpoint_lag", "the longest time until a machine uses a change of endpoints that it has seen; the shortest is half of it"},
-      {"mesh", "every Service gets Istio's defaults, not only those with a route or a destination rule"},
+      {"endpoint_lag",
+       "the longest time until a machine uses a change of endpoints that it has seen; the shortest is half of it. Not for "
+       "sidecars"},
+      {"mesh", "pods get sidecars of mesh, and the load a gateway; it needs a system mesh-control with this one as its source"},
+      {"inject", R"(the namespaces whose pods get sidecars, or "*"; the label sidecar.istio.io/inject of a pod wins)"},
       {"takeover", "how long a new leader waits before it runs the controllers, if another node ran them before"},
       {"node_grace", "how long a node may be silent before it is not ready"},
       {"watch_history", "how many changes an API server keeps for watches that resume, at least"},

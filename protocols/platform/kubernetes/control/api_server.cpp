@@ -4,19 +4,21 @@
 #include <array>
 #include <utility>
 
+#include "protocols/platform/kubernetes/control/istio.hpp"
+
 namespace protocols::kubernetes {
 
 namespace {
 
 constexpr std::size_t kMostHeld = 10'000;
 constexpr Duration kFirstTakeOver = 1_s;  // the kubelets register meanwhile, so that the first pods can go to any of them
-constexpr std::array kTraffic{Kind::service, Kind::route, Kind::destination_rule, Kind::endpoint_slice};
+constexpr std::array kTraffic{Kind::service, Kind::endpoint_slice};
 
 bool is_traffic(const Ref& object) { return std::find(kTraffic.begin(), kTraffic.end(), kind_of(*object)) != kTraffic.end(); }
 
 }  // namespace
 
-ApiServer::ApiServer(const Config& settings, Mutant bug) : config(settings), mutant(bug) {
+ApiServer::ApiServer(const Config& settings, Mutant bug) : config(with_sidecars(settings)), mutant(bug) {
   const auto calls = [](const ImageRule& rule) { return !rule.callees().empty(); };
   facts = Facts{.images = settings.images,
                 .endpoint_lag = settings.endpoint_lag,
@@ -116,6 +118,7 @@ void ApiServer::acknowledge(sim::Ctx& ctx, const Origin& origin, Outbox& outbox)
 
 void ApiServer::publish(const Change& change, Outbox& outbox) {
   const Event event{change.object(), !change.after};
+  if (concerns_mesh(kind_of(*event.object))) routed = change.revision;
   if (const auto* pod = as<Pod>(event.object); pod != nullptr && !pod->node.empty()) {
     if (const auto kubelet = kubelets.find(pod->node); kubelet != kubelets.end()) outbox[kubelet->second].events.push_back(event);
   } else if (is_traffic(event.object)) {
@@ -128,6 +131,12 @@ void ApiServer::publish(const Change& change, Outbox& outbox) {
     history.erase(history.begin(), history.begin() + config->watch_history);
   }
   history.push_back(change);
+}
+
+// Only the leader answers: another server may lag behind what a restarted control plane of the mesh has already pushed.
+void ApiServer::on(sim::Ctx& ctx, NodeId from, const mesh::Discover& known) const {
+  if (!controllers || std::max<std::uint64_t>(routed, 1) <= known.revision) return;
+  ctx.send_at_once(from, declared_by(store));
 }
 
 // ---- the log --------------------------------------------------------------------------------------------------------
@@ -191,7 +200,7 @@ void ApiServer::on(sim::Ctx& ctx, NodeId, const log::Snapshot& snapshot) {
   applied = snapshot.index;
   store.restore(*snapshot.state.as<StoreSnapshot>());
   history.clear();
-  forgotten = store.position.revision;
+  forgotten = routed = store.position.revision;
   for (const auto& [client, stream] : streams) {
     if (stream.open) ctx.send_on(stream.connection, list(stream.watch));
   }

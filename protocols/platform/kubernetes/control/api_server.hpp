@@ -44,6 +44,7 @@ struct ApiServer {
   Store store;
   std::vector<Change> history;  ///< the latest changes that somebody may watch
   std::uint64_t forgotten = 0;  ///< those up to this revision are not in it
+  std::uint64_t routed = 0;     ///< no Service, endpoint or rule has changed after this revision
   std::map<NodeId, Stream> streams;
   std::map<std::string, NodeId> kubelets;  ///< the clients that watch pods, by node
   std::set<NodeId> proxies;                ///< those that watch Services
@@ -52,12 +53,12 @@ struct ApiServer {
   Frozen<Facts> facts;
   Frozen<Config> config;
   Mutant mutant = Mutant::none;
-  SIM_DESCRIBE(ApiServer, log, applied, store, history, forgotten, streams, kubelets, proxies, held, controllers, facts, config,
-               mutant)
+  SIM_DESCRIBE(ApiServer, log, applied, store, history, forgotten, routed, streams, kubelets, proxies, held, controllers, facts,
+               config, mutant)
 
   using Inbox =
       sim::Accepts<log::Committed, Submit, Batch, NextRound, Resync, Samples, log::Leadership, log::SnapshotWanted, log::Snapshot,
-                   TakeOver, sim::tcp::Connected, sim::tcp::Disconnected, AskCapacity, DrainNode, MachineGone>;
+                   TakeOver, sim::tcp::Connected, sim::tcp::Disconnected, AskCapacity, DrainNode, MachineGone, mesh::Discover>;
   void start(sim::Ctx& ctx);
   void on(sim::Ctx& ctx, NodeId from, const Submit& submit);
   void on(sim::Ctx& ctx, NodeId from, const Batch& batch);
@@ -76,6 +77,7 @@ struct ApiServer {
   void on(sim::Ctx& ctx, NodeId from, const AskCapacity&);
   void on(sim::Ctx& ctx, NodeId from, const DrainNode& wish);
   void on(sim::Ctx& ctx, NodeId from, const MachineGone& news);
+  void on(sim::Ctx& ctx, NodeId from, const mesh::Discover& known) const;
 
  private:
   using Outbox = std::map<NodeId, Events>;

@@ -1,6 +1,5 @@
 #include "protocols/platform/kubernetes/machine/endpoints.hpp"
 
-#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -22,36 +21,24 @@ void EndpointCache::on(const Lagged&) {
   pending.erase(pending.begin());
   if (update.listed) {
     objects.clear();
-    table = {.by_host = {}, .mesh = facts->mesh};
+    table = {};
   }
   std::set<Key> services;
-  bool rules_changed = false;
   for (const Event& event : update.events) {
     const Key key = key_of(*event.object);
     event.deleted ? void(objects.erase(key)) : void(objects[key] = event.object);
     if (key.kind == Kind::service) services.insert(key);
     for (const Owner& owner : meta_of(*event.object).owners) services.insert({Kind::service, key.space, owner.name});
-    rules_changed = rules_changed || key.kind == Kind::route || key.kind == Kind::destination_rule;
   }
-  for (auto at = objects.begin(); rules_changed && at != objects.end() && at->first.kind == Kind::service; ++at)
-    services.insert(at->first);
   for (const Key& service : services) rebuild(service);
 }
 
-// Of several routes or rules for one host, the first by name counts.
 void EndpointCache::rebuild(const Key& service) {
   const std::string host = service.host();
   const auto found = objects.find(service);
   if (found == objects.end()) return void(table.by_host.erase(host));
   Backend backend;
   backend.service = found->second;
-  for (auto at = objects.lower_bound({Kind::route, "", ""}); at != objects.end() && at->first.kind <= Kind::destination_rule;
-       ++at) {
-    const auto* route = as<Route>(at->second);
-    if (route != nullptr && !backend.route && std::find(route->hosts.begin(), route->hosts.end(), host) != route->hosts.end())
-      backend.route = at->second;
-    if (route == nullptr && !backend.rule && as<DestinationRule>(at->second)->host == host) backend.rule = at->second;
-  }
   for (auto at = objects.lower_bound({Kind::endpoint_slice, service.space, service.name});
        at != objects.end() && at->first.space == service.space && at->first.name.starts_with(service.name); ++at) {
     const std::vector<Owner>& owners = meta_of(*at->second).owners;

@@ -12,16 +12,13 @@ namespace protocols::kubernetes {
 struct Backend {
   Ref service;
   std::vector<Ref> slices;
-  Ref route;
-  Ref rule;
-  SIM_DESCRIBE(Backend, service, slices, route, rule)
+  SIM_DESCRIBE(Backend, service, slices)
 };
 
 /// It is also the message that gives a pod the latest rules.
 struct Table {
   std::map<std::string, Frozen<Backend>> by_host;
-  bool mesh = false;
-  SIM_DESCRIBE(Table, by_host, mesh)
+  SIM_DESCRIBE(Table, by_host)
 };
 
 /// Timer: the oldest update takes effect.

@@ -94,7 +94,10 @@ Worker Kubelet::admit(sim::Ctx& ctx, const Ref& object) const {
   }
   worker.boxes.resize(worker.inits() + pod.spec->containers.size());
   for (std::size_t n = 0; n < worker.boxes.size(); ++n) {
-    worker.boxes[n].behaviour = behaviour_of(cache.facts->images, worker.container(n).image, pod.workload, n == worker.server());
+    const std::string& image = worker.container(n).image;
+    const bool sidecar = cache.facts->mesh && n == 0 && worker.container(n).sidecar && image == kSidecar;
+    worker.boxes[n].behaviour = sidecar ? sidecar_behaviour(cache.facts->images, pod.workload)
+                                        : behaviour_of(cache.facts->images, image, pod.workload, n == worker.server());
     if (pod.finished() || !worker.rejected.empty()) worker.boxes[n].life = Life::done;
   }
   return worker;
@@ -105,7 +108,8 @@ void Kubelet::on(sim::Ctx& ctx, const Lagged& timer) {
   sim::Payload table;
   for (const auto& [uid, worker] : workers) {
     const Box& box = worker.boxes[worker.server()];
-    if (!box.alive() || !box.behaviour->image.protocol.empty() || box.behaviour->service.callees().empty()) continue;
+    if (!box.alive() || worker.meshed() || !box.behaviour->image.protocol.empty() || box.behaviour->service.callees().empty())
+      continue;
     if (!table) table = ctx.share(cache.table);
     ctx.send_at_once(*box.process, table);
   }

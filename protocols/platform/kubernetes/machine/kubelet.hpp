@@ -94,6 +94,8 @@ struct Worker {
     return n < inits() ? pod().spec->init_containers[n] : pod().spec->containers[n - inits()];
   }
   std::size_t server() const { return inits() + pod().spec->server(); }
+  /// Whether its first container is the sidecar of the mesh.
+  bool meshed() const { return boxes.front().behaviour->image.protocol == "mesh" && inits() > 0; }
 };
 
 struct Kubelet {

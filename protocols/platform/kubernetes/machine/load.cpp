@@ -10,8 +10,12 @@ void Load::start(sim::Ctx& ctx) {
   session.control = config.control;
   proxy.keep_alive = config.keep_alive;
   call.script = static_cast<std::uint64_t>(ctx.steady_now().ns);  // no answer to an earlier life matches
-  session.dial(ctx, {});
-  ctx.set_timer(Heartbeat{}, 5_s);
+  if (ctx.sidecar_of(ctx.self())) {
+    on(ctx, Reopen{});
+  } else {
+    session.dial(ctx, {});
+    ctx.set_timer(Heartbeat{}, 5_s);
+  }
   await_next(ctx);
 }
 
@@ -34,9 +38,10 @@ void Load::on(sim::Ctx& ctx, const NextRequest&) {
   proxy.send(ctx, host_of(config.service, "default"), {call, {.request = std::move(request), .endpoint = {}}});
 }
 
-void Load::on(sim::Ctx& ctx, NodeId from, const sim::Answer& answer) {
-  const std::optional<Fate> fate = proxy.on(ctx, from, answer);
+void Load::on(sim::Ctx& ctx, NodeId, const balancer::Returned& returned) {
+  const std::optional<Fate> fate = proxy.on(ctx, returned);
   if (!fate) return;
+  const sim::Answer& answer = *returned.answer.as<sim::Answer>();
   ctx.tell(services::span_end(services::Phase::heard, answer.body.as<services::Reply>()->status, 0, answer.id));
   ++ended;
   if (*fate == Fate::ok) return;
@@ -46,7 +51,20 @@ void Load::on(sim::Ctx& ctx, NodeId from, const sim::Answer& answer) {
 
 void Load::on(sim::Ctx& ctx, NodeId, const Events& events) {
   session.on(ctx, events);
-  cache.on(ctx, events);
+  if (!events.listed || !events.listed->mesh) return cache.on(ctx, events);
+  session.hang_up(ctx);
+  ctx.cancel_timer(Heartbeat{});
+  on(ctx, Reopen{});
+}
+
+void Load::on(sim::Ctx& ctx, const Reopen&) {
+  if (const std::optional<NodeId> earlier = ctx.sidecar_of(ctx.self())) ctx.stop(*earlier);
+  const sim::Launch::Program gateway = sidecar_program(sidecar_behaviour({}, "").image, ctx.group(), {});
+  ctx.replace_sidecar(ctx.self(), ctx.spawn(gateway, {.name = ctx.name() + "/gateway"}));
+}
+
+void Load::on(sim::Ctx& ctx, NodeId from, const sim::Exited&) {
+  if (from == ctx.sidecar_of(ctx.self())) ctx.set_timer(Reopen{}, 1_s);
 }
 
 void Load::on(sim::Ctx&, const Lagged& timer) {

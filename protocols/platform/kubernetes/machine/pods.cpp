@@ -173,6 +173,7 @@ sim::Launch Kubelet::options_for(const Worker& worker, std::size_t n) const {
   const Container& container = worker.container(n);
   sim::Launch how{.name = n == worker.server() ? pod.meta.name : pod.meta.name + "/" + container.name, .group = pod.workload};
   how.version = container.image;
+  if (n == worker.server() && worker.meshed()) how.through = worker.boxes.front().process;
   const std::int64_t shares = std::clamp<std::int64_t>(container.requests.cpu * 1024 / 1000, 2, 262'144);
   how.limits.cpu_weight = static_cast<std::uint32_t>(1 + (shares - 2) * 9999 / 262'142);
   if (container.limits.cpu > 0)
@@ -198,8 +199,14 @@ void Kubelet::launch(sim::Ctx& ctx, Worker& worker, std::size_t n) {
   const Image& image = box.behaviour->image;
   sim::Launch how = options_for(worker, n);
   const bool again = box.process.has_value();
-  if (image.protocol.empty()) {
-    box.process = ctx.spawn(StandIn(*box.behaviour, pod, cache.table, run_time(worker, n)), std::move(how));
+  if (n == 0 && worker.meshed()) {
+    how.group = image.protocol;
+    how.takes = image.start;
+    box.process = ctx.spawn(sidecar_program(image, pod.workload, pod.meta.labels), std::move(how));
+    if (const Box& served = worker.boxes[worker.server()]; served.alive()) ctx.replace_sidecar(*served.process, *box.process);
+  } else if (image.protocol.empty()) {
+    box.process =
+        ctx.spawn(StandIn(*box.behaviour, pod, worker.meshed() ? Table() : cache.table, run_time(worker, n)), std::move(how));
   } else {
     how.group = image.group(pod.workload);
     how.takes = image.start;
@@ -224,7 +231,8 @@ void Kubelet::save_children(sim::Ctx& ctx) const {
   Children children;
   for (const auto& [process, uid] : pods) {
     const Worker& worker = workers.at(uid);
-    if (worker.pod().replicas == 0 || worker.boxes[worker.server()].behaviour->image.protocol.empty())
+    const Box& server = worker.boxes[worker.server()];
+    if (worker.pod().replicas == 0 || server.behaviour->image.protocol.empty() || process != server.process)
       children.processes.push_back(process);
   }
   ctx.save(std::move(children));

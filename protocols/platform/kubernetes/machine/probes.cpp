@@ -43,13 +43,16 @@ void Kubelet::on(sim::Ctx& ctx, const Probing& timer) {
   const Image& image = box.behaviour->image;
   prober.next = ctx.steady_now() + probe.period;
   if (timer.check != Check::liveness && !image.ready) return probed(ctx, timer, false);
-  if (probe.kind >= ProbeKind::tcp || !image.protocol.empty()) {
+  const bool meshed = found->second.meshed();
+  if (probe.kind >= ProbeKind::tcp || (!image.protocol.empty() && !(meshed && timer.container == 0))) {
     const bool closed = box.life == Life::signalled && image.on_term != OnTerm::ignore;
     return probed(ctx, timer, ctx.steady_now() >= box.began + image.start && !closed);
   }
   prober.call = ++probes;
   const services::Request request{.left = probe.timeout, .key = "probe " + std::to_string(probes), .tenant = ctx.self()};
-  ctx.send_at_once(*box.process, sim::Call<services::Invoke>{{timer.pod, probes}, {request, std::string(kProbeEndpoint)}});
+  const sim::Call<services::Invoke> call{{timer.pod, probes}, {request, std::string(kProbeEndpoint)}};
+  meshed ? ctx.send_at_once(*found->second.boxes.front().process, mesh::Probe{*box.process, call})
+         : ctx.send_at_once(*box.process, call);
   ctx.set_timer(timer, probe.timeout);
 }
 

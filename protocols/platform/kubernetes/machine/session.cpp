@@ -20,6 +20,11 @@ void Session::dial(sim::Ctx& ctx, std::vector<Write> writes) {
   submit(ctx, watch, std::move(writes));
 }
 
+void Session::hang_up(sim::Ctx& ctx) {
+  if (connection) ctx.close(*std::exchange(connection, std::nullopt));
+  ctx.cancel_timer(Redial{});
+}
+
 void Session::submit(sim::Ctx& ctx, std::optional<Watch> with, std::vector<Write> writes) {
   if (!connection) return;
   ctx.send_on(*connection, Submit{*connection, ++sent, std::move(with), std::move(writes)});

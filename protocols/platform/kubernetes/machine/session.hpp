@@ -34,6 +34,8 @@ struct Session {
   void dial(sim::Ctx& ctx, std::vector<Write> writes);
   /// Without a connection they are dropped: the next dial() must bring what still matters.
   void write(sim::Ctx& ctx, std::vector<Write> writes) { submit(ctx, std::nullopt, std::move(writes)); }
+  /// It does not dial again by itself.
+  void hang_up(sim::Ctx& ctx);
   void on(sim::Ctx& ctx, const Events& events);
   void on(sim::Ctx& ctx, const TooOld&);
   void on(sim::Ctx& ctx, const sim::tcp::Disconnected& news);

@@ -41,7 +41,6 @@ StandIn::StandIn(const Behaviour& behaviour, const Pod& pod, const Table& table,
   if (app.dependencies.empty()) return;
   proxy.table = table;
   proxy.node = pod.node;
-  proxy.labels = pod.meta.labels;
   proxy.keep_alive = image.keep_alive;
 }
 
@@ -89,10 +88,12 @@ void StandIn::on(sim::Ctx& ctx, NodeId from, const sim::Call<services::Invoke>& 
 }
 
 // Whatever a dependency suffers, this service answers 504 for it, so its own callers can tell that from its own overload.
-void StandIn::on(sim::Ctx& ctx, NodeId from, const sim::Answer& answer) {
-  const std::optional<Fate> fate = proxy.on(ctx, from, answer);
+void StandIn::on(sim::Ctx& ctx, NodeId, const balancer::Returned& returned) {
+  const std::optional<Fate> fate = proxy.on(ctx, returned);
   if (!fate) return;
-  app.on(ctx, from, *fate == Fate::ok ? answer : sim::Answer{answer.id, ctx.share(services::Reply{services::Status::late, {}})});
+  const sim::Answer& answer = *returned.answer.as<sim::Answer>();
+  app.on(ctx, ctx.self(),
+         *fate == Fate::ok ? answer : sim::Answer{answer.id, ctx.share(services::Reply{services::Status::late, {}})});
   exit_if_drained(ctx);
 }
 

@@ -33,16 +33,17 @@ struct StandIn {
   Image image;
   SIM_DESCRIBE(StandIn, app, proxy, listening, closing, image)
 
-  using Inbox = sim::Accepts<sim::Call<services::Invoke>, services::Worked, sim::Answer, sim::Call<services::Request>, sim::Wake,
-                             services::Again, services::Hedge, services::Cancel, Table, Listen, Finish, sim::Stopping, Delayed,
-                             balancer::Due, balancer::Opening, balancer::Sweep, sim::tcp::Connected, sim::tcp::Disconnected>;
+  using Inbox =
+      sim::Accepts<sim::Call<services::Invoke>, services::Worked, sim::Answer, balancer::Returned, sim::Call<services::Request>,
+                   sim::Wake, services::Again, services::Hedge, services::Cancel, Table, Listen, Finish, sim::Stopping, Overdue,
+                   balancer::Due, balancer::Opening, sim::tcp::Connected, sim::tcp::Disconnected>;
   void start(sim::Ctx& ctx);
   void on(sim::Ctx&, const Listen&) { listening = !closing; }
   void on(sim::Ctx& ctx, const Finish& timer) { ctx.exit(timer.code); }
   void on(sim::Ctx& ctx, NodeId from, const sim::Stopping&);
   void on(sim::Ctx& ctx, NodeId from, const sim::Call<services::Invoke>& call);
   void on(sim::Ctx& ctx, NodeId from, const sim::Call<services::Request>& call);
-  void on(sim::Ctx& ctx, NodeId from, const sim::Answer& answer);
+  void on(sim::Ctx& ctx, NodeId from, const balancer::Returned& returned);
 
   void on(sim::Ctx& ctx, const services::Worked& timer) { to_app(ctx, timer); }
   void on(sim::Ctx& ctx, const sim::Wake& timer) { to_app(ctx, timer); }
@@ -51,10 +52,10 @@ struct StandIn {
   void on(sim::Ctx&, NodeId, const services::Cancel&) {}  // a proxy passes none on
 
   void on(sim::Ctx&, NodeId, const Table& table) { proxy.table = table; }
-  void on(sim::Ctx& ctx, const Delayed& timer) { proxy.on(ctx, timer); }
+  void on(sim::Ctx& ctx, NodeId from, const sim::Answer& answer) { proxy.on(ctx, from, answer); }
+  void on(sim::Ctx& ctx, const Overdue& timer) { Proxy::on(ctx, timer); }
   void on(sim::Ctx& ctx, const balancer::Due& timer) { proxy.on(ctx, timer); }
   void on(sim::Ctx& ctx, const balancer::Opening& timer) { proxy.on(ctx, timer); }
-  void on(sim::Ctx& ctx, const balancer::Sweep& timer) { proxy.on(ctx, timer); }
   void on(sim::Ctx& ctx, NodeId, const sim::tcp::Connected& news) { proxy.on(ctx, news); }
   void on(sim::Ctx& ctx, NodeId, const sim::tcp::Disconnected& news) { proxy.on(ctx, news); }
 

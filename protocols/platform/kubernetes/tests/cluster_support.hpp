@@ -47,12 +47,18 @@ inline std::string service(const std::string& name, const std::string& selector)
   return object("v1", "Service", name, "'selector': {" + selector + "}, 'ports': [{'port': 80}]");
 }
 
+inline std::string load(const std::string& service, const std::string& settings = {}) {
+  return "{'name': 'load', 'protocol': 'kubernetes-load', 'nodes': 1, 'config': {'service': '" + service +
+         "', 'interval': '10ms', 'from': '10s'" + more(settings) + "}}";
+}
+
 struct Setup {
   std::vector<std::string> objects;
   std::string actions{};
   std::string images{};
   std::string faults{};
   std::string systems{};
+  std::string settings{};  ///< further ones of the control plane
 };
 
 inline std::string scenario_text(const Setup& s) {
@@ -62,8 +68,8 @@ inline std::string scenario_text(const Setup& s) {
       "{'name': 'x', 'duration': '1h', 'quiet': '0s', 'systems': [{'name': 'control', 'protocol': 'kubernetes', 'nodes': 1, "
       "'config': {"
       "'objects': [" +
-      objects + "], 'actions': [" + s.actions + "], 'images': [" + s.images +
-      "]}}, "
+      objects + "], 'actions': [" + s.actions + "], 'images': [" + s.images + "]" + more(s.settings) +
+      "}}, "
       "{'name': 'machines', 'protocol': 'kubelet', 'nodes': ['m1', 'm2', 'm3']}" +
       more(s.systems) + "], 'zones': {'a': 'm1', 'b': 'm2', 'c': 'm3'}, 'faults': [" + s.faults + "]}");
 }

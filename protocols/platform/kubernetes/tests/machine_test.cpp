@@ -1,5 +1,4 @@
-// Kubelets, stand-ins and Services. Sources: "Pod Lifecycle" of Kubernetes, and Istio's references of VirtualService and
-// DestinationRule.
+// Kubelets, stand-ins and Services. Source: "Pod Lifecycle" of Kubernetes.
 #include "protocols/platform/kubernetes/tests/cluster_support.hpp"
 
 namespace cluster_test {
@@ -59,11 +58,6 @@ TEST_CASE("kubelet: the status names init containers, images that are missing, a
   CHECK(c.figure("workloads", "statefulset/c", "restarts/oom") >= 2);
 }
 
-std::string load(const std::string& service, const std::string& settings = {}) {
-  return "{'name': 'load', 'protocol': 'kubernetes-load', 'nodes': 1, 'config': {'service': '" + service +
-         "', 'interval': '10ms', 'from': '10s'" + more(settings) + "}}";
-}
-
 TEST_CASE("kubernetes services: requests go on without the control plane, and a failure is named at each tier", "[kubernetes]") {
   Cluster c({.objects = {workload("Deployment", "web"), service("web", "'app': 'web'"), workload("Deployment", "db"),
                          service("db", "'app': 'db'")},
@@ -88,55 +82,6 @@ TEST_CASE("kubernetes services: a connection stays with its pod while that runs,
        .systems = load("web", "'keep_alive': '1h'")});
   CHECK(c.until(29_s).figure("workloads", "deployment/two", "requests") == 0);
   CHECK(c.until(35_s).figure("workloads", "deployment/two", "requests") > 400);
-}
-
-Setup meshed(const std::string& rules, const std::string& settings = {}, const std::string& images = {}) {
-  const char* istio = "networking.istio.io/v1";
-  return {
-      .objects =
-          {workload("Deployment", "one", {.labels = "'tier': 'web'"}), workload("Deployment", "two", {.labels = "'tier': 'web'"}),
-           service("web", "'tier': 'web'"),
-           object(istio, "DestinationRule", "web",
-                  "'host': 'web', 'subsets': [{'name': 'v1', 'labels': {'app': 'one'}}, {'name': 'v2', 'labels': {'app': 'two'}}]"),
-           object(istio, "VirtualService", "web", "'hosts': ['web'], 'http': [" + rules + "]")},
-      .images = images,
-      .systems = load("web", settings)};
-}
-
-const std::string kToV1 = "'route': [{'destination': {'host': 'web', 'subset': 'v1'}}]";
-
-TEST_CASE("kubernetes mesh: weights split the requests, and a mirror's answers are unseen", "[kubernetes]") {
-  Cluster split(
-      meshed("{'route': [{'destination': {'host': 'web', 'subset': 'v1'}, 'weight': 90}, {'destination': {'host': 'web', 'subset': "
-             "'v2'}, 'weight': 10}]}"));
-  const std::int64_t all = split.until(40_s).figure("services", "web", "requests");
-  const std::int64_t second = split.figure("workloads", "deployment/two", "requests");
-  CHECK(second * 100 > all * 8);
-  CHECK(second * 100 < all * 12);
-
-  Cluster mirror(meshed("{" + kToV1 + ", 'mirror': {'host': 'web', 'subset': 'v2'}}", "",
-                        "{'image': 'two', 'settings': {'failures': '100%'}}"));
-  CHECK(mirror.until(20_s).figure("services", "web", "failed") == 0);
-  CHECK(mirror.run.world().cpu_use(*mirror.pods()[1].status.address).used > 1_s);
-}
-
-TEST_CASE("kubernetes mesh: faults hit the requests with a header, and retries hide errors", "[kubernetes]") {
-  const auto failed = [](const Setup& setup, const std::string& cause) {
-    Cluster c(setup);
-    return c.until(30_s).figure("services", "web", "failures/" + cause) * 100 / c.figure("services", "web", "requests");
-  };
-  const auto for_jason = [](const std::string& fault) {
-    return "{'match': [{'headers': {'end-user': {'exact': 'jason'}}}], 'fault': {" + fault + "}, " + kToV1 + "}, {" + kToV1 + "}";
-  };
-  const std::string abort = for_jason("'abort': {'httpStatus': 500, 'percentage': {'value': 100}}");
-  const std::string delay = for_jason("'delay': {'fixedDelay': '7s', 'percentage': {'value': 100}}");
-  CHECK(failed(meshed(abort, "'headers': ['end-user=jason']"), "injected") == 100);
-  CHECK(failed(meshed(abort, "'headers': ['end-user=jasonb']"), "injected") == 0);
-  CHECK(failed(meshed(delay, "'headers': ['end-user=jason']"), "timeout") == 100);
-  CHECK(failed(meshed(delay, "'headers': ['end-user=jason'], 'timeout': '8s'"), "timeout") == 0);
-  const std::string half = "{'settings': {'failures': '50%'}}";
-  CHECK(std::abs(failed(meshed("{" + kToV1 + "}", "", half), "error") - 50) <= 4);
-  CHECK(std::abs(failed(meshed("{" + kToV1 + ", 'retries': {'attempts': 3, 'retryOn': '5xx'}}", "", half), "error") - 6) <= 2);
 }
 
 TEST_CASE("kubernetes: Raft as a StatefulSet keeps its data through a roll-out, and follows its replicas", "[kubernetes]") {

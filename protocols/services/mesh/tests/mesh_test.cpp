@@ -44,7 +44,7 @@ TEST_CASE("mesh: a line overrides the defaults, and each of its targets is a clu
   config.defaults = "timeout=1s attempts=2";
   config.services = {"web attempts=4 split=web:9,next:1 mirror=next", "next"};
   const Plan plan = config.plan();
-  CHECK(plan.routes.by_service.at("web").weights == std::map<std::string, std::uint32_t>{{"web", 9}, {"web/next", 1}});
+  CHECK(plan.routes.by_service.at("web").front().weights == std::map<std::string, std::uint32_t>{{"web", 9}, {"web/next", 1}});
   CHECK(plan.clusters.at("web/next").timeout == 1_s);
   CHECK(plan.clusters.at("web/next").attempts == 4);
   CHECK(plan.clusters.at("web/next/mirror").attempts == 1);
