@@ -6,7 +6,7 @@ set -eu
 folder=$FAULTLINE_SOURCE_DIR/scenarios/kubernetes
 
 # Each cause shows in every seed, and the same seeds hold with the cure, which is one setting.
-for name in rollout-errors busy-probe no-room stuck-rollback idle-pods; do
+for name in rollout-errors busy-probe no-room stuck-rollback idle-pods stale-route; do
   exits 1 "$SIMULATE" sweep "kubernetes/$name" --seeds 1..4
   says out 'violation in 4 of 4 seeds.*was expected;'
   exits 0 "$SIMULATE" sweep "kubernetes/$name-cured" --seeds 1..4

@@ -139,3 +139,29 @@ for line in 'data: {a: hunter2!}' 'data: hunter2' 'data: {a: [hunter2]}' 'string
   cat err >>all
 done
 if grep -e hunter2 -e aHVudGVyMg all trace.jsonl secret.json | cut -c1-300 | grep .; then fail "a Secret is told"; fi
+
+# ---- Istio: who gets a sidecar.
+# containers READY FILE...
+containers() {
+  ready=$1
+  shift
+  exits 0 "$SIMULATE" replay "$@" --until 30s --show pods
+  [ "$(grep -c " $ready  *Running" out)" -eq 3 ] || fail "$*: expected three pods with $ready: $(cat out)"
+}
+labelled() { echo "{apiVersion: v1, kind: Namespace, metadata: {name: $1, labels: {$2}}}" >namespace.yaml; }
+echo '{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: web}, spec: {host: web}}' >rule.yaml
+containers 1/1 "$web"
+containers 2/2 "$web" rule.yaml
+labelled default 'istio-injection: enabled'
+containers 2/2 "$web" namespace.yaml
+sed 's|^    metadata:$|&\n      annotations: {sidecar.istio.io/inject: "false"}|' "$web" >refusing.yaml
+containers 1/1 refusing.yaml namespace.yaml
+labelled default 'istio-injection: disabled, istio.io/rev: stable'
+containers 1/1 "$web" namespace.yaml
+labelled shop 'istio.io/rev: stable'
+containers 1/1 "$web" namespace.yaml rule.yaml
+echo '{"actions": [{"at": "40s", "apply": "rule.yaml"}]}' >later.json
+containers 2/2 later.json "$web"
+exits 0 "$SIMULATE" run "$web" rule.yaml --json
+is "$workload | .requests > 100 and .failed == 0"
+is '.claims | any(.name == "mesh.configuration-converges" and .status == "holds")'

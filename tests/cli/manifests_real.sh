@@ -110,6 +110,9 @@ split='(.by_workload["deployment/reviews-v2"] / .requests | . > 0.07 and . < 0.1
 routed reviews a=b "$bookinfo" "$subsets" "$data/istio/bookinfo-90-10.yaml"
 is "$service | $split"
 says out 'subset v2-mysql of ratings'
+is '.measures["mesh.attempts"] | test("^reviews[|]v1 [0-9]+, reviews[|]v2 [0-9]+$")'
+exits 0 "$SIMULATE" replay load.json "$bookinfo" "$subsets" "$data/istio/bookinfo-90-10.yaml" --until 30s --show pods
+[ "$(grep -c ' 2/2 ' out)" = 6 ] || fail "not every pod of Bookinfo has its sidecar"
 for version in v1 v2; do
   echo "--- {apiVersion: v1, kind: Service, metadata: {name: reviews-$version}, spec: {selector: {app: reviews, version: $version}, ports: [{port: 9080}]}}"
 done >versions.yaml
