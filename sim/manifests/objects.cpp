@@ -48,15 +48,17 @@ std::string census_of(const std::vector<admission::Admitted>& all) {
   return out;
 }
 
-void note_unsimulated(Objects& into, const admission::Admitted& it) {
-  const std::string kind = tree::text(it.object, "kind");
+bool asks_for_sidecars(const admission::Admitted& it) {
   const Value& labels = tree::at(it.object, "metadata/labels");
-  if (kind == "ConfigMap")
+  const bool revision = labels.find("istio.io/rev") != nullptr;
+  return tree::text(it.object, "kind") == "Namespace" &&
+         tree::text(labels, "istio-injection", revision ? "enabled" : "") == "enabled";
+}
+
+void note_unsimulated(Objects& into, const admission::Admitted& it) {
+  if (tree::text(it.object, "kind") == "ConfigMap")
     into.config_maps[admission::namespace_of(it.object) + "/" + tree::text(it.object, "metadata/name")] =
         tree::at(it.object, "data");
-  const bool revision = labels.find("istio.io/rev") != nullptr;
-  if (kind == "Namespace" && tree::text(labels, "istio-injection", revision ? "enabled" : "") == "enabled")
-    into.injected.insert(tree::text(it.object, "metadata/name"));
 }
 
 /// `pointer` leads to the metadata.
@@ -98,7 +100,9 @@ Objects sorted_out(const std::vector<yaml::Document>& documents, const Registry&
   std::vector<admission::Admitted> others;
   std::vector<std::string> replaced;
   for (std::size_t i = 0; i < all.size(); ++i) {
-    if (all[i].simulated.empty()) {
+    if (asks_for_sidecars(all[i])) {
+      out.injected.insert(tree::text(all[i].object, "metadata/name"));
+    } else if (all[i].simulated.empty()) {
       note_unsimulated(out, others.emplace_back(all[i]));
     } else if (!owned[i]) {
       const auto [place, fresh] = places.emplace(identity_of(all[i].object), out.kept.size());
