@@ -35,6 +35,13 @@ std::string_view ailment(const Fault& fault) {
   }
 }
 
+/// A seat that is no member. Nobody expects it to run.
+bool is_retired(const World& world, NodeId id) {
+  const Directory::System& group = world.directory().systems[world.directory().system_of[index(id)]];
+  return std::find(group.seats.begin(), group.seats.end(), id) != group.seats.end() &&
+         std::find(group.members.begin(), group.members.end(), id) == group.members.end();
+}
+
 /// Nodes with the faults that affect them.
 class Patients {
  public:
@@ -47,7 +54,7 @@ class Patients {
       }
     }
     for (std::uint32_t i = 0; i < world.size(); ++i) {
-      if (!world.up(NodeId{i}) && !world.gone(NodeId{i})) add(NodeId{i}, "down");
+      if (!world.up(NodeId{i}) && !world.gone(NodeId{i}) && !is_retired(world, NodeId{i})) add(NodeId{i}, "down");
       if (world.wiped(NodeId{i})) add(NodeId{i}, "has lost its disk");
     }
   }

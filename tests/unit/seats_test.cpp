@@ -2,6 +2,7 @@
 #include <functional>
 
 #include "protocols/consensus/raft/spec.hpp"
+#include "sim/scenario/ailments.hpp"
 #include "sim/scenario/registry.hpp"
 #include "tests/unit/world_support.hpp"
 
@@ -111,6 +112,14 @@ TEST_CASE("two of five Raft pods commit nothing, and their seats take them back 
   CHECK(committed() > before);
   site.does([&](Ctx& ctx) { ctx.retire(seats[0]); }, 2_s);
   CHECK(site.world.node_as<raft::Node>(seats[4])->members.voters.size() == 4);
+}
+
+TEST_CASE("a report calls an empty seat down, unless it is retired", "[seats]") {
+  Site site;
+  std::vector<NodeId> seats;
+  site.does([&](Ctx& ctx) { seats = ctx.declare("store", 2, Tenant{}); });
+  site.does([&](Ctx& ctx) { ctx.retire(seats[1]); });
+  CHECK(ailments_text(site.world, Scenario{}) == "still affected: store-0 (down)");
 }
 
 TEST_CASE("a program is started with its mutant, and an unknown mutant starts nothing", "[seats]") {
