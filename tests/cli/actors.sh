@@ -67,3 +67,6 @@ c++ -std=c++20 -shared -fPIC -I "$FAULTLINE_SOURCE_DIR" -I "$FAULTLINE_BUILD_DIR
 echo '{"name": "divide", "systems": [{"protocol": "divide", "nodes": 1}], "duration": "10s"}' >divide.json
 exits 0 "$SIMULATE" run divide.json --load ./divide.so --verbose
 says out 'divide.result 42 .* 1 restarts'
+
+# A node that has lost its lease in a pause wakes to the news of a connection.
+exits 0 "$SIMULATE" run actors/nemesis --seed 501373 --set duration=4s --set quiet=0s --set 'requires=[]'

@@ -143,8 +143,8 @@ struct Node {
   std::vector<Take> takes{};  ///< empty between events
   SIM_DESCRIBE(Node, config, mutant, program, cells, vacant, extras, names, asks, ready, served, births, turning, life, numbers,
                listener, counts, expected, result, membership, links, region, takes)
-  using Inbox =
-      sim::Accepts<Turn, Remote, Alarm, Deadline, Tick, Beat, Signal, Table, Flushed, Recovered, Appended, sim::tcp::Disconnected>;
+  using Inbox = sim::Accepts<Turn, Remote, Alarm, Deadline, Tick, Beat, Signal, Table, Flushed, Recovered, Appended,
+                             sim::tcp::Connected, sim::tcp::Disconnected>;
 
   Node(Config its_config, Mutant its_mutant, Behaviour first)
       : config(std::move(its_config)), mutant(its_mutant), program(std::move(first)) {}
@@ -157,6 +157,7 @@ struct Node {
   void on(sim::Ctx& ctx, NodeId from, const Remote& remote);
   void on(sim::Ctx& ctx, NodeId from, const Signal& signal);
   void on(sim::Ctx& ctx, NodeId from, const Beat& beat);
+  void on(sim::Ctx& ctx, NodeId from, const sim::tcp::Connected&);
   void on(sim::Ctx& ctx, NodeId from, const sim::tcp::Disconnected& end);
   void on(sim::Ctx& ctx, NodeId from, const Table& table);
   void on(sim::Ctx& ctx, NodeId from, const Flushed& flushed);

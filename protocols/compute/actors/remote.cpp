@@ -41,6 +41,9 @@ void Node::lose(sim::Ctx& ctx, NodeId node) {
   }
 }
 
+// It may be the first event after a pause that has outlasted the lease.
+void Node::on(sim::Ctx& ctx, NodeId, const sim::tcp::Connected&) { const Event event(*this, ctx); }
+
 void Node::on(sim::Ctx& ctx, NodeId, const sim::tcp::Disconnected& end) {
   const Event event(*this, ctx);
   const NodeId other = end.connection.other_end(ctx.self());
