@@ -44,6 +44,7 @@ struct Step {
   bool fault_ends = false;
   bool fault_strikes = false;  ///< a crash that waited for a save happens
   EventId cause{};             ///< of a fault none
+  bool proxied = false;
 };
 
 /// A value, like the world. The other parts of the engine (Births, Transport, FaultInjector) have their own state, and get this

@@ -240,7 +240,11 @@ bool World::on_start(Event& event) {
     tcp::Sockets::receive(stage_, transport_, event, from, *segment);
     return false;
   }
-  return deliver(event, from, what, forwarded == nullptr || forwarded->cause == EventId{} ? event.cause : forwarded->cause);
+  const bool proxied = from != event.from;
+  if (!deliver(event, from, what, forwarded == nullptr || forwarded->cause == EventId{} ? event.cause : forwarded->cause))
+    return false;
+  stage_.last.proxied = proxied;
+  return true;
 }
 
 [[gnu::noinline]] void World::note_names(const Event& event, NodeId from, const Payload& what) {

@@ -152,7 +152,7 @@ class World final : public View, private Starter {
   /// The Launch::version of a node's last process.
   std::string_view version(NodeId id) const { return slot(id).launch ? slot(id).launch->version : std::string_view(); }
   std::span<const Payload> told() const override { return stage_.observers.told(); }
-  Happening happening() const override { return {last().event, last().cause, last().from}; }
+  Happening happening() const override { return {last().event, last().cause, last().from, last().proxied}; }
   Time clock(NodeId id) const override { return slot(id).clock.local(now()); }
   Time steady_clock(NodeId id) const override { return slot(id).clock.steady(now()); }
   /// The first node of its process.

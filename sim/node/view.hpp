@@ -10,7 +10,8 @@ struct Happening {
   EventId event{};
   /// The event that sent the message, set the timer, began the sync or restarted the node; none (0): the scenario itself.
   EventId cause{};
-  NodeId from{};  ///< of a message its sender, else the node itself
+  NodeId from{};         ///< of a message its sender, else the node itself
+  bool proxied = false;  ///< a proxy has passed the message on in the name of `from`
 };
 
 /// The nodes, their disks and the true time.

@@ -19,6 +19,7 @@ void forget_before(std::vector<sim::Time>& times, sim::Time now, sim::Duration s
 Violation CallsSpread::operator()(const Cluster& cluster, sim::NodeId changed) {
   const auto members = cluster.members();
   const sim::NodeId from = cluster.happening().from;
+  if (cluster.happening().proxied) return {};  // the proxy has chosen, perhaps by priorities, sessions or ejections
   if (members.size() < 2 || from == changed || !cluster.node(changed).config.registry.empty()) return {};
   for (const Deed& d : cluster.told<Deed>()) {
     if (d.did != Did::admitted) continue;

@@ -11,7 +11,7 @@ using namespace protocols::balancer;  // NOLINT(google-build-using-namespace)
 using namespace proxy_test;           // NOLINT(google-build-using-namespace)
 using Counts = std::vector<std::uint64_t>;
 
-// The claims of `service` about its own callers, such as that they spread their calls, do not bind a balancer.
+// The claims of `service` about its own callers do not bind a balancer.
 const std::string kBase = R"({"name": "x", "duration": "10s", "quiet": "0s", "network": {"latency": "1ms"},
   "systems": [{"name": "web", "protocol": "service", "nodes": 3, "config": {"service_time": "1ms", "service_distribution": "fixed"}},
               {"name": "lb", "protocol": "balancer", "nodes": ["lb1"], "config": {}}],
@@ -317,6 +317,15 @@ TEST_CASE("balancer: it serves a store whose answers come from another node than
                   {}));
   CHECK(p.finish().count(true) > 50);
   CHECK(p.marks("late-answer") == 0);
+}
+
+TEST_CASE("balancer: a backup that gets no calls violates no claim of its service", "[balancer]") {
+  Played p(scenario_of(R"({"name": "x", "duration": "5s", "quiet": "0s", "clients": [{"through": "lb", "interval": "10ms"}],
+    "systems": [{"name": "web", "protocol": "service", "nodes": 2},
+                {"name": "lb", "protocol": "balancer", "nodes": ["lb1"], "config": {"servers": ["web-2 priority=1"]}}]})",
+                       {}));
+  CHECK(p.finish().count(true) > 400);
+  CHECK(p.node<Node>("lb1").router.pool.hosts.at(1).served == 0);
 }
 
 TEST_CASE("balancer: wrong settings are refused", "[balancer]") {
