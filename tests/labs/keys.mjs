@@ -166,7 +166,7 @@ async function main() {
   // Twenty seeds are enough to measure a slow scenario. For a fast one, they take less time than the start of the program.
   for (const row of rows) {
     if (row.seeds < 20) await turn(row, 20);
-    if (row.seeds < 1000 && row.ms < 3) await turn(row, 1000);
+    if (row.failed === 0 && row.seeds < 1000 && row.ms < 3) await turn(row, 1000);
     remember(all, rows);
   }
   let soon = true;
