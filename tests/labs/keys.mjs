@@ -28,14 +28,14 @@ const grouped = (number) => String(number).replace(/\B(?=(\d{3})+$)/g, ',');
 
 /**
  * The scenarios that must hold with each seed: one row for each. If several stages have the same one, it must reach the goals of all. A
- * trial with `fails` needs only one seed, and has fixed ones.
+ * trial with `fails` needs only one seed, and has fixed ones. A stage without points has none to lose.
  */
 function rowsOf(name) {
   const lab = JSON.parse(readFileSync(join(root, 'labs', name, 'lab.json'), 'utf8'));
   const rows = [];
   lab.stages.forEach((stage, i) => {
     for (const trial of stage.trials ?? []) {
-      if (trial.fails) continue;
+      if (trial.fails || stage.points === 0) continue;
       let row = rows.find((it) => it.file === trial.scenario);
       if (!row) {
         row = { name, number: lab.number, kind: lab.kind, stages: [], file: trial.scenario, goals: [], perKey: 0, ms: 0, seeds: 0, failed: 0 };
