@@ -142,6 +142,17 @@ std::string wrong_names(const Config& config) {
   return {};
 }
 
+/// What has no effect without a mesh, or "".
+std::string needs_mesh(const Config& config) {
+  for (const Ref& object : all_objects(config)) {
+    const auto* route = as<Route>(object);
+    if (as<DestinationRule>(object) == nullptr && (route == nullptr || route->hosts.empty())) continue;
+    return key_of(*object).text() +
+           R"( needs "mesh": true, and the system {"protocol": "mesh-control", "nodes": 2, "config": {"source": "NAME"}} with the name of this one)";
+  }
+  return config.inject == Config{}.inject ? "" : R"("inject" needs "mesh": true)";
+}
+
 std::pair<std::string, std::string> cut(const std::string& text, char at) {
   const std::size_t place = text.find(at);
   return {text.substr(0, place), place == std::string::npos ? "" : text.substr(place + 1)};
@@ -190,13 +201,7 @@ std::string Config::wrong() const {
   if (std::string times = log::settings_of(*this).wrong(); !times.empty()) return times;
   if (node_grace < 15_s) return "\"node_grace\" must be at least 15s: kubelets renew their leases every 10s";
   if (watch_history == 0) return "\"watch_history\" must be at least 1";
-  for (const Ref& object : settings::all_objects(*this)) {
-    const auto* route = as<Route>(object);
-    if (!mesh && (route == nullptr ? as<DestinationRule>(object) != nullptr : !route->hosts.empty()))
-      return key_of(*object).text() +
-             R"( needs "mesh": true, and the system {"protocol": "mesh-control", "nodes": 2, "config": {"source": "NAME"}} with the name of this one)";
-  }
-  if (!mesh && inject != Config{}.inject) return R"("inject" needs "mesh": true)";
+  if (std::string needy = mesh ? "" : settings::needs_mesh(*this); !needy.empty()) return needy;
   return settings::wrong_names(*this);
 }
 

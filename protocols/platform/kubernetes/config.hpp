@@ -102,6 +102,11 @@ inline std::string host_of(const std::string& service, const std::string& space)
   return service.find('/') == std::string::npos ? space + "/" + service : service;
 }
 
+/// "default/web" is "web".
+inline std::string short_name(const std::string& host) {
+  return host.starts_with("default/") ? host.substr(host.find('/') + 1) : host;
+}
+
 // Each reads a setting, and returns its first mistake, or "".
 std::string read_manifests_setting(void* into, const sim::Value& from);
 std::string read_images_setting(void* into, const sim::Value& from);

@@ -93,7 +93,7 @@ Value ServiceTable::value() const {
     add_fates(members, row.fates);
     members.emplace_back("outage_ms", milliseconds(row.outage.ns));
     members.emplace_back("by_workload", counts_value(by_workload));
-    out.emplace_back(host.starts_with("default/") ? host.substr(host.find('/') + 1) : host, std::move(members));
+    out.emplace_back(short_name(host), std::move(members));
   }
   return out.empty() ? Value() : Value(std::move(out));
 }

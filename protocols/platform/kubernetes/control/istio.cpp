@@ -60,9 +60,6 @@ void inject(const Config& config, Manifests& manifests) {
 
 // ---- resources ------------------------------------------------------------------------------------------------------
 
-/// "default/web" is "web".
-std::string short_name(const std::string& host) { return host.starts_with("default/") ? host.substr(host.find('/') + 1) : host; }
-
 /// Of several routes or rules for one host, the first by name counts.
 class Translation {
  public:
