@@ -160,6 +160,8 @@ labelled default 'istio-injection: disabled, istio.io/rev: stable'
 containers 1/1 "$web" namespace.yaml
 labelled shop 'istio.io/rev: stable'
 containers 1/1 "$web" namespace.yaml rule.yaml
+exits 0 "$SIMULATE" run "$web" namespace.yaml
+says out 'the namespace "shop" gets sidecars, and has no pods'
 echo '{"actions": [{"at": "40s", "apply": "rule.yaml"}]}' >later.json
 containers 2/2 later.json "$web"
 exits 0 "$SIMULATE" run "$web" rule.yaml --json

@@ -220,14 +220,19 @@ std::vector<std::string> Config::dependencies() const {
 std::vector<std::string> Config::remarks() const {
   std::vector<std::string> out = objects.remarks;
   std::set<std::string> used;
+  std::set<std::string> spaces{"*"};
   for (const Ref& object : settings::all_objects(*this)) {
     if (const auto* service = as<Service>(object); mesh && service != nullptr && (service->local || service->client_affinity))
       out.push_back("sidecars ignore sessionAffinity and internalTrafficPolicy of " + key_of(*object).text());
     const Template* pod = template_of(*object);
     if (pod == nullptr && as<Pod>(object) == nullptr) continue;
+    spaces.insert(meta_of(*object).space);
     const PodSpec& spec = pod == nullptr ? *as<Pod>(object)->spec : *pod->spec;
     for (const Container& container : spec.init_containers) used.insert(container.image);
     for (const Container& container : spec.containers) used.insert(container.image);
+  }
+  for (const std::string& space : inject) {
+    if (!spaces.contains(space)) out.push_back("the namespace \"" + space + "\" gets sidecars, and has no pods");
   }
   for (const Action& action : actions) {
     out.insert(out.end(), action.manifests.remarks.begin(), action.manifests.remarks.end());
