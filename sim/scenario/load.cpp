@@ -125,8 +125,16 @@ void read_systems(const Value& value, const Registry& registry, Scenario& scenar
   }
 }
 
+/// What is wrong if this setting of a system does not name its caller.
+std::string wrong_answer(const SystemPlan& called, const std::string& setting, const std::string& caller) {
+  const Value* named = called.config.find(setting);
+  if (named != nullptr && *named == Value(caller)) return "";
+  return "it needs \"" + setting + "\": \"" + caller + "\" in the config of \"" + called.name + "\"";
+}
+
 /// What is wrong with a dependency; empty, if nothing is. It is "name", "name:protocol", or "name:protocol|protocol".
-std::string wrong_dependency(const Scenario& scenario, const std::string& wanted) {
+/// With "name:protocol:setting", that setting of the other system must name the caller.
+std::string wrong_dependency(const Scenario& scenario, const std::string& caller, const std::string& wanted) {
   const std::size_t colon = wanted.find(':');
   const std::string called = wanted.substr(0, colon);
   const auto found = std::find_if(scenario.systems.begin(), scenario.systems.end(),
@@ -138,11 +146,12 @@ std::string wrong_dependency(const Scenario& scenario, const std::string& wanted
   }
   if (colon == std::string::npos) return "";
   const std::string& protocol = found->protocol->name;
+  const std::size_t last = std::min(wanted.find(':', colon + 1), wanted.size());
   std::string expected;
-  for (std::size_t begin = colon + 1; begin <= wanted.size();) {
-    const std::size_t end = std::min(wanted.find('|', begin), wanted.size());
+  for (std::size_t begin = colon + 1; begin <= last;) {
+    const std::size_t end = std::min(wanted.find('|', begin), last);
     const std::string one = wanted.substr(begin, end - begin);
-    if (one == protocol) return "";
+    if (one == protocol) return last == wanted.size() ? "" : wrong_answer(*found, wanted.substr(last + 1), caller);
     expected += expected.empty() ? "\"" : " or \"";
     expected += one;
     expected += '"';
@@ -164,7 +173,7 @@ void check_dependencies(const Scenario& scenario, Errors& errors) {
     }
     if (system.protocol->dependencies == nullptr) continue;
     for (const std::string& wanted : system.protocol->dependencies(system.config)) {
-      const std::string wrong = wrong_dependency(scenario, wanted);
+      const std::string wrong = wrong_dependency(scenario, system.name, wanted);
       if (!wrong.empty()) errors.push_back({"/systems/" + std::to_string(i) + "/config", wrong});
     }
   }

@@ -214,7 +214,7 @@ std::vector<std::string> Config::starts() const {
 }
 
 std::vector<std::string> Config::dependencies() const {
-  return mesh ? std::vector<std::string>{"mesh-control:mesh-control"} : std::vector<std::string>();
+  return mesh ? std::vector<std::string>{"mesh-control:mesh-control:source"} : std::vector<std::string>();
 }
 
 std::vector<std::string> Config::remarks() const {

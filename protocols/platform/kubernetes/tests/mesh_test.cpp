@@ -237,12 +237,14 @@ TEST_CASE("kubernetes mesh: a scenario whose rules cannot take effect is refused
        {std::pair{"systems.0.config.mesh=false", "needs \"mesh\": true"},
         {"systems.3.name=other", "unknown system \"mesh-control\""},
         {"systems.3.config.source=machines", "expected \"kubernetes\""},
+        {"systems.3.config={}", R"(needs "source": "control")"},
         {"systems.3.config.services=[\"web\"]", "do not go with \"source\""},
         {R"(systems.0.config.images=[{"image": "istio-proxy", "protocol": "raft"}])", "has the protocol mesh"}}) {
     const sim::Loaded loaded = proxy_test::load(scenario_text(meshed("{" + kToV1 + "}")), {set});
-    REQUIRE_FALSE(loaded.errors.empty());
-    INFO(loaded.errors.front().what);
-    CHECK(loaded.errors.front().what.find(what) != std::string::npos);
+    std::string said;
+    for (const sim::Error& error : loaded.errors) said += error.what + "\n";
+    INFO(said);
+    CHECK(said.find(what) != std::string::npos);
   }
 }
 
