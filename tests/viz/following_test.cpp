@@ -139,4 +139,16 @@ TEST_CASE("a seat is counted on the machine that it runs on, also if the hosts h
   CHECK(viz::pooled(run, viz::Pool::workload).groups.at(0).lanes.at(0).led.back().count == 2);
 }
 
+TEST_CASE("a name without room keeps what tells it from its neighbours", "[viz]") {
+  const auto parts = [](viz::Pool pool, std::string_view name) {
+    const auto [head, tail] = viz::short_name({.pool = pool}, name);
+    return std::string(head).append("|").append(tail);
+  };
+  CHECK(parts(viz::Pool::workload, "deployment/frontend") == "frontend|");
+  CHECK(parts(viz::Pool::workload, "frontend") == "frontend|");
+  CHECK(parts(viz::Pool::none, "machines-zone-a") == "machines-zone|-a");
+  CHECK(parts(viz::Pool::none, "web-7d9f8-x7k2p") == "web-7d9f8|-x7k2p");
+  CHECK(parts(viz::Pool::none, "n1/store-directory") == "n1/store-directory|");
+}
+
 }  // namespace following_test

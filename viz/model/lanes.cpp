@@ -181,4 +181,12 @@ void Lanes::fold(std::uint32_t host, bool folded) {
   }
 }
 
+ShortName short_name(const Lane& lane, std::string_view name) {
+  constexpr std::size_t kLongestTail = 6;  // that of a pod: "-x7k2p"
+  if (lane.pool == Pool::workload) name.remove_prefix(name.rfind('/') + 1);
+  const std::size_t dash = name.rfind('-');
+  if (dash == std::string_view::npos || name.size() - dash > kLongestTail) return {name, {}};
+  return {name.substr(0, dash), name.substr(dash)};
+}
+
 }  // namespace viz

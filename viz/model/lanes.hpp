@@ -54,6 +54,14 @@ struct Lane {
   }
 };
 
+/// A name that has no room. The head may be cut; the tail tells it from its neighbours, and stays.
+struct ShortName {
+  std::string_view head;
+  std::string_view tail;
+};
+/// "deployment/web" loses its kind, and "machines-zone-a" has the tail "-a".
+ShortName short_name(const Lane& lane, std::string_view name);
+
 /// Lanes that belong together: the nodes of one system in one zone.
 struct LaneGroup {
   std::string title;  ///< "store", "store in eu-west"

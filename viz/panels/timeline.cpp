@@ -157,6 +157,16 @@ void draw_triangle(const Ui& ui, ImDrawList& list, ImVec2 centre, bool folded) {
   }
 }
 
+/// As much of a lane's name as has room.
+std::string fitted(ImFont* font, const Lane& lane, const std::string& name, float room) {
+  if (text_width(font, name) <= room) return name;
+  const auto [head, tail] = short_name(lane, name);
+  std::string whole = std::string(head).append(tail);
+  if (tail.empty() || text_width(font, whole) <= room) return whole;
+  const std::string end = std::string("...").append(tail);
+  return std::string(fitting_part(font, head, room - text_width(font, end))).append(end);
+}
+
 /// The name of a lane, and the role of its node.
 void draw_name(const Ui& ui, const Lane& lane, const std::string& name, const Part& part, ImVec2 from, ImVec2 to, float height) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
@@ -167,7 +177,8 @@ void draw_name(const Ui& ui, const Lane& lane, const std::string& name, const Pa
   const float left = ui.em(inner ? 24 : 12);
   const float room = ui.em(kGutter - 8) - left;
   if (inner) list.AddLine(ImVec2(from.x + ui.em(15), from.y), ImVec2(from.x + ui.em(15), to.y), ui.theme->border, ui.em(1));
-  draw_text(list, ui.fonts.text, ImVec2(from.x + left, top), inner ? ui.theme->dim : ui.theme->text, name, room);
+  draw_text(list, ui.fonts.text, ImVec2(from.x + left, top), inner ? ui.theme->dim : ui.theme->text,
+            fitted(ui.fonts.text, lane, name, room), room);
   if (!two) return;
   const float below = top + line + ui.em(1);
   list.AddRectFilled(ImVec2(from.x + left, below + ui.em(4)), ImVec2(from.x + left + ui.em(7), below + ui.em(11)), part.colour,
@@ -204,7 +215,8 @@ void draw_names(Ui& ui, const Block& block) {
     if (odd) list.AddRectFilled(from, to, mixed(ui.theme->background, ui.theme->panel, 0.6F));
     odd = !odd;
     if (chosen || ImGui::IsItemHovered()) list.AddRectFilled(from, to, chosen ? faded(ui.theme->accent, 0.25F) : ui.theme->raised);
-    tip(lane.system ? "Show a lane for each node of this system" : "Show this node's state; the right button hides lanes");
+    const std::string& name = lane.name.empty() ? timeline.nodes[row.node].name : lane.name;
+    tip((name + (lane.system ? ": show a lane for each node" : ": show its state; the right button hides lanes")).c_str());
     choose_lanes(ui, block.branch, lane, id, wanted);
     if (lane.system && (pressed || turned)) {
       wanted.system = lane.name;
@@ -217,8 +229,7 @@ void draw_names(Ui& ui, const Block& block) {
     }
     if (host) draw_triangle(ui, list, ImVec2(from.x + ui.em(6.5F), (from.y + to.y) / 2), lane.folded);
     if (host && !lane.folded) list.AddLine(from, ImVec2(to.x, from.y), ui.theme->border);
-    draw_name(ui, lane, lane.name.empty() ? timeline.nodes[row.node].name : lane.name, part_of(ui, timeline, lane, at), from, to,
-              view.metrics.lane);
+    draw_name(ui, lane, name, part_of(ui, timeline, lane, at), from, to, view.metrics.lane);
   }
   for (const GroupRow& row : view.scene.groups) {
     const ImVec2 from(block.from.x, block.from.y + row.y);

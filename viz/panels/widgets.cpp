@@ -201,6 +201,13 @@ float text_width(ImFont* font, std::string_view words) {
   return font->CalcTextSizeA(size_of(font), 1e6F, 0, words.data(), words.data() + words.size()).x;
 }
 
+std::string_view fitting_part(ImFont* font, std::string_view words, float room) {
+  if (room <= 0 || words.empty()) return {};
+  const char* cut = words.data();
+  font->CalcTextSizeA(size_of(font), room, 0, words.data(), words.data() + words.size(), &cut);
+  return {words.data(), cut};
+}
+
 void draw_text(ImDrawList& list, ImFont* font, ImVec2 at, ImU32 colour, std::string_view words, float room) {
   if (room <= 0 || words.empty()) return;
   const char* end = words.data() + words.size();
@@ -211,9 +218,9 @@ void draw_text(ImDrawList& list, ImFont* font, ImVec2 at, ImU32 colour, std::str
   constexpr std::string_view dots = "...";
   const float left = room - text_width(font, dots);
   if (left <= 0) return;
-  const char* cut = words.data();
-  const float used = font->CalcTextSizeA(size_of(font), left, 0, words.data(), end, &cut).x;
-  list.AddText(font, size_of(font), at, colour, words.data(), cut);
+  const std::string_view part = fitting_part(font, words, left);
+  const float used = text_width(font, part);
+  list.AddText(font, size_of(font), at, colour, words.data(), words.data() + part.size());
   list.AddText(font, size_of(font), ImVec2(at.x + used, at.y), colour, dots.data(), dots.data() + dots.size());
 }
 

@@ -67,6 +67,8 @@ float clock_width(sim::Time end);
 /// Draws text. If it is wider than the room, it is cut with "...".
 void draw_text(ImDrawList& list, ImFont* font, ImVec2 at, ImU32 colour, std::string_view text, float room);
 float text_width(ImFont* font, std::string_view text);
+/// The whole characters at the start of a text that fit into the room.
+std::string_view fitting_part(ImFont* font, std::string_view text, float room);
 
 /// A tooltip for the item that was drawn last.
 void tip(const char* text);
