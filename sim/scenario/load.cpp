@@ -1,9 +1,9 @@
 // Reads a scenario document.
 #include <algorithm>
-#include <charconv>
 #include <set>
 
 #include "sim/scenario/arrivals.hpp"
+#include "sim/scenario/dependencies.hpp"
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/programs.hpp"
 #include "sim/scenario/reading.hpp"
@@ -125,80 +125,6 @@ void read_systems(const Value& value, const Registry& registry, Scenario& scenar
   }
 }
 
-/// What is wrong if this setting of a system does not name its caller.
-std::string wrong_answer(const SystemPlan& called, const std::string& setting, const std::string& caller) {
-  const Value* named = called.config.find(setting);
-  if (named != nullptr && *named == Value(caller)) return "";
-  return "it needs \"" + setting + "\": \"" + caller + "\" in the config of \"" + called.name + "\"";
-}
-
-/// What is wrong with a dependency; empty, if nothing is. It is "name", "name:protocol", or "name:protocol|protocol".
-/// With "name:protocol:setting", that setting of the other system must name the caller.
-std::string wrong_dependency(const Scenario& scenario, const std::string& caller, const std::string& wanted) {
-  const std::size_t colon = wanted.find(':');
-  const std::string called = wanted.substr(0, colon);
-  const auto found = std::find_if(scenario.systems.begin(), scenario.systems.end(),
-                                  [&](const SystemPlan& system) { return system.name == called; });
-  if (found == scenario.systems.end()) {
-    std::vector<std::string> names;
-    for (const SystemPlan& system : scenario.systems) names.push_back(system.name);
-    return "it calls an unknown system \"" + called + "\", " + expected_one_of(called, names);
-  }
-  if (colon == std::string::npos) return "";
-  const std::string& protocol = found->protocol->name;
-  const std::size_t last = std::min(wanted.find(':', colon + 1), wanted.size());
-  std::string expected;
-  for (std::size_t begin = colon + 1; begin <= last;) {
-    const std::size_t end = std::min(wanted.find('|', begin), last);
-    const std::string one = wanted.substr(begin, end - begin);
-    if (one == protocol) return last == wanted.size() ? "" : wrong_answer(*found, wanted.substr(last + 1), caller);
-    expected += expected.empty() ? "\"" : " or \"";
-    expected += one;
-    expected += '"';
-    begin = end + 1;
-  }
-  return "it calls \"" + called + "\", which has the protocol \"" + protocol + "\", expected " + expected;
-}
-
-/// If a system calls a missing one, or one that does not understand it, nothing happens, and then every claim holds.
-void check_dependencies(const Scenario& scenario, Errors& errors) {
-  for (std::size_t i = 0; i < scenario.systems.size(); ++i) {
-    const SystemPlan& system = scenario.systems[i];
-    // A program may be built with some of the stock systems only.
-    const bool starts_stock = system.protocol->starts != nullptr && !system.protocol->family.empty();
-    for (const std::string& other : starts_stock ? system.protocol->starts(system.config) : std::vector<std::string>()) {
-      if (scenario.registry->find(other) != nullptr) continue;
-      errors.push_back(
-          {"/systems/" + std::to_string(i) + "/config", "it starts the protocol " + other + ", which this program lacks"});
-    }
-    if (system.protocol->dependencies == nullptr) continue;
-    for (const std::string& wanted : system.protocol->dependencies(system.config)) {
-      const std::string wrong = wrong_dependency(scenario, system.name, wanted);
-      if (!wrong.empty()) errors.push_back({"/systems/" + std::to_string(i) + "/config", wrong});
-    }
-  }
-}
-
-/// A system without nodes needs one that starts them. A program needs the user's word.
-void check_starts(const Scenario& scenario, Errors& errors) {
-  for (std::size_t i = 0; i < scenario.systems.size(); ++i) {
-    const SystemPlan& system = scenario.systems[i];
-    const std::string path = "/systems/" + std::to_string(i);
-    const auto starts_it = [&](const SystemPlan& other) {
-      const auto started = other.protocol->starts == nullptr ? std::vector<std::string>() : other.protocol->starts(other.config);
-      return std::find(started.begin(), started.end(), system.protocol->name) != started.end();
-    };
-    if (system.members.empty() && std::none_of(scenario.systems.begin(), scenario.systems.end(), starts_it))
-      errors.push_back({path + "/nodes", "found 0, but no other system starts the protocol " + system.protocol->name});
-    if (system.protocol->programs == nullptr) continue;
-    for (const std::string& program : system.protocol->programs(system.config)) {
-      if (scenario.registry->allows(program)) continue;
-      errors.push_back({path + "/config", "it runs the program " + Value(program).to_json() +
-                                              ", with all your rights; if you trust it, name it with --allow"});
-    }
-  }
-}
-
 /// The workload of the group's clients. Default: the first workload of their system.
 void read_workload(const Object& object, ClientPlan& group) {
   if (group.protocol == nullptr || group.protocol->workloads.empty()) return;
@@ -276,9 +202,7 @@ void read_group(const Value& value, const std::string& path, Scenario& scenario,
   if (!scenario.systems.empty()) group.workload.target = scenario.systems.front().name;
   if (const Value* target = value.find("target"); target != nullptr && target->text() != nullptr)
     group.workload.target = *target->text();
-  for (const SystemPlan& system : scenario.systems) {
-    if (system.name == group.workload.target) group.protocol = system.protocol;
-  }
+  if (const SystemPlan* target = reading::find_system(scenario, group.workload.target)) group.protocol = target->protocol;
   read_workload(object, group);
   const Errors wrong = check::read_config(group.workload, Value(std::move(settings)), path);
   errors.insert(errors.end(), wrong.begin(), wrong.end());
@@ -288,9 +212,8 @@ void read_group(const Value& value, const std::string& path, Scenario& scenario,
   }
   if (group.workload.keys == 0 || group.workload.keys > 1'000'000) errors.push_back({path + "/keys", "expected from 1 to 1000000"});
 
-  std::vector<std::string> names;
-  for (const SystemPlan& system : scenario.systems) names.push_back(system.name);
   if (group.protocol == nullptr) {
+    const std::vector<std::string> names = reading::system_names(scenario);
     if (!names.empty())
       errors.push_back(
           {path + "/target", "unknown system \"" + group.workload.target + "\", " + expected_one_of(group.workload.target, names)});
@@ -478,90 +401,6 @@ std::optional<Error> wrong_format(const Value& document) {
                               std::to_string(format::kNumber) + ": use a newer release"};
 }
 
-}  // namespace
-
-Scenario::Scenario() = default;
-SIM_DEFINE_COPIES(Scenario)
-
-bool Scenario::hides_mutant() const {
-  return std::any_of(systems.begin(), systems.end(), [](const SystemPlan& system) { return system.mutant_hidden; });
-}
-
-bool Scenario::add_node(std::string fresh_name, std::vector<NodeId>& members) {
-  const NodeId id{static_cast<std::uint32_t>(node_names.size())};
-  const bool fresh = node_ids.emplace(fresh_name, id).second;
-  node_names.push_back(std::move(fresh_name));
-  members.push_back(id);
-  return fresh;
-}
-
-std::optional<NodeId> Scenario::find_node(std::string_view wanted) const {
-  if (const auto known = node_ids.find(wanted); known != node_ids.end()) return known->second;
-  std::uint32_t number = 0;
-  const char* end = wanted.data() + wanted.size();
-  if (wanted.size() < 2 || wanted.front() != '#') return std::nullopt;
-  const auto read = std::from_chars(wanted.data() + 1, end, number);
-  if (read.ec != std::errc() || read.ptr != end || number < node_names.size()) return std::nullopt;
-  return NodeId{number};
-}
-
-std::string Scenario::name_of(NodeId node) const {
-  return index(node) < node_names.size() ? node_names[index(node)] : "#" + std::to_string(index(node));
-}
-
-bool Scenario::is_client(NodeId node) const {
-  return !clients.empty() && node >= clients.front().members.front() && index(node) < node_names.size();
-}
-
-bool Scenario::has_clients_for(const SystemPlan& system, const check::HistoryInfo& history) const {
-  return history.workload.empty() || std::any_of(clients.begin(), clients.end(), [&](const ClientPlan& group) {
-           const bool keyed = history.workload == "kv" && group.kind->kind != check::WorkloadKind::own;  // or registers
-           return group.workload.target == system.name && (keyed || group.kind->name == history.workload);
-         });
-}
-
-bool Scenario::requires_claim(const std::string& claim) const {
-  return std::find(required.begin(), required.end(), claim) != required.end();
-}
-
-bool Scenario::looks_at(const std::string& claim) const {
-  return checks.empty() || std::find(checks.begin(), checks.end(), claim) != checks.end() || requires_claim(claim);
-}
-
-Duration Scenario::bound_of(const std::string& claim, Duration usual) const {
-  const auto found = within.find(claim);
-  return found == within.end() ? usual : found->second;
-}
-
-std::string Scenario::claim_name(const SystemPlan& system, std::string_view claim) const {
-  const auto same =
-      std::count_if(systems.begin(), systems.end(), [&](const SystemPlan& s) { return s.protocol == system.protocol; });
-  return (same > 1 ? system.name : system.protocol->name) + "." + std::string(claim);
-}
-
-std::vector<std::pair<std::string, const check::ClaimInfo*>> Scenario::claims() const {
-  std::vector<std::pair<std::string, const check::ClaimInfo*>> out;
-  std::vector<const check::SystemInfo*> started;
-  for (const SystemPlan& system : systems) {
-    for (const check::ClaimInfo& claim : system.protocol->claims) out.emplace_back(claim_name(system, claim.name), &claim);
-    if (system.protocol->starts == nullptr) continue;
-    for (const std::string& other : system.protocol->starts(system.config)) {
-      const check::SystemInfo* protocol = registry->find(other);
-      if (protocol != nullptr && std::find(started.begin(), started.end(), protocol) == started.end()) started.push_back(protocol);
-    }
-  }
-  for (const check::SystemInfo* protocol : started) {
-    for (const check::ClaimInfo& claim : protocol->claims) {
-      const std::string full = protocol->name + "." + claim.name;
-      const bool known = std::any_of(out.begin(), out.end(), [&](const auto& c) { return c.first == full; });
-      if (!known) out.emplace_back(full, &claim);
-    }
-  }
-  return out;
-}
-
-namespace {
-
 Loaded load_document(const Value& document, const Registry& registry, bool stored) {
   if (auto error = wrong_format(document)) return {std::nullopt, {*std::move(error)}};
   Loaded out;
@@ -578,8 +417,8 @@ Loaded load_document(const Value& document, const Registry& registry, bool store
   read_duration(object, scenario);
   // Names come first, because the rest of the file refers to them.
   if (const Value* systems = object.find("systems"); systems != nullptr) read_systems(*systems, registry, scenario, out.errors);
-  if (out.errors.empty()) check_dependencies(scenario, out.errors);
-  if (out.errors.empty()) check_starts(scenario, out.errors);
+  if (out.errors.empty()) reading::check_dependencies(scenario, out.errors);
+  if (out.errors.empty()) reading::check_starts(scenario, out.errors);
   if (out.errors.empty()) reading::check_order(scenario, out.errors);
   if (const Value* clients = object.find("clients"); clients != nullptr) read_clients(*clients, scenario, out.errors);
   if (const Value* clocks = object.find("clocks"); clocks != nullptr) reading::read_clocks(*clocks, scenario, out.errors);

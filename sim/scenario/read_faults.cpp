@@ -8,13 +8,6 @@ namespace sim::reading {
 
 namespace {
 
-const SystemPlan* find_system(const Scenario& scenario, std::string_view name) {
-  for (const SystemPlan& system : scenario.systems) {
-    if (system.name == name) return &system;
-  }
-  return nullptr;
-}
-
 const HostPlan* find_host(const Scenario& scenario, std::string_view name) {
   for (const HostPlan& host : scenario.hosts) {
     if (host.name == name) return &host;

@@ -12,9 +12,7 @@ constexpr std::size_t kMostLinks = 1'000'000;
 
 /// Whether a target of that name exists that is neither a zone nor a region.
 bool is_taken(const Scenario& scenario, std::string_view name) {
-  const std::vector<SystemPlan>& systems = scenario.systems;
-  const auto called_so = [&](const SystemPlan& system) { return system.name == name; };
-  return scenario.find_node(name) || name == "any" || std::any_of(systems.begin(), systems.end(), called_so);
+  return scenario.find_node(name) || name == "any" || find_system(scenario, name) != nullptr;
 }
 
 Zone* find_zone(Scenario& scenario, std::string_view name) {

@@ -9,19 +9,6 @@ namespace {
 
 constexpr std::int64_t kMostClientsOfGroup = 10'000;
 
-const SystemPlan* system_named(const Scenario& scenario, std::string_view name) {
-  const auto at =
-      std::find_if(scenario.systems.begin(), scenario.systems.end(), [&](const SystemPlan& s) { return s.name == name; });
-  return at == scenario.systems.end() ? nullptr : &*at;
-}
-
-std::vector<std::string> system_names(const Scenario& scenario) {
-  std::vector<std::string> out;
-  out.reserve(scenario.systems.size());
-  for (const SystemPlan& system : scenario.systems) out.push_back(system.name);
-  return out;
-}
-
 bool has_name(const std::vector<std::string>& names, const std::string& name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
@@ -47,7 +34,7 @@ bool has_sidecar(const Scenario& scenario, const std::string& node) {
 
 /// What is wrong if these callers of these systems go through that proxy; empty if nothing is.
 std::string wrong_way(const Scenario& scenario, NodeId caller, const std::vector<std::string>& called, const std::string& name) {
-  const SystemPlan* proxy = system_named(scenario, name);
+  const SystemPlan* proxy = find_system(scenario, name);
   if (proxy == nullptr) return "unknown system \"" + name + "\", " + expected_one_of(name, system_names(scenario));
   if (!proxy->protocol->intercepts) return "\"" + name + "\" has the protocol " + proxy->protocol->name + ", which is no proxy";
   if (!proxy->beside.empty()) return "\"" + name + R"(" is a system of sidecars: its "beside" says whom it serves)";
@@ -66,7 +53,7 @@ void check_placement(const Scenario& scenario, const SystemPlan& sidecars, const
       std::any_of(scenario.clocks.begin(), scenario.clocks.end(), [&](const ClockPlan& plan) { return own(plan.node); }))
     errors.push_back({path, R"(a sidecar has the host of its process: "hosts", "zones" and "clocks" must name that process)"});
   for (const std::string& needed : systems_called(sidecars)) {
-    const SystemPlan* system = system_named(scenario, needed);
+    const SystemPlan* system = find_system(scenario, needed);
     if (system != nullptr && has_name(sidecars.beside, scenario.name_of(system->members.front())))
       errors.push_back({path, "the sidecars call \"" + needed + "\" themselves, so it cannot be behind them"});
   }
@@ -74,13 +61,6 @@ void check_placement(const Scenario& scenario, const SystemPlan& sidecars, const
 }
 
 }  // namespace
-
-std::vector<std::string> systems_called(const SystemPlan& system) {
-  if (system.protocol->dependencies == nullptr) return {};
-  std::vector<std::string> out = system.protocol->dependencies(system.config);
-  for (std::string& name : out) name.resize(std::min(name.find(':'), name.size()));
-  return out;
-}
 
 void read_names(const Object& object, std::string_view key, std::vector<std::string>& into) {
   const Value* names = object.find(key);
@@ -98,7 +78,7 @@ void read_beside(const Object& object, const Scenario& scenario, SystemPlan& sys
   read_names(object, "beside", names);
   for (const std::string& name : names) {
     std::vector<std::string> nodes;
-    if (const SystemPlan* served = system_named(scenario, name); served != nullptr) {
+    if (const SystemPlan* served = find_system(scenario, name); served != nullptr) {
       if (!served->beside.empty()) return object.wrong("beside", "\"" + name + "\" is a system of sidecars itself");
       for (const NodeId id : served->members) nodes.push_back(scenario.name_of(id));
     } else if (name == "clients") {

@@ -159,4 +159,18 @@ void read_link(const Object& object, Link& link) {
   }
 }
 
+const SystemPlan* find_system(const Scenario& scenario, std::string_view name) {
+  for (const SystemPlan& system : scenario.systems) {
+    if (system.name == name) return &system;
+  }
+  return nullptr;
+}
+
+std::vector<std::string> system_names(const Scenario& scenario) {
+  std::vector<std::string> out;
+  out.reserve(scenario.systems.size());
+  for (const SystemPlan& system : scenario.systems) out.push_back(system.name);
+  return out;
+}
+
 }  // namespace sim::reading

@@ -62,6 +62,10 @@ class Object {
   std::vector<std::string> meant_;  // for each unknown member: the nearest name, or ""
 };
 
+/// nullptr if the scenario has no system of that name.
+const SystemPlan* find_system(const Scenario& scenario, std::string_view name);
+std::vector<std::string> system_names(const Scenario& scenario);
+
 /// Reports a name with a line break. A report has one line per fact, so the name could imitate a fact.
 void check_one_line(const std::string& name, const std::string& path, Errors& errors);
 

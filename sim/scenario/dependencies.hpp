@@ -1,0 +1,14 @@
+// Checks that a scenario has what its systems need: other systems, protocols and programs.
+#pragma once
+
+#include "sim/scenario/reading.hpp"
+
+namespace sim::reading {
+
+/// If a system calls a missing one, or one that does not understand it, nothing happens, and then every claim holds.
+void check_dependencies(const Scenario& scenario, Errors& errors);
+
+/// A system without nodes needs one that starts them. A program needs the user's word.
+void check_starts(const Scenario& scenario, Errors& errors);
+
+}  // namespace sim::reading
