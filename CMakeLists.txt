@@ -40,12 +40,12 @@ faultline_library(sim_trace FOLDER sim/trace SEES sim/core)
 # A Ctx hands out its node's disk, hence node -> disk.
 faultline_library(sim_node FOLDER sim/node FAST SEES sim/core sim/disk)
 faultline_library(sim_script FOLDER sim/script SEES sim/core sim/disk sim/node)
-# `check` is for authors: settings, claims, workloads. `judge` has the checkers of histories; authors never wait for it.
+# `check` is for authors: settings, claims, workloads. `consistency` has the checkers of histories; authors never wait for it.
 faultline_library(sim_check FOLDER sim/check SEES sim/core sim/node)
-faultline_library(sim_judge FOLDER sim/judge HEADERS judge SEES sim/core sim/check)
+faultline_library(sim_consistency FOLDER sim/consistency HEADERS judge SEES sim/core sim/check)
 faultline_library(sim_engine FOLDER sim/engine FAST SEES sim/core sim/node sim/net sim/disk sim/trace)
 faultline_library(sim_fault FOLDER sim/fault SEES sim/core sim/node sim/net sim/disk sim/trace sim/engine)
-set(engine sim/core sim/node sim/net sim/disk sim/trace sim/check sim/judge sim/engine sim/fault)
+set(engine sim/core sim/node sim/net sim/disk sim/trace sim/check sim/consistency sim/engine sim/fault)
 # The only one that includes nlohmann-json, which does not throw where exceptions are off.
 faultline_library(sim_scenario FOLDER sim/scenario HEADERS run LIBRARIES nlohmann_json::nlohmann_json SEES ${engine})
 # Requests as spans, for reports, exports and the viewer.
@@ -53,15 +53,15 @@ faultline_library(sim_spans FOLDER sim/spans SEES sim/core sim/node)
 list(APPEND engine sim/scenario sim/spans)
 
 # ---- The deterministic libraries of the tools.
-faultline_library(sim_history FOLDER sim/history HEADERS judge SEES sim/core sim/check sim/judge)
+faultline_library(sim_history FOLDER sim/history HEADERS judge SEES sim/core sim/check sim/consistency)
 faultline_embed(sim_history sim/history/explain/page_script.js)
 faultline_library(sim_export FOLDER sim/export SEES sim/core sim/trace sim/spans)
 faultline_embed(sim_export sim/export/page.js)
-faultline_library(sim_explore FOLDER sim/explore HEADERS run SEES ${engine})
-faultline_library(viz_model FOLDER viz/model HEADERS run SEES ${engine} sim/explore)
+faultline_library(sim_shrink FOLDER sim/shrink HEADERS run SEES ${engine})
+faultline_library(viz_model FOLDER viz/model HEADERS run SEES ${engine} sim/shrink)
 
 if(FAULTLINE_COMMAND)
-  include(cmake/command.cmake)
+  include(cmake/tools.cmake)
 endif()
 include(protocols/systems.cmake)
 faultline_catalog()

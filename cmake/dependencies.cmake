@@ -12,6 +12,13 @@ set(zstd zstd::libzstd_shared)
 if(NOT TARGET ${zstd})
   set(zstd zstd::libzstd_static)
 endif()
+# For the symbols and lines of users' programs. They are linked by their run-time names, so that a project that links an installed
+# Faultline needs no headers of them.
+find_path(FAULTLINE_DW_HEADERS elfutils/libdw.h)
+if(NOT FAULTLINE_DW_HEADERS)
+  message(FATAL_ERROR "Faultline needs libdw of elfutils: the package libdw-dev of Debian and Ubuntu, elfutils-devel of Fedora")
+endif()
+set(elfutils -l:libdw.so.1 -l:libelf.so.1)
 # For sweeps over several cores; without it they take one.
 find_package(OpenMP QUIET COMPONENTS CXX)
 # For sweeps over several machines, under mpirun. The C interface is all that is used.

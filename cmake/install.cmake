@@ -2,19 +2,19 @@
 
 # `engine` has every command of `simulate` behind sim::cli::run, but no protocols: students write them. `faultline` has everything.
 get_property(engine_targets GLOBAL PROPERTY FAULTLINE_TARGETS)
-list(FILTER engine_targets INCLUDE REGEX "^(sim|viz|cli|protocols_parts)_")
+list(FILTER engine_targets INCLUDE REGEX "^(sim|viz|tools|protocols_parts)_")
 get_property(protocol_targets GLOBAL PROPERTY FAULTLINE_SYSTEM_LIBRARIES)
 list(APPEND protocol_targets protocols_catalog)
 set(linked ${engine_targets})
-list(FILTER linked EXCLUDE REGEX "^(cli_view|viz_panels|viz_app)")
+list(FILTER linked EXCLUDE REGEX "^(tools_view|viz_panels|viz_app)")
 list(REVERSE linked)
 
 add_library(engine INTERFACE)
 add_library(faultline::engine ALIAS engine)
 if(FAULTLINE_COMMAND)
   # The options call the commands, so the linker must see them first. An installed engine has the viewer if its libraries are there.
-  list(REMOVE_ITEM linked cli_linked sim_cli)
-  target_link_libraries(engine INTERFACE cli_linked sim_cli $<BUILD_INTERFACE:cli_view$<$<NOT:$<BOOL:${FAULTLINE_VIEW}>>:_absent>>
+  list(REMOVE_ITEM linked tools_cli_linked tools_cli)
+  target_link_libraries(engine INTERFACE tools_cli_linked tools_cli $<BUILD_INTERFACE:tools_view$<$<NOT:$<BOOL:${FAULTLINE_VIEW}>>:_absent>>
                         $<INSTALL_INTERFACE:faultline::viewer>)
   # Under mpirun, a sweep loads the module with MPI from there.
   target_link_options(engine INTERFACE $<BUILD_INTERFACE:LINKER:-rpath,${CMAKE_LIBRARY_OUTPUT_DIRECTORY}>
@@ -69,7 +69,7 @@ install(EXPORT engineTargets NAMESPACE faultline:: DESTINATION ${package_dir} CO
 install(TARGETS faultline protocols ${protocol_targets} EXPORT faultlineTargets COMPONENT protocols)
 install(EXPORT faultlineTargets NAMESPACE faultline:: DESTINATION ${package_dir} COMPONENT protocols)
 set(only_headers FILES_MATCHING PATTERN "*.hpp" PATTERN "tests" EXCLUDE)
-install(DIRECTORY sim viz ${PROJECT_BINARY_DIR}/include/ DESTINATION ${headers} COMPONENT engine ${only_headers})
+install(DIRECTORY sim tools viz ${PROJECT_BINARY_DIR}/include/ DESTINATION ${headers} COMPONENT engine ${only_headers})
 # A failure detector is what a lab teaches to write, so it is not ready-made there.
 install(DIRECTORY protocols/parts DESTINATION ${headers}/protocols COMPONENT engine ${only_headers} PATTERN "detector" EXCLUDE)
 install(DIRECTORY protocols DESTINATION ${headers} COMPONENT protocols ${only_headers})
@@ -87,7 +87,7 @@ get_property(modules GLOBAL PROPERTY FAULTLINE_MODULES)
 install(TARGETS simulate DESTINATION bin COMPONENT engine)
 install(TARGETS module_host DESTINATION lib/faultline COMPONENT engine)
 install(TARGETS ${modules} DESTINATION lib/faultline COMPONENT engine OPTIONAL)  # the target `libraries` does not wait for them
-install(DIRECTORY runtime/mpi/include DESTINATION lib/faultline COMPONENT engine)
+install(DIRECTORY tools/programs/mpi/runtime/include DESTINATION lib/faultline COMPONENT engine)
 install(FILES ${PROJECT_BINARY_DIR}/lib/faultline/index.tsv DESTINATION lib/faultline COMPONENT engine)
 install(DIRECTORY examples labs scenarios DESTINATION share/faultline COMPONENT engine)
 # The lessons link to the pages, and these to one another.

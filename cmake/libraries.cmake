@@ -32,7 +32,7 @@ function(faultline_headers name)
   target_precompile_headers(faultline_headers_${name} PRIVATE ${arg_UNPARSED_ARGUMENTS})
 endfunction()
 faultline_headers(author sim/check/spec.hpp)
-faultline_headers(judge sim/judge/judge.hpp)
+faultline_headers(judge sim/consistency/judge.hpp)
 faultline_headers(run sim/scenario/run.hpp)
 
 # Files that are compiled together: up to twelve of one folder. So a new file changes what is compiled of its own folder only. Of
@@ -55,21 +55,29 @@ function(faultline_group)
   endforeach()
 endfunction()
 
-# faultline_library(NAME FOLDER path [FILES pattern...] [EXTRA file...] [SEES folder...] [LIBRARIES lib...] [HEADERS name]
-#                   [EXCEPTIONS] [FAST])
+# faultline_arrows(FOLDER folder...): the test `arrows` lets the files of FOLDER include headers of these.
+function(faultline_arrows)
+  list(JOIN ARGN " " line)
+  set_property(GLOBAL APPEND PROPERTY FAULTLINE_ARROWS ${line})
+endfunction()
+
+# faultline_library(NAME FOLDER path [FILES pattern... | EXCEPT pattern...] [EXTRA file...] [SEES folder...] [LIBRARIES lib...]
+#                   [HEADERS name] [EXCEPTIONS] [FAST])
 #
 # The .cpp files of a folder, without its tests. SEES is the whole truth about arrows: it is what the library links, and what the
 # test `arrows` lets its files include. LIBRARIES are never seen in our headers. Without EXCEPTIONS it is deterministic code. FAST:
 # every event passes through it.
 function(faultline_library name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "EXCEPTIONS;FAST" "FOLDER;HEADERS" "SEES;LIBRARIES;FILES;EXTRA")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "EXCEPTIONS;FAST" "FOLDER;HEADERS" "SEES;LIBRARIES;FILES;EXCEPT;EXTRA")
   set(folder ${PROJECT_SOURCE_DIR}/${arg_FOLDER})
   if(arg_FILES)
     list(TRANSFORM arg_FILES PREPEND ${folder}/)
     file(GLOB sources CONFIGURE_DEPENDS ${arg_FILES})
   else()
     file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${folder} ${folder}/*.cpp)
-    list(FILTER sources EXCLUDE REGEX "^tests/")
+    foreach(pattern IN ITEMS tests/ LISTS arg_EXCEPT)
+      list(FILTER sources EXCLUDE REGEX "^${pattern}")
+    endforeach()
     list(TRANSFORM sources PREPEND ${folder}/)
   endif()
   faultline_group(${sources})
@@ -92,9 +100,8 @@ function(faultline_library name)
   if(arg_FAST)
     target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O2>)
   endif()
-  list(JOIN arg_SEES " " sees)
+  faultline_arrows(${arg_FOLDER} ${arg_SEES})
   list(TRANSFORM arg_SEES REPLACE "/" "_")
   target_link_libraries(${name} PUBLIC ${arg_SEES} PRIVATE ${arg_LIBRARIES})
-  set_property(GLOBAL APPEND PROPERTY FAULTLINE_ARROWS "${arg_FOLDER} ${sees}")
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_TARGETS ${name})
 endfunction()

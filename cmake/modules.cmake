@@ -74,7 +74,7 @@ extern "C" void faultline_add_@name@(sim::check::Catalog& catalog) { @arg_SPECS@
   endif()
 endfunction()
 
-# faultline_room_system(NAME FAMILY): the protocols of sim/NAME, which need the operating system. They are in the catalogue, unless
+# faultline_room_system(NAME FAMILY): the protocols of tools/FAMILY/NAME, which need the operating system. They are in the catalogue, unless
 # another project has chosen its systems.
 function(faultline_room_system name family)
   if(FAULTLINE_TESTS OR NOT FAULTLINE_SYSTEMS)
@@ -147,8 +147,8 @@ function(faultline_catalog)
   get_property(rooms GLOBAL PROPERTY FAULTLINE_ROOM_SYSTEMS)
   foreach(name IN LISTS rooms)
     get_property(family GLOBAL PROPERTY FAULTLINE_FAMILY_${name})
-    target_link_libraries(protocols INTERFACE sim_${name})
-    faultline_list_system(${name} ${family} sim/${name})
+    target_link_libraries(protocols INTERFACE tools_${family}_${name})
+    faultline_list_system(${name} ${family} tools/${family}/${name})
   endforeach()
   target_link_libraries(protocols INTERFACE ${system_libraries})
   set_property(GLOBAL PROPERTY FAULTLINE_SYSTEM_LIBRARIES ${system_libraries})

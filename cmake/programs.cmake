@@ -1,4 +1,4 @@
-# What users' programs are built with, and what runs them.
+# tools/programs: what users' programs are built with, and what runs them.
 
 # faultline_runtime(TARGET NAME FOLDER): lib/faultline/libNAME.so, which `simulate cc` links into programs. It runs in their
 # processes, so it has no sanitizer and nothing of the engine.
@@ -16,16 +16,58 @@ function(faultline_runtime target name folder)
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES ${target})
 endfunction()
 
-file(CREATE_LINK ${PROJECT_SOURCE_DIR}/examples ${PROJECT_BINARY_DIR}/share/faultline/examples SYMBOLIC)
+faultline_command(programs/cc SEES tools/host/symbols)
+faultline_tool(cc OBJECTS tools_programs_cc USES tool_symbols)
 
 # ---- MPI. The runtime has the ints of MPI's C interface, and sums of the program's integers may wrap.
-faultline_runtime(faultline_mpi_runtime faultline-mpi runtime/mpi)
+faultline_runtime(faultline_mpi_runtime faultline-mpi tools/programs/mpi/runtime)
+faultline_arrows(tools/programs/mpi/runtime protocols/compute/mpi)
 target_compile_options(faultline_mpi_runtime PRIVATE -fwrapv $<$<CONFIG:Release>:-O2> -Wno-sign-conversion -U_FORTIFY_SOURCE)
 target_link_options(faultline_mpi_runtime PRIVATE LINKER:-Bsymbolic-functions)
 foreach(header IN ITEMS mpi.h faultline_mpi_absent.h faultline_mpi_functions.h)
-  configure_file(runtime/mpi/include/${header} lib/faultline/include/${header} COPYONLY)
+  configure_file(tools/programs/mpi/runtime/include/${header} lib/faultline/include/${header} COPYONLY)
 endforeach()
-faultline_library(sim_programs_mpi FOLDER sim/programs/mpi FILES binary.cpp process.cpp ${room} SEES sim/core sim/os)
-faultline_library(cli_mpirun FOLDER sim/programs/mpi FILES job.cpp mpirun.cpp ${room} sim_programs_mpi SEES ${host} ${search})
-faultline_tool(mpirun OBJECTS cli_mpirun sim_programs_mpi USES tool_search)
-set_property(GLOBAL APPEND PROPERTY FAULTLINE_ARROWS "sim/programs/mpi protocols/compute/mpi" "sim/cli sim/programs/mpi")
+# These two use only the headers of the system, so that `faultline::engine` links without it.
+faultline_room(programs/mpi FILES *.cpp SEES sim/core tools/host/os tools/host/symbols)
+faultline_arrows(tools/programs/mpi protocols/compute/mpi)
+faultline_command(programs/mpi/mpirun SEES ${search} tools/programs/mpi)
+faultline_arrows(tools/programs/mpi/mpirun protocols/compute/mpi)
+faultline_tool(mpirun OBJECTS tools_programs_mpi tools_programs_mpi_mpirun USES tool_search tool_symbols)
+
+# ---- OpenMP. Programs link the runtime in place of libgomp and libtsan.
+faultline_runtime(faultline_omp_runtime faultline-omp tools/programs/openmp/runtime)
+faultline_arrows(tools/programs/openmp/runtime protocols/compute/openmp)
+target_compile_options(faultline_omp_runtime PRIVATE $<$<CONFIG:Release>:-O3> -fvisibility=hidden)
+# A program has its own, instrumented copies of the standard templates. The runtime must not call those.
+target_link_options(faultline_omp_runtime PRIVATE LINKER:-Bsymbolic LINKER:--no-undefined)
+target_link_libraries(faultline_omp_runtime PRIVATE ${CMAKE_DL_LIBS})
+faultline_command(programs/openmp/omp SEES ${search} tools/host/symbols)
+faultline_tool(omp OBJECTS tools_programs_openmp_omp USES tool_search tool_symbols)
+
+# ---- Nodes in any language: the protocols `maelstrom` and `maelstrom-service`, the command, and the labs that programs can solve.
+faultline_library(tools_programs_ptrace FOLDER tools/programs/ptrace EXCEPTIONS SEES sim/core tools/host/os tools/host/symbols)
+set(of_command command.cpp results.cpp scenario.cpp)
+faultline_command(programs/maelstrom EXCEPT ${of_command} SEES sim/history tools/programs/ptrace)
+faultline_module(maelstrom OBJECTS tools_programs_ptrace tools_programs_maelstrom USES tool_check tool_symbols)
+set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES module_maelstrom)
+faultline_room_system(maelstrom programs)
+faultline_library(tools_programs_maelstrom_command FOLDER tools/programs/maelstrom FILES ${of_command} ${room}
+                  SEES ${search} tools/programs/maelstrom)
+faultline_tool(maelstrom OBJECTS tools_programs_maelstrom_command USES maelstrom tool_search)
+
+# The module lab_NAME has the lab's own lab.cpp, and so its claims. In place of the student's header stands one that asks a program.
+foreach(lab IN ITEMS ask-twice merge rumours)
+  string(REPLACE "-" "_" name lab_${lab})
+  set(bridges ${PROJECT_SOURCE_DIR}/labs/bridges)
+  configure_file(labs/${lab}/lab.cpp ${generated}/${name}/lab.cpp COPYONLY)  # away from the header that lies beside it
+  add_library(${name} OBJECT EXCLUDE_FROM_ALL ${generated}/${name}/lab.cpp)
+  faultline_common(${name} EXCEPTIONS)
+  target_compile_options(${name} PRIVATE -w)  # it is written for students' flags
+  target_include_directories(${name} PRIVATE ${bridges}/${lab})
+  target_compile_definitions(${name} PRIVATE main=faultline_lab_main)
+  faultline_module(${name} OBJECTS ${name} lab_entry USES maelstrom)
+  set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES module_${name})
+endforeach()
+add_library(lab_entry OBJECT EXCLUDE_FROM_ALL labs/bridges/entry.cpp)
+faultline_common(lab_entry EXCEPTIONS)
+add_dependencies(lab_entry faultline_stamp)

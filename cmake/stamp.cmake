@@ -1,6 +1,7 @@
 # cmake -DSOURCE=... -DBINARY=... -P stamp.cmake: writes the stamp, a hash of all headers that modules share, and the commit.
-file(GLOB_RECURSE headers RELATIVE ${SOURCE} ${SOURCE}/sim/*.hpp ${SOURCE}/viz/*.hpp ${SOURCE}/protocols/*.hpp)
-list(FILTER headers EXCLUDE REGEX "/tests/")
+file(GLOB_RECURSE headers RELATIVE ${SOURCE} ${SOURCE}/sim/*.hpp ${SOURCE}/viz/*.hpp ${SOURCE}/protocols/*.hpp
+     ${SOURCE}/tools/*.hpp)
+list(FILTER headers EXCLUDE REGEX "/(tests|runtime)/")
 set(hashes "")
 foreach(header IN LISTS headers)
   file(SHA1 ${SOURCE}/${header} hash)
@@ -24,7 +25,7 @@ file(CONFIGURE OUTPUT ${BINARY}/generated/stamp.cpp CONTENT [[
 extern "C" const char* faultline_stamp() { return "@stamp@"; }
 ]] @ONLY)
 file(CONFIGURE OUTPUT ${BINARY}/generated/version.cpp CONTENT [[
-#include "sim/os/version.hpp"
+#include "tools/host/os/version.hpp"
 std::string_view sim::cli::built_commit() { return "@commit@"; }
 std::string_view sim::cli::built_stamp() { return "@stamp@"; }
 ]] @ONLY)

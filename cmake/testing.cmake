@@ -6,7 +6,7 @@ find_package(Catch2 REQUIRED)
 include(Catch)
 
 # Most of a test's compile time is in these headers, and hardly any test goes without them.
-faultline_headers(tests EXCEPTIONS tests/unit/catch.hpp sim/judge/judge.hpp sim/scenario/run.hpp)
+faultline_headers(tests EXCEPTIONS tests/unit/catch.hpp sim/consistency/judge.hpp sim/scenario/run.hpp)
 function(faultline_test_options target)
   target_link_libraries(${target} PRIVATE Catch2::Catch2)
   target_compile_definitions(${target} PRIVATE FAULTLINE_SOURCE_DIR=".")

@@ -65,12 +65,5 @@ faultline_system(platform/cloud USES parts/billing parts/kv parts/resilience ser
 faultline_system(platform/cluster_autoscaler USES parts/billing platform/cloud platform/kubernetes)
 
 faultline_system(compute/mpi)
-# Its ranks may be processes, which no protocol can start.
-if(FAULTLINE_COMMAND)
-  target_link_libraries(protocols_compute_mpi PRIVATE sim_programs_mpi)
-  target_sources(module_mpi PRIVATE $<TARGET_OBJECTS:sim_programs_mpi>)
-else()
-  target_sources(protocols_compute_mpi PRIVATE ${PROJECT_SOURCE_DIR}/sim/programs/mpi/absent.cpp)
-endif()
 faultline_system(compute/openmp)
 faultline_system(compute/actors SPECS actors::spec actors::journal_spec)

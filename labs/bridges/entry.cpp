@@ -1,6 +1,6 @@
 // Makes a module of a lab's lab.cpp. Its main() hands its protocols to sim::cli::run, which here only collects them.
 #include "sim/cli/cli.hpp"
-#include "sim/maelstrom/spec.hpp"
+#include "tools/programs/maelstrom/spec.hpp"
 #include "sim/modules/module.hpp"
 
 int faultline_lab_main(int argc, char** argv);

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/consistency/workloads/common.hpp"
 #include "sim/history/guess.hpp"
 #include "sim/history/remarks.hpp"
 #include "sim/history/trial.hpp"
-#include "sim/judge/workloads/common.hpp"
 
 namespace sim::check {
 

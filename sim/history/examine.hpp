@@ -5,9 +5,9 @@
 #include <optional>
 #include <string>
 
+#include "sim/consistency/question.hpp"
 #include "sim/history/formats/reading.hpp"
 #include "sim/history/subject.hpp"
-#include "sim/judge/question.hpp"
 
 namespace sim::check {
 

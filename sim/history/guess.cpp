@@ -4,9 +4,9 @@
 #include <map>
 #include <set>
 
+#include "sim/consistency/question.hpp"
+#include "sim/consistency/transactions/judge.hpp"
 #include "sim/history/values.hpp"
-#include "sim/judge/question.hpp"
-#include "sim/judge/transactions/judge.hpp"
 
 namespace sim::check {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/consistency/recorded.hpp"
 #include "sim/history/subject.hpp"
-#include "sim/judge/recorded.hpp"
 
 namespace sim::check {
 

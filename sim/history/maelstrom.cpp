@@ -5,9 +5,9 @@
 #include <set>
 #include <utility>
 
+#include "sim/consistency/linearizability_table.hpp"
+#include "sim/consistency/workloads/common.hpp"
 #include "sim/history/values.hpp"
-#include "sim/judge/linearizability_table.hpp"
-#include "sim/judge/workloads/common.hpp"
 
 namespace sim::check::workloads {
 

@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
-#include "sim/judge/history.hpp"
-#include "sim/judge/judgement.hpp"
+#include "sim/consistency/history.hpp"
+#include "sim/consistency/judgement.hpp"
 
 namespace sim::check::workloads {
 

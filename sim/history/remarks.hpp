@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/judge/question.hpp"
+#include "sim/consistency/question.hpp"
 
 namespace sim::check {
 

@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "sim/judge/objects/log.hpp"
+#include "sim/consistency/objects/log.hpp"
 
 namespace sim::check {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/judge/models.hpp"
+#include "sim/consistency/models.hpp"
 
 namespace sim::check {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "sim/consistency/workloads/workloads.hpp"
 #include "sim/history/maelstrom.hpp"
 #include "sim/history/values.hpp"
-#include "sim/judge/workloads/workloads.hpp"
 
 namespace sim::check {
 

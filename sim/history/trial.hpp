@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
+#include "sim/consistency/question.hpp"
 #include "sim/history/subject.hpp"
-#include "sim/judge/question.hpp"
 
 namespace sim::check {
 

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/judge/linearizability_table.hpp"
+#include "sim/consistency/linearizability_table.hpp"
 
 namespace sim::check {
 

@@ -1,4 +1,5 @@
-// Arrivals: the member "arrivals" of a group of clients, once its file has been read into the document (sim/store/arrivals.hpp).
+// Arrivals: the member "arrivals" of a group of clients, once its file has been read into the document
+// (tools/host/files/arrivals.hpp).
 #pragma once
 
 #include <array>

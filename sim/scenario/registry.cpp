@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cassert>
 
+#include "sim/consistency/question.hpp"
 #include "sim/core/words.hpp"
-#include "sim/judge/question.hpp"
 #include "sim/scenario/json.hpp"
 
 namespace sim {

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <map>
 
-#include "sim/judge/question.hpp"
+#include "sim/consistency/question.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/client_end.hpp"
 #include "sim/scenario/json.hpp"

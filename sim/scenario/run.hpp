@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "sim/check/attention.hpp"
+#include "sim/consistency/question.hpp"
 #include "sim/engine/world.hpp"
-#include "sim/judge/question.hpp"
 #include "sim/scenario/decisions.hpp"
 #include "sim/scenario/scenario.hpp"
 

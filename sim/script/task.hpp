@@ -60,7 +60,7 @@ struct PromiseBase {
   };
   std::suspend_always initial_suspend() const noexcept { return {}; }
   End final_suspend() const noexcept { return {}; }
-  void unhandled_exception() const noexcept { std::abort(); }  // nothing throws below sim/cli
+  void unhandled_exception() const noexcept { std::abort(); }  // nothing throws below tools/
 };
 
 template <class T>

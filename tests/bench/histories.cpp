@@ -15,10 +15,10 @@
 #include <vector>
 
 #include "measure.hpp"
+#include "sim/consistency/judge.hpp"
+#include "sim/consistency/question.hpp"
 #include "sim/core/random.hpp"
 #include "sim/history/formats/formats.hpp"
-#include "sim/judge/judge.hpp"
-#include "sim/judge/question.hpp"
 #include "tests/unit/corpus_support.hpp"
 
 namespace {

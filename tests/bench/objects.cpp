@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "measure.hpp"
+#include "sim/consistency/objects/judge.hpp"
 #include "sim/core/random.hpp"
 #include "sim/history/formats/fastlin_text.hpp"
-#include "sim/judge/objects/judge.hpp"
 
 namespace bench {
 namespace {

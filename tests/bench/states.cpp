@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "sim/scenario/json.hpp"
-#include "sim/states/search.hpp"
 #include "tests/support/models.hpp"
+#include "tools/explore/search.hpp"
 
 int main(int argc, char** argv) {
   const bool smoke = argc > 1 && std::string_view(argv[1]) == "--smoke";

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "measure.hpp"
+#include "sim/consistency/transactions/judge.hpp"
 #include "sim/core/random.hpp"
-#include "sim/judge/transactions/judge.hpp"
 
 namespace bench {
 namespace {

@@ -8,10 +8,10 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/consistency/question.hpp"
 #include "sim/history/examine.hpp"
 #include "sim/history/explain/picture.hpp"
 #include "sim/history/formats/formats.hpp"
-#include "sim/judge/question.hpp"
 #include "tests/unit/pieces.hpp"
 
 namespace {

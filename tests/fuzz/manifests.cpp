@@ -3,8 +3,8 @@
 #include <cstdlib>
 #include <string>
 
-#include "sim/manifests/trials.hpp"
-#include "sim/store/manifest_files.hpp"
+#include "tools/host/files/manifest_files.hpp"
+#include "tools/manifests/trials.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   static const sim::Registry registry;

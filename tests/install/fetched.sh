@@ -8,7 +8,7 @@ needs git
 
 # A repository of the files as they are now.
 mkdir "$scratch/faultline"
-tar -C "$FAULTLINE_SOURCE_DIR" -cf - CMakeLists.txt cmake labs runtime sim viz protocols tests/linked.cpp | tar -C "$scratch/faultline" -xf -
+tar -C "$FAULTLINE_SOURCE_DIR" -cf - CMakeLists.txt cmake labs sim tools viz protocols tests/linked.cpp | tar -C "$scratch/faultline" -xf -
 cd "$scratch/faultline"
 git init -q -b main
 git add .

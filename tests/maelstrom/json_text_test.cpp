@@ -1,4 +1,4 @@
-#include "sim/maelstrom/json_text.hpp"
+#include "tools/programs/maelstrom/json_text.hpp"
 
 #include <algorithm>
 

@@ -4,14 +4,14 @@
 #include <string>
 #include <vector>
 
+#include "sim/consistency/question.hpp"
 #include "sim/history/formats/formats.hpp"
-#include "sim/judge/question.hpp"
-#include "sim/report/figures.hpp"
-#include "sim/report/partitions.hpp"
-#include "sim/sweep/compare/threshold.hpp"
 #include "tests/unit/catalog_support.hpp"
 #include "tests/unit/catch.hpp"
 #include "tests/violated.hpp"
+#include "tools/host/report/figures.hpp"
+#include "tools/host/report/partitions.hpp"
+#include "tools/sweep/compare/threshold.hpp"
 
 namespace {
 

@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "sim/modules/loader.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/unit/catch.hpp"
+#include "tools/host/modules/loader.hpp"
 
 namespace catalog_support {
 

@@ -5,8 +5,8 @@
 
 #include "catch.hpp"
 #include "check_brute_force.hpp"
+#include "sim/consistency/question.hpp"
 #include "sim/history/formats/formats.hpp"
-#include "sim/judge/question.hpp"
 
 using namespace brute_force;
 using check_support::Lcg;

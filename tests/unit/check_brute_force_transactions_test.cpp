@@ -8,8 +8,8 @@
 #include "check_brute_force.hpp"
 #include "check_transactions_oracle.hpp"
 #include "check_transactions_random.hpp"
+#include "sim/consistency/question.hpp"
 #include "sim/history/formats/formats.hpp"
-#include "sim/judge/question.hpp"
 
 using namespace txn_support;
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/consistency/format.hpp"
 #include "sim/core/value.hpp"
-#include "sim/judge/format.hpp"
 
 namespace check_damage {
 

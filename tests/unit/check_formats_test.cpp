@@ -3,10 +3,10 @@
 
 #include "catch.hpp"
 #include "pieces.hpp"
+#include "sim/consistency/question.hpp"
+#include "sim/consistency/recorded.hpp"
 #include "sim/history/formats/formats.hpp"
 #include "sim/history/formats/reader.hpp"
-#include "sim/judge/question.hpp"
-#include "sim/judge/recorded.hpp"
 
 using namespace sim::check;
 using sim::Value;

@@ -5,8 +5,8 @@
 
 #include "catch.hpp"
 #include "check_support.hpp"
+#include "sim/consistency/linearizability_search.hpp"
 #include "sim/history/formats/formats.hpp"
-#include "sim/judge/linearizability_search.hpp"
 
 using namespace check_support;
 using namespace sim::check;

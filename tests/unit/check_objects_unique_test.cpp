@@ -10,12 +10,12 @@
 #include "catch.hpp"
 #include "check_support.hpp"
 #include "corpus_support.hpp"
+#include "sim/consistency/objects/judge.hpp"
+#include "sim/consistency/objects/unique.hpp"
+#include "sim/consistency/question.hpp"
+#include "sim/consistency/witness.hpp"
 #include "sim/history/formats/fastlin_text.hpp"
 #include "sim/history/formats/formats.hpp"
-#include "sim/judge/objects/judge.hpp"
-#include "sim/judge/objects/unique.hpp"
-#include "sim/judge/question.hpp"
-#include "sim/judge/witness.hpp"
 
 using namespace sim::check;
 using check_support::Lcg;

@@ -4,9 +4,9 @@
 
 #include "catch.hpp"
 #include "check_support.hpp"
+#include "sim/consistency/sequential.hpp"
+#include "sim/consistency/witness.hpp"
 #include "sim/history/formats/formats.hpp"
-#include "sim/judge/sequential.hpp"
-#include "sim/judge/witness.hpp"
 
 using namespace sim::check;
 using check_support::Lcg;

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/judge/judge.hpp"
-#include "sim/judge/question.hpp"
+#include "sim/consistency/judge.hpp"
+#include "sim/consistency/question.hpp"
 
 namespace check_support {
 

@@ -1,6 +1,6 @@
 // Graphs in which some edges can be chosen, against every choice.
 #include "check_transactions_support.hpp"
-#include "sim/judge/transactions/acyclic.hpp"
+#include "sim/consistency/transactions/acyclic.hpp"
 
 namespace {
 

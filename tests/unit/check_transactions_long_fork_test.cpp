@@ -2,7 +2,7 @@
 #include <cstdio>
 
 #include "check_transactions_support.hpp"
-#include "sim/judge/transactions/long_fork.hpp"
+#include "sim/consistency/transactions/long_fork.hpp"
 
 using namespace txn_support;
 

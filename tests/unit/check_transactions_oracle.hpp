@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "check_transactions_support.hpp"
-#include "sim/judge/transactions/anomalies.hpp"
+#include "sim/consistency/transactions/anomalies.hpp"
 
 namespace txn_support {
 

@@ -10,9 +10,9 @@
 
 #include "catch.hpp"
 #include "check_support.hpp"
+#include "sim/consistency/transactions/judge.hpp"
 #include "sim/history/formats/awdit_text.hpp"
 #include "sim/history/formats/reader.hpp"
-#include "sim/judge/transactions/judge.hpp"
 
 #ifndef FAULTLINE_SOURCE_DIR
 #define FAULTLINE_SOURCE_DIR "."

@@ -10,8 +10,8 @@
 
 #include "catch.hpp"
 #include "check_support.hpp"
+#include "sim/consistency/workloads/workloads.hpp"
 #include "sim/history/formats/formats.hpp"
-#include "sim/judge/workloads/workloads.hpp"
 
 #ifndef FAULTLINE_SOURCE_DIR
 #define FAULTLINE_SOURCE_DIR "."

@@ -7,8 +7,8 @@
 #include <cstdlib>
 #include <string>
 
-#include "sim/os/ending.hpp"
 #include "tests/unit/catch.hpp"
+#include "tools/host/os/ending.hpp"
 
 namespace {
 

@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/sweep/compare/axis.hpp"
-#include "sim/sweep/compare/grid.hpp"
-#include "sim/sweep/compare/threshold.hpp"
 #include "tests/unit/catch.hpp"
+#include "tools/sweep/compare/axis.hpp"
+#include "tools/sweep/compare/grid.hpp"
+#include "tools/sweep/compare/threshold.hpp"
 
 using sim::cli::parse_axis;
 using sim::cli::parse_range;

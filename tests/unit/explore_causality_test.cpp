@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/explore/causality.hpp"
+#include "sim/shrink/causality.hpp"
 #include "tests/unit/world_support.hpp"
 
 namespace {

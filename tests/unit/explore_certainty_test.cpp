@@ -1,7 +1,7 @@
 // Certainty: the number of clean seeds that shows that a rare failure is gone.
 #include "catch.hpp"
 #include "sim/core/random.hpp"
-#include "sim/explore/certainty.hpp"
+#include "sim/shrink/certainty.hpp"
 
 using sim::explore::chance_of_luck;
 using sim::explore::clean_seeds_for;

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "sim/explore/infection.hpp"
 #include "sim/scenario/json.hpp"
+#include "sim/shrink/infection.hpp"
 #include "tests/unit/catch.hpp"
 
 namespace infection_test {

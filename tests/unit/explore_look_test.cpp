@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/explore/lockstep.hpp"
-#include "sim/explore/look.hpp"
+#include "sim/shrink/lockstep.hpp"
+#include "sim/shrink/look.hpp"
 #include "tests/unit/scenario_support.hpp"
 
 namespace {

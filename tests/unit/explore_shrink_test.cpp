@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/explore/ddmin.hpp"
-#include "sim/explore/shrink.hpp"
+#include "sim/shrink/ddmin.hpp"
+#include "sim/shrink/shrink.hpp"
 #include "tests/unit/catalog_support.hpp"
 #include "tests/unit/scenario_support.hpp"
 

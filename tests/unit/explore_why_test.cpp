@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/explore/look.hpp"
-#include "sim/explore/why.hpp"
+#include "sim/shrink/look.hpp"
+#include "sim/shrink/why.hpp"
 #include "tests/unit/catalog_support.hpp"
 #include "tests/unit/scenario_support.hpp"
 

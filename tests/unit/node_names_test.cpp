@@ -2,7 +2,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/explore/look.hpp"
+#include "sim/shrink/look.hpp"
 #include "tests/unit/catalog_support.hpp"
 #include "tests/unit/catch.hpp"
 

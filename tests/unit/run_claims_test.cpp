@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/explore/cause.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/shrink/cause.hpp"
 #include "tests/unit/scenario_support.hpp"
 
 namespace {

@@ -10,10 +10,10 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/modules/loader.hpp"
 #include "sim/scenario/format.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/unit/scenario_support.hpp"
+#include "tools/host/modules/loader.hpp"
 
 namespace {
 

@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "sim/scenario/json.hpp"
-#include "sim/states/search.hpp"
 #include "tests/support/models.hpp"
 #include "tests/unit/catch.hpp"
+#include "tools/explore/search.hpp"
 
 namespace {
 

@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/explore/cause.hpp"
+#include "sim/shrink/cause.hpp"
 #include "tests/unit/catch.hpp"
 
 namespace {

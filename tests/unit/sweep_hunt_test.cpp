@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/explore/hunt.hpp"
+#include "sim/shrink/hunt.hpp"
 #include "tests/unit/scenario_support.hpp"
 
 namespace {

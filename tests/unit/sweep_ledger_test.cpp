@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/core/random.hpp"
-#include "sim/explore/ledger.hpp"
+#include "sim/shrink/ledger.hpp"
 #include "tests/unit/scenario_support.hpp"
 
 namespace {

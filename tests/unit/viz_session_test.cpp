@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <string>
 
-#include "sim/explore/look.hpp"
+#include "sim/shrink/look.hpp"
 #include "tests/unit/timeline_support.hpp"
 #include "viz/model/session.hpp"
 

@@ -4,8 +4,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "sim/modules/loader.hpp"
 #include "sim/scenario/json.hpp"
+#include "tools/host/modules/loader.hpp"
 
 namespace viz {
 

@@ -5,11 +5,11 @@
 #include <map>
 #include <utility>
 
-#include "sim/explore/look.hpp"
-#include "sim/explore/why.hpp"
-#include "sim/judge/question.hpp"
+#include "sim/consistency/question.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
+#include "sim/shrink/look.hpp"
+#include "sim/shrink/why.hpp"
 #include "sim/spans/recorder.hpp"
 
 namespace viz {

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/consistency/history.hpp"
+#include "sim/consistency/judgement.hpp"
 #include "sim/core/difference.hpp"
 #include "sim/core/result.hpp"
-#include "sim/judge/history.hpp"
-#include "sim/judge/judgement.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/trace/timeline.hpp"
 #include "viz/model/waterfall.hpp"

@@ -5,7 +5,7 @@
 #include <optional>
 #include <thread>
 
-#include "sim/explore/why.hpp"
+#include "sim/shrink/why.hpp"
 #include "viz/model/session.hpp"
 
 namespace viz {

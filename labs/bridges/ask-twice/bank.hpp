@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/maelstrom/json_text.hpp"
-#include "sim/maelstrom/program.hpp"
-#include "sim/os/programs.hpp"
+#include "tools/programs/maelstrom/json_text.hpp"
+#include "tools/programs/maelstrom/program.hpp"
+#include "tools/host/os/programs.hpp"
 
 using namespace sim::literals;
 namespace ms = sim::maelstrom;

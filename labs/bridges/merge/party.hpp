@@ -7,10 +7,10 @@
 #include <set>
 #include <string>
 
-#include "sim/maelstrom/json_text.hpp"
-#include "sim/maelstrom/program.hpp"
-#include "sim/os/programs.hpp"
-#include "sim/os/terminal.hpp"
+#include "tools/programs/maelstrom/json_text.hpp"
+#include "tools/programs/maelstrom/program.hpp"
+#include "tools/host/os/programs.hpp"
+#include "tools/host/os/terminal.hpp"
 #include "sim/scenario/json.hpp"
 
 namespace ms = sim::maelstrom;

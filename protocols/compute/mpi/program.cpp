@@ -1,5 +1,7 @@
 #include "protocols/compute/mpi/program.hpp"
 
+#include <cstdlib>
+
 namespace protocols::mpi {
 
 namespace {
@@ -40,6 +42,22 @@ struct Guest::Live {
     return frames;
   }
 };
+
+std::unique_ptr<Process> start_program(const Config& config, std::uint32_t rank) {
+  struct Refusal final : Process {
+    std::vector<Frame> exchange(std::string_view) override {
+      return {
+          {{.verb = Verb::fail}, "", "cannot start: programs need the command of Faultline (FAULTLINE_COMMAND, sim::cli::run)"}};
+    }
+  };
+  if (find_launcher == nullptr) return std::make_unique<Refusal>();
+  return find_launcher()->start(config, rank);
+}
+
+void cannot_repeat(const std::string& why, bool differs) {
+  if (find_launcher != nullptr) find_launcher()->give_up(why, differs);
+  std::abort();
+}
 
 std::vector<Frame> Guest::exchange(const Config& config, std::uint32_t rank, std::uint32_t ranks, std::string_view replies) {
   if (!live_ || live_->steps != steps_) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "protocols/compute/mpi/config.hpp"
+#include "protocols/compute/mpi/launcher.hpp"
 #include "protocols/compute/mpi/wire.hpp"
 
 namespace protocols::mpi {
@@ -42,7 +43,13 @@ class Process {
   virtual const Source* source() const { return nullptr; }
 };
 
-/// These two need the operating system, and are in sim/programs/mpi.
+/// What needs the operating system. tools/programs/mpi has the implementation.
+struct Launcher {
+  std::unique_ptr<Process> (*start)(const Config& config, std::uint32_t rank);
+  void (*give_up)(const std::string& why, bool differs);  ///< does not return
+};
+
+/// Without a launcher, the process fails at once and says why.
 std::unique_ptr<Process> start_program(const Config& config, std::uint32_t rank);
 /// Ends the simulator with a sentence, because a copy of a run cannot go on.
 [[noreturn]] void cannot_repeat(const std::string& why, bool differs);

@@ -7,8 +7,9 @@
 // Why it is safe. The dealer gives out each iteration once. A thread arrives only after its last chunk, and the barrier counts all
 // threads. So the sum is complete when the master passes.
 //
-// Left out: contention for the counter, caches, `nowait`, tasks and locks. Real programs have the last three (runtime/openmp).
-// Memory loses and repeats nothing, so the network must not either. A thread that dies stays dead, and the barrier never opens.
+// Left out: contention for the counter, caches, `nowait`, tasks and locks. Real programs have the last three
+// (tools/programs/openmp/runtime). Memory loses and repeats nothing, so the network must not either. A thread that dies stays dead,
+// and the barrier never opens.
 #pragma once
 
 #include <cstdint>

@@ -5,9 +5,9 @@
 #include <tuple>
 #include <utility>
 
+#include "sim/consistency/linearizability_table.hpp"
+#include "sim/consistency/processes.hpp"
 #include "sim/core/xml.hpp"
-#include "sim/judge/linearizability_table.hpp"
-#include "sim/judge/processes.hpp"
 
 namespace sim::check {
 

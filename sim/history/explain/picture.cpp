@@ -5,7 +5,7 @@
 #include <set>
 #include <tuple>
 
-#include "sim/judge/processes.hpp"
+#include "sim/consistency/processes.hpp"
 
 namespace sim::check {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/judge/history.hpp"
-#include "sim/judge/judgement.hpp"
+#include "sim/consistency/history.hpp"
+#include "sim/consistency/judgement.hpp"
 
 namespace sim::check {
 

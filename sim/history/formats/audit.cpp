@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "sim/consistency/linearizability_table.hpp"
 #include "sim/history/values.hpp"
-#include "sim/judge/linearizability_table.hpp"
 
 namespace sim::check::formats {
 

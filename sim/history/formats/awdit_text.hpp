@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/consistency/transactions/log.hpp"
 #include "sim/core/result.hpp"
-#include "sim/judge/transactions/log.hpp"
 
 namespace sim::check::transactions {
 

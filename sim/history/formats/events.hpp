@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/consistency/history.hpp"
 #include "sim/history/formats/formats.hpp"
 #include "sim/history/formats/reader.hpp"
 #include "sim/history/formats/window.hpp"
-#include "sim/judge/history.hpp"
 
 namespace sim::check::formats {
 

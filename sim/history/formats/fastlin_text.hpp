@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "sim/judge/objects/log.hpp"
+#include "sim/consistency/objects/log.hpp"
 
 namespace sim::check::objects {
 

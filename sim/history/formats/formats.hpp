@@ -7,10 +7,10 @@
 #include <string>
 #include <string_view>
 
+#include "sim/consistency/format.hpp"
+#include "sim/consistency/recorded.hpp"
 #include "sim/core/result.hpp"
 #include "sim/history/formats/window.hpp"
-#include "sim/judge/format.hpp"
-#include "sim/judge/recorded.hpp"
 
 namespace sim::check {
 

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "sim/judge/history.hpp"
+#include "sim/consistency/history.hpp"
 
 namespace sim::check::formats {
 

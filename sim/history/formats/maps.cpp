@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "sim/consistency/processes.hpp"
 #include "sim/history/formats/events.hpp"
 #include "sim/history/formats/items.hpp"
 #include "sim/history/formats/stamps.hpp"
-#include "sim/judge/processes.hpp"
 
 namespace sim::check::formats {
 

@@ -1,0 +1,149 @@
+# tools/: the command `simulate`, which is a small host, and the modules that it loads. A folder sees only folders above it in this
+# file. `cli` is the last: it has the table of all commands.
+faultline_headers(command EXCEPTIONS sim/scenario/run.hpp fmt/format.h)
+target_link_libraries(faultline_headers_command PRIVATE fmt::fmt)
+set(room EXCEPTIONS HEADERS command LIBRARIES fmt::fmt)
+
+# faultline_room(FOLDER [ARGUMENT...]): the library of tools/FOLDER. The arguments are those of faultline_library.
+function(faultline_room folder)
+  string(REPLACE "/" "_" name tools/${folder})
+  faultline_library(${name} FOLDER tools/${folder} ${room} ${ARGN})
+endfunction()
+
+# faultline_command(FOLDER [SEES folder...] [ARGUMENT...]): the room of a command. Its options.cpp goes into the program, so that
+# `--help` loads no module.
+function(faultline_command folder)
+  faultline_room(${folder} SEES ${host} EXCEPT options.cpp ${ARGN})
+  faultline_arrows(tools/${folder} tools/host/options)
+  set_property(GLOBAL APPEND PROPERTY FAULTLINE_COMMANDS tools/${folder})
+endfunction()
+
+# ---- The host: all that `simulate run` needs.
+faultline_room(host/os LIBRARIES ${zstd} EXTRA ${generated}/version.cpp SEES sim/core)
+add_dependencies(tools_host_os faultline_stamp)
+set_source_files_properties(${generated}/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+faultline_room(host/modules LIBRARIES ${CMAKE_DL_LIBS} SEES sim/core sim/check sim/scenario tools/host/os)
+faultline_arrows(tools/host/modules protocols/compute/mpi)  # its hook
+faultline_room(host/report SEES ${engine} tools/host/os)
+faultline_room(host/files SEES ${engine} tools/host/os tools/host/report)
+faultline_arrows(tools/host/options sim/scenario tools/host/os)
+set(host ${engine} sim/script tools/host/os tools/host/report tools/host/files)
+list(TRANSFORM host REPLACE "/" "_" OUTPUT_VARIABLE host_libraries)
+faultline_module(host OBJECTS ${host_libraries} tools_host_modules LIBRARIES fmt::fmt ${zstd} ${CMAKE_DL_LIBS})
+
+# A module of its own, so that only the commands that read binaries load libdw.
+faultline_room(host/symbols LIBRARIES ${elfutils} SEES sim/core)
+target_include_directories(tools_host_symbols SYSTEM PRIVATE ${FAULTLINE_DW_HEADERS})
+faultline_tool(symbols OBJECTS tools_host_symbols USES host LIBRARIES ${elfutils})
+
+# ---- Searching and explaining.
+faultline_room(explain SEES ${host} sim/shrink)
+set(search sim/shrink tools/explain)
+faultline_command(sweep EXCEPT mpi/ LIBRARIES ${CMAKE_DL_LIBS} SEES ${search})
+if(OpenMP_CXX_FOUND)
+  target_link_libraries(tools_sweep INTERFACE ${OpenMP_CXX_LIBRARIES})
+  separate_arguments(openmp_flags UNIX_COMMAND "${OpenMP_CXX_FLAGS}")
+  set_source_files_properties(tools/sweep/crew.cpp PROPERTIES COMPILE_OPTIONS "${openmp_flags}" SKIP_PRECOMPILE_HEADERS ON
+                              SKIP_UNITY_BUILD_INCLUSION ON)
+endif()
+list(APPEND search tools/sweep)
+faultline_command(run EXCEPT command.cpp SEES ${search})
+faultline_arrows(tools/run sim/history)
+faultline_command(soak SEES ${search})
+faultline_command(explore SEES ${search})
+faultline_command(replay SEES ${search})
+faultline_command(why SEES ${search} tools/replay)
+faultline_command(diff SEES ${search})
+faultline_command(shrink SEES ${search})
+faultline_command(mutants SEES ${search} tools/shrink)
+faultline_tool(search OBJECTS sim_shrink tools_explain tools_sweep tools_run tools_soak tools_explore tools_replay tools_why tools_diff
+               tools_shrink tools_mutants USES host LIBRARIES ${OpenMP_CXX_LIBRARIES})
+if(MPI_CXX_FOUND)
+  add_library(faultline_wire OBJECT EXCLUDE_FROM_ALL tools/sweep/mpi/wire.cpp)
+  faultline_common(faultline_wire EXCEPTIONS)
+  target_link_libraries(faultline_wire PRIVATE MPI::MPI_CXX)
+  faultline_tool(ranks OBJECTS faultline_wire LIBRARIES MPI::MPI_CXX)
+  add_dependencies(module_tool_search module_tool_ranks)
+endif()
+
+faultline_command(check SEES sim/history)
+faultline_tool(check OBJECTS sim_history tools_check USES host)
+faultline_command(export SEES ${search} sim/export)
+faultline_tool(export OBJECTS sim_export tools_export USES tool_search)
+faultline_command(lab SEES ${search} tools/explore tools/host/symbols)
+faultline_tool(lab OBJECTS tools_lab USES tool_search tool_symbols)
+
+# ---- Users' traces and manifests. These tools link no system: they write settings as data.
+faultline_room(traces SEES ${host})
+faultline_command(import SEES tools/traces)
+faultline_tool(import OBJECTS tools_traces tools_import USES host)
+
+faultline_room(manifests/yaml LIBRARIES ${CMAKE_DL_LIBS} SEES sim/core)
+find_path(FAULTLINE_YAML_HEADERS yaml.h)
+if(FAULTLINE_YAML_HEADERS)
+  target_include_directories(tools_manifests_yaml SYSTEM PRIVATE ${FAULTLINE_YAML_HEADERS})
+  set_source_files_properties(tools/manifests/yaml/events.cpp PROPERTIES COMPILE_DEFINITIONS FAULTLINE_HAS_YAML
+                              SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)
+else()
+  message(STATUS "Without libyaml-dev, manifests and compose files are refused")
+endif()
+faultline_room(manifests EXCEPT yaml/ SEES ${host} tools/manifests/yaml tools/traces protocols/parts/admission)
+faultline_tool(manifests OBJECTS tools_manifests_yaml tools_manifests USES tool_import part_admission LIBRARIES ${CMAKE_DL_LIBS})
+faultline_command(drill SEES ${search} tools/manifests protocols/parts/admission)
+faultline_tool(drill OBJECTS tools_drill USES tool_manifests tool_search)
+
+include(cmake/programs.cmake)
+
+# ---- The viewer: its panels, without files; and the window.
+set(viz ${engine} sim/shrink viz/model)
+faultline_library(tools_view_absent FOLDER tools/view FILES absent.cpp ${room} SEES ${host})
+if(FAULTLINE_VIEW)
+  set(window LIBRARIES PkgConfig::FAULTLINE_WINDOW)
+  faultline_library(viz_panels FOLDER viz/panels HEADERS run ${window} SEES ${viz})
+  faultline_library(viz_app FOLDER viz/app HEADERS run ${window} SEES ${viz} viz/panels)
+  faultline_command(view EXCEPT absent.cpp SEES tools/lab viz/model viz/app)
+  faultline_tool(view OBJECTS viz_model viz_panels viz_app tools_view USES tool_lab ${window})
+else()
+  faultline_tool(view OBJECTS tools_view_absent USES host)
+  # Their files, options and arrows remain.
+  faultline_arrows(viz/panels ${viz})
+  faultline_arrows(viz/app ${viz} viz/panels)
+  faultline_arrows(tools/view tools/host/options tools/lab viz/model viz/app)
+  set_property(GLOBAL APPEND PROPERTY FAULTLINE_COMMANDS tools/view)
+endif()
+
+# ---- The program: the options of all commands, and the commands that need no module.
+set(resident tools/completion tools/describe tools/list tools/schema tools/validate)
+foreach(folder IN LISTS resident)
+  faultline_arrows(${folder} ${host} tools/host/options)
+endforeach()
+get_property(commands GLOBAL PROPERTY FAULTLINE_COMMANDS)
+list(APPEND commands ${resident})
+list(TRANSFORM commands APPEND /options.cpp OUTPUT_VARIABLE options)
+list(TRANSFORM resident APPEND /command.cpp)
+list(APPEND resident tools/run/command.cpp)
+faultline_room(cli FILES arguments.cpp EXTRA ${options} ${resident} LIBRARIES CLI11::CLI11 SEES ${host})
+faultline_arrows(tools/cli ${commands} tools/host/options tools/host/modules)
+set_source_files_properties(${resident} PROPERTIES UNITY_GROUP commands)
+# CLI11 takes ten seconds in each group that includes it.
+set_source_files_properties(${options} tools/cli/arguments.cpp tools/completion/command.cpp PROPERTIES UNITY_GROUP options)
+# sim::cli::run, for programs that link everything.
+faultline_library(tools_cli_linked FOLDER tools/cli FILES cli.cpp ${room} SEES ${host} tools/lab tools/manifests tools/programs/mpi)
+
+# faultline_hosted(TARGET MODULE...): a program that loads modules, and is linked with these.
+function(faultline_hosted target)
+  list(TRANSFORM ARGN PREPEND module_)
+  target_link_libraries(${target} PRIVATE ${ARGN} module_host)
+  set_target_properties(${target} PROPERTIES INSTALL_RPATH $ORIGIN/../lib/faultline BUILD_WITH_INSTALL_RPATH ON)
+endfunction()
+
+add_executable(simulate EXCLUDE_FROM_ALL tools/cli/main.cpp $<TARGET_OBJECTS:tools_cli>)
+faultline_common(simulate EXCEPTIONS)
+faultline_hosted(simulate)
+
+# What an installation has in share/, and the script with which `simulate` builds a module that is missing.
+file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/faultline)
+foreach(folder IN ITEMS scenarios labs docs examples)
+  file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${folder} ${PROJECT_BINARY_DIR}/share/faultline/${folder} SYMBOLIC)
+endforeach()
+configure_file(cmake/build-on-demand.sh.in build-on-demand.sh @ONLY)

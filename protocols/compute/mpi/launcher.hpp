@@ -1,0 +1,12 @@
+// The hook by which ranks become processes, which no protocol can start itself.
+#pragma once
+
+namespace protocols::mpi {
+
+struct Launcher;
+
+/// A tool sets this once, before any run. It is a function, so that `simulate` loads the launcher only when a rank needs it. It is
+/// inline, so that a program can set it without linking this system.
+inline constinit const Launcher* (*find_launcher)() = nullptr;
+
+}  // namespace protocols::mpi

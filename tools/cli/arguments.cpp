@@ -1,0 +1,212 @@
+#include "tools/cli/arguments.hpp"
+
+#include <CLI/CLI.hpp>
+
+#include <algorithm>
+#include <functional>
+#include <memory>
+#include <sstream>
+
+#include "sim/core/words.hpp"
+#include "tools/completion/command.hpp"
+#include "tools/host/options.hpp"
+#include "tools/host/os/ending.hpp"
+#include "tools/host/os/guard.hpp"
+#include "tools/host/os/programs.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/os/version.hpp"
+#include "tools/host/report/together.hpp"
+#include "tools/host/report/words.hpp"
+#include "tools/programs/cc/command.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+constexpr const char* kFooter = R"(
+Examples:
+  simulate run raft/partition --seed 7
+  simulate run mutants/raft-votes-not-voters --seed 1 --bundle bug.json
+  simulate replay bug.json
+  simulate sweep raft/chaos --seeds 1..1000
+  simulate shrink bug.json
+  simulate check history.edn --model cas-register
+  simulate drill app.yaml
+  simulate describe raft
+  simulate list --scenarios
+
+Exit codes:
+  0  every claim holds
+  1  a claim is violated
+  2  bad input, or a file could not be read or written
+  3  undecided: a limit was reached, or there was nothing to judge
+  4  two runs of the same seed differ
+
+`simulate COMMAND --help` explains a command.)";
+
+/// An error message for the first unknown option in `rest`, with the most similar known one.
+std::string unknown_option(const CLI::App& app, const std::vector<std::string>& rest) {
+  const CLI::App* command = &app;
+  std::string path = "simulate";
+  while (!command->get_subcommands().empty()) {
+    command = command->get_subcommands().front();
+    path += " " + command->get_name();
+  }
+  std::vector<std::string> known;
+  for (const CLI::Option* option : command->get_options()) {
+    for (const std::string& name : option->get_lnames()) known.push_back("--" + name);
+  }
+  const auto unknown = std::find_if(rest.begin(), rest.end(), [](const std::string& word) { return word.starts_with('-'); });
+  if (unknown == rest.end()) return {};
+  const std::string meant = nearest(unknown->substr(0, unknown->find('=')), known);
+  const std::string help = "`" + path + " --help`";
+  return "unknown option " + *unknown + "; " + (meant.empty() ? help + " lists the options" : "did you mean " + meant + "?");
+}
+
+/// The first word that is neither an option nor a command.
+std::string unknown_command(const std::vector<std::string>& known, int argc, char** argv) {
+  for (int i = 1; i < argc; ++i) {
+    const std::string word = argv[i];
+    if (word == "--color") {
+      ++i;
+    } else if (!word.starts_with('-')) {
+      return std::find(known.begin(), known.end(), word) == known.end() ? word : "";
+    }
+  }
+  return {};
+}
+
+/// The files that a command line names are inputs, even before they are opened. So an output that would replace one is refused at
+/// once.
+void guard_files(const CLI::App& app, const std::vector<std::string>& modules) {
+  for (const std::string& module : modules) note_input(module);
+  const CLI::App& command = *app.get_subcommands().front();
+  if (command.get_name() == "lab") return;  // a lab reads and renews files of its own, and no argument of it is a file
+  guard_every_write();
+  std::vector<std::string> paths;
+  for (const CLI::Option* option : command.get_options()) {
+    if (option->get_positional()) paths.insert(paths.end(), option->results().begin(), option->results().end());
+  }
+  for (const std::string& path : paths) note_input(path);
+  if (command.get_option_no_throw("MORE") != nullptr) take_together(paths);
+}
+
+}  // namespace
+
+int run_arguments(int argc, char** argv, const Registry& registry, const Program& program) {
+  prepare_ending();
+  if (const std::vector<std::string> words(argv, argv + argc); argc > 2 && (words[1] == "cc" || words[1] == "c++")) {
+    if (words[2] != "--help" && words[2] != "-h") return compile_program(words[1] == "c++", {words.begin() + 2, words.end()});
+  }
+  CLI::App app{"Faultline is a deterministic simulator for distributed systems.\nThe same seed always gives the same run.",
+               "simulate"};
+  app.require_subcommand(0, 1);  // with no command, the help is printed
+  app.set_version_flag("--version", "simulate " + std::string(kVersion) +
+                                        (built_commit().empty() ? "" : " (commit " + std::string(built_commit()) + ")"));
+  app.footer(kFooter);
+  std::string color = "auto";
+  app.add_option("--color", color, "Colours in the output. auto: only on a terminal and without NO_COLOR")
+      ->check(CLI::IsMember({"auto", "always", "never"}))
+      ->type_name("WHEN");
+  app.fallthrough();
+
+  Action chosen;
+  add_run(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
+  add_sweep(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
+  add_mutants(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
+  add_soak(app, registry, chosen);
+  add_explore(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
+  add_replay(app, registry, chosen);
+  add_shrink(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
+  add_why(app, registry, chosen);
+  add_diff(app, registry, chosen);
+  add_export(app, registry, chosen);
+  add_import(app, registry, chosen);
+  add_drill(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
+  add_view(app, registry, chosen);
+  add_check(app, chosen);
+  add_maelstrom(app, argc > 0 ? argv[0] : "simulate", chosen);
+  add_cc(app, chosen);
+  add_omp(app, argc > 0 ? argv[0] : "simulate", chosen);
+  add_mpirun(app, argc, argv, registry, chosen);
+  add_list(app, registry, chosen);
+  add_describe(app, registry, chosen);
+  add_validate(app, registry, chosen);
+  add_schema(app, registry, chosen);
+  lab::add_options(app, registry, chosen);
+  add_completion(app, argc > 0 ? argv[0] : "simulate", chosen);
+  std::vector<std::string> more;
+  for (const char* name : {"run", "sweep", "replay", "export", "view", "drill"})
+    app.get_subcommand(name)->add_option("MORE", more, "More manifests, which run together");
+  std::vector<std::string> modules;
+  for (const char* name : {"run", "sweep", "drill", "import", "mutants", "soak", "explore", "replay", "shrink", "why", "diff",
+                           "export", "view", "list", "describe", "validate", "schema"}) {
+    app.get_subcommand(name)
+        ->add_option("--load", modules,
+                     "Also offer the protocols of this module, which you have built.\nYou can repeat this option")
+        ->type_name("FILE")
+        ->allow_extra_args(false);
+  }
+  std::vector<std::string> programs;
+  for (const char* name : {"run", "sweep", "drill", "mutants", "soak", "replay", "shrink", "why", "diff", "export", "view"}) {
+    app.get_subcommand(name)
+        ->add_option("--allow", programs,
+                     "Let a scenario or a bundle run this program, with all your rights.\nYou can repeat this option")
+        ->type_name("PROGRAM")
+        ->allow_extra_args(false);
+  }
+  CLI::App* judge = app.get_subcommand("lab")->get_subcommand("judge");  // of a lab whose solution is a program
+  judge->add_option("--load", modules);
+  judge->add_option("--allow", programs);
+  if (argc > 2 && std::string_view(argv[1]) == "completion" && std::string_view(argv[2]) == "--words") {  // called by a shell
+    program.prepare_completion();
+    for (const std::string& word : completions(app, {argv + 3, argv + argc}, registry)) print(word + "\n");
+    return 0;
+  }
+  std::vector<std::string> known;
+  for (const CLI::App* command : app.get_subcommands({})) known.push_back(command->get_name());
+  if (const std::string word = unknown_command(known, argc, argv); !word.empty()) {
+    complain("unknown command \"" + word + "\", " + expected_one_of(word, known));
+    return static_cast<int>(Exit::usage);
+  }
+  try {
+    const std::vector<std::string> words = with_plain_dashes(argc, argv);
+    app.parse(std::vector<std::string>(words.rbegin(), words.rend() - std::min(argc, 1)));
+  } catch (const CLI::ExtrasError& problem) {
+    const std::string unknown = unknown_option(app, app.remaining(true));
+    if (unknown.empty()) return app.exit(problem), static_cast<int>(Exit::usage);
+    complain(unknown);
+    return static_cast<int>(Exit::usage);
+  } catch (const CLI::ParseError& problem) {
+    std::ostringstream help;
+    std::ostringstream complaint;
+    const int status = app.exit(problem, help, complaint);
+    print(help.str());
+    if (status == 0) return 0;
+    complain(complaint.str().substr(0, complaint.str().find_last_not_of('\n') + 1));
+    return static_cast<int>(Exit::usage);
+  }
+  if (!chosen) {
+    print(app.help());
+    return static_cast<int>(argc > 1 ? Exit::usage : Exit::ok);
+  }
+  if (!app.got_subcommand("check") && !program.prepare(modules)) return static_cast<int>(Exit::usage);  // it needs no protocols
+  repeat_with_modules(modules);
+  if (app.got_subcommand("validate")) allow_all_programs();
+  for (const char* name : {"shrink", "why", "export", "view", "lab"}) {
+    if (app.got_subcommand(name)) remember_steps_of_programs();
+  }
+  for (const std::string& path : programs) {
+    allow_program(path);
+    repeat_with_program(path);
+  }
+  guard_files(app, modules);
+  if (const std::vector<std::string> mistakes = registry.mistakes(); !mistakes.empty()) {
+    for (const std::string& mistake : mistakes) complain(mistake);
+    return static_cast<int>(Exit::usage);
+  }
+  set_color(color == "always" ? Color::always : color == "never" ? Color::never : Color::automatic);
+  return static_cast<int>(chosen());
+}
+
+}  // namespace sim::cli

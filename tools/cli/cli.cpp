@@ -1,0 +1,39 @@
+#include "tools/cli/cli.hpp"
+
+#include "tools/cli/arguments.hpp"
+#include "tools/host/files/manifest_files.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/lab/program.hpp"
+#include "tools/programs/mpi/process.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+int run_linked(int argc, char** argv, const Registry& registry, const std::function<void()>& fill) {
+  convert_manifests_with(convert_manifests);
+  protocols::mpi::find_launcher = faultline_mpi_launcher;
+  const auto prepare = [&](const std::vector<std::string>& modules) {
+    if (!modules.empty()) {
+      complain("--load: this program is linked with its protocols. Only `simulate` itself loads modules");
+      return false;
+    }
+    fill();
+    lab::warn_if_old();
+    return true;
+  };
+  return run_arguments(argc, argv, registry, {.prepare = prepare, .prepare_completion = fill});
+}
+
+}  // namespace
+
+int run(int argc, char** argv, const Registry& registry) {
+  return run_linked(argc, argv, registry, [] {});
+}
+
+int run(int argc, char** argv, void (*add_systems)(Registry&)) {
+  Registry registry;
+  return run_linked(argc, argv, registry, [&] { add_systems(registry); });
+}
+
+}  // namespace sim::cli

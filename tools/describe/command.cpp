@@ -1,0 +1,123 @@
+#include "tools/describe/command.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/core/words.hpp"
+#include "sim/scenario/json.hpp"
+#include "tools/host/os/exit.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/report.hpp"
+#include "tools/host/report/words.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+std::string entry(const std::string& name, const std::string& note, const std::string& doc) {
+  return fmt::format("  {}{}\n      {}\n", bold(name), note.empty() ? "" : "  " + faint(note), wrapped(doc, 74, 6));
+}
+
+std::string history_doc(const check::HistoryInfo& history) {
+  if (history.workload.empty()) return "What the clients saw satisfies this model";
+  return "What the clients with the workload " + history.workload + " saw satisfies this model";
+}
+
+std::string class_of(const check::ClaimInfo& claim) {
+  if (claim.kind == check::ClaimKind::sometimes) return "coverage";
+  return claim.conformance ? "conformance" : "promise";
+}
+
+/// The claims of one class under a title. A history is a promise too, so it needs that title.
+std::string claims_of(const check::SystemInfo& system, std::string_view wanted, std::string_view title) {
+  std::string out;
+  for (const check::ClaimInfo& claim : system.claims) {
+    if (class_of(claim) != wanted) continue;
+    const std::string note =
+        enum_name(claim.kind) + (claim.kind == check::ClaimKind::eventually ? ", within " + to_text(claim.within) : "");
+    out += entry(system.name + "." + claim.name, note, claim.doc);
+  }
+  return out.empty() && (wanted != "promise" || system.histories.empty()) ? "" : fmt::format("\n{}\n{}", title, out);
+}
+
+std::string description(const check::SystemInfo& system) {
+  std::string out = fmt::format("{}\n  {}\n", bold(system.name), wrapped(system.summary, 78, 2));
+  if (!system.config.empty()) out += "\nsettings (\"config\" in a scenario)\n";
+  for (const check::ConfigField& field : system.config)
+    out += entry(field.name, fmt::format("{}, default {}", field.type, field.default_value), field.doc);
+  out += claims_of(system, "promise", "promises (what a client would notice, or an invariant of the protocol)");
+  for (const check::HistoryInfo& history : system.histories)
+    out += entry(system.name + "." + history.model, "history", history_doc(history) + ".");
+  out += claims_of(system, "conformance", "conformance checks (the code obeys its settings)");
+  out += claims_of(system, "coverage", "coverage (some seed of a sweep should reach each)");
+  if (!system.roles.empty()) {
+    out += "\nroles (a fault can aim at them: {\"role\": \"" + system.roles.back() + "\"})\n ";
+    for (const std::string& role : system.roles) out += " " + role;
+    out += "\n";
+  }
+  if (!system.workloads.empty()) out += "\nworkloads (\"workload\" of clients in a scenario)\n";
+  for (const check::WorkloadInfo& workload : system.workloads) out += entry(workload.name, "", workload.doc);
+  if (!system.measures.empty()) out += "\nmeasures (in the report of a run)\n";
+  for (const check::MeasureInfo& measure : system.measures) out += entry(system.name + "." + measure.name, "", measure.doc);
+  if (!system.mutants.empty()) out += "\nmutants (\"mutant\" in a scenario)\n";
+  for (const check::MutantInfo& mutant : system.mutants)
+    out += entry(mutant.name, mutant.origin == check::Origin::paper ? "from a paper" : enum_name(mutant.origin),
+                 mutant.doc + (mutant.source.empty() ? "" : " (" + mutant.source + ")"));
+  return out;
+}
+
+Value json_or_text(const std::string& text) {
+  auto parsed = parse_json(text);
+  return parsed ? *parsed : Value(text);
+}
+
+std::string description_json(const check::SystemInfo& system) {
+  Value::List settings;
+  for (const check::ConfigField& f : system.config)
+    settings.emplace_back(
+        Value::Map{{"name", f.name}, {"type", f.type}, {"default", json_or_text(f.default_value)}, {"doc", f.doc}});
+  Value::List claims;
+  for (const check::ClaimInfo& c : system.claims)
+    claims.emplace_back(
+        Value::Map{{"name", system.name + "." + c.name}, {"kind", enum_name(c.kind)}, {"class", class_of(c)}, {"doc", c.doc}});
+  for (const check::HistoryInfo& history : system.histories)
+    claims.emplace_back(Value::Map{{"name", system.name + "." + history.model},
+                                   {"kind", "history"},
+                                   {"class", "promise"},
+                                   {"doc", history_doc(history) + "."}});
+  Value::List workloads;
+  for (const check::WorkloadInfo& w : system.workloads) workloads.emplace_back(Value::Map{{"name", w.name}, {"doc", w.doc}});
+  Value::List measures;
+  for (const check::MeasureInfo& m : system.measures)
+    measures.emplace_back(Value::Map{{"name", system.name + "." + m.name}, {"doc", m.doc}});
+  Value::List mutants;
+  for (const check::MutantInfo& m : system.mutants)
+    mutants.emplace_back(Value::Map{{"name", m.name}, {"doc", m.doc}, {"source", m.source}, {"origin", enum_name(m.origin)}});
+  Value::List roles;
+  for (const std::string& role : system.roles) roles.emplace_back(role);
+  return Value(Value::Map{{"name", system.name},
+                          {"family", system.family},
+                          {"summary", system.summary},
+                          {"config", std::move(settings)},
+                          {"claims", std::move(claims)},
+                          {"roles", std::move(roles)},
+                          {"workloads", std::move(workloads)},
+                          {"measures", std::move(measures)},
+                          {"mutants", std::move(mutants)},
+                          {"format", count(kReportFormat)}})
+             .to_json() +
+         "\n";
+}
+
+}  // namespace
+
+Exit describe_system(const std::string& name, bool json, const Registry& registry) {
+  const check::SystemInfo* system = registry.find(name);
+  if (system == nullptr) {
+    complain(fmt::format("unknown protocol \"{}\", {}", name, expected_one_of(name, registry.names())));
+    return Exit::usage;
+  }
+  print(json ? description_json(*system) : description(*system));
+  return Exit::ok;
+}
+
+}  // namespace sim::cli

@@ -1,0 +1,482 @@
+#include "tools/explain/story.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <compare>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "sim/check/workload.hpp"
+#include "sim/scenario/json.hpp"
+#include "sim/shrink/causality.hpp"
+#include "sim/shrink/look.hpp"
+#include "tools/explain/dependence.hpp"
+#include "tools/explain/look_text.hpp"
+#include "tools/host/os/terminal.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+constexpr std::size_t kStoryNode = 17;  // column in which the name of the node begins
+
+bool says_nothing(const Value& value) {
+  const bool zero = value.integer() != nullptr && *value.integer() == 0;
+  const bool empty = value.text() != nullptr && value.text()->empty();
+  const bool no_elements = value.list() != nullptr && value.list()->empty();
+  return value.is_nil() || zero || empty || no_elements;
+}
+
+/// A value without its empty parts, at any depth.
+Value telling(const Value& value) {
+  if (value.map() == nullptr) return value;
+  Value::Map out;
+  for (const auto& [key, member] : *value.map()) {
+    Value rest = telling(member);
+    const bool nothing_left = rest.map() != nullptr && rest.map()->empty();
+    if (!says_nothing(rest) && !nothing_left) out.emplace_back(key, std::move(rest));
+  }
+  return out;
+}
+
+/// A value with short texts in place of inner structs: "ballot 1-anna" and not "ballot {round 1, owner anna}".
+Value shorter(const Value& value, bool inner = false) {
+  if (const Value::List* list = value.list()) {
+    Value::List out;
+    for (const Value& element : *list) out.push_back(shorter(element, true));
+    return out;
+  }
+  if (value.map() == nullptr) return value;
+  Value::Map out;
+  std::string text;
+  bool plain = inner;
+  for (const auto& [key, member] : *value.map()) {
+    plain = plain && (member.text() != nullptr || member.integer() != nullptr);
+    if (plain) text += (text.empty() ? "" : "-") + (member.text() != nullptr ? *member.text() : member.to_json());
+    out.emplace_back(key, shorter(member, true));
+  }
+  return plain ? Value(std::move(text)) : Value(std::move(out));
+}
+
+/// The name of a message or a timer, with its non-empty fields.
+std::string payload_text(const Payload& what, std::span<const std::string> names, std::size_t width) {
+  std::string json;
+  what.json(json);
+  name_nodes(json, names);
+  std::string name(what.name());
+  const auto value = parse_json(json);
+  const Value fields = value ? telling(*value) : Value();
+  if (fields.map() == nullptr || fields.map()->empty()) return name;
+  constexpr std::size_t braces = 2;
+  const std::size_t left = width + braces - std::min(width, name.size() + 1);
+  std::string text = short_text(fields, left);
+  if (text.find("{...}") != std::string::npos) text = short_text(shorter(fields), left);
+  text.erase(0, 1);
+  if (text.ends_with('}') && !text.ends_with("...}")) text.pop_back();
+  return (name + " " + text).substr(0, width);
+}
+
+std::string operation_text(const check::Invoked& op) {
+  switch (op.function) {
+    case check::Function::read: return fmt::format("begins: get key {}", op.key);  // the words of the violations
+    case check::Function::write: return fmt::format("begins: put {} to key {}", op.value, op.key);
+    case check::Function::cas: return fmt::format("begins: cas key {} from {} to {}", op.key, op.expected, op.value);
+    case check::Function::append: return fmt::format("begins: append {} to key {}", op.value, op.key);
+    case check::Function::erase: return fmt::format("begins: delete key {}", op.key);
+    case check::Function::call: return fmt::format("begins: call {}", op.value);
+  }
+  return {};
+}
+
+std::string answer_text(const check::Answered& answer) {
+  if (answer.outcome == check::Outcome::fail) return "is told: it failed";
+  if (answer.outcome == check::Outcome::info) return "gives up: nobody knows what came of it";
+  return answer.output.empty() ? "is answered: ok" : "is answered: " + answer.output;
+}
+
+std::string answer_text(const check::Returned& answer, bool get) {
+  if (answer.outcome == check::Outcome::fail) return "is told: it failed";
+  if (answer.outcome == check::Outcome::info) return "gives up: nobody knows what came of it";
+  if (get && !answer.found) return "is answered: no value";
+  return answer.value.empty() ? "is answered: ok" : "is answered: " + answer.value;
+}
+
+/// A line of a story.
+struct StoryLine {
+  std::string text;
+  std::string what;  ///< its nodes and its kind, which are the same for events that repeat
+  bool fault = false;
+  bool routine = false;  ///< a message or a timer
+  bool timer = false;
+  bool start_up = false;
+  EventId event{};
+  Time at{};
+};
+
+/// The lines of an operation.
+struct Spoken {
+  std::size_t begin = 0;
+  std::optional<std::size_t> end;
+  bool get = false;  // it reads a key
+};
+
+/// Writes a line for each record that belongs to the story.
+class Teller final : public Sink {
+ public:
+  Teller(const Run& run, std::size_t columns) : run_(&run), columns_(columns), roles_(run.world().size()) {}
+
+  void write(const Record& record) override {
+    const std::string text = words(record);
+    if (text.empty()) return;
+    add(record.event, record.at, record.kind == RecordKind::fault ? "" : name(record.node), text);
+    StoryLine& line = lines_.back();
+    line.fault = record.kind == RecordKind::fault;
+    line.start_up = is_start_up(record);
+    line.what = text;
+    if (record.kind == RecordKind::deliver)
+      line.what = fmt::format("{} to {}: {}", name(record.peer), name(record.node), record.what->name());
+    if (record.kind == RecordKind::timer) line.what = name(record.node) + " " + text;
+    line.timer = record.kind == RecordKind::timer;
+    line.routine = line.timer || record.kind == RecordKind::deliver;
+    if (record.kind == RecordKind::observe) line.what = name(record.node) + " " + text.substr(0, text.find(':'));
+    if (record.kind == RecordKind::observe) see_operation(*record.what);
+  }
+  /// Called after each event: reports nodes whose role has changed.
+  void see_roles() {
+    const World& world = run_->world();
+    roles_.resize(world.size());
+    for (std::uint32_t i = 0; i < roles_.size(); ++i) {
+      const NodeId node{i};
+      const std::string role(world.up(node) ? node_role(*run_, node) : "");
+      const bool first = roles_[i].empty();
+      if (role == roles_[i] || role.empty()) continue;
+      roles_[i] = role;
+      if (first) continue;
+      add(world.last().event, world.now(), name(node), bold("is " + role + " now"));
+      lines_.back().start_up = !talking_ && world.now() == Time{};
+    }
+  }
+  std::vector<StoryLine>& lines() { return lines_; }
+  const std::vector<Spoken>& operations() const { return operations_; }
+
+ private:
+  /// Nodes come into being before the first message between two of them, and prepare themselves in the first instant.
+  bool is_start_up(const Record& record) {
+    talking_ = talking_ || (record.kind == RecordKind::deliver && record.peer != record.node);
+    faulted_ = faulted_ || record.kind == RecordKind::fault;
+    if (talking_ || record.kind == RecordKind::fault || record.kind == RecordKind::observe) return false;
+    if (record.kind == RecordKind::start) return !faulted_;
+    return record.at == Time{} || record.kind == RecordKind::spawn;
+  }
+  /// Whether the newest operation of the process is a get.
+  bool gets(std::uint64_t process) const {
+    const auto found = open_.find(process);
+    return found != open_.end() && operations_[found->second].get;
+  }
+  /// The newest line is the begin or the end of an operation.
+  void see_operation(const Payload& what) {
+    const auto begins = [&](std::uint64_t process, bool get) {
+      open_[process] = operations_.size();
+      operations_.push_back({lines_.size() - 1, std::nullopt, get});
+    };
+    const auto ends = [&](std::uint64_t process) {
+      if (const auto found = open_.find(process); found != open_.end()) operations_[found->second].end = lines_.size() - 1;
+    };
+    if (const auto* op = what.as<check::Invoked>()) begins(op->process, op->function == check::Function::read);
+    if (const auto* op = what.as<check::Called>()) begins(op->process, false);
+    if (const auto* op = what.as<check::Returned>()) ends(op->process);
+    if (const auto* op = what.as<check::Answered>()) ends(op->process);
+  }
+
+  const std::string& name(NodeId node) const { return run_->world().directory().node_names[index(node)]; }
+
+  void add(EventId event, Time at, const std::string& node, const std::string& text) {
+    StoryLine& line = lines_.emplace_back();
+    line.text = story_line(event, at, node, text);
+    line.event = event;
+    line.at = at;
+  }
+
+  std::string words(const Record& record) const {
+    constexpr std::size_t least = 20;  // for a message, however long the names are
+    const auto room_after = [&](std::size_t used) {
+      used += kStoryNode + std::max<std::size_t>(3, name(record.node).size()) + 2;
+      return std::max(columns_, used + least) - used;
+    };
+    switch (record.kind) {
+      case RecordKind::deliver: {
+        const std::string from = "from " + (record.peer == record.node ? "itself" : name(record.peer)) + ": ";
+        return from + payload_text(*record.what, run_->world().directory().node_names, room_after(from.size()));
+      }
+      case RecordKind::timer: return "timer " + payload_text(*record.what, run_->world().directory().node_names, room_after(6));
+      case RecordKind::fault: return std::string(record.text);
+      case RecordKind::start: return index(record.event) > run_->scenario().node_names.size() ? "starts" : "";
+      case RecordKind::spawn: return record.peer == record.node ? "is there" : "is spawned by " + name(record.peer);
+      case RecordKind::exit: return "ends: " + std::string(record.text);
+      case RecordKind::observe:
+        if (const auto* begun = record.what->as<check::Invoked>()) return operation_text(*begun);
+        if (const auto* ended = record.what->as<check::Returned>()) return answer_text(*ended, gets(ended->process));
+        if (const auto* called = record.what->as<check::Called>())
+          return "begins: " + called->function + (called->input.empty() ? "" : " ") + called->input;
+        if (const auto* answered = record.what->as<check::Answered>()) return answer_text(*answered);
+        return "";
+      default: return "";
+    }
+  }
+
+  const Run* run_;
+  std::size_t columns_;
+  bool talking_ = false;  // a node has got a message of another one
+  bool faulted_ = false;
+  std::vector<std::string> roles_;
+  std::vector<StoryLine> lines_;
+  std::vector<Spoken> operations_;             // in the order of their begin, as in histories
+  std::map<std::uint64_t, std::size_t> open_;  // the newest operation of each process
+};
+
+/// The lines to show: all faults, and as many of the first and the last lines as fit, but at least most / 2 of them. If there are
+/// more than `most` faults, they are lines like all others.
+std::vector<bool> chosen(const std::vector<StoryLine>& lines, std::size_t most) {
+  const auto faults = std::count_if(lines.begin(), lines.end(), [](const StoryLine& line) { return line.fault; });
+  const bool few = static_cast<std::size_t>(faults) <= most;
+  std::vector<bool> out;
+  for (std::size_t ends = std::min(most, lines.size());; --ends) {
+    out.clear();
+    for (std::size_t i = 0; i < lines.size(); ++i)
+      out.push_back((few && lines[i].fault) || i < ends / 2 || i >= lines.size() - (ends - ends / 2));
+    if (ends <= most / 2 || static_cast<std::size_t>(std::count(out.begin(), out.end(), true)) <= most) return out;
+  }
+}
+
+/// Whether a sentence has these words, and not only as a part of longer ones.
+bool says(std::string_view sentence, std::string_view words) {
+  const auto in_word = [&](std::size_t i) {
+    return i < sentence.size() && (std::isalnum(static_cast<unsigned char>(sentence[i])) != 0 || sentence[i] == '.');
+  };
+  for (std::size_t at = sentence.find(words); at != std::string_view::npos; at = sentence.find(words, at + 1)) {
+    const std::size_t end = at + words.size();
+    const bool ends = !in_word(end) || (sentence[end] == '.' && !in_word(end + 1));  // the end of the sentence
+    if (ends && (at == 0 || !in_word(at - 1))) return true;
+  }
+  return false;
+}
+
+/// The numbers behind "operations": "operations 0, 4 and 7 cannot ...".
+std::vector<std::size_t> numbers_in(std::string_view message) {
+  constexpr std::string_view word = "operations ";
+  std::vector<std::size_t> out;
+  std::size_t at = message.find(word);
+  if (at == std::string_view::npos) return out;
+  for (at += word.size(); at < message.size();) {
+    const char* begin = message.data() + at;
+    std::size_t number = 0;
+    const auto [end, error] = std::from_chars(begin, message.data() + message.size(), number);
+    if (error != std::errc()) break;
+    out.push_back(number);
+    at += static_cast<std::size_t>(end - begin);
+    for (const std::string_view between : {std::string_view(", "), std::string_view(" and ")}) {
+      if (message.substr(at).starts_with(between)) at += between.size();
+    }
+  }
+  return out;
+}
+
+/// Ranks the lines of a run by how well they explain its violation.
+class Ranking {
+ public:
+  Ranking(std::vector<StoryLine>& lines, const Causality& causality, const ClaimReport& violation, std::vector<EventId> kept)
+      : lines_(lines), ranks_(lines.size(), kOther), causality_(causality), violation_(violation), roots_(std::move(kept)) {
+    if (!lines.empty()) roots_.push_back(index(violation.event) != 0 ? violation.event : lines.back().event);
+  }
+
+  /// Marks the operations that the violation names, by their number or by the time of their answer.
+  void find_named(const std::vector<Spoken>& operations) {
+    const std::vector<std::size_t> numbers = numbers_in(violation_.message);
+    for (std::size_t i = 0; i < operations.size(); ++i) {
+      const Spoken& op = operations[i];
+      const bool by_number = std::find(numbers.begin(), numbers.end(), i) != numbers.end();
+      if (by_number) lines_[op.begin].text.insert(lines_[op.begin].text.size() - 1, fmt::format(" (operation {})", i));
+      if (by_number || (op.end && says(violation_.message, to_text(lines_[*op.end].at)))) name(op);
+    }
+  }
+
+  /// Ranks all other lines. `names` are those of the nodes.
+  void weigh(const Dependence& dependence, const std::vector<std::string>& names) {
+    std::vector<NodeId> named;
+    std::vector<NodeId> seen;  // a claim about states sees every node, also those that its message does not name
+    for (std::uint32_t i = 0; i < names.size(); ++i) {
+      if (violation_.kind != "history") seen.push_back(NodeId{i});
+      if (names[i] != violation_.node && !says(violation_.message, names[i])) continue;
+      about_.push_back(names[i]);
+      named.push_back(NodeId{i});
+    }
+    const EventId last = index(violation_.event) != 0 ? violation_.event : EventId{causality_.size()};
+    const std::vector<Bearing> bearings = dependence.bearings(causality_, roots_, named, last);
+    const std::vector<Bearing> wider = dependence.bearings(causality_, roots_, seen, last);
+    std::set<std::string_view> kinds;
+    for (std::size_t i = lines_.size(); i-- > 0;) {
+      const StoryLine& line = lines_[i];
+      const Bearing bearing = bearings[index(line.event)];
+      std::size_t rank = kOther;
+      const Bearing on_all = wider[index(line.event)];
+      if (std::max(bearing, on_all) != Bearing::none && kinds.insert(line.what).second) rank = kIdle;
+      if (on_all == Bearing::needed) rank = kSeen;
+      if (bearing == Bearing::needed) rank = line.what.empty() ? kFault : kNeeded;
+      if (line.fault && line.event <= last) rank = kFault;
+      if (line.start_up) rank = kStartUp;
+      if (std::find(roots_.begin(), roots_.end(), line.event) != roots_.end()) rank = kNamed;
+      if (ranks_[i] == kOther || rank < ranks_[i]) ranks_[i] = rank;
+    }
+  }
+
+  /// Whether the violation depends on this line.
+  bool leads_to_it(std::size_t line) const { return ranks_[line] <= kNeeded; }
+
+  /// The best lines. Of lines with equal ranks, the newest of each kind comes first, then the second newest of each kind, and so
+  /// on. Timers that fire again and again come last.
+  std::vector<bool> best(std::size_t most) const {
+    constexpr std::size_t often = 3;
+    struct Rank {
+      std::size_t rank;
+      bool dull;
+      std::size_t newer;    // number of newer lines of the same kind
+      std::size_t strange;  // number of named nodes that have nothing to do with it
+      std::size_t from_end;
+      auto operator<=>(const Rank&) const = default;
+    };
+    std::map<std::string_view, std::size_t> times;
+    for (const StoryLine& line : lines_) ++times[line.what];
+    std::map<std::string_view, std::size_t> seen;
+    std::vector<Rank> all;
+    for (std::size_t i = lines_.size(); i-- > 0;) {
+      if (ranks_[i] == kStartUp) continue;
+      const StoryLine& line = lines_[i];
+      const auto concerned = [&](const std::string& name) { return says(line.what, name); };
+      const auto known = static_cast<std::size_t>(std::count_if(about_.begin(), about_.end(), concerned));
+      const std::size_t newer = seen[line.what]++;
+      const bool by_kind = ranks_[i] >= kNeeded;
+      const bool dull = by_kind && line.timer && times[line.what] > often;
+      all.push_back({ranks_[i], dull, by_kind ? newer : 0, by_kind ? about_.size() - known : 0, lines_.size() - i});
+    }
+    std::sort(all.begin(), all.end());
+    std::vector<bool> out(lines_.size(), false);
+    const std::size_t shown = std::min(room(most), all.size());
+    for (std::size_t i = 0; i < shown; ++i) out[lines_.size() - all[i].from_end] = true;
+    return out;
+  }
+
+ private:
+  static constexpr std::size_t kNamed = 0;  // the violation, a kept event, or the begin or the end of an operation that it names
+  static constexpr std::size_t kFault = 1;  // or the new role of a node
+  static constexpr std::size_t kWay = 2;    // between the begin and the end of such an operation
+  static constexpr std::size_t kNeeded = 3;
+  static constexpr std::size_t kSeen = 4;  // needed for the state of a node that the violation does not name
+  static constexpr std::size_t kIdle = 5;  // see Bearing. Only the newest of each kind
+  static constexpr std::size_t kOther = 6;
+  static constexpr std::size_t kStartUp = 7;
+
+  std::size_t room(std::size_t most) const {
+    const auto wanted =
+        static_cast<std::size_t>(std::count_if(ranks_.begin(), ranks_.end(), [](std::size_t it) { return it <= kIdle; }));
+    // If something never happens, the run repeats itself to its end, and more of that tells nothing.
+    return wanted > 3 * most && violation_.kind == "eventually" ? most : std::clamp(wanted, most, 3 * most);
+  }
+
+  void name(const Spoken& op) {
+    roots_.push_back(lines_[op.begin].event);
+    if (!op.end) return;
+    roots_.push_back(lines_[*op.end].event);
+    const std::vector<EventId> way = causality_.past(lines_[*op.end].event, lines_.size()).events;
+    for (std::size_t i = op.begin + 1; i < *op.end; ++i) {
+      if (lines_[i].routine && std::binary_search(way.begin(), way.end(), lines_[i].event)) ranks_[i] = kWay;
+    }
+  }
+
+  std::vector<StoryLine>& lines_;
+  std::vector<std::size_t> ranks_;  // by line
+  const Causality& causality_;
+  const ClaimReport& violation_;
+  std::vector<EventId> roots_;      // of the rank kNamed
+  std::vector<std::string> about_;  // the nodes that the violation names
+};
+
+/// The lines that are shown, with the number of the others between them. `ranking` is nullptr if there is no violation.
+std::string shown_lines(const std::vector<StoryLine>& lines, const std::vector<bool>& shown, const Ranking* ranking) {
+  std::string out;
+  for (std::size_t i = 0; i < lines.size();) {
+    const bool alone = i + 1 == lines.size() || shown[i + 1];  // to fold it would save nothing
+    if (shown[i] || (alone && !lines[i].start_up)) {
+      out += lines[i++].text;
+      continue;
+    }
+    const std::size_t first = i;
+    std::size_t causes = 0;
+    bool start_up = true;
+    for (; i < lines.size() && !shown[i]; ++i) {
+      causes += ranking != nullptr && ranking->leads_to_it(i) ? 1 : 0;
+      start_up = start_up && lines[i].start_up;
+    }
+    out += folded_line(i - first, start_up     ? "start-up"
+                                  : causes > 0 ? fmt::format("the violation depends on {}", grouped(causes))
+                                               : "");
+  }
+  return out;
+}
+
+/// Passes each record on to two others.
+class Both final : public Sink {
+ public:
+  Both(Sink& a, Sink& b) : a_(&a), b_(&b) {}
+  void write(const Record& record) override {
+    a_->write(record);
+    b_->write(record);
+  }
+
+ private:
+  Sink* a_;
+  Sink* b_;
+};
+
+}  // namespace
+
+std::string story_text(Run& run, std::size_t most, std::size_t columns, const std::vector<EventId>& kept) {
+  Teller teller(run, columns);
+  Causality causality(run.world());
+  Dependence dependence;
+  Both both(causality, teller);
+  run.world().watch(&both);
+  while (run.step()) {
+    teller.see_roles();
+    dependence.see(run.world());
+  }
+  run.world().watch(nullptr);
+  const Report report = run.report();
+  std::vector<StoryLine>& lines = teller.lines();
+  if (report.violation() == nullptr) return shown_lines(lines, chosen(lines, most), nullptr);
+  Ranking ranking(lines, causality, *report.violation(), kept);
+  ranking.find_named(teller.operations());
+  ranking.weigh(dependence, run.world().directory().node_names);
+  return shown_lines(lines, lines.size() <= most ? std::vector<bool>(lines.size(), true) : ranking.best(most), &ranking);
+}
+
+std::string story_line(EventId event, Time at, const std::string& node, const std::string& words) {
+  return fmt::format("{:>5} {:>8.4f}s  {}  {}\n", index(event), static_cast<double>(at.ns) / 1e9, bold(fmt::format("{:<3}", node)),
+                     words);
+}
+
+std::string folded_line(std::size_t hidden, const std::string& about) {
+  return faint(fmt::format("{:>15}  {} more{}{}\n", "...", grouped(hidden), about.empty() ? "" : ": ", about));
+}
+
+std::string violation_text(const ClaimReport& violation) {
+  return fmt::format("violation of {}{}\n           {}\n", red(violation.name),
+                     violation.node.empty() ? "" : " at " + violation.node, wrapped(violation.message, 69, 11));
+}
+
+}  // namespace sim::cli

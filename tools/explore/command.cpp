@@ -1,0 +1,223 @@
+// simulate explore: searches all states within bounds, and reports what that proves.
+#include "tools/explore/command.hpp"
+
+#include <fmt/format.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <set>
+
+#include "sim/scenario/json.hpp"
+#include "tools/explain/story.hpp"
+#include "tools/explore/search.hpp"
+#include "tools/host/files/bundle.hpp"
+#include "tools/host/files/scenario_file.hpp"
+#include "tools/host/os/files.hpp"
+#include "tools/host/os/interrupt.hpp"
+#include "tools/host/os/outputs.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/words.hpp"
+#include "tools/sweep/bounds.hpp"
+#include "tools/sweep/crew.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+using states::ClaimUse;
+using states::Searched;
+
+/// The scenario's bounds, then those of the command line. Nothing: one is wrong (reported on stderr).
+std::optional<states::Bounds> bounds_of(const ExploreOptions& options, const Scenario& scenario) {
+  const Value* stated = scenario.source.find("explore");
+  const auto own = states::with_bounds({}, stated == nullptr ? Value(Value::Map{}) : *stated);
+  if (!own) {
+    complain_all(options.path, {{"/explore/" + own.error().where, own.error().what}});
+    return std::nullopt;
+  }
+  Value::Map given;
+  for (const auto& [name, text] : options.bounds) {
+    const auto number = parse_json(text);
+    if (!text.empty()) given.emplace_back(name, number ? *number : Value(text));
+  }
+  const auto all = states::with_bounds(*own, Value(std::move(given)));
+  if (!all) complain("--" + all.error().where + ": " + all.error().what);
+  return all ? std::optional(*all) : std::nullopt;
+}
+
+std::uint64_t most_memory_used() {
+  rusage usage{};
+  getrusage(RUSAGE_SELF, &usage);
+  return static_cast<std::uint64_t>(usage.ru_maxrss) * 1024;
+}
+
+/// A finished search, with all that its report needs.
+struct Exploration {
+  const Scenario& scenario;
+  states::Bounds bounds;
+  Searched searched;
+  std::string stopped_by;  // "the time limit"
+  double seconds = 0;
+
+  std::vector<std::string> claims(ClaimUse::How how, std::optional<bool> reached = {}) const {
+    std::vector<std::string> out;
+    for (const ClaimUse& use : searched.claims) {
+      if (use.how == how && (!reached || searched.notes.reached.contains(use.name) == *reached)) out.push_back(use.name);
+    }
+    return out;
+  }
+  bool checks_nothing() const { return claims(ClaimUse::How::every_path).empty() && claims(ClaimUse::How::one_path).empty(); }
+  Exit exit() const {
+    if (searched.counterexample) return Exit::violated;
+    return searched.end == Searched::End::stopped || checks_nothing() ? Exit::undecided : Exit::ok;
+  }
+};
+
+template <class Names>
+std::string names_line(std::string_view label, const Names& names, const std::string& after = {}) {
+  std::string text;
+  for (const std::string& name : names) text.append(text.empty() ? "" : ", ").append(name);
+  return text.empty() ? "" : fmt::format("{:<12}{}\n", label, wrapped(text + after, 80, 12, 12));
+}
+
+std::string scope_text(const Exploration& it) {
+  std::vector<std::string> bounds;
+  const Value all = to_value(it.bounds);
+  for (const auto& [name, most] : *all.map()) {
+    if (most.integer() != nullptr) bounds.push_back(name + " " + most.to_json());
+    if (name == "duplicates" && it.bounds.duplicates == states::kAny) bounds.emplace_back("any duplicates");
+    if (most == Value(true)) bounds.push_back(name);
+  }
+  std::vector<std::string> unused;
+  for (const char* key : {"faults", "nemesis", "clocks"}) {
+    if (it.scenario.source.find(key) != nullptr) unused.push_back(fmt::format("\"{}\"", key));
+  }
+  std::set<std::string> drawn = it.searched.notes.drawn;
+  for (const auto& [name, options] : it.searched.notes.wide) drawn.insert(fmt::format("{} (of {})", name, grouped(options)));
+  return names_line("bounds", bounds) + names_line("not used", unused, ": the bounds say what goes wrong") +
+         names_line("drawn", drawn, ": only one outcome; --seed gives others");
+}
+
+std::string claim_uses_text(const Exploration& it) {
+  using How = ClaimUse::How;
+  std::map<std::string, std::vector<std::string>> unchecked;
+  for (const ClaimUse& use : it.searched.claims) {
+    if (use.how == How::unchecked) unchecked[use.why].push_back(use.name);
+  }
+  std::string out = names_line("checked", it.claims(How::every_path)) +
+                    names_line("one path", it.claims(How::one_path),
+                               ": these have memory without a hash(), and saw every step, but only one path to each state");
+  for (const auto& [why, names] : unchecked) out += names_line("not checked", names, ": " + why);
+  return out + names_line("reached", it.claims(How::sometimes, true)) + names_line("not reached", it.claims(How::sometimes, false));
+}
+
+std::string size_text(const Exploration& it) {
+  const states::Tally& tally = it.searched.tally;
+  return fmt::format("states      {} in depth {}, by {} steps\n            {:.3f} seconds of wall clock, {} MB\n",
+                     bold(grouped(tally.states)), tally.depth, grouped(tally.steps), it.seconds,
+                     grouped(most_memory_used() >> 20U));
+}
+
+std::string ending_text(const Exploration& it) {
+  const std::string states = grouped(it.searched.tally.states);
+  if (it.searched.end == Searched::End::stopped) {
+    return fmt::format(
+        "verdict     {}: stopped by {}; no violation up to depth {}\n            smaller bounds end sooner: --timers, "
+        "--operations, --depth\n",
+        yellow("undecided"), it.stopped_by, it.searched.tally.depth);
+  }
+  if (it.checks_nothing()) return "verdict     " + yellow("undecided") + ": no claim of this scenario can be checked by a search\n";
+  return fmt::format("verdict     {} within these bounds, in {} states{}\n", green("no violation"), states,
+                     it.searched.end == Searched::End::complete ? "" : "; deeper ones were not seen");
+}
+
+std::string exploration_json(const Exploration& it, const Value& message, const Value& bundle) {
+  using How = ClaimUse::How;
+  const auto list = [](const auto& names) { return Value(Value::List(names.begin(), names.end())); };
+  const Searched& searched = it.searched;
+  Value::Map unchecked;
+  for (const ClaimUse& use : searched.claims) {
+    if (use.how == How::unchecked) unchecked.emplace_back(use.name, use.why);
+  }
+  Value::Map wide;
+  for (const auto& [name, options] : searched.notes.wide) wide.emplace_back(name, count(options));
+  return json_report({{"scenario", Value(it.scenario.name)},
+                      {"verdict", Value(it.exit() == Exit::ok         ? "ok"
+                                        : it.exit() == Exit::violated ? "violation"
+                                                                      : "undecided")},
+                      {"violation", searched.counterexample ? Value(searched.counterexample->claim) : Value()},
+                      {"message", message},
+                      {"bundle", bundle},
+                      {"bounds", to_value(it.bounds)},
+                      {"exhausted", Value(searched.end == Searched::End::complete)},
+                      {"states", count(searched.tally.states)},
+                      {"steps", count(searched.tally.steps)},
+                      {"depth", count(searched.tally.depth)},
+                      {"checked", list(it.claims(How::every_path))},
+                      {"one_path", list(it.claims(How::one_path))},
+                      {"not_checked", Value(std::move(unchecked))},
+                      {"reached", list(it.claims(How::sometimes, true))},
+                      {"not_reached", list(it.claims(How::sometimes, false))},
+                      {"wide_choices", Value(std::move(wide))},
+                      {"drawn", list(searched.notes.drawn)},
+                      {"wall_seconds", Value(it.seconds)}});
+}
+
+Exit report_counterexample(const ExploreOptions& options, const Exploration& it) {
+  constexpr std::size_t kLines = 80;
+  const states::Counterexample& found = *it.searched.counterexample;
+  Run run(found.scenario, options.seed, {.decisions = found.decisions});
+  const std::string story = story_text(run, kLines);
+  const Report report = run.report();
+  const std::string why = write_file(options.bundle, bundle_of(found.scenario, report, found.decisions));
+  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", options.bundle, why));
+  if (options.bundle == "-") return Exit::violated;
+  if (options.json) {
+    print(exploration_json(it, Value(report.violation()->message), why.empty() ? Value(options.bundle) : Value()));
+  } else {
+    print(bold(it.scenario.name) + "\n" + scope_text(it) + size_text(it) + "\n" + story + "\nverdict    " +
+          violation_text(*report.violation()) +
+          fmt::format("shortest   no run of fewer than {} steps violates a claim\n", it.searched.tally.depth) +
+          (why.empty() ? "reproduce  " + replay_command(options.program, options.bundle) + "\n" : ""));
+  }
+  return why.empty() ? Exit::violated : Exit::usage;
+}
+
+}  // namespace
+
+Exit explore_states(const ExploreOptions& options, const Registry& registry) {
+  const auto limit = seconds_of_limit(options.time_limit);
+  if (!limit || !all_writable({options.bundle})) return Exit::usage;
+  const auto scenario = open_scenario(options.path, options.sets, registry);
+  const auto bounds = scenario ? bounds_of(options, *scenario) : std::nullopt;
+  if (!bounds) return Exit::usage;
+
+  const double begun = wall_seconds();
+  std::string stopped_by;
+  auto searched = [&] {
+    const Interrupt interrupt;
+    Progress progress;
+    const auto go_on = [&](const states::Tally& tally) {
+      const std::uint64_t memory = most_memory_used();
+      progress.say(fmt::format("{:.0f} s, depth {}, {} states, {} MB", wall_seconds() - begun, tally.depth, grouped(tally.states),
+                               grouped(memory >> 20U)));
+      if (wall_seconds() - begun > *limit) stopped_by = "the time limit";
+      if (memory > options.memory) stopped_by = "the limit of memory";
+      if (Interrupt::requested()) stopped_by = "an interrupt";
+      return stopped_by.empty();
+    };
+    return states::search_all(*scenario, options.seed, *bounds,
+                              {.jobs = options.jobs == 0 ? default_jobs() : options.jobs, .go_on = go_on});
+  }();
+  if (!searched) {
+    complain(options.path + ": " + searched.error().what + "; `simulate sweep` tries many runs of any scenario");
+    return Exit::usage;
+  }
+  const Exploration it{*scenario, *bounds, *std::move(searched), stopped_by, wall_seconds() - begun};
+  if (it.searched.counterexample) return report_counterexample(options, it);
+  print(options.json ? exploration_json(it, {}, {})
+                     : bold(scenario->name) + "\n" + scope_text(it) + claim_uses_text(it) + size_text(it) + ending_text(it));
+  return it.exit();
+}
+
+}  // namespace sim::cli

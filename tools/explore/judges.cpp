@@ -1,0 +1,185 @@
+#include "tools/explore/judges.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/scenario/client_end.hpp"
+#include "sim/scenario/observed.hpp"
+
+namespace sim::states {
+
+namespace {
+
+using check::ClaimKind;
+using How = ClaimUse::How;
+
+constexpr std::string_view kDurations = "depends on durations";
+
+std::uint64_t memory_digest(const check::AnyClaim& claim, std::size_t place) {
+  Digest d(place);
+  claim.hash(d);
+  return d.value();
+}
+
+}  // namespace
+
+Judges::Judges(const Plan& plan, const Locals& locals, Notes& notes) : plan_(&plan), locals_(&locals), notes_(&notes) {
+  const Scenario& scenario = locals.run().scenario();
+  Recall fresh;
+  for (std::uint32_t group = 0; group < scenario.systems.size(); ++group) {
+    const SystemPlan& system = scenario.systems[group];
+    for (const check::ClaimInfo& claim : system.protocol->claims) watch(system, group, claim, fresh);
+    for (const check::HistoryInfo& history : system.protocol->histories) watch(system, history);
+  }
+  if (!scenario.clients.empty() && scenario.looks_at("clients.progress"))
+    uses_.push_back({"clients.progress", How::unchecked, std::string(kDurations)});
+  if (!fresh.claims.empty()) fresh_ = std::make_shared<const Recall>(std::move(fresh));
+}
+
+void Judges::watch(const SystemPlan& system, std::uint32_t group, const check::ClaimInfo& claim, Recall& fresh) {
+  const Scenario& scenario = locals_->run().scenario();
+  const std::string name = scenario.claim_name(system, claim.name);
+  if (!scenario.looks_at(name)) return;
+  const auto known = plan_->lessons.unchecked.find(name);
+  if (known != plan_->lessons.unchecked.end()) return uses_.push_back({name, How::unchecked, known->second});
+  const bool by_time = claim.when.every > Duration{} && claim.when.fields.empty() && !claim.when.told;
+  if (claim.kind == ClaimKind::eventually || by_time) return uses_.push_back({name, How::unchecked, std::string(kDurations)});
+  Watched& watched = watched_.emplace_back(Watched{name, &claim, group, system.protocol->watches_all});
+  if (claim.claim && claim.claim->stateless()) {
+    watched.stateless = claim.claim->clone();
+  } else if (claim.claim) {
+    Digest unused;
+    watched.hashed = claim.kind == ClaimKind::always && claim.claim->hash(unused);
+    watched.place = fresh.claims.size();
+    fresh.claims.push_back(claim.claim->clone());
+    fresh.digests.push_back(watched.hashed ? memory_digest(*claim.claim, *watched.place) : 0);
+    fresh.digest += fresh.digests.back();
+  }
+  const bool exact = !watched.place || watched.hashed;
+  uses_.push_back({name, claim.kind == ClaimKind::sometimes ? How::sometimes : exact ? How::every_path : How::one_path});
+}
+
+void Judges::watch(const SystemPlan& system, const check::HistoryInfo& history) {
+  const Scenario& scenario = locals_->run().scenario();
+  const std::string name = scenario.claim_name(system, history.model);
+  const auto question = check::question_named(history.model);
+  if (scenario.clients.empty() || !scenario.has_clients_for(system, history) || !scenario.looks_at(name) || !question) return;
+  const auto known = plan_->lessons.unchecked.find(name);
+  if (known != plan_->lessons.unchecked.end()) return uses_.push_back({name, How::unchecked, known->second});
+  if (!check::stays_broken(*question)) return uses_.push_back({name, How::unchecked, "needs the end of a run"});
+  models_.push_back({name, &system, &history, *question});
+  uses_.push_back({name, How::every_path});
+}
+
+// ---- claims ---------------------------------------------------------------------------------------------------------
+
+Sight Judges::sight(Number local) const {
+  const Local& it = (*locals_)[local];
+  return {it.id, &*it.node, &it.disk, it.incarnation, true};
+}
+
+// As a Run decides it (check::Occasion). The marks of an outcome count from its first use.
+std::vector<std::uint32_t> Judges::claims_after(Number before, const Outcome& outcome) {
+  const Sight was = sight(before);
+  const Sight is = sight(outcome.next);
+  const std::uint32_t group = directory().system_of[index(is.id)];
+  const bool of_client = group >= locals_->run().scenario().systems.size();
+  std::vector<std::uint32_t> out;
+  for (std::uint32_t i = 0; i < watched_.size(); ++i) {
+    const Watched& watched = watched_[i];
+    const bool marked = std::find(outcome.marks.begin(), outcome.marks.end(), watched.info->mark) != outcome.marks.end();
+    if (marked && (watched.group == group || of_client)) notes_->reached.insert(watched.name);
+    if (!watched.info->claim || (watched.group != group && !watched.everywhere)) continue;
+    const check::Occasion& when = watched.info->when;
+    // The numbers of a disk's writes differ between the paths to one state.
+    const auto changed = [&](const check::Occasion::Field& field) { return field.value(was) != field.value(is); };
+    const bool plain = when.always() || (watched.everywhere && !when.fields.empty()) || !(*locals_)[before].started;
+    if (plain || (when.told && !outcome.told.empty()) || outcome.wrote ||
+        std::any_of(when.fields.begin(), when.fields.end(), changed))
+      out.push_back(i);
+  }
+  return out;
+}
+
+const std::string* Judges::unmet(NodeId node, const Outcome& outcome) {
+  const Scenario& scenario = locals_->run().scenario();
+  const std::uint32_t group = directory().system_of[index(node)];
+  for (const Unmet& failed : check::Told<Unmet>(outcome.told)) {
+    const auto is_named = [&](const check::ClaimInfo& claim) { return claim.name == failed.name; };
+    const bool of_client = group >= scenario.systems.size();
+    for (const Watched& watched : watched_) {
+      if (is_named(*watched.info) && (of_client || watched.group == group)) return &watched.name;
+    }
+    const auto declares = [&](const SystemPlan& it) {
+      return std::any_of(it.protocol->claims.begin(), it.protocol->claims.end(), is_named);
+    };
+    const std::string name = (of_client ? "clients" : scenario.systems[group].protocol->name) + "." + failed.name;
+    if (std::none_of(scenario.systems.begin(), scenario.systems.end(), declares) && !plan_->lessons.unchecked.contains(name))
+      return &*undeclared_.insert(name).first;
+  }
+  return nullptr;
+}
+
+const std::string* Judges::ask(std::span<const Number> nodes, Number before, NodeId from, const Outcome& outcome,
+                               SharedRecall& recall) {
+  if (!outcome.asks) outcome.asks = claims_after(before, outcome);
+  nodes_ = nodes;
+  told_ = outcome.told;
+  from_ = from;
+  const Sight changed = sight(outcome.next);
+  std::shared_ptr<Recall> own;
+  for (const std::uint32_t number : *outcome.asks) {
+    Watched& watched = watched_[number];
+    if (watched.done) continue;
+    std::unique_ptr<check::AnyClaim> copy = watched.place ? recall->claims[*watched.place]->clone() : nullptr;
+    read_time_ = false;
+    const check::Violation found =
+        (copy ? copy : watched.stateless)->check(*this, directory().systems[watched.group].members, changed);
+    const bool always = watched.info->kind == ClaimKind::always;
+    if (always && found) return &watched.name;  // its sentence may name the time
+    if (read_time_) notes_->lessons.unchecked.emplace(watched.name, kDurations);
+    if (!always && !found) notes_->reached.insert(watched.name);
+    watched.done = !always && !found && !read_time_;
+    if (!copy) continue;
+    const std::uint64_t digest = watched.hashed ? memory_digest(*copy, *watched.place) : 0;
+    if (watched.hashed && digest == recall->digests[*watched.place]) continue;
+    if (!own) recall = own = std::make_shared<Recall>(*recall);
+    own->digest += digest - std::exchange(own->digests[*watched.place], digest);
+    own->claims[*watched.place] = std::move(copy);
+  }
+  return outcome.told.empty() ? nullptr : unmet(changed.id, outcome);
+}
+
+// ---- the history ----------------------------------------------------------------------------------------------------
+
+Number Judges::observe(Number past, NodeId node, const Payload& what) {
+  const std::optional<End> end = end_of(what);
+  if (!end) return past;
+  const std::uint32_t operations = pasts_[past].operations + (end->begins ? 1 : 0);
+  Digest d(models_.empty() ? 0 : pasts_[past].digest);
+  if (!models_.empty()) d.add(index(node), what.digest());
+  if (models_.empty() && plan_->bounds.operations == kAny) return past;
+  d.add(operations);
+  const auto [at, fresh] = past_numbers_.try_emplace(d.value(), static_cast<Number>(pasts_.size()));
+  if (!fresh) return at->second;
+  const Time later = pasts_[past].last.at + search::kBetweenMoves;
+  pasts_.push_back({.before = past, .last = {later, node, {}, what}, .operations = operations, .digest = d.value()});
+  pasts_.back().violated = pasts_[past].violated != nullptr || end->begins ? pasts_[past].violated : judge(at->second);
+  return at->second;
+}
+
+const std::string* Judges::judge(Number past) {
+  std::vector<Observation> seen;
+  for (Number at = past; at != 0 && !models_.empty(); at = pasts_[at].before) seen.push_back(pasts_[at].last);
+  std::reverse(seen.begin(), seen.end());
+  for (const Model& model : models_) {
+    const auto judged =
+        check::judge(model.question, history_of(seen, locals_->run().scenario(), model.system->name, model.info->workload));
+    if (judged.ok() && judged->verdict == check::Verdict::invalid) return &model.name;
+    if (!judged.ok() || judged->verdict != check::Verdict::valid)
+      notes_->lessons.unchecked.emplace(model.name, "its checker does not decide");
+  }
+  return nullptr;
+}
+
+}  // namespace sim::states

@@ -1,0 +1,115 @@
+// Judges: the claims and the clients' history in a search of all states.
+//
+// A claim may remember what it has seen. If it can hash that memory, this is part of the state. Otherwise the claim is asked at
+// every step with the memory of one shortest path to the state before, and other paths to that state are not told apart.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "tools/explore/locals.hpp"
+
+namespace sim::states {
+
+/// The claims that have memory. States share it until one of those is asked.
+struct Recall {
+  std::vector<std::shared_ptr<const check::AnyClaim>> claims;
+  std::vector<std::uint64_t> digests;
+  std::uint64_t digest = 0;  ///< their sum
+};
+using SharedRecall = std::shared_ptr<const Recall>;
+
+/// How a search treats a claim.
+struct ClaimUse {
+  enum class How : std::uint8_t { every_path, one_path, sometimes, unchecked };
+  std::string name;
+  How how{};
+  std::string why{};  ///< unchecked
+};
+
+class Judges final : private View {
+ public:
+  Judges(const Plan& plan, const Locals& locals, Notes& notes);
+
+  const std::vector<ClaimUse>& uses() const { return uses_; }
+  /// Empty if no claim has memory.
+  const SharedRecall& fresh() const { return fresh_; }
+
+  /// Asks the claims after a step from the state `before` of one node. `nodes` are the states after it. Returns the full name of
+  /// the first claim that is violated, or nullptr.
+  const std::string* ask(std::span<const Number> nodes, Number before, NodeId from, const Outcome& outcome, SharedRecall& recall);
+
+  /// The clients' observations up to some step. Number 0 has none.
+  struct Past {
+    Number before = 0;
+    Observation last{};
+    std::uint32_t operations = 0;
+    std::uint64_t digest = 0;  ///< of what can still matter
+    const std::string* violated = nullptr;
+  };
+  const Past& past(Number number) const { return pasts_[number]; }
+  Number observe(Number past, NodeId node, const Payload& what);
+
+ private:
+  struct Watched {
+    std::string name;
+    const check::ClaimInfo* info = nullptr;
+    std::uint32_t group = 0;
+    bool everywhere = false;
+    std::unique_ptr<check::AnyClaim> stateless{};
+    std::optional<std::size_t> place{};  // in a Recall
+    bool hashed = false;
+    bool done = false;  // it is reached
+  };
+  struct Model {
+    std::string name;
+    const SystemPlan* system = nullptr;
+    const check::HistoryInfo* info = nullptr;
+    check::Question question;
+  };
+
+  void watch(const SystemPlan& system, std::uint32_t group, const check::ClaimInfo& claim, Recall& fresh);
+  void watch(const SystemPlan& system, const check::HistoryInfo& history);
+  Sight sight(Number local) const;
+  std::vector<std::uint32_t> claims_after(Number before, const Outcome& outcome);
+  const std::string* unmet(NodeId node, const Outcome& outcome);
+  const std::string* judge(Number past);
+
+  // The view of claims. All that is about time sets `read_time_`.
+  const Local& local(NodeId id) const { return (*locals_)[nodes_[index(id)]]; }
+  Time now() const override {
+    read_time_ = true;
+    return {};
+  }
+  const AnyNode& node(NodeId id) const override { return *local(id).node; }
+  const Disk& disk(NodeId id) const override { return local(id).disk; }
+  bool up(NodeId id) const override { return local(id).started && !local(id).exited; }
+  Time since(NodeId) const override { return now(); }
+  bool in_touch(NodeId, NodeId) const override { return now() != Time{}; }
+  std::uint32_t incarnation(NodeId id) const override { return local(id).incarnation; }
+  const Directory& directory() const override { return locals_->run().world().directory(); }
+  std::span<const Payload> told() const override { return told_; }
+  Happening happening() const override { return {.from = from_}; }
+
+  const Plan* plan_;
+  const Locals* locals_;
+  Notes* notes_;
+  std::vector<Watched> watched_;
+  std::vector<Model> models_;
+  std::vector<ClaimUse> uses_;
+  SharedRecall fresh_;
+  std::set<std::string> undeclared_;
+  std::vector<Past> pasts_{Past{}};
+  std::unordered_map<std::uint64_t, Number> past_numbers_;
+  std::span<const Number> nodes_;
+  std::span<const Payload> told_;
+  NodeId from_{};
+  mutable bool read_time_ = false;
+};
+
+}  // namespace sim::states

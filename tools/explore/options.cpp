@@ -1,0 +1,54 @@
+// The options of `simulate explore`.
+#include "tools/explore/command.hpp"
+
+#include <memory>
+
+#include "tools/host/options.hpp"
+
+namespace sim::cli {
+
+void add_explore(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen) {
+  auto options = std::make_shared<ExploreOptions>();
+  options->program = program;
+  CLI::App* command = app.add_subcommand("explore", "Try every order of events of a small system, within bounds");
+  command->add_option("SCENARIO", options->path, "A scenario file. Its faults, latencies and duration are not used")->required();
+  const auto bound = [&](const std::string& name, const std::string& doc) {
+    command->add_option("--" + name, options->bounds[name], doc)->type_name("N|any");
+  };
+  bound("losses", "At most so many messages are lost. Default: 0. Any message may\nbe late for ever anyway");
+  bound("duplicates", "At most so many arrive twice. Default: 0. any: messages are a\nset that only grows, as in a TLA+ model");
+  bound("crashes", "At most so many crashes of servers, each with its restart.\nDefault: 0");
+  bound("timers", "At most so many timers fire. Default: any");
+  bound("operations", "Clients begin at most so many operations. Default: any");
+  bound("depth", "At most so many steps. Default: any");
+  bound("choices", "Try all outcomes of a ctx.choose() with at most so many. A\nwider one is drawn. Default: 8");
+  command->add_flag("--skip-idle{true},--no-skip-idle{false}", options->bounds["skip_idle"],
+                    "A reduction: do not deliver a message while that changes nothing");
+  command->add_flag("--instant-self{true},--no-instant-self{false}", options->bounds["instant_self"],
+                    "What a node sends to itself arrives in the same step");
+  command->add_option("--set", options->sets, "Change a field of the scenario, for example systems.0.nodes=3")
+      ->type_name("PATH=VALUE");
+  command->add_option("--seed", options->seed, "Decides what is drawn and not chosen, as the operations of clients")
+      ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX}))
+      ->type_name("N")
+      ->capture_default_str();
+  command->add_option("--time-limit", options->time_limit, "Stop after this time by the wall clock")
+      ->type_name("DURATION")
+      ->capture_default_str();
+  command->add_option("--memory", options->memory, "Stop at this much memory. Default: 4GB")
+      ->transform(CLI::AsSizeValue(false).description(""))
+      ->type_name("SIZE");
+  command->add_option("--jobs,-j", options->jobs, "Number of threads. Default: one for each processor")
+      ->check(CLI::Range(1U, 4096U))
+      ->type_name("N");
+  command->add_option("--bundle", options->bundle, "Write a counterexample to this file")->type_name("FILE")->capture_default_str();
+  command->add_flag("--json", options->json, "Print the result as one JSON object");
+  command->footer(
+      "\nThe scenario's \"explore\" gives other defaults for the bounds.\n\nExit codes:\n  0  no violation within the bounds\n"
+      "  1  a claim is violated\n  2  bad input\n  3  undecided: time or memory ran out, or no claim can be checked\n\nExample:\n"
+      "  simulate explore explore/synod\n  simulate explore explore/synod --set systems.0.mutant=highest-ignored");
+  command->callback(
+      [&registry, &chosen, options] { chosen = [&registry, options] { return explore_states(*options, registry); }; });
+}
+
+}  // namespace sim::cli

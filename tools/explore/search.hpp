@@ -1,0 +1,52 @@
+// A breadth-first search of all states of a scenario within bounds: explicit-state model checking of the protocol's own code.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/scenario/decisions.hpp"
+#include "tools/explore/judges.hpp"
+#include "tools/explore/plan.hpp"
+
+namespace sim::states {
+
+struct Tally {
+  std::uint64_t states = 0;
+  std::uint64_t steps = 0;  ///< that were tried and end in some state
+  std::uint32_t depth = 0;  ///< every state within so many steps of the start was seen
+};
+
+/// A shortest run that violates a claim. A Run of its scenario with its decisions repeats it.
+struct Counterexample {
+  Scenario scenario;  ///< without faults, and with that claim alone
+  Decisions decisions;
+  std::string claim;
+};
+
+struct Searched {
+  enum class End : std::uint8_t {
+    complete,     ///< no state is left
+    depth_bound,  ///< states beyond the bound on depth may be left
+    violation,
+    stopped,  ///< by `go_on`
+  };
+  End end{};
+  Tally tally{};
+  std::optional<Counterexample> counterexample{};
+  std::vector<ClaimUse> claims{};
+  Notes notes{};
+};
+
+struct Effort {
+  unsigned jobs = 1;  ///< the result does not depend on it
+  /// Called now and then by the calling thread. False ends the search.
+  std::function<bool(const Tally&)> go_on{};
+};
+
+/// Error: the scenario has something that a search cannot follow.
+Result<Searched> search_all(const Scenario& scenario, std::uint64_t seed, const Bounds& bounds, const Effort& effort = {});
+
+}  // namespace sim::states

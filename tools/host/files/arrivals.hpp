@@ -1,0 +1,19 @@
+// Arrivals: reads the CSV files that groups of clients name into the scenario's document, so that a bundle needs no other file.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tools/host/files/named_files.hpp"
+
+namespace sim::cli {
+
+/// `options` is the object "arrivals" (sim/scenario/arrivals.hpp), and `bytes` the content of its file. Returns the object with the
+/// members "times", "read_as" and so on. The `where` of an error is a line of the file, or empty.
+Result<Value> arrivals_of_csv(std::string_view bytes, const Value& options);
+
+/// Does so for each group of clients that names a file.
+void inline_arrivals(Value& scenario, const NamedFiles& files, std::vector<Error>& errors);
+
+}  // namespace sim::cli

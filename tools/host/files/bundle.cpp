@@ -1,0 +1,172 @@
+#include "tools/host/files/bundle.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/scenario/arrivals.hpp"
+#include "sim/scenario/fixed_members.hpp"
+#include "sim/scenario/lenient_json.hpp"
+#include "sim/trace/format.hpp"
+#include "tools/host/files/parting.hpp"
+#include "tools/host/files/scenario_file.hpp"
+#include "tools/host/os/files.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/os/version.hpp"
+#include "tools/host/report/words.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+/// Reads "frequency": {"seeds": 1000, "failed": 18}. False: the value has another form.
+bool read_frequency(const Value& from, std::optional<explore::Frequency>& into) {
+  const Value* seeds = from.find("seeds");
+  const Value* failed = from.find("failed");
+  if (seeds == nullptr || failed == nullptr || seeds->integer() == nullptr || failed->integer() == nullptr) return false;
+  if (*failed->integer() < 1 || *seeds->integer() < *failed->integer()) return false;
+  into = {static_cast<std::uint64_t>(*seeds->integer()), static_cast<std::uint64_t>(*failed->integer())};
+  return true;
+}
+
+std::string version_named(std::string_view version, std::string_view commit) {
+  if (version.empty()) return "an unknown version";
+  return fmt::format("version {}{}", version, commit.empty() ? "" : fmt::format(" (commit {})", commit));
+}
+
+/// What the user can still do with a bundle whose run cannot be repeated.
+void offer_stored_run(const std::string& path, const Bundle& bundle) {
+  if (bundle.run) complain(path + ": the stored run is in the file: `simulate view` and `simulate export` show it");
+}
+
+}  // namespace
+
+std::string this_version() { return version_named(kVersion, built_commit()); }
+
+std::string Bundle::written_by() const { return version_named(version, commit); }
+
+bool Bundle::same_events(const World& today) const {
+  if (!digest.empty()) return hex(today.trace_digest()) == digest;
+  if (run) return hex(today.trace_digest()) == run->digest;
+  return !events || *events == today.counters().events;
+}
+
+std::string bundle_of(const Scenario& scenario, const Report& report, const Decisions& decisions,
+                      const std::optional<explore::Frequency>& frequency, bool with_digest) {
+  const ClaimReport* violation = report.violation();
+  Value::Map out{{"faultline", Value(kVersion)},
+                 {"kind", "bundle"},
+                 {"seed", count(report.seed)},
+                 {"verdict", Value(report.verdict())},
+                 {"claim", violation == nullptr ? Value() : Value(violation->name)},
+                 {"events", count(report.counters.events)}};
+  if (with_digest) out.emplace_back("digest", Value(hex(report.digest)));
+  if (frequency) {
+    out.emplace_back("frequency", Value::Map{{"seeds", count(frequency->seeds)}, {"failed", count(frequency->failed)}});
+  }
+  out.emplace_back("decisions", to_value(decisions, scenario));
+  out.emplace_back("scenario", with_needed_arrivals(scenario));
+  out.emplace_back("format", Value(kRunFormat));
+  if (!built_commit().empty()) out.emplace_back("commit", Value(built_commit()));
+  if (const auto run = StoredRun::record(scenario, report, decisions)) {
+    out.emplace_back("run", run->to_value());
+  } else {
+    complain(fmt::format("the bundle of seed {} holds no events: {}", report.seed, run.error().what));
+  }
+  return Value(std::move(out)).to_json() + "\n";
+}
+
+Result<Bundle> parse_bundle(std::string_view text) {
+  const auto document = parse_lenient_json(text);
+  if (!document) return document.error();
+  return read_bundle(*document);
+}
+
+Result<Bundle> read_bundle(const Value& document) {
+  const Value* kind = document.find("kind");
+  const Value* scenario = document.find("scenario");
+  const Value* seed = document.find("seed");
+  const Value* digest = document.find("digest");
+  if (kind == nullptr || kind->text() == nullptr || *kind->text() != "bundle") {
+    return Error{"/kind", R"(expected a bundle (a file that `simulate run --bundle` wrote), with "kind": "bundle")"};
+  }
+  if (auto error = unknown_format(document, "bundle")) return *std::move(error);
+  if (scenario == nullptr) return Error{"/scenario", "it is missing"};
+  if (seed == nullptr || seed->integer() == nullptr || *seed->integer() < 0) return Error{"/seed", "expected a whole number"};
+  if (digest != nullptr && digest->text() == nullptr) return Error{"/digest", "expected a text of 16 hexadecimal digits"};
+  Bundle out{*scenario, {}, static_cast<std::uint64_t>(*seed->integer()), digest == nullptr ? "" : *digest->text(), {}, {}, {}};
+  if (const Value* decisions = document.find("decisions"); decisions != nullptr) out.decisions = *decisions;
+  if (const Value* frequency = document.find("frequency"); frequency != nullptr && !read_frequency(*frequency, out.frequency))
+    return Error{"/frequency", R"(expected how many seeds of an earlier sweep failed, as {"seeds": 1000, "failed": 18})"};
+  if (const Value* claim = document.find("claim"); claim != nullptr && claim->text() != nullptr) out.claim = *claim->text();
+  if (const Value* version = document.find("faultline"); version != nullptr && version->text() != nullptr)
+    out.version = *version->text();
+  if (const Value* commit = document.find("commit"); commit != nullptr && commit->text() != nullptr) out.commit = *commit->text();
+  if (const Value* events = document.find("events"); events != nullptr && events->integer() != nullptr && *events->integer() >= 0)
+    out.events = static_cast<std::uint64_t>(*events->integer());
+  if (const Value* member = document.find("run")) {
+    auto run = StoredRun::read(*member);
+    if (!run) return run.error();
+    out.run = *std::move(run);
+  }
+  return out;
+}
+
+std::optional<OpenedBundle> load_bundle(const std::string& path, const Bundle& bundle, const Registry& registry,
+                                        std::vector<Error>& errors) {
+  Loaded loaded = load_stored_scenario(bundle.scenario, registry);
+  for (const Error& error : loaded.errors) errors.push_back({"/scenario" + error.where, error.what});
+  if (!loaded.scenario) return std::nullopt;
+  Decisions decisions;
+  if (!bundle.decisions.is_nil()) {
+    auto read = read_decisions(bundle.decisions, *loaded.scenario, "/decisions");
+    if (!read) {
+      errors.push_back(read.error());
+      return std::nullopt;
+    }
+    decisions = *std::move(read);
+  }
+  return OpenedBundle{path, bundle, *std::move(loaded.scenario), std::move(decisions)};
+}
+
+std::optional<OpenedBundle> open_bundle(const std::string& path, std::string_view text, const Registry& registry) {
+  const auto bundle = parse_bundle(text);
+  if (!bundle) {
+    complain_all(path, {bundle.error()});
+    return std::nullopt;
+  }
+  std::vector<Error> errors;
+  auto opened = load_bundle(path, *bundle, registry, errors);
+  complain_all(path, errors);
+  if (opened) return opened;
+  complain(fmt::format("{}: the bundle was made by {}, this is {}", path, bundle->written_by(), this_version()));
+  offer_stored_run(path, *bundle);
+  return std::nullopt;
+}
+
+std::optional<OpenedBundle> open_bundle(const std::string& path, const Registry& registry) {
+  const auto text = read_file(path);
+  if (text) return open_bundle(path, *text, registry);
+  complain(fmt::format("{}: cannot read it: {}", path, text.error().what));
+  return std::nullopt;
+}
+
+bool confirmed(const OpenedBundle& opened, const World& today) {
+  const Bundle& bundle = opened.bundle;
+  if (bundle.same_events(today)) return true;
+  const bool insists = !bundle.digest.empty();
+  if (insists) {
+    complain(fmt::format("{}: the run's digest is {}, the bundle's {}: the code has changed, or is not deterministic", opened.path,
+                         hex(today.trace_digest()), bundle.digest));
+  }
+  const auto runs_programs = [](const SystemPlan& system) { return system.protocol->programs != nullptr; };
+  if (std::any_of(opened.scenario.systems.begin(), opened.scenario.systems.end(), runs_programs)) {
+    if (const std::string where = first_difference(opened); !where.empty()) complain(opened.path + ": " + where);
+  }
+  complain(fmt::format("{}: today's run is not the stored one: the bundle was made by {}, this is {}{}", opened.path,
+                       bundle.written_by(), this_version(), insists ? "" : "; this command shows today's run"));
+  offer_stored_run(opened.path, bundle);
+  return !insists;
+}
+
+}  // namespace sim::cli

@@ -1,0 +1,109 @@
+#include "tools/host/files/scenario_document.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+
+#include "sim/core/tree.hpp"
+#include "sim/scenario/lenient_json.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "tools/host/files/named_files.hpp"
+#include "tools/host/files/scenario_file.hpp"
+#include "tools/host/os/files.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/together.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+/// The fields that say how manifests become a scenario. The tool takes them out.
+constexpr std::array<std::string_view, 7> kManifestFields{"manifests", "images", "traces", "machines", "load", "actions", "trial"};
+
+std::string_view field_set_by(std::string_view assignment) {
+  if (assignment.starts_with('/')) assignment.remove_prefix(1);
+  return assignment.substr(0, assignment.find_first_of("./="));
+}
+
+/// Those of the fields above come before the conversion, and the others after it. The duration does both: it decides the quiet
+/// time.
+void apply_sets(Converted& it, const std::vector<std::string>& sets, bool before) {
+  for (const std::string& assignment : sets) {
+    const std::string_view field = field_set_by(assignment);
+    const bool early = std::find(kManifestFields.begin(), kManifestFields.end(), field) != kManifestFields.end();
+    if (!it.errors.empty() || (early != before && field != "duration")) continue;
+    if (const auto error = set_member(it.scenario, assignment))
+      it.errors.push_back({"--set " + assignment + (error->where.empty() ? "" : ": ") + error->where, error->what});
+  }
+}
+
+std::string name_for(const std::string& path) {
+  std::error_code none;
+  std::filesystem::path file = std::filesystem::absolute(path, none).lexically_normal();
+  if (!file.has_filename()) file = file.parent_path();
+  return path == "-" ? "manifests" : file.stem().string();
+}
+
+Converted with_manifests(Value given, const std::string& path, ManifestCall call, std::vector<std::string> paths,
+                         const Registry& registry) {
+  const NamedFiles beside{call.folder};
+  std::vector<std::string> named;
+  if (const Value* field = given.find("manifests")) {
+    const Value::List names = field->list() != nullptr ? *field->list() : Value::List{*field};
+    for (const Value& name : names) {
+      if (name.text() != nullptr) named.push_back(beside.path_of(*name.text()));
+    }
+    if (named.size() != names.size() || (named.empty() && paths.empty()))
+      return {{}, {{path + ": /manifests", "expected the name of a file or a folder, or a list of such names"}}};
+  }
+  paths.insert(paths.begin(), named.begin(), named.end());
+  tree::erase(given, "manifests");
+  call.given = std::move(given);
+  return scenario_of_manifests(std::move(call), paths, registry);
+}
+
+}  // namespace
+
+bool means_manifests(const std::string& path, std::string_view text) {
+  std::error_code none;
+  return std::filesystem::is_directory(located(path), none) ? is_manifest_folder(located(path)) : is_manifest(path, text);
+}
+
+Converted scenario_document(const std::string& path, std::string_view text, const std::vector<std::string>& sets,
+                            const Registry& registry) {
+  std::vector<std::string> paths = taken_with(path);
+  ManifestCall call{{}, name_for(path), {}, {}, path};
+  Converted out;
+  std::error_code none;
+  const bool manifests = means_manifests(path, text);
+  for (std::string& one : paths) one = located(one);
+  if (!manifests || !std::filesystem::is_directory(paths.front(), none)) {
+    paths.erase(paths.begin());
+    if (manifests) call.files.push_back({path, std::string(text)});
+  }
+  if (!manifests) {
+    auto document = parse_lenient_json(text);
+    if (!document)
+      return {{}, {{path + (document.error().where.empty() ? "" : ": ") + document.error().where, document.error().what}}};
+    out.scenario = *std::move(document);
+    call.folder = std::filesystem::path(located(path)).parent_path().string();
+  }
+  const NamedFiles beside{call.folder};
+  apply_sets(out, sets, true);
+  const bool converts = manifests || !paths.empty() || tree::has(out.scenario, "manifests") || tree::has(out.scenario, "trial");
+  if (out.errors.empty() && converts)
+    out = with_manifests(std::move(out.scenario), path, std::move(call), std::move(paths), registry);
+  apply_sets(out, sets, false);
+  if (out.errors.empty()) out.errors = inline_named_files(out.scenario, beside);
+  return out;
+}
+
+void complain_of_files(const std::vector<Error>& errors) {
+  constexpr std::size_t most = 100;
+  for (std::size_t i = 0; i < std::min(errors.size(), most); ++i) complain(fmt::format("{}: {}", errors[i].where, errors[i].what));
+  if (errors.size() > most) complain(fmt::format("and {} mistakes more", grouped(errors.size() - most)));
+}
+
+}  // namespace sim::cli

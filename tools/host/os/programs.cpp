@@ -1,0 +1,45 @@
+#include "tools/host/os/programs.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <filesystem>
+#include <system_error>
+#include <vector>
+
+namespace sim::cli {
+
+namespace {
+
+struct Allowed {
+  std::vector<std::string> paths;
+  bool all = false;
+  std::atomic<bool> remembered{false};
+};
+
+Allowed& allowed_programs() {
+  static Allowed allowed;
+  return allowed;
+}
+
+}  // namespace
+
+void allow_program(const std::string& path) { allowed_programs().paths.push_back(path); }
+
+void allow_all_programs() { allowed_programs().all = true; }
+
+std::string first_allowed_program() { return allowed_programs().paths.empty() ? "" : allowed_programs().paths.front(); }
+
+void remember_steps_of_programs() { allowed_programs().remembered = true; }
+
+bool steps_are_remembered() { return allowed_programs().remembered; }
+
+bool program_allowed(const std::string& path) {
+  const auto is_it = [&](const std::string& known) {
+    std::error_code none;
+    return known == path || std::filesystem::equivalent(known, path, none);
+  };
+  const Allowed& allowed = allowed_programs();
+  return allowed.all || std::any_of(allowed.paths.begin(), allowed.paths.end(), is_it);
+}
+
+}  // namespace sim::cli

@@ -1,0 +1,36 @@
+// What the short and the full report of a run share. Internal to tools/host/report.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/scenario/run.hpp"
+
+namespace sim::cli {
+
+/// An entry of a report's list of faults.
+struct ListedFault {
+  Time at{};
+  std::string text;
+  std::string reason;  ///< why it was left out; empty: it happened
+};
+/// The faults that happened and those that were left out, by time.
+std::vector<ListedFault> listed_faults(const Scenario& scenario, const Report& report);
+
+/// Whole lines, each with its label.
+std::string system_line(const Scenario& scenario, const SystemPlan& system);
+std::string clients_line(const ClientPlan& group);
+std::string network_lines(const Scenario& scenario);
+std::string claim_line(const Scenario& scenario, const ClaimReport& claim);
+/// The lines `run` and `verdict`.
+std::string closing_lines(const Scenario& scenario, const Report& report, double wall);
+
+/// Whether it is a measure that reports print among the remarks.
+bool is_remarks(const MeasureReport& measure);
+/// The remarks of a run's measures that the scenario does not have, as a list.
+std::string run_remarks_text(const Scenario& scenario, const Report& report);
+
+/// A measure's value. If it has several lines, it begins with a line break.
+std::string measure_text(const Value& value);
+
+}  // namespace sim::cli

@@ -1,0 +1,405 @@
+#include "tools/host/report/report.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/check/measure_names.hpp"
+#include "sim/fault/left_out.hpp"
+#include "sim/scenario/blind_spots.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/pieces.hpp"
+#include "tools/host/report/services.hpp"
+#include "tools/host/report/words.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+std::string latency_text(const Latency& latency) {
+  switch (latency.kind) {
+    case LatencyKind::fixed: return to_text(latency.least);
+    case LatencyKind::uniform: return to_text(latency.least) + ".." + to_text(latency.greatest);
+    case LatencyKind::exponential: return "exponential, mean " + to_text(latency.mean) + " over " + to_text(latency.least);
+    case LatencyKind::log_normal: return "log-normal, median " + to_text(latency.median);
+    case LatencyKind::pareto: return "pareto from " + to_text(latency.least);
+  }
+  return {};
+}
+
+std::string names_of(const Scenario& scenario, const std::vector<NodeId>& members) {
+  std::string out;
+  for (const NodeId id : members) {
+    if (out.size() > 40) return out + " ...";
+    out += (out.empty() ? "" : " ") + scenario.node_names[index(id)];
+  }
+  return out;
+}
+
+/// The place of clients, and their time in the run.
+std::string presence_text(const ClientPlan& group) {
+  const check::Workload& w = group.workload;
+  std::string out = group.near.empty() ? "" : ", in " + group.near;
+  if (w.from > Duration{}) out += ", from " + to_text(w.from);
+  if (w.until > Duration{}) out += ", until " + to_text(w.until);
+  for (const auto& [time, times] : w.rate)
+    out += fmt::format(", {:g}x from {}", static_cast<double>(times.billionths) / 1e9, to_text(time));
+  return out;
+}
+
+std::string cluster_text(const Scenario& scenario) {
+  std::string out;
+  for (const SystemPlan& system : scenario.systems) out += system_line(scenario, system);
+  for (const ClientPlan& group : scenario.clients) out += clients_line(group);
+  return out + network_lines(scenario);
+}
+
+std::string choices_text(const Report& report) {
+  std::string out;
+  for (const std::string& choice : report.choices) {
+    const std::size_t colon = choice.find(':');
+    out += fmt::format("{:<11}{}\n", choice.substr(0, colon), wrapped(choice.substr(std::min(choice.size(), colon + 2)), 69, 11));
+  }
+  return out;
+}
+
+std::string fault_line(const ListedFault& fault) {
+  return fault.reason.empty() ? fault.text : "left out: " + fault.text + ", because " + fault.reason;
+}
+
+// Faults that were left out have their own limit, so that the others do not hide them.
+std::string faults_text(const Scenario& scenario, const Report& report) {
+  constexpr std::size_t most = 24;
+  std::string out;
+  std::size_t happened = 0;
+  std::size_t omitted = 0;
+  for (const ListedFault& fault : listed_faults(scenario, report)) {
+    if (++(fault.reason.empty() ? happened : omitted) > most) continue;
+    out += fmt::format("{:<11}{:>9.3f}s  {}\n", out.empty() ? "faults" : "", static_cast<double>(fault.at.ns) / 1e9,
+                       wrapped(fault_line(fault), 56, 23));
+  }
+  const std::size_t more = std::max(happened, most) + std::max(omitted, most) - 2 * most;
+  if (more > 0) out += fmt::format("{:11}... and {} more (all in --json)\n", "", more);
+  return out.empty() ? "faults     none\n" : out;
+}
+
+std::string traffic_text(const Report& report) {
+  const ClientReport& c = report.clients;
+  const Counters& n = report.counters;
+  std::string out;
+  if (c.invoked > 0) {
+    out += fmt::format("operations {} ok, {} failed, {} unknown; {} a second\n", grouped(c.ok), grouped(c.failed),
+                       grouped(c.unknown), grouped(c.per_second));
+    out += fmt::format("           {} in {}\n", series_text(c.over_time),
+                       brief(report.virtual_time / static_cast<std::int64_t>(ClientReport::kParts)));
+    out += fmt::format("latency    p50 {}, p99 {}, max {}\n", brief(c.p50), brief(c.p99), brief(c.max));
+  }
+  out += fmt::format(
+      "messages   {} sent, {} delivered, {} duplicated\n           lost: {} by chance, {} cut off, {} at nodes that were down\n",
+      grouped(n.sent), grouped(n.delivered - n.within), grouped(n.duplicated), grouped(n.lost), grouped(n.cut), grouped(n.to_down));
+  std::string more;
+  if (n.clogged > 0) more += ", " + grouped(n.clogged) + " held by clogs";
+  if (n.corrupt > 0) more += ", " + grouped(n.corrupt) + " corrupt";
+  if (n.omitted > 0) more += ", " + grouped(n.omitted) + " messages and timers left out";
+  if (!more.empty()) out += fmt::format("           {}\n", more.substr(2));
+  if (n.unhandled > 0) out += fmt::format("           {} {}\n", yellow("unhandled:"), grouped(n.unhandled));
+  return out;
+}
+
+// The numbers of a series. Empty if the value is none.
+std::vector<std::uint64_t> series_of(const Value& value) {
+  std::vector<std::uint64_t> out;
+  if (value.list() == nullptr) return out;
+  for (const Value& n : *value.list()) {
+    if (n.integer() == nullptr || *n.integer() < 0) return {};
+    out.push_back(static_cast<std::uint64_t>(*n.integer()));
+  }
+  return out;
+}
+
+// The members of a map, without the empty ones.
+std::string row_text(const Value& row) {
+  std::string out;
+  for (const auto& [name, cell] : *row.map()) {
+    const std::string text = cell.to_json();
+    if (text != "{}" && text != "[]") out += fmt::format("{}{} {}", out.empty() ? "" : ", ", name, text);
+  }
+  return out;
+}
+
+// A list of texts, or a map of maps or of series: each has a line of its own, below the name of the measure. The bars of all series
+// have one scale.
+std::string lines_text(const Value& value) {
+  std::string out;
+  if (const Value::List* list = value.list()) {
+    for (const Value& line : *list) {
+      if (line.text() == nullptr) return {};
+      out += "\n  " + *line.text();
+    }
+  }
+  if (value.map() == nullptr) return out;
+  if (std::all_of(value.map()->begin(), value.map()->end(), [](const auto& row) { return row.second.map() != nullptr; })) {
+    for (const auto& [name, row] : *value.map()) out += fmt::format("\n    {}\n      {}", name, wrapped(row_text(row), 74, 6));
+    return out;
+  }
+  std::uint64_t top = 0;
+  for (const auto& [name, line] : *value.map()) {
+    const std::vector<std::uint64_t> numbers = series_of(line);
+    if (numbers.empty()) return {};
+    top = std::max(top, *std::max_element(numbers.begin(), numbers.end()));
+  }
+  for (const auto& [name, line] : *value.map()) out += fmt::format("\n    {:<8} {}", name, series_text(series_of(line), top));
+  return out;
+}
+
+std::string services_text(const Report& report) {
+  const Value* services = measure_named(report, kServiceTable);
+  if (services == nullptr) return {};
+  std::string out;
+  for (const std::string& line : service_lines(*services)) out += line;
+  return out + critical_path_lines(*measure_named(report, kCriticalPath), 10);
+}
+
+std::string measures_text(const Report& report) {
+  std::string out;
+  std::size_t wide = 29;
+  for (const MeasureReport& measure : report.measures) wide = std::max(wide, measure.value.is_nil() ? 0 : measure.name.size());
+  for (const MeasureReport& measure : report.measures) {
+    if (measure.value.is_nil()) continue;  // it has no value in this run
+    if (measure.name == kServiceTable || measure.name == kCriticalPath || is_remarks(measure)) continue;
+    const std::string value = measure_text(measure.value);
+    const bool lines = value.starts_with('\n');
+    const std::string doc = lines || value.size() <= 12 ? (lines ? "" : "  ") + faint(measure.doc) : "";
+    out += fmt::format("  {:<{}} {}{}\n", measure.name, wide, lines ? doc : value, lines ? value : doc);
+  }
+  return out.empty() ? out : "measures\n" + out;
+}
+
+/// What a verdict must add, because its claims have seen less than they seem to: names and sentences.
+std::vector<std::pair<std::string, std::string>> warnings_of(const Scenario& scenario, const Report& report) {
+  std::vector<std::pair<std::string, std::string>> out;
+  if (const std::uint64_t n = report.counters.unhandled; n > 0)
+    out.emplace_back("unhandled", grouped(n) + (n == 1 ? " message was unhandled" : " messages were unhandled"));
+  if (starved(scenario, report)) out.emplace_back("no-success", "no operation of any client succeeded");
+  return out;
+}
+
+std::string verdict_text(const Scenario& scenario, const Report& report) {
+  std::string warnings;
+  for (const auto& [name, sentence] : warnings_of(scenario, report)) warnings += "; " + yellow(sentence);
+  const ClaimReport* violation = report.violation();
+  if (violation == nullptr) {
+    const std::string note =
+        scenario.expect ? "; a violation of " + *scenario.expect + " was expected: other seeds may show it" : "";
+    const std::string why = report.judged() ? "" : ": no claim was judged";
+    return "verdict    " + (report.verdict() == "undecided" ? yellow("undecided") + why : green("every claim holds")) + note +
+           warnings + "\n";
+  }
+  const std::string where = violation->node.empty() ? "" : " at " + violation->node;
+  std::string out =
+      fmt::format("verdict    {} {}{}{}\n           at {:.6f}s, event {}{}\n", red("violation of"), bold(violation->name), where,
+                  warnings, static_cast<double>(violation->at.ns) / 1e9, grouped(index(violation->event)),
+                  scenario.expect && *scenario.expect == violation->name ? ", as expected" : "");
+  return out + "           " + wrapped(violation->message, 69, 11) + "\n";
+}
+
+Value time_value(Time t) { return Value(static_cast<double>(t.ns) / 1e9); }
+
+Value claim_json(const Scenario& scenario, const ClaimReport& claim) {
+  Value::Map out{{"name", Value(claim.name)}, {"kind", Value(claim.kind)}, {"status", Value(enum_name(claim.status))}};
+  if (scenario.requires_claim(claim.name)) out.emplace_back("required", Value(true));
+  if (!claim.message.empty()) out.emplace_back("message", Value(claim.message));
+  if (claim.status == ClaimStatus::violated || claim.status == ClaimStatus::reached) {
+    out.emplace_back("at_seconds", time_value(claim.at));
+    out.emplace_back("event", count(index(claim.event)));
+    if (!claim.node.empty()) out.emplace_back("node", Value(claim.node));
+  }
+  return out;
+}
+
+Value fault_json(const ListedFault& fault) {
+  Value::Map out{{"at_seconds", time_value(fault.at)}, {"what", Value(fault_line(fault))}};
+  if (!fault.reason.empty()) out.insert(out.end(), {{"left_out", Value(true)}, {"reason", Value(fault.reason)}});
+  return out;
+}
+
+}  // namespace
+
+std::vector<ListedFault> listed_faults(const Scenario& scenario, const Report& report) {
+  std::vector<ListedFault> out;
+  out.reserve(report.faults.size());
+  for (const FaultReport& fault : report.faults) out.push_back({fault.at, fault.text, {}});
+  const Time end = Time{} + report.virtual_time;
+  for (LeftOut& fault : left_out(scenario.plan, report.seed, scenario.faults_stop, scenario.node_names)) {
+    if (fault.at <= end || end >= scenario.duration) out.push_back({fault.at, std::move(fault.fault), std::move(fault.reason)});
+  }
+  std::stable_sort(out.begin(), out.end(), [](const ListedFault& a, const ListedFault& b) { return a.at < b.at; });
+  return out;
+}
+
+std::string system_line(const Scenario& scenario, const SystemPlan& system) {
+  return fmt::format(
+      "cluster    {} {} of {} ({}), fsync {}{}\n", bold(system.name), system.members.size(), system.protocol->name,
+      names_of(scenario, system.members), latency_text(system.fsync),
+      system.mutant.empty() ? "" : ", " + yellow(system.mutant_hidden ? "a hidden mutant" : "mutant " + system.mutant));
+}
+
+std::string clients_line(const ClientPlan& group) {
+  const check::Workload& w = group.workload;
+  std::string loop = w.interval == Duration{} ? "closed loop" : "open loop, one every " + to_text(w.interval);
+  if (w.arrivals) loop = grouped(w.arrivals.recording->arrivals.size()) + " recorded arrivals";
+  std::string out = fmt::format("clients    {} x {} on {}, {}", group.members.size(), group.kind->name, w.target, loop);
+  if (w.kind != check::WorkloadKind::own) out += fmt::format(", {} key{}", w.keys, w.keys == 1 ? "" : "s");
+  out += presence_text(group) + "\n";
+  if (w.arrivals && !w.arrivals.recording->source.empty())
+    out += fmt::format("{:<11}{}\n", "", wrapped(w.arrivals.recording->source, 69, 11));
+  return out;
+}
+
+std::string network_lines(const Scenario& scenario) {
+  std::string out =
+      fmt::format("network    latency {}, loss {}, duplicates {}{}\n", latency_text(scenario.network.latency),
+                  to_text(scenario.network.loss), to_text(scenario.network.duplicate), scenario.network.fifo ? ", FIFO" : "");
+  for (const DistancePlan& plan : scenario.distances) {
+    if (plan.distance == Distance::world && !scenario.regions.empty())
+      out += fmt::format("           between regions {}, loss {}\n", latency_text(plan.link.latency), to_text(plan.link.loss));
+  }
+  return out;
+}
+
+// A list of integers as one line of bars, and other values unchanged.
+std::string measure_text(const Value& value) {
+  if (value.text() != nullptr) return *value.text();
+  if (const std::int64_t* n = value.integer(); n != nullptr && *n >= 0) return grouped(static_cast<std::uint64_t>(*n));
+  if (std::string lines = lines_text(value); !lines.empty()) return lines;
+  const std::vector<std::uint64_t> numbers = series_of(value);
+  return numbers.empty() ? value.to_json() : series_text(numbers);
+}
+
+std::string claim_line(const Scenario& scenario, const ClaimReport& claim) {
+  const auto line = [&](const std::string& mark, const std::string& note) {
+    return fmt::format("  {}  {:<30} {}\n", mark, claim.name, faint(note));
+  };
+  switch (claim.status) {
+    case ClaimStatus::holds: return line(green("holds      "), claim.kind);
+    case ClaimStatus::violated: return line(red("VIOLATED   "), claim.kind);
+    case ClaimStatus::reached:
+      return line(green("reached    "), fmt::format("sometimes, first at {:.3f}s", static_cast<double>(claim.at.ns) / 1e9));
+    case ClaimStatus::not_reached:
+      return line(faint("not reached"), scenario.requires_claim(claim.name) ? "sometimes, required" : "sometimes");
+    case ClaimStatus::not_judged:
+      return line(faint("not judged "),
+                  claim.kind + ": " + (claim.message.empty() ? "the run or its quiet end was too short" : claim.message));
+    case ClaimStatus::undecided: return line(yellow("undecided  "), claim.message);
+  }
+  return {};
+}
+
+std::string closing_lines(const Scenario& scenario, const Report& report, double wall) {
+  const double virtual_seconds = static_cast<double>(report.virtual_time.ns) / 1e9;
+  return fmt::format("run        digest {}, {} events\n", hex(report.digest), grouped(report.counters.events)) +
+         fmt::format("           {:.3f} virtual seconds in {:.3f} of wall clock: {}x\n", virtual_seconds, wall,
+                     grouped(static_cast<std::uint64_t>(virtual_seconds / std::max(wall, 1e-9)))) +
+         verdict_text(scenario, report);
+}
+
+std::string remarks_text(const Scenario& scenario) {
+  std::string out;
+  for (const std::string& remark : scenario.remarks) out += "- " + wrapped(remark, 78, 2) + "\n";
+  return out;
+}
+
+bool is_remarks(const MeasureReport& measure) { return measure.name.substr(measure.name.rfind('.') + 1) == check::kRemarks; }
+
+std::string run_remarks_text(const Scenario& scenario, const Report& report) {
+  std::string out;
+  for (const MeasureReport& measure : report.measures) {
+    if (!is_remarks(measure) || measure.value.list() == nullptr) continue;
+    for (const Value& remark : *measure.value.list()) {
+      const std::string text = measure_text(remark);
+      if (std::count(scenario.remarks.begin(), scenario.remarks.end(), text) == 0) out += "- " + wrapped(text, 78, 2) + "\n";
+    }
+  }
+  return out;
+}
+
+std::string report_text(const Scenario& scenario, const Report& report, double wall) {
+  std::string out = fmt::format("{}  seed {}\n", bold(scenario.name), report.seed);
+  if (!scenario.description.empty()) out += wrapped(scenario.description, 80, 0) + "\n";
+  out += remarks_text(scenario) + run_remarks_text(scenario, report);
+  out += "\n" + cluster_text(scenario) + choices_text(report) + faults_text(scenario, report) + traffic_text(report) +
+         services_text(report) + measures_text(report) + "claims\n";
+  for (const ClaimReport& claim : report.claims) out += claim_line(scenario, claim);
+  return out + closing_lines(scenario, report, wall);
+}
+
+std::string report_json(const Scenario& scenario, const Report& report, double wall) {
+  Value::List claims;
+  for (const ClaimReport& claim : report.claims) claims.push_back(claim_json(scenario, claim));
+  Value::List choices;
+  for (const std::string& choice : report.choices) choices.emplace_back(choice);
+  Value::List faults;
+  for (const ListedFault& fault : listed_faults(scenario, report)) faults.push_back(fault_json(fault));
+  Value::List warnings;
+  for (const auto& [name, sentence] : warnings_of(scenario, report))
+    warnings.emplace_back(Value::Map{{"name", Value(name)}, {"message", Value(sentence)}});
+  Value::Map marks;
+  for (const Mark& mark : report.marks) marks.emplace_back(mark.name, count(mark.count));
+  Value::Map measures;
+  for (const MeasureReport& measure : report.measures) measures.emplace_back(measure.name, measure.value);
+  Value::List over_time;
+  for (const std::uint64_t n : report.clients.over_time) over_time.push_back(count(n));
+  const ClaimReport* violation = report.violation();
+  const ClientReport& c = report.clients;
+  const Counters& n = report.counters;
+  const auto seconds = [](Duration d) { return Value(static_cast<double>(d.ns) / 1e9); };
+  const double virtual_seconds = static_cast<double>(report.virtual_time.ns) / 1e9;
+  Value::Map out{
+      {"scenario", Value(scenario.name)},
+      {"seed", count(report.seed)},
+      {"verdict", Value(report.verdict())},
+      {"violation", violation == nullptr ? Value() : Value(violation->name)},
+      {"digest", Value(hex(report.digest))},
+      {"events", count(n.events)},
+      {"virtual_seconds", Value(virtual_seconds)},
+      {"wall_seconds", Value(wall)},
+      {"remarks", Value::List(scenario.remarks.begin(), scenario.remarks.end())},
+      {"claims", Value(std::move(claims))},
+      {"clients", Value::Map{{"invoked", count(c.invoked)},
+                             {"ok", count(c.ok)},
+                             {"failed", count(c.failed)},
+                             {"unknown", count(c.unknown)},
+                             {"per_second", count(c.per_second)},
+                             {"ok_over_time", Value(std::move(over_time))},
+                             {"p50_seconds", seconds(c.p50)},
+                             {"p99_seconds", seconds(c.p99)},
+                             {"max_seconds", seconds(c.max)}}},
+      {"messages", Value::Map{{"sent", count(n.sent)},
+                              {"delivered", count(n.delivered - n.within)},
+                              {"within", count(n.within)},
+                              {"lost", count(n.lost)},
+                              {"cut", count(n.cut)},
+                              {"clogged", count(n.clogged)},
+                              {"corrupt", count(n.corrupt)},
+                              {"omitted", count(n.omitted)},
+                              {"to_down", count(n.to_down)},
+                              {"duplicated", count(n.duplicated)},
+                              {"unhandled", count(n.unhandled)}}},
+      {"timers", count(n.timers)},
+      {"syncs", count(n.syncs)},
+      {"choices", Value(std::move(choices))},
+      {"faults", Value(std::move(faults))},
+      {"marks", Value(std::move(marks))},
+      {"measures", Value(std::move(measures))},
+      {"warnings", Value(std::move(warnings))},
+      {"format", count(kReportFormat)},
+  };
+  return Value(std::move(out)).to_json();
+}
+
+Exit exit_of(const Report& report) {
+  if (report.violation() != nullptr) return Exit::violated;
+  return report.verdict() == "undecided" ? Exit::undecided : Exit::ok;
+}
+
+}  // namespace sim::cli

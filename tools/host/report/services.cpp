@@ -1,0 +1,115 @@
+#include "tools/host/report/services.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "sim/spans/recorder.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/screen.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+constexpr std::size_t kServiceColumns = 24;
+
+Value in_ms(Duration d) { return {static_cast<double>(d.ns) / 1e6}; }
+double real_of(const Value& row, std::string_view key) { return *row.find(key)->real(); }
+std::string time_of(const Value& row, std::string_view key) { return brief(Duration{std::llround(real_of(row, key) * 1e6)}); }
+std::string name_of(const Value& row, std::string_view key) {
+  return clipped(spans::printable(*row.find(key)->text()), kServiceColumns);
+}
+
+}  // namespace
+
+std::vector<MeasureReport> finish_traced(Run& run, PartitionLog& partitions) {
+  constexpr std::uint64_t piece = 16;  // an event may take long with a hundred thousand nodes
+  Progress progress;
+  const World& world = run.world();
+  spans::Recorder recorder(true);
+  spans::Summary summary;
+  const auto sum_up = [&] {
+    for (const spans::Trace& trace : recorder.done) summary.add(trace);
+    recorder.done.clear();
+  };
+  for (std::uint64_t steps = 1; run.step(); ++steps) {
+    partitions.see(run);
+    if (!world.told().empty()) recorder.see(world, world.last().node);
+    if (steps % piece != 0) continue;
+    sum_up();
+    progress.show(static_cast<double>(world.now().ns), static_cast<double>(run.scenario().duration.ns), steps, "events");
+  }
+  recorder.finish(world);
+  sum_up();
+  std::vector<spans::ServiceRow> rows = summary.rows(recorder.names);
+  if (rows.empty()) return {};
+  for (spans::ServiceRow& row : rows) row.workers *= world.directory().members(row.name).size();
+  return {{std::string(kServiceTable), "rate, errors, latency and busy workers of each service",
+           service_table(std::move(rows), static_cast<double>(world.now().ns) / 1e9)},
+          {std::string(kCriticalPath), "where the slowest hundredth of the requests spent its time",
+           critical_path(summary.slow_path(recorder.names))}};
+}
+
+Value service_table(std::vector<spans::ServiceRow> rows, double seconds) {
+  seconds = std::max(seconds, 1e-9);
+  const auto saturation = [&](const spans::ServiceRow& row) {
+    return row.workers == 0 ? 0 : static_cast<double>(row.busy_us) / 1e4 / seconds / static_cast<double>(row.workers);
+  };
+  std::stable_sort(rows.begin(), rows.end(), [&](const auto& a, const auto& b) { return saturation(a) > saturation(b); });
+  Value::List out;
+  for (const spans::ServiceRow& row : rows) {
+    const auto requests = static_cast<double>(row.requests);
+    out.emplace_back(Value::Map{{"service", row.name},
+                                {"requests", static_cast<std::int64_t>(row.requests)},
+                                {"per-second", requests / seconds},
+                                {"errors-percent", 100 * static_cast<double>(row.errors) / requests},
+                                {"p50-ms", in_ms(row.p50)},
+                                {"p99-ms", in_ms(row.p99)},
+                                {"saturation-percent", row.workers == 0 ? Value() : Value(saturation(row))}});
+  }
+  return out;
+}
+
+Value critical_path(const spans::SlowPath& path) {
+  Value::List steps;
+  for (const spans::SlowPath::Step& step : path.steps)
+    steps.emplace_back(Value::Map{{"service", step.service}, {"endpoint", step.endpoint}, {"ms", in_ms(step.time)}});
+  return Value::Map{{"requests", static_cast<std::int64_t>(path.requests)}, {"ms", in_ms(path.took)}, {"steps", std::move(steps)}};
+}
+
+std::vector<std::string> service_lines(const Value& table) {
+  constexpr std::string_view form = "{:<11}{:<24} {:>8} {:>7} {:>7} {:>7} {:>10}\n";
+  std::vector<std::string> out;
+  for (const Value& row : *table.list()) {
+    const double* busy = row.find("saturation-percent")->real();
+    out.push_back(fmt::format(form, "", name_of(row, "service"), rate(real_of(row, "per-second")),
+                              fmt::format("{:.1f}%", real_of(row, "errors-percent")), time_of(row, "p50-ms"),
+                              time_of(row, "p99-ms"), busy == nullptr ? "-" : fmt::format("{:.0f}%", *busy)));
+  }
+  if (!out.empty()) out.front().insert(0, fmt::format(form, "services", "", "a second", "errors", "p50", "p99", "saturation"));
+  return out;
+}
+
+std::string critical_path_lines(const Value& path, std::size_t lines) {
+  if (path.find("steps")->list()->empty()) return {};
+  const double all = std::max(real_of(path, "ms"), 1e-9);
+  std::string text;
+  for (const Value& step : *path.find("steps")->list()) {
+    const double share = 100 * real_of(step, "ms") / all;
+    if (share < 0.5 && !text.empty()) break;
+    const std::string endpoint = name_of(step, "endpoint");
+    text += fmt::format("{} {}{} {:.0f}%", text.empty() ? "" : ",", name_of(step, "service"),
+                        endpoint.empty() ? "" : " " + endpoint, share);
+  }
+  return "slowest 1% " + clipped_lines(fmt::format("{}, critical path:{}", time_of(path, "ms"), text), lines, kLabelColumns);
+}
+
+const Value* measure_named(const Report& report, std::string_view name) {
+  const auto at =
+      std::find_if(report.measures.begin(), report.measures.end(), [&](const MeasureReport& m) { return m.name == name; });
+  return at == report.measures.end() ? nullptr : &at->value;
+}
+
+}  // namespace sim::cli

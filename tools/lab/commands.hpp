@@ -1,0 +1,48 @@
+// simulate lab.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/scenario/registry.hpp"
+#include "tools/host/os/exit.hpp"
+
+namespace sim::cli::lab {
+
+/// The arguments of `lab` and its commands.
+struct Arguments {
+  std::string labs;         ///< another folder of labs; empty: those of this program
+  std::string name;         ///< start: the lab
+  std::string folder;       ///< start: where to write it; empty: a folder with the lab's name
+  std::string language;     ///< start: empty means C++
+  std::string stage;        ///< check, hint, answer: its number or name; empty: the first one that is not solved
+  std::uint64_t event = 0;  ///< answer
+  std::uint64_t rule = 0;   ///< answer
+};
+
+/// The arguments of `lab grade`.
+struct GradeArguments {
+  std::string labs;
+  std::vector<std::string> submissions;  ///< folders
+  std::string lab;                       ///< the lab; empty: each folder's progress.json tells it
+  bool allow_programs = false;           ///< submissions in a language of their lab may run
+  std::string key;                       ///< for the secret seeds
+  std::string json;                      ///< files for the results; empty: none
+  std::string junit;
+  std::string gradescope;
+  std::string time_limit = "60s";   ///< for each stage
+  std::uint64_t memory_mib = 2048;  ///< for each program
+  unsigned jobs = 0;                ///< number of submissions at the same time; 0: one per processor
+};
+
+extern "C" Exit lab_list(const Arguments& arguments);
+extern "C" Exit lab_start(const Arguments& arguments);
+extern "C" Exit lab_check(const Arguments& arguments, const Registry& registry);
+extern "C" Exit lab_hint(const Arguments& arguments);
+extern "C" Exit lab_answer(const Arguments& arguments, const Registry& registry);
+extern "C" Exit lab_grade(const GradeArguments& arguments, const Registry& registry);
+/// Runs the trials of a stage, in the child process of the other commands (judge.hpp).
+extern "C" Exit lab_judge(const Registry& registry);
+
+}  // namespace sim::cli::lab

@@ -1,0 +1,136 @@
+#include "tools/lab/program.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <sstream>
+#include <utility>
+
+#include "sim/core/words.hpp"
+#include "tools/host/os/files.hpp"
+#include "tools/host/os/home.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/lab/progress.hpp"
+#include "tools/lab/static_watch.hpp"
+
+namespace sim::cli::lab {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+/// A sentence about a frequent mistake that compilers describe badly. Empty: none is known.
+std::string_view explanation(std::string_view output) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 3> known{{
+      {"NotInTheInbox<",
+       "Inbox must list each message and each timer that has a function on(...). The first name in NotInTheInbox<...> is missing."},
+      {"NoHandlerFor<",
+       "Each message and each timer in Inbox needs a function on(...). The first name in NoHandlerFor<...> has none."},
+      {"decomposes into", "SIM_DESCRIBE must list all fields of its struct."},
+  }};
+  for (const auto& [sign, sentence] : known) {
+    if (output.find(sign) != std::string_view::npos) return sentence;
+  }
+  return {};
+}
+
+/// The part of a compiler's output that helps: from the first error on.
+std::string first_errors(const std::string& output, const fs::path& folder) {
+  constexpr std::size_t most = 12;
+  std::istringstream lines(output);
+  std::string out;
+  std::size_t taken = 0;
+  for (std::string line; taken < most && std::getline(lines, line);) {
+    if (taken == 0 && line.find("error") == std::string::npos && line.find("Error") == std::string::npos) continue;
+    for (std::size_t at = 0; (at = line.find(folder.string() + "/")) != std::string::npos;)
+      line.erase(at, folder.string().size() + 1);
+    out += line + "\n";
+    ++taken;
+  }
+  if (const std::string_view sentence = explanation(output); !sentence.empty()) out += "\n" + wrapped(sentence, 80, 0) + "\n";
+  return out.empty() ? output : out;
+}
+
+bool configured(const fs::path& folder, const Home& home) {
+  const auto cache = read_file((folder / "build/CMakeCache.txt").string());
+  std::error_code none;  // an interrupted cmake leaves a cache without these files
+  if (!fs::exists(folder / "build/build.ninja", none) && !fs::exists(folder / "build/Makefile", none)) return false;
+  return cache && cache->find(kWatchLinkOptions) != std::string::npos &&
+         cache->find("CMAKE_PREFIX_PATH:UNINITIALIZED=" + home.package.string() + "\n") != std::string::npos &&
+         cache->find("CMAKE_HOME_DIRECTORY:INTERNAL=" + folder.string() + "\n") != std::string::npos;
+}
+
+/// A name for a student's version of that file, under which nothing is there yet.
+std::string free_name(const fs::path& folder, const std::string& file) {
+  std::string out = file + ".changed";
+  std::error_code none;
+  for (int n = 2; fs::exists(fs::symlink_status(folder / out, none)); ++n) out = fmt::format("{}.changed.{}", file, n);
+  return out;
+}
+
+}  // namespace
+
+fs::path program_in(const fs::path& folder) { return folder / "build/lab"; }
+
+std::string build(const fs::path& folder, const Home& home, const Limits& limits) {
+  if (home.package.empty()) return "the libraries of Faultline are not here: install Faultline with `cmake --install`";
+  std::string missing = provide(home.package / "include/faultline/sim/stamp.hpp", "libraries", "the engine's libraries");
+  if (!missing.empty()) return missing;
+  if (!configured(folder, home)) {
+    std::error_code none;
+    // Only what is CMake's: the student may have other files there.
+    for (const char* made : {"CMakeCache.txt", "CMakeFiles", "build.ninja", "Makefile"})
+      fs::remove_all(folder / "build" / made, none);
+    const Ended ninja = run_child({"ninja", "--version"}, ".", "", limits);
+    std::vector<std::string> command{
+        "cmake", "-S", ".", "-B", "build", "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_PREFIX_PATH=" + home.package.string()};
+    command.push_back(fmt::format("-DCMAKE_CXX_STANDARD_LIBRARIES={}", kWatchLinkOptions));  // LDFLAGS stay as they are
+    if (ninja.ok()) command.emplace_back("-GNinja");
+    const Ended ended = run_child(command, folder.string(), "", limits);
+    if (!ended.ok()) return "cmake " + ended.words() + "\n" + first_errors(ended.errors, folder);
+  }
+  const Ended ended = run_child({"cmake", "--build", "build"}, folder.string(), "", limits);
+  if (ended.too_long) return "the compiler " + ended.words() + "\n";
+  return ended.ok() ? "" : first_errors(ended.out + ended.errors, folder);
+}
+
+void warn_if_old() {
+  std::error_code none;
+  const fs::path program = fs::read_symlink("/proc/self/exe", none);
+  const fs::path folder = program.parent_path().parent_path();
+  if (program != program_in(folder) || !has_progress(folder)) return;
+  const fs::file_time_type built = fs::last_write_time(program, none);
+  for (const fs::directory_entry& file : fs::directory_iterator(folder, none)) {
+    const bool code = file.path().extension() == ".hpp" || file.path().extension() == ".cpp";
+    if (!code || file.last_write_time(none) <= built) continue;
+    complain(fmt::format("{} has changed since this program was built. Build it first: simulate lab check",
+                         file.path().filename().string()));
+    return;
+  }
+}
+
+bool restore_files(const Lab& lab, const fs::path& folder) {
+  for (const std::string& file : lab.files()) {
+    const fs::path place = folder / file;
+    if (lab.edits(file)) continue;
+    const auto original = lab.content(file);
+    const auto present = read_file(place.string());
+    if (!original || (present && *present == *original)) continue;
+    std::error_code error;
+    std::string why;
+    if (fs::exists(fs::symlink_status(place, error))) {
+      const std::string kept = free_name(folder, file);
+      fs::rename(place, folder / kept, error);
+      if (error) why = error.message();
+      if (!error) complain(fmt::format("{} belongs to the lab, so your changes moved to {}", file, kept));
+    }
+    if (why.empty()) why = write_bytes(place.string(), *original);
+    if (why.empty()) continue;
+    complain(fmt::format("{}: cannot put the lab's file back: {}", file, why));
+    return false;
+  }
+  return true;
+}
+
+}  // namespace sim::cli::lab

@@ -1,0 +1,127 @@
+#include "tools/lab/trial.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/core/random.hpp"
+#include "sim/scenario/json.hpp"
+#include "tools/host/os/files.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/lab/hunt.hpp"
+#include "tools/lab/language.hpp"
+
+namespace sim::cli::lab {
+
+namespace {
+
+constexpr std::uint64_t kSeedBits = 62;  // JSON numbers have a sign
+
+/// The paths at which two documents differ.
+void find_changes(const Value& before, const Value& after, const std::string& path, std::vector<std::string>& out) {
+  if (before == after) return;
+  const auto inner = [&](const std::string& key) { return path.empty() ? key : path + "." + key; };
+  const Value nothing;
+  const Value empty{Value::Map()};
+  // A new object is compared part by part, because only some parts of it may be allowed.
+  const Value& old = before.is_nil() && after.map() != nullptr ? empty : before;
+  if (old.map() != nullptr && after.map() != nullptr) {
+    for (const auto& [key, member] : *old.map()) {
+      const Value* now = after.find(key);
+      find_changes(member, now == nullptr ? nothing : *now, inner(key), out);
+    }
+    for (const auto& [key, member] : *after.map()) {
+      if (old.find(key) == nullptr) find_changes(nothing, member, inner(key), out);
+    }
+  } else if (old.list() != nullptr && after.list() != nullptr && old.list()->size() == after.list()->size()) {
+    for (std::size_t i = 0; i < old.list()->size(); ++i)
+      find_changes((*old.list())[i], (*after.list())[i], inner(std::to_string(i)), out);
+  } else {
+    out.push_back(path);
+  }
+}
+
+/// A sentence about a change that the stage does not allow. Empty: all changes are allowed.
+std::string forbidden_change(const Value& before, const Value& after, const std::vector<std::string>& may_change,
+                             std::uint64_t most) {
+  std::vector<std::string> changes;
+  find_changes(before, after, "", changes);
+  for (const std::string& path : changes) {
+    const auto covers = [&](const std::string& prefix) { return path == prefix || path.starts_with(prefix + "."); };
+    if (std::none_of(may_change.begin(), may_change.end(), covers)) return path + " has changed too";
+  }
+  return most == 0 || changes.size() <= most ? "" : fmt::format("{} settings have changed", changes.size());
+}
+
+/// A sentence about a value that is not one of `accepts`. Empty: it is one of them.
+std::string other_value(const Value& document, const std::string& path, const std::vector<std::string>& accepts) {
+  const Value* at = &document;
+  for (std::size_t from = 0; at != nullptr && from <= path.size();) {
+    const std::size_t end = std::min(path.find('.', from), path.size());
+    const std::string key = path.substr(from, end - from);
+    const Value::List* list = at->list();
+    const std::size_t i = list == nullptr ? 0 : std::strtoul(key.c_str(), nullptr, 10);
+    at = list == nullptr ? at->find(key) : i < list->size() ? &(*list)[i] : nullptr;
+    from = end + 1;
+  }
+  const std::string value = at == nullptr ? "not there" : at->text() != nullptr ? *at->text() : at->to_json();
+  return std::find(accepts.begin(), accepts.end(), value) != accepts.end() ? "" : fmt::format("{} is {}", path, value);
+}
+
+Result<Value> document_of(const Result<std::string>& text) {
+  if (!text) return text.error();
+  return parse_json(hide_mutants(*text));
+}
+
+}  // namespace
+
+std::vector<std::uint64_t> seeds_of(const Lab& lab, const FullStage& stage, const Trial& trial, const std::string& key) {
+  std::vector<std::uint64_t> out;
+  for (std::uint64_t i = 1; i <= trial.seeds; ++i) out.push_back(i);
+  if (key.empty()) return out;
+  Digest purpose;
+  for (const std::string& part : {key, lab.name(), stage.name, trial.scenario}) purpose.add(std::string_view(part));
+  for (std::uint64_t i = 1; i <= trial.seeds; ++i) out.push_back(Rng::derive(purpose.value(), i, 0) >> (64 - kSeedBits));
+  return out;
+}
+
+Verdict try_stage(const Work& work, const FullStage& stage, const std::string& key, bool story, const std::string& keep,
+                  const Limits& limits) {
+  if (!stage.run.empty()) return try_stored_answer(work.lab, stage, work.folder, work.registry);
+  Question question{.cases = {}, .goals = stage.goals, .story = story, .keep = keep};
+  if (work.lab.kind == Kind::build && !work.lab.language) {
+    auto statics = statics_of(work.lab, work.folder);
+    if (!statics)
+      return wrong("", "the variables of the program can be checked", statics.error().where + ": " + statics.error().what);
+    for (const Static& it : *statics) {
+      if (it.per_thread) return {.failure = shared_state(it)};  // no constant needs it
+    }
+    question.statics = *std::move(statics);
+  }
+  const std::vector<std::string>& may_change = stage.may_change.empty() ? work.lab.may_change : stage.may_change;
+  for (const Trial& trial : stage.trials) {
+    const auto original = document_of(work.lab.content(trial.scenario));
+    const auto present =
+        work.lab.edits(trial.scenario) ? document_of(read_file((work.folder / trial.scenario).string())) : original;
+    if (!original || !present) {
+      const Error& error = original ? present.error() : original.error();
+      return wrong(trial.scenario, trial.scenario + " is a scenario", error.where + (error.where.empty() ? "" : ": ") + error.what);
+    }
+    if (const std::string change = forbidden_change(*original, *present, may_change, stage.most_changes); !change.empty()) {
+      std::string allowed;
+      for (const std::string& it : may_change) allowed += (allowed.empty() ? "" : ", ") + it;
+      const std::string_view most = stage.most_changes == 1 ? "only one of these settings changes" : "only these settings change";
+      return wrong(trial.scenario, fmt::format("{}: {}", most, allowed), change);
+    }
+    question.cases.push_back({trial.scenario, *present, seeds_of(work.lab, stage, trial, key), trial.fails, trial.about});
+  }
+  Verdict out = ask(work.program, work.folder.string(), question, work.lab.language ? with_room_for_runtimes(limits) : limits);
+  if (!out.solved || stage.accepts.empty()) return out;
+  const std::string other = other_value(question.cases.front().document, may_change.front(), stage.accepts);
+  if (other.empty()) return out;
+  out.solved = false;
+  out.failure = {.file = question.cases.front().file, .promise = "the value is the one that the task asks for", .happened = other};
+  return out;
+}
+
+}  // namespace sim::cli::lab

@@ -1,0 +1,251 @@
+// The values of a compose file: variables, durations, sizes.
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <filesystem>
+
+#include "sim/core/tree.hpp"
+#include "sim/core/words.hpp"
+#include "tools/manifests/compose.hpp"
+
+namespace sim::manifests::compose {
+
+namespace {
+
+constexpr std::size_t kLongestText = 4096;
+
+std::vector<std::string> words_in(std::string_view text) {
+  std::vector<std::string> out;
+  for (std::size_t at = 0; at < text.size(); at += out.back().size() + 1)
+    out.emplace_back(text.substr(at, text.find(' ', at) - at));
+  return out;
+}
+
+std::string_view without_blanks(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\r"), text.size()));
+  return text.substr(0, text.find_last_not_of(" \t\r") + 1);
+}
+
+std::string in_small_letters(std::string text) {
+  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return text;
+}
+
+std::string_view variable_name(std::string_view text) {
+  const auto in_name = [](unsigned char c) { return c == '_' || std::isalnum(c) != 0; };
+  if (text.empty() || std::isdigit(static_cast<unsigned char>(text[0])) != 0) return {};
+  return text.substr(0, static_cast<std::size_t>(std::find_if_not(text.begin(), text.end(), in_name) - text.begin()));
+}
+
+/// What stands between `${` and `}`.
+Result<std::string> substitute(std::string_view inner, const Variables& variables, std::set<std::string>& unset) {
+  const std::string name(variable_name(inner));
+  std::string_view rest = inner.substr(name.size());
+  const auto found = variables.find(name);
+  const bool strict = rest.starts_with(':');
+  const bool set = found != variables.end() && !(strict && found->second.empty());
+  if (!name.empty() && rest.empty()) {
+    if (!set) unset.insert(name);
+    return set ? found->second : "";
+  }
+  rest.remove_prefix(strict ? 1 : 0);
+  if (name.empty() || rest.find_first_of("-+?") != 0) return Error{"", "expected a variable such as ${NAME} or ${NAME:-default}"};
+  if (rest[0] == '+') return set ? interpolate(rest.substr(1), variables, unset) : std::string();
+  if (set) return found->second;
+  if (rest[0] == '?') return Error{"", "it needs the variable " + name + ": set it in the file .env beside this one"};
+  return interpolate(rest.substr(1), variables, unset);
+}
+
+/// The number at the beginning, and what follows it.
+std::optional<std::pair<double, std::string>> leading_number(const std::string& text) {
+  double n = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
+  if (error != std::errc{} || !(n >= -1 && n < 1e15)) return std::nullopt;
+  return std::pair(n, std::string(end, text.data() + text.size()));
+}
+
+}  // namespace
+
+Result<std::string> interpolate(std::string_view text, const Variables& variables, std::set<std::string>& unset) {
+  std::string out;
+  for (std::size_t i = 0; i < text.size() && std::max(text.size(), out.size()) <= kLongestText; ++i) {
+    const std::string_view rest = text.substr(i + 1);
+    std::string_view inner = variable_name(rest);
+    if (text[i] != '$' || (inner.empty() && !rest.starts_with('{'))) {
+      out += text[i];
+      i += text[i] == '$' && rest.starts_with('$') ? 1U : 0U;
+      continue;
+    }
+    if (rest.starts_with('{')) {
+      std::size_t end = 1;
+      for (int open = 1; end < rest.size() && (open += (rest[end] == '{') - (rest[end] == '}')) > 0;) ++end;
+      if (end == rest.size()) return Error{"", "a variable lacks its }; a dollar sign is written $$"};
+      inner = rest.substr(1, end - 1);
+      i += 2;
+    }
+    const auto value = substitute(inner, variables, unset);
+    if (!value) return value.error();
+    out += *value;
+    i += inner.size();
+  }
+  if (std::max(text.size(), out.size()) > kLongestText) return Error{"", "it is longer than 4096 characters"};
+  return out;
+}
+
+Variables read_variables(std::string_view text) {
+  Variables out;
+  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  for (std::size_t at = 0, end = 0; at < text.size(); at = end + 1) {
+    end = std::min(text.find('\n', at), text.size());
+    std::string_view line = without_blanks(text.substr(at, end - at));
+    if (line.starts_with("export ")) line = without_blanks(line.substr(7));
+    const std::string name(variable_name(line));
+    line = without_blanks(line.substr(name.size()));
+    if (name.empty() || line.find_first_of("=:") != 0) continue;
+    std::string_view value = without_blanks(line.substr(1, line.find(" #") - 1));
+    const bool literal = value.starts_with('\'');
+    if (literal || value.starts_with('"')) {  // it may go on over several lines
+      const auto open = static_cast<std::size_t>(value.data() - text.data());
+      std::size_t close = open + 1;
+      while (close < text.size() && text[close] != text[open]) close += text[close] == '\\' ? 2U : 1U;
+      value = text.substr(open + 1, close - open - 1);
+      end = std::min(text.find('\n', close), text.size());
+    }
+    std::set<std::string> unset;
+    const Result<std::string> expanded = literal ? std::string(value) : interpolate(value, out, unset);
+    if (expanded) out[name] = *expanded;
+  }
+  return out;
+}
+
+// ---- fields ---------------------------------------------------------------------------------------------------------
+
+Field Field::operator[](const std::string& key) const {
+  static const Value kNothing;
+  const Value* member = value->find(key);
+  Field out{source, findings, path_to(pointer, key), member == nullptr ? &kNothing : member};
+  if (member != nullptr && source->document.tag_of(out.pointer) == "!reset") out.value = &kNothing;
+  return out;
+}
+
+void Field::wrong(std::string what) const {
+  const Error error = source->document.mistake(pointer, std::move(what));
+  if (std::find(findings->errors.begin(), findings->errors.end(), error) == findings->errors.end())
+    findings->errors.push_back(error);
+}
+
+bool Field::replaces() const {
+  const std::string tag = source->document.tag_of(pointer);
+  return tag == "!reset" || tag == "!override";
+}
+
+std::vector<Field> Field::items() const {
+  if (value->list() == nullptr) return *this ? std::vector{*this} : std::vector<Field>();
+  std::vector<Field> out;
+  for (const Value& item : *value->list()) out.push_back({source, findings, path_to(pointer, std::to_string(out.size())), &item});
+  return out;
+}
+
+std::vector<std::string> Field::keys(std::string_view known) const {
+  if (*this && value->map() == nullptr) wrong("expected a mapping");
+  const std::vector<std::string> allowed = words_in(known);
+  std::vector<std::string> out;
+  for (const auto& [key, member] : tree::members(*value)) {
+    if (allowed.empty() || std::count(allowed.begin(), allowed.end(), key) > 0) {
+      out.push_back(key);
+    } else if (!key.starts_with("x-")) {
+      const bool helps = allowed.size() < 20 || !nearest(key, allowed).empty();
+      (*this)[key].wrong(helps ? "unknown field, " + expected_one_of(key, allowed) : "the Compose Specification has no such field");
+    }
+  }
+  return out;
+}
+
+std::optional<std::string> Field::text() const {
+  if (value->list() != nullptr || value->map() != nullptr) {
+    wrong("expected a single value");
+    return std::nullopt;
+  }
+  if (!*this) return std::nullopt;
+  if (value->text() == nullptr) return source->document.written(pointer);
+  const auto out = interpolate(*value->text(), source->variables, findings->unset);
+  if (!out) wrong(out.error().what);
+  return out && !out->empty() ? std::optional(*out) : std::nullopt;
+}
+
+std::optional<std::size_t> Field::choice(std::string_view words) const {
+  const auto word = text();
+  if (!word) return std::nullopt;
+  const std::vector<std::string> all = words_in(words);
+  const auto found = std::find(all.begin(), all.end(), in_small_letters(*word));
+  if (found != all.end()) return static_cast<std::size_t>(found - all.begin());
+  wrong("unknown value, " + expected_one_of(*word, all));
+  return std::nullopt;
+}
+
+std::optional<bool> Field::flag() const {
+  const auto word = choice("false true no yes off on n y");
+  return word ? std::optional(*word % 2 == 1) : std::nullopt;
+}
+
+std::optional<std::int64_t> Field::integer(std::int64_t least, std::int64_t most) const {
+  const auto word = value->integer() != nullptr ? std::to_string(*value->integer()) : text();
+  if (!word) return std::nullopt;
+  std::int64_t n = 0;
+  const auto [end, error] = std::from_chars(word->data(), word->data() + word->size(), n);
+  if (error == std::errc{} && end == word->data() + word->size() && n >= least && n <= most) return n;
+  wrong("expected a whole number from " + std::to_string(least) + " to " + std::to_string(most));
+  return std::nullopt;
+}
+
+std::optional<double> Field::number() const {
+  const auto word = text();
+  if (!word) return std::nullopt;
+  if (const auto n = leading_number(*word); n && n->second.empty() && n->first >= 0 && n->first <= 10'000) return n->first;
+  wrong("expected a number of cores, such as 0.5");
+  return std::nullopt;
+}
+
+std::optional<std::int64_t> Field::bytes() const {
+  const auto word = text();
+  if (!word) return std::nullopt;
+  const auto n = leading_number(in_small_letters(*word));
+  double scale = 1;
+  for (const std::string prefix : {"", "k", "m", "g", "t"}) {
+    for (const char* end : {"", "b", "i", "ib"}) {
+      if (n && without_blanks(n->second) == prefix + end && n->first * scale < 1e13)
+        return static_cast<std::int64_t>(n->first * scale);
+    }
+    scale *= 1024;
+  }
+  wrong("expected a size such as 512m or 1.5gb");
+  return std::nullopt;
+}
+
+// Go's form: "1m30s".
+std::optional<Duration> Field::duration() const {
+  const auto word = text();
+  if (!word) return std::nullopt;
+  Duration sum{};
+  for (std::string_view rest = *word == "0" ? std::string_view() : *word; !rest.empty();) {
+    const std::size_t end = std::min(rest.find_first_of("0123456789.", rest.find_first_not_of("0123456789.")), rest.size());
+    std::string part = (rest.starts_with('.') ? "0" : "") + std::string(rest.substr(0, end));
+    if (part.ends_with('m')) part += "in";
+    const auto length = parse_duration(part);
+    if (!length || sum + *length > 86'400_s * 3'650) {
+      wrong("expected a duration with its unit, such as 30s or 1m30s");
+      return std::nullopt;
+    }
+    sum = sum + *length;
+    rest.remove_prefix(end);
+  }
+  return sum;
+}
+
+std::optional<std::string> Field::path() const {
+  const auto word = text();
+  if (!word) return std::nullopt;
+  return (std::filesystem::path(source->document.file).parent_path() / *word).lexically_normal().string();
+}
+
+}  // namespace sim::manifests::compose

@@ -1,0 +1,283 @@
+// Kubernetes objects as a scenario: a control plane with the objects, machines, stand-ins for the images, and load.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <set>
+
+#include "tools/host/files/named_files.hpp"
+#include "tools/manifests/draft.hpp"
+#include "tools/manifests/objects.hpp"
+#include "tools/manifests/pace.hpp"
+#include "tools/manifests/trials.hpp"
+
+namespace sim::manifests {
+
+namespace {
+
+constexpr std::int64_t kQuiet = 120;  // the bound of the claims that all comes to rest
+
+/// The scenario's own system of the control plane, if it has one.
+Value* own_control(Value& given) {
+  if (tree::at(given, "systems").list() == nullptr) return nullptr;
+  Value::List& systems = tree::list_at(given, "systems");
+  const auto found =
+      std::find_if(systems.begin(), systems.end(), [](const Value& it) { return tree::text(it, "protocol") == "kubernetes"; });
+  return found == systems.end() ? nullptr : &*found;
+}
+
+/// These lists add to what the manifests give, wherever the scenario has them. Returns the name of the control plane.
+std::string lift_lists(Input& input, std::vector<Error>& errors) {
+  Value* control = own_control(input.given);
+  std::string name = control == nullptr ? "control" : tree::text(*control, "name", "kubernetes");
+  std::map<std::string, Value> lifted;
+  for (const std::string list : {"objects", "images", "actions"}) {
+    if (tree::has(input.given, list) && tree::at(input.given, list).list() == nullptr)
+      errors.push_back({input.path + ": /" + list, "expected a list"});
+    if (control == nullptr || tree::at(*control, "config/" + list).list() == nullptr) continue;
+    lifted[list] = tree::at(*control, "config/" + list);
+    tree::erase(*control, "config/" + list);
+  }
+  for (auto& [list, entries] : lifted) {
+    for (const Value& entry : tree::items(input.given, list)) tree::append(entries, "", entry);
+    tree::put(input.given, list, std::move(entries));
+  }
+  return name;
+}
+
+/// Replaces the names of files in `apply` by their objects, which are also added to `later`.
+Value::List actions_of(Draft& draft, Value::List& later) {
+  Value::List actions = tree::items(draft.input.given, "actions");
+  for (Value& action : actions) {
+    const Value applied = tree::at(action, "apply");
+    if (applied.is_nil()) continue;
+    std::vector<yaml::Document> documents;
+    for (const Value& entry : applied.list() != nullptr ? *applied.list() : Value::List{applied}) {
+      if (entry.text() == nullptr) {
+        documents.push_back(yaml::document_of(entry, draft.input.path));
+      } else if (const auto files = cli::read_manifest_files({cli::NamedFiles{draft.input.folder}.path_of(*entry.text())})) {
+        add_documents(documents, *files, draft.errors);
+      } else {
+        draft.errors.push_back(files.error());
+      }
+    }
+    const Objects objects = sorted_out(documents, draft.input.registry);
+    draft.errors.insert(draft.errors.end(), objects.errors.begin(), objects.errors.end());
+    for (const std::string& remark : objects.remarks)
+      draft.remarks.push_back(fmt::format("of the action at {}: {}", tree::text(action, "at"), remark));
+    Value::List& inlined = tree::list_at(action, "apply") = {};
+    for (const yaml::Document& it : objects.kept) inlined.push_back(stripped(later.emplace_back(it.value)));
+  }
+  return actions;
+}
+
+Value named_object(std::string_view api, std::string_view kind, const std::string& space, const std::string& name) {
+  Value out = Value::Map{{"apiVersion", api}, {"kind", kind}, {"metadata", Value::Map{{"name", name}}}};
+  if (space != "default") tree::put(out, "metadata/namespace", space);
+  return out;
+}
+
+/// A Deployment often comes without its Service, and without one it would get no load. Returns the workloads that got one.
+std::vector<std::string> add_missing_services(Value::List& objects) {
+  const App app(objects);
+  std::set<std::string> taken;
+  for (const Value& object : objects) taken.insert(identity_of(object));
+  std::vector<std::string> out;
+  for (const Workload& it : app.workloads) {
+    const Value& port = tree::at(tree::items(it.pod, "spec/containers")[it.server()], "ports/0/containerPort");
+    if (!it.rolls_out() || it.written == 0 || !it.services.empty() || port.is_nil()) continue;
+    Value service = named_object("v1", "Service", it.space, it.name);
+    tree::put(service, "spec/selector", tree::at(it.pod, "metadata/labels"));
+    tree::append(service, "spec/ports", Value::Map{{"port", port}});
+    if (!admission::admit(service).errors.empty() || !taken.insert(identity_of(service)).second) continue;
+    objects.push_back(std::move(service));
+    out.push_back(it.name);
+  }
+  return out;
+}
+
+/// Claims and priority classes that pods name, and that a real cluster may well have.
+void add_missing_objects(Draft& draft, const App& later) {
+  std::set<std::string> known;
+  std::vector<std::string> added;
+  const auto is_new = [&](const Value& object) { return known.insert(identity_of(object)).second; };
+  const auto add = [&](const Value& object) {
+    if (!is_new(object)) return;
+    draft.objects.push_back(object);
+    const std::string name = tree::text(object, "metadata/name");
+    if (!name.starts_with("system-")) added.push_back(tree::text(object, "kind") + " " + name);
+  };
+  for (const App* app : {&draft.app, &later}) {
+    for (const admission::Admitted& it : app->objects) is_new(it.object);
+  }
+  for (const Workload& it : draft.app.workloads) {
+    if (const std::string name = tree::text(it.pod, "spec/priorityClassName"); !name.empty()) {
+      Value object = named_object("scheduling.k8s.io/v1", "PriorityClass", "default", name);
+      tree::put(object, "value",
+                std::int64_t{name == "system-node-critical"      ? 2'000'001'000
+                             : name == "system-cluster-critical" ? 2'000'000'000
+                                                                 : 0});
+      add(object);
+    }
+    for (const Value& volume : tree::items(it.pod, "spec/volumes")) {
+      if (!tree::has(volume, "persistentVolumeClaim")) continue;
+      Value object = named_object("v1", "PersistentVolumeClaim", it.space, tree::text(volume, "persistentVolumeClaim/claimName"));
+      tree::append(object, "spec/accessModes", "ReadWriteOnce");
+      tree::put(object, "spec/resources/requests/storage", "1Gi");
+      if (admission::admit(object).errors.empty()) add(object);
+    }
+  }
+  if (!added.empty()) draft.remarks.push_back("assumed to exist: " + listed(added));
+}
+
+/// What a rule or a policy names, and the files do not have.
+void note_loose_ends(Draft& draft) {
+  const App& app = draft.app;
+  std::set<std::string> loose;
+  const auto need_service = [&](const std::string& host) {
+    if (app.service(host) == nullptr) loose.insert("Service " + host.substr(host.starts_with("default/") ? 8 : 0));
+  };
+  for (std::size_t i = 0; i < app.objects.size(); ++i) {
+    const Value& spec = tree::at(app.objects[i].object, "spec");
+    const std::string space = admission::namespace_of(app.objects[i].object);
+    const std::string& kind = app.objects[i].simulated;
+    const auto scales = [&](const Workload& it) { return it.name == tree::text(spec, "scaleTargetRef/name"); };
+    if (kind == "HorizontalPodAutoscaler" && std::none_of(app.workloads.begin(), app.workloads.end(), scales))
+      loose.insert(tree::text(spec, "scaleTargetRef/kind") + " " + tree::text(spec, "scaleTargetRef/name"));
+    if (const std::string name = tree::text(spec, "serviceName"); !name.empty()) need_service(admission::service_of(name, space));
+    for (const Value& rule : tree::items(spec, "http")) {
+      for (const Value& to : tree::items(rule, "route"))
+        need_service(admission::service_of(tree::text(to, "destination/host"), space));
+    }
+    for (const Value& rule : tree::items(spec, "rules")) {
+      for (const Value& to : tree::items(rule, "backendRefs"))
+        need_service(tree::text(to, "namespace", space) + "/" + tree::text(to, "name"));
+    }
+    if (kind != "DestinationRule") continue;
+    const std::string host = admission::service_of(tree::text(spec, "host"), space);
+    need_service(host);
+    for (const Value& subset : app.service(host) == nullptr ? Value::List() : tree::items(spec, "subsets")) {
+      const Value selector = Value::Map{{"matchLabels", tree::at(subset, "labels")}};
+      const std::vector<std::size_t>& behind = app.service(host)->workloads;
+      if (std::none_of(behind.begin(), behind.end(), [&](std::size_t it) {
+            return admission::selects(selector, tree::at(app.workloads[it].pod, "metadata/labels"));
+          }))
+        loose.insert("pods of the subset " + tree::text(subset, "name") + " of " + app.service(host)->key);
+    }
+  }
+  for (const Service& it : app.services) {
+    if (it.workloads.empty() && it.key != "kubernetes") loose.insert("pods of the Service " + it.key);
+  }
+  if (!loose.empty()) draft.remarks.push_back("named, but not in the files: " + listed({loose.begin(), loose.end()}, 6));
+}
+
+std::string totals_text(const App& app) {
+  std::int64_t pods = 0;
+  double cpu = 0;
+  double memory = 0;
+  for (const Workload& it : app.workloads) {
+    pods += it.written;
+    cpu += static_cast<double>(it.written) * static_cast<double>(it.request("cpu"));
+    memory += static_cast<double>(it.written) * static_cast<double>(it.request("memory")) / 1'000 / (1 << 20);
+  }
+  return fmt::format("{} pod{}, requests of {:.0f}m and {:.0f}Mi", pods, pods == 1 ? "" : "s", cpu, memory);
+}
+
+std::string images_text(const Value& given) {
+  const bool stated = tree::has(given, "images") || tree::has(given, "traces");
+  return fmt::format(
+      "{}{}: it is pulled in 2s, listens 2s later, and takes 2ms a request. On TERM it refuses new requests and finishes the open "
+      "ones",
+      kImagesAreAssumed, stated ? ", unless the scenario says otherwise" : "");
+}
+
+/// Until the last action or fault has had its effect.
+std::int64_t seconds_for(const Value& given, const Pace& pace) {
+  std::int64_t out = pace.start;
+  for (const char* list : {"actions", "faults"}) {
+    for (const Value& it : tree::items(given, list)) {
+      std::int64_t end = pace.roll_out;
+      for (const char* time : {"at", "for"}) {
+        if (const auto length = parse_duration(tree::text(it, time))) end += length->ns / 1'000'000'000;
+      }
+      out = std::max(out, end);
+    }
+  }
+  return out;
+}
+
+Value scenario_of(Draft& draft, const Value::List& actions, std::int64_t seconds) {
+  Value config = Value::Map{{"objects", std::move(draft.objects)}, {"images", std::move(draft.images)}};
+  if (!actions.empty()) tree::put(config, "actions", actions);
+  tree::merge(config, draft.mesh);
+  Value::List systems{
+      Value::Map{{"name", draft.control}, {"protocol", "kubernetes"}, {"nodes", std::int64_t{3}}, {"config", std::move(config)}}};
+  systems.insert(systems.end(), draft.systems.begin(), draft.systems.end());
+  Value out = Value::Map{{"name", draft.input.name},
+                         {"remarks", Value::List(draft.remarks.begin(), draft.remarks.end())},
+                         {"systems", std::move(systems)}};
+  Value::Map& zones = tree::map_at(draft.zones);
+  const auto spread = [&](const std::string& system, std::size_t nodes) {
+    const Value::List& own = tree::items(draft.input.given, "systems");
+    const auto sized = [&](const Value& it) {
+      return tree::text(it, "name", tree::text(it, "protocol")) == system && tree::has(it, "nodes");
+    };
+    for (std::size_t i = 0; i < nodes && !zones.empty() && std::none_of(own.begin(), own.end(), sized); ++i)
+      tree::append(zones[i % zones.size()].second, "", fmt::format("{}-{}", system, i + 1));
+  };
+  spread(draft.control, 3);
+  if (draft.meshed()) spread("mesh-control", kMeshReplicas);
+  if (!zones.empty()) tree::put(out, "zones", std::move(draft.zones));
+  tree::put(out, "duration", fmt::format("{}s", seconds + kQuiet));
+  if (!tree::has(draft.input.given, "duration")) tree::put(out, "quiet", fmt::format("{}s", kQuiet));
+  return out;
+}
+
+}  // namespace
+
+bool Draft::has_own(std::string_view protocol) const {
+  const Value::List& own = tree::items(input.given, "systems");
+  return std::any_of(own.begin(), own.end(), [&](const Value& it) { return tree::text(it, "protocol") == protocol; });
+}
+
+Value assumed_image() { return Value::Map{{"pull", "2s"}, {"start", "2s"}, {"cost", "2ms"}, {"on_term", "drain"}}; }
+
+Output from_kubernetes(Input& input) {
+  Output out;
+  const std::string control = lift_lists(input, out.errors);
+  for (const Value& object : tree::items(input.given, "objects")) input.documents.push_back(yaml::document_of(object, input.path));
+  auto read = std::make_shared<Objects>(sorted_out(input.documents, input.registry));
+  out.errors.insert(out.errors.end(), read->errors.begin(), read->errors.end());
+  if (!out.errors.empty()) return out;
+  Value::List written;
+  for (const yaml::Document& it : read->kept) written.push_back(it.value);
+  const std::vector<std::string> served = add_missing_services(written);
+  const App app(written);
+  Draft draft{input, app, control, {}, {assumed_image()}};
+  for (const Value& object : written) draft.objects.push_back(stripped(object));
+  draft.remarks = {images_text(input.given), fmt::format("read {}: {}", read->census, totals_text(app))};
+  if (!served.empty()) draft.remarks.push_back("ports but no Service, so one is assumed: " + listed(served));
+  Value::List applied;
+  const Value::List actions = actions_of(draft, applied);
+  const App later(applied);
+  add_mesh(draft, later, read->injected);
+  add_machines(draft, later);
+  add_traced_images(draft);
+  add_named_calls(draft, read->config_maps);
+  for (const Value& rule : tree::items(input.given, "images")) draft.images.push_back(rule);
+  const Pace pace(app, draft.images, 3);
+  add_load(draft, pace.start);
+  add_missing_objects(draft, later);
+  note_loose_ends(draft);
+  draft.remarks.insert(draft.remarks.end(), read->remarks.begin(), read->remarks.end());
+  for (std::string& remark : admission::not_simulated(app.objects)) draft.remarks.push_back(std::move(remark));
+  out.errors = std::move(draft.errors);
+  out.scenario = scenario_of(draft, actions, seconds_for(input.given, pace));
+  out.place_of = [read](std::size_t object, std::string_view pointer) {
+    return object < read->kept.size() ? read->kept[object].place_of(pointer) : "";
+  };
+  for (const char* field : {"objects", "images", "traces", "machines", "load", "actions"}) tree::erase(input.given, field);
+  return out;
+}
+
+}  // namespace sim::manifests

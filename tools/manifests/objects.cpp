@@ -1,0 +1,149 @@
+#include "tools/manifests/objects.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/scenario/scenario.hpp"
+#include "tools/manifests/app.hpp"
+
+namespace sim::manifests {
+
+namespace {
+
+/// Files that lie beside manifests, and are none.
+std::string what_else(const yaml::Document& document) {
+  const Value& it = document.value;
+  if (document.file.ends_with("Chart.yaml") && !tree::has(it, "kind"))
+    return "this is a Helm chart: render it first, as in `helm template CHART | simulate run -`";
+  if (tree::has(it, "systems") && !tree::has(it, "kind")) return "this is a scenario, which must be written in JSON";
+  const bool kustomize = tree::text(it, "apiVersion").starts_with("kustomize.config.k8s.io/") ||
+                         (!tree::has(it, "apiVersion") && document.file.find("ustomization") != std::string::npos);
+  const auto harmless = [](const auto& member) {
+    return member.first == "apiVersion" || member.first == "kind" || member.first == "resources";
+  };
+  if (kustomize && !std::all_of(tree::members(it).begin(), tree::members(it).end(), harmless))
+    return "this file of Kustomize changes other files: render them first, as in `kubectl kustomize FOLDER | simulate run -`";
+  return {};
+}
+
+/// The controller of CronJobs is the only reader of schedules, so its system is asked.
+void check_with_system(const yaml::Document& document, const Registry& registry, std::vector<Error>& errors) {
+  const Value system = Value::Map{
+      {"protocol", "kubernetes"}, {"nodes", std::int64_t{1}}, {"config", Value::Map{{"objects", Value::List{document.value}}}}};
+  constexpr std::string_view kField = "/0/spec/schedule: ";
+  for (const Error& error :
+       load_scenario(Value::Map{{"name", "check"}, {"systems", Value::List{system}}, {"duration", "1s"}}, registry).errors) {
+    if (error.what.starts_with(kField)) errors.push_back(document.mistake("/spec/schedule", error.what.substr(kField.size())));
+  }
+}
+
+std::string census_of(const std::vector<admission::Admitted>& all) {
+  std::map<std::string, std::size_t> counts;
+  for (const admission::Admitted& it : all) ++counts[tree::text(it.object, "kind")];
+  std::vector<std::pair<std::string, std::size_t>> sorted(counts.begin(), counts.end());
+  std::stable_sort(sorted.begin(), sorted.end(), [](const auto& a, const auto& b) { return a.second > b.second; });
+  std::string out;
+  for (const auto& [kind, count] : sorted) out += fmt::format("{}{} {}", out.empty() ? "" : ", ", count, kind);
+  return out;
+}
+
+bool asks_for_sidecars(const admission::Admitted& it) {
+  const Value& labels = tree::at(it.object, "metadata/labels");
+  const bool revision = labels.find("istio.io/rev") != nullptr;
+  return tree::text(it.object, "kind") == "Namespace" &&
+         tree::text(labels, "istio-injection", revision ? "enabled" : "") == "enabled";
+}
+
+void note_unsimulated(Objects& into, const admission::Admitted& it) {
+  if (tree::text(it.object, "kind") == "ConfigMap")
+    into.config_maps[admission::namespace_of(it.object) + "/" + tree::text(it.object, "metadata/name")] =
+        tree::at(it.object, "data");
+}
+
+/// `pointer` leads to the metadata.
+void strip_metadata(Value& object, const std::string& pointer, const std::vector<std::string>& reported) {
+  if (!tree::has(object, pointer.substr(1))) return;
+  Value& meta = tree::reach(object, pointer.substr(1));
+  std::erase_if(tree::map_at(meta, "annotations"), [&](const auto& it) {
+    return it.first != kInject &&
+           std::find(reported.begin(), reported.end(), pointer + "/annotations/" + it.first) == reported.end();
+  });
+  std::erase_if(tree::map_at(meta), [](const auto& it) {
+    const bool used = it.first == "name" || it.first == "generateName" || it.first == "namespace" || it.first == "labels" ||
+                      it.first == "finalizers";
+    return !used && (it.first != "annotations" || it.second.map()->empty());
+  });
+}
+
+}  // namespace
+
+Objects sorted_out(const std::vector<yaml::Document>& documents, const Registry& registry) {
+  Objects out;
+  std::vector<admission::Admitted> all;
+  for (yaml::Document document : documents) {
+    if (document.file.find("ustomization") != std::string::npos && document.value.map() != nullptr &&
+        !tree::has(document.value, "apiVersion") && what_else(document).empty())
+      document.value = Value::Map{{"apiVersion", "kustomize.config.k8s.io/v1beta1"}, {"kind", "Kustomization"}};
+    const admission::Admitted& it = all.emplace_back(admission::admit(document.value));
+    if (const std::string other = what_else(document); !other.empty()) {
+      out.errors.push_back(document.mistake("", other));
+      continue;
+    }
+    for (const Error& error : it.errors) out.errors.push_back(document.mistake(error.where, error.what));
+    if (it.errors.empty() && it.simulated == "CronJob") check_with_system(document, registry, out.errors);
+  }
+  if (!out.errors.empty()) return out;
+  out.census = census_of(all);
+  const std::vector<bool> owned = admission::owned(all);
+  std::map<std::string, std::size_t> places;
+  std::vector<admission::Admitted> others;
+  std::vector<std::string> replaced;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (asks_for_sidecars(all[i])) {
+      out.injected.insert(tree::text(all[i].object, "metadata/name"));
+    } else if (all[i].simulated.empty()) {
+      note_unsimulated(out, others.emplace_back(all[i]));
+    } else if (!owned[i]) {
+      const auto [place, fresh] = places.emplace(identity_of(all[i].object), out.kept.size());
+      if (!fresh) replaced.push_back(all[i].simulated + " " + tree::text(all[i].object, "metadata/name"));
+      (fresh ? out.kept.emplace_back() : out.kept[place->second]) = documents[i];
+    }
+  }
+  if (const auto count = std::count(owned.begin(), owned.end(), true); count > 0)
+    out.remarks.push_back(fmt::format("{} objects belong to controllers among them, which make them anew", count));
+  if (!replaced.empty()) out.remarks.push_back("written twice, and the later one counts: " + listed(replaced));
+  for (std::string& remark : admission::not_simulated(others)) out.remarks.push_back(std::move(remark));
+  return out;
+}
+
+Value stripped(const Value& object) {
+  const admission::Admitted admitted = admission::admit(object);
+  Value out = object;
+  tree::erase(out, "status");
+  for (const char* room : {"status/capacity", "status/allocatable"}) {
+    if (admitted.simulated == "Node" && tree::has(object, room)) tree::put(out, room, tree::at(object, room));
+  }
+  strip_metadata(out, "/metadata", admitted.unsimulated);
+  const auto pointer = admission::template_of(admitted.simulated);
+  if (!pointer) return out;
+  strip_metadata(out, *pointer + "/metadata", admitted.unsimulated);
+  const std::string path = pointer->empty() ? "" : pointer->substr(1);
+  Value& pod = tree::reach(out, path);
+  for (const char* list : {"spec/initContainers", "spec/containers", "spec/ephemeralContainers"}) {
+    if (tree::at(pod, list).list() == nullptr) continue;
+    for (Value& container : tree::list_at(pod, list)) {
+      for (const char* field : {"env", "envFrom", "command", "args"}) tree::erase(container, field);
+    }
+  }
+  if (!path.empty() && pod != tree::at(object, path))
+    tree::put(pod, "metadata/annotations/digest", fmt::format("{:016x}", admission::digest_of(tree::at(admitted.object, path))));
+  return out;
+}
+
+std::string identity_of(const Value& object) {
+  return tree::text(object, "kind") + "/" + admission::namespace_of(object) + "/" +
+         tree::text(object, "metadata/name", tree::text(object, "metadata/generateName"));
+}
+
+}  // namespace sim::manifests

@@ -1,0 +1,312 @@
+// simulate maelstrom.
+#include "tools/programs/maelstrom/command.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <sstream>
+
+#include "tools/host/files/bundle.hpp"
+#include "tools/host/files/scenario_file.hpp"
+#include "tools/host/os/files.hpp"
+#include "tools/host/os/guard.hpp"
+#include "tools/host/os/outputs.hpp"
+#include "tools/host/os/programs.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/report.hpp"
+#include "tools/host/report/words.hpp"
+#include "tools/programs/maelstrom/journal.hpp"
+#include "tools/programs/maelstrom/program.hpp"
+#include "tools/programs/maelstrom/results.hpp"
+#include "tools/programs/maelstrom/scenario.hpp"
+#include "tools/programs/maelstrom/spec.hpp"
+#include "tools/sweep/bounds.hpp"
+#include "tools/sweep/crew.hpp"
+#include "tools/sweep/sweep.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kStore = "store";
+constexpr const char* kBundleFile = "bundle.json";
+
+/// As for Maelstrom, a name without a folder is a file here. If there is none, PATH is searched. Empty: it is none (reported).
+std::string program_at(const std::string& bin) {
+  std::error_code none;
+  std::string path = bin;
+  const char* const search = std::getenv("PATH");
+  std::istringstream folders(bin.find('/') == std::string::npos && search != nullptr ? search : "");
+  for (std::string folder; !fs::is_regular_file(path, none) && std::getline(folders, folder, ':');) path = fs::path(folder) / bin;
+  if (fs::is_regular_file(path, none) && access(path.c_str(), X_OK) == 0) return path;
+  complain(fmt::format("--bin {}: {}", bin,
+                       fs::is_regular_file(path, none) ? "this file is not executable: chmod +x " + shell_path(path)
+                       : fs::is_directory(bin, none)   ? "this is a folder"
+                                                       : "there is no such file"));
+  return {};
+}
+
+/// Follows a run, and prints the logs that were asked for.
+class Onlooker final : public Sink {
+ public:
+  Onlooker(const MaelstromOptions& options, const Run& run, MaelstromResults& results)
+      : options_(options), run_(run), results_(results) {}
+
+  void write(const Record& record) override {
+    if (record.kind == RecordKind::deliver) print_message("recv", record.node, *record.what);
+  }
+
+  void after_event() {
+    const World& world = run_.world();
+    const NodeId node = world.last().node;
+    if (world.last().kind == EventKind::fault) return;
+    if (const auto* program = world.last().kind == EventKind::start ? world.node(node).as<maelstrom::Node>() : nullptr) {
+      results_.logs.try_emplace(name_of(node));
+      results_.client_messages += program->config().topology == maelstrom::Topology::none ? 2 : 4;
+    }
+    for (const Payload& told : world.told()) {
+      if (const auto* op = told.as<maelstrom::Op>()) results_.ledger.add(*op, world.now());
+      if (const auto* logged = told.as<maelstrom::Logged>()) add_to_log(node, logged->lines);
+      const auto* posted = told.as<maelstrom::Posted>();
+      if (posted == nullptr) continue;
+      const bool client = run_.protocol_of(node) == nullptr || run_.protocol_of(posted->to) == nullptr;
+      ++(client ? results_.client_messages : results_.server_messages);
+      if (options_.log_net_send) print_message("send", posted->to, posted->message);
+    }
+  }
+
+ private:
+  const std::string& name_of(NodeId node) const { return run_.world().directory().node_names[index(node)]; }
+  std::string clock() const { return fmt::format("{:12.6f}", static_cast<double>(run_.world().now().ns) / 1e9); }
+
+  void print_message(std::string_view verb, NodeId to, const Payload& what) const {
+    if (const auto* message = what.as<maelstrom::Message>())
+      complain(fmt::format("{} {} {} -> {} {}", clock(), verb, message->src, name_of(to), message->body));
+  }
+  void add_to_log(NodeId node, const std::vector<std::string>& lines) {
+    for (const std::string& line : lines) {
+      results_.logs[name_of(node)].append(line).append("\n");
+      if (options_.log_stderr) complain(fmt::format("{} {}: {}", clock(), name_of(node), line));
+    }
+  }
+
+  const MaelstromOptions& options_;
+  const Run& run_;
+  MaelstromResults& results_;
+};
+
+MaelstromResults run_test(const Scenario& scenario, std::uint64_t seed, const MaelstromOptions& options) {
+  const std::vector<std::string> loads = enum_names<maelstrom::Load>();
+  MaelstromResults out{.load =
+                           static_cast<maelstrom::Load>(std::find(loads.begin(), loads.end(), options.workload) - loads.begin())};
+  Run run(scenario, seed);
+  Onlooker onlooker(options, run, out);
+  if (options.log_net_recv) run.world().watch(&onlooker);
+  Progress progress;
+  while (run.step()) {
+    onlooker.after_event();
+    if (options.log_stderr || options.log_net_send || options.log_net_recv) continue;
+    progress.show(static_cast<double>(run.world().now().ns), static_cast<double>(scenario.duration.ns),
+                  run.world().counters().events, "events");
+  }
+  out.report = run.report();
+  return out;
+}
+
+/// A new folder in store/, to which store/latest then leads. Empty: it cannot be made (reported).
+std::string new_store_folder(const std::string& workload) {
+  const fs::path all = fs::path(kStore) / workload;
+  if (!make_folder(all.string())) return {};
+  std::error_code error;
+  std::uint64_t number = 1;
+  while (fs::exists(fs::symlink_status(all / std::to_string(number), error)) ||
+         (!fs::create_directory(all / std::to_string(number), error) && !error))
+    ++number;
+  const fs::path latest = fs::path(kStore) / "latest";
+  if (fs::is_symlink(latest, error)) fs::remove(latest, error);
+  fs::create_directory_symlink(fs::path(workload) / std::to_string(number), latest, error);
+  return (all / std::to_string(number)).string();
+}
+
+bool write_results(const std::string& folder, const Scenario& scenario, const MaelstromResults& results, const Value& figures,
+                   const std::optional<explore::Frequency>& frequency) {
+  const auto write = [](const std::string& path, const std::string& text) {
+    const std::string why = write_file(path, text);
+    if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
+    return why.empty();
+  };
+  bool written = make_folder(folder + "/node-logs") && write(folder + "/history.edn", history_edn(results)) &&
+                 write(folder + "/results.edn", results_edn(figures)) &&
+                 write(folder + "/scenario.json", scenario.source.to_json() + "\n") &&
+                 write(folder + "/" + kBundleFile, bundle_of(scenario, results.report, {}, frequency));
+  for (const auto& [node, log] : results.logs) written = written && write(file_in(folder + "/node-logs", node, ".log"), log);
+  return written;
+}
+
+/// The result of several seeds.
+struct Seeds {
+  std::uint64_t shown = 0;
+  std::string sentence{};
+  Value::List invalid{};
+  std::optional<explore::Frequency> frequency{};
+  bool all_judged = true;
+};
+
+Seeds run_seeds(const Scenario& scenario, explore::SeedRange range, unsigned jobs) {
+  constexpr std::size_t most_named = 10;
+  Ranks ranks;
+  const Swept swept = sweep(scenario, {.seeds = range}, jobs == 0 ? default_jobs() : jobs, ranks);
+  const explore::Tally& tally = swept.tally;
+  Seeds out{.shown = tally.undecided_seeds().empty() ? range.first : tally.undecided_seeds().front(),
+            .all_judged = tally.undecided() == 0 && swept.ended == Ended::all_run};
+  std::string named;
+  for (const explore::Failure& failure : tally.failures()) {
+    out.invalid.push_back(count(failure.seed));
+    if (out.invalid.size() <= most_named) named += fmt::format("{}{}", named.empty() ? ": " : ", ", failure.seed);
+  }
+  out.sentence = fmt::format("{} of {} are invalid{}{}{}{}", tally.failed(), tally.seeds(), named,
+                             out.invalid.size() > most_named ? ", ..." : "",
+                             tally.undecided() == 0 ? "" : fmt::format("; {} are undecided", tally.undecided()),
+                             swept.ended == Ended::all_run ? "" : "; the others did not run");
+  if (const explore::Outcome* cheapest = tally.cheapest()) {
+    out.shown = cheapest->seed;
+    const auto same = [&](const explore::Failure& it) { return it.claim == cheapest->claim; };
+    const auto failed = static_cast<std::uint64_t>(std::count_if(tally.failures().begin(), tally.failures().end(), same));
+    out.frequency = {tally.seeds(), std::max<std::uint64_t>(1, failed)};
+  }
+  return out;
+}
+
+std::string verdict_lines(const Report& report) {
+  const std::string verdict = report.verdict();
+  std::string out;
+  for (const ClaimReport& claim : report.claims) {
+    if (&claim == report.violation() || (verdict == "undecided" && claim.status == ClaimStatus::undecided))
+      out += maelstrom_line("", fmt::format("{}: {}", claim.name, claim.message));
+  }
+  const std::string word = verdict == "ok" ? "valid" : verdict == "violation" ? "invalid" : verdict;
+  if (out.empty()) return green(word) + "\n";
+  return out.replace(0, word.size(), red(word));
+}
+
+std::string test_text(const MaelstromOptions& options, const Scenario& scenario, const MaelstromResults& results,
+                      const Seeds& seeds, const std::string& folder) {
+  const Report& report = results.report;
+  const bool real_time = maelstrom::ran_in_real_time();
+  std::string out = seeds.sentence.empty() ? "" : maelstrom_line("seeds", seeds.sentence);
+  out += maelstrom_line("run", fmt::format("{}, seed {}: {} events in {} of {} time, digest {}", options.workload, report.seed,
+                                           grouped(report.counters.events), brief(report.virtual_time),
+                                           real_time ? "real" : "virtual", hex(report.digest)));
+  std::string faults;
+  for (std::size_t i = 0; i < std::min<std::size_t>(report.faults.size(), 6); ++i)
+    faults += fmt::format("{}{} {}", i == 0 ? "" : "\n", brief(report.faults[i].at - Time{}), report.faults[i].text);
+  if (report.faults.size() > 6) faults += fmt::format("\nand {} more, in history.edn", report.faults.size() - 6);
+  if (!faults.empty()) out += maelstrom_line("faults", faults);
+  out += maelstrom_figures_text(results);
+  if (const Value* remarks = scenario.source.find("remarks")) {
+    for (const Value& remark : *remarks->list()) out += maelstrom_line("remark", *remark.text());
+  }
+  for (const std::string& remark : maelstrom::remarks_on_programs()) out += maelstrom_line("remark", remark);
+  out += maelstrom_line("results", folder + ": history.edn, results.edn, node-logs, scenario.json, bundle.json");
+  out += verdict_lines(report);
+  if (report.violation() == nullptr) return out;
+  const std::string replay = replay_command(options.program, folder + "/" + kBundleFile);
+  const auto command = [&](const char* label, const char* name) {
+    return fmt::format("{:<18}{}\n", label, std::string(replay).replace(replay.find(" replay ") + 1, 6, name));
+  };
+  if (real_time)
+    return out + fmt::format("{:<18}{} view {}\n", "see it", shell_quoted(options.program), shell_path(folder + "/" + kBundleFile));
+  return out + command("repeat it", "replay") + command("make it small", "shrink") + command("see it", "view");
+}
+
+std::optional<Scenario> scenario_of(const MaelstromOptions& options, const Registry& registry) {
+  const std::string bin = program_at(options.bin);
+  if (bin.empty()) return std::nullopt;
+  const auto document = maelstrom_scenario(options, bin);
+  if (!document) {
+    complain(document.error().where + ": " + document.error().what);
+    return std::nullopt;
+  }
+  note_input(bin);
+  allow_program(bin);
+  repeat_with_program(bin);
+  return open_scenario("the scenario of this test", document->to_json(), options.sets, registry);
+}
+
+}  // namespace
+
+Exit maelstrom_test(const MaelstromOptions& options) {
+  check::Catalog catalog;
+  faultline_add_maelstrom(catalog);
+  Registry registry;  // a program that is linked with the engine alone has this command too
+  for (check::SystemInfo& system : catalog.systems) registry.add(std::move(system));
+  const auto scenario = scenario_of(options, registry);
+  const auto range = options.seeds.empty() ? explore::SeedRange{options.seed, options.seed + options.test_count - 1}
+                                           : seeds_in("--seeds", options.seeds);
+  if (!scenario || !range) return Exit::usage;
+  const std::string folder = options.out.empty() ? new_store_folder(options.workload) : options.out;
+  if (folder.empty() || !make_folder(folder)) return Exit::usage;
+  const Seeds seeds = range->first == range->last ? Seeds{.shown = range->first} : run_seeds(*scenario, *range, options.jobs);
+
+  remember_steps_of_programs();  // the bundle repeats the run
+  const MaelstromResults results = run_test(*scenario, seeds.shown, options);
+  const Value figures = maelstrom_figures(results);
+  const ClaimReport* violation = results.report.violation();
+  const bool written = write_results(folder, *scenario, results, figures, violation == nullptr ? std::nullopt : seeds.frequency);
+  if (options.json) {
+    Value::Map members = *figures.map();
+    const std::vector<std::string> remarks = maelstrom::remarks_on_programs();
+    members.insert(members.end(), {{"seed", count(seeds.shown)},
+                                   {"invalid-seeds", seeds.invalid},
+                                   {"events", count(results.report.counters.events)},
+                                   {"digest", hex(results.report.digest)},
+                                   {"real-time", maelstrom::ran_in_real_time()},
+                                   {"remarks", Value::List(remarks.begin(), remarks.end())},
+                                   {"folder", folder}});
+    print(json_report(std::move(members)));
+  } else {
+    print(test_text(options, *scenario, results, seeds, folder));
+  }
+  if (!written || (violation != nullptr && violation->name.ends_with(maelstrom::kCanBeSimulated))) return Exit::usage;
+  if (violation == nullptr && !seeds.invalid.empty()) {
+    complain(fmt::format("seed {} was invalid at first, and is valid now: the program is not deterministic", seeds.shown));
+    return maelstrom::ran_in_real_time() ? Exit::violated : Exit::nondeterministic;
+  }
+  return violation == nullptr && !seeds.all_judged ? Exit::undecided : exit_of(results.report);
+}
+
+Exit maelstrom_serve(const std::string& program) {
+  std::vector<std::pair<fs::file_time_type, fs::path>> tests;
+  std::error_code none;
+  for (fs::recursive_directory_iterator it(kStore, none), end; it != end; it.increment(none)) {
+    if (it->path().filename() == kBundleFile) tests.emplace_back(it->last_write_time(none), it->path().parent_path());
+  }
+  if (tests.empty()) {
+    complain("there are no tests in store/ yet: `simulate maelstrom test` writes them");
+    return Exit::usage;
+  }
+  std::sort(tests.begin(), tests.end());
+  std::string out;
+  for (const auto& [time, folder] : tests) {
+    const auto results = read_file((folder / "results.edn").string());
+    const auto says = [&](const char* word) { return results && results->starts_with(std::string("{:valid? ") + word); };
+    out += fmt::format("{:<32} {}\n", folder.string(),
+                       says("true")    ? green("valid")
+                       : says("false") ? red("invalid")
+                                       : "undecided");
+  }
+  const auto file = [&](const char* name) { return shell_path((tests.back().second / name).string()); };
+  print(
+      fmt::format("{0}\nThe pages are files, and need no server. For the last test:\n  {1} view {2}\n  {1} export {2} --to html -o "
+                  "messages.html\n"
+                  "  {1} check {3} --html history.html\n",
+                  out, shell_quoted(program), file(kBundleFile), file("history.edn")));
+  return Exit::ok;
+}
+
+}  // namespace sim::cli

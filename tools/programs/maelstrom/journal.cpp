@@ -1,0 +1,167 @@
+#include "tools/programs/maelstrom/journal.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <cstdlib>
+#include <map>
+#include <mutex>
+
+#include "sim/core/digest.hpp"
+#include "sim/core/time.hpp"
+#include "tools/host/os/exit.hpp"
+#include "tools/host/os/programs.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/programs/maelstrom/messages.hpp"
+
+namespace sim::maelstrom {
+
+struct Journal::Origin {
+  guest::Command command;
+  std::uint64_t seed = 0;
+  std::string name;
+};
+
+struct Journal::Entry {
+  std::shared_ptr<Entry> before;
+  guest::Moment at;
+  std::string input;
+  std::uint64_t result = 0;               // the digest of what the step gave
+  std::uint64_t digest = 0;               // of the journal up to here
+  std::unique_ptr<guest::Guest> process;  // if it has made no later step. So it ends with the last copy that could use it
+
+  ~Entry() {  // without recursion: a journal can have a million entries
+    while (before && before.use_count() == 1) before = std::shared_ptr<Entry>(std::move(before->before));
+  }
+};
+
+namespace {
+
+std::atomic<bool> g_real_time{false};
+std::mutex g_remarks_mutex;
+
+std::vector<std::string>& all_remarks() {
+  static std::vector<std::string> all;
+  return all;
+}
+
+void remark_once(const std::string& sentence) {
+  constexpr std::size_t most = 12;
+  const std::lock_guard lock(g_remarks_mutex);
+  std::vector<std::string>& all = all_remarks();
+  if (all.size() == most || std::find(all.begin(), all.end(), sentence) != all.end()) return;
+  all.push_back(sentence);
+  cli::complain(sentence);
+}
+
+/// The steps that this thread has seen, by the digest of the journal with the step's input.
+class Memo {
+ public:
+  const guest::Step* find(std::uint64_t key) const {
+    const auto found = steps_.find(key);
+    return found == steps_.end() ? nullptr : &found->second;
+  }
+  void add(std::uint64_t key, const guest::Step& step) {
+    constexpr std::size_t most_bytes = std::size_t{512} << 20U;
+    if (bytes_ > most_bytes && !g_real_time) *this = {};  // in real time, nothing else can repeat the run for its bundle
+    steps_.emplace(key, step);
+    bytes_ += sizeof step;
+    for (const auto* lines : {&step.out, &step.log}) {
+      for (const std::string& line : *lines) bytes_ += sizeof(std::string) + line.size();
+    }
+  }
+
+ private:
+  std::map<std::uint64_t, guest::Step> steps_;
+  std::size_t bytes_ = 0;
+};
+
+// Not of stderr: a log may show what the seed does not control, such as the load of the machine.
+std::uint64_t result_of(const guest::Step& step) {
+  Digest d;
+  for (const std::string& line : step.out) d.add(std::string_view(line));
+  d.add(static_cast<std::uint64_t>(step.wake.value_or(-1)));
+  return d.value();
+}
+
+[[noreturn]] void differs(const std::string& name, std::size_t number, guest::Moment at, const guest::Step& step) {
+  const std::string now = !step.end.empty()  ? "it " + step.end
+                          : step.out.empty() ? "it writes nothing"
+                                             : "it writes " + clipped(step.out.front());
+  const std::lock_guard lock(g_remarks_mutex);  // one thread says it
+  cli::complain(fmt::format("{} is not deterministic: with the same inputs, its step {} (at {}) is another one. Now {}", name,
+                            number, to_text(Duration{at.steady}), now));
+  cli::complain("It depends on something that the seed does not control, such as a file that changes.");
+  std::exit(static_cast<int>(cli::Exit::nondeterministic));
+}
+
+}  // namespace
+
+Journal::Journal(guest::Command command, std::uint64_t seed, std::string name)
+    : origin_(std::make_shared<const Origin>(Origin{std::move(command), seed, std::move(name)})) {}
+
+std::uint64_t Journal::digest() const { return last_ ? last_->digest : origin_ ? origin_->seed : 0; }
+
+std::unique_ptr<guest::Guest> Journal::take_process() const {
+  if (last_ && last_->process && last_->process->belongs_to_this_thread()) return std::move(last_->process);
+  std::unique_ptr<guest::Guest> process = guest::start(origin_->command, origin_->seed);
+  const std::string why = process->why_real_time();
+  if (!why.empty()) {
+    g_real_time = true;
+    remark_once(fmt::format(
+        "{} runs in real time, because {}. The seed repeats nothing, and the program notices no pause and no wrong clock",
+        origin_->command.program, why));
+  }
+  std::vector<const Entry*> past;
+  for (const Entry* entry = last_.get(); entry != nullptr; entry = entry->before.get()) past.push_back(entry);
+  for (std::size_t number = 1; number <= past.size(); ++number) {
+    const Entry& entry = *past[past.size() - number];
+    const guest::Step step = process->step(entry.at, entry.input);
+    if (why.empty() && result_of(step) != entry.result) differs(origin_->name, number, entry.at, step);
+  }
+  return process;
+}
+
+guest::Step Journal::step(guest::Moment now, std::string input) {
+  const std::string& program = origin_->command.program;
+  if (!cli::program_allowed(program))
+    return {.end = "may not be started: the command line has no --allow " + program, .unsupported = true};
+  Digest d;
+  d.add(digest());
+  if (!last_) {
+    d.add(std::string_view(program));
+    for (const std::string& argument : origin_->command.arguments) d.add(std::string_view(argument));
+  }
+  d.add(static_cast<std::uint64_t>(now.steady), static_cast<std::uint64_t>(now.wall));
+  d.add(std::string_view(input));
+  const std::uint64_t key = d.value();
+  auto entry = std::make_shared<Entry>();
+  guest::Step out;
+  thread_local Memo memo;
+  if (const guest::Step* known = memo.find(key)) {
+    out = *known;
+  } else {
+    entry->process = take_process();
+    out = entry->process->step(now, input);
+    if (cli::steps_are_remembered()) memo.add(key, out);
+  }
+  for (const std::string& remark : out.remarks) remark_once(fmt::format("{} {}", program, remark));
+  entry->at = now;
+  entry->input = std::move(input);
+  entry->result = result_of(out);
+  d.add(entry->result);
+  entry->digest = d.value();
+  entry->before = std::move(last_);
+  last_ = std::move(entry);
+  return out;
+}
+
+std::vector<std::string> remarks_on_programs() {
+  const std::lock_guard lock(g_remarks_mutex);
+  return all_remarks();
+}
+
+bool ran_in_real_time() { return g_real_time; }
+
+}  // namespace sim::maelstrom

@@ -1,0 +1,172 @@
+#include "tools/programs/maelstrom/ledger.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "sim/history/trial.hpp"
+#include "sim/scenario/json.hpp"
+#include "tools/programs/maelstrom/json_text.hpp"
+
+namespace sim::maelstrom {
+
+namespace {
+
+using Lines = std::vector<std::shared_ptr<const Ledger::Line>>;
+
+bool succeeded(const Op& op) { return op.outcome == check::Outcome::ok; }
+
+/// Jepsen looks only at the very last read, so there a node that lacks an element fails by chance. Here each final read counts.
+std::optional<std::string> missing_element(const Lines& lines, const std::vector<std::string>& names) {
+  std::vector<const Ledger::Line*> added;
+  for (const auto& line : lines) {
+    const Op& op = line->op;
+    if (succeeded(op) && op.f != "read") added.push_back(line.get());
+    if (!succeeded(op) || !op.final) continue;
+    const std::vector<std::string_view> elements = json::elements(op.value);
+    const std::set<std::string_view> read(elements.begin(), elements.end());
+    const auto lacks = [&](const Ledger::Line* add) { return !read.contains(add->op.value); };
+    const auto first = std::find_if(added.begin(), added.end(), lacks);
+    if (first == added.end()) continue;
+    const auto more = std::count_if(first + 1, added.end(), lacks);
+    return fmt::format("the final read at {} lacks {}, which {} had acknowledged at {}{}", names[index(op.server)],
+                       (*first)->op.value, names[index((*first)->op.server)],
+                       to_text(Time{(*first)->at.ns / 1'000'000 * 1'000'000}), more == 0 ? "" : fmt::format(", and {} more", more));
+  }
+  return std::nullopt;
+}
+
+check::Judgement invalid(std::string why) {
+  check::Judgement out;
+  out.verdict = check::Verdict::invalid;
+  out.explanation = std::move(why);
+  return out;
+}
+
+}  // namespace
+
+std::vector<Ledger::Count> Ledger::counts() const {
+  std::map<std::string, Count> all;
+  for (const auto& line : lines_) {
+    const Op& op = line->op;
+    Count& count = all[op.f];
+    count.f = op.f;
+    count.invoked += op.outcome ? 0 : 1;
+    count.ok += succeeded(op) ? 1 : 0;
+    count.failed += op.outcome == check::Outcome::fail ? 1 : 0;
+    count.declined += op.code == kNoSuchKey || op.code == kPreconditionFailed ? 1 : 0;
+  }
+  std::vector<Count> out;
+  out.reserve(all.size());
+  for (const auto& [f, count] : all) out.push_back(count);
+  return out;
+}
+
+Ledger::Count Ledger::total() const {
+  Count out;
+  for (const Count& count : counts()) {
+    out.invoked += count.invoked;
+    out.ok += count.ok;
+    out.failed += count.failed;
+    out.declined += count.declined;
+  }
+  return out;
+}
+
+check::History Ledger::history() const {
+  check::HistoryBuilder builder;
+  for (const auto& line : lines_) {
+    const Op& op = line->op;
+    auto parsed = parse_json(op.value);
+    Value value = parsed ? *std::move(parsed) : Value(op.value);
+    const auto added =
+        op.outcome ? builder.complete({.process = op.process, .time = line->at, .outcome = *op.outcome, .value = std::move(value)})
+                   : builder.invoke({.process = op.process, .time = line->at, .f = op.f, .value = std::move(value)});
+    assert(added.ok());
+  }
+  return std::move(builder).finish();
+}
+
+// Maelstrom wants one success of each function. In a sweep that would fail by chance, so a function needs some attempts first: more
+// if it is declined, as most compare-and-sets are.
+std::optional<std::string> Ledger::unavailable(Ratio least) const {
+  constexpr std::uint64_t attempts = 8;
+  constexpr std::uint64_t attempts_if_declined = 128;
+  const Count all = total();
+  if (all.ok == 0 && all.invoked > all.declined) return fmt::format("none of {} operations has succeeded", all.invoked);
+  for (const Count& count : counts()) {
+    if (count.ok == 0 && count.invoked >= (count.declined == 0 ? attempts : attempts_if_declined))
+      return fmt::format("none of {} operations {} has succeeded", count.invoked, json::quoted(count.f));
+  }
+  if (all.ok * Ratio::kOne >= all.invoked * least.billionths) return std::nullopt;
+  const auto first = std::find_if(lines_.begin(), lines_.end(), [](const auto& line) { return !line->op.error.empty(); });
+  return fmt::format("{} of {} operations have succeeded, and {} must{}", all.ok, all.invoked, to_text(least),
+                     first == lines_.end()
+                         ? ""
+                         : fmt::format(". The first other one ended at {} with {}", to_text((*first)->at), (*first)->op.error));
+}
+
+check::Judgement Ledger::convergence(Load load, bool complete, const std::vector<std::string>& names) const {
+  std::vector<bool> closing;
+  bool any_final = false;
+  for (const auto& line : lines_) {
+    if (!line->op.outcome) closing.push_back(line->op.final);
+    any_final = any_final || (line->op.final && succeeded(line->op) && line->op.f != "assign");
+  }
+  if (!any_final) return invalid("no final read has succeeded");
+  if (load == Load::broadcast || load == Load::g_set) {
+    if (auto why = missing_element(lines_, names)) return invalid(*std::move(why));
+  }
+  if (load == Load::kafka && !complete) closing.assign(closing.size(), false);  // a message may be unseen because time ran out
+  const check::Subject subject = *check::subject_named(enum_name(load));
+  check::Recorded recorded(history());
+  auto judged = check::hold({.subject = subject, .question = {.model = subject.model}}, recorded, closing);
+  if (!judged) return invalid(judged.error().what);
+  check::ProcessNames clients;
+  for (const auto& line : lines_) {
+    if (judged->verdict == check::Verdict::invalid && !line->op.outcome)
+      clients.add(line->op.process, names[index(line->op.server)] + "'s client");
+  }
+  judged->explanation = clients.in(judged->explanation);
+  return *std::move(judged);
+}
+
+std::vector<Duration> Ledger::stable_latencies() const {
+  struct Element {
+    std::optional<Time> known;
+    Time last_absent{};  // when that read began
+    Time last_present{};
+    std::size_t read = 0;  // the last one with it
+  };
+  std::map<std::string_view, Element> elements;
+  std::map<std::int64_t, Time> begun;  // by process
+  std::size_t reads = 0;
+  for (const auto& line : lines_) {
+    const Op& op = line->op;
+    if (!op.outcome) begun[op.process] = line->at;
+    if (op.f != "read") {
+      if (Element& element = elements[op.value]; succeeded(op) && !element.known) element.known = line->at;
+    } else if (succeeded(op)) {
+      ++reads;
+      for (const std::string_view value : json::elements(op.value)) {
+        if (const auto found = elements.find(value); found != elements.end()) found->second.read = reads;
+      }
+      for (auto& [value, element] : elements) {
+        Time& last = element.read == reads ? element.last_present : element.last_absent;
+        last = std::max(last, begun[op.process]);
+        if (element.read == reads && !element.known) element.known = line->at;
+      }
+    }
+  }
+  std::vector<Duration> out;
+  for (const auto& [value, element] : elements) {
+    if (element.read != 0 && element.last_present > element.last_absent)
+      out.push_back(std::max(element.last_absent, *element.known) - *element.known);
+  }
+  std::sort(out.begin(), out.end());
+  return out;
+}
+
+}  // namespace sim::maelstrom

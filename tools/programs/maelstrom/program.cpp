@@ -1,0 +1,220 @@
+#include "tools/programs/maelstrom/program.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tools/programs/maelstrom/json_text.hpp"
+
+namespace sim::maelstrom {
+
+namespace {
+
+/// The client that sends `init` and `topology`. The others are called c1, c2 and so on.
+constexpr std::string_view kSetupClient = "c0";
+constexpr Duration kSetupTime = 10_s;
+constexpr std::size_t kLogLines = 12;
+
+/// What a program has sent to "disk".
+struct Saved {
+  std::string value;  ///< JSON
+  SIM_DESCRIBE(Saved, value)
+};
+
+std::string names_of(const Ctx& ctx, const std::vector<std::size_t>& peers) {
+  std::string out = "[]";
+  for (const std::size_t i : peers) json::append(out, json::quoted(ctx.name_of(ctx.peers()[i])));
+  return out;
+}
+
+std::vector<Message> setup_of(const Ctx& ctx, Topology topology) {
+  const std::size_t count = ctx.peers().size();
+  std::vector<std::size_t> all(count);
+  for (std::size_t i = 0; i < count; ++i) all[i] = i;
+  std::string init = fmt::format(R"("node_id":{},"node_ids":{},"msg_id":1)", json::quoted(ctx.name()), names_of(ctx, all));
+  if (const Saved saved = ctx.saved<Saved>(); !saved.value.empty()) init += ",\"saved\":" + saved.value;
+  std::vector<Message> out{message_of(std::string(kSetupClient), "init", init)};
+  if (topology == Topology::none) return out;
+  std::string map = "{}";
+  for (const std::size_t i : all)
+    json::append(map, json::quoted(ctx.name_of(ctx.peers()[i])) + ":" + names_of(ctx, neighbours_in(topology, i, count)));
+  out.push_back(message_of(std::string(kSetupClient), "topology", "\"topology\":" + map + ",\"msg_id\":2"));
+  return out;
+}
+
+}  // namespace
+
+std::vector<std::size_t> neighbours_in(Topology topology, std::size_t node, std::size_t count) {
+  std::vector<std::size_t> out;
+  if (topology == Topology::total) {
+    for (std::size_t i = 0; i < count; ++i) out.push_back(i);
+  } else if (topology == Topology::line) {
+    out = {node - 1, node + 1};
+  } else if (topology == Topology::grid) {
+    std::size_t side = 1;
+    while (side * side < count) ++side;
+    out = {node + side, node - side, (node + 1) % side == 0 ? node : node + 1, node % side == 0 ? node : node - 1};
+  } else if (topology != Topology::none) {
+    const std::size_t children = topology == Topology::tree2 ? 2 : topology == Topology::tree3 ? 3 : 4;
+    if (node > 0) out.push_back((node - 1) / children);
+    for (std::size_t i = 1; i <= children; ++i) out.push_back(node * children + i);
+  }
+  std::erase_if(out, [&](std::size_t other) { return other == node || other >= count; });  // also those that wrapped around
+  return out;
+}
+
+std::string Config::wrong() const {
+  if (bin.empty()) return "\"bin\" is missing: the path of the program";
+  if (availability > Ratio::one()) return "\"availability\" is a share of all operations, at most 100%";
+  if (cpu_seconds == 0 || most_messages == 0) return "\"cpu_seconds\" and \"most_messages\" are at least 1";
+  const auto has_value = [](const std::string& name) { return name.find('=') != std::string::npos; };
+  return std::any_of(env.begin(), env.end(), has_value) ? "\"env\" has only names: the values come from your environment" : "";
+}
+
+guest::Command Config::command() const {
+  return {.program = bin, .arguments = args, .variables = env, .cpu_seconds = cpu_seconds, .real_time = real_time};
+}
+
+std::vector<Local> Program::start(Ctx& ctx) {
+  journal_ = Journal(config_.command(), ctx.choose("process", std::uint64_t{1} << 62U), ctx.name());
+  setup_ = setup_of(ctx, config_.topology);
+  setup_due_ = ctx.steady_now() + kSetupTime;
+  return deliver(ctx, setup_.front());
+}
+
+std::vector<Local> Program::deliver(Ctx& ctx, const Message& message) { return feed(ctx, line_of(ctx, message)); }
+
+std::vector<Local> Program::request(Ctx& ctx, const Message& message) {
+  if (ready()) return deliver(ctx, message);
+  held_.push_back(message);
+  return {};
+}
+
+std::vector<Local> Program::wake(Ctx& ctx) {
+  std::vector<Local> out = feed(ctx, {});
+  if (!ready() && ctx.steady_now() >= setup_due_) {
+    fail(ctx, kSpeaksTheProtocol,
+         fmt::format("has not answered {0} within {1}. It must write {0}_ok with in_reply_to as one line, and flush its stdout",
+                     setup_.front().type, to_text(kSetupTime)));
+  }
+  return out;
+}
+
+std::string Program::line_of(const Ctx& ctx, const Message& message) {
+  return fmt::format(R"({{"id":{},"src":{},"dest":{},"body":{}}})", lines_in_++, json::quoted(message.src),
+                     json::quoted(ctx.name()), message.body) +
+         "\n";
+}
+
+// The answer to `init` brings more input, in the same event.
+std::vector<Local> Program::feed(Ctx& ctx, std::string input) {
+  std::vector<Local> locals;
+  const Time now = ctx.steady_now();
+  for (bool first = true; !failed_ && (first || !input.empty()); first = false) {
+    guest::Step step = journal_.step({.steady = now.ns, .wall = ctx.now().ns}, std::exchange(input, {}));
+    keep_log(ctx, std::move(step.log));
+    for (std::size_t i = 0; i < step.out.size() && !failed_; ++i) take_line(ctx, step.out[i], locals, input);
+    if (!step.end.empty()) fail(ctx, step.unsupported ? kCanBeSimulated : kKeepsRunning, step.end);
+    std::optional<Time> next = step.wake ? std::optional(Time{*step.wake}) : std::nullopt;
+    if (!ready()) next = std::min(next.value_or(setup_due_), setup_due_);
+    if (next && !failed_) {
+      ctx.set_timer(Wake{}, std::max(*next, now) - now);
+    } else {
+      ctx.cancel_timer(Wake{});
+    }
+  }
+  return locals;
+}
+
+// Of a long trace of a crash, the first lines say what has happened in Go and Java, and the last ones in Python.
+void Program::keep_log(Ctx& ctx, std::vector<std::string> lines) {
+  if (lines.empty()) return;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const bool between = i >= kLogLines / 2 && i + kLogLines / 2 <= lines.size() && lines.size() > kLogLines;
+    if (between && i > kLogLines / 2) continue;
+    log_.push_back(between ? fmt::format("({} more lines)", lines.size() - kLogLines + 1) : clipped(lines[i], 300));
+    ctx.note(log_.back());
+  }
+  log_.erase(log_.begin(), log_.end() - static_cast<std::ptrdiff_t>(std::min(log_.size(), kLogLines)));
+  ctx.tell(Logged{std::move(lines)});
+}
+
+void Program::take_line(Ctx& ctx, const std::string& line, std::vector<Local>& locals, std::string& input) {
+  if (line.find_first_not_of(" \t\r") == std::string::npos) return;
+  const auto text = json::compact(line);
+  if (!text)
+    return fail(ctx, kSpeaksTheProtocol, "wrote a line to stdout that is no JSON (logs belong on stderr): " + clipped(line));
+  std::optional<std::string> src;
+  std::optional<std::string> dest;
+  std::string_view body;
+  for (const auto& [key, value] : json::members(*text)) {
+    if (key == "\"src\"") src = json::text(value);
+    if (key == "\"dest\"") dest = json::text(value);
+    if (key == "\"body\"") body = value;
+  }
+  if (!src || !dest || !body.starts_with('{'))
+    return fail(ctx, kSpeaksTheProtocol,
+                "wrote a line that is no message, with the texts src and dest and the object body: " + clipped(line));
+  if (const std::int64_t second = (ctx.steady_now() - Time{}).ns / (1_s).ns; std::exchange(second_, second) != second) sent_ = 0;
+  last_sent_ = clipped(line);
+  if (++sent_ > config_.most_messages) {
+    return fail(ctx, kKeepsRunning,
+                fmt::format("floods the network: it sent more than {} messages within a second. Do they go round in circles?",
+                            config_.most_messages));
+  }
+  Message message{.type = clipped(json::text(json::member(body, "type")).value_or(""), 60), .src = *src, .body = std::string(body)};
+  if (const auto node = node_named(ctx, *dest)) return post(ctx, *node, std::move(message));
+  if (*dest == kSetupClient) return take_setup_reply(ctx, message, input);
+  if (*dest == "disk" && message.type == "save" && !json::member(body, "value").empty())
+    return ctx.save(Saved{std::string(json::member(body, "value"))});
+  if (std::find(locals_.begin(), locals_.end(), *dest) != locals_.end()) return locals.push_back({*dest, std::move(message)});
+  fail(ctx, kSpeaksTheProtocol,
+       *dest == "disk" ? "sent the disk something other than the type save with a value: " + last_sent_
+                       : fmt::format("sent a message to {}, but nobody in this scenario has that name", json::quoted(*dest)));
+}
+
+void Program::take_setup_reply(Ctx& ctx, const Message& reply, std::string& input) {
+  if (ready() || json::member(reply.body, "in_reply_to") != json::member(setup_.front().body, "msg_id")) return;
+  if (const std::string& asked = setup_.front().type; reply.type != asked + "_ok")
+    return fail(ctx, kSpeaksTheProtocol,
+                fmt::format("answered {0} with something other than {0}_ok: {1}", asked, clipped(reply.body)));
+  setup_.erase(setup_.begin());
+  if (!ready()) {
+    input += line_of(ctx, setup_.front());
+    return;
+  }
+  for (const Message& message : std::exchange(held_, {})) input += line_of(ctx, message);
+}
+
+std::optional<NodeId> Program::node_named(const Ctx& ctx, const std::string& name) const {
+  const auto among = [&](std::span<const NodeId> nodes) {
+    const auto found = std::find_if(nodes.begin(), nodes.end(), [&](NodeId id) { return ctx.name_of(id) == name; });
+    return found == nodes.end() ? std::nullopt : std::optional(*found);
+  };
+  std::optional<NodeId> out = among(ctx.peers());
+  if (!out) out = among(ctx.members("clients"));
+  for (std::size_t i = 0; !out && i < config_.talks_to.size(); ++i) out = among(ctx.members(config_.talks_to[i]));
+  return out;
+}
+
+void Program::fail(Ctx& ctx, std::string_view claim, const std::string& predicate) {
+  if (std::exchange(failed_, true)) return;
+  std::string sentence = ctx.name() + " " + predicate;
+  if (!last_sent_.empty()) sentence += "\nIts last message: " + last_sent_;
+  if (!log_.empty()) sentence += "\nIts last lines on stderr:";
+  for (const std::string& line : log_) sentence += "\n  " + line;
+  ctx.expect(claim, false, [&] { return sentence; });
+}
+
+void Node::on(Ctx& ctx, NodeId from, const Message& message) {
+  if (ctx.group_of(from) != "clients") {
+    deliver(ctx, message);
+  } else if (message.type == "broadcast" && config().topology == Topology::none) {
+    fail(ctx, kCanBeSimulated,
+         "has got no topology. The workload broadcast needs that setting, for example \"topology\": \"grid\"");
+  } else {
+    request(ctx, message);
+  }
+}
+
+}  // namespace sim::maelstrom

@@ -1,0 +1,111 @@
+// Program: a process that speaks Maelstrom's protocol, as a part of a node. Its lines on stdout become messages, its sleeps a
+// timer, and its stderr stands where a node's state would.
+//
+// It gets `init` and `topology` in its start, and not through the network. So no fault and no shrinking can take them away.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/node/node.hpp"
+#include "tools/programs/maelstrom/journal.hpp"
+#include "tools/programs/maelstrom/messages.hpp"
+
+namespace sim::maelstrom {
+
+/// Which neighbours the message `topology` gives to each node.
+enum class Topology : std::uint8_t { none, grid, line, tree2, tree3, tree4, total };
+SIM_DESCRIBE_ENUM(Topology, none, grid, line, tree2, tree3, tree4, total)
+/// The neighbours of one of `count` nodes, by their indices.
+std::vector<std::size_t> neighbours_in(Topology topology, std::size_t node, std::size_t count);
+
+struct Config {
+  std::string bin{};
+  std::vector<std::string> args{};
+  std::vector<std::string> env{};
+  Topology topology = Topology::none;
+  std::vector<std::string> talks_to{"services"};
+  Ratio availability{};
+  std::uint32_t cpu_seconds = 5;
+  std::uint32_t most_messages = 50'000;
+  bool real_time = false;
+  SIM_DESCRIBE(Config, bin, args, env, topology, talks_to, availability, cpu_seconds, most_messages, real_time)
+
+  std::string wrong() const;
+  std::vector<std::string> programs() const { return {bin}; }
+  guest::Command command() const;
+};
+
+/// The timer of a program.
+struct Wake {
+  SIM_DESCRIBE(Wake)
+};
+
+/// A message to a name that the owner of the program answers itself.
+struct Local {
+  std::string dest;
+  Message message;
+};
+
+class Program {
+ public:
+  Program() = default;
+  /// `locals`: names that it may send to besides nodes.
+  explicit Program(Config config, std::vector<std::string> locals = {}) : config_(std::move(config)), locals_(std::move(locals)) {}
+
+  std::vector<Local> start(Ctx& ctx);
+  std::vector<Local> deliver(Ctx& ctx, const Message& message);
+  std::vector<Local> wake(Ctx& ctx);
+  /// The same as deliver(), but a request waits until the program has answered `init` and `topology`.
+  std::vector<Local> request(Ctx& ctx, const Message& message);
+  /// Ends the run with a sentence about this node, and its last lines.
+  void fail(Ctx& ctx, std::string_view claim, const std::string& predicate);
+
+  const Config& config() const { return config_; }
+  bool ready() const { return setup_.empty() && journal_.begun(); }
+  const std::vector<std::string>& log() const { return log_; }
+
+  static constexpr std::string_view type_name() { return "Program"; }
+  static constexpr std::string_view field_list() { return "stderr"; }
+  template <class Visitor>
+  void fields(Visitor&& visitor) const {
+    visitor(log_);
+  }
+  friend bool operator==(const Program& a, const Program& b) { return a.journal_ == b.journal_ && a.held_ == b.held_; }
+  friend void hash_into(Digest& d, const Program& program) { d.add(program.journal_.digest(), program.held_.size()); }
+
+ private:
+  std::vector<Local> feed(Ctx& ctx, std::string input);
+  std::string line_of(const Ctx& ctx, const Message& message);
+  void keep_log(Ctx& ctx, std::vector<std::string> lines);
+  void take_line(Ctx& ctx, const std::string& line, std::vector<Local>& locals, std::string& input);
+  void take_setup_reply(Ctx& ctx, const Message& reply, std::string& input);
+  std::optional<NodeId> node_named(const Ctx& ctx, const std::string& name) const;
+
+  Config config_;
+  std::vector<std::string> locals_;
+  Journal journal_;
+  std::vector<std::string> log_;  // its last lines
+  std::string last_sent_;
+  std::vector<Message> setup_;  // not answered yet; it has got the first
+  std::vector<Message> held_;
+  Time setup_due_{};
+  std::uint64_t lines_in_ = 0;
+  std::int64_t second_ = 0;
+  std::uint64_t sent_ = 0;  // in that second
+  bool failed_ = false;
+};
+
+/// The node of the protocol `maelstrom`.
+class Node : public Program {
+ public:
+  explicit Node(const Config& config) : Program(config) {}
+  using Inbox = Accepts<Message, Wake>;
+  void start(Ctx& ctx) { Program::start(ctx); }
+  void on(Ctx& ctx, NodeId from, const Message& message);
+  void on(Ctx& ctx, const Wake&) { wake(ctx); }
+  friend void hash_into(Digest& d, const Node& node) { hash_into(d, static_cast<const Program&>(node)); }
+};
+
+}  // namespace sim::maelstrom

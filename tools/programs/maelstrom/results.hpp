@@ -1,0 +1,33 @@
+// What `simulate maelstrom test` learns from a run, and the forms in which it gives that out.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "sim/scenario/run.hpp"
+#include "tools/programs/maelstrom/ledger.hpp"
+
+namespace sim::cli {
+
+struct MaelstromResults {
+  maelstrom::Load load{};
+  Report report{};
+  maelstrom::Ledger ledger{};
+  std::uint64_t client_messages = 0;  ///< from or to a client, also those of the setup
+  std::uint64_t server_messages = 0;
+  std::map<std::string, std::string> logs{};  ///< by node
+};
+
+/// The figures under Maelstrom's names.
+Value maelstrom_figures(const MaelstromResults& results);
+/// The lines of the report that show them.
+std::string maelstrom_figures_text(const MaelstromResults& results);
+/// A label and a text, wrapped as in all reports. Line breaks in the text stay.
+std::string maelstrom_line(std::string_view label, std::string_view text);
+
+/// The files history.edn and results.edn.
+std::string history_edn(const MaelstromResults& results);
+std::string results_edn(const Value& figures);
+
+}  // namespace sim::cli

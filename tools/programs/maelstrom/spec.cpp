@@ -1,0 +1,155 @@
+#include "tools/programs/maelstrom/spec.hpp"
+
+#include <algorithm>
+
+#include "sim/check/spec.hpp"
+#include "sim/consistency/question.hpp"
+#include "tools/programs/maelstrom/ledger.hpp"
+#include "tools/programs/maelstrom/program.hpp"
+#include "tools/programs/maelstrom/service.hpp"
+
+namespace sim::maelstrom {
+
+namespace {
+
+using Nodes = check::Cluster<Node>;
+
+/// The operations of the clients of one system, by workload.
+class Listener {
+ public:
+  struct Heard {
+    Ledger ledger;
+    std::size_t finished = 0;
+    bool complete = true;
+  };
+
+  /// Whether a client has finished in this event.
+  bool hear(const Nodes& nodes, NodeId changed) {
+    const Client* client = nodes.other<Client>(changed);
+    if (client == nullptr || !serves(nodes, *client)) return false;
+    Heard& heard = by_load[client->load];
+    for (const Op& op : nodes.told<Op>()) heard.ledger.add(op, nodes.now());
+    for (const Finished& finished : nodes.told<Finished>()) {
+      ++heard.finished;
+      heard.complete = heard.complete && finished.complete;
+    }
+    return !nodes.told<Finished>().empty();
+  }
+  static std::vector<const Client*> clients_of(const Nodes& nodes, Load load) {
+    std::vector<const Client*> out;
+    for (const NodeId id : nodes.members("clients")) {
+      const Client* client = nodes.other<Client>(id);
+      if (client != nullptr && client->load == load && serves(nodes, *client)) out.push_back(client);
+    }
+    return out;
+  }
+
+  std::map<Load, Heard> by_load;
+
+ private:
+  static bool serves(const Nodes& nodes, const Client& client) {
+    const std::span<const NodeId> servers = nodes.members(client.workload.target);
+    return !servers.empty() && !nodes.members().empty() && servers.front() == nodes.members().front();
+  }
+};
+
+struct Available {
+  Listener listener;
+  check::Violation operator()(const Nodes& nodes, NodeId changed) {
+    if (!listener.hear(nodes, changed)) return {};
+    const Load load = nodes.other<Client>(changed)->load;
+    const Listener::Heard& heard = listener.by_load[load];
+    if (heard.finished < Listener::clients_of(nodes, load).size()) return {};
+    return heard.ledger.unavailable(nodes.node(nodes.members().front()).config().availability);
+  }
+};
+
+struct Converges {
+  Listener listener;
+  std::map<Load, check::Violation> verdicts;
+
+  void see(const Nodes& nodes, NodeId changed) { listener.hear(nodes, changed); }
+  check::Violation operator()(const Nodes& nodes, NodeId) {
+    for (Load load = Load::broadcast; converges(load); load = static_cast<Load>(static_cast<int>(load) + 1)) {
+      if (!verdicts.contains(load)) {
+        const std::vector<const Client*> clients = Listener::clients_of(nodes, load);
+        const Listener::Heard& heard = listener.by_load[load];
+        const bool all = heard.finished >= clients.size();
+        if (!all && nodes.now() < clients.front()->deadline()) return "the final reads have not ended";
+        verdicts[load] = clients.empty() ? check::Violation() : judged(nodes, load, heard.ledger, all && heard.complete);
+      }
+      if (verdicts[load]) return verdicts[load];
+    }
+    return {};
+  }
+  static check::Violation judged(const Nodes& nodes, Load load, const Ledger& ledger, bool complete) {
+    std::vector<std::string> names;
+    for (const NodeId id : nodes.members()) {
+      names.resize(std::max<std::size_t>(names.size(), index(id) + 1));
+      names[index(id)] = nodes.name(id);
+    }
+    const check::Judgement judgement = ledger.convergence(load, complete, names);
+    return judgement.verdict == check::Verdict::invalid ? check::Violation(judgement.explanation) : std::nullopt;
+  }
+};
+
+template <Load L>
+check::WorkloadInfo workload(std::string doc) {
+  return {enum_name(L), std::move(doc), check::WorkloadKind::own,
+          [](const check::Workload& given) { return NodeBox(Client{.load = L, .workload = given}); }};
+}
+
+check::SystemInfo programs() {
+  check::Spec<Node> spec("maelstrom", "a program in any language that speaks the protocol of Maelstrom");
+  spec.config<Config>(
+      {{"bin", "the path of the program. The command line must allow it: --allow"},
+       {"args", "its arguments"},
+       {"env", "names of environment variables that it gets, besides those of language runtimes"},
+       {"topology", "the neighbours in the message topology, which the workload broadcast needs; none: no such message"},
+       {"talks_to", "other systems whose nodes it may name as dest"},
+       {"availability", "the share of the operations that must succeed"},
+       {"cpu_seconds", "after this processor time without a wait, the program counts as looping"},
+       {"most_messages", "with more messages than this within a second, a node counts as flooding"},
+       {"real_time", "run it through pipes in real time, as where ptrace is missing"}});
+  spec.costs(kCosts).watches_all();
+  spec.conformance(kKeepsRunning, "no node exits, loops, or floods its output or the network");
+  spec.conformance(kSpeaksTheProtocol, "each line on stdout is a message, and each answer has the form of its workload");
+  spec.conformance(kCanBeSimulated, "the program can be started, and needs no system call that is not simulated");
+  spec.conformance(kEchoes, "each echo is answered with its own text");
+  spec.always("available", "when the clients have finished, enough operations have succeeded, and some of each function",
+              Available{}, check::when_told());
+  spec.eventually("converges", "the final reads have all elements, the right sum, or all messages", Converges{}, kConvergence);
+  spec.history("linearizable-kv", "lin-kv").history("unique-ids", "unique-ids").history("kafka", "kafka");
+  for (const auto& [model, load] :
+       {std::pair(check::ModelName::list_append, Load::txn_list_append), {check::ModelName::rw_register, Load::txn_rw_register}}) {
+    for (const check::Consistency consistency : check::askable(model))
+      spec.history(to_text(check::Question{.model = model, .consistency = consistency}), enum_name(load));
+  }
+  check::SystemInfo out = spec.info();
+  out.workloads = {workload<Load::lin_kv>("read, write and cas of keys"),
+                   workload<Load::echo>("a text, which must come back"),
+                   workload<Load::unique_ids>("generate an id"),
+                   workload<Load::broadcast>("broadcast a number, and read all"),
+                   workload<Load::g_set>("add an element, and read all"),
+                   workload<Load::g_counter>("add to a counter, and read it"),
+                   workload<Load::pn_counter>("the same, also with negative numbers"),
+                   workload<Load::kafka>("send to logs, poll them, and commit offsets"),
+                   workload<Load::txn_list_append>("transactions on lists, with at most in_flight steps"),
+                   workload<Load::txn_rw_register>("transactions on registers, with at most in_flight steps")};
+  return out;
+}
+
+check::SystemInfo services() {
+  check::Spec<Service> spec("maelstrom-service", "the stores that such programs can use: lin-kv, seq-kv, lww-kv and lin-tso");
+  spec.conformance("has-a-known-name", "the name of each node is that of a service");
+  return spec.info();
+}
+
+}  // namespace
+
+}  // namespace sim::maelstrom
+
+void faultline_add_maelstrom(sim::check::Catalog& catalog) {
+  catalog.add(sim::maelstrom::programs());
+  catalog.add(sim::maelstrom::services());
+}

@@ -1,0 +1,154 @@
+// What the clients of each workload ask, and what they take from the answers. Kafka has a file of its own.
+//
+// Clients share nothing. So keys change with the time, and each client has its own share of the values.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tools/programs/maelstrom/client.hpp"
+#include "tools/programs/maelstrom/json_text.hpp"
+
+namespace sim::maelstrom {
+
+namespace {
+
+constexpr std::uint64_t kOperationsOnRegister = 32;
+constexpr std::uint64_t kRarestSlot = 16;
+
+void begin_on_register(Client& client, Ctx& ctx) {
+  const std::uint64_t key = client.key_in(ctx, ctx.choose("slot", client.workload.keys));
+  if (ctx.stream("read").chance(client.workload.reads))
+    return client.invoke(ctx, "read", fmt::format("[{},null]", key), {"read", fmt::format("\"key\":{}", key)});
+  const std::uint64_t from = ctx.choose("value", 5);
+  const std::uint64_t to = ctx.choose("value", 5);
+  if (!client.workload.cas || ctx.choose("write", 3) == 0)
+    return client.invoke(ctx, "write", fmt::format("[{},{}]", key, to), {"write", fmt::format(R"("key":{},"value":{})", key, to)});
+  client.invoke(ctx, "cas", fmt::format("[{},[{},{}]]", key, from, to),
+                {"cas", fmt::format(R"("key":{},"from":{},"to":{})", key, from, to)});
+}
+
+void begin_transaction(Client& client, Ctx& ctx) {
+  std::string steps = "[]";
+  for (std::uint64_t left = 1 + ctx.choose("length", client.workload.in_flight); left > 0; --left) {
+    const std::uint64_t slot = client.draw_slot(ctx);
+    const auto value = ctx.stream("read").chance(client.workload.reads) ? std::nullopt : client.fresh_value(ctx, slot);
+    const char* const write = client.load == Load::txn_list_append ? "append" : "w";
+    json::append(steps, fmt::format("[\"{}\",{},{}]", value ? write : "r", client.key_in(ctx, slot),
+                                    value ? std::to_string(*value) : "null"));
+  }
+  client.invoke(ctx, "txn", steps, {"txn", "\"txn\":" + steps});
+}
+
+/// Whether the answer has the steps of the request, with values only for its reads.
+bool same_steps(std::string_view request, std::string_view answer, bool lists) {
+  const std::vector<std::string_view> asked = json::elements(request);
+  const std::vector<std::string_view> done = json::elements(answer);
+  return std::equal(asked.begin(), asked.end(), done.begin(), done.end(), [&](std::string_view a, std::string_view b) {
+    const std::vector<std::string_view> step = json::elements(a);
+    const std::vector<std::string_view> result = json::elements(b);
+    if (step[0] != "\"r\"") return a == b;
+    const bool fits = result.size() == 3 && result[0] == step[0] && result[1] == step[1];
+    return fits && (!lists || result[2] == "null" || result[2].starts_with('['));
+  });
+}
+
+/// As a double, an id of 64 or 128 bits would lose its last digits, and two of them would seem equal.
+std::string exact_id(std::string_view id) {
+  constexpr std::size_t safe_digits = 15;
+  std::size_t digits = 0;
+  const bool has_long_number =
+      std::any_of(id.begin(), id.end(), [&](char c) { return (digits = c >= '0' && c <= '9' ? digits + 1 : 0) > safe_digits; });
+  const bool safe = !has_long_number || id.starts_with('"') || json::integer(id);
+  return safe ? json::canonical(id) : json::quoted(json::canonical(id));
+}
+
+}  // namespace
+
+// As in Jepsen, each slot is used half as often as the one before.
+std::uint64_t Client::draw_slot(Ctx& ctx) const {
+  std::uint64_t slot = 0;
+  while (slot + 1 < workload.keys && ctx.choose("slot", 2) == 0) ++slot;
+  return slot;
+}
+
+// A slot gets a new key when all clients together have made about half of the writes that a key may get.
+std::uint64_t Client::key_in(const Ctx& ctx, std::uint64_t slot) const {
+  const std::uint64_t first = workload.key_offset + slot;
+  if (workload.writes_per_key == 0 && load != Load::lin_kv) return first;
+  const std::uint64_t steps = load == Load::kafka ? 1 : (workload.in_flight + 2) / 2;
+  const std::uint64_t between_all =
+      static_cast<std::uint64_t>(std::max({workload.interval, workload.think, 1_ms}).ns) / count_of_clients(ctx);
+  const std::uint64_t rarity = std::uint64_t{1} << std::min({slot + 1, std::uint64_t{workload.keys} - 1, kRarestSlot});
+  const std::uint64_t each =
+      load == Load::lin_kv ? kOperationsOnRegister * workload.keys : workload.writes_per_key * rarity / steps;
+  const auto now = static_cast<std::uint64_t>((final ? schedule.quiet : ctx.steady_now()).ns);
+  return first + now / std::max<std::uint64_t>(1, between_all) / std::max<std::uint64_t>(1, each) * workload.keys;
+}
+
+// The values of a key are 1, 2, 3 and so on, and the clients have them by turns. Empty: this one has used up its share.
+std::optional<std::uint64_t> Client::fresh_value(const Ctx& ctx, std::uint64_t slot) {
+  const std::uint64_t key = key_in(ctx, slot);
+  const auto [at, fresh] = slots.try_emplace(slot, Slot{key, 0});
+  if (fresh && born != Time{})
+    at->second.writes = static_cast<std::uint64_t>(born.ns / 1000);  // it may have written that key before
+  if (at->second.key != key) at->second = {key, 0};
+  const std::uint64_t clients = count_of_clients(ctx);
+  const std::uint64_t value = (index_of_client(ctx) + key / workload.keys) % clients + at->second.writes * clients + 1;
+  if (workload.writes_per_key != 0 && value > workload.writes_per_key) return std::nullopt;
+  ++at->second.writes;
+  return value;
+}
+
+void Client::begin_operation(Ctx& ctx) {
+  const auto add = [&](const char* type, const char* name, const std::string& value) {
+    if (ctx.stream("read").chance(workload.reads)) return invoke(ctx, "read", "null", {"read"});
+    invoke(ctx, type, value, {type, fmt::format("\"{}\":{}", name, value)});
+  };
+  const std::string unique = std::to_string(msg_id * count_of_clients(ctx) + index_of_client(ctx));
+  switch (load) {
+    case Load::echo: {
+      const std::string text = fmt::format("\"Please echo {}\"", ctx.choose("value", 128));
+      return invoke(ctx, "echo", text, {"echo", "\"echo\":" + text});
+    }
+    case Load::unique_ids: return invoke(ctx, "generate", "null", {"generate"});
+    case Load::broadcast: return add("broadcast", "message", unique);
+    case Load::g_set: return add("add", "element", unique);
+    case Load::g_counter: return add("add", "delta", std::to_string(ctx.choose("value", 5)));
+    case Load::pn_counter: return add("add", "delta", std::to_string(static_cast<int>(ctx.choose("value", 10)) - 5));
+    case Load::lin_kv: return begin_on_register(*this, ctx);
+    case Load::kafka: return begin_log_operation(ctx);
+    case Load::txn_list_append:
+    case Load::txn_rw_register: return begin_transaction(*this, ctx);
+  }
+}
+
+void Client::take_answer(Ctx& ctx, const Message& reply) {
+  const auto done = [&](std::string value) { complete(ctx, check::Outcome::ok, std::move(value)); };
+  const std::string_view name = asked == "generate"       ? "id"
+                                : asked != "read"         ? std::string_view(asked)
+                                : load == Load::broadcast ? "messages"
+                                                          : "value";
+  if (asked != "read" && asked != "echo" && asked != "generate" && asked != "txn") return done(open->value);
+  const std::string_view value = json::member(reply.body, name);
+  if (value.empty()) return malformed(ctx, reply, fmt::format("the member {}", name));
+  switch (load) {
+    case Load::echo:
+      ctx.expect(kEchoes, json::text(value) == json::text(open->value),
+                 [&] { return fmt::format("{} has answered the echo {} with {}", reply.src, open->value, clipped(value)); });
+      return done(std::string(value));
+    case Load::unique_ids: return done(exact_id(value));
+    case Load::lin_kv: return done(fmt::format("[{},{}]", json::elements(open->value)[0], value));
+    case Load::broadcast:
+    case Load::g_set:  // Go writes null for an empty list
+      if (value != "null" && !value.starts_with('[')) return malformed(ctx, reply, fmt::format("a list as {}", name));
+      return done(std::string(value == "null" ? "[]" : value));
+    case Load::g_counter:
+    case Load::pn_counter:
+      return json::integer(value) ? done(std::string(value)) : malformed(ctx, reply, "a whole number as value");
+    default:
+      if (same_steps(open->value, value, load == Load::txn_list_append)) return done(std::string(value));
+      malformed(ctx, reply, "the steps " + open->value + ", with the value of each read");
+  }
+}
+
+}  // namespace sim::maelstrom

@@ -1,0 +1,284 @@
+// Runs a job with one seed or many. Standard output is the program's alone, and the report goes to standard error.
+#include "tools/programs/mpi/mpirun/command.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "protocols/compute/mpi/node.hpp"
+#include "sim/check/spec.hpp"
+#include "sim/scenario/run.hpp"
+#include "tools/host/files/bundle.hpp"
+#include "tools/host/files/scenario_file.hpp"
+#include "tools/host/os/files.hpp"
+#include "tools/host/os/outputs.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/report.hpp"
+#include "tools/host/report/words.hpp"
+#include "tools/programs/mpi/mpirun/job.hpp"
+#include "tools/sweep/bounds.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+using protocols::mpi::Chose;
+using protocols::mpi::Printed;
+
+/// One seed, after its run.
+struct Trial {
+  Report report{};
+  std::vector<std::string> output{};          ///< by rank: its standard output, if it was kept
+  std::vector<std::vector<Chose>> choices{};  ///< by rank: the first ones
+  Time last_event{};
+  Exit exit = Exit::ok;
+  std::string claim{};  ///< with `message`: what is wrong
+  std::string message{};
+};
+
+class Launcher {
+ public:
+  Launcher(const MpirunOptions& options, const Registry& registry, const Scenario& scenario, explore::SeedRange seeds)
+      : options_(options),
+        registry_(registry),
+        scenario_(scenario),
+        seeds_(seeds),
+        ranks_(scenario.systems.front().members.size()) {}
+
+  Exit run() {
+    const bool compares = std::find(options_.ignored.begin(), options_.ignored.end(), mpi::kOutputClaim) == options_.ignored.end();
+    const Trial first = try_seed(scenario_, seeds_.first, !options_.json);
+    if (first.exit != Exit::ok) return conclude(first);
+    for (std::uint64_t seed = seeds_.first; seed < seeds_.last;) {
+      Trial next = try_seed(scenario_, ++seed, false);
+      ++tried_;
+      if (next.exit == Exit::ok && compares && next.output != first.output) compare(next);
+      if (next.exit != Exit::ok) return conclude(next);
+    }
+    return conclude(first);
+  }
+
+ private:
+  Trial try_seed(const Scenario& scenario, std::uint64_t seed, bool shown) {
+    Trial trial{.output = std::vector<std::string>(ranks_), .choices = std::vector<std::vector<Chose>>(ranks_)};
+    Run run(scenario, seed);
+    while (run.step()) {
+      listen(run, trial, shown);
+      trial.last_event = run.world().now();
+      if (progress_ && run.world().counters().events % 16 == 0)
+        progress_->say(fmt::format("seed {}, at {} of virtual time", seed, brief(run.world().now() - Time{})));
+    }
+    trial.report = run.report();
+    trial.report.measures = run.measures();
+    judge(run, trial);
+    // Often all ranks give up at once, and only one of them says why.
+    if (trial.claim.ends_with(".ranks-succeed")) {
+      run.forget_claims();
+      for (const Time end = run.world().now() + 1_us; run.step() && run.world().now() <= end;) listen(run, trial, shown);
+    }
+    return trial;
+  }
+
+  void listen(const Run& run, Trial& trial, bool shown) {
+    constexpr std::size_t kChoices = 1000;
+    const bool kept = seeds_.size() > 1 || options_.json;
+    for (const Payload& told : run.world().told()) {
+      if (const auto* chose = told.as<Chose>();
+          chose != nullptr && kept && chose->rank < ranks_ && trial.choices[chose->rank].size() < kChoices)
+        trial.choices[chose->rank].push_back(*chose);
+      const auto* printed = told.as<Printed>();
+      if (printed == nullptr || printed->rank >= ranks_) continue;
+      if (kept && printed->descriptor == 1) trial.output[printed->rank] += printed->text;
+      if (shown) show(*printed);
+    }
+  }
+
+  void show(const Printed& printed) {
+    progress_.emplace();
+    std::FILE* stream = printed.descriptor == 1 ? stdout : stderr;
+    for (std::string_view rest = printed.text; !rest.empty();) {
+      const std::string_view part = options_.tag_output ? rest.substr(0, std::min(rest.find('\n'), rest.size() - 1) + 1) : rest;
+      if (options_.tag_output) std::fprintf(stream, "[%u] ", printed.rank);
+      unwritten_ = std::fwrite(part.data(), 1, part.size(), stream) != part.size() || unwritten_;
+      rest.remove_prefix(part.size());
+    }
+    unwritten_ = std::fflush(stream) != 0 || unwritten_;
+    in_line_ = !printed.text.ends_with('\n');
+  }
+
+  void judge(const Run& run, Trial& trial) const {
+    if (const ClaimReport* violation = trial.report.violation(); violation != nullptr) {
+      trial.claim = violation->name;
+      trial.message = violation->message;
+      trial.exit = trial.claim.ends_with(".calls-supported") ? Exit::usage : Exit::violated;
+      return;
+    }
+    const std::vector<NodeId>& members = run.scenario().systems.front().members;
+    for (std::size_t rank = 0; rank < members.size() && trial.exit != Exit::violated; ++rank) {
+      if (run.world().node(members[rank]).as<protocols::mpi::Node>()->state == protocols::mpi::State::finished) continue;
+      const bool down = !run.world().up(members[rank]);
+      trial.claim = "mpi.finishes";
+      trial.message = fmt::format(
+          "rank {} {}", rank, down ? "is down, and MPI cannot go on without it" : "has not ended within the scenario's duration");
+      trial.exit = down ? Exit::violated : Exit::undecided;
+    }
+  }
+
+  // Times differ between seeds, and programs print them. So both seeds run again with a clock that only counts.
+  void compare(Trial& trial) {
+    if (!counted_) counted_ = mpi::with_counted_clock(scenario_, registry_);
+    if (!counted_) return void(trial.exit = Exit::usage);
+    if (!baseline_) baseline_ = try_seed(*counted_, seeds_.first, false);
+    const Trial other = try_seed(*counted_, trial.report.seed, false);
+    if (other.output == baseline_->output) return;
+    const Trial again = try_seed(*counted_, seeds_.first, false);
+    trial.claim = fmt::format("mpi.{}", mpi::kOutputClaim);
+    if (again.output != baseline_->output) {
+      trial.exit = Exit::nondeterministic;
+      trial.message =
+          "one seed gives two outputs, so the program depends on something outside the run: " + difference(*baseline_, again);
+    } else {
+      trial.exit = Exit::violated;
+      trial.message = "the output depends on the seed: " + difference(*baseline_, other) + cause(*baseline_, other);
+    }
+  }
+
+  static std::size_t differing_rank(const Trial& a, const Trial& b) {
+    return static_cast<std::size_t>(std::mismatch(a.output.begin(), a.output.end(), b.output.begin()).first - a.output.begin());
+  }
+
+  static std::string difference(const Trial& a, const Trial& b) {
+    const std::size_t rank = differing_rank(a, b);
+    const std::string& text = a.output[rank];
+    const auto at = std::mismatch(text.begin(), text.end(), b.output[rank].begin(), b.output[rank].end()).first - text.begin();
+    const std::size_t begin = at == 0 ? 0 : text.rfind('\n', static_cast<std::size_t>(at) - 1) + 1;
+    const auto line = [&](const Trial& it) {
+      const std::string rest = it.output[rank].substr(begin, 200);
+      return fmt::format("{} with seed {}", rest.empty() ? "nothing more" : '"' + rest.substr(0, rest.find('\n')) + '"',
+                         it.report.seed);
+    };
+    return fmt::format("rank {} prints {}, and {}", rank, line(a), line(b));
+  }
+
+  /// The first wildcard that has matched differently, or else a call whose result the time decides. That rank comes first.
+  static std::string cause(const Trial& a, const Trial& b) {
+    std::string suspect;
+    for (std::size_t i = 0; i < a.choices.size(); ++i) {
+      const std::size_t rank = (differing_rank(a, b) + i) % a.choices.size();
+      for (std::size_t n = 0; n < std::min(a.choices[rank].size(), b.choices[rank].size()); ++n) {
+        const Chose& x = a.choices[rank][n];
+        const Chose& y = b.choices[rank][n];
+        if (x.source == protocols::mpi::kAny || y.source == protocols::mpi::kAny) {
+          if (suspect.empty())
+            suspect = fmt::format("; the result of {} in rank {} depends on when messages arrive", x.call.text(), rank);
+        } else if (x.source != y.source) {
+          return fmt::format("; in rank {}, {} matches rank {} with seed {}, and rank {} with seed {}", rank, x.call.text(),
+                             x.source, a.report.seed, y.source, b.report.seed);
+        }
+      }
+    }
+    return suspect;
+  }
+
+  std::string repetition(const Trial& trial) const {
+    std::string out = shell_quoted(options_.simulate) + " mpirun ";
+    const bool two_seeds = trial.claim.ends_with(mpi::kOutputClaim);
+    out += two_seeds ? fmt::format("--seeds {}..{}", seeds_.first, trial.report.seed) : fmt::format("--seed {}", trial.report.seed);
+    for (const std::string& word : options_.words) out.append(" ").append(shell_quoted(word));
+    return out;
+  }
+
+  std::string measure(const Trial& trial, std::string_view name) const {
+    for (const MeasureReport& it : trial.report.measures) {
+      if (!it.name.ends_with(name) || it.value.is_nil()) continue;
+      return it.value.text() != nullptr ? "; " + *it.value.text() : grouped(static_cast<std::uint64_t>(*it.value.integer()));
+    }
+    return {};
+  }
+
+  void say(const Trial& trial) const {
+    if (in_line_) complain("");
+    if (options_.verbose) std::fputs(visible(report_text(scenario_, trial.report, wall_seconds() - begun_)).c_str(), stderr);
+    if (trial.exit == Exit::ok) {
+      complain(fmt::format("job        {} ranks, seed {}: {} us, {} messages, {} bytes{}", ranks_, trial.report.seed,
+                           measure(trial, ".time-us"), measure(trial, ".messages"), measure(trial, ".bytes"),
+                           measure(trial, ".algorithms")));
+      const std::string seeds =
+          tried_ == 1 ? "; --seeds 1..100 tries other schedules" : fmt::format(" with {} seeds", grouped(tried_));
+      return complain("verdict    every claim holds" + seeds + (baseline_ ? "; only the times in the output differ" : ""));
+    }
+    const char* label = trial.exit == Exit::violated ? "violation " : trial.exit == Exit::usage ? "refused   " : "undecided ";
+    complain(fmt::format("{} {}, seed {}", label, trial.claim, trial.report.seed));
+    for (std::string_view rest = trial.message; !rest.empty();) {
+      const std::size_t end = std::min(rest.find("; "), rest.starts_with("deadlock") ? rest.find(": ") : rest.size());
+      complain(fmt::format("           {}", rest.substr(0, end)));
+      rest.remove_prefix(std::min(rest.size(), std::min(end, rest.size()) + 2));
+    }
+    complain("reproduce  " + repetition(trial));
+  }
+
+  std::string json_of(const Trial& trial) const {
+    Value::Map measures;
+    for (const MeasureReport& it : trial.report.measures) measures.emplace_back(it.name, it.value);
+    const bool ok = trial.exit == Exit::ok;
+    return json_report({{"verdict", ok                             ? "ok"
+                                    : trial.exit == Exit::violated ? "violation"
+                                                                   : "undecided"},
+                        {"ranks", count(ranks_)},
+                        {"seeds", count(tried_)},
+                        {"seed", count(trial.report.seed)},
+                        {"digest", hex(trial.report.digest)},
+                        {"claim", ok ? Value() : Value(trial.claim)},
+                        {"message", ok ? Value() : Value(trial.message)},
+                        {"measures", std::move(measures)},
+                        {"output", Value::List(trial.output.begin(), trial.output.end())}});
+  }
+
+  // A job may take years, but a viewer should show only the time that it has taken. A violation ends its run anyway.
+  std::string bundle_text(const Trial& trial) {
+    const bool open_ended = options_.scenario.empty() && options_.sets.empty() && trial.report.violation() == nullptr;
+    const std::string duration = "duration=" + to_text(trial.last_event - Time{} + 1_us);
+    const auto cut = open_ended ? open_scenario("mpirun", scenario_.source.to_json(), {duration}, registry_) : std::nullopt;
+    return cut ? bundle_of(*cut, try_seed(*cut, trial.report.seed, false).report) : bundle_of(scenario_, trial.report);
+  }
+
+  Exit conclude(const Trial& trial) {
+    progress_.reset();
+    options_.json ? print(json_of(trial)) : say(trial);
+    if (unwritten_) return complain("the program's output could not be written"), Exit::usage;
+    if (options_.bundle.empty()) return trial.exit;
+    const std::string why = write_file(options_.bundle, bundle_text(trial));
+    if (!why.empty()) return complain(fmt::format("{}: cannot write it: {}", options_.bundle, why)), Exit::usage;
+    if (!options_.json)
+      complain(fmt::format("see it     {} view {} --allow {}", shell_quoted(options_.simulate), shell_path(options_.bundle),
+                           shell_path(options_.program)));
+    return trial.exit;
+  }
+
+  const MpirunOptions& options_;
+  const Registry& registry_;
+  const Scenario& scenario_;
+  explore::SeedRange seeds_;
+  std::size_t ranks_;
+  std::uint64_t tried_ = 1;
+  double begun_ = wall_seconds();
+  std::optional<Progress> progress_{std::in_place};
+  std::optional<Scenario> counted_;
+  std::optional<Trial> baseline_;  // the first seed of `counted_`
+  bool in_line_ = false;
+  bool unwritten_ = false;
+};
+
+}  // namespace
+
+Exit run_mpi_program(const MpirunOptions& options, const Registry& registry) {
+  const auto seeds = options.seeds.empty() ? explore::SeedRange{options.seed, options.seed} : seeds_in("--seeds", options.seeds);
+  const auto scenario = seeds ? mpi::scenario_of(options, registry) : std::nullopt;
+  if (!scenario || !all_writable({options.bundle, options.out})) return Exit::usage;
+  if (const std::string why = options.out.empty() ? "" : write_file(options.out, scenario->source.to_json() + "\n"); !why.empty())
+    return complain(fmt::format("{}: cannot write it: {}", options.out, why)), Exit::usage;
+  return Launcher(options, registry, *scenario, *seeds).run();
+}
+
+}  // namespace sim::cli

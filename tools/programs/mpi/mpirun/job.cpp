@@ -1,0 +1,144 @@
+#include "tools/programs/mpi/mpirun/job.hpp"
+
+#include <unistd.h>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <filesystem>
+
+#include "sim/core/words.hpp"
+#include "tools/host/files/scenario_file.hpp"
+#include "tools/host/os/files.hpp"
+#include "tools/host/os/programs.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/programs/mpi/binary.hpp"
+
+namespace sim::cli::mpi {
+
+namespace {
+
+using Sets = std::vector<std::string>;
+
+// A send occupies its sender as long as the message travels, as in the model of Hockney that the formulas use.
+constexpr std::string_view kJob = R"({"name": "mpirun", "systems": [{"name": "mpi", "protocol": "mpi", "nodes": 1,
+  "config": {"send_time": "10us", "send_bandwidth": 1000000000}}],
+  "network": {"latency": "10us", "bandwidth": 1000000000}, "duration": "3650d", "quiet": "0s"})";
+
+std::string setting(std::string_view name, const Value& value) {
+  return fmt::format("systems.0.config.{}={}", name, value.to_json());
+}
+
+Value list_of(const std::vector<std::string>& texts) { return Value::List(texts.begin(), texts.end()); }
+
+/// "1GB/s", "100Mbit/s" or "1000000", as bytes per second.
+std::optional<std::int64_t> rate_in(std::string_view text) {
+  double number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  std::string_view unit = text.substr(static_cast<std::size_t>(end - text.data()));
+  if (unit.ends_with("/s")) unit.remove_suffix(2);
+  if (const std::size_t prefix = unit.empty() ? std::string_view::npos : std::string_view("kMGT").find(unit[0]); prefix < 4) {
+    number *= std::array{1e3, 1e6, 1e9, 1e12}[prefix];
+    unit.remove_prefix(1);
+  }
+  if (unit == "bit") number /= 8;
+  const bool known = error == std::errc() && (unit.empty() || unit == "B" || unit == "bit");
+  return known && (number == 0 || (number >= 1 && number <= 1e18)) ? std::optional(static_cast<std::int64_t>(number + 0.5))
+                                                                   : std::nullopt;
+}
+
+bool add_network(const MpirunOptions& options, Sets& sets) {
+  if (!options.latency.empty()) {
+    const auto latency = parse_duration(options.latency);
+    if (!latency || *latency > 3600_s) {
+      complain(fmt::format(R"(--latency: found "{}", expected a time up to an hour, as "10us")", options.latency));
+      return false;
+    }
+    sets.insert(sets.end(), {"network.latency=" + to_text(*latency), setting("send_time", to_text(*latency)),
+                             setting("wildcard_delay", to_text(*latency * 20))});
+  }
+  if (options.bandwidth.empty()) return true;
+  const auto rate = rate_in(options.bandwidth);
+  if (!rate)
+    complain(fmt::format(R"(--bandwidth: found "{}", expected a rate as "1GB/s" or "100Mbit/s", or 0)", options.bandwidth));
+  if (rate) sets.insert(sets.end(), {fmt::format("network.bandwidth={}", *rate), setting("send_bandwidth", *rate)});
+  return rate.has_value();
+}
+
+bool add_algorithms(const MpirunOptions& options, Sets& sets) {
+  const std::vector<std::string> known{"allgather", "allreduce", "alltoall", "bcast", "reduce"};
+  for (const std::string& choice : options.algorithms) {
+    const std::string collective = choice.substr(0, choice.find('='));
+    if (collective == choice || std::find(known.begin(), known.end(), collective) == known.end()) {
+      complain(fmt::format(R"(--algorithm: found "{}", expected COLLECTIVE=NAME, as allreduce=ring, for one of: {})", choice,
+                           fmt::join(known, ", ")));
+      return false;
+    }
+    sets.push_back(setting(collective, choice.substr(collective.size() + 1)));
+  }
+  return true;
+}
+
+bool add_checks(const MpirunOptions& options, const check::SystemInfo& protocol, Sets& sets) {
+  const std::vector<std::string> optional{"buffers-untouched", "messages-received", kOutputClaim, "requests-complete",
+                                          "types-match"};
+  for (const std::string& name : options.ignored) {
+    if (std::find(optional.begin(), optional.end(), name) != optional.end()) continue;
+    complain(fmt::format(R"(--ignore: found "{}", {})", name, expected_one_of(name, optional)));
+    return false;
+  }
+  std::vector<std::string> checks;
+  for (const check::ClaimInfo& claim : protocol.claims) {
+    if (std::find(options.ignored.begin(), options.ignored.end(), claim.name) == options.ignored.end())
+      checks.push_back("mpi." + claim.name);
+  }
+  if (checks.size() < protocol.claims.size()) sets.push_back("checks=" + list_of(checks).to_json());
+  return true;
+}
+
+// The input is read beforehand, because every seed and every repetition needs all of it.
+bool add_program(const MpirunOptions& options, Sets& sets) {
+  const Binary binary = examine(options.program);
+  if (!binary.refusal.empty()) return complain(fmt::format("{}: {}", options.program, binary.refusal)), false;
+  allow_program(options.program);
+  sets.push_back(setting("program", options.program));
+  if (!options.arguments.empty()) sets.push_back(setting("arguments", list_of(options.arguments)));
+  if (options.input.empty() && (!binary.reads_input || options.scenario == "-")) return true;
+  const std::string path = options.input.empty() ? "-" : options.input;
+  if (path == "-" && isatty(STDIN_FILENO) != 0) complain("type the input of rank 0, and end it with Ctrl-D");
+  const auto text = read_file(path);
+  if (!text) return complain(fmt::format("{}: cannot read it: {}", path, text.error().what)), false;
+  if (!text->empty()) sets.push_back(setting("input", *text));
+  return true;
+}
+
+}  // namespace
+
+std::optional<Scenario> scenario_of(const MpirunOptions& options, const Registry& registry) {
+  const check::SystemInfo* protocol = registry.find("mpi");
+  if (protocol == nullptr) return complain("this program does not have the protocol mpi"), std::nullopt;
+  const bool own = !options.scenario.empty();
+  Sets sets;
+  if (options.ranks > 0 || !own) {
+    std::vector<std::string> names(options.ranks > 0 ? options.ranks : 4);
+    for (std::size_t rank = 0; rank < names.size(); ++rank) names[rank] = fmt::format("r{}", rank);
+    sets.push_back("systems.0.nodes=" + list_of(names).to_json());
+  }
+  if (!own && options.sets.empty()) sets.push_back(setting("resend_after", "0s"));
+  if (!add_network(options, sets) || !add_algorithms(options, sets) || !add_checks(options, *protocol, sets) ||
+      !add_program(options, sets))
+    return std::nullopt;
+  for (const auto& [name, value] : options.settings) sets.push_back(fmt::format("systems.0.config.{}={}", name, value));
+  sets.insert(sets.end(), options.sets.begin(), options.sets.end());
+  auto scenario = own ? open_scenario(options.scenario, sets, registry) : open_scenario("mpirun", kJob, sets, registry);
+  if (scenario && scenario->systems.front().protocol != protocol)
+    return complain("the first system must have the protocol mpi"), std::nullopt;
+  return scenario;
+}
+
+std::optional<Scenario> with_counted_clock(const Scenario& scenario, const Registry& registry) {
+  return open_scenario("mpirun", scenario.source.to_json(), {setting("counted_clock", true)}, registry);
+}
+
+}  // namespace sim::cli::mpi

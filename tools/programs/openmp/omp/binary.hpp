@@ -1,0 +1,57 @@
+// Binary: the names in a program: its symbols, its source lines, and the variables that these lines assign to.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/core/result.hpp"
+#include "tools/host/symbols/source_lines.hpp"
+
+namespace sim::programs::openmp {
+
+/// Return addresses relative to the program, the innermost first. 0 stands for one in a library.
+using Stack = std::vector<std::uint64_t>;
+
+class Binary {
+ public:
+  /// Error: it is no program that was linked with the runtime.
+  static Result<Binary> open(const std::string& name);
+
+  const std::string& path() const { return path_; }
+  /// Whether it calls a function that reads standard input.
+  bool reads_input() const { return reads_input_; }
+  /// The static variable at this address, or "".
+  std::string symbol(std::uint64_t address) const;
+  /// Finds the places of many addresses in one go.
+  void look_up(const Stack& addresses);
+  /// The innermost call that is not in a header of the system. Its file is empty if there is none.
+  cli::SourcePlace place(const Stack& stack);
+  /// The left side of the assignment that makes this access, as the source has it, or "". So variables on the stack and on the
+  /// heap get names, at any level of optimisation.
+  std::string assigned(const Stack& stack);
+
+ private:
+  struct Symbol {
+    std::uint64_t size;
+    std::string name;
+  };
+  struct Position {
+    unsigned line = 0;
+    unsigned column = 0;
+  };
+  void read_symbols(const std::string& listing);
+  void read_positions();
+
+  std::string path_;
+  bool reads_input_ = false;
+  std::map<std::uint64_t, Symbol> symbols_;
+  std::map<std::uint64_t, cli::SourcePlace> places_;
+  std::map<std::uint64_t, Position> positions_;
+};
+
+/// The line of the source, or "" if the file is gone.
+std::string source_line(const cli::SourcePlace& place);
+
+}  // namespace sim::programs::openmp

@@ -1,0 +1,104 @@
+// Outcome: one run of an OpenMP program in a child process, and what the runtime has logged of it
+// (tools/programs/openmp/runtime/log.hpp).
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/core/ratio.hpp"
+#include "sim/core/time.hpp"
+#include "tools/programs/openmp/omp/binary.hpp"
+
+namespace sim::programs::openmp {
+
+struct Setup {
+  std::vector<std::string> arguments;
+  std::string input;
+  std::uint32_t threads = 0;  ///< 0: the seed chooses
+  bool llvm = false;
+  Duration access_cost;
+  Duration block_cost;
+  Duration chunk_cost;
+  Duration cpu_limit;
+  std::map<std::uint32_t, Ratio> speeds;
+  bool states = false;
+  bool chunks = false;
+};
+
+/// What ends a run too early.
+struct Finding {
+  /// A thread's part in it.
+  struct Party {
+    std::uint32_t thread = 0;
+    std::string does;  ///< "writes", "waits at the barrier"
+    cli::SourcePlace place;
+    std::string more{};  ///< follows the place
+  };
+  std::string kind;  ///< data-race, deadlock, crash, endless, misuse, exit or unsupported
+  std::string text;
+  std::string variable{};
+  std::vector<Party> parties{};
+};
+
+struct Outcome {
+  struct Thread {
+    Duration work;  ///< at full speed
+    Duration busy;
+    Duration overhead;
+    Duration waited;
+    std::uint64_t chunks = 0;
+  };
+  /// A thread begins something else.
+  struct State {
+    std::uint32_t thread = 0;
+    Duration at;
+    std::string doing;
+    std::uint64_t pc = 0;
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+    std::uint32_t waker = 0;  ///< itself if no other thread woke it
+    Duration woken;
+  };
+  struct Chunk {
+    std::uint32_t thread = 0;
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+  };
+  struct Loop {
+    std::string schedule;
+    std::uint64_t iterations = 0;
+    std::uint64_t pc = 0;
+    std::vector<Chunk> chunks;
+  };
+
+  std::uint64_t seed = 0;
+  std::uint32_t team = 0;  ///< what omp_get_max_threads() gives at first
+  std::string output;
+  std::string errors;
+  std::optional<Finding> finding;
+  std::vector<Thread> threads;
+  Duration time;
+  Duration parallel;  ///< the length of the outermost parallel regions
+  Duration busiest;   ///< the sum of the busiest thread of each
+  Duration mean;      ///< the sum of the mean thread of each
+  std::uint64_t regions = 0;
+  std::uint64_t tasks = 0;
+  std::uint64_t steals = 0;
+  std::vector<State> states;
+  bool states_cut = false;
+  std::map<std::uint64_t, Loop> loops;  ///< in the order of their beginnings
+
+  /// The sum of all threads.
+  Thread all() const;
+};
+
+inline constexpr std::uint64_t kMostStates = 200'000;
+inline constexpr std::uint64_t kMostChunks = 100'000;
+
+/// Error: the program did not reach the runtime.
+Result<Outcome> run(Binary& binary, const Setup& setup, std::uint64_t seed);
+
+}  // namespace sim::programs::openmp

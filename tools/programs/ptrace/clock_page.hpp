@@ -1,0 +1,44 @@
+// ClockPage: the vDSO of a traced guest. C libraries and Go find it through the auxiliary vector, so that reading the clock needs
+// no stop. The guest and this process share its memory.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "tools/programs/ptrace/plumbing.hpp"
+
+namespace sim::guest {
+
+class ClockPage {
+ public:
+  static constexpr std::size_t kBytes = 0x2000;
+  /// Each reading takes this long, so that no two are equal.
+  static constexpr std::int64_t kReading = 100;
+  /// After so many readings in a row, the vDSO makes a system call: the thread may wait for a time in a loop.
+  static constexpr std::int64_t kMostReadings = 256;
+
+  /// The code of the vDSO knows this layout.
+  struct Data {
+    std::int64_t now = 0;  ///< as in Moment::steady
+    std::int64_t steady_origin = 0;
+    std::int64_t wall_origin = 0;
+    std::int64_t readings = 0;
+  };
+
+  ClockPage();
+  ClockPage(const ClockPage&) = delete;
+  ClockPage& operator=(const ClockPage&) = delete;
+  ~ClockPage();
+
+  /// The file to map. -1: it could not be made, and guests make system calls.
+  int file() const { return mapped_ == nullptr ? -1 : file_.get(); }
+  Data* operator->() const { return data_; }
+
+ private:
+  Fd file_;
+  void* mapped_ = nullptr;
+  Data unshared_;
+  Data* data_ = &unshared_;
+};
+
+}  // namespace sim::guest

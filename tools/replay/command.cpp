@@ -1,0 +1,96 @@
+// simulate replay: runs a bundle again. look.cpp has the options that inspect the run.
+#include <fmt/format.h>
+
+#include "sim/scenario/lenient_json.hpp"
+#include "sim/scenario/run.hpp"
+#include "tools/host/files/bundle.hpp"
+#include "tools/host/files/scenario_document.hpp"
+#include "tools/host/files/scenario_file.hpp"
+#include "tools/host/os/exit.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/os/version.hpp"
+#include "tools/host/report/partitions.hpp"
+#include "tools/host/report/report.hpp"
+#include "tools/host/report/running.hpp"
+#include "tools/host/report/services.hpp"
+#include "tools/host/report/together.hpp"
+#include "tools/replay/command.hpp"
+#include "tools/replay/look.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+/// What today's run has in common with the stored one.
+std::string comparison(const Bundle& bundle, const Report& report, bool same) {
+  const std::string violated = report.violation() == nullptr ? "" : report.violation()->name;
+  const std::string stored = "the bundle's run " + (bundle.claim.empty() ? "violated no claim" : "violated " + bundle.claim);
+  if (!bundle.digest.empty() && !same) return red("not confirmed") + ": this is today's run; " + stored;
+  if (violated != bundle.claim && (bundle.digest.empty() || bundle.events)) return "another result: " + stored;
+  if (!bundle.digest.empty()) return green("confirmed") + ": the digest is the bundle's";
+  return bundle.claim.empty() ? "not compared: the bundle has no digest" : "the claim of the bundle is violated again";
+}
+
+/// The line that names both versions. Empty if this program wrote the bundle.
+std::string versions_line(const Bundle& bundle) {
+  if (bundle.written_by() == this_version()) return {};
+  return fmt::format("versions   stored by {}, run by {}\n", bundle.written_by(), this_version());
+}
+
+/// The report's JSON with one more member.
+std::string with_replay(std::string report, const Bundle& bundle, bool same) {
+  const bool known = !same || !bundle.digest.empty() || bundle.run;
+  const Value replay = Value::Map{
+      {"same_run", known ? Value(same) : Value()}, {"stored_by", Value(bundle.written_by())}, {"run_by", Value(this_version())}};
+  return report.insert(report.rfind('}'), ",\"replay\":" + replay.to_json());
+}
+
+/// To look inside a run, a scenario and a seed do as well as a bundle.
+std::optional<OpenedBundle> open_run(const ReplayOptions& options, const Registry& registry) {
+  const auto text = read_scenario_text(options.path);
+  if (!text) return std::nullopt;
+  const auto document = parse_lenient_json(*text);
+  const bool looks = !options.until.empty() || !options.show.empty() || !options.follow.empty();
+  const bool is_scenario = document && (document->find("systems") != nullptr || document->find("manifests") != nullptr);
+  if (means_manifests(options.path, *text) || (looks && (is_scenario || taken_with(options.path).size() > 1))) {
+    auto scenario = open_scenario(options.path, *text, options.sets, registry);
+    if (!scenario) return std::nullopt;
+    const Bundle bundle{scenario->source,      {}, options.seed.value_or(1),   {}, {},
+                        std::string(kVersion), {}, std::string(built_commit())};
+    return OpenedBundle{options.path, bundle, *std::move(scenario), {}};
+  }
+  if (!options.seed && options.sets.empty() && taken_with(options.path).size() == 1)
+    return open_bundle(options.path, *text, registry);
+  complain("--seed, --set and more files are for a scenario or manifests, with --until, --show or --follow");
+  return std::nullopt;
+}
+
+}  // namespace
+
+Exit replay_bundle(const ReplayOptions& options, const Registry& registry) {
+  const auto opened = open_run(options, registry);
+  if (!opened) return Exit::usage;
+  if (!options.follow.empty()) return follow_event(*opened, options);
+  if (!options.until.empty() || !options.show.empty()) return show_nodes(*opened, options);
+
+  const double begun = wall_seconds();
+  Run run = prepared([&] { return opened->run(); });
+  PartitionLog partitions;
+  const std::vector<MeasureReport> services = finish_traced(run, partitions);
+  Report report = run.report();
+  report.measures = run.measures();
+  report.measures.insert(report.measures.end(), services.begin(), services.end());
+  for (MeasureReport& measure : measures_of(opened->scenario, partitions.stores(run, report)))
+    report.measures.push_back(std::move(measure));
+  const double wall = wall_seconds() - begun;
+
+  const Bundle& bundle = opened->bundle;
+  const bool same = bundle.same_events(run.world());
+  print(options.json      ? with_replay(report_json(opened->scenario, report, wall), bundle, same) + "\n"
+        : options.verbose ? report_text(opened->scenario, report, wall)
+                          : summary_text(opened->scenario, report, wall));
+  if (!options.json) print("replay     " + comparison(bundle, report, same) + "\n" + versions_line(bundle));
+  return confirmed(*opened, run.world()) ? exit_of(report) : Exit::nondeterministic;
+}
+
+}  // namespace sim::cli

@@ -1,0 +1,29 @@
+// simulate replay.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/scenario/registry.hpp"
+#include "tools/host/os/exit.hpp"
+
+namespace sim::cli {
+
+/// The arguments of `replay`.
+struct ReplayOptions {
+  std::string path;
+  std::string until;              ///< a time, an event or "violation"; empty: the end
+  std::vector<std::string> show;  ///< names of nodes
+  std::string follow;             ///< an event, a time or "violation"; empty: nothing is followed
+  std::uint64_t hops = 20;        ///< maximum number of causes to show
+  bool json = false;
+  bool verbose = false;
+  std::optional<std::uint64_t> seed;  ///< these two are for a scenario or manifests
+  std::vector<std::string> sets;
+};
+
+extern "C" Exit replay_bundle(const ReplayOptions& options, const Registry& registry);
+
+}  // namespace sim::cli

@@ -1,0 +1,195 @@
+// simulate sweep.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "sim/scenario/json.hpp"
+#include "sim/scenario/run.hpp"
+#include "tools/host/files/bundle.hpp"
+#include "tools/host/files/scenario_file.hpp"
+#include "tools/host/os/exit.hpp"
+#include "tools/host/os/files.hpp"
+#include "tools/host/os/guard.hpp"
+#include "tools/host/os/interrupt.hpp"
+#include "tools/host/os/outputs.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/expected.hpp"
+#include "tools/host/report/words.hpp"
+#include "tools/sweep/bounds.hpp"
+#include "tools/sweep/command.hpp"
+#include "tools/sweep/crew.hpp"
+#include "tools/sweep/options.hpp"
+#include "tools/sweep/reasons.hpp"
+#include "tools/sweep/sweep_report.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+/// The failure in the bundle of `--after`, and the first seed to run. Empty: there is none (reported on stderr).
+std::optional<std::pair<Earlier, std::uint64_t>> earlier_of(const std::string& path) {
+  const auto text = read_file(path);
+  if (!text) {
+    complain(fmt::format("{}: cannot read it: {}", path, text.error().what));
+    return std::nullopt;
+  }
+  const auto bundle = parse_bundle(*text);
+  if (!bundle) {
+    complain_all(path, {bundle.error()});
+    return std::nullopt;
+  }
+  if (!bundle->claim.empty() && bundle->frequency) return std::pair(Earlier{bundle->claim, *bundle->frequency}, bundle->seed);
+  complain(fmt::format("--after {}: {}", path,
+                       bundle->claim.empty()
+                           ? "this run violates no claim"
+                           : "it does not say how often the failure came: `simulate sweep --out` writes bundles that do"));
+  return std::nullopt;
+}
+
+/// With `earlier`, the sweep has enough seeds to be sure that this failure is gone. It begins with the known failing seed, and
+/// ends early if the failure still happens.
+std::optional<SweepBounds> bounds_of(const SweepOptions& options, std::optional<Earlier>& earlier) {
+  auto seeds = seeds_in("--seeds", options.seeds);
+  if (!seeds) return std::nullopt;
+  SweepBounds out{.seeds = *seeds, .stop_after = options.stop_after, .seconds = 0};
+  if (!options.after.empty()) {
+    const auto known = earlier_of(options.after);
+    if (!known) return std::nullopt;
+    earlier = known->first;
+    out.seeds = {known->second, known->second + explore::clean_seeds_for(earlier->frequency, 0.01) - 1};
+    if (out.stop_after == 0) out.stop_after = 1;
+  }
+  if (options.time_limit.empty()) return out;
+  const auto limit = parse_duration(options.time_limit);
+  if (!limit || limit->ns == 0) {
+    complain("--time-limit: " + (limit ? "found \"" + options.time_limit + "\", expected more than that" : limit.error().what));
+    return std::nullopt;
+  }
+  out.seconds = static_cast<double>(limit->ns) / 1e9;
+  return out;
+}
+
+bool has_claim(const Scenario& scenario, const std::string& name) {
+  const std::vector<explore::ClaimName> claims = explore::claims_of(scenario);
+  return std::any_of(claims.begin(), claims.end(), [&](const explore::ClaimName& claim) { return claim.name == name; });
+}
+
+/// "OUT/raft.election-safety-17.json". Names of systems may contain any characters.
+std::string bundle_path(const std::string& folder, const explore::Group& group) {
+  std::string name = group.claim;
+  for (char& c : name) {
+    if (std::string_view("/\\ \t\n").find(c) != std::string_view::npos) c = '-';
+  }
+  return file_in(folder, fmt::format("{}-{}", name, group.cheapest.seed), ".json");
+}
+
+/// Runs the cheapest seed of a group again and saves it as a bundle. If it cannot be written, `path` is cleared (reported on
+/// stderr).
+Exit keep_bundle(const Scenario& scenario, const explore::Outcome& cheapest, const explore::Frequency& frequency,
+                 std::string& path) {
+  Run run(scenario, cheapest.seed);
+  run.finish();
+  const Report again = run.report();
+  if (again.digest != cheapest.digest) {
+    complain(fmt::format("seed {}: two runs had two digests, {} and {}", cheapest.seed, hex(cheapest.digest), hex(again.digest)));
+    path.clear();
+    return Exit::nondeterministic;
+  }
+  const std::string why = write_file(path, bundle_of(scenario, again, {}, frequency));
+  if (why.empty()) return Exit::ok;
+  complain(fmt::format("{}: cannot write it: {}", path, why));
+  path.clear();
+  return Exit::usage;
+}
+
+/// Saves a bundle of each group, until Ctrl-C. Returns the worst result of keep_bundle().
+Exit keep_bundles(SweepReport& report) {
+  const Interrupt interrupt;  // Ctrl-C must not stop the report itself
+  Exit worst = Exit::ok;
+  for (const explore::Group& group : report.groups) {
+    report.bundles.push_back(Interrupt::requested() ? "" : bundle_path(report.options.out, group));
+    if (!report.bundles.back().empty())
+      worst = std::max(
+          worst, keep_bundle(report.scenario, group.cheapest,
+                             {report.swept.tally.seeds(), violations_of(report.swept.tally, group.claim)}, report.bundles.back()));
+  }
+  return worst;
+}
+
+/// Looks for the decisive events in the cheapest seeds of the most frequent failures, until Ctrl-C. Who limits the time of the
+/// sweep does not want to wait much longer for each of them.
+void find_reasons(SweepReport& report, double time_limit, unsigned jobs) {
+  const double seconds = time_limit > 0 ? std::clamp(time_limit, 2.0, 60.0) : 60;
+  constexpr std::size_t most = 3;
+  if (report.swept.ended == Ended::interrupted) return;
+  for (const explore::Group& group : report.groups) {
+    if (report.decisive.size() == most) return;
+    const ShrinkCase failing{report.scenario, group.cheapest.seed, {}};
+    const auto reasons = reasons_of(failing, {.events = 5'000'000, .seconds = seconds, .jobs = jobs});
+    report.decisive.push_back(reasons ? decisive_events(failing, *reasons, 1) : Decisive());
+  }
+}
+
+Exit lead(const Scenario& scenario, const SweepOptions& options, const SweepBounds& bounds, const std::optional<Earlier>& earlier,
+          unsigned jobs, Ranks& ranks) {
+  const Swept swept = sweep(scenario, bounds, jobs, ranks);
+  SweepReport report{scenario, options, bounds.seeds, swept, swept.tally.groups(), {}, earlier};
+  const Exit kept = options.out.empty() ? Exit::ok : keep_bundles(report);
+  find_reasons(report, bounds.seconds, jobs);
+  print(options.json ? sweep_json(report) : sweep_text(report));
+  if (kept != Exit::ok) return kept;
+  const std::string verdict = verdict_of(scenario, swept);
+  const bool fails = verdict == "violation" || verdict == "not-reached";
+  const Exit usual = fails ? Exit::violated : verdict == "undecided" ? Exit::undecided : Exit::ok;
+  if (earlier && usual == Exit::ok && certainty_of(*earlier, swept.tally).value_or(0) < 95) return Exit::undecided;
+  if (!options.as_expected) return usual;
+  std::vector<std::string> violated;
+  for (const explore::ClaimTally& claim : swept.tally.claims()) {
+    if (claim.in(ClaimStatus::violated) > 0) violated.push_back(claim.claim.name);
+  }
+  return exit_as_expected(options.path, scenario, usual, violated);
+}
+
+/// `document` comes from rank 0, because other ranks may not have the file.
+Exit help(const std::string& document, unsigned jobs, Ranks& ranks, const Registry& registry) {
+  if (document.empty()) return Exit::usage;
+  const auto parsed = parse_json(document);
+  assert(parsed.ok());
+  const Loaded loaded = load_scenario(*parsed, registry);
+  assert(loaded.scenario.has_value());
+  help_sweep(*loaded.scenario, jobs, ranks);
+  return Exit::ok;
+}
+
+/// Whether a group that begins during a run may bring the claim of this full name. Some systems start others, and the run decides
+/// which.
+bool may_have_claim(const Scenario& scenario, const Registry& registry, const std::string& claim) {
+  const auto starts_others = [](const SystemPlan& system) { return system.protocol->starts != nullptr; };
+  if (std::none_of(scenario.systems.begin(), scenario.systems.end(), starts_others)) return false;
+  const std::size_t dot = claim.find('.');
+  const check::SystemInfo* protocol = dot == std::string::npos ? nullptr : registry.find(claim.substr(0, dot));
+  return protocol != nullptr && std::any_of(protocol->claims.begin(), protocol->claims.end(),
+                                            [&](const check::ClaimInfo& it) { return it.name == claim.substr(dot + 1); });
+}
+
+}  // namespace
+
+Exit sweep_seeds(const SweepOptions& options, const Registry& registry) {
+  Ranks ranks;
+  const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
+  if (ranks.rank() > 0) return help(ranks.share({}), jobs, ranks, registry);
+  std::optional<Earlier> earlier;
+  const auto bounds = bounds_of(options, earlier);
+  auto scenario = bounds ? open_scenario(options.path, options.sets, registry) : std::nullopt;
+  if (scenario && options.as_expected && !says_what_it_expects(options.path, *scenario)) scenario.reset();
+  if (scenario && !options.out.empty() && !make_folder(options.out)) scenario.reset();
+  if (scenario && earlier && !has_claim(*scenario, earlier->claim) && !may_have_claim(*scenario, registry, earlier->claim)) {
+    complain(fmt::format("--after {}: {} has no claim {}", options.after, options.path, earlier->claim));
+    scenario.reset();
+  }
+  ranks.share(scenario ? scenario->source.to_json() : "");
+  return scenario ? lead(*scenario, options, *bounds, earlier, jobs, ranks) : Exit::usage;
+}
+
+}  // namespace sim::cli

@@ -1,0 +1,15 @@
+// simulate sweep.
+#pragma once
+
+#include "sim/scenario/registry.hpp"
+#include "tools/host/os/exit.hpp"
+#include "tools/sweep/compare/options.hpp"
+#include "tools/sweep/options.hpp"
+
+namespace sim::cli {
+
+extern "C" Exit sweep_seeds(const SweepOptions& options, const Registry& registry);
+/// Compares settings, or finds the value at which a claim begins to fail.
+extern "C" Exit compare_settings(const CompareOptions& options, const Registry& registry);
+
+}  // namespace sim::cli

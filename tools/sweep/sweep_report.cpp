@@ -1,0 +1,425 @@
+#include "tools/sweep/sweep_report.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/report.hpp"
+#include "tools/host/report/screen.hpp"
+#include "tools/host/report/words.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+constexpr std::size_t kGroupsShown = 10;
+constexpr std::size_t kSeedsShown = 10;
+
+std::string plural(std::uint64_t n, std::string_view noun) { return fmt::format("{} {}{}", grouped(n), noun, n == 1 ? "" : "s"); }
+
+std::string share(std::uint64_t part, std::uint64_t whole) {
+  return fmt::format("{:.3g}%", 100.0 * static_cast<double>(part) / static_cast<double>(std::max<std::uint64_t>(1, whole)));
+}
+
+std::string range_text(const explore::SeedRange& seeds) { return fmt::format("{}..{}", seeds.first, seeds.last); }
+
+std::string ended_text(Ended ended) {
+  switch (ended) {
+    case Ended::all_run: return "";
+    case Ended::stop_after: return "stop-after";
+    case Ended::time_limit: return "time-limit";
+    case Ended::interrupted: return "interrupted";
+  }
+  return {};
+}
+
+std::string header_text(const SweepReport& report) {
+  const explore::Tally& tally = report.swept.tally;
+  std::string out = fmt::format("{}  seeds {}\n", bold(report.scenario.name), range_text(report.asked));
+  const std::string& description = report.scenario.description;
+  const std::size_t lines = tally.failed() > 0 ? 1 : 3;  // failures need the room
+  if (!description.empty())
+    out += report.options.verbose ? wrapped(description, 80, 0) + "\n" : clipped_lines(description, lines, 0);
+  out += remarks_text(report.scenario);
+  if (report.swept.ended == Ended::all_run) return out;
+  const std::string why = report.swept.ended == Ended::stop_after   ? "at failure " + grouped(tally.failed())
+                          : report.swept.ended == Ended::time_limit ? "by the time limit"
+                                                                    : "by an interrupt";
+  const std::string what = tally.seeds() == 0
+                               ? "before its first seed was done"
+                               : "with seeds " + range_text({report.asked.first, report.asked.first + tally.seeds() - 1});
+  return out + "\n" + yellow("ended") + fmt::format("      {}, {}\n", why, what);
+}
+
+std::string tallied_text(const explore::ClaimTally& tally, std::uint64_t seeds, bool required) {
+  const auto line = [&](const std::string& mark, const std::string& note) {
+    return fmt::format("  {}  {:<30} {}\n", mark, tally.claim.name, faint(tally.claim.kind + note));
+  };
+  const auto in = [&](ClaimStatus status) { return tally.in(status); };
+  if (tally.claim.kind == "sometimes") {
+    const std::uint64_t reached = in(ClaimStatus::reached);
+    if (reached == 0)
+      return line(required ? red("NOT REACHED") : yellow("NOT REACHED"), required ? ", required: no seed" : ": no seed");
+    return line(green("reached    "), fmt::format(": {}, {}", plural(reached, "seed"), share(reached, seeds)));
+  }
+  if (const std::uint64_t n = in(ClaimStatus::violated); n > 0) return line(red("VIOLATED   "), ": " + plural(n, "seed"));
+  if (const std::uint64_t n = in(ClaimStatus::undecided); n > 0) return line(yellow("undecided  "), ": " + plural(n, "seed"));
+  const std::uint64_t not_judged = in(ClaimStatus::not_judged);
+  if (not_judged == seeds)
+    return line(yellow("NOT JUDGED "), tally.claim.kind == "eventually" ? ": too little quiet time" : ": no seed");
+  if (not_judged > 0)
+    return line(yellow("not judged "), ": in " + plural(not_judged, "seed") + ", holds in " + grouped(seeds - not_judged));
+  return line(green("holds      "), "");
+}
+
+std::string claims_text(const Scenario& scenario, const explore::Tally& tally) {
+  std::string out = tally.claims().empty() ? "claims     none\n" : "claims\n";
+  for (const explore::ClaimTally& claim : tally.claims())
+    out += tallied_text(claim, tally.seeds(), scenario.requires_claim(claim.claim.name));
+  const std::vector<explore::MarkTally> marks = tally.marks();
+  for (const explore::MarkTally& mark : marks) {
+    out += fmt::format("  {}  {:<30} {}\n", green("reached    "), mark.name,
+                       faint(fmt::format("mark: {}, {}", plural(mark.seeds, "seed"), share(mark.seeds, tally.seeds()))));
+  }
+  return out;
+}
+
+ClaimCounts::As counted_as(const explore::ClaimTally& tally) {
+  using enum ClaimCounts::As;
+  if (tally.claim.kind == "sometimes") return tally.in(ClaimStatus::reached) > 0 ? reached : not_reached;
+  if (tally.in(ClaimStatus::violated) > 0) return violated;
+  if (tally.in(ClaimStatus::undecided) > 0) return undecided;
+  return tally.in(ClaimStatus::holds) == 0 || tally.in(ClaimStatus::not_judged) > 0 ? not_judged : holds;
+}
+
+/// Counts for each system, and the claims that decide the verdict in full.
+std::string claims_summary(const Scenario& scenario, const explore::Tally& tally) {
+  using enum ClaimCounts::As;
+  ClaimCounts counts;
+  std::string in_full;
+  std::string unjudged;
+  for (const explore::ClaimTally& claim : tally.claims()) {
+    const ClaimCounts::As result = counted_as(claim);
+    const bool required = scenario.requires_claim(claim.claim.name);
+    counts.add(claim.claim.name, result);
+    if (result == violated || result == undecided || (result == not_reached && required))
+      in_full += tallied_text(claim, tally.seeds(), required);
+    if (result == not_judged) unjudged += ", " + claim.claim.name + " in " + plural(claim.in(ClaimStatus::not_judged), "seed");
+  }
+  if (!unjudged.empty())
+    in_full += yellow("not judged ") + clipped_lines(unjudged.substr(2), tally.failed() > 0 ? 1 : 2, kLabelColumns);
+  return counts.text() + in_full;
+}
+
+std::string group_text(const explore::Group& group, const std::string& bundle, const Decisive& decisive) {
+  const explore::Outcome& best = group.cheapest;
+  std::string out = fmt::format("  {}  {}, first {}\n", bold(group.claim), plural(group.seeds, "seed"), group.first);
+  out += "           " + wrapped(group.cause, 80, 11, 11) + "\n";
+  out += fmt::format("           cheapest: seed {}, {}{}\n", best.seed, plural(best.events, "event"),
+                     bundle.empty() ? "" : ", kept in");
+  if (!bundle.empty()) out += "           " + bundle + "\n";
+  for (const std::string& line : decisive.lines) out += "           " + wrapped("decisive: " + line, 80, 11, 11) + "\n";
+  return out;
+}
+
+/// An item for each cause. The first has the title.
+std::vector<std::string> failure_items(const SweepReport& report) {
+  std::vector<std::string> out;
+  for (std::size_t i = 0; i < report.groups.size(); ++i) {
+    out.push_back(group_text(report.groups[i], report.bundles.empty() ? "" : report.bundles[i],
+                             i < report.decisive.size() ? report.decisive[i] : Decisive()));
+  }
+  if (out.empty()) return out;
+  out.front().insert(0,
+                     fmt::format("failures   {}, {}\n", plural(report.swept.tally.failed(), "seed"), plural(out.size(), "cause")));
+  return out;
+}
+
+std::string failures_text(const SweepReport& report) {
+  const std::vector<std::string> items = failure_items(report);
+  std::string out;
+  for (std::size_t i = 0; i < std::min(items.size(), kGroupsShown); ++i) out += items[i];
+  if (items.size() > kGroupsShown)
+    out += fmt::format("  ... and {} (all in --json)\n", plural(items.size() - kGroupsShown, "cause"));
+  return out;
+}
+
+std::string left_out_text(const explore::Tally& tally) {
+  if (tally.left_out().seeds == 0) return {};
+  return fmt::format("left out   a fault in {}, first {}: the report of its run says why\n", plural(tally.left_out().seeds, "seed"),
+                     tally.left_out().first);
+}
+
+/// What a verdict must add, because the claims of some seeds have seen less than they seem to.
+struct SweepWarning {
+  std::string name;
+  std::string sentence;
+  explore::SeedCount count;
+};
+std::vector<SweepWarning> warnings_in(const explore::Tally& tally) {
+  std::vector<SweepWarning> out{{"unhandled", "messages were unhandled", tally.unhandled()},
+                                {"no-success", "no operation of any client succeeded", tally.starved()}};
+  std::erase_if(out, [](const SweepWarning& warning) { return warning.count.seeds == 0; });
+  for (SweepWarning& warning : out)
+    warning.sentence += fmt::format(" in {}, first {}", plural(warning.count.seeds, "seed"), warning.count.first);
+  return out;
+}
+
+std::string undecided_text(const explore::Tally& tally) {
+  if (tally.undecided() == 0) return {};
+  std::string seeds;
+  for (std::size_t i = 0; i < std::min(tally.undecided_seeds().size(), kSeedsShown); ++i)
+    seeds += (i == 0 ? "" : " ") + std::to_string(tally.undecided_seeds()[i]);
+  if (tally.undecided() > kSeedsShown) seeds += fmt::format(" ... and {} more (in --json)", tally.undecided() - kSeedsShown);
+  return fmt::format("undecided  {}: {}\n", plural(tally.undecided(), "seed"), wrapped(seeds, 69, 11));
+}
+
+/// The claim that the scenario expects to fail: the number of seeds that violate it, and the first of them.
+struct Expected {
+  std::uint64_t seeds = 0;
+  std::uint64_t first = 0;
+};
+Expected expected_in(const SweepReport& report) {
+  Expected out;
+  for (const explore::Group& group : report.groups) {
+    if (group.claim != report.scenario.expect) continue;
+    out.first = out.seeds == 0 ? group.first : std::min(out.first, group.first);
+    out.seeds += group.seeds;
+  }
+  return out;
+}
+
+std::string outcome_text(const SweepReport& report) {
+  const explore::Tally& tally = report.swept.tally;
+  const std::string verdict = verdict_of(report.scenario, report.swept);
+  std::string out = "verdict    ";
+  if (verdict == "violation") {
+    out += red("violation") + fmt::format(" in {} of {} ({})", grouped(tally.failed()), plural(tally.seeds(), "seed"),
+                                          share(tally.failed(), tally.seeds()));
+  } else if (verdict == "not-reached") {
+    out += red("not reached") + ": no violation in " + plural(tally.seeds(), "seed") + ", but a required claim was missed";
+  } else if (verdict == "undecided") {
+    out += yellow("undecided") + (tally.undecided() > 0 ? "" : ", it ended early") + ": no violation in " +
+           plural(tally.seeds(), "seed");
+  } else {
+    out += green("every claim holds") + " in " + plural(tally.seeds(), "seed");
+  }
+  for (const SweepWarning& warning : warnings_in(tally)) out += "; " + yellow(warning.sentence);
+  out += "\n";
+  const std::vector<std::string> misses = missed(report.scenario, tally);
+  if (!misses.empty() && tally.seeds() > 0) {
+    std::string names;
+    for (const std::string& name : misses) names += (names.empty() ? "" : ", ") + name;
+    out += "           " + wrapped("the scenario requires that some seed reaches " + names + ": try more seeds", 80, 11, 11) + "\n";
+  }
+  if (!report.scenario.expect) return out;
+  const Expected found = expected_in(report);
+  const std::string note = found.seeds == 0
+                               ? "a violation of " + *report.scenario.expect + " was expected and not found: try more seeds"
+                               : fmt::format("the violation of {} was expected; it took {} to find", *report.scenario.expect,
+                                             plural(found.first - report.asked.first + 1, "seed"));
+  return out + "           " + wrapped(note, 80, 11, 11) + "\n";
+}
+
+std::string earlier_text(const SweepReport& report) {
+  if (!report.earlier) return {};
+  const explore::Tally& tally = report.swept.tally;
+  const auto& [claim, before] = *report.earlier;
+  const std::string once = fmt::format("in {} of {} before", grouped(before.failed), plural(before.seeds, "seed"));
+  const auto certain = certainty_of(*report.earlier, tally);
+  std::string out;
+  if (!certain) {
+    out = fmt::format("no: {} is still violated, in {} of {} ({})", claim, grouped(violations_of(tally, claim)),
+                      plural(tally.seeds(), "seed"), once);
+  } else {
+    out = fmt::format("{}, {} % certain: {} without a violation of {} ({})", *certain >= 95 ? "yes" : "not known yet", *certain,
+                      plural(tally.seeds(), "seed"), claim, once);
+    const std::string all = grouped(explore::clean_seeds_for(before, 0.01));
+    if (*certain < 95)
+      out += fmt::format("; {} make it 95 % certain, {} 99 %", grouped(explore::clean_seeds_for(before, 0.05)), all);
+    else if (*certain < 99)
+      out += fmt::format("; {} make it 99 % certain", all);
+    if (report.swept.ended == Ended::stop_after)
+      out += "; the sweep ended because another claim is violated (--stop-after N continues)";
+  }
+  return "gone       " + wrapped(out, 69, 11) + "\n";
+}
+
+Value earlier_json(const SweepReport& report) {
+  if (!report.earlier) return {};
+  const auto& [claim, before] = *report.earlier;
+  const auto certain = certainty_of(*report.earlier, report.swept.tally);
+  return Value::Map{{"claim", Value(claim)},
+                    {"seeds_before", count(before.seeds)},
+                    {"failed_before", count(before.failed)},
+                    {"seeds_for_95", count(explore::clean_seeds_for(before, 0.05))},
+                    {"seeds_for_99", count(explore::clean_seeds_for(before, 0.01))},
+                    {"gone_percent", certain ? count(*certain) : Value()}};
+}
+
+std::string command_for(const SweepReport& report, std::uint64_t seed) {
+  RunCall run;
+  run.program = report.options.program;
+  run.path = report.options.path;
+  run.sets = report.options.sets;
+  run.seed = seed;
+  return run_command(run);
+}
+
+std::string reproduce_text(const SweepReport& report) {
+  const explore::Outcome* best = report.swept.tally.cheapest();
+  if (best == nullptr) return {};
+  std::string out = "reproduce  " + command_for(report, best->seed) + "\n";
+  for (std::size_t i = 0; i < report.bundles.size(); ++i) {
+    if (report.groups[i].cheapest.seed == best->seed && !report.bundles[i].empty())
+      out += "           " + replay_command(report.options.program, report.bundles[i]) + "\n";
+  }
+  return out;
+}
+
+Value tallied_json(const explore::ClaimTally& tally) {
+  Value::Map out{{"name", Value(tally.claim.name)}, {"kind", Value(tally.claim.kind)}};
+  for (std::size_t i = 0; i < tally.seeds.size(); ++i) {
+    if (tally.seeds[i] > 0) out.emplace_back(enum_name(static_cast<ClaimStatus>(i)), count(tally.seeds[i]));
+  }
+  if (tally.in(ClaimStatus::reached) > 0) out.emplace_back("first_reached", count(tally.first_reached));
+  return out;
+}
+
+Value group_json(const SweepReport& report, std::size_t i) {
+  const explore::Group& group = report.groups[i];
+  return Value::Map{{"claim", Value(group.claim)},
+                    {"cause", Value(group.cause)},
+                    {"seeds", count(group.seeds)},
+                    {"first", count(group.first)},
+                    {"cheapest", Value::Map{{"seed", count(group.cheapest.seed)},
+                                            {"events", count(group.cheapest.events)},
+                                            {"digest", Value(hex(group.cheapest.digest))},
+                                            {"message", Value(group.cheapest.message)}}},
+                    {"decisive", i < report.decisive.size() ? Value(report.decisive[i].events) : Value(Value::List())},
+                    {"bundle", report.bundles.empty() || report.bundles[i].empty() ? Value() : Value(report.bundles[i])},
+                    {"reproduce", Value(command_for(report, group.cheapest.seed))}};
+}
+
+Value::List names_json(const std::vector<std::string>& names) { return {names.begin(), names.end()}; }
+
+Value failure_json(const explore::Failure& failure) {
+  return Value::Map{{"seed", count(failure.seed)},
+                    {"claim", Value(failure.claim)},
+                    {"digest", Value(hex(failure.digest))},
+                    {"events", count(failure.events)}};
+}
+
+}  // namespace
+
+std::vector<std::string> missed(const Scenario& scenario, const explore::Tally& tally) {
+  std::vector<std::string> out = tally.not_reached();
+  std::erase_if(out, [&](const std::string& name) { return !scenario.requires_claim(name); });
+  return out;
+}
+
+std::string verdict_of(const Scenario& scenario, const Swept& swept) {
+  if (swept.tally.failed() > 0) return "violation";
+  const bool misses = !missed(scenario, swept.tally).empty();
+  if (misses && swept.ended == Ended::all_run) return "not-reached";
+  const bool cut_short = swept.ended == Ended::interrupted || swept.tally.seeds() == 0;
+  return swept.tally.undecided() > 0 || cut_short || misses ? "undecided" : "ok";
+}
+
+std::uint64_t violations_of(const explore::Tally& tally, const std::string& claim) {
+  std::uint64_t out = 0;
+  // Not from claims(): the claims of groups that begin during a run are unknown before it.
+  for (const explore::Group& one : tally.groups()) out += one.claim == claim ? one.seeds : 0;
+  return out;
+}
+
+std::optional<std::uint64_t> certainty_of(const Earlier& earlier, const explore::Tally& tally) {
+  if (violations_of(tally, earlier.claim) > 0) return std::nullopt;
+  const double luck = explore::chance_of_luck(earlier.frequency, tally.seeds());
+  return std::min<std::uint64_t>(99, static_cast<std::uint64_t>(100 * (1 - luck) + 1e-9));
+}
+
+std::string sweep_text(const SweepReport& report) {
+  const explore::Tally& tally = report.swept.tally;
+  const double virtual_seconds = static_cast<double>(tally.virtual_ns()) / 1e9;
+  std::string out = undecided_text(tally) + left_out_text(tally);
+  out += fmt::format("run        digest {}, {}, {}\n", hex(tally.digest()), plural(tally.seeds(), "seed"),
+                     plural(tally.events(), "event"));
+  out += fmt::format("           {} virtual seconds in {:.3f} of wall clock: {} seeds a second\n",
+                     grouped(static_cast<std::uint64_t>(virtual_seconds)), report.swept.wall,
+                     rate(static_cast<double>(tally.seeds()) / std::max(report.swept.wall, 1e-9)));
+  out += outcome_text(report) + earlier_text(report) + reproduce_text(report);
+  const std::string header = header_text(report) + "\n";
+  if (report.options.verbose) return header + claims_text(report.scenario, tally) + failures_text(report) + out;
+  return fitted({{{header + claims_summary(report.scenario, tally) + "           " + faint("--verbose lists every claim") + "\n"}},
+                 {.items = failure_items(report), .least = 1, .counted = true},
+                 {{out}}});
+}
+
+std::string sweep_json(const SweepReport& report) {
+  const explore::Tally& tally = report.swept.tally;
+  Value::List failures;
+  for (const explore::Failure& failure : tally.failures()) failures.push_back(failure_json(failure));
+  Value::List groups;
+  for (std::size_t i = 0; i < report.groups.size(); ++i) groups.push_back(group_json(report, i));
+  Value::List claims;
+  for (const explore::ClaimTally& claim : tally.claims()) claims.push_back(tallied_json(claim));
+  Value::List marks;
+  for (const explore::MarkTally& mark : tally.marks())
+    marks.emplace_back(Value::Map{{"name", Value(mark.name)}, {"seeds", count(mark.seeds)}, {"first", count(mark.first)}});
+  Value::List undecided;
+  for (const std::uint64_t seed : tally.undecided_seeds()) undecided.push_back(count(seed));
+  Value::List warnings;
+  for (const SweepWarning& warning : warnings_in(tally)) {
+    warnings.emplace_back(Value::Map{{"name", Value(warning.name)},
+                                     {"message", Value(warning.sentence)},
+                                     {"seeds", count(warning.count.seeds)},
+                                     {"first", count(warning.count.first)}});
+  }
+  Value expected;
+  if (report.scenario.expect) {
+    const Expected found = expected_in(report);
+    expected = Value::Map{{"claim", Value(*report.scenario.expect)},
+                          {"seeds", count(found.seeds)},
+                          {"first", found.seeds == 0 ? Value() : count(found.first)}};
+  }
+  const std::string ended = ended_text(report.swept.ended);
+  return Value(Value::Map{
+                   {"scenario", Value(report.scenario.name)},
+                   {"first_seed", count(report.asked.first)},
+                   {"last_seed", count(report.asked.last)},
+                   {"seeds", count(tally.seeds())},
+                   {"ended", ended.empty() ? Value() : Value(ended)},
+                   {"verdict", Value(verdict_of(report.scenario, report.swept))},
+                   {"digest", Value(hex(tally.digest()))},
+                   {"events", count(tally.events())},
+                   {"virtual_seconds", Value(static_cast<double>(tally.virtual_ns()) / 1e9)},
+                   {"wall_seconds", Value(report.swept.wall)},
+                   {"seeds_per_second", Value(static_cast<double>(tally.seeds()) / std::max(report.swept.wall, 1e-9))},
+                   {"failed", count(tally.failed())},
+                   {"failures", Value(std::move(failures))},
+                   {"failures_left_out", count(tally.failed() - tally.failures().size())},
+                   {"groups", Value(std::move(groups))},
+                   {"undecided", count(tally.undecided())},
+                   {"undecided_seeds", Value(std::move(undecided))},
+                   {"claims", Value(std::move(claims))},
+                   {"marks", Value(std::move(marks))},
+                   {"not_reached", Value(names_json(tally.not_reached()))},
+                   {"required", Value(names_json(report.scenario.required))},
+                   {"missed", Value(names_json(missed(report.scenario, tally)))},
+                   {"not_judged", Value(names_json(tally.not_judged()))},
+                   {"expected", std::move(expected)},
+                   {"earlier", earlier_json(report)},
+                   {"warnings", Value(std::move(warnings))},
+                   {"seeds_with_faults_left_out", count(tally.left_out().seeds)},
+                   // The first names of "not_reached" and "not_judged". Scripts may rely on them.
+                   {"unreached", Value(names_json(tally.not_reached()))},
+                   {"untested", Value(names_json(tally.not_judged()))},
+                   {"format", count(kReportFormat)},
+               })
+             .to_json() +
+         "\n";
+}
+
+}  // namespace sim::cli

@@ -1,0 +1,193 @@
+// From the spans of files to trees.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <span>
+#include <tuple>
+
+#include "tools/host/os/terminal.hpp"
+#include "tools/traces/recording.hpp"
+
+namespace sim::imports {
+
+namespace {
+
+using spans::kNoSpan;
+using spans::Span;
+using spans::Trace;
+
+struct Repairs {
+  std::uint64_t repeated = 0;
+  std::uint64_t orphans = 0;
+  std::uint64_t timeless = 0;
+  std::uint64_t endless = 0;
+  std::uint64_t skewed = 0;
+  std::set<std::uint32_t> silent_peers;
+};
+
+/// 0: the server's half of a shared id, which has the children.
+int side_of(const RawSpan& raw) { return raw.span.kind == spans::Kind::server || raw.span.kind == spans::Kind::consumer ? 0 : 1; }
+auto order_of(const RawSpan& raw) { return std::tuple(raw.trace, raw.id, side_of(raw), raw.span.service); }
+
+/// A span may be in two files, and Zipkin's clients may report one in parts.
+void merge_repeated(std::vector<RawSpan>& raw, Repairs& repairs) {
+  std::stable_sort(raw.begin(), raw.end(), [](const RawSpan& a, const RawSpan& b) {
+    return std::tuple(order_of(a), b.span.begin, a.span.open) < std::tuple(order_of(b), a.span.begin, b.span.open);
+  });
+  const auto same = [](const RawSpan& a, const RawSpan& b) {
+    return order_of(a) == order_of(b) && (a.span.begin == b.span.begin || b.span.begin == kNoTime);
+  };
+  const auto end = std::unique(raw.begin(), raw.end(), same);
+  repairs.repeated = static_cast<std::uint64_t>(raw.end() - end);
+  raw.erase(end, raw.end());
+}
+
+/// `all` are the sorted spans of one trace id.
+std::uint32_t parent_of(std::span<const RawSpan> all, const RawSpan& child) {
+  const auto find = [&](std::uint64_t id, int side, std::optional<std::uint32_t> service) {
+    const std::tuple key(child.trace, id, side, service.value_or(0));
+    const auto at = std::partition_point(all.begin(), all.end(), [&](const RawSpan& raw) { return order_of(raw) < key; });
+    const bool found = at != all.end() && at->id == id && side_of(*at) == side && (!service || at->span.service == *service);
+    return found && &*at != &child ? static_cast<std::uint32_t>(at - all.begin()) : kNoSpan;
+  };
+  if (const std::uint32_t caller = side_of(child) == 0 ? find(child.id, 1, {}) : kNoSpan; caller != kNoSpan) return caller;
+  if (child.parent == 0 || child.parent == child.id) return kNoSpan;
+  for (const std::optional<std::uint32_t> service : {std::optional(child.span.service), std::optional<std::uint32_t>()}) {
+    for (const int side : {0, 1}) {
+      if (const std::uint32_t parent = find(child.parent, side, service); parent != kNoSpan) return parent;
+    }
+  }
+  return kNoSpan;
+}
+
+void repair_times(Trace& trace, Repairs& repairs) {
+  std::vector<Duration> shifts(trace.size());
+  const auto timed = std::find_if(trace.begin(), trace.end(), [](const Span& s) { return s.begin != kNoTime; });
+  const Time first = timed == trace.end() ? Time{} : timed->begin;
+  for (std::size_t i = 0; i < trace.size(); ++i) {
+    Span& span = trace[i];
+    const Span* parent = span.parent == kNoSpan ? nullptr : &trace[span.parent];
+    if (parent != nullptr) shifts[i] = shifts[span.parent];
+    if (span.begin == kNoTime) {
+      span.end = (parent == nullptr ? first : parent->begin) + span.took();
+      span.begin = parent == nullptr ? first : parent->begin;
+      ++repairs.timeless;
+      continue;
+    }
+    // A call that was answered contains its server's span. If it does not seem to, the clocks differ: the span goes to its middle.
+    const bool answered = parent != nullptr && parent->kind == spans::Kind::client && span.kind == spans::Kind::server &&
+                          !parent->error && !parent->open && span.took() <= parent->took();
+    if (answered && (span.begin + shifts[i] < parent->begin || span.end + shifts[i] > parent->end)) {
+      shifts[i] = parent->begin + (parent->took() - span.took()) / 2 - span.begin;
+      ++repairs.skewed;
+    }
+    span.begin = span.begin + shifts[i];
+    span.end = span.end + shifts[i];
+  }
+  for (std::size_t i = trace.size(); i-- > 0;) {
+    repairs.endless += trace[i].open ? 1 : 0;
+    if (i == 0 || !trace[trace[i].parent].open) continue;
+    Span& parent = trace[trace[i].parent];
+    if (parent.calls()) trace[i].detached = true;  // Zipkin's one-way call: no answer, so no duration
+    if (!trace[i].detached) parent.end = std::max(parent.end, trace[i].end);
+  }
+}
+
+/// Databases and caches report no spans. All that is known of them is how long their callers waited.
+void add_silent_peers(Trace& trace, const std::set<std::uint32_t>& reporting, Repairs& repairs) {
+  std::vector<bool> has_child(trace.size());
+  for (std::size_t i = 1; i < trace.size(); ++i) has_child[trace[i].parent] = true;
+  for (std::uint32_t i = 0; i < has_child.size(); ++i) {
+    Span served = trace[i];
+    if (served.kind != spans::Kind::client || has_child[i] || served.peer == 0 || reporting.contains(served.peer)) continue;
+    served.parent = i;
+    served.kind = spans::Kind::server;
+    served.service = std::exchange(served.peer, 0);
+    served.instance = 0;
+    repairs.silent_peers.insert(served.service);
+    trace.push_back(served);
+  }
+}
+
+/// Appends the trees of one trace id, and the file of each. False: some spans have no root.
+bool add_trees(std::span<const RawSpan> all, std::vector<Trace>& trees, std::vector<std::uint32_t>& files, Repairs& repairs) {
+  std::vector<std::vector<std::uint32_t>> children(all.size());
+  std::vector<std::uint32_t> roots;
+  for (std::uint32_t i = 0; i < all.size(); ++i) {
+    const std::uint32_t parent = parent_of(all, all[i]);
+    (parent == kNoSpan ? roots : children[parent]).push_back(i);
+    repairs.orphans += parent == kNoSpan && all[i].parent != 0 && all[i].parent != all[i].id ? 1 : 0;
+  }
+  std::size_t placed = 0;
+  for (const std::uint32_t root : roots) {
+    Trace& tree = trees.emplace_back(1, all[root].span);
+    files.push_back(all[root].file);
+    std::vector<std::uint32_t> origins{root};
+    for (std::uint32_t at = 0; at < origins.size(); ++at) {
+      for (const std::uint32_t child : children[origins[at]]) {
+        origins.push_back(child);
+        tree.emplace_back(all[child].span).parent = at;
+      }
+    }
+    placed += tree.size();
+  }
+  return placed == all.size();
+}
+
+Duration covered(const std::vector<Trace>& traces, const std::vector<std::uint32_t>& files) {
+  std::map<std::uint32_t, std::pair<Time, Time>> by_file;
+  for (std::size_t i = 0; i < traces.size(); ++i) {
+    const Time at = traces[i].front().begin;
+    if (at == Time{}) continue;  // it has no time
+    auto& [from, until] = by_file.try_emplace(files[i], at, at).first->second;
+    from = std::min(from, at);
+    until = std::max(until, at);
+  }
+  std::set<std::pair<Time, Time>> periods;
+  for (const auto& [file, period] : by_file) periods.insert(period);
+  Duration sum{};
+  Time reached{};
+  for (const auto& [from, until] : periods) {
+    sum = sum + std::max(until - std::max(from, reached), Duration{});
+    reached = std::max(reached, until);
+  }
+  // With one trace in each file, the gaps are all there is.
+  return sum == Duration{} && !periods.empty() ? reached - periods.begin()->first : sum;
+}
+
+}  // namespace
+
+Result<Forest> assemble(std::vector<RawSpan> raw) {
+  Forest out;
+  Repairs repairs;
+  merge_repeated(raw, repairs);
+  out.spans = raw.size();
+  std::set<std::uint32_t> reporting;
+  for (const RawSpan& one : raw) reporting.insert(one.span.service);
+  std::vector<std::uint32_t> files;
+  for (auto from = raw.begin(); from != raw.end(); ++out.trace_ids) {
+    const auto until = std::find_if(from, raw.end(), [&](const RawSpan& other) { return other.trace != from->trace; });
+    if (!add_trees({from, until}, out.traces, files, repairs))
+      return Error{std::to_string(from->file), "some spans of a trace are their own ancestors"};
+    from = until;
+  }
+  for (Trace& trace : out.traces) {
+    repair_times(trace, repairs);
+    add_silent_peers(trace, reporting, repairs);
+  }
+  out.window = covered(out.traces, files);
+  const auto note = [&](std::uint64_t count, std::string_view what) {
+    if (count > 0) out.notes.push_back(fmt::format("{}: {}", what, cli::grouped(count)));
+  };
+  note(repairs.orphans, "spans whose parent is missing count as requests from outside");
+  note(repairs.timeless, "spans without a start begin with their parent");
+  note(repairs.endless, "spans without a duration end with their last child");
+  note(repairs.repeated, "spans that are repeated count once");
+  note(repairs.skewed, "spans outside their call were moved into it, as clock skew");
+  note(repairs.silent_peers.size(), "peers without spans take as long as the calls to them");
+  return out;
+}
+
+}  // namespace sim::imports

@@ -1,0 +1,249 @@
+// The formats: OTLP/JSON (opentelemetry-proto), the JSON of Jaeger's query service and its dependencies, and Zipkin's API v2.
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <initializer_list>
+
+#include "sim/core/digest.hpp"
+#include "tools/host/report/screen.hpp"
+#include "tools/traces/recording.hpp"
+
+namespace sim::imports {
+
+namespace {
+
+using spans::Kind;
+using Keys = std::initializer_list<std::string_view>;
+
+constexpr std::int64_t kLatestNs = std::int64_t{1} << 62;       // in the year 2116
+constexpr std::int64_t kLongestNs = 30LL * 86'400'000'000'000;  // 30 days
+
+std::string lower(std::string text) {
+  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return text;
+}
+
+/// A place in a document. A member that is null or absent is missing. A wrong one throws an Error, which add_document() returns.
+class At {
+ public:
+  explicit At(const Value& root) : value_(&root) {}
+
+  explicit operator bool() const { return value_ != nullptr && !value_->is_nil(); }
+  const Value& value() const { return *value_; }
+  /// The result must not outlive this place.
+  At operator[](std::string_view key) const {
+    if (*this && value_->map() == nullptr) refuse("an object");
+    return {*this ? value_->find(key) : nullptr, this, key, 0};
+  }
+  template <class Each>
+  void each(const Each& visit) const {
+    if (!*this) return;
+    if (value_->list() == nullptr) refuse("a list");
+    for (std::size_t i = 0; i < value_->list()->size(); ++i) visit(At(&(*value_->list())[i], this, {}, i));
+  }
+  std::string text() const {
+    if (*this && value_->text() == nullptr) refuse("a text");
+    return *this ? *value_->text() : std::string();
+  }
+  /// A text, a number or a boolean as text.
+  std::string word() const { return !*this ? "" : value_->text() != nullptr ? *value_->text() : value_->to_json(); }
+  /// A number, or its digits as text, times `unit`.
+  std::int64_t number(std::int64_t unit, std::int64_t most, std::string_view expected) const {
+    const std::string digits = word();
+    const char* end = digits.data() + digits.size();
+    std::int64_t whole = 0;
+    if (const auto read = std::from_chars(digits.data(), end, whole); read.ec == std::errc() && read.ptr == end) {
+      if (whole >= 0 && whole <= most / unit) return whole * unit;
+    } else if (const double* real = *this ? value_->real() : nullptr; real != nullptr && *real >= 0) {
+      if (const double scaled = *real * static_cast<double>(unit); scaled <= static_cast<double>(most))
+        return static_cast<std::int64_t>(scaled);
+    }
+    refuse(expected);
+  }
+  /// Hexadecimal ids are equal in any case and with any leading zeros. 0: there is none.
+  std::uint64_t id() const {
+    std::string id = text();
+    if (std::all_of(id.begin(), id.end(), [](char c) { return std::isxdigit(static_cast<unsigned char>(c)) != 0; }))
+      id = lower(id.erase(0, id.find_first_not_of('0')));
+    return id.empty() ? 0 : digest_of_text(id);
+  }
+  std::uint64_t needed_id() const {
+    const std::uint64_t found = id();
+    if (found == 0) refuse("an id");
+    return found;
+  }
+  [[noreturn]] void refuse(std::string_view expected) const {
+    const std::string found = *this ? cli::clipped(value_->to_json(), 40) : "nothing";
+    throw Error{path(), "found " + found + ", expected " + std::string(expected)};
+  }
+
+ private:
+  At(const Value* value, const At* above, std::string_view key, std::size_t index)
+      : value_(value), above_(above), key_(key), index_(index) {}
+  std::string path() const {
+    return above_ == nullptr ? "" : above_->path() + "/" + (key_.empty() ? std::to_string(index_) : std::string(key_));
+  }
+
+  const Value* value_;
+  const At* above_ = nullptr;
+  std::string_view key_;
+  std::size_t index_ = 0;
+};
+
+/// The value of the first of these keys in a list of attributes (OpenTelemetry) or tags (Jaeger).
+std::string tag(const At& tags, Keys keys) {
+  std::string out;
+  auto best = keys.end();
+  tags.each([&](const At& entry) {
+    const auto key = std::find(keys.begin(), best, entry["key"].text());
+    const At value = entry["value"];
+    if (key == best || !value) return;
+    best = key;
+    out = value.value().map() == nullptr ? value.word() : value["stringValue"].text();
+  });
+  return out;
+}
+
+std::string peer_in(const At& tags) {
+  return tag(tags, {"peer.service", "db.system.name", "db.system", "server.address", "net.peer.name"});
+}
+std::string instance_in(const At& tags) {
+  return tag(tags, {"service.instance.id", "k8s.pod.name", "host.name", "hostname", "ip"});
+}
+
+Kind kind_named(const std::string& word, const At& where) {
+  constexpr std::string_view names[] = {"unspecified", "internal", "server", "client", "producer", "consumer"};
+  std::string name = lower(word);
+  if (name.starts_with("span_kind_")) name.erase(0, 10);
+  for (int i = 0; i < 6; ++i) {
+    if (name.empty() || name == names[i] || name == std::to_string(i)) return static_cast<Kind>(std::max(i, 1));
+  }
+  where.refuse("the kind of a span: server, client, producer, consumer or internal");
+}
+
+/// The times of Jaeger and Zipkin, in microseconds.
+void set_times(spans::Span& span, const At& begin, const At& duration) {
+  span.begin = begin ? Time{begin.number(1000, kLatestNs, "microseconds since 1970")} : kNoTime;
+  span.open = !duration;
+  span.end = span.begin + Duration{duration ? duration.number(1000, kLongestNs, "microseconds, at most 30 days") : 0};
+}
+
+void add(Recording& into, RawSpan raw, const std::string& service, const At& where) {
+  if (into.spans.size() == kMostSpans) where.refuse("at most " + std::to_string(kMostSpans) + " spans in all: import fewer traces");
+  raw.file = into.file;
+  raw.span.service = into.names.number(service.empty() ? "unknown_service" : service);
+  raw.span.detached = raw.span.detached || raw.span.kind == Kind::consumer;
+  if (raw.span.name == 0) raw.span.name = into.names.number("request");
+  into.spans.push_back(raw);
+}
+
+RawSpan otlp_span(spans::Names& names, const At& at) {
+  RawSpan raw{.trace = at["traceId"].needed_id(), .id = at["spanId"].needed_id(), .parent = at["parentSpanId"].id(), .span = {}};
+  spans::Span& span = raw.span;
+  span.name = names.number(at["name"].text());
+  span.kind = kind_named(at["kind"].word(), at["kind"]);
+  span.begin = Time{at["startTimeUnixNano"].number(1, kLatestNs, "nanoseconds since 1970")};
+  const At end = at["endTimeUnixNano"];
+  const Time ended = end ? Time{end.number(1, kLatestNs, "nanoseconds since 1970")} : kNoTime;
+  span.open = ended < span.begin;
+  span.end = std::max(ended, span.begin);
+  if (span.took().ns > kLongestNs) end.refuse("a time at most 30 days after the start");
+  const std::string status = at["status"]["code"].word();
+  span.error = status == "2" || status == "STATUS_CODE_ERROR";
+  if (span.calls()) span.peer = names.number(peer_in(at["attributes"]));
+  return raw;
+}
+
+void add_otlp(Recording& into, const At& resources) {
+  resources.each([&](const At& resource) {
+    const std::string service = tag(resource["resource"]["attributes"], {"service.name"});
+    const std::uint32_t instance = into.names.number(instance_in(resource["resource"]["attributes"]));
+    for (const std::string_view scopes : {"scopeSpans", "instrumentationLibrarySpans"}) {
+      resource[scopes].each([&](const At& scope) {
+        scope["spans"].each([&](const At& at) {
+          RawSpan raw = otlp_span(into.names, at);
+          raw.span.instance = instance;
+          add(into, raw, service, at);
+        });
+      });
+    }
+  });
+}
+
+void add_jaeger(Recording& into, const At& trace) {
+  const At processes = trace["processes"];
+  trace["spans"].each([&](const At& at) {
+    RawSpan raw{.trace = at["traceID"].needed_id(), .id = at["spanID"].needed_id(), .parent = at["parentSpanID"].id(), .span = {}};
+    at["references"].each([&](const At& reference) {
+      const bool follows = reference["refType"].text() == "FOLLOWS_FROM";
+      const bool here = !reference["traceID"] || reference["traceID"].id() == raw.trace;
+      if (!here || (raw.parent != 0 && (follows || !raw.span.detached))) return;
+      raw.parent = reference["spanID"].id();
+      raw.span.detached = follows;
+    });
+    const std::string process_id = at["processID"].text();
+    const At process = at["process"] ? at["process"] : processes[process_id];
+    if (!process) at["processID"].refuse("one of the trace's \"processes\"");
+    const At tags = at["tags"];
+    raw.span.name = into.names.number(at["operationName"].text());
+    raw.span.kind = kind_named(tag(tags, {"span.kind"}), tags);
+    raw.span.error = tag(tags, {"error"}) == "true" || tag(tags, {"otel.status_code"}) == "ERROR";
+    if (raw.span.calls()) raw.span.peer = into.names.number(peer_in(tags));
+    raw.span.instance = into.names.number(instance_in(process["tags"]));
+    set_times(raw.span, at["startTime"], at["duration"]);
+    add(into, raw, process["serviceName"].text(), at);
+  });
+}
+
+void add_zipkin(Recording& into, const At& at) {
+  if (at["binaryAnnotations"]) at.refuse("Zipkin's format v2; this is v1");
+  RawSpan raw{.trace = at["traceId"].needed_id(), .id = at["id"].needed_id(), .parent = at["parentId"].id(), .span = {}};
+  raw.span.name = into.names.number(at["name"].text());
+  raw.span.kind = !at["kind"] && at["shared"].word() == "true" ? Kind::server : kind_named(at["kind"].text(), at["kind"]);
+  raw.span.error = at["tags"]["error"] && at["tags"]["error"].word() != "false";
+  if (raw.span.calls()) raw.span.peer = into.names.number(at["remoteEndpoint"]["serviceName"].text());
+  raw.span.instance = into.names.number(at["localEndpoint"]["ipv4"].text());
+  set_times(raw.span, at["timestamp"], at["duration"]);
+  add(into, raw, at["localEndpoint"]["serviceName"].text(), at);
+}
+
+void add_edge(Recording& into, const At& at) {
+  const auto service = [&](std::string_view key) {
+    if (at[key].text().empty()) at[key].refuse("the name of a service");
+    return into.names.number(at[key].text());
+  };
+  const std::uint32_t from = service("parent");
+  const std::uint32_t to = service("child");
+  const std::int64_t calls = at["callCount"].number(1, kLatestNs, "a number of calls");
+  if (calls > 0) into.edges.push_back({from, to, static_cast<double>(calls)});
+}
+
+void add_any(Recording& into, const At& at) {
+  if (at && at.value().list() != nullptr) return at.each([&](const At& entry) { add_any(into, entry); });
+  if (at && at.value().map() != nullptr) {
+    if (at.value().map()->empty()) return;  // a request of OpenTelemetry without spans
+    for (const std::string_view key : {"resourceSpans", "batches"}) {
+      if (at[key]) return add_otlp(into, at[key]);
+    }
+    for (const std::string_view wrapper : {"data", "result", "trace"}) {
+      if (at[wrapper]) return add_any(into, at[wrapper]);
+    }
+    if (at["spans"]) return add_jaeger(into, at);
+    if (at["traceId"]) return add_zipkin(into, at);
+    if (at["callCount"]) return add_edge(into, at);
+  }
+  at.refuse(R"(traces of OpenTelemetry ("resourceSpans"), Jaeger ("data") or Zipkin (a list of spans))");
+}
+
+}  // namespace
+
+std::optional<Error> add_document(Recording& into, const Value& document) {
+  try {
+    add_any(into, At(document));
+  } catch (const Error& error) {
+    return error;
+  }
+  return std::nullopt;
+}
+
+}  // namespace sim::imports

@@ -1,0 +1,187 @@
+// A model as a scenario file: a line for each endpoint and for each call, without the defaults.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+#include <set>
+
+#include "sim/core/ratio.hpp"
+#include "sim/core/utf8.hpp"
+#include "tools/traces/model.hpp"
+
+namespace sim::imports {
+
+namespace {
+
+std::string in_quotes(const std::string& text) { return Value(text).to_json(); }
+
+/// To so many digits, and at least 1 unless it is 0.
+std::int64_t rounded(double number, int digits) {
+  if (number <= 0) return 0;
+  number = std::min(number, 1e18);
+  const double unit = std::pow(10.0, std::max(0.0, std::floor(std::log10(number)) + 1 - digits));
+  return std::max<std::int64_t>(std::llround(number / unit) * std::llround(unit), 1);
+}
+std::string time_text(Duration d) { return in_quotes(to_text(Duration{rounded(static_cast<double>(d.ns), 3)})); }
+std::string percent_text(double share, int digits) {
+  return in_quotes(to_text(Ratio{static_cast<std::uint64_t>(rounded(share * 1e9, digits))}));
+}
+std::string factor_text(double factor, int digits = 3) {
+  const std::int64_t billionths = rounded(factor * 1e9, digits);
+  std::string out = fmt::format("{}.{:09}", billionths / 1'000'000'000, billionths % 1'000'000'000);
+  out.erase(out.find_last_not_of('0') + 1);
+  return out.ends_with('.') ? out.substr(0, out.size() - 1) : out;
+}
+std::string latency_text(const LinkModel& link) {
+  return link.least == link.most ? time_text(link.least)
+                                 : fmt::format(R"({{"uniform": [{}, {}]}})", time_text(link.least), time_text(link.most));
+}
+
+std::string list_text(const std::vector<std::string>& entries, std::size_t indent) {
+  std::string out = "[";
+  for (const std::string& entry : entries) out += fmt::format("{}\n{:{}}{}", out.size() > 1 ? "," : "", "", indent + 2, entry);
+  return fmt::format("{}\n{:{}}]", out, "", indent);
+}
+
+double outside_of(const ServiceModel& service) {
+  double sum = 0;
+  for (const EndpointModel& endpoint : service.endpoints) sum += endpoint.outside;
+  return sum;
+}
+
+std::string spread_text(const EndpointModel& endpoint) {
+  std::string out;
+  std::set<std::string> known;
+  for (const auto& [at, factor] : endpoint.spread) {
+    // The distance from 100 % has its digits, so that 99.97 % is not 100 %.
+    const double shown = at <= 0.5 ? at : 1 - static_cast<double>(rounded((1 - at) * 1e9, 3)) / 1e9;
+    const std::string key = percent_text(shown, at <= 0.5 ? 3 : 10);
+    if (known.insert(key).second) out += fmt::format("{}{}: {}", out.empty() ? "" : ", ", key, factor_text(factor));
+  }
+  return out.empty() ? out : ",\n        \"spread\": {" + out + "}";
+}
+
+std::string endpoint_text(const Model& model, const std::vector<std::string>& systems, const EndpointModel& endpoint,
+                          double outside) {
+  std::string out = fmt::format(R"({{"name": {}, "time": {})", in_quotes(endpoint.name), time_text(endpoint.time));
+  if (outside > 0 && endpoint.outside < outside) out += ", \"share\": " + percent_text(endpoint.outside / outside, 3);
+  if (endpoint.failures > 0) out += ", \"failures\": " + percent_text(endpoint.failures, 3);
+  out += spread_text(endpoint);
+  std::vector<std::string> calls;
+  for (const CallModel& call : endpoint.calls) {
+    std::string text = fmt::format(R"({{"to": {}, "endpoint": {})", in_quotes(systems[call.service]),
+                                   in_quotes(model.services[call.service].endpoints[call.endpoint].name));
+    // Rounded up to a whole call, a cycle would never end.
+    const int digits = call.times > 0.99 && call.times < 1 ? 9 : 3;
+    if (call.times != 1) text += ", \"times\": " + factor_text(call.times, digits);
+    if (endpoint.calls.back().step > 0) text += fmt::format(", \"step\": {}", call.step + 1);
+    if (call.in_turn) text += ", \"in_turn\": true";
+    if (call.fallback) text += ", \"fallback\": true";
+    calls.push_back(text + (call.wait ? "}" : ", \"wait\": false}"));
+  }
+  return out + (calls.empty() ? "}" : ",\n        \"calls\": " + list_text(calls, 8) + "}");
+}
+
+std::string system_text(const Model& model, const std::vector<std::string>& systems, std::size_t place) {
+  const ServiceModel& service = model.services[place];
+  std::vector<std::string> endpoints;
+  bool calls = false;
+  for (const EndpointModel& endpoint : service.endpoints) {
+    endpoints.push_back(endpoint_text(model, systems, endpoint, outside_of(service)));
+    calls = calls || !endpoint.calls.empty();
+  }
+  const std::string calling =
+      calls ? fmt::format(R"(, "timeout": {}, "attempts": 1, "pick": "round-robin")", time_text(model.timeout)) : "";
+  return fmt::format(
+      "{{\"name\": {}, \"protocol\": \"service\", \"nodes\": {}, \"config\": {{\n"
+      "      \"workers\": {}, \"service_distribution\": \"fixed\"{}, \"endpoints\": {}}}}}",
+      in_quotes(systems[place]), service.instances, service.workers, calling, list_text(endpoints, 4));
+}
+
+/// Empty if all claims can be judged.
+std::string checks_text(const Model& model, const std::vector<std::string>& systems) {
+  if (std::all_of(model.services.begin(), model.services.end(), [](const ServiceModel& s) { return s.judged; })) return {};
+  std::vector<std::string> checks;
+  for (std::size_t i = 0; i < systems.size(); ++i) {
+    const std::string system = systems.size() == 1 ? "service" : systems[i];
+    checks.push_back(in_quotes(system + ".endpoints-exist"));
+    if (model.services[i].judged) checks.back() += ", " + in_quotes(system + ".goodput-recovers");
+  }
+  return ",\n  \"checks\": " + list_text(checks, 2);
+}
+
+std::string plain_name(std::string_view name) {
+  std::string out;
+  for (std::size_t length = 0; !name.empty() && length < 60; ++length) {
+    const char32_t code = exports::take_code(name);
+    const bool letter =
+        code < 0x80 ? std::isalnum(static_cast<int>(code)) != 0 || code == '_' : code >= 0xC0 && (code < 0x2000 || code >= 0x3040);
+    if (letter || (!out.empty() && (code == '.' || code == '-'))) {
+      exports::append_code(out, code);
+    } else if (!out.empty() && !out.ends_with('-')) {
+      out += '-';
+    }
+  }
+  out.erase(out.find_last_not_of('-') + 1);
+  return out.empty() ? "service" : out;
+}
+
+}  // namespace
+
+std::vector<std::string> system_names(const Model& model) {
+  std::set<std::string> stems;
+  for (const ServiceModel& service : model.services) stems.insert(plain_name(service.name) + "-");
+  stems.insert({"c", "n"});  // with a number, all these are names of nodes
+  std::set<std::string> taken{"clients", "any"};
+  std::vector<std::string> out;
+  for (const ServiceModel& service : model.services) {
+    const std::string plain = plain_name(service.name);
+    const std::string stem = plain.substr(0, plain.find_last_not_of("0123456789") + 1);
+    std::string name = stem != plain && stems.contains(stem) ? plain + "_" : plain;
+    for (std::size_t n = out.size() + 1; !taken.insert(name).second; ++n) name = fmt::format("{}_{}", plain, n);
+    out.push_back(name);
+  }
+  return out;
+}
+
+std::string scenario_text(const Model& model, const std::string& name) {
+  const std::vector<std::string> names = system_names(model);
+  // A client has at most 1,000 open requests.
+  const double count = std::clamp(std::ceil(model.in_flight / 250), 1.0, 10'000.0);
+  std::vector<std::string> systems;
+  std::vector<std::string> clients;
+  std::vector<std::string> own_clients(names.size());
+  double rate = 0;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    systems.push_back(system_text(model, names, i));
+    const double outside = outside_of(model.services[i]);
+    if (outside == 0) continue;
+    rate += outside;
+    for (std::size_t n = 1; n <= static_cast<std::size_t>(count); ++n)
+      own_clients[i] += fmt::format("{}\"c{}\"", n > 1 ? ", " : "", clients.size() * static_cast<std::size_t>(count) + n);
+    clients.push_back(fmt::format(
+        R"({{"target": {0}, "count": {1:.0f}, "interval": {2}, "in_flight": 1000, "retry_after": {3}, "give_up_after": {3}}})",
+        in_quotes(names[i]), count, time_text(Duration{std::max<std::int64_t>(rounded(1e9 * count / outside, 3), 1)}),
+        time_text(model.timeout)));
+  }
+  std::vector<std::string> links;
+  for (const LinkModel& link : model.links) {
+    links.push_back(fmt::format(R"({{"from": {}, "to": {}, "latency": {}}})", in_quotes(names[link.from]),
+                                link.to == kOutside ? "[" + own_clients[link.from] + "]" : in_quotes(names[link.to]),
+                                latency_text(link)));
+  }
+  std::string description = "Imported from traces. Assumed:";
+  for (const std::string& assumed : model.assumptions)
+    description += " " + assumed + (&assumed == &model.assumptions.back() ? "." : ";");
+  // Long enough for 3,000 requests, and for the slowest of them.
+  const double seconds =
+      std::ceil(std::max({10.0, std::min(3000 / rate, 86'400.0), 2 * static_cast<double>(model.timeout.ns) / 1e9}));
+  return fmt::format(
+      "{{\n  \"name\": {},\n  \"description\": {},\n  \"systems\": {},\n  \"network\": {{\"latency\": {}{}}},\n  \"clients\": {},\n"
+      "  \"duration\": \"{:.0f}s\"{}\n}}\n",
+      in_quotes(plain_name(name)), in_quotes(description), list_text(systems, 2), latency_text(model.network),
+      links.empty() ? "" : ", \"links\": " + list_text(links, 2), list_text(clients, 2), seconds, checks_text(model, names));
+}
+
+}  // namespace sim::imports

@@ -1,0 +1,19 @@
+// simulate view, in a program without the libraries of the window.
+#include <fmt/format.h>
+
+#include "tools/host/os/exit.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/view/command.hpp"
+
+namespace sim::cli {
+
+Exit view_run(const ViewArguments& arguments, const Registry&) {
+  complain(
+      fmt::format("view: this program was built without the viewer, because Dear ImGui, GLFW or OpenGL was missing then; install "
+                  "libimgui-dev, libglfw3-dev, libgl-dev and libstb-dev and build again. Everything else is here: `simulate "
+                  "export {} --to html` draws a run as a page",
+                  arguments.path.empty() ? "FILE" : arguments.path));
+  return Exit::usage;
+}
+
+}  // namespace sim::cli

@@ -1,0 +1,256 @@
+// simulate view: opens the viewer's window, or draws a picture of it.
+#include <fmt/format.h>
+
+#include "tools/host/os/terminal.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <memory>
+#include <utility>
+
+#include "sim/scenario/lenient_json.hpp"
+#include "tools/host/files/scenario_document.hpp"
+#include "tools/host/files/scenario_file.hpp"
+#include "tools/host/files/source.hpp"
+#include "tools/host/os/exit.hpp"
+#include "tools/host/os/files.hpp"
+#include "tools/host/os/guard.hpp"
+#include "tools/host/os/outputs.hpp"
+#include "tools/lab/lab.hpp"
+#include "tools/view/command.hpp"
+#include "viz/app/app.hpp"
+
+namespace sim::cli {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string member(const Value& document, std::string_view key) {
+  const Value* found = document.find(key);
+  return found == nullptr || found->text() == nullptr ? std::string() : *found->text();
+}
+
+/// The scenarios of a folder, in the order of their paths.
+std::vector<viz::Offer> offers_in(const fs::path& folder) {
+  std::vector<viz::Offer> out;
+  std::error_code error;
+  for (fs::recursive_directory_iterator it(folder, error), end; !error && it != end; it.increment(error)) {
+    if (it->path().extension() != ".json") continue;
+    const auto text = read_file(it->path().string());
+    const auto document = text.ok() ? parse_lenient_json(*text) : Result<Value>(text.error());
+    if (!document.ok() || document->find("systems") == nullptr) continue;
+    viz::Offer offer{
+        it->path().string(), member(*document, "name"), member(*document, "description"), {}, member(*document, "expect")};
+    if (const Value* systems = document->find("systems"); systems->list() != nullptr && !systems->list()->empty())
+      offer.system = member(systems->list()->front(), "protocol");
+    if (offer.name.empty()) offer.name = it->path().stem().string();
+    out.push_back(std::move(offer));
+  }
+  std::sort(out.begin(), out.end(), [](const viz::Offer& a, const viz::Offer& b) { return a.path < b.path; });
+  return out;
+}
+
+/// The labs of this program, if it has some.
+std::vector<viz::Offer> labs() {
+  std::vector<viz::Offer> out;
+  const lab::Home home = lab::own_home();
+  const auto all = home.labs.empty() ? std::nullopt : lab::all_labs(home);
+  for (const lab::Lab& it : all ? *all : std::vector<lab::Lab>()) {
+    out.push_back({it.folder.string(),
+                   it.title,
+                   fmt::format("After this lab you can {}. Begin it in a terminal: simulate lab start {}", it.teaches, it.name()),
+                   "labs: lessons in stages",
+                   {},
+                   true});
+  }
+  return out;
+}
+
+/// The first run of a lab. Error: its scenarios need a program that the student writes.
+Result<std::string> first_run(const std::string& folder) {
+  const auto it = lab::read_lab(folder);
+  if (!it) return it.error();
+  if (it->kind == lab::Kind::build) return Error{"", "in this lab you write the program: simulate lab start " + it->name()};
+  const lab::FullStage& stage = it->stages.front();
+  return (it->folder / (stage.run.empty() ? stage.trials.front().scenario : stage.run)).string();
+}
+
+/// The folder with the scenarios: the given folder, the current one, or that of the stock scenarios.
+fs::path scenarios_of(const std::string& path) {
+  if (!path.empty()) return located(path);
+  std::error_code error;
+  if (fs::is_directory("scenarios", error)) return "scenarios";
+  return stock_folder();
+}
+
+std::string settings_path() {
+  const char* config = std::getenv("XDG_CONFIG_HOME");
+  const char* home = std::getenv("HOME");
+  if (config != nullptr && *config != '\0') return std::string(config) + "/faultline/view.ini";
+  return home == nullptr || *home == '\0' ? std::string() : std::string(home) + "/.config/faultline/view.ini";
+}
+
+Result<viz::Wish> wish_of(std::string path, const std::vector<std::string>& sets, std::uint64_t seed, const Registry& registry) {
+  if (fs::is_directory(path)) {
+    const auto first = first_run(path);
+    if (!first) return first.error();
+    path = *first;
+  }
+  const auto text = read_file(located(path));
+  if (!text.ok()) return Error{path, text.error().what};
+  const auto document = parse_lenient_json(*text);
+  if (document.ok() && has_kind(*document, "bundle")) {
+    auto opened = open_bundle(path, *text, registry);
+    if (!opened) return Error{path, "this bundle cannot be opened"};
+    return viz::Wish{std::make_shared<const Scenario>(std::move(opened->scenario)), opened->bundle.seed,
+                     std::move(opened->decisions)};
+  }
+  const Converted whole = scenario_document(path, *text, sets, registry);
+  if (!whole.errors.empty()) return whole.errors.front();
+  Loaded loaded = load_scenario(whole.scenario, registry);
+  if (!loaded.scenario) return loaded.errors.front();
+  return viz::Wish{std::make_shared<const Scenario>(*std::move(loaded.scenario)), seed, {}};
+}
+
+std::string save_branch(const viz::Branch& branch, const std::string& path) {
+  if (!branch.live() || branch.report() == nullptr) return "a trace is no run: it cannot be kept as a bundle";
+  std::string why = write_file(path, bundle_of(*branch.wish().scenario, *branch.report(), branch.wish().decisions));
+  if (why.empty()) may_replace(path);  // the user may save it again
+  return why;
+}
+
+viz::Door door_of(const std::string& folder, const Registry& registry) {
+  viz::Door door;
+  if (folder.empty()) door.offers = labs();
+  for (viz::Offer& scenario : offers_in(scenarios_of(folder))) door.offers.push_back(std::move(scenario));
+  door.open = [&registry](const std::string& path, const std::vector<std::string>& sets, std::uint64_t seed) {
+    return wish_of(path, sets, seed, registry);
+  };
+  door.save = save_branch;
+  door.settings_path = settings_path();
+  door.read = [](const std::string& path) -> std::optional<std::string> {
+    auto text = read_file(located(path));
+    if (!text.ok()) return std::nullopt;
+    return *std::move(text);
+  };
+  door.write = [settings = door.settings_path](const std::string& path, const std::string& text) {
+    std::error_code error;
+    if (path == settings) {
+      fs::create_directories(fs::path(path).parent_path(), error);
+      may_replace(path);
+    }
+    return write_bytes(path, text).empty();  // a picture is not text
+  };
+  door.fonts = {"/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf", "/usr/share/fonts/TTF/DejaVuSans.ttf",
+                "/usr/share/fonts/dejavu-sans-fonts/DejaVuSans.ttf"};
+  return door;
+}
+
+/// A Wish from a scenario or a bundle.
+viz::Wish wish_of(RunSource& source) {
+  viz::Wish wish{nullptr, source.seed, {}};
+  if (source.bundle) wish.decisions = source.bundle->decisions;
+  wish.scenario =
+      std::make_shared<const Scenario>(source.bundle ? std::move(source.bundle->scenario) : *std::move(source.scenario));
+  return wish;
+}
+
+/// Adds the run of a file to a session, or begins one with it. False if this fails (reported on stderr).
+bool add_run(RunSource& source, std::unique_ptr<viz::Session>& session) {
+  std::string notice = source.notice;
+  if (source.trace) {
+    auto timeline = read_trace(source, [](std::string_view) {});
+    if (!timeline) return false;
+    notice = timeline->notice;
+    if (!timeline->numbers.empty()) {
+      notice += fmt::format(" The window counts only stored events: its last one, {}, is event {} of the run.",
+                            timeline->numbers.size(), timeline->numbers.back());
+    }
+    if (session)
+      session->add(*std::move(timeline), source.path);
+    else
+      session = std::make_unique<viz::Session>(*std::move(timeline), source.path);
+  } else if (session) {
+    session->add(wish_of(source));
+  } else {
+    session = std::make_unique<viz::Session>(wish_of(source));
+  }
+  viz::Branch& branch = session->branch(session->size() - 1);
+  branch.origin = source.label;
+  branch.notice = notice;
+  return true;
+}
+
+/// Opens a session for the given file. nullptr if this fails (reported on stderr).
+std::unique_ptr<viz::Session> session_of(const ViewArguments& arguments, const Registry& registry) {
+  auto source = open_source(arguments.path, arguments.seed, arguments.sets, registry, which_run(arguments.stored, arguments.today));
+  std::unique_ptr<viz::Session> out;
+  if (!source || !add_run(*source, out)) return nullptr;
+  if (arguments.beside.empty()) return out;
+  auto other = open_source(arguments.beside, {}, {}, registry);
+  if (other && other->scenario) other->seed = source->seed;
+  return other && add_run(*other, out) ? std::move(out) : nullptr;
+}
+
+/// Reads "1280x800". False: it is not a size, or it is too small or too large to draw (reported on stderr).
+bool read_size(const std::string& text, viz::ViewOptions& into) {
+  constexpr int least = 320;
+  constexpr int most = 8192;
+  const std::size_t x = text.find('x');
+  char* end = nullptr;
+  const long width = std::strtol(text.c_str(), &end, 10);
+  const bool first = end == text.c_str() + std::min(x, text.size());
+  const long height = x == std::string::npos ? 0 : std::strtol(text.c_str() + x + 1, &end, 10);
+  const bool good =
+      first && x != std::string::npos && *end == '\0' && width >= least && width <= most && height >= least && height <= most;
+  if (!good) {
+    complain(fmt::format("--size: found \"{}\", expected a width and a height from {} to {} pixels, for example 1280x800", text,
+                         least, most));
+    return false;
+  }
+  into.width = static_cast<int>(width);
+  into.height = static_cast<int>(height);
+  return true;
+}
+
+}  // namespace
+
+Exit view_run(const ViewArguments& arguments, const Registry& registry) {
+  viz::ViewOptions options;
+  if (!read_size(arguments.size, options) || !all_writable({arguments.screenshot})) return Exit::usage;
+  options.at = arguments.at;
+  options.past = arguments.past;
+  options.zoom = arguments.zoom;
+  options.panel = arguments.panel;
+  options.node = arguments.node;
+  options.find = arguments.find;
+  options.lanes = arguments.lanes;
+  options.actor = arguments.actor;
+  options.fork = arguments.fork;
+  options.scale = arguments.scale == "events" ? viz::Scale::events : viz::Scale::time;
+  options.light = arguments.light;
+  options.help = arguments.keys;
+  std::error_code error;
+  const bool picks = arguments.path.empty() || (fs::is_directory(arguments.path, error) && !is_manifest_folder(arguments.path));
+  if (picks && (arguments.seed || !arguments.sets.empty() || !arguments.beside.empty() || arguments.stored || arguments.today)) {
+    complain("--stored, --today, --seed, --set and --beside are for a run: name one, or choose one in the window");
+    return Exit::usage;
+  }
+  std::unique_ptr<viz::Session> session;
+  if (!picks) {
+    session = session_of(arguments, registry);
+    if (!session) return Exit::usage;
+  }
+  const viz::Door door = door_of(picks ? arguments.path : "", registry);
+  const std::string why = arguments.screenshot.empty() ? viz::window(std::move(session), door, options)
+                                                       : viz::screenshot(session.get(), door, options, arguments.screenshot);
+  if (why.empty()) return Exit::ok;
+  complain("view: " + why);
+  return Exit::usage;
+}
+
+}  // namespace sim::cli

@@ -1,0 +1,68 @@
+// The options of `simulate view`.
+#include "tools/view/command.hpp"
+
+#include <memory>
+
+#include "tools/host/options.hpp"
+
+namespace sim::cli {
+
+void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
+  auto options = std::make_shared<ViewArguments>();
+  CLI::App* command = app.add_subcommand("view", "Show a run in a window, or draw it into a picture");
+  command->add_option("FILE", options->path,
+                      "A scenario, a bundle or a trace; or a folder, to choose a scenario\nfrom it. Default: scenarios");
+  command->add_option("--seed", options->seed, "The seed, if FILE is a scenario. Default: 1")
+      ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX}))
+      ->type_name("N");
+  command->add_option("--set", options->sets, "Change a field of the scenario, for example systems.0.nodes=7")
+      ->type_name("PATH=VALUE");
+  command
+      ->add_option("--beside", options->beside,
+                   "Show another run below the first, and select the first event at which\nthey differ. If FILE is a scenario, it "
+                   "runs with the same seed")
+      ->type_name("FILE");
+  command->add_option("--screenshot", options->screenshot, "Draw the window into this PNG file. This needs no display")
+      ->type_name("FILE");
+  command->add_option("--size", options->size, "Size of the window or the picture, in pixels")
+      ->type_name("WxH")
+      ->capture_default_str();
+  command->add_option("--at", options->at, "Select a moment: a time, the number of an event, or the word violation")
+      ->type_name("WHEN");
+  command->add_flag("--past", options->past, "Show everything that happened before that moment");
+  command->add_option("--zoom", options->zoom, "The visible part: all, a duration (50ms) or a factor (10x)")->type_name("ZOOM");
+  command->add_option("--scale", options->scale, "The horizontal axis. events: each event has a column of equal width")
+      ->check(CLI::IsMember({"time", "events"}))
+      ->type_name("SCALE")
+      ->capture_default_str();
+  command->add_option("--panel", options->panel, "The panel to show on the right")
+      ->check(CLI::IsMember({"event", "state", "history", "claims", "find"}))
+      ->type_name("PANEL");
+  command->add_option("--node", options->node, "Show the state of this node")->type_name("NODE");
+  command->add_option("--find", options->find, "Search for this text")->type_name("TEXT");
+  command
+      ->add_option("--lanes", options->lanes,
+                   "One lane for each of: workloads, machines, systems, hosts, or all\nprocesses; or the name of a replicated log, "
+                   "to see only its "
+                   "members.\nDefault: what has room")
+      ->type_name("LANES");
+  command->add_option("--actor", options->actor, "Follow this actor: show its steps and its partners below the run")
+      ->type_name("NAME");
+  command
+      ->add_option("--fork", options->fork,
+                   "Change the run at the selected moment: drop, delay 50ms, crash n1,\npartition n1 n2, or reseed 9")
+      ->type_name("CHANGE");
+  command->add_flag("--stored", options->stored, "If FILE is a bundle: show the events that it holds, and run nothing");
+  command->add_flag("--today", options->today, "If FILE is a bundle: show today's run, even if the code has changed")
+      ->excludes("--stored");
+  command->add_flag("--light", options->light, "Use light colours");
+  command->add_flag("--keys", options->keys, "Show the list of keys");
+  command->footer(
+      "\nIn the window, the key ? shows all keys.\n\n"
+      "Exit codes:\n  0  the window was closed, or the picture was written\n  2  bad input, or no display\n\n"
+      "Examples:\n  simulate view scenarios/raft/partition.json --seed 7\n"
+      "  simulate view scenarios/mutants/raft-votes-not-voters.json --at violation --screenshot split-brain.png");
+  command->callback([&registry, &chosen, options] { chosen = [&registry, options] { return view_run(*options, registry); }; });
+}
+
+}  // namespace sim::cli

@@ -1,0 +1,23 @@
+// simulate why.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "sim/scenario/registry.hpp"
+#include "tools/host/os/exit.hpp"
+
+namespace sim::cli {
+
+/// The arguments of `why`.
+struct WhyOptions {
+  std::string path;
+  std::uint64_t events = 0;  ///< maximum number of events in all continuations
+  unsigned jobs = 0;         ///< number of threads; 0: one per processor
+  std::string time_limit;    ///< a duration in wall-clock time; empty: no limit
+  bool json = false;
+};
+
+extern "C" Exit explain_failure(const WhyOptions& options, const Registry& registry);
+
+}  // namespace sim::cli
