@@ -15,7 +15,7 @@ void add_run(CLI::App& app, const std::string& program, const Registry& registry
       ->add_option("SCENARIO", options->path,
                    "A scenario file, Kubernetes manifests (a file or a folder), a compose\nfile, or - for standard input")
       ->required();
-  command->add_option("--seed", options->seed, "The seed decides all random choices. The same seed gives the same run")
+  command->add_option("--seed", options->seed, "The seed decides all random choices of the run")
       ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX}))
       ->type_name("N")
       ->capture_default_str();

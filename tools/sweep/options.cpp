@@ -73,7 +73,7 @@ void add_sweep(CLI::App& app, const std::string& program, const Registry& regist
       ->type_name("DIR");
   command
       ->add_option("--after", options->after,
-                   "Check whether the failure of this bundle is gone. Runs enough seeds\nto be 99 % certain. The bundle must come "
+                   "Run enough seeds to be 99 % certain that the failure of this bundle\nhas become rarer. The bundle must come "
                    "from `sweep --out`")
       ->type_name("BUNDLE")
       ->excludes(command->get_option("--seeds"));
