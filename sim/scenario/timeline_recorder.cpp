@@ -83,6 +83,17 @@ std::optional<Error> wrong_number(const TraceLine& line) {
   return std::nullopt;
 }
 
+/// Of the nodes with the name of `latest`, the last that had begun at that time. `latest` if none had.
+NodeId namesake_at(const std::vector<Timeline::Node>& nodes, NodeId latest, Time at) {
+  const Timeline::Node& named = nodes[index(latest)];
+  if (named.begin <= at) return latest;
+  for (std::uint32_t earlier = index(latest); earlier > 0; --earlier) {
+    const Timeline::Node& node = nodes[earlier - 1];
+    if (node.name == named.name && node.begin <= at) return NodeId{earlier - 1};
+  }
+  return latest;
+}
+
 constexpr std::string_view kExpected = R"(expected a line of a trace, a JSON object with "event", "t" and "kind")";
 
 }  // namespace
@@ -262,6 +273,11 @@ std::optional<Error> TraceReader::line(std::string_view text) {
   if (travels(record.kind) && !find_node(line, "from", record.peer))
     return Error{"/from", "unknown node \"" + line.text("from") + "\""};
   record.sent = Time{static_cast<std::int64_t>(line.number("sent"))};
+  if (travels(record.kind) && line.has("sent")) {
+    // While a message travels, another process may take the name of its sender or its receiver.
+    record.node = namesake_at(builder_.nodes(), record.node, record.sent);
+    record.peer = namesake_at(builder_.nodes(), record.peer, record.sent);
+  }
   record.number = line.number(record.kind == RecordKind::role ? "epoch" : "number");
   const std::string words = line.text("text");
   record.text = words;
@@ -275,9 +291,10 @@ std::optional<Error> TraceReader::spawn_line(const TraceLine& line, Record& reco
   const std::string name = line.text("node");
   const std::string system = line.text("system");
   const std::string host = line.text("host");
-  if (name.empty() || names_.contains(name)) return Error{"/node", "found \"" + name + "\", expected the name of a new node"};
+  if (name.empty()) return Error{"/node", "found \"\", expected the name of a new node"};
   record.node = NodeId{static_cast<std::uint32_t>(builder_.nodes().size())};
-  names_.emplace(name, record.node);
+  // A process may take the name of an earlier one, as the pod of a StatefulSet does. It is another node all the same.
+  names_.insert_or_assign(name, record.node);
   if (!find_node(line, "by", record.peer)) return Error{"/by", "unknown node \"" + line.text("by") + "\""};
   const SpawnRecord spawn{name, system, host};
   record.spawn = &spawn;

@@ -143,6 +143,36 @@ TEST_CASE("a timeline has processes from their beginning to their end", "[trace]
   CHECK(node("store-1").end == Timeline::kOpen);  // an operator started it again
 }
 
+TEST_CASE("in a trace a process may take the name of an earlier one", "[trace][timeline]") {
+  const Timeline t = timeline_support::read(R"({"kind":"trace","seed":1,"scenario":{},"nodes":[{"name":"m1","system":"machines"}]}
+{"event":1,"t":0,"kind":"start","node":"m1"}
+{"event":1,"t":0,"kind":"spawn","node":"db-0","by":"m1","system":"db","host":"m1"}
+{"event":2,"cause":1,"t":10,"kind":"start","node":"db-0"}
+{"event":2,"t":10,"kind":"exit","node":"db-0","text":"exited with 0"}
+{"event":3,"cause":1,"t":20,"kind":"timer","node":"m1"}
+{"event":3,"t":20,"kind":"spawn","node":"db-0","by":"m1","system":"db","host":"m1"}
+{"event":4,"cause":3,"t":20,"kind":"start","node":"db-0"}
+{"event":4,"cause":1,"t":25,"kind":"drop","node":"db-0","from":"m1","number":0,"sent":5,"text":"down"}
+{"event":5,"cause":2,"t":30,"kind":"deliver","node":"m1","from":"db-0","number":0,"sent":10}
+{"event":6,"cause":4,"t":40,"kind":"deliver","node":"m1","from":"db-0","number":0,"sent":20}
+{"event":6,"t":50,"kind":"end"}
+)");
+  constexpr std::uint32_t kEarlier = 1;
+  constexpr std::uint32_t kLater = 2;
+  check_order(t);
+  REQUIRE(t.nodes.size() == 3);
+  CHECK(t.nodes[kEarlier].end == sim::Time{10});
+  CHECK(t.nodes[kLater].name == "db-0");
+  CHECK(t.nodes[kLater].begin == sim::Time{20});
+  CHECK(t.nodes[kLater].end == Timeline::kOpen);
+  CHECK(t.event(2).node == kEarlier);
+  CHECK(t.event(4).node == kLater);
+  REQUIRE(t.messages.size() == 3);
+  CHECK(t.messages[0].to == kEarlier);
+  CHECK(t.messages[1].from == kEarlier);
+  CHECK(t.messages[2].from == kLater);
+}
+
 TEST_CASE("a timeline says what became of every message, and why", "[trace][timeline]") {
   const sim::Scenario scenario = timeline_support::scenario("raft/partition.json");
   const Timeline t = record(scenario, 820).timeline;
@@ -261,6 +291,7 @@ TEST_CASE("lines of a trace that are wrong are refused", "[trace][timeline]") {
   CHECK(refused(R"({"event":2,"cause":2,"t":0,"kind":"timer","node":"n2"})") == "/cause: an event is caused by one before it");
   CHECK(refused(R"({"event":2,"cause":1,"t":0,"kind":"deliver","node":"n2","from":"x"})") == "/from: unknown node \"x\"");
   CHECK(refused(R"({"event":2,"t":0,"kind":"fault","nodes":["x"]})") == "/nodes: expected a list of the names of nodes");
+  CHECK(refused(R"({"event":1,"t":0,"kind":"spawn","by":"n1"})") == "/node: found \"\", expected the name of a new node");
   CHECK(refused(R"({"event":1,"t":5,"kind":"note","node":"n1"})").empty());
   CHECK(refused(R"({"event":9,"t":0,"kind":"claim","claim":"a"})") == "/event: found event 9, beyond the last");
   auto reader = sim::TraceReader::begin(header, {});
