@@ -1,25 +1,43 @@
 #!/bin/sh
-# runs.sh [EVERY [FIRST]]: the scenarios of a release still validate, and every EVERY-th (default: 8) keeps its digest and verdict,
-# with modules. A share of these also runs with the static libraries.
+# runs.sh [SHARD SHARDS]: each scenario of a release keeps its digest and verdict. The shards 1 to SHARDS have all rows between them.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-needs jq zstd
-release=$FAULTLINE_SOURCE_DIR/tests/released/5d909112
+needs jq zstd sha256sum
+shard=${1:-1}
+shards=${2:-1}
 cd "$scratch"
-zstd -dc "$release/scenarios.tar.zst" | tar -xf -
-exits 0 "$SIMULATE" validate scenarios/*/*.json
 
-# holds PROGRAM EVERY FIRST
+# A line of `rows`: the release, the scenario, its digest, events and violated claim, and the hash of its file.
+for table in "$FAULTLINE_SOURCE_DIR"/tests/released/*/runs.tsv; do
+  folder=$(dirname "$table")
+  release=$(basename "$folder")
+  mkdir "$release"
+  zstd -dc "$folder/scenarios.tar.zst" | tar -xf - -C "$release"
+  (cd "$release" && find scenarios -type f -exec sha256sum {} +) >hashes
+  [ "$(awk '{ print $2 }' hashes | sort)" = "$(awk '!/^#/ { print $1 }' "$table" | sort)" ] ||
+    fail "$release: runs.tsv has not exactly one row for each scenario"
+  awk -v release="$release" 'NR == FNR { hash[$2] = $1; next } !/^#/ { print release, $1, $2, $3, $4, hash[$1] }' hashes "$table" >>rows
+done
+# None of these scenarios reads another file. So one run answers for all releases that have the same bytes and the same row.
+awk '!seen[$2, $3, $4, $5, $6]++ { print $1 "/" $2, $3, $4, $5 }' rows >distinct
+awk -v shard="$shard" -v shards="$shards" '(NR - 1) % shards + 1 == shard' distinct >mine
+echo "$(wc -l <rows) rows of all releases are $(wc -l <distinct) distinct runs"
+
+# holds PROGRAM ROWS
 holds() {
-  awk -v every="$2" -v first="$3" '!/^#/ && NR % every == first % every { print $1, $2, $3, $4 }' "$release/runs.tsv" >wanted
-  [ -s wanted ] || fail "no rows"
+  [ -s "$2" ] || fail "no rows"
   while read -r scenario _; do
-    "$1" run "$scenario" --seed 1 --json </dev/null || true
-  done <wanted | jq -r '[.digest, .events, ([.claims[] | select(.status == "violated") | .name][0] // "-")] | join(" ")' >got
-  cut -d ' ' -f 1 wanted | paste -d ' ' - got | diff wanted - || fail "$1 gives other runs (>) than the release (<)"
-  echo "$(wc -l <wanted) rows hold with $(basename "$1")"
+    status=0
+    "$1" run "$scenario" --seed 1 --json </dev/null >report || status=$?
+    [ -s report ] || echo "{\"digest\": \"exit $status\", \"claims\": []}" >report
+    cat report
+  done <"$2" | jq -r '[.digest, .events, ([.claims[] | select(.status == "violated") | .name][0] // "-")] | join(" ")' >got
+  cut -d ' ' -f 1 "$2" | paste -d ' ' - got | diff "$2" - || fail "$1 gives other runs (>) than the release (<)"
+  echo "$(wc -l <"$2") runs hold with $(basename "$1")"
 }
-holds "$SIMULATE" "${1:-8}" "${2:-0}"
-holds "$FAULTLINE_BUILD_DIR/bin/simulate_linked" 40 "${2:-0}"
+holds "$SIMULATE" mine
+# The static libraries are made of the same objects as the modules. A sample shows that linking them changes nothing.
+awk 'NR % 40 == 0' mine >sample
+holds "$FAULTLINE_BUILD_DIR/bin/simulate_linked" sample

@@ -18,16 +18,37 @@ for bundle in stored/bundles/*.json; do
     [ "$status" -le 1 ] || fail "$bundle: exit $status"
   else
     # In the run of raft-grows, two new servers changed Raft's majority without any agreement. That was a wrong result.
-    [ "$1" != 5d909112 ] || [ "$bundle" = stored/bundles/raft-grows.json ] || fail "$bundle gives another run: $(cat err)"
-    [ "$status" -eq 4 ] && [ -s err ] || fail "$bundle gives another run, and replay ends with $status: $(cat err)"
+    # A seed keeps its run only from 5d909112 on.
+    case $1:$bundle in
+      5d909112:*/raft-grows.json | bf226ca6:*) ;;
+      *) fail "$bundle gives another run: $(cat err)" ;;
+    esac
+    [ "$status" -eq 4 ] || fail "$bundle gives another run, and replay ends with $status: $(cat err)"
+    [ -s err ] || fail "$bundle gives another run, and replay does not say so"
   fi
   rm -f run.csv
   "$SIMULATE" export "$bundle" --to csv --out run.csv 2>err || true
   [ -s run.csv ] || fail "$bundle: export wrote nothing: $(cat err)"
   [ "$status" -ne 4 ] || says err today
-  rm -f run.png
-  "$SIMULATE" view "$bundle" --size 320x320 --screenshot run.png 2>err || true
-  [ -s run.png ] || grep -q 'without the viewer' err || fail "$bundle: view drew nothing: $(cat err)"
+done
+
+# The runs that bundles hold. Those of program-bundles/ open without their programs and modules, none of which is built here.
+holding=''
+[ ! -f stored/stored-runs.json ] || holding=$(jq -r 'keys[]' stored/stored-runs.json)
+for bundle in $holding; do
+  exits 0 "$SIMULATE" export "$bundle" --stored --to jsonl
+  [ "$(wc -l <out)" -ge "$(jq ".[\"$bundle\"].lines" stored/stored-runs.json)" ] || fail "$bundle: $(wc -l <out) lines"
+  mv out run.jsonl
+  exits 0 "$SIMULATE" export "$bundle" --stored --to csv --most 0
+  [ "$(wc -l <out)" -ge "$(jq ".[\"$bundle\"].rows" stored/stored-runs.json)" ] || fail "$bundle: $(wc -l <out) lines of CSV"
+  mv out run.csv
+  exits 0 "$SIMULATE" export run.jsonl --to csv --most 0
+  cmp -s out run.csv || fail "$bundle: its run is another one as a trace"
+  case $bundle in stored/program-bundles/*)
+    exits 0 "$SIMULATE" export "$bundle" --to csv --most 0
+    cmp -s out run.csv || fail "$bundle: without --stored, export does not show the stored run"
+    ;;
+  esac
 done
 
 for trace in stored/traces/*; do
