@@ -6,6 +6,7 @@
 
 #include "sim/core/xml.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/table.hpp"
 
 namespace sim::drill {
 
@@ -50,23 +51,16 @@ std::string cell_text(const TrialResult& trial, std::size_t workload) {
 }
 
 std::string table_text(const DrillReport& report) {
-  std::vector<std::vector<std::string>> rows{{"workload"}};
-  for (const manifests::Workload& it : report.app.workloads) rows.push_back({it.key});
+  cli::Table table{.columns = {{"workload"}}};
+  for (const manifests::Workload& it : report.app.workloads) table.rows.push_back({{it.key}});
   for (const TrialResult& trial : report.trials) {
-    rows.front().push_back(trial.name);
-    for (std::size_t i = 1; i < rows.size(); ++i) rows[i].push_back(cell_text(trial, i - 1));
+    table.columns.push_back({trial.name});
+    for (std::size_t i = 0; i < table.rows.size(); ++i) {
+      const std::string cell = cell_text(trial, i);
+      table.rows[i].cells.push_back(cell.ends_with('!') ? cli::red(cell) : cell);
+    }
   }
-  std::vector<std::size_t> widths(rows.front().size());
-  for (const auto& row : rows) {
-    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
-  }
-  std::string out;
-  for (const auto& row : rows) {
-    for (std::size_t i = 0; i < row.size(); ++i)
-      out += (row[i].ends_with('!') ? cli::red(row[i]) : row[i]) +
-             (i + 1 < row.size() ? std::string(widths[i] + 2 - row[i].size(), ' ') : "\n");
-  }
-  return out + "Each cell has the failed requests and the seconds without service in the worst run. !: a finding.\n" +
+  return table.text() + "Each cell has the failed requests and the seconds without service in the worst run. !: a finding.\n" +
          "stuck: it did not end, which is right for a bad version. Some requests always fail in a loss or a burst.\n";
 }
 

@@ -10,6 +10,7 @@
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/lab/hunt.hpp"
 #include "tools/lab/language.hpp"
@@ -183,12 +184,14 @@ Exit lab_list(const Arguments& arguments) {
   const auto labs = home ? all_labs(*home) : std::nullopt;
   if (!labs) return Exit::usage;
   const auto begun = begun_labs();
-  std::string out;
+  using enum TableColumn::Kind;
+  Table table{.columns = {{.kind = number, .least = 3}, {}, {}, {.kind = number}, {}}, .keys = 2};
   for (const Lab& lab : *labs) {
-    out += fmt::format("{:>3}  {:<20}{:<12}{:>4} min   {}\n", lab.number, bold(fmt::format("{:<20}", lab.name())),
-                       enum_name(lab.kind), lab.minutes(), solved_text(lab, begun));
-    out += fmt::format("     {}\n", wrapped(lab.teaches, 72, 5));
+    table.rows.push_back({.cells = {std::to_string(lab.number), bold(lab.name()), enum_name(lab.kind),
+                                    fmt::format("{} min", lab.minutes()), solved_text(lab, begun)},
+                          .note = lab.teaches});
   }
+  std::string out = table.text();
   out += "\nexperiment: change settings    hunt: find a bug    build: write C++\n\nBegin with:  simulate lab start " +
          labs->front().name() + labs_option(arguments) + "\n";
   print(out);

@@ -1,18 +1,20 @@
 #include "tools/list/command.hpp"
 
-#include <fmt/format.h>
-
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/table.hpp"
 
 namespace sim::cli {
 
 Exit list_systems(const Registry& registry) {
-  std::string family;
-  for (const Listing& system : registry.listing()) {
-    if (system.family != family) print((family.empty() ? "" : "\n") + bold(system.family) + "\n");
-    family = system.family;
-    print(fmt::format("{:<18}{}\n", system.name, wrapped(system.summary, 62, 18)));
+  const std::vector<Listing> systems = registry.listing();
+  for (auto next = systems.begin(); next != systems.end();) {
+    const std::string& family = next->family;
+    if (next != systems.begin()) print("\n");
+    if (!family.empty()) print(bold(family) + "\n");
+    Table table{.columns = {{.least = 17}, {.kind = TableColumn::Kind::prose}}};
+    for (; next != systems.end() && next->family == family; ++next) table.rows.push_back({{next->name, next->summary}});
+    print(table.text());
   }
   return Exit::ok;
 }

@@ -21,6 +21,7 @@
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/running.hpp"
+#include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/mutants/command.hpp"
 #include "tools/mutants/table.hpp"
@@ -77,20 +78,21 @@ std::string shrunk_text(const Mutant& mutant) {
 /// The columns of the table, in the terminal and in the page.
 struct Column {
   std::string_view title;
-  int width;  ///< in the terminal; negative: aligned to the right
+  TableColumn::Kind kind;
   std::string (*cell)(const Mutant& mutant, std::uint64_t limit);
   bool (*has)(const Mutant& mutant) = [](const Mutant&) { return true; };  ///< shown if true for any mutant
 };
 constexpr std::array kTableColumns{
-    Column{"scenario", 30, [](const Mutant& m, std::uint64_t) { return m.scenario.name; }},
-    Column{"median", -7, [](const Mutant& m, std::uint64_t limit) { return within(m.hunts, 50, limit); }},
-    Column{"90%", -7, [](const Mutant& m, std::uint64_t limit) { return within(m.hunts, 90, limit); }},
-    Column{"shrunk", -19, [](const Mutant& m, std::uint64_t) { return shrunk_text(m); },
+    Column{"scenario", TableColumn::Kind::text, [](const Mutant& m, std::uint64_t) { return m.scenario.name; }},
+    Column{"median", TableColumn::Kind::number, [](const Mutant& m, std::uint64_t limit) { return within(m.hunts, 50, limit); }},
+    Column{"90%", TableColumn::Kind::number, [](const Mutant& m, std::uint64_t limit) { return within(m.hunts, 90, limit); }},
+    Column{"shrunk", TableColumn::Kind::number, [](const Mutant& m, std::uint64_t) { return shrunk_text(m); },
            [](const Mutant& m) { return m.shrunk.has_value(); }},
-    Column{"found by", 30, [](const Mutant& m, std::uint64_t) { return found_by(m.hunts); }},
-    Column{"decided by", 30, [](const Mutant& m, std::uint64_t) { return m.decisive; },
+    Column{"found by", TableColumn::Kind::prose, [](const Mutant& m, std::uint64_t) { return found_by(m.hunts); }},
+    Column{"decided by", TableColumn::Kind::prose, [](const Mutant& m, std::uint64_t) { return m.decisive; },
            [](const Mutant& m) { return !m.decisive.empty(); }},
-    Column{"the mutant acts in", 30, [](const Mutant& m, std::uint64_t) { return m.infection.empty() ? "-" : m.infection; },
+    Column{"the mutant acts in", TableColumn::Kind::prose,
+           [](const Mutant& m, std::uint64_t) { return m.infection.empty() ? "-" : m.infection; },
            [](const Mutant& m) { return !m.decisive.empty(); }},
 };
 
@@ -103,48 +105,21 @@ std::vector<Column> columns_of(const std::vector<Mutant>& mutants) {
   return out;
 }
 
-std::size_t longest_word(std::string_view text) {
-  std::size_t longest = 0;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(' '), text.size());
-    longest = std::max(longest, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return longest;
-}
-
 std::string table_text(const std::vector<Mutant>& mutants, std::uint64_t limit) {
-  const std::vector<Column> columns = columns_of(mutants);
-  const auto line = [&](const auto& cell) {
-    // A text that does not fit goes on a separate line.
-    constexpr std::size_t most = 80;
-    std::string above;
-    std::string out;
-    for (const Column& column : columns) {
-      const std::string text = cell(column);
-      if (column.width < 0) {
-        out += fmt::format("{:>{}}  ", text, -column.width);
-      } else if (out.empty() && text.size() > static_cast<std::size_t>(column.width)) {
-        above = text + "\n";
-        out = fmt::format("{:<{}}  ", "", column.width);
-      } else if (out.size() + longest_word(text) > most) {
-        out = out.substr(0, out.find_last_not_of(' ') + 1) + "\n    " + wrapped(text, most, 4, 4);
-      } else {
-        out += fmt::format("{:<{}}  ", wrapped(text, most, out.size(), out.size()), column.width);
-      }
-    }
-    return above + out.substr(0, out.find_last_not_of(' ') + 1) + "\n";
-  };
-  std::string out = line([](const Column& c) { return std::string(c.title); });
-  for (const Mutant& m : mutants) out += line([&](const Column& c) { return c.cell(m, limit); });
-  return out;
+  Table table;
+  table.rows.resize(mutants.size());
+  for (const Column& column : columns_of(mutants)) {
+    table.columns.push_back({std::string(column.title), column.kind});
+    for (std::size_t i = 0; i < mutants.size(); ++i) table.rows[i].cells.push_back(column.cell(mutants[i], limit));
+  }
+  return table.text();
 }
 
 MutantRows rows_of(const std::vector<Mutant>& mutants, std::uint64_t limit) {
   MutantRows out;
   out.rows.resize(mutants.size());
   for (const Column& column : columns_of(mutants)) {
-    out.titles.push_back({std::string(column.title), column.width < 0});
+    out.titles.push_back({std::string(column.title), column.kind == TableColumn::Kind::number});
     for (std::size_t i = 0; i < mutants.size(); ++i) out.rows[i].push_back(column.cell(mutants[i], limit));
   }
   return out;

@@ -13,6 +13,7 @@
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/mutants/command.hpp"
 #include "tools/sweep/bounds.hpp"
@@ -173,19 +174,17 @@ std::string violations_text(const Correct& of, const std::string& program) {
   return out;
 }
 
-std::string row(const std::string& name, const std::string& seeds, const std::string& failed, const std::string& undecided,
-                const std::string& events) {
-  const std::string above = name.size() >= 32 ? name + "\n" : "";
-  return above + fmt::format("{:<32}{:>11}{:>12}{:>11}{:>14}\n", above.empty() ? name : "", seeds, failed, undecided, events);
-}
-
 std::string correct_text(const CorrectList& all, const MutantsOptions& options, double wall, bool interrupted) {
-  std::string out = row("scenario, without its bug", "seeds", "violations", "undecided", "events");
+  using enum TableColumn::Kind;
+  Table table{
+      .columns = {
+          {"scenario, without its bug"}, {"seeds", number}, {"violations", number}, {"undecided", number}, {"events", number}}};
   for (const auto& c : all) {
     const explore::Tally& t = c->tally();
-    out += row(c->scenario.name, grouped(t.seeds()), grouped(t.failed()), grouped(t.undecided()),
-               t.seeds() == 0 ? "-" : grouped(t.events()));
+    table.rows.push_back({{c->scenario.name, grouped(t.seeds()), grouped(t.failed()), grouped(t.undecided()),
+                           t.seeds() == 0 ? "-" : grouped(t.events())}});
   }
+  std::string out = table.text();
   for (const auto& c : all) out += violations_text(*c, options.program);
   const Totals sum = totals_of(all);
   out += fmt::format("\nrun        {} seeds, {} events in {:.1f} s: {} seeds a second\n", grouped(sum.seeds), grouped(sum.events),

@@ -12,6 +12,7 @@
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/running.hpp"
+#include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/replay/command.hpp"
 #include "tools/replay/look.hpp"
@@ -131,28 +132,27 @@ std::string node_text(const Survey& survey, const Seen& seen, Time now) {
 }
 
 std::string table_text(const Survey& survey, const std::vector<Seen>& all) {
-  std::size_t wide = 4;
-  std::size_t system = 6;
-  for (const Seen& seen : all) {
-    wide = std::max(wide, name_of(survey, seen.node).size());
-    system = std::max(system, system_of(survey, seen.node).size());
-  }
-  std::string out = fmt::format("\n{:<{}}  {:<{}}  {:<6}  {:<10}  {:>8}  {:>8}  {:>6}  {}\n", "node", wide, "system", system,
-                                "status", "role", "written", "unsynced", "timers", "last event");
+  using enum TableColumn::Kind;
+  Table table{.columns = {{"node"},
+                          {"system"},
+                          {"status"},
+                          {"role"},
+                          {"written", number},
+                          {"unsynced", number},
+                          {"timers", number},
+                          {"last event", number}}};
   for (const Seen& seen : all) {
     const Value& disk = *seen.state.find("disk");
-    const auto number = [&](std::string_view key) { return static_cast<std::uint64_t>(*disk.find(key)->integer()); };
+    const auto bytes = [&](std::string_view key) { return static_cast<std::uint64_t>(*disk.find(key)->integer()); };
     const std::string status = *seen.state.find("status")->text();
-    const std::string padded = fmt::format("{:<6}", status);
-    out += fmt::format("{:<{}}  {:<{}}  {}  {:<10}  {:>8}  {:>8}  {:>6}  {:>10}\n", name_of(survey, seen.node), wide,
-                       system_of(survey, seen.node), system, status == "up" ? padded : yellow(padded),
-                       seen.role.empty()  ? "-"
-                       : status == "down" ? "(" + seen.role + ")"
-                                          : seen.role,
-                       grouped(number("written")), grouped(number("written") - number("synced")), seen.timers.list()->size(),
-                       index(seen.last) == 0 ? "-" : grouped(index(seen.last)));
+    std::string role = status == "down" ? "(" + seen.role + ")" : seen.role;
+    if (seen.role.empty()) role = "-";
+    table.rows.push_back(
+        {{std::string(name_of(survey, seen.node)), std::string(system_of(survey, seen.node)),
+          status == "up" ? status : yellow(status), role, grouped(bytes("written")), grouped(bytes("written") - bytes("synced")),
+          std::to_string(seen.timers.list()->size()), index(seen.last) == 0 ? "-" : grouped(index(seen.last))}});
   }
-  return out;
+  return "\n" + table.text();
 }
 
 Value seen_value(const Survey& survey, const Seen& seen) {

@@ -13,6 +13,7 @@
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/table.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/crew.hpp"
 #include "tools/sweep/sweep.hpp"
@@ -32,7 +33,7 @@ struct Soaked {
   std::uint64_t seeds = 0;
   std::uint64_t failed = 0;
   std::uint64_t undecided = 0;
-  std::string first_failure = "-";
+  std::string first_failure{};
 };
 
 /// "scenarios/raft/crashes.json" and "raft/crashes" both give "raft-crashes".
@@ -84,7 +85,7 @@ bool note_turn(Soaked& one, const explore::Tally& tally) {
     const std::string path = fmt::format("{}/seed-{}.json", one.folder, group.cheapest.seed);
     if (!soak_writes(path, bundle_of(one.scenario, run.report(), {}, explore::Frequency{tally.seeds(), group.seeds}))) return false;
     complain(fmt::format("{}: seed {} violates {}; kept in {}", one.path, group.cheapest.seed, group.claim, path));
-    if (one.first_failure == "-") one.first_failure = fmt::format("{} {}", group.cheapest.seed, group.claim);
+    if (one.first_failure.empty()) one.first_failure = fmt::format("seed {}: {}", group.cheapest.seed, group.claim);
   }
   one.next += tally.seeds();
   one.seeds += tally.seeds();
@@ -94,18 +95,20 @@ bool note_turn(Soaked& one, const explore::Tally& tally) {
 }
 
 Exit print_soak(const std::vector<Soaked>& all) {
-  constexpr std::string_view row = "{:<44} {:>9} {:>10} {:>9}  {}\n";
-  print(fmt::format(row, "scenario", "seeds", "violations", "undecided", "a seed"));
+  using enum TableColumn::Kind;
+  Table table{.columns = {{"scenario"}, {"seeds", number}, {"violations", number}, {"undecided", number}}};
   std::uint64_t seeds = 0;
   std::uint64_t failed = 0;
   std::uint64_t scenarios = 0;
   for (const Soaked& one : all) {
     if (one.seeds == 0) continue;
-    print(fmt::format(row, one.path, one.seeds, one.failed, one.undecided, one.first_failure));
+    table.rows.push_back({.cells = {one.path, std::to_string(one.seeds), std::to_string(one.failed), std::to_string(one.undecided)},
+                          .note = one.first_failure});
     seeds += one.seeds;
     failed += one.failed;
     ++scenarios;
   }
+  print(table.text());
   print(fmt::format("{} seeds of {} scenarios, {} violations\n", seeds, scenarios, failed));
   return failed > 0 ? Exit::violated : Exit::ok;
 }

@@ -1,11 +1,13 @@
 #include "tools/host/os/terminal.hpp"
 
 #include <fmt/format.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <charconv>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -69,6 +71,30 @@ std::string green(std::string_view text) { return colored('g', text); }
 std::string yellow(std::string_view text) { return colored('y', text); }
 std::string bold(std::string_view text) { return colored('b', text); }
 std::string faint(std::string_view text) { return colored('f', text); }
+
+std::size_t terminal_columns() {
+  constexpr std::size_t usual = 80;
+  const char* variable = std::getenv("COLUMNS");
+  const std::string_view wanted = variable == nullptr ? "" : variable;
+  std::size_t columns = 0;
+  const auto parsed = std::from_chars(wanted.data(), wanted.data() + wanted.size(), columns);
+  if (columns > 0 && parsed.ptr == wanted.data() + wanted.size()) return columns;
+  winsize window{};
+  const bool known = ioctl(STDOUT_FILENO, TIOCGWINSZ, &window) == 0 && window.ws_col > 0;
+  return known ? window.ws_col : usual;
+}
+
+std::size_t columns_of(std::string_view text) {
+  std::size_t out = 0;
+  bool in_color = false;
+  for (const char c : visible(text)) {
+    if (c == '\x1b') in_color = true;  // visible() lets no other sequence pass
+    const bool continues = (static_cast<unsigned char>(c) & 0xC0U) == 0x80U;
+    if (!in_color && !continues) ++out;
+    if (c == 'm') in_color = false;
+  }
+  return out;
+}
 
 std::string grouped(std::uint64_t number) {
   std::string digits = std::to_string(number);

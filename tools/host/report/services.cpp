@@ -8,6 +8,7 @@
 #include "sim/spans/recorder.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/screen.hpp"
+#include "tools/host/report/table.hpp"
 
 namespace sim::cli {
 
@@ -80,15 +81,22 @@ Value critical_path(const spans::SlowPath& path) {
 }
 
 std::vector<std::string> service_lines(const Value& table) {
-  constexpr std::string_view form = "{:<11}{:<24} {:>8} {:>7} {:>7} {:>7} {:>10}\n";
-  std::vector<std::string> out;
+  if (table.list()->empty()) return {};
+  using enum TableColumn::Kind;
+  Table services{
+      .columns = {{}, {"a second", number}, {"errors", number}, {"p50", number}, {"p99", number}, {"saturation", number}},
+      .indent = kLabelColumns};
   for (const Value& row : *table.list()) {
+    const std::string name = clipped(spans::printable(*row.find("service")->text()), kScreenColumns - kLabelColumns);
     const double* busy = row.find("saturation-percent")->real();
-    out.push_back(fmt::format(form, "", name_of(row, "service"), rate(real_of(row, "per-second")),
-                              fmt::format("{:.1f}%", real_of(row, "errors-percent")), time_of(row, "p50-ms"),
-                              time_of(row, "p99-ms"), busy == nullptr ? "-" : fmt::format("{:.0f}%", *busy)));
+    services.rows.push_back(
+        {{name, rate(real_of(row, "per-second")), fmt::format("{:.1f}%", real_of(row, "errors-percent")), time_of(row, "p50-ms"),
+          time_of(row, "p99-ms"), busy == nullptr ? "-" : fmt::format("{:.0f}%", *busy)}});
   }
-  if (!out.empty()) out.front().insert(0, fmt::format(form, "services", "", "a second", "errors", "p50", "p99", "saturation"));
+  // The report around it is never narrower than a screen, and counts one item for each service.
+  std::vector<std::string> out = services.items(std::max(terminal_columns(), kScreenColumns));
+  constexpr std::string_view label = "services";
+  out.front().replace(0, label.size(), label);
   return out;
 }
 

@@ -17,6 +17,7 @@
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/report.hpp"
+#include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/programs/maelstrom/journal.hpp"
 #include "tools/programs/maelstrom/program.hpp"
@@ -291,15 +292,14 @@ Exit maelstrom_serve(const std::string& program) {
     return Exit::usage;
   }
   std::sort(tests.begin(), tests.end());
-  std::string out;
+  Table table{.columns = {{}, {}}};
   for (const auto& [time, folder] : tests) {
     const auto results = read_file((folder / "results.edn").string());
     const auto says = [&](const char* word) { return results && results->starts_with(std::string("{:valid? ") + word); };
-    out += fmt::format("{:<32} {}\n", folder.string(),
-                       says("true")    ? green("valid")
-                       : says("false") ? red("invalid")
-                                       : "undecided");
+    const std::string verdict = says("true") ? green("valid") : says("false") ? red("invalid") : "undecided";
+    table.rows.push_back({{folder.string(), verdict}});
   }
+  const std::string out = table.text();
   const auto file = [&](const char* name) { return shell_path((tests.back().second / name).string()); };
   print(
       fmt::format("{0}\nThe pages are files, and need no server. For the last test:\n  {1} view {2}\n  {1} export {2} --to html -o "

@@ -8,6 +8,7 @@
 
 #include "sim/core/csv.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/sweep/bounds.hpp"
 
@@ -37,114 +38,48 @@ bool changes(const GridReport& report, const std::string& figure) {
   return apart > top / 20 && apart > 3 * std::sqrt(variance(*least) + variance(*greatest));
 }
 
-std::size_t width_of(std::string_view text) {
-  return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) { return (c & 0xC0) != 0x80; }));
-}
-
-std::string padded(const std::string& text, std::size_t width, bool left) {
-  const std::string blanks(width - std::min(width, width_of(text)), ' ');
-  return left ? text + blanks : blanks + text;
-}
-
 /// "primary-backup.without-service" as several short lines, for a heading.
-std::vector<std::string> pieces_of(const std::string& name) {
+std::string pieces_of(const std::string& name) {
   constexpr std::size_t most = 12;
-  std::vector<std::string> out{""};
+  std::string out;
+  std::size_t in_line = 0;
   std::size_t begin = 0;
   while (begin < name.size()) {
     const std::size_t end = std::min(name.find_first_of(".-_", begin), name.size() - 1) + 1;
-    const std::string part = name.substr(begin, end - begin);
-    if (!out.back().empty() && out.back().size() + part.size() > most) out.emplace_back();
-    out.back() += part;
+    if (in_line > 0 && in_line + end - begin > most) {
+      out += '\n';
+      in_line = 0;
+    }
+    out += name.substr(begin, end - begin);
+    in_line += end - begin;
     begin = end;
   }
   return out;
 }
 
-/// A column of a table.
-struct Column {
-  std::vector<std::string> heading;
-  std::vector<std::string> cells;
-  bool left = false;
-
-  std::size_t width() const {
-    std::size_t out = 0;
-    for (const std::string& line : heading) out = std::max(out, width_of(line));
-    for (const std::string& line : cells) out = std::max(out, width_of(line));
-    return out;
-  }
-};
-
-std::string table_text(const std::vector<Column>& columns) {
-  std::size_t high = 0;
-  for (const Column& column : columns) high = std::max(high, column.heading.size());
-  std::string out;
-  const auto line = [&](const auto& cell_of) {
-    std::string text;
-    for (const Column& column : columns) text += (text.empty() ? "" : "  ") + padded(cell_of(column), column.width(), column.left);
-    text.erase(text.find_last_not_of(' ') + 1);
-    out += text + "\n";
-  };
-  for (std::size_t i = 0; i < high; ++i) {
-    line([&](const Column& c) {
-      const std::size_t above = high - c.heading.size();
-      return i < above ? std::string() : c.heading[i - above];
-    });
-  }
-  for (std::size_t row = 0; row < columns.front().cells.size(); ++row) line([&](const Column& c) { return c.cells[row]; });
-  return out;
-}
-
-std::vector<Column> axis_columns(const GridReport& report) {
-  std::vector<Column> out;
-  const std::vector<std::string> names = short_names(report.axes);
-  for (std::size_t axis = 0; axis < names.size(); ++axis) {
-    Column column{pieces_of(names[axis]), {}, true};
-    for (const Cell& cell : report.cells) column.cells.push_back(cell.values[axis]);
-    out.push_back(std::move(column));
-  }
-  return out;
-}
-
-Column figure_column(const GridReport& report, const Figure& figure) {
-  Column out{pieces_of(figure.name), {}};
+void add_figure_column(Table& table, const GridReport& report, const Figure& figure) {
+  table.columns.push_back({pieces_of(figure.name), TableColumn::Kind::number});
   std::size_t wide = 0;
   std::vector<std::string> spreads;
   for (std::size_t i = 0; i < report.cells.size(); ++i) {
     const Spread* one = report.at(i, figure.name);
-    out.cells.push_back(one == nullptr ? "-" : short_number(one->mean()));
-    spreads.push_back(one == nullptr || one->deviation() == 0 ? "" : "±" + short_number(one->deviation()));
-    wide = std::max(wide, width_of(spreads.back()));
+    table.rows[i].cells.push_back(one == nullptr ? "-" : short_number(one->mean()));
+    spreads.push_back(one == nullptr || one->deviation() == 0 ? "" : " ±" + short_number(one->deviation()));
+    wide = std::max(wide, columns_of(spreads.back()));
   }
-  if (wide == 0) return out;
-  for (std::size_t i = 0; i < out.cells.size(); ++i) out.cells[i] += " " + padded(spreads[i], wide, true);
-  return out;
+  // The means end in one column.
+  for (std::size_t i = 0; i < spreads.size(); ++i)
+    table.rows[i].cells.back() += spreads[i] + std::string(wide - columns_of(spreads[i]), ' ');
 }
 
-Column violated_column(const GridReport& report) {
-  Column out{{"violated"}, {}};
-  for (const CellTally& cell : report.tally.cells) out.cells.push_back(grouped(cell.violated));
-  return out;
-}
-
-/// One table, or several below each other if the figures need more width.
 std::string tables_text(const GridReport& report) {
-  std::vector<Column> left{violated_column(report)};
-  for (auto figure = report.shown.rbegin(); figure != report.shown.rend(); ++figure) left.push_back(figure_column(report, *figure));
-  std::string out;
-  while (!left.empty()) {
-    std::vector<Column> columns = axis_columns(report);
-    const std::size_t settings = columns.size();
-    std::size_t wide = 0;
-    for (const Column& column : columns) wide += column.width() + 2;
-    while (!left.empty() && (columns.size() == settings || wide + left.back().width() <= kWidth)) {
-      wide += left.back().width() + 2;
-      columns.push_back(std::move(left.back()));
-      left.pop_back();
-    }
-    out += (out.empty() ? "" : "\n") + table_text(columns);
-  }
-  return out;
+  Table table{.keys = std::max<std::size_t>(report.axes.size(), 1)};
+  for (const std::string& name : short_names(report.axes)) table.columns.push_back({pieces_of(name)});
+  for (const Cell& cell : report.cells) table.rows.push_back({cell.values});
+  for (const Figure& figure : report.shown) add_figure_column(table, report, figure);
+  table.columns.push_back({"violated", TableColumn::Kind::number});
+  for (std::size_t i = 0; i < table.rows.size(); ++i) table.rows[i].cells.push_back(grouped(report.tally.cells[i].violated));
+  return table.text();
 }
 
 std::string bar_text(double part) {
@@ -160,31 +95,27 @@ std::string bars_text(const GridReport& report) {
   std::string out;
   for (const Figure& figure : report.shown) {
     double top = 0;
-    std::size_t wide = 0;
     for (std::size_t i = 0; i < report.cells.size(); ++i) {
       const Spread* one = report.at(i, figure.name);
       if (one != nullptr) top = std::max(top, one->mean());
-      wide = std::max(wide, width_of(cell_name(report, i)));
     }
-    out += "\n" + bold(figure.name) + "\n";
+    Table bars{.columns = {{}, {}}, .indent = 2};
     for (std::size_t i = 0; i < report.cells.size(); ++i) {
       const Spread* one = report.at(i, figure.name);
       const std::string bar = one == nullptr || top <= 0 ? "" : bar_text(one->mean() / top) + " ";
-      out +=
-          "  " + padded(cell_name(report, i), wide, true) + "  " + bar + (one == nullptr ? "-" : short_number(one->mean())) + "\n";
+      bars.rows.push_back({{cell_name(report, i), bar + (one == nullptr ? "-" : short_number(one->mean()))}});
     }
+    out += "\n" + bold(figure.name) + "\n" + bars.text();
   }
   return out;
 }
 
 std::string legend_text(const GridReport& report) {
-  std::string out;
-  std::size_t wide = 0;
-  for (const Figure& figure : report.shown) wide = std::max(wide, figure.name.size());
-  for (const Figure& figure : report.shown)
-    out += "  " + padded(figure.name, wide, true) + "  " + faint(wrapped(figure.doc, kWidth, wide + 4, wide + 4)) + "\n";
+  Table legend{.columns = {{}, {.kind = TableColumn::Kind::prose}}, .indent = 2};
+  for (const Figure& figure : report.shown) legend.rows.push_back({{figure.name, figure.doc}});
   const bool spreads = report.tally.seeds > 1 && !report.shown.empty();
-  if (spreads) out += "  " + padded("±", wide, true) + "  " + faint("standard deviation over the seeds") + "\n";
+  if (spreads) legend.rows.push_back({{"±", "standard deviation over the seeds"}});
+  std::string out = legend.text();
   if (report.left_out > 0)
     out += "  " +
            wrapped(fmt::format("{} more change. --csv FILE and --json have all, --measure NAME shows one", report.left_out), kWidth,

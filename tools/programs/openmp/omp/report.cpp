@@ -7,6 +7,7 @@
 
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/screen.hpp"
+#include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
 
 namespace sim::programs::openmp {
@@ -41,12 +42,14 @@ std::string deed_of(const Finding::Party& party) {
 }
 
 std::string thread_rows(const Outcome& run) {
-  const auto row = [](const auto&... cell) { return fmt::format("{:>17}{:>10}{:>10}{:>10}{:>10}\n", cell...); };
-  std::string out = row("thread", "busy", "overhead", "waiting", "chunks");
+  using enum cli::TableColumn::Kind;
+  cli::Table table{.columns = {{"thread", number}, {"busy", number}, {"overhead", number}, {"waiting", number}, {"chunks", number}},
+                   .indent = cli::kLabelColumns};
   for (std::size_t i = 0; i < std::min(run.threads.size(), kMostRows); ++i) {
     const Outcome::Thread& it = run.threads[i];
-    out += row(i, brief(it.busy), brief(it.overhead), brief(it.waited), grouped(it.chunks));
+    table.rows.push_back({{std::to_string(i), brief(it.busy), brief(it.overhead), brief(it.waited), grouped(it.chunks)}});
   }
+  const std::string out = table.text();
   return run.threads.size() > kMostRows
              ? out + labelled("", fmt::format("and {} more, which --json has", run.threads.size() - kMostRows))
              : out;
