@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(faultline VERSION 0.2.0 LANGUAGES CXX
+project(faultline VERSION 0.3.0 LANGUAGES CXX
         DESCRIPTION "A deterministic distributed-systems simulator")
 
 # Clang 14 and g++ 12 are what CI builds with. Only there do warnings stop the build by default: a newer compiler's new

@@ -19,7 +19,9 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/host/symbols/symbols.hpp"
 #include "tools/lab/commands.hpp"
 #include "tools/lab/language.hpp"
 #include "tools/lab/program.hpp"
@@ -139,7 +141,7 @@ class Expression {
 };
 
 /// A function that a node cannot need, because it reaches the world outside of the simulation.
-std::string foreign_function(const Lab& lab, const fs::path& folder, const Limits& limits) {
+std::string foreign_function(const Lab& lab, const fs::path& folder) {
   static const Expression assembler("(^|[^[:alnum:]_])(asm|__asm|__asm__)([^[:alnum:]_]|$)");
   static const Expression outside(
       R"((^|[^[:alnum:]_:])(open(at)?(64)?|fopen(64)?|freopen(64)?|p?read(64|v)?|fread|fgets|fgetc|getc(har)?|getline|scanf|fscanf|getenv|secure_getenv|environ|syscall|dlsym|dlopen|mmap(64)?|ptrace|v?fork|exec[vl]p?e?|posix_spawnp?|system|popen|socket|connect|process_vm_readv)(@|$)|std::cin|std::basic_[io]?fstream|std::basic_filebuf|std::filesystem)");
@@ -147,14 +149,14 @@ std::string foreign_function(const Lab& lab, const fs::path& folder, const Limit
     const auto text = read_file((folder / file).string());
     if (text && assembler.found_in(*text)) return "assembler (in " + file + ")";
   }
-  const Ended ended =
-      run_child({"nm", "-C", "--undefined-only", "build/CMakeFiles/lab.dir/lab.cpp.o"}, folder.string(), "", limits);
-  std::istringstream lines(ended.out);
-  for (std::string line; std::getline(lines, line);) {
-    const std::string name = line.substr(std::min(line.size(), line.find("U ") + 2));
-    if (outside.found_in(name)) return name.substr(0, name.find('@'));
+  const Result<Symbols> symbols = read_symbols((folder / "build/CMakeFiles/lab.dir/lab.cpp.o").string());
+  if (!symbols) return "an object file that cannot be checked: " + symbols.error().what;
+  for (const Symbol& it : symbols->linked) {
+    if (it.defined) continue;
+    std::string name = demangled(it.name);
+    if (outside.found_in(name)) return name;
   }
-  return ended.ok() ? "" : "nm, which is needed to check the program";
+  return "";
 }
 
 std::string one_sentence(const Failure& failure) {
@@ -223,7 +225,7 @@ struct Grader {
     if (of.language) return {};
     if (const std::string header = foreign_header(folder, home, long_enough); !header.empty())
       return "it uses a file that is not allowed: " + header;
-    if (const std::string function = foreign_function(of, folder, long_enough); !function.empty())
+    if (const std::string function = foreign_function(of, folder); !function.empty())
       return "it uses something that a node may not use: " + function;
     return {};
   }
@@ -239,23 +241,25 @@ struct Grader {
 
 // ---- results -----------------------------------------------------------------------------------------------------------
 
+/// Why a submission has not all points.
+std::string first_reason(const Marks& marks) {
+  if (!marks.trouble.empty()) return marks.trouble;
+  const auto first = std::find_if(marks.stages.begin(), marks.stages.end(), [](const Mark& m) { return !m.solved; });
+  return first == marks.stages.end() ? "" : fmt::format("stage {}: {}", first - marks.stages.begin() + 1, first->why);
+}
+
 std::string table_text(const std::vector<Marks>& all) {
-  std::size_t wide = 10;
-  for (const Marks& marks : all) wide = std::max(wide, marks.name.size());
-  std::string out;
+  Table table{.columns = {{.least = 10}, {}, {}}};
   for (const Marks& marks : all) {
-    out += fmt::format("{}  ", bold(fmt::format("{:<{}}", marks.name, wide)));
-    for (const Mark& mark : marks.stages) out += mark.solved ? green("ok  ") : yellow("-   ");
-    out += marks.lab ? fmt::format(" {} of {} points\n", marks.points(), marks.lab->points()) : "\n";
-    if (!marks.trouble.empty()) {
-      out += "    " + wrapped(marks.trouble, 74, 4) + "\n";
-      continue;
+    std::string stages;
+    for (const Mark& mark : marks.stages) {
+      if (!stages.empty()) stages += "  ";
+      stages += mark.solved ? green("ok") : yellow("- ");
     }
-    const auto first = std::find_if(marks.stages.begin(), marks.stages.end(), [](const Mark& m) { return !m.solved; });
-    if (first != marks.stages.end())
-      out += fmt::format("    {}  {}\n", first - marks.stages.begin() + 1, wrapped(first->why, 71, 7));
+    const std::string points = marks.lab ? fmt::format("{} of {} points", marks.points(), marks.lab->points()) : "";
+    table.rows.push_back({.cells = {bold(marks.name), stages, points}, .note = first_reason(marks)});
   }
-  return out;
+  return table.text();
 }
 
 Value marks_json(const Marks& marks) {

@@ -1,15 +1,12 @@
 #include "tools/lab/statics.hpp"
 
-#include <cxxabi.h>
-#include <elf.h>
-
 #include <algorithm>
 #include <cctype>
-#include <cstdlib>
-#include <fstream>
 #include <map>
+#include <optional>
 
 #include "tools/host/os/files.hpp"
+#include "tools/host/symbols/symbols.hpp"
 #include "tools/lab/program.hpp"
 
 namespace sim::cli::lab {
@@ -18,81 +15,19 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// A piece of writable data in an ELF file.
-struct Symbol {
-  std::string name;    ///< mangled
-  std::string source;  ///< the source file, if the name is valid only there
-  std::uint64_t value = 0;
-  std::uint64_t size = 0;
-  bool per_thread = false;
-};
-
-/// The parts of an ELF file. What lies outside of the file is empty.
-class ElfFile {
- public:
-  explicit ElfFile(const fs::path& path) : file_(path, std::ios::binary) {
-    std::error_code error;
-    size_ = fs::file_size(path, error);
-    if (error) size_ = 0;
-    const auto header = array<Elf64_Ehdr>(0, sizeof(Elf64_Ehdr));
-    if (header.empty() || !std::equal(ELFMAG, &ELFMAG[SELFMAG], header[0].e_ident) || header[0].e_ident[EI_CLASS] != ELFCLASS64)
-      return;
-    sections_ = array<Elf64_Shdr>(header[0].e_shoff, header[0].e_shnum * sizeof(Elf64_Shdr));
-    section_names_ = texts(header[0].e_shstrndx);
-  }
-
-  /// Returns nothing if the file has no table of symbols.
-  std::optional<std::vector<Symbol>> writable_symbols() {
-    const auto table = std::find_if(sections_.begin(), sections_.end(), [](const auto& it) { return it.sh_type == SHT_SYMTAB; });
-    if (table == sections_.end()) return std::nullopt;
-    const std::vector<char> names = texts(table->sh_link);
-    std::vector<Symbol> out;
-    std::string source;
-    for (const Elf64_Sym& it : array<Elf64_Sym>(table->sh_offset, table->sh_size)) {
-      const unsigned type = ELF64_ST_TYPE(it.st_info);
-      if (type == STT_FILE) source = text_at(names, it.st_name);
-      if ((type != STT_OBJECT && type != STT_TLS) || it.st_size == 0 || !writable(it.st_shndx)) continue;
-      const bool local = ELF64_ST_BIND(it.st_info) == STB_LOCAL;
-      out.push_back({text_at(names, it.st_name), local ? source : "", it.st_value, it.st_size, type == STT_TLS});
-    }
-    return out;
-  }
-
- private:
-  template <class T>
-  std::vector<T> array(std::uint64_t from, std::uint64_t bytes) {
-    if (from > size_ || bytes > size_ - from) return {};
-    std::vector<T> out(bytes / sizeof(T));
-    file_.seekg(static_cast<std::streamoff>(from));
-    file_.read(reinterpret_cast<char*>(out.data()), static_cast<std::streamsize>(out.size() * sizeof(T)));
-    return file_ ? out : std::vector<T>();
-  }
-  std::vector<char> texts(std::size_t section) {
-    if (section >= sections_.size()) return {};
-    return array<char>(sections_[section].sh_offset, sections_[section].sh_size);
-  }
-  static std::string text_at(const std::vector<char>& texts, std::size_t at) {
-    const auto begin = texts.begin() + static_cast<std::ptrdiff_t>(std::min(at, texts.size()));
-    return {begin, std::find(begin, texts.end(), '\0')};
-  }
-  bool writable(std::size_t section) const {
-    if (section >= sections_.size() || (sections_[section].sh_flags & SHF_WRITE) == 0) return false;
-    return !text_at(section_names_, sections_[section].sh_name).starts_with(".data.rel.ro");  // only the loader writes there
-  }
-
-  std::ifstream file_;
-  std::uint64_t size_ = 0;
-  std::vector<Elf64_Shdr> sections_;
-  std::vector<char> section_names_;
-};
+/// The writable data of a binary. Returns nothing if it has no table of symbols.
+std::optional<std::vector<Symbol>> writable_symbols(const fs::path& path) {
+  Result<Symbols> symbols = read_symbols(path.string());
+  if (!symbols || symbols->linked.empty()) return std::nullopt;
+  std::erase_if(symbols->linked, [](const Symbol& it) { return !it.variable; });
+  return std::move(symbols->linked);
+}
 
 /// clang++ splits a variable into parts, and calls them NAME.0 and so on.
 std::string whole_of(const std::string& symbol) { return symbol.substr(0, symbol.find('.')); }
 
 std::string readable_name(const std::string& symbol) {
-  char* demangled = symbol.starts_with("_Z") ? abi::__cxa_demangle(whole_of(symbol).c_str(), nullptr, nullptr, nullptr) : nullptr;
-  std::string out = demangled == nullptr ? whole_of(symbol) : demangled;
-  std::free(demangled);
+  std::string out = demangled(whole_of(symbol));
   for (const std::string_view noise : {"[abi:cxx11]", "(anonymous namespace)::"}) {
     for (std::size_t at = 0; (at = out.find(noise)) != std::string::npos;) out.erase(at, noise.size());
   }
@@ -165,7 +100,7 @@ void add_statics(const std::vector<Symbol>& symbols, const Places& places, std::
 }  // namespace
 
 Result<std::vector<Static>> statics_of(const Lab& lab, const fs::path& folder) {
-  const auto linked = ElfFile(program_in(folder)).writable_symbols();
+  const auto linked = writable_symbols(program_in(folder));
   if (!linked) return Error{"build/lab", "it has no symbols: do not strip it"};
   Places places;
   for (const Symbol& it : *linked) places.emplace(it.name, it);
@@ -179,7 +114,7 @@ Result<std::vector<Static>> statics_of(const Lab& lab, const fs::path& folder) {
   std::sort(objects.begin(), objects.end());
   std::vector<Static> out;
   for (const fs::path& object : objects) {
-    const auto symbols = ElfFile(object).writable_symbols();
+    const auto symbols = writable_symbols(object);
     if (!symbols) return Error{object.filename().string(), "it has no symbols: do not build it with -flto"};
     add_statics(*symbols, places, out);
   }

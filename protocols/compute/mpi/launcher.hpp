@@ -4,9 +4,10 @@
 namespace protocols::mpi {
 
 struct Launcher;
+using FindLauncher = const Launcher* (*)();
 
 /// A tool sets this once, before any run. It is a function, so that `simulate` loads the launcher only when a rank needs it. It is
 /// inline, so that a program can set it without linking this system.
-inline constinit const Launcher* (*find_launcher)() = nullptr;
+inline FindLauncher find_launcher = nullptr;
 
 }  // namespace protocols::mpi

@@ -46,8 +46,7 @@ void* open_stock(const std::string& module, std::string_view what) {
 }
 
 const protocols::mpi::Launcher* load_mpi_launcher() {
-  using Find = decltype(protocols::mpi::find_launcher);
-  static const auto find = reinterpret_cast<Find>(tool_function("mpirun", "faultline_mpi_launcher"));
+  static const auto find = reinterpret_cast<protocols::mpi::FindLauncher>(tool_function("mpirun", "faultline_mpi_launcher"));
   return find();
 }
 

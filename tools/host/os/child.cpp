@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <semaphore.h>
-#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -23,6 +22,7 @@
 
 #include "tools/host/os/ending.hpp"
 #include "tools/host/os/interrupt.hpp"
+#include "tools/host/os/spawn.hpp"
 #include "tools/host/os/terminal.hpp"
 
 namespace sim::cli::lab {
@@ -37,8 +37,8 @@ using Scratch = std::unique_ptr<std::FILE, CloseFile>;
 
 Scratch scratch(const std::string& content = {}) {
   Scratch file(std::tmpfile());
-  if (file == nullptr) return file;
-  static_cast<void>(std::fwrite(content.data(), 1, content.size(), file.get()));
+  if (file == nullptr || fcntl(fileno(file.get()), F_SETFD, FD_CLOEXEC) != 0) return nullptr;
+  if (std::fwrite(content.data(), 1, content.size(), file.get()) != content.size() || std::fflush(file.get()) != 0) return nullptr;
   std::rewind(file.get());
   return file;
 }
@@ -107,10 +107,7 @@ struct Belongings {
     while (sem_wait(&signalled) != 0) {
     }
     mutex.lock();
-    for (const pid_t child : children) {
-      kill(child, SIGTERM);  // it may not have its session yet
-      end_family(child);
-    }
+    for (const pid_t child : children) end_family(child);
     for (const std::filesystem::path& folder : folders) remove_folder(folder);
     end_now(signal.load());
   }
@@ -141,45 +138,40 @@ void leave(Belongings& all) {
 
 /// A process may use this many times its processor time by the wall clock.
 constexpr double kPatience = 10;
+/// As a shell reports a program that it cannot start.
+constexpr int kNotStarted = 127;
 
-void limit(int resource, std::uint64_t most, std::uint64_t more = 0) {
-  const rlimit both{most, most + more};
-  static_cast<void>(setrlimit(static_cast<__rlimit_resource>(resource), &both));
-}
-
-/// The part of a child's life before exec. Only async-signal-safe functions may be called here, because other threads may exist.
-[[noreturn]] void become(char* const* arguments, char* const* environment, const char* folder, const std::array<int, 3>& files,
-                         const Limits& limits) {
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
-  std::signal(SIGTERM, SIG_DFL);  // the parent's handler would wait for a thread that is not here
-  setsid();                       // a process group is not enough: ninja gives each compiler its own
-  limit(RLIMIT_CPU, static_cast<std::uint64_t>(limits.seconds) + 1, 1);  // first comes SIGXCPU, and a second later SIGKILL
-  limit(RLIMIT_AS, limits.memory);
-  limit(RLIMIT_FSIZE, limits.file_size);
-  limit(RLIMIT_CORE, 0);
-  for (int i = 0; i < 3; ++i) dup2(files[static_cast<std::size_t>(i)], i);
-  if (chdir(folder) == 0) execvpe(arguments[0], arguments, environment);
-  _exit(127);
-}
-
-std::vector<char*> pointers(std::vector<std::string>& words) {
-  std::vector<char*> out;
-  out.reserve(words.size() + 1);
-  for (std::string& word : words) out.push_back(word.data());
-  out.push_back(nullptr);
+Spawn plan_of(const std::vector<std::string>& command, const std::string& folder, const Limits& limits) {
+  const rlim_t seconds = static_cast<rlim_t>(limits.seconds) + 1;
+  Spawn out{.arguments = command,
+            .folder = folder,
+            .family = Spawn::Family::session,  // a process group is not enough: ninja gives each compiler its own
+            .dies_with_thread = true,
+            .limits = {{.resource = RLIMIT_CPU, .soft = seconds, .hard = seconds + 1},  // SIGXCPU, and a second later SIGKILL
+                       {.resource = RLIMIT_AS, .soft = limits.memory, .hard = limits.memory},
+                       {.resource = RLIMIT_FSIZE, .soft = limits.file_size, .hard = limits.file_size},
+                       {.resource = RLIMIT_CORE, .soft = 0, .hard = 0}}};
+  if (!limits.environment) {
+    const char* path = std::getenv("PATH");
+    out.environment = std::vector{std::string("PATH=") + (path == nullptr ? "/usr/bin:/bin" : path)};
+  }
   return out;
 }
 
 /// Waits for the end of a child. When the time is up or at Ctrl-C, it kills the child and all processes that the child started.
-int wait_for(pid_t child, double seconds, bool& too_long) {
+/// Nothing: its end was not seen.
+std::optional<int> wait_for(pid_t child, double seconds, bool& too_long) {
   const double until = wall_seconds() + seconds;
-  int status = 0;
-  for (int naps = 0; waitpid(child, &status, WNOHANG) == 0; ++naps) {
+  std::optional<int> status;
+  for (int naps = 0;; ++naps) {
+    int seen = 0;
+    const pid_t ended = waitpid(child, &seen, WNOHANG);
+    if (ended == child) status = seen;
+    if (ended != 0) break;
     too_long = wall_seconds() > until;
     if (too_long || Interrupt::requested()) {
       end_family(child);
-      kill(child, SIGKILL);
-      waitpid(child, &status, 0);
+      if (kill(child, SIGKILL) == 0) status = wait_for_end(child);
       break;
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(naps < 100 ? 1 : 10));
@@ -195,44 +187,41 @@ std::string Ended::words() const {
   if (signal == SIGXCPU) return "used too much processor time";
   if (signal == SIGXFSZ) return "wrote too much output";
   if (signal != 0) return fmt::format("crashed ({})", strsignal(signal));
-  if (code == 127) return "could not be started";
+  if (code == kNotStarted) return "could not be started";
   return fmt::format("stopped with exit code {}", code);
 }
 
 Ended run_child(const std::vector<std::string>& command, const std::string& folder, const std::string& input,
                 const Limits& limits) {
-  std::vector<std::string> words = command;
-  const char* path = std::getenv("PATH");
-  std::vector<std::string> only_path{std::string("PATH=") + (path == nullptr ? "/usr/bin:/bin" : path)};
-  const std::vector<char*> arguments = pointers(words);
-  const std::vector<char*> environment = pointers(only_path);
   const std::array<Scratch, 3> files{scratch(input), scratch(), scratch()};
   Ended out;
   if (files[0] == nullptr || files[1] == nullptr || files[2] == nullptr) {
     out.errors = "there is no room for temporary files";
     return out;
   }
-  const std::array<int, 3> numbers{fileno(files[0].get()), fileno(files[1].get()), fileno(files[2].get())};
+  Spawn plan = plan_of(command, folder, limits);
+  for (const Scratch& file : files) plan.descriptors.push_back(fileno(file.get()));
   Belongings& all = belongings();
   ++all.users;
   std::unique_lock lock(all.mutex);
-  const pid_t child = fork();
-  if (child == 0) become(arguments.data(), limits.environment ? environ : environment.data(), folder.c_str(), numbers, limits);
-  if (child < 0) {
-    out.errors = std::strerror(errno);
+  const Spawned started = spawn(plan);
+  if (!started) {
+    out.code = kNotStarted;
+    out.errors = fmt::format("{}: {}\n", command.front(), started.why());
     lock.unlock();
     leave(all);
     return out;
   }
+  const pid_t child = started.pid;
   all.children.push_back(child);
   lock.unlock();
-  const int status = wait_for(child, limits.seconds * kPatience, out.too_long);
+  const std::optional<int> status = wait_for(child, limits.seconds * kPatience, out.too_long);
   lock.lock();
   std::erase(all.children, child);
   lock.unlock();
   leave(all);
-  if (WIFEXITED(status)) out.code = WEXITSTATUS(status);
-  if (WIFSIGNALED(status)) out.signal = WTERMSIG(status);
+  if (status && WIFEXITED(*status)) out.code = WEXITSTATUS(*status);
+  if (status && WIFSIGNALED(*status)) out.signal = WTERMSIG(*status);
   out.out = content_of(files[1]);
   out.errors = content_of(files[2]);
   return out;

@@ -105,6 +105,7 @@ void prepare_ending() {
   std::set_terminate(on_terminate);
   limit_memory();
   std::atexit(remove_unfinished);
+  std::signal(SIGCHLD, SIG_DFL);  // if the caller has it ignored, the kernel would keep no child's exit status
   std::signal(SIGXFSZ, SIG_IGN);  // a file that grows too large then gives a write error, which is reported
   const auto handle = [](int signal, void (*by)(int)) {
     struct sigaction before {};

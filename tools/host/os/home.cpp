@@ -1,19 +1,17 @@
 #include "tools/host/os/home.hpp"
 
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <fmt/format.h>
 
-#include <array>
 #include <cerrno>
 #include <cstring>
 
+#include "tools/host/os/spawn.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/os/version.hpp"
 
@@ -24,17 +22,13 @@ namespace {
 std::filesystem::path build_script() { return home_folder() / "build-on-demand.sh"; }
 
 /// Runs the script of the build tree, which shows progress and errors on stderr. True if it succeeded.
-bool build_target(std::string target) {
-  std::string shell = "sh";
-  std::string script = build_script().string();
-  const std::array<char*, 4> arguments{shell.data(), script.data(), target.data(), nullptr};
-  pid_t child = 0;
-  if (posix_spawn(&child, "/bin/sh", nullptr, nullptr, arguments.data(), environ) != 0) return false;
-  int status = 0;
-  while (waitpid(child, &status, 0) < 0) {
-    if (errno != EINTR) return false;
+bool build_target(const std::string& target) {
+  const Spawned shell = spawn({.arguments = {"/bin/sh", build_script().string(), target}});
+  if (!shell) {
+    complain("cannot start /bin/sh: " + shell.why());
+    return false;
   }
-  return WIFEXITED(status) && WEXITSTATUS(status) == 0;
+  return wait_for_end(shell.pid) == 0;
 }
 
 /// While it exists, no other process builds in the tree. A shared lock allows others to read.

@@ -1,45 +1,162 @@
 #include "tools/host/symbols/source_lines.hpp"
 
+#include <dwarf.h>
+#include <elfutils/libdw.h>
+#include <elfutils/libdwelf.h>
 #include <fmt/format.h>
 
-#include <cstdlib>
 #include <filesystem>
-#include <sstream>
+#include <optional>
 
-#include "tools/host/os/child.hpp"
+#include "tools/host/symbols/elf_file.hpp"
+#include "tools/host/symbols/symbols.hpp"
 
 namespace sim::cli {
 
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr int kDeepestScope = 256;
+
+struct EndDwarf {
+  void operator()(Dwarf* dwarf) const { dwarf_end(dwarf); }
+};
+
+/// A compilation unit.
+struct Unit {
+  Dwarf_Die lines{};   // it has the line table
+  Dwarf_Die scopes{};  // the same, or with -gsplit-dwarf its other half
+};
+
+std::optional<Unit> unit_of(Dwarf* dwarf, Dwarf_Addr address) {
+  // dwarf_addrdie needs the section .debug_aranges, which clang does not write.
+  Unit unit;
+  std::uint8_t type = 0;
+  for (Dwarf_CU* at = nullptr; dwarf_get_units(dwarf, at, &at, nullptr, &type, &unit.lines, &unit.scopes) == 0;) {
+    if (dwarf_haspc(&unit.lines, address) != 1) continue;
+    if (type != DW_UT_skeleton || unit.scopes.addr == nullptr) unit.scopes = unit.lines;
+    return unit;
+  }
+  return std::nullopt;
+}
+
+/// Adds the functions around an address, the innermost first. It looks into every scope, which dwarf_getscopes does not: gcc
+/// describes a parallel region inside its function, but puts the code outside of it.
+bool add_functions(Dwarf_Die* scope, Dwarf_Addr address, int depth, std::vector<Dwarf_Die>& out) {
+  Dwarf_Die child;
+  if (depth > kDeepestScope || dwarf_child(scope, &child) != 0) return false;
+  do {
+    const int tag = dwarf_tag(&child);
+    const bool function = tag == DW_TAG_subprogram || tag == DW_TAG_inlined_subroutine;
+    const bool around = function && dwarf_haspc(&child, address) == 1;
+    const bool found_inside = add_functions(&child, address, depth + 1, out);
+    if (around) out.push_back(child);
+    if (around || found_inside) return true;
+  } while (dwarf_siblingof(&child, &child) == 0);
+  return false;
+}
+
+const char* text_attribute(Dwarf_Die* entry, unsigned name) {
+  Dwarf_Attribute attribute;
+  return dwarf_formstring(dwarf_attr_integrate(entry, name, &attribute));
+}
+
+std::optional<Dwarf_Word> number_attribute(Dwarf_Die* entry, unsigned name) {
+  Dwarf_Attribute attribute;
+  Dwarf_Word number = 0;
+  if (dwarf_formudata(dwarf_attr(entry, name, &attribute), &number) != 0) return std::nullopt;
+  return number;
+}
+
+std::string function_name(Dwarf_Die* function) {
+  if (const char* mangled = text_attribute(function, DW_AT_linkage_name)) return demangled(mangled);
+  const char* const name = text_attribute(function, DW_AT_name);
+  return name == nullptr ? "" : name;
+}
+
+void set_line(SourcePlace& place, Unit& unit, const char* file, Dwarf_Word line) {
+  const char* const folder = text_attribute(&unit.lines, DW_AT_comp_dir);
+  const fs::path path = fs::path(folder == nullptr ? "" : folder) / file;  // an absolute file replaces the folder
+  place.path = path.string();
+  place.file = path.filename().string();
+  place.line = static_cast<unsigned>(line);
+  place.column = 0;
+}
+
+/// Moves a place to the call that a function was inlined at. False: that is not known.
+bool move_to_call(SourcePlace& place, Unit& unit, Dwarf_Die* inlined) {
+  const std::optional<Dwarf_Word> file_number = number_attribute(inlined, DW_AT_call_file);
+  const std::optional<Dwarf_Word> line = number_attribute(inlined, DW_AT_call_line);
+  Dwarf_Files* files = nullptr;
+  if (!file_number || line.value_or(0) == 0 || dwarf_getsrcfiles(&unit.lines, &files, nullptr) != 0) return false;
+  const char* const file = dwarf_filesrc(files, *file_number, nullptr, nullptr);
+  if (file == nullptr) return false;
+  set_line(place, unit, file, *line);
+  return true;
+}
+
+void find_place(Dwarf* dwarf, Dwarf_Addr address, SourcePlace& place) {
+  std::optional<Unit> unit = unit_of(dwarf, address);
+  if (!unit) return;
+  Dwarf_Line* const row = dwarf_getsrc_die(&unit->lines, address);
+  const char* const file = dwarf_linesrc(row, nullptr, nullptr);
+  int line = 0;
+  int column = 0;
+  if (file != nullptr && dwarf_lineno(row, &line) == 0 && line > 0) {
+    set_line(place, *unit, file, static_cast<Dwarf_Word>(line));
+    if (dwarf_linecol(row, &column) == 0) place.column = static_cast<unsigned>(column);
+  }
+  std::vector<Dwarf_Die> functions;
+  add_functions(&unit->scopes, address, 0, functions);
+  for (Dwarf_Die& function : functions) {
+    place.function = function_name(&function);
+    if (place.is_users() || !move_to_call(place, *unit, &function)) return;
+  }
+}
+
+std::string_view build_id(const ElfFile& file) {
+  const void* bytes = nullptr;
+  const ssize_t size = dwelf_elf_gnu_build_id(file.get(), &bytes);
+  if (size <= 0) return {};
+  return {static_cast<const char*>(bytes), static_cast<std::size_t>(size)};
+}
+
+/// The file beside a binary that `objcopy --add-gnu-debuglink` has named, or else the binary.
+Result<ElfFile> file_with_lines(const std::string& binary) {
+  Result<ElfFile> file = ElfFile::open(binary);
+  if (!file) return file;
+  GElf_Word checksum = 0;
+  const char* const link = dwelf_elf_gnu_debuglink(file->get(), &checksum);
+  if (link == nullptr) return file;
+  for (const char* folder : {".", ".debug"}) {
+    Result<ElfFile> other = ElfFile::open((fs::path(binary).parent_path() / folder / link).string());
+    if (other && build_id(*other) == build_id(*file)) return other;
+  }
+  return file;
+}
+
+}  // namespace
+
 std::string SourcePlace::text() const { return line == 0 ? file : fmt::format("{}:{}", file, line); }
+
+bool SourcePlace::is_users() const {
+  if (line == 0) return false;
+  const std::string plain = fs::path(path).lexically_normal().string();  // clang names "/usr/bin/../lib/gcc/..."
+  return !plain.starts_with("/usr/include/") && !plain.starts_with("/usr/lib/");
+}
 
 std::vector<SourcePlace> source_places(const std::string& binary, const std::vector<std::uint64_t>& addresses) {
   std::vector<SourcePlace> out;
-  std::string questions;
-  for (const std::uint64_t address : addresses) {
-    out.push_back({.function = {}, .file = fmt::format("{}+{:#x}", std::filesystem::path(binary).filename().string(), address)});
-    questions += fmt::format("{:#x}\n", address);
-  }
+  out.reserve(addresses.size());
+  for (const std::uint64_t address : addresses)
+    out.push_back({.function = {}, .file = fmt::format("{}+{:#x}", fs::path(binary).filename().string(), address)});
   if (out.empty()) return out;
-  // Each answer is the address, then a function and a place for each level of inlining, the innermost first.
-  std::istringstream answers(lab::run_child({"addr2line", "-a", "-f", "-i", "-C", "-e", binary}, ".", questions, {}).out);
-  std::size_t begun = 0;
-  bool settled = true;
-  for (std::string function, place; std::getline(answers, function);) {
-    if (function.starts_with("0x")) {
-      settled = ++begun > out.size();
-      continue;
-    }
-    if (!std::getline(answers, place) || settled) continue;
-    SourcePlace& it = out[begun - 1];
-    if (function != "??") it.function = function;
-    const std::size_t colon = place.rfind(':');
-    const auto line = colon == std::string::npos ? 0 : std::strtoul(place.c_str() + colon + 1, nullptr, 10);
-    if (line == 0) continue;
-    it.path = place.substr(0, colon);
-    it.file = std::filesystem::path(it.path).filename().string();
-    it.line = static_cast<unsigned>(line);
-    settled = !place.starts_with("/usr/include/") && !place.starts_with("/usr/lib/");
-  }
+  const Result<ElfFile> file = file_with_lines(binary);
+  if (!file) return out;
+  const std::unique_ptr<Dwarf, EndDwarf> dwarf(dwarf_begin_elf(file->get(), DWARF_C_READ, nullptr));
+  if (dwarf == nullptr) return out;
+  for (std::size_t i = 0; i < out.size(); ++i) find_place(dwarf.get(), addresses[i], out[i]);
   return out;
 }
 

@@ -1,5 +1,4 @@
-// Source lines: the places in its source that addresses of a program stand for. `addr2line`, which comes with the linker, reads
-// them.
+// Source lines: the places in its source that addresses of a program stand for. libdw reads them.
 #pragma once
 
 #include <cstdint>
@@ -13,9 +12,12 @@ struct SourcePlace {
   std::string file;      ///< without its folders. If the line is unknown, the binary and the address: "ring+0x11a9"
   unsigned line = 0;     ///< 0: unknown, because the program was built without -g
   std::string path{};    ///< the file with its folders; empty if the line is unknown
+  unsigned column = 0;   ///< from 1. 0: unknown, as for code that was inlined from a header of the system
 
   /// "ring.c:12", or "ring+0x11a9".
   std::string text() const;
+  /// Whether the line is known, and in no header of the system.
+  bool is_users() const;
 };
 
 /// One place for each address. Addresses are relative to where `binary` was loaded (dl_phdr_info::dlpi_addr). For a call, pass its

@@ -1,23 +1,20 @@
 // simulate cc, and simulate c++.
 #include "tools/programs/cc/command.hpp"
 
-#include <spawn.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdlib>
-#include <cstring>
-#include <fstream>
 #include <sstream>
 
 #include "tools/host/os/child.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/home.hpp"
+#include "tools/host/os/spawn.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/symbols/symbols.hpp"
 
 namespace sim::cli {
 
@@ -86,21 +83,20 @@ Request request_of(const Command& words) {
   return out;
 }
 
-/// The compiler shares this program's terminal and its signals.
-int call_compiler(Command command) {
-  std::vector<char*> words;
-  for (std::string& word : command) words.push_back(word.data());
-  words.push_back(nullptr);
-  pid_t child = 0;
-  if (const int error = posix_spawnp(&child, words[0], nullptr, nullptr, words.data(), environ); error != 0) {
-    complain(fmt::format("cannot start the compiler {}: {}. FAULTLINE_CC and FAULTLINE_CXX name another", command[0],
-                         std::strerror(error)));
+/// The compiler takes this program's place: it has its terminal, its signals and the descriptors of its caller.
+int call_compiler(const Command& command) {
+  const Spawned compiler = spawn({.arguments = command, .keeps_inherited = true});
+  if (!compiler) {
+    complain(
+        fmt::format("cannot start the compiler {}: {}. FAULTLINE_CC and FAULTLINE_CXX name another", command[0], compiler.why()));
     return static_cast<int>(Exit::usage);
   }
-  int status = 0;
-  while (waitpid(child, &status, 0) < 0 && errno == EINTR) {
+  const std::optional<int> status = wait_for_end(compiler.pid);
+  if (!status) {
+    complain(fmt::format("the compiler {} has ended without an exit status", command[0]));
+    return static_cast<int>(Exit::usage);
   }
-  return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  return WIFEXITED(*status) ? WEXITSTATUS(*status) : 128 + WTERMSIG(*status);
 }
 
 /// Adds a runtime to a command that links. False: it is not there (reported on stderr).
@@ -116,11 +112,8 @@ bool add_runtime(Command& command, const std::string& name) {
 /// Whether this word names an object file or an archive that begins MPI. Other programs must keep the C library's clocks.
 bool calls_mpi(const std::string& word) {
   if (!word.ends_with(".o") && !word.ends_with(".a")) return false;
-  std::ifstream file(word, std::ios::binary);
-  for (std::string name; std::getline(file, name, '\0');) {
-    if (name == "MPI_Init" || name == "MPI_Init_thread") return true;
-  }
-  return false;
+  const Result<Symbols> symbols = read_symbols(word);
+  return symbols && (symbols->has("MPI_Init") || symbols->has("MPI_Init_thread"));
 }
 
 /// With -fopenmp and -fsanitize=thread, gcc would link its own runtimes. So each source is compiled in a call of its own.
@@ -162,10 +155,8 @@ int compile_program(bool cxx, const std::vector<std::string>& words) {
     complain(fmt::format("-fopenmp needs gcc: {} calls another OpenMP runtime", command.back()));
     return static_cast<int>(Exit::usage);
   }
-  // A report names a call by its return address, which a tail call does not have. With DWARF 5, addr2line 2.40 names the
-  // wrong file for a function in an included one.
-  command.insert(command.end(),
-                 {"-gdwarf-4", "-fno-optimize-sibling-calls", "-I" + (home_folder() / "lib/faultline/include").string()});
+  // A report names a call by its return address, which a tail call does not have.
+  command.insert(command.end(), {"-g", "-fno-optimize-sibling-calls", "-I" + (home_folder() / "lib/faultline/include").string()});
   if (request.openmp && request.links) return link_openmp(command, request);
   for (const Argument& it : request.arguments) command.insert(command.end(), it.words.begin(), it.words.end());
   if (request.openmp) add_words(command, kOpenMpCompile);

@@ -2,9 +2,7 @@
 #include "tools/programs/mpi/process.hpp"
 
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/mman.h>
-#include <sys/personality.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -20,6 +18,7 @@
 #include "protocols/compute/mpi/program.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/programs.hpp"
+#include "tools/host/os/spawn.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/symbols/source_lines.hpp"
 #include "tools/programs/mpi/binary.hpp"
@@ -30,6 +29,7 @@ namespace {
 
 constexpr std::uint64_t kLargestBatch = std::uint64_t{16} << 30U;  // a larger length is damage
 constexpr std::int64_t kTicksPerSecond = 4;
+constexpr const char* kTooManyFiles = "there are too many open files: raise `ulimit -n`";
 
 /// What a rank may print between two blocking calls. A limit on the size of files counts for files in memory too.
 off_t most_output() {
@@ -91,14 +91,6 @@ const Known& known(const std::string& path) {
     setrlimit(RLIMIT_NOFILE, &files);
   }
   return programs->try_emplace(path, path).first->second;
-}
-
-std::vector<char*> pointers_to(std::vector<std::string>& words) {
-  std::vector<char*> out;
-  out.reserve(words.size() + 1);
-  for (std::string& word : words) out.push_back(word.data());
-  out.push_back(nullptr);
-  return out;
 }
 
 /// The rank gets this simulator's runtime, wherever it was linked.
@@ -171,48 +163,32 @@ class Child final : public Process {
     lifeline_ = Descriptor(line[1]);
     const Descriptor their_socket(ends[1]);
     const Descriptor their_line(line[0]);
-    if (!made || *input < 0 || *outputs_[0] < 0 || *outputs_[1] < 0) return "there are too many open files: raise `ulimit -n`";
+    if (!made || *input < 0 || *outputs_[0] < 0 || *outputs_[1] < 0) return kTooManyFiles;
     if (!sim::cli::program_allowed(config.program)) return "the command line has no --allow " + config.program;
     const timeval tick{.tv_sec = 0, .tv_usec = 1'000'000 / kTicksPerSecond};
-    for (const int option : {SO_RCVTIMEO, SO_SNDTIMEO}) setsockopt(*socket_, SOL_SOCKET, option, &tick, sizeof tick);
-    if (const int error = launch(config, {*input, *outputs_[0], *outputs_[1], *their_socket, *their_line}); error != 0)
-      return std::strerror(error);
+    for (const int option : {SO_RCVTIMEO, SO_SNDTIMEO}) {
+      if (setsockopt(*socket_, SOL_SOCKET, option, &tick, sizeof tick) != 0) return std::strerror(errno);
+    }
+    sim::cli::Spawn plan = plan_of(config);
+    plan.descriptors = {*input, *outputs_[0], *outputs_[1], *their_socket, *their_line};
+    const sim::cli::Spawned child = sim::cli::spawn(plan);
+    if (!child) return child.error == EMFILE ? kTooManyFiles : child.why();
+    pid_ = child.pid;
     // When the other end of this pipe closes, the kernel kills the rank and all that it has started, however the simulator ends.
-    fcntl(*their_line, F_SETOWN, -pid_);
-    fcntl(*their_line, F_SETSIG, SIGKILL);
-    fcntl(*their_line, F_SETFL, O_ASYNC);
-    return {};
+    const bool tied = fcntl(*their_line, F_SETOWN, -pid_) == 0 && fcntl(*their_line, F_SETSIG, SIGKILL) == 0 &&
+                      fcntl(*their_line, F_SETFL, O_ASYNC) == 0;
+    return tied ? "" : std::strerror(errno);
   }
 
-  /// The descriptors become the child's 0, 1, 2, ...
-  int launch(const Config& config, const std::array<int, 5>& descriptors) {
-    std::vector<std::string> words = config.arguments;
-    words.insert(words.begin(), (config.program.find('/') == std::string::npos ? "./" : "") + config.program);
+  sim::cli::Spawn plan_of(const Config& config) const {
+    sim::cli::Spawn out{.arguments = {(config.program.find('/') == std::string::npos ? "./" : "") + config.program},
+                        .environment = rank_environment(),
+                        .family = sim::cli::Spawn::Family::group,
+                        .fixed_addresses = true};
+    out.arguments.insert(out.arguments.end(), config.arguments.begin(), config.arguments.end());
     // The simulator has lowered its own limit to the machine's memory, and the sanitizer reserves terabytes.
-    if (program_.binary.sanitized)
-      words.insert(words.begin(), {"/bin/sh", "-c", R"sh(ulimit -S -d "$(ulimit -H -d)"; exec "$0" "$@")sh"});
-    std::vector<std::string> environment = rank_environment();
-    posix_spawn_file_actions_t actions;
-    posix_spawn_file_actions_init(&actions);
-    std::vector<Descriptor> copies;  // above the child's numbers, so that no dup2 replaces the source of a later one
-    for (const int descriptor : descriptors) {
-      copies.emplace_back(fcntl(descriptor, F_DUPFD_CLOEXEC, static_cast<int>(descriptors.size())));
-      posix_spawn_file_actions_adddup2(&actions, *copies.back(), static_cast<int>(copies.size()) - 1);
-    }
-    posix_spawnattr_t attributes;
-    posix_spawnattr_init(&attributes);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK);
-    // Where the system allows it, addresses repeat too.
-    const auto persona = static_cast<unsigned long>(personality(0xffffffff));
-    personality(persona | ADDR_NO_RANDOMIZE);
-    const int error = *copies.back() < 0 ? EMFILE
-                                         : posix_spawn(&pid_, words[0].c_str(), &actions, &attributes, pointers_to(words).data(),
-                                                       pointers_to(environment).data());
-    personality(persona);
-    posix_spawnattr_destroy(&attributes);
-    posix_spawn_file_actions_destroy(&actions);
-    if (error != 0) pid_ = 0;
-    return error;
+    if (program_.binary.sanitized) out.limits.push_back({.resource = RLIMIT_DATA, .soft = RLIM_INFINITY});
+    return out;
   }
 
   static bool blocks_once(const std::vector<Frame>& frames) {
@@ -296,8 +272,7 @@ class Child final : public Process {
     if (pid_ <= 0) return;
     kill(-pid_, SIGKILL);
     kill(pid_, SIGKILL);  // it may have left its group
-    while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
-    }
+    sim::cli::wait_for_end(pid_);
     pid_ = 0;
     socket_ = Descriptor();
     lifeline_ = Descriptor();

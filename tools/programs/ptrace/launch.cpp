@@ -8,9 +8,7 @@
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
-#include <sched.h>
 #include <sys/mman.h>
-#include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -25,14 +23,12 @@
 #include <mutex>
 #include <system_error>
 
+#include "tools/host/symbols/symbols.hpp"
 #include "tools/programs/ptrace/traced.hpp"
 
 namespace sim::guest {
 
 namespace {
-
-/// The exit code of a child that cannot execute its program.
-constexpr int kStillborn = 0x7f7f7f7f;
 
 class Filter {
  public:
@@ -46,7 +42,7 @@ class Filter {
     if (call == SYS_exit) {  // before exec nobody answers a stop, and the child must be able to end
       code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 4, SYS_exit});
       load(offsetof(seccomp_data, args));
-      code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 1, kStillborn});
+      code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 1, cli::Spawn::kExecFailed});
       give(SECCOMP_RET_ALLOW);
       return give(SECCOMP_RET_TRACE);
     }
@@ -72,64 +68,32 @@ class Filter {
   std::vector<sock_filter> code_;
 };
 
-/// What the child needs, and what it reports. It shares this memory until exec.
-struct Birth {
-  const Words* words = nullptr;
-  std::array<int, 3> files{};
-  sock_fprog filter{};
-  pid_t parent = 0;
-  const char* volatile refused = nullptr;
-  volatile int error = 0;
-  volatile bool fixed_addresses = false;
-};
-
-// It shares the parent's memory, so it makes only raw system calls: neither the C library nor a sanitizer must notice it.
-__attribute__((no_sanitize("address"))) int become_guest(void* argument) {
-  auto* const birth = static_cast<Birth*>(argument);
-  struct {
-    std::uint64_t handler, flags, restorer, mask;
-  } usual{0, 0, 0, 0};
-  for (long signal = 1; signal < NSIG; ++signal) syscall(SYS_rt_sigaction, signal, &usual, 0L, sizeof usual.mask);
-  syscall(SYS_setsid);  // Ctrl-C is not part of its run
-  syscall(SYS_prctl, long{PR_SET_PDEATHSIG}, long{SIGKILL});
-  if (syscall(SYS_getppid) != birth->parent) return kStillborn;
-  for (long fd = 0; fd < 3; ++fd) syscall(SYS_dup2, long{birth->files[static_cast<std::size_t>(fd)]}, fd);
-  syscall(SYS_close_range, 3L, ~0U, 0L);
-  birth->fixed_addresses = syscall(SYS_personality, long{ADDR_NO_RANDOMIZE}) >= 0;
-  for (const long resource : {long{RLIMIT_CORE}, long{RLIMIT_NOFILE}, long{RLIMIT_DATA}}) {
-    rlimit limit{0, 0};
-    syscall(SYS_getrlimit, resource, &limit);
-    limit.rlim_cur = resource == RLIMIT_CORE ? 0 : resource == RLIMIT_NOFILE && limit.rlim_max > 4096 ? 4096 : limit.rlim_max;
-    syscall(SYS_setrlimit, resource, &limit);
-  }
-  syscall(SYS_rt_sigprocmask, long{SIG_SETMASK}, &usual.mask, 0L, sizeof usual.mask);
-  syscall(SYS_prctl, long{PR_SET_NO_NEW_PRIVS}, 1L, 0L, 0L, 0L);
-  if (syscall(SYS_ptrace, long{PTRACE_TRACEME}, 0L, 0L, 0L) != 0) {
-    birth->refused = "ptrace";
-  } else if (syscall(SYS_prctl, long{PR_SET_TSC}, long{PR_TSC_SIGSEGV}) != 0) {
-    birth->refused = "PR_SET_TSC";
-  } else if (syscall(SYS_seccomp, long{SECCOMP_SET_MODE_FILTER}, long{SECCOMP_FILTER_FLAG_SPEC_ALLOW}, &birth->filter) != 0) {
-    birth->refused = "seccomp";
-  } else {
-    syscall(SYS_execve, birth->words->arguments()[0], birth->words->arguments(), birth->words->environment());
-  }
-  birth->error = errno;
-  return kStillborn;
+/// The child's last step before exec. `filter` is a sock_fprog.
+__attribute__((no_sanitize("address", "thread", "undefined"))) const char* submit_to_tracer(const void* filter) {
+  if (syscall(SYS_prctl, long{PR_SET_NO_NEW_PRIVS}, 1L, 0L, 0L, 0L) != 0) return "PR_SET_NO_NEW_PRIVS";
+  if (syscall(SYS_ptrace, long{PTRACE_TRACEME}, 0L, 0L, 0L) != 0) return "ptrace";
+  if (syscall(SYS_prctl, long{PR_SET_TSC}, long{PR_TSC_SIGSEGV}) != 0) return "PR_SET_TSC";
+  if (syscall(SYS_seccomp, long{SECCOMP_SET_MODE_FILTER}, long{SECCOMP_FILTER_FLAG_SPEC_ALLOW}, filter) != 0) return "seccomp";
+  return nullptr;
 }
 
-/// Like vfork, but with a stack of its own. A fork would copy the page tables of this process for each node.
-pid_t give_birth(Birth& birth) {
-  constexpr std::size_t stack_bytes = std::size_t{64} << 10U;
-  std::vector<char> stack(stack_bytes);
-  sigset_t all;
-  sigset_t before;
-  sigfillset(&all);
+bool failed_to_submit(std::string_view call) {
+  return call == "PR_SET_NO_NEW_PRIVS" || call == "ptrace" || call == "PR_SET_TSC" || call == "seccomp";
+}
+
+cli::Spawned spawn_traced(const Command& command, std::vector<int> descriptors, const sock_fprog& filter) {
+  cli::Spawn plan = plan_of(command);
+  plan.descriptors = std::move(descriptors);
+  plan.family = cli::Spawn::Family::session;  // Ctrl-C is not part of its run
+  plan.dies_with_thread = true;
+  plan.fixed_addresses = true;
+  plan.limits = {{.resource = RLIMIT_CORE, .soft = 0},
+                 {.resource = RLIMIT_NOFILE, .soft = 4096},
+                 {.resource = RLIMIT_DATA, .soft = RLIM_INFINITY}};
+  plan.before_exec = submit_to_tracer;
+  plan.context = &filter;
   const std::lock_guard lock(births());
-  pthread_sigmask(SIG_SETMASK, &all, &before);
-  const pid_t child = clone(become_guest, stack.data() + stack_bytes, CLONE_VM | CLONE_VFORK | SIGCHLD, &birth);
-  if (child < 0) birth.error = errno;
-  pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  return child;
+  return cli::spawn(plan);
 }
 
 /// A timer that interrupts the system calls of this thread, and does nothing else.
@@ -154,43 +118,39 @@ std::string refusal(const char* what, int error) {
 /// Whether a small program uses std::random_device, which asks the processor if it can.
 bool names_random_device(const Thread& t) {
   constexpr off_t largest = off_t{16} << 20U;
-  const Fd file(open(("/proc/" + std::to_string(t.tid) + "/exe").c_str(), O_RDONLY | O_CLOEXEC));
+  const std::string program = "/proc/" + std::to_string(t.tid) + "/exe";
   struct stat info {};
-  if (fstat(file.get(), &info) != 0 || info.st_size > largest) return false;
-  const auto size = static_cast<std::size_t>(info.st_size);
-  void* const bytes = mmap(nullptr, size, PROT_READ, MAP_PRIVATE, file.get(), 0);
-  if (bytes == MAP_FAILED) return false;
-  constexpr std::string_view name = "St13random_device";
-  const bool found = memmem(bytes, size, name.data(), name.size()) != nullptr;
-  munmap(bytes, size);
-  return found;
+  if (stat(program.c_str(), &info) != 0 || info.st_size > largest) return false;
+  const Result<cli::Symbols> symbols = cli::read_symbols(program);
+  if (!symbols) return false;
+  const auto of_device = [](const cli::Symbol& it) { return it.name.find("St13random_device") != std::string::npos; };
+  return std::any_of(symbols->dynamic.begin(), symbols->dynamic.end(), of_device) ||
+         std::any_of(symbols->linked.begin(), symbols->linked.end(), of_device);
 }
 
 }  // namespace
 
 std::string Traced::launch(const Command& command) {
-  const Words words(command);
   Filter filter;
   for (const Call& call : calls()) filter.stop_at(call.number);
-  Birth birth{.words = &words,
-              .files = {input_.reader(), out_.writer.get(), err_.writer.get()},
-              .filter = filter.finish(),
-              .parent = getpid()};
+  const std::vector<int> descriptors{input_.reader(), out_.writer.get(), err_.writer.get()};
   for (std::size_t i = 0; i < inodes_.size(); ++i) {
     struct stat info {};
-    if (fstat(birth.files.at(i), &info) != 0) birth.error = EMFILE;
+    if (fstat(descriptors.at(i), &info) != 0) {
+      end(end_by_errno(command, EMFILE), true);
+      return {};
+    }
     inodes_.at(i) = info.st_ino;
   }
-  const pid_t child = birth.error == 0 ? give_birth(birth) : -1;
-  if (child > 0) {
-    group_ = child;
-    add_thread(child, nullptr, nullptr);
-  }
-  if (birth.refused != nullptr) return refusal(birth.refused, birth.error);
-  if (birth.error != 0) {
-    end(end_by_errno(command, birth.error), true);
+  const cli::Spawned started = spawn_traced(command, descriptors, filter.finish());
+  if (failed_to_submit(started.failed)) return refusal(started.failed, started.error);
+  if (!started) {
+    end(end_by_failed_start(command, started), true);
     return {};
   }
+  const pid_t child = started.pid;
+  group_ = child;
+  add_thread(child, nullptr, nullptr);
   Thread& first = threads_.front();
   for (int status = 0; next_event(child, status) == 0 && errno == EINTR;) {
   }
@@ -201,7 +161,7 @@ std::string Traced::launch(const Command& command) {
   if (!first.process->copy_of(0)) return refusal("pidfd_getfd", errno);
   first.load_registers();
   if (long word = 0; !first.read(static_cast<long>(first.regs.rsp), &word, sizeof word)) return refusal("process_vm_readv", errno);
-  if (!birth.fixed_addresses) remark("has other addresses in each run, because personality() is refused here");
+  if (!started.fixed_addresses) remark("has other addresses in each run, because personality() is refused here");
   ticker_ = new_ticker();
   prepare_image(first);
   return {};

@@ -2,7 +2,6 @@
 // the guest asks for frequent steps to collect its output.
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/ioctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -20,41 +19,10 @@ namespace sim::guest {
 
 namespace {
 
-/// Starts a process in a process group (0: its own), with these as stdin, stdout and stderr (-1: /dev/null). Returns errno.
-int spawn_in_group(pid_t& child, pid_t group, char* const* arguments, char* const* environment, std::array<int, 3> files) {
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  int target = 0;
-  for (const int file : files) {
-    if (file < 0) posix_spawn_file_actions_addopen(&actions, target, "/dev/null", O_RDWR, 0);
-    if (file >= 0) posix_spawn_file_actions_adddup2(&actions, file, target);
-    ++target;
-  }
-  posix_spawn_file_actions_addclosefrom_np(&actions, target);
-  posix_spawnattr_t attributes;
-  posix_spawnattr_init(&attributes);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
-  posix_spawnattr_setpgroup(&attributes, group);
-  const int error = posix_spawn(&child, arguments[0], &actions, &attributes, arguments, environment);
-  posix_spawnattr_destroy(&attributes);
-  posix_spawn_file_actions_destroy(&actions);
-  return error;
-}
-
 class Piped final : public Guest {
  public:
   Piped(const Command& command, std::string why) : why_(std::move(why)), cpu_seconds_(command.cpu_seconds) {
-    // The keeper leads the process group, and kills it when its stdin closes. That also happens if this process is killed.
-    const Words keeper({.program = "/bin/sh", .arguments = {"-c", "read -r line; kill -9 0"}});
-    const Words words(command);
-    int error = err_.reader ? 0 : EMFILE;
-    if (error == 0) error = spawn_in_group(group_, 0, keeper.arguments(), keeper.environment(), {lifeline_.reader.get(), -1, -1});
-    if (error == 0) {
-      error = spawn_in_group(child_, group_, words.arguments(), words.environment(),
-                             {input_.reader(), out_.writer.get(), err_.writer.get()});
-    }
-    if (error != 0) failure_ = end_by_errno(command, error);
-    for (const Pipe* pipe : {&out_, &err_}) fcntl(pipe->reader.get(), F_SETFL, O_NONBLOCK);
+    failure_ = start_child(command);
   }
   ~Piped() override { stop(); }
 
@@ -87,6 +55,28 @@ class Piped final : public Guest {
  private:
   static constexpr std::int64_t kShortestPause = 500 * kMicrosecond;
   static constexpr std::int64_t kLongestPause = 8 * kMillisecond;
+
+  /// Returns the reason for a failure.
+  std::string start_child(const Command& command) {
+    for (const Pipe* pipe : {&out_, &err_}) {
+      if (!pipe->reader || fcntl(pipe->reader.get(), F_SETFL, O_NONBLOCK) != 0) return end_by_errno(command, EMFILE);
+    }
+    if (!lifeline_.reader || input_.reader() < 0) return end_by_errno(command, EMFILE);
+    // The keeper leads the process group, and kills it when its stdin closes. That also happens if this process is killed.
+    const cli::Spawned keeper = cli::spawn({.arguments = {"/bin/sh", "-c", "read -r line; kill -9 0"},
+                                            .descriptors = {lifeline_.reader.get(), cli::Spawn::kNull, cli::Spawn::kNull},
+                                            .family = cli::Spawn::Family::group});
+    if (!keeper) return end_by_failed_start({.program = "/bin/sh"}, keeper);
+    group_ = keeper.pid;
+    cli::Spawn plan = plan_of(command);
+    plan.descriptors = {input_.reader(), out_.writer.get(), err_.writer.get()};
+    plan.family = cli::Spawn::Family::group;
+    plan.group = group_;
+    const cli::Spawned child = cli::spawn(plan);
+    if (!child) return end_by_failed_start(command, child);
+    child_ = child.pid;
+    return {};
+  }
 
   /// The start of a program takes no virtual time: its clock begins with its first output, or its end.
   void begin(std::int64_t now) {

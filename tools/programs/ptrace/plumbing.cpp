@@ -93,11 +93,10 @@ void Lines::close(std::vector<std::string>& lines) {
   if (!partial_.empty()) lines.push_back(std::exchange(partial_, {}));
 }
 
-Words::Words(const Command& command) {
+cli::Spawn plan_of(const Command& command) {
   std::error_code none;
-  texts_.push_back(std::filesystem::absolute(command.program, none).lexically_normal().string());
-  texts_.insert(texts_.end(), command.arguments.begin(), command.arguments.end());
-  environment_ = texts_.size() + 1;
+  cli::Spawn out{.arguments = {std::filesystem::absolute(command.program, none).lexically_normal().string()}};
+  out.arguments.insert(out.arguments.end(), command.arguments.begin(), command.arguments.end());
   // A first run that leaves compiled files would differ from the second. A traced guest sees one processor, and many programs on
   // tokio block one of its workers.
   std::map<std::string, std::string> variables{
@@ -108,10 +107,9 @@ Words::Words(const Command& command) {
     const bool asked = std::find(command.variables.begin(), command.variables.end(), name) != command.variables.end();
     if (name.size() < text.size() && (asked || is_for_runtimes(name))) variables[name] = text.substr(name.size() + 1);
   }
-  for (const auto& [name, value] : variables) texts_.push_back(std::string(name).append("=").append(value));
-  for (std::string& text : texts_) pointers_.push_back(text.data());
-  pointers_.insert(pointers_.begin() + static_cast<std::ptrdiff_t>(environment_) - 1, nullptr);
-  pointers_.push_back(nullptr);
+  out.environment.emplace();
+  for (const auto& [name, value] : variables) out.environment->push_back(std::string(name).append("=").append(value));
+  return out;
 }
 
 std::string end_by_status(int wait_status) {
@@ -126,6 +124,11 @@ std::string end_by_errno(const Command& command, int error) {
   if (error == ENOEXEC) why = "it is no program. A script needs a first line such as #!/usr/bin/env python3";
   if (error == EACCES) why = "it is not executable (chmod +x)";
   return "cannot be started: " + command.program + ": " + why;
+}
+
+std::string end_by_failed_start(const Command& command, const cli::Spawned& start) {
+  if (std::string_view(start.failed) == "execve") return end_by_errno(command, start.error);
+  return "cannot be started: " + command.program + ": " + start.why();
 }
 
 std::string end_by_flood(std::string_view stream) {

@@ -1,4 +1,4 @@
-// What both kinds of guests need: descriptors, the words for execve, and output as lines.
+// What both kinds of guests need: descriptors, the plan of its start, and output as lines.
 #pragma once
 
 #include <sys/types.h>
@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "tools/host/os/spawn.hpp"
 #include "tools/programs/ptrace/guest.hpp"
 
 namespace sim::guest {
@@ -76,25 +77,14 @@ class Lines {
   std::size_t bytes_ = 0;  // in that second
 };
 
-/// The arguments of execve. The environment has only what runtimes need: with the variables of a terminal session, a replay would
-/// have other addresses.
-class Words {
- public:
-  explicit Words(const Command& command);
-  Words(const Words&) = delete;
-  Words& operator=(const Words&) = delete;
-  char* const* arguments() const { return pointers_.data(); }
-  char* const* environment() const { return pointers_.data() + environment_; }
-
- private:
-  std::vector<std::string> texts_;
-  std::vector<char*> pointers_;
-  std::size_t environment_ = 0;
-};
+/// The arguments and the environment of a guest. The environment has only what runtimes need: with the variables of a terminal
+/// session, a replay would have other addresses.
+cli::Spawn plan_of(const Command& command);
 
 /// Ends of a guest, as in Step::end.
 std::string end_by_status(int wait_status);
 std::string end_by_errno(const Command& command, int error);
+std::string end_by_failed_start(const Command& command, const cli::Spawned& start);
 std::string end_by_flood(std::string_view stream);
 std::string end_by_loop(std::uint32_t cpu_seconds);
 

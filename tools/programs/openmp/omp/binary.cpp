@@ -6,23 +6,10 @@
 #include <cctype>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
-
-#include "tools/host/os/child.hpp"
 
 namespace sim::programs::openmp {
 
 namespace {
-
-std::string output_of(const std::vector<std::string>& command) {
-  std::vector<std::string> in_english{"env", "LC_ALL=C"};
-  in_english.insert(in_english.end(), command.begin(), command.end());
-  return cli::lab::run_child(in_english, ".", "", {.file_size = 1'000'000'000}).out;
-}
-
-bool is_users(const cli::SourcePlace& it) {
-  return it.line != 0 && !it.path.starts_with("/usr/include/") && !it.path.starts_with("/usr/lib/");
-}
 
 bool in_name(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_'; }
 
@@ -87,32 +74,21 @@ Result<Binary> Binary::open(const std::string& name) {
   if (!std::filesystem::is_regular_file(out.path_, error)) return Error{name, "there is no such file"};
   const std::string how = "Build it with `simulate cc -fopenmp` or `simulate c++ -fopenmp`";
   if (access(out.path_.c_str(), X_OK) != 0) return Error{name, "it is not a program. " + how};
-  if (output_of({"readelf", "--dynamic", out.path_}).find("libfaultline-omp") == std::string::npos) {
-    if (output_of({"readelf", "--version"}).empty()) return Error{name, "reading it needs readelf, of the package binutils"};
-    return Error{name, "it is not linked with Faultline's OpenMP runtime. " + how};
+  const Result<cli::Symbols> symbols = cli::read_symbols(out.path_);
+  if (!symbols || !symbols->needs("libfaultline-omp.so")) {
+    const std::string why = symbols ? "" : " (" + symbols.error().what + ")";
+    return Error{name, "it is not linked with Faultline's OpenMP runtime" + why + ". " + how};
   }
-  out.read_symbols(output_of({"nm", "--print-size", "--demangle", "--defined-only", out.path_}));
-  std::istringstream imports(output_of({"nm", "--dynamic", out.path_}));
-  for (std::string word; imports >> word;) {
-    word = word.substr(0, word.find('@'));
-    out.reads_input_ = out.reads_input_ || word == "scanf" || word.ends_with("_scanf") || word == "getchar" || word == "stdin" ||
-                       word == "_ZSt3cin";
-  }
+  out.add_variables(symbols->linked);
+  out.reads_input_ = symbols->reads_input();
   return out;
 }
 
-void Binary::read_symbols(const std::string& listing) {
-  std::istringstream lines(listing);
-  for (std::string line; std::getline(lines, line);) {
-    std::istringstream words(line);
-    std::uint64_t address = 0;
-    std::string size;
-    char type = 0;
-    std::string name;
-    if (!(words >> std::hex >> address >> size >> type >> std::ws) || size.size() == 1 || !std::getline(words, name)) continue;
-    if (std::string_view("bBdDCVu").find(type) == std::string_view::npos) continue;
-    symbols_[address] = {std::strtoull(size.c_str(), nullptr, 16),
-                         name.substr(0, name.find('.', 1))};  // "count.0" is in a function
+void Binary::add_variables(const std::vector<cli::Symbol>& symbols) {
+  for (const cli::Symbol& it : symbols) {
+    if (!it.variable || it.per_thread) continue;
+    const std::string whole = it.name.substr(0, it.name.find('.', 1));  // "count.0" is in a function
+    symbols_[it.value] = {it.size, cli::demangled(whole)};
   }
 }
 
@@ -138,40 +114,19 @@ cli::SourcePlace Binary::place(const Stack& stack) {
   for (const std::uint64_t address : stack) {
     if (address == 0) continue;
     const cli::SourcePlace& it = places_[address];
-    if (is_users(it)) return it;
+    if (it.is_users()) return it;
     if (innermost.file.empty()) innermost = it;
   }
   return innermost;
 }
 
-// addr2line knows no columns. readelf prints the steps of the line table, and a row after each "Special opcode" and "Copy".
-void Binary::read_positions() {
-  std::istringstream steps(output_of({"readelf", "--debug-dump=rawline", path_}));
-  std::uint64_t address = 0;
-  Position now{.line = 1};
-  for (std::string step; std::getline(steps, step);) {
-    const auto has = [&](const char* words) { return step.find(words) != std::string::npos; };
-    const auto number = [&](std::size_t to) {
-      return to == std::string::npos ? 0 : std::strtoull(step.c_str() + to + 4, nullptr, 0);
-    };
-    if (has("Address") || has("Advance PC")) address = number(step.find(" to "));
-    if (has("Line by")) now.line = static_cast<unsigned>(number(step.rfind(" to ")));
-    if (has("Set column")) now.column = static_cast<unsigned>(number(step.rfind(" to ")));
-    if (has("Special opcode") || has("Copy")) positions_[address] = now;
-    if (has("End of Sequence")) now = {.line = 1};
-  }
-}
-
 std::string Binary::assigned(const Stack& stack) {
   look_up(stack);
-  const auto own = std::find_if(stack.begin(), stack.end(), [&](std::uint64_t it) { return it != 0 && is_users(places_[it]); });
+  const auto own = std::find_if(stack.begin(), stack.end(), [&](std::uint64_t it) { return it != 0 && places_[it].is_users(); });
   if (own == stack.end()) return {};
-  if (positions_.empty()) read_positions();
-  const auto after = positions_.lower_bound(*own);
-  if (after == positions_.begin()) return {};
-  const Position position = std::prev(after)->second;
-  if (position.line != places_[*own].line || position.column == 0) return {};
-  return std::string(operand_at(source_line(places_[*own]), position.column - 1, own != stack.begin()));
+  const cli::SourcePlace& place = places_[*own];
+  if (place.column == 0) return {};
+  return std::string(operand_at(source_line(place), place.column - 1, own != stack.begin()));
 }
 
 std::string source_line(const cli::SourcePlace& place) {

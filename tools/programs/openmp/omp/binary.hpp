@@ -8,6 +8,7 @@
 
 #include "sim/core/result.hpp"
 #include "tools/host/symbols/source_lines.hpp"
+#include "tools/host/symbols/symbols.hpp"
 
 namespace sim::programs::openmp {
 
@@ -37,18 +38,12 @@ class Binary {
     std::uint64_t size;
     std::string name;
   };
-  struct Position {
-    unsigned line = 0;
-    unsigned column = 0;
-  };
-  void read_symbols(const std::string& listing);
-  void read_positions();
+  void add_variables(const std::vector<cli::Symbol>& symbols);
 
   std::string path_;
   bool reads_input_ = false;
   std::map<std::uint64_t, Symbol> symbols_;
   std::map<std::uint64_t, cli::SourcePlace> places_;
-  std::map<std::uint64_t, Position> positions_;
 };
 
 /// The line of the source, or "" if the file is gone.
