@@ -12,6 +12,7 @@
 #include "tools/host/options.hpp"
 #include "tools/host/os/ending.hpp"
 #include "tools/host/os/guard.hpp"
+#include "tools/host/os/home.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/os/version.hpp"
@@ -22,6 +23,13 @@
 namespace sim::cli {
 
 namespace {
+
+constexpr const char* kIntroduction = R"(Faultline is a deterministic simulator for distributed systems.
+A seed gives the same run of a protocol on every machine, and of your own
+program on the same machine.
+
+New here? Begin with the tutorial "Break Raft":
+  )";
 
 constexpr const char* kFooter = R"(
 Examples:
@@ -91,6 +99,63 @@ void guard_files(const CLI::App& app, const std::vector<std::string>& modules) {
   if (command.get_option_no_throw("MORE") != nullptr) take_together(paths);
 }
 
+/// Gives a heading to the commands that were added since the last one. Hidden commands stay hidden.
+void close_group(CLI::App& app, const std::string& heading) {
+  for (CLI::App* command : app.get_subcommands({})) {
+    if (command->get_group() == app.get_group()) command->group(heading);
+  }
+}
+
+/// The table of commands, in the order of the help.
+void add_commands(CLI::App& app, int& argc, char** argv, const Registry& registry, Action& chosen) {
+  const std::string program = argc > 0 ? argv[0] : "simulate";
+  add_list(app, registry, chosen);
+  add_describe(app, registry, chosen);
+  lab::add_options(app, registry, chosen);
+  close_group(app, "If you have nothing yet");
+
+  add_run(app, program, registry, chosen);
+  add_sweep(app, program, registry, chosen);
+  add_explore(app, program, registry, chosen);
+  add_mutants(app, program, registry, chosen);
+  add_soak(app, registry, chosen);
+  add_validate(app, registry, chosen);
+  add_schema(app, registry, chosen);
+  close_group(app, "If you have a scenario or a protocol");
+
+  add_replay(app, registry, chosen);
+  add_shrink(app, program, registry, chosen);
+  add_why(app, registry, chosen);
+  add_view(app, registry, chosen);
+  add_diff(app, registry, chosen);
+  add_export(app, registry, chosen);
+  close_group(app, "If you have a failure, or another run to look into");
+
+  add_drill(app, program, registry, chosen);
+  add_import(app, registry, chosen);
+  close_group(app, "If you have manifests, or traces of your services");
+
+  add_maelstrom(app, program, chosen);
+  add_cc(app, chosen);
+  add_mpirun(app, argc, argv, registry, chosen);
+  add_omp(app, program, chosen);
+  close_group(app, "If you have a Maelstrom node, or an MPI or OpenMP program");
+
+  add_check(app, chosen);
+  close_group(app, "If you have the history of a real system");
+
+  add_completion(app, program, chosen);
+  close_group(app, "For your shell");
+}
+
+/// The file of the first tutorial, where this program has the manual.
+std::string first_tutorial() {
+  const std::filesystem::path page = "docs/start/break-raft.md";
+  std::error_code missing;
+  const std::filesystem::path installed = std::filesystem::canonical(home_folder() / "share/faultline" / page, missing);
+  return (missing ? page : installed).string();
+}
+
 }  // namespace
 
 int run_arguments(int argc, char** argv, const Registry& registry, const Program& program) {
@@ -98,8 +163,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   if (const std::vector<std::string> words(argv, argv + argc); argc > 2 && (words[1] == "cc" || words[1] == "c++")) {
     if (words[2] != "--help" && words[2] != "-h") return compile_program(words[1] == "c++", {words.begin() + 2, words.end()});
   }
-  CLI::App app{"Faultline is a deterministic simulator for distributed systems.\nThe same seed always gives the same run.",
-               "simulate"};
+  CLI::App app{kIntroduction + first_tutorial() + "\n", "simulate"};
   app.require_subcommand(0, 1);  // with no command, the help is printed
   app.set_version_flag("--version", "simulate " + std::string(kVersion) +
                                         (built_commit().empty() ? "" : " (commit " + std::string(built_commit()) + ")"));
@@ -111,30 +175,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   app.fallthrough();
 
   Action chosen;
-  add_run(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
-  add_sweep(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
-  add_mutants(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
-  add_soak(app, registry, chosen);
-  add_explore(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
-  add_replay(app, registry, chosen);
-  add_shrink(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
-  add_why(app, registry, chosen);
-  add_diff(app, registry, chosen);
-  add_export(app, registry, chosen);
-  add_import(app, registry, chosen);
-  add_drill(app, argc > 0 ? argv[0] : "simulate", registry, chosen);
-  add_view(app, registry, chosen);
-  add_check(app, chosen);
-  add_maelstrom(app, argc > 0 ? argv[0] : "simulate", chosen);
-  add_cc(app, chosen);
-  add_omp(app, argc > 0 ? argv[0] : "simulate", chosen);
-  add_mpirun(app, argc, argv, registry, chosen);
-  add_list(app, registry, chosen);
-  add_describe(app, registry, chosen);
-  add_validate(app, registry, chosen);
-  add_schema(app, registry, chosen);
-  lab::add_options(app, registry, chosen);
-  add_completion(app, argc > 0 ? argv[0] : "simulate", chosen);
+  add_commands(app, argc, argv, registry, chosen);
   std::vector<std::string> more;
   for (const char* name : {"run", "sweep", "replay", "export", "view", "drill"})
     app.get_subcommand(name)->add_option("MORE", more, "More manifests, which run together");
