@@ -34,6 +34,25 @@ target_include_directories(faultline_module INTERFACE $<BUILD_INTERFACE:${PROJEC
                            $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/faultline>)
 add_dependencies(faultline_module faultline_stamp)
 
+# Libraries that a release had under another name.
+set(former_targets "")
+function(faultline_former_names target)
+  foreach(name IN LISTS ARGN)
+    add_library(${name} INTERFACE)
+    add_library(faultline::${name} ALIAS ${name})
+    target_link_libraries(${name} INTERFACE ${target})
+  endforeach()
+  set(former_targets ${former_targets} ${ARGN} PARENT_SCOPE)
+endfunction()
+faultline_former_names(sim_consistency sim_judge)
+faultline_former_names(sim_shrink sim_explore)
+if(FAULTLINE_COMMAND)
+  faultline_former_names(engine cli_check cli_drill cli_explore cli_export cli_import cli_linked cli_maelstrom cli_mpirun cli_omp
+                         cli_replay cli_sweep cli_view cli_view_absent sim_cli sim_drill sim_guest sim_import sim_lab sim_maelstrom
+                         sim_manifests sim_modules sim_mpi sim_os sim_programs_mpi sim_programs_openmp sim_report sim_states
+                         sim_store sim_story sim_sweep sim_yaml)
+endif()
+
 # The arrows as the build knows them, for the test that reads the includes.
 get_property(arrows GLOBAL PROPERTY FAULTLINE_ARROWS)
 list(JOIN arrows "\n" arrows)
@@ -64,15 +83,18 @@ endif()
 
 set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/faultline)
 set(headers ${CMAKE_INSTALL_INCLUDEDIR}/faultline)
-install(TARGETS engine faultline_module protocols_parts ${engine_targets} EXPORT engineTargets COMPONENT engine)
+install(TARGETS engine faultline_module protocols_parts ${engine_targets} ${former_targets} EXPORT engineTargets COMPONENT engine)
 install(EXPORT engineTargets NAMESPACE faultline:: DESTINATION ${package_dir} COMPONENT engine)
 install(TARGETS faultline protocols ${protocol_targets} EXPORT faultlineTargets COMPONENT protocols)
 install(EXPORT faultlineTargets NAMESPACE faultline:: DESTINATION ${package_dir} COMPONENT protocols)
-set(only_headers FILES_MATCHING PATTERN "*.hpp" PATTERN "tests" EXCLUDE)
-install(DIRECTORY sim tools viz ${PROJECT_BINARY_DIR}/include/ DESTINATION ${headers} COMPONENT engine ${only_headers})
-# A failure detector is what a lab teaches to write, so it is not ready-made there.
-install(DIRECTORY protocols/parts DESTINATION ${headers}/protocols COMPONENT engine ${only_headers} PATTERN "detector" EXCLUDE)
-install(DIRECTORY protocols DESTINATION ${headers} COMPONENT protocols ${only_headers})
+foreach(component IN ITEMS engine protocols)
+  install(CODE "
+    set(source \"${PROJECT_SOURCE_DIR}\")
+    set(binary \"${PROJECT_BINARY_DIR}\")
+    set(destination \"${headers}\")
+    set(component ${component})
+    include(\"${PROJECT_SOURCE_DIR}/cmake/install-headers.cmake\")" COMPONENT ${component})
+endforeach()
 configure_package_config_file(cmake/faultlineConfig.cmake.in faultlineConfig.cmake INSTALL_DESTINATION ${package_dir})
 # What was written against a release works with every later one.
 write_basic_package_version_file(faultlineConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
@@ -89,10 +111,12 @@ install(TARGETS module_host DESTINATION lib/faultline COMPONENT engine)
 install(TARGETS ${modules} DESTINATION lib/faultline COMPONENT engine OPTIONAL)  # the target `libraries` does not wait for them
 install(DIRECTORY tools/programs/mpi/runtime/include DESTINATION lib/faultline COMPONENT engine)
 install(FILES ${PROJECT_BINARY_DIR}/lib/faultline/index.tsv DESTINATION lib/faultline COMPONENT engine)
-install(DIRECTORY examples labs scenarios DESTINATION share/faultline COMPONENT engine)
+# Scripts are named, because the permissions of a checkout depend on its owner's umask.
+install(DIRECTORY examples labs scenarios DESTINATION share/faultline COMPONENT engine PATTERN "__pycache__" EXCLUDE
+        REGEX "(\\.(py|mjs|sh)|/any/node)$" PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 # The lessons link to the pages, and these to one another.
 install(DIRECTORY docs DESTINATION share/faultline COMPONENT engine)
-install(FILES README.md LICENSE DESTINATION share/faultline COMPONENT engine)
+install(FILES README.md CHANGELOG.md CONTRIBUTING.md LICENSE DESTINATION share/faultline COMPONENT engine)
 
 add_custom_target(demo DEPENDS simulate module_raft)
 add_custom_target(modules DEPENDS simulate ${modules})

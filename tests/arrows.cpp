@@ -1,7 +1,8 @@
-// The arrow test: which part of the source may include which. It reads every #include "sim/..." and #include "protocols/..."
-// under the source folder. It fails on one that the build's own list of arrows (arrows.txt, written by CMake) does not have.
-// In the engine and in protocols it also fails on headers of the standard library that are wrong in a deterministic run. The only
-// other library allowed there is nlohmann-json, in sim/scenario.
+// The arrow test: which part of the source may include which. It reads every include of our own headers under the source folder.
+// It fails on one that the build's own list of arrows (arrows.txt, written by CMake) does not have. That list must itself point
+// down: no arrow goes to a higher layer, and none closes a circle. In sim and in protocols it also fails on headers of the
+// operating system, and on those of the standard library that are wrong in a deterministic run. The only other library allowed
+// there is nlohmann-json, in sim/scenario.
 //
 //   arrows SOURCE_DIR ARROWS     checks the sources
 //   arrows --control ARROWS      checks that a bad arrow would be caught
@@ -58,6 +59,40 @@ std::vector<Part> read_arrows(const fs::path& file) {
   return parts;
 }
 
+// From the bottom up. A part lies in the last one that contains it.
+constexpr std::string_view kLayers[] = {"sim", "protocols", "viz", "tools", "tools/cli"};
+
+// The host lies below the other tools, and above all else.
+int height_of(std::string_view part) {
+  int height = -1;
+  for (std::size_t i = 0; i < std::size(kLayers); ++i) {
+    if (lies_in(part, kLayers[i])) height = 2 * static_cast<int>(i);
+  }
+  return lies_in(part, "tools/host") ? height - 1 : height;
+}
+
+// The arrows of the list that point up, or lie on a circle.
+std::vector<std::string> arrows_not_down(const std::vector<Part>& parts) {
+  std::vector<std::string> wrong;
+  for (const Part& part : parts) {
+    for (const std::string& seen : part.sees) {
+      if (height_of(seen) > height_of(part.path)) wrong.push_back("arrow " + part.path + " -> " + seen + " points up");
+    }
+    std::vector<std::string> reached;
+    const auto follow = [&](const Part& from) {
+      for (const std::string& seen : from.sees) {
+        if (seen != from.path && std::find(reached.begin(), reached.end(), seen) == reached.end()) reached.push_back(seen);
+      }
+    };
+    follow(part);
+    for (std::size_t i = 0; i < reached.size(); ++i) {
+      if (reached[i] == part.path) wrong.push_back(part.path + " lies on a circle of arrows");
+      if (const Part* next = part_of(parts, reached[i])) follow(*next);
+    }
+  }
+  return wrong;
+}
+
 // The path that a line includes in quotes, or nothing.
 std::string_view included(std::string_view line) {
   const auto skip_blanks = [&] { line.remove_prefix(std::min(line.find_first_not_of(" \t"), line.size())); };
@@ -92,9 +127,7 @@ constexpr std::string_view kBarred[] = {
     "csignal",    "execution"};
 
 // The rooms that deal with the world outside of a run.
-constexpr std::string_view kOutside[] = {"sim/cli",  "sim/os",        "sim/modules", "sim/report",   "sim/store",  "sim/story",
-                                         "sim/mpi",  "sim/sweep",     "sim/states",  "sim/lab",      "sim/import", "viz",
-                                         "sim/yaml", "sim/manifests", "sim/drill",   "sim/programs", "sim/guest",  "sim/maelstrom"};
+constexpr std::string_view kOutside[] = {"tools", "viz"};
 
 // The problem with an include from outside of this project, or nothing.
 std::string_view judge_foreign(std::string_view file, std::string_view target) {
@@ -116,7 +149,7 @@ void check_line(const std::vector<Part>& parts, const std::string& file, std::si
   const std::string place = file + ":" + std::to_string(number) + ": ";
   const Part* from = part_of(parts, file);
   if (target == "sim/stamp.hpp" || target.ends_with(".inc")) return;  // the build writes these
-  const bool ours = target.starts_with("sim/") || target.starts_with("protocols/") || target.starts_with("viz/");
+  const bool ours = height_of(target) >= 0;
   if (!ours) {
     const std::string_view why = judge_foreign(file, target);
     if (!why.empty()) report.wrong.push_back(place + "\"" + std::string(target) + "\" " + std::string(why));
@@ -147,7 +180,7 @@ void check_file(const std::vector<Part>& parts, const fs::path& root, const std:
 
 Report check_tree(const std::vector<Part>& parts, const fs::path& root) {
   std::vector<std::string> files;
-  for (const char* top : {"sim", "protocols", "viz"}) {
+  for (const char* top : {"sim", "protocols", "viz", "tools"}) {
     if (!fs::exists(root / top)) continue;
     for (const auto& entry : fs::recursive_directory_iterator(root / top)) {
       const std::string extension = entry.path().extension().string();
@@ -157,6 +190,7 @@ Report check_tree(const std::vector<Part>& parts, const fs::path& root) {
   }
   std::sort(files.begin(), files.end());
   Report report;
+  report.wrong = arrows_not_down(parts);
   for (const std::string& file : files) check_file(parts, root, file, report);
   // Each file belongs to a library, so a system cannot be missing in protocols/systems.cmake.
   for (const std::string& file : files) {
@@ -180,8 +214,8 @@ int control(const std::vector<Part>& parts) {
       {"sim/node/ctx.hpp", "#include \"sim/engine/world.hpp\"", false},
       {"sim/engine/world.cpp", "#include \"sim/script/script.hpp\"", false},
       {"sim/engine/world.cpp", "#include \"sim/node/ctx.hpp\"", true},
-      {"sim/judge/linearizable.cpp", "#include \"sim/engine/world.hpp\"", false},
-      {"sim/cli/run.cpp", "#include \"protocols/catalog.hpp\"", false},
+      {"sim/consistency/linearizable.cpp", "#include \"sim/engine/world.hpp\"", false},
+      {"tools/run/command.cpp", "#include \"protocols/catalog.hpp\"", false},
       {"protocols/consensus/raft/node.cpp", "#include \"sim/check/spec.hpp\"", true},
       {"protocols/consensus/raft/node.cpp", "#include \"sim/engine/world.hpp\"", false},
       {"protocols/consensus/raft/node.cpp", "#include \"sim/scenario/registry.hpp\"", false},
@@ -194,10 +228,18 @@ int control(const std::vector<Part>& parts) {
       {"sim/core/value.cpp", "#include <stdlib.h>", false},
       {"sim/engine/world.cpp", "#include <nlohmann/json.hpp>", false},
       {"sim/scenario/load.cpp", "#include <nlohmann/json.hpp>", true},
-      {"sim/cli/run.cpp", "#include <chrono>", true},
-      {"sim/cli/run.cpp", "#include <fmt/format.h>", true},
+      {"tools/run/command.cpp", "#include <chrono>", true},
+      {"tools/run/command.cpp", "#include <fmt/format.h>", true},
       {"protocols/parts/kv/node.hpp", "#include <cmath>", false},
       {"viz/model/index.cpp", "#include \"protocols/consensus/raft/node.hpp\"", false},
+      {"sim/core/value.cpp", "#include <unistd.h>", false},
+      {"sim/shrink/why.cpp", "#include \"tools/host/os/files.hpp\"", false},
+      {"sim/shrink/why.cpp", "#include \"viz/model/scene.hpp\"", false},
+      {"sim/check/spec.hpp", "#include \"protocols/parts/kv/client.hpp\"", false},
+      {"protocols/compute/mpi/node.cpp", "#include \"tools/programs/mpi/binary.hpp\"", false},
+      {"tools/host/os/files.cpp", "#include \"tools/sweep/crew.hpp\"", false},
+      {"tools/sweep/sweep.cpp", "#include \"tools/host/os/files.hpp\"", true},
+      {"tools/sweep/sweep.cpp", "#include \"sim/os/files.hpp\"", false},
       {"sim/nowhere/x.cpp", "#include \"sim/core/time.hpp\"", false},
   };
   int failed = 0;
@@ -208,6 +250,19 @@ int control(const std::vector<Part>& parts) {
       std::printf("%s: %s: should %s\n", c.file, c.line, c.good ? "pass" : "be caught");
       ++failed;
     }
+  }
+  const std::vector<Part> kWrongLists[] = {
+      {{"sim/core", {"protocols/parts/kv"}}},
+      {{"protocols/compute/mpi", {"tools/programs/mpi"}}},
+      {{"viz/app", {"tools/host/os"}}},
+      {{"tools/host/files", {"tools/sweep"}}},
+      {{"tools/lab", {"tools/cli"}}},
+      {{"tools/lab", {"tools/why"}}, {"tools/why", {"tools/sweep"}}, {"tools/sweep", {"tools/lab"}}},
+  };
+  for (const std::vector<Part>& list : kWrongLists) {
+    if (!arrows_not_down(list).empty()) continue;
+    std::printf("%s -> %s: should be caught\n", list.front().path.c_str(), list.front().sees.front().c_str());
+    ++failed;
   }
   std::printf("%zu lines judged, %d wrongly\n", std::size(kCases), failed);
   return failed == 0 ? 0 : 1;

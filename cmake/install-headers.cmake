@@ -1,0 +1,40 @@
+# Runs at installation, with `source`, `binary`, `destination` and `component` set. Whatever is installed becomes a promise. So it
+# installs only the headers that api.md names or a release had, and those that they include.
+cmake_policy(VERSION 3.25)
+
+file(STRINGS ${source}/cmake/released-headers.txt open REGEX "^[^#]")
+file(READ ${source}/docs/reference/api.md page)
+string(REGEX MATCHALL "`(sim|protocols|tools|viz)/[a-z0-9_/]+\\.hpp`" public "${page}")
+list(TRANSFORM public REPLACE "`" "")
+list(APPEND open ${public})
+
+while(open)
+  list(POP_FRONT open header)
+  if(seen_${header})
+    continue()
+  endif()
+  set(seen_${header} TRUE)
+
+  # The stamp, and the headers that forward to a new path, are written by the build.
+  set(file ${source}/${header})
+  set(owner engine)
+  if(NOT EXISTS ${file})
+    set(file ${binary}/include/${header})
+  elseif(header MATCHES "^protocols/parts/detector/")
+    set(owner protocols)  # a lab teaches to write a failure detector, so the engine has no ready-made one
+  elseif(header MATCHES "^protocols/" AND NOT header MATCHES "^protocols/parts/")
+    set(owner protocols)
+  endif()
+  if(NOT EXISTS ${file})
+    message(FATAL_ERROR "${header} must be installed, and does not exist. If it has moved, add it to cmake/moved-headers.txt")
+  endif()
+
+  file(STRINGS ${file} includes REGEX "^#include \"(sim|protocols|tools|viz)/.*\\.hpp\"")
+  list(TRANSFORM includes REPLACE "^#include \"([^\"]*)\".*" "\\1")
+  list(APPEND open ${includes})
+  if(owner STREQUAL component)
+    cmake_path(GET header PARENT_PATH folder)
+    cmake_path(APPEND CMAKE_INSTALL_PREFIX ${destination} ${folder} OUTPUT_VARIABLE folder)
+    file(INSTALL ${file} DESTINATION ${folder})
+  endif()
+endwhile()
