@@ -5,6 +5,15 @@
 find_package(Catch2 REQUIRED)
 include(Catch)
 
+# The last line of a Catch2 case that lacks its data and has not failed: tests/support/real_data.hpp.
+set(faultline_skipped_case "Nothing failed, but something was skipped.$")
+set(faultline_timeout 300)
+if(FAULTLINE_SANITIZE)
+  set(faultline_timeout 1500)
+endif()
+# All programs of faultline_catch_tests.
+add_custom_target(catch_tests)
+
 # Most of a test's compile time is in these headers, and hardly any test goes without them.
 faultline_headers(tests EXCEPTIONS tests/unit/catch.hpp sim/consistency/judge.hpp sim/scenario/run.hpp)
 function(faultline_test_options target)
@@ -20,6 +29,15 @@ function(faultline_test_options target)
 endfunction()
 faultline_test_options(faultline_headers_tests)
 
+# faultline_catch_program(NAME SOURCE...)
+function(faultline_catch_program name)
+  add_executable(${name} ${ARGN})
+  faultline_common(${name} EXCEPTIONS)
+  faultline_test_options(${name})
+  target_link_libraries(${name} PRIVATE Catch2::Catch2WithMain)
+  target_precompile_headers(${name} REUSE_FROM faultline_headers_tests)
+endfunction()
+
 # faultline_catch_tests(NAME FILES pattern... [USES module...] [PREFIX text] [TOGETHER])
 #
 # One Catch2 program of all files that match. Each case is a test of its own, so that `ctest -j` can balance them. The program loads
@@ -30,12 +48,9 @@ function(faultline_catch_tests name)
   if(NOT sources)
     return()
   endif()
-  add_executable(${name} ${sources})
-  faultline_common(${name} EXCEPTIONS)
-  faultline_test_options(${name})
+  faultline_catch_program(${name} ${sources})
   faultline_hosted(${name} ${arg_USES})
-  target_link_libraries(${name} PRIVATE Catch2::Catch2WithMain)
-  target_precompile_headers(${name} REUSE_FROM faultline_headers_tests)
+  add_dependencies(catch_tests ${name})
   if(arg_TOGETHER)
     set_target_properties(${name} PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY} UNITY_BUILD_BATCH_SIZE 0)
   endif()
@@ -44,15 +59,16 @@ function(faultline_catch_tests name)
   if(Catch2_VERSION VERSION_LESS 3)
     set(strict EXTRA_ARGS --warn NoTests)
   endif()
+  set(properties TIMEOUT ${faultline_timeout} SKIP_REGULAR_EXPRESSION ${faultline_skipped_case})
   catch_discover_tests(${name} ${strict} TEST_SPEC "~[long]" TEST_PREFIX "${arg_PREFIX}" WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-                       PROPERTIES TIMEOUT 300 LABELS ${name})
+                       PROPERTIES ${properties} LABELS ${name})
   catch_discover_tests(${name} ${strict} TEST_SPEC "[long]" TEST_PREFIX "${arg_PREFIX}" WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-                       PROPERTIES TIMEOUT 300 LABELS long)
+                       PROPERTIES ${properties} LABELS long)
 endfunction()
 
 # A script of POSIX sh, run in the source folder so that it can name scenarios as a reader would.
 function(faultline_script_test name script)
   add_test(NAME ${name} COMMAND sh ${script} ${ARGN} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 300 ENVIRONMENT
+  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT ${faultline_timeout} ENVIRONMENT
     "FAULTLINE_SOURCE_DIR=${PROJECT_SOURCE_DIR};FAULTLINE_BUILD_DIR=${PROJECT_BINARY_DIR};SIMULATE=$<TARGET_FILE:simulate>")
 endfunction()

@@ -1,6 +1,8 @@
 #!/bin/sh
 # An output never replaces an input or another output. A name is never a path, a formula or an option.
 set -eu
+# shellcheck source=tests/support/skip.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
@@ -105,7 +107,7 @@ if grep -E '(^|,)"?[-=+@]' out | grep -v "'@SUM" | grep -q .; then fail "a cell 
 ends 0 sweep small.json --seeds 1 --vary 'description==1+1,@A1' --csv table.csv
 says table.csv "^'=1+1,"
 says table.csv "^'@A1,"
-if command -v xmllint >/dev/null 2>&1; then
+if available xmllint; then
   odd=$(printf 'a<&]]>\357\277\276')
   ends 0 sweep small.json --seeds 1 --vary duration=1s,2s --vary "description=$odd,b" --set "name=$odd" --svg table.svg
   ends 0 export small.json --set "name=$odd" --to svg --out run.svg
@@ -132,3 +134,4 @@ for history in history.edn odd-letter.jsonl; do
   ends 2 export "$history" --to html
   says err "this is a history.*simulate check $history --html"
 done
+finish

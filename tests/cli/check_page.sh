@@ -1,6 +1,8 @@
 #!/bin/sh
 # The page of simulate check --html: self-contained, safe whatever a file says, and its script unpacks and groups what is drawn.
 set -eu
+# shellcheck source=tests/support/skip.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
@@ -30,10 +32,7 @@ done
   fail "the page names an address"
 grep -q '<canvas id="history"' "$scratch/page.html" || fail "there is no canvas"
 
-if ! command -v node >/dev/null 2>&1; then
-  echo "SKIPPED: the page's script, since there is no node"
-  exit 0
-fi
+needs node
 
 # Prepares a page's parts for node: the script as a module, the data beside it.
 cat >"$scratch/open.js" <<'END'

@@ -1,7 +1,9 @@
 #!/bin/sh
 # Each shell offers what the program knows: commands, options, systems, scenario files, and what --set can change. The scripts run
-# in the shells themselves; zsh and fish are passed over where they are not installed.
+# in the shells themselves; without zsh or fish the test counts as skipped.
 set -eu
+# shellcheck source=tests/support/skip.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
@@ -39,7 +41,7 @@ offered() {
 
 shells=bash
 for shell in zsh fish; do
-  if command -v "$shell" >/dev/null; then shells="$shells $shell"; fi
+  if available "$shell"; then shells="$shells $shell"; fi
 done
 
 offered sweep simulate sw
@@ -73,7 +75,7 @@ END
 chmod +x "$scratch/echo/simulate"
 printf '%s\n' "my file.json" "my file.json" "my file.json" "$scratch/home/plans/it's.json" --color=always grade >"$scratch/meant"
 for shell in $shells; do
-  command -v script >/dev/null || break
+  available script || break
   case $shell in
     bash) start='bash --norc -i' setup=: ;;
     zsh) start='zsh -f -i' setup='autoload compinit; compinit -u -D' ;;
@@ -91,3 +93,4 @@ status=0
 "$SIMULATE" run "$raft" --sede 3 2>"$scratch/said" || status=$?
 [ "$status" = 2 ] && grep -q 'did you mean --seed?' "$scratch/said" || { echo "completion: --sede: exit $status"; cat "$scratch/said"; exit 1; }
 echo "completion: $shells"
+finish

@@ -3,8 +3,8 @@
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
-data=$FAULTLINE_SOURCE_DIR/../shared/data/platform
-[ -d "$data/compose" ] || { echo "SKIPPED: no $data" && exit 77; }
+needs_data platform/compose platform/oci
+data=$real_data/platform
 cd "$data"
 
 # starts FILE RUNNING SUMMARY

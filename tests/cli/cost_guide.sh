@@ -1,10 +1,9 @@
 #!/bin/sh
-# sweep --vary scenario= and --against; and the figures of docs/guides/cost-and-latency.md for the real hour.
+# sweep --vary scenario= and --against.
 set -eu
 # shellcheck source=tests/support/script.sh
 . tests/support/script.sh
 
-real=$FAULTLINE_SOURCE_DIR/../shared/data/platform/arrivals/azure-llm-code.csv
 cp docs/guides/cost/*.json "$scratch"
 cd "$scratch"
 designs() {
@@ -24,8 +23,3 @@ exits 2 "$SIMULATE" sweep functions.json --vary scenario=../none.json
 says err '../none.json: cannot read it'
 exits 1 "$SIMULATE" sweep cloud/shuffle-sharding --vary scenario=cloud/retry-without-token --seeds 1
 says out 'reproduce .* run cloud/retry-without-token --seed 1'
-
-[ -f "$real" ] || { echo "SKIPPED: the hour of $real" && exit 0; }
-cat "$real" >arrivals.csv
-designs 0 --against cost --svg cost.svg
-says out 'functions.json 0.13 5[12][0-9] 0 group.json 0.5[56][0-9]* 12,[0-4][0-9]* 0 fleet.json 0.68 3,[34][0-9]* 0'

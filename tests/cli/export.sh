@@ -1,6 +1,8 @@
 #!/bin/sh
 # A run becomes a file of another tool, from a scenario, a bundle or a trace alike; and what cannot be exported is refused.
 set -eu
+# shellcheck source=tests/support/skip.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
@@ -101,7 +103,7 @@ exports "$bug" --to csv --seed 2 --set duration=2s
 [ "$(wc -l <"$scratch/out")" -gt 20 ] || fail "--set and --seed of a scenario"
 
 # A JSON parser of others takes what is JSON, and their engine runs the page's script up to where it wants a page.
-if command -v node >/dev/null 2>&1; then
+if available node; then
   node -e '
     const fs = require("fs");
     const trace = JSON.parse(fs.readFileSync(process.argv[1]));
@@ -163,3 +165,4 @@ fi
 printf 'as it was' >"$scratch/kept"
 "$SIMULATE" export "$scratch/cut.jsonl" --to jsonl --out "$scratch/kept" 2>"$scratch/err" && fail "half a line was exported"
 [ "$(cat "$scratch/kept")" = 'as it was' ] || fail "a failed export changed the file that was there"
+finish

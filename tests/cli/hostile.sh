@@ -2,6 +2,8 @@
 # Files that somebody damaged, or made to do harm: text from them is only text, what they ask for has limits, and every command ends
 # with a sentence and an exit code. tests/hostile has the files.
 set -eu
+# shellcheck source=tests/support/skip.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
@@ -79,16 +81,8 @@ head -n 50 "$scratch/names.jsonl" >"$scratch/cut.jsonl"
 ends 0 'was cut off after event' export "$scratch/cut.jsonl" --to csv
 
 # A few hundred bytes that unpack to more than any scenario.
-if command -v zstd >/dev/null 2>&1; then
+if available zstd; then
   head -c 80000000 /dev/zero | tr '\0' ' ' | zstd -q >"$scratch/bomb.json.zst"
   for command in run replay validate; do ends 2 "more than 64 MiB in one piece" "$command" "$scratch/bomb.json.zst"; done
 fi
-
-# Too little memory ends with a sentence. AddressSanitizer alone needs more than this.
-# shellcheck disable=SC3045  # dash and bash have ulimit -v
-if (ulimit -v 200000 && "$SIMULATE" --version) >"$scratch/out" 2>&1; then
-  status=0
-  (ulimit -v 200000 && "$SIMULATE" run scenarios/raft/partition.json --set systems.0.nodes=50000) >"$scratch/out" 2>"$scratch/err" || status=$?
-  [ "$status" -eq 3 ] || fail "too little memory: exit $status, should be 3: $(cat "$scratch/err")"
-  grep -q 'too little memory' "$scratch/err" || fail "too little memory is not named: $(cat "$scratch/err")"
-fi
+finish

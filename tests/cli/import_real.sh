@@ -1,9 +1,11 @@
 #!/bin/sh
 # Traces that others wrote: each gives a scenario that runs, with the figures that their sources state.
 set -eu
+# shellcheck source=tests/support/skip.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
 
-traces=$FAULTLINE_SOURCE_DIR/../shared/data/platform/traces
-[ -d "$traces" ] || { echo "SKIPPED: there is no $traces" && exit 77; }
+needs_data platform/traces
+traces=$real_data/platform/traces
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 

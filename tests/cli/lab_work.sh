@@ -3,6 +3,8 @@
 set -eu
 
 root=${FAULTLINE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
+# shellcheck source=tests/support/skip.sh
+. "$root/tests/support/skip.sh"
 # shellcheck source=tests/labs/common.sh
 . "$root/tests/labs/common.sh"
 
@@ -62,7 +64,7 @@ has marks.xml 'name="cleo" tests="1" failures="0" errors="1"'
 has marks.xml '<error message="this is no folder of a lab'
 has marks.xml ']]&gt;'
 ! grep -qF ']]>' marks.xml || fail "the XML has ]]> in a text"
-if command -v xmllint >/dev/null; then xmllint --noout marks.xml; fi
+if available xmllint; then xmllint --noout marks.xml; fi
 expect 0 '1 of 2 points' grade anna/echo --labs labs --gradescope results.json
 has results.json '"output":"","output_format":"text","tests"'
 
@@ -111,3 +113,4 @@ soon grep -qs 'waiting for its end' hint
 end_by INT 130
 wait "$hint"
 has ask-twice/progress.json '"hints":["lost-messages"]'
+finish

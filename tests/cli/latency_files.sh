@@ -3,23 +3,10 @@
 set -eu
 # shellcheck source=tests/support/script.sh
 . tests/support/script.sh
+# shellcheck source=tests/support/far.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/far.sh"
 
-real=$FAULTLINE_SOURCE_DIR/../shared/data/platform/latency/aws-2020
 mkdir "$scratch/ping"
-cat >"$scratch/far.json" <<'END'
-{"name": "far", "duration": "60s", "quiet": "0s",
- "systems": [{"protocol": "cloud", "nodes": 1, "config": {"images": [{"runs": "web"}], "groups": [{"name": "web"}]}},
-  {"name": "racks", "protocol": "cloud-rack", "nodes": 1},
-  {"name": "web", "protocol": "service", "nodes": 0, "config": {"service_time": "0s"}}],
- "regions": {"us-east-1": "cloud", "eu-west-1": "racks"},
- "network": {"latency": "100us", "latency_files": "ping"},
- "clients": [{"target": "web", "near": "us-east-1", "from": "1s", "retry_after": "1s"}]}
-END
-far() {
-  code=$1
-  shift
-  exits "$code" "$SIMULATE" run "$scratch/far.json" "$@"
-}
 measured() { printf '%b' "$1" >"$scratch/ping/us-east-1.dat"; }
 
 measured '0.2/0.3/0.7/0.1:us-east-1\n80/80/80/0:eu-west-1\n'
@@ -41,16 +28,3 @@ rm -r "$scratch/ping"
 far 2
 says err 'ping: cannot read it'
 exits 0 "$SIMULATE" replay "$scratch/run.json"
-
-[ -d "$real" ] || { echo "SKIPPED: the measurements of $real" && exit 0; }
-far 0 --set "network.latency_files=$real"
-says out 'latency p50 70.[45]ms'
-# All 19 files.
-nodes='' regions=''
-for file in "$real"/*.dat; do
-  region=$(basename "$file" .dat)
-  nodes="$nodes\"at-$region\"," regions="$regions\"$region\": \"at-$region\","
-done
-far 0 --set "network.latency_files=$real" --set "systems=[{\"name\": \"web\", \"protocol\": \"service\", \"nodes\": [$nodes], \"config\": {\"service_time\": \"0s\"}}]" \
-  --set "regions={$regions}" --set clients.0.near=ap-southeast-2
-says out 'max 41[2-9]ms'

@@ -68,13 +68,15 @@ exits 0 "$SIMULATE" export t/bundle.json --to jsonl
 says out '"type":"generate_ok"'
 seconds=120
 program=$SIMULATE
-if command -v cc >/dev/null && cc "$nodes/no_ptrace.c" -o no_ptrace && ./no_ptrace /bin/true; then
+if available cc && cc "$nodes/no_ptrace.c" -o no_ptrace && ./no_ptrace /bin/true; then
   printf '#!/bin/sh\nASAN_OPTIONS=${ASAN_OPTIONS:-}:detect_leaks=0 exec "%s/no_ptrace" "%s" "$@"\n' "$scratch" "$program" >contained
   chmod +x contained
   SIMULATE=$scratch/contained
   misbehaves
   says out 'runs in real time, because \(ptrace is refused here\|programs are traced only on\)'
   SIMULATE=$program
+else
+  leave_out "ptrace cannot be forbidden here"
 fi
 for signal in TERM KILL; do leaves_nothing "$signal" --real-time; done
 
@@ -92,3 +94,4 @@ says out 'none of [0-9]* operations has succeeded'
 tested 0 -w unique-ids --bin ./node --time-limit 1 'read -r up </proc/uptime'
 says out 'reads /proc/uptime, which does not follow the seed'
 for signal in TERM KILL; do leaves_nothing "$signal"; done
+finish

@@ -1,25 +1,15 @@
 #!/bin/sh
-# Manifests that others wrote, and the answers of a real API server.
+# Manifests that others wrote.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
-data=$FAULTLINE_SOURCE_DIR/../shared/data/platform
-[ -d "$data" ] || { echo "SKIPPED: there is no $data" && exit 77; }
+# shellcheck source=tests/support/manifests.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/manifests.sh"
+needs_data platform/kubernetes platform/kubernetes-odd platform/istio
+data=$real_data/platform
 needs jq
 cd "$scratch"
 
-is() { jq -e "$1" out >/dev/null || fail "not $1 in: $(cut -c1-3000 out)"; }
-workloads='.measures["kubernetes.workloads"]'
-
-# runs FILE PODS CPU MEMORY READY CALLS WORDS...
-runs() {
-  exits 0 "$SIMULATE" run "$data/$1.yaml" --json --set load=2
-  says out ": $2 pods*, requests of $3 and $4"
-  is "[$workloads // {} | to_entries[] | select(.key | startswith(\"job/\") | not).value.ready] | (add // 0) == $5"
-  is "([.remarks[] | capture(\"^(?<n>[0-9]+) calls? from\").n | tonumber] | add // 0) == $6"
-  shift 6
-  for words; do says out "$words"; done
-}
 runs kubernetes/online-boutique 12 1570m 1368Mi 12 16 '12 Deployment, 12 Service, 11 ServiceAccount' shoppingassistantservice
 runs kubernetes/sock-shop 14 799m 1700Mi 14 1 'not simulated: 1 Namespace'
 runs kubernetes/bookinfo 6 0m 0Mi 6 0
@@ -37,7 +27,6 @@ runs kubernetes-odd/alias 1 0m 0Mi 1 0 '1 Broker, 1 Namespace, 1 Trigger'
 runs kubernetes-odd/crlf 0 0m 0Mi 3 0 '1 DaemonSet'
 runs kubernetes-odd/octal 0 0m 0Mi 0 0 '1 CronJob'
 runs kubernetes-odd/kyaml 1 200m 0Mi 1 0
-runs recorded/online-boutique-dump 12 1570m 1368Mi 12 16 'the 3 Nodes of the files'
 exits 0 "$SIMULATE" import "$data/kubernetes-odd/octal.yaml" --out -
 says out '"defaultMode": 493'
 exits 0 "$SIMULATE" run "$data/kubernetes/podinfo.yaml" "$data/kubernetes/podinfo-hpa.yaml" --json
@@ -47,48 +36,6 @@ for pair in 'old-version line 1: apiVersion: Deployment is not served in extensi
   'unknown-field line 6: spec.ipFamily: unknown field' 'patch line 5: .patch: this is a patch of Kustomize' 'template line 4: .* render it'; do
   exits 2 "$SIMULATE" run "$data/kubernetes-odd/${pair%% *}.yaml"
   says err "${pair%% *}.yaml: ${pair#* }"
-done
-
-# ---- Each line of verdicts.tsv, in a Deployment that is valid without it.
-tail -n +2 "$data/recorded/verdicts.tsv" | while IFS='	' read -r where written answer; do
-  case $written in
-    'replicas given twice') written=$(printf 'replicas: 1\n  replicas: 2') ;;
-    'app: b'*) written='app: b' ;;
-  esac
-  at() { [ "$where" != "$1" ] || printf '%s' "$written"; }
-  cat >one.yaml <<END
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: a}
-spec:
-  $(at spec)
-  selector: {matchLabels: {app: a}}
-  template:
-    metadata:
-      labels:
-        <<: {app: a}
-        $(at 'template labels')
-    spec:
-      $(at pod)
-      containers:
-      - name: c
-        image: i
-        $(at container)
-END
-  case $answer in
-    refused*)
-      exits 2 "$SIMULATE" import one.yaml
-      says err 'one.yaml: line [0-9]*: spec\.'
-      continue
-      ;;
-  esac
-  exits 0 "$SIMULATE" import one.yaml --json
-  spec='.scenario.systems[0].config.objects[0].spec'
-  case $answer in
-    [0-9]) says out ": $answer pod" ;;
-    true) is "$spec.paused" ;;
-    limits*) is "$spec.template.spec.containers[0].resources.limits == {cpu: 1, memory: \"1Gi\"}" ;;
-  esac
 done
 
 # ---- Istio's rules steer the requests.

@@ -1,6 +1,8 @@
 #!/bin/sh
 # Files that the command writes are complete or not there at all; colours are for terminals.
 set -eu
+# shellcheck source=tests/support/skip.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
@@ -25,7 +27,7 @@ last=$(sed -n '$s/^{"event":\([0-9]*\).*/\1/p' "$scratch/a.jsonl")
 [ "$events" = "$last" ] || fail "the trace ends at event $last of $events"
 grep -v '^{.*}$' "$scratch/a.jsonl" && fail "a line of the trace is no object"
 
-if command -v zstd >/dev/null 2>&1; then
+if available zstd; then
   quick --trace "$scratch/a.jsonl.zst" >"$scratch/out"
   zstd -dcq "$scratch/a.jsonl.zst" | cmp -s - "$scratch/a.jsonl" || fail "a compressed trace is another trace"
 fi
@@ -46,7 +48,7 @@ head -c 1000 "$scratch/h.jsonl" >"$scratch/cut.jsonl"
 status=0
 "$SIMULATE" check "$scratch/cut.jsonl" >"$scratch/out" 2>"$scratch/err" || status=$?
 [ "$status" -eq 2 ] || fail "check of a history that was cut off: exit $status"
-if command -v zstd >/dev/null 2>&1; then
+if available zstd; then
   head -c 200 "$scratch/h.jsonl.zst" >"$scratch/cut.jsonl.zst"
   status=0
   "$SIMULATE" check "$scratch/cut.jsonl.zst" >"$scratch/out" 2>"$scratch/err" || status=$?
@@ -103,4 +105,4 @@ NO_COLOR=1 quick >"$scratch/out"
 grep -q "$escape" "$scratch/out" && fail "NO_COLOR has colours"
 quick --color always --json >"$scratch/out"
 grep -q "$escape" "$scratch/out" && fail "colours in --json"
-exit 0
+finish

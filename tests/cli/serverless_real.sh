@@ -3,8 +3,8 @@
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
-data=$FAULTLINE_SOURCE_DIR/../shared/data/platform
-[ -d "$data/knative" ] || { echo "SKIPPED: no $data" && exit 77; }
+needs_data platform/knative platform/arrivals
+data=$real_data/platform
 
 replay() {
   exits 0 "$SIMULATE" run serverless/burst --verbose --set duration=1h --set "clients=[{\"arrivals\": \"$data/arrivals/$1\"}]" --set "systems.0.config=$2"

@@ -1,10 +1,12 @@
 #!/bin/sh
 # A bundle holds its run, and outlives its protocol. Every command says whether it shows the stored run or today's.
 set -eu
+# shellcheck source=tests/support/skip.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
-released=$PWD/../shared/data/released
+released=$PWD/tests/released
 cp tests/limits/small.json tests/limits/steady.json "$scratch"
 cd "$scratch"
 
@@ -29,7 +31,7 @@ says() { # FILE WORDS
 ends 1 run small.json --seed 11 --bundle bug.json --trace bug.jsonl
 ends 0 export bug.json --stored --to jsonl
 cmp out bug.jsonl || fail "the stored run is not the trace"
-if command -v zstd >/dev/null 2>&1; then
+if available zstd; then
   sed 's/.*"trace":"\([^"]*\)".*/\1/' bug.json | base64 -d | zstd -dq | cmp - bug.jsonl || fail "base64 and zstd unpack something else"
 fi
 ends 0 export bug.json --to csv
@@ -142,12 +144,9 @@ ends 2 replay newer.json
 
 # A bundle of an earlier release holds no events: today's run is shown, and called so.
 old=$released/bf226ca6/bundles/min-raft-votes-not-voters.json
-if [ -f "$old" ]; then
-  ends 4 replay "$old"
-  ends 4 export "$old" --to html
-  says err "this is today's run, not the stored one.* in 63 events"
-  says out "not the stored one"
-  ends 2 export "$old" --stored --to html
-else
-  echo "SKIPPED: the bundles of earlier releases are not there"
-fi
+ends 4 replay "$old"
+ends 4 export "$old" --to html
+says err "this is today's run, not the stored one.* in 63 events"
+says out "not the stored one"
+ends 2 export "$old" --stored --to html
+finish

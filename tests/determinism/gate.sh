@@ -12,12 +12,12 @@ set -eu
 root=${FAULTLINE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
 scenario=${GATE_SCENARIO:-$root/scenarios/raft/partition.json}
 seed=${GATE_SEED:-7}
-[ -f "$scenario" ] || { echo "gate: no scenario $scenario"; exit 77; }
+[ -f "$scenario" ] || { echo "gate: no scenario $scenario"; exit 2; }
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
-# setarch is forbidden in some containers; half the gate is better than none, and the table says which half.
+# setarch is forbidden in some containers; the other half of the gate still runs, and the whole counts as skipped.
 fixed='off'
 setarch "$(uname -m)" -R true 2>/dev/null || fixed=''
 
@@ -63,4 +63,5 @@ for binary in "$@"; do
 done
 [ -n "$fixed" ] || echo "(setarch -R is not allowed here: address randomisation was not switched off)"
 echo "$runs runs, $wrong wrong: $scenario, seed $seed"
-[ "$wrong" -eq 0 ]
+[ "$wrong" -eq 0 ] || exit 1
+[ -n "$fixed" ] || exit 77

@@ -21,11 +21,9 @@ judge() {
   words=$1
   expected=$2
   shift 2
-  if GATE_SCENARIO="$scratch/scenario.json" sh "$here/gate.sh" "$@" >"$scratch/table" 2>&1; then
-    verdict=passes
-  else
-    verdict=caught
-  fi
+  status=0
+  GATE_SCENARIO="$scratch/scenario.json" sh "$here/gate.sh" "$@" >"$scratch/table" 2>&1 || status=$?
+  case $status in 0 | 77) verdict=passes ;; *) verdict=caught ;; esac
   if [ "$verdict" = "$expected" ]; then
     echo "ok: $words $verdict"
   else
@@ -57,5 +55,8 @@ judge "a crash" caught "$scratch/crashing"
 judge "no digest at all" caught "$scratch/silent"
 if [ -r /proc/self/personality ] && setarch "$(uname -m)" -R true 2>/dev/null; then
   judge "an address that leaks into the run" caught "$scratch/address"
+elif [ "$failed" -eq 0 ]; then
+  echo "SKIPPED: address randomisation cannot be switched off here"
+  exit 77
 fi
 exit "$failed"

@@ -1,16 +1,13 @@
 # shellcheck shell=sh
 # What test scripts share. Read it with `.`: it makes the folder $scratch, which goes when the script ends.
+# shellcheck source=tests/support/skip.sh
+. "${FAULTLINE_SOURCE_DIR:-${root:-.}}/tests/support/skip.sh"
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
 fail() {
   echo "$(basename "$0" .sh): $*"
   exit 1
-}
-
-# needs PROGRAM...: skips the test if one is missing.
-needs() {
-  for needed; do command -v "$needed" >/dev/null || { echo "SKIPPED: no $needed here" && exit 77; }; done
 }
 
 # exits CODE COMMAND...: runs it, with its output in $scratch/out and $scratch/err.

@@ -1,6 +1,5 @@
 // The blame for a violation: the operation whose result is impossible, in a core that needs all of its operations.
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -321,10 +320,7 @@ TEST_CASE("a value that comes out twice convicts in any order", "[check][blame]"
 
 TEST_CASE("nothing of the cores of recorded histories can be spared", "[check][blame]") {
   const std::filesystem::path folder = corpus_support::corpus() / "etcd";
-  if (!std::filesystem::exists(folder)) {
-    std::puts("SKIPPED: no recorded histories (set FAULTLINE_HISTORIES)");
-    return;
-  }
+  if (real_data::skipped_without(folder)) return;
   std::vector<std::filesystem::path> files;
   for (const auto& entry : std::filesystem::directory_iterator(folder)) {
     if (entry.path().extension() == ".log") files.push_back(entry.path());

@@ -1,6 +1,4 @@
 // Causal consistency, read atomic, read committed and the session guarantees by their smallest histories; the two text formats.
-#include <cstdio>
-
 #include "check_transactions_support.hpp"
 
 using namespace txn_support;
@@ -120,10 +118,7 @@ TEST_CASE("causal past too large for its limit", "[check][causal]") {
 
 TEST_CASE("AWDIT's recorded histories", "[check][causal][corpus]") {
   const std::filesystem::path folder = corpus();
-  if (!std::filesystem::exists(folder / "awdit")) {
-    std::printf("SKIPPED: no recorded histories in %s (set FAULTLINE_HISTORIES)\n", folder.string().c_str());
-    return;
-  }
+  if (real_data::skipped_without(folder / "awdit")) return;
   std::istringstream expected(read_file(folder / "expected.tsv"));
   int count = 0;
   for (std::string name, strongest; expected >> name >> strongest;) {

@@ -20,15 +20,12 @@ namespace {}  // namespace
 
 TEST_CASE("recorded histories get their known verdicts", "[check][corpus]") {
   const std::filesystem::path folder = corpus();
-  if (!std::filesystem::exists(folder / "expected.tsv")) {
-    std::printf("SKIPPED: no recorded histories in %s (set FAULTLINE_HISTORIES)\n", folder.string().c_str());
-    return;
-  }
+  if (real_data::skipped_without(folder / "expected.tsv")) return;
   std::istringstream expected(read(folder / "expected.tsv"));
   std::size_t judged_files = 0;
   for (std::string name, verdict; expected >> name >> verdict;) {
     const bool ours = name.starts_with("etcd/") || name.starts_with("kv/") || name.starts_with("knossos/");
-    if (!ours || !std::filesystem::exists(folder / name)) continue;
+    if (!ours || real_data::skipped_without(folder / name)) continue;
     INFO(name);
     const std::string text = read(folder / name);
     const auto format = recognize(text);
@@ -86,10 +83,7 @@ Asked ask(const std::filesystem::path& path, std::optional<Consistency> consiste
 
 TEST_CASE("AWDIT's tests satisfy just the models that they are for", "[check][corpus]") {
   const std::filesystem::path folder = corpus();
-  if (!std::filesystem::exists(folder / "awdit")) {
-    std::printf("SKIPPED: no recorded histories in %s\n", folder.string().c_str());
-    return;
-  }
+  if (real_data::skipped_without(folder / "awdit")) return;
   std::istringstream expected(read(folder / "expected.tsv"));
   std::size_t judged = 0;
   for (std::string name, strongest; expected >> name >> strongest;) {
@@ -116,10 +110,7 @@ TEST_CASE("AWDIT's tests satisfy just the models that they are for", "[check][co
 
 TEST_CASE("collections of 2,000 operations get their verdicts", "[check][corpus]") {
   const std::filesystem::path folder = corpus();
-  if (!std::filesystem::exists(folder / "adt")) {
-    std::printf("SKIPPED: no recorded histories in %s\n", folder.string().c_str());
-    return;
-  }
+  if (real_data::skipped_without(folder / "adt")) return;
   for (const char* kind : {"set", "queue", "stack", "priorityqueue"}) {
     INFO(kind);
     CHECK(ask(folder / "adt" / (std::string(kind) + "_2000_ok.log")).judgement.verdict == Verdict::valid);
@@ -129,10 +120,7 @@ TEST_CASE("collections of 2,000 operations get their verdicts", "[check][corpus]
 
 TEST_CASE("histories of Elle, elle-cli and Jepsen get the verdicts that their checkers define", "[check][corpus]") {
   const std::filesystem::path folder = corpus();
-  if (!std::filesystem::exists(folder / "elle-cli")) {
-    std::printf("SKIPPED: no recorded histories in %s\n", folder.string().c_str());
-    return;
-  }
+  if (real_data::skipped_without(folder / "elle-cli")) return;
   struct Known {
     const char* file;
     const char* question;

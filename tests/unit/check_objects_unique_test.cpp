@@ -1,5 +1,4 @@
 // Registers and stores whose writes are all different, against the general search; recorded histories and their witnesses.
-#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -174,15 +173,12 @@ TEST_CASE("where nothing can be told, nothing is said", "[check][objects]") {
 
 TEST_CASE("recorded histories: collections, and witnesses that a verifier replays", "[check][objects][corpus]") {
   const std::filesystem::path folder = corpus();
-  if (!std::filesystem::exists(folder / "expected.tsv")) {
-    std::printf("SKIPPED: no recorded histories in %s (set FAULTLINE_HISTORIES)\n", folder.string().c_str());
-    return;
-  }
+  if (real_data::skipped_without(folder / "expected.tsv")) return;
   std::istringstream expected(read(folder / "expected.tsv"));
   int collections = 0;
   for (std::string name, verdict; expected >> name >> verdict;) {
     INFO(name);
-    if (!std::filesystem::exists(folder / name)) continue;
+    if (real_data::skipped_without(folder / name)) continue;
     if (name.starts_with("adt/")) {
       const auto log = objects::FastlinReader::read(read(folder / name));
       REQUIRE(log.ok());
@@ -215,5 +211,5 @@ TEST_CASE("recorded histories: collections, and witnesses that a verifier replay
       }
     }
   }
-  CHECK(collections > 0);
+  if (!real_data::skipped_without(folder / "adt")) CHECK(collections > 0);
 }

@@ -1,6 +1,4 @@
 // Long forks: reads that disagree about the order of two writes.
-#include <cstdio>
-
 #include "check_transactions_support.hpp"
 #include "sim/consistency/transactions/long_fork.hpp"
 
@@ -74,10 +72,7 @@ TEST_CASE("random reads against every pair", "[check][transactions]") {
 
 TEST_CASE("the recorded long fork", "[check][transactions][corpus]") {
   const auto path = corpus() / "elle-cli/jepsen/long-fork.edn";
-  if (!std::filesystem::exists(path)) {
-    std::printf("SKIPPED: no recorded histories in %s (set FAULTLINE_HISTORIES)\n", corpus().string().c_str());
-    return;
-  }
+  if (real_data::skipped_without(path)) return;
   const auto judged = judge_long_fork(edn_log(read_file(path)));
   REQUIRE(judged.ok());
   CHECK(judged->verdict == Verdict::invalid);

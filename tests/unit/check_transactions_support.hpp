@@ -10,13 +10,10 @@
 
 #include "catch.hpp"
 #include "check_support.hpp"
+#include "corpus_support.hpp"
 #include "sim/consistency/transactions/judge.hpp"
 #include "sim/history/formats/awdit_text.hpp"
 #include "sim/history/formats/reader.hpp"
-
-#ifndef FAULTLINE_SOURCE_DIR
-#define FAULTLINE_SOURCE_DIR "."
-#endif
 
 namespace txn_support {
 
@@ -101,14 +98,7 @@ inline bool has(const Judgement& judged, const std::string& name) {
   return std::find(all.begin(), all.end(), name) != all.end();
 }
 
-inline std::filesystem::path corpus() {
-  if (const char* set = std::getenv("FAULTLINE_HISTORIES")) return set;
-#ifdef FAULTLINE_HISTORIES
-  return FAULTLINE_HISTORIES;
-#else
-  return std::filesystem::path(FAULTLINE_SOURCE_DIR) / "../shared/data/histories";
-#endif
-}
+using corpus_support::corpus;
 
 inline std::string read_file(const std::filesystem::path& path) {
   std::ifstream in(path, std::ios::binary);

@@ -1,6 +1,4 @@
 // Each anomaly of transactions with a smallest history and a valid variant of it; recorded histories; bad input.
-#include <cstdio>
-
 #include "check_transactions_support.hpp"
 
 using namespace txn_support;
@@ -251,10 +249,7 @@ TEST_CASE("a history of registers is one of transactions of one access", "[check
 
 TEST_CASE("recorded histories of transactions", "[check][transactions][corpus]") {
   const std::filesystem::path folder = corpus();
-  if (!std::filesystem::exists(folder / "elle/paper-example.edn")) {
-    std::printf("SKIPPED: no recorded histories in %s (set FAULTLINE_HISTORIES)\n", folder.string().c_str());
-    return;
-  }
+  if (real_data::skipped_without(folder / "elle/paper-example.edn")) return;
   // Elle's paper, section 3: three transactions form a G-single.
   for (const char* name : {"elle/paper-example.edn", "elle-cli/elle/paper-example.edn"}) {
     const Judgement judged = lists(edn_log(read_file(folder / name)));

@@ -1,5 +1,4 @@
 // The workloads of Jepsen and Maelstrom: each possible error, beside a correct history.
-#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -10,12 +9,9 @@
 
 #include "catch.hpp"
 #include "check_support.hpp"
+#include "corpus_support.hpp"
 #include "sim/consistency/workloads/workloads.hpp"
 #include "sim/history/formats/formats.hpp"
-
-#ifndef FAULTLINE_SOURCE_DIR
-#define FAULTLINE_SOURCE_DIR "."
-#endif
 
 using namespace sim::check;
 using namespace sim::check::workloads;
@@ -75,14 +71,7 @@ const Judge bank = [](const History& h) { return judge_bank(h); };
 const Judge set_full = [](const History& h) { return judge_set_full(h); };
 const Judge set_full_linearizable = [](const History& h) { return judge_set_full(h, {.linearizable = true}); };
 
-std::filesystem::path corpus() {
-  if (const char* set = std::getenv("FAULTLINE_HISTORIES")) return set;
-#ifdef FAULTLINE_HISTORIES
-  return FAULTLINE_HISTORIES;
-#else
-  return std::filesystem::path(FAULTLINE_SOURCE_DIR) / "../shared/data/histories";
-#endif
-}
+using corpus_support::corpus;
 
 }  // namespace
 
@@ -395,10 +384,7 @@ TEST_CASE("kafka: logs with offsets", "[check][workloads]") {
 
 TEST_CASE("recorded histories of workloads get the verdicts of their checkers", "[check][workloads][corpus]") {
   const std::filesystem::path folder = corpus() / "elle-cli";
-  if (!std::filesystem::exists(folder)) {
-    std::printf("SKIPPED: no recorded histories in %s (set FAULTLINE_HISTORIES)\n", folder.string().c_str());
-    return;
-  }
+  if (real_data::skipped_without(folder)) return;
   struct Case {
     std::string file;
     Judge judge;

@@ -7,16 +7,14 @@
 #include <sstream>
 #include <string>
 
-#ifndef FAULTLINE_SOURCE_DIR
-#define FAULTLINE_SOURCE_DIR "."
-#endif
+#include "tests/support/real_data.hpp"
 
 namespace corpus_support {
 
-/// $FAULTLINE_HISTORIES, or ../shared/data/histories beside the project; need not exist.
+/// $FAULTLINE_HISTORIES, or histories/ in the folder of real data; need not exist.
 inline std::filesystem::path corpus() {
   if (const char* set = std::getenv("FAULTLINE_HISTORIES")) return set;
-  return std::filesystem::path(FAULTLINE_SOURCE_DIR) / "../shared/data/histories";
+  return real_data::folder() / "histories";
 }
 
 /// The whole content of a file, or "" if there is none.

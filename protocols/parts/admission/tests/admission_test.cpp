@@ -7,13 +7,12 @@
 #include "protocols/parts/admission/steps.hpp"
 #include "protocols/parts/admission/types.hpp"
 #include "sim/scenario/json.hpp"
+#include "tests/support/real_data.hpp"
 #include "tests/unit/catch.hpp"
 
 namespace {
 
 using namespace protocols::admission;  // NOLINT(google-build-using-namespace)
-
-constexpr std::string_view kRecorded = FAULTLINE_SOURCE_DIR "/../shared/data/platform/recorded/";
 
 Value json(std::string_view text) {
   auto value = sim::parse_json(text);
@@ -21,9 +20,10 @@ Value json(std::string_view text) {
   return *value;
 }
 
-std::string recorded(const std::string& name) {
-  std::ifstream file(std::string(kRecorded) + name);
-  if (!file) WARN("SKIPPED: there is no " << kRecorded << name);
+std::filesystem::path recorded(const std::string& name) { return real_data::folder() / "platform/recorded" / name; }
+
+std::string text_of(const std::filesystem::path& path) {
+  std::ifstream file(path);
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
@@ -76,7 +76,10 @@ TEST_CASE("admission: quantities are exact, round up and saturate") {
 }
 
 TEST_CASE("admission: quantities have the values that the real API server stored") {
-  const std::vector<std::string> lines = words_of(recorded("quantities.tsv"), '\n');
+  const std::filesystem::path stored = recorded("quantities.tsv");
+  if (real_data::skipped_without(stored)) return;
+  const std::vector<std::string> lines = words_of(text_of(stored), '\n');
+  REQUIRE(lines.size() > 1);
   for (std::size_t i = 1; i < lines.size(); ++i) {
     INFO(lines[i]);
     const std::vector<std::string> cells = words_of(lines[i], '\t');
@@ -87,11 +90,17 @@ TEST_CASE("admission: quantities have the values that the real API server stored
 }
 
 TEST_CASE("admission: a Deployment gets the defaults that the real API server gave it") {
-  const std::string stored = recorded("deployment-defaults.json");
+  const std::filesystem::path stored = recorded("deployment-defaults.json");
+  if (real_data::skipped_without(stored)) return;
+  const Value spec = tree::at(admit(deployment()).object, "spec");
+  INFO(spec.to_json());
+  CHECK(digest_of(spec) == digest_of(json(text_of(stored))));
+}
+
+TEST_CASE("admission: a Deployment gets defaults, and keeps what it says itself") {
   const Value spec = tree::at(admit(deployment()).object, "spec");
   INFO(spec.to_json());
   CHECK(tree::text(spec, "strategy/rollingUpdate/maxSurge") == "25%");
-  if (!stored.empty()) CHECK(digest_of(spec) == digest_of(json(stored)));
   CHECK(digest_of(spec) != digest_of(tree::at(with("spec/replicas", "2").object, "spec")));
 }
 

@@ -1,0 +1,39 @@
+# shellcheck shell=sh
+# A test that cannot run, or not all of it, exits 77, and ctest counts it as skipped. Read this file with `.`.
+left_out=''
+
+# skip REASON: ends the test.
+skip() {
+  echo "SKIPPED: $*"
+  exit 77
+}
+
+# needs PROGRAM...: skips the test if one is missing.
+needs() {
+  for needed; do command -v "$needed" >/dev/null || skip "no $needed here"; done
+}
+
+# needs_data PATH...: skips the test if one is missing in the folder of real data, and sets $real_data to that folder.
+needs_data() {
+  real_data=${FAULTLINE_DATA:-../shared/data}
+  case $real_data in /*) ;; *) real_data=$FAULTLINE_SOURCE_DIR/$real_data ;; esac
+  for needed; do [ -e "$real_data/$needed" ] || skip "there is no $real_data/$needed (see docs/project/test-data.md)"; done
+}
+
+# leave_out REASON: a part cannot run. The rest of the test still does, and may fail. The test must end with `finish`.
+leave_out() {
+  left_out="${left_out:+$left_out; }$*"
+}
+
+# available PROGRAM: whether it is there. If not, the part that asks is left out.
+available() {
+  command -v "$1" >/dev/null && return 0
+  leave_out "no $1 here"
+  return 1
+}
+
+# finish: ends a test in which nothing failed.
+finish() {
+  [ -z "$left_out" ] || skip "a part of the test: $left_out"
+  exit 0
+}
