@@ -1,0 +1,70 @@
+# shellcheck shell=bash disable=SC2154 # gates.sh sets the variables
+# The gates that read the sources. clang-format and shellcheck are quick, so they also read what has not changed.
+
+# to_lint PATTERN: the files with such a path that differ from the last release, and are not outside the linters.
+to_lint() {
+  python3 .ci/changes.py lint | awk -v pattern="$1" '$0 ~ pattern'
+}
+
+formatted() {
+  needs clang-format-14
+  find sim protocols tools viz tests -name '*.[ch]pp' ! -path 'tests/re*ed/*' ! -path 'tests/limits/*' >"$logs/format-files"
+  xargs clang-format-14 --dry-run --Werror <"$logs/format-files"
+  echo "$(wc -l <"$logs/format-files") files are formatted (./faultline format does it)"
+}
+
+shell_clean() {
+  needs shellcheck python3
+  printf '%s\n' faultline .ci/run .ci/*.sh cmake/*.sh tests/*/*.sh >"$logs/shell-files"
+  to_lint '[.]sh([.]in)?$' >>"$logs/shell-files"
+  sort -u "$logs/shell-files" | xargs shellcheck -x -S warning
+}
+
+python_clean() {
+  local files file
+  needs python3
+  files=$(to_lint '[.]py$')
+  [[ -z $files ]] || needs flake8 mypy
+  for file in $files; do
+    flake8 --max-line-length 132 "$file"
+    [[ $file == tests/* ]] || mypy --strict --cache-dir build/mypy "$file"
+  done
+  echo "$(wc -w <<<"$files") files of Python differ from the release, and are clean"
+}
+
+javascript_clean() {
+  local files file
+  needs python3
+  files=$(to_lint '[.]m?js$')
+  if [[ -n $files ]]; then
+    needs_npm
+    mkdir -p build/lint
+    cp .ci/lint/* build/lint
+    npm install --prefix build/lint --no-audit --no-fund --no-package-lock
+  fi
+  # Each by itself, since scripts of different pages share no names.
+  for file in $files; do
+    build/lint/node_modules/.bin/eslint --config build/lint/eslint.config.mjs "$file"
+    [[ $file != tests/* && $file != .ci/* ]] || continue
+    # Of the files that it imports, nothing is asked.
+    build/lint/node_modules/.bin/tsc --noEmit --allowJs --checkJs --skipLibCheck --target es2022 --module nodenext \
+      --typeRoots build/lint/node_modules/@types --types node "$file" >"$logs/tsc" || true
+    if grep -A 3 -E "^(error|$file\()" "$logs/tsc"; then return 1; fi
+  done
+  echo "$(wc -w <<<"$files") files of JavaScript differ from the release, and are clean"
+}
+
+tidy() {
+  needs clang++ clang-tidy-14 python3
+  to_lint '^(sim|protocols|tools|viz|tests|labs)/.*[.][ch]pp$' >"$logs/tidy-files"
+  if [[ -s $logs/tidy-files ]]; then
+    # Only configured, for its commands. With a fuzzer among the sanitizers, the fuzzers have commands too.
+    cmake -S . -B build/tidy -G Ninja -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DFAULTLINE_SANITIZE=fuzzer-no-link
+    cmake --build build/tidy --target faultline_stamp
+    python3 .ci/tidy_units.py build/tidy <"$logs/tidy-files" >"$logs/tidy-units"
+    # The filter has the files that differ. Findings in the others are not this change's.
+    xargs -P "$(nproc)" -n 1 clang-tidy-14 --quiet -p build/tidy/units --config-file=.clang-tidy --extra-arg="-I$PWD" \
+      --header-filter='.*' --line-filter="$(cat build/tidy/units/filter.json)" <"$logs/tidy-units" 2>&1 | sed '/warnings\? generated/d'
+  fi
+  echo "$(wc -l <"$logs/tidy-files") files of C++ differ from the release, and are clean"
+}

@@ -1,0 +1,90 @@
+# shellcheck shell=bash disable=SC2154 # run, setup.sh and sanitizers.sh set the variables
+# The gates of the release build, in $checkout.
+
+# ./faultline would otherwise go on without a viewer that does not compile.
+export CI=${CI:-true}
+
+# Each test of a lab builds many programs. These cover the grader in C++ and in another language, its refusals, and a lesson.
+lab_sample=(lab.ask-twice lab.ask-twice.python cli.lab page.labs/ask-twice/lesson.md)
+
+# exactly NAME...: a pattern for ctest that matches these tests.
+exactly() {
+  local IFS='|'
+  echo "^(${*//./\\.})\$"
+}
+
+# have_tests BUILD NAME...: ctest overlooks a name that matches nothing, as long as another one matches.
+have_tests() {
+  local build=$1 known name
+  shift
+  known=$(ctest --test-dir "$build" -N | sed -n 's/^ *Test *#[0-9]*: //p')
+  for name in "$@"; do
+    grep -q -x -F "$name" <<<"$known" && continue
+    echo "there is no test $name"
+    return 1
+  done
+}
+
+# The two commands of the README.
+as_a_reader() {
+  cd "$checkout" || return
+  ./faultline demo
+  ./faultline test
+}
+
+# What `./faultline test` leaves out for the sake of its reader's time, except the labs.
+pages() {
+  cd "$checkout" || return
+  ./faultline test -L 'pages|long' -LE labs
+}
+
+sample_of_labs() {
+  cd "$checkout" || return
+  ./faultline test -R "$(exactly "${lab_sample[@]}")"
+  have_tests build/release "${lab_sample[@]}"
+}
+
+other_labs() {
+  cd "$checkout" || return
+  ./faultline test -L labs -E "$(exactly "${lab_sample[@]}")"
+}
+
+# The packages, unpacked elsewhere.
+packaged() {
+  needs dpkg-deb
+  cd "$checkout" || return
+  ./faultline package
+  FAULTLINE_SOURCE_DIR=$checkout sh tests/install/package.sh "$checkout/build/package"
+}
+
+fetched() {
+  cd "$checkout" || return
+  FAULTLINE_SOURCE_DIR=$checkout SIMULATE=$checkout/build/release/bin/simulate sh tests/install/fetched.sh
+}
+
+needs_npm() {
+  needs npm
+  npm ping >/dev/null 2>&1 || skip "npm's registry cannot be reached"
+}
+
+# Dead links, histories that no longer fit their model and mutants that no run shows any more end the build of the web site.
+site() {
+  needs_npm
+  cd "$checkout" || return
+  ./faultline site --build
+}
+
+# One digest from both. The build of clang++ fills the variables that nobody initialised with patterns.
+two_compilers() {
+  use_sanitized_build
+  sh tests/determinism/gate.sh "g++=$checkout/build/release/bin/simulate" "clang++-pattern=$sanitized/bin/simulate"
+}
+
+eight_builds() {
+  sh tests/determinism/matrix.sh --full build/gate "g++=$checkout/build/release/bin/simulate"
+}
+
+on_processor() { # PROCESSOR
+  SYSTEMS=$(printf '%s\n' protocols/*/*/index.tsv | cut -d / -f 3 | paste -s -d ';') \
+    sh tests/determinism/elsewhere.sh "$1" "build/$1" "$checkout/build/release/bin/simulate"
+}

@@ -1,0 +1,147 @@
+# shellcheck shell=bash disable=SC2154 # run and gates.sh set the variables
+# The gates with sanitizers. They build in this checkout, with clang++.
+
+# Sets $sanitized, the build with AddressSanitizer and UndefinedBehaviorSanitizer. The first tier runs little, so it saves half of the
+# compiler's time by not optimising. The full tier has one optimised build of everything, which also serves the fuzzers.
+use_sanitized_build() {
+  needs clang++ python3
+  preset=asan-quick
+  [[ -z $full ]] || preset=asan
+  sanitized=build/$preset
+  # The leak checker of clang 14 misreads the thread-local storage of a loaded module, and crashes.
+  export ASAN_OPTIONS=exitcode=99:intercept_tls_get_addr=0
+  export UBSAN_OPTIONS=exitcode=99:print_stacktrace=1
+}
+
+# from_table COLUMN: the words in that column of the rows of sanitized.txt that apply. In the full tier all rows do.
+from_table() {
+  local changed
+  changed=$(python3 .ci/changes.py list)
+  CHANGED=$changed awk -F ' *: *' -v column="$1" -v full="$full" '
+    function applies(folders,    count, folder, i) {
+      count = split(folders, folder, " ")
+      for (i = 1; i <= count; ++i) if (folder[i] == "always" || index("\n" ENVIRON["CHANGED"], "\n" folder[i] "/")) return 1
+      return 0
+    }
+    /^[a-z]/ && (full || applies($1)) { print $column }' .ci/sanitized.txt | xargs -r -n 1 | sort -u
+}
+
+# A line of systems.cmake is "faultline_system(FAMILY/SYSTEM USES FOLDER...)".
+first_user_of() { # FOLDER
+  awk -F '[( )]' -v folder="$1" '
+    $1 == "faultline_system" && $2 !~ /^parts/ {
+      for (i = 3; i <= NF; ++i) if ($i == folder) { sub(".*/", "", $2); print $2; exit }
+    }' protocols/systems.cmake
+}
+
+# The systems whose code differs from the release. A part stands for the first system that uses it.
+changed_systems() {
+  local folders folder
+  folders=$(python3 .ci/changes.py list | awk -F / '$1 == "protocols" && NF > 3 && $4 != "tests" { print $2 "/" $3 }' | sort -u)
+  for folder in $folders; do
+    case $folder in
+      parts/*) first_user_of "$folder" ;;
+      *) basename "$folder" ;;
+    esac
+  done
+}
+
+configure_sanitized() { # SYSTEMS
+  cmake --preset "$preset" -DFAULTLINE_SYSTEMS="$1" -DCMAKE_CXX_FLAGS=-ftrivial-auto-var-init=pattern
+}
+
+build_sanitized() {
+  local systems tools modules
+  use_sanitized_build
+  if [[ $full ]]; then
+    configure_sanitized ''
+    cmake --build "$sanitized" -j "$(nproc)" --target modules
+    return
+  fi
+  systems=$({ changed_systems; from_table 3; } | sort -u | paste -s -d ';')
+  tools=$(from_table 2)
+  echo "systems: $systems"
+  configure_sanitized "$systems"
+  # The index also has the systems that these use. Parts and nodes that are programs come with whoever needs them.
+  modules=$(awk -F '\t' 'NF > 1 && $2 != "programs" { print "module_" $1 }' "$sanitized/lib/faultline/index.tsv")
+  # shellcheck disable=SC2086 # names of targets have no spaces
+  cmake --build "$sanitized" -j "$(nproc)" --target demo $modules $tools
+}
+
+sanitized_ctest() { # ARGUMENT...
+  local status=0 log=$sanitized/ctest.log
+  ctest --test-dir "$sanitized" -j "$(nproc)" --output-on-failure --no-tests=error "$@" | tee "$log" || status=$?
+  sh tests/support/tally.sh "$log"
+  return "$status"
+}
+
+sanitized_commands() {
+  local names tests
+  use_sanitized_build
+  names=$(from_table 4 | sed 's/^/cli./')
+  mapfile -t tests <<<"$names"
+  have_tests "$sanitized" "${tests[@]}"
+  sanitized_ctest -R "$(exactly "${tests[@]}")"
+}
+
+# One seed of each scenario that the build's systems can run, with and without mutants. Whether a claim holds is the question of other
+# tests, so every verdict will do: exit 0, 1 or 3.
+sanitized_scenarios() {
+  use_sanitized_build
+  sh tests/support/scenarios_of.sh "$sanitized/lib/faultline/index.tsv" >"$logs/sanitized-scenarios"
+  # shellcheck disable=SC2016 # the inner shell expands them
+  xargs -P "$(nproc)" -n 1 sh -c '
+    status=0
+    "$0" run "$1" --seed 7 >/dev/null || status=$?
+    case $status in 0 | 1 | 3) exit 0 ;; esac
+    echo "$0 run $1 --seed 7: exit $status"
+    exit 1' "$sanitized/bin/simulate" <"$logs/sanitized-scenarios"
+  echo "$(wc -l <"$logs/sanitized-scenarios") scenarios ran"
+}
+
+# build_whole TARGET...: for a gate of the full tier, which may be the only one that runs.
+build_whole() {
+  use_sanitized_build
+  configure_sanitized ''
+  cmake --build "$sanitized" -j "$(nproc)" --target "$@"
+}
+
+# A case has the name of its program as its label, unless it is long.
+sanitized_unit_tests() {
+  build_whole modules catch_tests
+  sanitized_ctest -L '^test_|_tests$'
+}
+
+fuzzed_by() { # NAME OPTION...
+  local name=$1
+  shift
+  # What an earlier run has found would be other inputs.
+  rm -rf "build/fuzz/$name"
+  mkdir -p "build/fuzz/$name"
+  "$sanitized/bin/fuzz_$name" "build/fuzz/$name" "tests/fuzz/$name" -seed=1 -timeout=30 -rss_limit_mb=2048 \
+    -artifact_prefix=build/fuzz/ -print_final_stats=1 "$@" 2>&1 | grep -a -v -E '^#[0-9]+\s|NEW_FUNC|# Uses: '
+}
+
+# The readers meet what nobody wrote; what breaks them is left in build/fuzz. The seed is fixed, so that a change is judged by what it
+# changed.
+fuzzed() {
+  local job failed=0
+  build_whole fuzz_histories fuzz_traces fuzz_manifests fuzz_runs fuzz_binaries
+  mkdir -p build/fuzz/compiled
+  gcc -g -x c - -o build/fuzz/compiled/program <<<'static int count; int main(void) { return ++count; }'
+  fuzzed_by histories -runs=40000 -max_len=2048 &
+  fuzzed_by traces -runs=12000 -max_len=8192 &
+  fuzzed_by manifests -runs=3000 -max_len=4096 scenarios/manifests &
+  # shellcheck disable=SC2046 # names of folders have no spaces
+  fuzzed_by runs -runs=1000 -max_len=4096 $(printf '%s\n' scenarios/*/ | grep -v mutants) tests/hostile &
+  fuzzed_by binaries -runs=20000 -max_len=32768 build/fuzz/compiled &
+  for job in $(jobs -p); do wait "$job" || failed=1; done
+  return "$failed"
+}
+
+sweep_without_races() {
+  needs clang++
+  cmake --preset tsan -DFAULTLINE_SYSTEMS=raft
+  cmake --build build/tsan -j "$(nproc)" --target demo module_tool_search crew_race
+  FAULTLINE_SOURCE_DIR=$PWD sh tests/determinism/threads.sh build/tsan
+}

@@ -1,0 +1,48 @@
+# Both tiers of .ci/run, in the image of the Dockerfile. docs/project/ci.md describes them.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+    inputs:
+      full:
+        description: Run the full tier
+        type: boolean
+        default: false
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  ci:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.full && 360 || 120 }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/cache@v4
+        with:
+          path: ${{ runner.temp }}/ccache
+          key: ccache-${{ github.sha }}
+          restore-keys: ccache-
+      # The sanitizers of clang 14 crash with more random bits in an address.
+      - run: sudo sysctl vm.mmap_rnd_bits=28
+      - run: docker build --tag faultline .
+      # The tests trace programs and switch address randomisation off, which Docker forbids by default.
+      - name: Run the gates
+        env:
+          FAULTLINE_CI: ${{ inputs.full && 'full' || '' }}
+        run: >
+          docker run --rm --init --cap-add SYS_PTRACE --security-opt seccomp=unconfined
+          --env FAULTLINE_CI --env CCACHE_MAXSIZE=5G
+          --volume "$RUNNER_TEMP/ccache:/root/.cache/ccache" --volume "$RUNNER_TEMP/logs:/faultline/build/logs" faultline
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs
+          path: ${{ runner.temp }}/logs

@@ -1,0 +1,56 @@
+#!/bin/sh
+# What CI takes for a difference from the last release, in a clone without history; and through which sources clang-tidy reads it.
+set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+needs python3 git
+
+changes() { python3 "$FAULTLINE_SOURCE_DIR/.ci/changes.py" "$@"; }
+commit() {
+  git add .
+  git -c user.name=test -c user.email=test@example.invalid -c commit.gpgsign=false commit -q -m "$1"
+}
+prints() { # LINE...
+  printf '%s\n' "$@" | diff - "$scratch/out" || fail "< is expected, > was printed"
+}
+
+mkdir "$scratch/origin"
+cd "$scratch/origin"
+git init -q
+mkdir .ci sim tools tests
+printf '#include "sim/b.hpp"\n#include "sim/a.hpp"\nint moved(int a, int b);\n' >sim/moved.cpp
+echo 'int edited = 1;' >sim/edited.cpp
+echo 'int header = 1;' >sim/header.hpp
+printf '#include "sim/header.hpp"\nint includer;\n' >sim/includer.cpp
+echo 'int old_test = 1;' >tests/old.cpp
+echo 'a=1' >tools/script.sh
+echo tests/old.cpp >.ci/unlinted.txt
+changes renew
+commit release
+exits 0 changes list
+[ ! -s "$scratch/out" ] || fail "the release differs from itself: $(cat "$scratch/out")"
+
+rm sim/moved.cpp
+printf '#include "tools/a.hpp"\n#include "tools/b.hpp"\n\nint moved(int a,\n          int b);\n' >tools/moved.cpp
+echo 'int edited = 2;' >sim/edited.cpp
+echo 'int header = 2;' >sim/header.hpp
+echo 'int added;' >sim/added.cpp
+echo 'int old_test = 2;' >tests/old.cpp
+echo 'a =1' >tools/script.sh
+commit change
+git clone -q --depth 1 "file://$PWD" "$scratch/shallow"
+cd "$scratch/shallow"
+exits 0 changes list
+prints sim/added.cpp sim/edited.cpp sim/header.hpp tests/old.cpp tools/script.sh
+exits 0 changes lint
+prints sim/added.cpp sim/edited.cpp sim/header.hpp tools/script.sh
+
+# The build compiles four sources together. The one that neither differs nor includes the header is not read.
+here=$(pwd -P)
+unity=$here/build/Unity/unity.cxx
+mkdir -p build/Unity
+printf '#include "%s"\n' "$here/sim/added.cpp" "$here/sim/edited.cpp" "$here/sim/includer.cpp" "$here/tools/moved.cpp" >"$unity"
+printf '[{"directory": "%s", "file": "%s", "command": "c++ -c %s"}]' "$here" "$unity" "$unity" >build/compile_commands.json
+printf '%s\n' sim/added.cpp sim/edited.cpp sim/header.hpp | python3 "$FAULTLINE_SOURCE_DIR/.ci/tidy_units.py" build >"$scratch/units"
+xargs cat <"$scratch/units" | sed 's,.*/\(.*\)",\1,' >"$scratch/out"
+prints added.cpp edited.cpp includer.cpp

@@ -1,0 +1,21 @@
+#!/bin/sh
+# How CI counts: a gate that cannot run is skipped, and no failure is lost, in the background or in the middle of a gate.
+set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+needs bash
+cd "$scratch"
+
+# closes CODE LINE GATES
+closes() {
+  exits "$1" bash -e -u -o pipefail -c "source \"\$0\"; open_gates; $3; close_gates" "$FAULTLINE_SOURCE_DIR/.ci/gates.sh"
+  [ "$(tail -n 1 out)" = "$2" ] || fail "$3: closes with $(tail -n 1 out), should be $2"
+}
+
+closes 0 '1 passed, 0 failed' 'gate a true'
+closes 0 '1 passed, 0 failed, 1 skipped' 'gate a needs no-such-program; gate b true'
+closes 0 '5 passed, 0 failed, 2 skipped' 'gate a echo "5 passed, 0 failed, 2 skipped"'
+closes 1 '1 passed, 1 failed' 'early() { false; true; }; gate a early; gate b true'
+closes 1 '5 passed, 1 failed' 'late() { echo "5 passed, 0 failed"; false; }; gate a late'
+closes 1 '1 passed, 1 failed' 'lane() { gate a false; }; start_in_background lane; gate b true; wait_for_background'
+closes 1 '0 passed, 1 failed' 'start_in_background false; wait_for_background'

@@ -1,0 +1,16 @@
+#!/bin/sh
+# The lists of CI name only what exists, and no tool escapes the sanitizers.
+set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+
+grep '^[a-z]' .ci/sanitized.txt | cut -d : -f 1 | xargs -n 1 | grep -v -x always >"$scratch/folders"
+grep -v '^#' .ci/unlinted.txt | cat - "$scratch/folders" >"$scratch/paths"
+while read -r path; do
+  [ -e "$path" ] || fail "a list in .ci names $path, which is not there"
+done <"$scratch/paths"
+
+for folder in tools/*/ tools/programs/*/; do
+  [ "$folder" != tools/programs/ ] || continue
+  grep -q -x -F "${folder%/}" "$scratch/folders" || fail ".ci/sanitized.txt has no row for $folder"
+done
