@@ -82,7 +82,7 @@ async function replaced(text, pattern, make) {
 async function staged(file, all) {
   let text = relinked(file);
   // Without the site, a reader has the command that follows.
-  text = await replaced(text, /^<!-- run: (.*) -->\n(?:\nLook at this run: `(.*)`$)?/gm, async (args, command) => {
+  text = await replaced(text, /^<!-- run: (.*) -->\n(?:\nLook at this run: `(.*)`(?: \(in the source folder\))?$)?/gm, async (args, command) => {
     const src = await exported(args.split(/\s+/));
     if (!command) problems.push(`${file}: behind the run ${args} stands no line "Look at this run: \`simulate view ...\`"`);
     return src && command ? run(src, command) : '';

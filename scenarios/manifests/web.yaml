@@ -1,4 +1,4 @@
-# A Deployment that the API server accepts, and that has three known ways to fail. `simulate drill` finds them.
+# A Deployment that the API server accepts, and that has four known ways to fail. `simulate drill` finds them.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -37,14 +37,13 @@ const sidebar = [
     page('Use it in CI', '/guides/use-in-ci'),
     page('Compare settings', '/guides/compare-settings'),
     page('Check a real system', '/guides/check-a-real-system'),
-    page('From a manifest to a cure', '/guides/from-a-manifest'),
+    page('From a manifest to a fix', '/guides/from-a-manifest'),
     page('From a trace to an answer', '/guides/from-a-trace'),
     page('What does it cost?', '/guides/cost-and-latency'),
     page('Sweep or explore', '/guides/sweep-or-explore'),
     page('Plant a mutant', '/guides/plant-a-mutant'),
   ]),
   group('Concepts', [
-    page('The simulation model', '/concepts'),
     page('Nodes', '/concepts/nodes'),
     page('Time and clocks', '/concepts/time-and-clocks'),
     page('Network', '/concepts/network'),
@@ -87,6 +86,8 @@ const sidebar = [
   ]),
   group('Project', [
     page('How it is tested', '/project/how-it-is-tested'),
+    page('Continuous integration', '/project/ci'),
+    page('Test data', '/project/test-data'),
     page('Compared with other tools', '/project/compared-with'),
     group('Published figures', [
       page('Raft and Paxos', '/project/figures-consensus'),
