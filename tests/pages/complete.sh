@@ -42,9 +42,11 @@ while read -r field; do
 done <"$scratch/fields"
 
 # Every command has a page that names all of its options.
-simulate --help | awk '/^Subcommands:/ { inside = 1; next } inside && /^  [a-z]/ { print $1 } inside && /^$/ { exit }' >"$scratch/names"
-at_least 10 "$scratch/names" "commands in the help"
+simulate completion --words '' | grep -vx c++ >"$scratch/names"
+at_least 10 "$scratch/names" "commands"
+simulate --help >"$scratch/help"
 while read -r name; do
+  grep -q "^  *$name  " "$scratch/help" || fail "simulate --help does not list $name"
   page=$docs/reference/commands/$name.md
   [ -s "$page" ] || fail "the command $name has no page"
   grep -qF "($name.md)" "$docs/reference/commands/index.md" || fail "reference/commands/index.md does not lead to $name"
