@@ -63,3 +63,6 @@ export const expectExit = async (codes, ...args) => checked(await simulate(...ar
 
 /// Runs it every time, because it writes a file. Any exit code but 0 ends the build.
 export const runAlways = async (...args) => checked(await ask(args), [0], args);
+
+/// The same for a command that may find a violation.
+export const searchAlways = async (...args) => checked(await ask(args), [0, 1], args);

@@ -111,6 +111,11 @@ run_page() { # PAGE
   ln -s "$root/scenarios" "$folder/scenarios"
   ln -s "$root/docs" "$folder/docs"
   ln -s "$root/examples" "$folder/examples"
+  if [ "$(basename "$1")" = README.md ]; then # its reader is in a clone, and compiles against the headers of that and of its build
+    mkdir "$folder/build"
+    ln -s "$root/sim" "$root/tools" "$root/protocols" "$folder"
+    ln -s "$(dirname "$(dirname "$(readlink -f "$program")")")" "$folder/build/release"
+  fi
   commands=0 outputs=0 wrong=0 block='' number=0 begun=0 ran=0
   while IFS= read -r line || [ -n "$line" ]; do
     number=$((number + 1))
