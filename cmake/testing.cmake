@@ -70,5 +70,5 @@ endfunction()
 function(faultline_script_test name script)
   add_test(NAME ${name} COMMAND sh ${script} ${ARGN} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT ${faultline_timeout} ENVIRONMENT
-    "FAULTLINE_SOURCE_DIR=${PROJECT_SOURCE_DIR};FAULTLINE_BUILD_DIR=${PROJECT_BINARY_DIR};SIMULATE=$<TARGET_FILE:simulate>")
+    "COLUMNS=80;FAULTLINE_SOURCE_DIR=${PROJECT_SOURCE_DIR};FAULTLINE_BUILD_DIR=${PROJECT_BINARY_DIR};SIMULATE=$<TARGET_FILE:simulate>")
 endfunction()

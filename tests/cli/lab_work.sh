@@ -55,7 +55,7 @@ expect 0 Echo start echo ben/echo --labs labs
 mkdir cleo
 expect 2 'this is no folder of a lab' grade anna/echo ben/echo/ cleo ./-w --labs labs --json marks.json --junit marks.xml
 for name in anna/echo ben/echo cleo -w; do
-  grep -q -e "^$name " out || fail "the table has no $name: $(cat out)"
+  grep -q -e "^$name " -e "^$name\$" out || fail "the table has no $name: $(cat out)"
   has marks.json "\"submission\":\"$name\""
   has marks.xml "<testsuite name=\"$name\""
 done

@@ -97,7 +97,7 @@ grep -q "^ended      by an interrupt" "$scratch/out" || fail "--correct, Ctrl-C:
 
 # A find shrunk, the same in any number of threads.
 hunted 0 "$folder/raft-seen-is-granted.json" --ranges 1 --shrink --jobs 1
-grep -q "^raft-seen-is-granted  .* [0-9,]* -> [0-9]* ([0-9]*)$" "$scratch/out" || fail "--shrink: $(cat "$scratch/out")"
+grep -q "^raft-seen-is-granted  .* [0-9,]* -> [0-9]* ([0-9]*)  raft\." "$scratch/out" || fail "--shrink: $(cat "$scratch/out")"
 
 # Bad input.
 refused() {

@@ -1,6 +1,7 @@
 #!/bin/sh
 # ./faultline soak: fresh seeds by turns, a planted bug among them that it must report, and the next soak behind the last.
 set -eu
+export COLUMNS=300 # a row on one line, also with a long path
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
@@ -30,8 +31,9 @@ first_seed() {
 
 # The control: a planted bug is reported, with a seed and a bundle that replays; the sound scenario beside it is not.
 soaked 1 4s "$sound" "$planted"
-grep -qE "^$planted +[0-9]+ +[1-9][0-9]* +0  1[0-9]+ raft\." "$scratch/out" || fail "the planted bug is not in the table: $(cat "$scratch/out")"
-grep -qE "^$sound +[1-9][0-9]* +0 +0  -$" "$scratch/out" || fail "the sound scenario is not in the table: $(cat "$scratch/out")"
+grep -E -A 1 "^$planted +[0-9]+ +[1-9][0-9]* +0$" "$scratch/out" | grep -qE '^ +seed 1[0-9]+: raft\.' ||
+  fail "the planted bug is not in the table: $(cat "$scratch/out")"
+grep -qE "^$sound +[1-9][0-9]* +0 +0$" "$scratch/out" || fail "the sound scenario is not in the table: $(cat "$scratch/out")"
 grep -q "$planted: seed [0-9]* violates raft\..*; kept in $scratch/soak/" "$scratch/err" || fail "the violation is not told at once"
 bundle=$(find "$scratch/soak" -name 'seed-*.json' | head -n 1)
 status=0
