@@ -1,7 +1,9 @@
 # The completions and the man page, which `simulate` writes itself; and the packages, by CPack.
+# Debian's tools want an address. The project has none, so this one is in the reserved domain .invalid.
+set(CPACK_PACKAGE_CONTACT "The Faultline maintainers <maintainers@faultline.invalid>" CACHE STRING "Who answers for the packages")
 set(manual ${PROJECT_BINARY_DIR}/manual)
-add_custom_command(OUTPUT ${manual}/simulate.1.gz DEPENDS simulate cmake/manual.sh
-                   COMMAND sh ${PROJECT_SOURCE_DIR}/cmake/manual.sh $<TARGET_FILE:simulate> ${manual})
+add_custom_command(OUTPUT ${manual}/simulate.1.gz DEPENDS simulate cmake/manual.sh CHANGELOG.md VERBATIM
+                   COMMAND sh ${PROJECT_SOURCE_DIR}/cmake/manual.sh $<TARGET_FILE:simulate> ${manual} "${CPACK_PACKAGE_CONTACT}")
 add_custom_target(manual ALL DEPENDS ${manual}/simulate.1.gz)
 add_dependencies(kit manual)
 add_dependencies(libraries manual)
@@ -9,10 +11,17 @@ install(FILES ${manual}/simulate.1.gz DESTINATION share/man/man1 COMPONENT engin
 install(FILES ${manual}/simulate DESTINATION share/bash-completion/completions COMPONENT engine)
 install(FILES ${manual}/_simulate DESTINATION share/zsh/vendor-completions COMPONENT engine)
 install(FILES ${manual}/simulate.fish DESTINATION share/fish/vendor_completions.d COMPONENT engine)
-install(FILES LICENSE DESTINATION share/doc/faultline RENAME copyright COMPONENT engine)
+file(CONFIGURE OUTPUT ${manual}/copyright CONTENT [[
+Copyright 2026 The Faultline contributors
+
+Faultline is under the Apache License, Version 2.0. Its text is in
+share/faultline/LICENSE, and on Debian systems also in
+/usr/share/common-licenses/Apache-2.0.
+]])
+install(FILES ${manual}/copyright ${manual}/changelog.gz DESTINATION share/doc/faultline COMPONENT engine)
 
 set(CPACK_GENERATOR DEB TGZ)
-set(CPACK_PACKAGE_CONTACT "The Faultline maintainers")
+set(CPACK_STRIP_FILES ON)  # modules are bound by their dynamic symbols, and the stamp is data
 set(CPACK_PACKAGE_DESCRIPTION "Runs a whole cluster in one thread from one seed, injects faults, and checks
 linearizability, convergence and the promises of each protocol.")
 set(CPACK_PACKAGE_FILE_NAME faultline-${PROJECT_VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR})
@@ -25,5 +34,5 @@ set(CPACK_DEBIAN_PACKAGE_DEPENDS libyaml-0-2)  # opened at run time, so shlibdep
 # For labs, and for programs with their own protocols.
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS
     "g++, cmake, ninja-build, libfmt-dev, nlohmann-json3-dev, libcli11-dev, libzstd-dev, fonts-dejavu-core")
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "pkg-config, libimgui-dev, libglfw3-dev, libgl-dev, libstb-dev, openmpi-bin")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "pkg-config, libimgui-dev, libglfw3-dev, libgl-dev, libstb-dev, openmpi-bin, python3, nodejs")
 include(CPack)

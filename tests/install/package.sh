@@ -4,6 +4,7 @@ set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
+packages=$(cd "$1" && pwd)
 mkdir "$scratch/tar" "$scratch/empty"
 tar -xzf "$1"/faultline-*.tar.gz -C "$scratch/tar" --strip-components 1
 dpkg-deb -x "$1"/faultline_*.deb "$scratch/deb"
@@ -18,11 +19,19 @@ for prefix in "$scratch/tar" "$scratch/deb/usr"; do
   says out raft/partition
   exits 0 "$simulate" schema # it loads every system
   for file in share/man/man1/simulate.1.gz share/bash-completion/completions/simulate share/zsh/vendor-completions/_simulate \
-    share/fish/vendor_completions.d/simulate.fish share/doc/faultline/copyright include/faultline/sim/check/spec.hpp; do
+    share/fish/vendor_completions.d/simulate.fish share/doc/faultline/copyright share/faultline/CHANGELOG.md \
+    include/faultline/sim/check/spec.hpp; do
     [ -s "$prefix/$file" ] || fail "$file is missing"
   done
+  # Scripts are executable, and no other file of examples, labs and scenarios is.
+  (cd "$prefix/share/faultline" && find examples labs scenarios -type f -perm -555 | sort) >"$scratch/executable"
+  (cd "$prefix/share/faultline" && find examples labs scenarios -type f -exec awk 'FNR == 1 && /^#!/ { print FILENAME }' {} + | sort) |
+    diff - "$scratch/executable" || fail "these are scripts (<) or executable (>), but not both"
+  grep -q examples/maelstrom/broadcast.py "$scratch/executable" || fail "the example nodes are missing"
 done
 gzip -dc "$prefix/share/man/man1/simulate.1.gz" | grep -q 'SIMULATE LAB CHECK' || fail "the man page lacks commands"
+version=$("$simulate" --version | cut -d ' ' -f 2)
+gzip -dc "$prefix/share/doc/faultline/changelog.gz" | grep -qF "faultline ($version)" || fail "CHANGELOG.md does not begin with $version"
 
 # The examples of --help, with fewer seeds and without the history that only a user has.
 cp "$prefix/share/faultline/scenarios/manifests/web.yaml" app.yaml
@@ -43,6 +52,16 @@ exits 0 "$simulate" cc -fopenmp race.c -o race
 exits 1 "$simulate" omp ./race --threads 2
 says out 'race.c:1'
 
+# The stripped program loads a user's module.
+exits 0 g++ -std=c++20 -shared -fPIC -I "$prefix/include/faultline" "$prefix/share/faultline/examples/protocol/lock.cpp" -o lock.so
+exits 1 "$simulate" run "$prefix/share/faultline/examples/protocol/lock.json" --load lock.so
+says out 'both hold the lock'
+
+# An example node runs from where it is installed.
+if available python3; then
+  exits 0 "$simulate" maelstrom test -w broadcast --bin "$prefix/share/faultline/examples/maelstrom/broadcast.py" --node-count 2 --time-limit 2
+fi
+
 # A lab can be begun and built, and the pages that its lesson links to are there.
 for lesson in "$prefix"/share/faultline/labs/*/lesson.md; do
   grep -o '](\.[^)#]*' "$lesson" | cut -c 3- | while read -r link; do
@@ -53,3 +72,13 @@ exits 0 "$simulate" lab start ask-twice
 cd ask-twice
 exits 1 "$simulate" lab check
 [ -x build/lab ] || fail "the lab was not built: $(cat "$scratch/out")"
+
+# What Debian asks of a package. lintian needs three CPU minutes for this one, so it runs only in the full tier.
+dpkg-deb -f "$packages"/faultline_*.deb Maintainer | grep -q '<.*@.*>$' || fail "the maintainer has no address"
+grep -q common-licenses/Apache-2.0 "$prefix/share/doc/faultline/copyright" || fail "copyright does not refer to Debian's copy of the licence"
+file "$simulate" "$prefix"/lib/faultline/*.so >"$scratch/binaries"
+if grep -v ', stripped$' "$scratch/binaries"; then fail "these are not stripped"; fi
+if [ "${FAULTLINE_CI:-}" = full ] && available lintian; then
+  exits 0 lintian --allow-root --fail-on error "$packages"/faultline_*.deb
+fi
+finish
