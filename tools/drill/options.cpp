@@ -10,7 +10,7 @@ namespace sim::cli {
 void add_drill(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen) {
   auto options = std::make_shared<DrillOptions>();
   options->program = program;
-  CLI::App* command = app.add_subcommand("drill", "Take Kubernetes manifests through roll-outs, drains and outages");
+  CLI::App* command = app.add_subcommand("drill", "Take Kubernetes manifests through rollouts, drains and outages");
   command->add_option("MANIFESTS", options->path, "A file, a folder, - for standard input, or a scenario that has them")
       ->required();
   command

@@ -9,7 +9,7 @@ namespace sim::cli {
 
 void add_soak(CLI::App& app, const Registry& registry, Action& chosen) {
   auto options = std::make_shared<SoakOptions>();
-  CLI::App* command = app.add_subcommand("soak", "Run fresh seeds of many scenarios by turns, for a long time");
+  CLI::App* command = app.add_subcommand("soak", "Run fresh seeds of many scenarios in rotation, for a long time");
   command->add_option("SCENARIO", options->paths, "Scenarios, or folders of them. Default: all stock scenarios that\nmust hold");
   command->add_option("--time-limit", options->time_limit, "Stop after this time by the wall clock")
       ->type_name("DURATION")
