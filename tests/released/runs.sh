@@ -39,5 +39,5 @@ holds() {
 }
 holds "$SIMULATE" mine
 # The static libraries are made of the same objects as the modules. A sample shows that linking them changes nothing.
-awk 'NR % 40 == 0' mine >sample
+awk 'NR % 40 == 1' mine >sample
 holds "$FAULTLINE_BUILD_DIR/bin/simulate_linked" sample
