@@ -78,7 +78,7 @@ sanitized_ctest() { # ARGUMENT...
 sanitized_commands() {
   local names tests
   use_sanitized_build
-  names=$(from_table 4 | sed 's/^/cli./')
+  names=$(from_table 4)
   mapfile -t tests <<<"$names"
   have_tests "$sanitized" "${tests[@]}"
   sanitized_ctest -R "$(exactly "${tests[@]}")"
