@@ -10,10 +10,10 @@ list(APPEND open ${public})
 
 while(open)
   list(POP_FRONT open header)
-  if(seen_${header})
+  if(seen_${component}_${header})
     continue()
   endif()
-  set(seen_${header} TRUE)
+  set(seen_${component}_${header} TRUE)
 
   # The stamp, and the headers that forward to a new path, are written by the build.
   set(file ${source}/${header})

@@ -3,7 +3,7 @@
 # Each file of unit/ belongs to a program, by the first word of its name.
 file(GLOB engine_tests CONFIGURE_DEPENDS unit/*_test.cpp)
 set(of_checkers "/unit/(check|history)_[^/]*$")
-set(of_tools "/unit/(cap|cli|compare|explore|export|node_names|omp|os|report|run|store|story|sweep|timeline|viz)_[^/]*$")
+set(of_tools "/unit/(cap|cli|compare|explore|export|node_names|omp|os|report|run|store|story|sweep|symbols|timeline|viz)_[^/]*$")
 set(check_tests ${engine_tests})
 set(tool_tests ${engine_tests})
 list(FILTER check_tests INCLUDE REGEX ${of_checkers})
@@ -11,7 +11,7 @@ list(FILTER tool_tests INCLUDE REGEX ${of_tools})
 list(FILTER engine_tests EXCLUDE REGEX "${of_checkers}|${of_tools}|/(states|seats)_test")
 faultline_catch_tests(unit_tests FILES ${engine_tests} USES raft)
 faultline_catch_tests(check_tests FILES ${check_tests} USES tool_check)
-faultline_catch_tests(tool_tests FILES ${tool_tests} USES tool_export tool_check part_kv)
+faultline_catch_tests(tool_tests FILES ${tool_tests} USES tool_export tool_check tool_symbols part_kv)
 faultline_catch_tests(states_tests FILES unit/states_test.cpp USES tool_search)
 faultline_catch_tests(seats_tests FILES unit/seats_test.cpp USES raft)
 faultline_catch_tests(maelstrom_tests FILES maelstrom/*_test.cpp USES maelstrom)
@@ -58,7 +58,7 @@ endif()
 
 # The two promises to the users of releases. tests/released has what each release stored and offered.
 set(released ${CMAKE_CURRENT_SOURCE_DIR}/released)
-set(shards 4)
+set(shards 8)
 foreach(shard RANGE 1 ${shards})
   faultline_script_test(released.runs.${shard} ${released}/runs.sh ${shard} ${shards})
   set_tests_properties(released.runs.${shard} PROPERTIES LABELS sweeps)
@@ -129,6 +129,9 @@ add_test(NAME language.control COMMAND language --control)
 
 if(FAULTLINE_VIEW)
   add_subdirectory(viz)
+else()
+  add_test(NAME viz COMMAND sh -c "echo 'SKIPPED: this build has no viewer'; exit 77")
+  set_tests_properties(viz PROPERTIES SKIP_RETURN_CODE 77)
 endif()
 
 # tests/bench/*.cpp: a binary each, which ctest only starts (`--smoke`: a moment's work, to see that it still runs).
@@ -155,6 +158,8 @@ if(FAULTLINE_SANITIZE MATCHES fuzzer)
       target_link_libraries(fuzz_${stem} PRIVATE protocols_catalog)
     elseif(stem STREQUAL "manifests")
       target_link_libraries(fuzz_${stem} PRIVATE tools_manifests)
+    elseif(stem STREQUAL "binaries")
+      target_link_libraries(fuzz_${stem} PRIVATE tools_host_symbols)
     endif()
     target_link_options(fuzz_${stem} PRIVATE -fsanitize=fuzzer)
     target_include_directories(fuzz_${stem} PRIVATE ${PROJECT_SOURCE_DIR})
@@ -179,6 +184,21 @@ if(NOT FAULTLINE_SANITIZE)
   add_test(NAME symbols.control
            COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/determinism/symbols_control.sh ${CMAKE_CXX_COMPILER})
   set_tests_properties(symbols.control PROPERTIES LABELS long)
+endif()
+
+# CI's own scripts, and how tests are counted.
+foreach(stem IN ITEMS changes gates lists)
+  faultline_script_test(ci.${stem} ${CMAKE_CURRENT_SOURCE_DIR}/ci/${stem}.sh)
+endforeach()
+faultline_catch_program(skipping ci/skipping.cpp)
+faultline_script_test(ci.skipping ${CMAKE_CURRENT_SOURCE_DIR}/ci/skipping.sh ${CMAKE_CTEST_COMMAND} $<TARGET_FILE:skipping>
+                      ${faultline_skipped_case})
+
+# The control of determinism/threads.sh.
+if(FAULTLINE_SANITIZE STREQUAL "thread")
+  add_executable(crew_race determinism/crew_race.cpp)
+  faultline_common(crew_race EXCEPTIONS)
+  faultline_hosted(crew_race tool_search)
 endif()
 
 faultline_script_test(build.shared-cache ${CMAKE_CURRENT_SOURCE_DIR}/build/shared_cache.sh)

@@ -183,12 +183,13 @@ Exit write_timeline(const ExportArguments& arguments, Wanted& wanted, RunSource&
   std::vector<std::string> names;
   for (const Timeline::Node& node : timeline->nodes) names.push_back(node.name);
   for (const std::string& name : arguments.nodes) {
-    const auto at = std::find(names.begin(), names.end(), name);
-    if (at == names.end()) {
+    if (std::find(names.begin(), names.end(), name) == names.end()) {
       complain(fmt::format("--node: unknown node \"{}\", {}", name, expected_one_of(name, names)));
       return Exit::usage;
     }
-    wanted.part.nodes.push_back(static_cast<std::uint32_t>(at - names.begin()));
+    for (std::uint32_t node = 0; node < names.size(); ++node) {  // a later process may take the name of an earlier one
+      if (names[node] == name) wanted.part.nodes.push_back(node);
+    }
   }
   const bool has_place =
       wanted.format == ExportFormat::html || wanted.format == ExportFormat::svg || wanted.format == ExportFormat::perfetto;

@@ -113,7 +113,8 @@ std::string foreign_header(const fs::path& folder, const Home& home, const Limit
     std::string path = header.string();
     const std::string part = path.starts_with(include) ? path.substr(include.size()) : "";
     const bool ready_made = part.starts_with("protocols/parts/detector/");
-    const bool engine = part.starts_with("sim/") || part.starts_with("viz/") || part.starts_with("protocols/parts/");
+    const bool engine =
+        part.starts_with("sim/") || part.starts_with("tools/") || part.starts_with("viz/") || part.starts_with("protocols/parts/");
     const bool system = path.starts_with("/usr/include/") || path.starts_with("/usr/lib/");
     if ((!engine || ready_made) && !system && !path.starts_with(folder.string() + "/")) return path;
   }

@@ -2,6 +2,8 @@
 
 #include <cstdlib>
 
+#include "protocols/compute/mpi/launcher.hpp"
+
 namespace protocols::mpi {
 
 namespace {

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "protocols/compute/mpi/config.hpp"
-#include "protocols/compute/mpi/launcher.hpp"
 #include "protocols/compute/mpi/wire.hpp"
 
 namespace protocols::mpi {
@@ -43,7 +42,7 @@ class Process {
   virtual const Source* source() const { return nullptr; }
 };
 
-/// What needs the operating system. tools/programs/mpi has the implementation.
+/// What needs the operating system. tools/programs/mpi has the implementation, and launcher.hpp the hook.
 struct Launcher {
   std::unique_ptr<Process> (*start)(const Config& config, std::uint32_t rank);
   void (*give_up)(const std::string& why, bool differs);  ///< does not return

@@ -23,6 +23,7 @@
 #include <mutex>
 #include <system_error>
 
+#include "tools/host/os/spawn.hpp"
 #include "tools/host/symbols/symbols.hpp"
 #include "tools/programs/ptrace/traced.hpp"
 

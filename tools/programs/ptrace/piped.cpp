@@ -13,6 +13,7 @@
 #include <csignal>
 #include <thread>
 
+#include "tools/host/os/spawn.hpp"
 #include "tools/programs/ptrace/plumbing.hpp"
 
 namespace sim::guest {

@@ -16,6 +16,8 @@
 #include <mutex>
 #include <system_error>
 
+#include "tools/host/os/spawn.hpp"
+
 namespace sim::guest {
 
 namespace {

@@ -11,8 +11,12 @@
 #include <utility>
 #include <vector>
 
-#include "tools/host/os/spawn.hpp"
 #include "tools/programs/ptrace/guest.hpp"
+
+namespace sim::cli {
+struct Spawn;
+struct Spawned;
+}  // namespace sim::cli
 
 namespace sim::guest {
 

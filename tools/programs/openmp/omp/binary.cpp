@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "tools/host/symbols/symbols.hpp"
+
 namespace sim::programs::openmp {
 
 namespace {
@@ -79,17 +81,13 @@ Result<Binary> Binary::open(const std::string& name) {
     const std::string why = symbols ? "" : " (" + symbols.error().what + ")";
     return Error{name, "it is not linked with Faultline's OpenMP runtime" + why + ". " + how};
   }
-  out.add_variables(symbols->linked);
-  out.reads_input_ = symbols->reads_input();
-  return out;
-}
-
-void Binary::add_variables(const std::vector<cli::Symbol>& symbols) {
-  for (const cli::Symbol& it : symbols) {
+  for (const cli::Symbol& it : symbols->linked) {
     if (!it.variable || it.per_thread) continue;
     const std::string whole = it.name.substr(0, it.name.find('.', 1));  // "count.0" is in a function
-    symbols_[it.value] = {it.size, cli::demangled(whole)};
+    out.symbols_[it.value] = {it.size, cli::demangled(whole)};
   }
+  out.reads_input_ = symbols->reads_input();
+  return out;
 }
 
 std::string Binary::symbol(std::uint64_t address) const {

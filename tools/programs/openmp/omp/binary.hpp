@@ -8,7 +8,6 @@
 
 #include "sim/core/result.hpp"
 #include "tools/host/symbols/source_lines.hpp"
-#include "tools/host/symbols/symbols.hpp"
 
 namespace sim::programs::openmp {
 
@@ -38,7 +37,6 @@ class Binary {
     std::uint64_t size;
     std::string name;
   };
-  void add_variables(const std::vector<cli::Symbol>& symbols);
 
   std::string path_;
   bool reads_input_ = false;
