@@ -84,11 +84,25 @@ sanitized_commands() {
   sanitized_ctest -R "$(exactly "${tests[@]}")"
 }
 
-# One seed of each scenario that the build's systems can run, with and without mutants. Whether a claim holds is the question of other
-# tests, so every verdict will do: exit 0, 1 or 3.
+# Of the scenarios that the build can run, those of Raft and those that name a protocol of a system that differs; in the full tier all.
+chosen_scenarios() {
+  local index=$sanitized/lib/faultline/index.tsv systems protocols scenarios scenario
+  systems=$(changed_systems)
+  protocols=$(SYSTEMS=$systems awk -F '\t' 'NF > 1 && index("\n" ENVIRON["SYSTEMS"] "\n", "\n" $1 "\n") { print "\"" $3 "\"" }' "$index")
+  scenarios=$(sh tests/support/scenarios_of.sh "$index")
+  for scenario in $scenarios; do
+    if [[ $full || $scenario == scenarios/raft/* ]]; then
+      echo "$scenario"
+    elif [[ -n $protocols ]] && grep -q -F -e "$protocols" "$scenario"; then
+      echo "$scenario"
+    fi
+  done
+}
+
+# One seed of each. Whether a claim holds is the question of other tests, so every verdict will do: exit 0, 1 or 3.
 sanitized_scenarios() {
   use_sanitized_build
-  sh tests/support/scenarios_of.sh "$sanitized/lib/faultline/index.tsv" >"$logs/sanitized-scenarios"
+  chosen_scenarios >"$logs/sanitized-scenarios"
   # shellcheck disable=SC2016 # the inner shell expands them
   xargs -P "$(nproc)" -n 1 sh -c '
     status=0

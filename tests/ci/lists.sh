@@ -4,7 +4,7 @@ set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-grep '^[a-z]' .ci/sanitized.txt | cut -d : -f 1 | xargs -n 1 | grep -v -x always >"$scratch/folders"
+grep '^[a-z]' .ci/sanitized.txt | cut -d : -f 1 | xargs -n 1 | grep -v -x -e always -e full >"$scratch/folders"
 grep -v '^#' .ci/unlinted.txt | cat - "$scratch/folders" >"$scratch/paths"
 while read -r path; do
   [ -e "$path" ] || fail "a list in .ci names $path, which is not there"

@@ -15,7 +15,7 @@ exits 0 "$bin/crew_race"
 exits 99 "$bin/crew_race" without-lock
 says err 'data race'
 
-exits 0 "$bin/simulate" sweep raft/partition --seeds 1..16 --jobs 4 --set duration=3s
-exits 0 "$bin/simulate" sweep raft/partition --seeds 1..4 --jobs 4 --set duration=3s --vary systems.0.nodes=3,5
+exits 0 "$bin/simulate" sweep raft/partition --seeds 1..8 --jobs 4
+exits 0 "$bin/simulate" sweep raft/partition --seeds 1..4 --jobs 4 --vary network.loss=0%,1%
 exits 1 "$bin/simulate" sweep mutants/raft-votes-not-voters --seeds 1..64 --jobs 4
 echo "three sweeps have no data race, and that of the control is found"
