@@ -36,7 +36,7 @@ faultline_tool(mpirun OBJECTS tools_programs_mpi tools_programs_mpi_mpirun USES 
 
 # ---- OpenMP. Programs link the runtime in place of libgomp and libtsan.
 faultline_runtime(faultline_omp_runtime faultline-omp tools/programs/openmp/runtime)
-faultline_arrows(tools/programs/openmp/runtime protocols/compute/openmp)
+faultline_arrows(tools/programs/openmp/runtime sim/core protocols/compute/openmp)
 target_compile_options(faultline_omp_runtime PRIVATE $<$<CONFIG:Release>:-O3> -fvisibility=hidden)
 # A program has its own, instrumented copies of the standard templates. The runtime must not call those.
 target_link_options(faultline_omp_runtime PRIVATE LINKER:-Bsymbolic LINKER:--no-undefined)

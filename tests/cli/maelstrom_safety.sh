@@ -93,5 +93,16 @@ says out 'none of [0-9]* operations has succeeded'
 # shellcheck disable=SC2016 # the node expands it
 tested 0 -w unique-ids --bin ./node --time-limit 1 'read -r up </proc/uptime'
 says out 'reads /proc/uptime, which does not follow the seed'
+# Wherever descriptors run out, the test ends. Each of the nested shells takes some.
+# shellcheck disable=SC2016 # the node expands it
+printf '#!/bin/sh\n: "$(echo "$(echo "$(echo | cat)")")"\nexec %s\n' "$nodes/shell_node.sh" >nested
+chmod +x nested
+for most in 12 13 14 15 16 17 18 19 20; do
+  status=0
+  rm -rf t
+  prlimit --nofile="$most" timeout 60 "$SIMULATE" maelstrom test --out t -w unique-ids --bin ./nested --node-count 1 --time-limit 0.1 \
+    --rate 100 >out 2>&1 || status=$?
+  [ "$status" -le 2 ] || fail "with $most descriptors: exit $status: $(cat out)"
+done
 for signal in TERM KILL; do leaves_nothing "$signal"; done
 finish

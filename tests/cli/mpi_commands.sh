@@ -3,7 +3,7 @@
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
-needs cc gcc c++ make addr2line jq
+needs cc gcc c++ make jq
 examples=$FAULTLINE_SOURCE_DIR/examples/mpi
 cd "$scratch"
 mpirun() { "$SIMULATE" mpirun "$@"; }
@@ -109,7 +109,7 @@ exits 1 "$SIMULATE" sweep job.json --allow ./head_to_head --seeds 1..12
 says out mpi.no-deadlock
 exits 0 "$SIMULATE" export bug.json --allow ./head_to_head --to svg --out today.svg
 # Without --allow a bundle shows its stored run, and starts nothing.
-printf '#include <stdio.h>\nint main(void) { return !fopen("started", "w"); }\n' | "$SIMULATE" cc -x c - -o head_to_head
+printf '#include <stdio.h>\nint main(void) { fopen("started", "w"); return 1; }\n' | "$SIMULATE" cc -x c - -o head_to_head
 upgrade='faults=[{"at": "0s", "upgrade": "mpi", "shape": "together", "for": "1ms", "config": {"program": "./head_to_head"}}]'
 exits 1 "$SIMULATE" run "$examples/lossy.json" --set "$upgrade" --allow ./halo --allow ./head_to_head
 rm started || fail "a fault has not started the version that it installs"

@@ -3,7 +3,7 @@
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
-needs cc addr2line
+needs cc
 cd "$scratch"
 for source in tests/mpi/right.c tests/mpi/wrong.c examples/mpi/timing.c examples/mpi/head_to_head.c examples/mpi/race.c; do
   exits 0 "$SIMULATE" cc "$FAULTLINE_SOURCE_DIR/$source" -o "$(basename "$source" .c)"

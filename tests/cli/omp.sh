@@ -3,7 +3,7 @@
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
-needs gcc g++ addr2line readelf nm
+needs gcc g++
 unset OMP_NUM_THREADS OMP_SCHEDULE FAULTLINE_CC FAULTLINE_CXX
 tests=$FAULTLINE_SOURCE_DIR/tests/openmp
 cd "$scratch"
@@ -36,6 +36,14 @@ echo 20 | omp ./library --seed 3 --threads 4 --json >first
 echo 20 | omp ./library --seed 3 --threads 4 --json --trace library.jsonl | cmp -s - first || fail "a seed does not repeat"
 between_seeds=$(for seed in 1 2 3 4; do omp ./triangle 50 --threads 4 --seed $seed --chunks | grep -A 9 '^  threads' | cksum; done)
 [ "$(echo "$between_seeds" | sort -u | wc -l)" -gt 1 ] || fail "all seeds deal alike"
+
+exits 0 "$SIMULATE" cc -fopenmp -O2 -flto "$FAULTLINE_SOURCE_DIR/examples/openmp/sum.c" -o linked_late
+exits 1 omp ./linked_late --threads 4
+says out 'data race'
+head -c 5000 right >truncated
+chmod +x truncated
+exits 2 omp ./truncated
+says err 'truncated or damaged'
 
 # ---- Mistakes. found CODE CASE WORDS: the report has the words, and each line of wrong.c that is marked with the case.
 found() {

@@ -116,7 +116,7 @@ grep -q '"frequency":{"seeds":60,"failed":[0-9]*}' "$known" || fail "the bundle 
 
 # Is it gone? Without the bug as many seeds as it takes say so; with it the first that is known says no.
 swept 0 "$mutant" --set systems.0.mutant= --after "$known"
-grep -q "^gone       yes, 99 % certain: [0-9,]* seeds without a violation of" "$scratch/out" || fail "it is gone: $(cat "$scratch/out")"
+grep -q "^rarer      yes, 99 % certain: [0-9,]* seeds without a violation of" "$scratch/out" || fail "it is gone: $(cat "$scratch/out")"
 swept 0 "$mutant" --set systems.0.mutant= --after "$known" --json
 grep -q '"earlier":{"claim":"raft.match-is-replicated","seeds_before":60,.*"gone_percent":99}' "$scratch/out" || fail "--json: $(cat "$scratch/out")"
 swept 1 "$mutant" --after "$known"
@@ -125,7 +125,7 @@ swept 1 "$mutant" --after "$known" --json
 grep -q '"gone_percent":null}' "$scratch/out" || fail "--json: $(cat "$scratch/out")"
 sed 's/"frequency":{[^}]*}/"frequency":{"seeds":1000,"failed":1}/' "$known" >"$scratch/rare.json"
 swept 3 "$mutant" --set systems.0.mutant= --after "$scratch/rare.json" --time-limit 10ms
-grep -q "^gone       not known yet, [0-9]* % certain" "$scratch/out" || fail "few seeds are no certainty: $(cat "$scratch/out")"
+grep -q "^rarer      not known yet, [0-9]* % certain" "$scratch/out" || fail "few seeds are no certainty: $(cat "$scratch/out")"
 grep -q "99,000 99 %" "$scratch/out" || fail "how many it takes is not told: $(cat "$scratch/out")"
 
 # The claims of a group that begins during the run are unknown before it. They count all the same.

@@ -40,7 +40,7 @@ grep -q "^Exit codes" "$scratch/out" || fail "--help does not say what exit code
 # Whoever says nothing is helped.
 "$SIMULATE" >"$scratch/out" || fail "no command: exit $?"
 grep -q "^  run " "$scratch/out" || fail "no command should bring the help"
-refused "an unknown command" 'unknown command "frobnicate", expected one of run, ' frobnicate
+refused "an unknown command" 'unknown command "frobnicate", expected one of list, ' frobnicate
 refused "a mistyped command" 'did you mean "validate"?' vaildate "$partition"
 refused "an unknown command behind an option" '"frobnicate"' --color never frobnicate
 refused "a verification that should write a file" "verify" run "$partition" --verify --trace "$scratch/never"

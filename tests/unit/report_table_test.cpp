@@ -55,6 +55,11 @@ TEST_CASE("table: colours take no room") {
   CHECK(shown == "\x1b[1;31ma\x1b[0m   x\nbb  y\n");
 }
 
+TEST_CASE("table: a wide character takes two columns") {
+  const Table table{.columns = {{}, {}}, .rows = {{{"投票", "x"}}, {{"abc", "y"}}}};
+  CHECK(table.text(80) == "投票  x\nabc   y\n");
+}
+
 TEST_CASE("table: a random one keeps every word, and no line is too wide") {
   std::mt19937 random(1);
   for (int round = 0; round < 500; ++round) {

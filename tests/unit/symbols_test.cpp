@@ -80,7 +80,8 @@ TEST_CASE("symbols: code that is inlined from a header of the system has the lin
 }
 
 TEST_CASE("symbols: what is no binary is refused with a reason") {
-  const Built built("mkfifo pipe");
+  const Built built("mkfifo pipe; head -c 5000 /bin/sh >cut");
+  CHECK(sim::cli::read_symbols(built / "cut").error().what == "it is a truncated or damaged ELF file");
   CHECK(sim::cli::read_symbols(built / "probe.cpp").error().what == "it is no ELF file");
   CHECK(sim::cli::read_symbols(built / "pipe").error().what == "it is no regular file");
   CHECK(sim::cli::read_symbols(built / "missing").error().what == "No such file or directory");

@@ -243,7 +243,8 @@ std::string earlier_text(const SweepReport& report) {
     if (report.swept.ended == Ended::stop_after)
       out += "; the sweep ended because another claim is violated (--stop-after N continues)";
   }
-  return "gone       " + wrapped(out, 69, 11) + "\n";
+  // Clean seeds show that the rate has fallen, and never that it is 0.
+  return (certain ? "rarer      " : "gone       ") + wrapped(out, 69, 11) + "\n";
 }
 
 Value earlier_json(const SweepReport& report) {

@@ -85,15 +85,13 @@ std::size_t terminal_columns() {
 }
 
 std::size_t columns_of(std::string_view text) {
-  std::size_t out = 0;
-  bool in_color = false;
-  for (const char c : visible(text)) {
-    if (c == '\x1b') in_color = true;  // visible() lets no other sequence pass
-    const bool continues = (static_cast<unsigned char>(c) & 0xC0U) == 0x80U;
-    if (!in_color && !continues) ++out;
-    if (c == 'm') in_color = false;
-  }
-  return out;
+  std::string plain = visible(text);
+  // visible() lets no sequence pass but colours, and these end with an m.
+  for (std::size_t at = 0; (at = plain.find('\x1b', at)) != std::string::npos;) plain.erase(at, plain.find('m', at) + 1 - at);
+  // fmt knows which characters are wide, and tells it by the blanks that it adds.
+  const std::size_t room = 2 * plain.size() + 1;
+  const std::size_t blanks = fmt::formatted_size("{:<{}}", plain, room) - plain.size();
+  return room - blanks;
 }
 
 std::string grouped(std::uint64_t number) {

@@ -27,7 +27,7 @@ std::string faint(std::string_view text);
 
 /// The width of the terminal: COLUMNS if that is set, or else what stdout has. 80 for a file or a pipe.
 std::size_t terminal_columns();
-/// How many columns a line of text takes when it is printed. Colours take none, and any character one.
+/// How many columns a line of text takes when it is printed. Colours take none, and wide characters two.
 std::size_t columns_of(std::string_view text);
 
 /// 1234567 as "1,234,567".

@@ -129,8 +129,10 @@ Result<ElfFile> file_with_lines(const std::string& binary) {
   GElf_Word checksum = 0;
   const char* const link = dwelf_elf_gnu_debuglink(file->get(), &checksum);
   if (link == nullptr) return file;
+  std::error_code none;
+  const fs::path beside = fs::canonical(binary, none).parent_path();
   for (const char* folder : {".", ".debug"}) {
-    Result<ElfFile> other = ElfFile::open((fs::path(binary).parent_path() / folder / link).string());
+    Result<ElfFile> other = ElfFile::open((beside / folder / link).string());
     if (other && build_id(*other) == build_id(*file)) return other;
   }
   return file;

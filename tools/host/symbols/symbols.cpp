@@ -19,7 +19,8 @@ class SymbolReader {
   /// False: the file is damaged, or its names exceed the limit.
   bool read(Elf* elf) {
     elf_ = elf;
-    if (elf_getshdrstrndx(elf, &section_names_) != 0) return false;
+    std::size_t sections = 0;  // their table is at the end, so a truncated file has none
+    if (elf_getshdrnum(elf, &sections) != 0 || sections == 0 || elf_getshdrstrndx(elf, &section_names_) != 0) return false;
     for (Elf_Scn* section = elf_nextscn(elf, nullptr); section != nullptr; section = elf_nextscn(elf, section)) {
       GElf_Shdr header{};
       if (gelf_getshdr(section, &header) == nullptr) return false;
@@ -116,7 +117,9 @@ Result<Symbols> read_symbols(const std::string& path) {
   if (!file) return file.error();
   SymbolReader reader;
   const bool whole = elf_kind(file->get()) == ELF_K_AR ? read_members(*file, reader) : reader.read(file->get());
-  if (!whole) return Error{path, reader.full() ? "the names of its symbols are longer than 512 MiB" : "it is a damaged ELF file"};
+  if (!whole)
+    return Error{path,
+                 reader.full() ? "the names of its symbols are longer than 512 MiB" : "it is a truncated or damaged ELF file"};
   return std::move(reader.symbols);
 }
 

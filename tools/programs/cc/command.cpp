@@ -20,10 +20,11 @@ namespace sim::cli {
 
 namespace {
 
+// With -flto the code would be made by the linker's call, which instruments nothing.
 constexpr std::string_view kOpenMpCompile =
     "-fopenmp -fsanitize=thread -fsanitize-coverage=trace-pc -fno-inline-atomics -fno-builtin-memcpy -fno-builtin-memmove "
     "-fno-builtin-memset -fno-builtin-strcpy -fno-builtin-strcat -fno-builtin-sprintf -fno-builtin-snprintf -U_FORTIFY_SOURCE "
-    "-Wno-tsan";
+    "-Wno-tsan -fno-lto";
 constexpr std::string_view kOpenMpLink =
     "-Wl,--wrap=memcpy,--wrap=memmove,--wrap=memset,--wrap=strcpy,--wrap=strcat,--wrap=sprintf,--wrap=snprintf,"
     "--wrap=pthread_mutex_lock,--wrap=pthread_mutex_trylock,"

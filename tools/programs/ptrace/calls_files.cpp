@@ -89,12 +89,18 @@ std::span<const Traced::Call> Traced::calls() {
   return all;
 }
 
+Fd Traced::copy_of(const Process& process, long fd) {
+  Fd copy = process.copy_of(fd);
+  if (!copy && (errno == EMFILE || errno == ENFILE)) end(end_by_lost_track(errno), true);
+  return copy;
+}
+
 // `copy` is set if the descriptor had to be looked up, and always for Stream::waiting.
-Stream Traced::stream_of(Process& process, int fd, Fd& copy) const {
+Stream Traced::stream_of(Process& process, int fd, Fd& copy) {
   Stream unkept = Stream::unknown;
   Stream& known = fd >= 0 && fd < 3 ? process.streams.at(static_cast<std::size_t>(fd)) : unkept;
   if (known != Stream::unknown && known != Stream::waiting) return known;
-  copy = process.copy_of(fd);
+  copy = copy_of(process, fd);
   struct stat info {};
   if (fstat(copy.get(), &info) != 0) return Stream::prompt;
   if (S_ISCHR(info.st_mode) && (info.st_rdev == makedev(1, 8) || info.st_rdev == makedev(1, 9))) return known = Stream::random;
@@ -105,9 +111,9 @@ Stream Traced::stream_of(Process& process, int fd, Fd& copy) const {
 }
 
 // The kernel knows whether a call would wait: it is asked about a copy of the descriptor. That works for epoll too.
-void Traced::watch(Wait& wait, Process& process, int fd, short events) const {
+void Traced::watch(Wait& wait, Process& process, int fd, short events) {
   if (fd == 0 && process.streams[0] == Stream::in) return wait.files.push_back({input_.reader(), events, 0});
-  const Fd& copy = wait.copies.emplace_back(process.copy_of(fd));
+  const Fd& copy = wait.copies.emplace_back(copy_of(process, fd));
   wait.files.push_back(copy ? pollfd{copy.get(), events, 0} : pollfd{out_.writer.get(), POLLOUT, 0});  // a closed one fails at once
 }
 

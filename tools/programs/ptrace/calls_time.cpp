@@ -168,7 +168,7 @@ Traced::Next Traced::on_new_timer(Thread& t) {
     timer.kind = Timer::Kind::file;
     timer.id = complete(t, asked);
     if (timer.id < 0) return Next::go;
-    timer.counter = t.process->copy_of(timer.id);
+    timer.counter = copy_of(*t.process, timer.id);
     const Timer* closed = find_timer(t, timer.kind, timer.id);
     timers_.remove_if([&](const Timer& it) { return &it == closed; });
   } else {

@@ -83,11 +83,14 @@ long Traced::complete(Thread& t, const user_regs_struct& restored) {
 Thread& Traced::add_thread(pid_t tid, Process* process, const Process* parent) {
   const long id = next_id_++;
   if (process == nullptr) {
+    Fd handle(syscall(SYS_pidfd_open, tid, 0));
+    // For the first process, launch() finds this out. It may still run in real time.
+    if (!handle && parent != nullptr) end(end_by_lost_track(errno), true);
     process = &processes_.emplace_back(Process{.pid = tid,
                                                .id = id,
                                                .parent = parent == nullptr ? 1 : parent->id,
                                                .group = parent == nullptr ? id : parent->group,
-                                               .handle = Fd(syscall(SYS_pidfd_open, tid, 0))});
+                                               .handle = std::move(handle)});
   }
   return threads_.emplace_back(Thread{.tid = tid, .id = id, .process = process});
 }

@@ -97,19 +97,18 @@ cli::Spawned spawn_traced(const Command& command, std::vector<int> descriptors, 
   return cli::spawn(plan);
 }
 
-/// A timer that interrupts the system calls of this thread, and does nothing else.
+/// A timer that interrupts the system calls of this thread, and does nothing else. -1: there is none.
 int new_ticker() {
   const int signal = SIGRTMIN + 5;
   struct sigaction action {};
   action.sa_handler = [](int) {};
-  sigaction(signal, &action, nullptr);
+  if (sigaction(signal, &action, nullptr) != 0) return -1;
   sigevent event{};
   event.sigev_notify = SIGEV_THREAD_ID;
   event.sigev_signo = signal;
   event._sigev_un._tid = gettid();
   int ticker = -1;
-  syscall(SYS_timer_create, CLOCK_MONOTONIC, &event, &ticker);
-  return ticker;
+  return syscall(SYS_timer_create, CLOCK_MONOTONIC, &event, &ticker) == 0 ? ticker : -1;
 }
 
 std::string refusal(const char* what, int error) {
@@ -164,6 +163,7 @@ std::string Traced::launch(const Command& command) {
   if (long word = 0; !first.read(static_cast<long>(first.regs.rsp), &word, sizeof word)) return refusal("process_vm_readv", errno);
   if (!started.fixed_addresses) remark("has other addresses in each run, because personality() is refused here");
   ticker_ = new_ticker();
+  if (ticker_ < 0) return refusal("timer_create", errno);
   prepare_image(first);
   return {};
 }

@@ -133,6 +133,11 @@ std::string end_by_failed_start(const Command& command, const cli::Spawned& star
   return "cannot be started: " + command.program + ": " + start.why();
 }
 
+std::string end_by_lost_track(int error) {
+  return "cannot be traced any further: " + std::generic_category().message(error) +
+         (error == EMFILE ? " (raise `ulimit -n`)" : "");
+}
+
 std::string end_by_flood(std::string_view stream) {
   return "floods its " + std::string(stream) + ": it wrote 64 MiB, or half a million lines, within a second";
 }

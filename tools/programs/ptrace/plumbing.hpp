@@ -89,6 +89,7 @@ cli::Spawn plan_of(const Command& command);
 std::string end_by_status(int wait_status);
 std::string end_by_errno(const Command& command, int error);
 std::string end_by_failed_start(const Command& command, const cli::Spawned& start);
+std::string end_by_lost_track(int error);
 std::string end_by_flood(std::string_view stream);
 std::string end_by_loop(std::uint32_t cpu_seconds);
 

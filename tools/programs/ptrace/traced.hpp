@@ -86,8 +86,10 @@ class Traced final : public Guest {
 
   // calls_files.cpp
   static std::span<const Call> calls();
-  Stream stream_of(Process& process, int fd, Fd& copy) const;
-  void watch(Wait& wait, Process& process, int fd, short events) const;
+  Stream stream_of(Process& process, int fd, Fd& copy);
+  /// Empty if the process has no such descriptor. If this program has none left, the guest ends.
+  Fd copy_of(const Process& process, long fd);
+  void watch(Wait& wait, Process& process, int fd, short events);
   long noise(const Thread& t, long address, long bytes);
   Next on_read(Thread& t);
   Next on_write(Thread& t);

@@ -13,7 +13,10 @@ namespace sim::programs::openmp {
 
 namespace {
 
-bool in_name(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_'; }
+bool in_name(char c) {
+  const auto byte = static_cast<unsigned char>(c);
+  return std::isalnum(byte) != 0 || c == '_' || byte >= 0x80U;  // a name may have letters of UTF-8
+}
 
 /// The expression at the end of `text`, such as `*p` or `a[i].b->c`.
 std::string_view last_expression(std::string_view text) {
