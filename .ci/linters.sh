@@ -56,7 +56,7 @@ javascript_clean() {
 
 tidy() {
   needs clang++ clang-tidy-14 python3
-  to_lint '^(sim|protocols|tools|viz|tests|labs)/.*[.][ch]pp$' >"$logs/tidy-files"
+  to_lint '^(sim|protocols|tools|viz|tests|labs|examples)/.*[.][ch]pp$' >"$logs/tidy-files"
   if [[ -s $logs/tidy-files ]]; then
     # Only configured, for its commands. With a fuzzer among the sanitizers, the fuzzers have commands too.
     cmake -S . -B build/tidy -G Ninja -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DFAULTLINE_SANITIZE=fuzzer-no-link

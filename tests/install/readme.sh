@@ -43,7 +43,9 @@ awk '
 SCRIPT
 
 # A window cannot be opened here, and Faultline is installed already.
-if "$SIMULATE" view --help >/dev/null 2>&1; then
+# shellcheck source=tests/support/skip.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
+if has_viewer "$SIMULATE"; then
   window="s/^(build\/[a-z]+ view [^#]*)/\1 --size 320x320 --screenshot window.png /"
 else
   window="/^build\/[a-z]+ view /d"

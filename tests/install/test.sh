@@ -44,3 +44,6 @@ sed -n 's/^\([^# ][^ ]*\).*/#include "\1"/p' "$FAULTLINE_SOURCE_DIR/cmake/moved-
 
 # The programs of the pages are such projects too.
 sh "$here/readme.sh" "$cmake" "$cxx" "$scratch/prefix"
+# shellcheck source=tests/support/skip.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
+has_viewer "$SIMULATE" || skip "the commands of the pages that need the viewer"

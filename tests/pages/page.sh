@@ -26,9 +26,10 @@ export PATH
 # A window cannot be opened here: it is drawn into a file. Without the viewer's libraries there is nothing to draw. The same holds
 # for the program of a lab.
 cat >"$scratch/view" <<END
+. "$root/tests/support/skip.sh"
 simulate() {
   if [ "\${1:-}" = view ]; then
-    command simulate view --help >/dev/null 2>&1 || return 0
+    has_viewer "$program" || { : >"$scratch/no-viewer" && return 0; }
     case " \$* " in *" --screenshot "* | *" --help "*) ;; *) set -- "\$@" --size 320x320 --screenshot "$scratch/window.png" ;; esac
   fi
   command simulate "\$@"
@@ -230,4 +231,5 @@ case ${1:-} in
     ;;
   *) for page in "$@"; do run_page "$page" || failed=1; done ;;
 esac
-exit "$failed"
+[ "$failed" -eq 0 ] || exit 1
+[ ! -e "$scratch/no-viewer" ] || { echo "SKIPPED: the commands that need the viewer" && exit 77; }

@@ -32,6 +32,11 @@ available() {
   return 1
 }
 
+# has_viewer PROGRAM: whether `PROGRAM view` can draw. Its --help works either way.
+has_viewer() {
+  ! "$1" view /dev/null 2>&1 | grep -q 'without the viewer'
+}
+
 # finish: ends a test in which nothing failed.
 finish() {
   [ -z "$left_out" ] || skip "a part of the test: $left_out"

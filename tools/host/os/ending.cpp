@@ -19,8 +19,8 @@ namespace sim::cli {
 namespace {
 
 #if defined(__has_feature)
-constexpr bool kSanitized = __has_feature(address_sanitizer);
-#elif defined(__SANITIZE_ADDRESS__)
+constexpr bool kSanitized = __has_feature(address_sanitizer) || __has_feature(thread_sanitizer);
+#elif defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 constexpr bool kSanitized = true;
 #else
 constexpr bool kSanitized = false;
@@ -87,7 +87,7 @@ void crash_by(int signal) {
 /// Linux grants more memory than there is, and later kills a process that uses it. With a limit, this program gets an error in
 /// time.
 void limit_memory() {
-  if (kSanitized) return;  // AddressSanitizer reserves terabytes that it never uses
+  if (kSanitized) return;  // a sanitizer reserves terabytes that it never uses
   const long pages = sysconf(_SC_PHYS_PAGES);
   const long page = sysconf(_SC_PAGESIZE);
   struct rlimit limit {};
