@@ -152,9 +152,13 @@ std::string foreign_function(const Lab& lab, const fs::path& folder) {
   }
   const Result<Symbols> symbols = read_symbols((folder / "build/CMakeFiles/lab.dir/lab.cpp.o").string());
   if (!symbols) return "an object file that cannot be checked: " + symbols.error().what;
+  // In this order a function comes before the tables of its class, whose names say less to a student.
+  std::set<std::string> needed;
   for (const Symbol& it : symbols->linked) {
-    if (it.defined) continue;
-    std::string name = demangled(it.name);
+    if (!it.defined) needed.insert(it.name);
+  }
+  for (const std::string& mangled : needed) {
+    std::string name = demangled(mangled);
     if (outside.found_in(name)) return name;
   }
   return "";
