@@ -59,6 +59,8 @@ class Cluster {
       : view_(&view), members_(members), changed_(&changed) {}
 
   std::span<const NodeId> members() const { return members_; }
+  /// All nodes, for code that does not depend on the type of the members.
+  const View& view() const { return *view_; }
   bool up(NodeId id) const { return id == changed_->id ? changed_->up : view_->up(id); }
   /// When a node last started or went down: since then it has been up, or down.
   Time since(NodeId id) const { return view_->since(id); }
@@ -81,7 +83,7 @@ class Cluster {
   /// The D that a member saved last, durable or not. If there is none, a default D.
   template <Described D>
   D saved(NodeId id) const {
-    const Payload held = disk(id).saved(D::type_name());
+    const Payload held = disk(id).saved(kPayloadType<D>);
     const D* value = held.template as<D>();
     return value == nullptr ? D{} : *value;
   }

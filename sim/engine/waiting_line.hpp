@@ -27,6 +27,8 @@ class WaitingLine {
   }
 
   const std::deque<Event>& waiting() const { return waiting_; }
+  /// The time until an event that arrives now is handled, unless the node is paused.
+  Duration backlog(Time now) const { return (wakes_at(now) - now) + cost_ * static_cast<std::int64_t>(waiting_.size() + 1); }
   /// Whether a new event must wait.
   bool blocks(Time now) const { return paused_ || now < busy_until_ || !waiting_.empty(); }
   void add(Event event) { waiting_.push_back(std::move(event)); }

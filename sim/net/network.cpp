@@ -32,6 +32,17 @@ Duration Latency::sample(Rng& rng) const {
   return least;
 }
 
+Duration Latency::usual() const {
+  switch (kind) {
+    case LatencyKind::fixed: return least;
+    case LatencyKind::uniform: return least + (greatest - least) / 2;
+    case LatencyKind::exponential: return std::min(least + mean, Duration::longest());
+    case LatencyKind::log_normal: return median;
+    case LatencyKind::pareto: return std::min(least * 2, Duration::longest());  // the median if alpha is 1
+  }
+  return least;
+}
+
 Network::Network(std::uint64_t seed, const Link& standard) : key_(Rng(seed, "net", 0).key()) {
   links_.fill(standard);
   links_[static_cast<std::size_t>(Distance::host)] = kLoopback;
@@ -141,6 +152,11 @@ Time Network::arrival(const Link& link, std::uint64_t bytes_per_second, NodeId f
     w.last_arrival = arrives;
   }
   return arrives;
+}
+
+Duration Network::backlog(NodeId from, NodeId to, Time now) const {
+  const Wire* wire = has_wires_ ? wires_.find(index(host_of(from)), index(host_of(to))) : nullptr;
+  return wire == nullptr ? Duration{} : std::max(wire->free_at, now) - now;
 }
 
 Network::Trouble Network::trouble(const Link& link, NodeId from, NodeId to, Time now) const {

@@ -37,6 +37,8 @@ struct Latency {
   }
   bool is_zero() const { return kind == LatencyKind::fixed && least == Duration{}; }
   Duration sample(Rng& rng) const;
+  /// A value in the middle of the distribution.
+  Duration usual() const;
 };
 
 /// How one direction of one link behaves.
@@ -179,6 +181,8 @@ class Network {
   /// Sets one direction of the link between two nodes.
   void set_link(NodeId from, NodeId to, const Link& link);
   const Link& link(NodeId from, NodeId to) const;
+  /// How long a message that is sent now waits for the wire.
+  Duration backlog(NodeId from, NodeId to, Time now) const;
   /// No link loses a greater share of its messages by itself.
   Ratio greatest_loss() const { return greatest_loss_; }
 

@@ -14,6 +14,14 @@ struct Happening {
   bool proxied = false;  ///< a proxy has passed the message on in the name of `from`
 };
 
+/// What a message from one node to another meets now, apart from faults. Claims about progress must allow for it.
+struct Passage {
+  bool proxied = false;  ///< a proxy decides whether it arrives, and where
+  bool lossy = false;    ///< the link loses or corrupts some messages at all times
+  /// The usual time until the receiver has handled it and made the result durable, with the queues of the link and of the receiver.
+  Duration takes{};
+};
+
 /// The nodes, their disks and the true time.
 class View {
  public:
@@ -48,6 +56,8 @@ class View {
   virtual Time clock(NodeId) const { return now(); }
   /// The same as if nobody had ever set it: Ctx::steady_now().
   virtual Time steady_clock(NodeId) const { return now(); }
+  /// The way from the first node to the second.
+  virtual Passage passage(NodeId, NodeId) const { return {}; }
 
  protected:
   View(const View&) = default;

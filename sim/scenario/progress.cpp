@@ -1,29 +1,33 @@
-// clients.progress: the liveness of the whole system, as each client sees it.
+// clients.progress: the liveness of the whole system, proxies included, as each client sees it.
+//
+// Between two successes a client may wait in vain only for the bound. It waits in vain while it has a request open that can reach a
+// server and has had time to finish. Any other request that does not succeed is one attempt, which may just have had bad luck: it
+// counts as a share of the bound. A pause after an attempt counts for no more than that share either.
+#include "sim/scenario/progress.hpp"
+
 #include <algorithm>
 #include <iterator>
 #include <map>
 #include <optional>
+#include <string_view>
 
 #include "sim/scenario/ailments.hpp"
 #include "sim/scenario/blind_spots.hpp"
-#include "sim/scenario/client_end.hpp"
+#include "sim/scenario/client_requests.hpp"
 #include "sim/scenario/run.hpp"
 
 namespace sim {
 
 namespace {
 
-/// One client, with its observations so far.
-struct Asker {
-  std::uint64_t open = 0;     // number of operations without an end
-  std::optional<Time> since;  // in the quiet time: it has asked since then without success
-  bool answered = false;      // it got an answer in the quiet time
-  bool patient = true;        // it waits long enough for an answer to be expected
-  const check::Workload* workload = nullptr;
-};
-
 // A client that gives up sooner may never see an answer, even if the system sends one.
 constexpr Duration kPatience = 300_ms;
+// So many attempts in a row do not all fail by chance.
+constexpr std::int64_t kAttempts = 8;
+// Of so many copies of one request, one gets through.
+constexpr std::int64_t kRepeats = 4;
+// With this mark, a server says that the scenario makes its clients ask for something that does not exist.
+constexpr std::string_view kUnservable = "request-cannot-be-served";
 
 /// Clients that replay ask from their first to their last arrival in that time: a recording may be silent for long.
 Duration asking(const std::vector<check::Arrival>& arrivals, Time begin, Time end) {
@@ -50,105 +54,241 @@ Duration asking(const check::Workload& workload, Time begin, Time end) {
   return out;
 }
 
+/// One client, and what the claim may expect for it.
+struct Asker {
+  const ClientPlan* group = nullptr;
+  bool retries = false;                          ///< it sends a request again so often that a lost message does not matter
+  bool patient = false;                          ///< it also waits long enough for an answer to be expected
+  bool cut_off = false;                          ///< the scenario gives it no working link to its servers
+  Time lossless_from{};                          ///< from then on, no message of a new request is lost
+  Duration needs{};                              ///< the time that a request may take without being late
+  std::vector<const ClientRequest*> requests{};  ///< those that were open in the quiet time
+};
+
+/// A time in which a client waits in vain. It is empty for a request that counts as one attempt.
+struct Wait {
+  Time from{};
+  Time to{};
+};
+
 /// A client that waited for too long.
 struct Stall {
   std::optional<NodeId> client;  // empty: all clients together
   Time since{};
+  Time until{};  // when it had waited for the bound
 };
 
-/// Reads the observations of clients in their order, and keeps the first stall.
+/// Looks for the first stall in the requests of a run.
 class Askers {
  public:
-  Askers(const Scenario& scenario, Time stop)
-      : clients_(&scenario.clients),
-        stop_(stop),
+  /// `last_fault`: when a fault last began or ended.
+  Askers(const Scenario& scenario, const World& world, Time quiet, std::optional<Time> last_fault)
+      : scenario_(&scenario),
+        quiet_(quiet),
+        now_(world.now()),
         within_(scenario.bound_of("clients.progress", kProgressWithin)),
-        healed_(scenario.plan.cores.empty()) {
+        healed_(scenario.plan.cores.empty()),
+        requests_(client_requests(world)) {
+    const bool lossy = world.network().greatest_loss() > Ratio{} || scenario.network.corrupt > Ratio{} || !healed_;
+    const Time after_faults = last_fault ? *last_fault + 1_ns : Time{};
     for (const ClientPlan& group : scenario.clients) {
       for (const NodeId client : group.members) {
-        // A client that sends each request only once may lose three in a row.
-        const bool often = group.workload.retry_after * 8 <= within_;
-        all_[client].patient = often && group.workload.give_up_after >= kPatience;
-        all_[client].workload = &group.workload;
+        Asker& asker = all_[client];
+        asker.group = &group;
+        asker.retries = group.workload.retry_after <= within_ / kAttempts;
+        asker.patient = asker.retries && group.workload.give_up_after >= kPatience;
+        asker.cut_off = is_cut_off(world, client, group);
+        asker.lossless_from = lossy ? now_ : std::min(after_faults, quiet);
+      }
+    }
+    for (const ClientRequest& request : requests_) {
+      if (request.ended < quiet) continue;
+      Asker& asker = asker_of(request.client);
+      if (asker.cut_off) continue;
+      asker.requests.push_back(&request);
+      together_.push_back(&request);
+    }
+  }
+  Askers(const Askers&) = delete;
+  Askers& operator=(const Askers&) = delete;
+
+  /// Finds out how long requests take. Until then, each is late at once. Returns the longest such time.
+  Duration allow_time_to_finish(std::uint64_t seed) {
+    Duration longest{};
+    for (std::size_t i = 0; i < scenario_->clients.size(); ++i) {
+      const ClientPlan& group = scenario_->clients[i];
+      const Duration needs = time_to_finish(requests_, group).value_or(Duration{});
+      for (const NodeId client : group.members) all_[client].needs = needs;
+      longest = std::max(longest, needs);
+      if (needs > Duration{} || !gave_up(group)) continue;
+      if (const auto takes = time_if_clients_wait(*scenario_, seed, i))
+        excuse(group,
+               "gives up after " + to_text(group.workload.give_up_after) + ", and the fastest answer takes " + to_text(*takes));
+    }
+    return longest;
+  }
+  void excuse_unservable(const World& world) {
+    for (const Mark& mark : world.marks()) {
+      if (mark.name != kUnservable) continue;
+      const std::string& system = world.directory().systems[mark.system].name;
+      for (const ClientPlan& group : scenario_->clients) {
+        if (group.workload.target == system)
+          excuse(group, "calls " + system + ", which is asked for something that does not exist");
       }
     }
   }
 
-  void read(const Observation& o) {
-    const std::optional<End> end = end_of(o.what);
-    if (!end) return;
-    if (o.at >= stop_) begin_quiet();
-    Asker& asker = all_[o.node];
-    if (end->begins) {
-      ++asker.open;
-      for (Asker* it : {&asker, &together_}) {
-        if (quiet_ && !it->since) it->since = o.at;
-      }
-      return;
+  std::optional<Stall> first_stall() const {
+    std::optional<Stall> out = stall_in(together_, std::nullopt);
+    for (const auto& [client, asker] : all_) {
+      const std::optional<Stall> own = asker.patient ? stall_in(asker.requests, client) : std::nullopt;
+      if (own && (!out || own->since < out->since)) out = own;
     }
-    --asker.open;
-    if (!quiet_ || end->outcome != check::Outcome::ok) return;
-    look_at(o.node, asker, o.at);
-    look_at(std::nullopt, together_, o.at);
-    for (Asker* it : {&asker, &together_}) {
-      it->since.reset();
-      it->answered = true;
-    }
+    return out;
   }
-  void close(Time now) {
-    begin_quiet();
-    look_at(std::nullopt, together_, now);
-    for (auto& [client, asker] : all_) {
-      look_at(client, asker, now);
-      const bool here = asker.workload == nullptr || asking(*asker.workload, now - 1_ns, now) > Duration{};
-      if (!here) asker.since.reset();
-    }
-  }
-
-  const std::optional<Stall>& stall() const { return stall_; }
-  /// Whether a client got an answer in the quiet time, and so did every patient client that asked in it.
+  /// Whether a client got an answer in the quiet time, and so did every patient client that asked in it and has not left.
   bool all_answered() const {
-    return together_.answered && std::all_of(all_.begin(), all_.end(), [](const auto& a) {
-             return a.second.answered || !a.second.since || !a.second.patient;
+    return answered(together_) && std::all_of(all_.begin(), all_.end(), [&](const auto& entry) {
+             const Asker& asker = entry.second;
+             const bool here = asker.group == nullptr || asking(asker.group->workload, now_ - 1_ns, now_) > Duration{};
+             return answered(asker.requests) || asker.requests.empty() || !asker.patient || !here;
            });
   }
+  /// Why a group of clients is not judged; empty: all are.
+  const std::string& excuse() const { return excuse_; }
 
  private:
-  // For operations that began earlier, the waiting time counts from the moment when faults stopped.
-  void begin_quiet() {
-    if (quiet_) return;
-    quiet_ = true;
-    for (auto& [client, asker] : all_) {
-      if (asker.open > 0) asker.since = together_.since = stop_;
-    }
+  using Requests = std::vector<const ClientRequest*>;
+
+  static bool answered(const Requests& requests) {
+    return std::any_of(requests.begin(), requests.end(), [](const ClientRequest* request) { return request->succeeded(); });
   }
-  // If some nodes stay broken, a half-isolated node may depose one leader after another. Then one client may wait longer. But
-  // each client must get one answer, and all clients together must get answers regularly.
-  void look_at(std::optional<NodeId> client, const Asker& asker, Time now) {
-    const bool excused = client && (!asker.patient || (!healed_ && asker.answered));
-    const bool late = asker.since && asked_for(asker, now) >= within_;
-    if (late && !excused && (!stall_ || *asker.since < stall_->since)) stall_ = Stall{client, *asker.since};
+  static bool is_cut_off(const World& world, NodeId client, const ClientPlan& group) {
+    if (world.network().greatest_loss() < Ratio::one()) return false;
+    const auto servers = world.directory().members(group.through.empty() ? group.workload.target : group.through.front());
+    const auto dead = [&](NodeId server) {
+      return std::max(world.network().link(client, server).loss, world.network().link(server, client).loss) >= Ratio::one();
+    };
+    return !servers.empty() && std::all_of(servers.begin(), servers.end(), dead);
   }
 
-  /// How long it has sent requests since the last success.
-  Duration asked_for(const Asker& asker, Time now) const {
-    if (asker.workload != nullptr) return asking(*asker.workload, *asker.since, now);
+  /// A node that makes requests without being a client of the scenario has no settings that excuse it.
+  Asker& asker_of(NodeId client) { return all_.try_emplace(client, Asker{.retries = true, .patient = true}).first->second; }
+  bool gave_up(const ClientPlan& group) const {
+    return std::any_of(together_.begin(), together_.end(), [&](const ClientRequest* request) {
+      return request->outcome == check::Outcome::info && all_.at(request->client).group == &group;
+    });
+  }
+  void excuse(const ClientPlan& group, const std::string& why) {
+    std::erase_if(together_, [&](const ClientRequest* request) { return all_.at(request->client).group == &group; });
+    for (const NodeId client : group.members) all_[client].requests.clear();
+    excuse_ = scenario_->name_of(group.members.front()) + " " + why;
+  }
+
+  /// Empty: the request is no evidence of a stall.
+  std::optional<Wait> wait_of(const ClientRequest& request) const {
+    const Asker& asker = all_.at(request.client);
+    const Time from = std::max(request.began, quiet_);
+    const bool late = request.ended - request.began > asker.needs;
+    const bool repeated = asker.group != nullptr && (request.ended - from) / kRepeats >= asker.group->workload.retry_after;
+    const bool arrives = asker.retries || repeated || request.began >= asker.lossless_from;
+    if (request.succeeded()) {
+      const Time overdue_until = request.ended - asker.needs;
+      return arrives && overdue_until > from ? std::optional(Wait{.from = from, .to = overdue_until}) : std::nullopt;
+    }
+    if (!late && !request.outcome) return std::nullopt;
+    return Wait{.from = from, .to = late && arrives ? request.ended : from};
+  }
+
+  /// The first stall of one client, or of all together.
+  std::optional<Stall> stall_in(const Requests& requests, std::optional<NodeId> client) const {
+    std::vector<Time> successes;
+    for (const ClientRequest* request : requests) {
+      if (request->succeeded()) successes.push_back(request->ended);
+    }
+    std::sort(successes.begin(), successes.end());
+    // If some nodes stay broken, a half-isolated node may depose one leader after another. Then one client may wait longer. But
+    // each client must get one answer, and all clients together must get answers regularly.
+    const std::size_t judged = client && !healed_ ? 1 : successes.size() + 1;
+    auto next = requests.begin();
+    std::vector<Wait> waits;
+    for (std::size_t i = 0; i < judged; ++i) {
+      const bool last = i == successes.size();
+      const Time end = last ? now_ : successes[i];
+      waits.clear();
+      for (; next != requests.end() && (*next)->began < end; ++next) {
+        if (const auto wait = wait_of(**next)) waits.push_back({.from = wait->from, .to = std::min(wait->to, end)});
+      }
+      const std::optional<Time> until = bound_reached(waits, last);
+      if (until && asked_for(client, waits.front().from, end) >= within_)
+        return Stall{.client = client, .since = waits.front().from, .until = *until};
+    }
+    return std::nullopt;
+  }
+
+  /// When these waits add up to the bound. The pause after the last one counts only if no success ends it.
+  std::optional<Time> bound_reached(const std::vector<Wait>& waits, bool without_end) const {
+    Duration left = within_;
+    Time counted{};  // the time up to here is in the sum
+    for (std::size_t i = 0; i < waits.size(); ++i) {
+      const Time pause_ends = i + 1 < waits.size() ? waits[i + 1].from : without_end ? now_ : waits[i].to;
+      const Time to = std::max(counted, waits[i].to);
+      const Time from = std::max(counted, waits[i].from);
+      counted = std::clamp(pause_ends, to, to + within_ / kAttempts);
+      if (counted - from >= left) return from + left;
+      left = left - (counted - from);
+    }
+    return std::nullopt;
+  }
+
+  /// The part of that time in which the scenario lets the client send requests; or the most of any client.
+  Duration asked_for(std::optional<NodeId> client, Time begin, Time end) const {
+    if (client && all_.at(*client).group != nullptr) return asking(all_.at(*client).group->workload, begin, end);
     Duration longest{};
-    for (const ClientPlan& group : *clients_) longest = std::max(longest, asking(group.workload, *asker.since, now));
+    for (const ClientPlan& group : scenario_->clients) longest = std::max(longest, asking(group.workload, begin, end));
     return longest;
   }
 
-  const std::vector<ClientPlan>* clients_;
-  Time stop_;
+  const Scenario* scenario_;
+  Time quiet_;
+  Time now_;
   Duration within_;
   bool healed_;  // all nodes are healed, not only a core
-  bool quiet_ = false;
+  std::vector<ClientRequest> requests_;
   std::map<NodeId, Asker> all_;
-  Asker together_;  // all clients as one; its `open` is not used
-  std::optional<Stall> stall_;
+  Requests together_;  // those of all askers
+  std::string excuse_;
 };
 
+/// The system of proxies between a group of clients and its servers. Empty: there is none.
+std::string proxy_of(const Scenario& scenario, const ClientPlan& group, const SystemPlan& servers) {
+  if (!group.through.empty()) return group.through.front();
+  for (const SystemPlan& sidecars : scenario.systems) {
+    for (const std::string& served : sidecars.beside) {
+      const NodeId id = *scenario.find_node(served);
+      if (id == group.members.front() || (!servers.members.empty() && id == servers.members.front())) return sidecars.name;
+    }
+  }
+  return {};
+}
+
 }  // namespace
+
+void add_clients_behind_proxies(const Scenario& scenario, check::Caveats& caveats) {
+  const auto is_served = [](const check::ClaimInfo& claim) { return claim.name == "clients-served"; };
+  for (const SystemPlan& system : scenario.systems) {
+    if (std::none_of(system.protocol->claims.begin(), system.protocol->claims.end(), is_served)) continue;
+    const std::string claim = scenario.claim_name(system, "clients-served");
+    if (!scenario.looks_at(claim)) continue;
+    for (const ClientPlan& group : scenario.clients) {
+      const std::string proxy = group.workload.target == system.name ? proxy_of(scenario, group, system) : "";
+      if (proxy.empty()) continue;
+      const bool named = std::find(scenario.checks.begin(), scenario.checks.end(), claim) != scenario.checks.end();
+      caveats.add_not_checked(
+          {.what = claim, .why = "for the clients behind " + proxy + ", which decides what reaches a server", .asked_for = named});
+    }
+  }
+}
 
 std::optional<std::string> progress_cannot_fail(const Scenario& scenario, Time begin, Time end) {
   const Duration bound = scenario.bound_of("clients.progress", kProgressWithin);
@@ -165,19 +305,29 @@ ClaimReport Run::progress() const {
     out.message = *std::move(why);
     return out;
   }
-  Askers askers(*scenario_, quiet_from_);
-  const CowLog<Observation>& seen = world_.observations();
-  for (std::uint64_t i = seen.first(); i <= seen.last(); ++i) askers.read(seen.at(i));
-  askers.close(world_.now());
-  const std::optional<Stall>& stall = askers.stall();
+  const std::optional<Time> last_fault = faults_.empty() ? std::nullopt : std::optional(faults_.back().at);
+  Askers askers(*scenario_, world_, quiet_from_, last_fault);
+  std::optional<Stall> stall = askers.first_stall();
   if (!stall) {
     if (askers.all_answered()) out.status = ClaimStatus::holds;
     return out;
   }
+  // Most runs have no stall even if requests are allowed no time, and need not pay for finding out how much they need.
+  askers.excuse_unservable(world_);
+  const Duration needs = askers.allow_time_to_finish(world_.seed());
+  stall = askers.first_stall();
+  if (!stall) {
+    const Duration bound = scenario_->bound_of("clients.progress", kProgressWithin);
+    out.message = askers.excuse();
+    if (out.message.empty())
+      out.message = "its bound is " + to_text(bound) + ", and a request may take " + to_text(needs) + " without any stall";
+    return out;
+  }
   out.status = ClaimStatus::violated;
-  out.at = stall->since + scenario_->bound_of("clients.progress", kProgressWithin);
+  out.at = stall->until;
+  const CowLog<Observation>& seen = world_.observations();
   for (std::uint64_t i = seen.first(); i <= seen.last() && seen.at(i).at <= out.at; ++i) out.event = seen.at(i).event;
-  if (stall->client) out.node = scenario_->node_names[index(*stall->client)];
+  if (stall->client) out.node = scenario_->name_of(*stall->client);
   out.message = "quiet time began at " + to_text(quiet_from_) + ", but no request of " + (stall->client ? out.node : "any client") +
                 " succeeded from " + to_text(stall->since) + " to " + to_text(out.at) + "; " + ailments_text(world_, *scenario_);
   return out;

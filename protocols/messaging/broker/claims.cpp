@@ -324,11 +324,15 @@ Violation TransactionsEnd::operator()(const Cluster&, sim::NodeId) {
 }
 
 Violation RequestsEnd::operator()(const Cluster& cluster, sim::NodeId) {
+  const Config& config = cluster.node(cluster.members().front()).config;
   std::set<std::pair<sim::NodeId, std::uint64_t>> now;
   for (const sim::NodeId id : cluster.members("clients")) {
     const Connection* connection = connection_to_us(cluster, id);
     if (connection == nullptr) continue;
-    for (const Connection::Open& request : connection->open) now.emplace(id, request.id);
+    for (const Connection::Open& request : connection->open) {
+      const bool exists = request.partition < config.topics * config.partitions || request.partition >= kOffsetsTopic;
+      if (exists) now.emplace(id, request.id);
+    }
   }
   if (!open_) open_ = now;
   std::erase_if(*open_, [&](const auto& request) { return now.count(request) == 0; });

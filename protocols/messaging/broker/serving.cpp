@@ -19,6 +19,8 @@ std::uint32_t Described::number(const TopicPartition& p) const {
 // ---- whom to ask ----------------------------------------------------------------------------------------------------
 
 void Node::refuse(sim::Ctx& ctx, std::uint32_t partition, const Asker& from) const {
+  // The client may ask for ever, and no claim about progress can hold that against the brokers.
+  if (partition < kOffsetsTopic && partition >= config.topics * config.partitions) ctx.mark("request-cannot-be-served");
   const auto at = copies.metadata.partitions.find(partition);
   std::optional<sim::NodeId> leader = at == copies.metadata.partitions.end() ? std::nullopt : at->second.leader;
   if (leader == ctx.self()) leader.reset();

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -13,73 +15,66 @@
 
 namespace protocols {
 
-template <class N>
-class Calm {
+/// Calm, without the type of the servers.
+class CalmServers {
  public:
   static constexpr sim::Duration kLong{4'000'000'000};  // what an earlier fault has caused is over by then
   static constexpr std::size_t kMost = 50;              // servers; it looks at each pair, so it says nothing about larger systems
 
-  /// Call it after every event. It looks every 20 ms.
-  void look(const sim::check::Cluster<N>& cluster) {
-    const auto members = cluster.members();
-    if (cluster.now() - looked_ < sim::Duration{20'000'000} || members.size() > kMost) return;
-    looked_ = cluster.now();
-    for (std::size_t i = 0; i < members.size(); ++i) {
-      if (!cluster.up(members[i])) troubled_[members[i]] = looked_;
-      for (std::size_t j = 0; j < i; ++j) {
-        if (!cluster.up(members[i]) || !cluster.up(members[j]) || cluster.in_touch(members[i], members[j])) continue;
-        troubled_[members[i]] = looked_;  // one after the other: the first may make room for a new node, and move all of them
-        troubled_[members[j]] = looked_;
-      }
-    }
-  }
-  /// Whether this server has run for so long, and could work with all others that ran.
-  bool at(const sim::check::Cluster<N>& cluster, sim::NodeId id) {
-    return cluster.members().size() <= kMost && cluster.now() - std::max(troubled_[id], cluster.since(id)) > kLong;
-  }
-  bool everywhere(const sim::check::Cluster<N>& cluster) {
-    const auto members = cluster.members();
-    return std::all_of(members.begin(), members.end(), [&](sim::NodeId id) { return at(cluster, id); });
-  }
+  bool due(sim::Time now) const { return now - looked_ >= sim::Duration{20'000'000}; }
+  void look(const sim::View& view, std::span<const sim::NodeId> servers);
+  bool at(const sim::View& view, std::span<const sim::NodeId> servers, sim::NodeId id);
+  bool everywhere(const sim::View& view, std::span<const sim::NodeId> servers);
 
  private:
   sim::Time looked_{};
   sim::check::PerNode<sim::Time> troubled_;  // when it last could not
 };
 
+template <class N>
+class Calm {
+ public:
+  static constexpr sim::Duration kLong = CalmServers::kLong;
+  static constexpr std::size_t kMost = CalmServers::kMost;
+
+  /// Call it after every event. It looks every 20 ms.
+  void look(const sim::check::Cluster<N>& cluster) {
+    if (servers_.due(cluster.now())) servers_.look(cluster.view(), cluster.members());
+  }
+  /// Whether this server has run for so long, and could work with all others that ran.
+  bool at(const sim::check::Cluster<N>& cluster, sim::NodeId id) { return servers_.at(cluster.view(), cluster.members(), id); }
+  bool everywhere(const sim::check::Cluster<N>& cluster) { return servers_.everywhere(cluster.view(), cluster.members()); }
+
+ private:
+  CalmServers servers_;
+};
+
+/// ClientsServed, without the type of the servers.
+class WaitingClients {
+ public:
+  bool due(sim::Time now) const { return calm_.due(now); }
+  /// `needed`: the time that the servers may need for a request, on the fastest network.
+  sim::check::Violation look(const sim::View& view, std::span<const sim::NodeId> servers, sim::Duration needed);
+
+ private:
+  struct Seen {
+    sim::Time excused{};                     // when the servers last owed it no answer
+    std::vector<std::uint64_t> generations;  // by session: a client begins a new one when it gives up
+  };
+
+  CalmServers calm_;
+  sim::Time looked_{};
+  sim::check::PerNode<Seen> clients_;
+};
+
 /// A client of a key-value store gets an answer before it gives up, while all servers can work with each other and with the client.
+/// It judges a request only if nothing but the servers decides about it, and if the client leaves them time.
 template <class N>
 class ClientsServed {
  public:
   sim::check::Violation operator()(const sim::check::Cluster<N>& cluster, sim::NodeId) {
-    calm_.look(cluster);
-    if (cluster.now() - looked_ < sim::Duration{100'000'000}) return {};
-    looked_ = cluster.now();
-    const bool calm = calm_.everywhere(cluster);
-    for (const sim::NodeId id : cluster.members("clients")) {
-      const auto* client = cluster.template other<kv::Client>(id);
-      if (client == nullptr || client->workload.give_up_after >= Calm<N>::kLong) continue;
-      if (client->workload.give_up_after < needed_by(cluster.node(cluster.members().front()))) continue;
-      const auto servers = cluster.members(client->workload.target);
-      if (servers.empty() || servers.front() != cluster.members().front()) continue;
-      const bool reached = calm && std::all_of(servers.begin(), servers.end(), [&](sim::NodeId server) {
-                             return !cluster.up(server) || cluster.in_touch(id, server);
-                           });
-      if (!reached) apart_[id] = looked_;
-      std::vector<std::uint64_t>& known = generations_[id];
-      known.resize(client->sessions.size());
-      for (std::size_t slot = 0; slot < known.size(); ++slot) {
-        const std::uint64_t now = client->sessions[slot].generation;
-        std::uint64_t& before = known[slot];
-        const bool gave_up = now == before + 1;  // a restart changes it by more
-        before = now;
-        if (gave_up && looked_ - apart_[id] > client->workload.give_up_after) {
-          return cluster.name(id) + " has waited " + to_text(client->workload.give_up_after) +
-                 " for an answer in vain, though all servers could work with each other";
-        }
-      }
-    }
-    return {};
+    if (!clients_.due(cluster.now()) || cluster.members().empty()) return {};
+    return clients_.look(cluster.view(), cluster.members(), needed_by(cluster.node(cluster.members().front())));
   }
 
  private:
@@ -105,10 +100,7 @@ class ClientsServed {
     }
   }
 
-  Calm<N> calm_;
-  sim::Time looked_{};
-  sim::check::PerNode<sim::Time> apart_;                         // clients: when it or a server could not work last
-  sim::check::PerNode<std::vector<std::uint64_t>> generations_;  // by session: a client begins a new one when it gives up
+  WaitingClients clients_;
 };
 
 }  // namespace protocols

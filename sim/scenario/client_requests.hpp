@@ -1,0 +1,32 @@
+// The operations of a run's clients, each with its beginning and its end, and the time that they need. For claims about progress.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "sim/check/outcome.hpp"
+#include "sim/engine/world.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace sim {
+
+struct ClientRequest {
+  NodeId client{};
+  Time began{};
+  Time ended{};                             ///< of an open request, now; of one whose client has crashed, its beginning
+  std::optional<check::Outcome> outcome{};  ///< empty: it has not ended
+
+  bool succeeded() const { return outcome == check::Outcome::ok; }
+};
+
+/// In the order of their beginnings.
+std::vector<ClientRequest> client_requests(const World& world);
+
+/// The time that a request of this group may take without being late, as its successes show. Empty: it had none.
+std::optional<Duration> time_to_finish(const std::vector<ClientRequest>& requests, const ClientPlan& group);
+
+/// The same for a group that always gives up before an answer comes. It repeats the seed with clients that wait, and returns
+/// the time of the fastest answer. Empty: they get none then either, or they get one within their `give_up_after`.
+std::optional<Duration> time_if_clients_wait(const Scenario& scenario, std::uint64_t seed, std::size_t group);
+
+}  // namespace sim
