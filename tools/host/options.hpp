@@ -19,7 +19,7 @@ void add_sweep(CLI::App& app, const std::string& program, const Registry& regist
 void add_mutants(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen);
 void add_import(CLI::App& app, const Registry& registry, Action& chosen);
 void add_drill(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen);
-void add_soak(CLI::App& app, const Registry& registry, Action& chosen);
+void add_soak(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen);
 void add_explore(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen);
 void add_replay(CLI::App& app, const Registry& registry, Action& chosen);
 void add_shrink(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen);

@@ -3,17 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
-#include <charconv>
 
 #include "tools/host/files/bundle.hpp"
-#include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
-#include "tools/host/os/guard.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/table.hpp"
+#include "tools/soak/soaked.hpp"
+#include "tools/soak/varied.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/crew.hpp"
 #include "tools/sweep/sweep.hpp"
@@ -21,60 +19,6 @@
 namespace sim::cli {
 
 namespace {
-
-constexpr std::uint64_t kFirstSoakSeed = 10'000'001;  // far from the seeds of tests
-
-/// A scenario, and what its seeds have shown in this soak.
-struct Soaked {
-  std::string path;
-  std::string folder;  ///< of its bundles, and of the file with its next seed
-  Scenario scenario;
-  std::uint64_t next = kFirstSoakSeed;
-  std::uint64_t seeds = 0;
-  std::uint64_t failed = 0;
-  std::uint64_t undecided = 0;
-  std::string first_failure{};
-};
-
-/// "scenarios/raft/crashes.json" and "raft/crashes" both give "raft-crashes".
-std::string soak_name(std::string path) {
-  if (path.ends_with(".json")) path.resize(path.size() - 5);
-  if (const std::size_t at = path.rfind("scenarios/"); at != std::string::npos) path.erase(0, at + 10);
-  std::replace_if(
-      path.begin(), path.end(), [](unsigned char c) { return c < 0x80 && std::isalnum(c) == 0 && c != '_'; }, '-');
-  return path;
-}
-
-std::optional<std::vector<Soaked>> open_soaked(const SoakOptions& options, const Registry& registry) {
-  const bool stock = options.paths.empty();
-  auto paths = stock ? stock_scenarios() : scenario_files(options.paths);
-  if (!paths) return std::nullopt;
-  std::vector<Soaked> out;
-  for (const std::string& path : *paths) {
-    if (stock && path.starts_with("mutants/")) continue;
-    auto scenario = open_scenario(path, {}, registry);
-    if (!scenario) return std::nullopt;
-    if (stock && scenario->expect) continue;
-    Soaked one{.path = path, .folder = options.out + "/" + soak_name(path), .scenario = *std::move(scenario)};
-    while (std::any_of(out.begin(), out.end(), [&](const Soaked& other) { return other.folder == one.folder; })) one.folder += '+';
-    if (options.from) {
-      one.next = *options.from;
-    } else if (const auto text = read_file(one.folder + "/next"); text) {
-      std::from_chars(text->data(), text->data() + text->size(), one.next);
-    }
-    out.push_back(std::move(one));
-  }
-  if (!out.empty()) return out;
-  complain("there is no scenario to soak");
-  return std::nullopt;
-}
-
-bool soak_writes(const std::string& path, const std::string& text) {
-  if (path.ends_with("/next")) may_replace(path);  // every turn renews it
-  const std::string why = write_file(path, text);
-  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
-  return why.empty();
-}
 
 /// Keeps a bundle for each cause of failure, and the next seed. False: a file could not be written.
 bool note_turn(Soaked& one, const explore::Tally& tally) {
@@ -91,7 +35,7 @@ bool note_turn(Soaked& one, const explore::Tally& tally) {
   one.seeds += tally.seeds();
   one.failed += tally.failed();
   one.undecided += tally.undecided();
-  return soak_writes(one.folder + "/next", fmt::format("{}\n", one.next));
+  return save_next_seed(one);
 }
 
 Exit print_soak(const std::vector<Soaked>& all) {
@@ -125,6 +69,7 @@ Exit soak_scenarios(const SoakOptions& options, const Registry& registry) {
   }
   Ranks alone;
   const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
+  if (options.vary) return soak_varied(*all, options, *seconds, jobs);
   const double turn = std::clamp(*seconds / static_cast<double>(all->size()), 0.01, 20.0);
   const double end = wall_seconds() + *seconds;
   const Interrupt interrupt;

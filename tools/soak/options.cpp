@@ -7,8 +7,9 @@
 
 namespace sim::cli {
 
-void add_soak(CLI::App& app, const Registry& registry, Action& chosen) {
+void add_soak(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen) {
   auto options = std::make_shared<SoakOptions>();
+  options->program = program;
   CLI::App* command = app.add_subcommand("soak", "Run fresh seeds of many scenarios in rotation, for a long time");
   command->add_option("SCENARIO", options->paths, "Scenarios, or folders of them. Default: all stock scenarios that\nmust hold");
   command->add_option("--time-limit", options->time_limit, "Stop after this time by the wall clock")
@@ -20,6 +21,12 @@ void add_soak(CLI::App& app, const Registry& registry, Action& chosen) {
   command->add_option("--from", options->from, "The first seed. Default: after those of the last soak in DIR")
       ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX}))
       ->type_name("SEED");
+  CLI::Option* vary =
+      command->add_flag("--vary", options->vary, "In each run, halve or double one rate, size, service time or\nduration");
+  command->add_option("--runs", options->runs, "With --vary: stop after this number of runs of each scenario")
+      ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1'000'000'000}))
+      ->type_name("N")
+      ->needs(vary);
   command->add_option("--jobs,-j", options->jobs, "Number of threads. Default: one for each processor")
       ->check(CLI::Range(1U, 4096U))
       ->type_name("N");

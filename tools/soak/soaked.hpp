@@ -1,0 +1,36 @@
+// The scenarios of a soak, and the files that it keeps for each.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/scenario/scenario.hpp"
+#include "tools/soak/command.hpp"
+
+namespace sim::cli {
+
+inline constexpr std::uint64_t kFirstSoakSeed = 10'000'001;  // far from the seeds of tests
+
+/// A scenario, and what its seeds have shown in this soak.
+struct Soaked {
+  std::string path;
+  std::string folder;  ///< of its bundles, and of the file with its next seed
+  Scenario scenario;
+  std::uint64_t next = kFirstSoakSeed;
+  std::uint64_t seeds = 0;
+  std::uint64_t failed = 0;
+  std::uint64_t undecided = 0;
+  std::string first_failure{};
+  std::string next_file{};  ///< it has the next seed
+};
+
+/// Empty: the mistake was reported on stderr.
+std::optional<std::vector<Soaked>> open_soaked(const SoakOptions& options, const Registry& registry);
+
+/// These two report on stderr if they cannot write the file.
+bool soak_writes(const std::string& path, const std::string& text);
+bool save_next_seed(const Soaked& one);
+
+}  // namespace sim::cli
