@@ -8,11 +8,11 @@ set(check_tests ${engine_tests})
 set(tool_tests ${engine_tests})
 list(FILTER check_tests INCLUDE REGEX ${of_checkers})
 list(FILTER tool_tests INCLUDE REGEX ${of_tools})
-list(FILTER engine_tests EXCLUDE REGEX "${of_checkers}|${of_tools}|/(states|seats)_test")
+list(FILTER engine_tests EXCLUDE REGEX "${of_checkers}|${of_tools}|/(states|seats)_[^/]*$")
 faultline_catch_tests(unit_tests FILES ${engine_tests} USES raft)
 faultline_catch_tests(check_tests FILES ${check_tests} USES tool_check)
 faultline_catch_tests(tool_tests FILES ${tool_tests} USES tool_export tool_check tool_symbols part_kv)
-faultline_catch_tests(states_tests FILES unit/states_test.cpp USES tool_search)
+faultline_catch_tests(states_tests FILES unit/states_*test.cpp USES tool_search)
 faultline_catch_tests(seats_tests FILES unit/seats_test.cpp USES raft)
 faultline_catch_tests(maelstrom_tests FILES maelstrom/*_test.cpp USES maelstrom)
 target_sources(tool_tests PRIVATE $<TARGET_OBJECTS:viz_model>)
@@ -28,6 +28,12 @@ set_target_properties(unit_tests tool_tests PROPERTIES UNITY_BUILD ${FAULTLINE_U
 add_executable(simulate_linked linked.cpp)
 target_link_libraries(simulate_linked PRIVATE faultline)
 faultline_warnings(simulate_linked)
+
+# A user's module whose protocols crash.
+add_library(crashing MODULE support/crashing.cpp)
+target_link_libraries(crashing PRIVATE faultline::module)
+set_target_properties(crashing PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
+faultline_warnings(crashing)
 
 # A test for each planted bug. A new scenario is enough: no test needs to be written for it.
 add_executable(mutants mutants.cpp)
@@ -82,6 +88,15 @@ if(NOT FAULTLINE_SANITIZE)
   set_tests_properties(released.headers.47324dfe PROPERTIES LABELS long)
 endif()
 
+# Whatever Faultline writes, it reads: the trace and the bundle of each stock scenario.
+foreach(shard RANGE 1 ${shards})
+  foreach(length IN ITEMS short long)
+    faultline_script_test(stored.${length}.${shard} ${CMAKE_CURRENT_SOURCE_DIR}/stored/round_trip.sh ${length} ${shard} ${shards})
+  endforeach()
+  set_tests_properties(stored.short.${shard} PROPERTIES LABELS sweeps)
+  set_tests_properties(stored.long.${shard} PROPERTIES LABELS "sweeps;long" TIMEOUT 900)
+endforeach()
+
 # The labs: a test for the solutions of each, right and wrong. Their lessons are tested as pages. Each builds programs.
 file(GLOB labs CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/labs ${PROJECT_SOURCE_DIR}/labs/*/lab.json)
 if(TARGET simulate)
@@ -97,7 +112,7 @@ if(TARGET simulate)
     set_tests_properties(lab.${name} PROPERTIES LABELS labs TIMEOUT 900)
   endforeach()
   faultline_script_test(labs.keys ${CMAKE_CURRENT_SOURCE_DIR}/labs/keys.sh)
-  set_tests_properties(cli.lab cli.lab_hunts cli.lab_statics PROPERTIES LABELS labs TIMEOUT 900)
+  set_tests_properties(cli.lab cli.lab_crashes cli.lab_hunts cli.lab_statics PROPERTIES LABELS labs TIMEOUT 900)
 endif()
 
 # The pages: a test for the commands of each, and one for what they must not leave out.
@@ -207,6 +222,7 @@ endif()
 faultline_script_test(build.shared-cache ${CMAKE_CURRENT_SOURCE_DIR}/build/shared_cache.sh)
 faultline_script_test(build.errors ${CMAKE_CURRENT_SOURCE_DIR}/build/errors.sh ${CMAKE_CXX_COMPILER})
 set_tests_properties(build.errors PROPERTIES LABELS long)
+faultline_script_test(build.bug-macros ${CMAKE_CURRENT_SOURCE_DIR}/build/bug_macros.sh ${CMAKE_CXX_COMPILER})
 
 if(TARGET simulate)
   # The quick half of the gate: this one build, in every environment. CI runs the script over many builds.

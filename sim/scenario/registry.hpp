@@ -9,6 +9,7 @@
 
 #include "sim/check/spec.hpp"
 #include "sim/engine/world.hpp"
+#include "sim/scenario/supervisor.hpp"
 
 namespace sim {
 
@@ -46,6 +47,9 @@ class Registry final : public Images {
 
   /// Offers the protocols of a shelf too, which must outlive the registry. One that was added hides one of the same name there.
   void fall_back_on(const Shelf& shelf) { shelf_ = &shelf; }
+  /// Runs that begin from now on call the protocols' code through it. It must outlive them.
+  void supervise_with(const Supervisor& supervisor) { supervisor_ = &supervisor; }
+  const Supervisor* supervisor() const { return supervisor_; }
 
   /// The protocol of that name, or nullptr.
   const check::SystemInfo* find(std::string_view name) const;
@@ -71,6 +75,7 @@ class Registry final : public Images {
   std::vector<check::SystemInfo> systems_;
   std::vector<const void*> node_types_;  // by protocol
   const Shelf* shelf_ = nullptr;
+  const Supervisor* supervisor_ = nullptr;
 };
 
 }  // namespace sim

@@ -82,11 +82,11 @@ expect 0 'honest' grade --lab ask-twice --key secret --time-limit 5s --memory 30
 marks() { # NAME POINTS REASON
   tr -s ' \n' ' ' <out | grep -qE "$1 .{0,40} $2 of 10 points.{0,300}$3" || fail "$1 should have $2 points, with: $3; but: $(cat out)"
 }
-marks exits 5 'stopped with exit code 0'
+marks exits 5 'exit\(0\) was called'
 marks prints 5 'stopped with exit code 0'
 marks loops 5 '(did not end in time|too much processor time)'
 marks eats 5 '(memory|bad_alloc|crashed)'
-marks crashes 5 'crashed'
+marks crashes 5 'crashed: abort\(\) was called'
 marks key 0 'may not use: getenv'
 marks reads 0 'may not use: std::'
 marks machine 0 'may not use: assembler'

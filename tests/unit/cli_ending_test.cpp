@@ -5,6 +5,7 @@
 #include <array>
 #include <csignal>
 #include <cstdlib>
+#include <stdexcept>
 #include <string>
 
 #include "tests/unit/catch.hpp"
@@ -67,4 +68,16 @@ TEST_CASE("a crash outside of any seed names none", "[ending]") {
   });
   CHECK(aborted.signal == SIGABRT);
   CHECK(aborted.said.empty());
+}
+
+TEST_CASE("an exception outside of any run keeps its text", "[ending]") {
+  const Crash thrown = crash([] {
+    try {
+      throw std::runtime_error("in a spec");
+    } catch (...) {
+      std::terminate();  // as if the test had no handler
+    }
+  });
+  CHECK(thrown.signal == SIGABRT);
+  CHECK(thrown.said == "crash      uncaught exception std::runtime_error: in a spec\n");
 }

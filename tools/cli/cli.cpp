@@ -1,6 +1,7 @@
 #include "tools/cli/cli.hpp"
 
 #include "tools/cli/arguments.hpp"
+#include "tools/host/files/crash_report.hpp"
 #include "tools/host/files/manifest_files.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/lab/program.hpp"
@@ -10,7 +11,7 @@ namespace sim::cli {
 
 namespace {
 
-int run_linked(int argc, char** argv, const Registry& registry, const std::function<void()>& fill) {
+int run_linked(int argc, char** argv, Registry& registry, const std::function<void()>& fill) {
   convert_manifests_with(convert_manifests);
   protocols::mpi::find_launcher = faultline_mpi_launcher;
   const auto prepare = [&](const std::vector<std::string>& modules) {
@@ -19,6 +20,7 @@ int run_linked(int argc, char** argv, const Registry& registry, const std::funct
       return false;
     }
     fill();
+    report_crashes(registry, argc, argv);  // after fill(), which may assign a whole registry
     lab::warn_if_old();
     return true;
   };
@@ -28,7 +30,8 @@ int run_linked(int argc, char** argv, const Registry& registry, const std::funct
 }  // namespace
 
 int run(int argc, char** argv, const Registry& registry) {
-  return run_linked(argc, argv, registry, [] {});
+  Registry supervised = registry;
+  return run_linked(argc, argv, supervised, [] {});
 }
 
 int run(int argc, char** argv, void (*add_systems)(Registry&)) {

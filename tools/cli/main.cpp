@@ -5,6 +5,7 @@
 #include "tools/drill/command.hpp"
 #include "tools/explore/command.hpp"
 #include "tools/export/command.hpp"
+#include "tools/host/files/crash_report.hpp"
 #include "tools/host/files/manifest_files.hpp"
 #include "tools/host/modules/loader.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -92,6 +93,7 @@ Exit lab_judge(const Registry& registry) { return IN_TOOL("lab", lab_judge)(regi
 
 int main(int argc, char** argv) {
   sim::Registry registry;
+  sim::cli::report_crashes(registry, argc, argv);
   sim::cli::convert_manifests_with(sim::cli::convert_manifests);
   const auto prepare = [&](const std::vector<std::string>& modules) {
     registry.fall_back_on(sim::cli::stock_shelf());

@@ -140,7 +140,9 @@ std::string failure_text(const Here& here, std::size_t number, const Verdict& ve
       "\n" + labelled("expected", failure.promise) + labelled("but", failure.happened + (where.empty() ? "" : " (" + where + ")"));
   if (!failure.story.empty()) out += "\n     A short run with this mistake:\n\n" + failure.story + "\n";
   const std::string program = here.lab.kind == Kind::build ? "build/lab" : "simulate";
-  if (failure.kept) {
+  if (failure.kept && failure.crashed) {
+    out += suggested("repeat", fmt::format("{} replay {}", program, kept));
+  } else if (failure.kept) {
     out += suggested("look", fmt::format("{} view {} --at violation", program, kept));
     // If something never happens, no event leads to it. Then the state of the nodes says more.
     const std::string why = failure.missing ? "replay {} --until violation" : "replay {} --follow violation";

@@ -16,6 +16,7 @@
 #include "tools/explain/story.hpp"
 #include "tools/explore/search.hpp"
 #include "tools/host/files/bundle.hpp"
+#include "tools/host/files/crash_report.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -31,6 +32,7 @@ constexpr std::uint64_t kEvents = 4'000'000;  // most events of one run
 constexpr std::uint64_t kStates = 2'000'000;  // most states of one search
 constexpr std::size_t kStoryLines = 20;
 constexpr std::size_t kStoryColumns = 100;
+constexpr const char* kRunsToItsEnd = "the program runs to its end";
 
 // ---- the question and the verdict as text -----------------------------------------------------------------------------
 
@@ -173,10 +175,17 @@ std::optional<Failure> failure_of(const Scenario& scenario, std::uint64_t seed, 
   const auto cannot_fail = [](const ClaimReport& it) { return it.status == ClaimStatus::not_judged && !it.message.empty(); };
   const bool left_to_goals = !report.judged() && std::any_of(report.claims.begin(), report.claims.end(), cannot_fail) &&
                              (report.clients.invoked == 0 || report.clients.ok > 0);
-  if (report.verdict() == "undecided" && !left_to_goals)
+  if ((report.gave_up() || !report.judged()) && !left_to_goals)
     return Failure{.promise = "the claims can be judged",
                    .happened = report.judged() ? "a checker reached its limit" : "no operation of a client succeeded"};
   return missed_goal(goals, run, report);
+}
+
+/// False: it cannot be written.
+bool keep_run(const std::string& path, const std::string& bundle) {
+  std::error_code none;
+  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), none);
+  return write_file(path, bundle).empty();
 }
 
 /// Tells a failing run, and returns its violation.
@@ -189,10 +198,7 @@ ClaimReport tell_run(Failure& failure, const ShrinkCase& it, const std::string& 
   failure.node = violation.node;
   failure.at = to_text(violation.at);
   failure.missing = violation.kind == "eventually";
-  if (keep.empty()) return violation;
-  std::error_code none;
-  std::filesystem::create_directories(std::filesystem::path(keep).parent_path(), none);
-  failure.kept = write_file(keep, bundle_of(it.scenario, report, it.decisions)).empty();
+  failure.kept = !keep.empty() && keep_run(keep, bundle_of(it.scenario, report, it.decisions));
   return violation;
 }
 
@@ -215,6 +221,7 @@ class Judge {
         const Error& first = loaded.errors.front();
         return failed(it, {.promise = it.file + " is a scenario", .happened = first.where + ": " + first.what});
       }
+      hand_crashes_to([&](const CrashedRun& crashed) { say(failed(it, crash_in(*loaded.scenario, crashed))); });
       if (auto failure = it.document.find("explore") != nullptr ? refuted(it, *loaded.scenario)
                          : it.fails                             ? overlooked(it, *loaded.scenario)
                                                                 : broken(it, *loaded.scenario))
@@ -231,6 +238,18 @@ class Judge {
     failure.file = it.file;
     verdict_.failure = std::move(failure);
     return verdict_;
+  }
+  Failure crash_in(const Scenario& scenario, const CrashedRun& crashed) const {
+    Failure out{.seed = crashed.run.world().seed(),
+                .promise = kRunsToItsEnd,
+                .happened = fmt::format("it crashed: {}; {}", crashed.text, crashed.place),
+                .crashed = true};
+    for (std::size_t i = 0; i < crashed.steps.size(); ++i) out.story += fmt::format("{:>7}  {}\n", i + 1, crashed.steps[i]);
+    // A search has an order of its own, and the look for a short run changes the scenario.
+    const bool plain = crashed.run.options().decisions.empty() && crashed.run.scenario().source == scenario.source;
+    if (!plain) out.kept = !question_->keep.empty() && keep_run(question_->keep, crashed.bundle());
+    if (!plain) out.seed = 0;
+    return out;
   }
   void begin(const Case& it, std::uint64_t seed) {
     ++verdict_.runs;
@@ -268,8 +287,15 @@ class Judge {
     const auto bounds = states::with_bounds({}, *it.document.find("explore"));
     if (!bounds) return Failure{.promise = it.file + " has bounds", .happened = bounds.error().where + ": " + bounds.error().what};
     begin(it, 1);
-    const auto searched =
-        states::search_all(scenario, 1, *bounds, {.go_on = [](const auto& tally) { return tally.states <= kStates; }});
+    const auto go_on = [](const auto& tally) { return tally.states <= kStates; };
+    const auto supervise = [](const std::function<states::Counterexample()>& so_far, const std::function<void()>& work) {
+      const auto run = [&] {
+        states::Counterexample steps = so_far();
+        return SearchedRun{.scenario = std::move(steps.scenario), .seed = 1, .decisions = std::move(steps.decisions)};
+      };
+      supervise_search(run, work);
+    };
+    const auto searched = states::search_all(scenario, 1, *bounds, {.go_on = go_on, .supervise = supervise});
     if (const Static* changed = watch_.changed()) return shared_state(*changed);
     if (!searched) return Failure{.seed = 1, .promise = "every order can be tried", .happened = searched.error().what};
     if (searched->end == states::Searched::End::stopped) {
@@ -339,8 +365,9 @@ Verdict ask(const std::string& program, const std::string& folder, const Questio
   }
   const bool complete = out.solved || !out.failure.promise.empty();
   if (complete && ended.ok()) return out;
+  if (out.failure.crashed && ended.code == static_cast<int>(Exit::crashed)) return out;
   out.solved = false;
-  out.failure.promise = "the program runs to its end";
+  out.failure.promise = kRunsToItsEnd;
   out.failure.happened = "it " + ended.words();
   if (const std::string errors = last_lines(ended.errors, 3); !errors.empty()) out.failure.happened += ": " + errors;
   return out;

@@ -44,7 +44,8 @@ struct Failure {
   std::string story{};     ///< the smallest run that shows it, in about 20 lines; empty: there is none
   bool kept = false;       ///< whether that run was kept in a file
   bool missing = false;    ///< something that should happen has not happened
-  SIM_DESCRIBE(Failure, file, seed, promise, happened, claim, node, at, story, kept, missing)
+  bool crashed = false;    ///< the program has crashed. If a run was kept, only that one repeats it
+  SIM_DESCRIBE(Failure, file, seed, promise, happened, claim, node, at, story, kept, missing, crashed)
 };
 
 struct Verdict {

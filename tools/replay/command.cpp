@@ -4,6 +4,7 @@
 #include "sim/scenario/lenient_json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tools/host/files/bundle.hpp"
+#include "tools/host/files/crash_report.hpp"
 #include "tools/host/files/scenario_document.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/exit.hpp"
@@ -59,8 +60,11 @@ std::optional<OpenedBundle> open_run(const ReplayOptions& options, const Registr
                         std::string(kVersion), {}, std::string(built_commit())};
     return OpenedBundle{options.path, bundle, *std::move(scenario), {}};
   }
-  if (!options.seed && options.sets.empty() && taken_with(options.path).size() == 1)
-    return open_bundle(options.path, *text, registry);
+  if (!options.seed && options.sets.empty() && taken_with(options.path).size() == 1) {
+    auto opened = open_bundle(options.path, *text, registry);
+    if (opened) name_bundle(*opened);
+    return opened;
+  }
   complain("--seed, --set and more files are for a scenario or manifests, with --until, --show or --follow");
   return std::nullopt;
 }

@@ -8,6 +8,7 @@
 #include "tools/explain/infection_text.hpp"
 #include "tools/explain/story.hpp"
 #include "tools/host/files/bundle.hpp"
+#include "tools/host/files/crash_report.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/interrupt.hpp"
@@ -133,6 +134,7 @@ Exit shrink_bundle(const ShrinkArguments& arguments, const Registry& registry) {
   if (!seconds || !out) return Exit::usage;
   const auto opened = open_bundle(arguments.path, registry);
   if (!opened) return Exit::usage;
+  name_bundle(*opened);
   Run whole = opened->run();
   finish(whole);
   if (!confirmed(*opened, whole.world())) return Exit::nondeterministic;

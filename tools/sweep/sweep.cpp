@@ -11,6 +11,7 @@
 #include "sim/core/utf8.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
+#include "tools/host/os/crash.hpp"
 #include "tools/host/os/ending.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -50,6 +51,8 @@ class Work {
   /// Called every few thousand events: whether a seed's outcome is still needed.
   virtual bool wanted(std::uint64_t seed, bool main) = 0;
   virtual void done(explore::Outcome outcome) = 0;
+  /// Whether a lower seed may still crash. A signal handler may call it.
+  virtual bool waits_for_lower(std::uint64_t /*seed*/) const { return false; }
 };
 
 std::optional<explore::Outcome> run_seed(const Scenario& scenario, const std::vector<explore::ClaimName>& claims,
@@ -67,7 +70,10 @@ std::optional<explore::Outcome> run_seed(const Scenario& scenario, const std::ve
 void work_off(const Scenario& scenario, Work& work, unsigned jobs) {
   const auto claims = explore::claims_of(scenario);
   run_crew(jobs, [&](bool main) {
-    while (const auto seed = work.next(main)) {
+    std::optional<std::uint64_t> seed;
+    // The lowest seed that crashes is reported, with any number of threads.
+    const CrashOrder order([&] { return !work.waits_for_lower(*seed); });
+    while ((seed = work.next(main))) {
       if (auto outcome = run_seed(scenario, claims, *seed, work, main)) work.done(*std::move(outcome));
     }
   });
@@ -104,6 +110,12 @@ class Desk final : public Work {
   void done(explore::Outcome outcome) override {
     const std::lock_guard lock(mutex_);
     if (!over()) ledger_.add(std::move(outcome));
+    tallied_ = ledger_.complete() ? bounds_.seeds.size() : ledger_.tally().seeds();
+  }
+
+  // The seeds of other ranks would not arrive if the main thread has crashed.
+  bool waits_for_lower(std::uint64_t seed) const override {
+    return alone_ && ended_.load() == Ended::all_run && tallied_.load() < seed - bounds_.seeds.first;
   }
 
   /// Tells the helpers that the sweep is over. Each gets this as the answer to its next message.
@@ -170,6 +182,8 @@ class Desk final : public Work {
   explore::Ledger ledger_;
   int helpers_;                               // number of other ranks that do not know yet that the sweep is over
   std::atomic<Ended> ended_{Ended::all_run};  // all_run, or the reason why it ended early
+  const bool alone_ = helpers_ == 0;
+  std::atomic<std::uint64_t> tallied_{0};  // number of the first seeds that are done, or do not matter
   double begun_ = wall_seconds();
   Progress progress_;
 };

@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include "sim/core/words.hpp"
+#include "tools/host/files/crash_report.hpp"
 #include "tools/host/files/scenario_document.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/home.hpp"
@@ -107,6 +108,7 @@ std::optional<Scenario> open_scenario(const std::string& path, std::string_view 
   if (!document.errors.empty()) return std::nullopt;
   Loaded loaded = load_scenario(document.scenario, registry);
   complain_all(path, loaded.errors);
+  if (loaded.scenario) name_scenario(*loaded.scenario, path, sets);
   return std::move(loaded.scenario);
 }
 

@@ -14,6 +14,8 @@
 #include <stdexcept>
 #include <string_view>
 
+#include "tools/host/os/crash.hpp"
+
 namespace sim::cli {
 
 namespace {
@@ -49,7 +51,8 @@ void end_by(int signal) {
 void say(std::string_view text) { static_cast<void>(write(STDERR_FILENO, text.data(), text.size()) < 0); }
 
 /// The thread that crashed handles the signal.
-void crash_by(int signal) {
+void crash_by(int signal, siginfo_t* details, void* /*context*/) {
+  report_signal(*details);
   if (t_seed) {
     std::array<char, 20> digits{};
     const char* end = std::to_chars(digits.begin(), digits.end(), *t_seed).ptr;
@@ -66,9 +69,9 @@ void crash_by(int signal) {
 [[noreturn]] void out_of_memory() {
   constexpr std::string_view words =
       "simulate: there is too little memory for this. A smaller scenario or history needs less, and so do fewer --jobs\n";
-  remove_unfinished();
+  report_lack_of_memory(words);
   say(words);
-  _exit(kOutOfMemory);
+  exit_now(kOutOfMemory);
 }
 
 /// Our libraries throw no exceptions of their own. But a container throws if it is asked for too much memory.
@@ -81,6 +84,7 @@ void crash_by(int signal) {
     out_of_memory();
   } catch (...) {
   }
+  report_termination();
   std::abort();
 }
 
@@ -105,15 +109,23 @@ void prepare_ending() {
   std::set_terminate(on_terminate);
   limit_memory();
   std::atexit(remove_unfinished);
-  std::signal(SIGCHLD, SIG_DFL);  // if the caller has it ignored, the kernel would keep no child's exit status
-  std::signal(SIGXFSZ, SIG_IGN);  // a file that grows too large then gives a write error, which is reported
-  const auto handle = [](int signal, void (*by)(int)) {
+  std::signal(SIGCHLD, SIG_DFL);            // if the caller has it ignored, the kernel would keep no child's exit status
+  std::signal(SIGXFSZ, SIG_IGN);            // a file that grows too large then gives a write error, which is reported
+  const auto is_default = [](int signal) {  // if nohup has set SIGHUP to be ignored, it stays ignored
     struct sigaction before {};
     sigaction(signal, nullptr, &before);
-    if (before.sa_handler == SIG_DFL) std::signal(signal, by);  // if nohup has set SIGHUP to be ignored, it stays ignored
+    return before.sa_handler == SIG_DFL;
   };
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE, SIGXCPU}) handle(signal, end_by);
-  for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL}) handle(signal, crash_by);
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE, SIGXCPU}) {
+    if (is_default(signal)) std::signal(signal, end_by);
+  }
+  struct sigaction crash {};
+  crash.sa_sigaction = crash_by;
+  crash.sa_flags = SA_SIGINFO | SA_ONSTACK | SA_NODEFER;  // the stack may be full, and a report may crash too
+  sigemptyset(&crash.sa_mask);
+  for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP}) {
+    if (is_default(signal)) sigaction(signal, &crash, nullptr);
+  }
 }
 
 void offer_ending_to(bool (*take)(int signal)) {
@@ -127,6 +139,11 @@ void end_now(int signal) {
   remove_unfinished();
   std::signal(signal, SIG_DFL);
   std::raise(signal);  // so that the parent process sees the signal that ended this one
+}
+
+void exit_now(int code) {
+  remove_unfinished();
+  _exit(code);
 }
 
 void remember_unfinished(const char* path) {

@@ -10,7 +10,7 @@ namespace sim::cli {
 inline constexpr int kOutOfMemory = 3;
 
 /// Call it once, before anything else. From then on, too little memory ends the program with a message and kOutOfMemory. If a
-/// signal ends the program, incomplete files are deleted first.
+/// signal ends the program, incomplete files are deleted first. Crashes are reported as crash.hpp says.
 void prepare_ending();
 
 /// The file of that name is deleted if the program ends before forget_unfinished(). The text must stay at its address until then.
@@ -22,9 +22,11 @@ void forget_unfinished(const char* path);
 void offer_ending_to(bool (*take)(int signal));
 /// Deletes incomplete files, and ends the program by that signal.
 void end_now(int signal);
+/// The same with an exit code. No destructor runs, so a signal handler may call it.
+[[noreturn]] void exit_now(int code);
 
-/// While it exists, this thread runs that seed. If the protocol crashes or an assertion fails, the message names the seed. There is
-/// at most one in each thread.
+/// While it exists, this thread runs that seed. A crash outside of guarded() then names the seed, and ends the program by its
+/// signal. There is at most one in each thread.
 class RunningSeed {
  public:
   explicit RunningSeed(std::uint64_t seed);

@@ -10,6 +10,7 @@ enum class Exit : int {
   usage = 2,             ///< bad input or usage
   undecided = 3,         ///< a budget ran out
   nondeterministic = 4,  ///< the same seed gave two different runs
+  crashed = 5,           ///< a protocol's code threw an exception, failed an assert or crashed
 };
 
 }  // namespace sim::cli

@@ -1,0 +1,145 @@
+// A module whose protocols crash in every way and place, or fail at a given rate. For tests/cli/crashes.sh and after.sh.
+#include <cassert>
+#include <chrono>
+#include <cstdlib>
+#include <stdexcept>
+#include <thread>
+
+#include "sim/check/spec.hpp"
+#include "sim/script/script.hpp"
+#include "tools/host/modules/module.hpp"
+
+namespace {
+
+using namespace sim::literals;
+using sim::Ctx;
+using sim::NodeId;
+using sim::check::Cluster;
+using sim::check::Violation;
+
+// Volatile, so that the compiler leaves the mistakes to the processor.
+volatile int g_zero = 0;
+int* volatile g_nowhere = nullptr;
+
+int recurse(int depth) {
+  volatile int frame[64] = {depth};
+  return g_zero != 0 ? 0 : recurse(depth + 1) + frame[0];
+}
+
+void crash(const std::string& how) {
+  if (how == "throw") throw std::runtime_error("no such key \x1b[2J");
+  if (how == "throw-text") throw "a plain text";
+  if (how == "throw-struct") throw sim::Duration{};
+  if (how == "length") g_zero = std::string(std::string().max_size() + static_cast<std::size_t>(1 + g_zero), 'x').front();
+  if (how == "assert") assert(g_zero == 1);
+  if (how == "abort") std::abort();
+  if (how == "exit") std::exit(0);
+  if (how == "dereference") *g_nowhere = 1;
+  if (how == "recurse") g_zero = recurse(0);
+  if (how == "divide") g_zero = static_cast<int>(how.size()) / g_zero;
+}
+
+struct Plan {
+  std::string how = "throw";
+  std::string where = "message";
+  SIM_DESCRIBE(Plan, how, where)
+};
+struct Ask {
+  SIM_DESCRIBE(Ask)
+};
+struct Grant {
+  std::uint64_t term = 0;
+  SIM_DESCRIBE(Grant, term)
+};
+struct Tick {
+  SIM_DESCRIBE(Tick)
+};
+
+/// The first node sends Ask and Grant to the second. In some seeds, Grant overtakes.
+struct Crashing {
+  explicit Crashing(Plan given) : plan(std::move(given)) { at("constructor"); }
+  Plan plan;
+  bool asked = false;
+  bool overtaken = false;
+  SIM_DESCRIBE(Crashing, plan, asked, overtaken)
+  using Inbox = sim::Accepts<Ask, Grant, Tick>;
+
+  void at(std::string_view place) const {
+    if (plan.where == place) crash(plan.how);
+  }
+  void start(Ctx& ctx) {
+    if (ctx.self() != ctx.peers().front()) return at("start");
+    ctx.send(ctx.peers()[1], Ask{});
+    ctx.send(ctx.peers()[1], Grant{});
+    if (plan.where == "timer" || plan.where == "slowly") ctx.set_timer(Tick{}, 1_s);
+  }
+  void on(Ctx&, NodeId, const Ask&) { asked = true; }
+  void on(Ctx&, NodeId, const Grant&) {
+    overtaken = !asked;
+    if (overtaken) at("message");
+  }
+  void on(Ctx& ctx, const Tick&) {
+    at("timer");
+    // Every seed crashes, and takes its own time. So with many threads, a higher one comes first.
+    std::this_thread::sleep_for(std::chrono::milliseconds(100 * ctx.choose("sleep", 4)));
+    crash(plan.how);
+  }
+};
+
+struct Sleeper {
+  sim::Duration nap = 1_s;
+  SIM_DESCRIBE(Sleeper, nap)
+  struct State {
+    SIM_DESCRIBE(State)
+  };
+  static sim::Task<> run(sim::Proc p, Sleeper self, State&) {
+    co_await p.sleep(self.nap);
+    crash("throw");
+  }
+};
+
+struct Rate {
+  std::uint64_t percent = 100;
+  bool fragile = false;
+  SIM_DESCRIBE(Rate, percent, fragile)
+};
+struct Flaky {
+  explicit Flaky(const Rate& given) : rate(given) {}
+  Rate rate;
+  bool bad = false;
+  SIM_DESCRIBE(Flaky, rate, bad)
+  using Inbox = sim::Accepts<Tick>;
+  void start(Ctx& ctx) {
+    if (rate.fragile && ctx.peers().size() < 3) crash("throw");
+    ctx.set_timer(Tick{}, 1_ms);
+  }
+  void on(Ctx& ctx, const Tick&) { bad = ctx.choose("fails", 100) < rate.percent; }
+};
+
+}  // namespace
+
+FAULTLINE_MODULE(catalog) {
+  sim::check::Spec<Crashing> crashing("crashing", "crashes");
+  crashing.config<Plan>({{"how", "the kind of the crash"}, {"where", "its place"}});
+  crashing.always("good", "it holds", [](const Cluster<Crashing>& all, NodeId id) -> Violation {
+    if (all.node(id).overtaken) all.node(id).at("claim");
+    return {};
+  });
+  crashing.measure("size", "a number", [](const Cluster<Crashing>& all) {
+    all.node(all.members().front()).at("measure");
+    return sim::Value(std::int64_t{1});
+  });
+  catalog.add(crashing);
+
+  sim::check::Spec<sim::Script<Sleeper>> sleeper("sleeper", "a script that throws");
+  sleeper.config<Sleeper>({{"nap", "how long it sleeps before"}});
+  catalog.add(sleeper);
+
+  sim::check::Spec<Flaky> flaky("flaky", "fails in some seeds");
+  flaky.config<Rate>({{"percent", "how often it fails"}, {"fragile", "it crashes with fewer than three nodes"}});
+  flaky.always("good", "the bad state is not reached", [](const Cluster<Flaky>& all, NodeId id) -> Violation {
+    if (all.node(id).bad) return "the bad state is reached";
+    return {};
+  });
+  catalog.add(flaky);
+}

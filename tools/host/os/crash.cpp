@@ -1,0 +1,257 @@
+#include "tools/host/os/crash.hpp"
+
+#include <cxxabi.h>
+#include <fmt/format.h>
+#include <pthread.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <array>
+#include <atomic>
+#include <cerrno>
+#include <cstdint>
+#include <cstdio>
+#include <cstdlib>
+#include <ctime>
+#include <exception>
+#include <string>
+#include <thread>
+#include <typeinfo>
+
+#include "sim/core/utf8.hpp"
+#include "tools/host/os/ending.hpp"
+#include "tools/host/os/exit.hpp"
+
+namespace sim::cli {
+
+namespace detail {
+thread_local constinit GuardedThread t_guarded;
+}
+
+namespace {
+
+constexpr unsigned kReportSeconds = 10;
+
+/// The crash that is being reported. Only the first thread that sets it reports.
+std::atomic<const Crash*> g_reported{nullptr};
+
+enum class CrashRole : std::uint8_t { works, reports, repeats };
+thread_local CrashRole t_crash_role = CrashRole::works;
+thread_local const std::function<bool()>* t_crash_due = nullptr;  // see CrashOrder
+thread_local std::uintptr_t t_stack_end = 0;                      // the lowest address of this thread's stack; 0: not known
+
+/// A handler of a stack overflow needs another stack. The kernel provides its pages only when they are used.
+class SignalStack {
+ public:
+  SignalStack() {
+    stack_t stack{};
+    if (sigaltstack(nullptr, &stack) != 0 || (stack.ss_flags & SS_DISABLE) == 0) return;  // a sanitizer has its own
+    memory_ = mmap(nullptr, kBytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_STACK, -1, 0);
+    if (memory_ == MAP_FAILED) return;  // then only a stack overflow has no report
+    stack = {.ss_sp = memory_, .ss_flags = 0, .ss_size = kBytes};
+    sigaltstack(&stack, nullptr);
+  }
+  SignalStack(const SignalStack&) = delete;
+  SignalStack& operator=(const SignalStack&) = delete;
+  ~SignalStack() {
+    const stack_t none{.ss_sp = nullptr, .ss_flags = SS_DISABLE, .ss_size = 0};
+    if (memory_ != MAP_FAILED && sigaltstack(&none, nullptr) == 0) munmap(memory_, kBytes);
+  }
+
+ private:
+  static constexpr std::size_t kBytes = std::size_t{256} << 10U;
+  void* memory_ = MAP_FAILED;
+};
+
+std::uintptr_t end_of_stack() {
+  pthread_attr_t attributes;
+  if (pthread_getattr_np(pthread_self(), &attributes) != 0) return 0;
+  void* lowest = nullptr;
+  std::size_t size = 0;
+  const bool known = pthread_attr_getstack(&attributes, &lowest, &size) == 0;
+  pthread_attr_destroy(&attributes);
+  return known ? reinterpret_cast<std::uintptr_t>(lowest) : 0;
+}
+
+/// Formats into a fixed array, and cuts what does not fit.
+class FixedText {
+ public:
+  template <class... Arguments>
+  explicit FixedText(fmt::format_string<Arguments...> format, Arguments&&... arguments)
+      : size_(fmt::format_to_n(bytes_.data(), bytes_.size(), format, std::forward<Arguments>(arguments)...).size) {}
+  std::string_view view() const { return {bytes_.data(), std::min(size_, bytes_.size())}; }
+
+ private:
+  std::array<char, 2000> bytes_{};
+  std::size_t size_;
+};
+
+void write_to_stderr(std::string_view text) {
+  while (!text.empty()) {
+    const ssize_t written = write(STDERR_FILENO, text.data(), text.size());
+    if (written < 0 && errno != EINTR) return;  // there is no other place to say it
+    if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
+  }
+}
+
+[[noreturn]] void end_report() { exit_now(g_reported.load()->out_of_memory ? kOutOfMemory : static_cast<int>(Exit::crashed)); }
+
+void wait_until_due() {
+  constexpr timespec pause{.tv_sec = 0, .tv_nsec = 10'000'000};
+  constexpr int most_pauses = 3000;
+  for (int i = 0; i < most_pauses && t_crash_due != nullptr && !(*t_crash_due)(); ++i) nanosleep(&pause, nullptr);
+}
+
+/// Only the first thread returns, with the first line of the report written.
+void begin_report(const Crash& crash) {
+  if (!crash.out_of_memory) wait_until_due();
+  const Crash* none = nullptr;
+  if (!g_reported.compare_exchange_strong(none, &crash)) {
+    while (true) pause();
+  }
+  std::signal(SIGALRM, [](int) { end_report(); });
+  alarm(kReportSeconds);
+  if (isatty(STDERR_FILENO) != 0) write_to_stderr("\r\x1b[K");  // the line of a progress bar
+  if (crash.out_of_memory) return write_to_stderr(crash.text);
+  say_of_crash("crash", crash.text);
+}
+
+/// Returns if the thread is not guarded.
+void report_crash(const Crash& crash) {
+  const CrashSite* site = detail::t_guarded.site;
+  const CrashRole role = t_crash_role;
+  if (role == CrashRole::works && site == nullptr) return;
+  if (role == CrashRole::reports || site == nullptr) end_report();
+  t_crash_role = CrashRole::reports;
+  if (role == CrashRole::works) begin_report(crash);
+  site->report(*g_reported.load());
+  std::fflush(stdout);  // what the protocol has printed
+  end_report();
+}
+
+FixedText signal_text(const siginfo_t& signal) {
+  constexpr std::uintptr_t page = 4096;
+  constexpr std::uintptr_t largest_frame = std::uintptr_t{1} << 20U;
+  const auto address = reinterpret_cast<std::uintptr_t>(signal.si_addr);
+  switch (signal.si_signo) {
+    case SIGABRT: return FixedText("abort() was called (SIGABRT)");
+    case SIGFPE: return FixedText("division by zero, or another arithmetic error (SIGFPE)");
+    case SIGILL: return FixedText("illegal instruction (SIGILL)");
+    case SIGTRAP: return FixedText("trap (SIGTRAP)");
+    case SIGBUS: return FixedText("bus error (SIGBUS)");
+    default: break;
+  }
+  if (signal.si_code != SEGV_MAPERR && signal.si_code != SEGV_ACCERR) return FixedText("segmentation fault (SIGSEGV)");
+  if (address < page) return FixedText("segmentation fault (SIGSEGV): a null pointer was used");
+  if (address + largest_frame > t_stack_end && address < t_stack_end + page) return FixedText("stack overflow (SIGSEGV)");
+  return FixedText("segmentation fault (SIGSEGV) at address {:#x}", address);
+}
+
+/// There must be a current exception.
+FixedText exception_text() {
+  const std::type_info* type = abi::__cxa_current_exception_type();
+  const char* mangled = type == nullptr ? "of another language" : type->name();
+  int status = 0;
+  const char* demangled = abi::__cxa_demangle(mangled, nullptr, nullptr, &status);  // never freed: the program ends
+  const std::string_view name = demangled == nullptr ? mangled : demangled;
+  try {
+    throw;
+  } catch (const std::exception& thrown) {
+    return FixedText("uncaught exception {}: {}", name, thrown.what());
+  } catch (const std::string& thrown) {
+    return FixedText("uncaught exception std::string: {}", thrown);
+  } catch (const char* thrown) {
+    return FixedText("uncaught exception {}: {}", name, thrown == nullptr ? "" : thrown);
+  } catch (int thrown) {
+    return FixedText("uncaught exception int: {}", thrown);
+  } catch (...) {
+    return FixedText("uncaught exception {}", name);
+  }
+}
+
+/// A protocol that calls exit(0) would look as if every claim held. The host's own code within a run ends the program only with
+/// the two codes that pass here, and says why.
+void report_exit(int code, void* /*unused*/) {
+  if (code == static_cast<int>(Exit::usage) || code == static_cast<int>(Exit::nondeterministic)) return;
+  report_crash({FixedText("exit({}) was called", code).view()});
+}
+
+/// exit() first destroys the objects of its thread, which do not learn its code. Then it calls each registered function once, the
+/// newest first. So each thread that calls it gets one of its own, before any static object is destroyed.
+struct ExitWatch {
+  ~ExitWatch() {
+    if (detail::t_guarded.site != nullptr) on_exit(report_exit, nullptr);
+  }
+};
+
+}  // namespace
+
+void detail::prepare_thread() {
+  static thread_local const SignalStack stack;
+  static thread_local const ExitWatch watch;
+  t_stack_end = end_of_stack();
+  t_guarded.prepared = true;
+}
+
+void detail::end_by_exception() {
+  report_crash({exception_text().view()});
+  std::abort();  // not reached: guarded() has set a site
+}
+
+void say_of_crash(std::string_view label, std::string_view text) {
+  std::array<char, 1024> line{};
+  char* end = fmt::format_to(line.data(), "{:<11.11}", label);
+  while (!text.empty()) {
+    const std::string_view before = text;
+    const char32_t letter = exports::take_code(text);
+    if (letter == U'\n') {
+      end = fmt::format_to(end, "\n{:11}", "");
+    } else if (letter < 0x20U || (letter >= 0x7FU && letter < 0xA0U)) {
+      end = fmt::format_to(end, "\\u{:04x}", static_cast<std::uint32_t>(letter));
+    } else {
+      end = fmt::format_to(end, "{}", letter == U'\uFFFD' ? "\uFFFD" : before.substr(0, before.size() - text.size()));
+    }
+    constexpr std::ptrdiff_t longest_letter = 16;
+    if (line.data() + line.size() - end > longest_letter) continue;
+    write_to_stderr({line.data(), end});
+    end = line.data();
+  }
+  *end++ = '\n';
+  write_to_stderr({line.data(), end});
+}
+
+void repeat_crash(const std::function<void()>& work) {
+  std::thread([&] {
+    t_crash_role = CrashRole::repeats;
+    work();
+  }).join();
+}
+
+CrashOrder::CrashOrder(std::function<bool()> due) : due_(std::move(due)) { t_crash_due = &due_; }
+CrashOrder::~CrashOrder() { t_crash_due = nullptr; }
+
+void report_signal(const siginfo_t& signal) {
+  const bool from_another_process = signal.si_code <= 0 && signal.si_pid != getpid();
+  if (!from_another_process) report_crash({signal_text(signal).view()});
+}
+
+void report_lack_of_memory(std::string_view text) { report_crash({.text = text, .out_of_memory = true}); }
+
+void report_termination() {
+  if (!std::current_exception()) return report_crash({"std::terminate() was called"});
+  const FixedText text = exception_text();
+  report_crash({text.view()});
+  say_of_crash("crash", text.view());
+}
+
+}  // namespace sim::cli
+
+// What the C library's `assert` calls. That one prints the text and aborts, so a report could not have it. A program may define its
+// own.
+extern "C" [[gnu::weak]] void __assert_fail(const char* condition, const char* file, unsigned line, const char* function) noexcept {
+  using namespace sim::cli;
+  const FixedText text("assertion `{}' failed at {}:{}, in {}", condition, file, line, function == nullptr ? "?" : function);
+  report_crash({text.view()});
+  say_of_crash("crash", text.view());
+  std::abort();
+}
