@@ -22,4 +22,25 @@ std::uint64_t clean_seeds_for(const Frequency& before, double chance) {
   return enough;
 }
 
+// By squaring, because pow() differs between machines.
+double chance_of_passing(double rate, std::uint64_t clean) {
+  double out = 1;
+  for (double factor = 1 - rate; clean > 0; clean /= 2) {
+    if (clean % 2 == 1) out *= factor;
+    factor *= factor;
+  }
+  return out;
+}
+
+double excluded_rate(std::uint64_t clean, double chance) {
+  constexpr int halvings = 53;  // the bits of a double
+  double possible = 0;
+  double excluded = 1;
+  for (int i = 0; i < halvings; ++i) {
+    const double middle = (possible + excluded) / 2;
+    (chance_of_passing(middle, clean) > chance ? possible : excluded) = middle;
+  }
+  return excluded;
+}
+
 }  // namespace sim::explore

@@ -194,7 +194,6 @@ refused "it does not say how often the failure came" "$mutant" --after "$scratch
 refused "expected how many seeds of an earlier sweep failed" "$mutant" --after "$scratch/odd.json"
 refused "scenarios/swim/lossy.json has no claim raft.match-is-replicated" scenarios/swim/lossy.json --after "$known"
 refused "cannot read it" "$mutant" --after "$scratch/none.json"
-refused "--after" "$mutant" --after "$known" --seeds 1..5
 refused "$scratch/file/bugs: cannot make this folder" "$partition" --out "$scratch/file/bugs"
 refused "$scratch/file: cannot make this folder" "$partition" --out "$scratch/file"
 exit 0

@@ -52,3 +52,15 @@ TEST_CASE("a failure that stayed is taken for gone once in twenty times", "[cert
   CHECK(20 * wrong <= asked + asked / 10);
   CHECK(40 * wrong >= asked);  // the number of seeds is also not much higher than needed
 }
+
+TEST_CASE("clean seeds exclude the rates at which they would seldom all pass", "[certainty]") {
+  using sim::explore::excluded_rate;
+  const auto near = [](double a, double b) { return a > b * (1 - 1e-4) && a < b * (1 + 1e-4); };
+  // 1 - 0.05^(1/N)
+  CHECK(excluded_rate(0, 0.05) == 1);
+  CHECK(near(excluded_rate(1, 0.05), 0.95));
+  CHECK(near(excluded_rate(10, 0.05), 0.258866));
+  CHECK(near(excluded_rate(1'000'000'000, 0.05), 2.995732e-9));
+  CHECK(excluded_rate(298, 0.05) > 0.01);
+  CHECK(excluded_rate(299, 0.05) < 0.01);
+}

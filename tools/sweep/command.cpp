@@ -27,8 +27,8 @@ namespace sim::cli {
 
 namespace {
 
-/// The failure in the bundle of `--after`, and the first seed to run. Empty: there is none (reported on stderr).
-std::optional<std::pair<Earlier, std::uint64_t>> earlier_of(const std::string& path) {
+/// The failure in the bundle of `--after`. Empty: there is none (reported on stderr).
+std::optional<Earlier> earlier_of(const std::string& path) {
   const auto text = read_file(path);
   if (!text) {
     complain(fmt::format("{}: cannot read it: {}", path, text.error().what));
@@ -39,7 +39,7 @@ std::optional<std::pair<Earlier, std::uint64_t>> earlier_of(const std::string& p
     complain_all(path, {bundle.error()});
     return std::nullopt;
   }
-  if (!bundle->claim.empty() && bundle->frequency) return std::pair(Earlier{bundle->claim, *bundle->frequency}, bundle->seed);
+  if (!bundle->claim.empty() && bundle->frequency) return Earlier{bundle->claim, *bundle->frequency, bundle->seed};
   complain(fmt::format("--after {}: {}", path,
                        bundle->claim.empty()
                            ? "this run violates no claim"
@@ -47,17 +47,15 @@ std::optional<std::pair<Earlier, std::uint64_t>> earlier_of(const std::string& p
   return std::nullopt;
 }
 
-/// With `earlier`, the sweep has enough seeds to be sure that this failure is gone. It begins with the known failing seed, and
-/// ends early if the failure still happens.
+/// With `--after`, it sets `earlier`, and the sweep ends early if the failure still happens.
 std::optional<SweepBounds> bounds_of(const SweepOptions& options, std::optional<Earlier>& earlier) {
   auto seeds = seeds_in("--seeds", options.seeds);
   if (!seeds) return std::nullopt;
   SweepBounds out{.seeds = *seeds, .stop_after = options.stop_after, .seconds = 0};
   if (!options.after.empty()) {
-    const auto known = earlier_of(options.after);
-    if (!known) return std::nullopt;
-    earlier = known->first;
-    out.seeds = {known->second, known->second + explore::clean_seeds_for(earlier->frequency, 0.01) - 1};
+    earlier = earlier_of(options.after);
+    if (!earlier) return std::nullopt;
+    if (!options.seeds_given) out.seeds = seeds_after(*earlier);
     if (out.stop_after == 0) out.stop_after = 1;
   }
   if (options.time_limit.empty()) return out;
@@ -131,18 +129,26 @@ void find_reasons(SweepReport& report, double time_limit, unsigned jobs) {
   }
 }
 
+Exit write_junit(const SweepReport& report) {
+  const std::string why = write_file(report.options.junit, sweep_junit(report));
+  if (why.empty()) return Exit::ok;
+  complain(fmt::format("{}: cannot write it: {}", report.options.junit, why));
+  return Exit::usage;
+}
+
 Exit lead(const Scenario& scenario, const SweepOptions& options, const SweepBounds& bounds, const std::optional<Earlier>& earlier,
           unsigned jobs, Ranks& ranks) {
   const Swept swept = sweep(scenario, bounds, jobs, ranks);
   SweepReport report{scenario, options, bounds.seeds, swept, swept.tally.groups(), {}, earlier};
-  const Exit kept = options.out.empty() ? Exit::ok : keep_bundles(report);
+  Exit kept = options.out.empty() ? Exit::ok : keep_bundles(report);
   find_reasons(report, bounds.seconds, jobs);
   print(options.json ? sweep_json(report) : sweep_text(report));
+  if (!options.junit.empty()) kept = std::max(kept, write_junit(report));
   if (kept != Exit::ok) return kept;
   const std::string verdict = verdict_of(scenario, swept);
   const bool fails = verdict == "violation" || verdict == "not-reached";
   const Exit usual = fails ? Exit::violated : verdict == "undecided" ? Exit::undecided : Exit::ok;
-  if (earlier && usual == Exit::ok && certainty_of(*earlier, swept.tally).value_or(0) < 95) return Exit::undecided;
+  if (usual == Exit::ok && after_caveats(earlier, swept).undecided() != nullptr) return Exit::undecided;
   if (!options.as_expected) return usual;
   std::vector<std::string> violated;
   for (const explore::ClaimTally& claim : swept.tally.claims()) {
@@ -184,6 +190,7 @@ Exit sweep_seeds(const SweepOptions& options, const Registry& registry) {
   auto scenario = bounds ? open_scenario(options.path, options.sets, registry) : std::nullopt;
   if (scenario && options.as_expected && !says_what_it_expects(options.path, *scenario)) scenario.reset();
   if (scenario && !options.out.empty() && !make_folder(options.out)) scenario.reset();
+  if (scenario && !all_writable({options.junit})) scenario.reset();
   if (scenario && earlier && !has_claim(*scenario, earlier->claim) && !may_have_claim(*scenario, registry, earlier->claim)) {
     complain(fmt::format("--after {}: {} has no claim {}", options.after, options.path, earlier->claim));
     scenario.reset();

@@ -41,7 +41,7 @@ void add_comparison(CLI::App& command, CompareOptions& options) {
       ->needs("--measure");
   command.add_flag("--plot", options.plot, "With --vary: also show the measures as bars");
   for (const char* name : {"--measure", "--csv", "--svg", "--plot"}) command.get_option(name)->needs(vary)->excludes(find);
-  for (const char* name : {"--stop-after", "--out", "--after", "--as-expected", "--verbose"}) {
+  for (const char* name : {"--stop-after", "--out", "--after", "--as-expected", "--verbose", "--junit"}) {
     vary->excludes(command.get_option(name));
     find->excludes(command.get_option(name));
   }
@@ -73,14 +73,15 @@ void add_sweep(CLI::App& app, const std::string& program, const Registry& regist
       ->type_name("DIR");
   command
       ->add_option("--after", options->after,
-                   "Run enough seeds to be 99 % certain that the failure of this bundle\nhas become rarer. The bundle must come "
-                   "from `sweep --out`")
-      ->type_name("BUNDLE")
-      ->excludes(command->get_option("--seeds"));
+                   "Test a fix: say which rate of this bundle's failure the seeds exclude.\nWithout --seeds, it runs at least "
+                   "300. The bundle must come from\n`sweep --out`")
+      ->type_name("BUNDLE");
   command->add_flag(
       "--as-expected", options->as_expected,
       "Exit with 0 if the scenario's `expect` comes true, and with 1 if not.\nUse it to test that your claims find a known bug");
   command->add_flag("--verbose", options->verbose, "Print the full report: every claim, and more causes of failure");
+  command->add_option("--junit", options->junit, "Also write the report as JUnit XML, with a test for each claim")
+      ->type_name("FILE");
   auto comparison = std::make_shared<CompareOptions>();
   add_comparison(*command, *comparison);
   command->add_flag("--json", options->json, "Print the report as one JSON object");
@@ -91,6 +92,7 @@ void add_sweep(CLI::App& app, const std::string& program, const Registry& regist
       "  simulate sweep scenarios/raft/partition.json --vary systems.0.nodes=3,5,7 --vary network.loss=0%..20%/5%\n"
       "  simulate sweep scenarios/raft/partition.json --vary systems.0.protocol=raft,paxos --measure clients.p99-ms");
   command->callback([&registry, &chosen, options, comparison, command] {
+    options->seeds_given = command->count("--seeds") > 0;
     if (!comparison->wanted()) {
       chosen = [&registry, options] { return sweep_seeds(*options, registry); };
       return;
@@ -100,7 +102,7 @@ void add_sweep(CLI::App& app, const std::string& program, const Registry& regist
       measures.insert(measures.begin(), comparison->against);
     comparison->program = options->program;
     comparison->path = options->path;
-    if (command->count("--seeds") > 0) comparison->seeds = options->seeds;
+    if (options->seeds_given) comparison->seeds = options->seeds;
     comparison->sets = options->sets;
     comparison->jobs = options->jobs;
     comparison->time_limit = options->time_limit;

@@ -17,10 +17,12 @@ struct SweepOptions {
   std::uint64_t stop_after = 0;  ///< number of failures after which it ends; 0: no limit
   std::string time_limit;        ///< wall-clock time, for example "30s"; empty: no limit
   std::string out;               ///< a folder for bundles; empty: none are written
-  std::string after;  ///< a bundle whose failure may be fixed: runs as many seeds as necessary to be sure; empty: runs `seeds`
-  bool as_expected = false;  ///< as in RunCall
+  std::string after;             ///< a bundle whose failure may be fixed; empty: none
+  bool as_expected = false;      ///< as in RunCall
   bool json = false;
   bool verbose = false;
+  bool seeds_given = false;  ///< `seeds` counts also with `after`, which otherwise chooses them
+  std::string junit{};       ///< a file for the report as JUnit XML; empty: none
 };
 
 }  // namespace sim::cli
