@@ -53,3 +53,8 @@ for text in 'link faults between n1 and n2: loss +50%' 'link faults end between 
 done
 grep -q 'cut off n1$' told || fail "a partition without a second side names one"
 grep -q 'clog from n3 to n[123] (leader)$' told || fail "the node with the role is not named: $(grep clog told)"
+
+# The violation is about request 0.
+"$SIMULATE" export "$root/docs/museum/runs/balancer-late-answer-passed-on.json" --to story >told
+has told 'lb-1 answers request 0 of c1'
+grep -q 'from c1: Request id "0-0"' told || fail "the request has no id: $(cat told)"

@@ -56,11 +56,7 @@ std::string fitted(std::size_t width, Text&& text_at_depth) {
     out = text_at_depth(depth);
     if (out.size() <= width) return out;
   }
-  constexpr std::string_view more = "...";
-  if (width <= more.size()) return std::string(more);
-  std::size_t end = width - more.size();
-  while (end > 0 && (static_cast<unsigned char>(out[end]) & 0xC0U) == 0x80U) --end;  // never within a UTF-8 character
-  return out.substr(0, end) + std::string(more);
+  return cut_to(out, width);
 }
 
 std::string text_of(const Value& line, std::string_view key) {
@@ -194,6 +190,17 @@ std::string_view short_path(std::string_view path) {
 }  // namespace
 
 std::string clock_text(Time t) { return fmt::format("{:.6f}s", static_cast<double>(t.ns) / 1e9); }
+
+std::string cut_to(const std::string& text, std::size_t width) {
+  if (text.size() <= width) return text;
+  constexpr std::string_view more = "...";
+  if (width <= more.size()) return std::string(more);
+  std::size_t end = width - more.size();
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;  // never within a UTF-8 character
+  return text.substr(0, end) + std::string(more);
+}
+
+std::string fields_text(const Value& fields, int depth) { return members_text(*fields.map(), depth); }
 
 std::string short_text(const Value& value, std::size_t width) {
   return fitted(width, [&](int depth) { return line_of(value, depth); });

@@ -17,6 +17,10 @@ std::string clock_text(Time t);
 
 /// A value on one line of at most `width` columns: "{term 9, voted_for null}". A long value is cut, or only its size is shown.
 std::string short_text(const Value& value, std::size_t width);
+/// The members of a map, without braces. Below `depth` levels, it has only counts.
+std::string fields_text(const Value& fields, int depth);
+/// A text that is too long ends with "...".
+std::string cut_to(const std::string& text, std::size_t width);
 
 /// An event, or a line that belongs to one, from its line of a trace: number, time, node, content, and sender. It ends with a
 /// line break. Text beyond 80 columns continues under the fourth column.

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 #include <compare>
 #include <map>
@@ -18,6 +17,7 @@
 #include "sim/shrink/look.hpp"
 #include "tools/explain/dependence.hpp"
 #include "tools/explain/look_text.hpp"
+#include "tools/explain/payload_words.hpp"
 #include "tools/host/os/terminal.hpp"
 
 namespace sim::cli {
@@ -25,62 +25,6 @@ namespace sim::cli {
 namespace {
 
 constexpr std::size_t kStoryNode = 17;  // column in which the name of the node begins
-
-bool says_nothing(const Value& value) {
-  const bool zero = value.integer() != nullptr && *value.integer() == 0;
-  const bool empty = value.text() != nullptr && value.text()->empty();
-  const bool no_elements = value.list() != nullptr && value.list()->empty();
-  return value.is_nil() || zero || empty || no_elements;
-}
-
-/// A value without its empty parts, at any depth.
-Value telling(const Value& value) {
-  if (value.map() == nullptr) return value;
-  Value::Map out;
-  for (const auto& [key, member] : *value.map()) {
-    Value rest = telling(member);
-    const bool nothing_left = rest.map() != nullptr && rest.map()->empty();
-    if (!says_nothing(rest) && !nothing_left) out.emplace_back(key, std::move(rest));
-  }
-  return out;
-}
-
-/// A value with short texts in place of inner structs: "ballot 1-anna" and not "ballot {round 1, owner anna}".
-Value shorter(const Value& value, bool inner = false) {
-  if (const Value::List* list = value.list()) {
-    Value::List out;
-    for (const Value& element : *list) out.push_back(shorter(element, true));
-    return out;
-  }
-  if (value.map() == nullptr) return value;
-  Value::Map out;
-  std::string text;
-  bool plain = inner;
-  for (const auto& [key, member] : *value.map()) {
-    plain = plain && (member.text() != nullptr || member.integer() != nullptr);
-    if (plain) text += (text.empty() ? "" : "-") + (member.text() != nullptr ? *member.text() : member.to_json());
-    out.emplace_back(key, shorter(member, true));
-  }
-  return plain ? Value(std::move(text)) : Value(std::move(out));
-}
-
-/// The name of a message or a timer, with its non-empty fields.
-std::string payload_text(const Payload& what, std::span<const std::string> names, std::size_t width) {
-  std::string json;
-  what.json(json);
-  name_nodes(json, names);
-  std::string name(what.name());
-  const auto value = parse_json(json);
-  const Value fields = value ? telling(*value) : Value();
-  if (fields.map() == nullptr || fields.map()->empty()) return name;
-  constexpr std::size_t braces = 2;
-  const std::size_t left = width + braces - std::min(width, name.size() + 1);
-  std::string text = short_text(fields, left);
-  if (text.find("{...}") != std::string::npos) text = short_text(shorter(fields), left);
-  text.erase(0, 1);
-  if (text.ends_with('}') && !text.ends_with("...}")) text.pop_back();
-  return (name + " " + text).substr(0, width);
-}
 
 std::string operation_text(const check::Invoked& op) {
   switch (op.function) {
@@ -104,6 +48,7 @@ std::string answer_text(const check::Returned& answer, bool get) {
   if (answer.outcome == check::Outcome::fail) return "is told: it failed";
   if (answer.outcome == check::Outcome::info) return "gives up: nobody knows what came of it";
   if (get && !answer.found) return "is answered: no value";
+  if (get && answer.value.empty()) return "is answered: \"\"";
   return answer.value.empty() ? "is answered: ok" : "is answered: " + answer.value;
 }
 
@@ -141,9 +86,9 @@ class Teller final : public Sink {
     line.what = text;
     if (record.kind == RecordKind::deliver)
       line.what = fmt::format("{} to {}: {}", name(record.peer), name(record.node), record.what->name());
-    if (record.kind == RecordKind::timer) line.what = name(record.node) + " " + text;
     line.timer = record.kind == RecordKind::timer;
     line.routine = line.timer || record.kind == RecordKind::deliver;
+    if (line.routine) keep_payload(record, text);
     if (record.kind == RecordKind::observe) line.what = name(record.node) + " " + text.substr(0, text.find(':'));
     if (record.kind == RecordKind::observe) see_operation(*record.what);
   }
@@ -162,10 +107,45 @@ class Teller final : public Sink {
       lines_.back().start_up = !talking_ && world.now() == Time{};
     }
   }
+  /// Adds the messages and timers to their lines. What matters in them is known only at the end of the run.
+  void tell_payloads(std::string_view violation, const std::vector<EventId>& decisive) {
+    constexpr std::size_t least = 20;  // for a message, however long the names are
+    for (const Untold& untold : untold_) {
+      StoryLine& line = lines_[untold.line];
+      const std::size_t width = std::max(columns_, untold.column + least) - untold.column;
+      const bool decides = std::find(decisive.begin(), decisive.end(), line.event) != decisive.end();
+      const auto fields = parse_json(untold.json);
+      const PayloadWords::Text text =
+          payloads_.text(untold.type, fields ? *fields : Value(), {.width = width, .violation = violation, .decisive = decides});
+      line.text.insert(line.text.size() - 1, text.line);
+      if (text.more.empty()) continue;
+      line.text += std::string(untold.column, ' ') +
+                   wrapped("with " + text.more, untold.column + width, untold.column, untold.column) + "\n";
+    }
+  }
   std::vector<StoryLine>& lines() { return lines_; }
   const std::vector<Spoken>& operations() const { return operations_; }
 
  private:
+  /// A message or a timer that its line does not show yet.
+  struct Untold {
+    std::size_t line = 0;
+    std::size_t column = 0;  ///< in which it will begin
+    std::string type;
+    std::string json;
+  };
+
+  /// `lead` is the text of the newest line.
+  void keep_payload(const Record& record, const std::string& lead) {
+    const std::size_t column = kStoryNode + std::max<std::size_t>(3, name(record.node).size()) + 2 + lead.size();
+    Untold untold{.line = lines_.size() - 1, .column = column, .type = std::string(record.what->name()), .json = {}};
+    record.what->json(untold.json);
+    name_nodes(untold.json, run_->world().directory().node_names);
+    if (const auto fields = parse_json(untold.json)) payloads_.see(untold.type, *fields);
+    if (record.kind == RecordKind::timer) lines_.back().what = fmt::format("{} {} {}", name(record.node), untold.type, untold.json);
+    untold_.push_back(std::move(untold));
+  }
+
   /// Nodes come into being before the first message between two of them, and prepare themselves in the first instant.
   bool is_start_up(const Record& record) {
     talking_ = talking_ || (record.kind == RecordKind::deliver && record.peer != record.node);
@@ -204,17 +184,9 @@ class Teller final : public Sink {
   }
 
   std::string words(const Record& record) const {
-    constexpr std::size_t least = 20;  // for a message, however long the names are
-    const auto room_after = [&](std::size_t used) {
-      used += kStoryNode + std::max<std::size_t>(3, name(record.node).size()) + 2;
-      return std::max(columns_, used + least) - used;
-    };
     switch (record.kind) {
-      case RecordKind::deliver: {
-        const std::string from = "from " + (record.peer == record.node ? "itself" : name(record.peer)) + ": ";
-        return from + payload_text(*record.what, run_->world().directory().node_names, room_after(from.size()));
-      }
-      case RecordKind::timer: return "timer " + payload_text(*record.what, run_->world().directory().node_names, room_after(6));
+      case RecordKind::deliver: return "from " + (record.peer == record.node ? "itself" : name(record.peer)) + ": ";
+      case RecordKind::timer: return "timer ";
       case RecordKind::fault: return std::string(record.text);
       case RecordKind::start: return index(record.event) > run_->scenario().node_names.size() ? "starts" : "";
       case RecordKind::spawn: return record.peer == record.node ? "is there" : "is spawned by " + name(record.peer);
@@ -236,6 +208,8 @@ class Teller final : public Sink {
   bool faulted_ = false;
   std::vector<std::string> roles_;
   std::vector<StoryLine> lines_;
+  std::vector<Untold> untold_;
+  PayloadWords payloads_;
   std::vector<Spoken> operations_;             // in the order of their begin, as in histories
   std::map<std::uint64_t, std::size_t> open_;  // the newest operation of each process
 };
@@ -252,19 +226,6 @@ std::vector<bool> chosen(const std::vector<StoryLine>& lines, std::size_t most) 
       out.push_back((few && lines[i].fault) || i < ends / 2 || i >= lines.size() - (ends - ends / 2));
     if (ends <= most / 2 || static_cast<std::size_t>(std::count(out.begin(), out.end(), true)) <= most) return out;
   }
-}
-
-/// Whether a sentence has these words, and not only as a part of longer ones.
-bool says(std::string_view sentence, std::string_view words) {
-  const auto in_word = [&](std::size_t i) {
-    return i < sentence.size() && (std::isalnum(static_cast<unsigned char>(sentence[i])) != 0 || sentence[i] == '.');
-  };
-  for (std::size_t at = sentence.find(words); at != std::string_view::npos; at = sentence.find(words, at + 1)) {
-    const std::size_t end = at + words.size();
-    const bool ends = !in_word(end) || (sentence[end] == '.' && !in_word(end + 1));  // the end of the sentence
-    if (ends && (at == 0 || !in_word(at - 1))) return true;
-  }
-  return false;
 }
 
 /// The numbers behind "operations": "operations 0, 4 and 7 cannot ...".
@@ -302,7 +263,7 @@ class Ranking {
       const Spoken& op = operations[i];
       const bool by_number = std::find(numbers.begin(), numbers.end(), i) != numbers.end();
       if (by_number) lines_[op.begin].text.insert(lines_[op.begin].text.size() - 1, fmt::format(" (operation {})", i));
-      if (by_number || (op.end && says(violation_.message, to_text(lines_[*op.end].at)))) name(op);
+      if (by_number || (op.end && has_words(violation_.message, to_text(lines_[*op.end].at)))) name(op);
     }
   }
 
@@ -312,7 +273,7 @@ class Ranking {
     std::vector<NodeId> seen;  // a claim about states sees every node, also those that its message does not name
     for (std::uint32_t i = 0; i < names.size(); ++i) {
       if (violation_.kind != "history") seen.push_back(NodeId{i});
-      if (names[i] != violation_.node && !says(violation_.message, names[i])) continue;
+      if (names[i] != violation_.node && !has_words(violation_.message, names[i])) continue;
       about_.push_back(names[i]);
       named.push_back(NodeId{i});
     }
@@ -357,7 +318,7 @@ class Ranking {
     for (std::size_t i = lines_.size(); i-- > 0;) {
       if (ranks_[i] == kStartUp) continue;
       const StoryLine& line = lines_[i];
-      const auto concerned = [&](const std::string& name) { return says(line.what, name); };
+      const auto concerned = [&](const std::string& name) { return has_words(line.what, name); };
       const auto known = static_cast<std::size_t>(std::count_if(about_.begin(), about_.end(), concerned));
       const std::size_t newer = seen[line.what]++;
       const bool by_kind = ranks_[i] >= kNeeded;
@@ -457,6 +418,9 @@ std::string story_text(Run& run, std::size_t most, std::size_t columns, const st
   }
   run.world().watch(nullptr);
   const Report report = run.report();
+  std::vector<EventId> decisive = kept;
+  if (report.violation() != nullptr) decisive.push_back(report.violation()->event);
+  teller.tell_payloads(report.violation() == nullptr ? "" : report.violation()->message, decisive);
   std::vector<StoryLine>& lines = teller.lines();
   if (report.violation() == nullptr) return shown_lines(lines, chosen(lines, most), nullptr);
   Ranking ranking(lines, causality, *report.violation(), kept);
