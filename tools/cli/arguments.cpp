@@ -9,6 +9,7 @@
 
 #include "sim/core/words.hpp"
 #include "tools/completion/command.hpp"
+#include "tools/host/files/program_files.hpp"
 #include "tools/host/options.hpp"
 #include "tools/host/os/ending.hpp"
 #include "tools/host/os/guard.hpp"
@@ -86,14 +87,18 @@ std::string unknown_command(const std::vector<std::string>& known, int argc, cha
 
 /// The files that a command line names are inputs, even before they are opened. So an output that would replace one is refused at
 /// once.
-void guard_files(const CLI::App& app, const std::vector<std::string>& modules) {
+void guard_files(const CLI::App& app, const std::vector<std::string>& modules, const std::vector<std::string>& programs) {
+  note_input("/proc/self/exe");
   for (const std::string& module : modules) note_input(module);
+  for (const std::string& program : programs) note_input(program);
   const CLI::App& command = *app.get_subcommands().front();
   if (command.get_name() == "lab") return;  // a lab reads and renews files of its own, and no argument of it is a file
   guard_every_write();
   std::vector<std::string> paths;
   for (const CLI::Option* option : command.get_options()) {
     if (option->get_positional()) paths.insert(paths.end(), option->results().begin(), option->results().end());
+    if (option->get_name() != "ARGUMENTS") continue;
+    for (const std::string& word : option->results()) note_program_word(word);
   }
   for (const std::string& path : paths) note_input(path);
   if (command.get_option_no_throw("MORE") != nullptr) take_together(paths);
@@ -118,7 +123,7 @@ void add_commands(CLI::App& app, int& argc, char** argv, const Registry& registr
   add_sweep(app, program, registry, chosen);
   add_explore(app, program, registry, chosen);
   add_mutants(app, program, registry, chosen);
-  add_soak(app, registry, chosen);
+  add_soak(app, program, registry, chosen);
   add_validate(app, registry, chosen);
   add_schema(app, registry, chosen);
   close_group(app, "If you have a scenario or a protocol");
@@ -189,7 +194,8 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
         ->allow_extra_args(false);
   }
   std::vector<std::string> programs;
-  for (const char* name : {"run", "sweep", "drill", "mutants", "soak", "replay", "shrink", "why", "diff", "export", "view"}) {
+  for (const char* name :
+       {"run", "sweep", "drill", "import", "mutants", "soak", "replay", "shrink", "why", "diff", "export", "view"}) {
     app.get_subcommand(name)
         ->add_option("--allow", programs,
                      "Let a scenario or a bundle run this program, with all your rights.\nYou can repeat this option")
@@ -241,7 +247,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
     allow_program(path);
     repeat_with_program(path);
   }
-  guard_files(app, modules);
+  guard_files(app, modules, programs);
   if (const std::vector<std::string> mistakes = registry.mistakes(); !mistakes.empty()) {
     for (const std::string& mistake : mistakes) complain(mistake);
     return static_cast<int>(Exit::usage);

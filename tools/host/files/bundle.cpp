@@ -9,6 +9,7 @@
 #include "sim/scenario/lenient_json.hpp"
 #include "sim/trace/format.hpp"
 #include "tools/host/files/parting.hpp"
+#include "tools/host/files/program_files.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -94,6 +95,7 @@ Result<Bundle> read_bundle(const Value& document) {
   if (scenario == nullptr) return Error{"/scenario", "it is missing"};
   if (seed == nullptr || seed->integer() == nullptr || *seed->integer() < 0) return Error{"/seed", "expected a whole number"};
   if (digest != nullptr && digest->text() == nullptr) return Error{"/digest", "expected a text of 16 hexadecimal digits"};
+  if (const auto error = note_program_files(*scenario)) return Error{"/scenario", error->what};
   Bundle out{*scenario, {}, static_cast<std::uint64_t>(*seed->integer()), digest == nullptr ? "" : *digest->text(), {}, {}, {}};
   if (const Value* decisions = document.find("decisions"); decisions != nullptr) out.decisions = *decisions;
   if (const Value* frequency = document.find("frequency"); frequency != nullptr && !read_frequency(*frequency, out.frequency))

@@ -4,6 +4,7 @@
 
 #include "tools/host/files/arrivals.hpp"
 #include "tools/host/files/latency_files.hpp"
+#include "tools/host/files/program_files.hpp"
 #include "tools/host/os/files.hpp"
 
 namespace sim::cli {
@@ -22,6 +23,7 @@ std::vector<Error> inline_named_files(Value& scenario, const NamedFiles& files) 
   std::vector<Error> errors;
   inline_arrivals(scenario, files, errors);
   inline_latency_files(scenario, files, errors);
+  if (auto error = note_program_files(scenario)) errors.push_back(*std::move(error));
   return errors;
 }
 

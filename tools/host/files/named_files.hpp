@@ -18,7 +18,8 @@ struct NamedFiles {
   Result<std::string> read(const std::string& name) const;
 };
 
-/// Replaces each name of a file by its content. The `where` of an error begins with the file that has the mistake.
+/// Replaces each name of a file by its content. Programs and their data stay outside, and are guarded against outputs. The `where`
+/// of an error begins with the file that has the mistake.
 std::vector<Error> inline_named_files(Value& scenario, const NamedFiles& files);
 
 }  // namespace sim::cli

@@ -101,7 +101,8 @@ Result<StoredRun> StoredRun::record(const Scenario& scenario, const Report& repo
     if (excerpt.bytes() == 0) break;
     excerpt.shorten(excerpt.bytes() * std::min(kMostPacked, packed.size()) / packed.size() / 10 * 9);
   }
-  return Error{"", "its nodes, roles and faults alone exceed the limit of " + std::to_string(kMostPacked >> 20U) + " MiB"};
+  return Error{"",
+               "its scenario, nodes, roles and faults alone exceed the limit of " + std::to_string(kMostPacked >> 20U) + " MiB"};
 }
 
 Result<StoredRun> StoredRun::read(const Value& member) {

@@ -1,11 +1,13 @@
 #include "tools/host/os/files.hpp"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <zstd.h>
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -24,9 +26,8 @@ namespace {
 
 constexpr std::size_t kPiece = std::size_t{64} * 1024;
 
-/// Maximum size of a text that is read as a whole, in bytes. It is necessary because a few hundred bytes of zstd can hold
-/// gigabytes.
-constexpr std::size_t kMostText = std::size_t{64} << 20U;
+/// Bundles, traces and histories begin with this, whichever command writes them.
+constexpr std::string_view kStoredFileStart = R"({"faultline":)";
 
 bool is_zstd(const std::string& path) { return path.ends_with(".zst"); }
 
@@ -57,6 +58,39 @@ Place place_at(const std::string& path) {
     out.problem = std::strerror(errno);
   }
   return out;
+}
+
+std::filesystem::path folder_of(const std::string& path) {
+  const std::filesystem::path folder = std::filesystem::path(path).parent_path();
+  return folder.empty() ? "." : folder;
+}
+
+/// A name in the same folder, so that a rename replaces the file in one step. It keeps only the start of the file's name, which
+/// may be as long as the file system allows.
+std::string temporary_beside(const std::string& path) {
+  constexpr std::size_t kKeptBytes = 64;
+  static std::atomic<unsigned> files{0};
+  const std::string stem = exports::valid(std::filesystem::path(path).filename().string().substr(0, kKeptBytes));
+  return (folder_of(path) / (stem + ".part" + std::to_string(getpid()) + "-" + std::to_string(files++))).string();
+}
+
+/// Returns the error, or an empty text. EINVAL and EROFS mean that the file system has nothing to sync.
+std::string sync_file(int descriptor) {
+  return fsync(descriptor) == 0 || errno == EINVAL || errno == EROFS ? "" : std::strerror(errno);
+}
+
+/// Makes a rename in the folder of that file durable.
+std::string sync_folder_of(const std::string& path) {
+  const int folder = open(folder_of(path).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (folder < 0) return errno == EACCES ? "" : std::strerror(errno);  // a folder may be writable, and not readable
+  std::string error = sync_file(folder);
+  close(folder);
+  return error;
+}
+
+std::string too_long_to_read(std::string_view what) {
+  return std::string(what) + " would have more than " + std::to_string(kMostText >> 20U) +
+         " MiB, and Faultline could not read it again";
 }
 
 }  // namespace
@@ -126,11 +160,16 @@ InputFile InputFile::of_text(std::string text) {
 }
 
 Result<InputFile> InputFile::open(const std::string& path) {
+  auto file = open_raw(path);
+  if (file && is_zstd(path)) file->state_->zstd = ZSTD_createDStream();
+  return file;
+}
+
+Result<InputFile> InputFile::open_raw(const std::string& path) {
   if (std::string why = note_input(path); !why.empty()) return Error{path, std::move(why)};
   auto state = std::make_unique<State>();
   state->file = path == "-" ? stdin : std::fopen(path.c_str(), "rb");
   if (state->file == nullptr) return Error{path, std::strerror(errno)};
-  if (is_zstd(path)) state->zstd = ZSTD_createDStream();
   return InputFile(std::move(state));
 }
 
@@ -176,14 +215,21 @@ std::string InputFile::rest() {
 
 const std::string& InputFile::error() const { return state_->error; }
 
-Result<std::string> read_file(const std::string& path) {
-  auto file = InputFile::open(path);
+namespace {
+
+Result<std::string> read_whole(const std::string& path, Result<InputFile> file) {
   if (!file) return file.error();
   std::string out = file->rest();
   if (!file->error().empty()) return Error{path, file->error()};
   if (path == "-") kept_input() = out;
   return out;
 }
+
+}  // namespace
+
+Result<std::string> read_file(const std::string& path) { return read_whole(path, InputFile::open(path)); }
+
+Result<std::string> read_bytes(const std::string& path) { return read_whole(path, InputFile::open_raw(path)); }
 
 const std::string& standard_input_text() { return kept_input(); }
 
@@ -193,7 +239,21 @@ struct OutputFile::State {
   std::FILE* file = nullptr;
   ZSTD_CStream* zstd = nullptr;
   std::string error;
+  std::optional<bool> stored;  // whether it begins with kStoredFileStart; empty: no text was written yet
+  std::size_t line_bytes = 0;  // of its unfinished line
 
+  /// Sets the error if this text makes a line of a stored file too long for InputFile. A bundle is one line, which is read with
+  /// its line break.
+  void measure_lines(std::string_view text) {
+    if (!stored && !text.empty()) stored = text.starts_with(kStoredFileStart);
+    while (stored == true && !text.empty() && error.empty()) {
+      const std::string_view piece = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
+      line_bytes += piece.size();
+      if (line_bytes > kMostText) error = too_long_to_read("one line of it");
+      if (piece.ends_with('\n')) line_bytes = 0;
+      text.remove_prefix(piece.size());
+    }
+  }
   /// Deletes the temporary file.
   void discard() {
     if (beside == path) return;
@@ -242,7 +302,7 @@ Result<OutputFile> OutputFile::create(const std::string& path) {
   state->path = behind_links(path);  // or the rename would replace the first link
   const Place place = place_at(state->path);
   if (!place.problem.empty()) return Error{path, place.problem};
-  state->beside = place.special ? state->path : state->path + ".part" + std::to_string(getpid());
+  state->beside = place.special ? state->path : temporary_beside(state->path);
   if (!place.special) remember_unfinished(state->beside.c_str());
   state->file = std::fopen(state->beside.c_str(), "wb");
   if (state->file == nullptr) {
@@ -263,9 +323,13 @@ Result<OutputFile> OutputFile::create(const std::string& path) {
 }
 
 void OutputFile::write(std::string_view text) {
-  if (state_->file == stdout) return write_bytes(visible(text));
+  const auto write_measured = [this](std::string_view bytes) {
+    state_->measure_lines(bytes);
+    write_bytes(bytes);
+  };
+  if (state_->file == stdout) return write_measured(visible(text));
   const bool ascii = std::none_of(text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) >= 0x80U; });
-  write_bytes(ascii ? text : exports::valid(text));
+  write_measured(ascii ? text : exports::valid(text));
 }
 
 void OutputFile::write_bytes(std::string_view bytes) {
@@ -281,6 +345,8 @@ std::string OutputFile::commit() {
   if (s.zstd != nullptr) s.compress({}, ZSTD_e_end);
   if (std::fflush(s.file) != 0 && s.error.empty()) s.error = std::strerror(errno);
   if (s.file == stdout) return s.error;
+  // Otherwise a power failure could keep the rename and lose the data, and so both the old file and the new one.
+  if (s.error.empty() && s.beside != s.path) s.error = sync_file(fileno(s.file));
   if (std::fclose(s.file) != 0 && s.error.empty()) s.error = std::strerror(errno);
   s.file = nullptr;
   if (s.beside == s.path) return s.error;
@@ -288,6 +354,7 @@ std::string OutputFile::commit() {
   if (s.error.empty()) {
     forget_unfinished(s.beside.c_str());
     note_written(s.path);
+    s.error = sync_folder_of(s.path);
   } else {
     s.discard();
   }
@@ -316,6 +383,11 @@ std::string write_whole(const std::string& path, Write&& write) {
 
 std::string write_file(const std::string& path, std::string_view text) {
   return write_whole(path, [&](OutputFile& file) { file.write(text); });
+}
+
+std::string write_document(const std::string& path, std::string_view text) {
+  const std::string written = path == "-" ? visible(text) : exports::valid(text);
+  return written.size() > kMostText ? too_long_to_read("it") : write_bytes(path, written);
 }
 
 std::string write_bytes(const std::string& path, std::string_view bytes) {

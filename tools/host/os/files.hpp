@@ -10,9 +10,15 @@
 
 namespace sim::cli {
 
+/// Maximum size of a text that is read as a whole, in bytes. It is necessary because a few hundred bytes of zstd can hold
+/// gigabytes.
+inline constexpr std::size_t kMostText = std::size_t{64} << 20U;
+
 /// The content of a file; "-" is standard input. A name that ends in ".zst" is decompressed. Error: it cannot be read, or is longer
 /// than 64 MiB.
 Result<std::string> read_file(const std::string& path);
+/// The same without decompression, whatever the name is: for the input of a user's program.
+Result<std::string> read_bytes(const std::string& path);
 /// What read_file("-") has returned, since standard input cannot be read again.
 const std::string& standard_input_text();
 
@@ -20,6 +26,8 @@ const std::string& standard_input_text();
 class InputFile {
  public:
   static Result<InputFile> open(const std::string& path);
+  /// Without decompression, whatever the name is.
+  static Result<InputFile> open_raw(const std::string& path);
   /// A file that is in memory already.
   static InputFile of_text(std::string text);
   InputFile(InputFile&&) noexcept;
@@ -41,9 +49,9 @@ class InputFile {
   std::unique_ptr<State> state_;
 };
 
-/// Writes a file: first next to its final place, and commit() then moves it there. Without commit() no file remains, however the
-/// program ends. A symbolic link stays a link. A replaced file keeps its mode. "-" is standard output. If the name ends with
-/// ".zst", zstd compresses it at level 1. It does not replace an input or another output: see guard.hpp.
+/// Writes a file: first next to its final place, and commit() then syncs it and moves it there. Without commit() no file remains,
+/// however the program ends. A symbolic link stays a link. A replaced file keeps its mode. "-" is standard output. If the name ends
+/// with ".zst", zstd compresses it at level 1. It does not replace an input or another output: see guard.hpp.
 class OutputFile {
  public:
   static Result<OutputFile> create(const std::string& path);
@@ -52,7 +60,7 @@ class OutputFile {
   ~OutputFile();
 
   /// Writes text as complete UTF-8 characters, with U+FFFD for invalid bytes. On standard output, it is visible(). commit()
-  /// reports errors.
+  /// reports errors. One is a bundle, a trace or a history with a line that is too long for InputFile.
   void write(std::string_view text);
   /// Writes these bytes unchanged.
   void write_bytes(std::string_view bytes);
@@ -71,6 +79,8 @@ std::string why_unwritable(const std::string& path);
 
 /// Writes a whole text file. Returns the error, or an empty text.
 std::string write_file(const std::string& path, std::string_view text);
+/// The same for a file that read_file() must take later, such as a scenario. It refuses a text that is too long for that.
+std::string write_document(const std::string& path, std::string_view text);
 /// The same for a binary file.
 std::string write_bytes(const std::string& path, std::string_view bytes);
 
