@@ -113,7 +113,7 @@ printf '#include <stdio.h>\nint main(void) { fopen("started", "w"); return 1; }\
 upgrade='faults=[{"at": "0s", "upgrade": "mpi", "shape": "together", "for": "1ms", "config": {"program": "./head_to_head"}}]'
 exits 1 "$SIMULATE" run "$examples/lossy.json" --set "$upgrade" --allow ./halo --allow ./head_to_head
 rm started || fail "a fault has not started the version that it installs"
-exits 1 "$SIMULATE" run "$examples/lossy.json" --set "$upgrade" --allow ./halo
+exits 2 "$SIMULATE" run "$examples/lossy.json" --set "$upgrade" --allow ./halo
 [ ! -e started ] || fail "a fault has started a program that was not allowed"
 exits 2 "$SIMULATE" replay bug.json
 says err 'name it with --allow'

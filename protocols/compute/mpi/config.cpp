@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/core/base64.hpp"
+
 namespace protocols::mpi {
 
 namespace {
@@ -11,6 +13,18 @@ std::string unless_one_of(const char* collective, Algorithm chosen, std::initial
   std::string out = std::string(collective) + " has no algorithm " + sim::enum_name(chosen) + ", but: automatic";
   for (const Algorithm one : known) out.append(", ").append(sim::enum_name(one));
   return out;
+}
+
+std::string wrong_base64(const Config& config) {
+  if (!config.input.empty() && !config.input_base64.empty()) return "give either input or input_base64";
+  if (!config.arguments.empty() && !config.arguments_base64.empty()) return "give either arguments or arguments_base64";
+  if (!sim::from_base64(config.input_base64)) return "input_base64 is not base64 on one line";
+  for (const std::string& encoded : config.arguments_base64) {
+    const auto argument = sim::from_base64(encoded);
+    if (!argument) return "an entry of arguments_base64 is not base64 on one line";
+    if (argument->find('\0') != std::string::npos) return "an entry of arguments_base64 has the byte 0, which no argument can hold";
+  }
+  return {};
 }
 
 }  // namespace
@@ -25,7 +39,9 @@ std::string Config::wrong(std::size_t nodes) const {
     if (!why.empty()) return why;
   }
   if (nodes > kMostRanks) return "a job has at most " + std::to_string(kMostRanks) + " ranks";
-  if (program.empty() && (!arguments.empty() || !input.empty())) return "arguments and input need a program";
+  const bool feeds_program = !arguments.empty() || !arguments_base64.empty() || !input.empty() || !input_base64.empty();
+  if (program.empty() && feeds_program) return "arguments and input need a program";
+  if (std::string why = wrong_base64(*this); !why.empty()) return why;
   if (bytes < 8 || bytes % 8 != 0 || std::uint64_t{bytes} * nodes > 1U << 30U)
     return "bytes must be a multiple of 8, from 8 on, and at most 1 GiB for all ranks together";
   if (cpu_limit < 1_s) return "cpu_limit must be at least 1s";

@@ -74,9 +74,13 @@ struct Config {
   sim::Duration cpu_limit = 10_s;
   std::uint64_t call_limit = 1'000'000;
   std::uint64_t poll_limit = 10'000'000;
+
+  // JSON holds only UTF-8, so other bytes take these two in place of `arguments` and `input`.
+  std::vector<std::string> arguments_base64{};
+  std::string input_base64{};
   SIM_DESCRIBE(Config, program, arguments, input, pattern, bytes, rounds, work, library, allgather, allreduce, alltoall, bcast,
                reduce, buffering, eager_limit, wildcard_delay, send_time, send_bandwidth, single_port, reduce_bandwidth,
-               resend_after, counted_clock, leaks, cpu_limit, call_limit, poll_limit)
+               resend_after, counted_clock, leaks, cpu_limit, call_limit, poll_limit, arguments_base64, input_base64)
 
   /// The largest message that may be buffered: the limits of MPICH's ch3 and of Open MPI over TCP.
   std::uint64_t largest_eager() const { return eager_limit > 0 ? eager_limit : library == Library::mpich ? 131'072 : 65'536; }

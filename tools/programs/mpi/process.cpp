@@ -10,12 +10,14 @@
 
 #include <fmt/format.h>
 
+#include <cassert>
 #include <csignal>
 #include <cstdlib>
 #include <map>
 #include <mutex>
 
 #include "protocols/compute/mpi/program.hpp"
+#include "sim/core/base64.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/spawn.hpp"
@@ -104,6 +106,15 @@ std::vector<std::string> rank_environment() {
   return out;
 }
 
+/// Config::wrong() has checked the text.
+std::string decoded(const std::string& base64) {
+  auto bytes = sim::from_base64(base64);
+  assert(bytes);
+  return *std::move(bytes);
+}
+
+std::string input_of(const Config& config) { return config.input_base64.empty() ? config.input : decoded(config.input_base64); }
+
 Frame failure(std::string text) { return {{.verb = Verb::fail, .promise = Promise::ranks_survive}, "", std::move(text)}; }
 
 std::string signal_text(int signal) {
@@ -153,7 +164,7 @@ class Child final : public Process {
  private:
   /// Returns the reason for a failure.
   std::string spawn(const Config& config, std::uint32_t rank) {
-    const std::string_view text = rank == 0 ? std::string_view(config.input) : "";
+    const std::string text = rank == 0 ? input_of(config) : "";
     const Descriptor input = memory_file(std::ssize(text), text);
     outputs_ = {memory_file(most_output_), memory_file(most_output_)};
     std::array<int, 2> ends{-1, -1};
@@ -186,6 +197,7 @@ class Child final : public Process {
                         .family = sim::cli::Spawn::Family::group,
                         .fixed_addresses = true};
     out.arguments.insert(out.arguments.end(), config.arguments.begin(), config.arguments.end());
+    for (const std::string& encoded : config.arguments_base64) out.arguments.push_back(decoded(encoded));
     // The simulator has lowered its own limit to the machine's memory, and the sanitizer reserves terabytes.
     if (program_.binary.sanitized) out.limits.push_back({.resource = RLIMIT_DATA, .soft = RLIM_INFINITY});
     return out;

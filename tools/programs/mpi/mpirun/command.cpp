@@ -8,12 +8,14 @@
 
 #include "protocols/compute/mpi/node.hpp"
 #include "sim/check/spec.hpp"
+#include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/run.hpp"
 #include "tools/host/files/bundle.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/programs/mpi/mpirun/job.hpp"
@@ -36,6 +38,19 @@ struct Trial {
   std::string claim{};  ///< with `message`: what is wrong
   std::string message{};
 };
+
+/// As shell_quoted(), also for bytes that the terminal would not get unchanged.
+std::string quoted_bytes(const std::string& word) {
+  std::string quoted = shell_quoted(word);
+  if (visible(word) == word) return quoted;
+  std::string out;
+  for (const char c : quoted) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool printable = c == '\n' || (byte >= 0x20U && byte < 0x7FU);
+    out += printable ? std::string(1, c) : fmt::format(R"sh('"$(printf '\{:03o}')"')sh", byte);
+  }
+  return out;
+}
 
 class Launcher {
  public:
@@ -123,6 +138,11 @@ class Launcher {
           "rank {} {}", rank, down ? "is down, and MPI cannot go on without it" : "has not ended within the scenario's duration");
       trial.exit = down ? Exit::violated : Exit::undecided;
     }
+    if (const check::Caveat* open = trial.report.caveats.undecided(); open != nullptr && trial.exit == Exit::ok) {
+      trial.claim = open->what;
+      trial.message = open->why;
+      trial.exit = Exit::undecided;
+    }
   }
 
   // Times differ between seeds, and programs print them. So both seeds run again with a clock that only counts.
@@ -185,7 +205,7 @@ class Launcher {
     std::string out = shell_quoted(options_.simulate) + " mpirun ";
     const bool two_seeds = trial.claim.ends_with(mpi::kOutputClaim);
     out += two_seeds ? fmt::format("--seeds {}..{}", seeds_.first, trial.report.seed) : fmt::format("--seed {}", trial.report.seed);
-    for (const std::string& word : options_.words) out.append(" ").append(shell_quoted(word));
+    for (const std::string& word : options_.words) out.append(" ").append(quoted_bytes(word));
     return out;
   }
 
@@ -197,6 +217,14 @@ class Launcher {
     return {};
   }
 
+  check::Caveats caveats_of(const Trial& trial) const {
+    check::Caveats out = trial.report.caveats;
+    std::erase_if(out.not_checked, [&](const check::Caveat& it) { return it.why == kNotInChecks && options_.scenario.empty(); });
+    for (const std::string& claim : options_.ignored) out.add_not_checked({.what = "mpi." + claim, .why = "--ignore names it"});
+    if (trial.exit == Exit::undecided) out.add_not_checked({.what = trial.claim, .why = trial.message, .asked_for = true});
+    return out;
+  }
+
   void say(const Trial& trial) const {
     if (in_line_) complain("");
     if (options_.verbose) std::fputs(visible(report_text(scenario_, trial.report, wall_seconds() - begun_)).c_str(), stderr);
@@ -204,6 +232,7 @@ class Launcher {
       complain(fmt::format("job        {} ranks, seed {}: {} us, {} messages, {} bytes{}", ranks_, trial.report.seed,
                            measure(trial, ".time-us"), measure(trial, ".messages"), measure(trial, ".bytes"),
                            measure(trial, ".algorithms")));
+      std::fputs(visible(caveats_text(caveats_of(trial))).c_str(), stderr);
       const std::string seeds =
           tried_ == 1 ? "; --seeds 1..100 tries other schedules" : fmt::format(" with {} seeds", grouped(tried_));
       return complain("verdict    every claim holds" + seeds + (baseline_ ? "; only the times in the output differ" : ""));
@@ -222,17 +251,17 @@ class Launcher {
     Value::Map measures;
     for (const MeasureReport& it : trial.report.measures) measures.emplace_back(it.name, it.value);
     const bool ok = trial.exit == Exit::ok;
-    return json_report({{"verdict", ok                             ? "ok"
-                                    : trial.exit == Exit::violated ? "violation"
-                                                                   : "undecided"},
-                        {"ranks", count(ranks_)},
-                        {"seeds", count(tried_)},
-                        {"seed", count(trial.report.seed)},
-                        {"digest", hex(trial.report.digest)},
-                        {"claim", ok ? Value() : Value(trial.claim)},
-                        {"message", ok ? Value() : Value(trial.message)},
-                        {"measures", std::move(measures)},
-                        {"output", Value::List(trial.output.begin(), trial.output.end())}});
+    return json_report(caveats_of(trial).added_to({{"verdict", ok                             ? "ok"
+                                                               : trial.exit == Exit::violated ? "violation"
+                                                                                              : "undecided"},
+                                                   {"ranks", count(ranks_)},
+                                                   {"seeds", count(tried_)},
+                                                   {"seed", count(trial.report.seed)},
+                                                   {"digest", hex(trial.report.digest)},
+                                                   {"claim", ok ? Value() : Value(trial.claim)},
+                                                   {"message", ok ? Value() : Value(trial.message)},
+                                                   {"measures", std::move(measures)},
+                                                   {"output", Value::List(trial.output.begin(), trial.output.end())}}));
   }
 
   // A job may take years, but a viewer should show only the time that it has taken. A violation ends its run anyway.
@@ -276,8 +305,8 @@ Exit run_mpi_program(const MpirunOptions& options, const Registry& registry) {
   const auto seeds = options.seeds.empty() ? explore::SeedRange{options.seed, options.seed} : seeds_in("--seeds", options.seeds);
   const auto scenario = seeds ? mpi::scenario_of(options, registry) : std::nullopt;
   if (!scenario || !all_writable({options.bundle, options.out})) return Exit::usage;
-  if (const std::string why = options.out.empty() ? "" : write_file(options.out, scenario->source.to_json() + "\n"); !why.empty())
-    return complain(fmt::format("{}: cannot write it: {}", options.out, why)), Exit::usage;
+  const std::string why = options.out.empty() ? "" : write_document(options.out, scenario->source.to_json() + "\n");
+  if (!why.empty()) return complain(fmt::format("{}: cannot write it: {}", options.out, why)), Exit::usage;
   return Launcher(options, registry, *scenario, *seeds).run();
 }
 

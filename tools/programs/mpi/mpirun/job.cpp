@@ -1,5 +1,6 @@
 #include "tools/programs/mpi/mpirun/job.hpp"
 
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <fmt/format.h>
@@ -8,9 +9,12 @@
 #include <charconv>
 #include <filesystem>
 
+#include "sim/core/base64.hpp"
+#include "sim/core/utf8.hpp"
 #include "sim/core/words.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
+#include "tools/host/os/guard.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/programs/mpi/binary.hpp"
@@ -97,19 +101,56 @@ bool add_checks(const MpirunOptions& options, const check::SystemInfo& protocol,
   return true;
 }
 
+bool is_utf8(const std::string& bytes) { return exports::valid(bytes) == bytes; }
+
+/// Sets `name` or its twin in base64. The other one is emptied if the user's scenario may have it.
+void add_plain_or_base64(const MpirunOptions& options, const std::string& name, bool plain, const Value& value, Sets& sets) {
+  const std::string twin = name + "_base64";
+  sets.push_back(setting(plain ? name : twin, value));
+  if (!options.scenario.empty()) sets.push_back(setting(plain ? twin : name, value.list() != nullptr ? list_of({}) : Value("")));
+}
+
+void add_arguments(const MpirunOptions& options, Sets& sets) {
+  std::vector<std::string> words = options.arguments;
+  if (words.empty()) return;
+  const bool plain = std::all_of(words.begin(), words.end(), is_utf8);
+  if (!plain) std::transform(words.begin(), words.end(), words.begin(), to_base64);
+  add_plain_or_base64(options, "arguments", plain, list_of(words), sets);
+}
+
+/// A program can also read its input in ways that its symbols do not show, such as read(0, ...).
+void remark_on_unread_input() {
+  note_input("-");
+  int waiting = 0;
+  if (isatty(STDIN_FILENO) != 0 || ioctl(STDIN_FILENO, FIONREAD, &waiting) != 0 || waiting == 0) return;
+  complain("the program names no stdin, scanf, getchar or std::cin, so it gets no input; --stdin - passes the standard input on");
+}
+
 // The input is read beforehand, because every seed and every repetition needs all of it.
+bool add_input(const MpirunOptions& options, Sets& sets) {
+  const std::string path = options.input.empty() ? "-" : options.input;
+  if (path == "-" && isatty(STDIN_FILENO) != 0) complain("type the input of rank 0, and end it with Ctrl-D");
+  const auto bytes = read_bytes(path);
+  if (!bytes) return complain(fmt::format("{}: cannot read it: {}", path, bytes.error().what)), false;
+  if (bytes->empty()) return true;
+  // In JSON, most control characters take six bytes, and any other character of a text at most two.
+  const bool plain = is_utf8(*bytes) && Value(*bytes).to_json().size() <= 2 * bytes->size() + 2;
+  add_plain_or_base64(options, "input", plain, plain ? *bytes : to_base64(*bytes), sets);
+  return true;
+}
+
 bool add_program(const MpirunOptions& options, Sets& sets) {
   const Binary binary = examine(options.program);
   if (!binary.refusal.empty()) return complain(fmt::format("{}: {}", options.program, binary.refusal)), false;
+  if (!is_utf8(options.program))
+    return complain(options.program + ": a scenario can name only a path in UTF-8; rename the program, or link to it"), false;
   allow_program(options.program);
   sets.push_back(setting("program", options.program));
-  if (!options.arguments.empty()) sets.push_back(setting("arguments", list_of(options.arguments)));
-  if (options.input.empty() && (!binary.reads_input || options.scenario == "-")) return true;
-  const std::string path = options.input.empty() ? "-" : options.input;
-  if (path == "-" && isatty(STDIN_FILENO) != 0) complain("type the input of rank 0, and end it with Ctrl-D");
-  const auto text = read_file(path);
-  if (!text) return complain(fmt::format("{}: cannot read it: {}", path, text.error().what)), false;
-  if (!text->empty()) sets.push_back(setting("input", *text));
+  add_arguments(options, sets);
+  if (!options.input.empty()) return add_input(options, sets);
+  if (options.scenario == "-") return true;
+  if (binary.reads_input) return add_input(options, sets);
+  remark_on_unread_input();
   return true;
 }
 
