@@ -43,11 +43,11 @@ void add_flattened(std::vector<yaml::Document>& into, yaml::Document document) {
 
 std::string system_name(const Value& system) { return tree::text(system, "name", tree::text(system, "protocol")); }
 
-/// Members replace, but remarks add up, and systems are merged by name. The given systems come first, so that they keep their
-/// places.
+/// Members replace, but both kinds of remarks add up, and systems are merged by name. The given systems come first, so that they
+/// keep their places.
 void lay_over(Value& scenario, const Value& given) {
   for (const auto& [key, member] : tree::members(given)) {
-    if (member.list() == nullptr || (key != "systems" && key != "remarks")) {
+    if (member.list() == nullptr || (key != "systems" && key != "remarks" && key != "not_simulated")) {
       tree::slot(scenario, key) = member;
       continue;
     }

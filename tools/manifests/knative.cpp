@@ -123,7 +123,7 @@ class Converter {
         others.insert(kind.empty() ? "a document without a kind" : kind);
       }
     }
-    if (!others.empty()) remark(fmt::format("Not simulated: {}.", fmt::join(others, ", ")));
+    if (!others.empty()) leave_out(fmt::format("Not simulated: {}.", fmt::join(others, ", ")));
     if (services_.empty()) {
       remark("The files have no Service, so an example runs with their settings.");
       services_["example"].revisions.push_back({"example-00001", {}, resolved(defaults_, "example")});
@@ -136,9 +136,11 @@ class Converter {
   }
 
  private:
-  void remark(const std::string& text) {
-    if (std::find(remarks_.begin(), remarks_.end(), Value(text)) == remarks_.end()) remarks_.emplace_back(text);
+  static void add_once(Value::List& texts, const std::string& text) {
+    if (std::find(texts.begin(), texts.end(), Value(text)) == texts.end()) texts.emplace_back(text);
   }
+  void remark(const std::string& text) { add_once(remarks_, text); }
+  void leave_out(const std::string& text) { add_once(not_simulated_, text); }
 
   void read_knob(const Document& d, const std::string& pointer, const Knob& knob, const Value& value, Settings& into) {
     if (value.text() == nullptr) return errors_.push_back(d.mistake(pointer, "expected a text: put the value in quotation marks"));
@@ -154,7 +156,7 @@ class Converter {
       if (key == "_example") {
         remark(name + ": what stands under _example sets nothing.");
       } else if (knob == kKnobs.end() || key.empty()) {
-        remark(fmt::format("{}: {} is not simulated.", name, key));
+        leave_out(fmt::format("{}: {} is not simulated.", name, key));
       } else {
         read_knob(d, path_to("/data", key), *knob, value, defaults_);
       }
@@ -205,7 +207,7 @@ class Converter {
       const auto* knob =
           std::find_if(kKnobs.begin(), kKnobs.end(), [&](const Knob& k) { return spelling_of(k.annotation) == name; });
       if (name.empty() || knob == kKnobs.end()) {
-        remark(fmt::format("{}: the annotation {} is not simulated.", revision, key));
+        leave_out(fmt::format("{}: the annotation {} is not simulated.", revision, key));
       } else {
         read_knob(d, path_to(place, key), *knob, value, into);
       }
@@ -252,7 +254,7 @@ class Converter {
     }
     for (const char* field : {"responseStartTimeoutSeconds", "idleTimeoutSeconds", "affinity", "initContainers", "nodeSelector",
                               "topologySpreadConstraints"}) {
-      if (tree::has(pod, field)) remark(fmt::format("{}: {} is not simulated.", revision, field));
+      if (tree::has(pod, field)) leave_out(fmt::format("{}: {} is not simulated.", revision, field));
     }
     read_containers(d, revision, into);
   }
@@ -275,7 +277,7 @@ class Converter {
       delay = std::max({delay, tree::integer(containers[i], "readinessProbe/initialDelaySeconds"),
                         tree::integer(containers[i], "startupProbe/initialDelaySeconds")});
       if (tree::has(containers[i], "livenessProbe") || tree::has(containers[i], "readinessProbe"))
-        remark(revision + ": its probes always succeed; only their initial delay counts.");
+        leave_out(revision + ": its probes always succeed; only their initial delay counts.");
     }
     if (delay > 0) into["init"] = fmt::format("{}s", delay);
     if (requests["cpu"] > 0) into["millicores"] = std::to_string(requests["cpu"]);
@@ -288,8 +290,8 @@ class Converter {
   Settings resolved(Settings s, const std::string& revision) {
     const auto value = [&](const std::string& key) { return s.contains(key) ? s[key] : ""; };
     if (!value("-class").empty() && !value("-class").starts_with("kpa")) {
-      remark(fmt::format("{}: the autoscaler {} is not simulated; it is scaled by concurrency, and not to zero.", revision,
-                         value("-class")));
+      leave_out(fmt::format("{}: the autoscaler {} is not simulated; it is scaled by concurrency, and not to zero.", revision,
+                            value("-class")));
       s.erase("metric");
       s.erase("target");
       s["enable_scale_to_zero"] = "false";
@@ -336,7 +338,7 @@ class Converter {
           tree::has(traffic[i], "revisionName") ? qualified(d, tree::text(traffic[i], "revisionName")) : revision->name;
       if (wanted != revision->name)
         remark(fmt::format("Assumed: {}, which is not in the files, is like {}.", wanted, revision->name));
-      if (tree::has(traffic[i], "tag")) remark(name + ": no request uses a tag.");
+      if (tree::has(traffic[i], "tag")) leave_out(name + ": no request uses a tag.");
       const std::int64_t percent = std::clamp<std::int64_t>(tree::integer(traffic[i], "percent"), -1, 101);
       shares[wanted] = {revision, shares[wanted].second + percent};
       sum += percent;
@@ -366,11 +368,10 @@ class Converter {
                                      {"rate", Value::Map{{"150s", std::int64_t{50}}}},
                                      {"in_flight", std::int64_t{20'000}},
                                      {"give_up_after", "300s"}};
-    return Value::Map{{"name", input.name},
-                      {"remarks", remarks_},
-                      {"systems", Value::List{system}},
-                      {"clients", Value::List{clients}},
-                      {"duration", "360s"}};
+    Value out = Value::Map{{"name", input.name}, {"remarks", remarks_}};
+    if (!not_simulated_.empty()) tree::put(out, "not_simulated", not_simulated_);
+    tree::merge(out, Value::Map{{"systems", Value::List{system}}, {"clients", Value::List{clients}}, {"duration", "360s"}});
+    return out;
   }
 
   Settings defaults_;
@@ -378,6 +379,7 @@ class Converter {
   Value::List functions_;
   std::int64_t routes_ = 0;
   Value::List remarks_;
+  Value::List not_simulated_;
   std::vector<Error> errors_;
 };
 

@@ -9,6 +9,7 @@
 #include "tools/manifests/draft.hpp"
 #include "tools/manifests/objects.hpp"
 #include "tools/manifests/pace.hpp"
+#include "tools/manifests/redact.hpp"
 #include "tools/manifests/trials.hpp"
 
 namespace sim::manifests {
@@ -46,7 +47,7 @@ std::string lift_lists(Input& input, std::vector<Error>& errors) {
 }
 
 /// Replaces the names of files in `apply` by their objects, which are also added to `later`.
-Value::List actions_of(Draft& draft, Value::List& later) {
+Value::List actions_of(Draft& draft, Value::List& later, Value::List& not_simulated) {
   Value::List actions = tree::items(draft.input.given, "actions");
   for (Value& action : actions) {
     const Value applied = tree::at(action, "apply");
@@ -63,8 +64,9 @@ Value::List actions_of(Draft& draft, Value::List& later) {
     }
     const Objects objects = sorted_out(documents, draft.input.registry);
     draft.errors.insert(draft.errors.end(), objects.errors.begin(), objects.errors.end());
-    for (const std::string& remark : objects.remarks)
-      draft.remarks.push_back(fmt::format("of the action at {}: {}", tree::text(action, "at"), remark));
+    const std::string prefix = fmt::format("of the action at {}: ", tree::text(action, "at"));
+    for (const std::string& remark : objects.remarks) draft.remarks.push_back(prefix + remark);
+    for (const std::string& remark : objects.not_simulated) not_simulated.emplace_back(prefix + remark);
     Value::List& inlined = tree::list_at(action, "apply") = {};
     for (const yaml::Document& it : objects.kept) inlined.push_back(stripped(later.emplace_back(it.value)));
   }
@@ -206,16 +208,16 @@ std::int64_t seconds_for(const Value& given, const Pace& pace) {
   return out;
 }
 
-Value scenario_of(Draft& draft, const Value::List& actions, std::int64_t seconds) {
+Value scenario_of(Draft& draft, const Value::List& actions, const Value::List& not_simulated, std::int64_t seconds) {
   Value config = Value::Map{{"objects", std::move(draft.objects)}, {"images", std::move(draft.images)}};
   if (!actions.empty()) tree::put(config, "actions", actions);
   tree::merge(config, draft.mesh);
   Value::List systems{
       Value::Map{{"name", draft.control}, {"protocol", "kubernetes"}, {"nodes", std::int64_t{3}}, {"config", std::move(config)}}};
   systems.insert(systems.end(), draft.systems.begin(), draft.systems.end());
-  Value out = Value::Map{{"name", draft.input.name},
-                         {"remarks", Value::List(draft.remarks.begin(), draft.remarks.end())},
-                         {"systems", std::move(systems)}};
+  Value out = Value::Map{{"name", draft.input.name}, {"remarks", Value::List(draft.remarks.begin(), draft.remarks.end())}};
+  if (!not_simulated.empty()) tree::put(out, "not_simulated", not_simulated);
+  tree::put(out, "systems", std::move(systems));
   Value::Map& zones = tree::map_at(draft.zones);
   const auto spread = [&](const std::string& system, std::size_t nodes) {
     const Value::List& own = tree::items(draft.input.given, "systems");
@@ -258,7 +260,8 @@ Output from_kubernetes(Input& input) {
   draft.remarks = {images_text(input.given), fmt::format("read {}: {}", read->census, totals_text(app))};
   if (!served.empty()) draft.remarks.push_back("ports but no Service, so one is assumed: " + listed(served));
   Value::List applied;
-  const Value::List actions = actions_of(draft, applied);
+  Value::List not_simulated;
+  const Value::List actions = actions_of(draft, applied, not_simulated);
   const App later(applied);
   add_mesh(draft, later, read->injected);
   add_machines(draft, later);
@@ -270,12 +273,17 @@ Output from_kubernetes(Input& input) {
   add_missing_objects(draft, later);
   note_loose_ends(draft);
   draft.remarks.insert(draft.remarks.end(), read->remarks.begin(), read->remarks.end());
-  for (std::string& remark : admission::not_simulated(app.objects)) draft.remarks.push_back(std::move(remark));
+  not_simulated.insert(not_simulated.end(), read->not_simulated.begin(), read->not_simulated.end());
+  for (std::string& remark : admission::not_simulated(app.objects)) not_simulated.emplace_back(std::move(remark));
   out.errors = std::move(draft.errors);
-  out.scenario = scenario_of(draft, actions, seconds_for(input.given, pace));
+  out.scenario = scenario_of(draft, actions, not_simulated, seconds_for(input.given, pace));
+  const std::int64_t longest_phase = std::max(pace.start, actions.empty() ? 0 : pace.roll_out);
+  if (longest_phase == Pace::kLongestPhase && !tree::has(input.given, "duration"))
+    tree::append(out.scenario, "not_simulated", Value(Pace::kCut));
   out.place_of = [read](std::size_t object, std::string_view pointer) {
     return object < read->kept.size() ? read->kept[object].place_of(pointer) : "";
   };
+  out.redact = redact;
   for (const char* field : {"objects", "images", "traces", "machines", "load", "actions"}) tree::erase(input.given, field);
   return out;
 }

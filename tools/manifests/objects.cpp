@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "protocols/parts/admission/redacted.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tools/manifests/app.hpp"
 
@@ -66,8 +67,9 @@ void strip_metadata(Value& object, const std::string& pointer, const std::vector
   if (!tree::has(object, pointer.substr(1))) return;
   Value& meta = tree::reach(object, pointer.substr(1));
   std::erase_if(tree::map_at(meta, "annotations"), [&](const auto& it) {
-    return it.first != kInject &&
-           std::find(reported.begin(), reported.end(), pointer + "/annotations/" + it.first) == reported.end();
+    const bool obeyed =
+        it.first == kInject || it.first == admission::kDigestAnnotation || it.first == admission::kNotSimulatedAnnotation;
+    return !obeyed && std::find(reported.begin(), reported.end(), pointer + "/annotations/" + it.first) == reported.end();
   });
   std::erase_if(tree::map_at(meta), [](const auto& it) {
     const bool used = it.first == "name" || it.first == "generateName" || it.first == "namespace" || it.first == "labels" ||
@@ -113,7 +115,7 @@ Objects sorted_out(const std::vector<yaml::Document>& documents, const Registry&
   if (const auto count = std::count(owned.begin(), owned.end(), true); count > 0)
     out.remarks.push_back(fmt::format("{} objects belong to controllers among them, which make them anew", count));
   if (!replaced.empty()) out.remarks.push_back("written twice, and the later one counts: " + listed(replaced));
-  for (std::string& remark : admission::not_simulated(others)) out.remarks.push_back(std::move(remark));
+  out.not_simulated = admission::not_simulated(others);
   return out;
 }
 

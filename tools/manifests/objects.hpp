@@ -20,14 +20,16 @@ struct Objects {
   std::set<std::string> injected;            ///< the namespaces that ask for Istio's sidecars
   std::string census;                        ///< "12 Deployment, 12 Service"
   std::vector<std::string> remarks;
+  std::vector<std::string> not_simulated;  ///< the remarks on the other kinds
   std::vector<Error> errors;
 };
 
 /// Admits each document as the API server would.
 Objects sorted_out(const std::vector<yaml::Document>& documents, const Registry& registry);
 
-/// The object without what only its programs or its tools read: variables, arguments, annotations and status. These often have
-/// passwords. A template gets a digest of itself, so that a change in them still rolls out.
+/// The object without what only its programs or its tools read: variables, arguments, annotations and status. A template gets a
+/// digest of itself, so that a change in them still rolls out. The result decides the names of pods, and so the digest of a run:
+/// what else must not be stored is removed by redact(), which changes no run.
 Value stripped(const Value& object);
 
 /// Kind, namespace and name.

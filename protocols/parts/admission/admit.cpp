@@ -1,6 +1,7 @@
 // Finds the type of an object, and takes it through the steps.
 #include <algorithm>
 
+#include "protocols/parts/admission/redacted.hpp"
 #include "protocols/parts/admission/steps.hpp"
 #include "protocols/parts/admission/types.hpp"
 #include "sim/core/digest.hpp"
@@ -106,6 +107,7 @@ Admitted admit(const Value& object) {
   if (out.errors.empty()) add_defaults(decoded, out.simulated);
   if (out.errors.empty() && type != "Other") check_object({out, decoded, ""}, tree::text(object, "kind"));
   out.object = std::move(decoded);
+  for (std::string& pointer : removed_fields(object)) out.unsimulated.push_back(std::move(pointer));
   if (out.simulated.empty()) out.unsimulated.clear();
   return out;
 }

@@ -1,6 +1,7 @@
 // Reads pods and their templates.
 #include <utility>
 
+#include "protocols/parts/admission/redacted.hpp"
 #include "protocols/platform/kubernetes/read_parts.hpp"
 
 namespace protocols::kubernetes::reading {
@@ -151,7 +152,7 @@ Template pod_template(const Value& pod) {
   for (const Value& it : tree::items(in, "volumes")) {
     if (tree::has(it, "persistentVolumeClaim")) out.claims.push_back(tree::text(it, "persistentVolumeClaim/claimName"));
   }
-  out.rest = admission::digest_of(pod);
+  out.rest = admission::template_digest(pod);
   Labels labels = labels_at(pod, "metadata/labels");
   // Istio leaves these pods alone too.
   const Value* wish = tree::at(pod, "metadata/annotations").find(kInjectLabel);

@@ -31,6 +31,8 @@ struct Converted {
   std::vector<Error> errors;
   /// "app.yaml:12", for a field of one of the scenario's Kubernetes objects. Only after manifests.
   std::function<std::string(std::size_t object, std::string_view pointer)> place_of{};
+  /// Removes what the scenario's objects have that is not simulated. It is the last step, after `--set`. Only after manifests.
+  std::function<void(Value& scenario)> redact{};
 };
 
 /// The entry of the tool. The host does not have it, so each program says how it is reached.

@@ -96,6 +96,7 @@ Converted scenario_document(const std::string& path, std::string_view text, cons
   if (out.errors.empty() && converts)
     out = with_manifests(std::move(out.scenario), path, std::move(call), std::move(paths), registry);
   apply_sets(out, sets, false);
+  if (out.errors.empty() && out.redact) out.redact(out.scenario);
   if (out.errors.empty()) out.errors = inline_named_files(out.scenario, beside);
   return out;
 }
