@@ -52,8 +52,8 @@ SIM_DESCRIBE_ENUM(DiskEffect, slow, stall, full, lie, rot, sector, misdirected_w
 /// Whether the effect destroys durable data, so that only a copy on another node can restore it.
 constexpr bool destroys(DiskEffect effect) { return effect >= DiskEffect::rot; }
 
-/// The nodes that a fault affects. They are named by their ids, or by a role in a system when the fault begins ("leader" of
-/// "store").
+/// The nodes that a fault affects. They are named by their ids, by forward references (added.hpp), or by a role in a system when
+/// the fault begins ("leader" of "store").
 struct Target {
   std::vector<NodeId> nodes;
   std::string system;
@@ -72,7 +72,7 @@ struct Target {
 struct Fault {
   FaultKind kind{};
   Target target;          ///< partition, clog, link: the first side; other faults: the affected nodes
-  Target others;          ///< partition, clog, link: the second side; empty: all other nodes of the first side's systems
+  Target others;          ///< links: the second side; empty: the rest of the first side's systems. transfer: the successor
   bool both_ways = true;  ///< partition, clog, link: false affects only messages from the first side to the second
   bool ring = false;      ///< partition: the first side forms a ring, and each node sees its nearest neighbours, just a majority
   bool wipe = false;      ///< crash: the disk is lost too

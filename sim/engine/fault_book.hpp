@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/core/cow_table.hpp"
+#include "sim/engine/added.hpp"
 #include "sim/engine/fault.hpp"
 #include "sim/engine/topology.hpp"
 #include "sim/trace/record.hpp"
@@ -32,7 +33,8 @@ struct InjectedFault {
   std::vector<NodeId> hit{};     ///< the nodes that it hit when it began
   std::vector<HostId> hosts{};   ///< the hosts that it hit, if it affects hosts
   bool active = false;           ///< it has begun and has not ended
-  std::vector<NodeId> others{};  ///< a fault of links: the second side when it began. `fault` is hashed, so it never changes
+  std::vector<NodeId> others{};  ///< `fault.others` when it began. `fault` is hashed, so it never changes
+  std::vector<NodeId> absent{};  ///< the nodes that it names, and that did not exist when it began
 };
 
 /// Faults are numbered from 0 in the order in which they were planned. None is ever deleted.
@@ -44,6 +46,9 @@ class FaultBook {
   InjectedFault& change(std::uint32_t number);
   /// The fault begins or ends.
   void set_active(std::uint32_t number, bool active);
+  /// What the scenario says about the nodes that faults add. Null: nothing.
+  const Rc<Placements>& placements() const { return placements_; }
+  void place_added(Rc<Placements> placements) { placements_ = std::move(placements); }
 
   /// The nodes that a fault still affects. Empty if it has not begun, has ended, was repaired by another, or has only an
   /// immediate effect.
@@ -60,6 +65,7 @@ class FaultBook {
 
  private:
   CowTable<InjectedFault> planned_;
+  Rc<Placements> placements_;
   std::vector<std::uint32_t> active_;       // by number
   std::vector<std::vector<NodeId>> known_;  // by fault: the affected nodes at the last call of changes()
 };

@@ -16,7 +16,31 @@ bool contains(std::span<const T> all, T one) {
   return std::find(all.begin(), all.end(), one) != all.end();
 }
 
+std::vector<NodeId> absent_nodes(const Topology& topology, const Fault& fault) {
+  std::vector<NodeId> out;
+  for (const Target* side : {&fault.target, &fault.others}) {
+    for (const NodeId id : side->nodes) {
+      if (!find_present(topology, id) && !contains<NodeId>(out, id)) out.push_back(id);
+    }
+  }
+  return out;
+}
+
 }  // namespace
+
+// ---- targets --------------------------------------------------------------------------------------------------------
+
+std::vector<NodeId> FaultInjector::present(std::span<const NodeId> named) const {
+  std::vector<NodeId> out;
+  for (const NodeId id : named) {
+    if (const std::optional<NodeId> found = find_present(*topology_, id)) out.push_back(*found);
+  }
+  return out;
+}
+
+std::vector<NodeId> FaultInjector::resolve(const Target& target, Time now) const {
+  return topology_->resolve({.nodes = present(target.nodes), .system = target.system, .role = target.role}, now);
+}
 
 // ---- links ----------------------------------------------------------------------------------------------------------
 
@@ -44,7 +68,7 @@ Disturbance FaultInjector::disturbance(const Fault& fault, std::span<const NodeI
     return d;
   }
   for (const HostId id : hosts) d.from[index(id)] = 1;
-  for (const HostId id : topology_->hosts_of(topology_->resolve(fault.others))) d.to[index(id)] = 1;
+  for (const HostId id : topology_->hosts_of(resolve(fault.others))) d.to[index(id)] = 1;
   if (fault.others.empty()) {
     for (const NodeId id : side) {
       for (const HostId other : topology_->hosts_of(topology_->directory().systems[(*topology_)[id].system].members))
@@ -75,7 +99,9 @@ void FaultInjector::begin(std::uint32_t number) {
   InjectedFault& planned = book_->change(number);
   const Fault& fault = planned.fault;
   // A ring keeps the given order of its nodes. For other faults the order does not matter.
-  const std::vector<NodeId> aimed = fault.ring ? fault.target.nodes : topology_->resolve(fault.target, stage_->now);
+  std::vector<NodeId> aimed = fault.ring ? present(fault.target.nodes) : resolve(fault.target, stage_->now);
+  if (!fault.others.nodes.empty() && present(fault.others.nodes).empty()) aimed.clear();  // it has no other end
+  planned.absent = absent_nodes(*topology_, fault);
   planned.hit.clear();
   planned.hosts.clear();
   book_->set_active(number, true);
@@ -90,7 +116,7 @@ void FaultInjector::begin(std::uint32_t number) {
     case FaultKind::clog:
     case FaultKind::link:
       planned.hit = aimed;
-      planned.others = topology_->resolve(fault.others);
+      planned.others = resolve(fault.others);
       if (!aimed.empty()) topology_->network().disturb(number, disturbance(fault, aimed));
       return;
     case FaultKind::kill: return each([&](NodeId id) { return kill(id, number); });
@@ -111,12 +137,7 @@ void FaultInjector::begin(std::uint32_t number) {
     case FaultKind::spawn: return spawn_more(fault.target.system, fault.count, planned.hit);
     case FaultKind::retire:
     case FaultKind::replace: return retire(fault, aimed, planned.hit);
-    case FaultKind::transfer:
-      return each([&](NodeId id) {
-        if ((*topology_)[id].process != id || !(*topology_)[id].up) return false;
-        stage_->deliver_within(id, id, Payload::of(*stage_->pool, admin::HandOver{}), stage_->last.event);
-        return true;
-      });
+    case FaultKind::transfer: return transfer(number, aimed);
     case FaultKind::heal: return topology_->network().calm_all();
     case FaultKind::core: planned.hit = aimed; return heal_core(aimed);
   }
@@ -202,14 +223,16 @@ void FaultInjector::spawn_more(const std::string& group, std::uint32_t count, st
     return node.process;
   };
   const Host& like = topology_->host(model.host);
+  HostOptions options{
+      .cores = like.core_count, .speed = Ratio{like.core_speed}, .memory = like.memory, .fsync = like.fsync, .place = like.place};
+  const std::uint32_t system = model.system;
+  const Rc<Placements>& placements = book_->placements();
   for (std::uint32_t i = 0; i < count; ++i) {
-    const std::string name = group + "-" + std::to_string(topology_->directory().systems[model.system].begun + 1);
-    const HostId host = topology_->add_host({.name = name,
-                                             .cores = like.core_count,
-                                             .speed = Ratio{like.core_speed},
-                                             .memory = like.memory,
-                                             .fsync = like.fsync,
-                                             .place = like.place});
+    const AddedNode added{.system = system, .number = static_cast<std::uint32_t>(topology_->directory().systems[system].begun + 1)};
+    const std::string name = added.name(group);
+    options.name = name;
+    const bool placed = placements && added.system < AddedNode::kSystems && added.number < AddedNode::kNumbers;
+    const HostId host = placed ? placements->host_for(*topology_, added.reference(), options) : topology_->add_host(options);
     const NodeId id = add_like(first, name, host);
     topology_->copy_fronts(id, first);
     hit.push_back(id);
@@ -217,13 +240,45 @@ void FaultInjector::spawn_more(const std::string& group, std::uint32_t count, st
       const std::string& sidecars = topology_->directory().systems[(*topology_)[*sidecar].system].name;
       topology_->set_sidecar(id, add_like(*sidecar, std::string(name).append("-").append(sidecars), host));
     }
+    if (placed) placements->connect(*topology_, added.reference());
+    share_outage(id);
   }
+}
+
+// A node that is added to a host without power starts when the crash ends.
+void FaultInjector::share_outage(NodeId added) {
+  const HostId host = (*topology_)[added].host;
+  if (!topology_->host(host).down) return;
+  for (std::uint32_t number = 0; number < book_->size(); ++number) {
+    const InjectedFault& planned = (*book_)[number];
+    if (!planned.active || planned.fault.kind != FaultKind::crash) continue;
+    if (!contains<HostId>(topology_->hosts_of(planned.hit), host)) continue;
+    power_off(*stage_, host, number, false, book_->change(number).hit);
+    return;
+  }
+}
+
+// If `to` means several nodes, as a role can, the successor is the first that is not asked itself.
+void FaultInjector::transfer(std::uint32_t number, const std::vector<NodeId>& aimed) {
+  InjectedFault& planned = book_->change(number);
+  Payload request = Payload::of(*stage_->pool, admin::HandOver{});
+  if (!planned.fault.others.empty()) {
+    const std::vector<NodeId> named = resolve(planned.fault.others, stage_->now);
+    if (named.empty()) return;
+    const auto other = std::ranges::find_if(named, [&](NodeId id) { return !contains<NodeId>(aimed, id); });
+    planned.others = {other == named.end() ? named.front() : *other};
+    request = Payload::of(*stage_->pool, admin::HandOverTo{planned.others.front()});
+  }
+  begin_on_processes(number, aimed, [&](NodeId id) {
+    if ((*topology_)[id].process != id || !(*topology_)[id].up) return false;
+    stage_->deliver_within(id, id, request, stage_->last.event);
+    return true;
+  });
 }
 
 // With `replace`, `hit` has each old node, then its successor.
 void FaultInjector::retire(const Fault& fault, std::span<const NodeId> aimed, std::vector<NodeId>& hit) {
   for (const NodeId id : aimed) {
-    if (index(id) >= topology_->size()) continue;
     const Directory::System& group = topology_->directory().systems[(*topology_)[id].system];
     const bool replaces = fault.kind == FaultKind::replace;
     if (!contains<NodeId>(group.members, id) || (!replaces && group.members.size() <= fault.count)) continue;

@@ -29,6 +29,10 @@ class FaultInjector {
  private:
   NodeSlot& change(NodeId id) { return topology_->change(id); }
 
+  /// The nodes that a target names and that exist, in the target's order.
+  std::vector<NodeId> present(std::span<const NodeId> named) const;
+  std::vector<NodeId> resolve(const Target& target, Time now = {}) const;
+
   // A fault begins.
   template <class Act>
   void begin_on_processes(std::uint32_t number, const std::vector<NodeId>& aimed, Act&& act);
@@ -38,6 +42,8 @@ class FaultInjector {
   bool destroy_data(const Fault& fault, NodeId id);
   bool install(const Version& version, NodeId id, Duration grace);
   void spawn_more(const std::string& group, std::uint32_t count, std::vector<NodeId>& hit);
+  void share_outage(NodeId added);
+  void transfer(std::uint32_t number, const std::vector<NodeId>& aimed);
   void retire(const Fault& fault, std::span<const NodeId> aimed, std::vector<NodeId>& hit);
   bool resume(NodeId id);
   Disturbance disturbance(const Fault& fault, std::span<const NodeId> side) const;

@@ -114,14 +114,19 @@ std::string network_text(const Fault& fault, const std::string& who, const std::
   return fault.both_ways ? "cut off " + who + " from " + others : "cut off, outgoing only, " + who + " to " + others;
 }
 
-}  // namespace
+std::string transfer_text(const InjectedFault& planned, const std::string& who, const Directory& directory) {
+  const std::string out = "ask " + who + " to hand over";
+  return planned.others.empty() ? out : out + " to " + names_text(planned.others, directory);
+}
 
-std::string fault_text(const InjectedFault& planned, const Directory& directory, const Step& step) {
+std::string effect_text(const InjectedFault& planned, const Directory& directory, const Step& step) {
   const Fault& fault = planned.fault;
   const bool ends = step.fault_ends;
   std::string who = names_text(planned.hit, directory);
   if (who.empty() && fault.kind != FaultKind::heal) {
-    const std::string whom = fault.target.role.empty() ? "nobody" : "no " + fault.target.role;
+    const bool lacks_successor = fault.kind == FaultKind::transfer && !fault.others.empty() && planned.others.empty();
+    if (lacks_successor) return "transfer: nobody to hand over to";
+    const std::string whom = fault.target.role.empty() || !planned.absent.empty() ? "nobody" : "no " + fault.target.role;
     return ends ? "" : enum_name(fault.kind) + ": " + whom + " to hit";
   }
   if (!fault.target.role.empty()) who += " (" + fault.target.role + ")";
@@ -135,7 +140,7 @@ std::string fault_text(const InjectedFault& planned, const Directory& directory,
     case FaultKind::spawn: return ends ? "" : "start " + who;
     case FaultKind::retire: return "retire " + who;
     case FaultKind::replace: return replace_text(planned.hit, directory);
-    case FaultKind::transfer: return "ask " + who + " to hand over";
+    case FaultKind::transfer: return transfer_text(planned, who, directory);
     case FaultKind::pause: return (ends ? "resume " : "pause ") + who;
     case FaultKind::slow: return ends ? who + " is fast again" : who + " is slow, " + to_text(fault.delay) + " an event";
     case FaultKind::partition:
@@ -149,6 +154,16 @@ std::string fault_text(const InjectedFault& planned, const Directory& directory,
     case FaultKind::core: return "all is well again at and between " + who;
   }
   return {};
+}
+
+}  // namespace
+
+std::string fault_text(const InjectedFault& planned, const Directory& directory, const Step& step) {
+  std::string out = effect_text(planned, directory, step);
+  if (planned.absent.empty() || step.fault_ends) return out;
+  out += "; there is no";
+  for (const NodeId id : planned.absent) out.append(" ").append(name_for(directory, id));
+  return out;
 }
 
 }  // namespace sim

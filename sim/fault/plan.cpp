@@ -74,9 +74,16 @@ class Expander {
     std::string out;
     for (const NodeId id : nodes) {
       out += ' ';
-      out += names_[index(id)];
+      out += name_of(id);
     }
     return out;
+  }
+
+  std::string name_of(NodeId id) const {
+    if (index(id) < names_.size()) return names_[index(id)];
+    const std::optional<AddedNode> added = AddedNode::of(id);
+    if (added && added->system < plan_.systems.size()) return added->name(plan_.systems[added->system]);
+    return "#" + std::to_string(index(id));
   }
 
   /// Notes that a fault does not hit `target`, which is empty if no nodes were chosen.

@@ -71,7 +71,8 @@ struct FaultPlan {
   /// When faults stop, a random majority of each of these systems is healed. The other nodes stay affected forever. Empty: all
   /// are healed.
   std::vector<std::vector<NodeId>> cores{};
-  std::vector<NodeId> beside_core{};  ///< the clients; they are healed with the core
+  std::vector<NodeId> beside_core{};   ///< the clients; they are healed with the core
+  std::vector<std::string> systems{};  ///< the names of the scenario's systems, for those of added nodes
 };
 
 /// One fault with the decisions of a seed.

@@ -93,6 +93,11 @@ namespace admin {
 struct HandOver {
   SIM_DESCRIBE(HandOver)
 };
+/// The same if the fault names the successor, with `to`.
+struct HandOverTo {
+  NodeId successor{};
+  SIM_DESCRIBE(HandOverTo, successor)
+};
 }  // namespace admin
 
 /// Carries the code of exit() to the engine. No node ever receives it.

@@ -77,7 +77,7 @@ class Patients {
   std::string other_end(const Fault& fault) const {
     if (fault.others.nodes.size() != 1) return {};
     return (fault.kind == FaultKind::partition && fault.both_ways ? " from " : " to ") +
-           world_->directory().node_names[index(fault.others.nodes[0])];
+           name_for(world_->directory(), fault.others.nodes[0]);
   }
   void add(NodeId id, std::string_view what) {
     std::vector<std::string>& all = of_[index(id)];

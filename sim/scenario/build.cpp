@@ -11,11 +11,15 @@ namespace sim {
 
 namespace {
 
+bool is_added(NodeId id) { return AddedNode::of(id).has_value(); }
+
 /// The place of each node, from the scenario's zones and regions.
 std::vector<Place> places_of(const Scenario& scenario) {
   std::vector<Place> out(scenario.node_names.size());
   for (std::uint32_t i = 0; i < scenario.zones.size(); ++i) {
-    for (const NodeId id : scenario.zones[i].nodes) out[index(id)] = {i + 1, scenario.zones[i].region};
+    for (const NodeId id : scenario.zones[i].nodes) {
+      if (!is_added(id)) out[index(id)] = {i + 1, scenario.zones[i].region};
+    }
   }
   for (const ClientPlan& group : scenario.clients) {
     if (group.near.empty()) continue;
@@ -28,7 +32,9 @@ std::vector<Place> places_of(const Scenario& scenario) {
 std::vector<const HostPlan*> hosts_of(const Scenario& scenario) {
   std::vector<const HostPlan*> out(scenario.node_names.size(), nullptr);
   for (const HostPlan& host : scenario.hosts) {
-    for (const NodeId id : host.nodes) out[index(id)] = &host;
+    for (const NodeId id : host.nodes) {
+      if (!is_added(id)) out[index(id)] = &host;
+    }
   }
   return out;
 }
@@ -36,8 +42,33 @@ std::vector<const HostPlan*> hosts_of(const Scenario& scenario) {
 /// The clock of each node. If the scenario sets it several times, the first entry counts.
 std::vector<Clock> clocks_of(const Scenario& scenario) {
   std::vector<Clock> out(scenario.node_names.size());
-  for (std::size_t i = scenario.clocks.size(); i-- > 0;) out[index(scenario.clocks[i].node)] = scenario.clocks[i].clock;
+  for (std::size_t i = scenario.clocks.size(); i-- > 0;) {
+    const ClockPlan& plan = scenario.clocks[i];
+    if (!is_added(plan.node)) out[index(plan.node)] = plan.clock;
+  }
   return out;
+}
+
+/// The same, and the links, for the nodes that faults add. Null if the scenario says nothing about them.
+Rc<Placements> placements_of(const Scenario& scenario) {
+  Placements out;
+  for (std::uint32_t i = 0; i < scenario.zones.size(); ++i) {
+    for (const NodeId id : scenario.zones[i].nodes) {
+      if (is_added(id)) out.places[id] = {i + 1, scenario.zones[i].region};
+    }
+  }
+  for (const HostPlan& host : scenario.hosts) {
+    if (std::ranges::none_of(host.nodes, is_added)) continue;
+    out.hosts.push_back({.name = host.name, .cores = host.cores, .speed = host.speed, .memory = host.memory, .nodes = host.nodes});
+  }
+  for (const ClockPlan& plan : scenario.clocks) {
+    if (is_added(plan.node)) out.clocks.emplace(plan.node, plan.clock);
+  }
+  for (const LinkPlan& plan : scenario.links) {
+    if (is_added(plan.from) || is_added(plan.to)) out.links.push_back({.from = plan.from, .to = plan.to, .link = plan.link});
+  }
+  const bool none = out.places.empty() && out.hosts.empty() && out.clocks.empty() && out.links.empty();
+  return none ? Rc<Placements>() : Rc<Placements>::make(std::move(out));
 }
 
 /// By node: the node whose host it runs on. That is the node itself, or the process of a sidecar.
@@ -68,6 +99,7 @@ void put_proxies(const Scenario& scenario, const std::vector<NodeId>& owners, Wo
 
 /// The link between two processes is also that between their sidecars.
 void put_link(const LinkPlan& plan, World& world) {
+  if (is_added(plan.from) || is_added(plan.to)) return;  // it is set when the node is added
   world.network().set_link(plan.from, plan.to, plan.link);
   const NodeId from = world.directory().sidecar_of(plan.from).value_or(plan.from);
   const NodeId to = world.directory().sidecar_of(plan.to).value_or(plan.to);
@@ -152,6 +184,7 @@ void Run::build() {
   world_.set_checksums(scenario.checksums);
   if (scenario.maybe_on.billionths > 0) world_.set_rarities(scenario.maybe_on, scenario.maybe_fires);
   for (const LinkPlan& plan : scenario.links) put_link(plan, world_);
+  world_.place_added(placements_of(scenario));
 
   Expansion expansion = expand(scenario.plan, world_.seed(), scenario.faults_stop, scenario.node_names);
   planned_faults_ = expansion.occurrences.size();

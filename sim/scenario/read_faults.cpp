@@ -1,6 +1,7 @@
 // Reads targets and faults.
 #include <algorithm>
 
+#include "sim/scenario/added_names.hpp"
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/reading.hpp"
 
@@ -33,11 +34,17 @@ std::vector<std::string> names_of_nodes(const Scenario& scenario) {
   return names;
 }
 
+constexpr std::string_view kOnlyFaults = "expected nodes by their names: only faults choose at random or by role";
+
 /// `not_any`: the reason why "any" is not allowed here; empty: it is allowed.
 void read_name(const std::string& name, std::string_view not_any, const std::string& path, const Scenario& scenario, Pick& into,
                Errors& errors) {
+  const bool of_fault = not_any != kOnlyFaults;
   if (const auto node = scenario.find_node(name)) {
-    into.nodes.push_back(*node);
+    // The run numbers the nodes that it adds, so only a fault can look such a number up.
+    const bool known = index(*node) < scenario.node_names.size() || (of_fault && !AddedNode::of(*node));
+    if (known) into.nodes.push_back(*node);
+    if (!known) errors.push_back({path, "found \"" + name + "\", expected the name of a node, not its number"});
   } else if (const SystemPlan* system = find_system(scenario, name); system != nullptr) {
     into.nodes.insert(into.nodes.end(), system->members.begin(), system->members.end());
   } else if (const auto region = std::find(scenario.regions.begin(), scenario.regions.end(), name);
@@ -50,6 +57,11 @@ void read_name(const std::string& name, std::string_view not_any, const std::str
     into.nodes.insert(into.nodes.end(), zone->nodes.begin(), zone->nodes.end());
   } else if (const HostPlan* host = find_host(scenario, name); host != nullptr) {
     into.nodes.insert(into.nodes.end(), host->nodes.begin(), host->nodes.end());
+  } else if (const std::optional<AddedNode> added = parse_added(scenario, name)) {
+    const std::optional<std::string> problem = why_never_added(scenario, *added, of_fault);
+    if (!problem) into.nodes.push_back(added->reference());
+    if (problem)
+      errors.push_back({path, "unknown node \"" + name + "\", " + expected_one_of(name, names_of_nodes(scenario)) + *problem});
   } else if (name == "any") {
     errors.push_back({path, "found \"any\", " + std::string(not_any)});
   } else if (std::all_of(scenario.systems.begin(), scenario.systems.end(), [](const SystemPlan& s) { return s.members.empty(); })) {
@@ -173,6 +185,7 @@ void check_members(const Object& object, const Fault& fault) {
   belongs("effect", {disk});
   belongs("count", {disk, spawn});
   belongs("keep", {retire});
+  belongs("to", {transfer});
   belongs("delay", {link, slow, disk});
   belongs("for", {crash, kill, pause, slow, partition, clog, link, disk, clock, stop, upgrade});
   belongs("flap", {crash, kill, pause, slow, partition, clog, link, disk, clock, stop});
@@ -264,6 +277,15 @@ void read_growing_system(const Object& object, std::string_view key, const Scena
   }
 }
 
+/// Whether a target can mean a node of that system.
+bool can_mean(const Pick& pick, const Scenario& scenario, const SystemPlan& system) {
+  const auto belongs = [&](NodeId id) {
+    const std::optional<AddedNode> added = AddedNode::of(id);
+    return added ? &scenario.systems[added->system] == &system : std::ranges::find(system.members, id) != system.members.end();
+  };
+  return system.name == pick.system || std::ranges::any_of(pick.nodes, belongs);
+}
+
 /// Refuses `retire`, `replace` and `transfer` for a protocol that cannot do them.
 void check_operator(const Object& object, const std::string& verb, const Scenario& scenario, const PlannedFault& planned) {
   const FaultKind kind = planned.fault.kind;
@@ -272,8 +294,7 @@ void check_operator(const Object& object, const std::string& verb, const Scenari
   if (!planned.target.zones.empty() || std::any_of(aimed.begin(), aimed.end(), [&](NodeId id) { return scenario.is_client(id); }))
     object.wrong(verb, "expected servers of one system");
   for (const SystemPlan& system : scenario.systems) {
-    const bool has_it = std::find_first_of(aimed.begin(), aimed.end(), system.members.begin(), system.members.end()) != aimed.end();
-    if (!has_it && system.name != planned.target.system) continue;
+    if (!can_mean(planned.target, scenario, system)) continue;
     if (kind == FaultKind::transfer && !system.protocol->hands_over) {
       object.wrong(verb, "the protocol " + system.protocol->name + " cannot hand a role over");
     } else if (kind != FaultKind::transfer && (system.members.empty() || !system.beside.empty())) {
@@ -328,6 +349,26 @@ void check_grace(const Object& object, PlannedFault& planned) {
   }
 }
 
+/// The member "to" of a transfer: one other server of the same system.
+void read_successor(const Object& object, const Value& to, const Scenario& scenario, PlannedFault& planned) {
+  Pick& successor = planned.others;
+  read_pick(to, object.path("to"), scenario, successor, object.errors());
+  if (successor.empty() || planned.target.empty()) return;  // reported already
+  const bool one = !successor.role.empty() || successor.nodes.size() == 1 || successor.random == 1;
+  if (!one) return object.wrong("to", "found " + to.to_json() + ", expected one node");
+  if (successor.nodes.size() == 1 && successor.nodes == planned.target.nodes)
+    return object.wrong("to", scenario.name_of(successor.nodes.front()) + " cannot hand over to itself");
+  for (const SystemPlan& system : scenario.systems) {
+    if (!can_mean(planned.target, scenario, system)) continue;
+    if (!can_mean(successor, scenario, system)) {
+      object.wrong("to", "found " + to.to_json() + ", expected a server of " + system.name);
+    } else if (system.protocol->hands_over && !system.protocol->hands_over_to) {
+      object.wrong("to",
+                   "the protocol " + system.protocol->name + " chooses the successor itself: it lacks sim::admin::HandOverTo");
+    }
+  }
+}
+
 /// The common part of a fault in `faults` and a fault in a nemesis.
 bool read_body(const Object& object, Scenario& scenario, PlannedFault& planned) {
   if (!object.valid() || !read_verb(object, scenario, planned)) return false;
@@ -345,6 +386,8 @@ bool read_body(const Object& object, Scenario& scenario, PlannedFault& planned) 
   if (const Value* against = object.find("against"); against != nullptr) {
     read_pick(*against, object.path("against"), scenario, planned.others, object.errors());
   }
+  if (const Value* to = object.find("to"); to != nullptr && planned.fault.kind == FaultKind::transfer)
+    read_successor(object, *to, scenario, planned);
   return true;
 }
 
@@ -355,8 +398,6 @@ void read_fault(const Value& value, const std::string& path, Scenario& scenario,
   read_times(object, scenario, planned);
   scenario.plan.faults.push_back(std::move(planned));
 }
-
-constexpr std::string_view kOnlyFaults = "expected nodes by their names: only faults choose at random or by role";
 
 /// A list of nodes, each by its name.
 void read_list(const Value::List& names, std::string_view not_any, const std::string& path, const Scenario& scenario, Pick& into,
@@ -406,12 +447,14 @@ void read_faults(const Value& value, const std::string& path, Scenario& scenario
     errors.push_back({path, "found " + value.to_json() + ", expected a list of faults"});
     return;
   }
+  scenario.plan.systems = system_names(scenario);
   for (std::size_t i = 0; i < entries->size(); ++i) read_fault((*entries)[i], path + "/" + std::to_string(i), scenario, errors);
 }
 
 void read_nemesis(const Value& value, Scenario& scenario, Errors& errors) {
   const Object object(value, "/nemesis", {format::kNemesis}, errors);
   if (!object.valid()) return;
+  scenario.plan.systems = system_names(scenario);
   Nemesis& nemesis = scenario.plan.nemesis;
   Duration from{};
   object.read("at", from);

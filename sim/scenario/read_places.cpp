@@ -108,7 +108,7 @@ void read_hosts(const Value& value, Scenario& scenario, Errors& errors) {
     Pick pick;
     if (const Value* nodes = object.find("nodes"); nodes != nullptr) read_nodes(*nodes, path + "/nodes", scenario, pick, errors);
     for (const NodeId id : pick.nodes) {
-      if (!placed.insert(id).second) object.wrong("nodes", scenario.node_names[index(id)] + " runs on another host already");
+      if (!placed.insert(id).second) object.wrong("nodes", scenario.name_of(id) + " runs on another host already");
     }
     if (const auto node = scenario.find_node(name); node && pick.nodes != std::vector<NodeId>{*node})
       errors.push_back({path, "the name \"" + name + "\" is taken"});

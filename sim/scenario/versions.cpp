@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "sim/scenario/dependencies.hpp"
 #include "sim/scenario/reading.hpp"
 
 namespace sim {
@@ -13,6 +14,7 @@ namespace {
 constexpr std::size_t kNone = ~std::size_t{0};
 
 std::size_t system_of(const Scenario& scenario, NodeId id) {
+  if (const auto added = AddedNode::of(id); added && added->system < scenario.systems.size()) return added->system;
   for (std::size_t i = 0; i < scenario.systems.size(); ++i) {
     const std::vector<NodeId>& members = scenario.systems[i].members;
     if (std::find(members.begin(), members.end(), id) != members.end()) return i;
@@ -66,8 +68,9 @@ void read_version(const Object& object, Scenario& scenario, PlannedFault& planne
   if (const Value* config = object.find("config"); config != nullptr) {
     version.config = *config;
     if (config->map() == nullptr) return object.wrong("config", "found " + config->to_json() + ", expected an object of settings");
-    system.protocol->make_node(with_settings(system.config, *config), "", system.members.size(), object.path("config"),
-                               object.errors());  // receives the errors
+    const Value upgraded = with_settings(system.config, *config);
+    if (system.protocol->make_node(upgraded, "", system.members.size(), object.path("config"), object.errors()))
+      check_programs(*system.protocol, upgraded, *scenario.registry, object.path("config"), object.errors());
   }
   planned.version = static_cast<std::uint32_t>(scenario.versions.size());
   scenario.versions.push_back(std::move(version));
