@@ -339,11 +339,13 @@ Standing standing(const Node& node, std::size_t nodes) {
           .epoch = node.promised.round,
           .committed = node.commit_index,
           .applied = node.applied_index,
-          .quorum = node.quorums(nodes).phase2};
+          .quorum = node.quorums(nodes).phase2,
+          .rests = !node.applier.runs(),
+          .electors = node.quorums(nodes).phase1};
 }
 
 Answers answers_to(const Node& node, std::size_t nodes) {
-  if (node.role != Role::leader || !node.config.check_quorum || node.applier.pulse != log::Pulse::steady) return {};
+  if (node.role != Role::leader || !node.config.check_quorum || !node.applier.runs()) return {};
   Answers out{.epoch = node.promised.round,
               .quorum = node.quorums(nodes).phase2,
               .timeout = node.config.election_timeout_max,
@@ -380,7 +382,7 @@ Violation repairs_end(const Cluster& cluster, sim::NodeId) {
   return {};
 }
 
-bool may_promise(const Node& node) { return !node.repair.active && node.applier.pulse == log::Pulse::steady; }
+bool may_promise(const Node& node) { return !node.repair.active && node.applier.runs(); }
 
 SentSnapshots sent_snapshots(const Node& node) {
   if (node.role != Role::leader) return {};

@@ -96,6 +96,11 @@ SIM_BUGS(
      "Ongaro's dissertation, 4.1, corrected on raft-dev in July 2015"),
     (lease_over_transfer, shipped, "keeps its lease when it hands the leadership over: it serves stale reads", "tikv/tikv#1593"),
     (learner_counted, ours, "counts learners in its quorums: a committed entry can be on a minority of the voters",
-     "Ongaro's dissertation, 4.2.1"))
+     "Ongaro's dissertation, 4.2.1"),
+    (learner_stands, shipped, "lets a learner stand for election: a server that the operator has kept from voting leads",
+     "eBay/HomeStore#764"),
+    (transfer_never_ends, shipped,
+     "never gives a transfer of the leadership up: while the successor is down, a healthy leader refuses all writes",
+     "databendlabs/openraft#1747, databendlabs/openraft#2088"))
 
 }  // namespace protocols::raft

@@ -147,7 +147,7 @@ Violation ProtectionEnds::operator()(const Cluster& cluster, sim::NodeId changed
          to_text(passed);
 }
 
-bool may_vote(const Node& node) { return node.repair_until == 0 && node.applier.pulse == log::Pulse::steady; }
+bool may_vote(const Node& node) { return node.repair_until == 0 && node.applier.runs(); }
 
 Violation NamesElected::operator()(const Cluster& cluster, sim::NodeId changed) {
   const Node& node = cluster.node(changed);
@@ -428,13 +428,21 @@ Standing standing(const Node& node, std::size_t nodes) {
           .committed = node.commit_index,
           .applied = node.applied_index,
           .quorum = nodes / 2 + 1,
-          .asks_first = node.config.pre_vote};
+          .asks_first = node.config.pre_vote,
+          .invited = node.invited,
+          .leaving = node.successor.has_value(),
+          .rests = !node.applier.runs()};
 }
 
 Answers answers_to(const Node& node, std::size_t nodes) {
-  if (node.role != Role::leader || !node.config.check_quorum || node.applier.pulse != log::Pulse::steady) return {};
+  if (node.role != Role::leader || !node.config.check_quorum || !node.applier.runs()) return {};
   Answers out{.epoch = node.term, .quorum = nodes / 2 + 1, .timeout = node.config.election_timeout_max, .rounds = {}};
-  for (const Progress& p : node.progress) out.rounds.push_back(p.acked_round);
+  // Joint consensus needs a majority of the old voters as well. To ask only for the new ones is never wrong.
+  out.voters = node.members.voters;
+  if (!out.voters.empty()) out.quorum = out.voters.size() / 2 + 1;
+  for (const Progress& p : node.progress) {
+    if (out.voters.empty() || std::ranges::binary_search(out.voters, p.node)) out.rounds.push_back(p.acked_round);
+  }
   return out;
 }
 
@@ -442,7 +450,10 @@ Answers answers_to(const Node& node, std::size_t nodes) {
 SentSnapshots sent_snapshots(const Node& node) {
   if (node.role != Role::leader) return {};
   SentSnapshots out{.epoch = node.term};
-  for (const Progress& p : node.progress) out.to_server.push_back({p.match, p.feed == Feed::snapshot ? p.resend : sim::Time{}});
+  for (const Progress& p : node.progress) {
+    out.to_server.push_back({p.match, p.feed == Feed::snapshot ? p.resend : sim::Time{}});
+    out.servers.push_back(p.node);
+  }
   return out;
 }
 

@@ -48,6 +48,8 @@ void Node::read_members(sim::Ctx& ctx) { members = members_at(ctx, log(ctx).last
 
 // §4.2.2: a server that has removed itself may be the only one that can win, until that entry is committed.
 bool Node::may_stand(sim::Ctx& ctx) const {
+  BUG(learner_stands)
+    if (has(members.learners, ctx.self())) return true;
   if (fixed(ctx) || members.votes(ctx.self())) return true;
   return members.index > commit_index && members_at(ctx, members.index - 1).votes(ctx.self());
 }

@@ -168,6 +168,11 @@ struct Heartbeat {
   SIM_DESCRIBE(Heartbeat, term)
 };
 
+/// A leader has accepted an operator's request to hand over.
+struct TransferAsked {
+  SIM_DESCRIBE(TransferAsked)
+};
+
 /// A server has refused a RequestPreVote because it hears from its leader.
 struct LeaderProtected {
   SIM_DESCRIBE(LeaderProtected)

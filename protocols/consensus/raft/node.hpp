@@ -154,7 +154,7 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
   using Inbox = sim::Accepts<AppendEntries, AppendReply, kv::Request, Persisted, HeartbeatTimeout, ElectionTimeout, RequestVote,
                              Vote, RequestPreVote, PreVote, InstallSnapshot, SnapshotSaved, LossSaved, LossMended, log::Attach,
                              log::Propose, log::Snapshot, log::Rest, log::MayRest, log::Wake, log::Lead, log::Close,
-                             sim::admin::HandOver, TimeoutNow, RequestVoteNow, TransferTimeout>;
+                             sim::admin::HandOver, sim::admin::HandOverTo, TimeoutNow, RequestVoteNow, TransferTimeout>;
   using LogServer::on;
   void start(sim::Ctx& ctx);
   void on(sim::Ctx& ctx, sim::NodeId from, const kv::Request& request);
@@ -177,6 +177,7 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
 
   // transfer.cpp
   void on(sim::Ctx& ctx, sim::NodeId from, const sim::admin::HandOver&);
+  void on(sim::Ctx& ctx, sim::NodeId from, const sim::admin::HandOverTo& request);
   void on(sim::Ctx& ctx, sim::NodeId from, const TimeoutNow& now);
   void on(sim::Ctx& ctx, const TransferTimeout&);
 

@@ -1,4 +1,5 @@
-// WhileSettled: the claims about time count a majority of the system's members. That is Raft's quorum only between changes.
+// WhileSettled: kept for programs written against a release. No stock claim uses it, because it suspends a claim for as long as a
+// change or a transfer takes. Give the claim the Electorate of electorate.hpp instead.
 #pragma once
 
 #include <cstdint>

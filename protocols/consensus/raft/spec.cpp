@@ -1,7 +1,8 @@
 #include "protocols/consensus/raft/spec.hpp"
 
 #include "protocols/consensus/raft/claims.hpp"
-#include "protocols/consensus/raft/settled.hpp"
+#include "protocols/consensus/raft/electorate.hpp"
+#include "protocols/consensus/raft/leadership.hpp"
 #include "protocols/parts/kv/calm.hpp"
 #include "protocols/parts/kv/client.hpp"
 #include "sim/check/periodic.hpp"
@@ -67,7 +68,7 @@ void add_claims(Spec<Node>& s) {
                 "a server protects its leader from elections only if it has heard from it within election_timeout_min",
                 ProtectionEnds{}, after<&Node::heard_leader>() | when_told());
   s.always("leader-in-time", "while a majority can work with each other, somebody leads within 5 s, or 20 election timeouts",
-           WhileSettled<LeaderInTime<Node, standing, may_vote>>{}, every(50_ms));
+           LeaderInTime<Node, standing, may_vote, Electorate>{}, every(50_ms));
   s.always("names-elected", "a server names only the elected leader of its term, and itself only while it leads", NamesElected{},
            after<&Node::role, &Node::term, &Node::leader, pulse_of>());
   s.always("reads-are-confirmed", "a leader answers reads only after a majority has confirmed that it still leads",
@@ -90,22 +91,22 @@ void add_claims(Spec<Node>& s) {
   s.always("commit-monotone", "the commit index of a running server never goes down", CommitMonotone{},
            after<&Node::commit_index>());
   s.always("keeps-up", "a server applies each committed entry within 3 s, if no fault separates it from its leader",
-           WhileSettled<KeepsUp<Node, standing>>{}, every(100_ms));
+           KeepsUp<Node, standing, Electorate>{}, every(100_ms));
   s.always("knows-leader", "a server knows its leader within 1 s, if no fault separates them",
-           WhileSettled<KnowsLeader<Node, standing>>{}, every(50_ms));
+           KnowsLeader<Node, standing, Electorate>{}, every(50_ms));
   s.conformance("log-is-cut", "a log keeps no more than twice snapshot_after applied entries for longer than 3 s",
                 LogIsCut<Node, kept_log>{}, every(100_ms));
   s.conformance("snapshots-as-set", "a server takes a snapshot as soon as snapshot_after entries are applied, and not before");
   s.always("steady-leader",
            "at most 5 leaders follow each other within 3 s (10 without pre-vote), if a majority can work with each of them",
-           WhileSettled<SteadyLeader<Node, standing>>{}, after<&Node::role, &Node::term>() | every(20_ms));
+           SteadyLeader<Node, standing, Electorate>{}, after<&Node::role, &Node::term>() | every(20_ms));
   s.conformance("leader-is-answered", "a leader steps down soon after a majority has stopped answering it",
-                WhileSettled<LeaderIsAnswered<Node, answers_to>>{}, every(50_ms));
+                LeaderIsAnswered<Node, answers_to, Electorate>{}, every(50_ms));
   s.conformance("stands-in-silence", "a server starts an election only if it has heard no leader for election_timeout_min");
   s.always("repair-is-complete", "a server that has lost entries votes again only when its log is as long as before",
            RepairIsComplete{}, after<&Node::repair_until>());
   s.conformance("snapshots-are-spaced", "a leader sends a snapshot again only after snapshot_resend",
-                WhileSettled<SnapshotsAreSpaced<Node, sent_snapshots>>{}, every(100_ms));
+                SnapshotsAreSpaced<Node, sent_snapshots>{}, every(100_ms));
   s.conformance("flow-is-limited", "no follower has more than max_in_flight * max_entries_per_append entries to answer",
                 flow_is_limited, every(100_ms));
   s.conformance("messages-are-small", "one message gives a follower at most max_entries_per_append entries");
@@ -115,7 +116,11 @@ void add_claims(Spec<Node>& s) {
                 when_told());
   s.conformance("reads-as-set", "reads are entries of the log, or are served without it, as reads says");
   s.always("clients-served", "while all servers can work with each other, each client gets its answers before it gives up",
-           WhileSettled<ClientsServed<Node>, 4>{}, every(100_ms));
+           DespiteOperator<ClientsServed<Node>>{}, every(100_ms));
+  s.always("only-voters-lead", "no learner and no removed server is elected, and a leader whose removal is committed steps down",
+           OnlyVotersLead{}, after<&Node::role, &Node::term>() | when_told());
+  s.always("transfer-ends", "a transfer of the leadership succeeds or is given up within twice election_timeout_max",
+           TransferEnds{}, after<&Node::role, &Node::successor>() | when_told());
   s.history("linearizable-kv");
 
   s.sometimes("leader-deposed", "a leader hears of a later term and steps down");

@@ -16,8 +16,19 @@ std::optional<sim::NodeId> Node::best_successor(const sim::Ctx& ctx) const {
 void Node::on(sim::Ctx& ctx, sim::NodeId, const sim::admin::HandOver&) {
   if (role == Role::leader && !successor) successor = best_successor(ctx);
   if (role != Role::leader || !successor) return ctx.note("it does not lead, or has nobody to hand over to");
-  ctx.set_timer(TransferTimeout{}, config.election_timeout_max);
+  ctx.tell(TransferAsked{});
+  UNLESS_BUG(transfer_never_ends) ctx.set_timer(TransferTimeout{}, config.election_timeout_max);
   invite(ctx);
+}
+
+// It replaces a transfer to another server. A learner could not be elected.
+void Node::on(sim::Ctx& ctx, sim::NodeId from, const sim::admin::HandOverTo& request) {
+  if (role != Role::leader) return ctx.note("it does not lead");
+  if (request.successor == ctx.self()) return ctx.note("it leads already");
+  const std::size_t line = line_of(request.successor);
+  if (line == progress.size() || !progress[line].voter) return ctx.note("the successor is no voter");
+  successor = request.successor;
+  on(ctx, from, sim::admin::HandOver{});
 }
 
 // The successor gets votes also from servers that hear this leader. A TimeoutNow can arrive after any delay, so there is no lease

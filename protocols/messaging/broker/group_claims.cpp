@@ -149,6 +149,17 @@ Violation MembersStay::operator()(const Cluster& cluster, sim::NodeId changed) {
   return {};
 }
 
+namespace {
+
+// A young group waits once more for each newcomer. Then all must join, and a leader that has crashed must be noticed.
+sim::Duration longest_rebalance(const Group& group, sim::Duration initial_delay) {
+  sim::Duration session{};
+  for (const auto& [id, member] : group.members) session = std::max(session, member.session_timeout);
+  return initial_delay * static_cast<std::int64_t>(group.members.size() + 1) + (group.rebalance_timeout() + session) * 2;
+}
+
+}  // namespace
+
 Violation DeadMembersGo::operator()(const Cluster& cluster, sim::NodeId changed) {
   constexpr sim::Duration pace = 20_ms;
   const Node* node = cluster.other<Node>(changed);
@@ -169,11 +180,15 @@ Violation DeadMembersGo::operator()(const Cluster& cluster, sim::NodeId changed)
     const std::uint64_t epoch = node->led.at(partition).leader_epoch;
     for (const auto& [name, group] : all.groups) {
       for (const auto& [id, member] : group.members) {
-        if (cluster.up(client_of(id)) || member.joining || member.syncing) continue;
+        if (cluster.up(client_of(id))) continue;
         Dead now{.epoch = epoch, .generation = group.generation};
         const auto before = coordinator.dead.find(id);
-        if (before != coordinator.dead.end() && before->second.epoch == epoch && before->second.generation == group.generation)
-          now.waited = before->second.waited + std::min(since, member.session_timeout / 10);  // it may have been paused
+        if (before != coordinator.dead.end() && before->second.epoch == epoch && before->second.generation == group.generation) {
+          const sim::Duration passed = std::min(since, member.session_timeout / 10);  // it may have been paused
+          if (member.joining || member.syncing) now.excused = before->second.excused + passed;
+          const bool excused = now.excused > sim::Duration{} && now.excused <= longest_rebalance(group, all.initial_delay);
+          if (!excused) now.waited = before->second.waited + passed;
+        }
         if (now.waited > member.session_timeout * 5 / 4 + pace) {
           return cluster.name(changed) + " has not heard " + id + " for " + to_text(now.waited) +
                  ", and still keeps its partitions for it; its session_timeout is " + to_text(member.session_timeout);

@@ -92,7 +92,8 @@ class MembersStay {
 };
 
 /// A member that has crashed does not stay in its group. Its coordinator goes on without it after its session_timeout, even if it
-/// is a new one that has never heard the member.
+/// is a new one that has never heard the member. A member that waits for a rebalance cannot send heartbeats, so its session does
+/// not run meanwhile. But a rebalance has its own timeouts.
 class DeadMembersGo {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
@@ -101,7 +102,8 @@ class DeadMembersGo {
   struct Dead {
     std::uint64_t epoch = 0;  // of the coordinator
     std::int32_t generation = 0;
-    sim::Duration waited{};  // while the coordinator was at work
+    sim::Duration waited{};   // while the coordinator was at work
+    sim::Duration excused{};  // the same, while a rebalance held its request
   };
   struct Coordinator {
     sim::Time looked{};

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,30 +31,57 @@ struct Standing {
   std::uint64_t applied = 0;    ///< it has applied everything up to here
   std::size_t quorum = 0;       ///< number of servers, itself included, that a leader needs to commit
   bool asks_first = true;       ///< it starts an election only if a majority hears no leader either (pre-vote)
+  bool invited = false;         ///< its predecessor asked it to stand
+  bool leaving = false;         ///< it leads, but an operator wants another leader
+  bool rests = false;           ///< its log is idle or closed, so it sends no heartbeats and expects none
+  std::size_t electors = 0;     ///< number of votes that it needs to lead, if a majority may be too few
+};
+
+/// Who takes part in a log whose servers are the members of its system, and all vote. A protocol that keeps its configuration in
+/// the log gives the claims another class with these functions. So they go on judging while the members change.
+template <class N>
+struct AllVote {
+  using Cluster = sim::check::Cluster<N>;
+
+  /// The servers that may lead or vote.
+  static std::span<const sim::NodeId> servers(const Cluster& cluster) { return cluster.members(); }
+  /// Whether a leader (the first id) owes its entries to a member (the second).
+  static bool feeds(const Cluster&, sim::NodeId, sim::NodeId) { return true; }
+  /// Whether the servers for which `counts` is true are a quorum for that leader.
+  template <class Counts>
+  static bool is_quorum(const Cluster& cluster, sim::NodeId, const Counts& counts) {
+    return static_cast<std::size_t>(std::ranges::count_if(cluster.members(), counts)) > cluster.members().size() / 2;
+  }
+  /// Whether these servers can elect one of them.
+  static bool can_elect(const Cluster& cluster, const std::vector<sim::NodeId>& electors) {
+    return electors.size() > cluster.members().size() / 2;
+  }
 };
 
 /// The leader of the newest epoch that had one. A leader of an earlier epoch need not know of later ones.
-template <class N, Standing (*standing_of)(const N&, std::size_t)>
+template <class N, Standing (*standing_of)(const N&, std::size_t), class Electorate = AllVote<N>>
 class NewestLeader {
  public:
   using Cluster = sim::check::Cluster<N>;
 
   /// Empty if this leader is not in touch with enough servers to commit.
   std::optional<sim::NodeId> find(const Cluster& cluster) {
-    const auto members = cluster.members();
-    const auto standing = [&](sim::NodeId id) { return standing_of(cluster.node(id), members.size()); };
+    const auto servers = Electorate::servers(cluster);
+    const auto standing = [&](sim::NodeId id) { return standing_of(cluster.node(id), servers.size()); };
     std::optional<sim::NodeId> leader;
-    for (const sim::NodeId id : members) {
+    for (const sim::NodeId id : servers) {
       const Standing s = standing(id);
       if (!s.leads || s.epoch < epoch_) continue;
       epoch_ = s.epoch;
       leader = id;
     }
     if (!leader || !cluster.up(*leader)) return {};
-    const auto reached = std::count_if(members.begin(), members.end(),
-                                       [&](sim::NodeId id) { return id == *leader || cluster.in_touch(id, *leader); });
-    const std::size_t needed = std::max(members.size() / 2 + 1, standing(*leader).quorum);
-    return static_cast<std::size_t>(reached) >= needed ? leader : std::nullopt;
+    const auto reached = [&](sim::NodeId id) { return id == *leader || cluster.in_touch(id, *leader); };
+    if (!Electorate::is_quorum(cluster, *leader, reached)) return {};
+    const std::size_t needed = standing(*leader).quorum;
+    const bool needs_more = needed > servers.size() / 2 + 1;  // flexible quorums
+    if (needs_more && static_cast<std::size_t>(std::ranges::count_if(servers, reached)) < needed) return {};
+    return leader;
   }
   /// The newest epoch that somebody led.
   std::uint64_t epoch() const { return epoch_; }
@@ -62,9 +90,8 @@ class NewestLeader {
   std::uint64_t epoch_ = 0;
 };
 
-/// Some server leads soon, while a majority runs and all servers that run can work with each other (§9.3). If a server does not
-/// vote, nothing is asked of the others.
-template <class N, Standing (*standing_of)(const N&, std::size_t), bool (*votes)(const N&)>
+/// Some server leads soon, while all members that run can work with each other, and those that vote are a quorum (§9.3).
+template <class N, Standing (*standing_of)(const N&, std::size_t), bool (*votes)(const N&), class Electorate = AllVote<N>>
 class LeaderInTime {
  public:
   static constexpr std::int64_t kTimeouts = 20;  // the longest election timeouts without a leader, because votes can be split...
@@ -76,30 +103,43 @@ class LeaderInTime {
     const sim::Duration passed = cluster.now() - looked_;
     if (passed < kStep) return {};
     looked_ = cluster.now();
-    const auto members = cluster.members();
-    const bool led = std::any_of(members.begin(), members.end(), [&](sim::NodeId id) {
-      return cluster.up(id) && standing_of(cluster.node(id), members.size()).leads;
+    const auto servers = Electorate::servers(cluster);
+    const bool led = std::any_of(servers.begin(), servers.end(), [&](sim::NodeId id) {
+      return cluster.up(id) && standing_of(cluster.node(id), servers.size()).leads;
     });
-    waited_ = led || !well(cluster) ? sim::Duration{} : waited_ + std::min(passed, kStep * 5);
+    if (led) led_ = looked_;
+    // well() looks at each pair. In a large system that is worth it only when the usual election is long overdue.
+    const bool too_early = servers.size() > kManyServers && looked_ - led_ < kLeast;
+    waited_ = led || too_early || !well(cluster, servers) ? sim::Duration{} : waited_ + std::min(passed, kStep * 5);
     if (waited_ <= std::max(kLeast, cluster.node(changed).config.election_timeout_max * kTimeouts)) return {};
     return "nobody has led for " + to_text(waited_) + ", though all servers that run can work with each other";
   }
 
  private:
-  static bool well(const sim::check::Cluster<N>& cluster) {
-    constexpr std::size_t kMost = 50;  // servers, because it looks at each pair
-    if (cluster.members().size() > kMost) return false;
+  static constexpr std::size_t kManyServers = 50;
+
+  static bool well(const sim::check::Cluster<N>& cluster, std::span<const sim::NodeId> servers) {
     std::vector<sim::NodeId> running;
+    const auto fits = [&](sim::NodeId id) {
+      const auto in_touch = [&](sim::NodeId other) { return cluster.in_touch(id, other); };
+      return in_touch(id) && std::ranges::all_of(running, in_touch);
+    };
     for (const sim::NodeId id : cluster.members()) {
       if (!cluster.up(id)) continue;
-      const auto apart = [&](sim::NodeId other) { return !cluster.in_touch(id, other); };
-      if (!votes(cluster.node(id)) || !cluster.in_touch(id, id) || std::any_of(running.begin(), running.end(), apart)) return false;
+      if (!fits(id)) return false;
       running.push_back(id);
     }
-    return running.size() > cluster.members().size() / 2;
+    // A retired server may stay cut off for good. That costs its vote, and excuses nothing else.
+    for (const sim::NodeId id : servers) {
+      if (std::ranges::find(running, id) == running.end() && fits(id)) running.push_back(id);
+    }
+    std::erase_if(running, [&](sim::NodeId id) { return !votes(cluster.node(id)); });
+    if (running.empty() || running.size() < standing_of(cluster.node(running.front()), servers.size()).electors) return false;
+    return Electorate::can_elect(cluster, running);
   }
 
   sim::Time looked_{};
+  sim::Time led_{};         // when somebody last led
   sim::Duration waited_{};  // without a leader, though there could be one
 };
 
@@ -109,7 +149,7 @@ class LeaderInTime {
 /// of the number of servers.
 inline constexpr sim::Duration kKeepsUpWithin{3'000'000'000};
 
-template <class N, Standing (*standing_of)(const N&, std::size_t)>
+template <class N, Standing (*standing_of)(const N&, std::size_t), class Electorate = AllVote<N>>
 class KeepsUp {
  public:
   using Cluster = sim::check::Cluster<N>;
@@ -153,7 +193,8 @@ class KeepsUp {
       return {};
     }
     if (!leader) return {};
-    const bool disturbed = std::exchange(debt.restarted, false) || !cluster.in_touch(id, *leader) || debt.led != leader_.epoch();
+    const bool fed = cluster.in_touch(id, *leader) && Electorate::feeds(cluster, *leader, id);
+    const bool disturbed = std::exchange(debt.restarted, false) || !fed || debt.led != leader_.epoch();
     debt.waited = disturbed ? sim::Duration{} : debt.waited + passed;
     debt.led = leader_.epoch();
     if (debt.waited <= kKeepsUpWithin) return {};
@@ -164,7 +205,7 @@ class KeepsUp {
 
   sim::Time looked_{};
   std::uint64_t committed_ = 0;
-  NewestLeader<N, standing_of> leader_;
+  NewestLeader<N, standing_of, Electorate> leader_;
   sim::check::PerNode<Debt> debts_;
   sim::check::Restarts restarts_;
   bool caught_up_ = false;
@@ -172,7 +213,7 @@ class KeepsUp {
 
 /// A server knows its leader. It names the leader to clients, and may stand in the way of others as long as it does not follow. The
 /// time counts while the server is in touch with a leader that can commit, and starts again with every new one.
-template <class N, Standing (*standing_of)(const N&, std::size_t)>
+template <class N, Standing (*standing_of)(const N&, std::size_t), class Electorate = AllVote<N>>
 class KnowsLeader {
  public:
   static constexpr sim::Duration kWithin{1'000'000'000};
@@ -184,10 +225,12 @@ class KnowsLeader {
     looked_ = cluster.now();
     const std::optional<sim::NodeId> leader = leader_.find(cluster);
     for (const sim::NodeId id : cluster.members()) {
-      const bool rests = leader && cluster.node(*leader).applier.pulse != log::Pulse::steady;
+      const auto at_rest = [&](sim::NodeId server) { return standing_of(cluster.node(server), cluster.members().size()).rests; };
+      const bool rests = leader && (at_rest(*leader) || at_rest(id));
       const auto [since, restarted] = since_.enter(cluster, id);
       const bool same = !slept && since.epoch == leader_.epoch() && !restarted;
-      if (same && leader && !rests && cluster.in_touch(id, *leader) && cluster.node(id).leader != leader) {
+      const bool ignorant = same && leader && !rests && cluster.node(id).leader != leader;
+      if (ignorant && cluster.in_touch(id, *leader) && Electorate::feeds(cluster, *leader, id)) {
         if (looked_ - since.time <= kWithin) continue;
         return cluster.name(id) + " has not known its leader " + cluster.name(*leader) + " for more than " + to_text(kWithin) +
                ", though nothing keeps them apart";
@@ -203,7 +246,7 @@ class KnowsLeader {
     std::uint64_t epoch = 0;  // of the leader
   };
   sim::Time looked_{};
-  NewestLeader<N, standing_of> leader_;
+  NewestLeader<N, standing_of, Electorate> leader_;
   sim::check::PerLife<Since> since_;
 };
 
@@ -322,7 +365,7 @@ class CatchesUp {
 /// A leader that a majority can work with stays. Lost messages sometimes depose one. A timer that is not reset does so several
 /// times per second. So does a server that is half cut off: it hears no leader, but the others hear it. Pre-vote prevents that
 /// (§9.6).
-template <class N, Standing (*standing_of)(const N&, std::size_t)>
+template <class N, Standing (*standing_of)(const N&, std::size_t), class Electorate = AllVote<N>>
 class SteadyLeader {
  public:
   static constexpr std::size_t kMostLeaders = 5;          // in kKeepsUpWithin
@@ -330,17 +373,17 @@ class SteadyLeader {
   static constexpr sim::Duration kElection{500'000'000};  // an election may be the answer to a fault that is over by now
 
   sim::check::Violation operator()(const sim::check::Cluster<N>& cluster, sim::NodeId changed) {
-    const auto members = cluster.members();
-    if (std::find(members.begin(), members.end(), changed) == members.end()) return {};
+    const auto servers = Electorate::servers(cluster);
+    if (std::find(servers.begin(), servers.end(), changed) == servers.end()) return {};
     if (cluster.now() - looked_ >= sim::Duration{20'000'000}) {
       looked_ = cluster.now();
       if (!served(cluster)) troubled_ = looked_;
     }
-    const Standing s = standing_of(cluster.node(changed), members.size());
+    const Standing s = standing_of(cluster.node(changed), servers.size());
     if (!s.leads || s.epoch <= led_) return {};
     led_ = s.epoch;
     const bool troubled = cluster.now() - troubled_ < kElection;
-    if (troubled || !served(cluster)) changes_.clear();
+    if (troubled || s.invited || !served(cluster)) changes_.clear();
     leader_ = changed;
     elected_.of(cluster, changed) = true;
     std::erase_if(changes_, [&](sim::Time at) { return cluster.now() - at > kKeepsUpWithin; });
@@ -351,13 +394,12 @@ class SteadyLeader {
   }
 
  private:
-  // Whether there was no reason to replace a leader: it has not crashed since, and a majority can work with it.
+  // Whether there was no reason to replace a leader: it has not crashed since, is not asked to go, and a quorum can work with it.
   bool served(const sim::check::Cluster<N>& cluster) {
     if (!leader_ || !cluster.up(*leader_) || !elected_.of(cluster, *leader_)) return false;
-    const auto members = cluster.members();
-    const auto reached = std::count_if(members.begin(), members.end(),
-                                       [&](sim::NodeId id) { return id == *leader_ || cluster.in_touch(id, *leader_); });
-    return static_cast<std::size_t>(reached) > members.size() / 2;
+    if (standing_of(cluster.node(*leader_), cluster.members().size()).leaving) return false;
+    const auto reached = [&](sim::NodeId id) { return id == *leader_ || cluster.in_touch(id, *leader_); };
+    return Electorate::is_quorum(cluster, *leader_, reached);
   }
 
   sim::Time looked_{};
@@ -375,7 +417,8 @@ struct SentSnapshot {
 };
 struct SentSnapshots {
   std::uint64_t epoch = 0;                ///< in which this server leads; 0: it does not
-  std::vector<SentSnapshot> to_server{};  ///< by place among the members
+  std::vector<SentSnapshot> to_server{};  ///< by place among the servers
+  std::vector<sim::NodeId> servers{};     ///< empty: the members
 };
 
 /// A leader sends a snapshot again only after snapshot_resend. A snapshot is large: otherwise it fills a slow network. An answer
@@ -388,7 +431,7 @@ class SnapshotsAreSpaced {
       SentSnapshots now = sent_by(cluster.node(id));
       const SentSnapshots before = std::exchange(seen_[id], now);
       std::vector<std::uint32_t>& early = early_[id];
-      if (now.epoch == 0 || now.epoch != before.epoch) {
+      if (now.epoch == 0 || now.epoch != before.epoch || now.servers != before.servers) {
         early.assign(now.to_server.size(), 0);
         continue;
       }
@@ -399,8 +442,9 @@ class SnapshotsAreSpaced {
         const bool again = last.resend != sim::Time{} && now.to_server[i].match == last.match;
         early[i] = again && apart < cluster.node(id).config.snapshot_resend ? early[i] + 1 : 0;
         if (early[i] < kMost) continue;
-        return cluster.name(id) + " has sent a snapshot to " + cluster.name(cluster.members()[i]) + " again after " +
-               to_text(apart) + ", though there was no answer";
+        const sim::NodeId to = now.servers.empty() ? cluster.members()[i] : now.servers[i];
+        return cluster.name(id) + " has sent a snapshot to " + cluster.name(to) + " again after " + to_text(apart) +
+               ", though there was no answer";
       }
     }
     return {};
@@ -410,7 +454,7 @@ class SnapshotsAreSpaced {
   static constexpr std::uint32_t kMost = 3;
 
   sim::check::PerNode<SentSnapshots> seen_;
-  sim::check::PerNode<std::vector<std::uint32_t>> early_;  // by place among the members: how often in a row it was too early
+  sim::check::PerNode<std::vector<std::uint32_t>> early_;  // by place among the servers: how often in a row it was too early
 };
 
 /// The answers that a leader has got.
@@ -418,12 +462,13 @@ struct Answers {
   std::uint64_t epoch = 0;            ///< in which this server leads; 0: it does not, or it need not step down
   std::size_t quorum = 0;             ///< number of servers, itself included, that must answer it
   sim::Duration timeout{};            ///< the longest time between two looks at the answers
-  std::vector<std::uint64_t> rounds;  ///< by place among the members: the newest round of messages that each has answered
+  std::vector<std::uint64_t> rounds;  ///< by place among the voters: the newest round of messages that each has answered
+  std::vector<sim::NodeId> voters{};  ///< empty: the members
 };
 
 /// A leader steps down soon after a majority has stopped answering it (§6.2). Otherwise its clients wait for it in vain. The time
 /// counts while no fault affects the leader itself.
-template <class N, Answers (*answers_to)(const N&, std::size_t)>
+template <class N, Answers (*answers_to)(const N&, std::size_t), class Electorate = AllVote<N>>
 class LeaderIsAnswered {
  public:
   /// Looks every 50 ms, independently of the events between.
@@ -431,16 +476,18 @@ class LeaderIsAnswered {
     if (cluster.now() - looked_ < sim::Duration{50'000'000}) return {};
     const bool slept = cluster.now() - looked_ > sim::Duration{500'000'000};
     looked_ = cluster.now();
-    for (const sim::NodeId id : cluster.members()) {
+    for (const sim::NodeId id : Electorate::servers(cluster)) {
       Answers now = answers_to(cluster.node(id), cluster.members().size());
       Seen& seen = seen_[id];
-      if (slept || now.epoch == 0 || now.epoch != seen.answers.epoch || !cluster.in_touch(id, id)) {
+      const bool same = now.epoch == seen.answers.epoch && now.voters == seen.answers.voters;
+      if (slept || now.epoch == 0 || !same || !cluster.in_touch(id, id)) {
         seen.heard.assign(now.rounds.size(), looked_);
         seen.answers = std::move(now);
         continue;
       }
       for (std::size_t i = 0; i < now.rounds.size(); ++i) {
-        if (now.rounds[i] != seen.answers.rounds[i] || cluster.members()[i] == id) seen.heard[i] = looked_;
+        const sim::NodeId voter = now.voters.empty() ? cluster.members()[i] : now.voters[i];
+        if (now.rounds[i] != seen.answers.rounds[i] || voter == id) seen.heard[i] = looked_;
       }
       std::vector<sim::Time> newest = seen.heard;
       std::sort(newest.begin(), newest.end(), std::greater<>());

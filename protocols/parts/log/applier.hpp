@@ -26,6 +26,9 @@ struct Applier {
   Pulse pulse = Pulse::steady;
   SIM_DESCRIBE(Applier, node, told, pulse)
 
+  /// Whether the server has its timers. A log that may rest has them while it is in use.
+  bool runs() const { return pulse != Pulse::resting && pulse != Pulse::closed; }
+
   explicit operator bool() const { return node.has_value(); }
   /// Tells the node the leader, if it has changed.
   void tell(sim::Ctx& ctx, const Leadership& now) {

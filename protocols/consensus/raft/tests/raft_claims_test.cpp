@@ -3,6 +3,8 @@
 #include <vector>
 
 #include "protocols/consensus/raft/claims.hpp"
+#include "protocols/consensus/raft/electorate.hpp"
+#include "protocols/consensus/raft/leadership.hpp"
 #include "tests/unit/catch.hpp"
 
 using namespace protocols::raft;
@@ -29,6 +31,18 @@ class Stage final : public sim::View {
   std::uint32_t incarnation(NodeId id) const override { return lives_[index(id)]; }
   const sim::Directory& directory() const override { return directory_; }
 
+  std::span<const sim::Payload> told() const override { return told_; }
+
+  // The three are founders, so their logs say who votes.
+  void found() { directory_.systems[0].founders = directory_.systems[0].members; }
+  void retire(std::uint32_t i) { std::erase(directory_.systems[0].members, NodeId{i}); }
+  void append_members(std::uint32_t i, std::uint64_t term, const Members& members) {
+    disks_[i].log<Entry>(Node::kLog).append({term, sim::Payload::of(*pool_, members)});
+  }
+  template <class T>
+  void tells(T what) {
+    told_ = {sim::Payload::of(*pool_, what)};
+  }
   sim::Disk& disk_of(std::uint32_t i) { return disks_[i]; }
   sim::Payload wrap(Snapshot snapshot) { return sim::Payload::of(*pool_, std::move(snapshot)); }
   sim::Payload command(std::uint64_t n) { return sim::Payload::of(*pool_, HardState{n, {}}); }
@@ -47,6 +61,7 @@ class Stage final : public sim::View {
   std::array<std::uint32_t, 3> lives_{};
   std::array<bool, 3> cut_off_{};
   sim::PoolRef pool_;
+  std::vector<sim::Payload> told_;
   sim::Directory directory_;
   std::vector<sim::Disk> disks_ = std::vector<sim::Disk>(3);
   std::vector<sim::NodeBox> boxes_ = std::vector<sim::NodeBox>(3, sim::NodeBox(Node(Config{})));
@@ -398,4 +413,109 @@ TEST_CASE("raft claim: a leader waits before it sends a snapshot again", "[raft]
   CHECK(sent(1500).empty());
   CHECK(sent(1550).empty());
   CHECK(sent(1600) == "n1 has sent a snapshot to n2 again after 50ms, though there was no answer");
+}
+
+TEST_CASE("raft claim: a learner is not elected (4.2.1)", "[raft]") {
+  Watch<OnlyVotersLead> w;
+  w.stage.found();
+  for (Node& node : w.nodes) node.config.learners = 1;
+  w.leads(0, 1);
+  CHECK(w.look(0).empty());
+  w.leads(2, 2);
+  CHECK(w.look(2).starts_with("n3 was elected leader of term 2"));
+  // Its promotion counts from the moment it is in the log, but not if it has appended that itself.
+  w.stage.append_members(2, 3, {.index = 1, .voters = {NodeId{0}, NodeId{1}, NodeId{2}}});
+  w.leads(2, 3);
+  CHECK_FALSE(w.look(2).empty());
+  w.leads(2, 4);
+  CHECK(w.look(2).empty());
+}
+
+TEST_CASE("raft claim: a removed server leads only until its removal is committed (4.2.2)", "[raft]") {
+  Watch<OnlyVotersLead> w;
+  w.stage.found();
+  w.nodes[0].members = {.index = 1, .voters = {NodeId{1}, NodeId{2}}};
+  w.stage.append_members(0, 1, w.nodes[0].members);
+  w.leads(0, 2);
+  w.stage.tells(Heartbeat{2});
+  for (int i = 0; i < 10; ++i) CHECK(w.look(0).empty());
+  w.nodes[0].commit_index = 1;
+  CHECK(w.look(0).empty());
+  CHECK(w.look(0).empty());
+  CHECK(w.look(0).starts_with("n1 still leads term 2, though it has committed"));
+  w.leads(0, 3);
+  CHECK(w.look(0).starts_with("n1 was elected leader of term 3, but is no voter"));
+}
+
+TEST_CASE("raft claim: a transfer ends (3.10)", "[raft]") {
+  Watch<TransferEnds> w;
+  w.leads(0, 1);
+  w.nodes[0].successor = NodeId{1};
+  const auto asked = [&] {
+    w.stage.tells(TransferAsked{});
+    CHECK(w.look(0).empty());
+  };
+  const auto heartbeat_after = [&](sim::Duration time) {
+    w.stage.advance(time);
+    w.stage.tells(Heartbeat{1});
+    return w.look(0);
+  };
+  asked();
+  CHECK(heartbeat_after(600_ms).empty());
+  CHECK(heartbeat_after(10_s).empty());  // it may have been paused, and its timeout may fire next
+  asked();                               // the time starts again with each request
+  CHECK(heartbeat_after(600_ms).empty());
+  CHECK(heartbeat_after(50_ms).empty());
+  CHECK(heartbeat_after(50_ms) == "n1 has been handing over to n2 for 700ms and refuses writes, but should give up after 300ms");
+  w.nodes[0].successor.reset();
+  CHECK(heartbeat_after(50_ms).empty());
+}
+
+TEST_CASE("raft claim: a leader is due if the voters can elect one", "[raft]") {
+  Watch<protocols::LeaderInTime<Node, standing, may_vote, Electorate>> w;
+  w.stage.found();
+  const auto is_due = [&](const Members& members) {
+    for (std::uint32_t i = 0; i < 3; ++i) {
+      w.nodes[i].members = members;
+      w.stage.set(i, w.nodes[i]);
+    }
+    for (int step = 0; step < 70; ++step) {  // 20 election timeouts are 6 s
+      w.stage.advance(100_ms);
+      if (!w.look(0).empty()) return true;
+    }
+    return false;
+  };
+  const Members all{.voters = {NodeId{0}, NodeId{1}, NodeId{2}}};
+  const Members with_learner{.voters = {NodeId{0}, NodeId{1}}, .learners = {NodeId{2}}};
+  SECTION("a learner is no excuse") { CHECK(is_due(with_learner)); }
+  SECTION("a learner does not make a majority") {
+    w.stage.stop(1);
+    CHECK_FALSE(is_due(with_learner));
+  }
+  SECTION("a server that repairs its log is no excuse") {
+    w.nodes[1].repair_until = 5;
+    CHECK(is_due(all));
+  }
+  SECTION("a retired server votes until it is removed") {
+    w.stage.retire(2);
+    w.stage.stop(1);
+    CHECK(is_due(all));
+    w.stage.cut_off(2, true);
+    CHECK_FALSE(is_due(all));
+  }
+}
+
+TEST_CASE("raft claim: a transfer excuses the clients' wait for a fixed time", "[raft]") {
+  struct NeverServed {
+    Violation operator()(const Cluster&, NodeId) const { return "no answer"; }
+  };
+  Watch<DespiteOperator<NeverServed>> w;
+  w.leads(0, 1);
+  CHECK(w.look(0) == "no answer");
+  w.nodes[0].successor = NodeId{1};
+  CHECK(w.look(0).empty());
+  w.stage.advance(3900_ms);
+  CHECK(w.look(0).empty());
+  w.stage.advance(100_ms);
+  CHECK(w.look(0) == "no answer");
 }
