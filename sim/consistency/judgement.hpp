@@ -56,6 +56,12 @@ struct Judgement {
   std::vector<Finding> findings;       ///< invalid: one of each kind; `explanation` and `core` are about the first
   std::vector<Consistency> satisfied;  ///< if weaker models were judged too: those without a contradiction
   std::vector<std::string> notes;      ///< figures and remarks that do not affect the verdict: "3 elements stale for up to 1.2 s"
+  std::vector<std::string> assumed{};  ///< what the verdict rests on; each is among the notes too
+
+  void assume(const std::string& what) {
+    assumed.push_back(what);
+    notes.push_back("assumed: " + what);
+  }
 
   friend bool operator==(const Judgement&, const Judgement&) = default;
 };

@@ -86,6 +86,8 @@ class Page {
       write_decisive();
       write_diagram();
       write_claims();
+      write_list("Not checked", timeline_.not_checked);
+      write_list("Assumed", timeline_.assumed);
       write_faults();
     }
     write_data();
@@ -179,6 +181,13 @@ class Page {
         go(claim.event, clock(claim.at) + (claim.node.empty() ? "" : " at " + claim.node));
       out_ += "</td><td>" + xml(claim.message) + "</td></tr>\n";
     }
+    out_ += "</table>\n";
+  }
+
+  void write_list(const std::string& title, const std::vector<std::string>& lines) {
+    if (lines.empty()) return;
+    out_ += "<h2>" + title + "</h2>\n<table>";
+    for (const std::string& line : lines) out_ += "<tr><td>" + xml(line) + "</td></tr>\n";
     out_ += "</table>\n";
   }
 

@@ -88,6 +88,7 @@ class Examiner {
     if (const auto error = request_.subject ? as_asked(*request_.subject) : as_guessed()) return *error;
     Judgement& judged = out_.judgement;
     judged.notes.insert(judged.notes.end(), dialect_.notes.begin(), dialect_.notes.end());
+    for (const std::string& what : dialect_.assumed) judged.assume(what);
     // Only now do clients get their names: a checker takes a history with names for that of a simulated run.
     ProcessNames& names = history() != nullptr ? history()->names : out_.recorded.names;
     for (const auto& [process, name] : dialect_.clients.all()) names.add(process, name);
@@ -187,6 +188,7 @@ class Examiner {
     }
     const auto rank = [](Verdict v) { return v == Verdict::invalid ? 2 : v == Verdict::undecided ? 1 : 0; };
     std::vector<std::string> notes;
+    std::vector<std::string> assumed;
     std::string labels;
     std::uint64_t steps = 0;
     for (const Part& part : parts) {
@@ -198,6 +200,7 @@ class Examiner {
       const std::string label = part.guess.certain() ? label_of(trial) : "no model";
       labels += (labels.empty() ? "" : " + ") + label;
       steps += judged->steps;
+      assumed.insert(assumed.end(), judged->assumed.begin(), judged->assumed.end());
       notes.push_back(label + ", " + workloads::counted(part.operations.size(), "operation") + ": " +
                       (judged->verdict == Verdict::undecided ? judged->explanation : std::string(to_text(judged->verdict))));
       if (&part != &parts.front() && rank(judged->verdict) <= rank(out_.judgement.verdict)) continue;
@@ -208,7 +211,11 @@ class Examiner {
     out_.label = std::move(labels);
     out_.judgement.steps = steps;
     out_.judgement.order.clear();
-    if (out_.judgement.verdict == Verdict::valid) out_.judgement.notes.clear();
+    if (out_.judgement.verdict == Verdict::valid) {
+      out_.judgement.notes.clear();
+      out_.judgement.assumed.clear();
+      for (const std::string& what : assumed) out_.judgement.assume(what);
+    }
     if (parts.size() > 1) out_.judgement.notes.insert(out_.judgement.notes.end(), notes.begin(), notes.end());
     return std::nullopt;
   }

@@ -139,25 +139,25 @@ void note_assumptions(const Trial& trial, const History& history, Judgement& jud
   const ModelName model = trial.subject.model;
   const bool invalid = judged.verdict == Verdict::invalid && !judged.core.empty();
   if (is_register(model) && trial.unstated.initial) {
-    judged.notes.push_back(history.initial.is_nil() ? "assumed: registers are nil at first (--initial changes that)"
-                                                    : "assumed: registers are " + history.initial.to_json() +
-                                                          " at first; the verdict rests on it (--initial changes that)");
+    judged.assume(history.initial.is_nil() ? "registers are nil at first (--initial changes that)"
+                                           : "registers are " + history.initial.to_json() +
+                                                 " at first; the verdict rests on it (--initial changes that)");
   }
   const bool as_knossos = is_register(model) && trial.question.consistency == Consistency::linearizable;
   if (as_knossos && trial.unstated.nil_reads && invalid && is_answered_read(history.operations[judged.failing]) &&
       history.operations[judged.failing].output.is_nil()) {
-    judged.notes.emplace_back("assumed: a read of nil found no value (with --nil-reads any it fits any value, as in Knossos)");
+    judged.assume("a read of nil found no value (with --nil-reads any it fits any value, as in Knossos)");
   }
   if (model == ModelName::set_full && !trial.question.consistency) {
-    judged.notes.emplace_back("assumed: reads may lag, if the last ones catch up (--consistency linearizable forbids that)");
+    judged.assume("reads may lag, if the last ones catch up (--consistency linearizable forbids that)");
   }
   if (model == ModelName::counter && trial.subject.rule == OwnRule::none && invalid) {
-    judged.notes.emplace_back(
-        "assumed: the counter begins at 0 and no read may lag (--model pn-counter judges only the last reads, as "
+    judged.assume(
+        "the counter begins at 0 and no read may lag (--model pn-counter judges only the last reads, as "
         "Maelstrom does)");
   }
   if (model == ModelName::set && std::count_if(history.operations.begin(), history.operations.end(), is_answered_read) > 1) {
-    judged.notes.emplace_back("assumed: only the last read of a set must be complete (--model set-full follows all reads)");
+    judged.assume("only the last read of a set must be complete (--model set-full follows all reads)");
   }
 }
 

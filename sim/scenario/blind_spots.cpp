@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "sim/fault/left_out.hpp"
+#include "sim/scenario/progress.hpp"
+
 namespace sim {
 
 namespace {
@@ -12,7 +15,7 @@ bool plants_mutant(const Scenario& scenario) {
                      [](const VersionPlan& v) { return v.mutant && !v.mutant->empty(); });
 }
 
-bool asks_for(const Scenario& scenario, const std::string& claim) {
+bool wants_liveness(const Scenario& scenario, const std::string& claim) {
   if (!scenario.looks_at(claim)) return false;
   if (scenario.expect == claim) return true;
   if (scenario.expect && plants_mutant(scenario)) return false;
@@ -25,7 +28,63 @@ bool has_dead_link(const Scenario& scenario) {
          std::any_of(scenario.distances.begin(), scenario.distances.end(), dead);
 }
 
+std::string counted(std::size_t count, const std::string& noun) {
+  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+/// How many of the claims that a run could violate are not in "checks".
+std::size_t claims_left_out(const Scenario& scenario) {
+  if (scenario.checks.empty()) return 0;
+  std::vector<std::string> names;
+  for (const auto& [name, claim] : scenario.claims()) {
+    if (claim->kind != check::ClaimKind::sometimes) names.push_back(name);
+  }
+  if (!scenario.clients.empty()) names.emplace_back("clients.progress");
+  for (const SystemPlan& system : scenario.systems) {
+    for (const check::HistoryInfo& history : system.protocol->histories) {
+      if (!scenario.clients.empty() && scenario.has_clients_for(system, history))
+        names.push_back(scenario.claim_name(system, history.model));
+    }
+  }
+  for (const Promise& promise : scenario.promises) names.push_back(promise.name);
+  std::erase_if(names, [&](const std::string& name) { return scenario.looks_at(name); });
+  return names.size();
+}
+
 }  // namespace
+
+check::Caveats caveats_of(const Scenario& scenario) {
+  check::Caveats out;
+  for (const std::string& remark : scenario.remarks) {
+    if (std::find(scenario.not_simulated.begin(), scenario.not_simulated.end(), remark) == scenario.not_simulated.end()) {
+      out.add_assumed({.what = remark});
+    } else {
+      out.add_not_checked({.what = remark});
+    }
+  }
+  if (const std::size_t count = claims_left_out(scenario); count > 0)
+    out.add_not_checked({.what = counted(count, "claim"), .why = std::string(kNotInChecks)});
+  add_clients_behind_proxies(scenario, out);
+  // A scenario without clients has no claims about them, but it may name them.
+  if (scenario.clients.empty() && scenario.asks_for("clients.progress"))
+    out.add_not_checked({.what = "clients.progress", .why = "the scenario has no clients", .asked_for = true});
+  return out;
+}
+
+check::Caveats caveats_of(const Scenario& scenario, const Report& report) {
+  check::Caveats out = caveats_of(scenario);
+  const bool violated = report.violation() != nullptr;
+  for (const ClaimReport& claim : report.claims) {
+    if (claim.status == ClaimStatus::undecided) out.add_not_checked({claim.name, claim.message, true});
+    if (claim.status != ClaimStatus::not_judged) continue;
+    const std::string usual = violated ? "the run ended at the violation" : "the run or its quiet end was too short";
+    out.add_not_checked({claim.name, claim.message.empty() ? usual : claim.message, !violated && scenario.asks_for(claim.name)});
+  }
+  if (!report.judged()) out.add_not_checked({.what = "everything", .why = "no claim was judged", .asked_for = true});
+  const std::size_t faults = left_out(scenario.plan, report.seed, scenario.faults_stop, scenario.node_names).size();
+  if (faults > 0) out.add_not_checked({.what = counted(faults, "fault"), .why = "left out"});
+  return out;
+}
 
 std::optional<std::string> cannot_fail(Duration bound, Duration quiet) {
   if (bound <= quiet) return std::nullopt;
@@ -36,7 +95,7 @@ std::optional<std::string> cannot_fail(Duration bound, Duration quiet) {
 std::vector<std::string> claims_that_cannot_fail(const Scenario& scenario) {
   std::vector<std::string> out;
   const auto add = [&](const std::string& claim, const std::optional<std::string>& why) {
-    if (why && asks_for(scenario, claim)) out.push_back(claim + " cannot fail: " + *why);
+    if (why && wants_liveness(scenario, claim)) out.push_back(claim + " cannot fail: " + *why);
   };
   for (const auto& [name, claim] : scenario.claims()) {
     if (claim->kind == check::ClaimKind::eventually)

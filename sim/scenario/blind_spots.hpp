@@ -19,6 +19,13 @@ std::optional<std::string> progress_cannot_fail(const Scenario& scenario, Time b
 /// quiet time do not ask for progress.
 std::vector<std::string> claims_that_cannot_fail(const Scenario& scenario);
 
+inline constexpr std::string_view kNotInChecks = R"(not in the scenario's "checks")";
+
+/// What holds for every run of a scenario: its remarks, and the claims that "checks" leaves out.
+check::Caveats caveats_of(const Scenario& scenario);
+/// The same with those of one run: the claims that it could not judge, and the faults that were left out.
+check::Caveats caveats_of(const Scenario& scenario, const Report& report);
+
 /// Whether clients sent requests, none succeeded, and faults do not explain it: the clients had time without any.
 bool starved(const Scenario& scenario, const Report& report);
 

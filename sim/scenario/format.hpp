@@ -24,7 +24,8 @@ inline constexpr std::array kScenario{
     Field{"format", "format", "The format of this file. A program refuses a format that is newer than itself. Default: 1."},
     Field{"name", "text", "A short name, in kebab-case.", true},
     Field{"description", "text", "What the scenario shows, and what to look for in its report."},
-    Field{"remarks", "texts", "Lines that every report prints: what was assumed, and what is not simulated."},
+    Field{"remarks", "texts", "Lines that every report lists as assumed."},
+    Field{"not_simulated", "texts", "Lines that every report lists as not checked."},
     Field{"systems", "systems", "The systems that run, each a protocol and its nodes.", true},
     Field{"network", "network", "How messages travel."},
     Field{"clocks", "clocks", "Clocks that are wrong, by the name of the node."},
@@ -49,11 +50,27 @@ inline constexpr std::array kScenario{
           "half of the duration."},
     Field{"within", "bounds",
           "The time that liveness claims have after the end of faults, by full name. Default: what the protocol gives them."},
+    Field{"promises", "promises", "Your own claims, by name: each is a bound on a measure, such as errors below 0.1%."},
     Field{"checks", "checks", "Full names of the claims to check, for example \"raft.election-safety\". Default: all."},
     Field{"requires", "checks",
           "Full names of `sometimes` claims. A sweep fails if none of its seeds reaches one of them. Default: none."},
     Field{"explore", "config", "Bounds for `simulate explore`, by the names of its options. Other commands do not use them."},
     Field{"expect", "text", "\"no violation\", or \"violation of CLAIM\" if the scenario must fail."},
+};
+
+inline constexpr std::array kPromise{
+    Field{
+        "measure", "text",
+        "SYSTEM.errors, .failed-attempts, .p99 (any percentile), .max, .outage, .per-second or .ok of the requests to a system or "
+        "Service, or of all \"clients\"; a measure of a system; \"cost\"; or \"messages.sent\".",
+        true},
+    Field{"below", "quantity", "The measure must be less than this: a number, a share such as \"0.1%\", or a time."},
+    Field{"at_most", "quantity", "It must be less than this, or equal."},
+    Field{"above", "quantity", "It must be more than this."},
+    Field{"at_least", "quantity", "It must be more than this, or equal."},
+    Field{"window", "duration", "For requests: the bound holds in each window of this length. Default: over the whole run."},
+    Field{"from", "duration", "For requests: earlier ones do not count. Default: 0s."},
+    Field{"until", "duration", "For requests: later ones do not count. Default: the end of the run."},
 };
 
 inline constexpr std::array kSystem{
@@ -156,6 +173,7 @@ inline constexpr std::array kFaultTimes{
 
 /// The settings of a fault, in `faults` and in a nemesis.
 inline constexpr std::array kFault{
+    Field{"to", "target", "transfer: the node that is to take the role over. Default: the asked node chooses."},
     Field{"keep", "count", "retire: the system keeps at least this many members. Default: 1."},
     Field{"for", "latency",
           "How long the fault lasts. Default: until faults stop. upgrade: how long each node is down. Default: 1s."},

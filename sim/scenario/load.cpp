@@ -6,7 +6,9 @@
 #include "sim/scenario/dependencies.hpp"
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/programs.hpp"
+#include "sim/scenario/read_promises.hpp"
 #include "sim/scenario/reading.hpp"
+#include "sim/scenario/references.hpp"
 
 namespace sim {
 
@@ -244,6 +246,12 @@ void read_clients(const Value& value, Scenario& scenario, Errors& errors) {
   for (std::size_t i = 0; i < groups->size(); ++i) read_group((*groups)[i], "/clients/" + std::to_string(i), scenario, errors);
 }
 
+void read_texts(const Object& object, std::string_view key, std::vector<std::string>& into) {
+  const Value* texts = object.find(key);
+  if (texts != nullptr && !check::detail::read(into, *texts).empty())
+    object.wrong(key, "found " + texts->to_json() + ", expected a list of texts");
+}
+
 void read_duration(const Object& object, Scenario& scenario) {
   Duration duration{};
   object.read("duration", duration);
@@ -289,6 +297,7 @@ std::vector<std::string> claim_names(const Scenario& scenario) {
       if (scenario.has_clients_for(system, history)) names.insert(scenario.claim_name(system, history.model));
     }
   }
+  for (const Promise& promise : scenario.promises) names.insert(promise.name);
   names.insert("clients.progress");
   return {names.begin(), names.end()};
 }
@@ -412,8 +421,9 @@ Loaded load_document(const Value& document, const Registry& registry, bool store
   object.read("name", scenario.name);
   check_one_line(scenario.name, object.path("name"), out.errors);
   object.read("description", scenario.description);
-  if (const Value* remarks = object.find("remarks"); remarks != nullptr && !check::detail::read(scenario.remarks, *remarks).empty())
-    object.wrong("remarks", "found " + remarks->to_json() + ", expected a list of texts");
+  read_texts(object, "remarks", scenario.remarks);
+  read_texts(object, "not_simulated", scenario.not_simulated);
+  scenario.remarks.insert(scenario.remarks.end(), scenario.not_simulated.begin(), scenario.not_simulated.end());
   read_duration(object, scenario);
   // Names come first, because the rest of the file refers to them.
   if (const Value* systems = object.find("systems"); systems != nullptr) read_systems(*systems, registry, scenario, out.errors);
@@ -429,9 +439,11 @@ Loaded load_document(const Value& document, const Registry& registry, bool store
   if (const Value* network = object.find("network"); network != nullptr) reading::read_network(*network, scenario, out.errors);
   read_plan(object, scenario);
   if (stored) std::erase_if(out.errors, [](const Error& error) { return error.what.ends_with(kFixedMembers); });
+  if (const Value* promises = object.find("promises"); promises != nullptr) reading::read_promises(*promises, scenario, out.errors);
   read_claims(object, scenario);
   if (out.errors.empty()) reading::check_proxies(scenario, out.errors);
   if (out.errors.empty()) reading::check_amount(scenario, out.errors);
+  if (out.errors.empty() && !stored) reading::check_references(scenario, out.errors);
   if (out.errors.empty()) out.scenario = std::move(scenario);
   return out;
 }

@@ -105,11 +105,13 @@ bool Report::judged() const {
   });
 }
 
+bool Report::gave_up() const {
+  return std::any_of(claims.begin(), claims.end(), [](const ClaimReport& c) { return c.status == ClaimStatus::undecided; });
+}
+
 std::string Report::verdict() const {
   if (violation() != nullptr) return "violation";
-  const bool undecided =
-      std::any_of(claims.begin(), claims.end(), [](const ClaimReport& c) { return c.status == ClaimStatus::undecided; });
-  return undecided || !judged() ? "undecided" : "ok";
+  return gave_up() || !judged() || caveats.undecided() != nullptr ? "undecided" : "ok";
 }
 
 namespace {
@@ -292,10 +294,17 @@ void Run::merge_groups(std::vector<ClaimReport>& claims) const {
 
 std::vector<MeasureReport> Run::measures() const {
   std::vector<MeasureReport> out;
+  supervised(supervisor_, *this, Supervisor::Task::report, [&] { out = measures(std::nullopt); });
+  return out;
+}
+
+std::vector<MeasureReport> Run::measures(const std::optional<std::vector<std::string>>& names) const {
+  std::vector<MeasureReport> out;
   for (std::uint32_t group = 0; group < scenario_->systems.size(); ++group) {
     const SystemPlan& system = scenario_->systems[group];
     for (const check::MeasureInfo& measure : system.protocol->measures) {
       const std::string name = scenario_->claim_name(system, measure.name);
+      if (names && std::find(names->begin(), names->end(), name) == names->end()) continue;
       if (!measure.looks) {
         out.push_back({name, measure.doc, measure.observer->value(world_, world_.directory().systems[group].members)});
         continue;
@@ -310,6 +319,12 @@ std::vector<MeasureReport> Run::measures() const {
 }
 
 Report Run::report() const {
+  Report out;
+  supervised(supervisor_, *this, Supervisor::Task::report, [&] { out = make_report(); });
+  return out;
+}
+
+Report Run::make_report() const {
   Report out;
   out.seed = world_.seed();
   for (const Watched& watched : watched_) {
@@ -361,6 +376,9 @@ Report Run::report() const {
       }
     }
   }
+  if (options_.claims) {
+    for (ClaimReport& promise : promises()) out.claims.push_back(std::move(promise));
+  }
   out.counters = world_.counters();
   out.choices = choices_;
   for (const Rarities::Site& site : world_.rarities()) {
@@ -379,6 +397,8 @@ Report Run::report() const {
   }
   out.digest = world_.trace_digest();
   out.virtual_time = world_.now() - Time{};
+  out.unpromised = requests_.unpromised(world_, *scenario_);
+  out.caveats = caveats_of(*scenario_, out);
   return out;
 }
 

@@ -7,6 +7,15 @@
 
 namespace sim {
 
+namespace {
+
+bool is_promised(const Scenario& scenario, const std::string& measure) {
+  return std::any_of(scenario.promises.begin(), scenario.promises.end(),
+                     [&](const Promise& it) { return std::find(it.parts.begin(), it.parts.end(), measure) != it.parts.end(); });
+}
+
+}  // namespace
+
 Run::Watched::Watched(std::uint32_t g, const check::ClaimInfo& i, std::string full_name, const Scenario& scenario)
     : claim(i.claim.get()),
       group(g),
@@ -22,9 +31,14 @@ Run::Watched::Watched(std::uint32_t g, const check::ClaimInfo& i, std::string fu
 }
 
 Run::Run(const Scenario& scenario, std::uint64_t seed, Options options)
-    : scenario_(&scenario), options_(std::move(options)), world_(seed) {
-  if (scenario.swarm.operations || !scenario.swarm.settings.empty()) {
-    instance_ = std::make_shared<const Scenario>(instantiate(scenario, seed, choices_));
+    : scenario_(&scenario), options_(std::move(options)), world_(seed), requests_(!scenario.promises.empty()) {
+  if (scenario.registry != nullptr) supervisor_ = scenario.registry->supervisor();
+  supervised(supervisor_, *this, Supervisor::Task::setup, [this] { set_up(); });
+}
+
+void Run::set_up() {
+  if (scenario_->swarm.operations || !scenario_->swarm.settings.empty()) {
+    instance_ = std::make_shared<const Scenario>(instantiate(*scenario_, world_.seed(), choices_));
     scenario_ = instance_.get();
   }
   build();
@@ -62,9 +76,10 @@ void Run::watch_group(std::uint32_t group) {
   };
   asked_.emplace_back();
   for (const std::uint32_t claim : everywhere_) ask_everywhere(asked_.back(), claim);
-  if (options_.measures && plan != nullptr) {
+  if (plan != nullptr && (options_.measures || !scenario_->promises.empty())) {
     for (const check::MeasureInfo& measure : protocol->measures) {
-      if (measure.looks) observing_.push_back({group, &measure, Cloned<check::AnyObserver>(measure.observer.get())});
+      const bool needed = options_.measures || is_promised(*scenario_, scenario_->claim_name(*plan, measure.name));
+      if (measure.looks && needed) observing_.push_back({group, &measure, Cloned<check::AnyObserver>(measure.observer.get())});
     }
   }
   if (!options_.claims || protocol == nullptr) return;
@@ -92,6 +107,12 @@ void Run::forget_claims() {
 }
 
 bool Run::step() {
+  bool handled = false;
+  supervised(supervisor_, *this, Supervisor::Task::event, [&] { handled = handle_event(); });
+  return handled;
+}
+
+[[gnu::always_inline]] inline bool Run::handle_event() {
   if (over_) return false;
   const Time before = world_.now();
   if (!world_.step(scenario_->duration)) {
@@ -105,7 +126,10 @@ bool Run::step() {
     if (step.kind == EventKind::fault) break;
     const bool sees =
         world_.directory().system_of[index(step.node)] == one.group || (one.info->hears_all && !world_.told().empty());
-    if (sees && world_.up(step.node)) one.observer->look(world_, world_.directory().systems[one.group].members, step.node);
+    if (!sees || !world_.up(step.node)) continue;
+    asking_ = one.info->name.c_str();
+    one.observer->look(world_, world_.directory().systems[one.group].members, step.node);
+    asking_ = nullptr;
   }
   if (step.kind == EventKind::fault) {
     note_fault(step);
@@ -113,6 +137,7 @@ bool Run::step() {
     check_claims(step);
     if (options_.history && world_.observations().last() >= next_look_) follow_histories();
   }
+  if (step.kind != EventKind::fault && !world_.told().empty()) requests_.see(world_);
   if (step.kind != EventKind::fault && world_.watched()) see_role(step.node);
   if (next_intervention_ < options_.decisions.interventions.size()) intervene();
   if (violated_) over_ = true;
@@ -153,6 +178,7 @@ void Run::check_claims(const Step& step) {
   const std::uint32_t* numbers = asked.claims.data();
   const auto ask = [&](std::size_t n) __attribute__((always_inline)) {
     Watched& watched = all[numbers[n]];
+    asking_ = watched.report.name.c_str();
     if (watched.kind == check::ClaimKind::eventually) {
       if (watched.sees) watched.claim->see(world_, groups[watched.group].members, changed);
       if (quiet_now && world_.now() >= watched.next_look) check_eventual(watched, step);
@@ -163,6 +189,7 @@ void Run::check_claims(const Step& step) {
     }
   };
   asked.attention.for_each(now, ask);
+  asking_ = nullptr;
   for (const Unmet& unmet : check::Told<Unmet>(world_.told())) note_unmet(step, unmet);
 }
 
@@ -263,7 +290,9 @@ void Run::close_eventual(Time last_event) {
     if (world_.now() < *watched.false_since + watched.within || ended(watched)) continue;
     const NodeId first = members_of(watched).front();
     watched.next_look = {};
+    asking_ = watched.report.name.c_str();
     check_eventual(watched, {EventKind::timer, world_.last().event, first, first, 0, false});
+    asking_ = nullptr;
   }
 }
 

@@ -9,9 +9,11 @@
 #include <vector>
 
 #include "sim/check/attention.hpp"
+#include "sim/check/caveats.hpp"
 #include "sim/consistency/question.hpp"
 #include "sim/engine/world.hpp"
 #include "sim/scenario/decisions.hpp"
+#include "sim/scenario/requests.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace sim {
@@ -34,7 +36,7 @@ SIM_DESCRIBE_ENUM(ClaimStatus, holds, violated, reached, not_reached, not_judged
 /// The result of one claim in a run.
 struct ClaimReport {
   std::string name;  ///< full name: "raft.election-safety"
-  std::string kind;  ///< always, sometimes, eventually or history
+  std::string kind;  ///< always, sometimes, eventually, history or promise
   ClaimStatus status{};
   std::string message;  ///< violated or undecided: one sentence with the values
   Time at{};            ///< when it was violated or reached
@@ -81,12 +83,16 @@ struct Report {
   std::vector<MeasureReport> measures;  ///< filled only on request, from Run::measures()
   std::uint64_t digest = 0;
   Duration virtual_time{};
+  check::Caveats caveats{};
+  Unpromised unpromised{};
 
   /// The first violated claim, or nullptr.
   const ClaimReport* violation() const;
   /// Whether the run judged any claim: one held, was violated or reached, or was undecided.
   bool judged() const;
-  /// "violation", "undecided" (a checker's budget ran out, or no claim was judged) or "ok".
+  /// Whether a checker's budget ran out.
+  bool gave_up() const;
+  /// "violation", "undecided" (a checker gave up, no claim was judged, or one that the scenario asks for was not) or "ok".
   std::string verdict() const;
 };
 
@@ -126,6 +132,9 @@ class Run {
   const World& world() const { return world_; }
   World& world() { return world_; }
   const Scenario& scenario() const { return *scenario_; }
+  const Options& options() const { return options_; }
+  /// For a Supervisor: the name of the claim or measure that looks at the current event, or nullptr.
+  const char* asking() const { return asking_; }
   /// The protocol of a node. nullptr for a client, and for a node that no scenario can name.
   const check::SystemInfo* protocol_of(NodeId node) const { return protocols_[world_.directory().system_of[index(node)]]; }
   /// The observations of the clients so far. It can be limited to the clients of one system, and to one workload. With `until`,
@@ -139,6 +148,10 @@ class Run {
   /// The current values of the systems' measures. Some are expensive, so a sweep does not call this. Measures that need every
   /// event are included only if the options asked for them.
   std::vector<MeasureReport> measures() const;
+  /// Those with these full names, or all.
+  std::vector<MeasureReport> measures(const std::optional<std::vector<std::string>>& names) const;
+  /// The results of the scenario's own promises, at the end of the run. The report has them too, if the run checks claims.
+  std::vector<ClaimReport> promises() const;
   /// The number of faults that the seed planned, including omitted ones.
   std::size_t planned_faults() const { return planned_faults_; }
 
@@ -186,7 +199,10 @@ class Run {
     Cloned<check::AnyObserver> observer;
   };
 
+  void set_up();
   void build();
+  bool handle_event();
+  Report make_report() const;
   bool wanted(const std::string& claim) const;
   std::span<const NodeId> members_of(const Watched& watched) const { return world_.directory().systems[watched.group].members; }
   void watch_group(std::uint32_t group);
@@ -202,6 +218,7 @@ class Run {
   void report_marks(std::vector<ClaimReport>& claims) const;
   void merge_groups(std::vector<ClaimReport>& claims) const;
   ClaimReport progress() const;
+  ClaimReport judge(const Promise& promise) const;
   ClaimReport judge_history(const SystemPlan& system, const check::HistoryInfo& claim) const;
   ClaimReport first_breach(const SystemPlan& system, const check::HistoryInfo& claim, const check::Question& question) const;
   struct BrokenHistory {
@@ -225,6 +242,7 @@ class Run {
   std::size_t planned_faults_ = 0;
   Options options_;
   World world_;
+  RequestLog requests_;
   std::vector<const check::SystemInfo*> protocols_;  // by group, as numbered in the world's directory; nullptr for clients
   std::vector<Watched> watched_;
   struct Asked {
@@ -245,6 +263,8 @@ class Run {
     std::uint64_t epoch = 0;
   };
   std::vector<Playing> playing_;  // by node: the role and epoch that were last reported to the sink
+  const Supervisor* supervisor_ = nullptr;
+  const char* asking_ = nullptr;
   bool violated_ = false;
   bool over_ = false;
 };

@@ -31,6 +31,8 @@ std::optional<NodeId> Scenario::find_node(std::string_view wanted) const {
 }
 
 std::string Scenario::name_of(NodeId node) const {
+  if (const auto added = AddedNode::of(node); added && added->system < systems.size())
+    return added->name(systems[added->system].name);
   return index(node) < node_names.size() ? node_names[index(node)] : "#" + std::to_string(index(node));
 }
 
@@ -51,6 +53,12 @@ bool Scenario::requires_claim(const std::string& claim) const {
 
 bool Scenario::looks_at(const std::string& claim) const {
   return checks.empty() || std::find(checks.begin(), checks.end(), claim) != checks.end() || requires_claim(claim);
+}
+
+bool Scenario::asks_for(const std::string& claim) const {
+  if (!looks_at(claim)) return false;
+  const bool promised = std::any_of(promises.begin(), promises.end(), [&](const Promise& it) { return it.name == claim; });
+  return promised || expect == claim || std::find(checks.begin(), checks.end(), claim) != checks.end();
 }
 
 Duration Scenario::bound_of(const std::string& claim, Duration usual) const {

@@ -11,6 +11,7 @@
 #include "sim/check/workload.hpp"
 #include "sim/fault/plan.hpp"
 #include "sim/net/network.hpp"
+#include "sim/scenario/promise.hpp"
 #include "sim/scenario/registry.hpp"
 
 namespace sim {
@@ -110,7 +111,8 @@ struct Scenario {
 
   std::string name;
   std::string description;
-  std::vector<std::string> remarks;  ///< lines for every report: what was assumed, what is not simulated
+  std::vector<std::string> remarks;        ///< lines for every report: what was assumed, what is not simulated
+  std::vector<std::string> not_simulated;  ///< those of the remarks that name what the run leaves out
   std::vector<SystemPlan> systems;
   std::vector<ClientPlan> clients;
   std::vector<std::string> node_names;  ///< by id: the nodes of the systems in order, then the clients; add_node() adds them
@@ -132,6 +134,7 @@ struct Scenario {
   Time duration{};                         ///< when the run ends
   Time faults_stop{};                      ///< no faults from here on; liveness is judged on the rest
   std::map<std::string, Duration> within;  ///< bounds of liveness claims by full name; the others keep their own
+  std::vector<Promise> promises;           ///< the scenario's own claims
   std::vector<std::string> checks;         ///< full names of the claims to check; empty: all
   std::vector<std::string> required;       ///< full names of the `sometimes` claims that a sweep must reach
   std::optional<std::string> expect;       ///< the full name of the claim that is expected to be violated
@@ -159,6 +162,8 @@ struct Scenario {
   bool requires_claim(const std::string& claim) const;
   /// Whether a run checks the claim with that full name: `checks` contains it or is empty, or the claim is required.
   bool looks_at(const std::string& claim) const;
+  /// Whether the scenario names that claim itself. A run that cannot judge such a claim is undecided.
+  bool asks_for(const std::string& claim) const;
   /// The time that the liveness claim with that full name has after the end of faults. `usual`: its own bound.
   Duration bound_of(const std::string& claim, Duration usual) const;
   /// Whether the history claim applies here. A claim for one workload needs clients of the system with that workload.
@@ -182,8 +187,9 @@ Loaded load_scenario(const Value& document, const Registry& registry);
 /// can look for the bug.
 std::string hidden_mutant(std::string_view name);
 
-/// Changes one member of a document. `assignment` is PATH=VALUE. PATH has the form "systems.0.nodes" or "/systems/0/nodes". VALUE
-/// is JSON; if it is not valid JSON, it is a text. Error: no '=', or a path through a missing member.
+/// Changes one member of a document. `assignment` is PATH=VALUE. PATH has the form "systems.0.nodes" or "/systems/0/nodes", and
+/// may have the name of an entry in place of its index. VALUE is JSON; if it is not valid JSON, it is a text. Error: no '=', or a
+/// path through a missing member.
 std::optional<Error> set_member(Value& document, std::string_view assignment);
 
 /// A JSON Schema (2020-12) of scenario files, with the protocols of that registry.

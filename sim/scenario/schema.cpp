@@ -225,6 +225,8 @@ std::string scenario_schema(const Registry& registry) {
       {"swarm", object({format::kSwarm})},
       {"swarm_config", Map{{"type", "object"}, {"additionalProperties", Map{{"type", "object"}}}}},
       {"maybe", object({format::kMaybe})},
+      {"promises", Map{{"type", "object"}, {"additionalProperties", object({format::kPromise})}}},
+      {"quantity", Map{{"type", List{"number", "string"}}}},
       {"checks", list_of(Map{{"type", "string"}})},
       {"bounds", Map{{"type", "object"}, {"additionalProperties", ref("duration")}}},
   };

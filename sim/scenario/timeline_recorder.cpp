@@ -70,6 +70,12 @@ Timeline::Claim claim_of(const ClaimReport& report) {
           report.node};
 }
 
+void add_caveats(Timeline& timeline, const check::Caveats& caveats) {
+  for (const check::Caveat& it : caveats.not_checked) timeline.not_checked.push_back(it.text());
+  for (const check::Caveat& it : caveats.assumed) timeline.assumed.push_back(it.text());
+  timeline.undecided = caveats.undecided() != nullptr;
+}
+
 /// TraceLine::number() gives 0 for what is no number, which would be another run.
 std::optional<Error> wrong_number(const TraceLine& line) {
   for (const std::string_view key : {"event", "cause", "t", "sent", "number", "epoch", "fault"}) {
@@ -108,7 +114,9 @@ std::vector<Timeline::Node> timeline_nodes(const Scenario& scenario) {
     }
   }
   for (const Zone& zone : scenario.zones) {
-    for (const NodeId id : zone.nodes) out[index(id)].zone = zone.name;
+    for (const NodeId id : zone.nodes) {
+      if (!AddedNode::of(id)) out[index(id)].zone = zone.name;
+    }
   }
   for (const ClientPlan& group : scenario.clients) {
     for (const NodeId id : group.members) {
@@ -152,7 +160,8 @@ std::string trace_ending(const Report& report) {
     if (!claim.node.empty()) line.emplace_back("node", Value(claim.node));
     out += Value(std::move(line)).to_json() + "\n";
   }
-  return out + Value(Value::Map{{"event", Value(last)}, {"t", Value(report.virtual_time.ns)}, {"kind", "end"}}).to_json() + "\n";
+  const Value::Map end{{"event", Value(last)}, {"t", Value(report.virtual_time.ns)}, {"kind", "end"}};
+  return out + Value(report.caveats.empty() ? end : report.caveats.added_to(end)).to_json() + "\n";
 }
 
 // ---- of a run -------------------------------------------------------------------------------------------------------
@@ -174,6 +183,7 @@ Timeline TimelineRecorder::finish(const Run& run, const Report& report) && {
   Timeline out = std::move(builder_).finish(run.world().now());
   out.scenario = run.scenario().name;
   out.seed = report.seed;
+  add_caveats(out, report.caveats);
   return out;
 }
 
@@ -256,6 +266,7 @@ std::optional<Error> TraceReader::line(std::string_view text) {
   end_ = record.at;
   if (kind == "end") {
     ended_ = true;
+    if (const auto end = parse_json(text)) caveats_ = check::Caveats::from(*end);
     return std::nullopt;
   }
   const std::vector<std::string>& kinds = kinds_;
@@ -367,6 +378,7 @@ Timeline TraceReader::finish() && {
   out.scenario = std::move(name_);
   out.seed = seed_;
   out.complete_from = complete_from_;
+  add_caveats(out, caveats_);
   if (part_) {
     out.notice = "Only the events " + std::to_string(part_->first) + " to " + std::to_string(part_->last) + " of " +
                  std::to_string(part_->of) + " are stored in full.";

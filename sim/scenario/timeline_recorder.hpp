@@ -78,6 +78,7 @@ class TraceReader {
   Time complete_from_{};
   Time end_{};
   bool ended_ = false;
+  check::Caveats caveats_;
 };
 
 }  // namespace sim

@@ -10,6 +10,7 @@ std::vector<ClaimName> claims_of(const Scenario& scenario) {
     if (scenario.looks_at(name)) out.push_back({std::move(name), std::move(kind)});
   };
   for (const auto& [name, claim] : scenario.claims()) add(name, enum_name(claim->kind));
+  for (const Promise& promise : scenario.promises) add(promise.name, "promise");
   if (scenario.clients.empty()) return out;
   add("clients.progress", "eventually");
   for (const SystemPlan& system : scenario.systems) {

@@ -11,7 +11,7 @@ namespace sim::explore {
 /// A claim that appears in the reports of a scenario.
 struct ClaimName {
   std::string name;  ///< full name: "raft.election-safety"
-  std::string kind;  ///< always, sometimes, eventually or history
+  std::string kind;  ///< always, sometimes, eventually, history or promise
 };
 
 /// All claims, in the order of a run's report. A run that ends early reports only some of them. Claims of a protocol that a node

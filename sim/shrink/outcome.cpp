@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/core/tree.hpp"
 #include "sim/fault/left_out.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/shrink/cause.hpp"
@@ -55,7 +56,8 @@ Outcome outcome_of(const Run& run, const std::vector<ClaimName>& claims) {
               .marks = {},
               .unhandled = report.counters.unhandled > 0,
               .starved = starved(scenario, report),
-              .left_out = !left_out(scenario.plan, report.seed, scenario.faults_stop, scenario.node_names).empty()};
+              .left_out = !left_out(scenario.plan, report.seed, scenario.faults_stop, scenario.node_names).empty(),
+              .unpromised = report.unpromised};
   if (const ClaimReport* violation = report.violation(); violation != nullptr) {
     out.claim = violation->name;
     out.message = violation->message;
@@ -77,14 +79,24 @@ Value to_value(const Outcome& outcome) {
   for (const std::string& text : {outcome.claim, outcome.message, outcome.cause}) {
     if (outcome.violated()) out.emplace_back(text);
   }
+  const auto& [requests, attempts] = outcome.unpromised;
+  if (outcome.unpromised != Unpromised{})
+    out.emplace_back(Value::List{count(requests.ended), count(requests.failed), count(attempts.ended), count(attempts.failed)});
   return Value(std::move(out));
 }
 
 Result<Outcome> outcome_from(const Value& value) {
   const Error none{"", "this is no outcome: " + value.to_json().substr(0, 80)};
   const Value::List* list = value.list();
-  if (list == nullptr || (list->size() != 6 && list->size() != 9)) return none;
+  if (list == nullptr) return none;
+  const bool has_requests = list->size() == 7 || list->size() == 10;
+  const std::size_t size = list->size() - (has_requests ? 1 : 0);
+  if (size != 6 && size != 9) return none;
   Outcome out;
+  if (has_requests) {
+    const auto number = [&](const char* at) { return static_cast<std::uint64_t>(tree::integer(list->back(), at)); };
+    out.unpromised = {.requests = {number("0"), number("1")}, .attempts = {number("2"), number("3")}};
+  }
   std::array<std::int64_t, 4> numbers{};
   for (std::size_t i = 0; i < numbers.size(); ++i) {
     if ((*list)[i].integer() == nullptr) return none;
@@ -108,7 +120,7 @@ Result<Outcome> outcome_from(const Value& value) {
     if (mark.text() == nullptr) return none;
     out.marks.push_back(*mark.text());
   }
-  if (list->size() == 6) return out;
+  if (size == 6) return out;
   for (std::size_t i = 6; i < 9; ++i) {
     if ((*list)[i].text() == nullptr) return none;
   }

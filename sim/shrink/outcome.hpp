@@ -26,6 +26,7 @@ struct Outcome {
   bool unhandled = false;             ///< a message arrived at a node without a handler for it
   bool starved = false;               ///< see sim::starved()
   bool left_out = false;              ///< a fault of the scenario was left out
+  Unpromised unpromised{};
 
   bool violated() const { return !claim.empty(); }
   /// Whether there is no violation, but a checker's budget ran out or no claim was judged.

@@ -158,6 +158,49 @@ Duration usual_bound(const ShrinkCase& failing, WantedClaim claim, std::uint64_t
   return claim.bound > bound && fails_for_good(failing, claim, work) ? claim.bound : bound;
 }
 
+bool fails_without_faults(const ShrinkCase& it, const WantedClaim& claim, std::uint64_t& work) {
+  Scenario calm = it.scenario;
+  calm.plan = {};
+  Run run(calm, it.seed, {.claims = true, .history = false, .only = claim.name});
+  run.finish();
+  work += kBuilding + run.world().counters().events;
+  return run.report().violation() != nullptr;
+}
+
+/// Ends the run as early as the promise allows. A lower bound on the whole run would fail in any short one, and so might a window
+/// that is cut.
+void shrink_duration_of_promise(ShrinkSearch& search) {
+  const Scenario scenario = search.current().scenario;
+  const auto is_wanted = [&](const Promise& it) { return it.name == search.claim().name; };
+  const Promise& promise = *std::find_if(scenario.promises.begin(), scenario.promises.end(), is_wanted);
+  if (!promise.is_upper_bound() && !promise.window) return;
+  Duration holds = promise.from - Time{} + promise.window.value_or(Duration{});
+  Duration fails = scenario.duration - Time{};
+  while (fails - holds > 1_ms && !search.stopped()) {
+    const Duration middle = (holds + (fails - holds) / 2) / 1'000'000 * 1'000'000;
+    if (middle <= holds) return;
+    const Duration quiet = std::max(Duration{}, Time{} + middle - scenario.faults_stop);
+    (search.attempt_same(lasting(scenario.source, middle, quiet), search.size().events) ? fails : holds) = middle;
+  }
+}
+
+/// Fewer servers, other settings or lost messages break a promise by themselves. So only faults go, and the end of the run.
+void shrink_promise(ShrinkSearch& search) {
+  shrink_faults(search);
+  shrink_duration_of_promise(search);
+  shrink_faults(search);
+}
+
+void shrink_everything(ShrinkSearch& search, const ShrinkOptions& options) {
+  const Value original = search.current().scenario.source;
+  const Freedom freedom = greatest_freedom(search);
+  // Earlier omissions refer to the nodes and the seed of the current case, so its scenario must stay much as it is.
+  if (search.current().decisions.empty()) search.restart(shrink_in_rounds(search, freedom, options.seeds));
+  shrink_run(search, kNoEnd);
+  if (search.size().events > kReadable && !options.fair) polish(search, freedom, kForPolish);
+  tidy(search, original);
+}
+
 }  // namespace
 
 bool fails_without_mutants(const ShrinkCase& it, const WantedClaim& claim, Time until, std::uint64_t& work) {
@@ -188,6 +231,7 @@ std::optional<RunSize> size_if_failing(const ShrinkCase& it, const WantedClaim& 
   const ClaimReport* violation = report.violation();
   if (violation == nullptr || violation->name != claim.name || silenced(whole, claim)) return std::nullopt;
   if (claim.by_mutant && fails_without_mutants(it, claim, whole.world().now(), work)) return std::nullopt;
+  if (claim.by_faults && fails_without_faults(it, claim, work)) return std::nullopt;
   if (!fails_for_good(it, claim, work)) return std::nullopt;
   return size_of(whole, report);
 }
@@ -307,14 +351,13 @@ Result<Shrunk> shrink(ShrinkCase failing, const Registry& registry, const Shrink
       explore::has_mutants(failing.scenario) && fails_without_mutants(failing, claim, run.world().now(), work);
   claim.by_mutant = explore::has_mutants(failing.scenario) && !out.also_without_mutants;
   if (claim.of_liveness()) claim.bound = usual_bound(failing, claim, work);
+  claim.by_faults = claim.of_promise() && !fails_without_faults(failing, claim, work);
   ShrinkSearch search({std::move(failing), out.before}, std::move(claim), registry, options);
-  const Value original = search.current().scenario.source;
-  const Freedom freedom = greatest_freedom(search);
-  // Earlier omissions refer to the nodes and the seed of the current case, so its scenario must stay much as it is.
-  if (search.current().decisions.empty()) search.restart(shrink_in_rounds(search, freedom, options.seeds));
-  shrink_run(search, kNoEnd);
-  if (search.size().events > kReadable && !options.fair) polish(search, freedom, kForPolish);
-  tidy(search, original);
+  if (search.claim().of_promise()) {
+    shrink_promise(search);
+  } else {
+    shrink_everything(search, options);
+  }
   out.smallest = search.current();
   out.after = search.size();
   out.runs = search.runs();

@@ -30,6 +30,8 @@ struct WantedClaim {
   bool by_mutant = false;
   /// For liveness: the time that it had in the original run. If a smaller run gives it less, it must also fail with this time.
   Duration bound{};
+  /// For a promise: it is kept without the faults. The same must be true in every smaller run.
+  bool by_faults = false;
   /// The claim is judged at the end. It fails as soon as the history so far is invalid.
   bool at_end() const { return kind == "history"; }
   /// Liveness of the clients, which belongs to no spec.
@@ -37,8 +39,10 @@ struct WantedClaim {
   /// The claim failed because an expected event did not happen. So nothing may be left out of the quiet time: a system without
   /// messages makes no progress.
   bool of_liveness() const { return kind == "eventually"; }
+  /// A bound of the scenario on a measure.
+  bool of_promise() const { return kind == "promise"; }
   /// A violation ends the run.
-  bool judged_by_event() const { return !at_end() && !of_progress(); }
+  bool judged_by_event() const { return !at_end() && !of_progress() && !of_promise(); }
 };
 
 /// Whether a case violates the claim even without the mutants of its scenario. An `always` claim must fail by `until`.
@@ -106,8 +110,8 @@ class ShrinkSearch {
   std::uint64_t spent() const;
   /// Whether the budget is used up or the watcher has stopped the search. Then nothing is tried any more.
   bool stopped() const { return stopped_; }
-  /// As in ShrinkOptions.
-  bool fair() const { return options_->fair; }
+  /// As in ShrinkOptions. Then no message or timer is left out.
+  bool fair() const { return options_->fair || claim_.of_promise(); }
   void begin_stage(std::string_view name) { stage_ = name; }
 
   /// Whether the candidate fails by the claim within `most` events. If so, it becomes the current one.

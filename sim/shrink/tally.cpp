@@ -40,6 +40,7 @@ void Tally::add(Outcome outcome) {
   note(outcome.unhandled, unhandled_);
   note(outcome.starved, starved_);
   note(outcome.left_out, left_out_);
+  unpromised_.add(outcome.unpromised);
   if (outcome.undecided()) {
     ++undecided_;
     if (undecided_list_.size() < limits_.undecided) undecided_list_.push_back(outcome.seed);

@@ -79,6 +79,7 @@ class Tally {
   SeedCount unhandled() const { return unhandled_; }
   SeedCount starved() const { return starved_; }
   SeedCount left_out() const { return left_out_; }
+  const Unpromised& unpromised() const { return unpromised_; }
   /// By name.
   std::vector<MarkTally> marks() const;
   /// The most frequent first, then by claim and cause.
@@ -104,6 +105,7 @@ class Tally {
   SeedCount unhandled_;
   SeedCount starved_;
   SeedCount left_out_;
+  Unpromised unpromised_;
   Digest digest_;
   std::vector<ClaimTally> claims_;
   std::map<std::string, MarkTally> marks_;

@@ -48,7 +48,8 @@ bool fails(Run& run, const Sought& sought, std::uint64_t most) {
   }
   if (!run.violated()) {
     if (sought.kind == "history") return run.history_broken();
-    return sought.kind == "eventually" && run.report().violation() != nullptr;  // some claims are judged only at the end
+    const bool at_end = sought.kind == "eventually" || sought.kind == "promise";
+    return at_end && run.report().violation() != nullptr;
   }
   return sought.node.empty() || run.report().violation()->node == sought.node;
 }
@@ -329,7 +330,7 @@ Questions questions_about(const ShrinkCase& of, const ClaimReport& violation) {
   const Time end = of.scenario.duration;
   const bool shrunk = is_shrunk(of, violation);
   Questions out{{.claim = violation.name, .kind = violation.kind, .node = {}, .until = end, .calm = shrunk}, {}, {}};
-  if (violation.kind == "eventually") return out;
+  if (violation.kind == "eventually" || violation.kind == "promise") return out;
   // With other random choices, the same bug may take longer to show.
   const auto later_by = [&](std::int64_t percent) { return violation.at + (violation.at - Time{}) * percent / 100; };
   out.wider = out.usual;

@@ -173,6 +173,9 @@ struct Timeline {
   std::vector<Operation> operations;
   std::vector<Aside> asides;
   std::vector<Claim> claims;
+  std::vector<std::string> not_checked;  ///< the caveats of the verdict, a sentence for each
+  std::vector<std::string> assumed;
+  bool undecided = false;          ///< something that was asked for is among `not_checked`
   std::vector<Risk> risk;          ///< the last entry is the violation itself; empty unless `simulate why` was used
   std::vector<Decisive> decisive;  ///< in the order of events
   /// By node: the indices of its own events, ascending.

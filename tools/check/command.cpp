@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/check/caveats.hpp"
 #include "sim/consistency/question.hpp"
 #include "sim/core/words.hpp"
 #include "sim/history/examine.hpp"
@@ -131,6 +132,14 @@ Value indices(const std::vector<std::size_t>& operations) {
   return Value(std::move(out));
 }
 
+check::Caveats caveats_of(const Checked& checked) {
+  check::Caveats out;
+  for (const std::string& what : checked.judgement.assumed) out.add_assumed({.what = what});
+  if (checked.judgement.verdict == check::Verdict::undecided)
+    out.add_not_checked({.what = checked.label, .why = checked.judgement.explanation, .asked_for = true});
+  return out;
+}
+
 std::string line_json(const std::string& path, const Checked& checked) {
   const check::Judgement& judgement = checked.judgement;
   Value::List findings;
@@ -151,22 +160,20 @@ std::string line_json(const std::string& path, const Checked& checked) {
   for (const check::Consistency model : judgement.satisfied) satisfied.emplace_back(check::to_text(model));
   Value::List notes;
   for (const std::string& note : judgement.notes) notes.emplace_back(note);
-  return Value(Value::Map{{"format", Value(kReportFormat)},
-                          {"file", Value(path)},
-                          {"verdict", Value(check::to_text(judgement.verdict))},
-                          {"model", checked.subject ? Value(checked.subject->name) : Value()},
-                          {"consistency", checked.subject && checked.question.consistency
-                                              ? Value(check::to_text(*checked.question.consistency))
-                                              : Value()},
-                          {"operations", Value(static_cast<std::int64_t>(check::size(checked.recorded)))},
-                          {"steps", Value(static_cast<std::int64_t>(judgement.steps))},
-                          {"explanation", Value(judgement.explanation)},
-                          {"core", indices(judgement.core)},
-                          {"findings", Value(std::move(findings))},
-                          {"satisfied", Value(std::move(satisfied))},
-                          {"notes", Value(std::move(notes))}})
-             .to_json() +
-         "\n";
+  Value::Map out{{"format", Value(kReportFormat)},
+                 {"file", Value(path)},
+                 {"verdict", Value(check::to_text(judgement.verdict))},
+                 {"model", checked.subject ? Value(checked.subject->name) : Value()},
+                 {"consistency",
+                  checked.subject && checked.question.consistency ? Value(check::to_text(*checked.question.consistency)) : Value()},
+                 {"operations", Value(static_cast<std::int64_t>(check::size(checked.recorded)))},
+                 {"steps", Value(static_cast<std::int64_t>(judgement.steps))},
+                 {"explanation", Value(judgement.explanation)},
+                 {"core", indices(judgement.core)},
+                 {"findings", Value(std::move(findings))},
+                 {"satisfied", Value(std::move(satisfied))},
+                 {"notes", Value(std::move(notes))}};
+  return Value(caveats_of(checked).added_to(std::move(out))).to_json() + "\n";
 }
 
 /// The order of a valid history, with one operation per line.

@@ -12,6 +12,8 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
+#include "tools/host/report/report.hpp"
 #include "tools/manifests/trials.hpp"
 #include "tools/sweep/crew.hpp"
 
@@ -33,7 +35,7 @@ std::vector<std::string> chosen_trials(const std::vector<std::string>& wanted) {
 }
 
 /// What the trials' scenarios remark, with the images first. Nothing after a mistake, which was reported.
-std::optional<std::vector<std::string>> assumptions(const DrillOptions& options, const Value& document, const Registry& registry) {
+std::optional<check::Caveats> assumptions(const DrillOptions& options, const Value& document, const Registry& registry) {
   Loaded loaded = load_scenario(document, registry);
   complain_all(options.path, loaded.errors);
   if (!loaded.scenario) return std::nullopt;
@@ -42,14 +44,19 @@ std::optional<std::vector<std::string>> assumptions(const DrillOptions& options,
     complain_all(options.path, {burst.error()});
     return std::nullopt;
   }
-  std::vector<std::string> out = loaded.scenario->remarks;
-  if (out.empty() || !out.front().starts_with(manifests::kImagesAreAssumed))
-    out.insert(out.begin(), "images behave as the scenario's \"images\" say, and otherwise as the defaults of `kubernetes`");
+  const std::vector<std::string>& remarks = loaded.scenario->remarks;
+  check::Caveats out;
+  if (remarks.empty() || !remarks.front().starts_with(manifests::kImagesAreAssumed)) {
+    out.add_assumed({.what = "images behave as the scenario's \"images\" say, and otherwise as the defaults of `kubernetes`"});
+  } else {
+    out.add_assumed({.what = remarks.front()});
+  }
   if (tree::items(*burst, "remarks").size() > tree::items(document, "remarks").size())
-    out.insert(out.begin() + 1, std::string(manifests::kBurstAssumption));
+    out.add_assumed({.what = std::string(manifests::kBurstAssumption)});
+  out.add(caveats_in(*loaded.scenario));
   if (tree::has(document, "faults") || tree::has(document, "nemesis") ||
       tree::has(document, manifests::control_path(document) + "/config/actions"))
-    out.emplace_back("the trials take the place of the scenario's actions and faults");
+    out.add_not_checked({.what = "the scenario's actions and faults", .why = "the trials take their place"});
   return out;
 }
 
@@ -75,10 +82,11 @@ bool run_trials(const DrillOptions& options, const Value& document, const std::v
     }
     for (const drill::Finding& finding : result->findings)
       excused[finding.workload] = excused[finding.workload] || trial == "start";
-    for (const Value& remark : report.trials.empty() ? tree::items(result->remarks) : Value::List()) {
-      const std::string text = tree::text(remark, "");
-      if (std::count(report.assumed.begin(), report.assumed.end(), text) == 0) report.assumed.push_back(text);
-    }
+    report.caveats.add(result->caveats);
+    // Who names a trial asks for it.
+    if (result->runs == 0)
+      report.caveats.add_not_checked(
+          {"the trial " + trial, "nothing in the manifests gives it a meaning", !options.trials.empty()});
     report.trials.push_back(*std::move(result));
   }
   return true;
@@ -113,7 +121,7 @@ Exit drill_manifests(const DrillOptions& options, const Registry& registry) {
     complain(fmt::format("{}: cannot write it: {}", options.junit, why));
     return Exit::usage;
   }
-  return report.findings() > 0 ? Exit::violated : Exit::ok;
+  return exit_with(report.caveats, report.findings() > 0 ? Exit::violated : Exit::ok);
 }
 
 }  // namespace sim::cli

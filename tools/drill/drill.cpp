@@ -123,6 +123,34 @@ void add_violation(TrialResult& into, const Value& scenario, const App& app, con
       {blamed, {"A claim is violated.", it.object, image, {}, 0, broken->violation}, broken->variant, broken->seed});
 }
 
+/// The workload behind the Service that a promise is about. Else the one with the most failed requests.
+std::size_t workload_for(const Value& promise, const App& app, const std::vector<Cell>& cells) {
+  const std::string measure = tree::text(promise, "measure");
+  for (const manifests::Service& service : app.services) {
+    if (measure.starts_with(service.key + ".") && !service.workloads.empty()) return service.workloads.front();
+  }
+  const auto fewer_failed = [](const Cell& a, const Cell& b) { return a.failed < b.failed; };
+  return static_cast<std::size_t>(std::max_element(cells.begin(), cells.end(), fewer_failed) - cells.begin());
+}
+
+/// A finding for each promise that a run breaks, and a caveat for each that no run could judge.
+void add_promises(TrialResult& into, const Value& scenario, const App& app, const std::vector<Outcome>& outcomes) {
+  for (std::size_t i = 0; !outcomes.empty() && i < outcomes.front().promises.size(); ++i) {
+    const auto first = [&](ClaimStatus status) {
+      return std::find_if(outcomes.begin(), outcomes.end(), [&](const Outcome& it) { return it.promises[i].status == status; });
+    };
+    const ClaimReport& any = outcomes.front().promises[i];
+    if (const auto broken = first(ClaimStatus::violated); broken != outcomes.end()) {
+      const Value& stated = *scenario.find("promises")->find(any.name.substr(any.name.find('.') + 1));
+      const std::size_t workload = workload_for(stated, app, into.cells);
+      const Cause cause{any.name + " is violated.", app.workloads[workload].object, "/spec", {}, 0, broken->promises[i].message};
+      into.findings.push_back({workload, cause, broken->variant, broken->seed});
+    } else if (first(ClaimStatus::holds) == outcomes.end()) {
+      into.caveats.add_not_checked({.what = any.name + " in the trial " + into.name, .why = any.message, .asked_for = true});
+    }
+  }
+}
+
 }  // namespace
 
 Result<TrialResult> run_trial(const Value& scenario, const App& app, std::string_view trial, const Runner& runner,
@@ -130,7 +158,6 @@ Result<TrialResult> run_trial(const Value& scenario, const App& app, std::string
   const auto outcomes = runner.run(scenario, trial);
   if (!outcomes) return outcomes.error();
   TrialResult out{std::string(trial), outcomes->size()};
-  if (!outcomes->empty()) out.remarks = outcomes->front().remarks;
   std::map<std::size_t, std::vector<Cause>> ailing;
   for (std::size_t i = 0; i < app.workloads.size(); ++i) {
     out.cells.push_back(cell_of(app.workloads[i], *outcomes));
@@ -148,6 +175,7 @@ Result<TrialResult> run_trial(const Value& scenario, const App& app, std::string
     }
   }
   add_violation(out, scenario, app, *outcomes);
+  add_promises(out, scenario, app, *outcomes);
   return out;
 }
 

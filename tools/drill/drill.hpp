@@ -32,7 +32,7 @@ struct TrialResult {
   std::size_t runs = 0;       ///< 0: it does not apply
   std::vector<Cell> cells{};  ///< by workload
   std::vector<Finding> findings{};
-  Value remarks{};  ///< what the cluster says of its objects and images
+  check::Caveats caveats{};
 };
 
 /// `app` has the objects of the scenario. Workloads in `excused` get no findings.

@@ -4,8 +4,9 @@
 
 #include <algorithm>
 
-#include "sim/core/xml.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
+#include "tools/host/report/junit.hpp"
 #include "tools/host/report/table.hpp"
 
 namespace sim::drill {
@@ -141,15 +142,14 @@ std::size_t DrillReport::findings() const {
 }
 
 std::string drill_text(const DrillReport& report) {
-  std::string out;
-  for (const std::string& line : report.assumed) out += "- " + cli::wrapped(line, 118, 2) + "\n";
-  out += "\n" + table_text(report);
+  std::string out = cli::caveats_text(report.caveats) + "\n" + table_text(report);
   const std::vector<Group> groups = groups_of(report);
   for (std::size_t i = 0; i < groups.size(); ++i) out += fmt::format("\n{}. {}", i + 1, group_text(report, groups[i]));
   std::size_t runs = 0;
   for (const TrialResult& trial : report.trials) runs += trial.runs;
-  const std::string verdict = groups.empty() ? cli::green("no findings")
-                                             : cli::red(fmt::format("{} finding{}", groups.size(), groups.size() == 1 ? "" : "s"));
+  std::string verdict =
+      report.caveats.undecided() == nullptr ? cli::green("no findings") : cli::yellow("undecided") + ", no findings";
+  if (!groups.empty()) verdict = cli::red(fmt::format("{} finding{}", groups.size(), groups.size() == 1 ? "" : "s"));
   return out + fmt::format("\n{}: {} in {} runs\n", report.name, verdict, runs);
 }
 
@@ -170,39 +170,28 @@ std::string drill_json(const DrillReport& report) {
     }
     for (const Finding& finding : trial.findings) findings.push_back(finding_value(report, trial, finding));
   }
-  return cli::json_report({{"name", report.name},
-                           {"assumed", Value::List(report.assumed.begin(), report.assumed.end())},
-                           {"table", std::move(table)},
-                           {"findings", std::move(findings)}});
+  return cli::json_report(
+      report.caveats.added_to({{"name", report.name}, {"table", std::move(table)}, {"findings", std::move(findings)}}));
 }
 
 std::string drill_junit(const DrillReport& report) {
-  std::string out = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n";
+  using Result = cli::JunitCase::Result;
+  std::vector<cli::JunitSuite> suites;
   for (const TrialResult& trial : report.trials) {
-    std::string cases;
-    std::size_t failures = 0;
-    for (std::size_t i = 0; i < trial.cells.size(); ++i) {
-      std::string message;
-      std::string story;
-      for (const Finding& it : trial.findings) {
-        if (it.workload != i) continue;
-        message += (message.empty() ? "" : " ") + it.cause.what;
-        story += fmt::format("{}: {}: {}\ncure: {}\n{}\n", report.place_of(it.cause.object, it.cause.pointer),
-                             field_text(it.cause.pointer), it.cause.detail, it.cure.empty() ? "none" : cure_text(it),
-                             command_of(report, it));
-      }
-      failures += message.empty() ? 0 : 1;
-      const std::string inner = !message.empty()
-                                    ? fmt::format("<failure message=\"{}\">{}</failure>", xml_escaped(message), xml_escaped(story))
-                                : trial.runs == 0 ? "<skipped/>"
-                                                  : "";
-      cases += fmt::format("    <testcase classname=\"{}\" name=\"{}\">{}</testcase>\n", trial.name,
-                           xml_escaped(report.app.workloads[i].key), inner);
+    std::vector<cli::JunitCase> cases;
+    for (const manifests::Workload& it : report.app.workloads)
+      cases.push_back({.name = it.key, .result = trial.runs == 0 ? Result::skipped : Result::passed});
+    for (const Finding& it : trial.findings) {
+      cli::JunitCase& failed = cases[it.workload];
+      failed.result = Result::failure;
+      failed.message += (failed.message.empty() ? "" : " ") + it.cause.what;
+      failed.story += fmt::format("{}: {}: {}\ncure: {}\n{}\n", report.place_of(it.cause.object, it.cause.pointer),
+                                  field_text(it.cause.pointer), it.cause.detail, it.cure.empty() ? "none" : cure_text(it),
+                                  command_of(report, it));
     }
-    out += fmt::format("  <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"0\">\n{}  </testsuite>\n", trial.name,
-                       trial.cells.size(), failures, cases);
+    suites.push_back({trial.name, std::move(cases)});
   }
-  return out + "</testsuites>\n";
+  return cli::junit_xml(std::move(suites), report.caveats);
 }
 
 }  // namespace sim::drill

@@ -12,7 +12,7 @@ namespace sim::drill {
 
 struct DrillReport {
   std::string name;
-  std::vector<std::string> assumed;
+  check::Caveats caveats;
   const manifests::App& app;
   std::vector<TrialResult> trials;
   cli::RunCall call;  ///< what the drill was given

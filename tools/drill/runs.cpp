@@ -32,12 +32,13 @@ std::optional<Error> observe(const Value& document, const Registry& registry, Ou
   run.finish();
   for (MeasureReport& measure : run.measures()) {
     if (measure.name.ends_with(".workloads")) out.workloads = std::move(measure.value);
-    if (measure.name.ends_with(".remarks")) out.remarks = std::move(measure.value);
     if (measure.name.ends_with(".drains")) out.drained = tree::items(measure.value, "unfinished").empty();
   }
+  out.promises = run.promises();
   if (!claims) return std::nullopt;
   const Report report = run.report();
-  if (const ClaimReport* broken = report.violation()) out.violation = broken->name + ": " + broken->message;
+  if (const ClaimReport* broken = report.violation(); broken != nullptr && broken->kind != "promise")
+    out.violation = broken->name + ": " + broken->message;
   return std::nullopt;
 }
 

@@ -9,7 +9,7 @@
 
 #include "sim/core/result.hpp"
 #include "sim/core/value.hpp"
-#include "sim/scenario/registry.hpp"
+#include "sim/scenario/run.hpp"
 
 namespace sim::drill {
 
@@ -17,9 +17,9 @@ struct Outcome {
   std::string variant;  ///< the value of `trial` that repeats it
   std::uint64_t seed = 0;
   Value workloads{};        ///< the measure of `kubernetes`
-  Value remarks{};          ///< likewise
   bool drained = true;      ///< no drain is under way at the end
   std::string violation{};  ///< "claim: message", of an image that is a system
+  std::vector<ClaimReport> promises{};
 
   /// Nil if the run does not know it.
   const Value& of(const std::string& workload) const;

@@ -64,6 +64,8 @@ Done run_and_write(const Scenario& scenario, const RunOptions& options) {
     out.report.measures.push_back(std::move(measure));
   if (!options.history.empty()) tell(options.history, write_file(options.history, check::to_jsonl(run.history())));
   if (!options.bundle.empty()) tell(options.bundle, write_file(options.bundle, bundle_of(scenario, out.report)));
+  if (!options.junit.empty())
+    tell(options.junit, write_file(options.junit, report_junit(scenario, out.report, run_command(options))));
   return out;
 }
 
@@ -81,7 +83,7 @@ Exit run_scenario(const RunOptions& options, const Registry& registry) {
   if (!scenario) return Exit::usage;
   if (options.as_expected && !says_what_it_expects(options.path, *scenario)) return Exit::usage;
   if (options.verify) return verify_run(*scenario, options.seed);
-  if (!all_writable({options.trace, options.history, options.bundle})) return Exit::usage;
+  if (!all_writable({options.trace, options.history, options.bundle, options.junit})) return Exit::usage;
   const double begun = wall_seconds();
   const auto [report, written] = run_and_write(*scenario, options);
   const double wall = wall_seconds() - begun;

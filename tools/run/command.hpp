@@ -16,6 +16,7 @@ struct RunOptions : RunCall {
   std::string trace;    ///< where to write the trace; empty: nowhere
   std::string history;  ///< where to write the history
   std::string bundle;   ///< where to write the bundle
+  std::string junit;    ///< where to write the report as JUnit XML
   bool verify = false;
   bool as_expected = false;  ///< the exit code tells whether the scenario's expectation is met
   bool json = false;

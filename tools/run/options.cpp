@@ -19,12 +19,14 @@ void add_run(CLI::App& app, const std::string& program, const Registry& registry
       ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX}))
       ->type_name("N")
       ->capture_default_str();
-  command->add_option("--set", options->sets, "Change a field of the scenario, for example systems.0.nodes=7")
+  command->add_option("--set", options->sets, "Change a field of the scenario, for example systems.store.nodes=7")
       ->type_name("PATH=VALUE");
   command->add_option("--trace", options->trace, "Write every event as a line of JSON")->type_name("FILE");
   command->add_option("--history", options->history, "Write the operations of the clients, for `simulate check`")
       ->type_name("FILE");
   command->add_option("--bundle", options->bundle, "Write a bundle, which `simulate replay` can run again")->type_name("FILE");
+  command->add_option("--junit", options->junit, "Also write the report as JUnit XML, with a test for each claim")
+      ->type_name("FILE");
   CLI::Option* json = command->add_flag("--json", options->json, "Print the report as one JSON object");
   CLI::Option* verbose = command->add_flag("--verbose", options->verbose, "Print the full report: every fault, measure and claim");
   CLI::Option* verify =
@@ -33,7 +35,7 @@ void add_run(CLI::App& app, const std::string& program, const Registry& registry
       "--as-expected", options->as_expected,
       "Exit with 0 if the scenario's `expect` comes true, and with 1 if not.\nUse it to test that your claims find a known bug");
   for (CLI::Option* other : {json, verbose, command->get_option("--as-expected"), command->get_option("--trace"),
-                             command->get_option("--history"), command->get_option("--bundle")})
+                             command->get_option("--history"), command->get_option("--bundle"), command->get_option("--junit")})
     verify->excludes(other);
   command->footer(
       "\nA file whose name ends in .zst is compressed.\n\nExample:\n"

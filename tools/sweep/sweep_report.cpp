@@ -4,7 +4,10 @@
 
 #include <algorithm>
 
+#include "sim/scenario/blind_spots.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
+#include "tools/host/report/junit.hpp"
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/screen.hpp"
 #include "tools/host/report/words.hpp"
@@ -41,7 +44,6 @@ std::string header_text(const SweepReport& report) {
   const std::size_t lines = tally.failed() > 0 ? 1 : 3;  // failures need the room
   if (!description.empty())
     out += report.options.verbose ? wrapped(description, 80, 0) + "\n" : clipped_lines(description, lines, 0);
-  out += remarks_text(report.scenario);
   if (report.swept.ended == Ended::all_run) return out;
   const std::string why = report.swept.ended == Ended::stop_after   ? "at failure " + grouped(tally.failed())
                           : report.swept.ended == Ended::time_limit ? "by the time limit"
@@ -98,17 +100,13 @@ std::string claims_summary(const Scenario& scenario, const explore::Tally& tally
   using enum ClaimCounts::As;
   ClaimCounts counts;
   std::string in_full;
-  std::string unjudged;
   for (const explore::ClaimTally& claim : tally.claims()) {
     const ClaimCounts::As result = counted_as(claim);
     const bool required = scenario.requires_claim(claim.claim.name);
     counts.add(claim.claim.name, result);
     if (result == violated || result == undecided || (result == not_reached && required))
       in_full += tallied_text(claim, tally.seeds(), required);
-    if (result == not_judged) unjudged += ", " + claim.claim.name + " in " + plural(claim.in(ClaimStatus::not_judged), "seed");
   }
-  if (!unjudged.empty())
-    in_full += yellow("not judged ") + clipped_lines(unjudged.substr(2), tally.failed() > 0 ? 1 : 2, kLabelColumns);
   return counts.text() + in_full;
 }
 
@@ -145,10 +143,47 @@ std::string failures_text(const SweepReport& report) {
   return out;
 }
 
-std::string left_out_text(const explore::Tally& tally) {
-  if (tally.left_out().seeds == 0) return {};
-  return fmt::format("left out   a fault in {}, first {}: the report of its run says why\n", plural(tally.left_out().seeds, "seed"),
-                     tally.left_out().first);
+/// The claims that some seeds could not judge, or gave up on. One that the scenario asks for must be judged by some seed.
+check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& tally) {
+  check::Caveats out;
+  for (const explore::ClaimTally& it : tally.claims()) {
+    if (const std::uint64_t n = it.in(ClaimStatus::undecided); n > 0)
+      out.add_not_checked({it.claim.name, "the checker gave up in " + plural(n, "seed"), true});
+    // A seed that ends at a violation leaves the other claims open.
+    const std::uint64_t unjudged = it.in(ClaimStatus::not_judged);
+    if (unjudged <= tally.failed() || it.claim.kind == "sometimes") continue;
+    const bool never = unjudged == tally.seeds();
+    out.add_not_checked(
+        {.what = it.claim.name,
+         .why = never ? "no seed could judge it; the report of a run says why" : "not judged in " + plural(unjudged, "seed"),
+         .asked_for = never && scenario.asks_for(it.claim.name)});
+  }
+  return out;
+}
+
+check::Caveats sweep_caveats(const SweepReport& report) {
+  const explore::Tally& tally = report.swept.tally;
+  check::Caveats out = caveats_in(report.scenario);
+  out.add(unjudged_claims(report.scenario, tally));
+  if (const explore::SeedCount left_out = tally.left_out(); left_out.seeds > 0) {
+    out.add_not_checked({.what = "some faults",
+                         .why = fmt::format("left out in {}, first {}; the report of its run says why",
+                                            plural(left_out.seeds, "seed"), left_out.first)});
+  }
+  if (report.swept.ended != Ended::all_run && tally.failed() == 0) {
+    // A time limit asks for as many seeds as fit.
+    const bool wanted = report.swept.ended == Ended::interrupted || tally.seeds() == 0;
+    out.add_not_checked({"the seeds from " + std::to_string(report.asked.first + tally.seeds()), "the sweep ended early", wanted});
+  }
+  if (tally.undecided() > 0 && out.undecided() == nullptr)
+    out.add_not_checked({.what = plural(tally.undecided(), "seed"), .why = "no claim was judged", .asked_for = true});
+  out.add(after_caveats(report.earlier, report.swept));
+  return out;
+}
+
+std::string verdict_in(const SweepReport& report) {
+  const std::string verdict = verdict_of(report.scenario, report.swept);
+  return verdict == "ok" && after_caveats(report.earlier, report.swept).undecided() != nullptr ? "undecided" : verdict;
 }
 
 /// What a verdict must add, because the claims of some seeds have seen less than they seem to.
@@ -192,7 +227,7 @@ Expected expected_in(const SweepReport& report) {
 
 std::string outcome_text(const SweepReport& report) {
   const explore::Tally& tally = report.swept.tally;
-  const std::string verdict = verdict_of(report.scenario, report.swept);
+  const std::string verdict = verdict_in(report);
   std::string out = "verdict    ";
   if (verdict == "violation") {
     out += red("violation") + fmt::format(" in {} of {} ({})", grouped(tally.failed()), plural(tally.seeds(), "seed"),
@@ -200,10 +235,10 @@ std::string outcome_text(const SweepReport& report) {
   } else if (verdict == "not-reached") {
     out += red("not reached") + ": no violation in " + plural(tally.seeds(), "seed") + ", but a required claim was missed";
   } else if (verdict == "undecided") {
-    out += yellow("undecided") + (tally.undecided() > 0 ? "" : ", it ended early") + ": no violation in " +
-           plural(tally.seeds(), "seed");
+    const bool early = tally.undecided() == 0 && report.swept.ended != Ended::all_run;
+    out += yellow("undecided") + (early ? ", it ended early" : "") + ": no violation in " + plural(tally.seeds(), "seed");
   } else {
-    out += green("every claim holds") + " in " + plural(tally.seeds(), "seed");
+    out += green("every claim holds") + " in " + plural(tally.seeds(), "seed") + failed_share_text(tally.unpromised());
   }
   for (const SweepWarning& warning : warnings_in(tally)) out += "; " + yellow(warning.sentence);
   out += "\n";
@@ -220,43 +255,6 @@ std::string outcome_text(const SweepReport& report) {
                                : fmt::format("the violation of {} was expected; it took {} to find", *report.scenario.expect,
                                              plural(found.first - report.asked.first + 1, "seed"));
   return out + "           " + wrapped(note, 80, 11, 11) + "\n";
-}
-
-std::string earlier_text(const SweepReport& report) {
-  if (!report.earlier) return {};
-  const explore::Tally& tally = report.swept.tally;
-  const auto& [claim, before] = *report.earlier;
-  const std::string once = fmt::format("in {} of {} before", grouped(before.failed), plural(before.seeds, "seed"));
-  const auto certain = certainty_of(*report.earlier, tally);
-  std::string out;
-  if (!certain) {
-    out = fmt::format("no: {} is still violated, in {} of {} ({})", claim, grouped(violations_of(tally, claim)),
-                      plural(tally.seeds(), "seed"), once);
-  } else {
-    out = fmt::format("{}, {} % certain: {} without a violation of {} ({})", *certain >= 95 ? "yes" : "not known yet", *certain,
-                      plural(tally.seeds(), "seed"), claim, once);
-    const std::string all = grouped(explore::clean_seeds_for(before, 0.01));
-    if (*certain < 95)
-      out += fmt::format("; {} make it 95 % certain, {} 99 %", grouped(explore::clean_seeds_for(before, 0.05)), all);
-    else if (*certain < 99)
-      out += fmt::format("; {} make it 99 % certain", all);
-    if (report.swept.ended == Ended::stop_after)
-      out += "; the sweep ended because another claim is violated (--stop-after N continues)";
-  }
-  // Clean seeds show that the rate has fallen, and never that it is 0.
-  return (certain ? "rarer      " : "gone       ") + wrapped(out, 69, 11) + "\n";
-}
-
-Value earlier_json(const SweepReport& report) {
-  if (!report.earlier) return {};
-  const auto& [claim, before] = *report.earlier;
-  const auto certain = certainty_of(*report.earlier, report.swept.tally);
-  return Value::Map{{"claim", Value(claim)},
-                    {"seeds_before", count(before.seeds)},
-                    {"failed_before", count(before.failed)},
-                    {"seeds_for_95", count(explore::clean_seeds_for(before, 0.05))},
-                    {"seeds_for_99", count(explore::clean_seeds_for(before, 0.01))},
-                    {"gone_percent", certain ? count(*certain) : Value()}};
 }
 
 std::string command_for(const SweepReport& report, std::uint64_t seed) {
@@ -325,32 +323,21 @@ std::string verdict_of(const Scenario& scenario, const Swept& swept) {
   const bool misses = !missed(scenario, swept.tally).empty();
   if (misses && swept.ended == Ended::all_run) return "not-reached";
   const bool cut_short = swept.ended == Ended::interrupted || swept.tally.seeds() == 0;
-  return swept.tally.undecided() > 0 || cut_short || misses ? "undecided" : "ok";
-}
-
-std::uint64_t violations_of(const explore::Tally& tally, const std::string& claim) {
-  std::uint64_t out = 0;
-  // Not from claims(): the claims of groups that begin during a run are unknown before it.
-  for (const explore::Group& one : tally.groups()) out += one.claim == claim ? one.seeds : 0;
-  return out;
-}
-
-std::optional<std::uint64_t> certainty_of(const Earlier& earlier, const explore::Tally& tally) {
-  if (violations_of(tally, earlier.claim) > 0) return std::nullopt;
-  const double luck = explore::chance_of_luck(earlier.frequency, tally.seeds());
-  return std::min<std::uint64_t>(99, static_cast<std::uint64_t>(100 * (1 - luck) + 1e-9));
+  check::Caveats caveats = caveats_of(scenario);
+  caveats.add(unjudged_claims(scenario, swept.tally));
+  return swept.tally.undecided() > 0 || cut_short || misses || caveats.undecided() != nullptr ? "undecided" : "ok";
 }
 
 std::string sweep_text(const SweepReport& report) {
   const explore::Tally& tally = report.swept.tally;
   const double virtual_seconds = static_cast<double>(tally.virtual_ns()) / 1e9;
-  std::string out = undecided_text(tally) + left_out_text(tally);
+  std::string out = undecided_text(tally) + caveats_text(sweep_caveats(report));
   out += fmt::format("run        digest {}, {}, {}\n", hex(tally.digest()), plural(tally.seeds(), "seed"),
                      plural(tally.events(), "event"));
   out += fmt::format("           {} virtual seconds in {:.3f} of wall clock: {} seeds a second\n",
                      grouped(static_cast<std::uint64_t>(virtual_seconds)), report.swept.wall,
                      rate(static_cast<double>(tally.seeds()) / std::max(report.swept.wall, 1e-9)));
-  out += outcome_text(report) + earlier_text(report) + reproduce_text(report);
+  out += outcome_text(report) + after_text(report.earlier, report.swept) + reproduce_text(report);
   const std::string header = header_text(report) + "\n";
   if (report.options.verbose) return header + claims_text(report.scenario, tally) + failures_text(report) + out;
   return fitted({{{header + claims_summary(report.scenario, tally) + "           " + faint("--verbose lists every claim") + "\n"}},
@@ -386,41 +373,53 @@ std::string sweep_json(const SweepReport& report) {
                           {"first", found.seeds == 0 ? Value() : count(found.first)}};
   }
   const std::string ended = ended_text(report.swept.ended);
-  return Value(Value::Map{
-                   {"scenario", Value(report.scenario.name)},
-                   {"first_seed", count(report.asked.first)},
-                   {"last_seed", count(report.asked.last)},
-                   {"seeds", count(tally.seeds())},
-                   {"ended", ended.empty() ? Value() : Value(ended)},
-                   {"verdict", Value(verdict_of(report.scenario, report.swept))},
-                   {"digest", Value(hex(tally.digest()))},
-                   {"events", count(tally.events())},
-                   {"virtual_seconds", Value(static_cast<double>(tally.virtual_ns()) / 1e9)},
-                   {"wall_seconds", Value(report.swept.wall)},
-                   {"seeds_per_second", Value(static_cast<double>(tally.seeds()) / std::max(report.swept.wall, 1e-9))},
-                   {"failed", count(tally.failed())},
-                   {"failures", Value(std::move(failures))},
-                   {"failures_left_out", count(tally.failed() - tally.failures().size())},
-                   {"groups", Value(std::move(groups))},
-                   {"undecided", count(tally.undecided())},
-                   {"undecided_seeds", Value(std::move(undecided))},
-                   {"claims", Value(std::move(claims))},
-                   {"marks", Value(std::move(marks))},
-                   {"not_reached", Value(names_json(tally.not_reached()))},
-                   {"required", Value(names_json(report.scenario.required))},
-                   {"missed", Value(names_json(missed(report.scenario, tally)))},
-                   {"not_judged", Value(names_json(tally.not_judged()))},
-                   {"expected", std::move(expected)},
-                   {"earlier", earlier_json(report)},
-                   {"warnings", Value(std::move(warnings))},
-                   {"seeds_with_faults_left_out", count(tally.left_out().seeds)},
-                   // The first names of "not_reached" and "not_judged". Scripts may rely on them.
-                   {"unreached", Value(names_json(tally.not_reached()))},
-                   {"untested", Value(names_json(tally.not_judged()))},
-                   {"format", count(kReportFormat)},
-               })
-             .to_json() +
-         "\n";
+  Value::Map out{
+      {"scenario", Value(report.scenario.name)},
+      {"first_seed", count(report.asked.first)},
+      {"last_seed", count(report.asked.last)},
+      {"seeds", count(tally.seeds())},
+      {"ended", ended.empty() ? Value() : Value(ended)},
+      {"verdict", Value(verdict_in(report))},
+      {"digest", Value(hex(tally.digest()))},
+      {"events", count(tally.events())},
+      {"virtual_seconds", Value(static_cast<double>(tally.virtual_ns()) / 1e9)},
+      {"wall_seconds", Value(report.swept.wall)},
+      {"seeds_per_second", Value(static_cast<double>(tally.seeds()) / std::max(report.swept.wall, 1e-9))},
+      {"failed", count(tally.failed())},
+      {"failures", Value(std::move(failures))},
+      {"failures_left_out", count(tally.failed() - tally.failures().size())},
+      {"groups", Value(std::move(groups))},
+      {"undecided", count(tally.undecided())},
+      {"undecided_seeds", Value(std::move(undecided))},
+      {"claims", Value(std::move(claims))},
+      {"marks", Value(std::move(marks))},
+      {"not_reached", Value(names_json(tally.not_reached()))},
+      {"required", Value(names_json(report.scenario.required))},
+      {"missed", Value(names_json(missed(report.scenario, tally)))},
+      {"not_judged", Value(names_json(tally.not_judged()))},
+      {"expected", std::move(expected)},
+      {"earlier", after_json(report.earlier, report.swept)},
+      {"warnings", Value(std::move(warnings))},
+      {"seeds_with_faults_left_out", count(tally.left_out().seeds)},
+      // The first names of "not_reached" and "not_judged". Scripts may rely on them.
+      {"unreached", Value(names_json(tally.not_reached()))},
+      {"untested", Value(names_json(tally.not_judged()))},
+      {"unpromised", unpromised_json(tally.unpromised())},
+  };
+  return json_report(sweep_caveats(report).added_to(std::move(out)));
+}
+
+std::string sweep_junit(const SweepReport& report) {
+  JunitSuite suite{.name = report.scenario.name};
+  for (const explore::Group& group : report.groups)
+    suite.cases.push_back(
+        {group.claim, JunitCase::Result::failure, group.cheapest.message, command_for(report, group.cheapest.seed)});
+  for (const std::string& name : missed(report.scenario, report.swept.tally))
+    suite.cases.push_back({name, JunitCase::Result::failure, "the scenario requires that some seed reaches it"});
+  for (const explore::ClaimTally& it : report.swept.tally.claims()) {
+    if (it.in(ClaimStatus::holds) > 0 && it.in(ClaimStatus::violated) == 0) suite.cases.push_back({.name = it.claim.name});
+  }
+  return junit_xml({suite}, sweep_caveats(report));
 }
 
 }  // namespace sim::cli

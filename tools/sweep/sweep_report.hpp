@@ -5,18 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "sim/shrink/certainty.hpp"
+#include "tools/sweep/after.hpp"
 #include "tools/sweep/options.hpp"
 #include "tools/sweep/reasons.hpp"
 #include "tools/sweep/sweep.hpp"
 
 namespace sim::cli {
-
-/// A failure of an earlier sweep that may be fixed (`--after`).
-struct Earlier {
-  std::string claim;  ///< its full name
-  explore::Frequency frequency;
-};
 
 /// The data of a report. For the same seeds, only `swept.wall` differs between sweeps.
 struct SweepReport {
@@ -34,13 +28,11 @@ struct SweepReport {
 std::vector<std::string> missed(const Scenario& scenario, const explore::Tally& tally);
 /// "violation", "not-reached" (all seeds were run, and none reached a required claim), "undecided" or "ok".
 std::string verdict_of(const Scenario& scenario, const Swept& swept);
-/// The number of seeds that violated a claim.
-std::uint64_t violations_of(const explore::Tally& tally, const std::string& claim);
-/// The certainty that the earlier failure is gone, because of the clean seeds: from 0 to 99 percent. Empty: it still happens.
-std::optional<std::uint64_t> certainty_of(const Earlier& earlier, const explore::Tally& tally);
 /// As text: on one screen, or in full with `--verbose`.
 std::string sweep_text(const SweepReport& report);
 /// As one JSON object.
 std::string sweep_json(const SweepReport& report);
+/// As JUnit XML, with a test for each claim that holds and for each cause of a failure.
+std::string sweep_junit(const SweepReport& report);
 
 }  // namespace sim::cli

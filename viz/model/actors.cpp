@@ -81,6 +81,9 @@ class ActorReader {
     sim::Timeline out = std::move(builder_).finish(run_.end);
     out.scenario = run_.scenario;
     out.seed = run_.seed;
+    out.not_checked = run_.not_checked;
+    out.assumed = run_.assumed;
+    out.undecided = run_.undecided;
     return out;
   }
 

@@ -58,6 +58,13 @@ void draw_claim(Ui& ui, const sim::Timeline::Claim& claim, const Look& look, std
   select(ui, ui.active, claim.event);
 }
 
+void draw_caveats(Ui& ui, const sim::Timeline& timeline) {
+  if (!timeline.not_checked.empty()) heading(ui, timeline.undecided ? "Not checked: the verdict is undecided" : "Not checked");
+  for (const std::string& line : timeline.not_checked) wrapped(ui.theme->unsure, line);
+  if (!timeline.assumed.empty()) heading(ui, "Assumed");
+  for (const std::string& line : timeline.assumed) wrapped(ui.theme->text, line);
+}
+
 }  // namespace
 
 void draw_claims(Ui& ui) {
@@ -65,8 +72,11 @@ void draw_claims(Ui& ui) {
   if (timeline == nullptr) return;
   if (timeline->claims.empty())
     return wrapped(ui.theme->dim, "A trace says nothing of claims. Open the scenario or a bundle to have them judged.");
+  // Beside a violation they matter less, and follow the claims.
+  const bool violated = timeline->violation() != nullptr;
+  if (!violated) draw_caveats(ui, *timeline);
   wrapped(ui.theme->dim, "Click a claim to go to where it was decided.");
-  for (const char* kind : {"always", "history", "eventually", "sometimes"}) {
+  for (const char* kind : {"promise", "always", "history", "eventually", "sometimes"}) {
     bool titled = false;
     for (const Look& look : kLooks) {
       for (std::size_t i = 0; i < timeline->claims.size(); ++i) {
@@ -74,7 +84,8 @@ void draw_claims(Ui& ui) {
         if (claim.kind != kind || claim.status != look.status) continue;
         if (!titled) {
           const std::string_view words = kind;
-          heading(ui, words == "always"       ? "Always"
+          heading(ui, words == "promise"      ? "The scenario's promises"
+                      : words == "always"     ? "Always"
                       : words == "history"    ? "History of the clients"
                       : words == "eventually" ? "Eventually, once faults stop"
                                               : "Sometimes: some seed must reach it");
@@ -84,6 +95,7 @@ void draw_claims(Ui& ui) {
       }
     }
   }
+  if (violated) draw_caveats(ui, *timeline);
 }
 
 }  // namespace viz

@@ -45,6 +45,11 @@ void draw_outcome(Ui& ui, const sim::Timeline& timeline) {
   wrapped(ui.theme->text, std::to_string(holds) + (holds == 1 ? " claim holds, " : " claims hold, ") +
                               std::to_string(count("reached")) + " of " + std::to_string(count("reached") + count("not-reached")) +
                               " \"sometimes\" claims are reached.");
+  if (timeline.undecided) wrapped(ui.theme->unsure, "The verdict is undecided: something that was asked for was not checked.");
+  if (!timeline.not_checked.empty() || !timeline.assumed.empty()) {
+    wrapped(ui.theme->dim, "Not checked: " + std::to_string(timeline.not_checked.size()) +
+                               ". Assumed: " + std::to_string(timeline.assumed.size()) + ". They stand above the claims.");
+  }
   if (link(ui, "overview/claims", "All claims")) ui.tab = Tab::claims;
 }
 

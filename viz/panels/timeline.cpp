@@ -519,6 +519,10 @@ void draw_header(Ui& ui, const Block& block, bool& closed) {
                                       [](const sim::Timeline::Claim& claim) { return claim.status == "violated"; });
     verdict = violated ? "a claim is violated" : "no claim is violated";
     colour = violated ? ui.theme->bad : ui.theme->good;
+    if (!violated && branch.timeline().undecided) {
+      verdict = "undecided";
+      colour = ui.theme->unsure;
+    }
   }
   const float width = text_width(ui.fonts.small, verdict);
   draw_text(list, ui.fonts.small, ImVec2(to.x - ui.em(44) - width, y + ui.em(2)), colour, verdict, width + 1);

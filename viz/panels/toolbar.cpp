@@ -109,12 +109,16 @@ void draw_verdict(Ui& ui) {
   if (timeline == nullptr || timeline->claims.empty()) return;
   const auto violated = std::count_if(timeline->claims.begin(), timeline->claims.end(),
                                       [](const sim::Timeline::Claim& claim) { return claim.status == "violated"; });
-  const std::string words =
-      violated == 0 ? "no claim violated" : std::to_string(violated) + (violated == 1 ? " claim violated" : " claims violated");
+  std::string words = timeline->undecided ? "undecided" : "no claim violated";
+  ImU32 colour = timeline->undecided ? ui.theme->unsure : ui.theme->good;
+  if (violated > 0) {
+    words = std::to_string(violated) + (violated == 1 ? " claim violated" : " claims violated");
+    colour = ui.theme->bad;
+  }
   // If there is no room, it is omitted, because the panel of claims shows it too.
   if (ImGui::GetCursorPosX() + text_width(ui.fonts.small, words) + ui.em(14 + 4 * 28) > ImGui::GetWindowWidth()) return;
   ImGui::SetCursorPosY(ImGui::GetCursorPosY() + ui.em(4));
-  if (badge(ui, "toolbar/verdict", words, violated == 0 ? ui.theme->good : ui.theme->bad)) {
+  if (badge(ui, "toolbar/verdict", words, colour)) {
     ui.tab = Tab::claims;
     if (violated > 0) go_to_violation(ui);
   }

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "sim/check/dropped.hpp"
 #include "sim/check/workload.hpp"
 #include "sim/core/random.hpp"
 #include "sim/node/node.hpp"
@@ -32,6 +33,7 @@ class Arrivals {
     while (slot < slots && client().busy(slot)) ++slot;
     if (slot == slots) {
       ++client().shed;
+      ctx.tell(sim::check::RequestDropped{});
     } else {
       client().begin(ctx, slot);
     }

@@ -1,6 +1,7 @@
 #include "protocols/platform/serverless/client.hpp"
 
 #include "protocols/parts/clients/lives.hpp"
+#include "sim/check/dropped.hpp"
 
 namespace protocols::serverless {
 
@@ -38,6 +39,7 @@ void Client::on(sim::Ctx& ctx, const clients::Next&) {
     begin(ctx, arrival);
   } else {
     ++shed;
+    ctx.tell(sim::check::RequestDropped{});
   }
   if (workload.open_loop()) arm_next(ctx);
 }

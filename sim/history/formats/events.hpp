@@ -50,7 +50,8 @@ struct Dialect {
   bool states_initial = false;       ///< `initial` is from a header, and no habit of the format
   bool states_nil_reads = false;     ///< the same for `nil_reads_match_any`
   ProcessNames clients{};            ///< processes that events call by a name; it grows while they are read
-  std::vector<std::string> notes{};  ///< what the reader assumed or could not use; complete at the end
+  std::vector<std::string> notes{};  ///< what the reader could not use; complete at the end
+  std::vector<std::string> assumed{};
 };
 
 /// Reads the events of a text in order. Its memory does not grow with the text.

@@ -121,8 +121,8 @@ class PorcupineEvents final : public EventReader {
     constexpr std::array<std::string_view, 3> kNames{"get", "put", "append"};
     for (std::size_t i = 0; i < kNames.size(); ++i) {
       const bool numbered = op == Value(static_cast<std::int64_t>(i));
-      if (numbered && dialect_.notes.empty()) {
-        dialect_.notes.emplace_back(R"(assumed: "Op" 0 is get, 1 put and 2 append, as in Porcupine's key-value model)");
+      if (numbered && dialect_.assumed.empty()) {
+        dialect_.assumed.emplace_back(R"("Op" 0 is get, 1 put and 2 append, as in Porcupine's key-value model)");
       }
       if (numbered || (op.text() != nullptr && folded(*op.text()) == kNames[i])) return std::string(kNames[i]);
     }

@@ -25,10 +25,8 @@ std::string claim_line(const Scenario& scenario, const ClaimReport& claim);
 /// The lines `run` and `verdict`.
 std::string closing_lines(const Scenario& scenario, const Report& report, double wall);
 
-/// Whether it is a measure that reports print among the remarks.
+/// Whether it is a measure that reports list as not checked.
 bool is_remarks(const MeasureReport& measure);
-/// The remarks of a run's measures that the scenario does not have, as a list.
-std::string run_remarks_text(const Scenario& scenario, const Report& report);
 
 /// A measure's value. If it has several lines, it begins with a line break.
 std::string measure_text(const Value& value);

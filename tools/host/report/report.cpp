@@ -8,6 +8,8 @@
 #include "sim/fault/left_out.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
+#include "tools/host/report/junit.hpp"
 #include "tools/host/report/pieces.hpp"
 #include "tools/host/report/services.hpp"
 #include "tools/host/report/words.hpp"
@@ -191,9 +193,11 @@ std::string verdict_text(const Scenario& scenario, const Report& report) {
   if (violation == nullptr) {
     const std::string note =
         scenario.expect ? "; a violation of " + *scenario.expect + " was expected: other seeds may show it" : "";
-    const std::string why = report.judged() ? "" : ": no claim was judged";
-    return "verdict    " + (report.verdict() == "undecided" ? yellow("undecided") + why : green("every claim holds")) + note +
-           warnings + "\n";
+    const check::Caveat* open = report.caveats.undecided();
+    std::string verdict = green("every claim holds");
+    if (report.verdict() == "undecided") verdict = yellow("undecided");
+    if (open != nullptr) verdict += report.judged() ? ": " + open->what + " was not checked" : ": no claim was judged";
+    return "verdict    " + verdict + failed_share_text(report.unpromised) + note + warnings + "\n";
   }
   const std::string where = violation->node.empty() ? "" : " at " + violation->node;
   std::string out =
@@ -281,7 +285,7 @@ std::string claim_line(const Scenario& scenario, const ClaimReport& claim) {
     return fmt::format("  {}  {:<30} {}\n", mark, claim.name, faint(note));
   };
   switch (claim.status) {
-    case ClaimStatus::holds: return line(green("holds      "), claim.kind);
+    case ClaimStatus::holds: return line(green("holds      "), claim.kind == "promise" ? claim.message : claim.kind);
     case ClaimStatus::violated: return line(red("VIOLATED   "), claim.kind);
     case ClaimStatus::reached:
       return line(green("reached    "), fmt::format("sometimes, first at {:.3f}s", static_cast<double>(claim.at.ns) / 1e9));
@@ -303,34 +307,49 @@ std::string closing_lines(const Scenario& scenario, const Report& report, double
          verdict_text(scenario, report);
 }
 
-std::string remarks_text(const Scenario& scenario) {
-  std::string out;
-  for (const std::string& remark : scenario.remarks) out += "- " + wrapped(remark, 78, 2) + "\n";
-  return out;
-}
-
 bool is_remarks(const MeasureReport& measure) { return measure.name.substr(measure.name.rfind('.') + 1) == check::kRemarks; }
 
-std::string run_remarks_text(const Scenario& scenario, const Report& report) {
-  std::string out;
+check::Caveats caveats_in(const Scenario& scenario, const Report& report) {
+  check::Caveats out = report.caveats;
   for (const MeasureReport& measure : report.measures) {
     if (!is_remarks(measure) || measure.value.list() == nullptr) continue;
     for (const Value& remark : *measure.value.list()) {
       const std::string text = measure_text(remark);
-      if (std::count(scenario.remarks.begin(), scenario.remarks.end(), text) == 0) out += "- " + wrapped(text, 78, 2) + "\n";
+      if (std::count(scenario.remarks.begin(), scenario.remarks.end(), text) == 0) out.add_not_checked({.what = text});
     }
   }
   return out;
 }
 
+check::Caveats caveats_in(const Scenario& scenario) {
+  std::vector<std::string> names;
+  for (const SystemPlan& system : scenario.systems) {
+    for (const check::MeasureInfo& measure : system.protocol->measures) {
+      if (measure.name == check::kRemarks) names.push_back(scenario.claim_name(system, measure.name));
+    }
+  }
+  Report before;
+  before.caveats = caveats_of(scenario);
+  if (!names.empty()) before.measures = Run(scenario, 1, {.claims = false}).measures(names);
+  return caveats_in(scenario, before);
+}
+
+std::string failed_share_text(const Unpromised& unpromised) {
+  const bool seen = unpromised.requests.failed > 0;
+  const FailureCount count = seen ? unpromised.requests : unpromised.attempts;
+  if (count.failed == 0) return {};
+  const double percent = 100 * static_cast<double>(count.failed) / static_cast<double>(count.ended);
+  const std::string share = percent < 0.01 ? "under 0.01" : fmt::format("{:.{}f}", percent, percent < 1 ? 2 : 1);
+  return "; " + yellow(fmt::format("{}% of {} failed", share, seen ? "requests" : "attempts"));
+}
+
 std::string report_text(const Scenario& scenario, const Report& report, double wall) {
   std::string out = fmt::format("{}  seed {}\n", bold(scenario.name), report.seed);
   if (!scenario.description.empty()) out += wrapped(scenario.description, 80, 0) + "\n";
-  out += remarks_text(scenario) + run_remarks_text(scenario, report);
   out += "\n" + cluster_text(scenario) + choices_text(report) + faults_text(scenario, report) + traffic_text(report) +
          services_text(report) + measures_text(report) + "claims\n";
   for (const ClaimReport& claim : report.claims) out += claim_line(scenario, claim);
-  return out + closing_lines(scenario, report, wall);
+  return out + caveats_text(caveats_in(scenario, report)) + closing_lines(scenario, report, wall);
 }
 
 std::string report_json(const Scenario& scenario, const Report& report, double wall) {
@@ -392,9 +411,27 @@ std::string report_json(const Scenario& scenario, const Report& report, double w
       {"marks", Value(std::move(marks))},
       {"measures", Value(std::move(measures))},
       {"warnings", Value(std::move(warnings))},
+      {"unpromised", unpromised_json(report.unpromised)},
       {"format", count(kReportFormat)},
   };
-  return Value(std::move(out)).to_json();
+  return Value(caveats_in(scenario, report).added_to(std::move(out))).to_json();
+}
+
+Value unpromised_json(const Unpromised& unpromised) {
+  return Value::Map{{"requests", count(unpromised.requests.ended)},
+                    {"failed", count(unpromised.requests.failed)},
+                    {"attempts", count(unpromised.attempts.ended)},
+                    {"failed_attempts", count(unpromised.attempts.failed)}};
+}
+
+std::string report_junit(const Scenario& scenario, const Report& report, const std::string& command) {
+  JunitSuite suite{.name = scenario.name};
+  for (const ClaimReport& claim : report.claims) {
+    if (claim.status == ClaimStatus::holds) suite.cases.push_back({.name = claim.name});
+    if (claim.status == ClaimStatus::violated)
+      suite.cases.push_back({claim.name, JunitCase::Result::failure, claim.message, command});
+  }
+  return junit_xml({suite}, caveats_in(scenario, report));
 }
 
 Exit exit_of(const Report& report) {

@@ -16,11 +16,18 @@ inline constexpr std::uint64_t kReportFormat = 1;
 Exit exit_of(const Report& report);
 /// The report on one screen, which it shares with `last_lines`.
 std::string summary_text(const Scenario& scenario, const Report& report, double wall, const std::string& last_lines = {});
-/// The scenario's remarks, as a list.
-std::string remarks_text(const Scenario& scenario);
+/// The report's caveats, with those that its measures name.
+check::Caveats caveats_in(const Scenario& scenario, const Report& report);
+/// Those that are known before any seed has run.
+check::Caveats caveats_in(const Scenario& scenario);
+/// What the line `verdict` adds if requests have failed that no promise bounds: "; 17.0% of requests failed".
+std::string failed_share_text(const Unpromised& unpromised);
+Value unpromised_json(const Unpromised& unpromised);
 /// The full report, for `--verbose`.
 std::string report_text(const Scenario& scenario, const Report& report, double wall);
 /// The report as one JSON object.
 std::string report_json(const Scenario& scenario, const Report& report, double wall);
+/// The report as JUnit XML, with a test for each claim. `command` repeats the run.
+std::string report_junit(const Scenario& scenario, const Report& report, const std::string& command);
 
 }  // namespace sim::cli

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
 #include "tools/host/report/pieces.hpp"
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/screen.hpp"
@@ -169,22 +170,25 @@ ClaimCounts::As counted_as(ClaimStatus status) {
 std::string claims_summary(const Scenario& scenario, const Report& report) {
   ClaimCounts counts;
   std::string in_full;
-  std::vector<const ClaimReport*> not_judged;
   const Value* services = measure_named(report, kServiceTable);
   const bool one_row = services != nullptr && scenario.systems.size() > 1;  // their table needs the room
   for (const ClaimReport& claim : report.claims) {
     counts.add(one_row ? "all." : claim.name, counted_as(claim.status));
-    if (claim.status == ClaimStatus::not_judged) not_judged.push_back(&claim);
-    if (claim.status == ClaimStatus::violated || claim.status == ClaimStatus::undecided) in_full += claim_line(scenario, claim);
+    const bool kept_promise = claim.kind == "promise" && claim.status == ClaimStatus::holds;
+    if (kept_promise) in_full += labelled("promise", wrapped(claim.message, kScreenColumns, kLabelColumns, kLabelColumns));
+    if (claim.status == ClaimStatus::violated) in_full += claim_line(scenario, claim);
     if (claim.status == ClaimStatus::violated && &claim != report.violation())  // the verdict has the message of the first
       in_full += labelled("", wrapped(claim.message, kScreenColumns, kLabelColumns, kLabelColumns));
   }
-  // After a violation, the end of the run is the reason.
-  if (not_judged.empty() || report.violation() != nullptr) return counts.text() + in_full;
-  std::string names = not_judged.front()->name;
-  if (!not_judged.front()->message.empty()) names += " (" + not_judged.front()->message + ")";
-  for (std::size_t i = 1; i < not_judged.size(); ++i) names += ", " + not_judged[i]->name;
-  return counts.text() + in_full + yellow("not judged ") + clipped_lines(names, 2, kLabelColumns);
+  return counts.text() + in_full;
+}
+
+/// After a violation, the end of the run is the reason for most of them. These would only take its room.
+std::string caveats_summary(const Scenario& scenario, const Report& report) {
+  check::Caveats caveats = caveats_in(scenario, report);
+  if (report.violation() == nullptr) return caveats_text(caveats);
+  std::erase_if(caveats.not_checked, [](const check::Caveat& it) { return !it.why.empty(); });
+  return caveats_text(caveats);
 }
 
 }  // namespace
@@ -194,16 +198,15 @@ std::string summary_text(const Scenario& scenario, const Report& report, double 
   const bool has_table = measure_named(report, kServiceTable) != nullptr;
   const bool terse = has_table && report.violation() != nullptr;
   const std::string description = terse ? "" : clipped_lines(scenario.description, has_table ? 2 : 3, 0) + "\n";
-  std::vector<ScreenPart> parts{
-      {{fmt::format("{}  seed {}\n", bold(scenario.name), report.seed) + description + remarks_text(scenario) +
-        run_remarks_text(scenario, report) + cluster_summary(scenario) + clients_summary(scenario)}},
-      {.items = {network_lines(scenario)}, .least = 0},
-      choices_part(report)};
+  std::vector<ScreenPart> parts{{{fmt::format("{}  seed {}\n", bold(scenario.name), report.seed) + description +
+                                  cluster_summary(scenario) + clients_summary(scenario)}},
+                                {.items = {network_lines(scenario)}, .least = 0},
+                                choices_part(report)};
   for (ScreenPart& part : fault_parts(scenario, report)) parts.push_back(std::move(part));
   parts.push_back({{traffic_summary(report, terse)}});
   if (ScreenPart tables = tables_part(scenario, report); !tables.items.empty()) parts.push_back(std::move(tables));
   parts.push_back({{claims_summary(scenario, report) + labelled("", faint("--verbose lists every fault, measure and claim")) +
-                    closing_lines(scenario, report, wall) + last_lines}});
+                    caveats_summary(scenario, report) + closing_lines(scenario, report, wall) + last_lines}});
   const std::vector<ScreenPart> figures = figure_parts(report, free_lines(parts), !scenario.remarks.empty());
   parts.insert(parts.end() - 1, figures.begin(), figures.end());
   return fitted(parts);

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <sstream>
 
+#include "sim/scenario/blind_spots.hpp"
 #include "tools/host/files/bundle.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
@@ -195,8 +196,17 @@ std::string verdict_lines(const Report& report) {
   return out.replace(0, word.size(), red(word));
 }
 
-std::string test_text(const MaelstromOptions& options, const Scenario& scenario, const MaelstromResults& results,
-                      const Seeds& seeds, const std::string& folder) {
+/// What the programs did outside of the seed's control is assumed to do no harm.
+check::Caveats test_caveats(const Report& report) {
+  check::Caveats out = report.caveats;
+  // Those are the claims of the other workloads.
+  std::erase_if(out.not_checked, [](const check::Caveat& it) { return it.why == kNotInChecks; });
+  for (const std::string& remark : maelstrom::remarks_on_programs()) out.add_assumed({.what = remark});
+  return out;
+}
+
+std::string test_text(const MaelstromOptions& options, const MaelstromResults& results, const Seeds& seeds,
+                      const std::string& folder) {
   const Report& report = results.report;
   const bool real_time = maelstrom::ran_in_real_time();
   std::string out = seeds.sentence.empty() ? "" : maelstrom_line("seeds", seeds.sentence);
@@ -209,10 +219,11 @@ std::string test_text(const MaelstromOptions& options, const Scenario& scenario,
   if (report.faults.size() > 6) faults += fmt::format("\nand {} more, in history.edn", report.faults.size() - 6);
   if (!faults.empty()) out += maelstrom_line("faults", faults);
   out += maelstrom_figures_text(results);
-  if (const Value* remarks = scenario.source.find("remarks")) {
-    for (const Value& remark : *remarks->list()) out += maelstrom_line("remark", *remark.text());
+  const check::Caveats caveats = test_caveats(report);
+  for (const check::Caveat& it : caveats.assumed) out += maelstrom_line("remark", it.text());
+  for (const check::Caveat& it : caveats.not_checked) {
+    if (report.violation() == nullptr) out += maelstrom_line("not checked", it.text());
   }
-  for (const std::string& remark : maelstrom::remarks_on_programs()) out += maelstrom_line("remark", remark);
   out += maelstrom_line("results", folder + ": history.edn, results.edn, node-logs, scenario.json, bundle.json");
   out += verdict_lines(report);
   if (report.violation() == nullptr) return out;
@@ -269,9 +280,9 @@ Exit maelstrom_test(const MaelstromOptions& options) {
                                    {"real-time", maelstrom::ran_in_real_time()},
                                    {"remarks", Value::List(remarks.begin(), remarks.end())},
                                    {"folder", folder}});
-    print(json_report(std::move(members)));
+    print(json_report(test_caveats(results.report).added_to(std::move(members))));
   } else {
-    print(test_text(options, *scenario, results, seeds, folder));
+    print(test_text(options, results, seeds, folder));
   }
   if (!written || (violation != nullptr && violation->name.ends_with(maelstrom::kCanBeSimulated))) return Exit::usage;
   if (violation == nullptr && !seeds.invalid.empty()) {

@@ -29,6 +29,8 @@ struct Sample {
   std::string violated;  // full name of the claim; empty: none
   bool undecided = false;
   std::vector<std::pair<std::string, double>> figures;
+  check::Caveats caveats{};
+  Unpromised unpromised{};
 };
 
 /// Gives out runs, and adds up their results. Run number n has the cell n % cells and the seed n / cells. So the first seeds are
@@ -87,6 +89,8 @@ class Work {
 
   void add(CellTally& cell, const Sample& sample) {
     digest_.add(sample.digest);
+    cell.caveats.add(sample.caveats);
+    cell.unpromised.add(sample.unpromised);
     cell.undecided += sample.undecided ? 1 : 0;
     if (!sample.violated.empty()) {
       ++cell.violated;
@@ -136,6 +140,12 @@ std::optional<Sample> run_cell(const Scenario& scenario, std::uint64_t seed, boo
   if (!finish()) return std::nullopt;
   const Report report = run.report();
   Sample out{seed, report.digest, {}, report.verdict() == "undecided", {}};
+  out.unpromised = report.unpromised;
+  for (const ClaimReport& claim : report.claims) {
+    const bool open = claim.status == ClaimStatus::not_judged || claim.status == ClaimStatus::undecided;
+    if (open && report.violation() == nullptr)
+      out.caveats.add_not_checked({claim.name, "not judged in some runs", out.undecided && scenario.asks_for(claim.name)});
+  }
   if (const ClaimReport* violation = report.violation()) {
     out.violated = violation->name;
     run.forget_claims();

@@ -49,6 +49,8 @@ struct CellTally {
   std::uint64_t undecided = 0;  ///< number of seeds
   std::map<std::string, Hits> violations;
   std::map<std::string, Spread> figures;
+  check::Caveats caveats;  ///< the claims that a run without a violation could not judge
+  Unpromised unpromised;
 };
 
 /// The results of all cells, for the same seeds.

@@ -8,6 +8,8 @@
 
 #include "sim/core/csv.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
+#include "tools/host/report/report.hpp"
 #include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/sweep/bounds.hpp"
@@ -219,6 +221,17 @@ std::string short_number(double number) {
   return (number < 0 ? "-" : "") + grouped(static_cast<std::uint64_t>(std::llround(size)));
 }
 
+namespace {
+
+check::Caveats grid_caveats(const GridReport& report) {
+  check::Caveats out;
+  for (const Cell& cell : report.cells) out.add(caveats_in(cell.scenario));
+  for (const CellTally& cell : report.tally.cells) out.add(cell.caveats);
+  return out;
+}
+
+}  // namespace
+
 std::string grid_text(const GridReport& report) {
   const GridTally& tally = report.tally;
   const explore::SeedRange seeds{*seeds_in("--seeds", report.options.seeds)};
@@ -232,20 +245,27 @@ std::string grid_text(const GridReport& report) {
   if (tally.seeds == 0) return out;
   out += "\n" + tables_text(report) + legend_text(report);
   if (report.options.plot) out += bars_text(report);
-  out += "\n" + violations_text(report);
+  out += "\n" + violations_text(report) + caveats_text(grid_caveats(report));
   std::uint64_t failed = 0;
   std::uint64_t undecided = 0;
+  Unpromised unpromised;
   for (const CellTally& cell : tally.cells) {
+    unpromised.add(cell.unpromised);
     failed += cell.violated > 0 ? 1 : 0;
     undecided += cell.undecided;
   }
   const std::uint64_t runs = tally.seeds * report.cells.size();
   out +=
       fmt::format("run        digest {}, {} in {:.3f} seconds of wall clock\n", hex(tally.digest), plural(runs, "run"), tally.wall);
-  out += "verdict    " + (failed > 0
-                              ? red("violation") + fmt::format(" with {} of {}\n", failed, plural(report.cells.size(), "setting"))
-                              : green("every claim holds") + fmt::format(" with {}\n", plural(report.cells.size(), "setting")));
-  if (undecided > 0) out += "           " + plural(undecided, "run") + " undecided: a checker reached its limit\n";
+  const std::string settings = plural(report.cells.size(), "setting");
+  if (failed > 0) {
+    out += fmt::format("verdict    {} with {} of {}\n", red("violation"), failed, settings);
+  } else if (undecided > 0) {
+    out += fmt::format("verdict    {}: no violation with {}\n", yellow("undecided"), settings);
+  } else {
+    out += fmt::format("verdict    {} with {}{}\n", green("every claim holds"), settings, failed_share_text(unpromised));
+  }
+  if (undecided > 0) out += "           " + plural(undecided, "run") + " undecided\n";
   return out;
 }
 
@@ -273,7 +293,7 @@ std::string grid_json(const GridReport& report) {
                                   {"measures", Value(std::move(measures))}});
   }
   const Ended ended = report.tally.ended;
-  return json_report(
+  return json_report(grid_caveats(report).added_to(
       {{"scenario", Value(report.cells.front().scenario.name)},
        {"first_seed", count(seeds.first)},
        {"last_seed", count(seeds.last)},
@@ -281,7 +301,7 @@ std::string grid_json(const GridReport& report) {
        {"ended", ended == Ended::all_run ? Value() : Value(ended == Ended::interrupted ? "interrupted" : "time-limit")},
        {"digest", Value(hex(report.tally.digest))},
        {"wall_seconds", Value(report.tally.wall)},
-       {"cells", Value(std::move(cells))}});
+       {"cells", Value(std::move(cells))}}));
 }
 
 std::string grid_csv(const GridReport& report) {

@@ -14,6 +14,7 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/programs/openmp/omp/report.hpp"
 #include "tools/sweep/bounds.hpp"
@@ -138,6 +139,15 @@ void note_unused_cores(const omp::Setup& setup, std::size_t threads) {
     complain(fmt::format("--slow: there was no thread {}; they count from 0", setup.speeds.rbegin()->first));
 }
 
+/// The runtime sees only the accesses that the compiler has instrumented.
+check::Caveats omp_caveats() {
+  return {.not_checked = {{.what = "code that `simulate cc` has not compiled", .why = "its accesses to memory are not seen"}}};
+}
+
+std::string omp_json(const OmpOptions& options, Value::List runs) {
+  return json_report(omp_caveats().added_to({{"program", options.program}, {"runs", std::move(runs)}})) + "\n";
+}
+
 Exit run_one(const OmpOptions& options, omp::Binary& binary, const omp::Setup& setup) {
   const auto run = [&] {
     const Waiting waiting("running " + options.program);
@@ -154,7 +164,7 @@ Exit run_one(const OmpOptions& options, omp::Binary& binary, const omp::Setup& s
     if (!why.empty()) exit = Exit::usage;
   }
   if (options.json) {
-    print(json_report({{"program", options.program}, {"runs", Value::List{omp::run_json(*run, binary)}}}) + "\n");
+    print(omp_json(options, {omp::run_json(*run, binary)}));
     return exit;
   }
   print_output(*run);
@@ -166,7 +176,8 @@ Exit run_one(const OmpOptions& options, omp::Binary& binary, const omp::Setup& s
   if (run->finding) {
     text += omp::finding_text(*run->finding) + fmt::format("reproduce  {}\n", command_of(options, *run));
   } else {
-    text += omp::figures_text(*run) + fmt::format("result     {}\n", green("no data race and no deadlock in this run"));
+    text += omp::figures_text(*run) + caveats_text(omp_caveats());
+    text += fmt::format("result     {}\n", green("no data race and no deadlock in this run"));
   }
   if (!options.trace.empty())
     text += fmt::format("see it     {} view {}\n", shell_quoted(options.simulate), shell_path(options.trace));
@@ -214,6 +225,7 @@ class Tally {
     }
     if (causes_.size() > kMostCauses)
       text += fmt::format("           and {} more causes, which --json has\n", causes_.size() - kMostCauses);
+    if (failed_ == 0) text += caveats_text(omp_caveats());
     print(text + fmt::format("result     {}\n", failed_ == 0 ? green("no data race and no deadlock in these runs")
                                                              : red(fmt::format("{} of {} seeds fail", failed_, runs_))));
   }
@@ -254,7 +266,7 @@ Exit run_many(const OmpOptions& options, omp::Binary& binary, const omp::Setup& 
   }
   note_unused_cores(setup, tally.threads());
   if (options.json) {
-    print(json_report({{"program", options.program}, {"runs", std::move(runs)}}) + "\n");
+    print(omp_json(options, std::move(runs)));
   } else {
     tally.print_all(options);
   }

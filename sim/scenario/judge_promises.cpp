@@ -1,0 +1,227 @@
+#include "sim/scenario/judge_promises.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "sim/core/tree.hpp"
+
+namespace sim {
+
+namespace {
+
+using Figure = Promise::Figure;
+using How = SeenRequest::End;
+using Requests = std::span<const SeenRequest>;
+
+/// A figure of some requests.
+struct Measured {
+  double value = 0;
+  std::string text;     ///< the value, and what it comes from
+  SeenRequest witness;  ///< the request to look at
+};
+
+std::string time_text(Time at) { return Quantity::of(at - Time{}).text(); }
+
+std::optional<Measured> errors_of(Requests requests) {
+  FailureCount count;
+  SeenRequest last_lost;
+  for (const SeenRequest& it : requests) {
+    if (it.how == How::open) continue;
+    count.add({.ended = 1, .failed = it.lost() ? 1U : 0U});
+    if (it.lost() || count.failed == 0) last_lost = it;
+  }
+  if (count.ended == 0) return std::nullopt;
+  const Quantity share{Quantity::Unit::share, 100 * static_cast<double>(count.failed) / static_cast<double>(count.ended)};
+  return Measured{share.value, share.text() + " (" + std::to_string(count.failed) + " of " + std::to_string(count.ended) + ")",
+                  last_lost};
+}
+
+// By nearest rank. Leaving out what was never answered would let a service that hangs look fast, so that is slower than any
+// answer. An error, or a request that is still open, counts once it has taken longer than the bound.
+std::optional<Measured> latency_of(Requests requests, const Promise& promise) {
+  constexpr double never = std::numeric_limits<double>::infinity();
+  std::vector<std::pair<double, const SeenRequest*>> took;
+  for (const SeenRequest& it : requests) {
+    const double time = it.how == How::unanswered ? never : Quantity::of(it.end - it.begin).value;
+    if (it.how == How::ok || time >= promise.bound.value) took.emplace_back(time, &it);
+  }
+  if (took.empty()) return std::nullopt;
+  std::stable_sort(took.begin(), took.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
+  const std::uint64_t rank = (took.size() * promise.quantile.billionths + Ratio::kOne - 1) / Ratio::kOne;
+  assert(rank >= 1 && rank <= took.size());
+  const auto [time, request] = took[rank - 1];
+  if (time != never) return Measured{time, Quantity{Quantity::Unit::time, time}.text(), *request};
+  const auto unanswered = std::count_if(took.begin(), took.end(), [](const auto& it) { return it.first == never; });
+  return Measured{time, "unbounded (" + std::to_string(unanswered) + " of " + std::to_string(took.size()) + " got no answer)",
+                  *request};
+}
+
+// An outage lies between two successes. It lasts from the first request that failed there to the last, and while one waits for
+// the next success. A time in which nobody asks, before or after these, is none.
+std::optional<Measured> outage_of(Requests requests, Time from, Time until) {
+  // By request: the earliest beginning of it and of those that end later.
+  std::vector<Time> waiting_since(requests.size() + 1, Time::max());
+  for (std::size_t i = requests.size(); i-- > 0;) waiting_since[i] = std::min(waiting_since[i + 1], requests[i].begin);
+
+  std::optional<Measured> longest;
+  const auto consider = [&](Time begin, Time end, const SeenRequest& witness) {
+    begin = std::max(begin, from);
+    end = std::min(end, until);
+    if (begin > end) return;
+    const Quantity length = Quantity::of(end - begin);
+    if (longest && longest->value >= length.value) return;
+    longest = Measured{length.value, length.text() + " (from " + time_text(begin) + " to " + time_text(end) + ")", witness};
+  };
+  Time served{};
+  Time failing_from = Time::max();
+  std::optional<Time> failing_until;
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    const SeenRequest& it = requests[i];
+    if (it.lost()) {
+      failing_from = std::min(failing_from, std::max(served, waiting_since[i]));
+      failing_until = it.end;
+      consider(failing_from, it.end, it);
+      continue;
+    }
+    const Time waiting_from = std::max(served, waiting_since[i]);
+    const bool joined = failing_until && waiting_from <= *failing_until;
+    consider(joined ? failing_from : waiting_from, it.end, it);
+    if (it.how == How::open) continue;
+    served = it.end;
+    failing_from = Time::max();
+    failing_until.reset();
+  }
+  return longest;
+}
+
+Measured successes_of(Requests requests, const Promise& promise, Duration span) {
+  const auto ok = std::count_if(requests.begin(), requests.end(), [](const SeenRequest& it) { return it.how == How::ok; });
+  Quantity count{Quantity::Unit::number, static_cast<double>(ok)};
+  if (promise.figure == Figure::per_second) count.value = count.value * 1e9 / static_cast<double>(span.ns);
+  return {count.value, count.text(), requests.empty() ? SeenRequest() : requests.back()};
+}
+
+/// The windows in turn. The last ends with the span and may overlap the one before: a short rest would have too few requests.
+std::vector<std::pair<Time, Time>> windows_of(const Promise& promise) {
+  const Duration length = std::min(promise.window.value_or(Duration::longest()), promise.until - promise.from);
+  std::vector<std::pair<Time, Time>> out;
+  for (Time begin = promise.from; begin + length < promise.until; begin = begin + length) out.emplace_back(begin, begin + length);
+  out.emplace_back(promise.until - length, promise.until);
+  return out;
+}
+
+ClaimReport not_judged(const Promise& promise, std::string why) {
+  return {promise.name, "promise", ClaimStatus::not_judged, std::move(why), {}, {}, {}};
+}
+
+ClaimReport kept(const Promise& promise, const std::string& worst) {
+  return {promise.name, "promise", ClaimStatus::holds, promise.text() + ": " + worst, {}, {}, {}};
+}
+
+ClaimReport broken(const Promise& promise, const std::string& found) {
+  return {promise.name, "promise", ClaimStatus::violated, "promised " + promise.text() + ", but it is " + found, {}, {}, {}};
+}
+
+bool is_worse(const Promise& promise, double value, double than) { return promise.is_upper_bound() ? value > than : value < than; }
+
+/// A measure may go on after its figure: "3.8%, median wait 500ms".
+std::optional<Quantity> quantity_in(const Value& value) {
+  return Quantity::from(value.text() == nullptr ? value : Value(value.text()->substr(0, value.text()->find(", "))));
+}
+
+}  // namespace
+
+ClaimReport judge_requests(const Promise& promise, Requests requests) {
+  assert(promise.about_requests() && promise.from < promise.until);
+  // A success belongs to the time at which it ends, and all else to the time at which the request was made.
+  const bool by_end = promise.figure == Figure::per_second || promise.figure == Figure::ok;
+  const auto time_of = [&](const SeenRequest& it) { return by_end ? it.end : it.begin; };
+  std::vector<SeenRequest> sorted(requests.begin(), requests.end());
+  std::stable_sort(sorted.begin(), sorted.end(), [&](const auto& a, const auto& b) { return time_of(a) < time_of(b); });
+  const auto first_at = [&](Time at) {
+    return std::partition_point(sorted.begin(), sorted.end(), [&](const SeenRequest& it) { return time_of(it) < at; });
+  };
+  const auto measure = [&](Time from, Time until) -> std::optional<Measured> {
+    const Requests inside(first_at(from), first_at(until));
+    if (by_end) return successes_of(inside, promise, until - from);
+    if (promise.figure == Figure::outage) return outage_of(requests, from, until);
+    return promise.figure == Figure::latency ? latency_of(inside, promise) : errors_of(inside);
+  };
+
+  std::optional<Measured> worst;
+  for (const auto& [from, until] : windows_of(promise)) {
+    std::optional<Measured> found = requests.empty() ? std::nullopt : measure(from, until);
+    if (!found) continue;
+    if (promise.window) found->text += " from " + time_text(from) + " to " + time_text(until);
+    if (!promise.kept_by(found->value)) {
+      ClaimReport out = broken(promise, found->text);
+      out.at = found->witness.how == How::open ? found->witness.begin : found->witness.end;
+      out.event = found->witness.event;
+      return out;
+    }
+    if (!worst || is_worse(promise, found->value, worst->value)) worst = std::move(found);
+  }
+  if (worst) return kept(promise, worst->text);
+  const bool answered = promise.figure == Figure::latency && !requests.empty();
+  return not_judged(promise, "no request to " + promise.subject + (answered ? " succeeded" : " ended") + " in its time");
+}
+
+ClaimReport judge_measure(const Promise& promise, std::span<const Value> values) {
+  assert(!promise.about_requests() && !values.empty());
+  std::vector<Quantity> points;
+  for (const Value& whole : values) {
+    const Value& value = tree::at(whole, promise.member);
+    const Value::List series = value.list() == nullptr ? Value::List{value} : *value.list();
+    if (value.is_nil() || series.empty()) return not_judged(promise, promise.measure + " has no value in this run");
+    points.resize(std::max(points.size(), series.size()), {promise.bound.unit, 0});
+    for (std::size_t i = 0; i < series.size(); ++i) {
+      const std::optional<Quantity> point = quantity_in(series[i]);
+      if (!point || point->unit != promise.bound.unit) {
+        return not_judged(promise, promise.measure + " is " + series[i].to_json().substr(0, 200) +
+                                       ", which does not compare with " + promise.bound.text());
+      }
+      points[i].value += point->value;
+    }
+  }
+  std::size_t worst = 0;
+  for (std::size_t i = 0; i < points.size(); ++i) {
+    if (is_worse(promise, points[i].value, points[worst].value)) worst = i;
+  }
+  std::string text = points[worst].text();
+  if (points.size() > 1) text += " at point " + std::to_string(worst + 1) + " of " + std::to_string(points.size());
+  return promise.kept_by(points[worst].value) ? kept(promise, text) : broken(promise, text);
+}
+
+std::vector<ClaimReport> Run::promises() const {
+  std::vector<ClaimReport> out;
+  for (Promise promise : scenario_->promises) {
+    if (!wanted(promise.name)) continue;
+    promise.until = std::min(promise.until, world_.now());  // a program may have shortened the scenario
+    if (world_.now() < scenario_->duration || (promise.about_requests() && promise.until <= promise.from)) {
+      out.push_back(not_judged(promise, "the run ended early"));
+      continue;
+    }
+    ClaimReport& claim = out.emplace_back(judge(promise));
+    if (claim.status != ClaimStatus::violated || claim.event != EventId{}) continue;
+    claim.at = world_.now();
+    claim.event = world_.last().event;
+  }
+  return out;
+}
+
+ClaimReport Run::judge(const Promise& promise) const {
+  if (promise.about_requests()) {
+    const auto requests = requests_.to(promise.subject, promise.figure == Figure::failed_attempts, world_, *scenario_);
+    ClaimReport out = judge_requests(promise, requests);
+    const std::vector<std::string>& callees = requests_.callees();
+    for (std::size_t i = 0; requests.empty() && i < callees.size(); ++i)
+      out.message += (i == 0 ? "; requests went to " : ", ") + callees[i];
+    return out;
+  }
+  std::vector<Value> values;
+  if (promise.figure == Figure::messages) values.emplace_back(static_cast<std::int64_t>(world_.counters().sent));
+  for (MeasureReport& measure : measures(promise.parts)) values.push_back(std::move(measure.value));
+  return judge_measure(promise, values);
+}
+
+}  // namespace sim

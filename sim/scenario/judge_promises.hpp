@@ -1,0 +1,15 @@
+// Judges a scenario's own promises at the end of a run. Internal to sim/scenario.
+#pragma once
+
+#include <span>
+
+#include "sim/scenario/run.hpp"
+
+namespace sim {
+
+/// `requests` are those to the promise's subject, in the order of their ends.
+ClaimReport judge_requests(const Promise& promise, std::span<const SeenRequest> requests);
+/// `values` are those of the promise's parts. Each point of a series is judged.
+ClaimReport judge_measure(const Promise& promise, std::span<const Value> values);
+
+}  // namespace sim

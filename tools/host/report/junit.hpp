@@ -1,0 +1,29 @@
+// JUnit XML, as CI servers read it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/check/caveats.hpp"
+
+namespace sim::cli {
+
+struct JunitCase {
+  enum class Result : std::uint8_t { passed, failure, error, skipped };
+  std::string name{};
+  Result result{};
+  std::string message{};
+  std::string story{};  ///< the text of a failure
+};
+
+struct JunitSuite {
+  std::string name{};
+  std::vector<JunitCase> cases{};
+};
+
+/// What was assumed becomes properties of each suite. What was not checked becomes a last suite, "not checked", whose cases are
+/// skipped, or errors if they were asked for. So no server shows an undecided verdict as green.
+std::string junit_xml(std::vector<JunitSuite> suites, const check::Caveats& caveats);
+
+}  // namespace sim::cli
