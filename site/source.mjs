@@ -9,7 +9,7 @@ import {root} from './simulate.mjs';
 /** @typedef {{name: string, begin: number, end: number, omits: boolean, statement: number}} Planted */
 
 // What may contain the signs that end a statement, and those signs.
-const token = /\/\/[^\n]*|"(?:\\.|[^"\\\n])*"|(?<!\w)'(?:\\.|[^'\\])'|\b(UNLESS_)?BUG\((\w+)\)\s*|[(){};]/g;
+const token = /\/\/[^\n]*|"(?:\\.|[^"\\\n])*"|(?<!\w)'(?:\\.|[^'\\])'|\b(?:SIM_)?(UNLESS_)?BUG\((\w+)\)\s*|[(){};]/g;
 
 /**
  * The end of the statement that begins at `from`.
@@ -132,7 +132,7 @@ export const sourcePlace = folder => `source/${path.basename(folder)}.md`;
  */
 export function sourcePages() {
   return systems.map(folder => {
-    const files = sourcesOf(folder).filter(file => !/(claims|measures|bugs|spec)[\w/]*\.[ch]pp$/.test(file.slice(folder.length)));
+    const files = sourcesOf(folder).filter(file => !/(claims|measures|bugs|mutant|spec)[\w/]*\.[ch]pp$/.test(file.slice(folder.length)));
     const order = (/** @type {string} */ file) => (file.endsWith('/node.hpp') ? 0 : file.endsWith('.hpp') ? 1 : 2);
     const parts = files.sort((a, b) => order(a) - order(b))
         .map(file => `## ${file.slice(folder.length + 1)}\n\n\`\`\`c\n${withoutBugs(read(file))}\`\`\`\n`);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/check/bugs.hpp"
+
 namespace protocols::clocks {
 
 std::string Config::wrong(std::size_t nodes) const {

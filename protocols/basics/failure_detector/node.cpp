@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/check/bugs.hpp"
+
 namespace protocols::failure_detector {
 
 namespace {

@@ -5,6 +5,8 @@
 #include <limits>
 #include <utility>
 
+#include "sim/check/bugs.hpp"
+
 namespace protocols::crdt {
 
 Replica::Replica(AnyCrdt empty, const Config& settings, Mutant bug) : state(std::move(empty)), config(settings), mutant(bug) {}

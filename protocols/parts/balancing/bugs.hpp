@@ -1,11 +1,5 @@
-// The bugs that can be planted in the methods of balancing. The systems that use these methods plant them.
+// The bugs of mutant.hpp, with the macros that plant them.
 #pragma once
 
+#include "protocols/parts/balancing/mutant.hpp"
 #include "sim/check/bugs.hpp"
-
-namespace protocols::balancing {
-
-SIM_BUGS(Mutant, (ring_without_wrap, ours, "a key after the last point of the ring belongs to nobody", ""),
-         (size_not_prime, ours, "Maglev takes a table size that is not prime", ""))
-
-}  // namespace protocols::balancing

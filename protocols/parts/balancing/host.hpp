@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "protocols/parts/balancing/bugs.hpp"
+#include "protocols/parts/balancing/mutant.hpp"
 #include "sim/core/describe.hpp"
 
 namespace protocols::balancing {

@@ -5,6 +5,7 @@
 
 #include "protocols/parts/balancing/choices.hpp"
 #include "protocols/parts/balancing/hashes.hpp"
+#include "sim/check/bugs.hpp"
 
 namespace protocols::balancing {
 

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "protocols/parts/balancing/hashes.hpp"
+#include "sim/check/bugs.hpp"
 
 namespace protocols::balancing {
 

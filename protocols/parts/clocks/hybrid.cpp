@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/check/bugs.hpp"
+
 namespace protocols::clocks {
 
 void HybridClock::tick(std::int64_t physical, Mutant mutant) {

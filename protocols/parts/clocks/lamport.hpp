@@ -29,7 +29,7 @@ struct LamportClock {
   void tick() { ++time; }
   /// A message with that time has arrived (rule IR2).
   void receive(std::uint64_t sent, Mutant mutant = Mutant::none) {
-    UNLESS_BUG(lamport_not_merged) time = std::max(time, sent);
+    SIM_UNLESS_BUG(lamport_not_merged) time = std::max(time, sent);
     ++time;
   }
 };

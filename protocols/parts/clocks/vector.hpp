@@ -24,7 +24,7 @@ struct VectorClock {
   void receive(std::size_t own, const VectorClock& sent, Mutant mutant = Mutant::none) {
     if (counts.size() < sent.counts.size()) counts.resize(sent.counts.size());  // the group has grown
     for (std::size_t i = 0; i < sent.counts.size(); ++i) counts[i] = std::max(counts[i], sent.counts[i]);
-    UNLESS_BUG(merged_not_ticked) tick(own);
+    SIM_UNLESS_BUG(merged_not_ticked) tick(own);
   }
 };
 

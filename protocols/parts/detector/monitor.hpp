@@ -13,7 +13,7 @@
 #include <cstdint>
 #include <string>
 
-#include "protocols/parts/detector/bugs.hpp"
+#include "protocols/parts/detector/mutant.hpp"
 #include "protocols/parts/detector/phi.hpp"
 #include "sim/core/describe.hpp"
 

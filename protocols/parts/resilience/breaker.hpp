@@ -26,7 +26,7 @@
 #include <optional>
 #include <string>
 
-#include "protocols/parts/resilience/bugs.hpp"
+#include "protocols/parts/resilience/mutant.hpp"
 #include "protocols/parts/resilience/ring.hpp"
 #include "sim/core/describe.hpp"
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "protocols/parts/resilience/bugs.hpp"
+#include "protocols/parts/resilience/mutant.hpp"
 #include "sim/core/describe.hpp"
 
 namespace protocols::resilience {

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "sim/check/bugs.hpp"
+
 namespace protocols::resilience {
 
 void IdempotencyStore::expire(sim::Time now) {

@@ -21,7 +21,7 @@
 #include <set>
 #include <string>
 
-#include "protocols/parts/resilience/bugs.hpp"
+#include "protocols/parts/resilience/mutant.hpp"
 #include "sim/core/describe.hpp"
 
 namespace protocols::resilience {

@@ -1,4 +1,98 @@
-// A second name of bugs.hpp.
+// The bugs that can be planted in the guards and in the service that holds them. A guard carries its holder's mutant.
 #pragma once
 
-#include "protocols/parts/resilience/bugs.hpp"
+#include "sim/check/bug_list.hpp"
+
+namespace protocols::resilience {
+
+SIM_BUG_LIST(
+    Mutant,
+    (half_open_leak, shipped, "a test call that says nothing keeps its place in the breaker: it stays half-open forever",
+     "resilience4j/resilience4j#544, nodeshift/opossum#276"),
+    (half_open_flood, shipped, "a half-open breaker lets every call through: the other service is flooded when it comes back",
+     "nodeshift/opossum#119, resilience4j/resilience4j#1432"),
+    (late_result_counts, ours,
+     "counts results of calls that began before the last change of state: the breaker opens or closes wrongly",
+     "gobreaker prevents this by numbering its states"),
+    (minimum_ignored, shipped, "judges before the window holds enough calls: one failure opens the breaker",
+     "resilience4j/resilience4j#1351 (minimumNumberOfCalls)"),
+    (open_is_advice, ours, "lets calls through after half of the time for which the breaker should be open",
+     "Nygard, Release It!, ch. 5"),
+    (open_closes, ours, "closes after its wait without a test call: the other service gets all the load at once",
+     "Nygard, Release It!, ch. 5"),
+    (open_too_long, shipped, "stays open for twice the time, although the other service is well again", "nodeshift/opossum#57"),
+    (slow_calls_ignored, shipped, "counts slow calls, but never opens because of them: all workers wait for a slow service",
+     "jd-opensource/joylive-agent#127"),
+    (retries_earn_budget, shipped, "a retry adds to the budget, as a request does: retries allow more retries",
+     "twitter/finagle#956"),
+    (bulkhead_double_release, shipped, "the late answer to a call gives its place in the bulkhead back a second time",
+     "elastic/elasticsearch#14908"),
+    (tat_max_omitted, ours, "GCRA without max(TAT, now): after a pause, any number of requests may pass at once",
+     "ITU-T I.371, annex A"),
+    (last_place_refused, shipped, "GCRA, off by one: the last request of a burst is refused",
+     "redis-developer/redis-developer.github.io#613"),
+    (check_then_act, shipped, "writes the key down when the work is done: two requests at the same time are both carried out",
+     "IETF idempotency-key draft; mastodon/mastodon#37879"),
+    (keys_in_memory, ours, "forgets its keys in a crash: a repeated request is done again", "IETF idempotency-key draft"),
+    (fingerprint_ignored, ours, "gives the old answer to a request with the same key and another payload",
+     "IETF idempotency-key draft, 2.7"),
+    (reply_not_stored, ours, "remembers that the work for a key is done, but no answer", "IETF idempotency-key draft, 2.6"),
+    (works_past_deadline, paper, "begins jobs for which nobody waits any more", "Google SRE book, ch. 22"),
+    (deadline_restarts, shipped, "gives each call its full timeout, even if less time is left for the job", "grpc/grpc-java#1205"),
+    (refusal_retried, paper, "repeats a call that the business rules refused",
+     "Google SRE book, ch. 22: never retry permanent errors"),
+    (queue_never_full, paper, "takes every request into its queue, although it is full",
+     "Google SRE book, ch. 22, queue management"),
+    (concurrency_ignored, ours,
+     "finds out how many requests it can have at once, but lets all others in, too: under load, every answer comes too late",
+     "Google SRE book, ch. 22, load shedding"),
+    (key_without_tenant, ours, "does not distinguish equal keys of different clients: one client gets the other one's answer",
+     "IETF idempotency-key draft, security considerations: composite keys"),
+    (key_kept, shipped, "a request without success keeps its key: who asks again hears forever that it is in progress",
+     "torkiv-labs/Nexuq#361"),
+    (last_call_counts, ours, "a job has several calls, and only the last one decides: it is answered ok although a call has failed",
+     "CWE-252"),
+    (next_call_after_failure, ours,
+     "with calls_in_turn, makes the next call although one has failed: the goods are sent, and nobody has paid for them",
+     "CWE-754"),
+    (calls_in_own_name, ours, "calls other services as if it were the client itself: they mix up equal keys of different clients",
+     "CWE-441"),
+    (failures_accepted, ours, "the throttle counts failed calls as accepted: however many fail, it never makes fewer",
+     "Google SRE book, ch. 21"),
+    (retries_at_once, shipped, "repeats a failed call without a wait, whatever the settings say", "helidon-io/helidon#2937"),
+    (attempt_missing, ours, "off by one: gives up one attempt too early", "CWE-193"),
+    (retries_elsewhere, ours, "sends the retry of a request with a key to another server, which does not know the key",
+     "IETF idempotency-key draft, 2.6"),
+    (always_newest, ours, "takes the newest job although queue_order is fifo: under load, the oldest ones wait forever",
+     "Maurer, Fail at Scale, ACM Queue 2015"),
+    (timeout_ignored, ours,
+     "waits for a call as long as its own caller waits, whatever \"timeout\" says: no time is left for a retry",
+     "Google SRE book, ch. 22, deadlines"),
+    (limited_is_success, ours, "takes the answer \"too many requests\" as a success: it never tries again later",
+     "RFC 6585, section 4: 429"),
+    (edge_of_windows, ours, "a sliding log begins empty in each window: at the edge of two windows, twice as many requests pass",
+     "Cloudflare, How we built rate limiting, 2017"),
+    (brownout_ignored, ours, "works at full speed during a brownout: no guard is put to the test, and each test passes", ""),
+    (calls_renumbered, paper, "numbers its calls from 0 again after a restart, and takes late answers for new ones",
+     "Birrell, Nelson 1984: a conversation identifier that a restart does not repeat"),
+    (fan_out_ignored, ours, "makes one call to each system, however many a job needs, and answers ok", "CWE-252"),
+    (told_before_saved, shipped, "answers before its disk has the work: a power failure undoes what a client was told is done",
+     "Jepsen NATS 2.12.1"),
+    (first_server_only, ours, "sends all calls to the first server of another service: the other servers have nothing to do",
+     "Google SRE book, ch. 20: load balancing in the datacenter"),
+    (hedge_failure_wins, ours,
+     "takes the first reply to a hedged call even if it is an error: a server that fails fast wins every race", ""),
+    (cancel_ignores_caller, ours,
+     "finds the job to cancel by the number of the call alone: one caller cancels the request of another", ""),
+    (sheds_last_in_line, ours, "looks only at the end of its full queue: it sheds an important request while unimportant ones wait",
+     "Google SRE book, ch. 21: criticality"),
+    (fallback_for_all, ours,
+     "one fallback catches the failures of all calls of an endpoint: an order is confirmed without its payment", ""))
+
+/// For bulkhead_double_release.
+template <class Dependencies>
+void leave_again(Dependencies& all, sim::Time now) {
+  if (!all.empty() && all.front().bulkhead.inside > 0) all.front().bulkhead.leave(now);
+}
+
+}  // namespace protocols::resilience

@@ -5,6 +5,7 @@
 #include <type_traits>
 
 #include "protocols/parts/resilience/ring.hpp"
+#include "sim/check/bugs.hpp"
 
 namespace protocols::resilience {
 

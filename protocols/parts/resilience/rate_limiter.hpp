@@ -20,7 +20,7 @@
 #include <variant>
 #include <vector>
 
-#include "protocols/parts/resilience/bugs.hpp"
+#include "protocols/parts/resilience/mutant.hpp"
 #include "sim/core/describe.hpp"
 
 namespace protocols::resilience {

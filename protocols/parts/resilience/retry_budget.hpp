@@ -9,7 +9,7 @@
 
 #include <cstdint>
 
-#include "protocols/parts/resilience/bugs.hpp"
+#include "protocols/parts/resilience/mutant.hpp"
 #include "protocols/parts/resilience/ring.hpp"
 
 namespace protocols::resilience {
@@ -46,7 +46,7 @@ struct RetryBudget {
     if (reserve() + paid.total_at(bucket(now)) < kRetry) return false;
     move_to(now);
     paid.add(-kRetry);
-    BUG(retries_earn_budget) request(now);
+    SIM_BUG(retries_earn_budget) request(now);
     return true;
   }
   /// The number of retries that are allowed at once, now.

@@ -66,7 +66,7 @@ void join_dots(Dots& mine, const DotContext& my_seen, const Dots& theirs, const 
   for (const auto& entry : theirs) {
     const Dot& dot = dot_of(entry);
     bool removed_here = my_seen.has(dot);
-    BUG(not_strict) removed_here = dot.n < my_seen.vector.of(dot.replica);
+    SIM_BUG(not_strict) removed_here = dot.n < my_seen.vector.of(dot.replica);
     if (!removed_here) mine.insert(entry);
   }
 }
@@ -83,7 +83,7 @@ void join_entries(std::map<std::string, Dots>& mine, const DotContext& my_seen, 
   for (const auto& [name, dots] : theirs) {
     if (mine.count(name) == 0) join_dots(mine[name], my_seen, dots, their_seen, mutant);
   }
-  UNLESS_BUG(keeps_removed) std::erase_if(mine, [](const auto& entry) { return entry.second.empty(); });
+  SIM_UNLESS_BUG(keeps_removed) std::erase_if(mine, [](const auto& entry) { return entry.second.empty(); });
 }
 
 }  // namespace protocols::crdt

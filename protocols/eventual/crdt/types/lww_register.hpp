@@ -37,8 +37,8 @@ struct LwwRegister {
   const std::string& value() const { return held; }
   Op prepare(const Stamp& stamp, const Edit& edit, Mutant mutant = Mutant::none) const {
     sim::Time at = std::max(stamp.now, time + sim::Duration{1});
-    BUG(lww_skew) at = stamp.now;
-    BUG(clock_ignored) at = time + sim::Duration{1};
+    SIM_BUG(lww_skew) at = stamp.now;
+    SIM_BUG(clock_ignored) at = time + sim::Duration{1};
     return {edit.value, at, stamp.replica};
   }
   void apply(const Op& op, Mutant mutant = Mutant::none) { merge(op, mutant); }

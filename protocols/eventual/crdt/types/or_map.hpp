@@ -63,7 +63,7 @@ struct OrMap {
       values.emplace(op.dot, *op.value);
       seen.add(op.dot);
     }
-    BUG(keeps_removed) return;
+    SIM_BUG(keeps_removed) return;
     if (values.empty()) entries.erase(op.key);
   }
   Delta delta_of(const Op& op) const {

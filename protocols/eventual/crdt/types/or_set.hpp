@@ -45,7 +45,7 @@ struct OrSet {
   }
   Op prepare(const Stamp& stamp, const Edit& edit, Mutant mutant = Mutant::none) const {
     Op op{edit.element, std::nullopt, {}};
-    BUG(empty_ignored) {
+    SIM_BUG(empty_ignored) {
       if (edit.element.empty()) return op;
     }
     if (const auto at = entries.find(edit.element); at != entries.end()) op.replaced.assign(at->second.begin(), at->second.end());
@@ -59,7 +59,7 @@ struct OrSet {
       dots.insert(*op.dot);
       seen.add(*op.dot);
     }
-    BUG(keeps_removed) return;
+    SIM_BUG(keeps_removed) return;
     if (dots.empty()) entries.erase(op.element);
   }
   Delta delta_of(const Op& op) const {

@@ -21,7 +21,7 @@ struct PnCounter {
 
   std::int64_t value() const { return added.value() - taken.value(); }
   Op prepare(const Stamp& stamp, const Edit& edit, Mutant mutant = Mutant::none) const {
-    BUG(amount_cut) return {stamp.replica, static_cast<std::int32_t>(edit.amount)};
+    SIM_BUG(amount_cut) return {stamp.replica, static_cast<std::int32_t>(edit.amount)};
     return {stamp.replica, edit.amount};
   }
   void apply(const Op& op, Mutant /*mutant*/ = Mutant::none) {
@@ -42,7 +42,7 @@ struct PnCounter {
   }
   Delta whole() const { return *this; }
   void merge(const PnCounter& other, Mutant mutant = Mutant::none) {
-    BUG(pn_max) {
+    SIM_BUG(pn_max) {
       if (other.value() > value()) *this = other;
       return;
     }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cassert>
 
+#include "sim/check/bugs.hpp"
+
 namespace protocols::crdt {
 
 // Small functions are inline here: otherwise g++ 12 passes a Place through memory, which takes longer than the search.

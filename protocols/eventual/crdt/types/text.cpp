@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/check/bugs.hpp"
+
 namespace protocols::crdt {
 
 Text::Op Text::prepare(const Stamp& stamp, const Edit& edit, Mutant mutant) const {

@@ -30,7 +30,7 @@ struct TwoPhaseSet {
   }
   /// Removing an absent element does nothing anywhere (the precondition of Specification 12).
   Op prepare(const Stamp& /*stamp*/, const Edit& edit, Mutant mutant = Mutant::none) const {
-    BUG(removes_absent) return edit;
+    SIM_BUG(removes_absent) return edit;
     if (edit.act == SetAct::remove && added.elements.count(edit.element) == 0) return {};
     return edit;
   }
