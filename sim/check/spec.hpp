@@ -69,6 +69,7 @@ class Spec : public detail::SpecBase {
   Spec(std::string_view name, std::string_view summary) : SpecBase(name, summary) {
     info_.intercepts = sim::detail::lists<Intercepted>(typename N::Inbox{});
     info_.hands_over = sim::detail::lists<admin::HandOver>(typename N::Inbox{});
+    info_.hands_over_to = sim::detail::lists<admin::HandOverTo>(typename N::Inbox{});
     if constexpr (std::default_initializable<N>) {
       info_.make_node = [](const Value& config, const std::string&, std::size_t, const std::string& path,
                            std::vector<Error>& errors) -> std::optional<NodeBox> {
@@ -85,6 +86,8 @@ class Spec : public detail::SpecBase {
   /// - `std::vector<std::string> dependencies() const`: the names of other systems that N calls. A scenario must contain them.
   /// - `std::vector<std::string> starts() const`: the protocols whose nodes N starts itself. Reports include their claims.
   /// - `std::vector<std::string> programs() const`: the paths of programs that N runs. The command line must allow each.
+  /// - `std::vector<Launched> launches() const`: the processes that N starts with settings from its own. They are checked too.
+  /// - `std::string wrong_references(const Surroundings&) const`: a sentence about a name that the scenario lacks, or "".
   template <Described C>
   requires std::constructible_from<N, const C&> Spec& config(const std::vector<FieldDoc>& docs) {
     describe<C>(docs, {});
@@ -371,6 +374,14 @@ class Spec : public detail::SpecBase {
       info_.starts = [](const Value& value) { return config_of<C>(value).starts(); };
     if constexpr (requires(const C& config) { config.programs(); })
       info_.programs = [](const Value& value) { return config_of<C>(value).programs(); };
+    if constexpr (requires(const C& config) {
+                    { config.launches() } -> std::same_as<std::vector<Launched>>;
+                  })
+      info_.launches = [](const Value& value) { return config_of<C>(value).launches(); };
+    if constexpr (requires(const C& config, const Surroundings& around) { config.wrong_references(around); })
+      info_.wrong_references = [](const Value& value, const Surroundings& around) {
+        return config_of<C>(value).wrong_references(around);
+      };
   }
   // It ignores errors, because make_node reports them.
   template <class C>

@@ -126,6 +126,15 @@ struct Costs {
   std::uint64_t start = 0;  ///< of one node
 };
 
+/// A protocol with its settings, which a node starts as a process: the image of a container.
+struct Launched {
+  std::string what;  ///< for messages: "the image example.com/api"
+  Launch::Program program;
+  std::size_t nodes = 0;  ///< the size of its group; 0: only the run can tell
+};
+
+struct Surroundings;  // surroundings.hpp
+
 /// All facts about a protocol that the command `simulate` needs.
 struct SystemInfo {
   SystemInfo();
@@ -162,6 +171,11 @@ struct SystemInfo {
   std::vector<std::string> (*programs)(const Value& config) = nullptr;
   Costs costs{};
   std::vector<MeasureInfo> shows{};  ///< texts for `replay --show NAME`
+  /// The processes whose settings are a part of these settings. nullptr: none.
+  std::vector<Launched> (*launches)(const Value& config) = nullptr;
+  /// A sentence about a name in these settings that the scenario does not have, or "". nullptr: they name nothing.
+  std::string (*wrong_references)(const Value& config, const Surroundings& around) = nullptr;
+  bool hands_over_to = false;  ///< its nodes handle admin::HandOverTo
 };
 
 }  // namespace sim::check

@@ -1,6 +1,9 @@
 #include "sim/scenario/dependencies.hpp"
 
 #include <algorithm>
+#include <utility>
+
+#include "sim/scenario/json.hpp"
 
 namespace sim::reading {
 
@@ -73,12 +76,33 @@ void check_starts(const Scenario& scenario, Errors& errors) {
     };
     if (system.members.empty() && std::none_of(scenario.systems.begin(), scenario.systems.end(), starts_it))
       errors.push_back({path + "/nodes", "found 0, but no other system starts the protocol " + system.protocol->name});
-    if (system.protocol->programs == nullptr) continue;
-    for (const std::string& program : system.protocol->programs(system.config)) {
-      if (scenario.registry->allows(program)) continue;
-      errors.push_back({path + "/config", "it runs the program " + Value(program).to_json() +
-                                              ", with all your rights; if you trust it, name it with --allow"});
-    }
+    check_programs(*system.protocol, system.config, *scenario.registry, path + "/config", errors);
+  }
+}
+
+// The recursion ends: the settings of a process are a part of those of its starter.
+std::vector<std::string> programs_of(const check::SystemInfo& protocol, const Value& config, const Registry& registry) {
+  std::vector<std::string> out;
+  if (protocol.programs != nullptr) out = protocol.programs(config);
+  if (protocol.launches == nullptr) return out;
+  for (const check::Launched& launched : protocol.launches(config)) {
+    const check::SystemInfo* started = registry.find(launched.program.protocol);
+    const auto settings = parse_json(launched.program.settings.empty() ? "{}" : launched.program.settings);
+    if (started == nullptr || !settings) continue;  // it cannot start
+    const std::vector<std::string> more = programs_of(*started, *settings, registry);
+    out.insert(out.end(), more.begin(), more.end());
+  }
+  return out;
+}
+
+void check_programs(const check::SystemInfo& protocol, const Value& config, const Registry& registry, const std::string& path,
+                    Errors& errors) {
+  for (const std::string& program : programs_of(protocol, config, registry)) {
+    if (registry.allows(program)) continue;
+    std::string what =
+        "it runs the program " + Value(program).to_json() + ", with all your rights; if you trust it, name it with --allow";
+    if (std::none_of(errors.begin(), errors.end(), [&](const Error& error) { return error.what == what; }))
+      errors.push_back({path, std::move(what)});
   }
 }
 

@@ -11,4 +11,10 @@ void check_dependencies(const Scenario& scenario, Errors& errors);
 /// A system without nodes needs one that starts them. A program needs the user's word.
 void check_starts(const Scenario& scenario, Errors& errors);
 
+/// The paths of the programs that nodes with these settings run, themselves or in the processes that they start.
+std::vector<std::string> programs_of(const check::SystemInfo& protocol, const Value& config, const Registry& registry);
+/// Reports each of them that the command line does not allow, unless `errors` has it already.
+void check_programs(const check::SystemInfo& protocol, const Value& config, const Registry& registry, const std::string& path,
+                    Errors& errors);
+
 }  // namespace sim::reading

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sim/core/words.hpp"
+#include "sim/scenario/dependencies.hpp"
 #include "sim/scenario/reading.hpp"
 
 namespace sim {
@@ -15,7 +16,9 @@ void try_setting(const Scenario& scenario, std::size_t system, const std::string
                  const std::string& path, Errors& errors) {
   Errors found;
   const SystemPlan& plan = scenario.systems[system];
-  plan.protocol->make_node(with_settings(plan.config, Value::Map{{field, value}}), plan.mutant, plan.members.size(), path, found);
+  const Value chosen = with_settings(plan.config, Value::Map{{field, value}});
+  if (plan.protocol->make_node(chosen, plan.mutant, plan.members.size(), path, found))
+    check_programs(*plan.protocol, chosen, *scenario.registry, path_to(path, field), errors);
   errors.insert(errors.end(), found.begin(), found.end());
 }
 

@@ -165,8 +165,8 @@ dynamo='systems.4={"name": "web", "protocol": "dynamo", "nodes": 0, "config": {"
 calls "" --set "$dynamo" --set $cloud.images.2.addresses=3 --set "$cloud.groups=[{\"name\": \"web\", \"min\": 3}]" \
   --set 'clients=[{"target": "web", "from": "1s", "operations": 20}]' --set duration=5s
 says out 'operations 20 ok'
-exits 1 "$SIMULATE" run "$scratch/base.json" --set "$dynamo" --set $cloud.images.2.addresses=1
-says out 'the settings of web do not go with 1 addresses'
+exits 2 "$SIMULATE" run "$scratch/base.json" --set "$dynamo" --set $cloud.images.2.addresses=1
+says err 'the image "web" with 1 addresses: settings: r is 2'
 
 # Mistakes.
 exits 2 "$SIMULATE" run cloud/static-stability --set 'systems.3={"protocol": "cloud", "nodes": 1, "config": {"images": [{"runs": "web", "addresses": 1}]}}' \
@@ -183,5 +183,5 @@ refused systems.4.config.worker=1 '/systems/4/config/worker: unknown setting'
 refused "$cloud.groups=[{\"name\": \"vm\", \"min\": 3, \"max\": 2}]" 'group "vm": "max" must be'
 refused "$cloud.types=[{\"name\": \"own\"}]" 'needs the price of an hour of "own"'
 refused "$cloud.policies=[{\"actions\": [\"terminat\"]}]" 'did you mean "terminate"'
-exits 1 "$SIMULATE" run "$scratch/base.json" --set "$cloud.groups=[{\"name\": \"vm\", \"zones\": [\"c\"]}]"
-says out 'vm names c, which has no rack'
+exits 2 "$SIMULATE" run "$scratch/base.json" --set "$cloud.groups=[{\"name\": \"vm\", \"zones\": [\"c\"]}]"
+says err 'group "vm": the zone "c" has no rack'

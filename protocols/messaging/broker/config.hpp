@@ -1,6 +1,7 @@
 // The settings of the broker and of its consumers, with Kafka's names and defaults (version 4.1).
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "protocols/messaging/broker/bugs.hpp"
 #include "protocols/parts/log/handle.hpp"
 #include "protocols/replication/isr/config.hpp"
+#include "sim/check/surroundings.hpp"
 #include "sim/core/describe.hpp"
 
 namespace protocols::broker {
@@ -71,6 +73,17 @@ struct Config {
   isr::Config replication() const;
 };
 
+/// A sentence if no version of these brokers has the topic, or "".
+inline std::string wrong_topic(const sim::check::Neighbour& brokers, const std::string& topic) {
+  std::uint32_t count = 0;
+  for (const Config& config : brokers.settings<Config>()) count = std::max(count, config.topics);
+  for (std::uint32_t n = 0; n < count; ++n) {
+    if (topic == "t" + std::to_string(n)) return {};
+  }
+  return brokers.name + " has no topic \"" + topic + "\": its \"topics\" is " + std::to_string(count) +
+         ", and their names are t0, t1 and so on";
+}
+
 /// When a consumer commits its offsets. This decides what a crash does.
 enum class Delivery : std::uint8_t {
   at_least_once,  ///< after the work: a crash repeats some of it
@@ -108,6 +121,7 @@ struct ConsumerConfig {
 
   std::string wrong() const;
   std::vector<std::string> dependencies() const { return {brokers + ":broker"}; }
+  std::string wrong_references(const sim::check::Surroundings& around) const;
 };
 
 }  // namespace protocols::broker

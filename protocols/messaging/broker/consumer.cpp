@@ -44,6 +44,14 @@ std::string ConsumerConfig::wrong() const {
   return reads == writes ? "reads and writes name the same topic: it would read its own results" : "";
 }
 
+std::string ConsumerConfig::wrong_references(const sim::check::Surroundings& around) const {
+  const sim::check::Neighbour* system = around.find(brokers);
+  if (system == nullptr) return R"("brokers" names the unknown system ")" + brokers + "\"";
+  if (const std::string wrong = wrong_topic(*system, reads); !wrong.empty()) return "\"reads\": " + wrong;
+  const std::string wrong = wrong_topic(*system, writes);
+  return wrong.empty() ? "" : "\"writes\": " + wrong;
+}
+
 Consumer::Consumer(const ConsumerConfig& c, ConsumerMutant m) : config(c), mutant(m) {
   connection.brokers = c.brokers;
   connection.request_timeout = c.request_timeout;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "protocols/parts/billing/bill.hpp"
+#include "sim/check/surroundings.hpp"
 #include "sim/node/process.hpp"
 
 namespace protocols::cloud {
@@ -129,6 +130,8 @@ struct Config {
   std::string wrong(std::size_t nodes) const;
   std::vector<std::string> dependencies() const;
   std::vector<std::string> starts() const;
+  std::vector<sim::check::Launched> launches() const;
+  std::string wrong_references(const sim::check::Surroundings& around) const;
 
   /// One of `types`, or a stock type. Empty: there is none of that name.
   std::optional<InstanceType> type(std::string_view name) const;

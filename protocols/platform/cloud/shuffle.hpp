@@ -9,6 +9,7 @@
 
 #include "protocols/platform/cloud/config.hpp"
 #include "protocols/services/balancer/router.hpp"
+#include "sim/check/surroundings.hpp"
 #include "sim/node/node.hpp"
 
 namespace protocols::cloud {
@@ -22,6 +23,7 @@ struct ShuffleConfig {
 
   std::string wrong() const;
   std::vector<std::string> dependencies() const { return {backends + ":service"}; }
+  std::string wrong_references(const sim::check::Surroundings& around) const;
 };
 
 /// The number of ways to choose k of n. Empty: it is above 2^63.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "protocols/platform/cloud/api.hpp"
+#include "sim/check/surroundings.hpp"
 #include "sim/node/node.hpp"
 
 namespace protocols::cloud {
@@ -38,6 +39,7 @@ struct UserConfig {
 
   std::string wrong() const;
   std::vector<std::string> dependencies() const { return {cloud + ":cloud"}; }
+  std::string wrong_references(const sim::check::Surroundings& around) const;
 };
 
 /// Timer: an entry of `calls` is due.

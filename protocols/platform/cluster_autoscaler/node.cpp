@@ -2,12 +2,25 @@
 
 #include <algorithm>
 
+#include "protocols/platform/cloud/config.hpp"
+
 namespace protocols::cluster_autoscaler {
 
 std::string Config::wrong(std::size_t nodes) const {
   if (nodes > 1) return "there is one autoscaler for a group";
   if (scan_interval < 1_s) return "\"scan_interval\" must be at least 1s";
   return utilization_threshold > sim::Ratio::one() ? "\"utilization_threshold\" must be at most 100%" : "";
+}
+
+std::string Config::wrong_references(const sim::check::Surroundings& around) const {
+  const sim::check::Neighbour* system = around.find(cloud);
+  if (system == nullptr) return "\"cloud\" names the unknown system " + sim::to_json(cloud);
+  std::vector<std::string> groups;
+  for (const cloud::Config& version : system->settings<cloud::Config>()) {
+    for (const cloud::Group& one : version.groups) groups.push_back(one.name);
+  }
+  if (std::find(groups.begin(), groups.end(), group) != groups.end()) return {};
+  return cloud + " has no group " + sim::to_json(group) + (groups.empty() ? "" : ", " + sim::expected_one_of(group, groups));
 }
 
 std::uint32_t machines_for(std::vector<kubernetes::Unplaced> pods, std::int64_t millicores, std::int64_t memory) {

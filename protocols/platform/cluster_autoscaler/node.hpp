@@ -16,6 +16,7 @@
 
 #include "protocols/platform/cloud/api.hpp"
 #include "protocols/platform/kubernetes/outside.hpp"
+#include "sim/check/surroundings.hpp"
 #include "sim/node/node.hpp"
 
 namespace protocols::cluster_autoscaler {
@@ -34,6 +35,7 @@ struct Config {
 
   std::string wrong(std::size_t nodes) const;
   std::vector<std::string> dependencies() const { return {cloud + ":cloud", control + ":kubernetes"}; }
+  std::string wrong_references(const sim::check::Surroundings& around) const;
 };
 
 /// How many empty machines these pods need, by first fit with the largest first. A pod that is too large for one needs none.

@@ -229,6 +229,16 @@ std::vector<std::string> Config::starts() const {
   return {out.begin(), out.end()};
 }
 
+std::vector<sim::check::Launched> Config::launches() const {
+  std::vector<sim::check::Launched> out;
+  for (const Service& service : services) {
+    if (service.protocol.empty() || !enabled(service)) continue;
+    out.push_back({.what = "the service " + in_quotes(service.name),
+                   .program = {.protocol = service.protocol, .settings = service.settings.json, .mutant = service.mutant}});
+  }
+  return out;
+}
+
 std::string RegistryConfig::wrong() const {
   if (torn > Ratio::one()) return "\"torn\" must be at most 100%";
   if (other_images > std::uint64_t{1} << 40U) return "\"other_images\" must be at most 2^40";

@@ -9,6 +9,7 @@
 #include "protocols/platform/container/image.hpp"
 #include "protocols/platform/container/runtime.hpp"
 #include "sim/check/config.hpp"
+#include "sim/check/surroundings.hpp"
 #include "sim/node/limits.hpp"
 
 namespace protocols::container {
@@ -141,6 +142,7 @@ struct Config {
   std::string wrong(std::size_t hosts) const;
   std::vector<std::string> dependencies() const;
   std::vector<std::string> starts() const;
+  std::vector<sim::check::Launched> launches() const;
 };
 
 struct RegistryConfig {

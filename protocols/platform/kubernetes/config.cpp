@@ -142,6 +142,62 @@ std::string wrong_names(const Config& config) {
   return {};
 }
 
+/// "" if the action can find a machine: a Node of the manifests, or a kubelet of this control plane.
+std::string wrong_machine(const std::string& name, const std::vector<Ref>& objects, const sim::check::Surroundings& around) {
+  std::set<std::string> machines;
+  for (const Ref& object : objects) {
+    if (as<Node>(object) != nullptr) machines.insert(meta_of(*object).name);
+  }
+  for (const sim::check::Neighbour& system : around.systems) {
+    if (system.protocol != "kubelet" || system.settings<KubeletConfig>().front().control != around.self().name) continue;
+    if (!system.complete) return {};
+    machines.insert(system.nodes.begin(), system.nodes.end());
+  }
+  const auto fits = [&](const std::string& machine) {
+    return name.ends_with('*') && machine.starts_with(name.substr(0, name.size() - 1));
+  };
+  return std::any_of(machines.begin(), machines.end(), fits) ? "" : unknown(name, machines);
+}
+
+/// Whether the manifests have this pod, ReplicaSet or Job, or an owner for it: a controller names what it makes after the owner.
+bool may_exist(const Key& target, const std::vector<Ref>& objects) {
+  const bool any_end = target.name.ends_with('*');
+  const std::string name = target.name.substr(0, target.name.size() - (any_end ? 1 : 0));
+  return std::any_of(objects.begin(), objects.end(), [&](const Ref& object) {
+    const Key key = key_of(*object);
+    if (key.space != target.space || (key.kind != target.kind && template_of(*object) == nullptr)) return false;
+    return name == key.name || name.starts_with(key.name + "-") || (any_end && key.name.starts_with(name));
+  });
+}
+
+std::string wrong_target(const Key& target, const std::vector<Ref>& objects, const sim::check::Surroundings& around) {
+  if (target.kind == Kind::node) {
+    const std::string wrong = wrong_machine(target.name, objects, around);
+    return wrong.empty() ? "" : "the node " + wrong;
+  }
+  const bool owned = target.kind == Kind::pod || target.kind == Kind::replica_set || target.kind == Kind::job;
+  return !owned || may_exist(target, objects) ? "" : "\"" + target.text() + "\", which no object of the manifests makes";
+}
+
+/// Here and not in the settings of each load, so that the objects are read once.
+std::string wrong_load(const std::vector<Ref>& objects, const sim::check::Surroundings& around) {
+  std::set<std::string> services;
+  for (const Ref& object : objects) {
+    if (as<Service>(object) != nullptr) services.insert(short_name(key_of(*object).host()));
+    if (const auto* route = as<Route>(object)) {
+      for (const std::string& host : route->hosts) services.insert(short_name(host));
+    }
+  }
+  for (const sim::check::Neighbour& system : around.systems) {
+    if (system.protocol != "kubernetes-load") continue;
+    for (const LoadConfig& load : system.settings<LoadConfig>()) {
+      const std::string wrong = load.control == around.self().name ? unknown(short_name(load.service), services) : "";
+      if (!wrong.empty()) return "the load \"" + system.name + "\" calls the Service " + wrong;
+    }
+  }
+  return {};
+}
+
 /// What has no effect without a mesh, or "".
 std::string needs_mesh(const Config& config) {
   for (const Ref& object : all_objects(config)) {
@@ -215,6 +271,40 @@ std::vector<std::string> Config::starts() const {
 
 std::vector<std::string> Config::dependencies() const {
   return mesh ? std::vector<std::string>{"mesh-control:mesh-control:source"} : std::vector<std::string>();
+}
+
+std::vector<sim::check::Launched> Config::launches() const {
+  std::vector<sim::check::Launched> out;
+  for (std::size_t i = 0; i < images.size(); ++i) {
+    if (!images[i].values.protocol.empty())
+      out.push_back({.what = "/images/" + std::to_string(i), .program = images[i].values.program()});
+  }
+  // Only a StatefulSet has a size that is known before the run.
+  for (const Ref& object : objects.objects) {
+    const auto* set = as<StatefulSet>(object);
+    if (set == nullptr) continue;
+    const std::string workload = key_of(*object).text();
+    const PodSpec& spec = *set->pod.spec;
+    const Image image = behaviour_of(images, spec.containers[spec.server()].image, workload, true).image;
+    if (!image.protocol.empty())
+      out.push_back({.what = workload, .program = image.program(), .nodes = static_cast<std::size_t>(set->replicas.value_or(1))});
+  }
+  return out;
+}
+
+std::string Config::wrong_references(const sim::check::Surroundings& around) const {
+  for (const ImageRule& rule : images) {
+    const sim::check::Neighbour* system = around.find(rule.values.system);
+    if (system != nullptr && system->protocol != rule.values.protocol)
+      return R"("images" names the system ")" + system->name + "\", which has the protocol " + system->protocol + ", expected " +
+             rule.values.protocol;
+  }
+  const std::vector<Ref> all = settings::all_objects(*this);
+  for (const Action& action : actions) {
+    const std::string wrong = action.target ? settings::wrong_target(*action.target, all, around) : "";
+    if (!wrong.empty()) return "the action at " + to_text(action.at) + " names " + wrong;
+  }
+  return settings::wrong_load(all, around);
 }
 
 std::vector<std::string> Config::remarks() const {

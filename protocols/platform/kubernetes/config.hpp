@@ -10,6 +10,7 @@
 #include "protocols/parts/log/handle.hpp"
 #include "protocols/platform/kubernetes/images.hpp"
 #include "protocols/platform/kubernetes/objects.hpp"
+#include "sim/check/surroundings.hpp"
 
 namespace protocols::kubernetes {
 
@@ -60,6 +61,8 @@ struct Config {
   std::string wrong() const;
   std::vector<std::string> starts() const;
   std::vector<std::string> dependencies() const;
+  std::vector<sim::check::Launched> launches() const;
+  std::string wrong_references(const sim::check::Surroundings& around) const;
   /// What the objects have that is not simulated, and entries of `images` that match nothing.
   std::vector<std::string> remarks() const;
 };

@@ -5,6 +5,8 @@
 #include <map>
 #include <set>
 
+#include "protocols/messaging/broker/config.hpp"
+
 namespace protocols::serverless {
 
 namespace {
@@ -196,6 +198,17 @@ std::vector<std::string> Config::dependencies() const {
   for (const Trigger& trigger : plan.triggers)
     out.push_back(trigger.queue.empty() ? trigger.broker + ":broker" : trigger.queue + ":queue");
   return out;
+}
+
+std::string Config::wrong_references(const sim::check::Surroundings& around) const {
+  Plan plan;
+  plan.read(*this);
+  for (const Trigger& trigger : plan.triggers) {
+    const sim::check::Neighbour* system = around.find(trigger.broker);
+    if (system == nullptr) continue;  // it polls a queue
+    if (const std::string wrong = broker::wrong_topic(*system, trigger.topic); !wrong.empty()) return "triggers: " + wrong;
+  }
+  return {};
 }
 
 }  // namespace protocols::serverless

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "protocols/parts/billing/bill.hpp"
+#include "sim/check/surroundings.hpp"
 #include "sim/core/describe.hpp"
 
 namespace protocols::serverless {
@@ -91,6 +92,7 @@ struct Config {
 
   std::string wrong(std::size_t nodes) const;
   std::vector<std::string> dependencies() const;
+  std::string wrong_references(const sim::check::Surroundings& around) const;
 };
 
 /// A line of `triggers` (Lambda: event source mapping).

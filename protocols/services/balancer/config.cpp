@@ -169,4 +169,20 @@ std::uint32_t Config::retry_bits() const {
 Server Config::server(std::string_view name) const { return line_named<Server>(servers, name); }
 Locality Config::locality(std::string_view name) const { return line_named<Locality>(localities, name); }
 
+// A balancer reads these lines when it starts, so a node that a fault adds later does not count.
+std::string Config::wrong_references(const sim::check::Surroundings& around) const {
+  const sim::check::Neighbour* hosts = around.find(backends);
+  if (hosts == nullptr) return R"("backends" names the unknown system ")" + backends + "\"";
+  if (hosts->nodes.empty()) return {};  // only the run can tell
+  const std::set<std::string> known(hosts->nodes.begin(), hosts->nodes.end());
+  const std::vector<std::string> at_start = around.self().settings<Config>().front().servers;
+  for (const std::string& text : servers) {
+    const std::string name = Line(text).name;
+    const bool may_come = !hosts->complete && std::find(at_start.begin(), at_start.end(), text) == at_start.end();
+    if (!known.contains(name) && !may_come)
+      return R"("servers" names ")" + name + "\", " + sim::expected_one_of(name, hosts->nodes);
+  }
+  return {};
+}
+
 }  // namespace protocols::balancer

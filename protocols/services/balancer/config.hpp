@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/check/config.hpp"
+#include "sim/check/surroundings.hpp"
 
 namespace protocols::balancer {
 
@@ -126,6 +127,7 @@ struct Config {
   /// The first problem with these settings, or "".
   std::string wrong() const;
   std::vector<std::string> dependencies() const;
+  std::string wrong_references(const sim::check::Surroundings& around) const;
 
   bool hashes() const { return policy == Policy::ring_hash || policy == Policy::maglev; }
   /// A bit for each Result in `retry_on`.

@@ -12,6 +12,7 @@
 #include "protocols/parts/resilience/rate_limiter.hpp"
 #include "protocols/parts/resilience/retry_budget.hpp"
 #include "protocols/services/service/endpoints.hpp"
+#include "sim/check/surroundings.hpp"
 #include "sim/core/describe.hpp"
 
 namespace protocols::services {
@@ -120,6 +121,8 @@ struct Config {
   std::vector<std::string> callees() const;
   /// These, and the registry.
   std::vector<std::string> dependencies() const;
+  /// A call to an endpoint that its service does not have, or "".
+  std::string wrong_references(const sim::check::Surroundings& around) const;
 };
 
 }  // namespace protocols::services

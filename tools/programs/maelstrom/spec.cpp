@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/check/spec.hpp"
+#include "sim/check/surroundings.hpp"
 #include "sim/consistency/question.hpp"
 #include "tools/programs/maelstrom/ledger.hpp"
 #include "tools/programs/maelstrom/program.hpp"
@@ -142,7 +143,16 @@ check::SystemInfo programs() {
 check::SystemInfo services() {
   check::Spec<Service> spec("maelstrom-service", "the stores that such programs can use: lin-kv, seq-kv, lww-kv and lin-tso");
   spec.conformance("has-a-known-name", "the name of each node is that of a service");
-  return spec.info();
+  check::SystemInfo out = spec.info();
+  out.wrong_references = [](const Value&, const check::Surroundings& around) -> std::string {
+    const std::vector<std::string> known(kServices.begin(), kServices.end());
+    for (const std::string& name : around.self().nodes) {
+      if (std::find(known.begin(), known.end(), name) == known.end())
+        return "the node \"" + name + "\" is no service, " + expected_one_of(name, known);
+    }
+    return {};
+  };
+  return out;
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "protocols/messaging/broker/consumer.hpp"
+#include "sim/core/tree.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/unit/catalog_support.hpp"
@@ -147,7 +148,8 @@ TEST_CASE("broker: seeds that once violated a claim hold", "[broker]") {
 }
 
 TEST_CASE("consumer: without a topic for its results, it takes no work", "[broker]") {
-  const sim::Scenario scenario = catalog_support::scenario("broker/exactly-once.json", {"systems.0.config.topics=1"});
+  sim::Scenario scenario = catalog_support::scenario("broker/exactly-once.json");
+  sim::tree::put(scenario.systems[0].config, "topics", std::int64_t{1});  // the loader accepts it only from a stored run
   sim::Run run(scenario, 1);
   run.finish();
   const std::vector<sim::Mark> marks = run.report().marks;

@@ -337,13 +337,17 @@ TEST_CASE("balancer: wrong settings are refused", "[balancer]") {
                                      {R"("table_size": 1000)", "prime"},
                                      {R"("timeout": "0s")", "may never end"},
                                      {R"("check": "leader")", "expected \"raft\" or \"paxos\""},
-                                     {R"("backends": "wbe")", "unknown system"}}) {
+                                     {R"("backends": "wbe")", "unknown system"},
+                                     {R"("servers": ["web-9 weight=2"])", R"("servers" names "web-9")"}}) {
     const sim::Loaded loaded = load(kBase, {std::string("systems.1.config={") + config + "}"});
     REQUIRE_FALSE(loaded.errors.empty());
     INFO(loaded.errors.front().what);
     CHECK(loaded.errors.front().what.find(what) != std::string::npos);
   }
-  CHECK(violated(Balanced::with(R"("servers": ["web-9 weight=2"])", {}), 1) == "balancer.servers-exist");
+  // Whether a fault has added that node by the time of the upgrade, only the run can tell.
+  const std::string late =
+      R"(faults=[{"at": "1s", "upgrade": "lb", "config": {"servers": ["web-4"]}}, {"at": "5s", "spawn": "web"}])";
+  CHECK(violated(Balanced::with("", {late}), 1) == "balancer.servers-exist");
 }
 
 }  // namespace balancer_traffic_test

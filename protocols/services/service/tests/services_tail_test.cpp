@@ -57,7 +57,11 @@ TEST_CASE("services: a mistake in an endpoint is named with its place") {
   CHECK(error_of(R"([{"name": "a", "calls": [{"too": "b"}]}])").starts_with("/0/calls: /0/too: unknown setting"));
   CHECK(error_of(R"([{"name": "a"}, {"name": "a"}])").starts_with("two endpoints"));
   CHECK(error_of(R"([{"name": "a", "spread": {"50%": 1}}])").ends_with("end at 100%"));
-  const Ran run = ran("services/endpoints", {"systems.1.config.endpoints.0.name=got"});
+  // The loader refuses an endpoint that no version has. This one comes too late.
+  const Ran run =
+      ran("services/endpoints",
+          {"systems.1.config.endpoints.0.name=got",
+           R"(faults=[{"at": "5s", "upgrade": "catalogue", "step": "1s", "config": {"endpoints": [{"name": "get"}]}}])"});
   REQUIRE_FALSE(run.holds());
   CHECK(run.report.violation()->name == "catalogue.endpoints-exist");
 }
