@@ -386,6 +386,34 @@ TEST_CASE("queues, locks and counters whose keys stand in the values are objects
   CHECK(verdict(pairs + both("dequeue", "nil", "[2 20]")) == Verdict::invalid);
 }
 
+// Clojure's reference, "The Reader", section "Map namespace syntax".
+TEST_CASE("a namespaced map gives its namespace to the keywords and symbols among its keys", "[check]") {
+  const std::pair<const char*, const char*> same[] = {
+      {"#:a{:b 1}", "{:a/b 1}"},
+      {"#:a.b ,\n {:c 1, d 2, + 3, -x 4, / 5}", "{:a.b/c 1, a.b/d 2, a.b/+ 3, a.b/-x 4, a.b// 5}"},
+      {"#:a{:n/b 1, n/c 2, :_/d 3, _/e 4, :_ 5}", "{:n/b 1, n/c 2, :d 3, e 4, :a/_ 5}"},
+      {R"(#:a{"b" 1, -2 2, 1/2 3, nil 4, true 5, \c 6, [:d] 7, #t :e 8})",
+       R"({"b" 1, -2 2, 1/2 3, nil 4, true 5, \c 6, [:d] 7, :e 8})"},
+      {"#:a{:b :c, :d {:e 1}, {:f 1} #:g{:h 1}}", "{:a/b :c, :a/d {:e 1}, {:f 1} {:g/h 1}}"},
+      {"#:a{#_ :x :b #_ :y 1}", "{:a/b 1}"},
+      {"#:a{}", "{}"}};
+  for (const formats::Spelling spelling : {formats::Spelling::plain, formats::Spelling::exact}) {
+    const auto operand = [&](std::string_view text) {
+      formats::Reader reader(text, formats::Syntax::edn);
+      reader.spell(spelling);
+      const auto value = reader.read_operand();
+      REQUIRE(value.ok());
+      return value->to_json();
+    };
+    for (const auto& [brief, full] : same) CHECK(operand(brief) == operand(full));
+    CHECK(operand("#:a{:b 1}") != operand("{:b 1}"));
+    CHECK(operand("#:a{:b 1}") != operand("#:c{:b 1}"));
+  }
+  for (const char* bad : {"#::{:b 1}", "#::a{:b 1}", "#:{:b 1}", "#: a{:b 1}", "#:a/b{:c 1}", "#:1{:b 1}", "#:nil{:b 1}", "#:a[1]",
+                          "#:a", "#:a{:b}", "#:a{:b 1, :a/b 2}"})
+    CHECK(begins(edn(bad), "line 1, column"));
+}
+
 // Jepsen notes exceptions and other objects in :error and :exception, as Clojure prints them.
 TEST_CASE("values that only Clojure prints are read", "[check]") {
   const auto written = [](const std::string& value) {

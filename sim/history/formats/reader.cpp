@@ -100,6 +100,20 @@ Value exact_decimal(std::string_view t) {
   return problem == std::errc() && end == digits.data() + digits.size() ? Value(integer) : Value(digits + "M");
 }
 
+// Whether a token of EDN is a symbol.
+bool is_symbol(std::string_view t) {
+  if (t.empty() || t == "nil" || t == "true" || t == "false") return false;
+  const bool has_sign = t.size() > 1 && (t.front() == '-' || t.front() == '+');
+  return !is_digit(t[has_sign ? 1 : 0]) && t.front() != ':' && t.front() != '\\' && t.front() != '#';
+}
+
+// The name of a keyword or a symbol that is a key in #:space{...}. It keeps a namespace of its own, and `_/` stands for none.
+std::string in_namespace(std::string_view name, std::string_view space) {
+  if (name.starts_with("_/")) return std::string(name.substr(2));
+  if (name != "/" && name.find('/') != std::string_view::npos) return std::string(name);
+  return std::string(space).append("/").append(name);
+}
+
 std::string quoted(std::string_view token) {
   constexpr std::size_t shown = 40;
   return "\"" + std::string(token.substr(0, shown)) + (token.size() > shown ? "...\"" : "\"");
@@ -249,22 +263,27 @@ bool Reader::list(Value& out, char close, int depth) {
   return true;
 }
 
-bool Reader::key(std::string& out, int depth) {
+bool Reader::key(std::string& out, int depth, std::string_view space) {
   if (syntax_ == Syntax::json) {
     if (text_[position_] != '"') return fail(position_, found() + " stands where a member's name should");
     if (!string(out)) return false;
     if (!take(':')) return fail(position_, found() + " stands where a colon should");
     return true;
   }
+  const std::string_view written = space.empty() ? std::string_view() : token();
   Value name;
   if (!value(name, depth + 1)) return false;
   out = name.text() != nullptr ? *name.text() : name.to_json();
+  if (written.starts_with(':') || is_symbol(written)) {
+    const std::size_t mark = exact_ ? 1 : 0;  // the : or ' that word() puts first
+    out = out.substr(0, mark) + in_namespace(std::string_view(out).substr(mark), space);
+  }
   if (!skip_discarded(depth)) return false;
   if (peek() == '}') return fail(position_, "the member \"" + out + "\" has no value");
   return true;
 }
 
-bool Reader::map(Value& out, int depth) {
+bool Reader::map(Value& out, int depth, std::string_view space) {
   const std::size_t start = position_;
   Value::Map members;
   if (depth <= 1) members.reserve(8);  // an operation, perhaps with a tag
@@ -272,7 +291,7 @@ bool Reader::map(Value& out, int depth) {
     if (!skip_discarded(depth) || !separator('}', first)) return false;
     if (text_[position_] == '}') break;
     auto& [name, held] = members.emplace_back();
-    if (!key(name, depth)) return false;
+    if (!key(name, depth, space)) return false;
     const bool exact = exact_;
     exact_ = exact || (spelling_ != Spelling::plain && std::string_view(name) == "value");
     if (!value(held, depth + 1)) return false;
@@ -427,7 +446,19 @@ bool Reader::pattern(Value& out) {
   return true;
 }
 
-// Reads the form after "#" in EDN: a set, a discarded form before a value, or a tag. A value is kept without its tag.
+// Reads the map after "#:name", as Clojure's EdnReader does. Maps inside it keep their keys.
+bool Reader::namespaced_map(Value& out, std::string_view tag, int depth) {
+  const std::size_t start = position_ - tag.size() - 1;
+  const std::string_view space = tag.substr(1);
+  if (space.starts_with(':')) return fail(start, "#:: means a namespace of the program that wrote it, which EDN does not have");
+  if (!is_symbol(space) || (space != "/" && space.find('/') != std::string_view::npos))
+    return fail(start, quoted(text_.substr(start, tag.size() + 1)) + " names no namespace, as #:name{...} does");
+  if (!take('{')) return fail(position_, found() + " stands where the map of a namespace should");
+  return map(out, depth, space);
+}
+
+// Reads the form after "#" in EDN: a set, a namespaced map, a discarded form before a value, or a tag. A value is kept without its
+// tag.
 bool Reader::dispatch(Value& out, int depth) {
   if (text_.substr(position_, 2) == "#{") {
     position_ += 2;
@@ -439,6 +470,7 @@ bool Reader::dispatch(Value& out, int depth) {
   const std::string_view tag = token();
   if (tag.empty()) return fail(position_, found() + " stands where a tag's name should");
   position_ += tag.size();
+  if (tag.front() == ':') return namespaced_map(out, tag, depth);
   if (tag.front() == '#' || tag.front() == '\'') {  // ##Inf and #'a/name are values, not tags
     out = Value(tag.substr(1));
     return true;

@@ -68,8 +68,10 @@ class Reader {
   bool list(Value& out, char close, int depth);
   bool set(Value& out, int depth);
   int plain_parts();
-  bool map(Value& out, int depth);
-  bool key(std::string& out, int depth);
+  /// `space`: the namespace that `#:space{...}` gives to its keys; empty: none.
+  bool map(Value& out, int depth, std::string_view space = {});
+  bool namespaced_map(Value& out, std::string_view tag, int depth);
+  bool key(std::string& out, int depth, std::string_view space);
   bool separator(char close, bool first);
   bool unique_keys(const Value::Map& members, std::size_t start);
   bool string(std::string& out);
