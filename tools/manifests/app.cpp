@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "protocols/parts/admission/image_names.hpp"
+
 namespace sim::manifests {
 
 namespace {
@@ -60,17 +62,6 @@ Service service_in(std::vector<Workload>& workloads, const Value& object) {
 std::int64_t pods_of(const Value& amount, std::int64_t all, std::int64_t bias) {
   const auto share = admission::percent(amount);
   return std::min(share ? (all * *share + bias) / 100 : tree::integer(amount, ""), all);
-}
-
-bool matches_image(std::string_view pattern, std::string_view image) {
-  const bool any_beginning = pattern.starts_with('*');
-  if (any_beginning) pattern.remove_prefix(1);
-  const bool any_end = pattern.ends_with('*');
-  if (any_end) pattern.remove_suffix(1);
-  const std::size_t at = any_beginning ? image.rfind(pattern) : image.find(pattern);
-  if (at == std::string_view::npos || (at > 0 && !any_beginning)) return false;
-  const std::string_view rest = image.substr(at + pattern.size());
-  return pattern.empty() || any_end || rest.empty() || rest.starts_with(':') || rest.starts_with('@');
 }
 
 }  // namespace
@@ -153,7 +144,7 @@ const Value::List& keep_independent(Value::List& objects) {
 bool applies(const Value& rule, const Workload& workload) {
   if (tree::text(rule, "workload", workload.key) != workload.key) return false;
   const auto matches = [&](const Value& container) {
-    return matches_image(tree::text(rule, "image"), tree::text(container, "image"));
+    return admission::matches_image(tree::text(rule, "image"), tree::text(container, "image"));
   };
   const Value::List& init = tree::items(workload.pod, "spec/initContainers");
   const Value::List& main = tree::items(workload.pod, "spec/containers");

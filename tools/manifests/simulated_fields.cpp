@@ -20,7 +20,8 @@ constexpr std::string_view kRemoved = "removed";
 
 // A type is a list of `NAMES[:TYPE]`, with commas between the names. A field without a type is kept as it is: it is a scalar, or
 // a list or a map of them. A list has the type of its items, `*` stands for any key, and `+Type` includes another type.
-// Of a field of the type Present, only its presence is read.
+// Of a field of the type Present, only its presence is read. Scripts that read the JSON of `import` rely on a few more members:
+// `path`, `targetPort`, `serviceName`, and the annotation `digest` that stripped() adds.
 constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"Present", ""},
     {"Object", "apiVersion,kind metadata:Meta"},
@@ -33,7 +34,7 @@ constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"PodMeta", "+Meta annotations:PodAnnotations"},
     {"Template", "metadata:TemplateMeta spec:PodSpec"},
     {"TemplateMeta", "labels annotations:PodAnnotations"},
-    {"PodAnnotations", kInject},
+    {"PodAnnotations", "sidecar.istio.io/inject,digest"},
     {"PodSpec",
      "containers,initContainers:Container volumes:Volume restartPolicy,terminationGracePeriodSeconds,hostNetwork "
      "nodeName,nodeSelector,priorityClassName affinity:Affinity tolerations:Toleration topologySpreadConstraints:Spread"},
@@ -44,7 +45,7 @@ constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"Resources", "limits,requests"},
     {"Handler", "exec:Exec httpGet,tcpSocket,grpc:Endpoint"},
     {"Exec", "command:Present"},
-    {"Endpoint", "port:Present"},
+    {"Endpoint", "port,path:Present"},
     {"Probe", "+Handler initialDelaySeconds,timeoutSeconds,periodSeconds,successThreshold,failureThreshold"},
     {"Lifecycle", "preStop:Hook"},
     {"Hook", "+Handler sleep:Sleep"},
@@ -83,7 +84,7 @@ constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"ReplicationControllerSpec", "replicas,selector,minReadySeconds template:Template"},
     {"StatefulSet", "+Object spec:StatefulSetSpec"},
     {"StatefulSetSpec",
-     "+Controller replicas,podManagementPolicy updateStrategy:StatefulStrategy volumeClaimTemplates:ClaimTemplate"},
+     "+Controller replicas,serviceName,podManagementPolicy updateStrategy:StatefulStrategy volumeClaimTemplates:ClaimTemplate"},
     {"StatefulStrategy", "type rollingUpdate:StatefulRolling"},
     {"StatefulRolling", "partition"},
     {"ClaimTemplate", "metadata:Named spec:ClaimSpec"},
@@ -119,7 +120,7 @@ constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"ServiceSpec",
      "selector,type,clusterIP,sessionAffinity,internalTrafficPolicy,publishNotReadyAddresses ports:ServicePort "
      "externalName:Present"},
-    {"ServicePort", "port"},
+    {"ServicePort", "port targetPort:Present"},
 
     // ---- Istio
     {"VirtualService", "+Object spec:VirtualServiceSpec"},
@@ -219,7 +220,7 @@ void trim_hook(Value& hook, const Value& written) {
 }
 
 void trim_pod_annotations(Value& annotations) {
-  std::erase_if(tree::map_at(annotations), [](const auto& it) { return it.second != Value("false"); });
+  std::erase_if(tree::map_at(annotations), [](const auto& it) { return it.first == kInject && it.second != Value("false"); });
 }
 
 void trim_pod(Value& spec) {

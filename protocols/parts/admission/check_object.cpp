@@ -166,6 +166,9 @@ void check_routes(const Field& spec) {
   for (const Field& rule : spec["http"].items()) {
     rule["route"].refuse_if(rule["route"].items().empty() && !rule["redirect"] && !rule["directResponse"] && !rule["delegate"],
                             "it is required");
+    const std::vector<Field> targets = rule["route"].items();
+    const bool weighted = std::any_of(targets.begin(), targets.end(), [](const Field& to) { return to["weight"].number() > 0; });
+    rule["route"].refuse_if(targets.size() > 1 && !weighted, "the weights of its destinations add up to 0");
     if (rule["mirrors"].items().size() > 1) rule["mirrors"].not_simulated();
     for (const Field& match : rule["match"].items()) {
       if (match["uri"] && match["uri/prefix"].text() != "/") match["uri"].not_simulated();

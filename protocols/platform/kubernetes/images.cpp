@@ -2,6 +2,8 @@
 
 #include <type_traits>
 
+#include "protocols/parts/admission/image_names.hpp"
+
 namespace protocols::kubernetes {
 
 namespace {
@@ -45,22 +47,9 @@ std::string wrong_image(const ImageRule& rule) {
 
 }  // namespace
 
-std::string_view without_tag(std::string_view image) {
-  image = image.substr(0, image.find('@'));
-  const std::size_t colon = image.rfind(':');
-  return colon == std::string_view::npos || image.find('/', colon) != std::string_view::npos ? image : image.substr(0, colon);
-}
+std::string_view without_tag(std::string_view image) { return admission::without_tag(image); }
 
-bool ImageRule::matches_image(std::string_view name) const {
-  std::string_view core = image;
-  const bool any_beginning = core.starts_with('*');
-  if (any_beginning) core.remove_prefix(1);
-  const bool any_end = core.ends_with('*');
-  if (any_end) core.remove_suffix(1);
-  if (core.empty() || (any_beginning && any_end)) return name.find(core) != std::string_view::npos;
-  if (any_end) return name.starts_with(core);
-  return any_beginning ? name.ends_with(core) || without_tag(name).ends_with(core) : name == core || without_tag(name) == core;
-}
+bool ImageRule::matches_image(std::string_view name) const { return admission::matches_image(image, name); }
 
 std::vector<std::string> ImageRule::callees() const {
   std::vector<std::string> out = service.callees();

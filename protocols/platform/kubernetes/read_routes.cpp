@@ -77,19 +77,20 @@ std::optional<Match> gateway_match(const Value& in) {
   return any_path && !tree::has(in, "queryParams") && !tree::has(in, "method") ? std::optional(out) : std::nullopt;
 }
 
-/// Collects the rules that simulated requests can match. If these do not cover all requests, the first other rule takes the rest.
+/// Collects the rules that simulated requests can match. If these do not cover all requests, the first other rule takes the rest;
+/// one that forwards is preferred.
 struct Rules {
   std::vector<HttpRule> kept;
   std::optional<HttpRule> rest;
 
   void add(HttpRule rule, const Value::List& matches, std::optional<Match> (*read)(const Value&)) {
-    if (rule.to.empty()) return;
+    if (rule.to.empty() && rule.abort_share != Ratio::one()) return;  // it redirects or delegates, which admission has named
     for (const Value& it : matches) {
       if (const auto match = read(it)) rule.matches.push_back(*match);
     }
     if (matches.empty() || !rule.matches.empty()) {
       kept.push_back(std::move(rule));
-    } else if (!rest) {
+    } else if (!rest || (rest->to.empty() && !rule.to.empty())) {
       rest = std::move(rule);
     }
   }
@@ -140,10 +141,18 @@ HttpRule gateway_rule(const Value& in, const std::string& space) {
   std::vector<std::string> conditions{"connect-failure"};
   for (const Value& code : tree::items(in, "retry/codes")) conditions.push_back(code.to_json());
   read_retry_on(out.retry_on, conditions);  // no simulated answer has any other code
+  bool answered = false;                    // by a filter, perhaps
   for (const Value& filter : tree::items(in, "filters")) {
+    const std::string type = tree::text(filter, "type");
+    answered = answered || type == "RequestRedirect" || type == "ExtensionRef";
     if (!tree::has(filter, "requestMirror")) continue;
     out.mirror = Destination{gateway_host(tree::at(filter, "requestMirror/backendRef"), space), ""};
     out.mirror_share = share_at(filter, "requestMirror/percent", Ratio::one());
+  }
+  // A backend of weight 0 gets no traffic. A rule without any other still takes the requests that it matches, and fails them.
+  if (out.to.empty() && !answered) {
+    out.abort_status = 500;
+    out.abort_share = Ratio::one();
   }
   return out;
 }
@@ -232,6 +241,7 @@ Route gateway_route(const std::string& space, const Value& spec) {
   Route out;
   Rules rules;
   for (const Value& it : tree::items(spec, "rules")) rules.add(gateway_rule(it, space), tree::items(it, "matches"), gateway_match);
+  if (tree::items(spec, "rules").empty()) rules.add(gateway_rule({}, space), {}, gateway_match);  // the API's default rule
   // Here the match with most headers wins, wherever it stands.
   const auto headers = [](const HttpRule& rule) {
     std::size_t most = 0;
