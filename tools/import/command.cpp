@@ -142,13 +142,12 @@ std::set<std::pair<std::string, std::string>> call_graph(const imports::Model& m
 std::string imported_json(const Imported& it) {
   Value::List calls;
   for (const auto& [from, to] : call_graph(it.model)) calls.emplace_back(Value::List{Value(from), Value(to)});
-  const Value out = Value::Map{{"spans", static_cast<std::int64_t>(it.spans)},
-                               {"traces", static_cast<std::int64_t>(it.traces)},
-                               {"services", it.table},
-                               {"calls", std::move(calls)},
-                               {"critical-path", it.path},
-                               {"assumed", Value::List(it.model.assumptions.begin(), it.model.assumptions.end())}};
-  return out.to_json() + "\n";
+  return json_report({{"spans", static_cast<std::int64_t>(it.spans)},
+                      {"traces", static_cast<std::int64_t>(it.traces)},
+                      {"services", it.table},
+                      {"calls", std::move(calls)},
+                      {"critical-path", it.path},
+                      {"assumed", Value::List(it.model.assumptions.begin(), it.model.assumptions.end())}});
 }
 
 std::string imported_text(const Imported& it, const std::string& out) {
@@ -167,7 +166,7 @@ std::string imported_text(const Imported& it, const std::string& out) {
 }
 
 bool write_scenario(const std::string& path, const std::string& text) {
-  const std::string why = write_file(path, text);
+  const std::string why = write_document(path, text);
   if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
   return why.empty();
 }

@@ -96,7 +96,11 @@ const Service* service_at(const App& app, const std::string& host, const std::st
 /// Whether it is a name inside the cluster, and stands before a port.
 bool is_address(const std::string& host, const std::string& value) {
   const std::size_t at = value.find(host + ":");
-  const bool port = at != std::string::npos && std::isdigit(static_cast<unsigned char>(value[at + host.size() + 1])) != 0;
+  if (at == std::string::npos) return false;
+  // A report repeats the host, so "token:7f3a" must not pass for one.
+  const std::size_t begin = at + host.size() + 1;
+  const std::size_t end = std::min(value.find_first_not_of("0123456789", begin), value.size());
+  const bool port = end > begin && end - begin <= 5 && std::isalpha(static_cast<unsigned char>(value[end])) == 0;
   return port && host != "localhost" && host[0] >= 'a' &&
          (host.find('.') == std::string::npos || host.find(".svc") != std::string::npos);
 }

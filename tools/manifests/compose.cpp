@@ -180,7 +180,7 @@ void remark_on_gaps(const Project& project, const Input& input, Findings& findin
   beside.replace_extension(".override" + beside.extension().string());
   std::error_code none;
   if (input.documents.size() == 1 && std::filesystem::exists(beside, none))
-    findings.remarks.push_back("not read, since it was not named: " + beside.string());
+    findings.left_out.push_back("not read, since it was not named: " + beside.string());
   if (!findings.unset.empty())
     findings.remarks.push_back("variables without a value (only the file .env is read): " + with_commas(findings.unset));
   std::vector<std::string> fields;
@@ -188,43 +188,81 @@ void remark_on_gaps(const Project& project, const Input& input, Findings& findin
     fields.push_back(services.empty()
                          ? field
                          : field + " (" + (services.size() == 1 ? *services.begin() : counted(services.size(), "service")) + ")");
-  if (!fields.empty()) findings.remarks.push_back("not simulated: " + with_commas(fields));
+  if (!fields.empty()) findings.left_out.push_back("not simulated: " + with_commas(fields));
 }
 
-/// An upper bound for the time from the last pull until the service is healthy, or has completed.
-Duration settles_after(const Value::List& services, const Value& service, std::map<std::string, Duration>& known) {
+/// Upper bounds for the times of a service, counted from the last pull.
+struct Times {
+  Duration starts{};
+  Duration healthy{};
+  Duration completes{};
+  Duration settles{};  ///< it is healthy or has completed, if it waited for all of that in the services before it
+};
+
+Times times_of(const Value::List& services, const Value& service, std::map<std::string, Times>& known) {
   const auto [at, fresh] = known.try_emplace(tree::text(service, "name"));
   if (!fresh) return at->second;
-  Duration start{};
+  Times out;
   for (const Value& on : tree::items(service, "depends_on")) {
     const auto other = std::find_if(services.begin(), services.end(),
                                     [&](const Value& s) { return tree::text(s, "name") == tree::text(on, "service"); });
-    if (other != services.end()) start = std::max(start, settles_after(services, *other, known));
+    if (other == services.end()) continue;
+    const Times before = times_of(services, *other, known);
+    const std::string condition = tree::text(on, "condition");
+    out.starts = std::max(out.starts, before.starts);
+    if (condition == "healthy") out.starts = std::max(out.starts, before.healthy);
+    if (condition == "completed") out.starts = std::max(out.starts, before.completes);
+    out.settles = std::max(out.settles, before.settles);
   }
   const auto time = [&](std::string_view path, Duration otherwise) {
     return std::min(time_at(service, path, otherwise), kLongestRun);
   };
-  Duration own = 1_s + time("stand_in/startup", 1_s) + time("stand_in/lifetime", {}) + time("stand_in/work", {});
-  if (tree::has(service, "healthcheck")) {
+  const auto checked_after = [&](Duration ready) {
+    if (!tree::has(service, "healthcheck")) return ready;
     const Duration early = time("healthcheck/start_interval", 5_s);
-    const bool soon = time("healthcheck/start_period", {}) > own + early;
-    own = own + (soon ? early : std::max(early, time("healthcheck/interval", 30_s)) + early);
-  }
-  return at->second = start + own;
+    const bool soon = time("healthcheck/start_period", {}) > ready + early;
+    return ready + (soon ? early : std::max(early, time("healthcheck/interval", 30_s)) + early);
+  };
+  const Duration ready = 1_s + time("stand_in/startup", 1_s);
+  const Duration lives = ready + time("stand_in/lifetime", {}) + time("stand_in/work", {});
+  out.healthy = out.starts + checked_after(ready);
+  out.completes = out.starts + lives;
+  out.settles = out.settles + checked_after(lives);
+  return at->second = out;
 }
 
-Duration run_time(const Value::List& services, const Value::List& images) {
-  std::map<std::string, Duration> known;
+Duration pull_time(const Value::List& services, const Value::List& images) {
   std::map<std::string, std::int64_t> bytes;
-  Duration longest{};
   for (const Value& service : services) {
-    longest = std::max(longest, settles_after(services, service, known));
     if (tree::has(service, "image")) bytes[tree::text(service, "image")] = kImageBytes;
   }
   for (const Value& image : images) {
     for (const Value& layer : tree::items(image, "layers")) bytes[tree::text(image, "name")] += tree::integer(layer, "size");
   }
-  for (const auto& [image, size] : bytes) longest = longest + 2_s * (size / kBandwidth);
+  Duration out{};
+  for (const auto& [image, size] : bytes)
+    out = std::min(out + 2_s * std::min(size / kBandwidth, kLongestRun.ns / (1_s).ns), kLongestRun);
+  return out;
+}
+
+/// The length of the default run. A service that cannot start within it would look like a violation, so that is an error.
+Duration run_time(const Input& input, const Value::List& services, Findings& findings) {
+  const bool by_default = !tree::has(input.given, "duration");
+  const Duration pulls = pull_time(services, findings.images);
+  std::map<std::string, Times> known;
+  Duration longest{};
+  for (const Value& service : services) {
+    const Times times = times_of(services, service, known);
+    longest = std::max(longest, pulls + times.settles);
+    if (!by_default || tree::has(service, "profiles") || pulls + times.starts < kLongestRun) continue;
+    const std::string name = tree::text(service, "name");
+    findings.errors.push_back(input.documents.front().mistake(
+        path_to("/services", name),
+        "it may start only after more than 48h, the longest default run; give a length, as in --set duration=200h"));
+  }
+  if (by_default && longest > kLongestRun)
+    findings.left_out.emplace_back(
+        "the run is cut at 48h, before every service is healthy or has ended; --set duration makes it longer");
   return 60_s * (std::min(longest + 10_s, kLongestRun).ns / (60_s).ns + 1);
 }
 
@@ -232,18 +270,21 @@ Duration run_time(const Value::List& services, const Value::List& images) {
 
 std::string counted(std::size_t n, const std::string& noun) { return std::to_string(n) + " " + noun + (n == 1 ? "" : "s"); }
 
-Value host_scenario(const std::string& name, Value::List services, Findings findings) {
+Output host_scenario(const Input& input, Value::List services, Findings findings) {
+  const Duration duration = run_time(input, services, findings);
+  if (!findings.errors.empty()) return {{}, findings.errors};
   const auto free_name = [&](std::string wanted) {
     while (std::any_of(services.begin(), services.end(), [&](const Value& s) { return tree::text(s, "name") == wanted; }))
       wanted += "-x";
     return wanted;
   };
   const std::string hub = free_name("hub");
-  Value out(Value::Map{{"name", name}});
+  Value out(Value::Map{{"name", input.name}});
   findings.remarks.emplace_back(
       "assumed: a container is a stand-in that is ready after 1s and then runs on; an image whose layers are not known has 50 MB; "
       "pulls get 50 MB/s. A service's x-faultline sets more");
   tree::put(out, "remarks", Value::List(findings.remarks.begin(), findings.remarks.end()));
+  for (const std::string& line : findings.left_out) tree::append(out, "not_simulated", line);
   tree::append(out, "systems",
                Value::Map{{"name", free_name("docker")}, {"protocol", "container"}, {"nodes", Value::List{free_name("host")}}});
   tree::append(out, "systems",
@@ -259,10 +300,10 @@ Value host_scenario(const std::string& name, Value::List services, Findings find
     tree::append(out, "systems", std::move(system));
   }
   tree::put(out, "network/bandwidth", kBandwidth);
-  tree::put(out, "duration", to_text(run_time(services, findings.images)));
+  tree::put(out, "duration", to_text(duration));
   tree::put(out, "within/container.services-come-up", "5s");
   tree::put(out, "systems/0/config", Value::Map{{"registry", hub}, {"services", std::move(services)}});
-  return out;
+  return {std::move(out), {}};
 }
 
 }  // namespace compose
@@ -283,7 +324,7 @@ Output from_compose(const Input& input) {
     for (const yaml::Document& document : input.documents) {
       if ((document.file.find(".override.") != std::string::npos) != overrides) continue;
       compose::has_services(document) ? project.add(document)
-                                      : findings.remarks.push_back("not read, since it has no services: " + document.file);
+                                      : findings.left_out.push_back("not read, since it has no services: " + document.file);
     }
   }
   if (project.services.empty() && findings.errors.empty())
@@ -302,7 +343,7 @@ Output from_compose(const Input& input) {
   for (compose::Draft& draft : project.services) services.push_back(compose::finished(draft, findings));
   if (!findings.errors.empty()) return {{}, findings.errors};
   compose::remark_on_gaps(project, input, findings);
-  return {compose::host_scenario(input.name, std::move(services), findings), {}};
+  return compose::host_scenario(input, std::move(services), findings);
 }
 
 }  // namespace sim::manifests

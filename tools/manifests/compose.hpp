@@ -36,6 +36,7 @@ Result<std::string> interpolate(std::string_view text, const Variables& variable
 struct Findings {
   std::vector<Error> errors;
   std::vector<std::string> remarks;
+  std::vector<std::string> left_out;  ///< for the scenario's `not_simulated`
   std::set<std::string> unset;
   std::map<std::string, std::set<std::string>> unsimulated;  ///< the services, by field
   Value::List images;                                        ///< for the registry
@@ -56,6 +57,8 @@ struct Field {
   Field operator[](const std::string& key) const;
   explicit operator bool() const { return !value->is_nil(); }
   void wrong(std::string what) const;
+  /// Reports a mapping or a list with more entries than can be read quickly. items() and keys() give none of them.
+  bool too_large() const;
   /// Those of a list. A single value counts as a list of one.
   std::vector<Field> items() const;
   /// Those of a map, without extensions (`x-`). Any that is not `known` is an error; an empty `known` allows all.
@@ -117,7 +120,7 @@ Result<std::string> read_named_file(const std::string& path);
 /// health check to `service`.
 Value oci_image(const std::vector<cli::TextFile>& files, const std::string& name, Value& service, Findings& findings);
 /// One host that runs these services, and a registry.
-Value host_scenario(const std::string& name, Value::List services, Findings findings);
+Output host_scenario(const Input& input, Value::List services, Findings findings);
 /// "1 service", "2 services".
 std::string counted(std::size_t n, const std::string& noun);
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "sim/core/tree.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/manifests/compose.hpp"
 
@@ -12,6 +13,7 @@ namespace {
 constexpr std::size_t kMostFiles = 200;
 constexpr std::size_t kLongestExtension = 30;
 constexpr std::size_t kMostServices = 1000;
+constexpr std::string_view kTooManyServices = "a project has at most 1000 services";
 
 Variables variables_beside(const std::string& file) {
   const auto text = read_named_file((std::filesystem::path(file).parent_path() / ".env").string());
@@ -44,26 +46,35 @@ void Project::add(const yaml::Document& document) {
 
 void Project::add_source(const Source& source) {
   const Field root = root_of(source, findings);
+  if (root.too_large()) return;
   for (const std::string& key : root.keys("configs include models name networks secrets services version volumes")) {
     if (key != "include" && key != "name" && key != "services" && key != "version") findings.unsimulated[key];
   }
   for (const Field& entry : root["include"].items()) include(entry);
+  // Counted first, because each field of a service is looked up among all of them.
+  const Value::Map& all = tree::members(*root["services"].value);
+  const auto defined = std::count_if(all.begin(), all.end(), [](const auto& it) { return !it.second.is_nil(); });
+  if (static_cast<std::size_t>(defined) > kMostServices) return root["services"].wrong(std::string(kTooManyServices));
   for (const std::string& name : root["services"].keys()) {
     const Field definition = root["services"][name];
     const auto same = [&](const Draft& draft) { return draft.name == name; };
     if (definition.replaces()) std::erase_if(services, same);
     if (!definition && definition.replaces()) continue;
     if (!is_service_name(name)) return definition.wrong("the name of a service has only letters, digits, '.', '_' and '-'");
-    if (services.size() > kMostServices) return definition.wrong("a project has at most 1000 services");
     const auto known = std::find_if(services.begin(), services.end(), same);
+    if (known == services.end() && services.size() == kMostServices) return definition.wrong(std::string(kTooManyServices));
     define(known != services.end() ? *known : services.emplace_back(Draft{.name = name, .where = definition}), definition, 0);
   }
 }
 
 const Source* Project::open(const Field& name, const Variables& variables) {
+  const auto within_limits = [&](const Source& source) {
+    const Field root = root_of(source, findings);
+    return root.too_large() || root["services"].too_large() ? nullptr : &source;
+  };
   const std::string path = name.path().value_or("");
   for (const Source& known : sources_) {
-    if (known.document.file == path && known.variables == variables) return &known;
+    if (known.document.file == path && known.variables == variables) return within_limits(known);
   }
   const auto text = sources_.size() < kMostFiles ? read_named_file(path) : Error{"", "a project has at most 200 files"};
   if (!text) name.wrong(text.error().what);
@@ -72,7 +83,7 @@ const Source* Project::open(const Field& name, const Variables& variables) {
   if (!documents) findings.errors.push_back(documents.error());
   if (documents && documents->size() != 1) name.wrong("expected one document in " + path);
   if (!documents || documents->size() != 1) return nullptr;
-  return &sources_.emplace_back(Source{std::move(documents->front()), variables});
+  return within_limits(sources_.emplace_back(Source{std::move(documents->front()), variables}));
 }
 
 // An included project has its own variables, under those of the one that includes it.

@@ -173,9 +173,9 @@ Output from_oci(const Input& input) {
   Value image = compose::oci_image(input.files, input.name, service, findings);
   if (!findings.errors.empty()) return {{}, findings.errors};
   findings.images.push_back(std::move(image));
-  findings.remarks.emplace_back(
+  findings.left_out.emplace_back(
       "not simulated: the files in the layers, and all of the config but its stop signal and health check");
-  return {compose::host_scenario(input.name, {std::move(service)}, findings), {}};
+  return compose::host_scenario(input, {std::move(service)}, findings);
 }
 
 }  // namespace sim::manifests

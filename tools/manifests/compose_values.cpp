@@ -139,7 +139,15 @@ bool Field::replaces() const {
   return tag == "!reset" || tag == "!override";
 }
 
+bool Field::too_large() const {
+  constexpr std::size_t kMostEntries = 10'000;
+  if (tree::members(*value).size() + tree::items(*value).size() <= kMostEntries) return false;
+  wrong("a mapping or a list has at most 10000 entries");
+  return true;
+}
+
 std::vector<Field> Field::items() const {
+  if (too_large()) return {};
   if (value->list() == nullptr) return *this ? std::vector{*this} : std::vector<Field>();
   std::vector<Field> out;
   for (const Value& item : *value->list()) out.push_back({source, findings, path_to(pointer, std::to_string(out.size())), &item});
@@ -148,6 +156,7 @@ std::vector<Field> Field::items() const {
 
 std::vector<std::string> Field::keys(std::string_view known) const {
   if (*this && value->map() == nullptr) wrong("expected a mapping");
+  if (too_large()) return {};
   const std::vector<std::string> allowed = words_in(known);
   std::vector<std::string> out;
   for (const auto& [key, member] : tree::members(*value)) {

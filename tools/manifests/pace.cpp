@@ -8,10 +8,7 @@ namespace sim::manifests {
 
 namespace {
 
-/// No phase of a run is longer.
-constexpr std::int64_t kLongestPhase = 7'200;
-
-std::int64_t bounded(std::int64_t seconds) { return std::clamp<std::int64_t>(seconds, 0, kLongestPhase); }
+std::int64_t bounded(std::int64_t seconds) { return std::clamp<std::int64_t>(seconds, 0, Pace::kLongestPhase); }
 
 /// The longest that any entry of `images` states for the workload, in whole seconds.
 std::int64_t longest_figure(const Value::List& images, const Workload& workload, std::string_view name, std::int64_t least) {

@@ -2,12 +2,19 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 #include "tools/manifests/app.hpp"
 
 namespace sim::manifests {
 
 struct Pace {
+  /// No phase of a run is longer, in seconds.
+  static constexpr std::int64_t kLongestPhase = 7'200;
+  /// For the `not_simulated` of a scenario with a phase that would be longer.
+  static constexpr std::string_view kCut =
+      "the run is cut short: a start, a rollout or a drain gets at most 2h, and the probes, hooks and strategies may need more";
+
   Pace(const App& app, const Value::List& images, std::int64_t machines);
 
   std::int64_t start = 0;  ///< from the beginning of the run until all pods are ready

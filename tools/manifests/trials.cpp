@@ -58,6 +58,10 @@ class Trial {
       if (tree::flag(scenario_, config_ + "/mesh")) crash("mesh-control", kOutageSeconds);
       last(fmt::format("The control plane is down for {}s.", kOutageSeconds), kOutageSeconds + 30, 15);
     }
+    const std::int64_t phase = trial == "roll-out" ? pace_.roll_out : trial == "drain" ? pace_.drain : 0;
+    const Value::List& left_out = tree::items(scenario_, "not_simulated");
+    const bool told = std::find(left_out.begin(), left_out.end(), Value(Pace::kCut)) != left_out.end();
+    if (std::max(phase, pace_.start) == Pace::kLongestPhase && !told) tree::append(scenario_, "not_simulated", Value(Pace::kCut));
     return std::move(scenario_);
   }
 
@@ -211,7 +215,9 @@ std::vector<std::string> variants_of(const Value& scenario, std::string_view tri
 
 Result<Value> with_trial(Value scenario, const std::string& variant) {
   if (control_path(scenario).empty())
-    return Error{"", "a trial needs Kubernetes manifests, or a system of the protocol kubernetes"};
+    return Error{"",
+                 "a trial needs Kubernetes manifests (Istio's may be among them), or a system of the protocol kubernetes. "
+                 "Compose and Knative files have no trials: use run or sweep for them"};
   for (const Value& object : tree::items(scenario, control_path(scenario) + "/config/objects")) {
     if (!admission::admit(object).errors.empty()) return scenario;  // its loader reports them
   }
