@@ -439,6 +439,7 @@ Answers answers_to(const Node& node, std::size_t nodes) {
   Answers out{.epoch = node.term, .quorum = nodes / 2 + 1, .timeout = node.config.election_timeout_max, .rounds = {}};
   // Joint consensus needs a majority of the old voters as well. To ask only for the new ones is never wrong.
   out.voters = node.members.voters;
+  out.rounds.reserve(node.progress.size());
   if (!out.voters.empty()) out.quorum = out.voters.size() / 2 + 1;
   for (const Progress& p : node.progress) {
     if (out.voters.empty() || std::ranges::binary_search(out.voters, p.node)) out.rounds.push_back(p.acked_round);
@@ -450,6 +451,8 @@ Answers answers_to(const Node& node, std::size_t nodes) {
 SentSnapshots sent_snapshots(const Node& node) {
   if (node.role != Role::leader) return {};
   SentSnapshots out{.epoch = node.term};
+  out.to_server.reserve(node.progress.size());
+  out.servers.reserve(node.progress.size());
   for (const Progress& p : node.progress) {
     out.to_server.push_back({p.match, p.feed == Feed::snapshot ? p.resend : sim::Time{}});
     out.servers.push_back(p.node);

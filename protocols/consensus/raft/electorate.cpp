@@ -38,11 +38,14 @@ bool misses_retired_voter(const Cluster& cluster, sim::NodeId member) {
 
 std::vector<sim::NodeId> Electorate::servers(const Cluster& cluster) {
   std::vector<sim::NodeId> out(cluster.members().begin(), cluster.members().end());
+  if (out.empty()) return out;
+  const bool as_founded = std::ranges::equal(out, cluster.founders(out.front()));
   const auto add = [&](sim::NodeId id) {
     if (!std::ranges::binary_search(cluster.members(), id) && !has(out, id)) out.push_back(id);
   };
   for (std::size_t i = 0; i < out.size(); ++i) {  // NOLINT(modernize-loop-convert): it grows
     const Node& node = cluster.node(out[i]);
+    if (as_founded && node.members.index == 0) continue;  // it knows only the founders
     if (node.leader) add(*node.leader);
     // Most servers agree, and a large system must not pay for each pair.
     if (i > 0 && node.members.same_as(cluster.node(out[i - 1]).members)) continue;
