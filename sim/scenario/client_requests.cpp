@@ -22,6 +22,12 @@ std::vector<Duration> success_times(const std::vector<ClientRequest>& requests, 
   return out;
 }
 
+std::vector<Duration> success_times_in(const Scenario& scenario, std::uint64_t seed, std::size_t group) {
+  Run run(scenario, seed, {.claims = false, .history = false});
+  run.finish();
+  return success_times(client_requests(run.world()), scenario.clients[group]);
+}
+
 bool runs_real_programs(const SystemPlan& system) {
   return system.protocol->programs != nullptr && !system.protocol->programs(system.config).empty();
 }
@@ -70,10 +76,15 @@ std::optional<Duration> time_if_clients_wait(const Scenario& scenario, std::uint
   if (std::any_of(scenario.systems.begin(), scenario.systems.end(), runs_real_programs)) return std::nullopt;
   Scenario waiting = scenario;
   waiting.swarm = {};  // its choices are made
-  waiting.clients[group].workload.give_up_after = scenario.duration - Time{};
-  Run run(waiting, seed, {.claims = false, .history = false});
-  run.finish();
-  const std::vector<Duration> times = success_times(client_requests(run.world()), scenario.clients[group]);
+  waiting.plan.faults.clear();
+  waiting.plan.nemesis = {};
+  check::Workload& workload = waiting.clients[group].workload;
+  workload.give_up_after = scenario.duration - Time{};
+  std::vector<Duration> times = success_times_in(waiting, seed, group);
+  if (times.empty()) {
+    workload.retry_after = workload.give_up_after;  // some clients accept only the answer to their newest attempt
+    times = success_times_in(waiting, seed, group);
+  }
   // A single late answer may be a stall that has ended.
   constexpr std::size_t kEnough = 3;
   if (times.size() < kEnough || times.front() < scenario.clients[group].workload.give_up_after) return std::nullopt;

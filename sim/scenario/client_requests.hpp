@@ -25,8 +25,8 @@ std::vector<ClientRequest> client_requests(const World& world);
 /// The time that a request of this group may take without being late, as its successes show. Empty: it had none.
 std::optional<Duration> time_to_finish(const std::vector<ClientRequest>& requests, const ClientPlan& group);
 
-/// The same for a group that always gives up before an answer comes. It repeats the seed with clients that wait, and returns
-/// the time of the fastest answer. Empty: they get none then either, or they get one within their `give_up_after`.
+/// The same for a group that always gives up before an answer comes. It repeats the seed without faults and with clients that wait,
+/// and returns the time of the fastest answer. Empty: they get none then either, or they get one within their `give_up_after`.
 std::optional<Duration> time_if_clients_wait(const Scenario& scenario, std::uint64_t seed, std::size_t group);
 
 }  // namespace sim

@@ -9,6 +9,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <span>
 #include <string_view>
 
 #include "sim/scenario/ailments.hpp"
@@ -113,7 +114,7 @@ class Askers {
   Askers& operator=(const Askers&) = delete;
 
   /// Finds out how long requests take. Until then, each is late at once. Returns the longest such time.
-  Duration allow_time_to_finish(std::uint64_t seed) {
+  Duration allow_time_to_finish(const World& world) {
     Duration longest{};
     for (std::size_t i = 0; i < scenario_->clients.size(); ++i) {
       const ClientPlan& group = scenario_->clients[i];
@@ -121,9 +122,11 @@ class Askers {
       for (const NodeId client : group.members) all_[client].needs = needs;
       longest = std::max(longest, needs);
       if (needs > Duration{} || !gave_up(group)) continue;
-      if (const auto takes = time_if_clients_wait(*scenario_, seed, i))
-        excuse(group,
-               "gives up after " + to_text(group.workload.give_up_after) + ", and the fastest answer takes " + to_text(*takes));
+      const Duration patience = group.workload.give_up_after;
+      Duration takes = round_trip(world, group);
+      if (takes < patience) takes = time_if_clients_wait(*scenario_, world.seed(), i).value_or(takes);
+      if (takes >= patience)
+        excuse(group, "gives up after " + to_text(patience) + ", and the fastest answer takes " + to_text(takes));
     }
     return longest;
   }
@@ -163,9 +166,24 @@ class Askers {
   static bool answered(const Requests& requests) {
     return std::any_of(requests.begin(), requests.end(), [](const ClientRequest* request) { return request->succeeded(); });
   }
+  /// The nodes to which a group's requests go first.
+  static std::span<const NodeId> first_hops(const World& world, const ClientPlan& group) {
+    return world.directory().members(group.through.empty() ? group.workload.target : group.through.front());
+  }
+  /// The usual time to the nearest of them and back.
+  static Duration round_trip(const World& world, const ClientPlan& group) {
+    const Network& network = world.network();
+    const NodeId client = group.members.front();
+    std::optional<Duration> least;
+    for (const NodeId server : first_hops(world, group)) {
+      const Duration both = network.link(client, server).latency.usual() + network.link(server, client).latency.usual();
+      least = std::min(both, least.value_or(both));
+    }
+    return least.value_or(Duration{});
+  }
   static bool is_cut_off(const World& world, NodeId client, const ClientPlan& group) {
     if (world.network().greatest_loss() < Ratio::one()) return false;
-    const auto servers = world.directory().members(group.through.empty() ? group.workload.target : group.through.front());
+    const auto servers = first_hops(world, group);
     const auto dead = [&](NodeId server) {
       return std::max(world.network().link(client, server).loss, world.network().link(server, client).loss) >= Ratio::one();
     };
@@ -176,7 +194,9 @@ class Askers {
   Asker& asker_of(NodeId client) { return all_.try_emplace(client, Asker{.retries = true, .patient = true}).first->second; }
   bool gave_up(const ClientPlan& group) const {
     return std::any_of(together_.begin(), together_.end(), [&](const ClientRequest* request) {
-      return request->outcome == check::Outcome::info && all_.at(request->client).group == &group;
+      // A transaction that is given up before its commit has failed for certain.
+      const bool timed_out = request->ended - request->began >= group.workload.give_up_after;
+      return (timed_out || request->outcome == check::Outcome::info) && all_.at(request->client).group == &group;
     });
   }
   void excuse(const ClientPlan& group, const std::string& why) {
@@ -314,7 +334,7 @@ ClaimReport Run::progress() const {
   }
   // Most runs have no stall even if requests are allowed no time, and need not pay for finding out how much they need.
   askers.excuse_unservable(world_);
-  const Duration needs = askers.allow_time_to_finish(world_.seed());
+  const Duration needs = askers.allow_time_to_finish(world_);
   stall = askers.first_stall();
   if (!stall) {
     const Duration bound = scenario_->bound_of("clients.progress", kProgressWithin);

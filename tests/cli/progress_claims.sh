@@ -86,6 +86,7 @@ cat >broker.json <<'END'
 END
 not_judged "asked for something that does not exist" broker.json --seed 10
 holds 1..1 broker/batches --set systems.0.config.partitions=1 --set 'requires=[]'
+holds 1..1 broker/batches --set clients.0.retry_after=60s --set clients.0.give_up_after=60s --set 'requires=[]'
 
 # ---- Requests that had time to finish.
 cat >slow.json <<'END'
@@ -100,6 +101,13 @@ cat >web.json <<'END'
  "clients": [{"think": "100ms", "retry_after": "60s"}], "duration": "30s", "quiet": "15s", "checks": ["clients.progress"]}
 END
 not_judged "c1 gives up after 2s, and the fastest answer takes 3" web.json
+not_judged "c1 gives up after 2s, and the fastest answer takes 2" web.json --set clients.0.retry_after=200ms \
+  --set systems.0.config.service_time=1ms --set 'network={"latency": "1200ms"}'
+cat >far.json <<'END'
+{"name": "far", "systems": [{"name": "db", "protocol": "occ-store", "nodes": 3}], "clients": [{"think": "200ms"}],
+ "network": {"links": [{"from": "c1", "to": "db", "latency": "1200ms"}]}, "duration": "20s", "quiet": "15s"}
+END
+not_judged "c1 gives up after 2s, and the fastest answer takes 2" far.json
 holds 1..3 plain.json --set 'network={"latency": "400ms"}' --set 'checks=["quorum.clients-served"]'
 holds 1..3 plain.json --set systems.0.fsync=1500ms --set 'checks=["quorum.clients-served"]'
 holds 1..3 plain.json --set systems.0.cost=20ms --set clients.0.count=40 --set 'checks=["quorum.clients-served"]'

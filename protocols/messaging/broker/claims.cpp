@@ -324,11 +324,13 @@ Violation TransactionsEnd::operator()(const Cluster&, sim::NodeId) {
 }
 
 Violation RequestsEnd::operator()(const Cluster& cluster, sim::NodeId) {
+  constexpr sim::Duration kLongestTimeout{1'000'000'000};  // five attempts within the claim's bound
   const Config& config = cluster.node(cluster.members().front()).config;
   std::set<std::pair<sim::NodeId, std::uint64_t>> now;
   for (const sim::NodeId id : cluster.members("clients")) {
     const Connection* connection = connection_to_us(cluster, id);
-    if (connection == nullptr) continue;
+    // A fault may have swallowed a request. Then only its repetitions can reach a broker.
+    if (connection == nullptr || connection->request_timeout > kLongestTimeout) continue;
     for (const Connection::Open& request : connection->open) {
       const bool exists = request.partition < config.topics * config.partitions || request.partition >= kOffsetsTopic;
       if (exists) now.emplace(id, request.id);
