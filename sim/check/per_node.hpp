@@ -88,10 +88,10 @@ class PerNode {
   /// For a claim's hash(): calls add(Digest&, const T&) for each value. One that hashes like a T{} does not count.
   template <class Add>
   void hash(Digest& d, const Add& add) const {
-    Digest fresh;
+    Digest fresh = Digest::with(d.namesakes());
     add(fresh, T{});
     for (std::uint32_t i = values_.first(); i < values_.first() + values_.count(); ++i) {
-      Digest one;
+      Digest one = Digest::with(d.namesakes());
       add(one, *static_cast<const T*>(values_.find(NodeId{i}, sizeof(T))));
       if (one.value() != fresh.value()) d.add(i, one.value());
     }

@@ -82,6 +82,11 @@ class CowLog {
   }
   /// Only new elements are read. So a run can compare its states after every event, however long its logs are.
   friend void hash_into(Digest& d, const CowLog& log) {
+    if (d.namesakes() != nullptr) {  // the digest that is kept does not tell them apart
+      d.add(log.first_, log.next_);
+      for (std::uint64_t i = log.first_; i < log.next_; ++i) hash_into(d, log.at(i));
+      return;
+    }
     for (std::uint64_t i = std::max(log.first_, log.hashed_.next); i < log.next_; log.hashed_.next = ++i)
       hash_into(log.hashed_.digest, log.at(i));
     d.add(log.first_, log.hashed_.digest.value());

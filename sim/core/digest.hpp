@@ -17,11 +17,20 @@ constexpr std::uint64_t mix(std::uint64_t a, std::uint64_t b) {
   return static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64U);
 }
 
+class Namesakes;
+
 /// A running digest of a sequence of integers and texts. It is not secure: anyone can construct a collision.
 class Digest {
  public:
   constexpr Digest() = default;
   constexpr explicit Digest(std::uint64_t seed) : state_(seed ^ kSeed) {}
+  /// A digest that tells payloads apart whose types have one name (payload.hpp). nullptr: a plain one.
+  static constexpr Digest with(Namesakes* namesakes) {
+    Digest out;
+    out.namesakes_ = namesakes;
+    return out;
+  }
+  constexpr Namesakes* namesakes() const { return namesakes_; }
 
   constexpr void add(std::uint64_t word) { state_ = mix(state_ ^ word ^ kFirst, (state_ << 32U | state_ >> 32U) ^ kSecond); }
 
@@ -62,6 +71,7 @@ class Digest {
   }
 
   std::uint64_t state_ = kSeed;
+  Namesakes* namesakes_ = nullptr;
 };
 
 /// The digest of a single text. For a literal, the compiler can compute it.

@@ -25,12 +25,26 @@ struct PayloadType {
   std::uint64_t name_digest;
   std::size_t block_size;              ///< bytes of header and value
   void (*destroy)(const void* value);  ///< nullptr: the value needs no destructor
-  std::uint64_t (*digest)(const void* value);
+  std::uint64_t (*digest)(const void* value, Namesakes* namesakes);
   bool (*equal)(const void* a, const void* b);
   void (*json)(std::string& out, const void* value);
   Payload (*corrupted)(Corruption& c, const void* value);     ///< a copy in which `c` may flip a bit; nullptr: there is no text
   std::uint64_t (*wire_bytes)(const void* value) = nullptr;   ///< if the type has this member: its size on a link with a bandwidth
   std::string_view (*shown_as)(const void* value) = nullptr;  ///< if the type has this member: its name in traces
+};
+
+/// A digest knows a type by its short name, which is the same on every compiler. So `reads::Request{1}` and `writes::Request{1}`,
+/// or `Phase<1>{}` and `Phase<2>{}`, have one digest. Whoever takes equal digests for equal values must number such types.
+class Namesakes {
+ public:
+  Namesakes() = default;
+  virtual ~Namesakes() = default;
+  /// A number that no other type of that name has. 0 leaves the digests of its values as they are.
+  virtual std::uint64_t number_of(const PayloadType& type) = 0;
+
+ protected:
+  Namesakes(const Namesakes&) = default;
+  Namesakes& operator=(const Namesakes&) = default;
 };
 
 namespace detail {
@@ -53,8 +67,10 @@ void destroy_value(const void* value) {
 }
 
 template <class T>
-std::uint64_t digest_value(const void* value) {
-  return digest_of(*static_cast<const T*>(value));
+std::uint64_t digest_value(const void* value, Namesakes* namesakes) {
+  Digest d = Digest::with(namesakes);
+  hash_into(d, *static_cast<const T*>(value));
+  return d.value();
 }
 
 template <class T>
@@ -137,6 +153,8 @@ class Payload {
     if (held_ == nullptr) return 0;
     return held_->digest != 0 ? held_->digest : hash_now();
   }
+  /// The same, but it differs between types with one name, also in payloads within this one. nullptr: it does not.
+  std::uint64_t digest(Namesakes* namesakes) const { return namesakes == nullptr ? digest() : exact_digest(*namesakes); }
 
   /// The value if its type is T, else nullptr.
   template <Described T>
@@ -191,7 +209,16 @@ class Payload {
     }
   }
   const void* value() const { return static_cast<const std::byte*>(static_cast<const void*>(held_)) + detail::kPayloadHeader; }
-  [[gnu::noinline, gnu::cold]] std::uint64_t hash_now() const { return held_->digest = held_->type->digest(value()); }
+  [[gnu::noinline, gnu::cold]] std::uint64_t hash_now() const { return held_->digest = held_->type->digest(value(), nullptr); }
+  [[gnu::noinline, gnu::cold]] std::uint64_t exact_digest(Namesakes& namesakes) const {
+    if (held_ == nullptr) return 0;
+    const std::uint64_t content = held_->pool == nullptr ? held_->digest : held_->type->digest(value(), &namesakes);
+    const std::uint64_t number = namesakes.number_of(*held_->type);
+    if (number == 0) return content;
+    Digest d(number);
+    d.add(content);
+    return d.value();
+  }
   // Kept out of the destructor, because that is inlined everywhere.
   [[gnu::noinline]] void destroy() {
     if (held_->type->destroy != nullptr) held_->type->destroy(value());
@@ -210,7 +237,7 @@ Payload corrupted_copy(Corruption& c, const void* value) {
 }
 }  // namespace detail
 
-inline void hash_into(Digest& d, const Payload& p) { d.add(p.digest()); }
+inline void hash_into(Digest& d, const Payload& p) { d.add(p.digest(d.namesakes())); }
 inline void json_into(std::string& out, const Payload& p) { p.json(out); }
 
 }  // namespace sim

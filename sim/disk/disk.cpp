@@ -4,12 +4,23 @@
 
 namespace sim {
 
+namespace {
+
+std::string numbered_name(const PayloadType& type, std::size_t earlier_namesakes) {
+  std::string name(type.name);
+  if (earlier_namesakes > 0) name.append("#").append(std::to_string(earlier_namesakes + 1));
+  return name;
+}
+
+}  // namespace
+
 Disk::Disk() = default;
 Disk::Disk(Disk&&) noexcept = default;
 Disk& Disk::operator=(Disk&&) noexcept = default;
 Disk::~Disk() = default;
 
-Disk::Disk(const Disk& other) : written_(other.written_), synced_(other.synced_), slots_(other.slots_), files_(other.files_) {
+Disk::Disk(const Disk& other)
+    : written_(other.written_), synced_(other.synced_), slots_(other.slots_), files_(other.files_), types_(other.types_) {
   logs_.reserve(other.logs_.size());
   for (const NamedLog& log : other.logs_) logs_.push_back({log.name, log.type, log.store->clone()});
 }
@@ -39,6 +50,36 @@ Payload Disk::saved(std::string_view slot) const {
     if (s.name == slot) return s.value;
   }
   return {};
+}
+
+std::size_t Disk::earlier_namesakes(const PayloadType& type) const {
+  std::size_t count = 0;
+  for (const PayloadType* known : types_) {
+    if (known == &type) break;
+    if (known->name_digest == type.name_digest) ++count;
+  }
+  return count;
+}
+
+std::size_t Disk::enter(const PayloadType& type) {
+  if (std::find(types_.begin(), types_.end(), &type) == types_.end()) types_.push_back(&type);
+  return earlier_namesakes(type);
+}
+
+std::string Disk::name_for(const PayloadType& type) { return numbered_name(type, enter(type)); }
+
+// Nearly every type is the only one of its name, and then no text is made.
+void Disk::save(Payload value) {
+  assert(value);
+  const PayloadType& type = value.type();
+  const std::size_t earlier = enter(type);
+  if (earlier == 0) return save(type.name, std::move(value));
+  save(numbered_name(type, earlier), std::move(value));
+}
+
+Payload Disk::saved(const PayloadType& type) const {
+  const std::size_t earlier = earlier_namesakes(type);
+  return earlier == 0 ? saved(type.name) : saved(numbered_name(type, earlier));
 }
 
 const File* Disk::find_file(std::string_view name) const {
@@ -76,14 +117,14 @@ void Disk::sync(std::uint64_t up_to) {
   for (NamedFile& file : files_) file.file.sync(up_to);
 }
 
-void Disk::crash(Rng& rng) {
+void Disk::crash(CrashDraws draws) {
   for (NamedValue& slot : slots_) {
-    const std::uint64_t kept = rng.below(slot.unsynced.size() + 1);
+    const std::uint64_t kept = draws.below(slot.unsynced.size() + 1);
     if (kept < slot.unsynced.size()) slot.value = std::move(slot.unsynced[kept].second);
     slot.unsynced.clear();
   }
-  for (NamedLog& log : logs_) log.store->crash(rng);
-  for (NamedFile& file : files_) file.file.crash(rng);
+  for (NamedLog& log : logs_) log.store->crash(draws);
+  for (NamedFile& file : files_) file.file.crash(draws);
   synced_ = written_;
 }
 
@@ -112,8 +153,8 @@ std::uint32_t Disk::destroy(Damage damage, Rng& rng, std::uint32_t count) {
 void Disk::hash(Digest& d) const {
   for (const NamedValue& slot : slots_) {
     d.add(slot.name);
-    d.add(slot.value.digest(), slot.unsynced.size());
-    for (const auto& [number, before] : slot.unsynced) d.add(before.digest());
+    d.add(slot.value.digest(d.namesakes()), slot.unsynced.size());
+    for (const auto& [number, before] : slot.unsynced) hash_into(d, before);
   }
   for (const NamedLog& log : logs_) {
     d.add(log.name);

@@ -31,6 +31,12 @@ class Disk {
   void save(std::string_view slot, Payload value);
   /// The content of a slot, durable or not. Empty if nothing was saved.
   Payload saved(std::string_view slot) const;
+  /// The same two for the slot of a type, which has name_for() it.
+  void save(Payload value);
+  Payload saved(const PayloadType& type) const;
+  /// The name of what this disk keeps for a type: "Request". Other types of that name get "Request#2" and so on, in the order in
+  /// which they first ask.
+  std::string name_for(const PayloadType& type);
 
   /// The log of that name. The first use creates it, empty. Each log has one record type; another type is a bug and asserts.
   template <Hashable T>
@@ -60,8 +66,8 @@ class Disk {
   /// A sync that lies: it reports success, but nothing becomes durable until the next honest sync.
   void pretend_sync(std::uint64_t up_to) { synced_ = std::max(synced_, up_to); }
 
-  /// Power loss. Each object's unsynced writes are lost, torn or kept; `rng` decides.
-  void crash(Rng& rng);
+  /// Power loss. Each object's unsynced writes are lost, torn or kept; `draws` decides, which may be an Rng.
+  void crash(CrashDraws draws);
   /// Destroys up to `count` random records in the logs, and as many random places in each file. Returns how many. A damaged
   /// record is detected when its log is opened again (DurableLog::first_damaged). For files, the protocol needs its own
   /// checksums. Slots have two copies, like superblocks, so a single fault never destroys one.
@@ -117,12 +123,15 @@ class Disk {
   }
   const NamedLog* add_log(std::string_view name, const void* type, std::unique_ptr<LogStore> store);
   const File* find_file(std::string_view name) const;
+  std::size_t earlier_namesakes(const PayloadType& type) const;
+  std::size_t enter(const PayloadType& type);
 
   std::uint64_t written_ = 0;  // these two are first, because the engine reads them after every event
   std::uint64_t synced_ = 0;
   std::vector<NamedValue> slots_;
   std::vector<NamedLog> logs_;
   std::vector<NamedFile> files_;
+  std::vector<const PayloadType*> types_;  // that have a name here, oldest first
 };
 
 }  // namespace sim

@@ -12,6 +12,7 @@
 #include "sim/core/describe.hpp"
 #include "sim/core/random.hpp"
 #include "sim/core/rc.hpp"
+#include "sim/disk/crash_draws.hpp"
 
 namespace sim {
 
@@ -25,7 +26,7 @@ class LogStore {
   virtual void sync(std::uint64_t up_to) = 0;
   /// Power loss. A random prefix of the unsynced writes survives. A torn record fails its checksum when the log is opened again.
   /// So that record and all later ones are lost.
-  virtual void crash(Rng& rng) = 0;
+  virtual void crash(CrashDraws draws) = 0;
   /// Makes up to `count` random durable records unreadable. Returns how many it destroyed.
   virtual std::uint32_t destroy(Rng& rng, std::uint32_t count) = 0;
   virtual void hash(Digest& d) const = 0;
@@ -68,8 +69,8 @@ class TypedLog final : public LogStore {
     while (done < unsynced_.size() && unsynced_[done].number <= up_to) ++done;
     unsynced_.erase(unsynced_.begin(), unsynced_.begin() + static_cast<std::ptrdiff_t>(done));
   }
-  void crash(Rng& rng) override {
-    const std::uint64_t kept = rng.below(unsynced_.size() + 1);
+  void crash(CrashDraws draws) override {
+    const std::uint64_t kept = draws.below(unsynced_.size() + 1);
     while (unsynced_.size() > kept) {
       const Undo& undo = unsynced_.back();
       if (undo.before) {

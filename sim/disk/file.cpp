@@ -50,16 +50,16 @@ void File::sync(std::uint64_t up_to) {
   std::erase_if(unsynced_, [&](const Undo& undo) { return undo.number <= up_to; });
 }
 
-void File::crash(Rng& rng) {
+void File::crash(CrashDraws draws) {
   if (unsynced_.empty()) return;
   const std::uint64_t synced_size = unsynced_.front().size_before;
   std::vector<std::uint64_t> dirty;
   for (const Undo& undo : unsynced_) dirty.push_back(undo.page);
   std::sort(dirty.begin(), dirty.end());
   dirty.erase(std::unique(dirty.begin(), dirty.end()), dirty.end());
-  for (const std::uint64_t page : dirty) crash_page(page, rng);
+  for (const std::uint64_t page : dirty) crash_page(page, draws);
   // The file size is separate metadata: either the new size or the old one survives.
-  if (rng.below(2) == 0) {
+  if (draws.below(2) == 0) {
     size_ = synced_size;
     pages_.resize((size_ + kPageBytes - 1) / kPageBytes);
     if (size_ % kPageBytes != 0) {
@@ -70,18 +70,18 @@ void File::crash(Rng& rng) {
   unsynced_.clear();
 }
 
-void File::crash_page(std::uint64_t page, Rng& rng) {
+void File::crash_page(std::uint64_t page, CrashDraws draws) {
   std::vector<Rc<Page>> versions;
   for (const Undo& undo : unsynced_) {
     if (undo.page == page) versions.push_back(undo.before);
   }
   versions.push_back(pages_[page]);
-  const std::uint64_t survivor = rng.below(versions.size());
+  const std::uint64_t survivor = draws.below(versions.size());
   Rc<Page> content = versions[survivor];
   // Half of the partly surviving writes are torn: some sectors of the next version survive too.
-  if (survivor + 1 < versions.size() && rng.below(2) == 0) {
+  if (survivor + 1 < versions.size() && draws.below(2) == 0) {
     const Rc<Page>& next = versions[survivor + 1];
-    const std::uint64_t torn_at = kSectorBytes * rng.below(kPageBytes / kSectorBytes);
+    const std::uint64_t torn_at = kSectorBytes * draws.below(kPageBytes / kSectorBytes);
     std::copy_n(next->data(), torn_at, content.write().data());
   }
   pages_[page] = content;

@@ -11,6 +11,7 @@
 #include "sim/core/digest.hpp"
 #include "sim/core/random.hpp"
 #include "sim/core/rc.hpp"
+#include "sim/disk/crash_draws.hpp"
 
 namespace sim {
 
@@ -34,7 +35,7 @@ class File {
   void sync(std::uint64_t up_to);
 
   /// Power loss. Each page with unsynced writes keeps the old or the new content, or is torn between two of its versions.
-  void crash(Rng& rng);
+  void crash(CrashDraws draws);
 
   /// Flips one random bit in a durable page. False: there is no such page.
   bool rot(Rng& rng);
@@ -57,7 +58,7 @@ class File {
   };
 
   Rc<Page>& page_for_writing(std::uint64_t page);
-  void crash_page(std::uint64_t page, Rng& rng);
+  void crash_page(std::uint64_t page, CrashDraws draws);
 
   std::vector<Rc<Page>> pages_;
   std::uint64_t size_ = 0;

@@ -16,8 +16,10 @@ struct Move {
     duplicate,  ///< the message is delivered, and a copy stays on its way
     lose,
     timer,
-    crash,    ///< the node loses its memory and its timers
-    restart,  ///< of the node that crashed in the move before; its `start` follows
+    crash,    ///< the node loses its memory and its timers; `choices` decide about its unsynced writes (CrashDraws)
+    restart,  ///< of a node that has crashed; its `start` follows
+    spawn,    ///< the operator adds a node to the system of this one; the `start` of the new node follows
+    retire,   ///< the operator takes the node from the members of its system
   };
   Kind kind{};
   NodeId node{};
@@ -25,11 +27,12 @@ struct Move {
   std::uint64_t what = 0;                ///< the digest of the message or the timer
   Duration clock{};                      ///< what the node's clock shows
   std::vector<std::uint64_t> choices{};  ///< the outcomes of Ctx::choose() in its handler
-  bool unsynced = false;                 ///< its writes are lost, with the messages that wait for them; its crash follows
+  bool unsynced = false;                 ///< from this move until its crash, no sync of the node ends
+  std::uint32_t namesake = 0;  ///< which of the messages or timers with that digest it is, in the order of World::meant_by()
 
   friend bool operator==(const Move&, const Move&) = default;
 };
-SIM_DESCRIBE_ENUM(Move::Kind, start, deliver, duplicate, lose, timer, crash, restart)
+SIM_DESCRIBE_ENUM(Move::Kind, start, deliver, duplicate, lose, timer, crash, restart, spawn, retire)
 
 /// In true time, this is the distance between two moves.
 inline constexpr Duration kBetweenMoves{1'000'000};

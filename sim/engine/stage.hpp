@@ -45,6 +45,7 @@ struct Step {
   bool fault_strikes = false;  ///< a crash that waited for a save happens
   EventId cause{};             ///< of a fault none
   bool proxied = false;
+  const PayloadType* what = nullptr;  ///< the type of its message or timer
 };
 
 /// A value, like the world. The other parts of the engine (Births, Transport, FaultInjector) have their own state, and get this

@@ -40,10 +40,27 @@ class Refusal final : public Starter {
   bool asked_ = false;
 };
 
-std::uint64_t digest_of(const AnyNode& node) {
-  Digest d;
-  node.hash(d);
-  return d.value();
+/// For digests that are only compared here and now: the address of a type tells it from its namesakes.
+class TypesByAddress final : public Namesakes {
+ public:
+  std::uint64_t number_of(const PayloadType& type) override {
+    const auto known = std::find(types_.begin(), types_.end(), &type);
+    if (known != types_.end()) return static_cast<std::uint64_t>(known - types_.begin());
+    types_.push_back(&type);
+    return types_.size() - 1;
+  }
+
+ private:
+  std::vector<const PayloadType*> types_;
+};
+
+bool have_same_state(const AnyNode& a, const AnyNode& b) {
+  TypesByAddress types;
+  Digest of_a = Digest::with(&types);
+  Digest of_b = Digest::with(&types);
+  a.hash(of_a);
+  b.hash(of_b);
+  return of_a == of_b;
 }
 
 }  // namespace
@@ -217,6 +234,7 @@ bool World::on_start(Event& event) {
   ++stage_.counters.delivered;
   if (detail.within) ++stage_.counters.within;
   begin_event(EventKind::message, event.to, from, cause, what.digest());
+  stage_.last.what = &what.type();
   stage_.record(RecordKind::deliver, event.to, event.from, &event.what, {}, event.cause, detail.sent, detail.number);
   if (watched()) note_names(event, from, what);
   bool handled = false;
@@ -287,7 +305,7 @@ bool World::fires_unseen(NodeId id, const Timer& timer) {
            e.kind == EffectKind::note || e.kind == EffectKind::mark;
   };
   const bool unseen = !refusal.asked() && !environment_.works && disk.written() == s.disk.written() &&
-                      digest_of(*node) == digest_of(*s.node) && std::all_of(effects_.begin(), effects_.end(), allowed);
+                      have_same_state(*node, *s.node) && std::all_of(effects_.begin(), effects_.end(), allowed);
   const std::vector<Effect> effects = std::exchange(effects_, {});
   if (!unseen) return false;
   s.streams = std::move(streams);
@@ -321,6 +339,7 @@ bool World::fires_unseen(NodeId id, const Timer& timer) {
   const Payload what = timer.what;
   ++stage_.counters.timers;
   begin_event(EventKind::timer, event.to, event.to, timer.cause, what.digest());
+  stage_.last.what = &what.type();
   stage_.record(RecordKind::timer, event.to, event.to, &what, {}, timer.cause, {}, fired);
   call(event.to, [&](AnyNode& node, Ctx& ctx) { stage_.counters.unhandled += node.deliver(ctx, event.to, what) ? 0 : 1; });
   return true;
@@ -427,6 +446,16 @@ bool World::in_touch(NodeId a, NodeId b) const {
     at = next;
   }
   return true;
+}
+
+Passage World::passage(NodeId from, NodeId to) const {
+  const Topology& topology = stage_.topology;
+  const Link& link = topology.network().link(from, to);
+  Duration takes = link.latency.usual() + topology.network().backlog(from, to, now()) + topology.host_of(to).fsync.usual();
+  if (slot(to).line) takes = takes + slot(to).line->backlog(now());
+  return {.proxied = topology.intercepts() && !topology.together(from, to) && topology.next_hop(from, from, to) != to,
+          .lossy = link.loss > Ratio{} || link.corrupt > Ratio{},
+          .takes = takes};
 }
 
 bool World::linked(NodeId a, NodeId b) const {

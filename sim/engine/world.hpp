@@ -96,6 +96,8 @@ class World final : public View, private Starter {
   /// The run has these events and no others, whatever its network and its faults. It ends early at a move that is not possible.
   /// Call it after start().
   void follow(std::vector<search::Move> moves);
+  /// The waiting messages or the timers that a move could mean now. Types with one name share their digests, so these may differ.
+  std::vector<Payload> meant_by(const search::Move& move) const;
 
   // ---- running ----
   /// Handles the next event that is due at or before `limit`. False: there is none. The time is then `limit`, if that is finite.
@@ -106,9 +108,12 @@ class World final : public View, private Starter {
   std::uint32_t schedule(Time at, Fault fault, Rc<Version> version = {});
   /// Plans the end of a fault, which undoes its effects.
   void schedule_end(Time at, std::uint32_t fault);
+  /// The hosts, places, clocks and links of the nodes that faults will add.
+  void place_added(Rc<Placements> placements) { faults_.place_added(std::move(placements)); }
   /// From now on, all random choices come from another seed.
   void reseed(std::uint64_t seed) { stage_.topology.reseed(seed); }
   Network& network() { return stage_.topology.network(); }
+  const Network& network() const { return stage_.topology.network(); }
   /// Sets the receiver of this run's records; nullptr: none. A copy of the world has none.
   void watch(Sink* sink);
   bool watched() const { return stage_.observers.watched(); }
@@ -134,6 +139,7 @@ class World final : public View, private Starter {
   bool up(NodeId id) const override { return slot(id).up && !slot(id).starting; }
   Time since(NodeId id) const override { return slot(id).since; }
   bool in_touch(NodeId a, NodeId b) const override;
+  Passage passage(NodeId from, NodeId to) const override;
   std::uint32_t incarnation(NodeId id) const override { return slot(id).incarnation; }
   /// The last five values for one node, in one call.
   Sight sight(NodeId id) const {
@@ -230,11 +236,11 @@ class World final : public View, private Starter {
     std::vector<search::Move> moves;
     std::size_t next = 0;
     std::vector<Event> pending{};  // starts and messages, in the order of their making
-    std::uint32_t crash = 0;       // the number of the last one
-    std::optional<Disk> synced{};  // what is left of the disk of the node that crashes next
   };
   bool step_as_told();
   bool make_move(const search::Move& move);
+  bool make_fault(const search::Move& move);
+  std::vector<std::size_t> places_of(const search::Move& move) const;
   bool handle_move(const search::Move& move, Event event);
   void gather_pending();
 

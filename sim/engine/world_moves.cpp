@@ -49,42 +49,81 @@ bool World::step_as_told() {
   return false;
 }
 
+// Places among the node's timers, or among the pending events.
+std::vector<std::size_t> World::places_of(const search::Move& move) const {
+  using enum search::Move::Kind;
+  const NodeSlot& s = slot(move.node);
+  std::vector<std::size_t> out;
+  if (move.kind == timer) {
+    for (std::size_t i = 0; i < s.timers.size(); ++i) {
+      if (s.timers[i].armed && s.timers[i].what.digest() == move.what) out.push_back(i);
+    }
+    return out;
+  }
+  const auto is_meant = [&](const Event& e) {
+    if (e.to != move.node || (e.kind == EventKind::start) != (move.kind == start)) return false;
+    if (e.kind == EventKind::start) return true;
+    return e.from == move.from && e.what.digest() == move.what && (!e.detail.message.within || e.incarnation == s.incarnation);
+  };
+  for (std::size_t i = 0; i < following_->pending.size(); ++i) {
+    if (is_meant(following_->pending[i])) out.push_back(i);
+  }
+  return out;
+}
+
+std::vector<Payload> World::meant_by(const search::Move& move) const {
+  std::vector<Payload> out;
+  if (!following_ || index(move.node) >= size()) return out;
+  const bool is_timer = move.kind == search::Move::Kind::timer;
+  for (const std::size_t place : places_of(move))
+    out.push_back(is_timer ? slot(move.node).timers[place].what : following_->pending[place].what);
+  return out;
+}
+
+bool World::make_fault(const search::Move& move) {
+  using enum search::Move::Kind;
+  const auto inject = [&](std::uint32_t number, FaultPhase phase) {
+    return on_fault({.detail = EventDetail::Fault{number, phase}, .kind = EventKind::fault});
+  };
+  NodeSlot& s = change(move.node);
+  if (move.kind == restart) return s.down_by != kNoFault && inject(s.down_by, FaultPhase::ends);
+  Fault fault;
+  if (move.kind == spawn) {
+    fault.kind = FaultKind::spawn;
+    fault.target.system = directory().systems[s.system].name;
+    return inject(faults_.plan(std::move(fault), {}), FaultPhase::begins);
+  }
+  fault.kind = FaultKind::retire;
+  fault.target.nodes = {move.node};
+  if (move.kind == crash) {
+    CrashDraws::Given kept{.outcomes = move.choices};
+    s.disk.crash(CrashDraws(kept));
+    s.instant_sync = true;
+    // A move is about one node, and the fault `crash` would take the others on its host with it.
+    const bool loses_power = !move.choices.empty() && stage_.topology.nodes_on(s.host).size() == 1;
+    fault.kind = loses_power ? FaultKind::crash : FaultKind::kill;
+  }
+  return inject(faults_.plan(std::move(fault), {}), FaultPhase::begins);
+}
+
 bool World::make_move(const search::Move& move) {
   using enum search::Move::Kind;
-  if (move.kind == crash) {
-    if (std::optional<Disk> synced = std::exchange(following_.write().synced, {})) change(move.node).disk = *std::move(synced);
-    Fault fault;
-    fault.kind = FaultKind::kill;
-    fault.target.nodes = {move.node};
-    following_.write().crash = faults_.plan(std::move(fault), {});
-  }
-  if (move.kind == crash || move.kind == restart) {
-    const FaultPhase phase = move.kind == crash ? FaultPhase::begins : FaultPhase::ends;
-    return following_->crash < faults_.size() &&
-           on_fault({.detail = EventDetail::Fault{following_->crash, phase}, .kind = EventKind::fault});
-  }
+  if (move.kind == crash || move.kind == restart || move.kind == spawn || move.kind == retire) return make_fault(move);
+  const std::vector<std::size_t> places = places_of(move);
+  if (move.namesake >= places.size()) return false;
+  const auto place = static_cast<std::uint32_t>(places[move.namesake]);
   NodeSlot& s = change(move.node);
   Event event;
   if (move.kind == timer) {
-    const auto due =
-        std::find_if(s.timers.begin(), s.timers.end(), [&](const Timer& t) { return t.armed && t.what.digest() == move.what; });
-    if (due == s.timers.end()) return false;
-    const auto place = static_cast<std::uint32_t>(due - s.timers.begin());
-    s.timers.set(Payload(due->what), now(), due->cause);
+    s.timers.set(Payload(s.timers[place].what), now(), s.timers[place].cause);
     event = {.detail = EventDetail::Timer{place, s.timers[place].generation},
              .to = move.node,
              .incarnation = s.incarnation,
              .kind = EventKind::timer};
   } else {
     std::vector<Event>& pending = following_.write().pending;
-    const auto at = std::find_if(pending.begin(), pending.end(), [&](const Event& e) {
-      if (e.to != move.node || (e.kind == EventKind::start) != (move.kind == start)) return false;
-      if (e.kind == EventKind::start) return true;
-      return e.from == move.from && e.what.digest() == move.what && (!e.detail.message.within || e.incarnation == s.incarnation);
-    });
-    if (at == pending.end()) return false;
-    event = *at;
-    if (move.kind != duplicate) pending.erase(at);
+    event = pending[place];
+    if (move.kind != duplicate) pending.erase(pending.begin() + place);
   }
   const EventDetail::Message message = event.kind == EventKind::message ? event.detail.message : EventDetail::Message{};
   if (move.kind == duplicate)
@@ -96,12 +135,12 @@ bool World::make_move(const search::Move& move) {
   }
   s.clock = {.gained = move.clock - (now() - Time{})};
   s.streams = search::streams_in(seed_, move.node, *s.node);
-  if (!move.unsynced) return handle_move(move, std::move(event));
-  following_.write().synced = s.disk;
-  s.instant_sync = false;
-  const bool handled = handle_move(move, std::move(event));
-  s.instant_sync = true;
-  return handled;
+  if (move.kind == start) {  // a node that a move has added has the disk and the cost of its system
+    s.instant_sync = true;
+    s.line = {};
+  }
+  if (move.unsynced) s.instant_sync = false;  // gather_pending() drops the end of the sync
+  return handle_move(move, std::move(event));
 }
 
 }  // namespace sim

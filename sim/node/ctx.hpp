@@ -272,12 +272,12 @@ class Ctx {
   template <class D>
   void save(D durable) {
     static_assert(Described<D>, "what is saved needs SIM_DESCRIBE(Type, field, ...)");
-    env_->disk->save(D::type_name(), Payload::unhashed(*env_->pool, std::move(durable)));
+    env_->disk->save(Payload::unhashed(*env_->pool, std::move(durable)));
   }
   /// The D that was saved last, or a default D if there is none. Read it in start() to continue after a crash.
   template <Described D>
   D saved() const {
-    const Payload held = env_->disk->saved(D::type_name());
+    const Payload held = env_->disk->saved(kPayloadType<D>);
     const D* value = held.as<D>();
     return value == nullptr ? D{} : *value;
   }
@@ -291,7 +291,11 @@ class Ctx {
     return env_->streams->of(what).below(options);
   }
   /// The same, but each call in one run gives the same number, at every node.
-  std::uint64_t choose_for_run(Purpose what, std::uint64_t options) const { return env_->streams->common(what).below(options); }
+  std::uint64_t choose_for_run(Purpose what, std::uint64_t options) const {
+    if (env_->chooser != nullptr && options > 1) [[unlikely]]
+      env_->chooser->draws(what);
+    return env_->streams->common(what).below(options);
+  }
   /// A random duration from `low` to `high`, both included.
   Duration jitter(Duration low, Duration high) {
     assert(low <= high);

@@ -148,6 +148,7 @@ Value to_value(const search::Move& move, const Scenario& scenario) {
   Value::Map out{{enum_name(move.kind), Value(scenario.name_of(move.node))}};
   if (move.kind == deliver || move.kind == duplicate || move.kind == lose) out.emplace_back("from", scenario.name_of(move.from));
   if (move.what != 0) out.emplace_back("what", std::to_string(move.what));
+  if (move.namesake != 0) out.emplace_back("namesake", std::int64_t{move.namesake});
   if (move.clock != Duration{}) out.emplace_back("clock", to_text(move.clock));
   Value::List choices;
   for (const std::uint64_t choice : move.choices) choices.emplace_back(static_cast<std::int64_t>(choice));
@@ -161,6 +162,7 @@ bool read_member(const std::string& key, const Value& member, const Scenario& sc
   const std::string text = member.text() == nullptr ? "" : *member.text();
   if (key == "what")
     return !text.empty() && std::from_chars(text.data(), text.data() + text.size(), into.what).ptr == text.data() + text.size();
+  if (key == "namesake") return check::detail::read(into.namesake, member).empty();
   if (key == "clock") return check::detail::read(into.clock, member).empty();
   if (key == "unsynced") return check::detail::read(into.unsynced, member).empty();
   if (key == "choices") {

@@ -5,20 +5,22 @@
 
 namespace sim::detail {
 
+DurableLog<ScriptRecord> ScriptJournals::open(Ctx& ctx) const { return ctx.log<ScriptRecord>(ctx.disk().name_for(*program_)); }
+
 void ScriptJournals::begin(Ctx& ctx, std::uint64_t script, Payload program) {
-  auto log = ctx.log<ScriptRecord>(name_);
+  auto log = open(ctx);
   begun_.emplace(script, log.last() + 1);
   log.append({script, false, std::move(program), {}});
 }
 
 void ScriptJournals::append(Ctx& ctx, std::uint64_t script, const Journal& inputs, std::uint64_t from) const {
-  auto log = ctx.log<ScriptRecord>(name_);
+  auto log = open(ctx);
   for (; from <= inputs.last(); ++from) log.append({script, false, {}, inputs.at(from)});
 }
 
 void ScriptJournals::forget(Ctx& ctx, std::uint64_t script) {
   constexpr std::uint64_t worthwhile = 64;  // minimum number of records for a compaction
-  auto log = ctx.log<ScriptRecord>(name_);
+  auto log = open(ctx);
   log.append({script, true, {}, {}});
   begun_.erase(script);
   std::uint64_t oldest = log.last() + 1;
@@ -27,7 +29,7 @@ void ScriptJournals::forget(Ctx& ctx, std::uint64_t script) {
 }
 
 std::map<std::uint64_t, SavedScript> ScriptJournals::read(Ctx& ctx) {
-  auto log = ctx.log<ScriptRecord>(name_);
+  auto log = open(ctx);
   if (const std::uint64_t damaged = log.first_damaged(); damaged != 0) log.truncate(damaged);
   std::map<std::uint64_t, SavedScript> out;
   for (std::uint64_t i = log.first(); i <= log.last(); ++i) {

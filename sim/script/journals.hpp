@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <map>
-#include <string_view>
 
 #include "sim/script/proc.hpp"
 
@@ -27,8 +26,8 @@ struct SavedScript {
 /// All durable scripts of one type at a node share a log.
 class ScriptJournals {
  public:
-  /// `name`: of the log. The text must exist as long as this object.
-  explicit ScriptJournals(std::string_view name) : name_(name) {}
+  /// The log is named after the type of the program.
+  explicit ScriptJournals(const PayloadType& program) : program_(&program) {}
 
   void begin(Ctx& ctx, std::uint64_t script, Payload program);
   /// Writes the script's inputs from the place `from` on.
@@ -39,7 +38,9 @@ class ScriptJournals {
   std::map<std::uint64_t, SavedScript> read(Ctx& ctx);
 
  private:
-  std::string_view name_;
+  DurableLog<ScriptRecord> open(Ctx& ctx) const;
+
+  const PayloadType* program_;
   std::map<std::uint64_t, std::uint64_t> begun_;  // by script: its first record in the log
 };
 

@@ -209,7 +209,7 @@ SIM_DESCRIBE_ENUM(Durability, in_memory, durable)
 template <Program P>
 class Scripts {
  public:
-  explicit Scripts(Durability durability) : durability_(durability), journals_(P::type_name()) {}
+  explicit Scripts(Durability durability) : durability_(durability), journals_(kPayloadType<P>) {}
 
   const std::map<std::uint64_t, Fiber<P>>& running() const { return running_; }
   bool contains(std::uint64_t id) const { return running_.contains(id); }

@@ -12,6 +12,7 @@
 #include <coroutine>
 #include <cstddef>
 #include <cstdlib>
+#include <exception>
 #include <optional>
 #include <tuple>
 #include <utility>
@@ -60,7 +61,7 @@ struct PromiseBase {
   };
   std::suspend_always initial_suspend() const noexcept { return {}; }
   End final_suspend() const noexcept { return {}; }
-  void unhandled_exception() const noexcept { std::abort(); }  // nothing throws below tools/
+  void unhandled_exception() const noexcept { std::terminate(); }  // the host reports what a script has thrown
 };
 
 template <class T>

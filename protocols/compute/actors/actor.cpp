@@ -128,8 +128,11 @@ void Self::unwatch(Ref other) {
 // ---- entities -------------------------------------------------------------------------------------------------------
 
 void Self::add_kind(Ref kind, Behaviour first) {
-  if (may(!node_.config.journal.empty(), "shards entities, which needs the setting \"journal\""))
-    node_.region.kinds[kind.slot] = std::move(first);
+  if (!may(!node_.config.journal.empty(), "shards entities, which needs the setting \"journal\"")) return;
+  // The address of an entity has only the short name of its type.
+  Behaviour& known = node_.region.kinds[kind.slot];
+  const bool is_alone = !known || &known->type() == &first->type();
+  if (may(is_alone, "shards two types of entities with the name " + std::string(first->type().name))) known = std::move(first);
 }
 
 std::uint64_t Self::entity_id() const {
