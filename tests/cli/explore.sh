@@ -5,11 +5,11 @@ set -eu
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 cd "$scratch"
 
-for scenario in mutex synod raft-election two-phase-commit; do
+for scenario in mutex synod raft-election raft-members two-phase-commit; do
   exits 0 "$SIMULATE" explore "explore/$scenario"
   says out 'no violation within these bounds, in [0-9,]* states'
 done
-says out 'not checked .*two-phase-commit.nobody-in-doubt.*: depends on durations'
+says out 'not checked: .*two-phase-commit.nobody-in-doubt.*: depends on durations'
 says out 'reached two-phase-commit.committed'
 
 # finds SCENARIO MUTANT CLAIM [OPTION...]
@@ -24,6 +24,8 @@ finds() {
 finds synod any-value synod.chosen-is-proposed
 finds synod quorums-disjoint synod.chosen-is-proposed --no-skip-idle --no-instant-self
 finds synod promise-forgotten synod.acceptor-remembers --crashes 1
+exits 0 "$SIMULATE" export counterexample.json --to story
+says out ' restart n[1-3] '
 finds synod ballot-reused synod.proposer-remembers --crashes 1
 finds mutex ids-not-compared mutex.one-inside
 finds mutex acks-not-awaited mutex.one-inside --set systems.0.config.algorithm=lamport --losses 1
@@ -32,8 +34,6 @@ finds two-phase-commit decision-in-memory two-phase-commit.agreement
 finds two-phase-commit votes-not-voters two-phase-commit.commit-needs-promises --duplicates 1
 finds raft-election seen-is-granted raft.one-vote-per-term
 finds raft-election vote-before-fsync raft.one-vote-per-term --crashes 1
-exits 0 "$SIMULATE" export counterexample.json --to story
-says out 'kill n1'
 
 # The clients' history is judged: a read of one replica misses a write to another.
 cat >stale.json <<'END'
@@ -52,7 +52,37 @@ sed 's/"wall_seconds.*//' out | cmp -s - one || fail "one thread and three give 
 exits 3 "$SIMULATE" explore explore/synod --timers any --memory 1MB
 says out 'undecided: stopped by the limit of memory; no violation up to depth'
 exits 3 "$SIMULATE" explore explore/mutex --set 'checks=["mutex.everybody-enters"]'
-says out 'no claim of this scenario can be checked'
+says out 'undecided: not checked: mutex.everybody-enters'
+exits 3 "$SIMULATE" explore explore/mutex --set 'checks=["mutex.one-inside", "mutex.everybody-enters"]' --json
+says out '"verdict":"undecided".*"checked":\["mutex.one-inside"\].*"undecided_by":\["mutex.everybody-enters"\]'
+
+# Clocks and settings that a search does not use.
+exits 3 "$SIMULATE" explore explore/raft-election --timers 1 --no-ignore-clocks --json
+says out '"checked":\[\],"one_path":\[\].*"the clock of n1, n2, n3":"a node reads its clock'
+exits 0 "$SIMULATE" explore explore/raft-election --timers 1
+says out 'assumed: no claim depends on the clock of n1, n2, n3'
+lossy='network={"duplicate": "20%", "loss": "5%"}'
+exits 3 "$SIMULATE" explore explore/raft-election --timers 1 --set "$lossy"
+says out 'network.loss: not used.*network.duplicate: not used.*undecided: not checked: network.duplicate'
+exits 0 "$SIMULATE" explore explore/raft-election --timers 1 --set "$lossy" --duplicates 1
+says out 'network.duplicate: not used'
+
+# Changes of members.
+finds raft-members learner-stands raft.only-voters-lead
+exits 0 "$SIMULATE" explore explore/raft-members --set systems.0.mutant=learner-stands --changes 0
+exits 2 "$SIMULATE" explore explore/synod --changes 1
+says err 'those of each system are fixed'
+exits 2 "$SIMULATE" explore explore/raft-members --changes any
+says err 'expected a number from 0 to 16'
+
+# The limits hold also where one state has thousands of steps, and each is large.
+exits 3 "$SIMULATE" explore explore/mutex --set systems.0.nodes=100 --memory 100MB -j 1
+megabytes=$(sed -n 's/.*wall clock, \([0-9]*\) MB/\1/p' out)
+[ "$megabytes" -le 115 ] || fail "--memory 100MB has let it take $megabytes MB"
+exits 3 "$SIMULATE" explore explore/mutex --set systems.0.nodes=300 --time-limit 300ms --memory 1GB -j 1
+says out 'stopped by the time limit'
+seconds=$(sed -n 's/^ *\([0-9]*\)\.[0-9]* seconds of wall clock.*/\1/p' out)
+[ "$seconds" -lt 2 ] || fail "--time-limit 300ms has let it run for $seconds s"
 exits 2 "$SIMULATE" explore explore/mutex --crashes many
 says err '--crashes: found "many"'
 exits 2 "$SIMULATE" explore explore/mutex --set explore.crash=1

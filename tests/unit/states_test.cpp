@@ -91,7 +91,8 @@ struct Bench {
 using Moves = std::vector<sim::search::Move>;
 using Kind = sim::search::Move::Kind;
 
-/// The fewest steps to a violation, found by trying all steps on the engine, which refuses those that are not possible.
+/// The fewest steps to a violation, found by trying all steps on the engine, which refuses those that are not possible. It knows at
+/// most one crash.
 class Reference {
  public:
   Reference(const sim::Scenario& scenario, const Bounds& bounds) : scenario_(&scenario), bounds_(bounds) {}
@@ -116,18 +117,32 @@ class Reference {
         single.push_back(letter);
         if (count(moves, Kind::duplicate) < bounds_.duplicates) single.emplace_back(letter).kind = Kind::duplicate;
       }
-      const Moves crash{{.kind = Kind::crash, .node = id}, {.kind = Kind::restart, .node = id}, {.kind = Kind::start, .node = id}};
       for (const sim::search::Move& move : single) out.push_back({move});
-      if (count(moves, Kind::crash) == bounds_.crashes) continue;
-      out.push_back(crash);
+      const auto is_stall = [&](const auto& it) { return it.node == id && (it.unsynced || it.kind == Kind::crash); };
+      const auto stall = std::find_if(moves.rbegin(), moves.rend(), is_stall);
+      if (stall != moves.rend() && stall->unsynced) {
+        const auto most_writes = std::count_if(moves.rbegin(), stall + 1, [&](const auto& it) { return it.node == id; });
+        for (std::ptrdiff_t kept = 0; kept <= most_writes; ++kept) out.push_back(crash(id, static_cast<std::uint64_t>(kept)));
+      }
+      const bool stalls = std::any_of(moves.begin(), moves.end(), [](const auto& it) { return it.unsynced; });
+      if (bounds_.crashes == 0 || stalls || count(moves, Kind::crash) > 0) continue;
+      out.push_back(crash(id, 0));
       for (sim::search::Move move : single) {
         move.unsynced = true;
         if (!writes(moves, move)) continue;
-        Moves& cut_short = out.emplace_back(crash);
-        cut_short.insert(cut_short.begin(), move);
+        out.push_back({move});
+        for (const std::uint64_t kept : {0U, 1U}) {
+          Moves& cut_short = out.emplace_back(crash(id, kept));
+          cut_short.insert(cut_short.begin(), move);
+        }
       }
     }
     return out;
+  }
+  static Moves crash(NodeId id, std::uint64_t kept_writes) {
+    return {{.kind = Kind::crash, .node = id, .choices = {kept_writes}},
+            {.kind = Kind::restart, .node = id},
+            {.kind = Kind::start, .node = id}};
   }
   bool writes(Moves moves, const sim::search::Move& last) const {
     moves.push_back(last);

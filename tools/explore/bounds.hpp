@@ -12,6 +12,8 @@
 namespace sim::states {
 
 inline constexpr std::uint32_t kAny = ~std::uint32_t{0};
+/// Each state has room for the servers that changes may add.
+inline constexpr std::uint32_t kMostChanges = 16;
 
 /// Each is the most in one run, over all nodes.
 struct Bounds {
@@ -27,19 +29,31 @@ struct Bounds {
   bool skip_idle = false;
   /// What a node sends to itself arrives within the same step, as if its disk and its work took no time.
   bool instant_self = false;
+  std::uint32_t changes = 0;  ///< of members: the operator adds a server, or retires one. At most kMostChanges
+  /// The user's word that no claim depends on what a clock shows. Without it, no claim counts as checked once a node reads one.
+  bool ignore_clocks = false;
 
   struct Field {
     std::string_view name;
     std::uint32_t Bounds::*member;
   };
-  static constexpr std::array<Field, 7> fields() {
+  static constexpr std::array<Field, 8> fields() {
     return {{{"losses", &Bounds::losses},
              {"duplicates", &Bounds::duplicates},
              {"crashes", &Bounds::crashes},
              {"timers", &Bounds::timers},
              {"operations", &Bounds::operations},
              {"depth", &Bounds::depth},
-             {"choices", &Bounds::choices}}};
+             {"choices", &Bounds::choices},
+             {"changes", &Bounds::changes}}};
+  }
+  struct Flag {
+    std::string_view name;
+    bool Bounds::*member;
+  };
+  static constexpr std::array<Flag, 3> flags() {
+    return {
+        {{"skip_idle", &Bounds::skip_idle}, {"instant_self", &Bounds::instant_self}, {"ignore_clocks", &Bounds::ignore_clocks}}};
   }
 };
 

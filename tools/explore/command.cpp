@@ -5,17 +5,21 @@
 #include <sys/resource.h>
 
 #include <algorithm>
-#include <set>
+#include <functional>
+#include <thread>
 
+#include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/json.hpp"
 #include "tools/explain/story.hpp"
 #include "tools/explore/search.hpp"
 #include "tools/host/files/bundle.hpp"
+#include "tools/host/files/crash_report.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/crew.hpp"
@@ -67,9 +71,20 @@ struct Exploration {
     return out;
   }
   bool checks_nothing() const { return claims(ClaimUse::How::every_path).empty() && claims(ClaimUse::How::one_path).empty(); }
+  check::Caveats caveats() const {
+    check::Caveats out = searched.caveats;
+    std::vector<ClaimUse> uses = searched.claims;  // those with one reason share a line
+    std::stable_sort(uses.begin(), uses.end(), [](const ClaimUse& a, const ClaimUse& b) { return a.why < b.why; });
+    for (const ClaimUse& use : uses) {
+      if (use.how != ClaimUse::How::unchecked) continue;
+      out.add_not_checked({.what = use.name, .why = use.why, .asked_for = !searched.counterexample && scenario.asks_for(use.name)});
+    }
+    out.add(caveats_of(scenario));
+    return out;
+  }
   Exit exit() const {
     if (searched.counterexample) return Exit::violated;
-    return searched.end == Searched::End::stopped || checks_nothing() ? Exit::undecided : Exit::ok;
+    return exit_with(caveats(), searched.end == Searched::End::stopped || checks_nothing() ? Exit::undecided : Exit::ok);
   }
 };
 
@@ -84,31 +99,20 @@ std::string scope_text(const Exploration& it) {
   std::vector<std::string> bounds;
   const Value all = to_value(it.bounds);
   for (const auto& [name, most] : *all.map()) {
+    if (name == "changes" && it.bounds.changes == 0) continue;
     if (most.integer() != nullptr) bounds.push_back(name + " " + most.to_json());
     if (name == "duplicates" && it.bounds.duplicates == states::kAny) bounds.emplace_back("any duplicates");
     if (most == Value(true)) bounds.push_back(name);
   }
-  std::vector<std::string> unused;
-  for (const char* key : {"faults", "nemesis", "clocks"}) {
-    if (it.scenario.source.find(key) != nullptr) unused.push_back(fmt::format("\"{}\"", key));
-  }
-  std::set<std::string> drawn = it.searched.notes.drawn;
-  for (const auto& [name, options] : it.searched.notes.wide) drawn.insert(fmt::format("{} (of {})", name, grouped(options)));
-  return names_line("bounds", bounds) + names_line("not used", unused, ": the bounds say what goes wrong") +
-         names_line("drawn", drawn, ": only one outcome; --seed gives others");
+  return names_line("bounds", bounds);
 }
 
 std::string claim_uses_text(const Exploration& it) {
   using How = ClaimUse::How;
-  std::map<std::string, std::vector<std::string>> unchecked;
-  for (const ClaimUse& use : it.searched.claims) {
-    if (use.how == How::unchecked) unchecked[use.why].push_back(use.name);
-  }
-  std::string out = names_line("checked", it.claims(How::every_path)) +
-                    names_line("one path", it.claims(How::one_path),
-                               ": these have memory without a hash(), and saw every step, but only one path to each state");
-  for (const auto& [why, names] : unchecked) out += names_line("not checked", names, ": " + why);
-  return out + names_line("reached", it.claims(How::sometimes, true)) + names_line("not reached", it.claims(How::sometimes, false));
+  return names_line("checked", it.claims(How::every_path)) +
+         names_line("one path", it.claims(How::one_path),
+                    ": these have memory without a hash(), and saw every step, but only one path to each state") +
+         names_line("reached", it.claims(How::sometimes, true)) + names_line("not reached", it.claims(How::sometimes, false));
 }
 
 std::string size_text(const Exploration& it) {
@@ -126,6 +130,9 @@ std::string ending_text(const Exploration& it) {
         "--operations, --depth\n",
         yellow("undecided"), it.stopped_by, it.searched.tally.depth);
   }
+  if (const check::Caveats caveats = it.caveats(); caveats.undecided() != nullptr)
+    return fmt::format("verdict     {}: not checked: {}\n            no violation in {} states\n", yellow("undecided"),
+                       caveats.undecided()->what, states);
   if (it.checks_nothing()) return "verdict     " + yellow("undecided") + ": no claim of this scenario can be checked by a search\n";
   return fmt::format("verdict     {} within these bounds, in {} states{}\n", green("no violation"), states,
                      it.searched.end == Searched::End::complete ? "" : "; deeper ones were not seen");
@@ -135,32 +142,29 @@ std::string exploration_json(const Exploration& it, const Value& message, const 
   using How = ClaimUse::How;
   const auto list = [](const auto& names) { return Value(Value::List(names.begin(), names.end())); };
   const Searched& searched = it.searched;
-  Value::Map unchecked;
-  for (const ClaimUse& use : searched.claims) {
-    if (use.how == How::unchecked) unchecked.emplace_back(use.name, use.why);
-  }
   Value::Map wide;
   for (const auto& [name, options] : searched.notes.wide) wide.emplace_back(name, count(options));
-  return json_report({{"scenario", Value(it.scenario.name)},
-                      {"verdict", Value(it.exit() == Exit::ok         ? "ok"
-                                        : it.exit() == Exit::violated ? "violation"
-                                                                      : "undecided")},
-                      {"violation", searched.counterexample ? Value(searched.counterexample->claim) : Value()},
-                      {"message", message},
-                      {"bundle", bundle},
-                      {"bounds", to_value(it.bounds)},
-                      {"exhausted", Value(searched.end == Searched::End::complete)},
-                      {"states", count(searched.tally.states)},
-                      {"steps", count(searched.tally.steps)},
-                      {"depth", count(searched.tally.depth)},
-                      {"checked", list(it.claims(How::every_path))},
-                      {"one_path", list(it.claims(How::one_path))},
-                      {"not_checked", Value(std::move(unchecked))},
-                      {"reached", list(it.claims(How::sometimes, true))},
-                      {"not_reached", list(it.claims(How::sometimes, false))},
-                      {"wide_choices", Value(std::move(wide))},
-                      {"drawn", list(searched.notes.drawn)},
-                      {"wall_seconds", Value(it.seconds)}});
+  Value::Map members{{"scenario", Value(it.scenario.name)},
+                     {"verdict", Value(it.exit() == Exit::ok         ? "ok"
+                                       : it.exit() == Exit::violated ? "violation"
+                                                                     : "undecided")},
+                     {"violation", searched.counterexample ? Value(searched.counterexample->claim) : Value()},
+                     {"message", message},
+                     {"bundle", bundle},
+                     {"bounds", to_value(it.bounds)},
+                     {"exhausted", Value(searched.end == Searched::End::complete)},
+                     {"states", count(searched.tally.states)},
+                     {"steps", count(searched.tally.steps)},
+                     {"depth", count(searched.tally.depth)},
+                     {"checked", list(it.claims(How::every_path))},
+                     {"one_path", list(it.claims(How::one_path))},
+                     {"reached", list(it.claims(How::sometimes, true))},
+                     {"not_reached", list(it.claims(How::sometimes, false))},
+                     {"wide_choices", Value(std::move(wide))},
+                     {"drawn", list(searched.notes.drawn)},
+                     {"wall_seconds", Value(it.seconds)}};
+  for (auto& member : it.caveats().members()) members.push_back(std::move(member));
+  return json_report(std::move(members));
 }
 
 Exit report_counterexample(const ExploreOptions& options, const Exploration& it) {
@@ -175,8 +179,8 @@ Exit report_counterexample(const ExploreOptions& options, const Exploration& it)
   if (options.json) {
     print(exploration_json(it, Value(report.violation()->message), why.empty() ? Value(options.bundle) : Value()));
   } else {
-    print(bold(it.scenario.name) + "\n" + scope_text(it) + size_text(it) + "\n" + story + "\nverdict    " +
-          violation_text(*report.violation()) +
+    print(bold(it.scenario.name) + "\n" + scope_text(it) + size_text(it) + "\n" + story + "\n" + caveats_text(it.searched.caveats) +
+          "verdict    " + violation_text(*report.violation()) +
           fmt::format("shortest   no run of fewer than {} steps violates a claim\n", it.searched.tally.depth) +
           (why.empty() ? "reproduce  " + replay_command(options.program, options.bundle) + "\n" : ""));
   }
@@ -197,17 +201,26 @@ Exit explore_states(const ExploreOptions& options, const Registry& registry) {
   auto searched = [&] {
     const Interrupt interrupt;
     Progress progress;
+    const std::thread::id has_terminal = std::this_thread::get_id();
     const auto go_on = [&](const states::Tally& tally) {
       const std::uint64_t memory = most_memory_used();
-      progress.say(fmt::format("{:.0f} s, depth {}, {} states, {} MB", wall_seconds() - begun, tally.depth, grouped(tally.states),
-                               grouped(memory >> 20U)));
+      if (std::this_thread::get_id() == has_terminal)
+        progress.say(fmt::format("{:.0f} s, depth {}, {} states, {} MB", wall_seconds() - begun, tally.depth, grouped(tally.states),
+                                 grouped(memory >> 20U)));
       if (wall_seconds() - begun > *limit) stopped_by = "the time limit";
-      if (memory > options.memory) stopped_by = "the limit of memory";
+      if (memory + tally.allocates > options.memory) stopped_by = "the limit of memory";
       if (Interrupt::requested()) stopped_by = "an interrupt";
       return stopped_by.empty();
     };
+    const auto supervise = [&](const std::function<states::Counterexample()>& so_far, const std::function<void()>& work) {
+      const auto run = [&] {
+        states::Counterexample it = so_far();
+        return SearchedRun{.scenario = std::move(it.scenario), .seed = options.seed, .decisions = std::move(it.decisions)};
+      };
+      supervise_search(run, work);
+    };
     return states::search_all(*scenario, options.seed, *bounds,
-                              {.jobs = options.jobs == 0 ? default_jobs() : options.jobs, .go_on = go_on});
+                              {.jobs = options.jobs == 0 ? default_jobs() : options.jobs, .go_on = go_on, .supervise = supervise});
   }();
   if (!searched) {
     complain(options.path + ": " + searched.error().what + "; `simulate sweep` tries many runs of any scenario");
@@ -216,7 +229,8 @@ Exit explore_states(const ExploreOptions& options, const Registry& registry) {
   const Exploration it{*scenario, *bounds, *std::move(searched), stopped_by, wall_seconds() - begun};
   if (it.searched.counterexample) return report_counterexample(options, it);
   print(options.json ? exploration_json(it, {}, {})
-                     : bold(scenario->name) + "\n" + scope_text(it) + claim_uses_text(it) + size_text(it) + ending_text(it));
+                     : bold(scenario->name) + "\n" + scope_text(it) + claim_uses_text(it) + size_text(it) +
+                           caveats_text(it.caveats()) + ending_text(it));
   return it.exit();
 }
 

@@ -15,8 +15,9 @@ using How = ClaimUse::How;
 
 constexpr std::string_view kDurations = "depends on durations";
 
-std::uint64_t memory_digest(const check::AnyClaim& claim, std::size_t place) {
-  Digest d(place);
+std::uint64_t memory_digest(const check::AnyClaim& claim, std::size_t place, Namesakes* namesakes) {
+  Digest d = Digest::with(namesakes);
+  d.add(place);
   claim.hash(d);
   return d.value();
 }
@@ -52,7 +53,7 @@ void Judges::watch(const SystemPlan& system, std::uint32_t group, const check::C
     watched.hashed = claim.kind == ClaimKind::always && claim.claim->hash(unused);
     watched.place = fresh.claims.size();
     fresh.claims.push_back(claim.claim->clone());
-    fresh.digests.push_back(watched.hashed ? memory_digest(*claim.claim, *watched.place) : 0);
+    fresh.digests.push_back(watched.hashed ? memory_digest(*claim.claim, *watched.place, locals_->namesakes()) : 0);
     fresh.digest += fresh.digests.back();
   }
   const bool exact = !watched.place || watched.hashed;
@@ -120,10 +121,33 @@ const std::string* Judges::unmet(NodeId node, const Outcome& outcome) {
   return nullptr;
 }
 
+// Most claims that look at the event want only its sender. One that remembers its number shows that in its digest.
+bool Judges::keeps_causes(const Watched& watched, const Recall& before, const Sight& changed, std::uint64_t digest) {
+  if (!watched.hashed) return true;
+  const std::unique_ptr<check::AnyClaim> again = before.claims[*watched.place]->clone();
+  other_events_ = true;
+  const bool violated = again->check(*this, directory().systems[watched.group].members, changed).has_value();
+  other_events_ = false;
+  return violated || memory_digest(*again, *watched.place, locals_->namesakes()) != digest;
+}
+
+Happening Judges::happening() const {
+  read_cause_ = true;
+  if (other_events_) return {.event = EventId{2}, .cause = EventId{1}, .from = from_};
+  return {.from = from_};
+}
+
+// Whether a node is up shows only to those who ask for more than its memory.
+const Local& Judges::life_of(NodeId id) const {
+  if (plan_->bounds.crashes > 0) notes_->lessons.sees_down = true;
+  return local(id);
+}
+
 const std::string* Judges::ask(std::span<const Number> nodes, Number before, NodeId from, const Outcome& outcome,
                                SharedRecall& recall) {
-  if (!outcome.asks) outcome.asks = claims_after(before, outcome);
   nodes_ = nodes;
+  roster_ = (*locals_)[before].roster;
+  if (!outcome.asks) outcome.asks = claims_after(before, outcome);
   told_ = outcome.told;
   from_ = from;
   const Sight changed = sight(outcome.next);
@@ -133,6 +157,7 @@ const std::string* Judges::ask(std::span<const Number> nodes, Number before, Nod
     if (watched.done) continue;
     std::unique_ptr<check::AnyClaim> copy = watched.place ? recall->claims[*watched.place]->clone() : nullptr;
     read_time_ = false;
+    read_cause_ = false;
     const check::Violation found =
         (copy ? copy : watched.stateless)->check(*this, directory().systems[watched.group].members, changed);
     const bool always = watched.info->kind == ClaimKind::always;
@@ -141,13 +166,36 @@ const std::string* Judges::ask(std::span<const Number> nodes, Number before, Nod
     if (!always && !found) notes_->reached.insert(watched.name);
     watched.done = !always && !found && !read_time_;
     if (!copy) continue;
-    const std::uint64_t digest = watched.hashed ? memory_digest(*copy, *watched.place) : 0;
+    const std::uint64_t digest = watched.hashed ? memory_digest(*copy, *watched.place, locals_->namesakes()) : 0;
+    if (read_cause_ && !watched.causal && keeps_causes(watched, *recall, changed, digest)) {
+      watched.causal = true;
+      notes_->doubted.emplace(watched.name, "may need the causes of events");
+    }
     if (watched.hashed && digest == recall->digests[*watched.place]) continue;
     if (!own) recall = own = std::make_shared<Recall>(*recall);
     own->digest += digest - std::exchange(own->digests[*watched.place], digest);
     own->claims[*watched.place] = std::move(copy);
   }
   return outcome.told.empty() ? nullptr : unmet(changed.id, outcome);
+}
+
+void Judges::ask_at_sync(std::span<const Number> nodes, const SharedRecall& recall) {
+  nodes_ = nodes;
+  told_ = {};
+  roster_ = (*locals_)[nodes.front()].roster;
+  for (const Number number : nodes) {
+    const Local& it = (*locals_)[number];
+    if (it.down || it.exited || it.stalled || it.disk.written() == 0) continue;
+    from_ = it.id;
+    for (const Watched& watched : watched_) {
+      const check::ClaimInfo& info = *watched.info;
+      const bool sees = watched.everywhere || watched.group == directory().system_of[index(it.id)];
+      if (!sees || !info.claim || info.kind != ClaimKind::always || !info.when.always()) continue;
+      const std::unique_ptr<check::AnyClaim> copy = watched.place ? recall->claims[*watched.place]->clone() : nullptr;
+      if ((copy ? copy : watched.stateless)->check(*this, directory().systems[watched.group].members, sight(number)))
+        notes_->doubted.emplace(watched.name, "fails if a sync ends right after a fault");
+    }
+  }
 }
 
 // ---- the history ----------------------------------------------------------------------------------------------------
@@ -157,7 +205,7 @@ Number Judges::observe(Number past, NodeId node, const Payload& what) {
   if (!end) return past;
   const std::uint32_t operations = pasts_[past].operations + (end->begins ? 1 : 0);
   Digest d(models_.empty() ? 0 : pasts_[past].digest);
-  if (!models_.empty()) d.add(index(node), what.digest());
+  if (!models_.empty()) d.add(index(node), what.digest(locals_->namesakes()));
   if (models_.empty() && plan_->bounds.operations == kAny) return past;
   d.add(operations);
   const auto [at, fresh] = past_numbers_.try_emplace(d.value(), static_cast<Number>(pasts_.size()));

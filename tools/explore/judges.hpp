@@ -44,6 +44,10 @@ class Judges final : private View {
   /// the first claim that is violated, or nullptr.
   const std::string* ask(std::span<const Number> nodes, Number before, NodeId from, const Outcome& outcome, SharedRecall& recall);
 
+  /// After a fault, a run asks the claims at the next event. That may be the end of a sync, which is no step here and cannot be
+  /// repeated. So a claim that would fail then is noted as not checked.
+  void ask_at_sync(std::span<const Number> nodes, const SharedRecall& recall);
+
   /// The clients' observations up to some step. Number 0 has none.
   struct Past {
     Number before = 0;
@@ -65,6 +69,7 @@ class Judges final : private View {
     std::optional<std::size_t> place{};  // in a Recall
     bool hashed = false;
     bool done = false;  // it is reached
+    bool causal = false;
   };
   struct Model {
     std::string name;
@@ -78,23 +83,40 @@ class Judges final : private View {
   Sight sight(Number local) const;
   std::vector<std::uint32_t> claims_after(Number before, const Outcome& outcome);
   const std::string* unmet(NodeId node, const Outcome& outcome);
+  bool keeps_causes(const Watched& watched, const Recall& before, const Sight& changed, std::uint64_t digest);
   const std::string* judge(Number past);
 
   // The view of claims. All that is about time sets `read_time_`.
   const Local& local(NodeId id) const { return (*locals_)[nodes_[index(id)]]; }
+  const Local& life_of(NodeId id) const;
   Time now() const override {
     read_time_ = true;
     return {};
   }
   const AnyNode& node(NodeId id) const override { return *local(id).node; }
-  const Disk& disk(NodeId id) const override { return local(id).disk; }
-  bool up(NodeId id) const override { return local(id).started && !local(id).exited; }
+  const Disk& disk(NodeId id) const override { return life_of(id).disk; }
+  bool up(NodeId id) const override {
+    const Local& it = life_of(id);
+    return !it.exited && !it.down;  // as in a run, also before the first start
+  }
   Time since(NodeId) const override { return now(); }
   bool in_touch(NodeId, NodeId) const override { return now() != Time{}; }
-  std::uint32_t incarnation(NodeId id) const override { return local(id).incarnation; }
-  const Directory& directory() const override { return locals_->run().world().directory(); }
+  std::uint32_t incarnation(NodeId id) const override { return life_of(id).incarnation; }
+  const Directory& directory() const override { return locals_->world(roster_).directory(); }
   std::span<const Payload> told() const override { return told_; }
-  Happening happening() const override { return {.from = from_}; }
+  Happening happening() const override;
+  CpuUse cpu_use(NodeId) const override {
+    read_time_ = true;
+    return {};
+  }
+  host::Usage usage(NodeId) const override {
+    read_time_ = true;
+    return {};
+  }
+  Passage passage(NodeId, NodeId) const override {
+    read_time_ = true;
+    return {};
+  }
 
   const Plan* plan_;
   const Locals* locals_;
@@ -109,7 +131,10 @@ class Judges final : private View {
   std::span<const Number> nodes_;
   std::span<const Payload> told_;
   NodeId from_{};
+  Number roster_ = 0;
   mutable bool read_time_ = false;
+  mutable bool read_cause_ = false;
+  bool other_events_ = false;  // for keeps_causes()
 };
 
 }  // namespace sim::states

@@ -7,11 +7,13 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "tools/explore/print_table.hpp"
+#include "tools/explore/replay.hpp"
 #include "tools/explore/search.hpp"
 #include "tools/explore/space.hpp"
 
@@ -38,12 +40,15 @@ class Levels {
     std::string claim;
   };
   std::optional<Breach> breach() const;
-  /// The moves from the beginning to the end of that step.
-  std::vector<search::Move> moves_to(const Breach& breach) const;
+  /// The moves from the beginning to the end of that step. Empty: the code is no function of the described state.
+  std::vector<Made> made_until(const Breach& breach) const;
+  std::vector<search::Move> moves_to(const Breach& breach) const { return moves_of(*plan_, made_until(breach)); }
 
  private:
   class Worker;
-  void merge();
+  bool merge();
+  bool goes_on(std::size_t allocates);
+  std::vector<Made> made_until(std::uint64_t last, const std::string* claim) const;
 
   const Plan* plan_;
   const Effort* effort_;
@@ -53,6 +58,7 @@ class Levels {
   bool begun_ = false;
   bool shared_out_ = false;  // until then each worker has all states of a level
   std::atomic<bool> stopped_ = false;
+  std::mutex asking_;  // `go_on`
 };
 
 }  // namespace sim::states

@@ -13,10 +13,10 @@
 
 #include "sim/scenario/run.hpp"
 #include "tools/explore/plan.hpp"
+#include "tools/explore/rosters.hpp"
+#include "tools/explore/type_numbers.hpp"
 
 namespace sim::states {
-
-using Number = std::uint32_t;
 
 struct Message {
   NodeId from{};
@@ -25,6 +25,14 @@ struct Message {
   bool ordered = false;  ///< it does not overtake those of its link
   std::uint64_t digest = 0;
   std::uint64_t order = 0;  ///< equal for the ordered messages of one link; else its digest
+};
+
+/// A handler sets or cancels a timer.
+struct TimerChange {
+  Payload what;
+  bool cancels = false;
+  Duration least{};
+  std::optional<Duration> most{};  ///< empty: it is drawn, and its limit is not known
 };
 
 /// One way in which a handler ends.
@@ -36,7 +44,8 @@ struct Outcome {
   std::vector<std::string> marks{};
   std::vector<std::uint64_t> choices{};
   bool wrote = false;
-  bool unsynced = false;  ///< the node crashes before its writes are durable
+  bool unsynced = false;  ///< the node will crash before these writes are durable
+  std::vector<TimerChange> timers{};
   /// For Judges: the claims to ask. Empty: not known yet.
   mutable std::optional<std::vector<std::uint32_t>> asks{};
 };
@@ -46,7 +55,8 @@ using Outcomes = std::vector<Outcome>;
 struct Local {
   struct Armed {
     Payload what;
-    Duration due{};  ///< by `clock`
+    Duration due{};            ///< by `clock`
+    std::uint64_t digest = 0;  ///< it tells namesakes apart
   };
   NodeId id{};
   NodeBox node;
@@ -56,8 +66,18 @@ struct Local {
   std::uint32_t incarnation = 0;
   bool started = false;
   bool exited = false;
-  std::optional<Disk> synced{};  ///< of a node that is about to crash: what is left of its disk then
+  /// No sync ends any more, and the node will crash. Until then it handles events, but only send_at_once() gets a message out.
+  /// Every other sync ends within its step: that only lets messages leave sooner, and they may be late anyway.
+  bool stalled = false;
+  bool down = false;  ///< it has crashed. Claims still see its last memory
+  Number roster = 0;
   std::uint64_t digest = 0;
+};
+
+/// One way in which a crash leaves a disk.
+struct Wreck {
+  Number down = 0;
+  std::vector<std::uint64_t> draws{};
 };
 
 class Locals {
@@ -69,9 +89,21 @@ class Locals {
   const Local& operator[](Number local) const { return locals_[local].state; }
   const Message& message(Number number) const { return messages_[number]; }
 
-  /// A node before its start: at the beginning, or after the crash of this state.
-  Number first(NodeId id) { return intern({.id = id, .node = pristine(id)}); }
-  Number crashed(Number local);
+  Rosters& rosters() { return rosters_; }
+  const World& world(Number roster) const { return rosters_.world(roster); }
+  Namesakes* namesakes() const { return &types_; }
+  bool is_server(const Local& local) const { return system_of(local.id, local.roster) < run_.scenario().systems.size(); }
+
+  /// A node before its first start.
+  Number first(NodeId id, Number roster = 0) { return intern({.id = id, .node = pristine(id, roster), .roster = roster}); }
+  /// All that Disk::crash() can make of this state.
+  const std::vector<Wreck>& wrecks(Number local);
+  /// A node that is down, before its next start.
+  Number restarted(Number local);
+  /// The same state after a change of members.
+  Number with_roster(Number local, Number roster);
+  /// The choices that the last handler has made. They are complete only if it has returned.
+  const std::vector<std::uint64_t>& last_choices() const { return choices_; }
 
   const Outcomes& start(Number local);
   const Outcomes& deliver(Number local, Number message) {
@@ -88,30 +120,40 @@ class Locals {
     std::vector<const Outcomes*> by_message{};
     std::vector<const Outcomes*> by_timer{};
     const Outcomes* start = nullptr;
-    std::optional<Number> crashed{};
+    std::vector<Wreck> wrecks{};
+    std::optional<Number> restarted{};
   };
   class Odometer;
 
-  const NodeBox& pristine(NodeId id) const { return pristine_[index(id)]; }
+  std::uint32_t system_of(NodeId id, Number roster) const { return world(roster).directory().system_of[index(id)]; }
+  const NodeBox& pristine(NodeId id, Number roster) const;
   Number intern(Local state);
-  Number intern(NodeId from, NodeId to, const Payload& what);
+  Number intern(const Local& sender, NodeId to, const Payload& what);
   const Outcomes& deliver_first(Number local, Number message);
   const Outcomes& handle(const Local& before, NodeId from, const Payload& what);
   std::vector<Effect> call(Local& local, NodeId from, const Payload& what, Odometer& choices);
+  std::vector<Effect> call_with_longest(const Local& before, NodeId from, const Payload& what, const Odometer& choices,
+                                        std::uint64_t shortest);
+  std::uint64_t timeless_digest(const Local& local, std::span<const Effect> effects) const;
   Outcome apply(Local local, std::span<const Effect> effects);
-  void refuse(NodeId id, std::string_view what);
+  void note_links(const Local& local, std::span<const Effect> effects);
+  void refuse(const Local& local, std::string_view what);
 
   const Plan* plan_;
   Notes* notes_;
   PoolRef pool_;
   Run run_;
+  Rosters rosters_;
+  mutable TypeNumbers types_;
   Rarities rarities_;
   std::vector<NodeBox> pristine_;
+  std::vector<std::uint64_t> choices_;
   std::deque<Known> locals_;
   std::vector<Message> messages_;
   std::deque<Outcomes> outcomes_;
   std::unordered_map<std::uint64_t, Number> local_numbers_;  // by digest
   std::unordered_map<std::uint64_t, Number> message_numbers_;
+  std::unordered_map<std::uint64_t, Number> with_roster_;  // by both numbers
 };
 
 }  // namespace sim::states

@@ -18,6 +18,8 @@ void add_explore(CLI::App& app, const std::string& program, const Registry& regi
   bound("losses", "At most so many messages are lost. Default: 0. Any message may\nbe late for ever anyway");
   bound("duplicates", "At most so many arrive twice. Default: 0. any: messages are a\nset that only grows, as in a TLA+ model");
   bound("crashes", "At most so many crashes of servers, each with its restart.\nDefault: 0");
+  bound("changes", "At most so many changes of members: a server is added, or\nretired. Default: 0");
+  command->get_option("--changes")->type_name("N");
   bound("timers", "At most so many timers fire. Default: any");
   bound("operations", "Clients begin at most so many operations. Default: any");
   bound("depth", "At most so many steps. Default: any");
@@ -26,6 +28,8 @@ void add_explore(CLI::App& app, const std::string& program, const Registry& regi
                     "A reduction: do not deliver a message while that changes nothing");
   command->add_flag("--instant-self{true},--no-instant-self{false}", options->bounds["instant_self"],
                     "What a node sends to itself arrives in the same step");
+  command->add_flag("--ignore-clocks{true},--no-ignore-clocks{false}", options->bounds["ignore_clocks"],
+                    "Assume that no claim depends on what the clocks of nodes show");
   command->add_option("--set", options->sets, "Change a field of the scenario, for example systems.0.nodes=3")
       ->type_name("PATH=VALUE");
   command->add_option("--seed", options->seed, "Decides what is drawn and not chosen, as the operations of clients")
@@ -45,7 +49,8 @@ void add_explore(CLI::App& app, const std::string& program, const Registry& regi
   command->add_flag("--json", options->json, "Print the result as one JSON object");
   command->footer(
       "\nThe scenario's \"explore\" gives other defaults for the bounds.\n\nExit codes:\n  0  no violation within the bounds\n"
-      "  1  a claim is violated\n  2  bad input\n  3  undecided: time or memory ran out, or no claim can be checked\n\nExample:\n"
+      "  1  a claim is violated\n  2  bad input\n  3  undecided: time or memory ran out, or a claim was not checked\n  5  a "
+      "handler or a claim has crashed\n\nExample:\n"
       "  simulate explore explore/synod\n  simulate explore explore/synod --set systems.0.mutant=highest-ignored");
   command->callback(
       [&registry, &chosen, options] { chosen = [&registry, options] { return explore_states(*options, registry); }; });

@@ -5,16 +5,19 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "sim/scenario/scenario.hpp"
 #include "tools/explore/bounds.hpp"
 
 namespace sim::states {
 
-/// Two things show only when code runs. Each changes what a state is, so the search begins again when it learns one.
+/// What shows only when code runs. Each changes what a state is, so the search begins again when it learns one.
 struct Lessons {
   std::set<NodeId> clocked;                      ///< nodes that read their clock: it is part of their state
   std::map<std::string, std::string> unchecked;  ///< claims, with the reason
+  std::set<const PayloadType*> namesakes;        ///< types that share their short name with another one
+  bool sees_down = false;                        ///< a claim can tell a node that is down from one that does nothing
 
   friend bool operator==(const Lessons&, const Lessons&) = default;
 };
@@ -29,10 +32,23 @@ struct Plan {
 /// What one worker has noticed.
 struct Notes {
   Lessons lessons;
-  std::set<std::string> reached;              ///< full names of `sometimes` claims
-  std::set<std::string> drawn;                ///< purposes of streams, which give one outcome
-  std::map<std::string, std::uint64_t> wide;  ///< choices with more outcomes than the bound
-  std::set<std::string> refused;              ///< sentences about what a search cannot follow
+  std::set<std::string> reached;               ///< full names of `sometimes` claims
+  std::set<std::string> drawn;                 ///< purposes of streams, which give one outcome
+  std::map<std::string, std::uint64_t> wide;   ///< choices with more outcomes than the bound
+  std::set<std::string> refused;               ///< sentences about what a search cannot follow
+  std::set<const PayloadType*> types;          ///< of all payloads
+  std::set<NodeId> timed;                      ///< nodes that read a clock, or use a ctx.jitter() for more than a timer
+  std::set<std::string> drawn_by_servers;      ///< a part of `drawn`
+  std::map<std::string, std::string> doubted;  ///< claims that are asked, but may fail unseen; with the reason
+  /// Links that keep the order of their messages, by the ways in which those leave: at once, or after the disk or a core.
+  using Links = std::set<std::pair<NodeId, NodeId>>;
+  Links at_once;
+  Links after_sync;
+  Links after_work;
+  std::set<NodeId> writers;
+
+  /// Adds those of another worker.
+  void add(const Notes& other);
 };
 
 }  // namespace sim::states

@@ -11,6 +11,8 @@ namespace sim::states {
 class PrintTable {
  public:
   std::size_t size() const { return size_; }
+  /// The bytes that the next add() allocates.
+  std::size_t growth() const { return is_full() ? 2 * slots_.size() * sizeof(Slot) : 0; }
   /// The value of a print, or nullptr.
   const std::uint64_t* find(std::uint64_t print) const {
     const Slot& slot = slots_[place_of(print)];
@@ -18,7 +20,7 @@ class PrintTable {
   }
   /// Adds a print with this value unless it is there. Returns its value, and whether it is new.
   std::pair<std::uint64_t&, bool> add(std::uint64_t print, std::uint64_t value) {
-    if (size_ * 4 >= slots_.size() * 3) grow();
+    if (is_full()) grow();
     Slot& slot = slots_[place_of(print)];
     const bool fresh = slot.print == 0;
     if (fresh) slot = {print, value};
@@ -31,6 +33,7 @@ class PrintTable {
     std::uint64_t print = 0;
     std::uint64_t value = 0;
   };
+  bool is_full() const { return size_ * 4 >= slots_.size() * 3; }
   std::size_t place_of(std::uint64_t print) const {
     const std::size_t mask = slots_.size() - 1;
     std::size_t at = print & mask;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "tools/explore/blind_spots.hpp"
+#include "tools/explore/durations.hpp"
 #include "tools/explore/levels.hpp"
 
 namespace sim::states {
@@ -21,24 +23,10 @@ std::optional<Error> out_of_reach(const Scenario& scenario) {
   return std::nullopt;
 }
 
-/// The scenario of a counterexample. Other claims could end its run earlier, because its times mean nothing.
-Scenario scenario_for(const Scenario& scenario, const std::string& claim) {
-  Value::Map members = *scenario.source.map();
-  std::erase_if(members, [](const auto& member) {
-    const std::string& key = member.first;
-    return key == "faults" || key == "nemesis" || key == "core" || key == "checks" || key == "requires" || key == "expect";
-  });
-  const Value without = members;
-  members.emplace_back("checks", Value::List{Value(claim)});
-  Loaded loaded = load_scenario(Value(std::move(members)), *scenario.registry);
-  if (!loaded.scenario) loaded = load_scenario(without, *scenario.registry);  // no spec declares the claim
-  return loaded.scenario.value_or(scenario);
-}
-
 /// The engine has the last word: it must show the same violation.
-std::optional<Counterexample> confirmed(const Plan& plan, const Levels& levels, const Levels::Breach& breach) {
-  Counterexample out{scenario_for(*plan.scenario, breach.claim), {.moves = levels.moves_to(breach)}, breach.claim};
-  if (out.decisions.moves.empty()) return std::nullopt;
+std::optional<Counterexample> confirmed(const Plan& plan, std::span<const Made> made, const Levels::Breach& breach) {
+  if (made.empty()) return std::nullopt;
+  Counterexample out = run_of(plan, made, breach.claim);
   Run run(out.scenario, plan.seed, {.decisions = out.decisions});
   run.finish();
   const Report report = run.report();
@@ -51,6 +39,8 @@ bool learn(Plan& plan, Lessons found) {
   const Lessons before = plan.lessons;
   plan.lessons.clocked.merge(found.clocked);
   plan.lessons.unchecked.merge(found.unchecked);
+  plan.lessons.namesakes.merge(found.namesakes);
+  plan.lessons.sees_down = plan.lessons.sees_down || found.sees_down;
   return plan.lessons != before;
 }
 
@@ -65,8 +55,12 @@ std::optional<Searched> pass(Plan& plan, const Effort& effort) {
     if (learn(plan, notes.lessons)) return std::nullopt;
     if (const auto breach = levels.breach()) {
       Searched out = ended(Searched::End::violation);
-      out.counterexample = confirmed(fixed, levels, *breach);
-      if (out.counterexample) return out;
+      const std::vector<Made> made = levels.made_until(*breach);
+      out.counterexample = confirmed(fixed, made, *breach);
+      if (out.counterexample) {
+        if (auto forbidden = forbidden_order(fixed, made)) out.caveats.add_assumed(*std::move(forbidden));
+        return out;
+      }
       plan.lessons.unchecked.emplace(breach->claim, "depends on more than states show");
       return std::nullopt;
     }
@@ -80,10 +74,14 @@ std::optional<Searched> pass(Plan& plan, const Effort& effort) {
 
 Result<Searched> search_all(const Scenario& scenario, std::uint64_t seed, const Bounds& bounds, const Effort& effort) {
   if (auto error = out_of_reach(scenario)) return *std::move(error);
+  if (bounds.changes > kMostChanges) return Error{"changes", "at most " + std::to_string(kMostChanges) + " changes can be tried"};
+  if (bounds.changes > 0 && std::none_of(scenario.systems.begin(), scenario.systems.end(), can_change))
+    return Error{"changes", "no change of members can be tried, because those of each system are fixed"};
   Plan plan{.scenario = &scenario, .seed = seed, .bounds = bounds};
   std::optional<Searched> out;
   while (!out) out = pass(plan, effort);
   if (!out->notes.refused.empty()) return Error{"", *out->notes.refused.begin() + ", and a search cannot follow that"};
+  if (!out->counterexample) add_blind_spots(plan, *out);
   return *std::move(out);
 }
 

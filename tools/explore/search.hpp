@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/caveats.hpp"
 #include "sim/scenario/decisions.hpp"
 #include "tools/explore/judges.hpp"
 #include "tools/explore/plan.hpp"
@@ -15,8 +16,9 @@ namespace sim::states {
 
 struct Tally {
   std::uint64_t states = 0;
-  std::uint64_t steps = 0;  ///< that were tried and end in some state
-  std::uint32_t depth = 0;  ///< every state within so many steps of the start was seen
+  std::uint64_t steps = 0;      ///< that were tried and end in some state
+  std::uint32_t depth = 0;      ///< every state within so many steps of the start was seen
+  std::uint64_t allocates = 0;  ///< for `go_on`: bytes that the search takes at once if it goes on
 };
 
 /// A shortest run that violates a claim. A Run of its scenario with its decisions repeats it.
@@ -38,12 +40,16 @@ struct Searched {
   std::optional<Counterexample> counterexample{};
   std::vector<ClaimUse> claims{};
   Notes notes{};
+  /// Without a counterexample: what the search has left out, apart from `claims`. With one: what its run needs.
+  check::Caveats caveats{};
 };
 
 struct Effort {
   unsigned jobs = 1;  ///< the result does not depend on it
-  /// Called now and then by the calling thread. False ends the search.
+  /// Called now and then, by one of the threads at a time. False ends the search.
   std::function<bool(const Tally&)> go_on{};
+  /// Must call `work`, which runs handlers and claims. If that does not return, `so_far` gives the run up to the one that failed.
+  std::function<void(const std::function<Counterexample()>& so_far, const std::function<void()>& work)> supervise{};
 };
 
 /// Error: the scenario has something that a search cannot follow.

@@ -22,15 +22,20 @@ class Restore {
   std::size_t before_;
 };
 
+bool has_fifo_link(const Scenario& scenario) {
+  const auto is_fifo = [](const auto& plan) { return plan.link.fifo; };
+  return scenario.network.fifo || std::any_of(scenario.links.begin(), scenario.links.end(), is_fifo) ||
+         std::any_of(scenario.distances.begin(), scenario.distances.end(), is_fifo);
+}
+
 }  // namespace
 
 Space::Space(const Plan& plan)
     : plan_(&plan),
       locals_(plan, notes_),
       judges_(plan, locals_, notes_),
-      first_message_(kNodes + plan.scenario->node_names.size()),
-      servers_(plan.scenario->clients.empty() ? plan.scenario->node_names.size()
-                                              : index(plan.scenario->clients.front().members.front())) {}
+      first_message_(kNodes + plan.scenario->node_names.size() + plan.bounds.changes),
+      stays_down_(plan.lessons.sees_down || has_fifo_link(*plan.scenario)) {}
 
 // A copy that lives until `depth_` is restored.
 Space::State& Space::scratch(Words from) {
@@ -45,8 +50,8 @@ bool Space::spend(State& state, Word counter, std::uint32_t most) const { return
 
 void Space::begin(Visitor& visitor) {
   visitor_ = &visitor;
-  State state(kNodes);
-  for (std::uint32_t i = 0; kNodes + i < first_message_; ++i) state.push_back(locals_.first(NodeId{i}));
+  State state(first_message_);
+  for (std::uint32_t i = 0; i < nodes_in(state); ++i) state[kNodes + i] = locals_.first(NodeId{i});
   go_on(state, judges_.fresh());
 }
 
@@ -54,122 +59,201 @@ void Space::expand(Words state, const SharedRecall& recall, Visitor& visitor) {
   visitor_ = &visitor;
   for (std::size_t place = first_message_; place < state.size(); ++place) {
     const bool is_first = place == first_message_ || locals_.message(state[place - 1]).order != locals_.message(state[place]).order;
-    if (is_first) carry(state, recall, place);
+    if (!is_first) continue;
+    if (!visitor.wants_more(state.size())) return;
+    carry(state, recall, place);
   }
-  for (std::uint32_t i = 0; kNodes + i < first_message_; ++i) fire_timers(state, recall, NodeId{i});
-  for (std::uint32_t i = 0; i < servers_ && plan_->bounds.crashes > 0; ++i) crash(state, recall, NodeId{i});
+  const std::size_t nodes = nodes_in(state);
+  for (std::uint32_t i = 0; i < nodes; ++i) fire_timers(state, recall, NodeId{i});
+  for (std::uint32_t i = 0; i < nodes && plan_->bounds.crashes > 0; ++i) {
+    if (locals_[state[kNodes + i]].down) {
+      restart(state, recall, NodeId{i});
+    } else {
+      crash(state, recall, NodeId{i});
+    }
+  }
+  if (state[kChanges] < plan_->bounds.changes) change_members(state, recall);
+}
+
+std::vector<Made> Space::made() const {
+  std::vector<Made> out;
+  for (const Trace& trace : trail_) {
+    Made& it = out.emplace_back();
+    it.move = {.kind = trace.kind, .node = trace.node, .from = trace.from, .what = trace.what.digest(), .clock = trace.clock};
+    it.what = trace.what;
+    if (trace.wreck != nullptr) it.move.choices = trace.wreck->draws;
+    const bool has_handler = trace.kind == Kind::start || (trace.what && trace.kind != Kind::lose);
+    if (trace.outcome == nullptr) {
+      if (has_handler) it.move.choices = locals_.last_choices();
+      continue;
+    }
+    it.move.choices = trace.outcome->choices;
+    it.move.unsynced = trace.outcome->unsynced;
+    it.timers = trace.outcome->timers;
+    for (const Number message : trace.outcome->sent) it.sent.push_back(locals_.message(message));
+  }
+  return out;
 }
 
 void Space::fire_timers(Words state, const SharedRecall& recall, NodeId id) {
   const Number local = state[kNodes + index(id)];
-  if (locals_[local].timers.empty()) return;
+  const std::vector<Local::Armed>& timers = locals_[local].timers;
+  if (timers.empty() || !visitor_->wants_more(state.size())) return;
   const Restore restore(depth_);
   State& next = scratch(state);
   if (!spend(next, kTimers, plan_->bounds.timers)) return;
-  for (std::size_t i = 0; i < locals_[local].timers.size(); ++i) {
-    const std::uint64_t what = locals_[local].timers[i].what.digest();
-    handle(next, recall, {.kind = Kind::timer, .node = id, .from = id, .what = what, .clock = locals_.clock_at(local, i)},
-           locals_.fire(local, i));
+  for (std::size_t i = 0; i < timers.size() && visitor_->wants_more(timers.size()); ++i) {
+    trail_.push_back({.kind = Kind::timer, .node = id, .from = id, .clock = locals_.clock_at(local, i), .what = timers[i].what});
+    handle(next, recall, locals_.fire(local, i));
+    trail_.pop_back();
   }
 }
 
 // The fates of one message. One that a node sends to itself arrives once.
 void Space::carry(Words state, const SharedRecall& recall, std::size_t place) {
-  const Message& message = locals_.message(state[place]);
+  const Message& message = locals_.message(state[place]);  // until a handler adds another one
   const Number local = state[kNodes + index(message.to)];
-  if (locals_[local].exited) return;
+  const Local& receiver = locals_[local];
+  if (receiver.exited) return;
+  if (receiver.down) {
+    if (message.ordered) lose(state, recall, place, false);  // that lets the next one pass
+    return;
+  }
   const Bounds& bounds = plan_->bounds;
   const bool travels = message.from != message.to;
   const bool stays = travels && !message.ordered && bounds.duplicates == kAny;
-  search::Move move{.kind = Kind::duplicate,
-                    .node = message.to,
-                    .from = message.from,
-                    .what = message.what.digest(),
-                    .clock = locals_[local].clock};
+  const bool may_wait = stays || (bounds.skip_idle && !message.ordered);
+  trail_.push_back(
+      {.kind = Kind::duplicate, .node = message.to, .from = message.from, .clock = receiver.clock, .what = message.what});
+  if (!stays) trail_.back().kind = Kind::deliver;
   const Outcomes& outcomes = locals_.deliver(local, state[place]);
   const auto changes_nothing = [&](const Outcome& it) {
     return it.next == local && it.sent.empty() && it.told.empty() && it.observed.empty() && it.marks.empty();
   };
-  const bool idle =
-      (stays || (bounds.skip_idle && !message.ordered)) && std::all_of(outcomes.begin(), outcomes.end(), changes_nothing);
-  if (stays && !idle) handle(state, recall, move, outcomes);
-  if ((stays || idle) && bounds.losses == 0) return;
-  const Restore restore(depth_);
-  if (travels && !stays && !idle && bounds.duplicates > 0) {
-    if (State& again = scratch(state); spend(again, kDuplicates, bounds.duplicates)) handle(again, recall, move, outcomes);
+  const bool idle = may_wait && std::all_of(outcomes.begin(), outcomes.end(), changes_nothing);
+  if (stays && !idle) handle(state, recall, outcomes);
+  if (!stays && !idle) {
+    const Restore restore(depth_);
+    if (travels && bounds.duplicates > 0) {
+      trail_.back().kind = Kind::duplicate;
+      if (State& again = scratch(state); spend(again, kDuplicates, bounds.duplicates)) handle(again, recall, outcomes);
+      trail_.back().kind = Kind::deliver;
+    }
+    State& without = scratch(state);
+    without.erase(without.begin() + static_cast<std::ptrdiff_t>(place));
+    handle(without, recall, outcomes);
   }
-  State& without = scratch(state);
-  without.erase(without.begin() + static_cast<std::ptrdiff_t>(place));
-  move.kind = Kind::deliver;
-  if (!stays && !idle) handle(without, recall, move, outcomes);
-  if (!travels || !spend(without, kLosses, bounds.losses)) return;
-  move.kind = Kind::lose;
-  if (keeps_moves_) moves_.push_back(move);
-  go_on(without, recall);
-  if (keeps_moves_) moves_.pop_back();
+  trail_.pop_back();
+  if (travels && bounds.losses > 0) lose(state, recall, place, true);
 }
 
-void Space::handle(Words state, const SharedRecall& recall, search::Move move, const Outcomes& outcomes) {
-  const std::size_t word = kNodes + index(move.node);
+// `counts`: against the bound on losses.
+void Space::lose(Words state, const SharedRecall& recall, std::size_t place, bool counts) {
+  const Restore restore(depth_);
+  State& without = scratch(state);
+  if (counts && !spend(without, kLosses, plan_->bounds.losses)) return;
+  without.erase(without.begin() + static_cast<std::ptrdiff_t>(place));
+  const Message& message = locals_.message(state[place]);
+  trail_.push_back({.kind = Kind::lose, .node = message.to, .from = message.from, .what = message.what});
+  go_on(without, recall);
+  trail_.pop_back();
+}
+
+// The move is the last one of the trail.
+void Space::handle(Words state, const SharedRecall& recall, const Outcomes& outcomes) {
+  const NodeId node = trail_.back().node;
+  const NodeId from = trail_.back().from;
+  const bool starts = trail_.back().kind == Kind::start;
+  const std::size_t word = kNodes + index(node);
   for (const Outcome& outcome : outcomes) {
-    const bool may_crash =
-        index(move.node) < servers_ && (plan_->bounds.crashes == kAny || state[kCrashes] < plan_->bounds.crashes);
-    if (outcome.unsynced && !may_crash) continue;
+    if (!visitor_->wants_more(state.size())) return;
     const Restore restore(depth_);
     State& next = scratch(state);
+    if (outcome.unsynced && !spend(next, kCrashes, plan_->bounds.crashes)) continue;
+    trail_.back().outcome = &outcome;
     next[word] = outcome.next;
     for (const Number message : outcome.sent) send(next, message);
-    for (const Payload& what : outcome.observed) next[kPast] = judges_.observe(next[kPast], move.node, what);
+    for (const Payload& what : outcome.observed) next[kPast] = judges_.observe(next[kPast], node, what);
     if (judges_.past(next[kPast]).operations > plan_->bounds.operations) continue;
-    if (keeps_moves_) {
-      move.choices = outcome.choices;
-      move.unsynced = outcome.unsynced;
-      moves_.push_back(move);
-    }
     SharedRecall later = recall;
-    const std::string* violated =
-        judges_.ask(Words(next).subspan(kNodes, first_message_ - kNodes), state[word], move.from, outcome, later);
+    const std::string* violated = judges_.ask(Words(next).subspan(kNodes, nodes_in(next)), state[word], from, outcome, later);
     if (violated == nullptr) violated = judges_.past(next[kPast]).violated;
     if (violated != nullptr) {
       visitor_->violate(*violated);
-    } else if (outcome.unsynced) {
-      crash(next, later, move.node);
-    } else if (move.kind == Kind::start || plan_->bounds.instant_self) {
+      continue;
+    }
+    if (starts || plan_->bounds.instant_self) {
       go_on(next, later);
     } else {
       visitor_->reach(print_of(next, later), next, later);
     }
-    if (keeps_moves_) moves_.pop_back();
+    if (outcome.unsynced && !starts) crash(next, later, node);  // in the middle of the write
   }
 }
 
 void Space::crash(Words state, const SharedRecall& recall, NodeId id) {
+  const std::size_t word = kNodes + index(id);
+  const Local& local = locals_[state[word]];
+  if (local.exited || !locals_.is_server(local) || !visitor_->wants_more(state.size())) return;
+  const Restore restore(depth_);
+  State& next = scratch(state);
+  if (!local.stalled && !spend(next, kCrashes, plan_->bounds.crashes)) return;  // the stall has paid for it
+  const auto is_own = [&](Number message) { return locals_.message(message).from == id && locals_.message(message).to == id; };
+  next.erase(std::remove_if(next.begin() + static_cast<std::ptrdiff_t>(first_message_), next.end(), is_own), next.end());
+  for (const Wreck& wreck : locals_.wrecks(state[word])) {
+    if (!visitor_->wants_more(state.size())) return;
+    next[word] = wreck.down;
+    trail_.push_back({.kind = Kind::crash, .node = id, .wreck = &wreck});
+    restart(next, recall, id);
+    if (plan_->lessons.sees_down) judges_.ask_at_sync(Words(next).subspan(kNodes, nodes_in(next)), recall);
+    if (stays_down_) go_on(next, recall);
+    trail_.pop_back();
+  }
+}
+
+void Space::restart(Words state, const SharedRecall& recall, NodeId id) {
   const Restore restore(depth_);
   State& next = scratch(state);
   Number& local = next[kNodes + index(id)];
-  if (locals_[local].exited || !spend(next, kCrashes, plan_->bounds.crashes)) return;
-  local = locals_.crashed(local);
-  const auto is_own = [&](Number message) { return locals_.message(message).from == id && locals_.message(message).to == id; };
-  next.erase(std::remove_if(next.begin() + static_cast<std::ptrdiff_t>(first_message_), next.end(), is_own), next.end());
-  if (keeps_moves_) moves_.insert(moves_.end(), {{.kind = Kind::crash, .node = id}, {.kind = Kind::restart, .node = id}});
+  local = locals_.restarted(local);
+  trail_.push_back({.kind = Kind::restart, .node = id});
   go_on(next, recall);
-  if (keeps_moves_) moves_.resize(moves_.size() - 2);
+  trail_.pop_back();
+}
+
+// All nodes see the new members at once, as ctx.peers() does in a run.
+void Space::change_members(Words state, const SharedRecall& recall) {
+  const std::size_t before = nodes_in(state);
+  for (const Rosters::Change& change : locals_.rosters().changes(state[kRoster])) {
+    const Restore restore(depth_);
+    State& next = scratch(state);
+    ++next[kChanges];
+    next[kRoster] = change.next;
+    for (std::uint32_t i = 0; i < nodes_in(next); ++i)
+      next[kNodes + i] = i < before ? locals_.with_roster(state[kNodes + i], change.next) : locals_.first(NodeId{i}, change.next);
+    trail_.push_back({.kind = change.kind, .node = change.node});
+    if (change.kind == Kind::retire) judges_.ask_at_sync(Words(next).subspan(kNodes, nodes_in(next)), recall);
+    go_on(next, recall);
+    trail_.pop_back();
+  }
 }
 
 // Makes the moves that belong to the same step: starts, and instant messages.
 void Space::go_on(Words state, const SharedRecall& recall) {
-  for (std::size_t word = kNodes; word < first_message_; ++word) {
-    const Local& local = locals_[state[word]];
-    if (!local.started)
-      return handle(state, recall, {.kind = Kind::start, .node = local.id, .from = local.id, .clock = local.clock},
-                    locals_.start(state[word]));
+  for (const Number number : state.subspan(kNodes, nodes_in(state))) {
+    const Local& local = locals_[number];
+    if (local.started) continue;
+    trail_.push_back({.kind = Kind::start, .node = local.id, .from = local.id, .clock = local.clock});
+    handle(state, recall, locals_.start(number));
+    trail_.pop_back();
+    return;
   }
   constexpr std::size_t kMostMoves = 1000;
   for (std::size_t place = first_message_; place < state.size() && plan_->bounds.instant_self; ++place) {
     const Message& message = locals_.message(state[place]);
     if (message.from != message.to || locals_[state[kNodes + index(message.to)]].exited) continue;
     if (depth_ < kMostMoves + first_message_) return carry(state, recall, place);
-    notes_.refused.insert(plan_->scenario->name_of(message.to) + " sends to itself without end");
+    notes_.refused.insert(locals_.world(state[kRoster]).directory().node_names[index(message.to)] + " sends to itself without end");
     return;
   }
   visitor_->reach(print_of(state, recall), state, recall);
@@ -189,7 +273,8 @@ std::uint64_t Space::print_of(Words state, const SharedRecall& recall) const {
   Digest d;
   d.add(judges_.past(state[kPast]).digest, recall ? recall->digest : 0);
   d.add(std::uint64_t{state[kLosses]} << 32U | state[kDuplicates], std::uint64_t{state[kCrashes]} << 32U | state[kTimers]);
-  for (std::size_t word = kNodes; word < first_message_; ++word) d.add(locals_[state[word]].digest);
+  if (state[kChanges] > 0) d.add(state[kChanges]);
+  for (const Number local : state.subspan(kNodes, nodes_in(state))) d.add(locals_[local].digest);
   for (std::size_t word = first_message_; word < state.size(); ++word) d.add(locals_.message(state[word]).digest);
   return std::max<std::uint64_t>(d.value(), 1);
 }

@@ -1,7 +1,8 @@
 // Space: the states of a whole system, and the steps between them.
 //
-// A step is a delivery, a loss, a timer or a crash. A crash includes the restart: a node that stays down for a while looks like one
-// whose messages are late.
+// A step is a delivery, a loss, a timer, a crash or a change of members. A crash includes the restart: a node that stays down for a
+// while looks like one whose messages are late. If a claim or a link that keeps order can tell the two apart, it may also stay
+// down.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +19,14 @@ namespace sim::states {
 /// The words of a state: its counters, the state of each node, then the messages on their way, by Message::order.
 using Words = std::span<const Number>;
 
+/// A move with what it has done. It refers to no Space.
+struct Made {
+  search::Move move;
+  Payload what;  ///< the message or the timer
+  std::vector<Message> sent{};
+  std::vector<TimerChange> timers{};
+};
+
 class Space {
  public:
   /// Gets the ends of steps. What it gets is valid during the call.
@@ -26,6 +35,8 @@ class Space {
     virtual ~Visitor() = default;
     virtual void reach(std::uint64_t print, Words state, const SharedRecall& recall) = 0;
     virtual void violate(const std::string& claim) = 0;
+    /// Asked before each move from a state with so many words. False: the rest of the steps is left out.
+    virtual bool wants_more(std::size_t /*words*/) { return true; }
   };
 
   explicit Space(const Plan& plan);
@@ -36,23 +47,38 @@ class Space {
   void begin(Visitor& visitor);
   /// All steps from a state, in an order that depends on its content alone.
   void expand(Words state, const SharedRecall& recall, Visitor& visitor);
-  /// From now on, moves() has the moves of the step that a visitor is told about.
-  void keep_moves() { keeps_moves_ = true; }
-  const std::vector<search::Move>& moves() const { return moves_; }
+  /// The moves of the step that a visitor is told about. If a handler or a claim has not returned, those up to that one.
+  std::vector<Made> made() const;
 
   Notes& notes() { return notes_; }
   const std::vector<ClaimUse>& uses() const { return judges_.uses(); }
 
  private:
-  enum Word : std::size_t { kPast, kLosses, kDuplicates, kCrashes, kTimers, kNodes };
+  enum Word : std::size_t { kPast, kLosses, kDuplicates, kCrashes, kTimers, kChanges, kRoster, kNodes };
   using State = std::vector<Number>;
+  /// A move of the current step. Every step has some, so it owns little.
+  struct Trace {
+    search::Move::Kind kind{};
+    NodeId node{};
+    NodeId from{};
+    Duration clock{};
+    Payload what{};
+    const Outcome* outcome = nullptr;  // nullptr: it has no handler, or that is running
+    const Wreck* wreck = nullptr;
+  };
 
+  std::size_t nodes_in(Words state) const {
+    return plan_->bounds.changes == 0 ? first_message_ - kNodes : locals_.world(state[kRoster]).size();
+  }
   State& scratch(Words from);
   bool spend(State& state, Word counter, std::uint32_t most) const;
   void fire_timers(Words state, const SharedRecall& recall, NodeId id);
   void carry(Words state, const SharedRecall& recall, std::size_t place);
-  void handle(Words state, const SharedRecall& recall, search::Move move, const Outcomes& outcomes);
+  void lose(Words state, const SharedRecall& recall, std::size_t place, bool counts);
+  void handle(Words state, const SharedRecall& recall, const Outcomes& outcomes);
   void crash(Words state, const SharedRecall& recall, NodeId id);
+  void restart(Words state, const SharedRecall& recall, NodeId id);
+  void change_members(Words state, const SharedRecall& recall);
   void go_on(Words state, const SharedRecall& recall);
   void send(State& state, Number message) const;
   std::uint64_t print_of(Words state, const SharedRecall& recall) const;
@@ -61,13 +87,12 @@ class Space {
   Notes notes_;
   Locals locals_;
   Judges judges_;
-  std::size_t first_message_;
-  std::size_t servers_;
+  std::size_t first_message_;  // there is a word for each server that a change may add
+  bool stays_down_;            // a crash and its restart can be two steps
   Visitor* visitor_ = nullptr;
   std::deque<State> scratch_;  // a stack: one for each move of the step
   std::size_t depth_ = 0;
-  bool keeps_moves_ = false;
-  std::vector<search::Move> moves_;
+  std::vector<Trace> trail_;  // not popped by an exception, whose report needs it
 };
 
 }  // namespace sim::states
