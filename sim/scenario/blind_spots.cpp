@@ -71,6 +71,10 @@ check::Caveats caveats_of(const Scenario& scenario) {
   return out;
 }
 
+bool asks_for_progress(const Scenario& scenario, const std::string& claim) {
+  return claim == "clients.progress" && !progress_cannot_fail(scenario, scenario.faults_stop, scenario.duration);
+}
+
 check::Caveats caveats_of(const Scenario& scenario, const Report& report) {
   check::Caveats out = caveats_of(scenario);
   const bool violated = report.violation() != nullptr;
@@ -78,7 +82,8 @@ check::Caveats caveats_of(const Scenario& scenario, const Report& report) {
     if (claim.status == ClaimStatus::undecided) out.add_not_checked({claim.name, claim.message, true});
     if (claim.status != ClaimStatus::not_judged) continue;
     const std::string usual = violated ? "the run ended at the violation" : "the run or its quiet end was too short";
-    out.add_not_checked({claim.name, claim.message.empty() ? usual : claim.message, !violated && scenario.asks_for(claim.name)});
+    const bool asked_for = scenario.asks_for(claim.name) || (starved(scenario, report) && asks_for_progress(scenario, claim.name));
+    out.add_not_checked({claim.name, claim.message.empty() ? usual : claim.message, !violated && asked_for});
   }
   if (!report.judged()) out.add_not_checked({.what = "everything", .why = "no claim was judged", .asked_for = true});
   const std::size_t faults = left_out(scenario.plan, report.seed, scenario.faults_stop, scenario.node_names).size();

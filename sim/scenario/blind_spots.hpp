@@ -26,6 +26,10 @@ check::Caveats caveats_of(const Scenario& scenario);
 /// The same with those of one run: the claims that it could not judge, and the faults that were left out.
 check::Caveats caveats_of(const Scenario& scenario, const Report& report);
 
+/// Whether this claim is the progress of clients, and the scenario leaves time to judge it. A run that is starved() and does not
+/// judge it has shown nothing, and is undecided.
+bool asks_for_progress(const Scenario& scenario, const std::string& claim);
+
 /// Whether clients sent requests, none succeeded, and faults do not explain it: the clients had time without any.
 bool starved(const Scenario& scenario, const Report& report);
 

@@ -50,7 +50,7 @@ says '7.000s left out: kill of n3, because its turn comes after faults stop'
 calm 0 run --set 'faults=[{"every": "1000h", "kill": "n1"}]' --set 'nemesis={"at": "9s", "every": "1s", "mix": [{"kill": "n1"}]}' --verbose
 says 'left out: kill, because this seed draws no time.*left out: the nemesis, because'
 exits 0 sweep "$wipe" --set "$only" --seeds 1..12
-says 'left out a fault in 7 seeds, first 1'
+says 'not checked.* some faults: left out in 7 seeds, first 1'
 
 # A claim holds only if the quiet time is at least its bound.
 calm 0 run --set quiet=5s --json
@@ -61,11 +61,11 @@ for claim in raft.leader-exists clients.progress; do
   says "\"$claim\",\"kind\":\"eventually\",\"status\":\"not-judged\",\"message\":\"its bound is 5s, the quiet time only 4.999s\""
 done
 calm 0 run --set clients.0.until=7s
-says 'not judged clients.progress (its bound is 5s, and clients ask for only 2s'
+says 'not checked.* clients.progress: its bound is 5s, and clients ask for only 2s'
 calm 3 run --set quiet=4s --set 'checks=["raft.leader-exists"]'
 calm 0 run --set quiet=4s --set 'checks=["raft.leader-exists"]' --set 'within={"raft.leader-exists": "4s"}'
 calm 0 sweep --set quiet=4s --seeds 1..3
-says 'not judged raft.leader-exists in 3 seeds'
+says 'not checked.* raft.leader-exists, clients.progress: not judged in 3 seeds'
 # The first leader comes after 150 to 300 ms, so only some of these runs have a history.
 calm 0 sweep --set duration=230ms --seeds 1..20 --verbose
 says 'not judged raft.linearizable-kv history: in [0-9]* seeds*, holds in [0-9]'

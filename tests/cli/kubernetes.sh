@@ -32,7 +32,7 @@ says out 'm2 Ready,SchedulingDisabled'
 
 exits 0 "$SIMULATE" run kubernetes/rollout-errors-cured --verbose --set systems.0.config.images.0.image=wep \
   --set systems.0.config.objects.1.spec.trafficDistribution=PreferClose
-says out 'deployment/web desired 3, ready 3, updated 3.*trafficDistribution.*"wep" matches no container'
+says out 'deployment/web desired 3, ready 3, updated 3.*not checked.*trafficDistribution.*"wep" matches no container'
 exits 1 "$SIMULATE" run kubernetes/no-room-cured --set 'systems.0.config.actions=[{"at": "9s", "delete": "pod/web-9"}]'
 says out 'the action "delete pod/web-9" at 9s finds no such object'
 exits 2 "$SIMULATE" run kubernetes/no-room-cured --set 'systems.0.config.images=[{"protocol": "raft", "mutant": "none-such"}]'

@@ -53,7 +53,7 @@ quick 0 --seeds 9 --set quiet=0s --json
 grep -q '"first_seed":9,"last_seed":9,"seeds":1,"ended":null,"verdict":"ok"' "$scratch/out" || fail "a sweep of one seed: $(cat "$scratch/out")"
 grep -q '"failures":\[\],.*"not_reached":\[.*"raft.snapshot-installed"' "$scratch/out" || fail "--json has no failures or no unreached"
 grep -q '"not_judged":\["raft.leader-exists","clients.progress"\]' "$scratch/out" || fail "--json does not say what was never judged"
-grep -q '"unreached":\[[^]]*"raft.snapshot-installed"[^]]*\],"untested":\["raft.leader-exists","clients.progress"\],"format":1}' "$scratch/out" ||
+grep -q '"unreached":\[[^]]*"raft.snapshot-installed"[^]]*\],"untested":\["raft.leader-exists","clients.progress"\],.*"format":1}' "$scratch/out" ||
   fail "--json lacks the first names of these lists, or its format"
 
 # A sweep that does not reach what its scenario requires fails, and one that ended before is undecided.

@@ -29,7 +29,7 @@ namespace sim::cli::lab {
 namespace {
 
 constexpr std::uint64_t kEvents = 4'000'000;  // most events of one run
-constexpr std::uint64_t kStates = 2'000'000;  // most states of one search
+constexpr std::uint64_t kStates = 4'000'000;  // most states of one search
 constexpr std::size_t kStoryLines = 20;
 constexpr std::size_t kStoryColumns = 100;
 constexpr const char* kRunsToItsEnd = "the program runs to its end";

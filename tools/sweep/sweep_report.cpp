@@ -152,11 +152,9 @@ check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& t
     // A seed that ends at a violation leaves the other claims open.
     const std::uint64_t unjudged = it.in(ClaimStatus::not_judged);
     if (unjudged <= tally.failed() || it.claim.kind == "sometimes") continue;
-    const bool never = unjudged == tally.seeds();
-    out.add_not_checked(
-        {.what = it.claim.name,
-         .why = never ? "no seed could judge it; the report of a run says why" : "not judged in " + plural(unjudged, "seed"),
-         .asked_for = never && scenario.asks_for(it.claim.name)});
+    const std::string& name = it.claim.name;
+    const bool asked_for = scenario.asks_for(name) || (tally.starved().seeds == tally.seeds() && asks_for_progress(scenario, name));
+    out.add_not_checked({name, "not judged in " + plural(unjudged, "seed"), asked_for && unjudged == tally.seeds()});
   }
   return out;
 }
