@@ -104,6 +104,16 @@ done
 crashes soak throws.json --time-limit 10s --jobs 2
 says err 'n2 gets Grant from n1 reproduce .* run throws.json --seed'
 repeats
+cat >mutant.json <<'END'
+{"name": "mutant", "duration": "3s", "expect": "violation of raft.election-safety", "systems": [
+  {"protocol": "raft", "nodes": 3, "mutant": "votes-not-voters"}, {"protocol": "crashing", "nodes": 2, "config": {"where": "timer"}}]}
+END
+crashes mutants mutant.json --jobs 1
+says err 'timer Tick at crashing-1 reproduce .* run mutant.json --seed'
+repeats
+crashes mutants mutant.json --correct 1..3 --jobs 1
+repeats
+grep -q '"mutant":""' "$(sed -n 's/^reproduce .* replay \([^ ]*\) .*/\1/p' err)" || fail "the bundle has the mutant"
 
 # Without a place for the bundle, the rest is still reported.
 exits 5 env TMPDIR="$scratch/missing" "$SIMULATE" shrink bug.json --load ./crashing.so
