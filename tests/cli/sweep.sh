@@ -153,7 +153,7 @@ swept 0 "$partition" --seeds 1..1000000 --time-limit 2s
 [ $(($(date +%s) - before)) -le 20 ] || fail "--time-limit 2s took $(($(date +%s) - before)) s"
 grep -q "^ended      by the time limit, with seeds 1\.\.[0-9]*$" "$scratch/out" || fail "--time-limit: $(cat "$scratch/out")"
 seeds=$(sed -n 's/^ended .*1\.\.\([0-9]*\)$/\1/p' "$scratch/out")
-timeless "$scratch/out" | grep -v -e "^ended" -e " seeds 1\.\." -e "^$" >"$scratch/limited"
+timeless "$scratch/out" | grep -v -e "^ended" -e "^not checked: the seeds from" -e " seeds 1\.\." -e "^$" >"$scratch/limited"
 swept 0 "$partition" --seeds "1..$seeds"
 timeless "$scratch/out" | grep -v -e " seeds 1\.\." -e "^$" | cmp -s - "$scratch/limited" || fail "--time-limit comes to something else than its seeds"
 

@@ -48,8 +48,9 @@ Exit codes:
   0  every claim holds
   1  a claim is violated
   2  bad input, or a file could not be read or written
-  3  undecided: a limit was reached, or there was nothing to judge
+  3  undecided: a limit was reached, or what was asked for was not checked
   4  two runs of the same seed differ
+  5  a protocol crashed
 
 `simulate COMMAND --help` explains a command.)";
 
