@@ -9,6 +9,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string_view>
 
@@ -53,6 +54,32 @@ Duration asking(const check::Workload& workload, Time begin, Time end) {
     begin = stop;
   }
   return out;
+}
+
+/// Whether the core or the atlas has left a system without a majority of voters. Both count all its members, but the last ones, as
+/// many as its setting "learners" says, do not vote.
+bool lacks_voters(const Scenario& scenario, const World& world, const SystemPlan& system) {
+  const Value* setting = system.config.find("learners");
+  const std::int64_t* learners = setting == nullptr ? nullptr : setting->integer();
+  const std::span<const NodeId> members = world.directory().members(system.name);
+  if (learners == nullptr || *learners <= 0 || members.empty()) return false;
+  const auto voters = members.first(members.size() - std::min(static_cast<std::size_t>(*learners), members.size() - 1));
+  std::set<NodeId> core;
+  std::set<NodeId> damaged;
+  for (std::uint32_t number = 0; number < world.faults(); ++number) {
+    const Fault& fault = world.fault(number);
+    const std::span<const NodeId> hit = world.fault_hit(number);
+    const bool destructive = fault.wipe || (fault.kind == FaultKind::disk && destroys(fault.effect));
+    if (fault.kind == FaultKind::core) core.insert(hit.begin(), hit.end());
+    if (destructive && !scenario.plan.atlas.empty()) damaged.insert(hit.begin(), hit.end());
+  }
+  std::vector<NodeId> healed;
+  std::ranges::copy_if(members, std::back_inserter(healed), [&](NodeId id) { return core.contains(id); });
+  const auto works = [&](NodeId id) {
+    const auto in_touch = [&](NodeId other) { return world.in_touch(id, other); };
+    return !damaged.contains(id) && (core.contains(id) || std::ranges::all_of(healed, in_touch));
+  };
+  return static_cast<std::size_t>(std::ranges::count_if(voters, works)) <= voters.size() / 2;
 }
 
 /// One client, and what the claim may expect for it.
@@ -137,6 +164,15 @@ class Askers {
       for (const ClientPlan& group : scenario_->clients) {
         if (group.workload.target == system)
           excuse(group, "calls " + system + ", which is asked for something that does not exist");
+      }
+    }
+  }
+  void excuse_without_voters(const World& world) {
+    for (const SystemPlan& system : scenario_->systems) {
+      if (!lacks_voters(*scenario_, world, system)) continue;
+      for (const ClientPlan& group : scenario_->clients) {
+        if (group.workload.target == system.name)
+          excuse(group, "calls " + system.name + ", whose working majority has learners, and too few voters");
       }
     }
   }
@@ -334,6 +370,7 @@ ClaimReport Run::progress() const {
   }
   // Most runs have no stall even if requests are allowed no time, and need not pay for finding out how much they need.
   askers.excuse_unservable(world_);
+  askers.excuse_without_voters(world_);
   const Duration needs = askers.allow_time_to_finish(world_);
   stall = askers.first_stall();
   if (!stall) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <string_view>
 
 #include "sim/scenario/client_requests.hpp"
 #include "tools/host/files/scenario_document.hpp"
@@ -84,6 +85,21 @@ bool follows_from_variation(const Scenario& original, const Scenario& varied, st
   return violated == kSeeds / 2;
 }
 
+/// How many ranges of a setting NAME_min and a setting NAME_max have only one value.
+std::size_t closed_ranges(const Scenario& scenario) {
+  constexpr std::string_view kMin = "_min";
+  std::size_t count = 0;
+  for (const SystemPlan& system : scenario.systems) {
+    if (system.config.map() == nullptr) continue;
+    for (const auto& [name, least] : *system.config.map()) {
+      if (!name.ends_with(kMin)) continue;
+      const Value* most = system.config.find(name.substr(0, name.size() - kMin.size()) + "_max");
+      if (most != nullptr && most->to_json() == least.to_json()) ++count;
+    }
+  }
+  return count;
+}
+
 /// The name of a claim by its protocol, also if the scenario has it by its system.
 std::string name_by_protocol(const Scenario& scenario, const std::string& claim) {
   const std::string own = claim.substr(claim.rfind('.') + 1);
@@ -124,7 +140,9 @@ std::string PromiseLimits::passed(const Scenario& original, const Variation& var
     if (is_overloaded(varied, seed)) return "overload";
     if (holds_later(varied, seed, violation.name)) return "slower";
   }
-  const bool breakable = breakable_.contains(name_by_protocol(varied, violation.name));
+  // Protocols break ties by random timeouts. Without a range to draw from, Raft's votes are split for ever.
+  const bool loses_chance = closed_ranges(varied) > closed_ranges(original);
+  const bool breakable = loses_chance || breakable_.contains(name_by_protocol(varied, violation.name));
   return breakable && follows_from_variation(original, varied, seed, violation.name) ? "settings" : "";
 }
 

@@ -483,6 +483,31 @@ Violation flow_is_limited(const Cluster& cluster, sim::NodeId) {
   return {};
 }
 
+namespace {
+
+// Whether a quorum of this server's voters, none of which has lost entries, can work with it and with each other.
+bool has_working_quorum(const Cluster& cluster, sim::NodeId id) {
+  const Members own = members_of(cluster, cluster.node(id));
+  std::vector<sim::NodeId> group{id};
+  for (const sim::NodeId other : own.everyone()) {
+    if (other == id || !own.votes(other) || cluster.node(other).repair_until != 0) continue;
+    if (std::ranges::all_of(group, [&](sim::NodeId one) { return cluster.in_touch(one, other); })) group.push_back(other);
+  }
+  return own.is_quorum([&](sim::NodeId one) { return has(group, one); });
+}
+
+// The core and the atlas leave a majority of all servers in working order. With learners among them, it may have too few votes.
+bool majority_needs_learners(const Cluster& cluster) {
+  const auto members = cluster.members();
+  if (members.empty() || cluster.node(members.front()).config.learners == 0) return false;
+  const auto up = [&](sim::NodeId id) { return cluster.up(id); };
+  if (static_cast<std::size_t>(std::ranges::count_if(members, up)) <= members.size() / 2) return false;
+  return std::ranges::none_of(
+      members, [&](sim::NodeId id) { return up(id) && cluster.node(id).repair_until == 0 && has_working_quorum(cluster, id); });
+}
+
+}  // namespace
+
 Violation leader_exists(const Cluster& cluster, sim::NodeId) {
   for (const sim::NodeId id : cluster.members()) {
     const Node& node = cluster.node(id);
@@ -497,6 +522,7 @@ Violation leader_exists(const Cluster& cluster, sim::NodeId) {
     if (changed && own.outgoing.empty()) return {};
     return "the leader " + cluster.name(id) + " has not made the operator's changes: its members are " + cluster.text(own);
   }
+  if (majority_needs_learners(cluster)) return {};
   return "no server leads a term that a majority is in";
 }
 

@@ -34,6 +34,14 @@ bool misses_retired_voter(const Cluster& cluster, sim::NodeId member) {
   return std::ranges::any_of(own.voters, missed) || std::ranges::any_of(own.outgoing, missed);
 }
 
+// The atlas keeps the data of a majority of all servers. If the operator has made learners of some, the voters that have lost no
+// entries may be too few to elect the leader who would repair the others.
+bool too_few_intact_voters(const Cluster& cluster, sim::NodeId member) {
+  const Node& node = cluster.node(member);
+  if (node.config.learners == 0 || node.members.voters.empty()) return false;
+  return !node.members.is_quorum([&](sim::NodeId id) { return cluster.node(id).repair_until == 0; });
+}
+
 }  // namespace
 
 std::vector<sim::NodeId> Electorate::servers(const Cluster& cluster) {
@@ -90,7 +98,8 @@ bool OperatorsExcuse::holds(const Cluster& cluster) {
   seen_ = now;
   const bool changed = !std::ranges::equal(members, cluster.founders(members.front()));
   const bool faulty = changed && std::ranges::any_of(members, [&](sim::NodeId id) { return misses_retired_voter(cluster, id); });
-  if (acted || faulty) until_ = cluster.now() + kExcused;
+  const bool damaged = std::ranges::any_of(members, [&](sim::NodeId id) { return too_few_intact_voters(cluster, id); });
+  if (acted || faulty || damaged) until_ = cluster.now() + kExcused;
   return cluster.now() < until_;
 }
 

@@ -138,10 +138,31 @@ Violation ChangesLast::operator()(const Cluster& cluster, sim::NodeId changed) {
   return {};
 }
 
-bool everyone_forgets(const Cluster& cluster, sim::NodeId /*changed*/) {
-  return std::all_of(cluster.members().begin(), cluster.members().end(), [&](sim::NodeId id) {
-    return !cluster.up(id) || (cluster.node(id).ops.empty() && cluster.node(id).deltas.empty() && cluster.node(id).waiting.empty());
-  });
+void EveryoneForgets::note_kept(const Cluster& cluster) {
+  operations_ = {};
+  for (const sim::NodeId id : cluster.members()) {
+    const Replica& replica = cluster.node(id);
+    operations_.join(replica.known);
+    for (const LoggedOp& op : replica.waiting) operations_.raise(op.dot.replica, op.dot.n);
+    deltas_[id] = {replica.id, replica.sequence};
+  }
+}
+
+bool EveryoneForgets::still_keeps(const Cluster& cluster, sim::NodeId id) const {
+  const Replica& replica = cluster.node(id);
+  const auto noted = [&](const LoggedOp& op) { return operations_.has(op.dot); };
+  if (std::ranges::any_of(replica.ops, noted) || std::ranges::any_of(replica.waiting, noted)) return true;
+  const auto last = deltas_.find(id);
+  if (replica.deltas.empty() || last == deltas_.end() || last->second.id != replica.id) return false;
+  return replica.sequence - replica.deltas.size() < last->second.number;
+}
+
+bool EveryoneForgets::operator()(const Cluster& cluster, sim::NodeId /*changed*/) {
+  if (!waits_) note_kept(cluster);
+  // A replica that is down confirms nothing, so the others must keep their edits for it.
+  waits_ = std::ranges::all_of(cluster.members(), [&](sim::NodeId id) { return cluster.up(id); }) &&
+           std::ranges::any_of(cluster.members(), [&](sim::NodeId id) { return still_keeps(cluster, id); });
+  return !waits_;
 }
 
 bool Reborn::operator()(const Cluster& cluster, sim::NodeId changed) {

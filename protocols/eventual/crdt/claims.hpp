@@ -109,8 +109,24 @@ class ReplicasAgree {
 };
 
 /// Liveness: edits that all replicas have are not stored one by one forever (op: causally stable operations; delta: deltas that
-/// all have acknowledged).
-bool everyone_forgets(const Cluster& cluster, sim::NodeId changed);
+/// all have acknowledged). While users edit, the logs may never be empty together. So the claim waits for the edits that they
+/// hold at one moment, and then for those of a later one.
+class EveryoneForgets {
+ public:
+  bool operator()(const Cluster& cluster, sim::NodeId changed);
+
+ private:
+  struct LastDelta {
+    ReplicaId id;
+    std::uint64_t number = 0;
+  };
+  void note_kept(const Cluster& cluster);
+  bool still_keeps(const Cluster& cluster, sim::NodeId id) const;
+
+  bool waits_ = false;
+  VersionVector operations_;
+  std::map<sim::NodeId, LastDelta> deltas_;
+};
 
 /// A replica sends nothing to one that has confirmed everything. It sends its whole state only if it no longer has the single
 /// changes that the other one lacks (Almeida et al. 2018, Algorithm 2).

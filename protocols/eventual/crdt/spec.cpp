@@ -78,7 +78,7 @@ void add_claims(TypeSpec& s, const Model& model = {}) {
   s.sometimes("own-edits-lost", "a replica hears of own edits that it does not know, and takes a new id");
   s.eventually("replicas-agree", "all replicas know every edit that any replica knew when the faults stopped", ReplicasAgree{},
                5_s);
-  s.eventually("forgotten", "op, delta: edits that all replicas have are not kept as single edits any more", everyone_forgets,
+  s.eventually("forgotten", "op, delta: edits that all replicas have are not kept as single edits any more", EveryoneForgets{},
                15_s);
 }
 

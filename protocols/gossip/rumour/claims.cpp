@@ -74,15 +74,44 @@ Violation StampsAreIssued::operator()(const Cluster& cluster, sim::NodeId change
   return {};
 }
 
-bool DeletionsWin::still(const Cluster& cluster, const Wrong& wrong) {
+void Horizon::look(const Cluster& cluster, bool waits) {
+  // The last writes often come just after the last fault. Behind a horizon, a short run would have no time left to judge them.
+  constexpr sim::Duration kLastWrites{3'000'000'000};
+  if (!waits) {
+    due_ = cluster.now() + kLastWrites;
+    newest_.reset();
+  }
+  if (newest_ || cluster.now() < due_) return;
+  newest_.emplace();
+  // Sites that are down count too, because they may return with their versions.
+  for (const sim::NodeId id : cluster.members()) {
+    for (const Entry& entry : cluster.node(id).entries) {
+      Stamp& newest = newest_->try_emplace(entry.item().key, entry.item().stamp).first->second;
+      newest = std::max(newest, entry.item().stamp);
+    }
+  }
+}
+
+bool Horizon::explains(const Cluster& cluster, sim::NodeId a, sim::NodeId b, std::uint32_t key) const {
+  if (!newest_) return false;
+  const auto newest = newest_->find(key);
+  if (newest == newest_->end()) return true;
+  const Entry* of_a = cluster.node(a).find(key);
+  const Entry* of_b = cluster.node(b).find(key);
+  if (of_a == nullptr || of_b == nullptr) return false;
+  const auto [older, newer] = std::minmax(of_a->item().stamp, of_b->item().stamp);
+  return older >= newest->second && newer > newest->second;
+}
+
+bool DeletionsWin::still(const Cluster& cluster, const Wrong& wrong) const {
   if (!cluster.up(wrong.site) || !cluster.up(wrong.witness)) return false;
   const Entry* held = cluster.node(wrong.site).find(wrong.key);
   const Entry* certificate = cluster.node(wrong.witness).find(wrong.key);
   return held != nullptr && certificate != nullptr && !held->item().deleted && certificate->item().deleted &&
-         held->item().stamp < certificate->item().stamp;
+         held->item().stamp < certificate->item().stamp && !horizon_.explains(cluster, wrong.site, wrong.witness, wrong.key);
 }
 
-std::optional<DeletionsWin::Wrong> DeletionsWin::search(const Cluster& cluster) {
+std::optional<DeletionsWin::Wrong> DeletionsWin::search(const Cluster& cluster) const {
   std::map<std::uint32_t, std::pair<Stamp, sim::NodeId>> deleted;  // by key: the latest deletion that any site knows of
   for (const sim::NodeId id : cluster.members()) {
     if (!cluster.up(id)) continue;
@@ -107,6 +136,7 @@ std::optional<DeletionsWin::Wrong> DeletionsWin::search(const Cluster& cluster) 
 }
 
 Violation DeletionsWin::operator()(const Cluster& cluster, sim::NodeId) {
+  horizon_.look(cluster, wrong_.has_value());
   if (!wrong_ || !still(cluster, *wrong_)) wrong_ = search(cluster);
   if (!wrong_) return {};
   return cluster.name(wrong_->site) + " holds key " + std::to_string(wrong_->key) + " (" +
@@ -127,11 +157,12 @@ bool alike(const std::string* a, const std::string* b) { return a == nullptr || 
 
 }  // namespace
 
-bool Convergence::still(const Cluster& cluster, const Difference& d) {
-  return cluster.up(d.a) && cluster.up(d.b) && !alike(answer(cluster.node(d.a), d.key), answer(cluster.node(d.b), d.key));
+bool Convergence::still(const Cluster& cluster, const Difference& d) const {
+  return cluster.up(d.a) && cluster.up(d.b) && !alike(answer(cluster.node(d.a), d.key), answer(cluster.node(d.b), d.key)) &&
+         !horizon_.explains(cluster, d.a, d.b, d.key);
 }
 
-std::optional<Convergence::Difference> Convergence::search(const Cluster& cluster) {
+std::optional<Convergence::Difference> Convergence::search(const Cluster& cluster) const {
   std::optional<sim::NodeId> first;
   for (const sim::NodeId id : cluster.members()) {
     if (!cluster.up(id)) continue;
@@ -147,6 +178,7 @@ std::optional<Convergence::Difference> Convergence::search(const Cluster& cluste
 }
 
 Violation Convergence::operator()(const Cluster& cluster, sim::NodeId) {
+  horizon_.look(cluster, difference_.has_value());
   if (!difference_ || !still(cluster, *difference_)) difference_ = search(cluster);
   if (!difference_) return {};
   const auto shown = [&](sim::NodeId id) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -66,6 +67,20 @@ class StampsAreIssued {
   std::set<std::pair<Stamp, std::uint32_t>> issued_;
 };
 
+/// The newest version of each key at one moment. While clients write, the sites may never agree at any one moment. So a liveness
+/// claim asks only that they catch up with a horizon, and then takes the next one.
+class Horizon {
+ public:
+  /// Call it at each look of the claim. `waits`: the claim was false at the last one, and so keeps its horizon.
+  void look(const Cluster& cluster, bool waits);
+  /// Whether two sites differ in a key only by a write after the horizon: one holds it, and the other has caught up.
+  bool explains(const Cluster& cluster, sim::NodeId a, sim::NodeId b, std::uint32_t key) const;
+
+ private:
+  sim::Time due_{};
+  std::optional<std::map<std::uint32_t, Stamp>> newest_;  // empty until it is due
+};
+
 /// In the end no live site holds an item that was deleted later, as far as any live site still knows of the deletion (§2).
 class DeletionsWin {
  public:
@@ -77,8 +92,9 @@ class DeletionsWin {
     sim::NodeId witness{};  // the site that holds the certificate
     std::uint32_t key = 0;
   };
-  static bool still(const Cluster& cluster, const Wrong& wrong);
-  static std::optional<Wrong> search(const Cluster& cluster);
+  bool still(const Cluster& cluster, const Wrong& wrong) const;
+  std::optional<Wrong> search(const Cluster& cluster) const;
+  Horizon horizon_;
   std::optional<Wrong> wrong_;
 };
 
@@ -94,8 +110,9 @@ class Convergence {
     sim::NodeId b{};
     std::uint32_t key = 0;
   };
-  static bool still(const Cluster& cluster, const Difference& d);
-  static std::optional<Difference> search(const Cluster& cluster);
+  bool still(const Cluster& cluster, const Difference& d) const;
+  std::optional<Difference> search(const Cluster& cluster) const;
+  Horizon horizon_;
   std::optional<Difference> difference_;
 };
 

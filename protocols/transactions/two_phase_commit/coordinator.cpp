@@ -51,10 +51,12 @@ sim::NodeId Node::participant(const sim::Ctx& ctx, std::uint32_t place) {
 }
 
 void Node::on(sim::Ctx& ctx, sim::NodeId from, const sim::Call<Transfer>& call) {
+  // A proxy may bring a request to a participant. It must not say "aborted": the coordinator may commit another copy.
+  if (role != Role::coordinator) return;
   const Transfer& t = call.body;
   bool absurd = t.amount > kLargestChange;  // nobody has so much
   BUG(amount_wraps) absurd = false;
-  if (role != Role::coordinator || ctx.peers().size() < 3 || absurd) return sim::answer(ctx, from, call, {false});
+  if (ctx.peers().size() < 3 || absurd) return sim::answer(ctx, from, call, {false});
   if (const auto known = told.find(t.request); known != told.end()) {
     ctx.mark("asked-again");
     return sim::answer(ctx, from, call, {known->second == Decision::commit});

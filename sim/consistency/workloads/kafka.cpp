@@ -48,6 +48,7 @@ class Kafka {
       const auto read = take_apart(i);
       if (!read.ok()) return read.error();
     }
+    for (const Operation& op : history_.operations) note_unnamed(op);
     note_messages();
     build_logs();
     for (std::size_t i = 0; i < work_.size(); ++i) reads_of_failed(i);
@@ -66,10 +67,9 @@ class Kafka {
   std::string key_name(std::uint32_t key) const { return keys_.name(key); }
   std::string said(const Message& m) const { return value_name(m.value) + " of key " + key_name(m.key); }
 
-  std::uint32_t key_of(const Value& key) {
-    // The keys of maps are texts, so 5 and "5" are the same key.
-    return keys_.of(key.text() != nullptr ? key : Value(key.to_json()));
-  }
+  // The keys of maps are texts, so 5 and "5" are the same key.
+  static Value as_text(const Value& key) { return key.text() != nullptr ? key : Value(key.to_json()); }
+  std::uint32_t key_of(const Value& key) { return keys_.of(as_text(key)); }
 
   // --- Operations.
 
@@ -105,6 +105,13 @@ class Kafka {
       }
     }
     return true;
+  }
+
+  // A batch [key count] and a put of a key send messages without naming their values.
+  void note_unnamed(const Operation& op) {
+    if ((op.f != "batch" && op.f != "put") || op.outcome == Outcome::fail) return;
+    const Value::List* list = op.input.list();
+    unnamed_.insert(as_text(list == nullptr || list->empty() ? op.input : list->front()).to_json());
   }
 
   // `sent` is [offset, value], or only the value. The offset may be unknown or given separately.
@@ -385,7 +392,7 @@ class Kafka {
   void unwritten(std::size_t i) {
     if (!ok(i)) return;
     for (const Message& m : work_[i].polled) {
-      if (writer_.count({m.key, m.value}) == 0) {
+      if (writer_.count({m.key, m.value}) == 0 && !unnamed_.contains(key_name(m.key))) {
         findings_.add("unwritten-poll", {i}, named(history_, i) + " polled " + said(m) + ", which nobody sent");
       }
     }
@@ -427,6 +434,7 @@ class Kafka {
   bool subscribes_ = false;  // whether rebalances may take keys from consumers
   Elements keys_;
   Elements values_;
+  std::set<std::string> unnamed_;  // as JSON: the keys with messages whose values no send names
   std::vector<Work> work_;
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::size_t> writer_;  // (key, value) -> the send that counts
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::size_t> reader_;  // (key, value) -> the first ok operation that polled it
