@@ -86,7 +86,7 @@ class Page {
       write_decisive();
       write_diagram();
       write_claims();
-      write_list("Not checked", timeline_.not_checked);
+      write_list(timeline_.undecided ? "Not checked: the verdict is undecided" : "Not checked", timeline_.not_checked);
       write_list("Assumed", timeline_.assumed);
       write_faults();
     }

@@ -46,7 +46,6 @@ std::size_t claims_left_out(const Scenario& scenario) {
         names.push_back(scenario.claim_name(system, history.model));
     }
   }
-  for (const Promise& promise : scenario.promises) names.push_back(promise.name);
   std::erase_if(names, [&](const std::string& name) { return scenario.looks_at(name); });
   return names.size();
 }

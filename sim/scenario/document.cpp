@@ -54,8 +54,9 @@ Result<std::size_t> place_in(const Value::List& list, const std::string& step) {
     return Error{"", "the entries " + std::to_string(places[0]) + " and " + std::to_string(places[1]) + " are both called \"" +
                          step + "\": use an index"};
   }
-  const std::string names = known.empty() ? "" : ", or a name: " + expected_one_of(step, known);
-  return Error{"", "found \"" + step + "\", expected an index below " + std::to_string(list.size()) + names};
+  const bool numeric = step.find_first_not_of("-0123456789") == std::string::npos;
+  if (!numeric && !known.empty()) return Error{"", "no entry is called \"" + step + "\", " + expected_one_of(step, known)};
+  return Error{"", "found \"" + step + "\", expected an index below " + std::to_string(list.size())};
 }
 
 /// Replaces the member at `path`. Only the last step of the path may name a new member.

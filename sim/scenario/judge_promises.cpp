@@ -57,7 +57,7 @@ std::optional<Measured> latency_of(Requests requests, const Promise& promise) {
 }
 
 // An outage lies between two successes. It lasts from the first request that failed there to the last, and while one waits for
-// the next success. A time in which nobody asks, before or after these, is none.
+// the next success. Nobody asks in the pause before that wait, so it counts only if the wait is at least as long.
 std::optional<Measured> outage_of(Requests requests, Time from, Time until) {
   // By request: the earliest beginning of it and of those that end later.
   std::vector<Time> waiting_since(requests.size() + 1, Time::max());
@@ -84,7 +84,7 @@ std::optional<Measured> outage_of(Requests requests, Time from, Time until) {
       continue;
     }
     const Time waiting_from = std::max(served, waiting_since[i]);
-    const bool joined = failing_until && waiting_from <= *failing_until;
+    const bool joined = failing_until && waiting_from - *failing_until <= it.end - waiting_from;
     consider(joined ? failing_from : waiting_from, it.end, it);
     if (it.how == How::open) continue;
     served = it.end;
@@ -101,11 +101,23 @@ Measured successes_of(Requests requests, const Promise& promise, Duration span) 
   return {count.value, count.text(), requests.empty() ? SeenRequest() : requests.back()};
 }
 
+/// The same requests, if the callers of overdue ones gave up. Some are open at the end of every run, but these are young.
+std::vector<SeenRequest> overdue_given_up(std::vector<SeenRequest> requests) {
+  Duration patience = 1_s;
+  for (const SeenRequest& it : requests) {
+    if (it.how == How::ok) patience = std::max(patience, (it.end - it.begin) * 2);
+  }
+  for (SeenRequest& it : requests) {
+    if (it.how == How::open && it.end - it.begin > patience) it.how = How::unanswered;
+  }
+  return requests;
+}
+
 /// The windows in turn. The last ends with the span and may overlap the one before: a short rest would have too few requests.
-std::vector<std::pair<Time, Time>> windows_of(const Promise& promise) {
-  const Duration length = std::min(promise.window.value_or(Duration::longest()), promise.until - promise.from);
+std::vector<std::pair<Time, Time>> windows_of(const Promise& promise, Time from) {
+  const Duration length = std::min(promise.window.value_or(Duration::longest()), promise.until - from);
   std::vector<std::pair<Time, Time>> out;
-  for (Time begin = promise.from; begin + length < promise.until; begin = begin + length) out.emplace_back(begin, begin + length);
+  for (Time begin = from; begin + length < promise.until; begin = begin + length) out.emplace_back(begin, begin + length);
   out.emplace_back(promise.until - length, promise.until);
   return out;
 }
@@ -148,8 +160,13 @@ ClaimReport judge_requests(const Promise& promise, Requests requests) {
     return promise.figure == Figure::latency ? latency_of(inside, promise) : errors_of(inside);
   };
 
+  // No success is due before the load begins.
+  Time first_request = Time::max();
+  for (const SeenRequest& it : requests) first_request = std::min(first_request, it.begin);
+  const bool waits_for_load = by_end && promise.from == Time{} && first_request < promise.until;
+
   std::optional<Measured> worst;
-  for (const auto& [from, until] : windows_of(promise)) {
+  for (const auto& [from, until] : windows_of(promise, waits_for_load ? first_request : promise.from)) {
     std::optional<Measured> found = requests.empty() ? std::nullopt : measure(from, until);
     if (!found) continue;
     if (promise.window) found->text += " from " + time_text(from) + " to " + time_text(until);
@@ -213,6 +230,9 @@ ClaimReport Run::judge(const Promise& promise) const {
   if (promise.about_requests()) {
     const auto requests = requests_.to(promise.subject, promise.figure == Figure::failed_attempts, world_, *scenario_);
     ClaimReport out = judge_requests(promise, requests);
+    const bool of_errors = promise.figure == Figure::errors || promise.figure == Figure::failed_attempts;
+    if (of_errors && out.status == ClaimStatus::holds && judge_requests(promise, overdue_given_up(requests)).status != out.status)
+      return not_judged(promise, "it depends on requests that have waited long and are still open: lengthen the run");
     const std::vector<std::string>& callees = requests_.callees();
     for (std::size_t i = 0; requests.empty() && i < callees.size(); ++i)
       out.message += (i == 0 ? "; requests went to " : ", ") + callees[i];

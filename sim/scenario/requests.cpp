@@ -60,7 +60,8 @@ void add_operations(std::vector<SeenRequest>& out, const World& world, const std
 bool promises_errors(const Scenario& scenario, const std::string& callee) {
   return std::any_of(scenario.promises.begin(), scenario.promises.end(), [&](const Promise& it) {
     const bool of_errors = it.figure == Promise::Figure::errors || it.figure == Promise::Figure::failed_attempts;
-    return of_errors && (it.subject == callee || it.subject == "clients") && scenario.looks_at(it.name);
+    const bool whole_run = it.from == Time{} && it.until >= scenario.duration;
+    return of_errors && whole_run && (it.subject == callee || it.subject == "clients");
   });
 }
 

@@ -52,7 +52,8 @@ bool Scenario::requires_claim(const std::string& claim) const {
 }
 
 bool Scenario::looks_at(const std::string& claim) const {
-  return checks.empty() || std::find(checks.begin(), checks.end(), claim) != checks.end() || requires_claim(claim);
+  const bool promised = std::any_of(promises.begin(), promises.end(), [&](const Promise& it) { return it.name == claim; });
+  return checks.empty() || std::find(checks.begin(), checks.end(), claim) != checks.end() || requires_claim(claim) || promised;
 }
 
 bool Scenario::asks_for(const std::string& claim) const {

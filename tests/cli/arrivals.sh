@@ -70,7 +70,7 @@ each() {
   scenario=$1
   shift
   for workload; do
-    exits 0 "$SIMULATE" run "$scenario" --json --set duration=8s --set quiet=0s --set 'faults=[]' --set 'requires=[]' \
+    exits 0 "$SIMULATE" run "$scenario" --json --set duration=8s --set quiet=0s --set 'faults=[]' --set 'requires=[]' --set 'checks=[]' \
       --set "clients=[{\"workload\": \"$workload\", \"count\": 2, \"keys\": 2, \"arrivals\": \"$scratch/a.csv\"}]"
     says out '"clients":{"invoked":6,'
   done

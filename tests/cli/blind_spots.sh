@@ -82,11 +82,11 @@ lacks warning
 # No operation succeeds: the servers never stand for election.
 sleepy='systems.0.config={"election_timeout_min": "1h", "election_timeout_max": "2h"}'
 calm 0 run --set "$sleepy" --set "$only"
-says 'verdict every claim holds; no operation of any client succeeded'
+says 'verdict every claim holds; 100.0% of requests failed; no operation of any client succeeded'
 calm 0 run --set "$sleepy" --set "$only" --set 'faults=[{"at": "3s", "for": "1s", "kill": "n1"}]' --json
 says '"verdict":"ok".*"warnings":\[{"name":"no-success"'
 calm 0 sweep --set "$sleepy" --set "$only" --seeds 4..6
-says 'verdict every claim holds in 3 seeds; no operation of any client succeeded in 3 seeds, first 4'
+says 'verdict every claim holds in 3 seeds; 100.0% of requests failed; no operation of any client succeeded in 3 seeds, first 4'
 calm 0 run --set 'faults=[{"at": "0s", "kill": "store"}]' --set quiet=0s
 says 'operations 0 ok'
 lacks 'no operation of any client succeeded'
@@ -98,8 +98,8 @@ cat >"$scratch/deaf.json" <<'END'
              {"name": "store", "protocol": "raft", "nodes": 3}]}
 END
 exits 0 run "$scratch/deaf.json"
-says 'verdict every claim holds; [0-9]* messages were unhandled'
+says 'verdict every claim holds.*; [0-9]* messages were unhandled'
 exits 0 sweep "$scratch/deaf.json" --seeds 1..2
-says 'verdict every claim holds in 2 seeds; messages were unhandled in 2 seeds, first 1'
+says 'verdict every claim holds in 2 seeds.*; messages were unhandled in 2 seeds, first 1'
 exits 0 sweep "$scratch/deaf.json" --seeds 1..2 --json
 says '"warnings":\[{"name":"unhandled","message":"[^"]*","seeds":2,"first":1}'

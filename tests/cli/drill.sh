@@ -12,7 +12,7 @@ is() { jq -e "$1" out >/dev/null || fail "not $1 in: $(jq -c .findings out)"; }
 found() { is ".findings | any(.trial == \"$1\" and (.field | test(\"$2\")) and (.cure.text // \"none\" | test(\"^$3\")))"; }
 
 exits 0 "$SIMULATE" drill well-made.yaml --junit clean.xml
-head -n 1 out | grep -q 'assumed of each image' || fail "it begins with $(head -n 1 out)"
+head -n 2 out | grep -q 'assumed of each image' || fail "it begins with $(head -n 2 out)"
 says out 'no findings in 48 runs'
 [ "$(grep -c '<testcase' clean.xml) $(grep -c '<failure' clean.xml)" = '16 0' ] || fail "JUnit: $(cat clean.xml)"
 

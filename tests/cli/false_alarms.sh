@@ -96,4 +96,10 @@ for seed in 10000008 10000013; do
   "$SIMULATE" soak --vary raft/wan --from "$seed" --runs 1 --jobs 1 --out soak >out 2>&1 || fail "soak: $(cat out)"
   grep -q 'past a limit (settings): raft' out || fail "soak: $(cat out)"
 done
+# A single copy in memory survives no crash.
+"$SIMULATE" soak --vary primary-backup/memory --from 10000019 --runs 1 --jobs 1 --out soak >out 2>&1 || fail "soak: $(cat out)"
+grep -q 'past a limit (faults)' out || fail "soak: $(cat out)"
+
+# ---- A chain of which most servers return at once.
+holds 1..5 chain/failures --set systems.0.nodes=6
 exit 0

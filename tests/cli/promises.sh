@@ -40,6 +40,15 @@ exits 0 "$SIMULATE" run services/restarts
 says out '% of \(attempts\|requests\) failed'
 promised 1 services/restarts '{"measure": "gateway.failed-attempts", "below": "5%"}'
 
+# A pause between a request that was given up and the next one does not split an outage.
+promised 1 raft/partition '{"measure": "store.outage", "at_most": "10s"}' --set clients.store.give_up_after=8s \
+  --set 'faults=[{"at": "2s", "for": "15s", "crash": "store"}]'
+# Requests that never end are no errors, but they decide nothing either.
+promised 3 "$rolling" '{"measure": "web.errors", "below": "1%"}' --set 'faults=[{"at": "2s", "kill": "web"}]' --set quiet=0s \
+  --set duration=6s --set clients.web.give_up_after=60s --set clients.web.in_flight=1000
+promised 1 "$rolling" '{"measure": "web.errors", "below": "1%"}' --set 'checks=["clients.progress"]'
+promised 0 "$rolling" '{"measure": "web.per-second", "above": 100, "window": "2s"}' --set 'faults=[]' --set clients.web.from=5s
+
 # Any measure, by the name of its system.
 promised 1 raft/partition '{"measure": "store.outage", "below": "100ms"}'
 promised 0 raft/partition '{"measure": "store.outage", "below": "5s"}'
@@ -53,7 +62,7 @@ promised 3 serverless/burst '{"measure": "serverless.cold-starts", "below": 5}' 
 says out 'not checked.* promises.p: .*does not compare with 5'
 grep -q '<testcase classname="not checked" name="promises.p"><error' undecided.xml || fail "no error in: $(cat undecided.xml)"
 exits 0 "$SIMULATE" export undecided.jsonl --to html
-says out '<h2>Not checked</h2>.*does not compare'
+says out '<h2>Not checked: the verdict is undecided</h2>.*does not compare'
 unasked='promises={"p": {"measure": "web.errors", "below": "1%", "from": "10s"}}'
 for command in run 'sweep --seeds 1..2' 'sweep --seeds 1..2 --vary clients.web.count=1,2'; do
   # shellcheck disable=SC2086 # its words
@@ -61,6 +70,9 @@ for command in run 'sweep --seeds 1..2' 'sweep --seeds 1..2 --vary clients.web.c
     --set 'remarks=["the cache is warm"]' --set 'not_simulated=["TLS"]' --json
   is '.undecided_by == ["promises.p"] and .assumed == ["the cache is warm"] and (.not_checked | has("TLS"))'
 done
+exits 3 "$SIMULATE" sweep "$rolling" --seeds 1 --set "$unasked" --set 'expect=no violation' --set clients.web.until=5s \
+  --find systems.web.nodes=1..4
+says err 'undecided, not checked: promises.p'
 exits 0 "$SIMULATE" run raft/partition --set quiet=1s --json
 is '.verdict == "ok" and .undecided_by == [] and (.not_checked | has("clients.progress"))'
 exits 3 "$SIMULATE" run raft/partition --set quiet=1s --set 'checks=["raft.election-safety", "clients.progress"]'

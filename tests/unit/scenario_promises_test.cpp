@@ -46,7 +46,16 @@ bool is_out(const Requests& all, std::int64_t tick) {
     return std::any_of(all.begin(), all.end(),
                        [&](const auto& it) { return it.lost() && after < it.end.ns && it.end.ns <= until; });
   };
-  return fails_in(served, tick) && fails_in(tick, next_served);
+  if (!fails_in(served, tick)) return false;
+  if (fails_in(tick, next_served)) return true;
+  // The pause between the last failure and the next request.
+  std::int64_t pause_from = 0;
+  std::int64_t pause_until = kNever;
+  for (const SeenRequest& it : all) {
+    if (it.end.ns <= tick) pause_from = std::max(pause_from, it.end.ns);
+    if (it.begin.ns > tick) pause_until = std::min(pause_until, it.begin.ns);
+  }
+  return pause_until - pause_from <= std::min(next_served, kTicks) - pause_until;
 }
 
 std::int64_t longest_outage(const Requests& all) {

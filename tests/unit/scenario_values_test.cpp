@@ -180,7 +180,7 @@ TEST_CASE("what is wrong with a --set is said", "[scenario]") {
   CHECK(error_of_set("=7") == R"(: found "=7")" + form);
   CHECK(error_of_set("systems.1.nodes=7") == R"(/systems/1: found "1", expected an index below 1)");
   CHECK(error_of_set("systems.-1=7") == R"(/systems/-1: found "-1", expected an index below 1)");
-  CHECK(error_of_set("systems.x.nodes=7") == R"(/systems/x: found "x", expected an index below 1)");
+  CHECK(error_of_set("systems.x.nodes=7") == R"(/systems/x: no entry is called "x", expected store)");
   CHECK(error_of_set("systems.99999999999999999999=7") ==
         R"(/systems/99999999999999999999: found "99999999999999999999", expected an index below 1)");
   CHECK(error_of_set("name.first=7") == R"(/name/first: found "base" above it, which has no members)");
@@ -231,10 +231,10 @@ TEST_CASE("the schema is JSON, defines every kind of part and mentions every fie
   REQUIRE(schema.find("$defs") != nullptr);
   std::set<std::string> defined;
   for (const auto& [name, definition] : *schema.find("$defs")->map()) defined.insert(name);
-  CHECK(defined == std::set<std::string>{"arrivals", "duration", "ratio",  "drift",  "latency",      "target", "protocol",
-                                         "systems",  "network",  "links",  "clocks", "clients",      "faults", "checks",
-                                         "zones",    "nemesis",  "mix",    "swarm",  "swarm_config", "maybe",  "workload",
-                                         "hosts",    "regions",  "limits", "link",   "bounds"});
+  CHECK(defined == std::set<std::string>{"promises", "quantity", "arrivals", "duration", "ratio",  "drift",  "latency",
+                                         "target",   "protocol", "systems",  "network",  "links",  "clocks", "clients",
+                                         "faults",   "checks",   "zones",    "nemesis",  "mix",    "swarm",  "swarm_config",
+                                         "maybe",    "workload", "hosts",    "regions",  "limits", "link",   "bounds"});
   const std::string text = schema.to_json();
   const auto mentions = [&](const auto& fields) {
     for (const format::Field& field : fields) {

@@ -133,7 +133,7 @@ std::size_t workload_for(const Value& promise, const App& app, const std::vector
   return static_cast<std::size_t>(std::max_element(cells.begin(), cells.end(), fewer_failed) - cells.begin());
 }
 
-/// A finding for each promise that a run breaks, and a caveat for each that no run could judge.
+/// A finding for each promise that a run breaks, and a caveat for each that a run could not judge.
 void add_promises(TrialResult& into, const Value& scenario, const App& app, const std::vector<Outcome>& outcomes) {
   for (std::size_t i = 0; !outcomes.empty() && i < outcomes.front().promises.size(); ++i) {
     const auto first = [&](ClaimStatus status) {
@@ -145,8 +145,9 @@ void add_promises(TrialResult& into, const Value& scenario, const App& app, cons
       const std::size_t workload = workload_for(stated, app, into.cells);
       const Cause cause{any.name + " is violated.", app.workloads[workload].object, "/spec", {}, 0, broken->promises[i].message};
       into.findings.push_back({workload, cause, broken->variant, broken->seed});
-    } else if (first(ClaimStatus::holds) == outcomes.end()) {
-      into.caveats.add_not_checked({.what = any.name + " in the trial " + into.name, .why = any.message, .asked_for = true});
+    } else if (const auto open = first(ClaimStatus::not_judged); open != outcomes.end()) {
+      into.caveats.add_not_checked(
+          {.what = any.name + " in the trial " + into.name, .why = open->promises[i].message, .asked_for = true});
     }
   }
 }

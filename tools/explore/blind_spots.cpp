@@ -197,7 +197,7 @@ void add_overtaking(const Plan& plan, const Notes& notes, Caveats& out) {
 void add_draws(const Notes& notes, Caveats& out) {
   const std::string why = "drawn, only one outcome; --seed gives others";
   for (const auto& [name, options] : notes.wide)
-    out.add_not_checked({.what = name + " (of " + std::to_string(options) + ")", .why = why});
+    out.add_not_checked({.what = name + " (of " + std::to_string(options) + ")", .why = why + ", and --choices all"});
   // What a client draws is an input. What a server draws is the protocol's own doing, and no bound excludes it.
   for (const std::string& name : notes.drawn)
     out.add_not_checked({.what = name, .why = why, .asked_for = notes.drawn_by_servers.contains(name)});
@@ -229,9 +229,7 @@ void add_blind_spots(const Plan& plan, Searched& searched) {
   const auto has_one_path = [](const ClaimUse& use) { return use.how == How::one_path; };
   if (std::any_of(searched.claims.begin(), searched.claims.end(), has_one_path))
     out.add_not_checked({.what = "other paths to a state", .why = "for the claims that have memory without a hash()"});
-  for (const Promise& promise : scenario.promises) {
-    if (scenario.looks_at(promise.name)) searched.claims.push_back({promise.name, How::unchecked, "needs a whole run"});
-  }
+  for (const Promise& promise : scenario.promises) searched.claims.push_back({promise.name, How::unchecked, "needs a whole run"});
 }
 
 }  // namespace sim::states

@@ -85,6 +85,13 @@ bool follows_from_variation(const Scenario& original, const Scenario& varied, st
   return violated == kSeeds / 2;
 }
 
+/// Whether the varied system stalls in most seeds, and only under faults: it has too few copies for them, or needs too many.
+bool tolerates_fewer_faults(const Scenario& original, const Scenario& varied, std::uint64_t seed, const std::string& claim) {
+  Scenario calm = varied;
+  calm.plan = {};
+  return !violates(calm, seed, claim) && follows_from_variation(original, varied, seed, claim);
+}
+
 /// How many ranges of a setting NAME_min and a setting NAME_max have only one value.
 std::size_t closed_ranges(const Scenario& scenario) {
   constexpr std::string_view kMin = "_min";
@@ -139,6 +146,7 @@ std::string PromiseLimits::passed(const Scenario& original, const Variation& var
   if (violation.kind == "eventually") {
     if (is_overloaded(varied, seed)) return "overload";
     if (holds_later(varied, seed, violation.name)) return "slower";
+    if (variation.set.starts_with("systems.") && tolerates_fewer_faults(original, varied, seed, violation.name)) return "faults";
   }
   // Protocols break ties by random timeouts. Without a range to draw from, Raft's votes are split for ever.
   const bool loses_chance = closed_ranges(varied) > closed_ranges(original);

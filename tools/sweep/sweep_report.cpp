@@ -143,7 +143,8 @@ std::string failures_text(const SweepReport& report) {
   return out;
 }
 
-/// The claims that some seeds could not judge, or gave up on. One that the scenario asks for must be judged by some seed.
+/// The claims that some seeds could not judge, or gave up on. One that the scenario asks for must be judged by some seed, and
+/// a promise by each.
 check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& tally) {
   check::Caveats out;
   for (const explore::ClaimTally& it : tally.claims()) {
@@ -154,15 +155,15 @@ check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& t
     if (unjudged <= tally.failed() || it.claim.kind == "sometimes") continue;
     const std::string& name = it.claim.name;
     const bool asked_for = scenario.asks_for(name) || (tally.starved().seeds == tally.seeds() && asks_for_progress(scenario, name));
-    out.add_not_checked({name, "not judged in " + plural(unjudged, "seed"), asked_for && unjudged == tally.seeds()});
+    const bool too_few = unjudged == tally.seeds() || it.claim.kind == "promise";
+    out.add_not_checked({name, "not judged in " + plural(unjudged, "seed"), asked_for && too_few});
   }
   return out;
 }
 
 check::Caveats sweep_caveats(const SweepReport& report) {
   const explore::Tally& tally = report.swept.tally;
-  check::Caveats out = caveats_in(report.scenario);
-  out.add(unjudged_claims(report.scenario, tally));
+  check::Caveats out = caveats_of_seeds(report.scenario, tally);
   if (const explore::SeedCount left_out = tally.left_out(); left_out.seeds > 0) {
     out.add_not_checked({.what = "some faults",
                          .why = fmt::format("left out in {}, first {}; the report of its run says why",
@@ -313,6 +314,12 @@ Value failure_json(const explore::Failure& failure) {
 std::vector<std::string> missed(const Scenario& scenario, const explore::Tally& tally) {
   std::vector<std::string> out = tally.not_reached();
   std::erase_if(out, [&](const std::string& name) { return !scenario.requires_claim(name); });
+  return out;
+}
+
+check::Caveats caveats_of_seeds(const Scenario& scenario, const explore::Tally& tally) {
+  check::Caveats out = caveats_in(scenario);
+  out.add(unjudged_claims(scenario, tally));
   return out;
 }
 

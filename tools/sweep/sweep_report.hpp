@@ -26,6 +26,8 @@ struct SweepReport {
 
 /// Full names of the required `sometimes` claims that no seed reached.
 std::vector<std::string> missed(const Scenario& scenario, const explore::Tally& tally);
+/// Those of the scenario, and the claims that its seeds have not judged.
+check::Caveats caveats_of_seeds(const Scenario& scenario, const explore::Tally& tally);
 /// "violation", "not-reached" (all seeds were run, and none reached a required claim), "undecided" or "ok".
 std::string verdict_of(const Scenario& scenario, const Swept& swept);
 /// As text: on one screen, or in full with `--verbose`.

@@ -179,6 +179,12 @@ Violation MembersStay::operator()(const Cluster& cluster, sim::NodeId changed) {
   if (!newest_.see(cluster, changed)) return {};
   const bool calm = calm_.everywhere(cluster);
   if (before.size() > wanted && !calm) return {};  // one too many, since a dead member has come back
+  // Without a majority the master could not remove the dead. Once they are back, complaints about them look like broken links.
+  const sim::Time complaints_since = cluster.now() - cluster.node(changed).config.dead_after * 4;
+  const auto was_down = [&](sim::NodeId id) {
+    return !cluster.up(id) || (cluster.incarnation(id) > 0 && cluster.since(id) > complaints_since);
+  };
+  if (static_cast<std::size_t>(std::ranges::count_if(cluster.members(), was_down)) * 2 >= cluster.members().size()) return {};
   std::size_t healthy = 0;
   for (const sim::NodeId id : before) healthy += !newest_.chain().has(id) && calm_.at(cluster, id) ? 1 : 0;
   if (healthy == 0) return {};

@@ -9,19 +9,18 @@ namespace sim::cli {
 
 namespace {
 
-/// A sentence for each reason.
+/// A sentence for each reason. JSON has all the names.
 std::vector<std::string> sentences_of(const std::vector<check::Caveat>& caveats) {
-  std::vector<check::Caveat> merged;
-  for (const check::Caveat& caveat : caveats) {
-    if (!merged.empty() && !caveat.why.empty() && merged.back().why == caveat.why) {
-      merged.back().what += ", " + caveat.what;
-    } else {
-      merged.push_back(caveat);
-    }
-  }
+  constexpr std::size_t kMostNames = 12;
   std::vector<std::string> out;
-  out.reserve(merged.size());
-  for (const check::Caveat& caveat : merged) out.push_back(caveat.text());
+  for (std::size_t first = 0, next = 0; first < caveats.size(); first = next) {
+    check::Caveat merged = caveats[first];
+    for (next = first + 1; next < caveats.size() && !merged.why.empty() && caveats[next].why == merged.why; ++next) {
+      if (next - first < kMostNames) merged.what += ", " + caveats[next].what;
+    }
+    if (next - first > kMostNames) merged.what += " and " + grouped(next - first - kMostNames) + " more";
+    out.push_back(merged.text());
+  }
   return out;
 }
 

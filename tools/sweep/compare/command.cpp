@@ -10,12 +10,14 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/command.hpp"
 #include "tools/sweep/compare/grid_report.hpp"
 #include "tools/sweep/compare/threshold.hpp"
 #include "tools/sweep/crew.hpp"
 #include "tools/sweep/ranks.hpp"
+#include "tools/sweep/sweep_report.hpp"
 
 namespace sim::cli {
 
@@ -112,6 +114,7 @@ bool knows_measures(const CompareOptions& options, const std::vector<Figure>& kn
   std::vector<std::string> names;
   names.reserve(known.size());
   for (const Figure& figure : known) names.push_back(figure.name);
+  check::Caveats caveats;
   bool all = true;
   for (const std::string& wanted : options.measures) {
     if (std::find(names.begin(), names.end(), wanted) != names.end()) continue;
@@ -156,12 +159,14 @@ Exit compare(const Source& source, const SweepBounds& bounds, unsigned jobs) {
   return undecided > 0 ? Exit::undecided : Exit::ok;
 }
 
-/// Runs the seeds until one violates a claim. Empty: Ctrl-C, or the time is over.
-std::optional<Tried> first_violation(const Scenario& scenario, SweepBounds bounds, unsigned jobs, Ranks& ranks) {
+/// Runs the seeds until one violates a claim. Empty: Ctrl-C, the time is over, or the seeds are undecided.
+std::optional<Tried> first_violation(const Scenario& scenario, SweepBounds bounds, unsigned jobs, Ranks& ranks,
+                                     check::Caveats& caveats) {
   bounds.stop_after = 1;
   const Swept swept = sweep(scenario, bounds, jobs, ranks);
   if (swept.tally.failed() > 0) return Tried{0, swept.tally.failures().front().claim, swept.tally.failures().front().seed};
-  if (swept.ended != Ended::all_run) return std::nullopt;
+  caveats.add(caveats_of_seeds(scenario, swept.tally));
+  if (swept.ended != Ended::all_run || verdict_of(scenario, swept) == "undecided") return std::nullopt;
   return Tried{};
 }
 
@@ -183,18 +188,19 @@ Exit find(const Source& source, const SweepBounds& bounds, unsigned jobs) {
       wrong = !out;
       return out;
     };
-    const auto found =
-        find_threshold(*range, make, [&](const Scenario& scenario) { return first_violation(scenario, bounds, jobs, ranks); });
+    const auto found = find_threshold(
+        *range, make, [&](const Scenario& scenario) { return first_violation(scenario, bounds, jobs, ranks, caveats); });
     if (wrong) return Exit::usage;
     if (!found) {
-      complain("--find: it ended early, without a result");
+      const check::Caveat* open = caveats.undecided();
+      complain(open == nullptr ? "--find: it ended early, without a result" : "--find: undecided, not checked: " + open->text());
       return Exit::undecided;
     }
     all = all && found->found();
     rows.push_back({std::move(values), *found});
   }
-  print(options.json ? thresholds_json(options, source.axes, parts->first, *range, rows)
-                     : thresholds_text(options, source.axes, parts->first, *range, rows));
+  print(options.json ? thresholds_json(options, source.axes, parts->first, *range, rows, caveats)
+                     : thresholds_text(options, source.axes, parts->first, *range, rows) + caveats_text(caveats));
   return all ? Exit::ok : Exit::undecided;
 }
 

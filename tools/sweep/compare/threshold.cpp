@@ -64,7 +64,7 @@ std::string thresholds_text(const CompareOptions& options, const std::vector<Axi
 }
 
 std::string thresholds_json(const CompareOptions& options, const std::vector<Axis>& axes, const std::string& path,
-                            const Range& range, const std::vector<ThresholdRow>& rows) {
+                            const Range& range, const std::vector<ThresholdRow>& rows, const check::Caveats& caveats) {
   Value::List found;
   for (const ThresholdRow& row : rows) {
     Value::Map settings;
@@ -75,7 +75,8 @@ std::string thresholds_json(const CompareOptions& options, const std::vector<Axi
                                   {"above", tried_json(range, row.threshold.above)},
                                   {"tried", count(row.threshold.values)}});
   }
-  return json_report({{"find", Value(path)}, {"seeds", Value(options.seeds)}, {"thresholds", Value(std::move(found))}});
+  return json_report(
+      caveats.added_to({{"find", Value(path)}, {"seeds", Value(options.seeds)}, {"thresholds", Value(std::move(found))}}));
 }
 
 }  // namespace sim::cli

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/caveats.hpp"
 #include "tools/sweep/compare/axis.hpp"
 #include "tools/sweep/compare/grid.hpp"
 #include "tools/sweep/compare/options.hpp"
@@ -67,6 +68,6 @@ struct ThresholdRow {
 std::string thresholds_text(const CompareOptions& options, const std::vector<Axis>& axes, const std::string& path,
                             const Range& range, const std::vector<ThresholdRow>& rows);
 std::string thresholds_json(const CompareOptions& options, const std::vector<Axis>& axes, const std::string& path,
-                            const Range& range, const std::vector<ThresholdRow>& rows);
+                            const Range& range, const std::vector<ThresholdRow>& rows, const check::Caveats& caveats = {});
 
 }  // namespace sim::cli

@@ -86,6 +86,8 @@ class Launcher {
     }
     trial.report = run.report();
     trial.report.measures = run.measures();
+    // judge() sees that without a quiet time.
+    std::erase_if(trial.report.caveats.not_checked, [](const check::Caveat& it) { return it.what.ends_with(".finishes"); });
     judge(run, trial);
     // Often all ranks give up at once, and only one of them says why.
     if (trial.claim.ends_with(".ranks-succeed")) {

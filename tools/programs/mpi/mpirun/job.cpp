@@ -93,11 +93,15 @@ bool add_checks(const MpirunOptions& options, const check::SystemInfo& protocol,
     return false;
   }
   std::vector<std::string> checks;
+  bool ignores = false;
   for (const check::ClaimInfo& claim : protocol.claims) {
-    if (std::find(options.ignored.begin(), options.ignored.end(), claim.name) == options.ignored.end())
-      checks.push_back("mpi." + claim.name);
+    const bool ignored = std::find(options.ignored.begin(), options.ignored.end(), claim.name) != options.ignored.end();
+    // A job without a scenario has no quiet time, and the launcher itself sees whether the ranks finish.
+    const bool judged = claim.kind != check::ClaimKind::eventually || !options.scenario.empty();
+    if (!ignored && judged) checks.push_back("mpi." + claim.name);
+    ignores = ignores || ignored;
   }
-  if (checks.size() < protocol.claims.size()) sets.push_back("checks=" + list_of(checks).to_json());
+  if (ignores) sets.push_back("checks=" + list_of(checks).to_json());
   return true;
 }
 
