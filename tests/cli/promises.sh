@@ -41,7 +41,7 @@ says out '% of \(attempts\|requests\) failed'
 promised 1 services/restarts '{"measure": "gateway.failed-attempts", "below": "5%"}'
 
 # A pause between a request that was given up and the next one does not split an outage.
-promised 1 raft/partition '{"measure": "store.outage", "at_most": "10s"}' --set clients.store.give_up_after=8s \
+promised 1 raft/partition '{"measure": "store.outage", "at_most": "10s"}' --set clients.0.give_up_after=8s \
   --set 'faults=[{"at": "2s", "for": "15s", "crash": "store"}]'
 # Requests that never end are no errors, but they decide nothing either.
 promised 3 "$rolling" '{"measure": "web.errors", "below": "1%"}' --set 'faults=[{"at": "2s", "kill": "web"}]' --set quiet=0s \
@@ -95,7 +95,7 @@ exits 1 "$SIMULATE" sweep "$rolling" --seeds 1..2 --set promises.fast.below=5s -
 is '[.cells[].violated] == [2, 0]'
 exits 0 "$SIMULATE" shrink broken.json --out small.json
 exits 1 "$SIMULATE" replay small.json --json
-is '.violation == "promises.few-errors" and .virtual_seconds < 4 and all(.faults[]; .what | contains("n1"))'
+is '.violation == "promises.few-errors" and .virtual_seconds < 4 and all(.faults[]; .left_out or (.what | contains("n1")))'
 
 web=$FAULTLINE_SOURCE_DIR/scenarios/manifests/web.yaml
 exits 1 "$SIMULATE" drill "$web" --trial start --runs 1 --set 'promises={"fast": {"measure": "web.p99", "below": "1ms"}}' --json

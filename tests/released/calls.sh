@@ -27,6 +27,8 @@ members() {
 }
 while read -r name code call; do
   case $call in *BUG*) call=$(echo "$call" | sed "s,BUG,$(find found -name '*.json' | sort | head -n 1),") ;; esac
+  # Raft reads its clock. That release called its claims checked all the same, which was wrong.
+  case $call in 'explore '*raft-election*) call="$call --ignore-clocks" ;; esac
   # shellcheck disable=SC2086 # its words
   exits "$code" "$SIMULATE" $call
   [ -f "stored/json/$name.json" ] || continue

@@ -412,9 +412,10 @@ std::string report_json(const Scenario& scenario, const Report& report, double w
       {"measures", Value(std::move(measures))},
       {"warnings", Value(std::move(warnings))},
       {"unpromised", unpromised_json(report.unpromised)},
-      {"format", count(kReportFormat)},
   };
-  return Value(caveats_in(scenario, report).added_to(std::move(out))).to_json();
+  out = caveats_in(scenario, report).added_to(std::move(out));
+  out.emplace_back("format", count(kReportFormat));
+  return Value(std::move(out)).to_json();
 }
 
 Value unpromised_json(const Unpromised& unpromised) {

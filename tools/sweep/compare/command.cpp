@@ -114,7 +114,6 @@ bool knows_measures(const CompareOptions& options, const std::vector<Figure>& kn
   std::vector<std::string> names;
   names.reserve(known.size());
   for (const Figure& figure : known) names.push_back(figure.name);
-  check::Caveats caveats;
   bool all = true;
   for (const std::string& wanted : options.measures) {
     if (std::find(names.begin(), names.end(), wanted) != names.end()) continue;
@@ -180,6 +179,7 @@ Exit find(const Source& source, const SweepBounds& bounds, unsigned jobs) {
   }
   Ranks ranks;
   std::vector<ThresholdRow> rows;
+  check::Caveats caveats;
   bool all = true;
   for (std::vector<std::string>& values : combinations(source.axes)) {
     bool wrong = false;
