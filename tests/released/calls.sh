@@ -33,9 +33,10 @@ while read -r name code call; do
   exits "$code" "$SIMULATE" $call
   [ -f "stored/json/$name.json" ] || continue
   members out >now
-  # What a report shows of a node or a message is data of that run. The first release's bug has another run today.
+  # What a report shows of a node or a message is data of that run. The first release's bug has another run today. A search
+  # learns that steady-leader depends on durations when it first reads the time, and the one that is cut short ends before that.
   case $1:$name in bf226ca6:replay-*) continue ;; esac
-  lost=$(members "stored/json/$name.json" | grep -v -E '\.(state|disk|what|timers\[\]\.[a-z]*)[.[]' | LC_ALL=C comm -23 - now)
+  lost=$(members "stored/json/$name.json" | grep -v -E '\.(state|disk|what|timers\[\]\.[a-z]*)[.[]|^\.not_checked\.raft\.steady-leader ' | LC_ALL=C comm -23 - now)
   [ -z "$lost" ] || fail "simulate $call has lost: $lost"
 done <calls
 
