@@ -30,7 +30,8 @@ void crash(const std::string& how) {
   if (how == "throw") throw std::runtime_error("no such key \x1b[2J");
   if (how == "throw-text") throw "a plain text";
   if (how == "throw-struct") throw sim::Duration{};
-  if (how == "length") g_zero = std::string(std::string().max_size() + static_cast<std::size_t>(1 + g_zero), 'x').front();
+  if (how == "length")
+    g_zero = std::string(std::string().max_size() + static_cast<std::size_t>(1 + g_zero), 'x').front() == 'x' ? 1 : 0;
   if (how == "assert") assert(g_zero == 1);
   if (how == "abort") std::abort();
   if (how == "exit") std::exit(0);

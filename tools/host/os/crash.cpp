@@ -77,13 +77,14 @@ std::uintptr_t end_of_stack() {
 class FixedText {
  public:
   template <class... Arguments>
-  explicit FixedText(fmt::format_string<Arguments...> format, Arguments&&... arguments)
-      : size_(fmt::format_to_n(bytes_.data(), bytes_.size(), format, std::forward<Arguments>(arguments)...).size) {}
+  explicit FixedText(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
+    size_ = fmt::format_to_n(bytes_.data(), bytes_.size(), format, std::forward<Arguments>(arguments)...).size;
+  }
   std::string_view view() const { return {bytes_.data(), std::min(size_, bytes_.size())}; }
 
  private:
   std::array<char, 2000> bytes_{};
-  std::size_t size_;
+  std::size_t size_ = 0;
 };
 
 void write_to_stderr(std::string_view text) {
