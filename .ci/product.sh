@@ -32,10 +32,10 @@ as_a_reader() {
   ./faultline test
 }
 
-# What `./faultline test` leaves out for the sake of its reader's time, except the labs.
+# What `./faultline test` leaves out for the sake of its reader's time, except the labs and the long round trips.
 pages() {
   cd "$checkout" || return
-  ./faultline test -L 'pages|long' -LE labs
+  ./faultline test -L 'pages|long' -LE labs -E '^stored[.]long'
 }
 
 sample_of_labs() {
@@ -47,6 +47,12 @@ sample_of_labs() {
 other_labs() {
   cd "$checkout" || return
   ./faultline test -L labs -E "$(exactly "${lab_sample[@]}")"
+}
+
+# The traces and bundles of the long stock scenarios take a quarter of an hour of processor time.
+long_round_trips() {
+  cd "$checkout" || return
+  ./faultline test -R '^stored[.]long'
 }
 
 # The packages, unpacked elsewhere.
