@@ -100,9 +100,17 @@ chosen_scenarios() {
 }
 
 # One seed of each. Whether a claim holds is the question of other tests, so every verdict will do: exit 0, 1 or 3.
+# When most systems differ from the release, all their scenarios would take a quarter of an hour. The first tier then takes the first
+# two of each folder.
+within_first_tier() {
+  awk -F / -v full="$full" '
+    { all[NR] = $0; rank[NR] = ++seen[$2] }
+    END { for (i = 1; i <= NR; ++i) if (full || NR <= 150 || rank[i] <= 2) print all[i] }'
+}
+
 sanitized_scenarios() {
   use_sanitized_build
-  chosen_scenarios >"$logs/sanitized-scenarios"
+  chosen_scenarios | within_first_tier >"$logs/sanitized-scenarios"
   # shellcheck disable=SC2016 # the inner shell expands them
   xargs -P "$(nproc)" -n 1 sh -c '
     status=0
