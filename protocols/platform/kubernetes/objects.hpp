@@ -10,6 +10,8 @@
 #include <vector>
 
 #include "protocols/platform/kubernetes/pod.hpp"
+#include "protocols/platform/kubernetes/service.hpp"
+#include "protocols/platform/kubernetes/storage.hpp"
 #include "protocols/services/mesh/messages.hpp"
 
 namespace protocols::kubernetes {
@@ -210,25 +212,7 @@ struct PriorityClass {
   SIM_DESCRIBE(PriorityClass, meta, value, global_default, preempts)
 };
 
-/// A PersistentVolumeClaim. Its volume is made in the zone of its first pod, and stays there.
-struct Claim {
-  Meta meta;
-  bool shared = false;  ///< ReadWriteMany or ReadOnlyMany: it is in no zone
-  std::string zone;
-  SIM_DESCRIBE(Claim, meta, shared, zone)
-};
-
 // ---- traffic --------------------------------------------------------------------------------------------------------
-
-struct Service {
-  Meta meta;
-  Labels selector;  ///< empty: it has no endpoints
-  bool headless = false;
-  bool publish_not_ready = false;
-  bool client_affinity = false;  ///< sessionAffinity: ClientIP
-  bool local = false;            ///< internalTrafficPolicy: Local
-  SIM_DESCRIBE(Service, meta, selector, headless, publish_not_ready, client_affinity, local)
-};
 
 /// A host in a traffic rule is a Service, written as "NAMESPACE/NAME".
 struct Destination {
@@ -288,21 +272,6 @@ struct DestinationRule {
 };
 
 // ---- what only the cluster writes -----------------------------------------------------------------------------------
-
-struct Endpoint {
-  NodeId address{};
-  std::string node;
-  Frozen<Labels> labels;
-  bool terminating = false;  ///< it serves only if no other does
-  SIM_DESCRIBE(Endpoint, address, node, labels, terminating)
-};
-
-/// Up to 100 of the pods that serve a Service, which is its owner.
-struct EndpointSlice {
-  Meta meta;
-  std::map<std::uint64_t, Endpoint> endpoints;  ///< by the uid of the pod
-  SIM_DESCRIBE(EndpointSlice, meta, endpoints)
-};
 
 /// The heartbeat of the node of that name. Each renewal is a new version.
 struct Lease {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "protocols/platform/kubernetes/frozen.hpp"
+#include "protocols/platform/kubernetes/unhashed.hpp"
 
 namespace protocols::kubernetes {
 

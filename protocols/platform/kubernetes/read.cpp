@@ -151,16 +151,6 @@ Budget budget_of(const Value& spec) {
   return out;
 }
 
-Service service_of(const Value& spec) {
-  Service out;
-  if (tree::text(spec, "type") != "ExternalName") out.selector = labels_at(spec, "selector");
-  out.headless = tree::text(spec, "clusterIP") == "None";
-  out.publish_not_ready = tree::flag(spec, "publishNotReadyAddresses");
-  out.client_affinity = tree::text(spec, "sessionAffinity") == "ClientIP";
-  out.local = tree::text(spec, "internalTrafficPolicy") == "Local";
-  return out;
-}
-
 Node node_of(const Value& object) {
   Node out;
   out.allocatable = resources_at(object, tree::has(object, "status/allocatable") ? "status/allocatable" : "status/capacity");
@@ -180,12 +170,6 @@ PriorityClass priority_class_of(const Value& object) {
   out.value = int_at(object, "value");
   out.global_default = tree::flag(object, "globalDefault");
   out.preempts = tree::text(object, "preemptionPolicy") != "Never";
-  return out;
-}
-
-Claim claim_of(const Value& spec) {
-  Claim out;
-  for (const std::string& mode : texts_at(spec, "accessModes")) out.shared = out.shared || mode.ends_with("Many");
   return out;
 }
 

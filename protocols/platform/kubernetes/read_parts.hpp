@@ -39,6 +39,8 @@ Resources resources_at(const Value& in, std::string_view path);
 Effect effect_of(const Value& in);
 /// Of a Pod or a pod template.
 Template pod_template(const Value& pod);
+Claim claim_of(const Value& spec);
+Service service_of(const Value& spec);
 
 /// Of a VirtualService, and of an HTTPRoute. `unsimulated` gets the pointers to values that have no counterpart.
 Route istio_route(const std::string& space, const Value& spec, std::vector<std::string>& unsimulated);

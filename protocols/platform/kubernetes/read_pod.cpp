@@ -161,4 +161,10 @@ Template pod_template(const Value& pod) {
   return {std::move(labels), std::move(out)};
 }
 
+Claim claim_of(const Value& spec) {
+  Claim out;
+  for (const std::string& mode : texts_at(spec, "accessModes")) out.shared = out.shared || mode.ends_with("Many");
+  return out;
+}
+
 }  // namespace protocols::kubernetes::reading

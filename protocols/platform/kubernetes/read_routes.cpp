@@ -268,4 +268,14 @@ DestinationRule destination_rule(const std::string& space, const Value& spec, st
   return out;
 }
 
+Service service_of(const Value& spec) {
+  Service out;
+  if (tree::text(spec, "type") != "ExternalName") out.selector = labels_at(spec, "selector");
+  out.headless = tree::text(spec, "clusterIP") == "None";
+  out.publish_not_ready = tree::flag(spec, "publishNotReadyAddresses");
+  out.client_affinity = tree::text(spec, "sessionAffinity") == "ClientIP";
+  out.local = tree::text(spec, "internalTrafficPolicy") == "Local";
+  return out;
+}
+
 }  // namespace protocols::kubernetes::reading
