@@ -45,10 +45,11 @@ std::vector<ClientRequest> client_requests(const World& world) {
     const std::pair process(observation.node, end->process);
     if (end->begins) {
       open[process] = out.size();
-      out.push_back({.client = observation.node, .began = observation.at, .ended = observation.at});
+      out.push_back({.client = observation.node, .began = observation.at, .ended = observation.at, .event = observation.event});
     } else if (const auto found = open.find(process); found != open.end()) {
       out[found->second].ended = observation.at;
       out[found->second].outcome = end->outcome;
+      out[found->second].event = observation.event;
       open.erase(found);
     }
   }

@@ -15,6 +15,7 @@ struct ClientRequest {
   Time began{};
   Time ended{};                             ///< of an open request, now; of one whose client has crashed, its beginning
   std::optional<check::Outcome> outcome{};  ///< empty: it has not ended
+  EventId event{};                          ///< in which it ended, or else began
 
   bool succeeded() const { return outcome == check::Outcome::ok; }
 };

@@ -101,16 +101,24 @@ Measured successes_of(Requests requests, const Promise& promise, Duration span) 
   return {count.value, count.text(), requests.empty() ? SeenRequest() : requests.back()};
 }
 
-/// The same requests, if the callers of overdue ones gave up. Some are open at the end of every run, but these are young.
-std::vector<SeenRequest> overdue_given_up(std::vector<SeenRequest> requests) {
-  Duration patience = 1_s;
+/// Some requests are open at the end of every run, but they are younger than this.
+Duration overdue_after(Requests requests) {
+  Duration out = 1_s;
   for (const SeenRequest& it : requests) {
-    if (it.how == How::ok) patience = std::max(patience, (it.end - it.begin) * 2);
+    if (it.how == How::ok) out = std::max(out, (it.end - it.begin) * 2);
   }
-  for (SeenRequest& it : requests) {
-    if (it.how == How::open && it.end - it.begin > patience) it.how = How::unanswered;
+  return out;
+}
+
+/// Whether a bound on errors or latency would be broken if the requests that have been open for so long were given up.
+bool depends_on_open(const Promise& promise, Requests requests, Duration age) {
+  if (promise.figure != Figure::errors && promise.figure != Figure::failed_attempts && promise.figure != Figure::latency)
+    return false;
+  std::vector<SeenRequest> given_up(requests.begin(), requests.end());
+  for (SeenRequest& it : given_up) {
+    if (it.how == How::open && it.end - it.begin >= age) it.how = How::unanswered;
   }
-  return requests;
+  return judge_requests(promise, given_up).status == ClaimStatus::violated;
 }
 
 /// The windows in turn. The last ends with the span and may overlap the one before: a short rest would have too few requests.
@@ -183,6 +191,13 @@ ClaimReport judge_requests(const Promise& promise, Requests requests) {
   return not_judged(promise, "no request to " + promise.subject + (answered ? " succeeded" : " ended") + " in its time");
 }
 
+void add_open_requests(const Promise& promise, Requests requests, check::Caveats& caveats) {
+  if (!depends_on_open(promise, requests, Duration{})) return;
+  const auto open = std::count_if(requests.begin(), requests.end(), [](const SeenRequest& it) { return it.how == How::open; });
+  caveats.add_not_checked({.what = "the requests that are open at the end (" + std::to_string(open) + ")",
+                           .why = promise.name + " is broken if they get no answer"});
+}
+
 ClaimReport judge_measure(const Promise& promise, std::span<const Value> values) {
   assert(!promise.about_requests() && !values.empty());
   std::vector<Quantity> points;
@@ -230,8 +245,7 @@ ClaimReport Run::judge(const Promise& promise) const {
   if (promise.about_requests()) {
     const auto requests = requests_.to(promise.subject, promise.figure == Figure::failed_attempts, world_, *scenario_);
     ClaimReport out = judge_requests(promise, requests);
-    const bool of_errors = promise.figure == Figure::errors || promise.figure == Figure::failed_attempts;
-    if (of_errors && out.status == ClaimStatus::holds && judge_requests(promise, overdue_given_up(requests)).status != out.status)
+    if (out.status == ClaimStatus::holds && depends_on_open(promise, requests, overdue_after(requests)))
       return not_judged(promise, "it depends on requests that have waited long and are still open: lengthen the run");
     const std::vector<std::string>& callees = requests_.callees();
     for (std::size_t i = 0; requests.empty() && i < callees.size(); ++i)

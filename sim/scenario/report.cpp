@@ -3,15 +3,32 @@
 #include <map>
 
 #include "sim/consistency/question.hpp"
+#include "sim/engine/added.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/client_end.hpp"
 #include "sim/scenario/json.hpp"
+#include "sim/scenario/judge_promises.hpp"
 #include "sim/scenario/observed.hpp"
 #include "sim/scenario/run.hpp"
 
 namespace sim {
 
 namespace {
+
+/// A fault may name a node that the run adds. Whether that is there in time can depend on the seed.
+void add_faults_without_target(const World& world, check::Caveats& caveats) {
+  for (std::uint32_t number = 0; number < world.faults(); ++number) {
+    const Fault& fault = world.fault(number);
+    if (!world.fault_hit(number).empty()) continue;
+    for (const Target* side : {&fault.target, &fault.others}) {
+      for (const NodeId id : side->nodes) {
+        if (!AddedNode::of(id)) continue;
+        const std::string what = "the fault \"" + enum_name(fault.kind) + "\" with " + name_for(world.directory(), id);
+        caveats.add_not_checked({.what = what, .why = "it hit nobody"});
+      }
+    }
+  }
+}
 
 struct Latencies {
   std::vector<Duration> sorted;
@@ -399,6 +416,14 @@ Report Run::make_report() const {
   out.virtual_time = world_.now() - Time{};
   out.unpromised = requests_.unpromised(world_, *scenario_);
   out.caveats = caveats_of(*scenario_, out);
+  if (out.violation() != nullptr) return out;
+  add_faults_without_target(world_, out.caveats);
+  for (const ClaimReport& claim : out.claims) {
+    const auto promise = std::ranges::find(scenario_->promises, claim.name, &Promise::name);
+    if (claim.status != ClaimStatus::holds || promise == scenario_->promises.end() || !promise->about_requests()) continue;
+    const bool attempts = promise->figure == Promise::Figure::failed_attempts;
+    add_open_requests(*promise, requests_.to(promise->subject, attempts, world_, *scenario_), out.caveats);
+  }
   return out;
 }
 

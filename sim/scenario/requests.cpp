@@ -4,6 +4,7 @@
 
 #include "sim/check/dropped.hpp"
 #include "sim/scenario/client_end.hpp"
+#include "sim/scenario/client_requests.hpp"
 
 namespace sim {
 
@@ -38,22 +39,10 @@ std::vector<const std::string*> targets_of(const World& world, const Scenario& s
 
 /// Adds the operations of the clients that `counts`.
 void add_operations(std::vector<SeenRequest>& out, const World& world, const std::vector<bool>& counts) {
-  std::map<std::uint64_t, const Observation*> begun;  // by process
-  const CowLog<Observation>& seen = world.observations();
-  for (std::uint64_t i = seen.first(); i <= seen.last(); ++i) {
-    const Observation& o = seen.at(i);
-    const std::optional<End> end = counts[index(o.node)] ? end_of(o.what) : std::nullopt;
-    if (!end) continue;
-    if (end->begins) {
-      begun[end->process] = &o;
-    } else if (const auto begin = begun.extract(end->process)) {
-      out.push_back({.begin = begin.mapped()->at, .end = o.at, .how = how_of(end->outcome), .event = o.event});
-    }
-  }
-  for (const auto& [process, o] : begun) {
-    // A client that has crashed since does not wait any more.
-    if (world.up(o->node) && world.since(o->node) <= o->at)
-      out.push_back({.begin = o->at, .end = world.now(), .how = How::open, .event = o->event});
+  for (const ClientRequest& it : client_requests(world)) {
+    const bool client_crashed = !it.outcome && it.ended < world.now();
+    if (!counts[index(it.client)] || client_crashed) continue;
+    out.push_back({.begin = it.began, .end = it.ended, .how = it.outcome ? how_of(*it.outcome) : How::open, .event = it.event});
   }
 }
 
@@ -61,7 +50,7 @@ bool promises_errors(const Scenario& scenario, const std::string& callee) {
   return std::any_of(scenario.promises.begin(), scenario.promises.end(), [&](const Promise& it) {
     const bool of_errors = it.figure == Promise::Figure::errors || it.figure == Promise::Figure::failed_attempts;
     const bool whole_run = it.from == Time{} && it.until >= scenario.duration;
-    return of_errors && whole_run && (it.subject == callee || it.subject == "clients");
+    return of_errors && whole_run && it.is_upper_bound() && (it.subject == callee || it.subject == "clients");
   });
 }
 

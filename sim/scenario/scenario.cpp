@@ -51,15 +51,21 @@ bool Scenario::requires_claim(const std::string& claim) const {
   return std::find(required.begin(), required.end(), claim) != required.end();
 }
 
+namespace {
+
+/// Whether it is among the scenario's "checks" or "promises".
+bool names_claim(const Scenario& scenario, const std::string& claim) {
+  return std::ranges::count(scenario.checks, claim) > 0 || std::ranges::count(scenario.promises, claim, &Promise::name) > 0;
+}
+
+}  // namespace
+
 bool Scenario::looks_at(const std::string& claim) const {
-  const bool promised = std::any_of(promises.begin(), promises.end(), [&](const Promise& it) { return it.name == claim; });
-  return checks.empty() || std::find(checks.begin(), checks.end(), claim) != checks.end() || requires_claim(claim) || promised;
+  return checks.empty() || requires_claim(claim) || names_claim(*this, claim);
 }
 
 bool Scenario::asks_for(const std::string& claim) const {
-  if (!looks_at(claim)) return false;
-  const bool promised = std::any_of(promises.begin(), promises.end(), [&](const Promise& it) { return it.name == claim; });
-  return promised || expect == claim || std::find(checks.begin(), checks.end(), claim) != checks.end();
+  return names_claim(*this, claim) || (expect == claim && looks_at(claim));
 }
 
 Duration Scenario::bound_of(const std::string& claim, Duration usual) const {

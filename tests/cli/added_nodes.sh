@@ -34,6 +34,7 @@ says out 'pause raft-5'
 # What comes too early is not carried out, and the report says so.
 with 0 '{"at": "1s", "for": "500ms", "crash": "store-3"}, {"at": "1s", "for": "500ms", "partition": "n1", "against": "store-4"}'
 says out 'crash: nobody to hit; there is no store-3 .*partition: nobody to hit; there is no store-4'
+says out 'not checked:.* the fault "crash" with store-3, the fault "partition" with store-4: it hit nobody'
 with 0 '{"at": "1s", "for": "500ms", "crash": "#17"}'
 says out 'there is no #17'
 

@@ -87,6 +87,11 @@ says err "assertion .g_zero == 1' failed.* steps "
 crashes explore throws.json --set systems.0.config.where=start
 says err 'no such key.* n2 starts'
 
+# A CI server does not find the results of an earlier run.
+echo '<testsuites/>' >old.xml
+crashes sweep throws.json --seeds 1..10 --junit old.xml
+says old.xml 'errors="1".*<error message="uncaught exception'
+
 # A run that no command line names is repeated from a bundle.
 crashes sweep throws.json --seeds 1..10 --jobs 1 --vary systems.0.config.how=nothing,abort
 says err 'abort() was called.* seed 2, '

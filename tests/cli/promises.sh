@@ -46,6 +46,13 @@ promised 1 raft/partition '{"measure": "store.outage", "at_most": "10s"}' --set 
 # Requests that never end are no errors, but they decide nothing either.
 promised 3 "$rolling" '{"measure": "web.errors", "below": "1%"}' --set 'faults=[{"at": "2s", "kill": "web"}]' --set quiet=0s \
   --set duration=6s --set clients.web.give_up_after=60s --set clients.web.in_flight=1000
+dead_end() { # CODE TIME
+  promised "$1" "$rolling" '{"measure": "web.p99", "below": "2s"}' --set "faults=[{\"at\": \"$2\", \"kill\": \"web\"}]" \
+    --set quiet=0s --set duration=6s --set clients.web.give_up_after=60s --set clients.web.in_flight=1000 --json
+}
+dead_end 3 4500ms
+dead_end 0 5500ms
+is '.not_checked | to_entries | any(.value == "promises.p is broken if they get no answer")'
 promised 1 "$rolling" '{"measure": "web.errors", "below": "1%"}' --set 'checks=["clients.progress"]'
 promised 0 "$rolling" '{"measure": "web.per-second", "above": 100, "window": "2s"}' --set 'faults=[]' --set clients.web.from=5s
 

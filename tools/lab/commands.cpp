@@ -10,6 +10,7 @@
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
 #include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/lab/hunt.hpp"
@@ -270,7 +271,7 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
                      : verdict.runs == 0
                          ? green("solved")
                          : green(fmt::format("solved: {} run{}", grouped(verdict.runs), verdict.runs == 1 ? "" : "s"))));
-    if (!solved) print(failure_text(*here, i, verdict, keep));
+    print(solved ? caveats_text(verdict.caveats) : failure_text(*here, i, verdict, keep));
   }
   if (solved && last + 1 >= here->lab.required().size())
     print(fmt::format("\nThis lab is solved. Now you can {}.\n", here->lab.teaches));

@@ -42,6 +42,7 @@ struct Mark {
   bool solved = false;
   std::string why;  ///< it is not solved because of this: one sentence
   std::string story;
+  check::Caveats caveats{};
   std::uint64_t points() const { return solved ? stage->points : 0; }
 };
 
@@ -240,7 +241,7 @@ struct Grader {
     const std::string program =
         of.kind == Kind::build ? program_in(folder).string() : fs::read_symlink("/proc/self/exe", none).string();
     const Verdict verdict = try_stage({of, folder, program, registry}, stage, key, story, "", limits);
-    return {&stage, verdict.solved, verdict.solved ? "" : one_sentence(verdict.failure), verdict.failure.story};
+    return {&stage, verdict.solved, verdict.solved ? "" : one_sentence(verdict.failure), verdict.failure.story, verdict.caveats};
   }
 };
 
@@ -270,11 +271,11 @@ std::string table_text(const std::vector<Marks>& all) {
 Value marks_json(const Marks& marks) {
   Value::List stages;
   for (const Mark& mark : marks.stages) {
-    stages.emplace_back(Value::Map{{"name", mark.stage->name},
-                                   {"solved", mark.solved},
-                                   {"points", count(mark.points())},
-                                   {"of", count(mark.stage->points)},
-                                   {"why", mark.why}});
+    stages.emplace_back(mark.caveats.added_to({{"name", mark.stage->name},
+                                               {"solved", mark.solved},
+                                               {"points", count(mark.points())},
+                                               {"of", count(mark.stage->points)},
+                                               {"why", mark.why}}));
   }
   return Value::Map{{"submission", marks.name},        {"lab", marks.lab ? Value(marks.lab->name()) : Value()},
                     {"points", count(marks.points())}, {"of", count(marks.lab ? marks.lab->points() : 0)},

@@ -61,10 +61,10 @@ Value to_value(const Question& question, const std::string& token) {
 }
 
 Value to_value(const Verdict& verdict) {
-  return Value::Map{{"solved", verdict.solved},
-                    {"runs", count(verdict.runs)},
-                    {"states", count(verdict.states)},
-                    {"failure", value_of(verdict.failure)}};
+  return verdict.caveats.added_to({{"solved", verdict.solved},
+                                   {"runs", count(verdict.runs)},
+                                   {"states", count(verdict.states)},
+                                   {"failure", value_of(verdict.failure)}});
 }
 
 /// A damaged text gives an empty verdict.
@@ -77,6 +77,7 @@ Verdict verdict_from(std::string_view text) {
   out.runs = static_cast<std::uint64_t>(*runs->integer());
   if (const Value* states = value->find("states")) check::detail::read(out.states, *states);
   check::read_config(out.failure, *value->find("failure"), "");
+  out.caveats = check::Caveats::from(*value);
   return out;
 }
 
@@ -305,6 +306,10 @@ class Judge {
           .happened = fmt::format("there are more than {} states: do nodes send more messages than they need?", grouped(kStates))};
     }
     verdict_.states += searched->tally.states;
+    // A right solution may read its clock or draw a number, so it keeps its points.
+    for (const check::Caveat& gap : searched->caveats.not_checked) {
+      if (gap.asked_for) verdict_.caveats.add_not_checked({.what = gap.what, .why = "a search tries only some of its values"});
+    }
     if (!searched->counterexample) return std::nullopt;
     const states::Counterexample& found = *searched->counterexample;
     Failure failure{.seed = 1, .claim = found.claim};

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/caveats.hpp"
 #include "sim/scenario/registry.hpp"
 #include "tools/host/os/child.hpp"
 #include "tools/host/os/exit.hpp"
@@ -53,6 +54,7 @@ struct Verdict {
   std::uint64_t runs = 0;
   Failure failure;           ///< if it is not solved
   std::uint64_t states = 0;  ///< that searches have seen
+  check::Caveats caveats{};  ///< what these could not follow, such as a clock
 };
 
 /// A stage is not solved.

@@ -6,6 +6,7 @@
 
 #include "sim/core/words.hpp"
 #include "tools/host/os/files.hpp"
+#include "tools/host/os/guard.hpp"
 #include "tools/host/os/home.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/lab/program.hpp"
@@ -72,6 +73,7 @@ std::string copy_other_files(const std::filesystem::path& submission, const std:
     if (inner == "build" || inner == "failures" || inner == ".git") it.disable_recursion_pending();
     if (!fs::is_regular_file(it->symlink_status(error)) || fs::exists(into / inner, error)) continue;
     if ((bytes += it->file_size(error)) > most) return "its files have more than 64 MB";
+    if (std::string why = note_input(it->path().string()); !why.empty()) return why;
     fs::create_directories((into / inner).parent_path(), error);
     if (!fs::copy_file(it->path(), into / inner, error)) break;
   }

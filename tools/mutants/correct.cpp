@@ -13,6 +13,7 @@
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
 #include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/mutants/command.hpp"
@@ -174,6 +175,17 @@ std::string violations_text(const Correct& of, const std::string& program) {
   return out;
 }
 
+/// The claims that no seed of a scenario has judged. JSON has the rest.
+check::Caveats unjudged_in(const CorrectList& all) {
+  check::Caveats out;
+  for (const auto& c : all) {
+    if (c->tally().failed() > 0 || c->tally().seeds() == 0) continue;
+    for (const std::string& claim : c->tally().not_judged())
+      out.add_not_checked({.what = claim + " of " + c->scenario.name, .why = "no seed has judged it"});
+  }
+  return out;
+}
+
 std::string correct_text(const CorrectList& all, const MutantsOptions& options, double wall, bool interrupted) {
   using enum TableColumn::Kind;
   Table table{
@@ -190,6 +202,7 @@ std::string correct_text(const CorrectList& all, const MutantsOptions& options, 
   out += fmt::format("\nrun        {} seeds, {} events in {:.1f} s: {} seeds a second\n", grouped(sum.seeds), grouped(sum.events),
                      wall, rate(static_cast<double>(sum.seeds) / std::max(wall, 1e-9)));
   if (interrupted) out += yellow("ended") + "      by an interrupt, with the seeds that the table counts\n";
+  out += caveats_text(unjudged_in(all));
   const std::string verdict = sum.failed > 0      ? red("violation") + fmt::format(" in {} of ", grouped(sum.failed))
                               : sum.undecided > 0 ? yellow("undecided") + fmt::format(" in {} of ", grouped(sum.undecided))
                                                   : green("every claim holds") + " in ";
@@ -211,14 +224,15 @@ std::string correct_json(const CorrectList& all, const MutantsOptions& options, 
                                      {"cheapest", count(group.cheapest.seed)},
                                      {"reproduce", Value(reproduce(*c, group, options.program))}});
     }
-    scenarios.emplace_back(Value::Map{{"scenario", Value(c->scenario.name)},
-                                      {"file", Value(c->path)},
-                                      {"seeds", count(t.seeds())},
-                                      {"failed", count(t.failed())},
-                                      {"undecided", count(t.undecided())},
-                                      {"events", count(t.events())},
-                                      {"digest", Value(hex(t.digest()))},
-                                      {"groups", Value(std::move(groups))}});
+    scenarios.emplace_back(caveats_of_seeds(c->scenario, t)
+                               .added_to({{"scenario", Value(c->scenario.name)},
+                                          {"file", Value(c->path)},
+                                          {"seeds", count(t.seeds())},
+                                          {"failed", count(t.failed())},
+                                          {"undecided", count(t.undecided())},
+                                          {"events", count(t.events())},
+                                          {"digest", Value(hex(t.digest()))},
+                                          {"groups", Value(std::move(groups))}}));
   }
   const Totals sum = totals_of(all);
   return json_report({{"first_seed", count(seeds.first)},

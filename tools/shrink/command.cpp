@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/shrink/shrink.hpp"
 #include "tools/explain/infection_text.hpp"
@@ -81,15 +82,16 @@ std::string table_text(const Shrunk& shrunk) {
 }
 
 std::string shrunk_json(const Shrunk& shrunk, const Report& report, const Value& bundle, double wall) {
-  return json_report({{"claim", Value(shrunk.claim)},
-                      {"message", Value(report.violation()->message)},
-                      {"before", size_json(shrunk.before)},
-                      {"after", size_json(shrunk.after)},
-                      {"omitted", count(shrunk.smallest.decisions.omissions.size())},
-                      {"runs", count(shrunk.runs)},
-                      {"complete", Value(shrunk.complete)},
-                      {"seconds", Value(wall)},
-                      {"bundle", bundle}});
+  return json_report(caveats_of(shrunk.smallest.scenario)
+                         .added_to({{"claim", Value(shrunk.claim)},
+                                    {"message", Value(report.violation()->message)},
+                                    {"before", size_json(shrunk.before)},
+                                    {"after", size_json(shrunk.after)},
+                                    {"omitted", count(shrunk.smallest.decisions.omissions.size())},
+                                    {"runs", count(shrunk.runs)},
+                                    {"complete", Value(shrunk.complete)},
+                                    {"seconds", Value(wall)},
+                                    {"bundle", bundle}}));
 }
 
 /// `replay` is the command that runs the result again. Empty: the bundle could not be written. `limit` is the time that

@@ -18,6 +18,7 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/os/version.hpp"
+#include "tools/host/report/junit.hpp"
 #include "tools/host/report/words.hpp"
 
 namespace sim::cli {
@@ -38,6 +39,7 @@ struct CrashSettings {
   };
   std::string program = "simulate";
   bool json = false;
+  std::string junit;  ///< the file of `--junit`; empty: none
   std::function<void(const CrashedRun&)> take;
   std::mutex mutex;
   std::vector<NamedScenario> scenarios;
@@ -179,6 +181,15 @@ void print_crash_json(std::string_view text, Value::Map details) {
   print(json_report({{"verdict", "crash"}, {"crash", Value(std::move(details))}}));
 }
 
+/// A CI server must not find the file of an earlier, green run.
+void write_crash_junit(const std::string& suite, const std::string& text, const std::string& story) {
+  const std::string& path = crash_settings().junit;
+  if (path.empty()) return;
+  const JunitCase crash{.name = "no crash", .result = JunitCase::Result::error, .message = text, .story = story};
+  const std::string why = write_file(path, junit_xml({{.name = suite, .cases = {crash}}}, {}));
+  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
+}
+
 class RunSite final : public CrashSite {
  public:
   RunSite(const Run& run, Supervisor::Task task) : run_(&run), task_(task), before_(run.world().last().event) {}
@@ -225,6 +236,7 @@ class RunSite final : public CrashSite {
       say_of_crash("note", "this run did not check all claims, so the command below may end earlier, at a violation");
     const std::string command = command_that_repeats(crashed);
     if (!command.empty()) say_of_crash("reproduce", command);
+    write_crash_junit(run_->scenario().name, crashed.text, crashed.place + "\n" + command);
     if (!crash_settings().json) return;
     const World& world = run_->world();
     Value::List steps;
@@ -285,6 +297,11 @@ void report_crashes(Registry& registry, int argc, char** argv) {
   const std::vector<std::string_view> words(argv, argv + argc);
   const auto options_end = std::find(words.begin(), words.end(), "--");
   settings.json = std::find(words.begin(), options_end, "--json") != options_end;
+  constexpr std::string_view junit = "--junit=";
+  for (auto word = words.begin(); word != options_end; ++word) {
+    if (word->starts_with(junit)) settings.junit = word->substr(junit.size());
+    if (*word == "--junit" && word + 1 != options_end) settings.junit = word[1];
+  }
 }
 
 void name_scenario(const Scenario& scenario, const std::string& path, const std::vector<std::string>& sets) {
