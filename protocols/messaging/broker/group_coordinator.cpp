@@ -132,6 +132,8 @@ bool GroupCoordinator::replace(Desk& desk, const Asker& from, const JoinGroup& r
   const Member& member = group.members.insert(std::move(node)).position->second;
   if (group.leader == old) group.leader = id;
   heard(desk, request.who.group, id, member);
+  // The leader may be assigning partitions to the old id, and then nobody would read them.
+  if (group.state == GroupState::completing_rebalance) rebalance(desk, request.who.group);
   if (group.state == GroupState::stable && !member.owes_partition()) {
     store(desk, request.who.group, group, nullptr);
     answer_join(desk, request.who.group, group, id, from);
