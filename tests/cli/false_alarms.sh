@@ -99,6 +99,16 @@ done
 # A single copy in memory survives no crash.
 "$SIMULATE" soak --vary primary-backup/memory --from 10000019 --runs 1 --jobs 1 --out soak >out 2>&1 || fail "soak: $(cat out)"
 grep -q 'past a limit (faults)' out || fail "soak: $(cat out)"
+# Nor does a system that needs all its servers survive the loss of one.
+"$SIMULATE" soak --vary isr/set-back-clocks --from 10000019 --runs 1 --jobs 1 --out soak >out 2>&1 || fail "soak: $(cat out)"
+grep -q 'past a limit (faults)' out || fail "soak: $(cat out)"
+
+# ---- Probes across a partition that outlasts the faults, and a leader that is known only between two looks.
+holds 10000038..10000038 swim/partition-and-crash --set faults.1.for=120s
+holds 10000023..10000023 storefront/three-regions-nemesis --set duration=80s --set 'checks=["raft.knows-leader"]'
+
+# ---- This alarm was true: a static member came back while the leader assigned partitions to its old id.
+holds 10000025..10000025 broker/late-workers --set clients.0.count=1
 
 # ---- A chain of which most servers return at once.
 holds 1..5 chain/failures --set systems.0.nodes=6

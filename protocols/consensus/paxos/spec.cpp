@@ -52,7 +52,7 @@ void add_claims(Spec<Node>& s) {
   s.always("keeps-up", "a server applies each chosen command within 3 s, if no fault separates it from its leader",
            KeepsUp<Node, standing>{}, every(100_ms));
   s.always("knows-leader", "a server knows its leader within 1 s, if no fault separates them", KnowsLeader<Node, standing>{},
-           every(50_ms));
+           after<&Node::leader>() | every(50_ms));
   s.always("leader-in-time", "while a majority can work with each other, somebody leads within 5 s, or 20 election timeouts",
            LeaderInTime<Node, standing, may_promise>{}, every(50_ms));
   s.conformance("messages-are-small", "one message makes a follower vote in at most max_entries_per_append slots");

@@ -93,7 +93,7 @@ void add_claims(Spec<Node>& s) {
   s.always("keeps-up", "a server applies each committed entry within 3 s, if no fault separates it from its leader",
            KeepsUp<Node, standing, Electorate>{}, every(100_ms));
   s.always("knows-leader", "a server knows its leader within 1 s, if no fault separates them",
-           KnowsLeader<Node, standing, Electorate>{}, every(50_ms));
+           KnowsLeader<Node, standing, Electorate>{}, after<&Node::leader>() | every(50_ms));
   s.conformance("log-is-cut", "a log keeps no more than twice snapshot_after applied entries for longer than 3 s",
                 LogIsCut<Node, kept_log>{}, every(100_ms));
   s.conformance("snapshots-as-set", "a server takes a snapshot as soon as snapshot_after entries are applied, and not before");

@@ -270,13 +270,25 @@ Violation PassesNewsOn::operator()(const Cluster& cluster, sim::NodeId changed) 
   return cluster.name(changed) + " has news, and does not gossip any more";
 }
 
+namespace {
+
+// Outside of a healed core, a partition may go on. It differs from a lossy network, in which nobody is in touch with anybody.
+bool is_across_partition(const Cluster& cluster, sim::NodeId prober, sim::NodeId target) {
+  if (cluster.in_touch(prober, target)) return false;
+  return std::ranges::any_of(cluster.members(), [&](sim::NodeId id) {
+    return id != prober && id != target && (cluster.in_touch(prober, id) || cluster.in_touch(target, id));
+  });
+}
+
+}  // namespace
+
 Violation FalsePositivesAreRare::operator()(const Cluster& cluster, sim::NodeId changed) {
   constexpr sim::Duration settles = 5_s;
   constexpr sim::Duration lasts = 45_s;
   const ProbeSeen seen = probes_.look(cluster, changed);
   if (!begun_) begun_ = cluster.now();
   if (cluster.now() - *begun_ < settles) return "probes are not counted yet";
-  if (seen.ended && seen.up) {
+  if (seen.ended && seen.up && !(seen.indirect && is_across_partition(cluster, changed, seen.target))) {
     ++ended_;
     unanswered_ += seen.indirect ? 1 : 0;
     failed_ += seen.failed ? 1 : 0;

@@ -219,11 +219,15 @@ class KnowsLeader {
   static constexpr sim::Duration kWithin{1'000'000'000};
 
   /// Looks every 50 ms, independently of the events between. If the last look is long ago, all servers were paused or down.
-  sim::check::Violation operator()(const sim::check::Cluster<N>& cluster, sim::NodeId) {
+  sim::check::Violation operator()(const sim::check::Cluster<N>& cluster, sim::NodeId changed) {
+    // A host that takes the leader's host for dead makes its server forget the leader after each heartbeat, perhaps between two
+    // looks.
+    if (known_ && cluster.node(changed).leader == known_) since_.of(cluster, changed).time = cluster.now();
     if (cluster.now() - looked_ < sim::Duration{50'000'000}) return {};
     const bool slept = cluster.now() - looked_ > sim::Duration{500'000'000};
     looked_ = cluster.now();
     const std::optional<sim::NodeId> leader = leader_.find(cluster);
+    known_ = leader;
     for (const sim::NodeId id : cluster.members()) {
       const auto at_rest = [&](sim::NodeId server) { return standing_of(cluster.node(server), cluster.members().size()).rests; };
       const bool rests = leader && (at_rest(*leader) || at_rest(id));
@@ -247,6 +251,7 @@ class KnowsLeader {
   };
   sim::Time looked_{};
   NewestLeader<N, standing_of, Electorate> leader_;
+  std::optional<sim::NodeId> known_;  // the leader at the last look
   sim::check::PerLife<Since> since_;
 };
 
