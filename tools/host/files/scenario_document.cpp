@@ -20,7 +20,8 @@ namespace sim::cli {
 namespace {
 
 /// The fields that say how manifests become a scenario. The tool takes them out.
-constexpr std::array<std::string_view, 7> kManifestFields{"manifests", "images", "traces", "machines", "load", "actions", "trial"};
+constexpr std::array<std::string_view, 8> kManifestFields{"manifests", "images", "traces",  "nodes",
+                                                          "machines",  "load",   "actions", "trial"};
 
 std::string_view field_set_by(std::string_view assignment) {
   if (assignment.starts_with('/')) assignment.remove_prefix(1);
