@@ -60,7 +60,7 @@ has_no -zq9
 echo '{"manifests": "first.json", "load": 1, "actions": [{"at": "20s", "apply": "kubernetes.json"}]}' >later.json
 cp "$samples/kubernetes.json" first.json
 pod=systems.0.config.objects.0.spec.template.spec
-stored_files later.json --set "$pod.containers.0.readinessProbe.httpGet.path=/a-zq9"
+stored_files later.json --set manifests=kubernetes.json --set "$pod.containers.0.readinessProbe.httpGet.path=/a-zq9"
 has_no -zq9
 grep -q '"apply"' imported.json || fail "the action is missing"
 stored_files "$samples/probe-password.yaml"
@@ -85,8 +85,8 @@ jq '{apiVersion: "v1", kind: "List", items: .systems[0].config.objects}' importe
 [ "$(facts again.json)" = "$whole" ] || fail "its objects, read as manifests, have another run"
 change=$pod.terminationGracePeriodSeconds=25
 [ "$(facts plain.json --set "$change")" = "$(facts whole.json --set "$change")" ] || fail "--set gives another run"
-# Release 47324dfe gives this digest.
-[ "$(facts "$samples/kubernetes.json" | jq -r '.[0]')" = bb7a9af1e9f236e1 ] || fail "the sample has lost its digest"
+# Commit 924bd083 gives this digest.
+[ "$(facts "$samples/kubernetes.json" | jq -r '.[0]')" = 5efdd2f746a13801 ] || fail "the sample has lost its digest"
 
 # ---- A change of a removed field still rolls out.
 pods_after() { # MANIFESTS: the names of the pods of web, after an action has applied them

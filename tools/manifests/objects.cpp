@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 
 #include "protocols/parts/admission/redacted.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -67,8 +68,9 @@ void strip_metadata(Value& object, const std::string& pointer, const std::vector
   if (!tree::has(object, pointer.substr(1))) return;
   Value& meta = tree::reach(object, pointer.substr(1));
   std::erase_if(tree::map_at(meta, "annotations"), [&](const auto& it) {
-    const bool obeyed =
-        it.first == kInject || it.first == admission::kDigestAnnotation || it.first == admission::kNotSimulatedAnnotation;
+    const bool obeyed = it.first == kInject || it.first == admission::kDigestAnnotation ||
+                        it.first == admission::kNotSimulatedAnnotation ||
+                        (pointer == "/metadata" && admission::is_instruction(it.first));
     return !obeyed && std::find(reported.begin(), reported.end(), pointer + "/annotations/" + it.first) == reported.end();
   });
   std::erase_if(tree::map_at(meta), [](const auto& it) {
@@ -140,7 +142,26 @@ Value stripped(const Value& object) {
   }
   if (!path.empty() && pod != tree::at(object, path))
     tree::put(pod, "metadata/annotations/digest", fmt::format("{:016x}", admission::digest_of(tree::at(admitted.object, path))));
+  if (admitted.simulated == "Pod" || admitted.simulated == "Job") keep_immutable_fields(out, object);
   return out;
+}
+
+void keep_immutable_fields(Value& reduced, const Value& whole) {
+  const auto fields_of = [](const Value& object) { return admission::immutable_fields(admission::admit(object).object, object); };
+  const std::vector<admission::Immutable> wanted = fields_of(whole);
+  if (wanted.empty()) return;
+  if (tree::has(reduced, "metadata/annotations")) {
+    std::erase_if(tree::map_at(reduced, "metadata/annotations"),
+                  [](const auto& it) { return it.first == admission::kImmutableAnnotation; });
+  }
+  const std::vector<admission::Immutable> left = fields_of(reduced);
+  assert(left.size() == wanted.size());
+  std::string words;
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    const std::uint64_t difference = wanted[i].value ^ left[i].value;
+    if (difference != 0) words += fmt::format("{}{}={:016x}", words.empty() ? "" : " ", wanted[i].pointer, difference);
+  }
+  if (!words.empty()) tree::slot(tree::reach(reduced, "metadata/annotations"), admission::kImmutableAnnotation) = std::move(words);
 }
 
 std::string identity_of(const Value& object) {

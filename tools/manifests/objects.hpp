@@ -27,10 +27,13 @@ struct Objects {
 /// Admits each document as the API server would.
 Objects sorted_out(const std::vector<yaml::Document>& documents, const Registry& registry);
 
-/// The object without what only its programs or its tools read: variables, arguments, annotations and status. A template gets a
-/// digest of itself, so that a change in them still rolls out. The result decides the names of pods, and so the digest of a run:
-/// what else must not be stored is removed by redact(), which changes no run.
+/// The object without what only its programs or its tools read: variables, arguments, annotations of others, and status. A template
+/// gets a digest of itself, so that a change in them still rolls out. The result decides the names of pods, and so the digest of a
+/// run: what else must not be stored is removed by redact(), which changes no run.
 Value stripped(const Value& object);
+
+/// Notes in `reduced`, which is `whole` without some fields, what an apply must know of them: whether it changes an immutable one.
+void keep_immutable_fields(Value& reduced, const Value& whole);
 
 /// Kind, namespace and name.
 std::string identity_of(const Value& object);

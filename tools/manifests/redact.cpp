@@ -7,10 +7,12 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "protocols/parts/admission/admission.hpp"
 #include "protocols/parts/admission/redacted.hpp"
 #include "sim/core/tree.hpp"
+#include "tools/manifests/objects.hpp"
 #include "tools/manifests/simulated_fields.hpp"
 
 namespace sim::manifests {
@@ -35,7 +37,8 @@ void restore_digest(Value& object, const std::string& path, std::uint64_t wanted
 void redact_object(Value& object) {
   const admission::Admitted whole = admission::admit(object);
   if (!whole.errors.empty() || whole.simulated.empty()) return;
-  object = simulated_fields(object, whole.simulated);
+  const Value written = std::exchange(object, simulated_fields(object, whole.simulated));
+  keep_immutable_fields(object, written);
   const std::set<std::string> reported(whole.unsimulated.begin(), whole.unsimulated.end());
   if (!reported.empty()) annotate(object, admission::kNotSimulatedAnnotation, fmt::format("{}", fmt::join(reported, " ")));
   if (const auto pointer = admission::template_of(whole.simulated)) {

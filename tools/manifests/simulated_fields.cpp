@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "protocols/parts/admission/admission.hpp"
+#include "protocols/parts/admission/redacted.hpp"
 #include "sim/core/tree.hpp"
 #include "tools/manifests/objects.hpp"
 
@@ -21,7 +22,7 @@ constexpr std::string_view kRemoved = "removed";
 // A type is a list of `NAMES[:TYPE]`, with commas between the names. A field without a type is kept as it is: it is a scalar, or
 // a list or a map of them. A list has the type of its items, `*` stands for any key, and `+Type` includes another type.
 // Of a field of the type Present, only its presence is read. Scripts that read the JSON of `import` rely on a few more members:
-// `path`, `targetPort`, `serviceName`, and the annotation `digest` that stripped() adds.
+// `path`, `serviceName`, and the annotation `digest` that stripped() adds.
 constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"Present", ""},
     {"Object", "apiVersion,kind metadata:Meta"},
@@ -41,14 +42,16 @@ constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"Container",
      "name,image,restartPolicy ports:ContainerPort resources:Resources livenessProbe,readinessProbe,startupProbe:Probe "
      "lifecycle:Lifecycle"},
-    {"ContainerPort", "containerPort,hostPort"},
+    {"ContainerPort", "name,containerPort,hostPort,hostIP,protocol"},
     {"Resources", "limits,requests"},
-    {"Handler", "exec:Exec httpGet,tcpSocket,grpc:Endpoint"},
     {"Exec", "command:Present"},
     {"Endpoint", "port,path:Present"},
-    {"Probe", "+Handler initialDelaySeconds,timeoutSeconds,periodSeconds,successThreshold,failureThreshold"},
+    {"ProbedEndpoint", "port path:Present"},
+    {"Probe",
+     "exec:Exec httpGet,tcpSocket,grpc:ProbedEndpoint "
+     "initialDelaySeconds,timeoutSeconds,periodSeconds,successThreshold,failureThreshold"},
     {"Lifecycle", "preStop:Hook"},
-    {"Hook", "+Handler sleep:Sleep"},
+    {"Hook", "exec:Exec httpGet,tcpSocket:Endpoint sleep:Sleep"},
     {"Sleep", "seconds"},
     {"Volume", "name persistentVolumeClaim:ClaimVolume"},
     {"ClaimVolume", "claimName"},
@@ -92,7 +95,8 @@ constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"DaemonSet", "+Object spec:DaemonSetSpec"},
     {"DaemonSetSpec", "+Controller updateStrategy:Strategy"},
     {"Job", "+Object spec:JobSpec"},
-    {"JobSpec", "template:Template parallelism,completions,activeDeadlineSeconds,ttlSecondsAfterFinished,backoffLimit,suspend"},
+    {"JobSpec",
+     "template:Template parallelism,completions,completionMode,activeDeadlineSeconds,ttlSecondsAfterFinished,backoffLimit,suspend"},
     {"CronJob", "+Object spec:CronJobSpec"},
     {"CronJobSpec",
      "schedule,startingDeadlineSeconds,concurrencyPolicy,suspend,successfulJobsHistoryLimit,failedJobsHistoryLimit "
@@ -120,7 +124,7 @@ constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"ServiceSpec",
      "selector,type,clusterIP,sessionAffinity,internalTrafficPolicy,publishNotReadyAddresses ports:ServicePort "
      "externalName:Present"},
-    {"ServicePort", "port targetPort:Present"},
+    {"ServicePort", "name,port,protocol,targetPort"},
 
     // ---- Istio
     {"VirtualService", "+Object spec:VirtualServiceSpec"},
@@ -133,7 +137,8 @@ constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"HeaderTest", "exact"},
     {"UriTest", "prefix"},
     {"WeightedDestination", "destination:Destination weight"},
-    {"Destination", "host,subset"},
+    {"Destination", "host,subset port:PortNumber"},
+    {"PortNumber", "number"},
     {"Mirror", "destination:Destination percentage:Percentage"},
     {"Percentage", "value"},
     {"Retries", "attempts,perTryTimeout,retryOn"},
@@ -169,7 +174,7 @@ constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"QueryMatch", "name,value:Present"},
     {"Filter", "type requestMirror:RequestMirror"},
     {"RequestMirror", "backendRef:Backend percent"},
-    {"Backend", "namespace,name,weight"},
+    {"Backend", "namespace,name,port,weight"},
     {"Timeouts", "request,backendRequest"},
     {"Retry", "codes,attempts"},
 };
@@ -229,7 +234,6 @@ void trim_pod(Value& spec) {
 
 void trim_service(Value& spec) {
   if (tree::text(spec, "clusterIP") != "None") tree::erase(spec, "clusterIP");
-  keep_first_item(spec, "ports");
 }
 
 /// Rules for gateways alone are not read at all.
@@ -316,6 +320,12 @@ Value kept_of(const Value& value, std::string_view type) {
 }  // namespace
 }  // namespace allowed
 
-Value simulated_fields(const Value& object, std::string_view kind) { return allowed::kept_of(object, kind); }
+Value simulated_fields(const Value& object, std::string_view kind) {
+  Value out = allowed::kept_of(object, kind);
+  for (const auto& [key, text] : tree::members(object, "metadata/annotations")) {
+    if (protocols::admission::is_instruction(key)) tree::slot(tree::reach(out, "metadata/annotations"), key) = text;
+  }
+  return out;
+}
 
 }  // namespace sim::manifests

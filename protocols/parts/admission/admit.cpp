@@ -72,10 +72,19 @@ void add_pull_policies(Value& spec) {
   }
 }
 
+/// The server drops them, since the feature ContainerRestartRules is off.
+void drop_restart_policies(Value& spec) {
+  for (Value& container : tree::list_at(spec, "containers")) tree::erase(container, "restartPolicy");
+}
+
 /// The defaults that depend on other fields.
 void add_defaults(Value& object, const std::string& kind) {
   constexpr std::int64_t kOne = 1;
-  if (const auto pod = template_of(kind)) add_pull_policies(tree::reach(object, (*pod + "/spec").substr(1)));
+  if (const auto pod = template_of(kind)) {
+    Value& spec = tree::reach(object, (*pod + "/spec").substr(1));
+    add_pull_policies(spec);
+    drop_restart_policies(spec);
+  }
   if (kind == "Deployment" && tree::text(object, "spec/strategy/type") == "RollingUpdate") {
     put_if_absent(object, "spec/strategy/rollingUpdate/maxUnavailable", "25%");
     put_if_absent(object, "spec/strategy/rollingUpdate/maxSurge", "25%");

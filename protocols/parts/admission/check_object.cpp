@@ -17,9 +17,12 @@ void check_metadata(const Field& meta, const std::string& kind) {
     const bool label = kind == "Namespace" || kind == "StatefulSet";
     check_name(name, kind == "Service" ? NameRule::service : label ? NameRule::label : NameRule::subdomain);
   }
+  name.refuse_if(kind == "Job" && name.text().size() > 63, "the name of a Job becomes a label, so it has at most 63 characters");
   name.refuse_if(kind == "CronJob" && name.text().size() > 52, "the name of a CronJob has at most 52 characters");
   if (!meta["namespace"].text().empty()) check_name(meta["namespace"], NameRule::label);
   check_labels(meta["labels"]);
+  check_annotations(meta["annotations"]);
+  for (const Field& finalizer : meta["finalizers"].items()) check_name(finalizer, NameRule::qualified);
 }
 
 /// Annotations by which a real cluster, or Helm, acts otherwise.
@@ -73,39 +76,43 @@ void check_controller(const Field& spec, const std::string& kind) {
   deadline.refuse_if(deadline && deadline.number() <= spec["minReadySeconds"].number(), "it must be above minReadySeconds");
 }
 
+void check_job(const Field& spec) {
+  const Field policy = spec["template/spec/restartPolicy"];
+  policy.refuse_if(policy.text() == "Always", "a Job needs OnFailure or Never");
+  policy.refuse_if(policy.text() == "OnFailure" && spec["podFailurePolicy"], "podFailurePolicy needs Never");
+  // The output of `kubectl get` has the selector that the server has made.
+  const Value& labels = tree::at(spec.value, "selector/matchLabels");
+  const bool generated = labels.find("controller-uid") != nullptr || labels.find("batch.kubernetes.io/controller-uid") != nullptr;
+  spec["selector"].refuse_if(!tree::members(labels).empty() && !generated && !tree::flag(spec.value, "manualSelector"),
+                             "it needs manualSelector: true");
+  const bool indexed = spec["completionMode"].text() == "Indexed";
+  spec["completions"].refuse_if(indexed && !spec["completions"], "completionMode: Indexed needs it");
+  for (const char* name : {"backoffLimitPerIndex", "maxFailedIndexes", "successPolicy"})
+    spec[name].refuse_if(spec[name] && !indexed, "it needs completionMode: Indexed");
+}
+
+void check_claim(const Field& spec) {
+  const Field storage = spec["resources/requests/storage"];
+  storage.refuse_if(!storage, "it is required");
+  storage.refuse_if(milli(storage.value) == 0, "it must be above 0");
+  const Value::List& modes = tree::items(spec.value, "accessModes");
+  const auto for_one_pod = static_cast<std::size_t>(std::count(modes.begin(), modes.end(), Value("ReadWriteOncePod")));
+  spec["accessModes"].refuse_if(for_one_pod > 0 && for_one_pod < modes.size(), "ReadWriteOncePod must stand alone");
+  if (!spec["storageClassName"].text().empty()) check_name(spec["storageClassName"], NameRule::subdomain);
+  check_selector(spec["selector"]);
+}
+
 void check_workload(const Field& object, const std::string& kind, const std::string& pointer) {
   const Field pod = pointer.empty() ? object : object[pointer.substr(1)];
   check_pod(pod, tree::items(object.value, "spec/volumeClaimTemplates"));
   if (pointer.empty()) return;
   note_annotations(pod["metadata"]);
-  if (!kind.ends_with("Job")) return check_controller(object["spec"], kind);
-  const Field policy = pod["spec/restartPolicy"];
-  policy.refuse_if(policy.text() == "Always", "a Job needs OnFailure or Never");
-}
-
-void check_service(const Field& spec) {
-  const std::string type = spec["type"].text();
-  const bool headless = spec["clusterIP"].text() == "None";
-  const std::vector<Field> ports = spec["ports"].items();
-  check_labels(spec["selector"]);
-  spec["ports"].refuse_if(ports.empty() && !headless && type != "ExternalName", "it is required");
-  spec["externalName"].refuse_if(type == "ExternalName" && spec["externalName"].text().empty(), "it is required");
-  if (headless && type != "ClusterIP") spec["clusterIP"].refuse("a Service of the type " + type + " cannot be headless");
-  spec["externalTrafficPolicy"].refuse_if(
-      spec["externalTrafficPolicy"].text() == "Local" && type == "ClusterIP" && !spec["externalIPs"],
-      "it is only for a Service that is reached from outside");
-  check_unique(ports, "name");
-  std::set<std::string> seen;
-  for (const Field& port : ports) {
-    if (ports.size() > 1 || !port["name"].text().empty()) check_name(port["name"], NameRule::label);
-    if (const Field target = port["targetPort"]; target.number() != 0 || !target.text().empty()) check_port(target);
-    port["port"].refuse_if(!seen.insert(port["protocol"].text() + port["port"].value.to_json()).second,
-                           "an earlier entry has this port");
-    if (port["nodePort"].number() == 0) continue;
-    // The range of node ports is a flag of the API server, so any port may be right.
-    check_port(port["nodePort"]);
-    port["nodePort"].refuse_if(type == "ClusterIP", "a Service of the type ClusterIP has none");
-  }
+  check_annotations(pod["metadata/annotations"]);
+  const Field spec = object["spec"];
+  if (!spec["serviceName"].text().empty()) check_name(spec["serviceName"], NameRule::label);
+  for (const Field& claim : spec["volumeClaimTemplates"].items()) check_claim(claim["spec"]);
+  if (!kind.ends_with("Job")) return check_controller(spec, kind);
+  check_job(kind == "Job" ? spec : spec["jobTemplate/spec"]);
 }
 
 void check_metric(const Field& metric) {
@@ -113,6 +120,12 @@ void check_metric(const Field& metric) {
   source[0] = static_cast<char>(source[0] - 'A' + 'a');
   metric[source].refuse_if(!metric[source], "it is required");
   metric.refuse_if(metric.members().size() > 2, "a metric has only the source that its type names");
+  // A stored scenario keeps these sources empty.
+  if (source != "resource" && !metric[source].members().empty() && check_as(metric[source], metric["type"].text() + "Metric")) {
+    const Field amounts = metric[source]["target"];
+    const Field other = amounts[source == "containerResource" ? "averageUtilization" : "value"];
+    amounts.refuse_if(!amounts["averageValue"] && (source == "pods" || !other), "it lacks the value that its type names");
+  }
   if (!metric["resource"]) return;
   const Field target = metric["resource/target"];
   target.refuse_if(!target["averageUtilization"] == !target["averageValue"], "it needs either averageUtilization or averageValue");
@@ -134,6 +147,15 @@ void check_autoscaler(const Field& spec) {
     spec["scaleTargetRef/kind"].not_simulated();
 }
 
+void check_taints(const Field& taints) {
+  std::set<std::string> seen;
+  for (const Field& taint : taints.items()) {
+    check_name(taint["key"], NameRule::qualified);
+    check_label_value(taint["value"]);
+    taint.refuse_if(!seen.insert(taint["effect"].text() + taint["key"].text()).second, "an earlier one has this key and effect");
+  }
+}
+
 void check_budget(const Field& spec) {
   check_selector(spec["selector"]);
   check_amount(spec["minAvailable"], true);
@@ -152,10 +174,9 @@ bool is_base64(std::string text) {
 void check_data(const Field& object, std::string_view encoded) {
   for (const std::string_view map : {"data", "stringData", "binaryData"}) {
     for (const auto& [key, value] : object[map].members()) {
-      const bool plain =
-          key.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.") == std::string::npos;
+      const bool plain = is_data_key(key);
       // A value with a mistake in its indentation or quotes can turn into such a key, so the key is not repeated.
-      object[map].refuse_if(!plain || key.empty(), "a key has only letters, digits, '-', '_' and '.'");
+      object[map].refuse_if(!plain, "a key has only letters, digits, '-', '_' and '.'");
       value.refuse_if(plain && map == encoded && !is_base64(value.text()), "it is not base64");
     }
   }
@@ -207,8 +228,8 @@ void check_object(const Field& object, const std::string& kind) {
   if (kind == "Secret" || kind == "ConfigMap") return check_data(object, kind == "Secret" ? "data" : "binaryData");
   if (kind == "VirtualService" || kind == "HTTPRoute") return check_routes(spec);
   if (kind == "DestinationRule") return check_unique(spec["subsets"].items(), "name");
-  const Field storage = spec["resources/requests/storage"];
-  storage.refuse_if(kind == "PersistentVolumeClaim" && !storage, "it is required");
+  if (kind == "Node") return check_taints(spec["taints"]);
+  if (kind == "PersistentVolumeClaim") return check_claim(spec);
   const bool users_class = kind == "PriorityClass" && !object["metadata/name"].text().starts_with("system-");
   object["value"].refuse_if(users_class && object["value"].number() > 1'000'000'000, "it must not be above 1000000000");
 }

@@ -17,8 +17,18 @@ void check_resources(const Field& resources) {
       const bool standard = name == "cpu" || name == "memory" || name == "ephemeral-storage" || name.starts_with("hugepages-");
       amount.refuse_if(!standard && name.find('/') == std::string::npos,
                        "expected cpu, memory, ephemeral-storage, hugepages-SIZE, or a name with a domain such as nvidia.com/gpu");
+      const bool extended = name.find('/') != std::string::npos && name.find("kubernetes.io/") == std::string::npos;
+      amount.refuse_if(extended && milli(amount.value) < 1'000'000'000 && milli(amount.value).value_or(0) % 1'000 != 0,
+                       "this resource comes in whole units");
     }
   }
+  const auto states = [&](std::string_view prefix) {
+    const auto has = [&](const auto& it) { return it.first.starts_with(prefix); };
+    const Value::Map& limits = tree::members(resources.value, "limits");
+    const Value::Map& requests = tree::members(resources.value, "requests");
+    return std::any_of(limits.begin(), limits.end(), has) || std::any_of(requests.begin(), requests.end(), has);
+  };
+  resources.refuse_if(states("hugepages-") && !states("cpu") && !states("memory"), "huge pages need cpu or memory beside them");
   for (const auto& [name, request] : resources["requests"].members()) {
     const Value* limit = resources["limits"].value.find(name);
     if (name.find('/') != std::string::npos || name.starts_with("hugepages-")) {
@@ -38,6 +48,11 @@ void check_handler(const Field& handler, const std::string& last) {
   if (count != 1) handler.refuse("it needs exactly one handler: exec, httpGet, tcpSocket or " + last);
   check_port(handler["httpGet/port"]);
   check_port(handler["tcpSocket/port"]);
+  for (const Field& header : handler["httpGet/httpHeaders"].items()) {
+    const std::string name = header["name"].text();
+    header["name"].refuse_if(!is_data_key(name) || name.find_first_of("_.") != std::string::npos,
+                             "the name of a header has only letters, digits and '-'");
+  }
 }
 
 void check_probes_and_hooks(const Field& container, std::int64_t grace) {
@@ -65,27 +80,41 @@ void check_container(const Field& container, const std::set<std::string>& volume
     if (!port["name"].text().empty()) check_name(port["name"], NameRule::port);
     if (port["hostPort"].number() != 0) check_port(port["hostPort"]);
   }
-  for (const Field& variable : container["env"].items()) {
-    const Field source = variable["valueFrom"];
-    variable["name"].refuse_if(variable["name"].text().find('=') != std::string::npos, "it must not have '='");
-    source.refuse_if(source && !variable["value"].text().empty(), "a variable has either value or valueFrom");
-    source.refuse_if(source && source.members().size() != 1, "it needs exactly one source");
-  }
-  for (const Field& source : container["envFrom"].items())
-    source.refuse_if(!source["configMapRef"] == !source["secretRef"], "it needs either configMapRef or secretRef");
   check_unique(container["volumeMounts"].items(), "mountPath");
   for (const Field& mount : container["volumeMounts"].items()) {
     if (!volumes.contains(mount["name"].text())) mount["name"].refuse("the pod has no volume " + mount["name"].value.to_json());
   }
 }
 
+/// Init containers run one after another, so only the others can collide.
+void check_host_ports(const Field& spec) {
+  std::set<std::string> taken;
+  for (const Field& container : spec["containers"].items()) {
+    for (const Field& port : container["ports"].items()) {
+      const Field host = port["hostPort"];
+      if (host.number() == 0) continue;
+      host.refuse_if(tree::flag(spec.value, "hostNetwork") && host.number() != port["containerPort"].number(),
+                     "with hostNetwork it must equal containerPort");
+      host.refuse_if(!taken.insert(port["protocol"].text() + "/" + port["hostIP"].text() + "/" + host.value.to_json()).second,
+                     "an earlier port of the pod takes it");
+    }
+  }
+}
+
 void check_pod_term(const Field& term) {
+  if (!term) return;
+  check_name(term["topologyKey"], NameRule::qualified);
+  for (const Field& space : term["namespaces"].items()) check_name(space, NameRule::label);
   check_selector(term["labelSelector"]);
   if (!term["namespaceSelector"].members().empty()) term["namespaceSelector"].not_simulated();
 }
 
 void check_affinity(const Field& affinity) {
-  for (const Field& term : affinity["nodeAffinity"][kRequired]["nodeSelectorTerms"].items()) check_selector(term);
+  for (const Field& term : affinity["nodeAffinity"][kRequired]["nodeSelectorTerms"].items()) {
+    check_selector(term);
+    for (const Field& field : term["matchFields"].items())
+      field["key"].refuse_if(field["key"].text() != "metadata.name", "expected metadata.name");
+  }
   for (const char* kind : {"nodeAffinity", "podAffinity", "podAntiAffinity"}) {
     for (const Field& term : affinity[kind][kRequired].items()) check_pod_term(term);
     for (const Field& wish : affinity[kind][kPreferred].items()) {
@@ -103,7 +132,9 @@ void check_placement(const Field& spec) {
   if (!spec["priorityClassName"].text().empty()) check_name(spec["priorityClassName"], NameRule::subdomain);
   for (const Field& toleration : spec["tolerations"].items()) {
     const bool exists = toleration["operator"].text() == "Exists";
+    if (!toleration["key"].text().empty()) check_name(toleration["key"], NameRule::qualified);
     toleration["operator"].refuse_if(!exists && toleration["key"].text().empty(), "without a key it must be Exists");
+    if (!exists) check_label_value(toleration["value"]);
     toleration["value"].refuse_if(exists && !toleration["value"].text().empty(), "the operator Exists takes no value");
     toleration["effect"].refuse_if(toleration["tolerationSeconds"] && toleration["effect"].text() != "NoExecute",
                                    "with tolerationSeconds it must be NoExecute");
@@ -114,6 +145,8 @@ void check_placement(const Field& spec) {
     check_selector(spread["labelSelector"]);
     spread.refuse_if(!seen.insert(when + spread["topologyKey"].text()).second,
                      "an earlier one has this topologyKey and whenUnsatisfiable");
+    spread["matchLabelKeys"].refuse_if(!spread["matchLabelKeys"].items().empty() && !spread["labelSelector"],
+                                       "it needs a labelSelector");
     spread["minDomains"].refuse_if(spread["minDomains"] && when != "DoNotSchedule", "it needs whenUnsatisfiable: DoNotSchedule");
   }
 }
@@ -130,8 +163,6 @@ void check_pod(const Field& pod, const Value::List& claims) {
     check_name(volume["name"], NameRule::label);
     volume.refuse_if(volume.members().size() > 2, "a volume has only one source");
     volumes.insert(volume["name"].text());
-    for (const char* mode : {"configMap/defaultMode", "secret/defaultMode"})
-      volume[mode].refuse_if(volume[mode].number() > 0777, "expected a mode from 0 to 0777, which is 511");
   }
   std::vector<Field> containers = spec["initContainers"].items();
   for (const Field& init : containers) {
@@ -139,13 +170,12 @@ void check_pod(const Field& pod, const Value::List& claims) {
     for (const char* name : {"lifecycle", "livenessProbe", "readinessProbe", "startupProbe"})
       init[name].refuse_if(static_cast<bool>(init[name]), "an init container may have it only with restartPolicy: Always");
   }
-  for (const Field& container : spec["containers"].items()) {
-    container["restartPolicy"].refuse_if(static_cast<bool>(container["restartPolicy"]), "only an init container may have it");
-    containers.push_back(container);
-  }
+  for (const Field& container : spec["containers"].items()) containers.push_back(container);
   check_unique(containers, "name");
   for (const Field& container : containers) check_container(container, volumes, spec["terminationGracePeriodSeconds"].number());
+  check_host_ports(spec);
   check_placement(spec);
+  check_runtime(spec, containers);
 }
 
 }  // namespace protocols::admission

@@ -181,4 +181,12 @@ Value decode(const Field& field, std::string_view type) {
   return named ? decode_struct(field, type) : decode_scalar(field, type);
 }
 
+bool check_as(const Field& field, std::string_view type) {
+  if (!field) return false;
+  Admitted scratch;
+  decode({scratch, field.value, field.pointer}, type);
+  field.all.errors.insert(field.all.errors.end(), scratch.errors.begin(), scratch.errors.end());
+  return scratch.errors.empty();
+}
+
 }  // namespace protocols::admission

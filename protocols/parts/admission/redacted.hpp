@@ -1,5 +1,5 @@
-// Redacted objects: the reader of manifests removes the fields that are not simulated. Two annotations take their place, so that
-// the object has the same remarks and the same run as with them.
+// Redacted objects: the reader of manifests removes the fields that are not simulated. Annotations take their place, so that the
+// object has the same remarks, the same run and the same refused changes as with them.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "protocols/parts/admission/immutable.hpp"
 #include "sim/core/value.hpp"
 
 namespace protocols::admission {
@@ -15,6 +16,18 @@ namespace protocols::admission {
 inline constexpr std::string_view kNotSimulatedAnnotation = "faultline/not-simulated";
 /// Of a pod or a pod template: 16 hexadecimal digits, by which the removal has changed its digest.
 inline constexpr std::string_view kDigestAnnotation = "faultline/digest";
+
+/// Of an object: words "POINTER=DIGITS", by which the removal has changed the values of its immutable fields.
+inline constexpr std::string_view kImmutableAnnotation = "faultline/immutable";
+/// Of the pod that stands for a static one.
+inline constexpr std::string_view kMirrorAnnotation = "kubernetes.io/config.mirror";
+
+/// Whether an annotation of an object's own metadata speaks to Faultline. It is kept, and is no part of a digest.
+bool is_instruction(std::string_view key);
+/// Removes from the annotations of a template those that stand for a digest of it.
+void erase_digests(sim::Value& annotations);
+/// Gives the fields of an admitted object the values that they had before the removal.
+void restore_immutable_fields(std::vector<Immutable>& fields, const sim::Value& object);
 
 /// The pointers that the first annotation has.
 std::vector<std::string> removed_fields(const sim::Value& object);

@@ -41,16 +41,28 @@ std::vector<std::string> words_of(std::string_view text, char separator);
 Value decode(const Field& field, std::string_view type);
 
 // ---- Validation of decoded objects.
-enum class NameRule : std::uint8_t { subdomain, label, service, port };
+/// Decodes a field that its table takes as it is, only for the errors: what is admitted decides digests. True: it is there, and
+/// right.
+bool check_as(const Field& field, std::string_view type);
+bool is_ip(std::string_view text);
+bool is_cidr(std::string_view text);
+/// Of a ConfigMap or a Secret.
+bool is_data_key(std::string_view text);
+enum class NameRule : std::uint8_t { subdomain, label, service, port, qualified };
 void check_name(const Field& name, NameRule rule);
+void check_label_value(const Field& value);
 void check_labels(const Field& labels);
+void check_annotations(const Field& annotations);
 void check_selector(const Field& selector);
-/// Refuses items whose `key` an earlier one has.
+/// Refuses items whose `key` an earlier one has. Without a key, the items are texts.
 void check_unique(const std::vector<Field>& items, std::string_view key);
 /// A port's number or name.
 void check_port(const Field& port);
 /// `claims` are the claim templates of a StatefulSet, which its containers may mount.
 void check_pod(const Field& pod, const Value::List& claims);
+/// `containers` has the init containers too.
+void check_runtime(const Field& spec, const std::vector<Field>& containers);
+void check_service(const Field& spec);
 void check_object(const Field& object, const std::string& kind);
 
 }  // namespace protocols::admission

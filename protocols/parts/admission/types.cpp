@@ -111,6 +111,32 @@ constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"Item", "!key,path:s mode:n"},
     {"ClaimVolume", "!claimName:s readOnly:b"},
 
+    // ---- parts that are admitted as they are written, and checked by check_as()
+    {"Profile", "!type:RuntimeDefault|Unconfined|Localhost localhostProfile:s"},
+    {"SeLinux", "user,role,type,level:s"},
+    {"Windows", "gmsaCredentialSpecName,gmsaCredentialSpec,runAsUserName:s hostProcess:b"},
+    {"Device", "!name,devicePath:s"},
+    {"ResizePolicy", "!resourceName:cpu|memory !restartPolicy:NotRequired|RestartContainer"},
+    {"DownwardItems", "items:[DownwardItem]"},
+    {"DownwardVolume", "+DownwardItems defaultMode:n"},
+    {"DownwardItem", "!path:s fieldRef:FieldRef resourceFieldRef:ResourceRef mode:n"},
+    {"ProjectedVolume", "sources:[Projection] defaultMode:n"},
+    {"Projection",
+     "configMap,secret:ProjectedKeys downwardAPI:DownwardItems serviceAccountToken:Token clusterTrustBundle,podCertificate:any"},
+    {"ProjectedKeys", "!name:s items:[Item] optional:b"},
+    {"Token", "!path:s audience:s expirationSeconds:l"},
+    {"NfsVolume", "!server,path:s readOnly:b"},
+    {"CsiVolume", "!driver:s readOnly:b fsType:s volumeAttributes:{s} nodePublishSecretRef:Name"},
+    {"EphemeralVolume", "!volumeClaimTemplate:EphemeralClaim"},
+    {"EphemeralClaim", "metadata:Meta !spec:ClaimSpec"},
+    {"SessionAffinity", "clientIP:ClientAffinity"},
+    {"ClientAffinity", "timeoutSeconds:i"},
+    {"ContainerResourceMetric", "+ResourceMetric !container:s"},
+    {"PodsMetric", "!metric:MetricName !target:MetricTarget"},
+    {"ExternalMetric", "+PodsMetric"},
+    {"ObjectMetric", "+PodsMetric !describedObject:ScaleTarget"},
+    {"MetricName", "!name:s selector:Selector"},
+
     // ---- where a pod may run
     {"Affinity", "nodeAffinity:NodeAffinity podAffinity,podAntiAffinity:PodAffinity"},
     {"NodeAffinity",
@@ -192,7 +218,7 @@ constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
     {"ServiceSpec",
      "ports:[ServicePort] selector:{s} type:ClusterIP|NodePort|LoadBalancer|ExternalName=ClusterIP "
      "clusterIP,loadBalancerIP,loadBalancerClass:s clusterIPs,externalIPs,loadBalancerSourceRanges:[s] ~externalName:s "
-     "sessionAffinity:None|ClientIP=None sessionAffinityConfig:any ~externalTrafficPolicy:Cluster|Local=Cluster "
+     "sessionAffinity:None|ClientIP=None sessionAffinityConfig:any externalTrafficPolicy:Cluster|Local "
      "internalTrafficPolicy:Cluster|Local healthCheckNodePort:n publishNotReadyAddresses,allocateLoadBalancerNodePorts:b "
      "ipFamilies:[IPv4|IPv6] ipFamilyPolicy:SingleStack|PreferDualStack|RequireDualStack ~trafficDistribution:s"},
     {"ServicePort", "name,appProtocol:s protocol:TCP|UDP|SCTP=TCP !port:port targetPort:x nodePort:n"},

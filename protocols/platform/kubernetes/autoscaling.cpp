@@ -32,16 +32,27 @@ Standing standing_of(const PodSample& sample, const Metric& metric, Time now) {
   return unready ? Standing::unready : Standing::counted;
 }
 
+/// Those that run as long as the pod.
+std::vector<const Container*> measured_containers(const PodSpec& spec) {
+  std::vector<const Container*> out;
+  out.reserve(spec.containers.size());
+  for (const Container& container : spec.containers) out.push_back(&container);
+  for (const Container& container : spec.init_containers) {
+    if (container.sidecar) out.push_back(&container);
+  }
+  return out;
+}
+
+std::int64_t request_of(const Container& container, const Metric& metric) {
+  return metric.memory ? container.requests.memory : container.requests.cpu;
+}
+
 /// 0 if a container has none.
 Sum request_of(const PodSpec& spec, const Metric& metric) {
   Sum sum = 0;
-  for (const auto* containers : {&spec.containers, &spec.init_containers}) {
-    for (const Container& container : *containers) {
-      if (containers == &spec.init_containers && !container.sidecar) continue;
-      const std::int64_t request = metric.memory ? container.requests.memory : container.requests.cpu;
-      if (request == 0) return 0;
-      sum += request;
-    }
+  for (const Container* container : measured_containers(spec)) {
+    if (request_of(*container, metric) == 0) return 0;
+    sum += request_of(*container, metric);
   }
   return sum;
 }
@@ -94,7 +105,7 @@ std::int32_t normalized(const Autoscaler& autoscaler, std::int32_t current, std:
 /// The largest wish of all metrics. If one of them fails, the others may not shrink the target.
 std::optional<std::int32_t> wish_of(const Autoscaler& autoscaler, std::int32_t current, std::span<const PodSample> pods, Time now) {
   std::optional<std::int32_t> wish;
-  bool failed = false;
+  bool failed = *autoscaler.has_other_metric;
   for (const Metric& metric : autoscaler.metrics) {
     const std::optional<std::int32_t> one = replicas_for(metric, current, pods, now);
     failed = failed || !one;
@@ -106,6 +117,20 @@ std::optional<std::int32_t> wish_of(const Autoscaler& autoscaler, std::int32_t c
 }  // namespace
 
 }  // namespace autoscaling
+
+ScalingReach reach_of(const Autoscaler& autoscaler, const PodSpec& spec) {
+  ScalingReach out;
+  for (const Metric& metric : autoscaler.metrics) {
+    const std::size_t known = out.missing.size();
+    for (const Container* container : autoscaling::measured_containers(spec)) {
+      if (metric.utilization > 0 && autoscaling::request_of(*container, metric) == 0)
+        out.missing.push_back({container->name, metric.memory});
+    }
+    out.up = out.up || out.missing.size() == known;
+  }
+  out.down = out.up && out.missing.empty() && !*autoscaler.has_other_metric;
+  return out;
+}
 
 std::optional<std::int32_t> replicas_for(const Metric& metric, std::int32_t current, std::span<const PodSample> pods, Time now) {
   using autoscaling::Standing;

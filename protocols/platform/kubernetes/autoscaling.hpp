@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -26,6 +27,21 @@ struct ScalingHistory {
   std::vector<std::pair<Time, std::int32_t>> changes;  ///< below 0: pods were removed
   SIM_DESCRIBE(ScalingHistory, wishes, changes)
 };
+
+/// A container without the request of which a metric's target is a percentage. That metric is unknown for ever.
+struct MissingRequest {
+  std::string container;  ///< its name
+  bool memory = false;    ///< otherwise cpu
+};
+
+/// What its metrics can ever make an autoscaler do. It enforces minReplicas and maxReplicas in any case.
+struct ScalingReach {
+  bool up = false;                        ///< one metric can be computed
+  bool down = false;                      ///< all can
+  std::vector<MissingRequest> missing{};  ///< the other reason for `false` is Autoscaler::has_other_metric
+};
+
+ScalingReach reach_of(const Autoscaler& autoscaler, const PodSpec& spec);
 
 /// What one metric asks for. Empty if it cannot be computed: no pod has a sample that counts, or a container has no request.
 std::optional<std::int32_t> replicas_for(const Metric& metric, std::int32_t current, std::span<const PodSample> pods, Time now);

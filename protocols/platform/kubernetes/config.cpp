@@ -36,14 +36,18 @@ std::string read_manifests(Manifests& into, const Value& from) {
   Reading reading = read_objects(from);
   if (!reading.errors.empty()) return reading.errors.front().where + ": " + reading.errors.front().what;
   // As with kubectl, a later object of one name replaces an earlier one. What pods need is created before them.
-  std::map<Key, Ref> by_key;
-  for (Object& object : reading.objects) {
+  std::map<Key, std::size_t> by_key;
+  for (std::size_t i = 0; i < reading.objects.size(); ++i) {
+    const Object& object = reading.objects[i];
     const Key key = key_of(object);
     if (replicas_of(object).value_or(0) > kMostReplicas) return key.text() + " has more than 150000 replicas";
-    by_key[key] = std::move(object);
+    by_key[key] = i;
   }
   into = {.objects = {}, .remarks = std::move(reading.remarks)};
-  for (auto& [key, object] : by_key) into.objects.push_back(std::move(object));
+  for (const auto& [key, i] : by_key) {
+    into.objects.emplace_back(std::move(reading.objects[i]));
+    into.sources->push_back(std::move(reading.sources[i]));
+  }
   return {};
 }
 
@@ -140,6 +144,35 @@ std::string wrong_names(const Config& config) {
       return "the action at " + to_text(action.at) + " names " + wrong;
   }
   return {};
+}
+
+/// The first apply that the API server is sure to refuse, or "".
+std::string refused_apply(const Config& config) {
+  for (std::size_t n = 0; n < config.actions.size(); ++n) {
+    const Action& action = config.actions[n];
+    for (std::size_t i = 0; i < action.manifests.objects.size(); ++i) {
+      const Key key = key_of(*action.manifests.objects[i]);
+      const Source& source = (*action.manifests.sources)[i];
+      LastApplied last = last_applied(config, n, key);
+      const std::optional<sim::Error> refusal = admission::update(last.immutable, source.immutable);
+      if (!refusal || last.may_be_gone) continue;
+      return "/actions/" + std::to_string(*action.place) + "/apply/" + std::to_string(source.place) + refusal->where + ": " +
+             refusal->what + ", so the apply of " + key.text() + " at " + to_text(action.at) + " is refused";
+    }
+  }
+  return {};
+}
+
+/// A kubelet would restart the container, or tolerate more. Here the pod stays as it is.
+void add_changed_pods(std::vector<std::string>& remarks, const Config& config) {
+  for (std::size_t n = 0; n < config.actions.size(); ++n) {
+    for (const Ref& object : config.actions[n].manifests.objects) {
+      if (as<Pod>(object) == nullptr) continue;
+      const Object* last = last_applied(config, n, key_of(*object)).object;
+      if (last != nullptr && std::get_if<Pod>(last)->spec != as<Pod>(object)->spec)
+        remarks.push_back("not simulated: a new image or toleration of " + key_of(*object).text() + " while it exists");
+    }
+  }
 }
 
 /// "" if the action can find a machine: a Node of the manifests, or a kubelet of this control plane.
@@ -246,7 +279,10 @@ std::string read_actions_setting(void* into, const sim::Value& from) {
   std::vector<Action> listed;
   if (std::string wrong = settings::read_each(listed, from, settings::read_action); !wrong.empty()) return wrong;
   std::multimap<Duration, const Action*> by_time;
-  for (const Action& action : listed) by_time.emplace(action.at, &action);
+  for (Action& action : listed) {
+    *action.place = static_cast<std::uint32_t>(by_time.size());
+    by_time.emplace(action.at, &action);
+  }
   auto& actions = *static_cast<std::vector<Action>*>(into);
   actions.clear();
   for (const auto& [at, action] : by_time) actions.push_back(*action);
@@ -258,6 +294,7 @@ std::string Config::wrong() const {
   if (node_grace < 15_s) return "\"node_grace\" must be at least 15s: kubelets renew their leases every 10s";
   if (watch_history == 0) return "\"watch_history\" must be at least 1";
   if (std::string needy = mesh ? "" : settings::needs_mesh(*this); !needy.empty()) return needy;
+  if (std::string refused = settings::refused_apply(*this); !refused.empty()) return refused;
   return settings::wrong_names(*this);
 }
 
@@ -332,6 +369,7 @@ std::vector<std::string> Config::remarks() const {
     }
     used.merge(set);
   }
+  settings::add_changed_pods(out, *this);
   for (const ImageRule& rule : images) {
     if (!rule.image.empty() &&
         std::none_of(used.begin(), used.end(), [&](const std::string& it) { return rule.matches_image(it); }))

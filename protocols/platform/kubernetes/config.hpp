@@ -10,14 +10,16 @@
 #include "protocols/parts/log/handle.hpp"
 #include "protocols/platform/kubernetes/images.hpp"
 #include "protocols/platform/kubernetes/objects.hpp"
+#include "protocols/platform/kubernetes/read.hpp"
 #include "sim/check/surroundings.hpp"
 
 namespace protocols::kubernetes {
 
 struct Manifests {
-  std::vector<Ref> objects;
-  std::vector<std::string> remarks;  ///< what is not simulated
-  SIM_DESCRIBE(Manifests, objects, remarks)
+  std::vector<Ref> objects;                 ///< in the order of their keys
+  std::vector<std::string> remarks;         ///< what is not simulated
+  Unhashed<std::vector<Source>> sources{};  ///< one for each of `objects`
+  SIM_DESCRIBE(Manifests, objects, remarks, sources)
 };
 
 enum class Cascade : std::uint8_t { background, foreground, orphan };
@@ -37,7 +39,8 @@ struct Action {
   std::optional<Duration> pause{};  ///< as in Drain
   bool force = false;
   Cascade cascade{};
-  SIM_DESCRIBE(Action, at, command, target, manifests, image, replicas, pause, force, cascade)
+  Unhashed<std::uint32_t> place{};  ///< in the setting, which need not be in the order of time
+  SIM_DESCRIBE(Action, at, command, target, manifests, image, replicas, pause, force, cascade, place)
 };
 
 struct Config {
@@ -66,6 +69,17 @@ struct Config {
   /// What the objects have that is not simulated, and entries of `images` that match nothing.
   std::vector<std::string> remarks() const;
 };
+
+/// What the applies of a scenario have left of one object, as kubectl's annotation last-applied-configuration does.
+struct LastApplied {
+  const Object* object = nullptr;  ///< nullptr: none has applied it, or it was deleted since
+  const Source* source = nullptr;
+  std::vector<admission::Immutable> immutable{};  ///< as the API server has them
+  bool may_be_gone = false;                       ///< only the run can tell whether the object still exists
+};
+
+/// After the objects of the start, and the first `actions` actions.
+LastApplied last_applied(const Config& config, std::size_t actions, const Key& key);
 
 struct KubeletConfig {
   std::string control = "control";

@@ -75,10 +75,11 @@ struct StatefulSet {
   Duration min_ready{};
   std::vector<std::string> claim_templates;  ///< their names
   Counts status;
-  std::optional<Template> current;  ///< what all pods had when the last update was complete
-  std::vector<Template> revisions;  ///< oldest first
+  std::optional<Template> current;               ///< what all pods had when the last update was complete
+  std::vector<Template> revisions;               ///< oldest first
+  Unhashed<std::vector<Access>> claim_access{};  ///< of each of claim_templates
   SIM_DESCRIBE(StatefulSet, meta, replicas, selector, pod, parallel, on_delete, partition, min_ready, claim_templates, status,
-               current, revisions)
+               current, revisions, claim_access)
 };
 
 struct DaemonSet {
@@ -180,9 +181,10 @@ struct Autoscaler {
   std::string target;
   std::int32_t min_replicas = 1;
   std::int32_t max_replicas = 1;
-  std::vector<Metric> metrics{{false, 80, 0}};
+  std::vector<Metric> metrics{{false, 80, 0}};  ///< those that are simulated
   std::optional<Behavior> behavior;
-  SIM_DESCRIBE(Autoscaler, meta, target_kind, target, min_replicas, max_replicas, metrics, behavior)
+  Unhashed<bool> has_other_metric{};  ///< one that is not simulated, so its value is always unknown
+  SIM_DESCRIBE(Autoscaler, meta, target_kind, target, min_replicas, max_replicas, metrics, behavior, has_other_metric)
 };
 
 struct BudgetStatus {
@@ -219,7 +221,8 @@ struct Destination {
   std::string host;
   std::string subset;
   std::uint32_t weight = 1;
-  SIM_DESCRIBE(Destination, host, subset, weight)
+  Unhashed<std::int32_t> port{};  ///< of the Service; 0: its main port
+  SIM_DESCRIBE(Destination, host, subset, weight, port)
 };
 
 using mesh::Match;

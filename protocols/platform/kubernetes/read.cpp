@@ -2,7 +2,9 @@
 
 #include <utility>
 
+#include "protocols/parts/admission/redacted.hpp"
 #include "protocols/platform/kubernetes/cron.hpp"
+#include "protocols/platform/kubernetes/ports.hpp"
 #include "protocols/platform/kubernetes/read_parts.hpp"
 
 namespace protocols::kubernetes {
@@ -55,8 +57,10 @@ StatefulSet stateful_set_of(const Value& spec, std::optional<std::int32_t> repli
   out.parallel = tree::text(spec, "podManagementPolicy") == "Parallel";
   out.on_delete = tree::text(spec, "updateStrategy/type") == "OnDelete";
   out.partition = int_at(spec, "updateStrategy/rollingUpdate/partition");
-  for (const Value& claim : tree::items(spec, "volumeClaimTemplates"))
+  for (const Value& claim : tree::items(spec, "volumeClaimTemplates")) {
     out.claim_templates.push_back(tree::text(claim, "metadata/name"));
+    out.claim_access->push_back(access_of(tree::at(claim, "spec")));
+  }
   return out;
 }
 
@@ -101,6 +105,7 @@ CronJob cron_job_of(const Value& spec) {
 Pod pod_of(const Value& object) {
   Pod out;
   out.spec = pod_template(object).spec;
+  *out.mirror = tree::at(object, "metadata/annotations").find(admission::kMirrorAnnotation) != nullptr;
   return out;
 }
 
@@ -113,7 +118,7 @@ void read_scaling_rules(ScalingRules& into, const Value& in) {
         {{std::min(int_at(it, "value"), kMostPods), tree::text(it, "type") == "Percent"}, seconds_at(it, "periodSeconds")});
 }
 
-/// Nothing: it scales an unknown kind, or only by metrics that are not simulated.
+/// Nothing: it scales an unknown kind.
 std::optional<Object> autoscaler_of(const Value& spec) {
   Autoscaler out;
   const std::string kind = tree::text(spec, "scaleTargetRef/kind");
@@ -128,13 +133,14 @@ std::optional<Object> autoscaler_of(const Value& spec) {
   for (const Value& it : tree::items(spec, "metrics")) {
     const std::string name = tree::text(it, "resource/name");
     const Value& average = tree::at(it, "resource/target/averageValue");
-    if (name != "cpu" && name != "memory") continue;
+    if (name != "cpu" && name != "memory") {
+      *out.has_other_metric = true;
+      continue;
+    }
     metrics.push_back({name == "memory", int_at(it, "resource/target/averageUtilization"),
                        (name == "cpu" ? admission::milli(average) : admission::units(average)).value_or(0)});
   }
-  if (!metrics.empty()) out.metrics = metrics;
-  // Without a metric it still keeps the minimum.
-  if (metrics.empty() && !tree::items(spec, "metrics").empty()) out.max_replicas = out.min_replicas;
+  if (!tree::items(spec, "metrics").empty()) out.metrics = metrics;
   if (tree::has(spec, "behavior")) {
     read_scaling_rules(out.behavior.emplace().up, tree::at(spec, "behavior/scaleUp"));
     read_scaling_rules(out.behavior->down, tree::at(spec, "behavior/scaleDown"));
@@ -209,6 +215,15 @@ Meta metadata_of(const admission::Admitted& it) {
   return out;
 }
 
+Source source_of(const admission::Admitted& it, const Value& written, std::size_t place) {
+  // A null is sent with the patch, and removes the field.
+  const Value& spec = tree::at(written, "spec");
+  return {.place = static_cast<std::uint32_t>(place),
+          .has_replicas = spec.find("replicas") != nullptr,
+          .has_unschedulable = spec.find("unschedulable") != nullptr,
+          .immutable = admission::immutable_fields(it.object, written)};
+}
+
 /// The limits of the simulation, and what only the controller of CronJobs can read.
 void check_more(admission::Admitted& it) {
   if (it.simulated.empty() || !it.errors.empty()) return;
@@ -225,7 +240,7 @@ void check_more(admission::Admitted& it) {
 Reading read_objects(const sim::Value& list) {
   Reading out;
   const sim::Value::List& written = sim::tree::items(list);
-  std::vector<admission::Admitted> all;
+  std::vector<admission::Admitted>& all = out.admitted;
   for (const sim::Value& object : written) {
     admission::Admitted it = admission::admit(object);
     reading::check_more(it);
@@ -243,7 +258,9 @@ Reading read_objects(const sim::Value& list) {
     if (!object) continue;
     meta_of(*object) = reading::metadata_of(all[i]);
     out.objects.push_back(*std::move(object));
+    out.sources.push_back(reading::source_of(all[i], written[i], i));
   }
+  resolve_ports(out.objects);
   out.remarks = admission::not_simulated(all);
   return out;
 }

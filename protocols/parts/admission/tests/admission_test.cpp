@@ -2,8 +2,10 @@
 #include <array>
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <set>
 
+#include "protocols/parts/admission/immutable.hpp"
 #include "protocols/parts/admission/steps.hpp"
 #include "protocols/parts/admission/types.hpp"
 #include "sim/scenario/json.hpp"
@@ -61,6 +63,11 @@ TEST_CASE("admission: each simulated kind has a type, and each field a type that
     for (const std::string& kind : words_of(group.others, ' ')) visit_type(fields_of(kind).empty() ? "Other" : kind, seen);
   }
   CHECK(seen.contains("Probe"));
+  for (const std::string& type :
+       words_of("Profile SeLinux Windows Device ResizePolicy DownwardVolume ProjectedVolume NfsVolume CsiVolume EphemeralVolume "
+                "SessionAffinity ContainerResourceMetric ExternalMetric ObjectMetric",
+                ' '))
+    visit_type(type, seen);
 }
 
 TEST_CASE("admission: quantities are exact, round up and saturate") {
@@ -128,6 +135,35 @@ TEST_CASE("admission: a mistake is refused at its field") {
     REQUIRE(it.errors.size() == 1);
     CHECK(it.errors.front().where == (where.empty() ? "/" + path : where));
   }
+}
+
+// Each case changes a base object, and applies the results in turn. `accepted` is what kubectl 1.34 and its API server said to the
+// last of them.
+TEST_CASE("admission: objects and their changes are refused as the real API server refused them") {
+  std::map<std::string, Value> bases;
+  std::size_t cases = 0;
+  for (const std::string& line : words_of(text_of(FAULTLINE_SOURCE_DIR "/protocols/parts/admission/tests/recorded.jsonl"), '\n')) {
+    const Value row = json(line);
+    if (tree::has(row, "base")) {
+      bases[tree::text(row, "base/kind")] = tree::at(row, "base");
+      continue;
+    }
+    INFO(line);
+    std::vector<Immutable> stored;
+    std::string refusal;
+    for (const Value& changes : tree::items(row, "applies")) {
+      CHECK(refusal.empty());
+      Value object = bases.at(tree::text(row, "kind"));
+      for (const auto& [path, value] : tree::members(changes)) tree::put(object, path, value);
+      const Admitted it = admit(object);
+      const auto error = it.errors.empty() ? update(stored, immutable_fields(it.object, object)) : it.errors.front();
+      refusal = error ? error->where + ": " + error->what : "";
+    }
+    INFO(refusal);
+    CHECK(refusal.empty() == tree::flag(row, "accepted"));
+    ++cases;
+  }
+  CHECK(cases > 230);
 }
 
 TEST_CASE("admission: a field that is not simulated is listed, unless it has its default") {

@@ -290,7 +290,9 @@ Violation incomplete(const ControlPlane& cluster) {
                        number(s->counts.updated) + " up to date, " + number(s->counts.available) + " available";
     for (const Ref* object : store.all(Kind::pod)) {
       const Pod& pod = *as<Pod>(*object);
-      if (pod.workload == key.text() && pod.node.empty()) return text + "; " + pod.meta.name + " is pending: " + pod.status.message;
+      if (pod.workload != key.text() || (!pod.node.empty() && (pod.status.message.empty() || !pod.active()))) continue;
+      return text + "; " + pod.meta.name + (pod.status.phase == Phase::pending ? " is pending: " : " is not ready: ") +
+             pod.status.message;
     }
     return text;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "protocols/platform/kubernetes/checks/measures.hpp"
+#include "protocols/platform/kubernetes/checks/outcomes.hpp"
 #include "sim/check/measure_names.hpp"
 
 namespace protocols::kubernetes {
@@ -24,7 +25,11 @@ void add_cluster_claims(Spec<ApiServer>& s) {
   s.eventually("controllers-rest", "no controller, scheduler or kubelet has anything left to do", OnceASecond{unrest}, 60_s);
   s.eventually("workloads-complete", "every workload has its number of pods, available and of its version", OnceASecond{incomplete},
                120_s);
-  s.conformance("actions-apply", "each action of the scenario finds its object, and a rollback an earlier revision");
+  s.always("jobs-succeed", "no Job fails, and no pod without a controller", EachChange<JobsSucceed>{}, when_told());
+  s.eventually("drains-finish", "no drain is blocked by a disruption budget, or by a pod that does not end",
+               OnceASecond{blocked_drain}, 60_s);
+  s.conformance("actions-apply",
+                "each action of the scenario finds its object, a rollback an earlier revision, and no apply is refused");
   s.sometimes("taken-over", "the controllers go on at another node, or after a restart");
   s.sometimes("conflict", "a controller's write is refused for its resource version");
   s.sometimes("collected", "an object is deleted because its owner is gone");
@@ -35,11 +40,6 @@ void add_cluster_claims(Spec<ApiServer>& s) {
   s.sometimes("autoscaled", "an autoscaler changes the replicas of its target");
 }
 
-sim::Value remarks_value(const ControlPlane& cluster) {
-  const std::vector<std::string> remarks = cluster.node(cluster.members().front()).config->remarks();
-  return remarks.empty() ? sim::Value() : sim::Value(sim::Value::List(remarks.begin(), remarks.end()));
-}
-
 void add_cluster_measures(Spec<ApiServer>& s) {
   s.measure("at-rest", "the workloads that have all their pods, available and of their version", rest_line);
   s.observe_all("requests", "failed requests to Services, by cause", RequestLine{});
@@ -47,7 +47,7 @@ void add_cluster_measures(Spec<ApiServer>& s) {
   s.observe_all("workloads", "pods, downtime, requests and restarts of each workload", WorkloadTable{});
   s.observe_all("services", "requests and outages of each Service", ServiceTable{});
   s.measure("drains", "the nodes that are still to be drained", drains_value);
-  s.measure(sim::check::kRemarks, "what the objects have that is not simulated", remarks_value);
+  s.measure(sim::check::kRemarks, "what the objects have that is not simulated, and what no claim has judged", remarks_value);
   s.show("pods", "as kubectl get pods, with the scheduler's reason for each pending one", show_pods);
   s.show("nodes", "the nodes, and what their pods request", show_nodes);
   s.show("workloads", "Deployments with their ReplicaSets, StatefulSets, DaemonSets and Jobs", show_workloads);
@@ -99,6 +99,7 @@ Spec<Kubelet> kubelet_spec() {
       {"labels", "further labels of its Node, as in \"disk=ssd\""},
       {"taints", "the taints of its Node, as in \"dedicated=db:NoSchedule\""},
   });
+  s.eventually("containers-stay-up", "no container is in a crash loop, or has died of its own failure", ContainersStayUp{}, 30_s);
   s.conformance("images-run", "the protocol of an image accepts its settings and its mutant");
   s.sometimes("restarted", "a container ends, and is started again");
   s.sometimes("too-old", "a watch cannot resume, so the kubelet lists its pods again");

@@ -2,51 +2,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocols/platform/kubernetes/control/drains.hpp"
 #include "protocols/platform/kubernetes/control/round.hpp"
 
 namespace protocols::kubernetes {
 
 namespace {
-
-/// Takes from `stored` what the cluster has written.
-template <class T>
-void keep_status(T& object, const T& stored) {
-  if constexpr (requires { object.status; }) object.status = stored.status;
-  if constexpr (requires { object.revisions; }) object.revisions = stored.revisions;
-  if constexpr (requires { object.replicas.has_value(); }) object.replicas = object.replicas ? object.replicas : stored.replicas;
-  if constexpr (std::same_as<T, Deployment>) {
-    object.progress = stored.progress;
-    object.progressed = stored.progressed;
-  }
-  if constexpr (std::same_as<T, StatefulSet>) object.current = stored.current;
-  if constexpr (std::same_as<T, DaemonSet>) object.desired = stored.desired;
-  if constexpr (std::same_as<T, CronJob>) object.last_scheduled = stored.last_scheduled;
-  if constexpr (std::same_as<T, Claim> || std::same_as<T, Pod>) object = stored;  // their specs cannot change
-}
-
-void apply_to_node(Node& node, const Node& given, Time now) {
-  for (const auto& [key, value] : given.meta.labels) node.meta.labels[key] = value;
-  std::erase_if(node.taints, [](const Taint& taint) { return taint.key != kUnreachableTaint; });
-  for (const Taint& taint : given.taints) node.taints.emplace_back(taint).added = now;
-  node.unschedulable = given.unschedulable;
-  if (given.allocatable.cpu > 0) node.allocatable.cpu = given.allocatable.cpu;
-  if (given.allocatable.memory > 0) node.allocatable.memory = given.allocatable.memory;
-  for (const auto& [name, amount] : given.allocatable.other) node.allocatable.other[name] = amount;
-  if (given.max_pods != Node{}.max_pods) node.max_pods = given.max_pods;
-}
-
-void apply_object(Round& r, const Object& given) {
-  const Key key = key_of(given);
-  if (!r.store.get(key)) return r.create(given);
-  Object& stored = r.edit(key);
-  if (auto* node = std::get_if<Node>(&stored)) return apply_to_node(*node, *std::get_if<Node>(&given), r.now);
-  Meta meta = meta_of(stored);
-  meta.labels = meta_of(given).labels;
-  meta.finalizers = meta_of(given).finalizers;
-  Object merged = given;
-  std::visit([&]<class T>(T& held) { keep_status(held, *std::get_if<T>(&stored)); }, merged);
-  meta_of(stored = std::move(merged)) = std::move(meta);
-}
 
 /// The template before the current one. Empty if there is none.
 std::optional<Template> previous_template(const Store& store, const Object& object) {
@@ -69,8 +30,11 @@ void roll_out(Round& r, const Action& action, const Key& key) {
   Template& pod = *template_of(r.edit(key));
   PodSpec spec = *pod.spec;
   std::string& image = spec.containers[spec.server()].image;
-  if (action.command == Command::restart)
+  if (action.command == Command::restart) {
+    const std::uint64_t written = spec.rest ^ *spec.restarted;
     spec.rest = sim::mix(spec.rest + 1, r.store.position.actions + sim::digest_of_text("restartedAt"));
+    *spec.restarted = spec.rest ^ written;
+  }
   if (action.command == Command::set)
     image = action.image.starts_with(':') ? std::string(without_tag(image)) + action.image : action.image;
   pod.spec = std::move(spec);
@@ -105,10 +69,7 @@ std::vector<Key> targets_of(Round& r, const Action& action) {
 }  // namespace
 
 void Round::act(const Action& action) {
-  if (action.command == Command::apply) {
-    for (const Ref& object : action.manifests.objects) apply_object(*this, *object);
-    return;
-  }
+  if (action.command == Command::apply) return apply_manifests(*this, action);
   const std::string text = (action.command == Command::remove ? "delete" : sim::enum_name(action.command)) + " " +
                            (action.target ? action.target->text() : "all");
   ctx.note(text);
@@ -117,7 +78,7 @@ void Round::act(const Action& action) {
              [&] { return "the action \"" + text + "\" at " + to_text(action.at) + " finds no such object"; });
 
   Drain drain;
-  drain.meta.name = "action-" + std::to_string(store.position.actions);
+  drain.meta.name = std::string(kDrainOfAction) + std::to_string(store.position.actions);
   drain.pause = action.pause;
   for (const Key& key : targets) {
     switch (action.command) {

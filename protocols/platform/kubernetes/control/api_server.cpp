@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocols/platform/kubernetes/control/istio.hpp"
+#include "protocols/platform/kubernetes/ports.hpp"
 
 namespace protocols::kubernetes {
 
@@ -18,7 +19,7 @@ bool is_traffic(const Ref& object) { return std::find(kTraffic.begin(), kTraffic
 
 }  // namespace
 
-ApiServer::ApiServer(const Config& settings, Mutant bug) : config(with_sidecars(settings)), mutant(bug) {
+ApiServer::ApiServer(const Config& settings, Mutant bug) : config(with_resolved_ports(with_sidecars(settings))), mutant(bug) {
   const auto calls = [](const ImageRule& rule) { return !rule.callees().empty(); };
   facts = Facts{.images = settings.images,
                 .endpoint_lag = settings.endpoint_lag,

@@ -17,7 +17,7 @@ constexpr Duration kRetry = 1_s;
 bool serves_alike(const Pod* a, const Pod* b) {
   if (a == nullptr || b == nullptr) return false;
   return a->status.ready == b->status.ready && a->status.address == b->status.address && a->meta.deleted == b->meta.deleted &&
-         a->meta.labels == b->meta.labels;
+         a->meta.labels == b->meta.labels && a->status.side_addresses == b->status.side_addresses;
 }
 
 /// The same for the pod's controller.
@@ -138,6 +138,7 @@ void Round::sync(const Key& key) {
   if (object && collect(key, meta_of(*object))) {
     if (const auto* pod = as<Pod>(object)) pod->node.empty() ? sync_unbound_pod(*this, *pod, key) : sync_bound_pod(*this, *pod);
     if (const auto* node = as<Node>(object)) sync_node(*this, *node);
+    if (const auto* claim = as<Claim>(object)) sync_claim(*this, *claim);
     if (const auto* service = as<Service>(object)) sync_service(*this, *service);
     if (const auto* set = as<ReplicaSet>(object)) sync_replica_set(*this, *set);
     if (const auto* deployment = as<Deployment>(object)) sync_deployment(*this, *deployment);

@@ -15,6 +15,7 @@
 
 #include "protocols/platform/kubernetes/autoscaling.hpp"
 #include "protocols/platform/kubernetes/control/store.hpp"
+#include "protocols/platform/kubernetes/control/volumes.hpp"
 #include "protocols/platform/kubernetes/outside.hpp"
 #include "protocols/platform/kubernetes/scheduler.hpp"
 
@@ -52,6 +53,14 @@ struct Scaling {
   SIM_DESCRIBE(Scaling, history, next, scraped)
 };
 
+/// The pods that `kubectl drain` has listed on a node. It evicts no others, and waits for no others.
+struct Listing {
+  std::uint64_t newest = 0;  ///< no pod with a higher uid existed when the node was cordoned
+  bool complete = false;     ///< the store has the cordon, so `pods` is final
+  std::set<std::uint64_t> pods{};
+  SIM_DESCRIBE(Listing, newest, complete, pods)
+};
+
 /// All that they remember. A new leader builds it from the store.
 struct Controllers {
   std::set<Key> dirty;
@@ -66,14 +75,16 @@ struct Controllers {
   std::set<Key> parked;    ///< unschedulable until the cluster changes
   std::set<Key> sociable;  ///< those of them that another pod can help by its presence: they have spread constraints or affinity
   std::map<Key, Ref> assumed;  ///< in `scheduler`, though the store has no such binding yet
+  Unhashed<VolumeUses> volumes{};
   // Nodes.
-  std::map<std::string, Time> heard;         ///< when each lease was last seen to change
-  std::map<std::string, Time> next_tainted;  ///< by zone
+  std::map<std::string, Time> heard;            ///< when each lease was last seen to change
+  std::map<std::string, Time> next_tainted;     ///< by zone
+  Unhashed<std::map<Key, Listing>> listings{};  ///< by drain. A new leader lists again, as an operator would
   // Autoscalers.
   std::map<Key, Scaling> scaling;
   std::map<std::uint64_t, Sample> samples;  ///< by pod
-  SIM_DESCRIBE(Controllers, dirty, planned, writing, pause, streak, scheduler, queue, attempts, parked, sociable, assumed, heard,
-               next_tainted, scaling, samples)
+  SIM_DESCRIBE(Controllers, dirty, planned, writing, pause, streak, scheduler, queue, attempts, parked, sociable, assumed, volumes,
+               heard, next_tainted, listings, scaling, samples)
 
   void take_over(sim::Ctx& ctx, const Store& store);
   /// Call it for each change, when the store has it.

@@ -1,5 +1,5 @@
-// What happens to nodes and their pods: silence (node_lifecycle_controller.go), taints that evict (taint_eviction.go), nodes that
-// are gone (gc_controller.go), and `kubectl drain`.
+// What happens to nodes and their pods: silence (node_lifecycle_controller.go), taints that evict (taint_eviction.go), and nodes
+// that are gone (gc_controller.go).
 #include <algorithm>
 
 #include "protocols/platform/kubernetes/control/round.hpp"
@@ -110,31 +110,6 @@ void sync_bound_pod(Round& r, const Pod& pod) {
     if (due <= r.now) return r.remove(Kind::pod, pod.meta);
     r.again_at(due);
   }
-}
-
-void sync_drain(Round& r, const Drain& drain) {
-  if (drain.nodes.empty()) return r.remove(Kind::drain, drain.meta);
-  const Node* node = r.store.node(drain.nodes.front());
-  if (node != nullptr && !drain.emptied) {
-    bool empty = true;
-    for (const Ref* object : r.store.pods_on(node->meta.name)) {
-      const Pod& pod = *as<Pod>(*object);
-      if (is_daemon(pod)) continue;
-      empty = false;
-      if (!pod.meta.deleted) r.evict(pod);
-    }
-    // The scheduler may still bind a pod in the round that cordons.
-    if (empty && node->unschedulable) r.edit(Kind::drain, drain).emptied = r.now;
-    r.edit(Kind::node, *node).unschedulable = true;
-    return r.again_at(r.now + 5_s);
-  }
-  if (node != nullptr && drain.pause) {
-    if (r.now < *drain.emptied + *drain.pause) return r.again_at(*drain.emptied + *drain.pause);
-    r.edit(Kind::node, *node).unschedulable = false;
-  }
-  Drain& edited = r.edit(Kind::drain, drain);
-  edited.nodes.erase(edited.nodes.begin());
-  edited.emptied.reset();
 }
 
 }  // namespace protocols::kubernetes

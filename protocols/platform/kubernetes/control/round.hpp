@@ -85,7 +85,10 @@ void sync_cron_job(Round& r, const CronJob& cron);
 void monitor_nodes(Round& r);
 void sync_node(Round& r, const Node& node);
 void sync_bound_pod(Round& r, const Pod& pod);
+// drains.cpp
 void sync_drain(Round& r, const Drain& drain);
+// apply.cpp
+void apply_manifests(Round& r, const Action& action);
 // scheduling.cpp
 void sync_unbound_pod(Round& r, const Pod& pod, const Key& key);
 // services.cpp

@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include "protocols/platform/kubernetes/control/volumes.hpp"
+
 namespace protocols::kubernetes {
 
 namespace {
@@ -83,6 +85,9 @@ void complete_node(Node& node, const Node& reported) {
   node.kubelet = reported.kubelet;
 }
 
+/// Whether a budget counts from the replicas of its pods' workloads, and not from the pods that there are.
+bool is_relative(const Budget& budget) { return budget.max_unavailable || (budget.min_available && budget.min_available->percent); }
+
 Object changed_by(const Write& write, const Object& stored, Time now) {
   Object out = write.verb == Verb::update ? *write.object : stored;
   if (write.verb == Verb::remove || write.verb == Verb::evict) mark_deleted(out, write, now);
@@ -136,6 +141,7 @@ void Store::admit_pod(Pod& pod) const {
   const PodSpec& spec = *pod.spec;
   pod.node = spec.node_name;
   pod.claims.insert(pod.claims.end(), spec.claims.begin(), spec.claims.end());
+  if (!pod.node.empty()) await_volumes(*this, pod);
   const Ref& top = top_owner(pod);
   pod.workload = (top ? key_of(*top) : Key{Kind::pod, pod.meta.space, pod.meta.name}).text();
   if (spec.priority_class == "system-cluster-critical") pod.priority = 2'000'000'000;
@@ -265,7 +271,7 @@ BudgetStatus Store::status_of(const Budget& budget) const {
     if (pod.meta.owners.empty() || !controllers.insert(pod.meta.owners.front().uid).second) continue;
     if (const Ref& top = top_owner(pod)) scales[meta_of(*top).uid] = replicas_of(*top);
   }
-  const bool by_scale = budget.max_unavailable || (budget.min_available && budget.min_available->percent);
+  const bool by_scale = is_relative(budget);
   if (!by_scale) out.expected = static_cast<std::int32_t>(pods.size());
   for (const auto& [uid, replicas] : scales) {
     if (by_scale && !replicas) return {.healthy = out.healthy};  // a DaemonSet or a Job has no scale, so nothing is allowed
@@ -277,20 +283,39 @@ BudgetStatus Store::status_of(const Budget& budget) const {
   return out;
 }
 
-// It counts the pods in the same step as the eviction, so it needs no list of evictions that a budget's status lacks.
-const Budget* Store::protecting(const Pod& pod) const {
-  if (pod.status.phase != Phase::running || pod.meta.deleted) return nullptr;
-  std::map<std::string, const Budget*> budgets;
-  for (const Ref* object : selecting(pod)) {
-    if (const auto* budget = as<Budget>(*object)) budgets[budget->meta.name] = budget;
+std::optional<Key> Store::sync_failure(const Budget& budget) const {
+  if (!budget.selector || !is_relative(budget)) return std::nullopt;
+  for (const Ref* pod : pods_matching(budget.meta.space, *budget.selector)) {
+    const Ref& top = top_owner(*as<Pod>(*pod));
+    if (top && !replicas_of(*top)) return key_of(*top);
   }
-  if (budgets.empty()) return nullptr;
-  const Budget* budget = budgets.begin()->second;
-  if (budgets.size() > 1) return budget;
+  return std::nullopt;
+}
+
+// It counts the pods in the same step as the eviction, so it needs no list of evictions that a budget's status lacks.
+std::optional<Refusal> Store::refusal(const Pod& pod) const {
+  if (pod.status.phase != Phase::running || pod.meta.deleted) return std::nullopt;
+  std::map<Key, const Budget*> budgets;
+  for (const Ref* object : selecting(pod)) {
+    if (const auto* budget = as<Budget>(*object)) budgets[key_of(**object)] = budget;
+  }
+  if (budgets.empty()) return std::nullopt;
+  const auto& [key, budget] = *budgets.begin();
+  if (budgets.size() > 1)
+    return Refusal{.cause = RefusalCause::several_budgets, .budget = key, .other = std::next(budgets.begin())->first};
   const BudgetStatus status = status_of(*budget);
   if (!pod.status.ready && (budget->always_evict_unhealthy || (status.healthy >= status.desired && status.desired > 0)))
-    return nullptr;
-  return status.allowed > 0 ? nullptr : budget;
+    return std::nullopt;
+  if (status.allowed > 0) return std::nullopt;
+  if (const std::optional<Key> workload = sync_failure(*budget))
+    return Refusal{.cause = RefusalCause::sync_failed, .budget = key, .other = *workload};
+  const bool could_spare = status.expected > status.desired && status.healthy < status.expected;
+  return Refusal{.cause = could_spare ? RefusalCause::lacks_pods : RefusalCause::allows_none, .budget = key};
+}
+
+const Budget* Store::protecting(const Pod& pod) const {
+  const std::optional<Refusal> found = refusal(pod);
+  return found ? as<Budget>(get(found->budget)) : nullptr;
 }
 
 }  // namespace protocols::kubernetes

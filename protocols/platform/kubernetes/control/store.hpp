@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,22 @@ struct Position {
   std::uint64_t epoch = 0;    ///< of the leader that runs the controllers
   std::optional<NodeId> holder;
   SIM_DESCRIBE(Position, revision, actions, epoch, holder)
+};
+
+enum class RefusalCause : std::uint8_t {
+  allows_none,      ///< the budget has all its pods healthy, and can spare none
+  lacks_pods,       ///< it could spare one if all were healthy
+  sync_failed,      ///< its numbers cannot be computed
+  several_budgets,  ///< the API server evicts no pod that more than one selects
+};
+SIM_DESCRIBE_ENUM(RefusalCause, allows_none, lacks_pods, sync_failed, several_budgets)
+
+/// Why a pod cannot be evicted.
+struct Refusal {
+  RefusalCause cause{};
+  Key budget{};
+  Key other{};  ///< sync_failed: the workload that has no scale; several_budgets: the second budget
+  SIM_DESCRIBE(Refusal, cause, budget, other)
 };
 
 struct StoreSnapshot {
@@ -66,6 +83,11 @@ struct Store {
   BudgetStatus status_of(const Budget& budget) const;
   /// The budget that forbids this eviction, or nullptr.
   const Budget* protecting(const Pod& pod) const;
+  /// The same, with the reason.
+  std::optional<Refusal> refusal(const Pod& pod) const;
+  /// The condition SyncFailed: the budget is relative to the scale of its pods' workloads, and this one, a Job, a CronJob or a
+  /// DaemonSet, has none. Then it allows no eviction.
+  std::optional<Key> sync_failure(const Budget& budget) const;
 
  private:
   Refs listed(std::uint64_t term) const;

@@ -58,6 +58,38 @@ TEST_CASE("autoscaler: the ratio, its tolerance, and pods without a sample", "[a
   CHECK(replicas_for({false, 0, 250}, 3, t.samples, kNow) == std::optional(6));
 }
 
+// computeReplicasForMetrics in horizontal.go.
+TEST_CASE("autoscaler: with an unknown metric it scales up and not down, and keeps its bounds", "[autoscaler]") {
+  const auto desired = [](std::int64_t millicores, bool has_cpu, std::int32_t least, std::int32_t most) {
+    Target t(all(4, millicores));
+    if (!has_cpu) t.autoscaler.metrics.clear();
+    *t.autoscaler.has_other_metric = true;
+    t.autoscaler.min_replicas = least;
+    t.autoscaler.max_replicas = most;
+    t.desired();
+    return t.desired(400_s);
+  };
+  CHECK(desired(10, true, 1, 9) == 4);
+  CHECK(desired(150, true, 1, 9) == 6);
+  CHECK(desired(150, false, 1, 9) == 4);
+  CHECK(desired(150, false, 5, 9) == 5);
+  CHECK(desired(150, false, 1, 3) == 3);
+}
+
+TEST_CASE("autoscaler: a utilization needs a request of each container and sidecar", "[autoscaler]") {
+  Autoscaler autoscaler;
+  PodSpec spec;
+  spec.containers.emplace_back().requests.cpu = 100;
+  spec.init_containers.emplace_back().name = "log";
+  CHECK(reach_of(autoscaler, spec).down);
+  spec.init_containers[0].sidecar = true;
+  CHECK_FALSE(reach_of(autoscaler, spec).up);
+  CHECK(reach_of(autoscaler, spec).missing.at(0).container == "log");
+  autoscaler.metrics.push_back({.memory = true, .average = 1000});
+  CHECK(reach_of(autoscaler, spec).up);
+  CHECK_FALSE(reach_of(autoscaler, spec).down);
+}
+
 TEST_CASE("autoscaler: the processor time of a starting pod does not count", "[autoscaler]") {
   Target t({300, 500, 700});
   t.pods[0].status.ready = false;

@@ -111,7 +111,10 @@ TEST_CASE("kubernetes: a Job completes within its parallelism, and fails after i
                .images = "{'pull': '0s', 'run_for': '1s', 'exit_code': 1}"});
   const Duration second = bad.when([&] { return bad.pods().size() == 2; });
   CHECK(within(bad.when([&] { return bad.pods().size() == 3; }) - second, 21_s, 22_s));
-  CHECK(bad.until(200_s).all<Job>(Kind::job)[0].status.failure == "BackoffLimitExceeded");
+  bad.run.finish();
+  REQUIRE(bad.run.violated());
+  CHECK(bad.run.report().violation()->name == "kubernetes.jobs-succeed");
+  CHECK(bad.all<Job>(Kind::job)[0].status.failure == "BackoffLimitExceeded");
   CHECK(bad.pods().size() == 3);
 }
 
