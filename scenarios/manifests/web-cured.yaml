@@ -1,4 +1,4 @@
-# web.yaml with the cures that `simulate drill` names.
+# web.yaml with the fixes that `simulate drill` names.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -104,5 +104,5 @@ says out 'the run is cut short'
 exits 0 "$SIMULATE" import web.yaml
 ! grep -q 'cut short' out || fail "a quick start is called cut short"
 
-exits 2 "$SIMULATE" drill long.yaml
-says err 'Compose and Knative files have no trials'
+exits 0 "$SIMULATE" drill long.yaml --trial start --runs 1
+says out 'the run is cut at 48h'

@@ -18,6 +18,13 @@ struct DrillOptions : RunCall {
   unsigned jobs = 0;                ///< number of threads; 0: one per processor
   std::string junit;                ///< where to write JUnit XML; empty: nowhere
   bool json = false;
+  bool all_runs = false;  ///< the user has given `runs`; otherwise it is a limit
+  bool strict = false;    ///< warnings fail too
+  /// Paths of files. Empty: there is none.
+  std::string sarif{};
+  std::string patch{};
+  std::string baseline{};
+  std::string write_baseline{};
 };
 
 extern "C" Exit drill_manifests(const DrillOptions& options, const Registry& registry);

@@ -1,0 +1,122 @@
+#include "tools/drill/files.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "tools/drill/patch.hpp"
+#include "tools/drill/written.hpp"
+#include "tools/host/os/files.hpp"
+#include "tools/host/os/guard.hpp"
+#include "tools/host/os/outputs.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/together.hpp"
+
+namespace sim::drill {
+
+namespace {
+
+bool write_output(const std::string& path, std::string_view text) {
+  const std::string why = cli::write_file(path, text);
+  if (!why.empty()) cli::complain(fmt::format("{}: cannot write it: {}", path, why));
+  return why.empty();
+}
+
+/// The options that write to standard output.
+std::vector<std::string> printing_options(const cli::DrillOptions& options) {
+  std::vector<std::string> out;
+  if (options.json) out.emplace_back("--json");
+  if (options.junit == "-") out.emplace_back("--junit -");
+  if (options.sarif == "-") out.emplace_back("--sarif -");
+  if (options.write_baseline == "-") out.emplace_back("--write-baseline -");
+  return out;
+}
+
+std::string patch_note(const Patch& patch, const std::string& path) {
+  std::string out;
+  if (patch.patched == 0) {
+    out = fmt::format("Wrote {}, which changes nothing.", path);
+  } else if (patch.is_override) {
+    out = fmt::format("Wrote the fixes to {}: name it with -f after the compose files.", path);
+  } else {
+    out = fmt::format("Wrote the fixes to {}: list it under `patches` in a kustomization.", path);
+  }
+  if (patch.added > 0) out += fmt::format(" List {}, with the new objects, under `resources`.", resources_path(path));
+  return out;
+}
+
+}  // namespace
+
+std::optional<std::vector<BaselineEntry>> open_baseline(const cli::DrillOptions& options) {
+  if (options.baseline.empty()) return std::vector<BaselineEntry>();
+  const std::vector<std::string> manifests = cli::taken_with(options.path);
+  if (options.baseline == "-" && std::find(manifests.begin(), manifests.end(), "-") != manifests.end()) {
+    cli::complain("the manifests and --baseline - both read standard input");
+    return std::nullopt;
+  }
+  const auto text = cli::read_file(options.baseline);
+  if (!text) {
+    cli::complain(fmt::format("{}: cannot read it: {}", options.baseline, text.error().what));
+    return std::nullopt;
+  }
+  auto entries = read_baseline(*text);
+  if (entries) return *std::move(entries);
+  const Error& error = entries.error();
+  cli::complain(fmt::format("{}: {}{}{}", options.baseline, error.where, error.where.empty() ? "" : ": ", error.what));
+  return std::nullopt;
+}
+
+bool plan_outputs(const cli::DrillOptions& options) {
+  if (const std::vector<std::string> printing = printing_options(options); printing.size() > 1) {
+    cli::complain(fmt::format("{} and {} both write to standard output", printing[0], printing[1]));
+    return false;
+  }
+  if (options.patch == "-") {
+    cli::complain("--patch needs the name of a file, since new objects go into a second file beside it");
+    return false;
+  }
+  std::error_code none;
+  if (std::filesystem::equivalent(options.baseline, options.write_baseline, none)) cli::may_replace(options.write_baseline);
+  const std::string resources = options.patch.empty() ? "" : resources_path(options.patch);
+  return cli::all_writable({options.junit, options.sarif, options.write_baseline, options.patch, resources});
+}
+
+bool prints_a_file(const cli::DrillOptions& options) { return !options.json && !printing_options(options).empty(); }
+
+std::optional<std::vector<BaselineEntry>> write_baseline(const cli::DrillOptions& options, const DrillReport& report,
+                                                         const std::vector<BaselineEntry>& before) {
+  // The trials that did not run may still have the findings of the old entries.
+  std::vector<BaselineEntry> entries = report.all_trials ? std::vector<BaselineEntry>() : before;
+  const auto add = [&](Rule rule, const Occurrence& it, const std::string& reason) {
+    const std::string object = object_name(report.result.objects[it.object]);
+    entries.push_back({.rule = rule, .object = object, .only_warning = !it.is_error(), .reason = reason});
+  };
+  for (const Finding& finding : report.result.findings) {
+    for (const Occurrence& it : finding.occurrences) add(finding.rule, it, "");
+  }
+  for (const AcceptedFinding& it : report.accepted) {
+    if (it.by == AcceptedBy::baseline) add(it.rule, it.occurrence, it.reason);
+  }
+  if (!write_output(options.write_baseline, baseline_text(entries))) return std::nullopt;
+  return entries;
+}
+
+bool write_patch(const cli::DrillOptions& options, const std::vector<yaml::Document>& documents, DrillReport& report) {
+  const Patch patch = patch_of(report.result, documents);
+  for (const std::string& sentence : patch.left_out) cli::complain(fmt::format("{}: left out {}", options.patch, sentence));
+  report.files_notes.push_back(patch_note(patch, options.patch));
+  const std::string resources = resources_path(options.patch);
+  // The objects of an earlier drill must not stay beside the patch of this one.
+  std::error_code none;
+  const bool has_resources = patch.added > 0 || std::filesystem::exists(resources, none);
+  return write_output(options.patch, patch.patches) && (!has_resources || write_output(resources, patch.resources));
+}
+
+bool write_reports(const cli::DrillOptions& options, const DrillReport& report) {
+  const bool junit = options.junit.empty() || write_output(options.junit, drill_junit(report));
+  const bool sarif = options.sarif.empty() || write_output(options.sarif, drill_sarif(report));
+  return junit && sarif;
+}
+
+}  // namespace sim::drill
