@@ -51,20 +51,32 @@ std::string_view without_tag(std::string_view image) { return admission::without
 
 bool ImageRule::matches_image(std::string_view name) const { return admission::matches_image(image, name); }
 
+bool ImageRule::applies_to(std::string_view container_image, const std::string& of_workload, bool serves) const {
+  const bool meant = workload.empty() || (workload == of_workload && (serves || !image.empty()));
+  return meant && matches_image(container_image);
+}
+
 std::vector<std::string> ImageRule::callees() const {
   std::vector<std::string> out = service.callees();
   out.insert(out.end(), values.calls.begin(), values.calls.end());
+  for (const auto* needs : {&*liveness_needs, &*readiness_needs}) {
+    if (*needs) out.insert(out.end(), (*needs)->begin(), (*needs)->end());
+  }
   return out;
 }
 
 Behaviour behaviour_of(const std::vector<ImageRule>& rules, const std::string& image, const std::string& workload, bool serves) {
   std::vector<const ImageRule*> matching;
   for (const ImageRule& rule : rules) {
-    const bool meant = rule.workload.empty() || (rule.workload == workload && (serves || !rule.image.empty()));
-    if (meant && rule.matches_image(image)) matching.push_back(&rule);
+    if (rule.applies_to(image, workload, serves)) matching.push_back(&rule);
   }
   Behaviour out;
   for (const ImageRule* rule : matching) overlay(out.image, rule->values, rule->given);
+  for (const ImageRule* rule : matching) {
+    if (!serves && rule->image.empty()) continue;
+    if (*rule->liveness_needs) *out.liveness_needs = **rule->liveness_needs;
+    if (*rule->readiness_needs) *out.readiness_needs = **rule->readiness_needs;
+  }
   services::Config& service = out.service;
   service.workers = out.image.workers;
   service.queue = out.image.queue;
@@ -110,6 +122,10 @@ std::string read_image_rule(ImageRule& into, const sim::Value& from, const std::
   for (const auto& [name, value] : *from.map()) {
     if (name == "image" || name == "workload") {
       const std::string wrong = sim::check::detail::read(name == "image" ? into.image : into.workload, value);
+      if (!wrong.empty()) return std::string(path).append("/").append(name).append(": ").append(wrong);
+    } else if (name == "liveness_needs" || name == "readiness_needs") {
+      auto& needs = name == "liveness_needs" ? into.liveness_needs : into.readiness_needs;
+      const std::string wrong = sim::check::detail::read(needs->emplace(), value);
       if (!wrong.empty()) return std::string(path).append("/").append(name).append(": ").append(wrong);
     } else if (name != "settings") {
       own.emplace_back(name, value);

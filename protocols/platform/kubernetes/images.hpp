@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -58,10 +59,15 @@ struct ImageRule {
   std::set<std::string> given;  ///< the fields of `values` that it sets
   services::Config service;     ///< the `settings` of a stand-in
   std::set<std::string> service_given;
-  SIM_DESCRIBE(ImageRule, image, workload, values, given, service, service_given)
+  /// The probe fails while one of these Services has no ready endpoint. Empty: the entry does not say.
+  Unhashed<std::optional<std::vector<std::string>>> liveness_needs{};
+  Unhashed<std::optional<std::vector<std::string>>> readiness_needs{};
+  SIM_DESCRIBE(ImageRule, image, workload, values, given, service, service_given, liveness_needs, readiness_needs)
 
   bool matches_image(std::string_view name) const;
-  /// The Services that it names.
+  /// `serves`: the container gets the requests of its pod.
+  bool applies_to(std::string_view container_image, const std::string& of_workload, bool serves) const;
+  /// The Services that it names, also those that its probes need.
   std::vector<std::string> callees() const;
 };
 
@@ -69,7 +75,9 @@ struct ImageRule {
 struct Behaviour {
   Image image;
   services::Config service;
-  SIM_DESCRIBE(Behaviour, image, service)
+  Unhashed<std::vector<std::string>> liveness_needs{};
+  Unhashed<std::vector<std::string>> readiness_needs{};
+  SIM_DESCRIBE(Behaviour, image, service, liveness_needs, readiness_needs)
 };
 
 /// Every rule that matches applies, in order. An entry for a workload is for the container that `serves`, unless it names an image.

@@ -75,11 +75,6 @@ Resources PodSpec::requests() const {
   return running;
 }
 
-std::size_t PodSpec::server() const {
-  const auto first = std::find_if(containers.begin(), containers.end(), [](const Container& c) { return c.has_ports; });
-  return first == containers.end() ? 0 : static_cast<std::size_t>(first - containers.begin());
-}
-
 balancer::Config mesh_defaults() {
   balancer::Config out;
   out.policy = balancer::Policy::least_request;

@@ -1,9 +1,11 @@
 // Pods and nodes, and what all objects have in common. Names and defaults are those of the API server of Kubernetes 1.34.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -120,7 +122,39 @@ struct Resources {
 
 // ---- containers -----------------------------------------------------------------------------------------------------
 
-/// A probe by HTTP or gRPC waits in the server's queue. The kernel answers one by TCP, and a command runs beside the server.
+enum class Transport : std::uint8_t { tcp, udp, sctp };
+SIM_DESCRIBE_ENUM(Transport, tcp, udp, sctp)
+
+/// How a probe or a Service names a port of a pod. With neither a number nor a name, it is whichever port the pod serves.
+struct PortRef {
+  std::int32_t number = 0;
+  std::string name{};
+  SIM_DESCRIBE(PortRef, number, name)
+};
+
+/// A port of a node that a pod takes.
+struct HostPort {
+  std::int32_t number = 0;
+  Transport protocol{};
+  std::string ip{};  ///< empty: every address of the node
+  SIM_DESCRIBE(HostPort, number, protocol, ip)
+  friend auto operator<=>(const HostPort&, const HostPort&) = default;
+
+  bool conflicts_with(const HostPort& other) const {
+    return number == other.number && protocol == other.protocol && (ip.empty() || other.ip.empty() || ip == other.ip);
+  }
+};
+
+struct ContainerPort {
+  std::string name{};
+  std::int32_t number = 0;
+  Transport protocol{};
+  std::optional<HostPort> host{};  ///< its hostPort; with hostNetwork, every port has one
+  SIM_DESCRIBE(ContainerPort, name, number, protocol, host)
+};
+
+/// A probe by HTTP or gRPC on the served port waits in the server's queue. The kernel answers one by TCP, and a command runs beside
+/// the server.
 enum class ProbeKind : std::uint8_t { http, grpc, tcp, exec };
 SIM_DESCRIBE_ENUM(ProbeKind, http, grpc, tcp, exec)
 
@@ -131,7 +165,8 @@ struct Probe {
   Duration timeout = 1_s;
   std::int32_t failure_threshold = 3;
   std::int32_t success_threshold = 1;
-  SIM_DESCRIBE(Probe, kind, initial_delay, period, timeout, failure_threshold, success_threshold)
+  Unhashed<PortRef> port{};
+  SIM_DESCRIBE(Probe, kind, initial_delay, period, timeout, failure_threshold, success_threshold, port)
 };
 
 struct Container {
@@ -139,14 +174,31 @@ struct Container {
   std::string image;
   Resources requests;  ///< a limit without a request is the request
   Resources limits;
-  bool has_ports = false;  ///< the first container with ports gets the pod's requests; if none has any, the first
+  bool has_ports = false;  ///< this and the next are what a digest has of `ports`
   std::vector<std::int32_t> host_ports;
   std::optional<Probe> startup;
   std::optional<Probe> readiness;
   std::optional<Probe> liveness;
   Duration pre_stop{};   ///< how long its preStop hook takes
   bool sidecar = false;  ///< an init container with restartPolicy Always
-  SIM_DESCRIBE(Container, name, image, requests, limits, has_ports, host_ports, startup, readiness, liveness, pre_stop, sidecar)
+  Unhashed<std::vector<ContainerPort>> ports{};
+  /// The port at which a Service sends it requests; 0: one that is not known. Empty: none does. See resolve_ports().
+  Unhashed<std::optional<std::int32_t>> served{};
+  SIM_DESCRIBE(Container, name, image, requests, limits, has_ports, host_ports, startup, readiness, liveness, pre_stop, sidecar,
+               ports, served)
+
+  /// The number of the port of one of its probes; 0 if that has none. Empty: it names a port that this container does not declare.
+  std::optional<std::int32_t> port_of(const Probe& probe) const;
+  /// Whether this probe of it waits in the queue of the requests.
+  bool queues(const Probe& probe) const;
+  bool queues_any_probe() const;
+};
+
+/// Where a container stands in its pod.
+struct ContainerPlace {
+  bool init = false;  ///< in `init_containers`, otherwise in `containers`
+  std::size_t index = 0;
+  friend bool operator==(const ContainerPlace&, const ContainerPlace&) = default;
 };
 
 // ---- where a pod may run --------------------------------------------------------------------------------------------
@@ -225,13 +277,22 @@ struct PodSpec {
   std::string priority_class;
   std::vector<std::string> claims;  ///< the PersistentVolumeClaims among its volumes
   std::uint64_t rest = 0;           ///< a digest of the rest of its template (env, annotations), so that a change there rolls out
+  Unhashed<std::string> behind_service{};  ///< the name of the container behind its main Service, or empty. See resolve_ports()
+  Unhashed<std::uint64_t> restarted{};     ///< the bits of `rest` that `rollout restart` has flipped; an apply keeps them
   SIM_DESCRIBE(PodSpec, init_containers, containers, restart, grace, node_name, node_selector, required_nodes, preferred_nodes,
-               affinity, anti_affinity, spread, tolerations, priority_class, claims, rest)
+               affinity, anti_affinity, spread, tolerations, priority_class, claims, rest, behind_service, restarted)
 
   /// What the scheduler reserves: the larger of what runs together in the end, and of what runs during any init container.
   Resources requests() const;
-  /// The place in `containers` of the one that gets requests.
+  const Container& at(ContainerPlace place) const { return (place.init ? init_containers : containers)[place.index]; }
+  /// The container that gets the pod's requests: the one behind its main Service, or else presumed_server().
+  ContainerPlace serving() const;
+  /// Its place in `containers`. If it is a sidecar, presumed_server().
   std::size_t server() const;
+  /// The place in `containers` of the first with a port that is not for metrics, or else of the first without ports, or else 0.
+  std::size_t presumed_server() const;
+  /// What it takes of its node. An init container that is no sidecar takes nothing.
+  std::vector<HostPort> host_ports() const;
 };
 
 struct Template {
@@ -243,6 +304,38 @@ struct Template {
 enum class Phase : std::uint8_t { pending, running, succeeded, failed };
 SIM_DESCRIBE_ENUM(Phase, pending, running, succeeded, failed)
 
+/// Why a pod gets no node, or does not start on it.
+enum class Obstacle : std::uint8_t {
+  // The scheduler's. A kubelet that rejects a pod which names its node gives `cpu`, `memory` or `host_port`.
+  cpu,
+  memory,
+  other_resource,
+  too_many_pods,
+  host_port,
+  node_affinity,  ///< also a nodeSelector
+  taint,
+  cordon,
+  pod_affinity,
+  anti_affinity,  ///< its own, or that of a pod on the node
+  spread,
+  spread_label,  ///< a node lacks the topologyKey of a spread constraint
+  volume_zone,
+  volume_in_use,  ///< another pod has its ReadWriteOncePod claim
+  missing_claim,
+  no_nodes,
+  // The kubelet's.
+  volume_attached,  ///< Multi-Attach: another node has its volume
+  image_pull,
+  init_container,  ///< one has not done its part yet
+  crash_loop,
+  probe_port,  ///< a startup or readiness probe names a port that its container does not declare
+};
+SIM_DESCRIBE_ENUM(Obstacle, cpu, memory, other_resource, too_many_pods, host_port, node_affinity, taint, cordon, pod_affinity,
+                  anti_affinity, spread, spread_label, volume_zone, volume_in_use, missing_claim, no_nodes, volume_attached,
+                  image_pull, init_container, crash_loop, probe_port)
+
+using Obstacles = std::set<Obstacle>;
+
 struct PodStatus {
   Phase phase{};
   bool ready = false;
@@ -253,10 +346,14 @@ struct PodStatus {
   std::int32_t ready_containers = 0;
   std::int32_t restarts = 0;
   std::string reason;     ///< the column STATUS of kubectl, if it is not the phase: "CrashLoopBackOff"
-  std::string message;    ///< why the scheduler finds no node
+  std::string message;    ///< why the scheduler finds no node, or its kubelet does not start it
   std::string nominated;  ///< the node on which it has preempted others
+  /// `reason` and `message` as data. Without a node: for each node, what the first filter that refuses it has found.
+  Unhashed<Obstacles> obstacles{};
+  /// While it is ready: the processes of the other containers that are behind a Service, by their names.
+  Unhashed<std::map<std::string, NodeId>> side_addresses{};
   SIM_DESCRIBE(PodStatus, phase, ready, ready_changed, started, finished, address, ready_containers, restarts, reason, message,
-               nominated)
+               nominated, obstacles, side_addresses)
 };
 
 struct Pod {
@@ -271,7 +368,10 @@ struct Pod {
   std::string workload;             ///< its topmost owner, or itself: "deployment/web"
   std::int32_t replicas = 0;        ///< of its StatefulSet, when it was created
   PodStatus status;
-  SIM_DESCRIBE(Pod, meta, spec, node, only_node, priority, preempts, claims, workload, replicas, status)
+  /// Its claims whose volumes are attached to another node, each with that node. Its kubelet starts nothing while there are any.
+  Unhashed<std::map<std::string, std::string>> awaited{};
+  Unhashed<bool> mirror{};  ///< it stands for a static pod, which a drain leaves alone
+  SIM_DESCRIBE(Pod, meta, spec, node, only_node, priority, preempts, claims, workload, replicas, status, awaited, mirror)
 
   bool finished() const { return status.phase >= Phase::succeeded; }
   /// Neither finished nor terminating.

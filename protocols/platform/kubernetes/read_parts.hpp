@@ -39,6 +39,10 @@ Resources resources_at(const Value& in, std::string_view path);
 Effect effect_of(const Value& in);
 /// Of a Pod or a pod template.
 Template pod_template(const Value& pod);
+Transport transport_of(const Value& port);
+PortRef port_at(const Value& in, std::string_view path);
+/// Of the spec of a PersistentVolumeClaim, or of an entry of volumeClaimTemplates.
+Access access_of(const Value& spec);
 Claim claim_of(const Value& spec);
 Service service_of(const Value& spec);
 

@@ -14,6 +14,10 @@ constexpr std::string_view kShould = "preferredDuringSchedulingIgnoredDuringExec
 std::optional<Probe> probe_at(const Value& container, std::string_view name) {
   const Value& in = tree::at(container, name);
   if (in.is_nil()) return std::nullopt;
+  PortRef port;
+  for (const std::string_view path : {"httpGet/port", "grpc/port", "tcpSocket/port"}) {
+    if (tree::has(in, path)) port = port_at(in, path);
+  }
   return Probe{.kind = tree::has(in, "httpGet")     ? ProbeKind::http
                        : tree::has(in, "grpc")      ? ProbeKind::grpc
                        : tree::has(in, "tcpSocket") ? ProbeKind::tcp
@@ -22,7 +26,16 @@ std::optional<Probe> probe_at(const Value& container, std::string_view name) {
                .period = seconds_at(in, "periodSeconds"),
                .timeout = seconds_at(in, "timeoutSeconds"),
                .failure_threshold = int_at(in, "failureThreshold"),
-               .success_threshold = int_at(in, "successThreshold")};
+               .success_threshold = int_at(in, "successThreshold"),
+               .port = {port}};
+}
+
+ContainerPort container_port_of(const Value& in, bool host_network) {
+  ContainerPort out{.name = tree::text(in, "name"), .number = int_at(in, "containerPort"), .protocol = transport_of(in)};
+  const std::int32_t taken = host_network ? out.number : int_at(in, "hostPort");
+  const std::string ip = tree::text(in, "hostIP");
+  if (taken != 0) out.host = HostPort{.number = taken, .protocol = out.protocol, .ip = ip == "0.0.0.0" ? "" : ip};
+  return out;
 }
 
 Container container_of(const Value& in, bool host_network) {
@@ -33,10 +46,10 @@ Container container_of(const Value& in, bool host_network) {
   Value requests = tree::members(in, "resources/limits");
   tree::merge(requests, tree::members(in, "resources/requests"));
   out.requests = resources_at(requests, "");
-  for (const Value& port : tree::items(in, "ports")) {
+  for (const Value& it : tree::items(in, "ports")) {
+    const ContainerPort& port = out.ports->emplace_back(container_port_of(it, host_network));
     out.has_ports = true;
-    if (const std::int32_t taken = int_at(port, host_network ? "containerPort" : "hostPort"); taken != 0)
-      out.host_ports.push_back(taken);
+    if (port.host) out.host_ports.push_back(port.host->number);
   }
   out.startup = probe_at(in, "startupProbe");
   out.readiness = probe_at(in, "readinessProbe");
@@ -161,9 +174,28 @@ Template pod_template(const Value& pod) {
   return {std::move(labels), std::move(out)};
 }
 
+Transport transport_of(const Value& port) { return word_at<Transport>(port, "protocol", {"TCP", "UDP", "SCTP"}); }
+
+PortRef port_at(const Value& in, std::string_view path) {
+  // Scenarios that a release has written from manifests have this word in place of every name of a port.
+  constexpr std::string_view kNameRemoved = "removed";
+  const std::string* name = tree::at(in, path).text();
+  if (name == nullptr) return {.number = int_at(in, path)};
+  return *name == kNameRemoved ? PortRef{} : PortRef{.name = *name};
+}
+
+Access access_of(const Value& spec) {
+  const std::vector<std::string> modes = texts_at(spec, "accessModes");
+  const auto has = [&](std::string_view mode) { return std::find(modes.begin(), modes.end(), mode) != modes.end(); };
+  if (has("ReadWriteMany")) return Access::read_write_many;
+  if (has("ReadOnlyMany")) return Access::read_only_many;
+  return has("ReadWriteOncePod") ? Access::read_write_once_pod : Access::read_write_once;
+}
+
 Claim claim_of(const Value& spec) {
   Claim out;
-  for (const std::string& mode : texts_at(spec, "accessModes")) out.shared = out.shared || mode.ends_with("Many");
+  *out.access = access_of(spec);
+  out.shared = is_shared(*out.access);
   return out;
 }
 

@@ -24,7 +24,9 @@ Ratio share_at(const Value& in, std::string_view path, Ratio otherwise = {}) {
 }
 
 Destination istio_destination(const Value& in, const std::string& space) {
-  return {admission::service_of(tree::text(in, "host"), space), tree::text(in, "subset")};
+  return {.host = admission::service_of(tree::text(in, "host"), space),
+          .subset = tree::text(in, "subset"),
+          .port = {int_at(in, "port/number")}};
 }
 
 /// Envoy's conditions in the words of a balancer. False: one of them has no counterpart.
@@ -130,10 +132,14 @@ std::string gateway_host(const Value& in, const std::string& space) {
   return tree::text(in, "namespace", space) + "/" + tree::text(in, "name");
 }
 
+Destination gateway_backend(const Value& in, const std::string& space) {
+  return {.host = gateway_host(in, space), .subset = {}, .weight = count_at(in, "weight", 1), .port = {int_at(in, "port")}};
+}
+
 HttpRule gateway_rule(const Value& in, const std::string& space) {
   HttpRule out;
   for (const Value& it : tree::items(in, "backendRefs")) {
-    if (count_at(it, "weight") > 0) out.to.push_back({gateway_host(it, space), "", count_at(it, "weight")});
+    if (count_at(it, "weight") > 0) out.to.push_back(gateway_backend(it, space));
   }
   out.timeout = duration_at(in, "timeouts/request");
   out.try_timeout = duration_at(in, "timeouts/backendRequest");
@@ -146,7 +152,7 @@ HttpRule gateway_rule(const Value& in, const std::string& space) {
     const std::string type = tree::text(filter, "type");
     answered = answered || type == "RequestRedirect" || type == "ExtensionRef";
     if (!tree::has(filter, "requestMirror")) continue;
-    out.mirror = Destination{gateway_host(tree::at(filter, "requestMirror/backendRef"), space), ""};
+    out.mirror = gateway_backend(tree::at(filter, "requestMirror/backendRef"), space);
     out.mirror_share = share_at(filter, "requestMirror/percent", Ratio::one());
   }
   // A backend of weight 0 gets no traffic. A rule without any other still takes the requests that it matches, and fails them.
@@ -275,6 +281,13 @@ Service service_of(const Value& spec) {
   out.publish_not_ready = tree::flag(spec, "publishNotReadyAddresses");
   out.client_affinity = tree::text(spec, "sessionAffinity") == "ClientIP";
   out.local = tree::text(spec, "internalTrafficPolicy") == "Local";
+  for (const Value& it : tree::items(spec, "ports")) {
+    ServicePort port{.name = tree::text(it, "name"), .number = int_at(it, "port"), .protocol = transport_of(it)};
+    const Value& target = tree::at(it, "targetPort");
+    const bool stated = target.text() != nullptr ? !target.text()->empty() : int_at(it, "targetPort") != 0;
+    port.target = stated ? port_at(it, "targetPort") : PortRef{.number = port.number};
+    out.ports->push_back(std::move(port));
+  }
   return out;
 }
 

@@ -68,6 +68,7 @@ Load Load::of(const PodSpec& spec) {
   };
   for (const Container& container : spec.init_containers) add(container, scored.init_containers, container.sidecar);
   for (const Container& container : spec.containers) add(container, scored.containers, true);
+  for (const HostPort& port : spec.host_ports()) (*out.host_ports)[port] = 1;
   const Resources for_scores = scored.requests();
   out.requests = spec.requests();
   out.scored_cpu = for_scores.cpu;
@@ -82,6 +83,7 @@ void Load::shift(const Load& by, std::int32_t sign) {
   scored_memory += sign * by.scored_memory;
   pods += sign * by.pods;
   for (const auto& [port, count] : by.ports) shift_count(ports, port, sign * count);
+  for (const auto& [port, count] : *by.host_ports) shift_count(*host_ports, port, sign * count);
 }
 
 std::size_t nodes_to_find(std::size_t nodes) {
@@ -270,7 +272,7 @@ std::vector<const scheduling::Cohort*> Scheduler::watchers(const Labels& labels)
 
 Placement Scheduler::place(const Wish& wish, sim::Rng& ties) {
   if (order.empty()) order_machines();
-  if (order.empty()) return {.reason = "no nodes available to schedule pods"};
+  if (order.empty()) return {.reason = "no nodes available to schedule pods", .obstacles = {Obstacle::no_nodes}};
   scheduling::Cycle cycle(*this, wish);
   for (const std::string* name : {&wish.pod.status.nominated, &wish.pod.only_node}) {
     const auto first = by_name.find(*name);
@@ -286,7 +288,11 @@ Placement Scheduler::place(const Wish& wish, sim::Rng& ties) {
     verdicts[next] = cycle.filter(order[next], machines[order[next]].load);
     if (verdicts[next].fits()) feasible.push_back(order[next]);
   }
-  if (feasible.empty()) return cycle.preempt(verdicts, ties);
+  if (feasible.empty()) {
+    Placement out = cycle.preempt(verdicts, ties);
+    out.obstacles = scheduling::obstacles_of(verdicts);
+    return out;
+  }
   const std::size_t best = feasible.size() == 1 ? 0 : scheduling::best_score(cycle.scores(feasible), ties);
   return {.node = machines[feasible[best]].node().meta.name};
 }

@@ -22,6 +22,7 @@ struct Placement {
   std::string reason{};        ///< then: "0/6 nodes are available: ..."
   std::string nominated{};     ///< the node that fits when pods of lower priority have gone
   std::vector<Key> victims{};  ///< these pods; empty if they are already terminating
+  Obstacles obstacles{};       ///< `reason` as data
 };
 
 struct Wish {
@@ -29,6 +30,7 @@ struct Wish {
   std::string zone{};                  ///< of its volumes; empty: any
   std::optional<Selector> siblings{};  ///< its owner's selector, for the default spreading
   std::span<const Budget* const> budgets{};
+  std::set<std::uint64_t> rivals{};  ///< the uids of the pods that have one of its ReadWriteOncePod claims
 };
 
 /// Whether the node's name and labels are what the spec asks for. Taints and resources do not count.
@@ -42,8 +44,9 @@ struct Load {
   std::int64_t scored_cpu = 0;  ///< a container without a request counts as 100m and 200Mi in the scores
   std::int64_t scored_memory = 0;
   std::int32_t pods = 0;
-  std::map<std::int32_t, std::int32_t> ports;
-  SIM_DESCRIBE(Load, requests, scored_cpu, scored_memory, pods, ports)
+  std::map<std::int32_t, std::int32_t> ports;  ///< what a digest has of `host_ports`
+  Unhashed<std::map<HostPort, std::int32_t>> host_ports{};
+  SIM_DESCRIBE(Load, requests, scored_cpu, scored_memory, pods, ports, host_ports)
 
   static Load of(const PodSpec& spec);
   /// `sign` is 1 or -1.

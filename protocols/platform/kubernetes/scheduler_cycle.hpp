@@ -20,6 +20,7 @@ enum class Refusal : std::uint8_t {
   too_many_pods,
   cpu,
   memory,
+  volume_in_use,
   volume_zone,
   spread_label,
   spread,
@@ -65,6 +66,8 @@ struct Skew {
   std::int64_t least = 0;
   bool counts_itself = false;
 };
+
+Obstacles obstacles_of(const std::vector<Verdict>& verdicts);
 
 /// How many of that many nodes must fit before the search stops.
 std::size_t nodes_to_find(std::size_t nodes);
@@ -116,6 +119,7 @@ class Cycle {
   const Pod& pod_;
   const PodSpec& spec_;
   Load load_;
+  std::int64_t rivals_;  // those of the wish that a trial of preemption has not taken off
   std::vector<Skew> spread_;
   std::vector<std::pair<const PodTerm*, Tally>> affinity_;  // each counts the pods that match all terms
   std::int64_t attracting_ = 0;

@@ -22,6 +22,7 @@ constexpr std::array<std::string_view, kFirstResource> kRefusalTexts{
     "Too many pods",
     "Insufficient cpu",
     "Insufficient memory",
+    "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod",
     "node(s) didn't match PersistentVolume's node affinity",
     "node(s) didn't match pod topology spread constraints (missing required label)",
     "node(s) didn't match pod topology spread constraints",
@@ -30,6 +31,30 @@ constexpr std::array<std::string_view, kFirstResource> kRefusalTexts{
     "node(s) didn't satisfy existing pods anti-affinity rules",
     "No preemption victims found for incoming pod",
     "Preemption is not helpful for scheduling"};
+
+std::optional<Obstacle> obstacle_for(Refusal refusal) {
+  switch (refusal) {
+    case Refusal::unschedulable: return Obstacle::cordon;
+    case Refusal::taint: return Obstacle::taint;
+    case Refusal::node_affinity: return Obstacle::node_affinity;
+    case Refusal::ports: return Obstacle::host_port;
+    case Refusal::too_many_pods: return Obstacle::too_many_pods;
+    case Refusal::cpu: return Obstacle::cpu;
+    case Refusal::memory: return Obstacle::memory;
+    case Refusal::volume_in_use: return Obstacle::volume_in_use;
+    case Refusal::volume_zone: return Obstacle::volume_zone;
+    case Refusal::spread_label: return Obstacle::spread_label;
+    case Refusal::spread: return Obstacle::spread;
+    case Refusal::affinity: return Obstacle::pod_affinity;
+    case Refusal::anti_affinity:
+    case Refusal::existing_anti_affinity: return Obstacle::anti_affinity;
+    case Refusal::other_resource: return Obstacle::other_resource;
+    case Refusal::other_name:  // a DaemonSet's pod is meant for one node, so the others are no obstacle
+    case Refusal::no_victims:
+    case Refusal::not_helpful: break;
+  }
+  return std::nullopt;
+}
 
 bool repelled(const PodSpec& spec, const Node& node) {
   return std::any_of(node.taints.begin(), node.taints.end(),
@@ -60,6 +85,17 @@ void find_least(Skew& skew) {
 
 }  // namespace
 
+Obstacles obstacles_of(const std::vector<Verdict>& verdicts) {
+  std::uint64_t all = 0;
+  for (const Verdict& verdict : verdicts) all |= verdict.refusals;
+  Obstacles out;
+  for (; all != 0; all &= all - 1) {
+    const unsigned bit = std::min(static_cast<unsigned>(std::countr_zero(all)), kFirstResource);
+    if (const std::optional<Obstacle> obstacle = obstacle_for(static_cast<Refusal>(bit))) out.insert(*obstacle);
+  }
+  return out;
+}
+
 bool tolerated(const PodSpec& spec, const Taint& taint) {
   return std::any_of(spec.tolerations.begin(), spec.tolerations.end(), [&](const Toleration& t) { return t.tolerates(taint); });
 }
@@ -72,7 +108,12 @@ bool term_matches(const PodTerm& term, const std::string& own, const std::string
 // ---- counts, taken once for all machines ----------------------------------------------------------------------------
 
 Cycle::Cycle(Scheduler& scheduler, const Wish& wish)
-    : scheduler_(scheduler), wish_(wish), pod_(wish.pod), spec_(*wish.pod.spec), load_(Load::of(spec_)) {
+    : scheduler_(scheduler),
+      wish_(wish),
+      pod_(wish.pod),
+      spec_(*wish.pod.spec),
+      load_(Load::of(spec_)),
+      rivals_(std::ssize(wish.rivals)) {
   spread_ = skews(spec_.spread, true, true);
   for (Skew& skew : spread_) {
     skew.eligible.assign(skew.pods.topology->domains, false);
@@ -182,6 +223,7 @@ Verdict Cycle::filter(std::uint32_t machine, const Load& load) const {
   const Node& node = scheduler_.machines[machine].node();
   if (const Verdict verdict = filter_node(node); !verdict.fits()) return verdict;
   if (const Verdict verdict = filter_resources(node, load); !verdict.fits()) return verdict;
+  if (rivals_ > 0) return Verdict::of(Refusal::volume_in_use, false);
   if (!wish_.zone.empty() && !node_has_label(node, std::string(kZoneLabel), wish_.zone))
     return Verdict::of(Refusal::volume_zone, true);
   return filter_neighbours(machine);
@@ -196,8 +238,10 @@ Verdict Cycle::filter_node(const Node& node) const {
 }
 
 Verdict Cycle::filter_resources(const Node& node, const Load& load) const {
-  for (const auto& [port, count] : load_.ports) {
-    if (load.ports.contains(port)) return Verdict::of(Refusal::ports, false);
+  for (const auto& [wanted, count] : *load_.host_ports) {
+    for (const auto& [taken, holders] : *load.host_ports) {
+      if (wanted.conflicts_with(taken)) return Verdict::of(Refusal::ports, false);
+    }
   }
   Verdict out = load.pods >= node.max_pods ? Verdict::of(Refusal::too_many_pods, false) : Verdict{};
   const auto need = [&](unsigned bit, std::int64_t wanted, std::int64_t used, std::int64_t all) {

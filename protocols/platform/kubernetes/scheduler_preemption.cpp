@@ -57,6 +57,7 @@ Verdict Cycle::choose_victims(Candidate& candidate) {
     const Cohort& cohort = scheduler_.cohorts.at(resident->cohort);
     load.shift(cohort.load, sign);
     shift(machine, cohort, sign);
+    if (wish_.rivals.contains(resident->pod().meta.uid)) rivals_ += sign;
   };
   for (const Resident* resident : lower) move(resident, -1);
   const Verdict verdict = filter(machine, load);

@@ -60,7 +60,7 @@ std::string show_pods(const ControlPlane& cluster) {
                     fraction(pod.status.ready_containers, std::ssize(pod.spec->containers) + sidecars), status_text(pod),
                     std::to_string(pod.status.restarts), age_text(cluster.now() - pod.meta.created),
                     pod.node.empty() ? "<none>" : pod.node});
-    if (pod.node.empty() && !pod.status.message.empty()) reasons += pod.meta.name + ": " + pod.status.message + "\n";
+    if (!pod.status.message.empty()) reasons += pod.meta.name + ": " + pod.status.message + "\n";
   }
   for (Cells& row : rows) row.erase(row.begin(), row.begin() + (spaces ? 0 : 1));
   return table_text(rows) + (reasons.empty() ? "" : "\n" + reasons);

@@ -37,6 +37,7 @@ void inject(const Config& config, const std::string& space, const Labels& labels
     const auto own = std::find_if(list->begin(), list->end(), [](const Container& it) { return it.name == kSidecar; });
     if (own == list->end()) continue;
     had = true;
+    sidecar.ports = own->ports;
     if (own->requests != Resources{}) {
       sidecar.requests = own->requests;
       sidecar.limits = own->limits;
@@ -106,7 +107,9 @@ class Translation {
     for (std::size_t n = 0; policies != nullptr && n < policies->subsets.size(); ++n)
       subset = policies->subsets[n].name == to.subset ? &policies->subsets[n] : subset;
     balancer::Config settings = subset != nullptr ? subset->policy : policies != nullptr ? policies->policy : mesh_defaults();
-    settings.backends = short_name(to.host) + (to.subset.empty() ? "" : "|" + to.subset);
+    const std::int32_t port = port_for(to);
+    settings.backends = short_name(to.host) + (port == Endpoint::kMainPort ? "" : "@" + std::to_string(port)) +
+                        (to.subset.empty() ? "" : "|" + to.subset);
     settings.timeout = rule.timeout > Duration{} ? rule.timeout : kLongestRequest;
     settings.try_timeout = rule.try_timeout;
     settings.attempts = mirror ? 1 : rule.retries + 1;
@@ -117,20 +120,30 @@ class Translation {
       if (place->second != settings) continue;
       std::vector<NodeId>& endpoints = out_.endpoints.by_cluster[name];
       if (fresh && (subset != nullptr || to.subset.empty()))
-        endpoints = endpoints_of(to.host, subset == nullptr ? Labels() : subset->labels);
+        endpoints = endpoints_of(to.host, port, subset == nullptr ? Labels() : subset->labels);
       return name;
     }
   }
 
+  /// As Endpoint::address_for() takes it.
+  std::int32_t port_for(const Destination& to) const {
+    const auto service = services_.find(to.host);
+    if (service == services_.end() || service->second->port(*to.port) == service->second->main_port()) return Endpoint::kMainPort;
+    return *to.port;
+  }
+
   // Unlike kube-proxy, a sidecar does not fall back on terminating pods.
-  std::vector<NodeId> endpoints_of(const std::string& host, const Labels& wanted) const {
+  std::vector<NodeId> endpoints_of(const std::string& host, std::int32_t port, const Labels& wanted) const {
     std::vector<NodeId> out;
     const auto service = services_.find(host);
-    for (const Ref* object : service == services_.end() ? Store::Refs() : store_->dependents(service->second->meta)) {
+    if (service == services_.end()) return out;
+    if (port != Endpoint::kMainPort && service->second->port(port) == nullptr) return out;
+    for (const Ref* object : store_->dependents(service->second->meta)) {
       if (as<EndpointSlice>(*object) == nullptr) continue;
       for (const auto& [uid, endpoint] : as<EndpointSlice>(*object)->endpoints) {
-        if (!endpoint.terminating && std::includes(endpoint.labels->begin(), endpoint.labels->end(), wanted.begin(), wanted.end()))
-          out.push_back(endpoint.address);
+        const std::optional<NodeId> address = endpoint.address_for(port);
+        if (!address || endpoint.terminating) continue;
+        if (std::includes(endpoint.labels->begin(), endpoint.labels->end(), wanted.begin(), wanted.end())) out.push_back(*address);
       }
     }
     std::sort(out.begin(), out.end());

@@ -28,6 +28,28 @@ Volumes volumes_of(const Store& store, const Pod& pod) {
   return out;
 }
 
+/// The zone in which an earlier pod of this round has had one of its volumes made, or empty.
+std::string fresh_zone(Round& r, const Pod& pod) {
+  for (const std::string& name : pod.claims) {
+    const Claim& claim = *std::get_if<Claim>(&r.edit({Kind::claim, pod.meta.space, name}));
+    if (!claim.zone.empty()) return claim.zone;
+  }
+  return {};
+}
+
+/// The node for which an earlier pod of this round is having one of its volumes made, or empty.
+std::string selected_node(const Round& r, const Pod& pod) {
+  for (const std::string& name : pod.claims) {
+    const Key key{Kind::claim, pod.meta.space, name};
+    const Claim& claim = *as<Claim>(r.store.get(key));
+    const auto use = r.memory.volumes->by_claim.find(key);
+    if (claim.shared || !claim.zone.empty() || use == r.memory.volumes->by_claim.end() || use->second.pods.empty()) continue;
+    const Ref& first = use->second.pods.begin()->second;
+    if (r.memory.assumed.contains(key_of(*first))) return as<Pod>(first)->node;
+  }
+  return {};
+}
+
 void provision(Round& r, const Pod& pod, const Node& node) {
   const auto zone = node.meta.labels.find(std::string(kZoneLabel));
   for (const std::string& name : pod.claims) {
@@ -40,8 +62,9 @@ Placement decide(Round& r, const Pod& pod) {
   const Volumes volumes = volumes_of(r.store, pod);
   if (!volumes.missing.empty())
     return {.reason = "0/" + std::to_string(r.store.all(Kind::node).size()) + " nodes are available: persistentvolumeclaim \"" +
-                      volumes.missing + "\" not found."};
-  Wish wish{.pod = pod, .zone = volumes.zone};
+                      volumes.missing + "\" not found.",
+            .obstacles = {Obstacle::missing_claim}};
+  Wish wish{.pod = pod, .zone = volumes.zone.empty() ? fresh_zone(r, pod) : volumes.zone, .rivals = rivals_of(r, pod)};
   if (!pod.meta.owners.empty()) {
     const Ref& owner = r.store.get(pod.meta.owners.front(), pod.meta.space);
     if (owner && selector_of(*owner) != nullptr) wish.siblings = *selector_of(*owner);
@@ -53,6 +76,14 @@ Placement decide(Round& r, const Pod& pod) {
     for (const Ref* budget : r.store.all(Kind::budget)) budgets.push_back(as<Budget>(*budget));
   }
   wish.budgets = budgets;
+  // Until a volume exists, the plugin VolumeBinding allows only the node that it is made for. A pod that does not fit there is
+  // tried again when it does.
+  if (const std::string selected = selected_node(r, pod); !selected.empty() && pod.only_node.empty()) {
+    Pod pinned = pod;
+    pinned.only_node = selected;
+    Placement beside = r.memory.scheduler.place({.pod = pinned, .zone = wish.zone, .rivals = wish.rivals}, r.ctx.stream("ties"));
+    if (!beside.node.empty()) return beside;
+  }
   return r.memory.scheduler.place(wish, r.ctx.stream("ties"));
 }
 
@@ -62,6 +93,7 @@ void Controllers::unassume(const Key& key) {
   const auto at = assumed.find(key);
   if (at == assumed.end()) return;
   scheduler.remove_pod(*as<Pod>(at->second));
+  volumes->remove(*as<Pod>(at->second), dirty);
   assumed.erase(at);
 }
 
@@ -80,6 +112,7 @@ bool Controllers::track(const Change& change) {
     parked.erase(key);
     sociable.erase(key);
   }
+  volumes->track(change, dirty);
   if (takes_room(before) && !takes_room(after)) scheduler.remove_pod(*before);
   if (!takes_room(after)) return takes_room(before);
   const bool news = !takes_room(before) || before->meta.deleted != after->meta.deleted || before->meta.labels != after->meta.labels;
@@ -129,6 +162,7 @@ void Round::place(const Pod& pod, const Key& key) {
   Pod& edited = edit(Kind::pod, pod);
   edited.node = placement.node;
   edited.status.message = placement.reason;
+  *edited.status.obstacles = placement.obstacles;
   edited.status.nominated = placement.nominated;
   if (placement.node.empty()) {
     ctx.mark("unschedulable");
@@ -151,12 +185,14 @@ void Round::place(const Pod& pod, const Key& key) {
     if (placement.nominated.empty()) return;
   } else {
     provision(*this, pod, *store.node(placement.node));
+    await_volumes(*this, edited);
   }
   // The room is taken from now on: also that of its victims, so that their successors do not get it.
   BUG(bind_not_assumed) return;
   Pod bound = edited;
   if (bound.node.empty()) bound.node = placement.nominated;
   memory.scheduler.add_pod(memory.assumed[key] = Object(std::move(bound)));
+  if (!placement.node.empty()) memory.volumes->add(memory.assumed[key], memory.dirty);
 }
 
 Capacity capacity_of(const Store& store) {

@@ -12,13 +12,36 @@ constexpr Duration kScalingPeriod = 15_s;
 constexpr Duration kScrapeTime = 1_s;
 
 using Serving = std::map<std::uint64_t, const Pod*>;
+using Diverted = std::map<std::int32_t, std::optional<NodeId>>;
 
-Endpoint endpoint_of(const Pod& pod) {
-  return {.address = *pod.status.address, .node = pod.node, .labels = pod.meta.labels, .terminating = pod.meta.deleted.has_value()};
+// The real controller lists a pod that lacks a named port all the same, in a slice without that port.
+Diverted diverted_ports(const Service& service, const Pod& pod) {
+  Diverted out;
+  const auto add = [&](std::int32_t port, const std::optional<PortTarget>& target) {
+    if (!target) {
+      out[port] = std::nullopt;
+      return;
+    }
+    const auto side = pod.status.side_addresses->find(pod.spec->at(target->container).name);
+    if (side != pod.status.side_addresses->end()) out[port] = side->second;
+  };
+  add(Endpoint::kMainPort, target_of(service, *pod.spec));
+  for (const ServicePort& port : *service.ports) {
+    if (port.protocol == Transport::tcp) add(port.number, target_of(port, *pod.spec));
+  }
+  return out;
+}
+
+Endpoint endpoint_of(const Service& service, const Pod& pod) {
+  return {.address = *pod.status.address,
+          .node = pod.node,
+          .labels = pod.meta.labels,
+          .terminating = pod.meta.deleted.has_value(),
+          .diverted = {diverted_ports(service, pod)}};
 }
 
 /// Keeps the endpoints that still serve up to date, and takes them out of `serving`.
-void update_slice(Round& r, const EndpointSlice& slice, Serving& serving) {
+void update_slice(Round& r, const Service& service, const EndpointSlice& slice, Serving& serving) {
   for (const auto& [uid, endpoint] : slice.endpoints) {
     const auto found = serving.find(uid);
     if (found == serving.end()) {
@@ -26,15 +49,16 @@ void update_slice(Round& r, const EndpointSlice& slice, Serving& serving) {
       continue;
     }
     const Pod& pod = *found->second;
-    if (endpoint.address != pod.status.address || endpoint.terminating != pod.meta.deleted.has_value())
-      r.edit(Kind::endpoint_slice, slice).endpoints[uid] = endpoint_of(pod);
+    if (endpoint.address != pod.status.address || endpoint.terminating != pod.meta.deleted.has_value() ||
+        *endpoint.diverted != diverted_ports(service, pod))
+      r.edit(Kind::endpoint_slice, slice).endpoints[uid] = endpoint_of(service, pod);
     serving.erase(found);
   }
 }
 
-void fill_slice(EndpointSlice& slice, Serving& serving) {
+void fill_slice(const Service& service, EndpointSlice& slice, Serving& serving) {
   for (; !serving.empty() && slice.endpoints.size() < kSliceSize; serving.erase(serving.begin()))
-    slice.endpoints[serving.begin()->first] = endpoint_of(*serving.begin()->second);
+    slice.endpoints[serving.begin()->first] = endpoint_of(service, *serving.begin()->second);
 }
 
 }  // namespace
@@ -49,11 +73,11 @@ void sync_service(Round& r, const Service& service) {
   r.looks += 3 * serving.size();
   std::vector<const EndpointSlice*> slices;
   for (const Ref* object : r.store.dependents(service.meta)) {
-    if (const auto* slice = as<EndpointSlice>(*object)) update_slice(r, *slices.emplace_back(slice), serving);
+    if (const auto* slice = as<EndpointSlice>(*object)) update_slice(r, service, *slices.emplace_back(slice), serving);
   }
   for (const EndpointSlice* slice : slices) {
     if (!serving.empty() && slice->endpoints.size() < kSliceSize) {
-      fill_slice(r.edit(Kind::endpoint_slice, *slice), serving);
+      fill_slice(service, r.edit(Kind::endpoint_slice, *slice), serving);
     } else if (slice->endpoints.empty()) {
       r.remove(Kind::endpoint_slice, slice->meta);
     }
@@ -63,7 +87,7 @@ void sync_service(Round& r, const Service& service) {
     slice.meta.name = service.meta.name + "-" + name_letters(r.ctx.choose("name", std::uint64_t{1} << 40U), 5);
     slice.meta.space = service.meta.space;
     slice.meta.owners = {{Kind::service, service.meta.name, service.meta.uid}};
-    fill_slice(slice, serving);
+    fill_slice(service, slice, serving);
     r.create(std::move(slice));
   }
 }

@@ -54,9 +54,11 @@ void create_member(Round& r, const StatefulSet& set, std::int32_t ordinal) {
   pod.meta.labels[std::string(kRevisionLabel)] = hash_of(version);
   pod.meta.labels["statefulset.kubernetes.io/pod-name"] = pod.meta.name;
   pod.replicas = set.replicas.value_or(1);
-  for (const std::string& name : set.claim_templates) {
+  for (std::size_t n = 0; n < set.claim_templates.size(); ++n) {
     Claim claim;
-    claim.meta.name = pod.claims.emplace_back(name + "-" + pod.meta.name);
+    claim.meta.name = pod.claims.emplace_back(set.claim_templates[n] + "-" + pod.meta.name);
+    if (n < set.claim_access->size()) *claim.access = (*set.claim_access)[n];
+    claim.shared = is_shared(*claim.access);
     claim.meta.space = set.meta.space;
     if (!r.store.get({Kind::claim, claim.meta.space, claim.meta.name})) r.create(std::move(claim));
   }

@@ -5,6 +5,17 @@
 
 namespace protocols::kubernetes {
 
+bool Table::serves(const std::string& host) const {
+  const auto backend = by_host.find(host);
+  if (backend == by_host.end()) return false;
+  for (const Ref& slice : backend->second->slices) {
+    for (const auto& [uid, endpoint] : as<EndpointSlice>(slice)->endpoints) {
+      if (!endpoint.terminating && endpoint.address_for(Endpoint::kMainPort)) return true;
+    }
+  }
+  return false;
+}
+
 void EndpointCache::on(sim::Ctx& ctx, const Events& events) {
   if (events.listed) facts = events.listed;
   Update update{.listed = static_cast<bool>(events.listed), .events = {}};

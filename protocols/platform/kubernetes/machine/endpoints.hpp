@@ -19,6 +19,9 @@ struct Backend {
 struct Table {
   std::map<std::string, Frozen<Backend>> by_host;
   SIM_DESCRIBE(Table, by_host)
+
+  /// Whether a new connection to this Service would reach a pod that is ready and not terminating.
+  bool serves(const std::string& host) const;
 };
 
 /// Timer: the oldest update takes effect.

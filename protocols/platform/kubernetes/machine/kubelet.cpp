@@ -75,6 +75,26 @@ void Kubelet::learn(sim::Ctx& ctx, const Event& event) {
   sync(ctx, meta.uid);
 }
 
+void Kubelet::check_fit(Worker& worker) const {
+  const auto reject = [&](const char* reason, Obstacle obstacle) {
+    worker.rejected = reason;
+    worker.lacks->insert(obstacle);
+  };
+  const PodSpec& spec = *worker.pod().spec;
+  const std::vector<HostPort> wanted = spec.host_ports();
+  Resources used = spec.requests();
+  for (const auto& [uid, other] : workers) {
+    if (other.status.phase >= Phase::succeeded) continue;
+    used += other.pod().spec->requests();
+    for (const HostPort& taken : other.pod().spec->host_ports()) {
+      const auto conflicts = [&](const HostPort& port) { return port.conflicts_with(taken); };
+      if (std::any_of(wanted.begin(), wanted.end(), conflicts)) reject("NodePorts", Obstacle::host_port);
+    }
+  }
+  if (used.cpu > config.millicores) reject("OutOfcpu", Obstacle::cpu);
+  if (used.memory > std::int64_t{config.memory_mib} << 20) reject("OutOfmemory", Obstacle::memory);
+}
+
 Worker Kubelet::admit(sim::Ctx& ctx, const Ref& object) const {
   Worker worker;
   worker.object = object;
@@ -84,14 +104,7 @@ Worker Kubelet::admit(sim::Ctx& ctx, const Ref& object) const {
   const bool ran = pod.status.phase == Phase::running;  // before this kubelet's restart
   worker.earlier_restarts = pod.status.restarts + (ran && pod.spec->restart != Restart::never ? 1 : 0);
   if (ran && pod.spec->restart == Restart::never) worker.rejected = "ContainerStatusUnknown";
-  if (!pod.spec->node_name.empty() && !pod.status.started) {  // no scheduler has looked at it
-    Resources used = pod.spec->requests();
-    for (const auto& [uid, other] : workers) {
-      if (other.status.phase < Phase::succeeded) used += other.pod().spec->requests();
-    }
-    if (used.cpu > config.millicores) worker.rejected = "OutOfcpu";
-    if (used.memory > std::int64_t{config.memory_mib} << 20) worker.rejected = "OutOfmemory";
-  }
+  if (!pod.spec->node_name.empty() && !pod.status.started) check_fit(worker);  // no scheduler has looked at it
   worker.boxes.resize(worker.inits() + pod.spec->containers.size());
   for (std::size_t n = 0; n < worker.boxes.size(); ++n) {
     const std::string& image = worker.container(n).image;

@@ -85,15 +85,20 @@ struct Worker {
   std::string rejected;     ///< why it never ran
   std::int32_t earlier_restarts = 0;
   Time scraped{};
-  PodStatus status;  ///< as last reported
-  SIM_DESCRIBE(Worker, object, boxes, end, removed, rejected, earlier_restarts, scraped, status)
+  PodStatus status;             ///< as last reported
+  Unhashed<Obstacles> lacks{};  ///< `rejected` as data
+  SIM_DESCRIBE(Worker, object, boxes, end, removed, rejected, earlier_restarts, scraped, status, lacks)
 
   const Pod& pod() const { return *as<Pod>(object); }
   std::size_t inits() const { return pod().spec->init_containers.size(); }
   const Container& container(std::size_t n) const {
     return n < inits() ? pod().spec->init_containers[n] : pod().spec->containers[n - inits()];
   }
-  std::size_t server() const { return inits() + pod().spec->server(); }
+  std::size_t server() const {
+    const ContainerPlace place = pod().spec->serving();
+    return place.init ? place.index : inits() + place.index;
+  }
+  bool gets_requests(std::size_t n) const { return n == server() || container(n).served->has_value(); }
   /// Whether its first container is the sidecar of the mesh.
   bool meshed() const { return boxes.front().behaviour->image.protocol == "mesh" && inits() > 0; }
 };
@@ -133,6 +138,7 @@ struct Kubelet {
  private:
   void learn(sim::Ctx& ctx, const Event& event);
   Worker admit(sim::Ctx& ctx, const Ref& object) const;
+  void check_fit(Worker& worker) const;
   std::vector<Write> heartbeat(sim::Ctx& ctx) const;
   void flush(sim::Ctx& ctx);
 

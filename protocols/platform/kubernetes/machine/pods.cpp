@@ -37,9 +37,11 @@ std::size_t initialised(const Worker& worker) {
   return n;
 }
 
+bool backs_off(const Box& box) { return box.life == Life::waiting && box.process; }
+
 std::string trouble_of(const Box& box) {
   if (!box.behaviour->image.exists) return "ImagePullBackOff";
-  if (box.life == Life::waiting && box.process) return "CrashLoopBackOff";
+  if (backs_off(box)) return "CrashLoopBackOff";
   if (has_failed(box)) return box.cause == RestartCause::oom ? "OOMKilled" : "Error";
   return {};
 }
@@ -56,6 +58,33 @@ std::string reason_of(const Worker& worker, Phase phase) {
   }
   if (phase == Phase::pending) return worker.inits() == 0 ? "ContainerCreating" : "PodInitializing";
   return phase == Phase::succeeded ? "Completed" : "";
+}
+
+/// A change of these is always one of `reason` or `message` too, so it costs no report of its own.
+void explain(PodStatus& status, const Worker& worker) {
+  Obstacles& obstacles = *status.obstacles;
+  obstacles = *worker.lacks;
+  if (status.phase >= Phase::succeeded) return;
+  if (!worker.pod().awaited->empty()) {
+    obstacles.insert(Obstacle::volume_attached);
+    status.reason = worker.inits() == 0 ? "ContainerCreating" : "Init:0/" + std::to_string(worker.inits());
+    status.message = "Multi-Attach error for volume \"" + worker.pod().awaited->begin()->first +
+                     "\" Volume is already exclusively attached to one node and can't be attached to another";
+    return;
+  }
+  std::size_t n = initialised(worker);
+  if (n < worker.inits()) obstacles.insert(Obstacle::init_container);
+  while (n >= worker.inits() && n + 1 < worker.boxes.size() && trouble_of(worker.boxes[n]).empty()) ++n;
+  if (!worker.boxes[n].behaviour->image.exists) obstacles.insert(Obstacle::image_pull);
+  if (backs_off(worker.boxes[n])) obstacles.insert(Obstacle::crash_loop);
+  for (n = 0; n < worker.boxes.size(); ++n) {
+    const Container& container = worker.container(n);
+    for (const std::optional<Probe>* probe : {&container.startup, &container.readiness}) {
+      if (!*probe || container.port_of(**probe) || !obstacles.insert(Obstacle::probe_port).second) continue;
+      status.message = "a probe of the container " + container.name + " names the port \"" + (*probe)->port->name +
+                       "\", which that container does not declare";
+    }
+  }
 }
 
 PodStatus status_of(const Worker& worker, Time now) {
@@ -84,6 +113,10 @@ PodStatus status_of(const Worker& worker, Time now) {
     out.finished = worker.status.finished.value_or(now);
   }
   out.reason = reason_of(worker, out.phase);
+  explain(out, worker);
+  for (std::size_t n = 0; out.ready && n < worker.boxes.size(); ++n) {
+    if (n != worker.server() && worker.gets_requests(n)) (*out.side_addresses)[worker.container(n).name] = *worker.boxes[n].process;
+  }
   return out;
 }
 
@@ -116,7 +149,7 @@ void Kubelet::sync(sim::Ctx& ctx, std::uint64_t uid) {
   Worker& worker = workers.at(uid);
   const Time now = ctx.steady_now();
   const bool over = worker.end || has_ended(worker);
-  if (!over) bring_up(ctx, worker);
+  if (!over && worker.pod().awaited->empty()) bring_up(ctx, worker);
   Time next = Time::max();
   bool others_alive = false;
   for (std::size_t n = worker.boxes.size(); n-- > 0;) {
@@ -173,7 +206,7 @@ sim::Launch Kubelet::options_for(const Worker& worker, std::size_t n) const {
   const Container& container = worker.container(n);
   sim::Launch how{.name = n == worker.server() ? pod.meta.name : pod.meta.name + "/" + container.name, .group = pod.workload};
   how.version = container.image;
-  if (n == worker.server() && worker.meshed()) how.through = worker.boxes.front().process;
+  if (worker.gets_requests(n) && worker.meshed()) how.through = worker.boxes.front().process;
   const std::int64_t shares = std::clamp<std::int64_t>(container.requests.cpu * 1024 / 1000, 2, 262'144);
   how.limits.cpu_weight = static_cast<std::uint32_t>(1 + (shares - 2) * 9999 / 262'142);
   if (container.limits.cpu > 0)
@@ -203,10 +236,14 @@ void Kubelet::launch(sim::Ctx& ctx, Worker& worker, std::size_t n) {
     how.group = image.protocol;
     how.takes = image.start;
     box.process = ctx.spawn(sidecar_program(image, pod.workload, pod.meta.labels), std::move(how));
-    if (const Box& served = worker.boxes[worker.server()]; served.alive()) ctx.replace_sidecar(*served.process, *box.process);
+    for (std::size_t other = 1; other < worker.boxes.size(); ++other) {
+      const Box& served = worker.boxes[other];
+      if (worker.gets_requests(other) && served.alive()) ctx.replace_sidecar(*served.process, *box.process);
+    }
   } else if (image.protocol.empty()) {
-    box.process =
-        ctx.spawn(StandIn(*box.behaviour, pod, worker.meshed() ? Table() : cache.table, run_time(worker, n)), std::move(how));
+    StandIn stand_in(*box.behaviour, pod, worker.meshed() ? Table() : cache.table, run_time(worker, n));
+    *stand_in.probes_queue = worker.container(n).queues_any_probe();
+    box.process = ctx.spawn(std::move(stand_in), std::move(how));
   } else {
     how.group = image.group(pod.workload);
     how.takes = image.start;

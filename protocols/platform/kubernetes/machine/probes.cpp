@@ -14,6 +14,30 @@ const std::optional<Probe>& probe_of(const Container& container, Check check) {
 
 Prober& prober_of(Box& box, Check check) { return box.probers[static_cast<std::size_t>(check)]; }
 
+bool listens(const Box& box, Time now) {
+  const Image& image = box.behaviour->image;
+  const bool closed = box.life == Life::signalled && image.on_term != OnTerm::ignore;
+  return now >= box.began + image.start && !closed;
+}
+
+/// A stand-in cannot tell its probes apart, so all of them wait with the requests if one does. One that has a port of its own must
+/// not fail for that. Asked while the probe is under way.
+bool is_excused(const Worker& worker, const Probing& which) {
+  const Container& container = worker.container(which.container);
+  const Probe& probe = *probe_of(container, which.check);
+  const Box& box = worker.boxes[which.container];
+  const Time sent = box.probers[static_cast<std::size_t>(which.check)].next - probe.period;
+  return container.queues_any_probe() && !container.queues(probe) && listens(box, sent);
+}
+
+bool lacks_dependency(const Worker& worker, const Probing& which, const Table& table) {
+  if (which.check == Check::startup) return false;
+  const Behaviour& behaviour = *worker.boxes[which.container].behaviour;
+  const std::vector<std::string>& needs = which.check == Check::liveness ? *behaviour.liveness_needs : *behaviour.readiness_needs;
+  return std::any_of(needs.begin(), needs.end(),
+                     [&](const std::string& service) { return !table.serves(host_of(service, worker.pod().meta.space)); });
+}
+
 }  // namespace
 
 // Its startup probe, or after that the other two. A probe's period has no relation to the container's start.
@@ -25,7 +49,9 @@ void Kubelet::begin_probes(sim::Ctx& ctx, Worker& worker, std::size_t n) {
   for (const Check check : {Check::startup, Check::readiness, Check::liveness}) {
     const Probing timer{worker.pod().meta.uid, static_cast<std::uint32_t>(n), check};
     const std::optional<Probe>& probe = probe_of(container, check);
-    if (!probe) continue;
+    // The real prober throws away the result of a probe whose port it cannot find. So the container never counts as started or
+    // ready, and is never restarted for it.
+    if (!probe || !container.port_of(*probe)) continue;
     const Duration delay = std::max(box.began + probe->initial_delay - ctx.steady_now(), Duration{});
     box.started == (check == Check::startup) ? ctx.cancel_timer(timer)
                                              : ctx.set_timer(timer, delay + ctx.jitter(1_ms, std::max(probe->period, 1_ms)));
@@ -38,16 +64,16 @@ void Kubelet::on(sim::Ctx& ctx, const Probing& timer) {
   Box& box = found->second.boxes[timer.container];
   if (!box.alive() || (box.life != Life::running && timer.check != Check::readiness)) return;
   Prober& prober = prober_of(box, timer.check);
-  if (prober.call != 0) return probed(ctx, timer, false);
-  const Probe& probe = *probe_of(found->second.container(timer.container), timer.check);
+  if (prober.call != 0) return probed(ctx, timer, is_excused(found->second, timer));
+  const Container& container = found->second.container(timer.container);
+  const Probe& probe = *probe_of(container, timer.check);
   const Image& image = box.behaviour->image;
   prober.next = ctx.steady_now() + probe.period;
   if (timer.check != Check::liveness && !image.ready) return probed(ctx, timer, false);
+  if (lacks_dependency(found->second, timer, cache.table)) return probed(ctx, timer, false);
   const bool meshed = found->second.meshed();
-  if (probe.kind >= ProbeKind::tcp || (!image.protocol.empty() && !(meshed && timer.container == 0))) {
-    const bool closed = box.life == Life::signalled && image.on_term != OnTerm::ignore;
-    return probed(ctx, timer, ctx.steady_now() >= box.began + image.start && !closed);
-  }
+  if (probe.kind >= ProbeKind::tcp || (!image.protocol.empty() && !(meshed && timer.container == 0)))
+    return probed(ctx, timer, listens(box, ctx.steady_now()));
   prober.call = ++probes;
   const services::Request request{.left = probe.timeout, .key = "probe " + std::to_string(probes), .tenant = ctx.self()};
   const sim::Call<services::Invoke> call{{timer.pod, probes}, {request, std::string(kProbeEndpoint)}};
@@ -61,8 +87,11 @@ void Kubelet::on(sim::Ctx& ctx, NodeId, const sim::Answer& answer) {
   for (std::uint32_t n = 0; found != workers.end() && n < found->second.boxes.size(); ++n) {
     Box& box = found->second.boxes[n];
     for (const Check check : {Check::startup, Check::readiness, Check::liveness}) {
-      if (prober_of(box, check).call == answer.id.step && box.alive())
-        return probed(ctx, {found->first, n, check}, answer.body.as<services::Reply>()->status == services::Status::ok);
+      if (prober_of(box, check).call != answer.id.step || !box.alive()) continue;
+      const Probing which{found->first, n, check};
+      const services::Reply& reply = *answer.body.as<services::Reply>();
+      const bool refused = reply.body == kStarting || reply.body == kClosed;
+      return probed(ctx, which, reply.status == services::Status::ok || (!refused && is_excused(found->second, which)));
     }
   }
 }

@@ -96,7 +96,8 @@ void Proxy::refresh(sim::Ctx& ctx, Upstream& upstream, const Frozen<Backend>& ba
   std::vector<NodeId> terminating;
   for (const Ref& slice : backend->slices) {
     for (const auto& [uid, endpoint] : as<EndpointSlice>(slice)->endpoints) {
-      if (!local || endpoint.node == node) (endpoint.terminating ? terminating : ready).push_back(endpoint.address);
+      const std::optional<NodeId> address = endpoint.address_for(Endpoint::kMainPort);
+      if (address && (!local || endpoint.node == node)) (endpoint.terminating ? terminating : ready).push_back(*address);
     }
   }
   if (ready.empty()) ready = std::move(terminating);

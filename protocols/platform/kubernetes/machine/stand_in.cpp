@@ -81,7 +81,7 @@ void StandIn::on(sim::Ctx& ctx, NodeId from, const sim::Call<services::Invoke>& 
   const bool probe = endpoint == kProbeEndpoint;
   if (!listening || (!image.ready && !probe))
     return sim::answer_at_once(ctx, from, call, {services::Status::unavailable, std::string(closing ? kClosed : kStarting)});
-  if (probe && app.jobs.size() < app.config.workers) return sim::answer_at_once(ctx, from, call, {});
+  if (probe && (!*probes_queue || app.jobs.size() < app.config.workers)) return sim::answer_at_once(ctx, from, call, {});
   sim::Call<services::Invoke> in = call;
   if (!probe && app.config.endpoints.front().name == kAnyEndpoint) in.body.endpoint.clear();
   app.on(ctx, from, in);

@@ -31,7 +31,8 @@ struct StandIn {
   bool listening = false;
   bool closing = false;  ///< it has got TERM, and only finishes its requests
   Image image;
-  SIM_DESCRIBE(StandIn, app, proxy, listening, closing, image)
+  Unhashed<bool> probes_queue{true};  ///< false: its probes have a port of their own, and need no worker
+  SIM_DESCRIBE(StandIn, app, proxy, listening, closing, image, probes_queue)
 
   using Inbox =
       sim::Accepts<sim::Call<services::Invoke>, services::Worked, sim::Answer, balancer::Returned, sim::Call<services::Request>,
