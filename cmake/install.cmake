@@ -2,7 +2,7 @@
 
 # `engine` has every command of `simulate` behind sim::cli::run, but no protocols: students write them. `faultline` has everything.
 get_property(engine_targets GLOBAL PROPERTY FAULTLINE_TARGETS)
-list(FILTER engine_targets INCLUDE REGEX "^(sim|viz|tools|protocols_parts)_")
+list(FILTER engine_targets INCLUDE REGEX "^(sim|viz|tools|protocols_parts)_|_settings$")
 get_property(protocol_targets GLOBAL PROPERTY FAULTLINE_SYSTEM_LIBRARIES)
 list(APPEND protocol_targets protocols_catalog)
 set(linked ${engine_targets})

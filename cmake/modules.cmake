@@ -31,13 +31,31 @@ function(faultline_module_names out)
   set(${out} ${ARGN} PARENT_SCOPE)
 endfunction()
 
-# faultline_system(FOLDER [USES folder...] [SPECS function...] [TESTS_USE folder...])
+# The library of a system's SETTINGS. Of the folders that the system uses, it links only the parts and other such libraries.
+function(faultline_settings folder patterns uses)
+  string(REPLACE "/" "_" library protocols/${folder}_settings)
+  file(GLOB files CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/protocols/${folder} ${PROJECT_SOURCE_DIR}/protocols/${folder}/*.cpp)
+  list(JOIN patterns "|" any)
+  list(FILTER files INCLUDE REGEX "^(${any})")
+  set(parts ${uses})
+  list(FILTER parts INCLUDE REGEX "^protocols/parts/")
+  faultline_library(${library} FOLDER protocols/${folder} FILES ${files} HEADERS author SEES sim/core sim/check ${parts})
+  foreach(used IN LISTS uses)
+    string(REPLACE "/" "_" used ${used}_settings)
+    if(TARGET ${used})
+      target_link_libraries(${library} PUBLIC ${used})
+    endif()
+  endforeach()
+endfunction()
+
+# faultline_system(FOLDER [USES folder...] [SPECS function...] [TESTS_USE folder...] [SETTINGS pattern...])
 #
 # A folder of protocols/: a system, or a part. USES are the folders whose headers it includes. SPECS
 # return its specs, in the order of its index.tsv; the default is FOLDER::spec. It makes a static library, a module, and a program
-# of the folder's tests.
+# of the folder's tests. SETTINGS match the files that only read and check its settings. They make a library of their own, which
+# is part of the engine: a tool can read what the system reads, and need not wait for the system to be built.
 function(faultline_system folder)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "USES;SPECS;TESTS_USE")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "USES;SPECS;TESTS_USE;SETTINGS")
   faultline_module_names(name ${folder})
   faultline_module_names(uses ${arg_USES})
   string(REPLACE "/" "_" library protocols/${folder})
@@ -59,14 +77,20 @@ extern "C" void faultline_add_@name@(sim::check::Catalog& catalog) { @arg_SPECS@
     set_source_files_properties(${entry} PROPERTIES UNITY_GROUP ${library}_0)
   endif()
   list(TRANSFORM arg_USES PREPEND protocols/)
-  faultline_library(${library} FOLDER protocols/${folder} EXTRA ${entry} HEADERS author
+  faultline_library(${library} FOLDER protocols/${folder} EXCEPT ${arg_SETTINGS} EXTRA ${entry} HEADERS author
                     SEES sim/core sim/disk sim/node sim/script sim/check ${arg_USES})
+  set(objects ${library})
+  if(arg_SETTINGS)
+    faultline_settings(${folder} "${arg_SETTINGS}" "${arg_USES}")
+    target_link_libraries(${library} PUBLIC ${library}_settings)
+    list(APPEND objects ${library}_settings)
+  endif()
   if(entry)
     add_library(faultline::${name} ALIAS ${library})
     set_target_properties(${library} PROPERTIES EXPORT_NAME ${name})
   endif()
   if(FAULTLINE_COMMAND)
-    faultline_module(${name} OBJECTS ${library} USES ${uses} host)
+    faultline_module(${name} OBJECTS ${objects} USES ${uses} host)
   endif()
   if(FAULTLINE_COMMAND AND FAULTLINE_TESTS AND NOT FAULTLINE_SYSTEMS)
     faultline_module_names(others ${arg_TESTS_USE})

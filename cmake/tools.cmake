@@ -73,7 +73,7 @@ faultline_tool(export OBJECTS sim_export tools_export USES tool_search)
 faultline_command(lab SEES ${search} tools/explore tools/host/symbols)
 faultline_tool(lab OBJECTS tools_lab USES tool_search tool_symbols)
 
-# ---- Users' traces and manifests. These tools link no system: they write settings as data.
+# ---- Users' traces and manifests. These tools link no system, only the readers of Kubernetes' objects and images.
 faultline_room(traces SEES ${host})
 faultline_command(import SEES tools/traces)
 faultline_tool(import OBJECTS tools_traces tools_import USES host)
@@ -88,8 +88,13 @@ else()
   message(STATUS "Without libyaml-dev, manifests and compose files are refused")
 endif()
 faultline_room(manifests EXCEPT yaml/ SEES ${host} tools/manifests/yaml tools/traces protocols/parts/admission)
-faultline_tool(manifests OBJECTS tools_manifests_yaml tools_manifests USES tool_import part_admission LIBRARIES ${CMAKE_DL_LIBS})
+set(readers protocols_platform_kubernetes_settings protocols_services_balancer_settings protocols_services_service_settings)
+target_link_libraries(tools_manifests PUBLIC ${readers})
+faultline_arrows(tools/manifests protocols/platform/kubernetes)
+faultline_tool(manifests OBJECTS tools_manifests_yaml tools_manifests ${readers} USES tool_import part_admission part_balancing
+               LIBRARIES ${CMAKE_DL_LIBS})
 faultline_command(drill SEES ${search} tools/manifests protocols/parts/admission)
+faultline_arrows(tools/drill protocols/platform/kubernetes)
 faultline_tool(drill OBJECTS tools_drill USES tool_manifests tool_search)
 
 include(cmake/programs.cmake)

@@ -46,20 +46,22 @@ faultline_system(transactions/occ_store USES parts/log parts/transactions)
 faultline_system(messaging/broker USES parts/clients parts/log replication/isr SPECS broker::spec broker::consumer_spec)
 faultline_system(messaging/queue USES parts/clients parts/log SPECS queue::spec queue::consumer_spec)
 
-faultline_system(services/service USES parts/clients parts/resilience SPECS services::spec services::registry_spec)
+faultline_system(services/service USES parts/clients parts/resilience SPECS services::spec services::registry_spec
+                 SETTINGS config.cpp endpoints.cpp)
 faultline_system(services/outbox USES messaging/queue parts/clients services/service)
 faultline_system(services/rate_limit USES parts/clients parts/resilience services/service SPECS rate_limit::spec rate_limit::store_spec)
 faultline_system(services/storefront USES consensus/paxos consensus/raft parts/clients parts/kv parts/resilience transactions/saga)
 faultline_system(services/shop USES eventual/dynamo messaging/queue parts/clients parts/kv sharding/ranges transactions/saga
                  SPECS shop::spec shop::worker_spec)
 faultline_system(services/lock_service USES parts/log SPECS lock_service::spec lock_service::user_spec lock_service::storage_spec)
-faultline_system(services/balancer USES parts/balancing parts/kv services/service)
+faultline_system(services/balancer USES parts/balancing parts/kv services/service SETTINGS config.cpp)
 faultline_system(services/mesh USES services/balancer services/service SPECS mesh::spec mesh::control_spec)
 
 faultline_system(platform/container SPECS container::spec container::registry_spec)
 faultline_system(platform/serverless USES messaging/broker messaging/queue parts/billing parts/clients)
 faultline_system(platform/kubernetes USES parts/admission parts/log services/balancer services/mesh services/service TESTS_USE consensus/raft
-                 SPECS kubernetes::spec kubernetes::kubelet_spec kubernetes::load_spec)
+                 SPECS kubernetes::spec kubernetes::kubelet_spec kubernetes::load_spec
+                 SETTINGS read objects images cron autoscaling ports service storage pod)
 faultline_system(platform/cloud USES parts/billing parts/kv parts/resilience services/balancer
                  SPECS cloud::spec cloud::rack_spec cloud::storage_spec cloud::user_spec cloud::shuffle_spec)
 faultline_system(platform/cluster_autoscaler USES parts/billing platform/cloud platform/kubernetes)

@@ -15,7 +15,7 @@ control='.scenario.systems[0].config'
 # ---- One run, however the objects come.
 exits 0 "$SIMULATE" run "$web" --json --bundle bundle.json
 is "$workload | .ready == 3 and .requests > 100 and .failed == 0"
-is '.remarks | any(test("a default cluster: 3 machines .* in 3 zones"))'
+is '.remarks | any(test("a default cluster: 3 nodes .* in 3 zones"))'
 digest=$(jq -r .digest out)
 same() {
   "$@" --json >out || fail "$*: exit $?"
@@ -54,8 +54,8 @@ END
 exits 0 "$SIMULATE" run scenario.json --json
 is "$workload | .first_ready_ms > 20000 and .rested_ms > 160000 and .failed == 0"
 is '.measures["kubernetes.workloads"]["statefulset/store"] | .rested_ms < 100000 and .requests > 100'
-is '.remarks | any(test("4 machines of 2 cores")) and any(test("5 requests a second to web$"))'
-for wrong in 'machines=0 /machines' 'load={"wbe":1} mean "web"' 'trial=rollout mean "roll-out"' 'images=1 a list' 'traces=no.json no.json'; do
+is '.remarks | any(test("4 nodes of 2 cores")) and any(test("5 requests a second to web$"))'
+for wrong in 'machines=0 /machines' 'load={"wbe":1} mean "web"' 'trial=rolout mean "rollout"' 'images=1 a list' 'traces=no.json no.json'; do
   exits 2 "$SIMULATE" run "$web" --set "${wrong%% *}"
   says err "${wrong#* }"
 done

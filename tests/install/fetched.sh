@@ -18,7 +18,7 @@ git -c user.name=test -c user.email=test@example.invalid commit -q -m Faultline
 exits 0 cmake -S "$FAULTLINE_SOURCE_DIR/tests/install/fetched" -B "$scratch/build" -G Ninja -DFAULTLINE_URL="file://$scratch/faultline" \
   -DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_FLAGS_RELEASE='-O0 -DNDEBUG' -DFAULTLINE_VIEWER=OFF
 exits 0 cmake --build "$scratch/build" -j "$(nproc)"
-built=$(find "$scratch/build" -name 'libprotocols_*.a' ! -name '*_parts_*' ! -name '*_catalog.a' -exec basename {} \;)
+built=$(find "$scratch/build" -name 'libprotocols_*.a' ! -name '*_parts_*' ! -name '*_catalog.a' ! -name '*_settings.a' -exec basename {} \;)
 [ "$built" = libprotocols_consensus_synod.a ] || fail "these systems were built: $built"
 nm -u "$(find "$scratch/build" -name libsim_engine.a)" | grep -q __assert_fail || fail "the engine has no asserts"
 exits 0 "$scratch/build/fetched" list

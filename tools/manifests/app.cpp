@@ -3,112 +3,212 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
+#include <array>
+#include <cassert>
+#include <charconv>
 
-#include "protocols/parts/admission/image_names.hpp"
+#include "protocols/platform/kubernetes/read.hpp"
+#include "sim/core/words.hpp"
 
 namespace sim::manifests {
 
 namespace {
 
-/// Far more than can run, and little enough that sums do not overflow.
-constexpr std::int64_t kMostCounted = 1'000'000;
+constexpr std::string_view kOwnAnnotations = "faultline.dev/";
+constexpr std::array<std::string_view, 4> kKnownAnnotations{kQuorumAnnotation, kLivenessNeedsAnnotation, kReadinessNeedsAnnotation,
+                                                            "faultline.dev/accept"};
 
-std::string short_key(const std::string& space, const std::string& name) { return space == "default" ? name : space + "/" + name; }
+/// The pods that run side by side.
+std::int64_t pods_at_once(const kubernetes::Ref& object) {
+  if (const auto* job = kubernetes::as<kubernetes::Job>(object)) return job->spec.parallelism;
+  if (const auto* cron = kubernetes::as<kubernetes::CronJob>(object)) return cron->job.parallelism;
+  return kubernetes::replicas_of(*object).value_or(1);
+}
 
-Workload workload_of(const admission::Admitted& it, std::size_t place, const std::string& pointer) {
+std::optional<Workload> workload_at(const App& app, std::size_t place) {
+  const kubernetes::Ref& typed = app.typed[place];
+  const auto* bare = kubernetes::as<kubernetes::Pod>(typed);
+  const kubernetes::Template* made = typed ? kubernetes::template_of(*typed) : nullptr;
+  if (bare == nullptr && made == nullptr) return std::nullopt;
+  const admission::Admitted& written = app.objects[place];
+  const kubernetes::Key key = kubernetes::key_of(*typed);
   Workload out;
   out.object = place;
-  out.kind = it.simulated;
-  out.space = admission::namespace_of(it.object);
-  out.name = tree::text(it.object, "metadata/name");
-  for (const char c : out.kind == "ReplicationController" ? "ReplicaSet" : out.kind) out.key += static_cast<char>(std::tolower(c));
-  out.key += "/" + short_key(out.space, out.name);
-  out.pointer = pointer;
-  out.spec = tree::at(it.object, "spec");
-  out.pod = tree::at(it.object, pointer.empty() ? "" : pointer.substr(1));
-  out.written = out.kind == "Pod" ? 1 : std::min(tree::integer(out.spec, "replicas"), kMostCounted);
-  const std::int64_t others = tree::integer(out.spec, "parallelism", tree::integer(out.spec, "jobTemplate/spec/parallelism", 1));
-  out.replicas = out.most = tree::has(out.spec, "replicas") ? out.written : std::min(others, kMostCounted);
+  out.typed = typed;
+  out.pod_template = bare == nullptr ? *made : kubernetes::Template{bare->meta.labels, bare->spec};
+  out.kind = written.simulated;
+  out.space = key.space;
+  out.name = key.name;
+  out.key = key.text();
+  out.pointer = admission::template_of(written.simulated).value_or("");
+  out.spec = tree::at(written.object, "spec");
+  out.pod = tree::at(written.object, out.pointer.empty() ? "" : out.pointer.substr(1));
+  out.written = bare == nullptr ? kubernetes::replicas_of(*typed).value_or(0) : 1;
+  out.replicas = pods_at_once(typed);
+  out.most = out.replicas;
+  out.serving = out.pod_spec().server();
   return out;
 }
 
-void add_autoscaler(std::vector<Workload>& workloads, const Value& object, std::size_t place) {
+void add_autoscaler(std::vector<Workload>& workloads, const kubernetes::Autoscaler& scaler, std::size_t place) {
+  const std::string target = kubernetes::Key{scaler.target_kind, scaler.meta.space, scaler.target}.text();
   for (Workload& it : workloads) {
-    const bool target = it.kind == tree::text(object, "spec/scaleTargetRef/kind") &&
-                        it.name == tree::text(object, "spec/scaleTargetRef/name") && it.space == admission::namespace_of(object);
-    if (!target || it.written == 0) continue;
+    if (it.key != target || it.written == 0) continue;
     it.autoscaler = place;
-    it.replicas = std::max(it.written, std::min(tree::integer(object, "spec/minReplicas"), kMostCounted));
-    it.most = std::max(it.written, std::min(tree::integer(object, "spec/maxReplicas"), kMostCounted));
+    it.replicas = std::max<std::int64_t>(it.written, scaler.min_replicas);
+    it.most = std::max<std::int64_t>(it.written, scaler.max_replicas);
   }
 }
 
-Service service_in(std::vector<Workload>& workloads, const Value& object) {
-  const std::string space = admission::namespace_of(object);
-  Service out{short_key(space, tree::text(object, "metadata/name")), tree::text(object, "spec/clusterIP") == "None",
-              tree::flag(object, "spec/publishNotReadyAddresses")};
-  const Value selector = Value::Map{{"matchLabels", tree::at(object, "spec/selector")}};
-  if (tree::members(selector, "matchLabels").empty() || tree::text(object, "spec/type") == "ExternalName") return out;
+Service service_in(std::vector<Workload>& workloads, const kubernetes::Ref& typed, std::size_t place) {
+  const kubernetes::Service& spec = *kubernetes::as<kubernetes::Service>(typed);
+  const kubernetes::ServicePort* port = spec.main_port();
+  Service out{.key = short_key(spec.meta.space, spec.meta.name),
+              .headless = spec.headless,
+              .publishes_unready = spec.publish_not_ready,
+              .object = place,
+              .typed = typed,
+              .takes_requests = port == nullptr || (port->protocol == kubernetes::Transport::tcp && !port->for_metrics())};
   for (std::size_t i = 0; i < workloads.size(); ++i) {
     Workload& it = workloads[i];
-    if (it.space != space || it.finishes() || !admission::selects(selector, tree::at(it.pod, "metadata/labels"))) continue;
+    if (it.finishes() || !spec.selects(it.space, it.labels())) continue;
     it.services.push_back(out.key);
     out.workloads.push_back(i);
   }
   return out;
 }
 
-std::int64_t pods_of(const Value& amount, std::int64_t all, std::int64_t bias) {
-  const auto share = admission::percent(amount);
-  return std::min(share ? (all * *share + bias) / 100 : tree::integer(amount, ""), all);
+// ---- annotations
+
+void refuse_annotation(App& app, std::size_t object, std::string_view key, const std::string& what) {
+  app.errors.push_back({fmt::format("/{}/metadata/annotations", object), fmt::format("{}: {}", key, what)});
+}
+
+void read_quorum(App& app, Workload& workload) {
+  const std::string text = app.annotation(workload.object, kQuorumAnnotation);
+  if (text.empty()) return;
+  if (workload.finishes()) return refuse_annotation(app, workload.object, kQuorumAnnotation, "pods that finish have no quorum");
+  // Only the run knows how many pods a DaemonSet has.
+  const std::int64_t most = workload.is_daemon() ? 5'000 : std::max<std::int64_t>(workload.replicas, 1);
+  const bool may_be_majority = !workload.is_daemon();
+  std::int64_t pods = 0;
+  if (text == "majority" && may_be_majority) {
+    pods = workload.replicas / 2 + 1;
+  } else if (std::from_chars(text.data(), text.data() + text.size(), pods).ptr != text.data() + text.size()) {
+    pods = 0;
+  }
+  if (pods >= 1 && pods <= most) {
+    workload.quorum = pods;
+    return;
+  }
+  refuse_annotation(app, workload.object, kQuorumAnnotation,
+                    fmt::format("found {}, expected a number of pods from 1 to {}{}", Value(text).to_json(), most,
+                                may_be_majority ? ", or \"majority\"" : ""));
+}
+
+bool is_service_key(const std::string& key) {
+  const std::size_t slash = key.find('/');
+  const Value metadata = Value::Map{{"name", key.substr(slash + 1)},
+                                    {"namespace", slash == std::string::npos ? std::string("default") : key.substr(0, slash)}};
+  const Value service =
+      Value::Map{{"apiVersion", "v1"}, {"kind", "Service"}, {"metadata", metadata}, {"spec", Value::Map{{"clusterIP", "None"}}}};
+  return admission::admit(service).errors.empty();
+}
+
+std::vector<std::string> read_needs(App& app, const Workload& workload, std::string_view key, bool has_probe) {
+  const std::string text = app.annotation(workload.object, key);
+  std::vector<std::string> out;
+  if (!text.empty() && !has_probe)
+    refuse_annotation(app, workload.object, key, "the container that gets the requests has no such probe");
+  for (std::size_t at = text.find_first_not_of(", "); at != std::string::npos; at = text.find_first_not_of(", ", at)) {
+    const std::string name = text.substr(at, text.find_first_of(", ", at) - at);
+    at += name.size();
+    out.push_back(service_key(name, workload.space));
+    if (!is_service_key(out.back()))
+      refuse_annotation(app, workload.object, key,
+                        fmt::format("found {}, expected a Service as NAME or NAMESPACE/NAME", Value(name).to_json()));
+  }
+  return out;
+}
+
+/// A misspelt or misplaced one would have no effect, and the drill would pass.
+void check_annotations(App& app, std::size_t object, const Workload* workload) {
+  const std::vector<std::string> known(kKnownAnnotations.begin(), kKnownAnnotations.end());
+  const auto is_for_workloads = [](const std::string& key) {
+    return key == kQuorumAnnotation || key == kLivenessNeedsAnnotation || key == kReadinessNeedsAnnotation;
+  };
+  for (const auto& [key, value] : tree::members(app.objects[object].object, "metadata/annotations")) {
+    if (key.starts_with(kOwnAnnotations) && std::find(known.begin(), known.end(), key) == known.end())
+      refuse_annotation(app, object, key, "unknown annotation, " + expected_one_of(key, known));
+    if (workload == nullptr && is_for_workloads(key)) refuse_annotation(app, object, key, "it is for a workload");
+  }
+  if (workload == nullptr || workload->pointer.empty()) return;
+  for (const auto& [key, value] : tree::members(workload->pod, "metadata/annotations")) {
+    if (!is_for_workloads(key)) continue;
+    app.errors.push_back({fmt::format("/{}{}/metadata/annotations", object, workload->pointer),
+                          key + ": it belongs into the metadata of the workload, not of its template"});
+  }
+}
+
+void read_annotations(App& app) {
+  std::vector<const Workload*> by_place(app.objects.size());
+  for (Workload& it : app.workloads) {
+    by_place[it.object] = &it;
+    const kubernetes::Container& server = it.pod_spec().at(it.pod_spec().serving());
+    read_quorum(app, it);
+    it.liveness_needs = read_needs(app, it, kLivenessNeedsAnnotation, server.liveness.has_value());
+    it.readiness_needs = read_needs(app, it, kReadinessNeedsAnnotation, server.readiness.has_value());
+  }
+  for (std::size_t i = 0; i < app.objects.size(); ++i) {
+    if (app.typed[i]) check_annotations(app, i, by_place[i]);
+  }
 }
 
 }  // namespace
 
-std::size_t Workload::server() const {
-  const Value::List& all = tree::items(pod, "spec/containers");
-  const auto first = std::find_if(all.begin(), all.end(), [](const Value& it) { return !tree::items(it, "ports").empty(); });
-  return first == all.end() ? 0 : static_cast<std::size_t>(first - all.begin());
+bool Workload::has_volume() const {
+  const auto* set = as<kubernetes::StatefulSet>();
+  return !pod_spec().claims.empty() || (set != nullptr && !set->claim_templates.empty());
 }
 
 std::int64_t Workload::request(const std::string& resource) const {
-  constexpr std::int64_t kMost = std::int64_t{1} << 60;
-  const auto of = [&](const Value& container) {
-    const Value* amount = tree::at(container, "resources/requests").find(resource);
-    if (amount == nullptr) amount = tree::at(container, "resources/limits").find(resource);
-    return amount == nullptr ? 0 : admission::milli(*amount).value_or(0);
-  };
-  std::int64_t running = 0;
-  std::int64_t peak = 0;
-  for (const Value& init : tree::items(pod, "spec/initContainers")) {
-    peak = std::max(peak, running + of(init));
-    if (tree::text(init, "restartPolicy") == "Always") running = std::min(running + of(init), kMost);
-  }
-  for (const Value& container : tree::items(pod, "spec/containers")) running = std::min(running + of(container), kMost);
-  return std::max(running, peak);
+  constexpr std::int64_t kMostUnits = std::int64_t{1} << 50;
+  const kubernetes::Resources all = pod_spec().requests();
+  if (resource == "cpu") return all.cpu;
+  const auto other = all.other.find(resource);
+  const std::int64_t units = resource == "memory" ? all.memory : other == all.other.end() ? 0 : other->second;
+  return std::min(units, kMostUnits) * 1'000;
 }
 
 std::int64_t Workload::surge(std::int64_t pods) const {
-  return pods_of(tree::at(spec, "strategy/rollingUpdate/maxSurge"), pods, 99);
+  const auto* deployment = as<kubernetes::Deployment>();
+  if (deployment == nullptr || deployment->recreate) return 0;
+  return std::min<std::int64_t>(deployment->max_surge.rounded_up(static_cast<std::int32_t>(pods)), pods);
 }
 
 std::int64_t Workload::unavailable(std::int64_t pods) const {
-  return tree::text(spec, "strategy/type") == "Recreate"
-             ? pods
-             : pods_of(tree::at(spec, "strategy/rollingUpdate/maxUnavailable"), pods, 0);
+  const auto* deployment = as<kubernetes::Deployment>();
+  if (deployment == nullptr) return 0;
+  if (deployment->recreate) return pods;
+  return std::min<std::int64_t>(deployment->max_unavailable.rounded_down(static_cast<std::int32_t>(pods)), pods);
 }
 
 App::App(const Value::List& written) {
-  for (const Value& object : written) {
-    const admission::Admitted& it = objects.emplace_back(admission::admit(object));
-    if (const auto pointer = admission::template_of(it.simulated))
-      workloads.push_back(workload_of(it, objects.size() - 1, *pointer));
+  kubernetes::Reading reading = kubernetes::read_objects(written);
+  objects = std::move(reading.admitted);
+  errors = std::move(reading.errors);
+  typed.resize(objects.size());
+  if (!errors.empty()) return;
+  assert(reading.sources.size() == reading.objects.size());
+  for (std::size_t i = 0; i < reading.objects.size(); ++i) typed[reading.sources[i].place] = std::move(reading.objects[i]);
+  for (std::size_t i = 0; i < typed.size(); ++i) {
+    if (auto workload = workload_at(*this, i)) workloads.push_back(*std::move(workload));
   }
-  for (std::size_t i = 0; i < objects.size(); ++i) {
-    if (objects[i].simulated == "HorizontalPodAutoscaler") add_autoscaler(workloads, objects[i].object, i);
-    if (objects[i].simulated == "Service") services.push_back(service_in(workloads, objects[i].object));
+  for (std::size_t i = 0; i < typed.size(); ++i) {
+    if (const auto* scaler = as<kubernetes::Autoscaler>(i)) add_autoscaler(workloads, *scaler, i);
+    if (as<kubernetes::Service>(i) != nullptr) services.push_back(service_in(workloads, typed[i], i));
   }
+  read_annotations(*this);
 }
 
 const Service* App::service(std::string key) const {
@@ -117,19 +217,29 @@ const Service* App::service(std::string key) const {
   return found == services.end() ? nullptr : &*found;
 }
 
+const Service* App::service(const std::string& name, const std::string& space) const {
+  return service(name.find('/') == std::string::npos ? short_key(space, name) : name);
+}
+
 std::vector<std::size_t> App::budgets_of(const Workload& workload) const {
   std::vector<std::size_t> out;
-  for (std::size_t i = 0; i < objects.size(); ++i) {
-    const Value& it = objects[i].object;
-    if (objects[i].simulated == "PodDisruptionBudget" && admission::namespace_of(it) == workload.space &&
-        tree::has(it, "spec/selector") &&
-        admission::selects(tree::at(it, "spec/selector"), tree::at(workload.pod, "metadata/labels")))
+  for (std::size_t i = 0; i < typed.size(); ++i) {
+    const auto* budget = as<kubernetes::Budget>(i);
+    if (budget != nullptr && budget->meta.space == workload.space && budget->selector &&
+        budget->selector->matches(workload.labels()))
       out.push_back(i);
   }
   return out;
 }
 
+std::string App::annotation(std::size_t object, std::string_view key) const {
+  const Value* found = tree::at(objects[object].object, "metadata/annotations").find(key);
+  return found == nullptr ? "" : tree::text(*found, "");
+}
+
 const Value::List& keep_independent(Value::List& objects) {
+  const auto has_owner = [](const Value& it) { return tree::has(it, "metadata/ownerReferences"); };
+  if (std::none_of(objects.begin(), objects.end(), has_owner)) return objects;
   std::vector<admission::Admitted> all;
   all.reserve(objects.size());
   for (const Value& object : objects) all.push_back(admission::admit(object));
@@ -141,14 +251,42 @@ const Value::List& keep_independent(Value::List& objects) {
   return objects = std::move(kept);
 }
 
+Images images_of(const Value::List& entries) {
+  Images out;
+  for (const Value& entry : entries) {
+    kubernetes::ImageRule rule;
+    if (kubernetes::read_image_rule(rule, entry, "").empty()) out.push_back(std::move(rule));
+  }
+  return out;
+}
+
+kubernetes::Behaviour behaviour_of(const Images& images, const Workload& workload) {
+  const kubernetes::PodSpec& spec = workload.pod_spec();
+  return kubernetes::behaviour_of(images, spec.at(spec.serving()).image, workload.key, true);
+}
+
+bool applies_to_server(const kubernetes::ImageRule& rule, const Workload& workload) {
+  const kubernetes::PodSpec& spec = workload.pod_spec();
+  return rule.applies_to(spec.at(spec.serving()).image, workload.key, true);
+}
+
+bool applies(const kubernetes::ImageRule& rule, const Workload& workload) {
+  const kubernetes::PodSpec& spec = workload.pod_spec();
+  const auto meant = [&](const kubernetes::Container& it) { return rule.applies_to(it.image, workload.key, false); };
+  return applies_to_server(rule, workload) || std::any_of(spec.init_containers.begin(), spec.init_containers.end(), meant) ||
+         std::any_of(spec.containers.begin(), spec.containers.end(), meant);
+}
+
 bool applies(const Value& rule, const Workload& workload) {
-  if (tree::text(rule, "workload", workload.key) != workload.key) return false;
-  const auto matches = [&](const Value& container) {
-    return admission::matches_image(tree::text(rule, "image"), tree::text(container, "image"));
-  };
-  const Value::List& init = tree::items(workload.pod, "spec/initContainers");
-  const Value::List& main = tree::items(workload.pod, "spec/containers");
-  return std::any_of(init.begin(), init.end(), matches) || std::any_of(main.begin(), main.end(), matches);
+  const Images read = images_of({rule});
+  return !read.empty() && applies(read.front(), workload);
+}
+
+std::string short_key(const std::string& space, const std::string& name) { return space == "default" ? name : space + "/" + name; }
+
+std::string service_key(const std::string& host, const std::string& space) {
+  const std::string whole = host.find('/') == std::string::npos ? admission::service_of(host, space) : host;
+  return whole.starts_with("default/") ? whole.substr(8) : whole;
 }
 
 std::string listed(const std::vector<std::string>& names, std::size_t most) {

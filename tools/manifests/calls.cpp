@@ -1,19 +1,18 @@
-// Who calls whom, and where the load comes in. Manifests do not say so: the names in `env` are the only hint.
+// Who calls whom. Manifests do not say so: the names in `env` and in probes are the only hints.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
 #include <set>
-#include <tuple>
 
-#include "sim/core/words.hpp"
+#include "tools/manifests/assumptions.hpp"
 #include "tools/manifests/draft.hpp"
 
 namespace sim::manifests {
 
 namespace {
 
-constexpr double kUsualRate = 10;
 /// A worker waits for its calls. With only a few, one lost callee would stall its callers, which is for a scenario to say.
 constexpr std::int64_t kWorkersOfACaller = 256;
 /// Each request makes all calls of its workload, so in a dense graph their number grows exponentially.
@@ -80,9 +79,12 @@ struct CallGraph {
   }
 };
 
-bool has_figure(const Value::List& images, const Workload& workload, std::string_view path) {
-  return std::any_of(images.begin(), images.end(),
-                     [&](const Value& rule) { return tree::has(rule, path) && applies(rule, workload); });
+/// Whether the scenario says what it calls, or makes it a system that has its own ways.
+bool has_stated_calls(const Images& images, const Workload& workload) {
+  return std::any_of(images.begin(), images.end(), [&](const kubernetes::ImageRule& rule) {
+    const bool states = rule.given.contains("calls") || rule.service_given.contains("endpoints") || !rule.values.protocol.empty();
+    return states && applies_to_server(rule, workload);
+  });
 }
 
 /// Also the name of one of its pods means a Service: "db-0.db".
@@ -126,55 +128,58 @@ std::vector<const Service*> named_services(const App& app, const Workload& workl
   return out;
 }
 
-/// The workloads that get requests from one that has a Service itself.
-std::set<std::size_t> called_workloads(const App& app, const Value::List& images) {
-  std::set<std::size_t> out;
-  for (const Workload& workload : app.workloads) {
-    Value calls;
-    for (const Value& rule : images) {
-      if (workload.services.empty() || !applies(rule, workload)) continue;
-      if (tree::has(rule, "calls") || tree::has(rule, "settings/endpoints")) calls = tree::items(rule, "calls");
-      for (const Value& endpoint : tree::items(rule, "settings/endpoints")) {
-        for (const Value& call : tree::items(endpoint, "calls")) tree::append(calls, "", tree::at(call, "to"));
-      }
-    }
-    for (const Value& call : tree::items(calls)) {
-      const std::string name = tree::text(call, "");
-      const Service* service = app.service(name.find('/') == std::string::npos ? workload.space + "/" + name : name);
-      if (service != nullptr) out.insert(service->workloads.begin(), service->workloads.end());
+/// The command of an exec probe, with the literal values of the variables that it uses.
+std::string command_of(const Value& probe, const Value& container) {
+  std::string out;
+  for (const Value& word : tree::items(probe, "exec/command")) out += tree::text(word, "") + " ";
+  for (const Value& variable : tree::items(container, "env")) {
+    const std::string name = tree::text(variable, "name");
+    for (const std::string& use : {"${" + name + "}", "$(" + name + ")", "$" + name}) {
+      const std::size_t at = out.find(use);
+      if (at != std::string::npos && tree::has(variable, "value")) out.replace(at, use.size(), tree::text(variable, "value"));
     }
   }
+  std::erase_if(out, [](char c) { return c == '"' || c == '\''; });
   return out;
 }
 
-std::optional<double> rate_in(Draft& draft, const std::string& field, const Value& value) {
-  const double rate = value.real() != nullptr ? *value.real() : static_cast<double>(tree::integer(value, "", -1));
-  if (rate == 0 || (rate >= 0.001 && rate <= 1e6)) return rate;
-  draft.refuse(field, "found " + value.to_json() + ", expected requests a second, from 0 to 1000000");
-  return std::nullopt;
+/// The Services of others that a command connects to. A bare word may as well be a user or a file, so it needs more than that.
+std::vector<std::string> services_in_command(const App& app, const Workload& workload, const std::string& command) {
+  std::set<std::string> out;
+  for (const std::string& host : hosts_in(command)) {
+    const Service* service = service_at(app, host, workload.space);
+    if (service == nullptr || std::count(workload.services.begin(), workload.services.end(), service->key) > 0) continue;
+    bool connects = is_address(host, command) || host.find(".svc") != std::string::npos;
+    for (const char* lead : {"://", "-h ", "--host ", "--host=", "-z "})
+      connects = connects || command.find(lead + host) != std::string::npos;
+    if (connects) out.insert(service->key);
+  }
+  return {out.begin(), out.end()};
 }
 
-std::map<std::string, double> wanted_rates(Draft& draft) {
-  const Value& given = tree::at(draft.input.given, "load");
-  std::map<std::string, double> out;
-  for (const auto& [name, value] : tree::members(given)) {
-    std::vector<std::string> known;
-    for (const Service& it : draft.app.services) known.push_back(it.key);
-    if (const Service* service = draft.app.service(name)) {
-      out[service->key] = rate_in(draft, "load/" + name, value).value_or(0);
-    } else {
-      draft.refuse("load/" + name, "there is no such Service" + (known.empty() ? "" : ", " + expected_one_of(name, known)));
-    }
-  }
-  if (given.map() != nullptr) return out;
-  const double rate = given.is_nil() ? kUsualRate : rate_in(draft, "load", given).value_or(0);
-  const std::set<std::size_t> called = called_workloads(draft.app, draft.images);
-  for (const Service* service : front_services(draft.app, draft.images)) {
-    if (std::none_of(service->workloads.begin(), service->workloads.end(), [&](std::size_t it) { return called.contains(it); }))
-      out[service->key] = rate;
-  }
-  for (const auto& [service, traced] : draft.traced_rates) out[service] = given.is_nil() ? traced : rate;
+/// As a pod of the workload would write it, so that "db" does not come to mean one in its own namespace.
+std::string name_from(const Workload& workload, const std::string& key) {
+  return key.find('/') == std::string::npos && workload.space != "default" ? "default/" + key : key;
+}
+
+/// What the manifest shows that this probe of the server depends on.
+std::vector<std::string> guessed_needs(const App& app, const Workload& workload, const Images& images, std::string_view field) {
+  const kubernetes::ContainerPlace place = workload.pod_spec().serving();
+  const Value& container = tree::items(workload.pod, place.init ? "spec/initContainers" : "spec/containers")[place.index];
+  const Value& probe = tree::at(container, field);
+  // Spring Boot's whole health includes that of its databases and brokers. Its groups "liveness" and "readiness" do not.
+  if (field == "livenessProbe" && tree::text(probe, "httpGet/path") == "/actuator/health")
+    return behaviour_of(images, workload).image.calls;
+  std::vector<std::string> out = services_in_command(app, workload, command_of(probe, container));
+  for (std::string& key : out) key = name_from(workload, key);
   return out;
+}
+
+/// Those of the scenario are added to the draft only after the guessed calls, so that they win.
+Images all_images(const Draft& draft) {
+  Value::List entries = draft.images;
+  for (const Value& entry : tree::items(draft.input.given, "images")) entries.push_back(entry);
+  return images_of(entries);
 }
 
 }  // namespace
@@ -182,29 +187,28 @@ std::map<std::string, double> wanted_rates(Draft& draft) {
 void add_named_calls(Draft& draft, const std::map<std::string, Value>& config_maps) {
   const App& app = draft.app;
   const std::size_t count = app.workloads.size();
-  Value::List stated = tree::items(draft.input.given, "images");
-  stated.insert(stated.end(), draft.images.begin(), draft.images.end());
+  const Images stated = all_images(draft);
   CallGraph graph{app, {}, std::vector<std::size_t>(count), std::vector<bool>(count)};
   std::set<std::string> missing;
   for (const Workload& it : app.workloads) {
-    const bool known =
-        has_figure(stated, it, "calls") || has_figure(stated, it, "settings/endpoints") || has_figure(stated, it, "protocol");
-    graph.calls.push_back(known ? std::vector<const Service*>() : named_services(app, it, config_maps, missing));
-    // A stand-in's request means nothing to another protocol.
-    std::erase_if(graph.calls.back(),
-                  [&](const Service* to) { return has_figure(stated, app.workloads[to->workloads.front()], "protocol"); });
+    graph.calls.push_back(has_stated_calls(stated, it) ? std::vector<const Service*>()
+                                                       : named_services(app, it, config_maps, missing));
+    // A stand-in's request means nothing to another protocol, or to a port that is not for requests.
+    std::erase_if(graph.calls.back(), [&](const Service* to) {
+      return !to->takes_requests || !behaviour_of(stated, app.workloads[to->workloads.front()]).image.protocol.empty();
+    });
   }
   std::size_t calls = 0;
   for (std::size_t i = 0; i < count; ++i) {
     graph.prune(i);
-    Value::List names;
-    for (const Service* to : graph.calls[i])
-      names.emplace_back(to->key.find('/') == std::string::npos && app.workloads[i].space != "default" ? "default/" + to->key
-                                                                                                       : to->key);
+    const Workload& it = app.workloads[i];
+    std::vector<std::string> names;
+    for (const Service* to : graph.calls[i]) names.push_back(name_from(it, to->key));
+    if (names.empty()) continue;
     calls += names.size();
-    if (!names.empty())
-      draft.images.emplace_back(
-          Value::Map{{"workload", app.workloads[i].key}, {"calls", std::move(names)}, {"workers", kWorkersOfACaller}});
+    draft.images.emplace_back(
+        Value::Map{{"workload", it.key}, {"calls", Value::List(names.begin(), names.end())}, {"workers", kWorkersOfACaller}});
+    mark_assumed(draft.objects[it.object], Assumed::calls, fmt::format("{}", fmt::join(names, ",")));
   }
   if (calls > 0)
     draft.remarks.push_back(
@@ -216,48 +220,25 @@ void add_named_calls(Draft& draft, const std::map<std::string, Value>& config_ma
     draft.remarks.push_back("not called, since the files have no pods for them: " + listed({missing.begin(), missing.end()}));
 }
 
-std::vector<const Service*> front_services(const App& app, const Value::List& images) {
-  std::vector<const Service*> out;
-  for (const Workload& workload : app.workloads) {
-    // Of two names, the longer one tends to be for metrics or a webhook.
-    const Service* best = nullptr;
-    for (const std::string& key : workload.services) {
-      const Service* it = app.service(key);
-      const auto rank = [](const Service* service) {
-        return std::tuple(!service->headless, service->workloads.size(), ~service->key.size());
-      };
-      if (!it->publishes_unready && (best == nullptr || rank(it) > rank(best))) best = it;
+void add_probe_needs(Draft& draft) {
+  const Images images = images_of(draft.images);
+  std::vector<std::string> guesses;
+  for (const Workload& it : draft.app.workloads) {
+    const kubernetes::Behaviour behaviour = behaviour_of(images, it);
+    const bool stated = !it.liveness_needs.empty() || !it.readiness_needs.empty() || !behaviour.liveness_needs->empty() ||
+                        !behaviour.readiness_needs->empty();
+    if (stated || !it.rolls_out()) continue;
+    for (const auto& [field, annotation] :
+         {std::pair{"livenessProbe", kLivenessNeedsAnnotation}, std::pair{"readinessProbe", kReadinessNeedsAnnotation}}) {
+      const std::vector<std::string> needs = guessed_needs(draft.app, it, images, field);
+      if (needs.empty()) continue;
+      Value& object = draft.objects[it.object];
+      tree::slot(tree::reach(object, "metadata/annotations"), annotation) = fmt::format("{}", fmt::join(needs, ","));
+      mark_assumed(object, Assumed::probe_needs);
+      guesses.push_back(fmt::format("the {} of {} without {}", field, it.name, listed(needs)));
     }
-    if (best != nullptr && workload.replicas > 0 && !has_figure(images, workload, "protocol") &&
-        std::count(out.begin(), out.end(), best) == 0)
-      out.push_back(best);
   }
-  return out;
-}
-
-Value load_system(const std::string& control, const std::string& service, double rate, std::int64_t from_second) {
-  std::string name = "load-" + service;
-  std::replace(name.begin(), name.end(), '/', '.');
-  const Duration interval{std::max<std::int64_t>(static_cast<std::int64_t>(1e6 / rate), 1) * 1'000};
-  const Value config = Value::Map{
-      {"control", control}, {"service", service}, {"interval", to_text(interval)}, {"from", fmt::format("{}s", from_second)}};
-  return Value::Map{
-      {"name", name}, {"protocol", "kubernetes-load"}, {"nodes", Value::List{"to-" + name.substr(5)}}, {"config", config}};
-}
-
-void add_load(Draft& draft, std::int64_t from_second) {
-  if (draft.has_own("kubernetes-load") && !tree::has(draft.input.given, "load")) return;
-  std::map<double, std::vector<std::string>> by_rate;
-  for (const auto& [service, rate] : wanted_rates(draft)) {
-    if (rate == 0) continue;
-    draft.systems.push_back(load_system(draft.control, service, rate, from_second));
-    by_rate[rate].push_back(service);
-  }
-  std::vector<std::string> parts;
-  parts.reserve(by_rate.size());
-  for (const auto& [rate, services] : by_rate)
-    parts.push_back(fmt::format("{:.4g} requests a second to {}", rate, listed(services)));
-  if (!parts.empty()) draft.remarks.push_back("load: " + listed(parts));
+  if (!guesses.empty()) draft.remarks.push_back("taken to fail in the trial dependency-down: " + listed(guesses));
 }
 
 }  // namespace sim::manifests

@@ -1,4 +1,4 @@
-// Kubernetes objects as a scenario: a control plane with the objects, machines, stand-ins for the images, and load.
+// Kubernetes objects as a scenario: a control plane with the objects, nodes, stand-ins for the images, and load.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -6,7 +6,9 @@
 #include <set>
 
 #include "tools/host/files/named_files.hpp"
+#include "tools/manifests/assumptions.hpp"
 #include "tools/manifests/draft.hpp"
+#include "tools/manifests/helm_hooks.hpp"
 #include "tools/manifests/objects.hpp"
 #include "tools/manifests/pace.hpp"
 #include "tools/manifests/redact.hpp"
@@ -79,19 +81,30 @@ Value named_object(std::string_view api, std::string_view kind, const std::strin
   return out;
 }
 
+/// The first port of its server that could take requests, with those for metrics last. nullptr if it has none.
+const kubernetes::ContainerPort* likely_port(const Workload& workload) {
+  const kubernetes::ContainerPort* out = nullptr;
+  for (const kubernetes::ContainerPort& port : *workload.server_container().ports) {
+    if (port.protocol != kubernetes::Transport::tcp) continue;
+    if (!kubernetes::is_for_metrics(port.name)) return &port;
+    if (out == nullptr) out = &port;
+  }
+  return out;
+}
+
 /// A Deployment often comes without its Service, and without one it would get no load. Returns the workloads that got one.
-std::vector<std::string> add_missing_services(Value::List& objects) {
-  const App app(objects);
+std::vector<std::string> add_missing_services(Value::List& objects, const App& app) {
   std::set<std::string> taken;
   for (const Value& object : objects) taken.insert(identity_of(object));
   std::vector<std::string> out;
   for (const Workload& it : app.workloads) {
-    const Value& port = tree::at(tree::items(it.pod, "spec/containers")[it.server()], "ports/0/containerPort");
-    if (!it.rolls_out() || it.written == 0 || !it.services.empty() || port.is_nil()) continue;
+    const kubernetes::ContainerPort* port = likely_port(it);
+    if (!it.rolls_out() || it.written == 0 || !it.services.empty() || port == nullptr) continue;
     Value service = named_object("v1", "Service", it.space, it.name);
     tree::put(service, "spec/selector", tree::at(it.pod, "metadata/labels"));
-    tree::append(service, "spec/ports", Value::Map{{"port", port}});
+    tree::append(service, "spec/ports", Value::Map{{"port", std::int64_t{port->number}}});
     if (!admission::admit(service).errors.empty() || !taken.insert(identity_of(service)).second) continue;
+    mark_assumed(service, Assumed::service);
     objects.push_back(std::move(service));
     out.push_back(it.name);
   }
@@ -103,33 +116,47 @@ void add_missing_objects(Draft& draft, const App& later) {
   std::set<std::string> known;
   std::vector<std::string> added;
   const auto is_new = [&](const Value& object) { return known.insert(identity_of(object)).second; };
-  const auto add = [&](const Value& object) {
+  const auto add = [&](Value object, Assumed what) {
     if (!is_new(object)) return;
-    draft.objects.push_back(object);
-    const std::string name = tree::text(object, "metadata/name");
-    if (!name.starts_with("system-")) added.push_back(tree::text(object, "kind") + " " + name);
+    // Every cluster has the classes of the system.
+    if (const std::string name = tree::text(object, "metadata/name");
+        what != Assumed::priority_class || !name.starts_with("system-")) {
+      added.push_back(tree::text(object, "kind") + " " + name);
+      mark_assumed(object, what);
+    }
+    draft.objects.push_back(std::move(object));
   };
   for (const App* app : {&draft.app, &later}) {
     for (const admission::Admitted& it : app->objects) is_new(it.object);
   }
   for (const Workload& it : draft.app.workloads) {
-    if (const std::string name = tree::text(it.pod, "spec/priorityClassName"); !name.empty()) {
+    if (const std::string& name = it.pod_spec().priority_class; !name.empty()) {
       Value object = named_object("scheduling.k8s.io/v1", "PriorityClass", "default", name);
       tree::put(object, "value",
                 std::int64_t{name == "system-node-critical"      ? 2'000'001'000
                              : name == "system-cluster-critical" ? 2'000'000'000
                                                                  : 0});
-      add(object);
+      add(std::move(object), Assumed::priority_class);
     }
-    for (const Value& volume : tree::items(it.pod, "spec/volumes")) {
-      if (!tree::has(volume, "persistentVolumeClaim")) continue;
-      Value object = named_object("v1", "PersistentVolumeClaim", it.space, tree::text(volume, "persistentVolumeClaim/claimName"));
+    for (const std::string& claim : it.pod_spec().claims) {
+      Value object = named_object("v1", "PersistentVolumeClaim", it.space, claim);
       tree::append(object, "spec/accessModes", "ReadWriteOnce");
       tree::put(object, "spec/resources/requests/storage", "1Gi");
-      if (admission::admit(object).errors.empty()) add(object);
+      if (admission::admit(object).errors.empty()) add(std::move(object), Assumed::claim);
     }
   }
   if (!added.empty()) draft.remarks.push_back("assumed to exist: " + listed(added));
+}
+
+void note_empty_subsets(const App& app, const kubernetes::DestinationRule& rule, std::set<std::string>& loose) {
+  const Service* service = app.service(rule.host);
+  if (service == nullptr) return;
+  for (const kubernetes::Subset& subset : rule.subsets) {
+    const kubernetes::Selector selector = kubernetes::Selector::of(subset.labels);
+    const auto belongs = [&](std::size_t it) { return selector.matches(app.workloads[it].labels()); };
+    if (std::none_of(service->workloads.begin(), service->workloads.end(), belongs))
+      loose.insert("pods of the subset " + subset.name + " of " + service->key);
+  }
 }
 
 /// What a rule or a policy names, and the files do not have.
@@ -140,31 +167,21 @@ void note_loose_ends(Draft& draft) {
     if (app.service(host) == nullptr) loose.insert("Service " + host.substr(host.starts_with("default/") ? 8 : 0));
   };
   for (std::size_t i = 0; i < app.objects.size(); ++i) {
+    // The simulation has no use for these two fields.
     const Value& spec = tree::at(app.objects[i].object, "spec");
-    const std::string space = admission::namespace_of(app.objects[i].object);
-    const std::string& kind = app.objects[i].simulated;
     const auto scales = [&](const Workload& it) { return it.name == tree::text(spec, "scaleTargetRef/name"); };
-    if (kind == "HorizontalPodAutoscaler" && std::none_of(app.workloads.begin(), app.workloads.end(), scales))
+    if (app.objects[i].simulated == "HorizontalPodAutoscaler" && std::none_of(app.workloads.begin(), app.workloads.end(), scales))
       loose.insert(tree::text(spec, "scaleTargetRef/kind") + " " + tree::text(spec, "scaleTargetRef/name"));
-    if (const std::string name = tree::text(spec, "serviceName"); !name.empty()) need_service(admission::service_of(name, space));
-    for (const Value& rule : tree::items(spec, "http")) {
-      for (const Value& to : tree::items(rule, "route"))
-        need_service(admission::service_of(tree::text(to, "destination/host"), space));
+    if (const std::string name = tree::text(spec, "serviceName"); !name.empty())
+      need_service(admission::service_of(name, admission::namespace_of(app.objects[i].object)));
+    if (const auto* route = app.as<kubernetes::Route>(i)) {
+      for (const kubernetes::HttpRule& rule : route->rules) {
+        for (const kubernetes::Destination& to : rule.to) need_service(to.host);
+      }
     }
-    for (const Value& rule : tree::items(spec, "rules")) {
-      for (const Value& to : tree::items(rule, "backendRefs"))
-        need_service(tree::text(to, "namespace", space) + "/" + tree::text(to, "name"));
-    }
-    if (kind != "DestinationRule") continue;
-    const std::string host = admission::service_of(tree::text(spec, "host"), space);
-    need_service(host);
-    for (const Value& subset : app.service(host) == nullptr ? Value::List() : tree::items(spec, "subsets")) {
-      const Value selector = Value::Map{{"matchLabels", tree::at(subset, "labels")}};
-      const std::vector<std::size_t>& behind = app.service(host)->workloads;
-      if (std::none_of(behind.begin(), behind.end(), [&](std::size_t it) {
-            return admission::selects(selector, tree::at(app.workloads[it].pod, "metadata/labels"));
-          }))
-        loose.insert("pods of the subset " + tree::text(subset, "name") + " of " + app.service(host)->key);
+    if (const auto* rule = app.as<kubernetes::DestinationRule>(i)) {
+      need_service(rule->host);
+      note_empty_subsets(app, *rule, loose);
     }
   }
   for (const Service& it : app.services) {
@@ -235,6 +252,12 @@ Value scenario_of(Draft& draft, const Value::List& actions, const Value::List& n
   return out;
 }
 
+/// `error.where` begins with the place of its object.
+Error in_its_file(const Error& error, const std::vector<yaml::Document>& documents) {
+  const std::size_t end = std::min(error.where.find('/', 1), error.where.size());
+  return documents[std::stoul(error.where.substr(1, end - 1))].mistake(error.where.substr(end), error.what);
+}
+
 }  // namespace
 
 bool Draft::has_own(std::string_view protocol) const {
@@ -251,12 +274,19 @@ Output from_kubernetes(Input& input) {
   auto read = std::make_shared<Objects>(sorted_out(input.documents, input.registry));
   out.errors.insert(out.errors.end(), read->errors.begin(), read->errors.end());
   if (!out.errors.empty()) return out;
+  leave_out_idle_hooks(*read);
   Value::List written;
   for (const yaml::Document& it : read->kept) written.push_back(it.value);
-  const std::vector<std::string> served = add_missing_services(written);
-  const App app(written);
+  App app(written);
+  for (const Error& error : app.errors) out.errors.push_back(in_its_file(error, read->kept));
+  if (!out.errors.empty()) return out;
+  const std::vector<std::string> served = add_missing_services(written, app);
+  if (!served.empty()) app = App(written);
   Draft draft{input, app, control, {}, {assumed_image()}};
-  for (const Value& object : written) draft.objects.push_back(stripped(object));
+  for (const Value& object : written) {
+    draft.objects.push_back(stripped(object));
+    if (is_deleted_after_success(object)) mark_assumed(draft.objects.back(), Assumed::hook_deleted);
+  }
   draft.remarks = {images_text(input.given), fmt::format("read {}: {}", read->census, totals_text(app))};
   if (!served.empty()) draft.remarks.push_back("ports but no Service, so one is assumed: " + listed(served));
   Value::List applied;
@@ -268,6 +298,7 @@ Output from_kubernetes(Input& input) {
   add_traced_images(draft);
   add_named_calls(draft, read->config_maps);
   for (const Value& rule : tree::items(input.given, "images")) draft.images.push_back(rule);
+  add_probe_needs(draft);
   const Pace pace(app, draft.images, 3);
   add_load(draft, pace.start);
   add_missing_objects(draft, later);
@@ -284,7 +315,7 @@ Output from_kubernetes(Input& input) {
     return object < read->kept.size() ? read->kept[object].place_of(pointer) : "";
   };
   out.redact = redact;
-  for (const char* field : {"objects", "images", "traces", "machines", "load", "actions"}) tree::erase(input.given, field);
+  for (const char* field : {"objects", "images", "traces", "nodes", "machines", "load", "actions"}) tree::erase(input.given, field);
   return out;
 }
 

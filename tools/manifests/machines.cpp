@@ -1,22 +1,27 @@
-// The machines of a scenario: the Nodes of a dump, or a default cluster in which nothing fails for want of room.
+// The nodes of a scenario: those of a dump, or a default cluster in which nothing fails for want of room.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <set>
 
 #include "sim/core/words.hpp"
+#include "tools/manifests/assumptions.hpp"
 #include "tools/manifests/draft.hpp"
+#include "tools/manifests/room.hpp"
 
 namespace sim::manifests {
 
 namespace {
 
-using NodeLabels = std::map<std::string, std::string>;
+using NodeLabels = kubernetes::Labels;
+using kubernetes::kHostLabel;
+using kubernetes::kZoneLabel;
+using kubernetes::Operator;
+using kubernetes::Requirement;
 
-constexpr std::string_view kHostKey = "kubernetes.io/hostname";
-constexpr std::string_view kZoneKey = "topology.kubernetes.io/zone";
-constexpr std::string_view kDemanded = "requiredDuringSchedulingIgnoredDuringExecution";
+constexpr std::size_t kMostZones = 26;
 constexpr std::int64_t kMostMachines = 5'000;  // what Kubernetes supports
 constexpr double kMebibyte = 1 << 20;
 
@@ -34,17 +39,37 @@ struct Size {
   bool fixed = false;      ///< the scenario states the size
 };
 
-/// Labels with which a machine suits the pod.
+/// Of several terms, one is enough.
+std::vector<Requirement> first_term(const Workload& workload) {
+  const std::vector<kubernetes::Selector>& terms = workload.pod_spec().required_nodes;
+  return terms.empty() ? std::vector<Requirement>() : terms.front().all;
+}
+
+/// The values of its label that may satisfy it. None: it is best left out.
+std::vector<std::string> candidates_for(const Requirement& it) {
+  if (it.op == Operator::in) return it.values;
+  if (it.op == Operator::exists) return {"true"};
+  if (it.op == Operator::not_in && it.key.ends_with("kubernetes.io/os")) return {"linux", "windows"};
+  if (it.op == Operator::not_in && it.key.ends_with("kubernetes.io/arch")) return {"amd64", "arm64"};
+  if ((it.op != Operator::gt && it.op != Operator::lt) || it.values.empty()) return {};
+  std::int32_t bound = 0;
+  std::from_chars(it.values.front().data(), it.values.front().data() + it.values.front().size(), bound);
+  return {std::to_string(std::int64_t{bound} + (it.op == Operator::gt ? 1 : -1))};
+}
+
+/// Labels with which a node suits the pod.
 NodeLabels demanded_labels(const Workload& workload) {
-  NodeLabels out;
-  const Value& affinity = tree::at(tree::at(workload.pod, "spec/affinity/nodeAffinity"), kDemanded);
-  for (const Value& it : tree::items(affinity, "nodeSelectorTerms/0/matchExpressions")) {
-    const std::string op = tree::text(it, "operator");
-    if (op == "In" || op == "Exists") out[tree::text(it, "key")] = tree::text(it, "values/0", "true");
+  NodeLabels out = workload.pod_spec().node_selector;
+  const std::vector<Requirement> term = first_term(workload);
+  for (const Requirement& it : term) {
+    kubernetes::Selector of_key{term};
+    std::erase_if(of_key.all, [&](const Requirement& other) { return other.key != it.key; });
+    for (const std::string& value : candidates_for(it)) {
+      if (of_key.matches({{it.key, value}})) out.try_emplace(it.key, value);
+    }
   }
-  for (const auto& [key, value] : tree::members(workload.pod, "spec/nodeSelector")) out[key] = tree::text(value, "");
   std::erase_if(out, [](const auto& label) {
-    return label.first == kHostKey || label.first == kZoneKey ||
+    return label.first == kHostLabel || label.first == kZoneLabel ||
            (label.first.ends_with("kubernetes.io/os") && label.second == "linux") ||
            (label.first.ends_with("kubernetes.io/arch") && label.second == "amd64");
   });
@@ -56,27 +81,34 @@ void add_demanded(std::vector<std::string>& into, const Workload& workload, std:
   const auto add = [&](const std::string& value) {
     if (!value.empty() && std::find(into.begin(), into.end(), value) == into.end()) into.push_back(value);
   };
-  if (const Value* value = tree::at(workload.pod, "spec/nodeSelector").find(key)) add(tree::text(*value, ""));
-  if (key == kHostKey) add(tree::text(workload.pod, "spec/nodeName"));
-  const Value& affinity = tree::at(tree::at(workload.pod, "spec/affinity/nodeAffinity"), kDemanded);
-  for (const Value& it : tree::items(affinity, "nodeSelectorTerms/0/matchExpressions")) {
-    if (tree::text(it, "key") != key || tree::text(it, "operator") != "In") continue;
-    for (const Value& value : tree::items(it, "values")) add(tree::text(value, ""));
+  const kubernetes::PodSpec& spec = workload.pod_spec();
+  if (const auto value = spec.node_selector.find(std::string(key)); value != spec.node_selector.end()) add(value->second);
+  if (key == kHostLabel) add(spec.node_name);
+  for (const Requirement& it : first_term(workload)) {
+    if (it.key == key && it.op == Operator::in) std::for_each(it.values.begin(), it.values.end(), add);
   }
+}
+
+/// Whether the pool can take these labels and this workload, and keep those that it has.
+bool suits(const Pool& pool, const Workload& workload, const NodeLabels& wanted) {
+  NodeLabels merged = pool.labels;
+  for (const auto& [key, value] : wanted) {
+    // Another system or processor must not take the first pool from those that need the usual one.
+    const bool platform = key.ends_with("kubernetes.io/os") || key.ends_with("kubernetes.io/arch");
+    const auto [label, fresh] = merged.try_emplace(key, value);
+    if (fresh ? platform : label->second != value) return false;
+  }
+  const auto is_shut_out = [&](const Workload* it) { return may_run(*it, pool.labels, "") && !may_run(*it, merged, ""); };
+  if (merged != pool.labels && std::any_of(pool.workloads.begin(), pool.workloads.end(), is_shut_out)) return false;
+  // What contradicts itself is not worth a pool.
+  return may_run(workload, merged, "") || !may_run(workload, wanted, "");
 }
 
 std::vector<Pool> pools_for(const std::vector<const Workload*>& workloads) {
   std::vector<Pool> out(1);
   for (const Workload* workload : workloads) {
     const NodeLabels wanted = demanded_labels(*workload);
-    // Another system or processor must not take the first pool from those that need the usual one.
-    const auto suits = [&](const Pool& pool) {
-      return std::all_of(wanted.begin(), wanted.end(), [&](const auto& label) {
-        const bool platform = label.first.ends_with("kubernetes.io/os") || label.first.ends_with("kubernetes.io/arch");
-        return pool.labels.contains(label.first) ? pool.labels.at(label.first) == label.second : !platform;
-      });
-    };
-    const auto found = std::find_if(out.begin(), out.end(), suits);
+    const auto found = std::find_if(out.begin(), out.end(), [&](const Pool& pool) { return suits(pool, *workload, wanted); });
     Pool& pool = found == out.end() ? out.emplace_back() : *found;
     pool.labels.insert(wanted.begin(), wanted.end());
     pool.workloads.push_back(workload);
@@ -85,35 +117,15 @@ std::vector<Pool> pools_for(const std::vector<const Workload*>& workloads) {
   return out;
 }
 
-std::set<std::int64_t> host_ports(const Workload& workload) {
-  std::set<std::int64_t> out;
-  for (const Value& container : tree::items(workload.pod, "spec/containers")) {
-    for (const Value& port : tree::items(container, "ports"))
-      out.insert(tree::integer(port, tree::flag(workload.pod, "spec/hostNetwork") ? "containerPort" : "hostPort"));
-  }
-  out.erase(0);
-  return out;
-}
-
-/// Whether a pod of `a` refuses a machine that has one of `b`.
-bool avoids(const Workload& a, const Workload& b) {
-  const Value::List& terms = tree::items(tree::at(a.pod, "spec/affinity/podAntiAffinity"), kDemanded);
-  const std::set<std::int64_t> ports = host_ports(a);
-  return std::any_of(ports.begin(), ports.end(), [&](std::int64_t port) { return host_ports(b).contains(port); }) ||
-         std::any_of(terms.begin(), terms.end(), [&](const Value& term) {
-           return tree::text(term, "topologyKey") == kHostKey && tree::has(term, "labelSelector") && a.space == b.space &&
-                  admission::selects(tree::at(term, "labelSelector"), tree::at(b.pod, "metadata/labels"));
-         });
-}
-
-/// Pods that must not share a machine get one each, and none to spare: a spare one would hide a roll-out that needs it.
+/// Pods that must not share a node get one each, and none to spare: a spare one would hide a rollout that needs it.
 std::int64_t machines_to_keep_apart(const Pool& pool) {
   std::int64_t out = 0;
   for (const Workload* a : pool.workloads) {
-    if (!tree::has(a->pod, "spec/affinity/podAntiAffinity") && host_ports(*a).empty()) continue;
+    out = std::max({out, domains_wanted(*a, true), std::min<std::int64_t>(domains_wanted(*a, false), kMostZones)});
+    if (a->pod_spec().anti_affinity.empty() && a->pod_spec().host_ports().empty()) continue;
     std::int64_t sum = avoids(*a, *a) ? 0 : 1;
     for (const Workload* b : pool.workloads) {
-      if (b->kind != "DaemonSet" && avoids(*a, *b)) sum += avoids(*b, *b) ? b->replicas : 1;
+      if (!b->is_daemon() && avoids(*a, *b)) sum += avoids(*b, *b) ? b->replicas : 1;
     }
     out = std::max(out, sum);
   }
@@ -122,7 +134,7 @@ std::int64_t machines_to_keep_apart(const Pool& pool) {
 
 /// What the pods of a pool need of one resource.
 struct Need {
-  double all = 0;      ///< at the maximum of their autoscalers, during a roll-out
+  double all = 0;      ///< at the maximum of their autoscalers, during a rollout
   double largest = 0;  ///< of one pod
   double daemons = 0;  ///< on each machine
 
@@ -135,7 +147,7 @@ Need need_of(const Pool& pool, const std::string& resource, double unit) {
   const double sidecar = !pool.sidecars ? 0 : resource == "cpu" ? 100 : resource == "memory" ? 128 : 0;
   for (const Workload* it : pool.workloads) {
     const double one = resource == "pods" ? 1 : static_cast<double>(it->request(resource)) / unit + sidecar;
-    if (it->kind == "DaemonSet") {
+    if (it->is_daemon()) {
       out.daemons += one;
     } else {
       out.all += one * static_cast<double>(it->most + it->surge(it->most));
@@ -158,18 +170,15 @@ std::int64_t fit(const Pool& pool, Size& size) {
   return std::min(std::max({std::int64_t{3}, for_room, machines_to_keep_apart(pool)}), kMostMachines);
 }
 
-/// GPUs and the like: each machine has enough of them for all pods.
+/// GPUs and the like: each node has enough of them for all pods. So it has of a disk that the usual one could not replace.
 Value other_resources(const Pool& pool) {
+  constexpr double kUsualDisk = 100 * 1'024 * kMebibyte;
   Value out = Value::Map();
   for (const Workload* workload : pool.workloads) {
-    for (const char* list : {"spec/initContainers", "spec/containers"}) {
-      for (const Value& container : tree::items(workload->pod, list)) {
-        for (const auto& [name, amount] : tree::members(container, "resources/limits")) {
-          if (name.find('/') == std::string::npos && !name.starts_with("hugepages-")) continue;
-          const Need need = need_of(pool, name, 1'000);
-          tree::slot(out, name) = fmt::format("{:.0f}", need.all + need.daemons);
-        }
-      }
+    for (const auto& [name, amount] : workload->pod_spec().requests().other) {
+      const Need need = need_of(pool, name, 1'000);
+      const bool fits = need.daemons + need.largest <= kUsualDisk && need.machines(kUsualDisk) <= 2;
+      if (name != "ephemeral-storage" || !fits) tree::slot(out, name) = fmt::format("{:.0f}", need.all + need.daemons);
     }
   }
   return out;
@@ -179,34 +188,43 @@ Value other_resources(const Pool& pool) {
 std::set<std::string> own_topologies(const Pool& pool) {
   std::set<std::string> out;
   for (const Workload* it : pool.workloads) {
-    for (const Value& spread : tree::items(it->pod, "spec/topologySpreadConstraints"))
-      out.insert(tree::text(spread, "topologyKey"));
-    for (const char* kind : {"spec/affinity/podAffinity", "spec/affinity/podAntiAffinity"}) {
-      for (const Value& term : tree::items(tree::at(it->pod, kind), kDemanded)) out.insert(tree::text(term, "topologyKey"));
+    const kubernetes::PodSpec& spec = it->pod_spec();
+    for (const kubernetes::Spread& spread : spec.spread) out.insert(spread.topology_key);
+    for (const auto* terms : {&spec.affinity, &spec.anti_affinity}) {
+      for (const kubernetes::PodTerm& term : *terms) {
+        if (term.weight == 0) out.insert(term.topology_key);
+      }
     }
   }
   std::erase_if(out, [&](const std::string& key) {
-    return key == kHostKey || key.ends_with("kubernetes.io/zone") || pool.labels.contains(key);
+    return key == kHostLabel || key.ends_with("kubernetes.io/zone") || pool.labels.contains(key);
   });
   return out;
 }
 
+/// "nodes", or its former name if the scenario uses that.
+std::string size_field(const Draft& draft) { return tree::has(draft.input.given, "machines") ? "machines" : "nodes"; }
+
 Size wanted_size(Draft& draft) {
   Size out;
-  const Value& given = tree::at(draft.input.given, "machines");
+  const std::string field = size_field(draft);
+  if (field != "nodes" && tree::has(draft.input.given, "nodes"))
+    draft.refuse(field, R"(it is the former name of "nodes": give only one)");
+  const Value& given = tree::at(draft.input.given, field);
   const Value::Map members = given.map() != nullptr || given.is_nil() ? tree::members(given) : Value::Map{{"count", given}};
   for (const auto& [key, value] : members) {
     const auto amount = static_cast<double>(admission::milli(value).value_or(0));
     out.fixed = out.fixed || key != "count";
     if (key == "count") {
       out.count = tree::integer(value, "");
-      if (out.count < 1 || out.count > kMostMachines) draft.refuse("machines", "expected a count from 1 to 5000");
+      if (out.count < 1 || out.count > kMostMachines) draft.refuse(field, "expected a count from 1 to 5000");
     } else if (key == "cpu" || key == "memory") {
       const double room = (key == "cpu" ? out.millicores = amount : out.mebibytes = std::floor(amount / 1'000 / kMebibyte));
       if (room < 1 || room > 1e9)
-        draft.refuse("machines/" + key, "found " + value.to_json() + R"(, expected a quantity such as 4 or "16Gi")");
+        draft.refuse(fmt::format("{}/{}", field, key), "found " + value.to_json() + R"(, expected a quantity such as 4 or "16Gi")");
     } else {
-      draft.refuse("machines/" + key, "unknown field, " + expected_one_of(key, std::vector<std::string>{"count", "cpu", "memory"}));
+      draft.refuse(fmt::format("{}/{}", field, key),
+                   "unknown field, " + expected_one_of(key, std::vector<std::string>{"count", "cpu", "memory"}));
     }
   }
   return out;
@@ -220,10 +238,25 @@ void add_kubelets(Draft& draft, const std::string& system, const std::string& zo
   tree::append(tree::slot(draft.zones, zone), "", system);
 }
 
-/// `names` are those that pods ask for.
-void add_pool(Draft& draft, const Pool& pool, const std::string& suffix, Size size, const std::vector<std::string>& zones,
-              std::vector<std::string>& names) {
-  const auto count = std::max(static_cast<std::size_t>(fit(pool, size)), names.size());
+/// Nodes go to the zones in rotation. With so many, the pods that can run in only one zone fit there.
+std::size_t nodes_for_zones(const App& app, const Pool& pool, const Size& size, const std::vector<std::string>& zones) {
+  std::vector<NodeGroup> groups;
+  groups.reserve(zones.size());
+  for (const std::string& zone : zones)
+    groups.push_back({.zone = zone, .labels = pool.labels, .millicores = size.millicores, .mebibytes = size.mebibytes});
+  const std::vector<std::int64_t> wanted = nodes_wanted(app, pool.workloads, groups, Room::at_rest);
+  std::size_t out = 0;
+  for (std::size_t i = 0; i < zones.size(); ++i) {
+    if (wanted[i] > 0) out = std::max(out, static_cast<std::size_t>(wanted[i] - 1) * zones.size() + i + 1);
+  }
+  return std::min(out, static_cast<std::size_t>(kMostMachines));
+}
+
+/// `names` are those that pods ask for. Returns the number of nodes.
+std::size_t add_pool(Draft& draft, const Pool& pool, const std::string& suffix, Size size, const std::vector<std::string>& zones,
+                     std::vector<std::string>& names) {
+  auto count = std::max(static_cast<std::size_t>(fit(pool, size)), names.size());
+  if (size.count == 0) count = std::max(count, nodes_for_zones(draft.app, pool, size, zones));
   Value config = Value::Map{{"millicores", static_cast<std::int64_t>(size.millicores)},
                             {"memory_mib", static_cast<std::int64_t>(size.mebibytes)}};
   std::vector<std::string> labels;
@@ -249,10 +282,11 @@ void add_pool(Draft& draft, const Pool& pool, const std::string& suffix, Size si
     add_kubelets(draft, "machines-" + zones[zone] + suffix, zones[zone], nodes, std::move(own_config));
   }
   names.clear();
-  draft.remarks.push_back(fmt::format("{} cluster: {} machine{} of {:g} cores and {:g}Gi in {} zones{}{}",
+  draft.remarks.push_back(fmt::format("{} cluster: {} node{} of {:g} cores and {:g}Gi in {} zones{}{}",
                                       size.count > 0 || size.fixed ? "the" : "a default", count, count == 1 ? "" : "s",
                                       size.millicores / 1'000, size.mebibytes / 1'024, std::min(count, zones.size()),
                                       labels.empty() ? "" : ", with ", listed(labels)));
+  return count;
 }
 
 void add_default_machines(Draft& draft, const App& later) {
@@ -270,19 +304,23 @@ void add_default_machines(Draft& draft, const App& later) {
   }
   std::vector<std::string> zones;
   std::vector<std::string> names;
+  std::size_t zone_count = 3;
   for (const Workload* it : workloads) {
-    add_demanded(zones, *it, kZoneKey);
-    add_demanded(names, *it, kHostKey);
+    add_demanded(zones, *it, kZoneLabel);
+    add_demanded(names, *it, kHostLabel);
+    zone_count = std::max(zone_count, std::min(static_cast<std::size_t>(domains_wanted(*it, false)), kMostZones));
   }
-  for (const char* name : {"a", "b", "c"}) {
-    if (zones.size() < 3 && std::find(zones.begin(), zones.end(), name) == zones.end()) zones.emplace_back(name);
+  for (char letter = 'a'; zones.size() < zone_count; ++letter) {
+    if (const std::string name(1, letter); std::find(zones.begin(), zones.end(), name) == zones.end()) zones.push_back(name);
   }
   const Size size = wanted_size(draft);
   if (!draft.errors.empty()) return;
   std::vector<Pool> pools = pools_for(workloads);
   for (Pool& pool : pools) pool.sidecars = draft.meshed();
+  std::size_t count = 0;
   for (std::size_t i = 0; i < pools.size(); ++i)
-    add_pool(draft, pools[i], i == 0 ? "" : fmt::format("-pool{}", i + 1), size, zones, names);
+    count += add_pool(draft, pools[i], i == 0 ? "" : fmt::format("-pool{}", i + 1), size, zones, names);
+  if (size.count == 0) mark_default_cluster(draft.objects, count);
 }
 
 /// False: there are none.
@@ -290,11 +328,12 @@ bool add_given_nodes(Draft& draft) {
   std::map<std::string, Value::List> by_zone;
   std::size_t count = 0;
   std::size_t homeless = 0;
-  for (const admission::Admitted& it : draft.app.objects) {
-    if (it.simulated != "Node") continue;
-    const Value* zone = tree::at(it.object, "metadata/labels").find(kZoneKey);
-    const bool placed = zone != nullptr && !tree::text(*zone, "").empty();
-    by_zone[placed ? tree::text(*zone, "") : std::string(1, "abc"[homeless++ % 3])].push_back(tree::at(it.object, "metadata/name"));
+  for (const kubernetes::Ref& object : draft.app.typed) {
+    const auto* node = kubernetes::as<kubernetes::Node>(object);
+    if (node == nullptr) continue;
+    const auto zone = node->meta.labels.find(std::string(kZoneLabel));
+    const bool placed = zone != node->meta.labels.end() && !zone->second.empty();
+    by_zone[placed ? zone->second : std::string(1, "abc"[homeless++ % 3])].emplace_back(node->meta.name);
     ++count;
   }
   for (const auto& [zone, nodes] : by_zone) add_kubelets(draft, "machines-" + zone, zone, nodes, Value::Map());
@@ -310,8 +349,8 @@ bool add_given_nodes(Draft& draft) {
 
 void add_machines(Draft& draft, const App& later) {
   if (!draft.has_own("kubelet") && !add_given_nodes(draft)) return add_default_machines(draft, later);
-  if (tree::has(draft.input.given, "machines"))
-    draft.refuse("machines", "it is for a default cluster, and this one has Nodes or kubelets");
+  if (tree::has(draft.input.given, size_field(draft)))
+    draft.refuse(size_field(draft), "it is for a default cluster, and this one has Nodes or kubelets");
 }
 
 }  // namespace sim::manifests

@@ -2,28 +2,29 @@
 #include <algorithm>
 
 #include "tools/manifests/draft.hpp"
-#include "tools/manifests/objects.hpp"
 
 namespace sim::manifests {
 
 namespace {
 
-bool is_rule(const admission::Admitted& it) {
-  const Value::List& parents = tree::items(it.object, "spec/parentRefs");
-  const auto is_service = [](const Value& parent) { return tree::text(parent, "kind") == "Service"; };
-  return it.simulated == "VirtualService" || it.simulated == "DestinationRule" ||
-         (it.simulated == "HTTPRoute" && std::any_of(parents.begin(), parents.end(), is_service));
+/// An HTTPRoute has hosts only if a Service is its parent.
+bool has_rule(const App& app) {
+  for (std::size_t i = 0; i < app.typed.size(); ++i) {
+    const auto* route = app.as<kubernetes::Route>(i);
+    if (route != nullptr && (!route->hosts.empty() || app.objects[i].simulated == "VirtualService")) return true;
+    if (app.as<kubernetes::DestinationRule>(i) != nullptr) return true;
+  }
+  return false;
 }
 
 /// By its label, or because `istioctl kube-inject` has given it one.
 bool has_sidecar(const Workload& workload) {
-  const Value* wish = tree::at(workload.pod, "metadata/labels").find(kInject);
-  const auto has_proxy = [&](const char* list) {
-    const Value::List& containers = tree::items(workload.pod, list);
-    return std::any_of(containers.begin(), containers.end(),
-                       [](const Value& it) { return tree::text(it, "name") == "istio-proxy"; });
+  const auto wish = workload.labels().find(std::string(kubernetes::kInjectLabel));
+  const auto has_proxy = [](const std::vector<kubernetes::Container>& list) {
+    return std::any_of(list.begin(), list.end(), [](const kubernetes::Container& it) { return it.name == kubernetes::kSidecar; });
   };
-  return (wish != nullptr && tree::text(*wish, "") == "true") || has_proxy("spec/initContainers") || has_proxy("spec/containers");
+  return (wish != workload.labels().end() && wish->second == "true") || has_proxy(workload.pod_spec().init_containers) ||
+         has_proxy(workload.pod_spec().containers);
 }
 
 }  // namespace
@@ -33,7 +34,7 @@ void add_mesh(Draft& draft, const App& later, const std::set<std::string>& injec
   bool ruled = false;
   bool asked = false;
   for (const App* app : {&draft.app, &later}) {
-    ruled = ruled || std::any_of(app->objects.begin(), app->objects.end(), is_rule);
+    ruled = ruled || has_rule(*app);
     asked = asked || std::any_of(app->workloads.begin(), app->workloads.end(), has_sidecar);
   }
   for (const Value& system : tree::items(draft.input.given, "systems")) ruled = ruled || tree::flag(system, "config/mesh");
