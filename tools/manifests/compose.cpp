@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
+#include <memory>
 
 #include "sim/core/tree.hpp"
 #include "sim/core/words.hpp"
@@ -13,17 +14,6 @@ namespace sim::manifests {
 namespace compose {
 
 namespace {
-
-constexpr std::int64_t kBandwidth = 50'000'000;
-constexpr std::int64_t kImageBytes = 50'000'000;  // the registry's default
-constexpr Duration kLongestRun = 3'600_s * 48;
-
-template <class Texts>
-std::string with_commas(const Texts& texts) {
-  std::string out;
-  for (const std::string& text : texts) out.append(out.empty() ? "" : ", ").append(text);
-  return out;
-}
 
 bool has_services(const yaml::Document& document) {
   const Value& it = document.value;
@@ -35,74 +25,6 @@ bool has_first_format(const yaml::Document& document) {
   const Value::Map& all = tree::members(document.value);
   const auto is_service = [](const auto& it) { return !tree::text(it.second, "image").empty() || tree::has(it.second, "build"); };
   return !all.empty() && !has_services(document) && std::all_of(all.begin(), all.end(), is_service);
-}
-
-Duration time_at(const Value& service, std::string_view path, Duration otherwise) {
-  const auto time = parse_duration(tree::text(service, path));
-  return time ? *time : otherwise;
-}
-
-Draft* find_draft(Project& project, const std::string& name) {
-  const auto found = std::find_if(project.services.begin(), project.services.end(), [&](const Draft& d) { return d.name == name; });
-  return found == project.services.end() ? nullptr : &*found;
-}
-
-/// The engine has a group of this name.
-std::string group_name(const std::string& service) { return service == "clients" ? "clients_" : service; }
-
-/// Gives the service that is waited for what the condition needs.
-void meet_condition(Draft& other, const std::string& condition, Findings& findings) {
-  if (condition == "healthy" && !tree::has(other.settings, "healthcheck")) {
-    tree::map_at(other.settings, "healthcheck");
-    findings.remarks.push_back("assumed: the image of " + other.name +
-                               " has a health check, every 30s; without one, Compose fails");
-  }
-  const bool ends =
-      tree::has(other.own, "protocol") || tree::has(other.own, "stand_in/lifetime") || tree::has(other.own, "stand_in/work");
-  if (condition == "completed" && !ends) {
-    tree::put(other.own, "stand_in/lifetime", "2s");
-    findings.remarks.push_back("assumed: " + other.name + " exits with 0 after 2s, since another service waits for that");
-  }
-}
-
-void link_dependencies(Project& project, Draft& draft) {
-  for (const auto& [name, where] : draft.dependencies) {
-    Value on = draft.depends_on.contains(name) ? draft.depends_on.at(name) : Value();
-    tree::put(on, "service", group_name(name));
-    const bool required = tree::flag(on, "required", true);
-    const std::string condition = tree::text(on, "condition");
-    Draft* other = find_draft(project, name);
-    if (other == nullptr && !required) {
-      project.findings.remarks.push_back(draft.name + " starts without " + name + ", which is optional and not in the project");
-    } else if (other == nullptr) {
-      std::vector<std::string> names;
-      for (const Draft& known : project.services) names.push_back(known.name);
-      where.wrong("there is no such service, " + expected_one_of(name, names));
-    } else if (required && !tree::has(draft.settings, "profiles") && tree::has(other->settings, "profiles")) {
-      where.wrong(name + " runs only under a profile, and " + draft.name +
-                  " always; give both the profile, or set required: false");
-    } else if (condition == "healthy" && other->unchecked) {
-      where.wrong("it waits for " + name + " to be healthy, whose health check is disabled");
-    } else {
-      meet_condition(*other, condition, project.findings);
-      tree::append(draft.settings, "depends_on", std::move(on));
-    }
-  }
-}
-
-/// `path` has the services that wait for this one.
-bool find_cycle(Project& project, const Draft& draft, std::vector<std::string>& path, std::set<std::string>& seen) {
-  if (!seen.insert(draft.name).second) return false;
-  path.push_back(draft.name);
-  for (const auto& [name, where] : draft.dependencies) {
-    if (const auto first = std::find(path.begin(), path.end(), name); first != path.end()) {
-      where.wrong("these services depend on each other in a cycle: " + with_commas(std::vector(first, path.end())));
-      return true;
-    }
-    if (const Draft* other = find_draft(project, name); other != nullptr && find_cycle(project, *other, path, seen)) return true;
-  }
-  path.pop_back();
-  return false;
 }
 
 /// The protocols themselves judge what `x-faultline` sets.
@@ -129,10 +51,16 @@ void check_own(const Draft& draft, const Registry& registry) {
   }
 }
 
+/// Whether the file says that it is meant to run on. Of other services that is only assumed.
+bool is_server(const Draft& draft) {
+  if (draft.job) return false;
+  if (draft.definition["ports"] || draft.definition["expose"]) return true;
+  if (tree::has(draft.own, "stand_in/lifetime") || tree::has(draft.own, "stand_in/work")) return false;
+  return tree::has(draft.settings, "healthcheck") || tree::has(draft.own, "stand_in") || tree::has(draft.own, "protocol");
+}
+
 Value finished(Draft& draft, Findings& findings) {
   Value out(Value::Map{{"name", group_name(draft.name)}});
-  if (!draft.built && !tree::has(draft.settings, "image") && !tree::has(draft.own, "image"))
-    draft.where.wrong("it needs an image or a build");
   if (draft.built) tree::erase(draft.settings, "image");
   if (draft.unchecked) tree::erase(draft.settings, "healthcheck");
   if (draft.cpu_quota > 0) {
@@ -145,12 +73,11 @@ Value finished(Draft& draft, Findings& findings) {
       tree::erase(draft.settings, setting);
     }
   }
-  if (tree::integer(draft.settings, "replicas") > 1) {
-    if (draft.named) draft.where.wrong("a service with a container_name cannot have several replicas");
-    if (draft.binds_port)
-      findings.remarks.push_back("the replicas of " + draft.name +
-                                 " publish one port: all run here, as in a swarm; Compose starts only one");
-  }
+  if (tree::integer(draft.settings, "replicas") > 1 && draft.binds_port)
+    findings.remarks.push_back("the replicas of " + draft.name +
+                               " publish one port: all run here, as in a swarm; Compose starts only one");
+  if (group_name(draft.name) != draft.name) tree::put(draft.settings, "notes/name", draft.name);
+  if (is_server(draft)) tree::put(draft.settings, "server", true);
   if (!draft.settings.is_nil()) tree::merge(out, draft.settings);
   if (!draft.own.is_nil()) tree::merge(out, draft.own);
   return out;
@@ -172,10 +99,12 @@ std::string summary_of(const Project& project) {
 void remark_on_gaps(const Project& project, const Input& input, Findings& findings) {
   for (const Draft& draft : project.services) {
     const std::string profile = tree::text(draft.settings, "profiles/0");
-    if (profile.empty()) continue;
+    if (draft.enabled || draft.dropped) continue;
     findings.remarks.push_back(draft.name + " runs only under a profile: --set 'systems.0.config.profiles=[" +
                                Value(profile).to_json() + "]'");
   }
+  if (std::none_of(project.services.begin(), project.services.end(), [](const Draft& draft) { return draft.enabled; }))
+    findings.left_out.emplace_back("no service runs, unless a profile is turned on");
   std::filesystem::path beside(input.documents.front().file);
   beside.replace_extension(".override" + beside.extension().string());
   std::error_code none;
@@ -191,82 +120,53 @@ void remark_on_gaps(const Project& project, const Input& input, Findings& findin
   if (!fields.empty()) findings.left_out.push_back("not simulated: " + with_commas(fields));
 }
 
-/// Upper bounds for the times of a service, counted from the last pull.
-struct Times {
-  Duration starts{};
-  Duration healthy{};
-  Duration completes{};
-  Duration settles{};  ///< it is healthy or has completed, if it waited for all of that in the services before it
-};
-
-Times times_of(const Value::List& services, const Value& service, std::map<std::string, Times>& known) {
-  const auto [at, fresh] = known.try_emplace(tree::text(service, "name"));
-  if (!fresh) return at->second;
-  Times out;
-  for (const Value& on : tree::items(service, "depends_on")) {
-    const auto other = std::find_if(services.begin(), services.end(),
-                                    [&](const Value& s) { return tree::text(s, "name") == tree::text(on, "service"); });
-    if (other == services.end()) continue;
-    const Times before = times_of(services, *other, known);
-    const std::string condition = tree::text(on, "condition");
-    out.starts = std::max(out.starts, before.starts);
-    if (condition == "healthy") out.starts = std::max(out.starts, before.healthy);
-    if (condition == "completed") out.starts = std::max(out.starts, before.completes);
-    out.settles = std::max(out.settles, before.settles);
-  }
-  const auto time = [&](std::string_view path, Duration otherwise) {
-    return std::min(time_at(service, path, otherwise), kLongestRun);
-  };
-  const auto checked_after = [&](Duration ready) {
-    if (!tree::has(service, "healthcheck")) return ready;
-    const Duration early = time("healthcheck/start_interval", 5_s);
-    const bool soon = time("healthcheck/start_period", {}) > ready + early;
-    return ready + (soon ? early : std::max(early, time("healthcheck/interval", 30_s)) + early);
-  };
-  const Duration ready = 1_s + time("stand_in/startup", 1_s);
-  const Duration lives = ready + time("stand_in/lifetime", {}) + time("stand_in/work", {});
-  out.healthy = out.starts + checked_after(ready);
-  out.completes = out.starts + lives;
-  out.settles = out.settles + checked_after(lives);
-  return at->second = out;
-}
-
-Duration pull_time(const Value::List& services, const Value::List& images) {
-  std::map<std::string, std::int64_t> bytes;
-  for (const Value& service : services) {
-    if (tree::has(service, "image")) bytes[tree::text(service, "image")] = kImageBytes;
-  }
-  for (const Value& image : images) {
-    for (const Value& layer : tree::items(image, "layers")) bytes[tree::text(image, "name")] += tree::integer(layer, "size");
-  }
-  Duration out{};
-  for (const auto& [image, size] : bytes)
-    out = std::min(out + 2_s * std::min(size / kBandwidth, kLongestRun.ns / (1_s).ns), kLongestRun);
-  return out;
-}
-
 /// The length of the default run. A service that cannot start within it would look like a violation, so that is an error.
 Duration run_time(const Input& input, const Value::List& services, Findings& findings) {
   const bool by_default = !tree::has(input.given, "duration");
-  const Duration pulls = pull_time(services, findings.images);
-  std::map<std::string, Times> known;
-  Duration longest{};
+  const Schedule schedule = schedule_of(services, findings.images);
   for (const Value& service : services) {
-    const Times times = times_of(services, service, known);
-    longest = std::max(longest, pulls + times.settles);
-    if (!by_default || tree::has(service, "profiles") || pulls + times.starts < kLongestRun) continue;
     const std::string name = tree::text(service, "name");
+    if (!by_default || tree::has(service, "profiles") || schedule.starts.at(name) < kLongestRun) continue;
     findings.errors.push_back(input.documents.front().mistake(
         path_to("/services", name),
         "it may start only after more than 48h, the longest default run; give a length, as in --set duration=200h"));
   }
-  if (by_default && longest > kLongestRun)
+  if (by_default && schedule.settles > kLongestRun)
     findings.left_out.emplace_back(
         "the run is cut at 48h, before every service is healthy or has ended; --set duration makes it longer");
-  return 60_s * (std::min(longest + 10_s, kLongestRun).ns / (60_s).ns + 1);
+  return run_length(schedule.settles);
+}
+
+/// The active profiles that a service has. Compose takes others too, but `container` refuses them.
+Value::List used_profiles(const Project& project) {
+  Value::List out;
+  for (const std::string& profile : project.profiles()) {
+    const auto has_it = [&](const Draft& draft) {
+      const Value::List& own = tree::items(draft.settings, "profiles");
+      return !draft.dropped && std::count(own.begin(), own.end(), Value(profile)) > 0;
+    };
+    if (profile == "*" || std::any_of(project.services.begin(), project.services.end(), has_it)) out.emplace_back(profile);
+  }
+  return out;
+}
+
+/// "compose.yaml:12": the definition that decides a field of a service, or else the nearest that there is.
+std::string place_in(const Draft& draft, std::string_view pointer) {
+  Field found = draft.where;
+  Field at = draft.definition;
+  if (pointer == "/mem_limit" && !at["mem_limit"]) pointer = "/deploy/resources/limits/memory";
+  while (!pointer.empty()) {
+    const std::size_t end = std::min(pointer.find('/', 1), pointer.size());
+    at = at[std::string(pointer.substr(1, end - 1))];
+    if (at) found = at;
+    pointer.remove_prefix(end);
+  }
+  return found.source->document.place_of(found.pointer);
 }
 
 }  // namespace
+
+std::string group_name(const std::string& service) { return service == "clients" ? "clients_" : service; }
 
 std::string counted(std::size_t n, const std::string& noun) { return std::to_string(n) + " " + noun + (n == 1 ? "" : "s"); }
 
@@ -302,7 +202,7 @@ Output host_scenario(const Input& input, Value::List services, Findings findings
   tree::put(out, "network/bandwidth", kBandwidth);
   tree::put(out, "duration", to_text(duration));
   tree::put(out, "within/container.services-come-up", "5s");
-  tree::put(out, "systems/0/config", Value::Map{{"registry", hub}, {"services", std::move(services)}});
+  tree::put(out, "systems/0/config", Value::Map{{"registry", hub}, {"services", std::move(services)}, {"must_stay_up", true}});
   return {std::move(out), {}};
 }
 
@@ -318,7 +218,8 @@ bool is_compose(const Input& input) {
 }
 
 Output from_compose(const Input& input) {
-  compose::Project project;
+  const auto shared = std::make_shared<compose::Project>();  // place_of keeps it
+  compose::Project& project = *shared;
   compose::Findings& findings = project.findings;
   for (const bool overrides : {false, true}) {  // in a folder, compose.override.yaml sorts before compose.yaml
     for (const yaml::Document& document : input.documents) {
@@ -331,19 +232,29 @@ Output from_compose(const Input& input) {
     findings.errors.push_back(
         input.documents.front().mistake("/services", "found no service; they stand under the key \"services\""));
   if (!findings.errors.empty()) return {{}, findings.errors};
-  findings.remarks.insert(findings.remarks.begin(), compose::summary_of(project));
-  std::set<std::string> seen;
-  for (compose::Draft& draft : project.services) {
-    std::vector<std::string> path;
-    compose::find_cycle(project, draft, path, seen);
-    compose::check_own(draft, input.registry);
-    compose::link_dependencies(project, draft);
-  }
-  Value::List services;
-  for (compose::Draft& draft : project.services) services.push_back(compose::finished(draft, findings));
+  for (compose::Draft& draft : project.services) compose::read_service(draft);
   if (!findings.errors.empty()) return {{}, findings.errors};
+  findings.remarks.insert(findings.remarks.begin(), compose::summary_of(project));
+  for (const compose::Draft& draft : project.services) compose::check_own(draft, input.registry);
+  compose::check_declarations(project.root);
+  compose::link_services(project);
+  if (!findings.errors.empty()) return {{}, findings.errors};
+  Value::List services;
+  std::vector<const compose::Draft*> drafts;
+  for (compose::Draft& draft : project.services) {
+    if (draft.dropped) continue;
+    services.push_back(compose::finished(draft, findings));
+    drafts.push_back(&draft);
+  }
   compose::remark_on_gaps(project, input, findings);
-  return compose::host_scenario(input, std::move(services), findings);
+  Output out = compose::host_scenario(input, std::move(services), findings);
+  if (!out.errors.empty()) return out;
+  if (Value::List profiles = compose::used_profiles(project); !profiles.empty())
+    tree::put(out.scenario, "systems/0/config/profiles", std::move(profiles));
+  out.place_of = [shared, drafts](std::size_t service, std::string_view pointer) {
+    return service < drafts.size() ? compose::place_in(*drafts[service], pointer) : std::string();
+  };
+  return out;
 }
 
 }  // namespace sim::manifests

@@ -27,8 +27,8 @@ namespace compose {
 
 using Variables = std::map<std::string, std::string>;
 
-/// Of the text of a `.env` file.
-Variables read_variables(std::string_view text);
+/// Of the text of a `.env` file, under those that are set already.
+Variables read_variables(std::string_view text, const Variables& outer = {});
 /// Replaces `$NAME`, `${NAME:-default}` and their kin. Variables without a value count as empty, and are added to `unset`.
 Result<std::string> interpolate(std::string_view text, const Variables& variables, std::set<std::string>& unset);
 
@@ -48,14 +48,25 @@ struct Source {
 };
 
 /// A place in a compose file. Each reader gives nothing if the field is absent or empty, or wrong; then it adds an error.
+///
+/// A field may lie over earlier definitions of it, from other files or from `extends`. Then the last single value counts, and
+/// mappings and lists add up.
 struct Field {
   const Source* source = nullptr;
   Findings* findings = nullptr;
   std::string pointer;
   const Value* value = nullptr;
+  std::vector<Field> earlier{};  ///< the first is the lowest. They have none themselves
+  std::size_t definition = 0;    ///< the same for a service in one file, and for those that it extends
+  bool inherited = false;        ///< by `extends`
+
+  /// Lays a later definition over this one.
+  void add(const Field& later);
+  /// The definitions that count, each alone.
+  std::vector<Field> layers() const;
 
   Field operator[](const std::string& key) const;
-  explicit operator bool() const { return !value->is_nil(); }
+  explicit operator bool() const { return value != nullptr && !value->is_nil(); }
   void wrong(std::string what) const;
   /// Reports a mapping or a list with more entries than can be read quickly. items() and keys() give none of them.
   bool too_large() const;
@@ -67,6 +78,8 @@ struct Field {
   bool replaces() const;
 
   std::optional<std::string> text() const;
+  /// The same, of a field that is not simulated: it adds no error or remark, and gives nothing if a variable has no value.
+  std::optional<std::string> peek() const;
   /// The place of the text among these words.
   std::optional<std::size_t> choice(std::string_view words) const;
   std::optional<bool> flag() const;
@@ -78,10 +91,11 @@ struct Field {
   std::optional<std::string> path() const;
 };
 
-/// A service, as far as its definitions have been applied.
+/// A service on its way into the scenario.
 struct Draft {
   std::string name;
-  Field where;
+  Field where;                                  ///< its first definition
+  Field definition{};                           ///< all of them
   Value settings{};                             ///< those of the protocol `container`, without `depends_on`
   Value own{};                                  ///< its `x-faultline`
   std::map<std::string, Value> depends_on{};    ///< by service
@@ -90,35 +104,84 @@ struct Draft {
   bool built = false;
   bool unchecked = false;  ///< its health check is disabled
   bool binds_port = false;
-  bool named = false;  ///< by container_name
+  bool enabled = true;   ///< by the active profiles
+  bool dropped = false;  ///< it is not enabled, and Compose would refuse it if it were
+  bool job = false;      ///< another service waits for it to complete
 };
 
-/// Lays one definition over a service.
-void apply_definition(Draft& draft, const Field& definition);
+/// Reads the settings of a service from its definitions.
+void read_service(Draft& draft);
+
+// What Compose refuses. The first four hold for each file and each service.
+void check_variables(const Field& root);
+void check_root_types(const Field& root);
+void check_service_types(const Field& service);
+void check_ports(const Field& ports);
+/// For a service that is enabled: fields that contradict each other, and names that `root` does not declare.
+void check_consistency(const Draft& draft, const Field& root);
+void check_declarations(const Field& root);
 
 /// Reads files with their includes and extensions. Its drafts refer to it.
 class Project {
  public:
   void add(const yaml::Document& document);
 
+  /// Null if there is no such service.
+  Draft* find(const std::string& name);
+  /// Those of COMPOSE_PROFILES.
+  std::vector<std::string> profiles() const;
+
   Findings findings;
   std::vector<Draft> services;
+  Field root;  ///< of all files
 
  private:
   void add_source(const Source& source);
   void include(const Field& entry);
-  void define(Draft& draft, const Field& definition, std::size_t depth);
+  /// By service: the definitions in the files that one file includes.
+  using Included = std::map<std::string, std::vector<Field>>;
+  Included defined_since(std::size_t first) const;
+  void add_service(const std::string& name, const Field& definition, const Included& included, std::size_t first_included);
+  void define(Draft& draft, const Field& definition, const std::string& name, std::size_t depth, const Included& included);
   const Source* open(const Field& name, const Variables& variables);
 
   std::deque<Source> sources_;
   std::set<std::string> included_;
+  std::vector<std::string> including_;         // the files that are being read, from the outside in
+  std::map<std::string, std::size_t> places_;  // in `services`
+  std::size_t definitions_ = 0;
 };
+
+/// Checks the services against each other, and gives them their `depends_on`.
+void link_services(Project& project);
 
 /// The text of a regular file.
 Result<std::string> read_named_file(const std::string& path);
 /// An entry of a registry's `images`, from the files of one image. It adds remarks and errors, and the image's own stop signal and
 /// health check to `service`.
 Value oci_image(const std::vector<cli::TextFile>& files, const std::string& name, Value& service, Findings& findings);
+/// Upper bounds, for the settings of `container` and of its registry.
+struct Schedule {
+  std::map<std::string, Duration> starts;  ///< by service
+  Duration settles{};                      ///< by then each service is healthy, has ended, or has failed
+};
+Schedule schedule_of(const Value::List& services, const Value::List& images);
+/// The whole minutes of a run that shows this time and a quiet time after it, or of the longest default run.
+Duration run_length(Duration settles);
+inline constexpr std::int64_t kBandwidth = 50'000'000;  ///< of pulls, in bytes a second
+inline constexpr Duration kLongestRun = 3'600_s * 48;
+/// The duration at a path of some settings.
+Duration time_at(const Value& settings, std::string_view path, Duration otherwise);
+/// The engine has a group "clients", so a service of this name gets another.
+std::string group_name(const std::string& service);
+/// "a, b, c".
+template <class Texts>
+std::string with_commas(const Texts& texts) {
+  std::string out;
+  for (const std::string& text : texts) out.append(out.empty() ? "" : ", ").append(text);
+  return out;
+}
+
 /// One host that runs these services, and a registry.
 Output host_scenario(const Input& input, Value::List services, Findings findings);
 /// "1 service", "2 services".

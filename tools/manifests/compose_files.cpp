@@ -1,6 +1,7 @@
 // The files of a compose project: overrides, `include`, `extends` and `.env`.
 #include <algorithm>
 #include <filesystem>
+#include <utility>
 
 #include "sim/core/tree.hpp"
 #include "tools/host/os/files.hpp"
@@ -12,15 +13,23 @@ namespace {
 
 constexpr std::size_t kMostFiles = 200;
 constexpr std::size_t kLongestExtension = 30;
+constexpr std::size_t kMostDefinitions = 100;  // of one service
 constexpr std::size_t kMostServices = 1000;
 constexpr std::string_view kTooManyServices = "a project has at most 1000 services";
 
-Variables variables_beside(const std::string& file) {
-  const auto text = read_named_file((std::filesystem::path(file).parent_path() / ".env").string());
-  return text ? read_variables(*text) : Variables();
+Variables variables_in(const std::filesystem::path& folder, const Variables& outer) {
+  const auto text = read_named_file((folder / ".env").string());
+  return text ? read_variables(*text, outer) : outer;
 }
 
 Field root_of(const Source& source, Findings& findings) { return {&source, &findings, "", &source.document.value}; }
+
+/// A tag on a whole service acts only on earlier files, and not on what the service extends.
+void lay_over(Field& service, Field layer) {
+  if (!layer && service) return;
+  layer.earlier = service.layers();
+  service = std::move(layer);
+}
 
 bool is_service_name(const std::string& name) {
   return !name.empty() &&
@@ -39,38 +48,83 @@ Result<std::string> read_named_file(const std::string& path) {
 
 // All files of the command line have the variables of the first.
 void Project::add(const yaml::Document& document) {
-  included_.insert(std::filesystem::path(document.file).lexically_normal().string());
-  sources_.push_back({document, sources_.empty() ? variables_beside(document.file) : sources_.front().variables});
+  const std::filesystem::path file = std::filesystem::path(document.file).lexically_normal();
+  including_ = {file.string()};
+  sources_.push_back({document, sources_.empty() ? variables_in(file.parent_path(), {}) : sources_.front().variables});
   add_source(sources_.back());
 }
 
+Draft* Project::find(const std::string& name) {
+  const auto place = places_.find(name);
+  return place == places_.end() ? nullptr : &services[place->second];
+}
+
+std::vector<std::string> Project::profiles() const {
+  const Variables& variables = sources_.front().variables;
+  std::string list = variables.contains("COMPOSE_PROFILES") ? variables.at("COMPOSE_PROFILES") : "";
+  std::erase(list, ' ');
+  std::vector<std::string> out;
+  for (std::size_t at = 0; at < list.size(); at += out.back().size() + 1) out.push_back(list.substr(at, list.find(',', at) - at));
+  return out;
+}
+
 void Project::add_source(const Source& source) {
-  const Field root = root_of(source, findings);
-  if (root.too_large()) return;
-  for (const std::string& key : root.keys("configs include models name networks secrets services version volumes")) {
-    if (key != "include" && key != "name" && key != "services" && key != "version") findings.unsimulated[key];
+  const Field file = root_of(source, findings);
+  if (file.too_large()) return;
+  check_variables(file);
+  const std::size_t first_included = definitions_;
+  for (const Field& entry : file["include"].items()) include(entry);
+  root.add(file);
+  check_root_types(root);
+  for (const char* key : {"configs", "models", "networks", "secrets", "volumes"}) {
+    if (file[key]) findings.unsimulated[key];
   }
-  for (const Field& entry : root["include"].items()) include(entry);
   // Counted first, because each field of a service is looked up among all of them.
-  const Value::Map& all = tree::members(*root["services"].value);
+  const Value::Map& all = tree::members(*file["services"].value);
   const auto defined = std::count_if(all.begin(), all.end(), [](const auto& it) { return !it.second.is_nil(); });
-  if (static_cast<std::size_t>(defined) > kMostServices) return root["services"].wrong(std::string(kTooManyServices));
-  for (const std::string& name : root["services"].keys()) {
-    const Field definition = root["services"][name];
-    const auto same = [&](const Draft& draft) { return draft.name == name; };
-    if (definition.replaces()) std::erase_if(services, same);
-    if (!definition && definition.replaces()) continue;
+  if (static_cast<std::size_t>(defined) > kMostServices) return file["services"].wrong(std::string(kTooManyServices));
+  const Included included = first_included == definitions_ ? Included() : defined_since(first_included);
+  for (const std::string& name : file["services"].keys()) {
+    const Field definition = file["services"][name];
     if (!is_service_name(name)) return definition.wrong("the name of a service has only letters, digits, '.', '_' and '-'");
-    const auto known = std::find_if(services.begin(), services.end(), same);
-    if (known == services.end() && services.size() == kMostServices) return definition.wrong(std::string(kTooManyServices));
-    define(known != services.end() ? *known : services.emplace_back(Draft{.name = name, .where = definition}), definition, 0);
+    const bool adds_one = find(name) == nullptr && (definition || !definition.replaces());
+    if (adds_one && services.size() == kMostServices) return definition.wrong(std::string(kTooManyServices));
+    add_service(name, definition, included, first_included);
   }
+}
+
+Project::Included Project::defined_since(std::size_t first) const {
+  Included out;
+  for (const Draft& draft : services) {
+    for (const Field& layer : draft.definition.layers()) {
+      if (layer.definition >= first) out[draft.name].push_back(layer);
+    }
+  }
+  return out;
+}
+
+void Project::add_service(const std::string& name, const Field& definition, const Included& included, std::size_t first_included) {
+  if (definition.replaces() && places_.contains(name)) {
+    std::erase_if(services, [&](const Draft& draft) { return draft.name == name; });
+    places_.clear();
+    for (std::size_t i = 0; i < services.size(); ++i) places_[services[i].name] = i;
+  }
+  if (!definition && definition.replaces()) return;
+  if (places_.emplace(name, services.size()).second) services.push_back({.name = name, .where = definition, .definition = {}});
+  Draft& draft = *find(name);
+  // `define` lays the included definitions again, in their place.
+  for (const Field& layer : std::exchange(draft.definition, {}).layers()) {
+    if (layer.definition < first_included) lay_over(draft.definition, layer);
+  }
+  define(draft, definition, name, 0, included);
+  ++definitions_;
+  if (draft.definition.value != nullptr) check_service_types(draft.definition);
 }
 
 const Source* Project::open(const Field& name, const Variables& variables) {
   const auto within_limits = [&](const Source& source) {
-    const Field root = root_of(source, findings);
-    return root.too_large() || root["services"].too_large() ? nullptr : &source;
+    const Field file = root_of(source, findings);
+    return file.too_large() || file["services"].too_large() ? nullptr : &source;
   };
   const std::string path = name.path().value_or("");
   for (const Source& known : sources_) {
@@ -83,39 +137,60 @@ const Source* Project::open(const Field& name, const Variables& variables) {
   if (!documents) findings.errors.push_back(documents.error());
   if (documents && documents->size() != 1) name.wrong("expected one document in " + path);
   if (!documents || documents->size() != 1) return nullptr;
-  return within_limits(sources_.emplace_back(Source{std::move(documents->front()), variables}));
+  const Source* opened = within_limits(sources_.emplace_back(Source{std::move(documents->front()), variables}));
+  if (opened != nullptr) check_variables(root_of(*opened, findings));
+  return opened;
 }
 
-// An included project has its own variables, under those of the one that includes it.
+// An included project has its own variables, under those of the one that includes it. Its later files override its first.
 void Project::include(const Field& entry) {
   const bool long_form = entry.value->map() != nullptr;
-  if (long_form) entry.keys("env_file path project_directory");
-  if (entry["project_directory"]) findings.unsimulated["include.project_directory"];
-  Variables variables = entry.source->variables;
-  for (const Field& file : entry["env_file"].items()) {
-    const auto text = read_named_file(file.path().value_or(""));
-    text ? variables.merge(read_variables(*text)) : file.wrong(text.error().what);
+  const std::vector<Field> names = (long_form ? entry["path"] : entry).items();
+  if (names.empty()) return;
+  const Variables& outer = entry.source->variables;
+  const std::filesystem::path beside = std::filesystem::path(names.front().path().value_or("")).parent_path();
+  Variables variables = variables_in(entry["project_directory"].path().value_or(beside.string()), outer);
+  if (entry["env_file"]) {
+    std::string all;
+    for (const Field& file : entry["env_file"].items()) {
+      const auto text = read_named_file(file.path().value_or(""));
+      if (!text) return file.wrong(text.error().what);
+      all += *text + "\n";
+    }
+    variables = read_variables(all, outer);
   }
-  for (const Field& name : (long_form ? entry["path"] : entry).items()) {
+  for (const Field& name : names) {
     const std::string path = name.path().value_or("");
+    if (std::count(including_.begin(), including_.end(), path) > 0) return name.wrong("these files include each other in a cycle");
     if (!included_.insert(path).second) continue;
-    if (!entry["env_file"]) variables.merge(variables_beside(path));
+    including_.push_back(path);
     if (const Source* source = open(name, variables)) add_source(*source);
+    including_.pop_back();
   }
 }
 
-void Project::define(Draft& draft, const Field& definition, std::size_t depth) {
+// The lowest first: what it extends, what an included file says of a service of its name, and then itself.
+void Project::define(Draft& draft, const Field& definition, const std::string& name, std::size_t depth, const Included& included) {
   if (const Field extends = definition["extends"]) {
     const bool long_form = extends.value->map() != nullptr;
-    if (long_form) extends.keys("file service");
     const Source* source = extends["file"] ? open(extends["file"], definition.source->variables) : definition.source;
     if (source == nullptr) return;
-    const Field base = root_of(*source, findings)["services"][(long_form ? extends["service"] : extends).text().value_or("")];
-    if (!base) return extends.wrong("there is no such service in " + source->document.file);
+    const std::string other = (long_form ? extends["service"] : extends).text().value_or("");
+    const Field base = root_of(*source, findings)["services"][other];
+    const Included none;
+    const Included& beside = extends["file"] ? none : included;
+    if (!base && !beside.contains(other)) return extends.wrong("there is no such service in " + source->document.file);
     if (depth == kLongestExtension) return extends.wrong("services extend each other in a circle, or more than 30 deep");
-    define(draft, base, depth + 1);
+    define(draft, base, other, depth + 1, beside);
   }
-  apply_definition(draft, definition);
+  std::vector<Field> layers = included.contains(name) && !definition.replaces() ? included.at(name) : std::vector<Field>();
+  layers.push_back(definition);
+  for (Field& layer : layers) {
+    if (draft.definition.earlier.size() == kMostDefinitions) return layer.wrong("a service has at most 100 definitions");
+    layer.definition = definitions_;
+    layer.inherited = depth > 0;
+    lay_over(draft.definition, layer);
+  }
 }
 
 }  // namespace sim::manifests::compose

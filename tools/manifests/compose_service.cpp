@@ -1,4 +1,4 @@
-// The fields of a service. A later definition replaces single values, and adds to mappings and lists.
+// The fields of a service that are simulated, as settings of `container`.
 #include <algorithm>
 #include <cmath>
 
@@ -9,26 +9,12 @@ namespace sim::manifests::compose {
 
 namespace {
 
-constexpr std::string_view kServiceFields =
-    "annotations attach blkio_config build cap_add cap_drop cgroup cgroup_parent command configs container_name cpu_count "
-    "cpu_percent "
-    "cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset credential_spec depends_on deploy develop "
-    "device_cgroup_rules devices dns dns_opt dns_search domainname entrypoint env_file environment expose extends external_links "
-    "extra_hosts gpus group_add healthcheck hostname image init ipc isolation label_file labels links logging mac_address "
-    "mem_limit "
-    "mem_reservation mem_swappiness memswap_limit models network_mode networks oom_kill_disable oom_score_adj pid pids_limit "
-    "platform "
-    "ports post_start pre_stop privileged profiles provider pull_policy pull_refresh_after read_only restart runtime scale secrets "
-    "security_opt shm_size stdin_open stop_grace_period stop_signal storage_opt sysctls tmpfs tty ulimits use_api_socket user "
-    "userns_mode uts volume_driver volumes volumes_from working_dir";
-
 void leave_out(const Draft& draft, const Field& field, const std::string& name) {
   if (field) field.findings->unsimulated[name].insert(draft.name);
 }
 
 template <class T>
-void set_from(Draft& draft, const Field& field, std::string_view setting, const std::optional<T>& value) {
-  if (field.replaces()) tree::erase(draft.settings, setting);
+void set_given(Draft& draft, std::string_view setting, const std::optional<T>& value) {
   if (value) tree::put(draft.settings, setting, *value);
 }
 
@@ -42,25 +28,21 @@ std::optional<std::string> time_above_zero(const Field& field) {
 void set_memory(Draft& draft, const Field& field) {
   const auto bytes = field.bytes();
   if (bytes > 0 && bytes < (6 << 20)) field.wrong("Docker's smallest memory limit is 6m");
-  set_from(draft, field, "limits/memory", bytes ? std::max<std::int64_t>(0, *bytes) : bytes);
+  set_given(draft, "limits/memory", bytes ? std::max<std::int64_t>(0, *bytes) : bytes);
 }
 
 void set_cpus(Draft& draft, const Field& field) {
   const auto cpus = field.number();
   if (cpus > 0.0 && cpus < 0.01) field.wrong("Docker's smallest limit is 0.01");
-  set_from(draft, field, "limits/cpus", cpus ? std::round(*cpus * 1e6) / 1e6 : cpus);
+  set_given(draft, "limits/cpus", cpus ? std::round(*cpus * 1e6) / 1e6 : cpus);
 }
 
 void set_pids(Draft& draft, const Field& field) {
   const auto pids = field.integer(-1, 1 << 30);
-  set_from(draft, field, "limits/pids", pids ? std::max<std::int64_t>(0, *pids) : pids);
+  set_given(draft, "limits/pids", pids ? std::max<std::int64_t>(0, *pids) : pids);
 }
 
 void set_restart(Draft& draft, const Field& field) {
-  if (field.replaces() || field) {
-    tree::erase(draft.settings, "restart");
-    tree::erase(draft.settings, "max_restarts");
-  }
   const auto word = field.text();
   if (!word) return;
   constexpr std::string_view kCounted = "on-failure:";
@@ -68,39 +50,39 @@ void set_restart(Draft& draft, const Field& field) {
   if (!count.empty() && count.size() < 10 && count.find_first_not_of("0123456789") == std::string::npos) {
     tree::put(draft.settings, "restart", "on-failure");
     tree::put(draft.settings, "max_restarts", static_cast<std::int64_t>(std::stol(count)));
-  } else if (*word != "false" && *word != "none") {
+  } else if (*word != "none" && *word != "any") {
     const auto n = field.choice("no always on-failure unless-stopped");
     if (n > 0U) tree::put(draft.settings, "restart", *n == 1 ? "always" : *n == 2 ? "on-failure" : "unless-stopped");
+  } else if (*word == "any") {
+    tree::put(draft.settings, "restart", "always");
   }
 }
 
 void set_healthcheck(Draft& draft, const Field& check) {
-  if (check.replaces()) {
-    tree::erase(draft.settings, "healthcheck");
-    draft.unchecked = false;
-  }
-  if (check.keys("disable interval retries start_interval start_period test timeout").empty()) return;
+  const std::vector<std::string> keys = check.keys();
+  if (std::none_of(keys.begin(), keys.end(), [&](const std::string& key) { return static_cast<bool>(check[key]); })) return;
   tree::map_at(draft.settings, "healthcheck");
   for (const std::string key : {"interval", "timeout", "start_period", "start_interval"})
-    set_from(draft, check[key], "healthcheck/" + key, time_above_zero(check[key]));
+    set_given(draft, "healthcheck/" + key, time_above_zero(check[key]));
   const auto retries = check["retries"].integer(0, 1 << 30);
-  set_from(draft, check["retries"], "healthcheck/retries", retries > 0 ? retries : std::nullopt);
-  if (check["test"]) draft.unchecked = tree::text(*check.value, "test/0") == "NONE";
-  draft.unchecked = check["disable"].flag().value_or(false) || (draft.unchecked && (check["test"] || !check["disable"]));
+  set_given(draft, "healthcheck/retries", retries > 0 ? retries : std::nullopt);
+  draft.unchecked = check["disable"].flag().value_or(false) || tree::text(*check["test"].value, "0") == "NONE";
   if (!draft.unchecked) leave_out(draft, check["test"], "healthcheck.test");
 }
 
+/// For one definition. A name in a list means service_started, whatever an earlier definition said.
 void set_depends_on(Draft& draft, const Field& all) {
-  if (all.replaces()) {
-    for (const auto& [name, on] : std::exchange(draft.depends_on, {})) draft.dependencies.erase(name);
-  }
   const auto depend = [&](const std::string& name, const Field& where) -> Value& {
     draft.dependencies.insert_or_assign(name, where);
     tree::put(draft.depends_on[name], "service", name);
     return draft.depends_on[name];
   };
   if (all.value->list() != nullptr) {
-    for (const Field& item : all.items()) depend(item.text().value_or(""), item);
+    for (const Field& item : all.items()) {
+      const std::string name = item.text().value_or("");
+      draft.depends_on.erase(name);
+      depend(name, item);
+    }
     return;
   }
   for (const std::string& name : all.keys()) {
@@ -110,8 +92,9 @@ void set_depends_on(Draft& draft, const Field& all) {
       draft.dependencies.erase(name);
       if (!entry) continue;
     }
+    if (!entry["condition"] && !draft.depends_on.contains(name))
+      entry.wrong("it needs a condition, such as {condition: service_started}");
     Value& on = depend(name, entry);
-    entry.keys("condition required restart");
     if (const auto n = entry["condition"].choice("service_started service_healthy service_completed_successfully"))
       tree::put(on, "condition", *n == 0 ? "started" : *n == 1 ? "healthy" : "completed");
     if (const auto required = entry["required"].flag()) tree::put(on, "required", *required);
@@ -121,40 +104,41 @@ void set_depends_on(Draft& draft, const Field& all) {
 
 /// These fields are not simulated, but Compose orders the start by them.
 void imply_dependencies(Draft& draft, const std::string& key, const Field& field) {
-  for (const Field& item : field.items()) {
+  const bool shares = key != "links" && key != "volumes_from";
+  for (const Field& item : shares ? std::vector{field} : field.items()) {
     const std::string word = item.text().value_or("");
-    const bool shares = key != "links" && key != "volumes_from";
     if (word.empty() || word.starts_with("container:") || (shares && !word.starts_with("service:"))) continue;
     draft.dependencies.emplace(shares ? word.substr(8) : word.substr(0, word.find(':')), item);
   }
 }
 
+/// It takes the place of `restart`. Compose passes a missing condition on to Docker, to which that means "no".
 void set_restart_policy(Draft& draft, const Field& policy) {
-  if (policy.keys("condition delay max_attempts window").empty()) return;
+  if (!policy) return;
+  policy["delay"].duration();
+  policy["window"].duration();
+  tree::put(draft.settings, "notes/policy_in_deploy", true);
+  if (!policy["condition"])
+    policy.findings->remarks.push_back("the restart_policy of " + draft.name +
+                                       " has no condition: Compose does not restart it; a swarm would");
   leave_out(draft, policy["delay"], "deploy.restart_policy.delay");
   leave_out(draft, policy["window"], "deploy.restart_policy.window");
-  const std::size_t n = policy["condition"].choice("any always none no on-failure unless-stopped").value_or(0);
+  const std::size_t n = policy["condition"].choice("any always none no on-failure unless-stopped").value_or(2);
   tree::put(draft.settings, "restart", n < 2 ? "always" : n < 4 ? "no" : n == 4 ? "on-failure" : "unless-stopped");
   tree::erase(draft.settings, "max_restarts");
-  if (n == 4) set_from(draft, policy["max_attempts"], "max_restarts", policy["max_attempts"].integer(0, 1 << 30));
+  if (n == 4) set_given(draft, "max_restarts", policy["max_attempts"].integer(0, 1 << 30));
   if (n != 4) leave_out(draft, policy["max_attempts"], "deploy.restart_policy.max_attempts");
 }
 
 void set_deploy(Draft& draft, const Field& deploy) {
-  if (deploy.replaces()) {
-    for (const char* setting : {"replicas", "limits/cpus", "limits/memory", "limits/pids"}) tree::erase(draft.settings, setting);
-  }
-  for (const std::string& key :
-       deploy.keys("endpoint_mode labels mode placement replicas resources restart_policy rollback_config update_config")) {
+  for (const std::string& key : deploy.keys()) {
     if (key != "replicas" && key != "resources" && key != "restart_policy") leave_out(draft, deploy[key], "deploy." + key);
   }
-  set_from(draft, deploy["replicas"], "replicas", deploy["replicas"].integer(0, 1000));
+  set_given(draft, "replicas", deploy["replicas"].integer(0, 1000));
   set_restart_policy(draft, deploy["restart_policy"]);
   const Field resources = deploy["resources"];
-  resources.keys("limits reservations");
   leave_out(draft, resources["reservations"], "deploy.resources.reservations");
   const Field limits = resources["limits"];
-  limits.keys("cpus memory pids");
   set_cpus(draft, limits["cpus"]);
   set_memory(draft, limits["memory"]);
   set_pids(draft, limits["pids"]);
@@ -166,7 +150,7 @@ void set_image(Draft& draft, const Field& field) {
   const std::string* raw = field.value->text();
   const bool open = raw != nullptr && interpolate(*raw, field.source->variables, unset) && !unset.empty();
   const auto name = field.text();
-  set_from(draft, field, "image", open ? std::optional(*raw) : name);
+  set_given(draft, "image", open ? std::optional(*raw) : name);
 }
 
 bool binds_one_port(const Field& port) {
@@ -181,10 +165,13 @@ bool binds_one_port(const Field& port) {
 
 void set_own(Draft& draft, const Field& own) {
   for (const std::string& key : own.keys("failing_hook limits mutant oci protocol settings stand_in")) {
-    if (key != "oci") tree::merge(tree::slot(draft.own, key), *own[key].value);
+    if (key == "oci") continue;
+    for (const Field& layer : own[key].layers()) tree::merge(tree::slot(draft.own, key), *layer.value);
   }
   std::vector<cli::TextFile> files;
-  for (const Field& item : own["oci"].items()) {
+  Field last = own["oci"];
+  last.earlier.clear();
+  for (const Field& item : last.items()) {
     const std::string path = item.path().value_or("");
     const auto text = read_named_file(path);
     if (!text) return item.wrong(text.error().what);
@@ -202,52 +189,65 @@ void set_limits(Draft& draft, const Field& service) {
   set_memory(draft, service["mem_limit"]);
   set_cpus(draft, service["cpus"]);
   set_pids(draft, service["pids_limit"]);
-  set_from(draft, service["oom_score_adj"], "oom_score_adj", service["oom_score_adj"].integer(-1000, 1000));
+  set_given(draft, "oom_score_adj", service["oom_score_adj"].integer(-1000, 1000));
   const auto microseconds = [](const Field& field) -> std::optional<std::int64_t> {
     if (field.value->text() == nullptr || !field.text().value_or("").ends_with('s')) return field.integer(-1, 1'000'000'000);
     return field.duration().value_or(Duration{}).ns / 1000;
   };
   if (const auto period = microseconds(service["cpu_period"]); period > 0)
     tree::put(draft.settings, "limits/cpu_period", to_text(1_us * *period));
-  if (service["cpu_quota"] || service["cpu_quota"].replaces()) draft.cpu_quota = microseconds(service["cpu_quota"]);
+  draft.cpu_quota = microseconds(service["cpu_quota"]);
   // The defaults, 1024 and 100, are the same share.
   const auto shares = service["cpu_shares"].integer(0, 262'144);
-  set_from(draft, service["cpu_shares"], "limits/cpu_weight",
-           shares > 0 ? std::optional(std::clamp<std::int64_t>(*shares * 100 / 1024, 1, 10'000)) : std::nullopt);
+  set_given(draft, "limits/cpu_weight",
+            shares > 0 ? std::optional(std::clamp<std::int64_t>(*shares * 100 / 1024, 1, 10'000)) : std::nullopt);
+}
+
+/// The only label that is read.
+void set_accepted(Draft& draft, const Field& labels) {
+  const std::string name = "faultline.dev/accept";
+  for (const Field& layer : labels.layers()) {
+    if (const auto text = layer[name].peek()) tree::put(draft.settings, "notes/accept", *text);
+    for (const Field& item : layer.items()) {
+      const std::string text = item.peek().value_or("");
+      if (text.starts_with(name + "=")) tree::put(draft.settings, "notes/accept", text.substr(name.size() + 1));
+    }
+  }
 }
 
 }  // namespace
 
-void apply_definition(Draft& draft, const Field& definition) {
+void read_service(Draft& draft) {
+  const Field& definition = draft.definition;
   static const std::set<std::string> kSimulated{"cpu_period",  "cpu_quota",         "cpu_shares",   "cpus",    "depends_on",
                                                 "deploy",      "extends",           "healthcheck",  "image",   "init",
                                                 "mem_limit",   "pids_limit",        "profiles",     "restart", "scale",
                                                 "stop_signal", "stop_grace_period", "oom_score_adj"};
-  for (const std::string& key : definition.keys(kServiceFields)) {
+  for (const Field& layer : definition["depends_on"].layers()) set_depends_on(draft, layer);
+  for (const std::string& key : definition.keys()) {
+    if (key.starts_with("x-")) continue;
     const Field field = definition[key];
     if (!kSimulated.contains(key)) leave_out(draft, field, key);
-    if (key == "build" || key == "provider") draft.built = static_cast<bool>(field);
-    if (key == "container_name") draft.named = static_cast<bool>(field);
-    if (key == "links" || key == "volumes_from" || key == "network_mode" || key == "ipc" || key == "pid")
+    if (key == "build" || key == "provider") draft.built = draft.built || field;
+    if (key == "links" || key == "volumes_from" || key == "network_mode" || key == "ipc" || key == "pid" || key == "uts")
       imply_dependencies(draft, key, field);
   }
-  if (definition["ports"].replaces()) draft.binds_port = false;
+  check_ports(definition["ports"]);
   for (const Field& port : definition["ports"].items()) draft.binds_port = draft.binds_port || binds_one_port(port);
-  if (definition["profiles"].replaces()) tree::erase(draft.settings, "profiles");
   for (const Field& profile : definition["profiles"].items()) {
     if (const auto name = profile.text()) tree::append(draft.settings, "profiles", *name);
   }
   set_image(draft, definition["image"]);
-  set_from(draft, definition["scale"], "replicas", definition["scale"].integer(0, 1000));
-  set_from(draft, definition["init"], "init", definition["init"].flag());
-  set_from(draft, definition["stop_signal"], "stop_signal", definition["stop_signal"].text());
+  set_given(draft, "replicas", definition["scale"].integer(0, 1000));
+  set_given(draft, "init", definition["init"].flag());
+  set_given(draft, "stop_signal", definition["stop_signal"].text());
   const auto grace = definition["stop_grace_period"].duration();
-  set_from(draft, definition["stop_grace_period"], "stop_grace_period", grace ? std::optional(to_text(*grace)) : std::nullopt);
+  set_given(draft, "stop_grace_period", grace ? std::optional(to_text(*grace)) : std::nullopt);
   set_restart(draft, definition["restart"]);
   set_healthcheck(draft, definition["healthcheck"]);
-  set_depends_on(draft, definition["depends_on"]);
   set_limits(draft, definition);
   set_deploy(draft, definition["deploy"]);
+  set_accepted(draft, definition["labels"]);
   set_own(draft, definition["x-faultline"]);
 }
 

@@ -3,6 +3,7 @@
 #include <cctype>
 #include <charconv>
 #include <filesystem>
+#include <utility>
 
 #include "sim/core/tree.hpp"
 #include "sim/core/words.hpp"
@@ -56,6 +57,18 @@ Result<std::string> substitute(std::string_view inner, const Variables& variable
   return interpolate(rest.substr(1), variables, unset);
 }
 
+/// The member in one definition.
+Field member_of(const Field& layer, const std::string& key) {
+  static const Value kNothing;
+  const Value* member = layer.value->find(key);
+  Field out{layer.source, layer.findings, path_to(layer.pointer, key), &kNothing, {}, layer.definition, layer.inherited};
+  if (member != nullptr && layer.source->document.tag_of(out.pointer) != "!reset") out.value = member;
+  return out;
+}
+
+/// Its text is empty, and not because a variable has no value.
+bool is_blank(const Field& field) { return field.peek() == std::optional<std::string>(""); }
+
 /// The number at the beginning, and what follows it.
 std::optional<std::pair<double, std::string>> leading_number(const std::string& text) {
   double n = 0;
@@ -92,8 +105,8 @@ Result<std::string> interpolate(std::string_view text, const Variables& variable
   return out;
 }
 
-Variables read_variables(std::string_view text) {
-  Variables out;
+Variables read_variables(std::string_view text, const Variables& outer) {
+  Variables out = outer;
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   for (std::size_t at = 0, end = 0; at < text.size(); at = end + 1) {
     end = std::min(text.find('\n', at), text.size());
@@ -113,18 +126,38 @@ Variables read_variables(std::string_view text) {
     }
     std::set<std::string> unset;
     const Result<std::string> expanded = literal ? std::string(value) : interpolate(value, out, unset);
-    if (expanded) out[name] = *expanded;
+    if (expanded && !outer.contains(name)) out[name] = *expanded;
   }
   return out;
 }
 
 // ---- fields ---------------------------------------------------------------------------------------------------------
 
+void Field::add(const Field& later) {
+  const bool says_nothing = !later && !later.replaces();
+  if (says_nothing && value != nullptr && (*this || replaces())) return;
+  std::vector<Field> all = std::exchange(earlier, {});
+  if (*this) all.push_back(*this);
+  // A tag of a service that is extended acts only on what that service inherits.
+  const auto is_replaced = [&](const Field& it) { return !later.inherited || it.definition == later.definition; };
+  if (later.replaces()) std::erase_if(all, is_replaced);
+  if (later || all.empty()) all.push_back(later);
+  *this = all.back();
+  all.pop_back();
+  earlier = std::move(all);
+}
+
+std::vector<Field> Field::layers() const {
+  std::vector<Field> out = earlier;
+  if (*this) out.push_back({source, findings, pointer, value, {}, definition, inherited});
+  return out;
+}
+
 Field Field::operator[](const std::string& key) const {
-  static const Value kNothing;
-  const Value* member = value->find(key);
-  Field out{source, findings, path_to(pointer, key), member == nullptr ? &kNothing : member};
-  if (member != nullptr && source->document.tag_of(out.pointer) == "!reset") out.value = &kNothing;
+  if (earlier.empty()) return member_of(*this, key);
+  Field out;
+  for (const Field& layer : earlier) out.add(member_of(layer, key));
+  out.add(member_of(*this, key));
   return out;
 }
 
@@ -147,24 +180,31 @@ bool Field::too_large() const {
 }
 
 std::vector<Field> Field::items() const {
-  if (too_large()) return {};
-  if (value->list() == nullptr) return *this ? std::vector{*this} : std::vector<Field>();
   std::vector<Field> out;
-  for (const Value& item : *value->list()) out.push_back({source, findings, path_to(pointer, std::to_string(out.size())), &item});
+  for (const Field& layer : layers()) {
+    if (layer.too_large()) return {};
+    if (layer.value->list() == nullptr) out.push_back(layer);
+    const Value::List& all = tree::items(*layer.value);
+    for (std::size_t i = 0; i < all.size(); ++i)
+      out.push_back({layer.source, findings, path_to(layer.pointer, std::to_string(i)), &all[i]});
+  }
   return out;
 }
 
 std::vector<std::string> Field::keys(std::string_view known) const {
   if (*this && value->map() == nullptr) wrong("expected a mapping");
-  if (too_large()) return {};
   const std::vector<std::string> allowed = words_in(known);
   std::vector<std::string> out;
-  for (const auto& [key, member] : tree::members(*value)) {
-    if (allowed.empty() || std::count(allowed.begin(), allowed.end(), key) > 0) {
-      out.push_back(key);
-    } else if (!key.starts_with("x-")) {
-      const bool helps = allowed.size() < 20 || !nearest(key, allowed).empty();
-      (*this)[key].wrong(helps ? "unknown field, " + expected_one_of(key, allowed) : "the Compose Specification has no such field");
+  std::set<std::string> seen;
+  for (const Field& layer : layers()) {
+    if (layer.too_large()) return {};
+    for (const auto& [key, member] : tree::members(*layer.value)) {
+      if (allowed.empty() || std::count(allowed.begin(), allowed.end(), key) > 0) {
+        if (seen.insert(key).second) out.push_back(key);
+      } else if (!key.starts_with("x-")) {
+        const bool helps = allowed.size() < 20 || !nearest(key, allowed).empty();
+        layer[key].wrong(helps ? "unknown field, " + expected_one_of(key, allowed) : "the Compose Specification has no such field");
+      }
     }
   }
   return out;
@@ -180,6 +220,13 @@ std::optional<std::string> Field::text() const {
   const auto out = interpolate(*value->text(), source->variables, findings->unset);
   if (!out) wrong(out.error().what);
   return out && !out->empty() ? std::optional(*out) : std::nullopt;
+}
+
+std::optional<std::string> Field::peek() const {
+  if (value->text() == nullptr) return std::nullopt;
+  std::set<std::string> unset;
+  const auto out = interpolate(*value->text(), source->variables, unset);
+  return out && unset.empty() ? std::optional(*out) : std::nullopt;
 }
 
 std::optional<std::size_t> Field::choice(std::string_view words) const {
@@ -199,6 +246,7 @@ std::optional<bool> Field::flag() const {
 
 std::optional<std::int64_t> Field::integer(std::int64_t least, std::int64_t most) const {
   const auto word = value->integer() != nullptr ? std::to_string(*value->integer()) : text();
+  if (is_blank(*this)) wrong("it is empty, expected a whole number");
   if (!word) return std::nullopt;
   std::int64_t n = 0;
   const auto [end, error] = std::from_chars(word->data(), word->data() + word->size(), n);
@@ -231,21 +279,25 @@ std::optional<std::int64_t> Field::bytes() const {
   return std::nullopt;
 }
 
-// Go's form: "1m30s".
+// Go's form, "1m30s", with days and weeks.
 std::optional<Duration> Field::duration() const {
   const auto word = text();
+  if (is_blank(*this)) wrong("it is empty, expected a duration such as 30s");
   if (!word) return std::nullopt;
   Duration sum{};
   for (std::string_view rest = *word == "0" ? std::string_view() : *word; !rest.empty();) {
     const std::size_t end = std::min(rest.find_first_of("0123456789.", rest.find_first_not_of("0123456789.")), rest.size());
     std::string part = (rest.starts_with('.') ? "0" : "") + std::string(rest.substr(0, end));
+    const bool in_go = !part.ends_with("min") && part.find(' ') == std::string::npos;
     if (part.ends_with('m')) part += "in";
+    const std::int64_t factor = part.ends_with('w') ? 168 : part.ends_with('d') ? 24 : 1;
+    if (factor > 1) part.back() = 'h';
     const auto length = parse_duration(part);
-    if (!length || sum + *length > 86'400_s * 3'650) {
+    if (!length || !in_go || *length > (86'400_s * 3'650 - sum) / factor) {
       wrong("expected a duration with its unit, such as 30s or 1m30s");
       return std::nullopt;
     }
-    sum = sum + *length;
+    sum = sum + *length * factor;
     rest.remove_prefix(end);
   }
   return sum;

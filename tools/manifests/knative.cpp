@@ -13,6 +13,7 @@
 #include "sim/core/time.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/core/words.hpp"
+#include "tools/manifests/knative_trials.hpp"
 
 namespace sim::manifests {
 
@@ -101,6 +102,7 @@ struct Revision {
   std::string name;
   Value pattern;  ///< its template
   Settings settings;
+  const Document* document = nullptr;
 };
 /// A Service, or a Configuration and a Route. An object that comes again is applied again.
 struct Service {
@@ -126,13 +128,16 @@ class Converter {
     if (!others.empty()) leave_out(fmt::format("Not simulated: {}.", fmt::join(others, ", ")));
     if (services_.empty()) {
       remark("The files have no Service, so an example runs with their settings.");
-      services_["example"].revisions.push_back({"example-00001", {}, resolved(defaults_, "example")});
+      services_["example"].revisions.push_back({"example-00001", {}, resolved(defaults_, "example"), &input.documents.front()});
     }
     const bool routes = std::any_of(services_.begin(), services_.end(), [](const auto& s) { return s.second.route != nullptr; });
     for (const auto& [name, service] : services_) {
       if (errors_.empty() && (service.route != nullptr || !routes)) add_functions(name, service);
     }
-    return {scenario(input), errors_};
+    const auto place_of = [documents = std::move(documents_)](std::size_t function, std::string_view pointer) {
+      return function < documents.size() ? documents[function].place_of(pointer) : std::string();
+    };
+    return {scenario(input), errors_, place_of};
   }
 
  private:
@@ -196,7 +201,7 @@ class Converter {
     Settings settings = defaults_;
     read_annotations(d, revision, settings);
     read_pod(d, revision, settings);
-    service.revisions.push_back({revision, pattern, resolved(std::move(settings), revision)});
+    service.revisions.push_back({revision, pattern, resolved(std::move(settings), revision), &d});
   }
 
   void read_annotations(const Document& d, const std::string& revision, Settings& into) {
@@ -350,14 +355,14 @@ class Converter {
       std::string line = fmt::format("{} route={} percent={}", revision, name, share.second);
       for (const auto& [key, value] : share.first->settings) line += fmt::format(" {}={}", key, value);
       functions_.emplace_back(std::move(line));
+      documents_.push_back(*share.first->document);
     }
     ++routes_;
   }
 
   Value scenario(const Input& input) {
     remark("Assumed, unless a scenario sets cold_start and duration: a pod is ready after 2.3 s, and a request takes 100 ms.");
-    if (!tree::has(input.given, "clients"))
-      remark("Assumed load, over all routes: none for 2 min, then 10 requests a second for 30 s, 500 for 30 s, and none again.");
+    if (!tree::has(input.given, "clients")) remark(std::string(kDefaultLoad));
     const Value config = Value::Map{{"platform", "knative"}, {"cold_start", "2s"}, {"functions", functions_}};
     const Value system =
         Value::Map{{"name", "knative"}, {"protocol", "serverless"}, {"nodes", std::int64_t{4}}, {"config", config}};
@@ -377,6 +382,7 @@ class Converter {
   Settings defaults_;
   std::map<std::string, Service> services_;
   Value::List functions_;
+  std::vector<Document> documents_;  // by function
   std::int64_t routes_ = 0;
   Value::List remarks_;
   Value::List not_simulated_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "protocols/platform/container/registry.hpp"
+#include "protocols/platform/container/troubles.hpp"
 
 namespace protocols::container {
 
@@ -106,8 +107,7 @@ Violation services_come_up(const Hosts& hosts, NodeId) {
     if (!hosts.up(id)) continue;
     for (const Container& c : hosts.node(id).containers) {
       if (c.state == State::removed || (c.error.empty() && c.state != State::created)) continue;
-      const char* waits = hosts.node(id).store.busy() ? "images are still being pulled" : "it still waits for a dependency";
-      return c.name + " has not started: " + (c.error.empty() ? waits : c.error);
+      return c.name + " " + trouble_text(hosts.node(id), c, Trouble::not_started);
     }
   }
   return {};
@@ -120,7 +120,7 @@ Violation DependenciesFirst::operator()(const Hosts& hosts, NodeId changed) {
     const Container& c = daemon.containers[deed.container];
     if (deed.did == Did::ran) reached_.emplace(c.name, Condition::started);
     if (deed.did == Did::became_healthy) reached_.emplace(c.name, Condition::healthy);
-    if (deed.did == Did::exited && deed.code == 0) reached_.emplace(c.name, Condition::completed);
+    if (deed.did == Did::exited && deed.code == 0 && deed.delay == Duration{}) reached_.emplace(c.name, Condition::completed);
     if (deed.did != Did::brought_up) continue;
     for (const Dependency& on : daemon.service_of(c).depends_on) {
       for (const Container& other : daemon.containers) {

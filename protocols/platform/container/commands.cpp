@@ -41,6 +41,12 @@ std::string Daemon::obey(sim::Ctx& ctx, Container& c, const std::vector<std::str
     return {};
   }
   if (!active) return "it is not running";
+  if (verb == "crash") {  // unlike `kill`, it leaves the restart policy in force
+    if (c.state != State::running) return "it is not running";
+    c.signal = kSigKill;
+    ctx.stop(c.address);
+    return {};
+  }
   c.start_after_stop = verb == "restart";
   const std::int32_t signal = *signal_number(verb != "kill" ? service_of(c).stop_signal : words.size() > 2 ? words[2] : "KILL");
   c.stopped_by_user = true;

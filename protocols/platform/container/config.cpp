@@ -154,11 +154,11 @@ std::string wrong_command(const Config& config, const Command& command, std::siz
   const std::vector<std::string> words = command.words();
   const std::string verb = words.empty() ? "" : words[0];
   if (verb == "prune" && words.size() == 1) return {};
-  const bool simple = verb == "start" || verb == "stop" || verb == "restart" || verb == "rm" || verb == "kill";
+  const bool simple = verb == "start" || verb == "stop" || verb == "restart" || verb == "rm" || verb == "kill" || verb == "crash";
   const bool with_signal = verb == "kill" && words.size() == 3 && signal_number(words[2]);
   const bool with_path = (verb == "write" || verb == "delete") && words.size() == 3 && plain_path(words[2]);
   if (!(simple && words.size() == 2) && !with_signal && !with_path)
-    return "expected start, stop, restart or rm NAME, kill NAME [SIGNAL], write or delete NAME etc/motd, or prune";
+    return "expected start, stop, restart, rm or crash NAME, kill NAME [SIGNAL], write or delete NAME etc/motd, or prune";
   return names_containers(config, words[1], std::max<std::size_t>(1, hosts)) ? ""
                                                                              : "no service or container that runs has this name";
 }

@@ -46,8 +46,9 @@ struct Behaviour {
   std::uint64_t memory = 1 << 20;
   std::uint64_t leak = 0;
   std::vector<Children> children;
+  bool reconnects = true;  ///< false: it also exits with 1 when the last ready container of one of `needs` ends
   SIM_DESCRIBE(Behaviour, startup, needs, lifetime, work, threads, exit_code, hangs_after, on_signal, shutdown, memory, leak,
-               children)
+               children, reconnects)
 };
 
 struct Cgroup {
@@ -110,8 +111,10 @@ struct Service {
   Settings settings;
   std::string mutant;
   Behaviour stand_in;
+  bool server = false;  ///< it is no job, so an exit with 0 is a failure too
+  Settings notes;       ///< for `drill`: what else its compose file says. They change no run
   SIM_DESCRIBE(Service, name, image, replicas, profiles, depends_on, healthcheck, restart, max_restarts, stop_signal,
-               stop_grace_period, init, limits, oom_score_adj, failing_hook, protocol, settings, mutant, stand_in)
+               stop_grace_period, init, limits, oom_score_adj, failing_hook, protocol, settings, mutant, stand_in, server, notes)
 };
 
 /// What a user types: "stop web", "kill web-0 HUP".
@@ -134,8 +137,9 @@ struct Config {
   std::uint32_t max_download_attempts = 5;     // dockerd
   std::uint64_t unpack_rate = 100'000'000;     // an estimate
   Duration create_takes = 200_ms;              // an estimate
+  bool must_stay_up = false;
   SIM_DESCRIBE(Config, services, profiles, commands, registry, max_concurrent_downloads, max_download_attempts, unpack_rate,
-               create_takes)
+               create_takes, must_stay_up)
 
   const Service* find(std::string_view name) const;
   bool enabled(const Service& service) const;

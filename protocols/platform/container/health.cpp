@@ -10,8 +10,25 @@ bool Daemon::listens(const sim::Ctx& ctx, const Container& c) const {
 }
 
 void Daemon::on(sim::Ctx& ctx, NodeId from, const Connect& connect) {
-  const auto ready = [&](const Container& c) { return service_of(c).name == connect.service && listens(ctx, c); };
-  if (std::none_of(containers.begin(), containers.end(), ready)) ctx.send_at_once(from, Refused{connect.service});
+  const auto is_caller = [&](const Container& c) { return c.address == from; };
+  const auto caller = std::find_if(containers.begin(), containers.end(), is_caller);
+  if (caller != containers.end()) refuse_unless_ready(ctx, *caller, connect.service);
+}
+
+void Daemon::refuse_unless_ready(sim::Ctx& ctx, const Container& caller, const std::string& service) {
+  const auto ready = [&](const Container& c) { return service_of(c).name == service && listens(ctx, c); };
+  if (std::any_of(containers.begin(), containers.end(), ready)) return;
+  mishaps[number(caller)].lacks = service;
+  ctx.send_at_once(caller.address, Refused{service});
+}
+
+// A container of the service has ended.
+void Daemon::break_connections(sim::Ctx& ctx, const std::string& service) {
+  for (const Container& c : containers) {
+    const Behaviour& it = service_of(c).stand_in;
+    if (it.reconnects || c.state != State::running) continue;
+    if (std::count(it.needs.begin(), it.needs.end(), service) > 0) refuse_unless_ready(ctx, c, service);
+  }
 }
 
 void Daemon::schedule_probe(sim::Ctx& ctx, Container& c) {

@@ -9,6 +9,9 @@ namespace protocols::container {
 
 namespace {
 
+/// Docker takes a container that has run for so long as started successfully.
+constexpr Duration kGoodRun = 10_s;
+
 sim::Launch::Program program_of(const Service& service) { return {service.protocol, service.settings.json, service.mutant}; }
 
 }  // namespace
@@ -22,6 +25,7 @@ void Daemon::start(sim::Ctx& ctx) {
   store.stored = ctx.saved<Stored>();
   commands_done = ctx.saved<CommandsDone>().count;
   declare(ctx);
+  mishaps.resize(containers.size());
   restore(ctx);
   for (const Container& c : containers) {
     if (c.state != State::removed) store.pull(ctx, config, service_of(c).image);
@@ -119,8 +123,8 @@ Daemon::Met Daemon::met(const Dependency& on) const {
       BUG(started_taken_for_healthy) holds = c.state == State::running;
       lost = lost || c.state == State::restarting || c.health == Health::unhealthy;
     }
-    if (on.condition == Condition::completed)
-      holds = holds && c.exit_code == 0 && (c.state == State::exited || c.state == State::restarting);
+    // Compose polls for the state "exited". A container that its policy restarts goes from "running" to "restarting".
+    if (on.condition == Condition::completed) holds = holds && c.exit_code == 0 && c.state == State::exited;
     if (!holds) worst = std::max(worst, lost ? Met::never : Met::not_yet);
   }
   return worst == Met::never && !on.required ? Met::yes : worst;
@@ -137,6 +141,7 @@ void Daemon::up(sim::Ctx& ctx) {
       for (const Dependency& on : service.depends_on) {
         const Met state = met(on);
         if (state == Met::not_yet) waiting = c.service;
+        if (state != Met::yes && c.error.empty()) mishaps[number(c)].awaits = on.service;
         if (state == Met::never && c.error.empty())
           c.error = "dependency failed to start: " + on.service + " is not " + sim::enum_name(on.condition);
       }
@@ -159,6 +164,7 @@ void Daemon::launch(sim::Ctx& ctx, Container& c, Did why) {
   c.failing_streak = 0;
   c.error.clear();
   ++c.launches;
+  mishaps[number(c)].awaits.clear();
   ctx.cancel_timer(Due{Step::restart, number(c)});
   ctx.set_timer(Due{Step::create, number(c)}, config.create_takes);
   ctx.tell(Deed{why, number(c)});
@@ -194,6 +200,7 @@ void Daemon::on(sim::Ctx& ctx, NodeId, const Prepared& prepared) {
   service.protocol.empty() ? ctx.spawn(StandIn(service, ctx.self()), how) : ctx.spawn(program_of(service), how);
   c.state = State::running;
   c.signal = kSigTerm;
+  mishaps[number(c)].lacks.clear();
   c.started = ctx.steady_now();
   if (!c.first_started) c.first_started = c.started;
   record(ctx, c);
@@ -211,6 +218,12 @@ void Daemon::on(sim::Ctx& ctx, NodeId from, const sim::Exited& exited) {
   Container* c = at_address(from);
   if (c == nullptr) return;
   if (exited.how == sim::Ending::out_of_memory) on(ctx, from, ChildKilled{});
+  Mishaps& seen = mishaps[number(*c)];
+  const Duration age = ctx.steady_now() - c->started;
+  const bool by_itself = exited.how == sim::Ending::exited && !c->stopped_by_user;
+  const bool failed = exited.code != 0 || age < kGoodRun;
+  seen.fails_after.reset();
+  if (by_itself && failed) seen.fails_after = seen.lacks.empty() ? age : Duration{};
   end(ctx, *c, exited.how == sim::Ending::stopped ? 128 + c->signal : exited.code);
 }
 
@@ -233,7 +246,7 @@ void Daemon::end(sim::Ctx& ctx, Container& c, std::int32_t code) {
   c.state = wants_restart(c) ? State::restarting : State::exited;
   if (c.state == State::restarting) {
     UNLESS_BUG(delay_never_resets)
-      if (c.ended - c.started >= 10_s) c.delay = {};
+      if (c.ended - c.started >= kGoodRun) c.delay = {};
     c.delay = std::clamp(c.delay * 2, 100_ms, 60_s);
     ++c.restarts;
     ctx.set_timer(Due{Step::restart, number(c)}, c.delay);
@@ -241,6 +254,7 @@ void Daemon::end(sim::Ctx& ctx, Container& c, std::int32_t code) {
   }
   record(ctx, c);
   ctx.tell(Deed{Did::exited, number(c), code, c.state == State::restarting ? c.delay : Duration{}});
+  break_connections(ctx, service_of(c).name);
   if (std::exchange(c.start_after_stop, false)) start_by_user(ctx, c);
   up(ctx);
 }

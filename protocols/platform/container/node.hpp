@@ -56,6 +56,15 @@ struct Container {
                overlay)
 };
 
+/// What the daemon has seen go wrong with a container. It is not durable, and decides nothing: claims and measures read it.
+struct Mishaps {
+  std::string awaits;  ///< the dependency that has failed, or else one for which it waits
+  std::string lacks;   ///< the service without which its latest process has exited
+  /// Its last process has failed by itself, and would have done so at this age again. A process that gets older has recovered.
+  std::optional<Duration> fails_after;
+  SIM_DESCRIBE(Mishaps, awaits, lacks, fails_after)
+};
+
 struct Daemon {
   using Inbox = sim::Accepts<Manifest, Chunk, Unpacked, PullAgain, Prepared, Ordered, Due, NextCommand, Probed, Connect,
                              ChildKilled, sim::Exited>;
@@ -85,7 +94,8 @@ struct Daemon {
   std::uint64_t probes = 0;
   std::uint64_t commands_done = 0;
   std::vector<std::string> refusals;  ///< of commands
-  SIM_DESCRIBE(Daemon, config, mutant, store, runtime, containers, probes, commands_done, refusals)
+  std::vector<Mishaps> mishaps;       ///< by container
+  SIM_DESCRIBE(Daemon, config, mutant, store, runtime, containers, probes, commands_done, refusals, mishaps)
 
  private:
   enum class Met : std::uint8_t { yes, not_yet, never };
@@ -106,6 +116,8 @@ struct Daemon {
   void probe(sim::Ctx& ctx, Container& c);
   void conclude_probe(sim::Ctx& ctx, Container& c, bool passed);
   bool listens(const sim::Ctx& ctx, const Container& c) const;
+  void refuse_unless_ready(sim::Ctx& ctx, const Container& caller, const std::string& service);
+  void break_connections(sim::Ctx& ctx, const std::string& service);
   // Commands (commands.cpp). Those that return a text return their error, or "".
   void await_command(sim::Ctx& ctx);
   std::string obey(sim::Ctx& ctx, Container& c, const std::vector<std::string>& words);

@@ -4,6 +4,7 @@
 
 #include "protocols/platform/container/claims.hpp"
 #include "protocols/platform/container/stand_in.hpp"
+#include "protocols/platform/container/troubles.hpp"
 
 namespace protocols::container {
 
@@ -128,6 +129,8 @@ void add_figures(Spec<Daemon>& s) {
     for (const NodeId id : hosts.members()) last = std::max(last, hosts.node(id).store.stored.last_pull);
     return last == Time{} ? sim::Value() : sim::Value(last.ns / 1'000'000);
   });
+  s.observe("services", "for each service: its trouble at the end, its restarts, and its time without a ready container",
+            Outages{});
   s.show("containers", "the containers, as `docker ps -a` lists them", as_text<container_lines>);
   s.show("images", "the images of each host", as_text<image_lines>);
   s.show("files", "what each container sees", as_text<file_lines>);
@@ -146,6 +149,8 @@ void add_claims(Spec<Daemon>& s) {
   s.always("stops-hold", "a stopped container stays so; only the policy always starts it with the daemon", StopsHold{}, told);
   s.always("grace-is-given", "a stop kills a process only after its grace period", GraceIsGiven{}, told);
   s.eventually("services-come-up", "every container has been started", services_come_up, 30_s);
+  s.eventually("services-stay-up", "with must_stay_up: no container is dead, crash-looping or unhealthy, or was killed for memory",
+               services_stay_up, 5_s);
   s.conformance("runtime-states", "a container is created only when its last process has been deleted");
   s.sometimes("layer-shared", "a pull finds a layer that another image has brought");
   s.sometimes("digest-refused", "a download has another digest than the manifest states");
@@ -162,15 +167,17 @@ Spec<Daemon> spec() {
       {"services",
        "what each host runs: objects with name, image, replicas, profiles, depends_on, healthcheck, restart, max_restarts, "
        "stop_signal, "
-       "stop_grace_period, init, limits, oom_score_adj, failing_hook, and either protocol, settings and mutant, or stand_in"},
+       "stop_grace_period, init, limits, oom_score_adj, failing_hook, server, notes, and either protocol, settings and mutant, or "
+       "stand_in"},
       {"profiles", "a service that has profiles runs only if one of them is here; \"*\": all"},
-      {"commands", R"(such as {"at": "5s", "run": "stop web"}: start, stop, restart, rm, kill NAME [SIGNAL], )"
+      {"commands", R"(such as {"at": "5s", "run": "stop web"}: start, stop, restart, rm, crash, kill NAME [SIGNAL], )"
                    "write or delete NAME PATH, prune"},
       {"registry", "the system that images are pulled from; empty: all images are there, and have no files"},
       {"max_concurrent_downloads", "layers that are downloaded at once"},
       {"max_download_attempts", "a pull fails after so many downloads of one layer with a wrong digest"},
       {"unpack_rate", "bytes of a layer that one core unpacks in a second"},
       {"create_takes", "the time from the decision to start a container to its process"},
+      {"must_stay_up", "a container that fails violates the claim services-stay-up; compose files set it"},
   });
   add_claims(s);
   add_figures(s);
