@@ -1,42 +1,31 @@
-// Drill: takes a cluster through the trials, finds the causes of what goes wrong, and tries their cures on the same seeds.
+// Drill: takes a cluster through the trials, finds the causes of what goes wrong, and tries their fixes on the same seeds.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
-#include "tools/drill/causes.hpp"
+#include "sim/core/result.hpp"
+#include "sim/scenario/registry.hpp"
+#include "tools/drill/result.hpp"
 
 namespace sim::drill {
 
-/// The worst that a workload saw in the runs of a trial.
-struct Cell {
-  std::int64_t requests = 0;  ///< in the run with most failures
-  std::int64_t failed = 0;
-  std::int64_t down_ms = 0;
-  std::int64_t restarts = 0;
-  bool ended = true;
+struct DrillPlan {
+  const Registry& registry;
+  std::vector<std::string> trials{};  ///< in their usual order. Empty: all
+  bool asked_for = false;             ///< the user has named them, so one that does not apply leaves the drill undecided
+  std::uint64_t runs = 6;             ///< of each trial; more if it has more variants
+  unsigned jobs = 1;
+  std::function<void(const std::string&)> progress{};
+  /// If it is true of an occurrence's object, or of its workload, the occurrence is reported and gets no fix.
+  std::function<bool(Rule, const DrilledObject&)> accepted{};
+  /// The user has asked for `runs`. Otherwise that is a limit, and a trial ends when further seeds are unlikely to show more.
+  bool all_runs = false;
 };
 
-struct Finding {
-  std::size_t workload = 0;
-  Cause cause;
-  std::string variant;  ///< these two repeat the run that shows it
-  std::uint64_t seed = 0;
-  /// With all of these, the workload had no finding in the same runs. The first is for this cause. Empty: none held.
-  std::vector<Cure> cure{};
-};
-
-struct TrialResult {
-  std::string name;
-  std::size_t runs = 0;       ///< 0: it does not apply
-  std::vector<Cell> cells{};  ///< by workload
-  std::vector<Finding> findings{};
-  check::Caveats caveats{};
-};
-
-/// `app` has the objects of the scenario. Workloads in `excused` get no findings.
-Result<TrialResult> run_trial(const Value& scenario, const manifests::App& app, std::string_view trial, const Runner& runner,
-                              const std::vector<bool>& excused);
+/// `scenario` has a system of `kubernetes`. Without a workload in it, the result is empty.
+Result<DrillResult> run_drill(const Value& scenario, const DrillPlan& plan);
 
 }  // namespace sim::drill

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "protocols/platform/kubernetes/checks/outcomes.hpp"
 #include "protocols/platform/kubernetes/machine/stand_in.hpp"
 
 namespace protocols::kubernetes {
@@ -12,6 +13,10 @@ using sim::Value;
 
 constexpr Duration kSamplePeriod = 100_ms;
 constexpr Duration kLeastOutage = 1_s;
+/// After an outage, proxies take this long to learn of the new pod.
+constexpr Duration kWakeOfOutage = 2_s;
+/// Of a larger workload, a sample asks the processes only until one serves.
+constexpr std::size_t kMaxPodsAsked = 32;
 
 Value milliseconds(std::int64_t ns) { return ns / 1'000'000; }
 
@@ -41,6 +46,64 @@ void add_fates(Value::Map& out, Fates fates) {
   out.emplace_back("failures", counts_value(fates));
 }
 
+const Labels& labels_of_pods(const Ref& workload) {
+  const Template* pod = template_of(*workload);
+  return pod == nullptr ? meta_of(*workload).labels : pod->labels;
+}
+
+/// Of a Job, or of a pod without a controller. Empty: it has not failed.
+std::string failure_of(const Ref& workload) {
+  if (const auto* job = as<Job>(workload)) return job->status.failure;
+  const auto* pod = as<Pod>(workload);
+  if (pod == nullptr || pod->status.phase != Phase::failed || pod->meta.deleted) return {};
+  return pod->status.reason.empty() ? "Failed" : pod->status.reason;
+}
+
+void note_servers(std::map<NodeId, std::string>& workloads, const Pod& pod) {
+  if (pod.status.address) workloads.try_emplace(*pod.status.address, pod.workload);
+  for (const auto& [container, address] : *pod.status.side_addresses) workloads.try_emplace(address, pod.workload);
+}
+
+// The store calls the pods of a lost node ready for another minute, so this asks the processes too.
+std::int32_t count_serving(const ControlPlane& cluster, const std::map<std::uint64_t, NodeId>& ready) {
+  const auto serves = [&](const auto& pod) {
+    if (!cluster.up(pod.second)) return false;
+    const auto* stand_in = cluster.other<StandIn>(pod.second);
+    return stand_in == nullptr || stand_in->serves();
+  };
+  if (ready.size() <= kMaxPodsAsked) return static_cast<std::int32_t>(std::count_if(ready.begin(), ready.end(), serves));
+  return std::any_of(ready.rbegin(), ready.rend(), serves) ? static_cast<std::int32_t>(ready.size()) : 0;
+}
+
+Value holdup_value(const std::string& workload, const std::optional<Refusal>& refusal, bool awaited, bool blocks) {
+  Value::Map out{{"workload", workload}, {"awaited", awaited}, {"blocks", blocks}};
+  if (!refusal) return out;
+  out.emplace_back("refusal", sim::enum_name(refusal->cause));
+  out.emplace_back("budget", refusal->budget.text());
+  if (!refusal->other.name.empty()) out.emplace_back("other", refusal->other.text());
+  return out;
+}
+
+/// One entry for each workload. A blocked drain never comes to the other nodes, so their pods are put to the same question.
+Value::List holdups_value(const ControlPlane& cluster) {
+  std::vector<Holdout> awaited = holdouts(cluster);
+  std::stable_partition(awaited.begin(), awaited.end(), [](const Holdout& it) { return it.blocks; });
+  Value::List out;
+  std::set<std::string> seen;
+  for (const Holdout& it : awaited) {
+    if (seen.insert(it.workload).second) out.push_back(holdup_value(it.workload, it.refusal, true, it.blocks));
+  }
+  const Store& store = latest_store(cluster);
+  for (const Ref* object : store.all(Kind::pod)) {
+    const Pod& pod = *as<Pod>(*object);
+    const bool evictable = pod.active() && pod.status.ready && pod.only_node.empty();
+    if (!evictable || !seen.insert(pod.workload).second) continue;
+    const std::optional<Refusal> refusal = store.refusal(pod);
+    if (refusal && refusal->cause != RefusalCause::lacks_pods) out.push_back(holdup_value(pod.workload, refusal, false, true));
+  }
+  return out;
+}
+
 }  // namespace
 
 // ---- requests -------------------------------------------------------------------------------------------------------
@@ -66,8 +129,7 @@ void ServiceTable::Row::end_outage() {
 
 void ServiceTable::operator()(const ControlPlane& cluster, NodeId) {
   for (const Change& change : cluster.told<Change>()) {
-    if (const auto* pod = as<Pod>(change.after); pod != nullptr && pod->status.address)
-      workloads.try_emplace(*pod->status.address, pod->workload);
+    if (const auto* pod = as<Pod>(change.after)) note_servers(workloads, *pod);
   }
   for (const Requested& request : cluster.told<Requested>()) {
     Row& row = rows[request.host];
@@ -105,7 +167,7 @@ void WorkloadTable::operator()(const ControlPlane& cluster, NodeId) {
   for (const Change& change : cluster.told<Change>()) {
     if (change.revision > revision_) see(cluster, change);
   }
-  for (const Requested& request : cluster.told<Requested>()) see(request);
+  for (const Requested& request : cluster.told<Requested>()) see(cluster, request);
   for (const Restarted& news : cluster.told<Restarted>()) ++rows_[news.workload].restarts[news.cause];
   for (const EvictionRefused& news : cluster.told<EvictionRefused>()) ++rows_[news.workload].refusals[news.budget];
 }
@@ -113,14 +175,11 @@ void WorkloadTable::operator()(const ControlPlane& cluster, NodeId) {
 void WorkloadTable::see(const ControlPlane& cluster, const Change& change) {
   revision_ = change.revision;
   const Ref& object = change.object();
-  if (as<Service>(object) != nullptr) services_[key_of(*object).host()] = object;
-  if (const auto* pod = as<Pod>(object); pod != nullptr && pod->status.address) {
-    Row& row = rows_[pod->workload];
-    workloads_.try_emplace(*pod->status.address, pod->workload);
-    change.after && pod->status.ready ? void(row.ready[pod->meta.uid] = *pod->status.address)
-                                      : void(row.ready.erase(pod->meta.uid));
-    if (pod->status.ready && !row.first_ready) row.first_ready = cluster.now();
+  if (as<Service>(object) != nullptr) {
+    services_[key_of(*object).host()].service = object;
+    matched_ = false;
   }
+  if (const auto* pod = as<Pod>(object)) see_pod(*pod, static_cast<bool>(change.after), cluster.now());
   const std::optional<Standing> standing = standing_of(object);
   if (!standing) return;
   Row& row = rows_[key_of(*object).text()];
@@ -129,41 +188,87 @@ void WorkloadTable::see(const ControlPlane& cluster, const Change& change) {
   if (standing->at_rest && (!row.standing.at_rest || !row.rested) && (standing->desired > 0 || row.first_ready))
     row.rested = cluster.now();
   row.standing = change.after ? *standing : Standing{.at_rest = true};
+  if (!row.object || labels_of_pods(row.object) != labels_of_pods(object)) matched_ = false;
   row.object = object;
 }
 
-// A request that reached no pod counts for each workload of its Service.
-void WorkloadTable::see(const Requested& request) {
-  if (const auto served = request.server ? workloads_.find(*request.server) : workloads_.end(); served != workloads_.end())
-    return void(++rows_[served->second].fates[request.fate]);
-  const auto found = services_.find(request.host);
-  if (found == services_.end()) return;
-  const Service& service = *as<Service>(found->second);
-  for (auto& [name, row] : rows_) {
-    if (!row.object || meta_of(*row.object).space != service.meta.space || service.selector.empty()) continue;
-    const Template* pod = template_of(*row.object);
-    const Labels& labels = pod == nullptr ? meta_of(*row.object).labels : pod->labels;
-    if (std::includes(labels.begin(), labels.end(), service.selector.begin(), service.selector.end())) ++row.fates[request.fate];
+void WorkloadTable::see_pod(const Pod& pod, bool exists, Time now) {
+  if (!pod.status.address) return;
+  note_servers(workloads_, pod);
+  Row& row = rows_[pod.workload];
+  if (exists && pod.status.ready) {
+    row.ready[pod.meta.uid] = *pod.status.address;
+  } else {
+    row.ready.erase(pod.meta.uid);
+  }
+  if (pod.status.ready && !row.first_ready) row.first_ready = now;
+}
+
+void WorkloadTable::match_services() {
+  if (matched_) return;
+  matched_ = true;
+  for (auto& [host, front] : services_) {
+    const Service& service = *as<Service>(front.service);
+    front.workloads.clear();
+    for (const auto& [name, row] : rows_) {
+      if (row.object && service.selects(meta_of(*row.object).space, labels_of_pods(row.object))) front.workloads.push_back(name);
+    }
   }
 }
 
-// The store calls the pods of a lost machine ready for another minute, so it asks the processes too.
+bool WorkloadTable::in_outage(const ControlPlane& cluster, const Front& front) const {
+  if (front.last_down && cluster.now() - *front.last_down <= kWakeOfOutage) return true;
+  const auto serves = [&](const std::string& name) { return count_serving(cluster, rows_.at(name).ready) > 0; };
+  return std::none_of(front.workloads.begin(), front.workloads.end(), serves);
+}
+
+// A request that reached no pod counts for each workload of its Service.
+void WorkloadTable::see(const ControlPlane& cluster, const Requested& request) {
+  match_services();
+  const auto front = request.fate == Fate::ok ? services_.end() : services_.find(request.host);
+  const bool explained = front != services_.end() && in_outage(cluster, front->second);
+  const auto count_for = [&](const std::string& workload) {
+    Row& row = rows_[workload];
+    ++row.fates[request.fate];
+    if (explained) ++row.in_outage[request.fate];
+  };
+  const auto server = request.server ? workloads_.find(*request.server) : workloads_.end();
+  if (server != workloads_.end()) {
+    count_for(server->second);
+  } else if (front != services_.end()) {
+    for (const std::string& workload : front->second.workloads) count_for(workload);
+  }
+}
+
 void WorkloadTable::sample(const ControlPlane& cluster) {
   const Duration passed = cluster.now() - std::exchange(sampled_, cluster.now());
-  const auto serves = [&](const auto& pod) {
-    if (!cluster.up(pod.second)) return false;
-    const auto* stand_in = cluster.other<StandIn>(pod.second);
-    return stand_in == nullptr || stand_in->serves();
-  };
+  const auto should_serve = [](const Row& row) { return row.first_ready && row.standing.runs_always && row.standing.desired > 0; };
   for (auto& [name, row] : rows_) {
-    if (!row.first_ready || !row.standing.runs_always || row.standing.desired == 0) continue;
-    const bool up = std::any_of(row.ready.rbegin(), row.ready.rend(), serves);
-    if (!up && row.served) row.down = row.down + passed;
-    row.served = row.served || up;
+    if (!should_serve(row)) continue;
+    row.serving = count_serving(cluster, row.ready);
+    if (row.serving == 0 && row.served) row.down = row.down + passed;
+    row.served = row.served || row.serving > 0;
+    const bool is_short = row.rested && row.served && row.serving < row.standing.desired;
+    if (is_short) row.short_of[row.serving] = row.short_of[row.serving] + passed;
+  }
+  match_services();
+  for (auto& [host, front] : services_) {
+    bool wanted = false;
+    bool up = false;
+    for (const std::string& name : front.workloads) {
+      const Row& row = rows_.at(name);
+      if (!should_serve(row)) continue;
+      wanted = true;
+      up = up || row.serving > 0;
+    }
+    front.served = front.served || up;
+    if (up || !wanted || !front.served) continue;
+    front.down = front.down + passed;
+    front.last_down = cluster.now();
   }
 }
 
-Value WorkloadTable::row_value(const Row& row, const std::set<std::string>& pending) {
+Value WorkloadTable::row_value(const std::string& name, const Row& row, const Waiting& waiting) const {
   const Standing& s = row.standing;
   Value::Map out{{"desired", std::int64_t{s.desired}},
                  {"ready", std::int64_t{s.counts.ready}},
@@ -176,23 +281,45 @@ Value WorkloadTable::row_value(const Row& row, const std::set<std::string>& pend
   if (row.rested) out.emplace_back("least_ready", std::int64_t{row.least_ready.value_or(s.counts.ready)});
   add_fates(out, row.fates);
   out.emplace_back("restarts", counts_value(row.restarts));
-  out.emplace_back("pending", Value::List(pending.begin(), pending.end()));
+  out.emplace_back("pending", Value::List(waiting.pending.begin(), waiting.pending.end()));
   std::int64_t refused = 0;
   for (const auto& [budget, count] : row.refusals) refused += count;
   out.emplace_back("evictions_refused", refused);
   if (refused > 0) out.emplace_back("refused_by", counts_value(row.refusals));
+  if (s.counts.terminating > 0) out.emplace_back("terminating", std::int64_t{s.counts.terminating});
+  if (!row.in_outage.empty()) out.emplace_back("failures_in_outage", counts_value(row.in_outage));
+
+  Value::Map outages;
+  for (const auto& [host, front] : services_) {
+    const bool selects = std::count(front.workloads.begin(), front.workloads.end(), name) > 0;
+    if (selects) outages.emplace_back(short_name(host), milliseconds(front.down.ns));
+  }
+  if (!outages.empty()) out.emplace_back("service_down_ms", std::move(outages));
+  Value::List short_of;
+  for (const auto& [pods, time] : row.short_of)
+    short_of.emplace_back(Value::Map{{"serving", std::int64_t{pods}}, {"ms", milliseconds(time.ns)}});
+  if (!short_of.empty()) out.emplace_back("short_of_pods", std::move(short_of));
+
+  Value::List obstacles;
+  for (const Obstacle obstacle : waiting.obstacles) obstacles.emplace_back(sim::enum_name(obstacle));
+  if (!obstacles.empty()) out.emplace_back("obstacles", std::move(obstacles));
+  if (!waiting.messages.empty()) out.emplace_back("waiting", Value::List(waiting.messages.begin(), waiting.messages.end()));
+  if (const std::string failure = failure_of(row.object); !failure.empty()) out.emplace_back("failure", failure);
   return out;
 }
 
 Value WorkloadTable::value(const ControlPlane& cluster) const {
-  std::map<std::string, std::set<std::string>> pending;
+  std::map<std::string, Waiting> waiting;
   for (const Ref* object : latest_store(cluster).all(Kind::pod)) {
     const Pod& pod = *as<Pod>(*object);
-    if (pod.node.empty() && !pod.status.message.empty()) pending[pod.workload].insert(pod.status.message);
+    if (!pod.active()) continue;
+    Waiting& it = waiting[pod.workload];
+    it.obstacles.insert(pod.status.obstacles->begin(), pod.status.obstacles->end());
+    if (!pod.status.message.empty()) (pod.node.empty() ? it.pending : it.messages).insert(pod.status.message);
   }
   Value::Map out;
   for (const auto& [name, row] : rows_) {
-    if (row.object) out.emplace_back(name, row_value(row, pending[name]));
+    if (row.object) out.emplace_back(name, row_value(name, row, waiting[name]));
   }
   return out.empty() ? Value() : Value(std::move(out));
 }
@@ -226,7 +353,8 @@ Value drains_value(const ControlPlane& cluster) {
   Value::List nodes;
   for (const Ref* drain : latest_store(cluster).all(Kind::drain))
     nodes.insert(nodes.end(), as<Drain>(*drain)->nodes.begin(), as<Drain>(*drain)->nodes.end());
-  return nodes.empty() ? Value() : Value(Value::Map{{"unfinished", std::move(nodes)}});
+  if (nodes.empty()) return {};
+  return Value::Map{{"unfinished", std::move(nodes)}, {"holdups", holdups_value(cluster)}};
 }
 
 }  // namespace protocols::kubernetes

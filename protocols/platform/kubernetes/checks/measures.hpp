@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "protocols/platform/kubernetes/checks/claims.hpp"
 
@@ -52,19 +53,42 @@ class WorkloadTable {
     std::optional<std::int32_t> least_ready;
     bool served = false;  ///< before that, it is not down
     Duration down{};
+    std::int32_t serving = 0;                   ///< pods, at the last sample
+    std::map<std::int32_t, Duration> short_of;  ///< since it first rested: the time with so many pods serving, if it wanted more
     Fates fates;
+    Fates in_outage;  ///< those of `fates` that ended while the Service had no pod that serves, or just after
     std::map<RestartCause, std::int64_t> restarts;
     std::map<std::string, std::int64_t> refusals;  ///< by budget
   };
 
+  /// A Service. It is down while no pod of any of its workloads serves.
+  struct Front {
+    Ref service;
+    std::vector<std::string> workloads;
+    bool served = false;  ///< before that, it is not down
+    Duration down{};
+    std::optional<Time> last_down;
+  };
+
+  /// Why the pods of a workload do not run.
+  struct Waiting {
+    std::set<std::string> pending;   ///< the scheduler's messages
+    std::set<std::string> messages;  ///< those of kubelets
+    Obstacles obstacles;
+  };
+
   void see(const ControlPlane& cluster, const Change& change);
-  void see(const Requested& request);
+  void see(const ControlPlane& cluster, const Requested& request);
+  void see_pod(const Pod& pod, bool exists, Time now);
+  void match_services();
   void sample(const ControlPlane& cluster);
-  static sim::Value row_value(const Row& row, const std::set<std::string>& pending);
+  bool in_outage(const ControlPlane& cluster, const Front& front) const;
+  sim::Value row_value(const std::string& name, const Row& row, const Waiting& waiting) const;
 
   std::map<std::string, Row> rows_;
   std::map<NodeId, std::string> workloads_;  // by server
-  std::map<std::string, Ref> services_;      // by host
+  std::map<std::string, Front> services_;    // by host
+  bool matched_ = true;                      // Front::workloads is up to date
   std::uint64_t revision_ = 0;
   Time sampled_{};
 };

@@ -1,0 +1,121 @@
+#!/bin/sh
+# The judgement of simulate drill, on manifests that differ from a good one in one thing: what is a finding, which findings are
+# errors, and where a question stands in place of a fix.
+set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+# shellcheck source=tests/support/drill.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/drill.sh"
+needs jq
+cd "$scratch"
+cp "$FAULTLINE_SOURCE_DIR"/tests/manifests/cases/*.yaml .
+
+drills 0 good.yaml
+rules
+drills 0 exporter-first.yaml --trial rollout --trial bad-version
+rules
+drills 0 hpa-external.yaml --trial start --trial drain
+rules
+# The canary is a single pod, but its Service is never down.
+drills 0 canary.yaml --trial drain --trial zone-loss
+rules
+
+# ---- Volumes
+drills 1 claim-rolling.yaml --trial rollout
+found error rollout-volume-deadlock spec.strategy 'strategy.type: Recreate$'
+drills 1 claim-one-pod.yaml --trial rollout --set machines=6
+found error rollout-volume-deadlock spec.strategy 'strategy.type: Recreate$'
+drills 0 claim-recreate.yaml --trial rollout --trial drain
+rules single-replica
+found warning single-replica spec.replicas '?'
+sed 's/replicas: 1/replicas: 3/' claim-one-pod.yaml >contested.yaml
+drills 1 contested.yaml --trial start
+found error volume-contested volumes '?'
+
+# ---- Ports
+drills 1 probe-port-name.yaml --trial start --trial drain
+rules probe-port-unresolved
+found error probe-port-unresolved 'readinessProbe.httpGet.port$' '?'
+drills 1 target-port-name.yaml --trial start
+found error service-port-unresolved 'ports.0..targetPort$' '?'
+is '.findings[0].harm.failed > 0'
+sed 's/^  - {port: 80, targetPort: http}/  - {name: a, port: 80, targetPort: 9999}\n  - {name: b, port: 81, targetPort: debug}/' good.yaml >side.yaml
+drills 0 side.yaml --trial start
+found warning service-port-unresolved 'ports.1..targetPort$' '?'
+drills 1 exporter-hides.yaml --trial rollout --trial bad-version
+found error no-pre-stop 'containers.1..lifecycle' lifecycle
+is '.findings | any(.rule == "no-readiness-probe" and (.field | test("containers.1.")))'
+drills 0 admin-port.yaml --trial burst
+rules
+
+# ---- Drains
+drills 1 tolerates-cordon.yaml --trial drain
+found error budget-blocks-drain minAvailable '?'
+is '.table | map(select(.ended | not) | .workload) == ["deployment/till"]'
+is '.not_checked | tostring | test("without a port or a Service.*deployment/agent")'
+for file in budget-selects-job budget-selects-cronjob; do
+  drills 1 $file.yaml --trial drain
+  rules budget-selects-unscalable
+  found error budget-selects-unscalable '^spec.selector$' 'part: web'
+done
+{ cat good.yaml; echo ---; sed -n '/^apiVersion: policy/,$p' good.yaml | sed 's/name: shop/name: second/'; } >two.yaml
+drills 1 two.yaml --trial drain
+found error budgets-overlap spec.selector '?'
+drills 0 six-spread.yaml --trial drain
+rules
+drills 1 six-spread.yaml --trial drain --set machines=3
+rules drain-unfinished
+found error drain-unfinished topologySpreadConstraints '?'
+
+# ---- Wiring that is dead
+drills 1 selector-typo.yaml --trial start
+found error service-without-pods spec.selector '?'
+is '(.table | all(.no_requests)) and (.not_checked | tostring | test("without requests.*deployment/shop"))'
+# A program may label its leader, and a controller labels each pod.
+leader() { cat good.yaml; printf -- '---\n{apiVersion: v1, kind: Service, metadata: {name: leader}, spec: {ports: [{port: 8080}], selector: {app: shop, %s}}}\n' "$1"; }
+leader 'role: leader' >leader.yaml
+drills 0 leader.yaml --trial start
+found warning service-without-pods spec.selector '?'
+leader 'pod-template-hash: abc' >hashed.yaml
+drills 0 hashed.yaml --trial start
+rules
+drills 1 hpa-no-request.yaml --trial start
+found error autoscaler-cannot-act 'requests.cpu$' '?'
+drills 1 hpa-replicas.yaml --trial apply
+found error replicas-under-autoscaler spec.replicas 'no spec.replicas'
+drills 1 job.yaml --trial start --set 'images=[{"exit_code": 1}]'
+found error job-failed image '?'
+
+# ---- Warnings, and fixes that would do harm
+drills 0 controller.yaml
+is '.findings | all(.level == "warning" and .fix == null)'
+drills 0 own-hook.yaml --trial rollout
+found warning no-pre-stop 'preStop$' '?'
+rests no-pre-stop 'hook that takes no time'
+drills 0 has-the-sleep.yaml --trial drain
+rules single-replica
+found warning single-replica spec.replicas '?'
+# A stated load makes the outage an error.
+drills 1 has-the-sleep.yaml --trial drain --set load=5
+# A second pod would end the outage, but this one may run only in one zone: the fix does not hold in all trials.
+spread='      topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway}]'
+sed "s|^      containers:|$spread\n&|" has-the-sleep.yaml >may-scale.yaml
+drills 0 may-scale.yaml --trial drain
+found warning single-replica spec.replicas 'replicas: 2 and a PodDisruptionBudget'
+sed 's|^      containers:|      nodeSelector: {topology.kubernetes.io/zone: a}\n&|' may-scale.yaml >one-zone.yaml
+drills 0 one-zone.yaml --trial drain --set machines=6
+found warning single-replica spec.replicas '?'
+is '.findings[0].question | test("Tried in vain")'
+
+# ---- One cause in many workloads is one finding, whatever the place of the container
+{ sed '/lifecycle:/,+2d; s/shop/till/g' good.yaml; echo ---; cat exporter-hides.yaml; } >both.yaml
+drills 1 both.yaml --trial rollout
+is '.findings | map(select(.rule == "no-pre-stop")) | (map(.number) | unique | length) == 1 and (map(.field) | unique | length) == 2'
+
+# ---- A stated quorum
+sed '0,/^metadata: {name: shop}/s||metadata: {name: shop, annotations: {faultline.dev/quorum: majority}}|' good.yaml >quorum.yaml
+drills 0 quorum.yaml --trial drain
+rules
+sed 's/maxUnavailable: 1/maxUnavailable: 2/' quorum.yaml >loose.yaml
+drills 1 loose.yaml --trial drain --set 'images=[{"start": "20s"}]'
+found error quorum-lost maxUnavailable 'maxUnavailable: 1'

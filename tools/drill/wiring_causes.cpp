@@ -1,0 +1,207 @@
+// Wiring that leads nowhere: a Service without pods or without a port, a probe without a port, an autoscaler that cannot act. The
+// objects alone decide these, and a run only measures their harm.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "protocols/platform/kubernetes/autoscaling.hpp"
+#include "tools/drill/causes.hpp"
+#include "tools/drill/remedies.hpp"
+
+namespace sim::drill {
+
+namespace {
+
+using manifests::Workload;
+
+/// Controllers put these on each pod, so no template has them.
+bool is_set_by_controller(const std::string& label) {
+  return label == "statefulset.kubernetes.io/pod-name" || label == "apps.kubernetes.io/pod-index" ||
+         label == "controller-revision-hash" || label == "pod-template-hash" || label == "job-name" ||
+         label == "batch.kubernetes.io/job-name";
+}
+
+bool can_select(const kubernetes::Service& service, const Workload& workload) {
+  const auto holds = [&](const auto& label) {
+    const auto found = workload.labels().find(label.first);
+    return found == workload.labels().end() ? is_set_by_controller(label.first) : found->second == label.second;
+  };
+  return workload.space == service.meta.space && std::all_of(service.selector.begin(), service.selector.end(), holds);
+}
+
+/// Whether the Service is evidently meant for this workload. Otherwise its pods may come from an operator or from other files, or
+/// a program may set the missing label on its leader.
+bool is_meant_for(const Examination& exam, const kubernetes::Service& service, const Workload& workload) {
+  if (workload.space != service.meta.space || workload.finishes()) return false;
+  const auto is_declared = [&](const kubernetes::ServicePort& port) {
+    const auto target = kubernetes::target_of(port, workload.pod_spec());
+    return target && target->declared;
+  };
+  const bool fits = workload.name == service.meta.name || std::any_of(service.ports->begin(), service.ports->end(), is_declared);
+  const auto has_key = [&](const auto& label) { return workload.labels().contains(label.first); };
+  const auto is_assumed = [&](const std::string& key) {
+    return exam.assumptions.find(manifests::Assumed::service, key) != nullptr;
+  };
+  const bool has_no_service = std::all_of(workload.services.begin(), workload.services.end(), is_assumed);
+  return fits && (has_no_service || std::all_of(service.selector.begin(), service.selector.end(), has_key));
+}
+
+std::string labels_in_words(const kubernetes::Labels& labels) {
+  std::vector<std::string> out;
+  for (const auto& [key, value] : labels) out.push_back(fmt::format("{}={}", key, value));
+  return manifests::listed(out, 6);
+}
+
+std::optional<Cause> service_without_pods(const Examination& exam, const manifests::Service& service) {
+  const kubernetes::Service& spec = service.spec();
+  const std::vector<Workload>& all = exam.app.workloads;
+  if (spec.selector.empty()) return std::nullopt;
+  if (std::any_of(all.begin(), all.end(), [&](const Workload& it) { return can_select(spec, it); })) return std::nullopt;
+  Cause out{.rule = Rule::service_without_pods, .object = service.object, .pointer = "/spec/selector"};
+  out.detail = "no pod has " + labels_in_words(spec.selector);
+  out.in_pods = true;
+  const auto meant = std::find_if(all.begin(), all.end(), [&](const Workload& it) { return is_meant_for(exam, spec, it); });
+  if (meant == all.end()) {
+    out.question = "Do its pods come from an operator or from other files, or do they get a label while they run?";
+    out.rests_on.emplace_back("a cluster that has only the pods and labels of the files");
+  } else {
+    out.workload = static_cast<std::size_t>(meant - all.begin());
+    out.question = fmt::format("Is it meant for {}? Its pods have {}.", meant->key, labels_in_words(meant->labels()));
+  }
+  return out;
+}
+
+std::string port_names_in_words(const std::vector<const kubernetes::Container*>& containers) {
+  std::vector<std::string> names;
+  for (const kubernetes::Container* container : containers) {
+    for (const kubernetes::ContainerPort& port : *container->ports)
+      names.push_back(port.name.empty() ? std::to_string(port.number) : port.name);
+  }
+  return names.empty() ? "no port" : manifests::listed(names, 6);
+}
+
+void add_unresolved_ports(const Examination& exam, const manifests::Service& service, std::vector<Cause>& into) {
+  if (service.workloads.empty()) return;
+  const std::vector<kubernetes::ServicePort>& ports = *service.spec().ports;
+  const auto resolves = [&](const kubernetes::ServicePort& port) {
+    return std::any_of(service.workloads.begin(), service.workloads.end(),
+                       [&](std::size_t it) { return kubernetes::target_of(port, exam.app.workloads[it].pod_spec()).has_value(); });
+  };
+  const Workload& workload = exam.app.workloads[service.workloads.front()];
+  std::vector<const kubernetes::Container*> containers;
+  for (const kubernetes::ContainerPlace place : container_places(workload)) containers.push_back(&workload.pod_spec().at(place));
+  for (std::size_t i = 0; i < ports.size(); ++i) {
+    if (resolves(ports[i])) continue;
+    Cause cause{.rule = Rule::service_port_unresolved,
+                .workload = service.workloads.front(),
+                .object = service.object,
+                .pointer = fmt::format("/spec/ports/{}/targetPort", i)};
+    cause.question = fmt::format("Which port is meant? The pods declare {}.", port_names_in_words(containers));
+    // The callers of a headless Service need only its addresses. Charts often list ports of features that are switched off.
+    const bool is_main = &ports[i] == service.spec().main_port() && !service.headless;
+    if (is_main) {
+      exam.weigh(cause,
+                 [](const WorkloadOutcome& seen) { return Harm{.failed = seen.failed_for(kubernetes::Fate::no_endpoints)}; });
+    } else {
+      cause.rests_on.push_back(fmt::format("a caller of its port {}", ports[i].number));
+    }
+    const std::string harm = cause.detail.empty() ? "" : "; " + cause.detail;
+    cause.detail = fmt::format("no container has a port \"{}\" of that protocol{}", ports[i].target.name, harm);
+    into.push_back(std::move(cause));
+  }
+}
+
+void add_unresolved_probes(const Examination& exam, std::size_t workload, std::vector<Cause>& into) {
+  const Workload& it = exam.app.workloads[workload];
+  for (const kubernetes::ContainerPlace place : container_places(it)) {
+    const kubernetes::Container& container = it.pod_spec().at(place);
+    for (const auto& [field, probe] :
+         {std::pair("startupProbe", &container.startup), std::pair("readinessProbe", &container.readiness),
+          std::pair("livenessProbe", &container.liveness)}) {
+      if (!*probe || container.port_of(**probe)) continue;
+      const char* handler = (*probe)->kind == kubernetes::ProbeKind::tcp ? "tcpSocket" : "httpGet";
+      Cause cause = cause_in(exam, workload, Rule::probe_port_unresolved,
+                             fmt::format("{}/{}/{}/port", container_pointer(it, place), field, handler));
+      // The kubelet discards the result of such a probe.
+      const bool is_liveness = probe == &container.liveness;
+      cause.harm.stuck = !is_liveness;
+      cause.detail = fmt::format("it has no port \"{}\", so {}", (*probe)->port->name,
+                                 is_liveness ? "the probe never runs" : "its pods never become ready");
+      cause.question = fmt::format("Which port is meant? The container declares {}.", port_names_in_words({&container}));
+      cause.in_pods = true;
+      into.push_back(std::move(cause));
+    }
+  }
+}
+
+std::optional<Cause> autoscaler_without_request(const Examination& exam, std::size_t workload) {
+  const Workload& it = exam.app.workloads[workload];
+  if (!it.autoscaler) return std::nullopt;
+  const kubernetes::Autoscaler& autoscaler = *exam.app.as<kubernetes::Autoscaler>(*it.autoscaler);
+  const kubernetes::ScalingReach reach = kubernetes::reach_of(autoscaler, it.pod_spec());
+  if (reach.missing.empty() || autoscaler.min_replicas == autoscaler.max_replicas) return std::nullopt;
+  const kubernetes::MissingRequest& missing = reach.missing.front();
+  const std::vector<kubernetes::ContainerPlace> places = container_places(it);
+  const auto named =
+      std::find_if(places.begin(), places.end(), [&](auto place) { return it.pod_spec().at(place).name == missing.container; });
+  const char* resource = missing.memory ? "memory" : "cpu";
+  const std::string container = container_pointer(it, named == places.end() ? places.front() : *named);
+  Cause out = cause_in(exam, workload, Rule::autoscaler_cannot_act, fmt::format("{}/resources/requests/{}", container, resource));
+  // With one metric unknown, the others can still add pods.
+  if (reach.up || *autoscaler.has_other_metric) out.what = "A HorizontalPodAutoscaler can never scale its target down.";
+  out.detail = fmt::format("the autoscaler {} wants a share of the {} request, and the container {} has none", autoscaler.meta.name,
+                           resource, missing.container);
+  out.question =
+      fmt::format("How much {} does the container need? Its request is what the autoscaler's target is a share of.", resource);
+  for (const manifests::admission::Admitted& other : exam.app.objects) {
+    const bool gives_defaults =
+        tree::text(other.object, "kind") == "LimitRange" && manifests::admission::namespace_of(other.object) == it.space;
+    if (gives_defaults && out.rests_on.empty()) out.rests_on.emplace_back("a LimitRange that gives no default request");
+  }
+  return out;
+}
+
+std::optional<Cause> autoscaler_without_target(const Examination& exam, std::size_t object) {
+  const auto* autoscaler = exam.app.as<kubernetes::Autoscaler>(object);
+  if (autoscaler == nullptr) return std::nullopt;
+  const std::vector<Workload>& all = exam.app.workloads;
+  const Value& target = tree::at(exam.app.objects[object].object, "spec/scaleTargetRef");
+  const std::string kind = tree::text(target, "kind");
+  // A custom resource may well have a scale.
+  if (!manifests::admission::template_of(kind)) return std::nullopt;
+  const auto is_namesake = [&](const Workload& it) { return it.space == autoscaler->meta.space && it.name == autoscaler->target; };
+  const auto is_target = [&](const Workload& it) { return is_namesake(it) && it.kind == kind; };
+  const auto found = std::find_if(all.begin(), all.end(), is_target);
+  if (found != all.end() && kubernetes::replicas_of(*found->typed)) return std::nullopt;
+  Cause out{.rule = Rule::autoscaler_cannot_act, .object = object, .pointer = "/spec/scaleTargetRef"};
+  out.question = "Which workload is it meant to scale?";
+  if (found != all.end()) {
+    out.detail = fmt::format("a {} has no scale", kind);
+    return out;
+  }
+  out.detail = fmt::format("there is no {} {}", kind, autoscaler->target);
+  const bool has_wrong_kind = std::any_of(all.begin(), all.end(), is_namesake);
+  if (!has_wrong_kind) out.rests_on.emplace_back("a cluster that has only the workloads of the files");
+  return out;
+}
+
+}  // namespace
+
+std::vector<Cause> wiring_causes(const Examination& exam) {
+  std::vector<Cause> out;
+  const auto add = [&](std::optional<Cause> cause) {
+    if (cause) out.push_back(*std::move(cause));
+  };
+  for (const manifests::Service& service : exam.app.services) {
+    add(service_without_pods(exam, service));
+    add_unresolved_ports(exam, service, out);
+  }
+  for (std::size_t workload = 0; workload < exam.app.workloads.size(); ++workload) {
+    add_unresolved_probes(exam, workload, out);
+    add(autoscaler_without_request(exam, workload));
+  }
+  for (std::size_t object = 0; object < exam.app.objects.size(); ++object) add(autoscaler_without_target(exam, object));
+  return out;
+}
+
+}  // namespace sim::drill
