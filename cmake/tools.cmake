@@ -93,7 +93,7 @@ target_link_libraries(tools_manifests PUBLIC ${readers})
 faultline_arrows(tools/manifests protocols/platform/kubernetes)
 faultline_tool(manifests OBJECTS tools_manifests_yaml tools_manifests ${readers} USES tool_import part_admission part_balancing
                LIBRARIES ${CMAKE_DL_LIBS})
-faultline_command(drill SEES ${search} tools/manifests protocols/parts/admission)
+faultline_command(drill SEES ${search} tools/manifests tools/manifests/yaml protocols/parts/admission)
 faultline_arrows(tools/drill protocols/platform/kubernetes)
 faultline_tool(drill OBJECTS tools_drill USES tool_manifests tool_search)
 

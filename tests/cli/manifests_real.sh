@@ -14,7 +14,7 @@ runs kubernetes/online-boutique 12 1570m 1368Mi 12 16 '12 Deployment, 12 Service
 runs kubernetes/sock-shop 14 799m 1700Mi 14 1 'not simulated: 1 Namespace'
 runs kubernetes/bookinfo 6 0m 0Mi 6 0
 runs kubernetes/guestbook 6 600m 600Mi 6 0
-runs kubernetes/zookeeper 3 1500m 3072Mi 3 0 '3 machines'
+runs kubernetes/zookeeper 3 1500m 3072Mi 3 0 '3 nodes'
 runs kubernetes/cassandra 3 1500m 3072Mi 3 0 'no Service, so one is assumed: cassandra' 'not simulated: lifecycle.preStop'
 runs kubernetes/php-apache 1 200m 0Mi 1 0
 runs kubernetes/php-apache-hpa 0 0m 0Mi 0 0 'not in the files: Deployment php-apache'
