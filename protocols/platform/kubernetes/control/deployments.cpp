@@ -208,6 +208,7 @@ class Rollout {
     if (sets_.empty()) return;
     if (active.size() <= 1) return resize(!active.empty() ? *active.begin()->second : fresh_ ? fresh() : sets_.back(), replicas_);
     const bool saturated = fresh_ && fresh().spec->replicas == replicas_ && fresh().counts.available == replicas_;
+    if (d_.recreate && !saturated) return;  // the real controller has shares only for a rolling update, and is stuck here
     std::int32_t left = most_ - asked_;
     std::vector<std::int32_t> sizes;
     for (const auto& [rank, set] : active) {

@@ -272,7 +272,7 @@ BudgetStatus Store::status_of(const Budget& budget) const {
     if (const Ref& top = top_owner(pod)) scales[meta_of(*top).uid] = replicas_of(*top);
   }
   const bool by_scale = is_relative(budget);
-  if (!by_scale) out.expected = static_cast<std::int32_t>(pods.size());
+  if (!by_scale && budget.min_available) out.expected = static_cast<std::int32_t>(pods.size());
   for (const auto& [uid, replicas] : scales) {
     if (by_scale && !replicas) return {.healthy = out.healthy};  // a DaemonSet or a Job has no scale, so nothing is allowed
     if (by_scale) out.expected += *replicas;
