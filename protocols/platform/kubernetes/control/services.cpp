@@ -1,4 +1,5 @@
 // The controllers of EndpointSlices and of HorizontalPodAutoscalers.
+#include <algorithm>
 #include <utility>
 
 #include "protocols/platform/kubernetes/control/round.hpp"
@@ -61,6 +62,18 @@ void fill_slice(const Service& service, EndpointSlice& slice, Serving& serving) 
     slice.endpoints[serving.begin()->first] = endpoint_of(service, *serving.begin()->second);
 }
 
+/// The condition AmbiguousSelector: another autoscaler selects one of its pods. Then it computes no metric.
+bool is_ambiguous(const Store& store, const Autoscaler& autoscaler, const std::vector<PodSample>& samples) {
+  for (const Ref* object : store.all(Kind::autoscaler)) {
+    const Autoscaler& other = *as<Autoscaler>(*object);
+    if (other.meta.uid == autoscaler.meta.uid || other.meta.space != autoscaler.meta.space) continue;
+    const Ref& target = store.get({other.target_kind, other.meta.space, other.target});
+    const auto selects = [&](const PodSample& sample) { return selector_of(*target)->matches(sample.pod->meta.labels); };
+    if (target && std::any_of(samples.begin(), samples.end(), selects)) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 void sync_service(Round& r, const Service& service) {
@@ -120,6 +133,7 @@ void sync_autoscaler(Round& r, const Autoscaler& autoscaler, const Key& key) {
     return;
   }
   const std::int32_t current = *replicas_of(*target);
+  if (is_ambiguous(r.store, autoscaler, samples)) samples.clear();
   const std::int32_t desired = desired_replicas(autoscaler, current, samples, r.now, scaling.history);
   if (desired == current) return;
   r.ctx.mark("autoscaled");
