@@ -31,6 +31,14 @@ found warning single-replica spec.replicas '?'
 sed 's/replicas: 1/replicas: 3/' claim-one-pod.yaml >contested.yaml
 drills 1 contested.yaml --trial start
 found error volume-contested volumes '?'
+{
+  cat claim-one-pod.yaml
+  echo ---
+  sed -n '/^apiVersion: batch/,$p' budget-selects-cronjob.yaml
+  echo '          volumes: [{name: data, persistentVolumeClaim: {claimName: wiki}}]'
+} >backup.yaml
+drills 1 backup.yaml --trial start
+is '.findings | map([.rule, .level, .workload]) == [["volume-contested", "error", "cronjob/report"]]'
 
 # ---- Ports
 drills 1 probe-port-name.yaml --trial start --trial drain
@@ -47,6 +55,10 @@ found error no-pre-stop 'containers.1..lifecycle' lifecycle
 is '.findings | any(.rule == "no-readiness-probe" and (.field | test("containers.1.")))'
 drills 0 admin-port.yaml --trial burst
 rules
+# No further node would help this rollout.
+sed '/^---/,$d; s/^  template:/  updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}\n&/' host-port-protocol.yaml >surge.yaml
+drills 1 surge.yaml --trial rollout
+found error rollout-no-room 'maxSurge$' 'maxSurge: 0'
 
 # ---- Drains
 drills 1 tolerates-cordon.yaml --trial drain
@@ -79,6 +91,12 @@ found warning service-without-pods spec.selector '?'
 leader 'pod-template-hash: abc' >hashed.yaml
 drills 0 hashed.yaml --trial start
 rules
+sed '$s/app: shop/app: shopp/' good.yaml >unprotected.yaml
+drills 1 unprotected.yaml --trial start
+found error budget-without-pods spec.selector '?'
+sed 's/^  selector: {app: shop, part: web}/  selector: {app: shop}/; s/targetPort: http/targetPort: 8080/' budget-selects-cronjob.yaml >wide.yaml
+drills 1 wide.yaml --trial start
+found error service-selects-job spec.selector '?'
 drills 1 hpa-no-request.yaml --trial start
 found error autoscaler-cannot-act 'requests.cpu$' '?'
 drills 1 hpa-replicas.yaml --trial apply
@@ -102,10 +120,17 @@ spread='      topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.i
 sed "s|^      containers:|$spread\n&|" has-the-sleep.yaml >may-scale.yaml
 drills 0 may-scale.yaml --trial drain
 found warning single-replica spec.replicas 'replicas: 2 and a PodDisruptionBudget'
+sed 's|^      containers:|      volumes: [{name: data, hostPath: {path: /data}}]\n&|' may-scale.yaml >host-path.yaml
+drills 0 host-path.yaml --trial drain
+found warning single-replica spec.replicas '?'
 sed 's|^      containers:|      nodeSelector: {topology.kubernetes.io/zone: a}\n&|' may-scale.yaml >one-zone.yaml
 drills 0 one-zone.yaml --trial drain --set machines=6
 found warning single-replica spec.replicas '?'
 is '.findings[0].question | test("Tried in vain")'
+# The other containers of a pod sleep too.
+sed '/lifecycle:/,+2d' exporter-first.yaml >abrupt.yaml
+drills 1 abrupt.yaml --trial rollout
+is '.findings[0].fix.changes | length == 2'
 
 # ---- One cause in many workloads is one finding, whatever the place of the container
 { sed '/lifecycle:/,+2d; s/shop/till/g' good.yaml; echo ---; cat exporter-hides.yaml; } >both.yaml
@@ -117,5 +142,5 @@ sed '0,/^metadata: {name: shop}/s||metadata: {name: shop, annotations: {faultlin
 drills 0 quorum.yaml --trial drain
 rules
 sed 's/maxUnavailable: 1/maxUnavailable: 2/' quorum.yaml >loose.yaml
-drills 1 loose.yaml --trial drain --set 'images=[{"start": "20s"}]'
+drills 1 loose.yaml --trial drain
 found error quorum-lost maxUnavailable 'maxUnavailable: 1'

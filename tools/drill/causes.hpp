@@ -53,7 +53,7 @@ struct Examination {
 /// or beyond the capacity in a burst.
 std::vector<Cause> causes_of(const Examination& exam, std::size_t workload);
 
-/// Services, probes and autoscalers that lead nowhere. They are the same in every trial.
+/// Services, probes, budgets, autoscalers and claims that lead nowhere. They are the same in every trial.
 std::vector<Cause> wiring_causes(const Examination& exam);
 
 /// The parts of causes_of(), by subject.
@@ -74,7 +74,8 @@ bool lacks_readiness(const manifests::Workload& workload);
 bool keeps_from_nodes(const kubernetes::Obstacles& obstacles);
 /// "2 of 3 ready and 1 updated; 0/3 nodes are available: ..."
 std::string state_in_words(const WorkloadOutcome& seen);
-/// These two are not weighed yet. The second needs keeps_from_nodes().
+/// These are not weighed yet. The last needs keeps_from_nodes().
+Cause contested_volume(const Examination& exam, std::size_t workload);
 Cause no_readiness_cause(const Examination& exam, std::size_t workload);
 Cause no_node_cause(const Examination& exam, std::size_t workload, const kubernetes::Obstacles& obstacles);
 

@@ -46,14 +46,20 @@ class OutageInquiry {
       out = stops_all();
       out.what = "A rollout stops more pods than the quorum can spare.";
     } else if (exam_.trial == Trial::drain) {
-      out = in_drain();
-      out.what = "A drain evicts more pods than the quorum can spare.";
+      out = quorum_in_drain();
     } else {
       out = in_one_place();
       out.what = "The node or zone that is lost has more pods than the quorum can spare.";
       exam_.rest_on(out, Assumed::cluster_size);
     }
     out.rule = Rule::quorum_lost;
+    return out;
+  }
+
+  Cause quorum_in_drain() const {
+    Cause out = in_drain();
+    out.rule = Rule::quorum_lost;
+    out.what = "Drains may evict more pods than the quorum can spare.";
     return out;
   }
 
@@ -117,10 +123,10 @@ class OutageInquiry {
       out.object = *it_.autoscaler;
       out.pointer = "/spec/minReplicas";
     }
-    out.question = is_stateful(it_)
-                       ? "It has a volume or an identity. Can the program replicate its data, or may it be down for so long?"
-                       : "Can two of its pods run side by side? A controller needs leader election for that. If so, "
-                         "give it two, and a PodDisruptionBudget.";
+    const bool has_data = is_stateful(it_) || manifests::has_other_volume(exam_.app.objects[it_.object].object);
+    out.question = has_data ? "It has a volume or an identity. Can the program replicate its data, or may it be down for so long?"
+                            : "Can two of its pods run side by side? A controller needs leader election for that. If so, "
+                              "give it two, and a PodDisruptionBudget.";
     if (std::optional<Fix> fix = more_replicas(exam_.app, it_, 2)) {
       // Without a budget, the second pod is evicted while the first one is still starting.
       if (const std::optional<Fix> budget = new_budget(exam_.app, it_)) {
@@ -203,16 +209,42 @@ std::optional<Cause> outage_of_service(const Examination& exam, std::size_t work
   return cause;
 }
 
+/// How many of its pods drains may evict at once.
+std::int64_t evictable_pods(const manifests::App& app, const Workload& workload) {
+  const std::vector<std::size_t> budgets = app.budgets_of(workload);
+  if (budgets.empty()) return workload.replicas;
+  std::int32_t expected = 0;
+  for (const Workload& other : app.workloads) {
+    const std::vector<std::size_t> others = app.budgets_of(other);
+    if (!other.finishes() && others == budgets) expected += static_cast<std::int32_t>(other.replicas);
+  }
+  const kubernetes::Budget& budget = *app.as<kubernetes::Budget>(budgets.front());
+  if (budget.max_unavailable) return budget.max_unavailable->rounded_up(expected);
+  return budget.min_available ? expected - budget.min_available->rounded_up(expected) : 0;
+}
+
+std::vector<Cause> loss_of_quorum(const Examination& exam, std::size_t workload) {
+  const Workload& it = exam.app.workloads[workload];
+  Cause cause = OutageInquiry(exam, workload).of_quorum();
+  if (exam.weigh(cause, [&](const WorkloadOutcome& seen) { return Harm{.down_ms = seen.ms_below(it.quorum)}; })) {
+    cause.detail = fmt::format("{:.1f}s with fewer than {} pods", static_cast<double>(cause.harm.down_ms) / 1'000, it.quorum);
+    return {cause};
+  }
+  // The trial drains one node at a time, and may be too slow to meet two pods. An upgrade of a cluster need not be.
+  const bool has_budget_to_blame = exam.trial == Trial::drain && !it.is_daemon() && it.replicas > it.quorum;
+  if (!has_budget_to_blame) return {};
+  const std::int64_t evictable = std::min(evictable_pods(exam.app, it), it.replicas);
+  if (it.replicas - evictable >= it.quorum) return {};
+  cause = OutageInquiry(exam, workload).quorum_in_drain();
+  cause.detail = fmt::format("{} of {} pods may be evicted at once, though no run came to that", evictable, it.replicas);
+  return {cause};
+}
+
 }  // namespace
 
 std::vector<Cause> outage_causes(const Examination& exam, std::size_t workload) {
   const Workload& it = exam.app.workloads[workload];
-  if (it.quorum > 1) {
-    Cause cause = OutageInquiry(exam, workload).of_quorum();
-    if (!exam.weigh(cause, [&](const WorkloadOutcome& seen) { return Harm{.down_ms = seen.ms_below(it.quorum)}; })) return {};
-    cause.detail = fmt::format("{:.1f}s with fewer than {} pods", static_cast<double>(cause.harm.down_ms) / 1'000, it.quorum);
-    return {cause};
-  }
+  if (it.quorum > 1) return loss_of_quorum(exam, workload);
   std::vector<Cause> out;
   for (const std::string& key : it.services) {
     const manifests::Service& service = *exam.app.service(key);

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "tools/manifests/assumptions.hpp"
+
 namespace sim::drill {
 
 namespace kubernetes = manifests::kubernetes;
@@ -65,6 +67,7 @@ bool has_exclusive_claim(const App& app, const Workload& workload) {
 std::optional<Fix> more_replicas(const App& app, const Workload& workload, std::int64_t replicas) {
   const bool has_scale = kubernetes::replicas_of(*workload.typed).has_value();
   if (!has_scale || is_stateful(workload) || !workload.pod_spec().host_ports().empty()) return std::nullopt;
+  if (manifests::has_other_volume(app.objects[workload.object].object)) return std::nullopt;
   if (!may_run_side_by_side(workload)) return std::nullopt;
   if (!workload.autoscaler) return setting(workload, fmt::format("replicas: {}", replicas), "/spec/replicas", replicas);
   // The maximum is a limit that somebody has chosen, for the sake of a bill or of a database.

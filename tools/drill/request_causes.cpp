@@ -37,6 +37,14 @@ std::optional<std::int64_t> port_behind_service(const Examination& exam, const W
 /// The sleep is taken from the grace period, so a period that somebody has chosen grows by it.
 Fix longer_sleep(const Workload& workload, const std::string& hook, std::int64_t seconds) {
   Fix out = setting(workload, fmt::format("lifecycle.preStop.sleep.seconds: {}", seconds), hook + "/sleep/seconds", seconds);
+  // All containers get TERM at once, and the server may need the others: it may be a proxy in front of one.
+  const std::vector<kubernetes::Container>& containers = workload.pod_spec().containers;
+  for (std::size_t i = 0; i < containers.size(); ++i) {
+    const std::string other = container_pointer(workload, {.init = false, .index = i}) + "/lifecycle/preStop";
+    const bool has_hook = tree::has(workload.pod, other.substr(workload.pointer.size() + 1));
+    if (other != hook && !has_hook) out.changes.push_back({workload.object, other + "/sleep/seconds", seconds});
+  }
+  if (out.changes.size() > 1) out.text += " in each container without a hook";
   const std::int64_t grace = seconds_in(workload.pod_spec().grace);
   if (grace == kDefaultGraceSeconds && seconds <= 5) return out;
   out.text += fmt::format(", terminationGracePeriodSeconds: {}", grace + seconds);
@@ -95,11 +103,12 @@ Cause overloaded(const Examination& exam, std::size_t place) {
   return out;
 }
 
-/// A Service with a single pod has nothing else to send requests to, however long that pod sleeps. So it is in a drain, and in each
-/// rollout that is right for a volume which only one node can have.
+/// A Service with a single pod has nothing else to send requests to, however long that pod sleeps, unless a rollout starts the next
+/// one first. That is never right for a volume which only one node can have.
 bool has_no_successor(const Examination& exam, const Workload& workload) {
   if (exam.outcomes.front().of(workload.key).desired != 1) return false;
-  if (exam.trial != Trial::drain) return has_exclusive_claim(exam.app, workload);
+  const bool surges = workload.surge(1) > 0 && workload.unavailable(1) == 0 && !has_exclusive_claim(exam.app, workload);
+  if (surges && exam.trial != Trial::drain) return false;
   const auto is_only_its = [&](const std::string& key) { return exam.app.service(key)->workloads.size() == 1; };
   return std::any_of(workload.services.begin(), workload.services.end(), is_only_its);
 }

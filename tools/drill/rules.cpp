@@ -8,6 +8,8 @@ namespace {
 
 constexpr auto kRules = std::to_array<RuleInfo>({
     {Rule::service_without_pods, "service-without-pods", "A Service selects no pod."},
+    {Rule::service_selects_job, "service-selects-job", "A Service also selects the pods of a Job, which do not serve."},
+    {Rule::budget_without_pods, "budget-without-pods", "A PodDisruptionBudget selects no pod."},
     {Rule::service_port_unresolved, "service-port-unresolved", "The targetPort of a Service names no port of its pods."},
     {Rule::probe_port_unresolved, "probe-port-unresolved", "A probe names a port that its container does not declare."},
     {Rule::autoscaler_cannot_act, "autoscaler-cannot-act", "A HorizontalPodAutoscaler can never scale its target."},

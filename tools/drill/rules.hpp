@@ -11,6 +11,8 @@ namespace sim::drill {
 enum class Rule : std::uint8_t {
   // Wiring that is dead
   service_without_pods,
+  service_selects_job,
+  budget_without_pods,
   service_port_unresolved,
   probe_port_unresolved,
   autoscaler_cannot_act,

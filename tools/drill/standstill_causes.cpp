@@ -79,6 +79,23 @@ Cause rollout_without_room(const Examination& exam, std::size_t place, const Wor
   return out;
 }
 
+/// The new pod of a DaemonSet must run on the node of the old one, so no other node would help.
+std::optional<Cause> daemon_in_its_own_way(const Examination& exam, std::size_t place, const WorkloadOutcome& seen) {
+  const Workload& workload = exam.app.workloads[place];
+  const auto* daemon = workload.as<kubernetes::DaemonSet>();
+  if (daemon == nullptr || daemon->max_surge.value == 0 || exam.trial != manifests::Trial::rollout || !seen.rested)
+    return std::nullopt;
+  if (!seen.obstacles.contains(Obstacle::host_port) && !seen.obstacles.contains(Obstacle::anti_affinity)) return std::nullopt;
+  const std::string strategy = "/spec/updateStrategy/rollingUpdate";
+  Cause out = cause_in(exam, place, Rule::rollout_no_room, strategy + "/maxSurge");
+  out.what = "The new pod of a DaemonSet cannot run beside the old one, which waits for it.";
+  out.question = "May each node be without its pod for a moment? Then maxSurge must be 0.";
+  out.fixes.push_back(
+      {"maxSurge: 0 and maxUnavailable: 1",
+       {{workload.object, out.pointer, std::int64_t{0}}, {workload.object, strategy + "/maxUnavailable", std::int64_t{1}}}});
+  return out;
+}
+
 Cause volume_deadlock(const Examination& exam, std::size_t place, const WorkloadOutcome& seen) {
   const Workload& workload = exam.app.workloads[place];
   Cause out = cause_in(exam, place, Rule::rollout_volume_deadlock, "/spec/strategy");
@@ -88,14 +105,6 @@ Cause volume_deadlock(const Examination& exam, std::size_t place, const Workload
         {"strategy.type: Recreate",
          {{workload.object, "/spec/strategy/rollingUpdate", {}}, {workload.object, "/spec/strategy/type", "Recreate"}}});
   }
-  exam.rest_on(out, Assumed::claim, workload.key);
-  return out;
-}
-
-Cause contested_volume(const Examination& exam, std::size_t place) {
-  const Workload& workload = exam.app.workloads[place];
-  Cause out = cause_in(exam, place, Rule::volume_contested, workload.pointer + "/spec/volumes");
-  out.question = "Should each pod have a claim of its own, as in a StatefulSet, or can the volume be ReadWriteMany?";
   exam.rest_on(out, Assumed::claim, workload.key);
   return out;
 }
@@ -144,6 +153,7 @@ Cause standstill_of(const Examination& exam, std::size_t place, const WorkloadOu
   const Workload& workload = exam.app.workloads[place];
   if (seen.obstacles.contains(Obstacle::volume_attached) || seen.obstacles.contains(Obstacle::volume_in_use))
     return surges_first(exam, workload, seen) ? volume_deadlock(exam, place, seen) : contested_volume(exam, place);
+  if (std::optional<Cause> cause = daemon_in_its_own_way(exam, place, seen)) return *std::move(cause);
   if (barrier_among(seen.obstacles) != nullptr)
     return surges_first(exam, workload, seen) ? rollout_without_room(exam, place, seen)
                                               : no_node_cause(exam, place, seen.obstacles);
@@ -151,6 +161,14 @@ Cause standstill_of(const Examination& exam, std::size_t place, const WorkloadOu
 }
 
 }  // namespace
+
+Cause contested_volume(const Examination& exam, std::size_t workload) {
+  const Workload& it = exam.app.workloads[workload];
+  Cause out = cause_in(exam, workload, Rule::volume_contested, it.pointer + "/spec/volumes");
+  out.question = "Should each pod have a claim of its own, as in a StatefulSet, or can the volume be ReadWriteMany?";
+  exam.rest_on(out, Assumed::claim, it.key);
+  return out;
+}
 
 bool keeps_from_nodes(const kubernetes::Obstacles& obstacles) { return barrier_among(obstacles) != nullptr; }
 

@@ -1,9 +1,10 @@
-// Wiring that leads nowhere: a Service without pods or without a port, a probe without a port, an autoscaler that cannot act. The
-// objects alone decide these, and a run only measures their harm.
+// Wiring that leads nowhere: a Service or a budget without pods, a port that does not exist, an autoscaler that cannot act, a claim
+// that is taken. The objects alone decide these, and a run only measures their harm.
 #include <fmt/format.h>
 
 #include <algorithm>
 
+#include "protocols/parts/admission/redacted.hpp"
 #include "protocols/platform/kubernetes/autoscaling.hpp"
 #include "tools/drill/causes.hpp"
 #include "tools/drill/remedies.hpp"
@@ -52,6 +53,17 @@ std::string labels_in_words(const kubernetes::Labels& labels) {
   return manifests::listed(out, 6);
 }
 
+/// For a selector that matches nothing. It is a mistake for certain only if it is evidently meant for one of the workloads.
+void ask_for_pods(const Examination& exam, Cause& cause, std::vector<Workload>::const_iterator meant) {
+  if (meant == exam.app.workloads.end()) {
+    cause.question = "Do its pods come from an operator or from other files, or do they get a label while they run?";
+    cause.rests_on.emplace_back("a cluster that has only the pods and labels of the files");
+    return;
+  }
+  cause.workload = static_cast<std::size_t>(meant - exam.app.workloads.begin());
+  cause.question = fmt::format("Is it meant for {}? Its pods have {}.", meant->key, labels_in_words(meant->labels()));
+}
+
 std::optional<Cause> service_without_pods(const Examination& exam, const manifests::Service& service) {
   const kubernetes::Service& spec = service.spec();
   const std::vector<Workload>& all = exam.app.workloads;
@@ -61,14 +73,29 @@ std::optional<Cause> service_without_pods(const Examination& exam, const manifes
   out.detail = "no pod has " + labels_in_words(spec.selector);
   out.in_pods = true;
   const auto meant = std::find_if(all.begin(), all.end(), [&](const Workload& it) { return is_meant_for(exam, spec, it); });
-  if (meant == all.end()) {
-    out.question = "Do its pods come from an operator or from other files, or do they get a label while they run?";
-    out.rests_on.emplace_back("a cluster that has only the pods and labels of the files");
-  } else {
-    out.workload = static_cast<std::size_t>(meant - all.begin());
-    out.question = fmt::format("Is it meant for {}? Its pods have {}.", meant->key, labels_in_words(meant->labels()));
-  }
+  ask_for_pods(exam, out, meant);
   return out;
+}
+
+/// A pod without a readiness probe is an endpoint as soon as it runs, whether or not it listens.
+std::optional<Cause> job_behind_service(const Examination& exam, const manifests::Service& service) {
+  const kubernetes::Service& spec = service.spec();
+  if (service.workloads.empty() || service.headless || !service.takes_requests) return std::nullopt;
+  for (const Workload& job : exam.app.workloads) {
+    if (!job.finishes() || !spec.selects(job.space, job.labels()) || !lacks_readiness(job)) continue;
+    const auto target = kubernetes::target_of(spec, job.pod_spec());
+    if (!target || target->declared) continue;
+    Cause out{.rule = Rule::service_selects_job,
+              .workload = service.workloads.front(),
+              .object = service.object,
+              .pointer = "/spec/selector"};
+    out.detail = fmt::format("the pods of {} get requests while they run, and do not declare the port {}", job.key, target->number);
+    out.question = "Which label tells the pods that serve from those of the Job? The selector needs that label.";
+    out.in_pods = true;
+    exam.rest_on_any_request(out);
+    return out;
+  }
+  return std::nullopt;
 }
 
 std::string port_names_in_words(const std::vector<const kubernetes::Container*>& containers) {
@@ -138,7 +165,13 @@ std::optional<Cause> autoscaler_without_request(const Examination& exam, std::si
   const Workload& it = exam.app.workloads[workload];
   if (!it.autoscaler) return std::nullopt;
   const kubernetes::Autoscaler& autoscaler = *exam.app.as<kubernetes::Autoscaler>(*it.autoscaler);
-  const kubernetes::ScalingReach reach = kubernetes::reach_of(autoscaler, it.pod_spec());
+  kubernetes::ScalingReach reach = kubernetes::reach_of(autoscaler, it.pod_spec());
+  const Value& annotations = tree::at(exam.app.objects[*it.autoscaler].object, "metadata/annotations");
+  if (const Value* others = annotations.find(manifests::admission::kOtherRequestsAnnotation)) {
+    std::erase_if(reach.missing, [&](const kubernetes::MissingRequest& request) {
+      return tree::text(*others, "").find(request.memory ? "memory" : "cpu") != std::string::npos;
+    });
+  }
   if (reach.missing.empty() || autoscaler.min_replicas == autoscaler.max_replicas) return std::nullopt;
   const kubernetes::MissingRequest& missing = reach.missing.front();
   const std::vector<kubernetes::ContainerPlace> places = container_places(it);
@@ -153,11 +186,6 @@ std::optional<Cause> autoscaler_without_request(const Examination& exam, std::si
                            resource, missing.container);
   out.question =
       fmt::format("How much {} does the container need? Its request is what the autoscaler's target is a share of.", resource);
-  for (const manifests::admission::Admitted& other : exam.app.objects) {
-    const bool gives_defaults =
-        tree::text(other.object, "kind") == "LimitRange" && manifests::admission::namespace_of(other.object) == it.space;
-    if (gives_defaults && out.rests_on.empty()) out.rests_on.emplace_back("a LimitRange that gives no default request");
-  }
   return out;
 }
 
@@ -185,6 +213,51 @@ std::optional<Cause> autoscaler_without_target(const Examination& exam, std::siz
   return out;
 }
 
+std::optional<Cause> budget_without_pods(const Examination& exam, std::size_t object) {
+  const auto* budget = exam.app.as<kubernetes::Budget>(object);
+  if (budget == nullptr) return std::nullopt;
+  const std::vector<Workload>& all = exam.app.workloads;
+  const kubernetes::Selector selector = budget->selector.value_or(kubernetes::Selector{});
+  const auto is_of_each_pod = [](const kubernetes::Requirement& it) { return is_set_by_controller(it.key); };
+  if (std::any_of(selector.all.begin(), selector.all.end(), is_of_each_pod)) return std::nullopt;
+  const auto is_selected = [&](const Workload& it) { return it.space == budget->meta.space && selector.matches(it.labels()); };
+  if (budget->selector && std::any_of(all.begin(), all.end(), is_selected)) return std::nullopt;
+  Cause out{.rule = Rule::budget_without_pods, .object = object, .pointer = "/spec/selector"};
+  out.detail = "it protects nothing";
+  out.in_pods = true;
+  const auto meant = std::find_if(all.begin(), all.end(), [&](const Workload& it) {
+    const auto has_key = [&](const kubernetes::Requirement& label) { return it.labels().contains(label.key); };
+    const bool is_namesake = it.space == budget->meta.space && it.name == budget->meta.name;
+    return is_namesake && exam.app.budgets_of(it).empty() && std::all_of(selector.all.begin(), selector.all.end(), has_key);
+  });
+  ask_for_pods(exam, out, meant);
+  return out;
+}
+
+/// A claim that a second pod needs later than any trial of a start shows it: at the time of a CronJob, or when an autoscaler acts.
+std::optional<Cause> claim_needed_twice(const Examination& exam, std::size_t workload, const kubernetes::Claim& claim) {
+  const auto mounts = [&](const Workload& it) {
+    const std::vector<std::string>& names = it.pod_spec().claims;
+    return it.space == claim.meta.space && std::count(names.begin(), names.end(), claim.meta.name) > 0;
+  };
+  const Workload& it = exam.app.workloads[workload];
+  if (claim.shared || !mounts(it)) return std::nullopt;
+  const auto holder = std::find_if(exam.app.workloads.begin(), exam.app.workloads.end(),
+                                   [&](const Workload& other) { return !other.finishes() && other.replicas > 0 && mounts(other); });
+  const auto* cron = it.as<kubernetes::CronJob>();
+  const bool comes_later = (cron != nullptr && !cron->suspend) || (it.autoscaler && it.most > 1);
+  if (!comes_later || holder == exam.app.workloads.end()) return std::nullopt;
+  Cause out = contested_volume(exam, workload);
+  out.detail = fmt::format("{} has the claim {} when {}", holder->key, claim.meta.name,
+                           cron != nullptr ? "a Job starts" : "the autoscaler adds a pod");
+  if (*claim.access == kubernetes::Access::read_write_once_pod) return out;
+  const kubernetes::PodSpec& spec = it.pod_spec();
+  const bool is_pinned = !spec.node_name.empty() || spec.node_selector.contains(std::string(kubernetes::kHostLabel));
+  if (is_pinned || !spec.affinity.empty()) return std::nullopt;
+  out.rests_on.emplace_back("a pod that lands on another node");
+  return out;
+}
+
 }  // namespace
 
 std::vector<Cause> wiring_causes(const Examination& exam) {
@@ -194,13 +267,21 @@ std::vector<Cause> wiring_causes(const Examination& exam) {
   };
   for (const manifests::Service& service : exam.app.services) {
     add(service_without_pods(exam, service));
+    add(job_behind_service(exam, service));
     add_unresolved_ports(exam, service, out);
   }
   for (std::size_t workload = 0; workload < exam.app.workloads.size(); ++workload) {
     add_unresolved_probes(exam, workload, out);
     add(autoscaler_without_request(exam, workload));
   }
-  for (std::size_t object = 0; object < exam.app.objects.size(); ++object) add(autoscaler_without_target(exam, object));
+  for (std::size_t object = 0; object < exam.app.objects.size(); ++object) {
+    add(autoscaler_without_target(exam, object));
+    add(budget_without_pods(exam, object));
+    const auto* claim = exam.app.as<kubernetes::Claim>(object);
+    if (claim == nullptr) continue;
+    for (std::size_t workload = 0; workload < exam.app.workloads.size(); ++workload)
+      add(claim_needed_twice(exam, workload, *claim));
+  }
   return out;
 }
 

@@ -29,6 +29,7 @@ std::string_view mark_for(Assumed what) {
     case Assumed::calls: return "calls";
     case Assumed::probe_needs: return "probe-needs";
     case Assumed::hook_deleted: return "hook-deleted";
+    case Assumed::other_volume: return "other-volume";
     case Assumed::cluster_size: return "nodes";
   }
   return {};
@@ -156,9 +157,6 @@ class AssumptionFinder {
   Assumptions out_;
 };
 
-/// A bare Pod is its own template, so an annotation would change the digest of its runs.
-bool can_be_marked(const Value& object) { return tree::text(object, "kind") != "Pod"; }
-
 }  // namespace
 
 const Assumption* Assumptions::find(Assumed what, std::string_view subject) const {
@@ -169,8 +167,22 @@ const Assumption* Assumptions::find(Assumed what, std::string_view subject) cons
 
 Assumptions assumptions_of(const Value& scenario, const App& app) { return AssumptionFinder(scenario, app).find(); }
 
+bool has_other_volume(const Value& object) {
+  if (marks_of(object).contains(mark_for(Assumed::other_volume))) return true;
+  const std::optional<std::string> pod = admission::template_of(tree::text(object, "kind"));
+  if (!pod) return false;
+  const auto may_hold_data = [](const Value& volume) {
+    for (const char* source : {"persistentVolumeClaim", "emptyDir", "configMap", "secret", "projected", "downwardAPI", "image"}) {
+      if (volume.find(source) != nullptr) return false;
+    }
+    // With a name alone, it is an emptyDir.
+    return tree::members(volume).size() > 1;
+  };
+  const Value::List& volumes = tree::items(object, (*pod + "/spec/volumes").substr(1));
+  return std::any_of(volumes.begin(), volumes.end(), may_hold_data);
+}
+
 void mark_assumed(Value& object, Assumed what, const std::string& figure) {
-  if (!can_be_marked(object)) return;
   Marks marks = marks_of(object);
   marks[std::string(mark_for(what))] = figure;
   std::vector<std::string> words;
@@ -179,8 +191,7 @@ void mark_assumed(Value& object, Assumed what, const std::string& figure) {
 }
 
 void mark_default_cluster(Value::List& objects, std::size_t nodes) {
-  const auto carrier = std::find_if(objects.begin(), objects.end(), can_be_marked);
-  if (carrier != objects.end()) mark_assumed(*carrier, Assumed::cluster_size, std::to_string(nodes));
+  if (!objects.empty()) mark_assumed(objects.front(), Assumed::cluster_size, std::to_string(nodes));
 }
 
 std::vector<std::string> nodes_in(const Value& scenario) {

@@ -30,6 +30,7 @@ enum class Assumed : std::uint8_t {
   claim,           ///< it mounts a claim that the files do not have, so the access mode is a guess
   priority_class,  ///< it names one that the files do not have
   hook_deleted,    ///< it is a Job that Helm deletes when it has succeeded, and the trials do the same
+  other_volume,    ///< a volume with data that is no claim, such as a hostPath, is left out. See has_other_volume()
   // No subject.
   cluster_size,
 };
@@ -50,6 +51,9 @@ struct Assumptions {
 /// `app` has the objects of the scenario. The scenario of a trial may have a cluster and loads of its own: pass that one to learn
 /// of them.
 Assumptions assumptions_of(const Value& scenario, const App& app);
+
+/// Whether the workload's pods have a volume that may hold lasting data and is no claim. A scenario keeps only the mark of it.
+bool has_other_volume(const Value& object);
 
 /// Records an assumption on an object of a scenario. `figure` is the value that was assumed, where it can be edited later.
 void mark_assumed(Value& object, Assumed what, const std::string& figure = "");

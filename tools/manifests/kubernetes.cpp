@@ -286,6 +286,7 @@ Output from_kubernetes(Input& input) {
   for (const Value& object : written) {
     draft.objects.push_back(stripped(object));
     if (is_deleted_after_success(object)) mark_assumed(draft.objects.back(), Assumed::hook_deleted);
+    if (has_other_volume(object)) mark_assumed(draft.objects.back(), Assumed::other_volume);
   }
   draft.remarks = {images_text(input.given), fmt::format("read {}: {}", read->census, totals_text(app))};
   if (!served.empty()) draft.remarks.push_back("ports but no Service, so one is assumed: " + listed(served));
