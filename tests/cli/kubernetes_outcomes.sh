@@ -70,6 +70,8 @@ remarks() { # MANIFESTS PATTERN
 }
 remarks selector-typo.yaml 'Services that select no pod: shop.*workloads without requests: deployment/shop'
 remarks hpa-no-request.yaml 'hpa/shop only keeps minReplicas and maxReplicas: the container shop of deployment/shop requests no cpu'
+echo '{"manifests": "good.yaml", "actions": [{"at": "20s", "apply": "selector-typo.yaml"}]}' >broken.json
+remarks broken.json 'Services that select no pod: shop'
 # A route of weight 0, and one for a header that no load sends.
 for route in '{route: [{destination: {host: shop}, weight: 0}, {destination: {host: other}, weight: 1}]}' \
   '{match: [{headers: {user: {exact: a}}}], route: [{destination: {host: shop}}]}'; do
@@ -79,6 +81,11 @@ for route in '{route: [{destination: {host: shop}, weight: 0}, {destination: {ho
 done
 passes good.yaml --json
 jq -e '.measures["kubernetes.remarks"] == null' out >remarks || fail "good.yaml has remarks"
+
+# ---- A request that a LimitRange gives is not missing.
+exits 1 "$SIMULATE" drill hpa-no-request.yaml --trial start --runs 1 --jobs 1
+echo '{apiVersion: v1, kind: LimitRange, metadata: {name: a}, spec: {limits: [{type: Container, defaultRequest: {cpu: 1}}]}}' >range.yaml
+exits 0 "$SIMULATE" drill hpa-no-request.yaml range.yaml --trial start --runs 1 --jobs 1
 
 # ---- An annotation for Faultline is kept, and changes no run.
 digest() { "$SIMULATE" run "$1" --set duration=10s --json | jq -r .digest; }

@@ -63,6 +63,34 @@ void note_unsimulated(Objects& into, const admission::Admitted& it) {
         tree::at(it.object, "data");
 }
 
+/// Whether a real cluster gives the pods of this autoscaler a request that their containers need not have.
+bool has_other_request(const Value& autoscaler, const std::string& resource, const std::vector<admission::Admitted>& all) {
+  const auto has_default = [&](const Value& limit) {
+    const auto gives = [&](const std::string& list) { return tree::has(limit, list + "/" + resource); };
+    return tree::text(limit, "type") == "Container" &&
+           (gives("defaultRequest") || gives("default") || gives("max") || gives("min"));
+  };
+  return std::any_of(all.begin(), all.end(), [&](const admission::Admitted& it) {
+    if (admission::namespace_of(it.object) != admission::namespace_of(autoscaler)) return false;
+    const std::string kind = tree::text(it.object, "kind");
+    const Value::List& limits = tree::items(it.object, "spec/limits");
+    if (kind == "LimitRange") return std::any_of(limits.begin(), limits.end(), has_default);
+    const Value& own = tree::at(it.object, "spec/template/spec/resources");
+    return kind == tree::text(autoscaler, "spec/scaleTargetRef/kind") &&
+           tree::text(it.object, "metadata/name") == tree::text(autoscaler, "spec/scaleTargetRef/name") &&
+           (tree::has(own, "requests/" + resource) || tree::has(own, "limits/" + resource));
+  });
+}
+
+/// Neither source is simulated or stored, and without this note the autoscaler would look broken.
+void note_other_requests(Value& autoscaler, const std::vector<admission::Admitted>& all) {
+  std::string words;
+  for (const std::string resource : {"cpu", "memory"}) {
+    if (has_other_request(autoscaler, resource, all)) words += (words.empty() ? "" : " ") + resource;
+  }
+  if (!words.empty()) tree::slot(tree::reach(autoscaler, "metadata/annotations"), admission::kOtherRequestsAnnotation) = words;
+}
+
 /// `pointer` leads to the metadata.
 void strip_metadata(Value& object, const std::string& pointer, const std::vector<std::string>& reported) {
   if (!tree::has(object, pointer.substr(1))) return;
@@ -112,6 +140,7 @@ Objects sorted_out(const std::vector<yaml::Document>& documents, const Registry&
       const auto [place, fresh] = places.emplace(identity_of(all[i].object), out.kept.size());
       if (!fresh) replaced.push_back(all[i].simulated + " " + tree::text(all[i].object, "metadata/name"));
       (fresh ? out.kept.emplace_back() : out.kept[place->second]) = documents[i];
+      if (all[i].simulated == "HorizontalPodAutoscaler") note_other_requests(out.kept[place->second].value, all);
     }
   }
   if (const auto count = std::count(owned.begin(), owned.end(), true); count > 0)

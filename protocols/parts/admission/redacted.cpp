@@ -32,7 +32,8 @@ Value without_instructions(Value pod) {
 }  // namespace
 
 bool is_instruction(std::string_view key) {
-  return key.starts_with("faultline.dev/") || key == "faultline/assumed" || key == kImmutableAnnotation || key == kMirrorAnnotation;
+  return key.starts_with("faultline.dev/") || key == "faultline/assumed" || key == kImmutableAnnotation ||
+         key == kOtherRequestsAnnotation || key == kMirrorAnnotation;
 }
 
 void erase_digests(Value& annotations) {

@@ -30,6 +30,7 @@ void add_list(Texts& out, const std::string& what, const Names& names) {
 struct Version {
   Key key;
   Template pod;
+  bool replaced = false;  ///< by a later apply
 };
 
 /// What the loads send.
@@ -50,15 +51,16 @@ class Wiring {
     Names without_pods;
     Names without_port;
     for (const auto& [host, versions] : services_) {
-      if (std::all_of(versions.begin(), versions.end(), [](const Service* it) { return it->selector.empty(); })) continue;
-      if (behind(host, false).empty()) {
-        without_pods.insert(short_name(host));
-      } else if (behind(host, true).empty()) {
-        without_port.insert(short_name(host));
-      }
+      // As the last apply leaves them: it may have broken what was right, or mended what was not.
+      const Service& service = *versions.back();
+      const auto is_selected = [&](const Version& it) { return !it.replaced && may_select(service, it); };
+      const auto is_reached = [&](const Version& it) { return is_selected(it) && target_of(service, *it.pod.spec); };
+      if (service.selector.empty() || std::any_of(workloads_.begin(), workloads_.end(), is_reached)) continue;
+      (std::any_of(workloads_.begin(), workloads_.end(), is_selected) ? without_port : without_pods).insert(short_name(host));
     }
     add_list(out, "Services that select no pod", without_pods);
     add_list(out, "Services whose targetPort no pod declares", without_port);
+    add_list(out, "ports that are assumed to be open, though their pod declares only others", undeclared_ports());
     for (const Autoscaler* autoscaler : autoscalers_) {
       const std::string why = why_idle(*autoscaler);
       const std::string line = Key{Kind::autoscaler, autoscaler->meta.space, autoscaler->meta.name}.text() + " " + why;
@@ -87,7 +89,7 @@ class Wiring {
       traffic.hosts.pop_back();
       if (!seen.insert(host).second) continue;
       for (const Destination& to : destinations_of(host, traffic.headers)) {
-        for (const Version* it : behind(to.host, true)) {
+        for (const Version* it : behind(to.host)) {
           if (!is_in_subset(*it, to)) continue;
           out.insert(it->key.text());
           for (const std::string& callee : callees_of(*it)) traffic.hosts.push_back(host_of(callee, it->key.space));
@@ -101,6 +103,7 @@ class Wiring {
   void add(const Manifests& manifests) {
     for (const Ref& object : manifests.objects) {
       const Key key = key_of(*object);
+      for (Version& earlier : workloads_) earlier.replaced = earlier.replaced || earlier.key == key;
       if (const Template* pod = template_of(*object)) workloads_.push_back({key, *pod});
       if (const auto* pod = as<Pod>(object)) workloads_.push_back({key, {pod->meta.labels, pod->spec}});
       if (const auto* service = as<Service>(object)) services_[key.host()].push_back(service);
@@ -136,13 +139,45 @@ class Wiring {
     return service.selects(it.key.space, it.pod.labels);
   }
 
-  std::vector<const Version*> behind(const std::string& host, bool with_port) const {
+  std::vector<const Version*> behind(const std::string& host) const {
     std::vector<const Version*> out;
     const auto found = services_.find(host);
     if (found == services_.end()) return out;
     for (const Service* service : found->second) {
       for (const Version& it : workloads_) {
-        if (may_select(*service, it) && (!with_port || target_of(*service, *it.pod.spec))) out.push_back(&it);
+        if (may_select(*service, it) && target_of(*service, *it.pod.spec)) out.push_back(&it);
+      }
+    }
+    return out;
+  }
+
+  /// Such a number is legal, and often a mistake. A pod that declares no port at all says nothing either way.
+  Names undeclared_ports() const {
+    Names out;
+    const auto check = [&](const Version& it, std::int32_t number, const std::string& user) {
+      std::set<std::int32_t> declared;
+      for (const auto* list : {&it.pod.spec->init_containers, &it.pod.spec->containers}) {
+        for (const Container& container : *list) {
+          for (const ContainerPort& port : *container.ports) declared.insert(port.number);
+        }
+      }
+      if (number != 0 && !declared.empty() && !declared.contains(number))
+        out.insert(std::to_string(number) + " of " + it.key.text() + " (" + user + ")");
+    };
+    for (const auto& [host, versions] : services_) {
+      for (const Service* service : versions) {
+        const ServicePort* port = service->main_port();
+        if (port == nullptr || service->headless) continue;
+        for (const Version& it : workloads_) {
+          if (may_select(*service, it)) check(it, port->target.number, "Service " + short_name(host));
+        }
+      }
+    }
+    for (const Version& it : workloads_) {
+      for (const Container& container : it.pod.spec->containers) {
+        for (const auto* probe : {&container.startup, &container.readiness, &container.liveness}) {
+          if (*probe) check(it, (*probe)->port->number, "a probe");
+        }
       }
     }
     return out;
@@ -179,6 +214,10 @@ class Wiring {
   /// Empty: with some version of its target, it can scale both ways.
   std::string why_idle(const Autoscaler& autoscaler) const {
     const Key target{autoscaler.target_kind, autoscaler.meta.space, autoscaler.target};
+    for (const Autoscaler* other : autoscalers_) {
+      if (other->meta.name != autoscaler.meta.name && Key{other->target_kind, other->meta.space, other->target} == target)
+        return "only keeps minReplicas and maxReplicas while hpa/" + other->meta.name + " has the same target (AmbiguousSelector)";
+    }
     std::string out = "can never act: there is no " + target.text();
     for (const Version& it : workloads_) {
       if (it.key != target) continue;

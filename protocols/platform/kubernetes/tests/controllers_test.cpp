@@ -191,6 +191,21 @@ TEST_CASE("kubernetes: an autoscaler follows the load up, and down after five mi
   CHECK(within(c.when([&] { return c.sizes() == Sizes{1}; }), 380_s, 430_s));
 }
 
+// validateAndParseSelector in horizontal.go.
+TEST_CASE("kubernetes: two autoscalers of one workload keep only their bounds", "[kubernetes]") {
+  const auto autoscaler = [](const std::string& name) {
+    return object(
+        "autoscaling/v1", "HorizontalPodAutoscaler", name,
+        "'scaleTargetRef': {'apiVersion': 'apps/v1', 'kind': 'Deployment', 'name': 'web'}, 'minReplicas': 2, 'maxReplicas': 9");
+  };
+  Cluster c({.objects = {workload("Deployment", "web", {.container = "'resources': {'requests': {'cpu': '10m'}}"}),
+                         service("web", "'app': 'web'"), autoscaler("a"), autoscaler("b")},
+             .actions = "{'at': '60s', 'delete': 'hpa/b'}",
+             .systems = load("web")});
+  CHECK(c.until(60_s).sizes() == Sizes{2});
+  CHECK(c.until(80_s).sizes() > Sizes{2});
+}
+
 TEST_CASE("kubernetes: mistakes in images and actions are refused with their place", "[kubernetes]") {
   const auto mistake = [](const std::string& actions, const std::string& images) {
     const sim::Loaded loaded =
