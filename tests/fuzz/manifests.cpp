@@ -4,6 +4,8 @@
 #include <string>
 
 #include "tools/host/files/manifest_files.hpp"
+#include "tools/manifests/compose_trials.hpp"
+#include "tools/manifests/knative_trials.hpp"
 #include "tools/manifests/trials.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -16,6 +18,16 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   if (!out.errors.empty()) return 0;
   if (out.scenario.find("systems") == nullptr) std::abort();
+  namespace compose = sim::manifests::compose;
+  namespace knative = sim::manifests::knative;
+  if (!compose::host_path(out.scenario).empty()) {
+    const auto variants = compose::variants_of(out.scenario, compose::kTrials[size % compose::kTrials.size()]);
+    if (!variants.empty() && !compose::with_trial(out.scenario, variants.front())) std::abort();
+  }
+  if (!knative::serving_path(out.scenario).empty()) {
+    const auto variants = knative::variants_of(out.scenario, knative::kTrials[size % knative::kTrials.size()]);
+    if (!variants.empty() && !knative::with_trial(out.scenario, variants.front())) std::abort();
+  }
   const std::string trial(sim::manifests::kTrials[size % sim::manifests::kTrials.size()]);
   if (const auto changed = sim::manifests::with_trial(out.scenario, trial); changed && changed->find("duration") == nullptr)
     std::abort();

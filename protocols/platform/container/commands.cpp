@@ -63,6 +63,7 @@ void Daemon::start_by_user(sim::Ctx& ctx, Container& c) {
   c.delay = {};
   if (c.state == State::exited) return launch(ctx, c, Did::started_by_user);
   c.state = State::created;
+  waits_over.erase(c.service);
   c.error.clear();
   store.pull(ctx, config, service_of(c).image);
 }

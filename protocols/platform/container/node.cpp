@@ -139,7 +139,8 @@ void Daemon::up(sim::Ctx& ctx) {
       const Service& service = service_of(c);
       if (const auto pull = store.failed.find(service.image); pull != store.failed.end()) c.error = pull->second;
       for (const Dependency& on : service.depends_on) {
-        const Met state = met(on);
+        const Met state = waits_over[c.service].contains(on.service) ? Met::yes : met(on);
+        if (state == Met::yes) waits_over[c.service].insert(on.service);
         if (state == Met::not_yet) waiting = c.service;
         if (state != Met::yes && c.error.empty()) mishaps[number(c)].awaits = on.service;
         if (state == Met::never && c.error.empty())

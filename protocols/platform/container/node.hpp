@@ -11,7 +11,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -94,8 +96,10 @@ struct Daemon {
   std::uint64_t probes = 0;
   std::uint64_t commands_done = 0;
   std::vector<std::string> refusals;  ///< of commands
-  std::vector<Mishaps> mishaps;       ///< by container
-  SIM_DESCRIBE(Daemon, config, mutant, store, runtime, containers, probes, commands_done, refusals, mishaps)
+  /// By service: the dependencies whose wait has ended well. Compose waits for each by itself, and does not look at it again.
+  std::map<std::uint32_t, std::set<std::string>> waits_over;
+  std::vector<Mishaps> mishaps;  ///< by container
+  SIM_DESCRIBE(Daemon, config, mutant, store, runtime, containers, probes, commands_done, refusals, waits_over, mishaps)
 
  private:
   enum class Met : std::uint8_t { yes, not_yet, never };

@@ -89,6 +89,13 @@ void Outages::advance(Time now) {
 void Outages::operator()(const Hosts& hosts, NodeId changed) {
   const bool booted = hosts.since(changed) == hosts.now();
   if (hosts.told<Deed>().empty() && !booted) return;
+  // A measure hears nothing of a crash. But at the boot, the containers still tell when they went down.
+  if (booted && hosts.up(changed)) {
+    Time cut = until_;
+    for (const Container& c : hosts.node(changed).containers) cut = std::max(cut, hosts.since(c.address));
+    advance(cut);
+    look_at_containers(hosts);
+  }
   advance(hosts.now());
   for (const Deed& deed : hosts.told<Deed>()) {
     if (deed.did == Did::pruned) continue;
@@ -101,6 +108,10 @@ void Outages::operator()(const Hosts& hosts, NodeId changed) {
     if (deed.did == Did::started_by_policy) ++record.restarts;
     if (deed.did == Did::killed_after_grace) ++record.forced_stops;
   }
+  look_at_containers(hosts);
+}
+
+void Outages::look_at_containers(const Hosts& hosts) {
   for (auto& [name, record] : records_) record.ready_from.reset();
   for (const NodeId id : hosts.members()) {
     if (!hosts.up(id)) continue;

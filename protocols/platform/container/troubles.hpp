@@ -38,6 +38,7 @@ class Outages {
   };
 
   void advance(Time now);
+  void look_at_containers(const Hosts& hosts);
 
   std::map<std::string, Record> records_;  // by service
   Time until_{};

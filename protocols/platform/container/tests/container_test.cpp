@@ -258,6 +258,19 @@ TEST_CASE("container: health checks, and the services that wait for them", "[con
   CHECK(h["hung"].restarts == 0);
 }
 
+// Compose's waitDependencies: each dependency has a wait of its own, and a completed container has the state "exited".
+TEST_CASE("container: a wait that has ended stays so, and a job that restarts never completes", "[container]") {
+  Host h(R"({"name": "db", "healthcheck": {"interval": "2s"}},
+            {"name": "job", "stand_in": {"lifetime": "20s"}},
+            {"name": "loop", "restart": "always", "stand_in": {"lifetime": "1s"}},
+            {"name": "a", "depends_on": [{"service": "db", "condition": "healthy"}, {"service": "job", "condition": "completed"}]},
+            {"name": "b", "depends_on": [{"service": "loop", "condition": "completed"}]})",
+         {commands({{"10s", "crash db"}})});
+  CHECK(h.finish()["db"].exit_code == 137);
+  CHECK(h["a"].state == State::running);
+  CHECK(h["b"].state == State::created);
+}
+
 TEST_CASE("container: pulls share layers, take time, and refuse a wrong digest", "[container]") {
   Host shared(catalog_support::scenario("container/layers.json"));
   CHECK(shared.finish().daemon().store.stored.downloaded == 60'000'000);

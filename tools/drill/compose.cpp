@@ -1,0 +1,328 @@
+// The drill of a compose project: from the troubles of its services to their causes in the file.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cassert>
+#include <set>
+
+#include "sim/core/tree.hpp"
+#include "tools/drill/platform.hpp"
+#include "tools/manifests/compose.hpp"
+#include "tools/manifests/compose_trials.hpp"
+
+namespace sim::drill {
+
+namespace containers {
+namespace {
+
+namespace compose = manifests::compose;
+
+std::string services_path(const Value& scenario) { return compose::host_path(scenario) + "/config/services"; }
+
+DrillResult describe(const Value& scenario) {
+  DrillResult out;
+  for (const Value& service : tree::items(scenario, services_path(scenario))) {
+    const std::string name = tree::text(service, "name");
+    if (compose::is_deployed(scenario, service)) out.workloads.push_back({name, out.objects.size()});
+    Value written = Value::Map();
+    if (tree::has(service, "notes/accept"))
+      tree::put(written, "labels", Value::Map{{"faultline.dev/accept", tree::at(service, "notes/accept")}});
+    out.objects.push_back({"service", tree::text(service, "notes/name", name), std::move(written)});
+  }
+  return out;
+}
+
+std::string assumption_of(std::string_view trial) {
+  if (trial == "dependency-late")
+    return "in dependency-late, a service exits if one that it depends on is not ready at its start, unless x-faultline states its "
+           "needs";
+  if (trial == "dependency-crash")
+    return "in dependency-crash, a service exits when it loses one that it needs or awaits as healthy, unless x-faultline says "
+           "that it reconnects";
+  if (trial == "host-restart")
+    return "in host-restart, the host loses power for 10s, and nobody runs `docker compose up` afterwards";
+  return {};
+}
+
+/// A service with its row of the measure `services`.
+struct Seen {
+  std::size_t object = 0;
+  std::size_t workload = kNoWorkload;
+  std::string name;
+  const Value* settings = nullptr;
+  Value row{};
+
+  std::string trouble() const { return tree::text(row, "trouble", "none"); }
+  /// The service for which it waits, or without which it has exited. It may be empty.
+  std::string misses() const { return tree::text(row, trouble() == "not-started" ? "awaits" : "lacks"); }
+  bool always_restarts() const {
+    const std::string policy = tree::text(*settings, "restart");
+    return policy == "always" || policy == "unless-stopped";
+  }
+  /// "started", "healthy" or "completed". Empty if it does not depend on that service.
+  std::string condition_on(const std::string& other) const {
+    for (const Value& on : tree::items(*settings, "depends_on")) {
+      if (tree::text(on, "service") == other) return tree::text(on, "condition", "started");
+    }
+    return {};
+  }
+  Duration startup() const { return compose::time_at(*settings, "stand_in/startup", 1_s); }
+  std::string restart_field() const {
+    return tree::flag(*settings, "notes/policy_in_deploy") ? "/deploy/restart_policy/condition" : "/restart";
+  }
+};
+
+class Examiner {
+ public:
+  Examiner(const Value& scenario, const std::string& variant, const Value& measure)
+      : path_(services_path(scenario)),
+        trial_(variant.substr(0, variant.find(':'))),
+        target_(variant.substr(std::min(trial_.size() + 1, variant.size()))) {
+    std::size_t workloads = 0;
+    for (const Value& service : tree::items(scenario, path_)) {
+      Seen seen{.object = services_.size(), .name = tree::text(service, "name"), .settings = &service};
+      if (compose::is_deployed(scenario, service)) seen.workload = workloads++;
+      if (const Value* row = measure.find(seen.name)) seen.row = *row;
+      services_.push_back(std::move(seen));
+    }
+  }
+
+  Sighting sighting() && {
+    for (const Seen& it : services_) {
+      if (it.workload == kNoWorkload) continue;
+      out_.cells.push_back({.down_ms = tree::integer(it.row, "down_ms"),
+                            .restarts = tree::integer(it.row, "restarts"),
+                            .ended = it.trouble() != "not-started"});
+      if (tree::integer(it.row, "forced_stops") > 0) add_forced_stop(it);
+      if (it.trouble() != "none" && !is_consequence(it)) add_trouble(it);
+    }
+    return std::move(out_);
+  }
+
+ private:
+  const Seen* find(const std::string& name) const {
+    const auto found = std::find_if(services_.begin(), services_.end(), [&](const Seen& it) { return it.name == name; });
+    return found == services_.end() ? nullptr : &*found;
+  }
+
+  bool awaits_endless_job(const Seen& it) const {
+    const Seen* other = find(it.misses());
+    return it.trouble() == "not-started" && other != nullptr && it.condition_on(other->name) == "completed" &&
+           other->always_restarts();
+  }
+
+  /// Whether the finding of another service explains its trouble. Services that miss each other in a cycle all get their own.
+  bool is_consequence(const Seen& it) const {
+    if (awaits_endless_job(it)) return false;
+    const auto waits_for_it = [&](const Seen& other) { return other.misses() == it.name && awaits_endless_job(other); };
+    if (it.trouble() == "crash-loop" && tree::integer(it.row, "exit_code") == 0 &&
+        std::any_of(services_.begin(), services_.end(), waits_for_it))
+      return true;
+    std::set<const Seen*> chain{&it};
+    for (const Seen* other = find(it.misses()); other != nullptr && other->trouble() != "none"; other = find(other->misses())) {
+      if (!chain.insert(other).second) return false;
+    }
+    return chain.size() > 1;
+  }
+
+  /// `victim` has the harm, and `blamed` the field.
+  Symptom& add(Rule rule, std::string what, const Seen& victim, const Seen& blamed, std::string pointer, std::string question) {
+    const Harm harm{.stuck = victim.trouble() == "not-started",
+                    .down_ms = tree::integer(victim.row, "down_ms"),
+                    .restarts = tree::integer(victim.row, "restarts")};
+    return out_.symptoms.emplace_back(Symptom{rule,
+                                              std::move(what),
+                                              {.workload = blamed.workload,
+                                               .object = blamed.object,
+                                               .pointer = std::move(pointer),
+                                               .evidence = {{.detail = tree::text(victim.row, "text"), .harm = harm}},
+                                               .question = std::move(question)},
+                                              {},
+                                              {victim.workload}});
+  }
+
+  /// A fix that sets a field of the file, which is the setting of the same name.
+  void offer(Symptom& symptom, const Seen& service, const std::string& field, const Value& value) const {
+    std::string dotted = field;
+    std::replace(dotted.begin(), dotted.end(), '/', '.');
+    symptom.at.fix = Fix{fmt::format("set {}: {} for {}", dotted, tree::text(value, "", value.to_json()), service.name),
+                         {{service.object, "/" + field, value}}};
+    symptom.repair = [path = fmt::format("{}/{}/{}", path_, service.object, field), value](Value& scenario) {
+      tree::put(scenario, path, value);
+    };
+  }
+
+  void offer_policy(Symptom& symptom, const Seen& service, const std::string& policy) const {
+    const bool in_deploy = tree::flag(*service.settings, "notes/policy_in_deploy");
+    offer(symptom, service, service.restart_field().substr(1), in_deploy && policy == "unless-stopped" ? "any" : policy);
+    // Docker refuses a number of attempts with any policy but on-failure.
+    if (in_deploy && tree::has(*service.settings, "max_restarts")) {
+      symptom.at.fix->text += ", with max_attempts: 0";
+      symptom.at.fix->changes.push_back({service.object, "/deploy/restart_policy/max_attempts", std::int64_t{0}});
+    }
+    symptom.repair = [path = fmt::format("{}/{}", path_, service.object), policy](Value& scenario) {
+      tree::put(scenario, path + "/restart", policy);
+      tree::erase(scenario, path + "/max_restarts");
+    };
+  }
+
+  void add_trouble(const Seen& it) {
+    const std::string trouble = it.trouble();
+    const Seen* missed = find(it.misses());
+    const bool starting = trial_ == "start" || trial_ == "dependency-late" || !tree::flag(it.row, "was_ready");
+    if (trouble == "not-started") return add_not_started(it, missed);
+    if (trouble == "out-of-memory") {
+      add(Rule::out_of_memory, "A container is killed for its memory.", it, it, "/mem_limit",
+          "Does it need more memory, or does it leak?");
+    } else if (trouble == "unhealthy") {
+      add(Rule::container_unhealthy, "A container is unhealthy, and Docker does not restart it.", it, it, "/healthcheck",
+          "Can the program exit when it hangs, so that its restart policy acts?");
+    } else if (trouble == "crash-loop") {
+      add(Rule::crash_loop, "A container exits again and again.", it, it, it.restart_field(),
+          "Why does it exit? A job should not have the policy always or unless-stopped.");
+    } else if (missed != nullptr && starting && missed->workload != kNoWorkload && it.condition_on(missed->name) != "healthy") {
+      add_not_awaited(it, it, *missed);
+    } else if (!starting && (missed != nullptr || was_hit(it))) {
+      add_stays_down(it, missed);
+    } else {
+      add(Rule::container_dead, "A container exits, and stays down.", it, it, "", "Why does it exit?");
+    }
+  }
+
+  bool is_late(const Seen& it) const { return trial_ == "dependency-late" && target_ == it.name; }
+
+  /// Whether the trial has ended its process.
+  bool was_hit(const Seen& it) const {
+    const std::int64_t code = tree::integer(it.row, "exit_code");
+    return trial_ == "host-restart" ? code == 255 : it.name == target_ && code == 137;
+  }
+
+  void add_not_started(const Seen& it, const Seen* awaited) {
+    if (awaits_endless_job(it)) {
+      Symptom& symptom =
+          add(Rule::never_starts, "A service waits for a job to complete, which its restart policy starts again.", it, *awaited,
+              awaited->restart_field(), "Is " + awaited->name + " meant to end? Then give it restart: on-failure, or none.");
+      return offer_policy(symptom, *awaited, "on-failure");
+    }
+    if (awaited == nullptr || it.condition_on(awaited->name) != "healthy") {
+      add(Rule::never_starts, "A service never starts.", it, it, awaited == nullptr ? "" : "/depends_on/" + awaited->name,
+          "Can what it waits for ever happen?");
+      return;
+    }
+    // Compose gives up on a dependency that exits once, even if that comes up later.
+    const bool has_exited =
+        tree::integer(awaited->row, "restarts") > 0 && !(trial_ == "dependency-crash" && target_ == awaited->name);
+    for (const Value& on : has_exited ? needs_of(*awaited) : Value::List()) {
+      const Seen* needed = find(tree::text(on, ""));
+      if (needed != nullptr && awaited->condition_on(needed->name) != "healthy") return add_not_awaited(it, *awaited, *needed);
+    }
+    add_short_health_check(it, *awaited);
+  }
+
+  /// Those that are stated, or else the one that the trial has assumed.
+  Value::List needs_of(const Seen& it) const {
+    if (tree::has(*it.settings, "stand_in/needs")) return tree::items(*it.settings, "stand_in/needs");
+    return trial_ == "dependency-late" && !it.condition_on(target_).empty() ? Value::List{target_} : Value::List();
+  }
+
+  void add_short_health_check(const Seen& victim, const Seen& slow) {
+    Symptom& symptom = add(Rule::health_check_too_short, "A health check gives up before its service has started, so `up` fails.",
+                           victim, slow, "/healthcheck/start_period", "How long can " + slow.name + " take to start?");
+    const bool late = is_late(slow);
+    const Duration takes = slow.startup() + (late ? compose::kLateBy : Duration{});
+    if (late || !tree::has(*slow.settings, "stand_in/startup")) symptom.at.rests_on.push_back("a start time of " + to_text(takes));
+    if (tree::flag(*slow.settings, "notes/healthcheck_assumed")) {
+      symptom.at.rests_on.emplace_back("the health check of the image");
+      return;
+    }
+    // The same in all trials, and a whole number of seconds, as Compose writes it.
+    const std::int64_t seconds = (slow.startup() + compose::kLateBy + 10_s).ns / (1_s).ns;
+    offer(symptom, slow, "healthcheck/start_period", fmt::format("{}s", seconds));
+  }
+
+  void add_not_awaited(const Seen& victim, const Seen& eager, const Seen& needed) {
+    const std::string written = tree::text(*needed.settings, "notes/name", needed.name);
+    const bool checked = tree::has(*needed.settings, "healthcheck") && !tree::flag(*needed.settings, "notes/healthcheck_assumed");
+    const std::string question =
+        fmt::format("Does {} retry until {} answers? If not, it must wait with condition: service_healthy{}.", eager.name, written,
+                    checked ? "" : ", which needs a healthcheck");
+    Symptom& symptom = add(Rule::dependency_not_awaited, "A service starts before its dependency is ready, and exits.", victim,
+                           eager, "/depends_on/" + written, question);
+    if (!tree::has(*eager.settings, "stand_in/needs"))
+      symptom.at.rests_on.emplace_back("a program that does not retry its first connection");
+    if (!is_late(needed) && !tree::has(*needed.settings, "stand_in/startup"))
+      symptom.at.rests_on.emplace_back("a start time of 1s");
+    symptom.involves.push_back(needed.workload);
+    if (!checked) {
+      if (&victim == &eager && tree::flag(*eager.settings, "server")) offer_policy(symptom, eager, "unless-stopped");
+      return;
+    }
+    symptom.at.fix = Fix{fmt::format("let {} depend on {} with condition: service_healthy", eager.name, written),
+                         {{eager.object, "/depends_on/" + written + "/condition", "service_healthy"}}};
+    symptom.repair = [path = fmt::format("{}/{}/depends_on", path_, eager.object), name = needed.name](Value& scenario) {
+      Value::List& all = tree::list_at(scenario, path);
+      const auto known = std::find_if(all.begin(), all.end(), [&](const Value& on) { return tree::text(on, "service") == name; });
+      tree::merge(known == all.end() ? all.emplace_back() : *known, Value::Map{{"service", name}, {"condition", "healthy"}});
+    };
+  }
+
+  void add_stays_down(const Seen& it, const Seen* missed) {
+    const bool counted = tree::has(*it.settings, "max_restarts");
+    Symptom& symptom = add(
+        Rule::no_restart_policy,
+        counted ? "A restart policy gives up before its service can run." : "A service has no restart policy, so it stays down.",
+        it, it, it.restart_field(), "Is it meant to run on? Then give it restart: unless-stopped.");
+    if (missed != nullptr && !tree::has(*it.settings, "stand_in/needs"))
+      symptom.at.rests_on.emplace_back("a program that exits without its dependency");
+    if (missed != nullptr && trial_ == "dependency-crash" && !tree::has(*it.settings, "stand_in/reconnects"))
+      symptom.at.rests_on.emplace_back("a program that does not reconnect");
+    // Such a policy would run a job again and again.
+    if (tree::flag(*it.settings, "server")) return offer_policy(symptom, it, "unless-stopped");
+    symptom.at.rests_on.emplace_back("a program that runs on, though it has no port or health check");
+  }
+
+  void add_forced_stop(const Seen& it) {
+    Symptom& symptom = add(Rule::killed_after_grace, "A container does not stop within its grace period, and is killed.", it, it,
+                           "/stop_grace_period", "On which signal does the program stop, and how long does it take?");
+    const Duration grace = compose::time_at(*it.settings, "stop_grace_period", 10_s);
+    symptom.at.evidence.front().detail = fmt::format("{} is killed {} after its stop signal", it.name, to_text(grace));
+    const std::string reaction = tree::text(*it.settings, "stand_in/on_signal", "exit");
+    if (reaction == "no-handler") return offer(symptom, it, "init", true);
+    if (reaction != "exit" || tree::has(*it.settings, "protocol")) return;
+    if (!tree::has(*it.settings, "stand_in/shutdown")) symptom.at.rests_on.emplace_back("a shutdown of 100ms");
+    const Duration takes = compose::time_at(*it.settings, "stand_in/shutdown", 100_ms);
+    offer(symptom, it, "stop_grace_period", fmt::format("{}s", takes.ns / (1_s).ns + 10));
+  }
+
+  std::string path_;
+  std::string trial_;
+  std::string target_;
+  std::vector<Seen> services_;
+  Sighting out_;
+};
+
+Sighting examine(const Value& scenario, const std::string& variant, const Run& run, const Report& /*report*/) {
+  const std::vector<MeasureReport> measures = run.measures();
+  const std::string system = tree::text(scenario, compose::host_path(scenario) + "/name", "container");
+  const auto is_it = [&](const MeasureReport& it) { return it.name == "container.services" || it.name == system + ".services"; };
+  const auto found = std::find_if(measures.begin(), measures.end(), is_it);
+  assert(found != measures.end());
+  return Examiner(scenario, variant, found->value).sighting();
+}
+
+}  // namespace
+}  // namespace containers
+
+Result<DrillResult> drill_compose(const Value& scenario, const DrillPlan& plan) {
+  namespace compose = manifests::compose;
+  const Platform platform{.trials = {compose::kTrials.begin(), compose::kTrials.end()},
+                          .variants_of = compose::variants_of,
+                          .with_trial = compose::with_trial,
+                          .describe = containers::describe,
+                          .assumption_of = containers::assumption_of,
+                          .examine = containers::examine,
+                          .explained_claims = {"container.services-come-up", "container.services-stay-up"}};
+  return drill_platform(platform, scenario, plan);
+}
+
+}  // namespace sim::drill
