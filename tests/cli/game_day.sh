@@ -98,6 +98,13 @@ two='.[0].spec.replicas = 2 | server.readinessProbe.initialDelaySeconds = 10'
 made thin.json "$two"' | .[0].spec.strategy.rollingUpdate.maxUnavailable = 1'
 tried 1 thin.json rollout-node-loss
 finds rollout-no-margin error
+# Without a spare node, these pods could not roll out with maxUnavailable: 0.
+made apart.json "$two"' | .[0].spec.strategy.rollingUpdate.maxUnavailable = 1
+  | pod.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution =
+    [{topologyKey: "kubernetes.io/hostname", labelSelector: {matchLabels: {app: "shop"}}}]'
+tried 0 apart.json rollout-node-loss
+finds rollout-no-margin warning
+is '.findings[0].fix == null'
 made careful.json "$two"
 passes careful.json rollout-node-loss
 made three.json '.[0].spec.strategy.rollingUpdate.maxUnavailable = 1'

@@ -120,6 +120,10 @@ class GameDay {
     const std::optional<std::size_t> run = too_few ? too_few : worst_run(failing);
     if (!run) return;
     const WorkloadOutcome& seen = in_run(*run);
+    // Pods that wait for one volume are among the wiring_causes().
+    if (seen.obstacles.contains(kubernetes::Obstacle::volume_in_use) ||
+        seen.obstacles.contains(kubernetes::Obstacle::volume_attached))
+      return;
     const std::int64_t limit = it_.pod_spec().at(it_.pod_spec().serving()).limits.cpu;
     const bool throttled = too_few && limit > 0 && 10 * limit <= 11 * peak->target();
     const auto& behavior = app_.as<kubernetes::Autoscaler>(*it_.autoscaler)->behavior;
@@ -280,7 +284,12 @@ class GameDay {
     Cause out =
         cause(Rule::rollout_no_margin, it_.object, is_set ? "/spec/replicas" : "/spec/strategy/rollingUpdate/maxUnavailable");
     if (!exam_.weigh(out, [&](const WorkloadOutcome& seen) { return Harm{.down_ms = down_ms(seen)}; })) return;
-    if (!is_set && !is_stateful(it_)) {
+    // Pods that keep apart give one up on purpose: a new one may have no place until then.
+    const kubernetes::PodSpec& spec = it_.pod_spec();
+    const auto is_required = [](const kubernetes::PodTerm& term) { return term.weight == 0; };
+    const bool must_give_up = is_set || is_stateful(it_) || !spec.host_ports().empty() ||
+                              std::any_of(spec.anti_affinity.begin(), spec.anti_affinity.end(), is_required);
+    if (!must_give_up) {
       Fix fix = setting(it_, "strategy.rollingUpdate.maxUnavailable: 0", out.pointer, std::int64_t{0});
       if (it_.surge(it_.replicas) == 0) {
         fix.text += " and maxSurge: 1";
@@ -292,7 +301,7 @@ class GameDay {
         "Must it outlast the loss of a node during a rollout? Then it needs more pods, or a rollout that gives up fewer.";
     // Otherwise the lost node had several of its pods, as it need not in a larger cluster.
     if (it_.replicas - given_up > it_.quorum) exam_.rest_on(out, Assumed::cluster_size);
-    if (is_set) out.rests_on.emplace_back("a loss just while a pod is replaced");
+    if (must_give_up) out.rests_on.emplace_back("a loss just while a pod is replaced");
     if (it_.quorum == 1) rest_on_service(out);
     found_.push_back(std::move(out));
   }
