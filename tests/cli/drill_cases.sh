@@ -103,6 +103,42 @@ drills 1 hpa-replicas.yaml --trial apply
 found error replicas-under-autoscaler spec.replicas 'no spec.replicas'
 drills 1 job.yaml --trial start --set 'images=[{"exit_code": 1}]'
 found error job-failed image '?'
+drills 1 budget-selects-cronjob.yaml --trial start --set 'images=[{"image": "task", "exit_code": 1}]'
+found error job-failed 'jobTemplate.*image' '?'
+
+# plus OBJECT CODE LEVEL RULE FIELD: the good manifests with one more object.
+plus() {
+  printf '%s\n---\n%s\n' "$(cat good.yaml)" "$1" >plus.yaml
+  drills "$2" plus.yaml --trial start
+  found "$3" "$4" "$5" '?'
+}
+route() {
+  echo "{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: r},
+    spec: {parentRefs: [{group: '', kind: Service, name: shop}], rules: [{backendRefs: [$1]}]}}"
+}
+plus "$(route '{name: shop, port: 8080}')" 1 error route-without-backend spec.rules
+plus "$(route '{name: shop, port: 80}, {name: elsewhere, port: 80}')" 0 warning route-without-backend spec.rules
+autoscaler() {
+  echo "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: $1},
+    spec: {scaleTargetRef: {apiVersion: apps/v1, kind: $2, name: shop}, minReplicas: 3, maxReplicas: 3}}"
+}
+plus "$(autoscaler a DaemonSet)" 1 error autoscaler-cannot-act scaleTargetRef
+plus "$(autoscaler a Deployment; echo ---; autoscaler b Deployment)" 1 error autoscaler-cannot-act scaleTargetRef
+
+# edited SED TRIAL CODE LEVEL RULE FIELD FIX: the good manifests with one change.
+edited() {
+  sed "$1" good.yaml >edited.yaml
+  drills "$3" edited.yaml --trial "$2"
+  found "$4" "$5" "$6" "$7"
+}
+edited 's/, targetPort: http//' start 0 warning port-undeclared targetPort '?'
+edited 's/httpGet: {port: http}/httpGet: {port: 80}/' start 0 warning port-undeclared readinessProbe '?'
+edited 's/periodSeconds: 5/initialDelaySeconds: 20/; s/^  replicas: 3/&\n  progressDeadlineSeconds: 15/' \
+  start 1 error progress-deadline-too-short progressDeadline '?'
+edited 's/maxUnavailable: 1/maxUnavailable: 100%/' drain 0 warning budget-too-loose maxUnavailable 'maxUnavailable: 1'
+sed 's/replicas: 3/replicas: 0/' good.yaml >none.yaml
+drills 1 none.yaml --trial start --set 'load={"shop": 5}'
+found error requests-fail spec.selector '?'
 
 # ---- Warnings, and fixes that would do harm
 drills 0 controller.yaml
@@ -113,6 +149,8 @@ rests no-pre-stop 'hook that takes no time'
 drills 0 has-the-sleep.yaml --trial drain
 rules single-replica
 found warning single-replica spec.replicas '?'
+drills 0 good.yaml --trial burst --runs 1 --set 'promises={"few": {"measure": "shop.errors", "below": "1%"}}'
+found warning promise-violated spec '?'
 # A stated load makes the outage an error.
 drills 1 has-the-sleep.yaml --trial drain --set load=5
 # A second pod would end the outage, but this one may run only in one zone: the fix does not hold in all trials.

@@ -55,6 +55,8 @@ std::vector<Cause> causes_of(const Examination& exam, std::size_t workload);
 
 /// Services, probes, budgets, autoscalers and claims that lead nowhere. They are the same in every trial.
 std::vector<Cause> wiring_causes(const Examination& exam);
+/// The part of them that is about autoscalers.
+std::vector<Cause> autoscaler_causes(const Examination& exam);
 
 /// The parts of causes_of(), by subject.
 std::vector<Cause> restart_causes(const Examination& exam, std::size_t workload);
@@ -62,6 +64,9 @@ std::vector<Cause> drain_causes(const Examination& exam, std::size_t workload);
 std::vector<Cause> standstill_causes(const Examination& exam, std::size_t workload);
 std::vector<Cause> outage_causes(const Examination& exam, std::size_t workload);
 std::vector<Cause> request_causes(const Examination& exam, std::size_t workload);
+
+/// For the trial `start`: the failed requests that none of the `known` causes explains. With it, none of them passes in silence.
+std::vector<Cause> unexplained_failures(const Examination& exam, const std::vector<Cause>& known);
 
 /// Violated claims and broken promises.
 std::vector<Cause> stated_causes(const Examination& exam, const Value& scenario);

@@ -56,6 +56,13 @@ class OutageInquiry {
     return out;
   }
 
+  Cause of_idle_budget() const {
+    Cause out = in_drain();
+    out.detail = fmt::format("all {} pods may be evicted at once, though no run came to that", it_.replicas);
+    out.rests_on.emplace_back("drains that are faster than those of the trial");
+    return out;
+  }
+
   Cause quorum_in_drain() const {
     Cause out = in_drain();
     out.rule = Rule::quorum_lost;
@@ -223,6 +230,13 @@ std::int64_t evictable_pods(const manifests::App& app, const Workload& workload)
   return budget.min_available ? expected - budget.min_available->rounded_up(expected) : 0;
 }
 
+/// A budget over several workloads is about their sum.
+bool protects_nothing(const manifests::App& app, const Workload& workload) {
+  const std::vector<std::size_t> budgets = app.budgets_of(workload);
+  const auto shares_it = [&](const Workload& other) { return other.object != workload.object && app.budgets_of(other) == budgets; };
+  return std::none_of(app.workloads.begin(), app.workloads.end(), shares_it) && evictable_pods(app, workload) >= workload.replicas;
+}
+
 std::vector<Cause> loss_of_quorum(const Examination& exam, std::size_t workload) {
   const Workload& it = exam.app.workloads[workload];
   Cause cause = OutageInquiry(exam, workload).of_quorum();
@@ -256,6 +270,8 @@ std::vector<Cause> outage_causes(const Examination& exam, std::size_t workload) 
   // A single pod also explains the outage of a Service that it shares with others.
   const auto is_single = [](const Cause& cause) { return cause.rule == Rule::single_replica; };
   if (std::any_of(out.begin(), out.end(), is_single)) std::erase_if(out, std::not_fn(is_single));
+  const bool has_budget = exam.trial == Trial::drain && it.replicas > 1 && !it.services.empty() && !exam.app.budgets_of(it).empty();
+  if (out.empty() && has_budget && protects_nothing(exam.app, it)) out.push_back(OutageInquiry(exam, workload).of_idle_budget());
   return out;
 }
 

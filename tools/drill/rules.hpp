@@ -15,12 +15,15 @@ enum class Rule : std::uint8_t {
   budget_without_pods,
   service_port_unresolved,
   probe_port_unresolved,
+  port_undeclared,
+  route_without_backend,
   autoscaler_cannot_act,
   replicas_under_autoscaler,
   // What does not end
   unschedulable,
   rollout_no_room,
   rollout_volume_deadlock,
+  progress_deadline_too_short,
   volume_contested,
   never_ready,
   job_failed,
@@ -47,6 +50,7 @@ enum class Rule : std::uint8_t {
   no_readiness_probe,
   no_pre_stop,
   too_few_replicas,
+  requests_fail,
   autoscaler_misses_peak,
   // Two troubles at once
   rollout_skews_spread,

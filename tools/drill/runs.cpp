@@ -84,6 +84,10 @@ Holdup read_holdup(const Value& entry) {
 void read_measure(const MeasureReport& measure, Outcome& out) {
   if (measure.name.ends_with(".workloads")) {
     for (const auto& [key, row] : tree::members(measure.value)) out.workloads[key] = read_workload_row(row);
+  } else if (measure.name.ends_with(".services")) {
+    for (const auto& [host, row] : tree::members(measure.value)) {
+      if (tree::integer(row, "failed") > 0) out.failures_by_host[host] = counts_by_enumerator<kubernetes::Fate>(row, "failures");
+    }
   } else if (measure.name.ends_with(".drains")) {
     out.drained = tree::items(measure.value, "unfinished").empty();
     for (const Value& entry : tree::items(measure.value, "holdups")) out.holdups.push_back(read_holdup(entry));

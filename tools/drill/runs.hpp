@@ -66,7 +66,8 @@ struct Outcome {
   std::string variant;  ///< the value of `trial` that repeats it
   std::uint64_t seed = 0;
   std::map<std::string, WorkloadOutcome> workloads{};
-  bool drained = true;  ///< no drain is under way at the end
+  std::map<std::string, std::map<kubernetes::Fate, std::int64_t>> failures_by_host{};  ///< "web", "shop/web"
+  bool drained = true;                                                                 ///< no drain is under way at the end
   std::vector<Holdup> holdups{};
   bool cut_short = false;   ///< a claim has ended the run, so its last state tells nothing
   std::string violation{};  ///< "claim: message", of an image that is a system

@@ -124,6 +124,7 @@ Cause unfinished_job(const Examination& exam, std::size_t place, const WorkloadO
   const Workload& workload = exam.app.workloads[place];
   Cause out = cause_in(exam, place, Rule::job_failed, server_pointer(workload) + "/image");
   out.question = "Why does it fail? No setting of the manifest makes it succeed.";
+  if (seen.obstacles.contains(Obstacle::image_pull)) out.question = "Why can its image not be pulled?";
   if (is_stated_to_fail(exam, workload)) return out;
   const auto* job = workload.as<kubernetes::Job>();
   if (job != nullptr && job->spec.active_deadline && !seen.job_failure.empty()) {
@@ -200,6 +201,9 @@ std::vector<Cause> standstill_causes(const Examination& exam, std::size_t worklo
     if (!seen.job_failure.empty()) return true;
     // A probe's port has a finding of its own.
     if (seen.at_rest || outcome.cut_short || seen.obstacles.contains(Obstacle::probe_port)) return false;
+    // So has an overload, in which the probes time out.
+    const bool is_overloaded = seen.failed_for(kubernetes::Fate::overload) + seen.failed_for(kubernetes::Fate::timeout) > 0;
+    if (exam.trial == manifests::Trial::start && seen.rested && is_overloaded && seen.obstacles.empty()) return false;
     // A drain that another workload holds up leaves its node cordoned.
     return outcome.drained || !seen.rested;
   };

@@ -57,6 +57,10 @@ std::vector<Cause> stated_causes(const Examination& exam, const Value& scenario)
       Cause cause = cause_in(exam, workload_of_promise(*stated, exam.app, outcome), Rule::promise_violated, "/spec");
       cause.what = promise.name + " is violated.";
       cause.question = "Do the other findings explain it, or is the promise not meant for this trial?";
+      if (exam.trial == manifests::Trial::burst || exam.trial == manifests::Trial::peak) {
+        exam.rest_on_requests(cause);
+        exam.rest_on(cause, manifests::Assumed::cost, exam.app.workloads[cause.workload].key);
+      }
       out.push_back(shown_by(std::move(cause), exam, run, promise.message));
     }
   }

@@ -107,6 +107,11 @@ void Survey::examine(Trial trial) {
     for (Cause& cause : manifests::is_game_day(trial) ? game_day_causes(exam, workload) : causes_of(exam, workload))
       causes.push_back(std::move(cause));
   }
+  if (trial == Trial::start) {
+    std::vector<Cause> known = wiring_causes(exam);
+    known.insert(known.end(), causes.begin(), causes.end());
+    for (Cause& cause : unexplained_failures(exam, known)) causes.push_back(std::move(cause));
+  }
   for (Cause& cause : causes) {
     if (cause.what.empty()) cause.what = info_of(cause.rule).description;
   }

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "protocols/parts/admission/redacted.hpp"
-#include "protocols/platform/kubernetes/autoscaling.hpp"
 #include "tools/drill/causes.hpp"
 #include "tools/drill/remedies.hpp"
 
@@ -102,7 +100,7 @@ std::string port_names_in_words(const std::vector<const kubernetes::Container*>&
   std::vector<std::string> names;
   for (const kubernetes::Container* container : containers) {
     for (const kubernetes::ContainerPort& port : *container->ports)
-      names.push_back(port.name.empty() ? std::to_string(port.number) : port.name);
+      names.push_back(fmt::format("{}{}{}/{}", port.name, port.name.empty() ? "" : " ", port.number, enum_name(port.protocol)));
   }
   return names.empty() ? "no port" : manifests::listed(names, 6);
 }
@@ -133,7 +131,7 @@ void add_unresolved_ports(const Examination& exam, const manifests::Service& ser
       cause.rests_on.push_back(fmt::format("a caller of its port {}", ports[i].number));
     }
     const std::string harm = cause.detail.empty() ? "" : "; " + cause.detail;
-    cause.detail = fmt::format("no container has a port \"{}\" of that protocol{}", ports[i].target.name, harm);
+    cause.detail = fmt::format("no container has a {} port \"{}\"{}", enum_name(ports[i].protocol), ports[i].target.name, harm);
     into.push_back(std::move(cause));
   }
 }
@@ -161,56 +159,82 @@ void add_unresolved_probes(const Examination& exam, std::size_t workload, std::v
   }
 }
 
-std::optional<Cause> autoscaler_without_request(const Examination& exam, std::size_t workload) {
-  const Workload& it = exam.app.workloads[workload];
-  if (!it.autoscaler) return std::nullopt;
-  const kubernetes::Autoscaler& autoscaler = *exam.app.as<kubernetes::Autoscaler>(*it.autoscaler);
-  kubernetes::ScalingReach reach = kubernetes::reach_of(autoscaler, it.pod_spec());
-  const Value& annotations = tree::at(exam.app.objects[*it.autoscaler].object, "metadata/annotations");
-  if (const Value* others = annotations.find(manifests::admission::kOtherRequestsAnnotation)) {
-    std::erase_if(reach.missing, [&](const kubernetes::MissingRequest& request) {
-      return tree::text(*others, "").find(request.memory ? "memory" : "cpu") != std::string::npos;
-    });
-  }
-  if (reach.missing.empty() || autoscaler.min_replicas == autoscaler.max_replicas) return std::nullopt;
-  const kubernetes::MissingRequest& missing = reach.missing.front();
-  const std::vector<kubernetes::ContainerPlace> places = container_places(it);
-  const auto named =
-      std::find_if(places.begin(), places.end(), [&](auto place) { return it.pod_spec().at(place).name == missing.container; });
-  const char* resource = missing.memory ? "memory" : "cpu";
-  const std::string container = container_pointer(it, named == places.end() ? places.front() : *named);
-  Cause out = cause_in(exam, workload, Rule::autoscaler_cannot_act, fmt::format("{}/resources/requests/{}", container, resource));
-  // With one metric unknown, the others can still add pods.
-  if (reach.up || *autoscaler.has_other_metric) out.what = "A HorizontalPodAutoscaler can never scale its target down.";
-  out.detail = fmt::format("the autoscaler {} wants a share of the {} request, and the container {} has none", autoscaler.meta.name,
-                           resource, missing.container);
-  out.question =
-      fmt::format("How much {} does the container need? Its request is what the autoscaler's target is a share of.", resource);
+/// A program may listen on a port that it does not declare. If it declares others, that is less likely than a mistake.
+std::optional<Cause> undeclared_target(const Examination& exam, const manifests::Service& service) {
+  const kubernetes::ServicePort* port = service.spec().main_port();
+  if (port == nullptr || service.headless || service.workloads.empty()) return std::nullopt;
+  const Workload& workload = exam.app.workloads[service.workloads.front()];
+  const auto target = kubernetes::target_of(*port, workload.pod_spec());
+  if (!target || target->declared || target->number == 0) return std::nullopt;
+  const kubernetes::Container& server = workload.pod_spec().at(target->container);
+  const bool is_probed = server.readiness && server.port_of(*server.readiness) == target->number;
+  if (server.ports->empty() || is_probed) return std::nullopt;
+  Cause out{.rule = Rule::port_undeclared, .workload = service.workloads.front(), .object = service.object};
+  out.pointer = fmt::format("/spec/ports/{}/targetPort", port - service.spec().ports->data());
+  out.detail = fmt::format("requests go to the port {}", target->number);
+  out.question = fmt::format("Does it listen there? The container declares {}.", port_names_in_words({&server}));
+  out.rests_on.emplace_back("a program that listens only on its declared ports");
   return out;
 }
 
-std::optional<Cause> autoscaler_without_target(const Examination& exam, std::size_t object) {
-  const auto* autoscaler = exam.app.as<kubernetes::Autoscaler>(object);
-  if (autoscaler == nullptr) return std::nullopt;
-  const std::vector<Workload>& all = exam.app.workloads;
-  const Value& target = tree::at(exam.app.objects[object].object, "spec/scaleTargetRef");
-  const std::string kind = tree::text(target, "kind");
-  // A custom resource may well have a scale.
-  if (!manifests::admission::template_of(kind)) return std::nullopt;
-  const auto is_namesake = [&](const Workload& it) { return it.space == autoscaler->meta.space && it.name == autoscaler->target; };
-  const auto is_target = [&](const Workload& it) { return is_namesake(it) && it.kind == kind; };
-  const auto found = std::find_if(all.begin(), all.end(), is_target);
-  if (found != all.end() && kubernetes::replicas_of(*found->typed)) return std::nullopt;
-  Cause out{.rule = Rule::autoscaler_cannot_act, .object = object, .pointer = "/spec/scaleTargetRef"};
-  out.question = "Which workload is it meant to scale?";
-  if (found != all.end()) {
-    out.detail = fmt::format("a {} has no scale", kind);
+/// Probes often have an undeclared port of their own. One with the number of the Service's port was probably meant for its target.
+std::optional<Cause> probe_of_service_port(const Examination& exam, const manifests::Service& service) {
+  const kubernetes::ServicePort* port = service.spec().main_port();
+  if (port == nullptr || service.workloads.empty()) return std::nullopt;
+  const Workload& workload = exam.app.workloads[service.workloads.front()];
+  const auto target = kubernetes::target_of(*port, workload.pod_spec());
+  if (!target || !target->declared) return std::nullopt;
+  const kubernetes::Container& server = workload.pod_spec().at(target->container);
+  const auto has_number = [&](const kubernetes::ContainerPort& it) { return it.number == port->number; };
+  if (std::any_of(server.ports->begin(), server.ports->end(), has_number)) return std::nullopt;
+  for (const auto& [field, probe] : {std::pair("startupProbe", &server.startup), std::pair("readinessProbe", &server.readiness),
+                                     std::pair("livenessProbe", &server.liveness)}) {
+    if (!*probe || server.port_of(**probe) != port->number) continue;
+    const std::string pointer = fmt::format("{}/{}", container_pointer(workload, target->container), field);
+    Cause out = cause_in(exam, service.workloads.front(), Rule::port_undeclared, pointer);
+    out.detail = fmt::format("it asks the port {}, which is that of the Service {}", port->number, service.key);
+    out.question = fmt::format("Is the port {} meant? A probe goes to the pod itself.", target->number);
+    out.rests_on.emplace_back("a program that listens only on its declared ports");
     return out;
   }
-  out.detail = fmt::format("there is no {} {}", kind, autoscaler->target);
-  const bool has_wrong_kind = std::any_of(all.begin(), all.end(), is_namesake);
-  if (!has_wrong_kind) out.rests_on.emplace_back("a cluster that has only the workloads of the files");
+  return std::nullopt;
+}
+
+/// The rollout goes on, but `kubectl rollout status` and whatever waits for it fail each time.
+std::optional<Cause> deadline_before_readiness(const Examination& exam, std::size_t workload) {
+  const Workload& it = exam.app.workloads[workload];
+  const auto* deployment = it.as<kubernetes::Deployment>();
+  if (deployment == nullptr || it.replicas == 0) return std::nullopt;
+  Duration delay{};
+  for (const kubernetes::Container& container : it.pod_spec().containers) {
+    if (container.startup) delay = std::max(delay, container.startup->initial_delay);
+    if (container.readiness) delay = std::max(delay, container.readiness->initial_delay);
+  }
+  if (delay < deployment->progress_deadline) return std::nullopt;
+  Cause out = cause_in(exam, workload, Rule::progress_deadline_too_short, "/spec/progressDeadlineSeconds");
+  out.detail =
+      fmt::format("a probe begins after {}, and the deadline is {}", to_text(delay), to_text(deployment->progress_deadline));
+  out.question = "Can the probe begin sooner, or the deadline be longer?";
   return out;
+}
+
+/// No trial waits for its schedule and for all retries of its Job.
+std::optional<Cause> failing_cron_job(const Examination& exam, std::size_t workload) {
+  const Workload& it = exam.app.workloads[workload];
+  const auto* cron = it.as<kubernetes::CronJob>();
+  if (cron == nullptr || cron->suspend) return std::nullopt;
+  for (const kubernetes::ContainerPlace place : container_places(it)) {
+    const kubernetes::Container& container = it.pod_spec().at(place);
+    const bool serves = place == it.pod_spec().serving();
+    const kubernetes::Image image = kubernetes::behaviour_of(exam.images, container.image, it.key, serves).image;
+    if (image.exists && (image.exit_code == 0 || container.sidecar)) continue;
+    Cause out = cause_in(exam, workload, Rule::job_failed, container_pointer(it, place) + "/image");
+    out.detail = image.exists ? fmt::format("each of its Jobs exits with {}", image.exit_code) : "its image cannot be pulled";
+    out.question = "Why does it fail? No setting of the manifest makes it succeed.";
+    out.harm.stuck = true;
+    return out;
+  }
+  return std::nullopt;
 }
 
 std::optional<Cause> budget_without_pods(const Examination& exam, std::size_t object) {
@@ -234,7 +258,7 @@ std::optional<Cause> budget_without_pods(const Examination& exam, std::size_t ob
   return out;
 }
 
-/// A claim that a second pod needs later than any trial of a start shows it: at the time of a CronJob, or when an autoscaler acts.
+/// A claim that a second pod needs later than any trial of a start shows it: at the time of a Job, or when an autoscaler acts.
 std::optional<Cause> claim_needed_twice(const Examination& exam, std::size_t workload, const kubernetes::Claim& claim) {
   const auto mounts = [&](const Workload& it) {
     const std::vector<std::string>& names = it.pod_spec().claims;
@@ -245,11 +269,12 @@ std::optional<Cause> claim_needed_twice(const Examination& exam, std::size_t wor
   const auto holder = std::find_if(exam.app.workloads.begin(), exam.app.workloads.end(),
                                    [&](const Workload& other) { return !other.finishes() && other.replicas > 0 && mounts(other); });
   const auto* cron = it.as<kubernetes::CronJob>();
-  const bool comes_later = (cron != nullptr && !cron->suspend) || (it.autoscaler && it.most > 1);
+  const bool comes_later =
+      (cron != nullptr && !cron->suspend) || it.as<kubernetes::Job>() != nullptr || (it.autoscaler && it.most > 1);
   if (!comes_later || holder == exam.app.workloads.end()) return std::nullopt;
   Cause out = contested_volume(exam, workload);
   out.detail = fmt::format("{} has the claim {} when {}", holder->key, claim.meta.name,
-                           cron != nullptr ? "a Job starts" : "the autoscaler adds a pod");
+                           it.finishes() ? "a Job starts" : "the autoscaler adds a pod");
   if (*claim.access == kubernetes::Access::read_write_once_pod) return out;
   const kubernetes::PodSpec& spec = it.pod_spec();
   const bool is_pinned = !spec.node_name.empty() || spec.node_selector.contains(std::string(kubernetes::kHostLabel));
@@ -261,7 +286,7 @@ std::optional<Cause> claim_needed_twice(const Examination& exam, std::size_t wor
 }  // namespace
 
 std::vector<Cause> wiring_causes(const Examination& exam) {
-  std::vector<Cause> out;
+  std::vector<Cause> out = autoscaler_causes(exam);
   const auto add = [&](std::optional<Cause> cause) {
     if (cause) out.push_back(*std::move(cause));
   };
@@ -269,13 +294,15 @@ std::vector<Cause> wiring_causes(const Examination& exam) {
     add(service_without_pods(exam, service));
     add(job_behind_service(exam, service));
     add_unresolved_ports(exam, service, out);
+    add(undeclared_target(exam, service));
+    add(probe_of_service_port(exam, service));
   }
   for (std::size_t workload = 0; workload < exam.app.workloads.size(); ++workload) {
     add_unresolved_probes(exam, workload, out);
-    add(autoscaler_without_request(exam, workload));
+    add(deadline_before_readiness(exam, workload));
+    add(failing_cron_job(exam, workload));
   }
   for (std::size_t object = 0; object < exam.app.objects.size(); ++object) {
-    add(autoscaler_without_target(exam, object));
     add(budget_without_pods(exam, object));
     const auto* claim = exam.app.as<kubernetes::Claim>(object);
     if (claim == nullptr) continue;
