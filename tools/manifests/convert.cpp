@@ -5,7 +5,9 @@
 
 #include "sim/core/tree.hpp"
 #include "tools/manifests/compose.hpp"
+#include "tools/manifests/compose_trials.hpp"
 #include "tools/manifests/knative.hpp"
+#include "tools/manifests/knative_trials.hpp"
 #include "tools/manifests/trials.hpp"
 
 namespace sim::manifests {
@@ -92,6 +94,13 @@ Output convert(const cli::ManifestCall& call, const Registry& registry) {
   return out;
 }
 
+Result<Value> with_any_trial(Value scenario, const std::string& variant) {
+  const bool is_cluster = !control_path(scenario).empty();
+  if (!is_cluster && !compose::host_path(scenario).empty()) return compose::with_trial(std::move(scenario), variant);
+  if (!is_cluster && !knative::serving_path(scenario).empty()) return knative::with_trial(std::move(scenario), variant);
+  return with_trial(std::move(scenario), variant);
+}
+
 }  // namespace
 
 void add_documents(std::vector<yaml::Document>& into, const std::vector<cli::TextFile>& files, std::vector<Error>& errors) {
@@ -112,7 +121,7 @@ void sim::cli::convert_manifests(const ManifestCall& call, const Registry& regis
   if (!out.errors.empty() || !tree::has(out.scenario, "trial")) return;
   const std::string trial = tree::text(out.scenario, "trial", tree::at(out.scenario, "trial").to_json());
   tree::erase(out.scenario, "trial");
-  auto changed = manifests::with_trial(std::move(out.scenario), trial);
+  auto changed = manifests::with_any_trial(std::move(out.scenario), trial);
   if (!changed) out.errors.push_back({call.path + ": /trial", changed.error().what});
   out.scenario = changed ? std::move(*changed) : Value();
 }
