@@ -47,7 +47,7 @@ std::vector<Cause> stated_causes(const Examination& exam, const Value& scenario)
       const std::size_t workload = workload_with_claims(exam);
       Cause cause = cause_in(exam, workload, Rule::claim_violated, server_pointer(exam.app.workloads[workload]) + "/image");
       cause.what = "A claim is violated.";
-      cause.question = "What does the run show? `simulate explain` takes the same arguments.";
+      cause.question = "What does the run show?";
       out.push_back(shown_by(std::move(cause), exam, run, outcome.violation));
     }
     for (const ClaimReport& promise : outcome.promises) {
