@@ -102,7 +102,7 @@ lacks stored.yaml 'startupProbe:'
 
 # For a compose file it is an override file.
 printf 'services:\n  web: {image: web, ports: ["80:80"]}\n' >compose.yaml
-drill 1 compose.yaml --trial host-restart --patch override.yaml
+drill 1 compose.yaml --trial host-restart --strict --patch override.yaml
 [ "$(grep -v '^#' override.yaml | tr -s ' \n' ' ')" = 'services: web: restart: unless-stopped ' ] || fail "$(cat override.yaml)"
 
 # ---- JSON keeps its former names and values beside the new ones. Errors come first.
