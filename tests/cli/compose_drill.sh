@@ -40,7 +40,13 @@ with() {
   echo "services: {$3}" >more.yaml
   finds "$1" "$2" compose.yaml more.yaml
 }
-with 1 'error no-restart-policy fix' 'web: {restart: "no"}'
+with 1 'error no-restart-policy fix' 'cache: {image: cache, expose: [6379]}'
+with 0 'warning no-restart-policy question' 'web: {restart: "no"}'
+with 0 'warning no-restart-policy question' 'setup: {image: setup, healthcheck: {test: done, interval: 1s}}'
+with 1 'error never-starts question' 'admin: {image: admin, restart: always, ports: [{target: 8080, published: "80"}]}'
+with 0 '' 'admin: {image: admin, restart: always, ports: ["80:80/udp", "81:80", "80"]}'
+with 0 'warning never-starts question' 'web: {deploy: {replicas: 2}}'
+with 1 'error never-starts question' 'migrate: {restart: always, ports: ["5432:5432"]}'
 with 0 '' 'web: {restart: "no", labels: [faultline.dev/accept=no-restart-policy]}'
 with 0 'warning no-restart-policy question' 'cron: {image: cron}'
 with 0 'warning health-check-too-short fix' 'db: {healthcheck: {start_period: 1s}}'
@@ -56,7 +62,7 @@ with 1 'error killed-after-grace fix' 'web: {x-faultline: {stand_in: {on_signal:
 with 1 'error no-restart-policy fix' 'web: {restart: "on-failure:1", x-faultline: {stand_in: {needs: [db]}}}'
 
 # The line is that of the file that decides, the command repeats the run, and the patch mends it.
-printf 'services:\n  db:\n    deploy:\n      restart_policy: {condition: none}\n' >more.yaml
+printf 'services:\n  db:\n    deploy:\n      restart_policy: {delay: 1s}\n    expose: [5432]\n' >more.yaml
 exits 1 "$SIMULATE" drill compose.yaml more.yaml --runs 1 --patch fixes.yaml
 says out 'more.yaml:4'
 says out 'trial=dependency-crash:db'
@@ -64,7 +70,7 @@ exits 1 "$SIMULATE" run compose.yaml more.yaml --set trial=dependency-crash:db
 says out 'db-0 has exited with 137, and stays down'
 finds 0 '' compose.yaml more.yaml fixes.yaml
 
-finds 1 'error dependency-not-awaited fix, error no-restart-policy fix' "$cases/dies/compose.yaml"
+finds 1 'error dependency-not-awaited fix, warning no-restart-policy fix' "$cases/dies/compose.yaml"
 exits 2 "$SIMULATE" run compose.yaml --set trial=restart:bd
 says err 'no such service'
 exits 2 "$SIMULATE" drill compose.yaml --trial drain
@@ -105,6 +111,8 @@ service "$scale/min-scale: '1', $scale/max-scale: '1'" '' ''
 finds 1 'error single-replica question' service.yaml --trial instance-loss
 service "$scale/min-scale: '2'" 'containerConcurrency: 2, timeoutSeconds: 2,' ''
 finds 0 'warning autoscaler-overshoots question, warning initial-scale-too-low fix' service.yaml --trial new-revision
+sed -i 's/metadata: {annotations/metadata: {name: web-v1, annotations/' service.yaml
+finds 0 'warning autoscaler-overshoots question, warning initial-scale-too-low question' service.yaml --trial new-revision
 
 service "$scale/minScale: '0'" 'timeoutSeconds: 10,' 'readinessProbe: {initialDelaySeconds: 20}'
 exits 1 "$SIMULATE" drill service.yaml --trial cold-start --runs 1 --patch fixes.yaml

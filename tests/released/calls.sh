@@ -34,9 +34,11 @@ while read -r name code call; do
   [ -f "stored/json/$name.json" ] || continue
   members out >now
   # What a report shows of a node or a message is data of that run. The first release's bug has another run today. A search
-  # learns that steady-leader depends on durations when it first reads the time, and the one that is cut short ends before that.
+  # learns that two claims depend on durations when they first read the time, and the one that is cut short ends before that.
+  # The value of a drill's fix is a piece of a manifest.
   case $1:$name in bf226ca6:replay-*) continue ;; esac
-  lost=$(members "stored/json/$name.json" | grep -v -E '\.(state|disk|what|timers\[\]\.[a-z]*)[.[]|^\.not_checked\.raft\.steady-leader ' | LC_ALL=C comm -23 - now)
+  lost=$(members "stored/json/$name.json" | grep -v -E '\.(state|disk|what|timers\[\]\.[a-z]*)[.[]|^\.not_checked\.raft\.(steady|knows)-leader ' |
+    grep -v '\.cure\.changes\[\]\.value[. ]' | LC_ALL=C comm -23 - now)
   [ -z "$lost" ] || fail "simulate $call has lost: $lost"
 done <calls
 

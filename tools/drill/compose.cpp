@@ -66,6 +66,8 @@ struct Seen {
     }
     return {};
   }
+  /// The file itself says "no", which is more than leaving the policy out.
+  bool refuses_restarts() const { return tree::flag(*settings, "notes/no_restart"); }
   Duration startup() const { return compose::time_at(*settings, "stand_in/startup", 1_s); }
   std::string restart_field() const {
     return tree::flag(*settings, "notes/policy_in_deploy") ? "/deploy/restart_policy/condition" : "/restart";
@@ -95,6 +97,7 @@ class Examiner {
                             .ended = it.trouble() != "not-started"});
       if (tree::integer(it.row, "forced_stops") > 0) add_forced_stop(it);
       if (it.trouble() != "none" && !is_consequence(it)) add_trouble(it);
+      if (trial_ == "start") add_taken_ports(it);
     }
     return std::move(out_);
   }
@@ -199,10 +202,13 @@ class Examiner {
 
   void add_not_started(const Seen& it, const Seen* awaited) {
     if (awaits_endless_job(it)) {
-      Symptom& symptom =
-          add(Rule::never_starts, "A service waits for a job to complete, which its restart policy starts again.", it, *awaited,
-              awaited->restart_field(), "Is " + awaited->name + " meant to end? Then give it restart: on-failure, or none.");
-      return offer_policy(symptom, *awaited, "on-failure");
+      Symptom& symptom = add(
+          Rule::never_starts, "A service waits for a job to complete, which its restart policy starts again.", it, *awaited,
+          awaited->restart_field(),
+          "Is " + awaited->name + " meant to end? Then give it restart: on-failure, or none. If not, wait with another condition.");
+      // A service with ports is no job, so the condition is the mistake.
+      if (!tree::has(*awaited->settings, "notes/published")) offer_policy(symptom, *awaited, "on-failure");
+      return;
     }
     if (awaited == nullptr || it.condition_on(awaited->name) != "healthy") {
       add(Rule::never_starts, "A service never starts.", it, it, awaited == nullptr ? "" : "/depends_on/" + awaited->name,
@@ -254,7 +260,8 @@ class Examiner {
       symptom.at.rests_on.emplace_back("a start time of 1s");
     symptom.involves.push_back(needed.workload);
     if (!checked) {
-      if (&victim == &eager && tree::flag(*eager.settings, "server")) offer_policy(symptom, eager, "unless-stopped");
+      if (&victim == &eager && tree::flag(*eager.settings, "server") && !eager.refuses_restarts())
+        offer_policy(symptom, eager, "unless-stopped");
       return;
     }
     symptom.at.fix = Fix{fmt::format("let {} depend on {} with condition: service_healthy", eager.name, written),
@@ -276,9 +283,34 @@ class Examiner {
       symptom.at.rests_on.emplace_back("a program that exits without its dependency");
     if (missed != nullptr && trial_ == "dependency-crash" && !tree::has(*it.settings, "stand_in/reconnects"))
       symptom.at.rests_on.emplace_back("a program that does not reconnect");
+    // Most compose files are for a developer's desk, where nobody misses a policy.
+    if (!counted && std::none_of(services_.begin(), services_.end(), [](const Seen& other) { return other.always_restarts(); }))
+      symptom.at.rests_on.emplace_back("a project that runs unattended, though no service has a restart policy");
     // Such a policy would run a job again and again.
-    if (tree::flag(*it.settings, "server")) return offer_policy(symptom, it, "unless-stopped");
-    symptom.at.rests_on.emplace_back("a program that runs on, though it has no port or health check");
+    if (it.refuses_restarts()) {
+      symptom.at.rests_on.emplace_back("a program that runs on, though its file asks for no restart");
+    } else if (!tree::flag(*it.settings, "server")) {
+      symptom.at.rests_on.emplace_back("a program that runs on, though it has no port");
+    } else {
+      offer_policy(symptom, it, "unless-stopped");
+    }
+  }
+
+  /// The simulated host has no ports, so the file alone decides.
+  void add_taken_ports(const Seen& it) {
+    for (const Value& port : tree::items(*it.settings, "notes/published")) {
+      const auto has_it = [&](const Seen& other) {
+        return other.workload != kNoWorkload && std::ranges::count(tree::items(*other.settings, "notes/published"), port) > 0;
+      };
+      const Seen& first = *std::find_if(services_.begin(), services_.end(), has_it);
+      if (&first == &it && tree::integer(*it.settings, "replicas", 1) < 2) continue;
+      Symptom& symptom = add(Rule::never_starts, "Two containers publish one port of the host, so the second cannot start.", it, it,
+                             "/ports", "Can it have another port, or a range of them?");
+      symptom.at.evidence.front().detail = fmt::format("{} has {} already", first.name, tree::text(port, ""));
+      symptom.at.evidence.front().harm.stuck = true;
+      if (&first == &it) symptom.at.rests_on.emplace_back("Compose, and not a swarm");
+      return;
+    }
   }
 
   void add_forced_stop(const Seen& it) {

@@ -140,11 +140,12 @@ class RouteExaminer {
                  .question = std::move(question)}});
   }
 
-  /// `knob` is "min" or "initial". A revision cannot be changed, so only a Service with a single one gets a fix.
+  /// `knob` is "min" or "initial". A revision cannot be changed, so only a Service with a single one gets a fix, and only if
+  /// Knative names it.
   void offer_scale(Symptom& symptom, const std::string& knob, std::int64_t pods) const {
     const std::size_t revision = symptom.at.object;
     const std::int64_t most = functions_[revision].max_scale;
-    if (listed_ > 1 || (most > 0 && pods > most)) return;
+    if (listed_ > 1 || !functions_[revision].name.ends_with("-00001") || (most > 0 && pods > most)) return;
     const std::string annotation = "autoscaling.knative.dev/" + knob;
     const Value merged = Value::Map{{annotation + "-scale", std::to_string(pods)}, {annotation + "Scale", Value()}};
     symptom.at.fix = Fix{fmt::format("set the annotation {}-scale: \"{}\", in a new revision", annotation, pods),

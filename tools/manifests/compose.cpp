@@ -51,12 +51,12 @@ void check_own(const Draft& draft, const Registry& registry) {
   }
 }
 
-/// Whether the file says that it is meant to run on. Of other services that is only assumed.
+/// Whether the file says that it is meant to run on. Of other services that is only assumed: a job may have a health check too.
 bool is_server(const Draft& draft) {
   if (draft.job) return false;
   if (draft.definition["ports"] || draft.definition["expose"]) return true;
   if (tree::has(draft.own, "stand_in/lifetime") || tree::has(draft.own, "stand_in/work")) return false;
-  return tree::has(draft.settings, "healthcheck") || tree::has(draft.own, "stand_in") || tree::has(draft.own, "protocol");
+  return tree::has(draft.own, "stand_in") || tree::has(draft.own, "protocol");
 }
 
 Value finished(Draft& draft, Findings& findings) {

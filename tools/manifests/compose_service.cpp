@@ -52,6 +52,7 @@ void set_restart(Draft& draft, const Field& field) {
     tree::put(draft.settings, "max_restarts", static_cast<std::int64_t>(std::stol(count)));
   } else if (*word != "none" && *word != "any") {
     const auto n = field.choice("no always on-failure unless-stopped");
+    if (n == 0U) tree::put(draft.settings, "notes/no_restart", true);
     if (n > 0U) tree::put(draft.settings, "restart", *n == 1 ? "always" : *n == 2 ? "on-failure" : "unless-stopped");
   } else if (*word == "any") {
     tree::put(draft.settings, "restart", "always");
@@ -125,6 +126,8 @@ void set_restart_policy(Draft& draft, const Field& policy) {
   leave_out(draft, policy["window"], "deploy.restart_policy.window");
   const std::size_t n = policy["condition"].choice("any always none no on-failure unless-stopped").value_or(2);
   tree::put(draft.settings, "restart", n < 2 ? "always" : n < 4 ? "no" : n == 4 ? "on-failure" : "unless-stopped");
+  tree::erase(draft.settings, "notes/no_restart");
+  if (policy["condition"] && (n == 2 || n == 3)) tree::put(draft.settings, "notes/no_restart", true);
   tree::erase(draft.settings, "max_restarts");
   if (n == 4) set_given(draft, "max_restarts", policy["max_attempts"].integer(0, 1 << 30));
   if (n != 4) leave_out(draft, policy["max_attempts"], "deploy.restart_policy.max_attempts");
@@ -153,14 +156,28 @@ void set_image(Draft& draft, const Field& field) {
   set_given(draft, "image", open ? std::optional(*raw) : name);
 }
 
-bool binds_one_port(const Field& port) {
-  std::set<std::string> unset;
-  const Value& written = port.value->map() != nullptr ? *port["published"].value : *port.value;
-  if (written.text() == nullptr) return port.value->map() != nullptr && written.integer() != nullptr;
-  const auto text = interpolate(*written.text(), port.source->variables, unset);
-  if (!text || text->find('-') != std::string::npos) return false;
-  const std::size_t colon = text->rfind(':');
-  return port.value->map() != nullptr || (colon != std::string::npos && colon > 0 && (*text)[colon - 1] != ':');
+/// The port of the host that only one container can have, as "[ADDRESS:]NUMBER/PROTOCOL". Empty: Docker chooses a free one.
+std::string published_port(const Field& port) {
+  const auto text_of = [&](const Value& written) {
+    std::set<std::string> unset;
+    if (written.text() == nullptr) return written.is_nil() ? std::string() : written.to_json();
+    const auto text = interpolate(*written.text(), port.source->variables, unset);
+    return text ? *text : std::string();
+  };
+  std::string host;
+  std::string protocol;
+  if (port.value->map() != nullptr) {
+    const std::string address = text_of(*port["host_ip"].value);
+    host = (address.empty() ? "" : address + ":") + text_of(*port["published"].value);
+    protocol = text_of(*port["protocol"].value);
+  } else {
+    const std::string text = text_of(*port.value);
+    if (const std::size_t colon = text.rfind(':'); colon != std::string::npos) host = text.substr(0, colon);
+    if (const std::size_t slash = text.find('/'); slash != std::string::npos) protocol = text.substr(slash + 1);
+  }
+  if (host.starts_with("0.0.0.0:")) host.erase(0, host.find(':') + 1);
+  const bool is_one = !host.empty() && !host.ends_with(':') && host != "0" && host.find('-') == std::string::npos;
+  return is_one ? host + "/" + (protocol.empty() ? "tcp" : protocol) : "";
 }
 
 void set_own(Draft& draft, const Field& own) {
@@ -233,7 +250,12 @@ void read_service(Draft& draft) {
       imply_dependencies(draft, key, field);
   }
   check_ports(definition["ports"]);
-  for (const Field& port : definition["ports"].items()) draft.binds_port = draft.binds_port || binds_one_port(port);
+  for (const Field& port : definition["ports"].items()) {
+    const std::string published = published_port(port);
+    if (published.empty()) continue;
+    draft.binds_port = true;
+    tree::append(draft.settings, "notes/published", published);
+  }
   for (const Field& profile : definition["profiles"].items()) {
     if (const auto name = profile.text()) tree::append(draft.settings, "profiles", *name);
   }

@@ -161,7 +161,7 @@ void check_shape(const Field& map, std::string_view name) {
 
 /// Whether each `${` begins a variable that ends.
 bool has_sound_variables(std::string_view text) {
-  const auto in_name = [](unsigned char c) { return c == '_' || std::isalnum(c) != 0; };
+  const auto in_name = [](char c) { return c == '_' || std::isalnum(static_cast<unsigned char>(c)) != 0; };
   const std::size_t last_brace = text.rfind('}');
   for (std::size_t at = text.find('$'); at != std::string_view::npos; at = text.find('$', at + 2)) {
     if (text.substr(at + 1, 1) != "{") continue;

@@ -61,6 +61,13 @@ StatefulSet stateful_set_of(const Value& spec, std::optional<std::int32_t> repli
     out.claim_templates.push_back(tree::text(claim, "metadata/name"));
     out.claim_access->push_back(access_of(tree::at(claim, "spec")));
   }
+  // The claim of a template replaces a volume of its name (stateful_set_utils.go, updateStorage).
+  PodSpec pod = *out.pod.spec;
+  for (const Value& volume : tree::items(spec, "template/spec/volumes")) {
+    if (std::ranges::count(out.claim_templates, tree::text(volume, "name")) > 0)
+      std::erase(pod.claims, tree::text(volume, "persistentVolumeClaim/claimName"));
+  }
+  out.pod.spec = std::move(pod);
   return out;
 }
 

@@ -159,4 +159,12 @@ TEST_CASE("kubernetes volumes: the claims of a StatefulSet have the access modes
   CHECK(claims[1].zone.empty());
 }
 
+TEST_CASE("kubernetes volumes: the claim of a template replaces a volume of its name", "[kubernetes]") {
+  Cluster c({.objects = {workload("StatefulSet", "a", {.spec = claim_template("ReadWriteOnce"), .pod = kMount})}});
+  const std::vector<Pod> pods = c.until(10_s).all<Pod>(Kind::pod);
+  REQUIRE_FALSE(pods.empty());
+  CHECK(pods.front().claims == std::vector<std::string>{"data-a-0"});
+  CHECK(pods.front().status.ready);
+}
+
 }  // namespace cluster_test::volumes
