@@ -17,7 +17,6 @@ namespace {
 constexpr std::int64_t kSlower = 4;
 // The variation has at most doubled the load. A quarter of it is half of what the scenario was written for.
 constexpr std::int64_t kLighter = 4;
-constexpr std::uint64_t kControlSeeds = 8;
 
 Duration bound_of(const Scenario& scenario, const std::string& claim) {
   Duration usual = kProgressWithin;
@@ -74,12 +73,12 @@ bool violates(const Scenario& scenario, std::uint64_t seed, const std::string& c
   return run.report().violation() != nullptr;
 }
 
-/// A bug needs its luck with the order of events. Numbers that do not fit each other need none, and fail in four of a few seeds.
-bool follows_from_variation(const Scenario& original, const Scenario& varied, std::uint64_t seed, const std::string& claim,
-                            std::uint64_t seeds) {
+/// A bug needs much luck with the order of events. Numbers that do not fit each other need little.
+bool follows_from_variation(const Scenario& original, const Scenario& varied, std::uint64_t seed, const std::string& claim) {
+  constexpr std::uint64_t kSeeds = 32;
   constexpr std::uint64_t kEnough = 4;
   std::uint64_t violated = 1;  // the seed itself
-  for (std::uint64_t i = 1; i < seeds && violated < kEnough; ++i) {
+  for (std::uint64_t i = 1; i < kSeeds && violated < kEnough; ++i) {
     if (!violates(varied, seed + i, claim)) continue;
     if (violates(original, seed + i, claim)) return false;
     ++violated;
@@ -91,9 +90,7 @@ bool follows_from_variation(const Scenario& original, const Scenario& varied, st
 bool tolerates_fewer_faults(const Scenario& original, const Scenario& varied, std::uint64_t seed, const std::string& claim) {
   Scenario calm = varied;
   calm.plan = {};
-  // Only some seeds leave a server broken outside of the core.
-  const std::uint64_t seeds = varied.plan.cores.empty() ? kControlSeeds : 4 * kControlSeeds;
-  return !violates(calm, seed, claim) && follows_from_variation(original, varied, seed, claim, seeds);
+  return !violates(calm, seed, claim) && follows_from_variation(original, varied, seed, claim);
 }
 
 /// How many ranges of a setting NAME_min and a setting NAME_max have only one value.
@@ -155,7 +152,7 @@ std::string PromiseLimits::passed(const Scenario& original, const Variation& var
   // Protocols break ties by random timeouts. Without a range to draw from, Raft's votes are split for ever.
   const bool loses_chance = closed_ranges(varied) > closed_ranges(original);
   const bool breakable = loses_chance || breakable_.contains(name_by_protocol(varied, violation.name));
-  return breakable && follows_from_variation(original, varied, seed, violation.name, kControlSeeds) ? "settings" : "";
+  return breakable && follows_from_variation(original, varied, seed, violation.name) ? "settings" : "";
 }
 
 }  // namespace sim::cli

@@ -5,7 +5,7 @@
 //   overload  liveness fails, and so do many requests in the quiet time; with a quarter of the load, far fewer do
 //   slower    liveness fails, but holds in the same run with four times its bound
 //   faults    liveness fails often after a system was varied, but not without faults
-//   settings  the claim is one that settings alone can break, and the variation breaks it in most seeds and the original in none
+//   settings  the claim is one that settings alone can break, and the variation breaks it often and the original never
 #pragma once
 
 #include <set>
