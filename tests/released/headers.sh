@@ -35,7 +35,10 @@ none() { [ -z "$2" ] || fail "$1: $2"; }
 installs --component engine
 none "the component engine has lost" "$(released engine | comm -23 - installed)"
 # Students get this component, and it must not hold what their labs ask for.
-none "the component engine has headers of protocols" "$(released protocols | comm -12 - installed)"
+grep -v '^#' "$FAULTLINE_SOURCE_DIR/cmake/data-headers.txt" | sort >data
+none "the component engine has headers of protocols" "$(released protocols | comm -12 - installed | comm -23 - data)"
+none "data headers that the component engine lacks" "$(comm -23 data installed)"
+none "data headers with a handler" "$( (cd "$include" && xargs grep -l 'void on[_a-z]*(') <data)"
 # The former path of a protocol's header is in this component, and works only together with the other one.
 none "includes that the component engine lacks" "$(unresolved | awk '$1 !~ /^protocols\// || $2 !~ /^protocols\//')"
 
