@@ -7,6 +7,7 @@
 #include <cassert>
 #include <charconv>
 
+#include "protocols/parts/admission/redacted.hpp"
 #include "protocols/platform/kubernetes/read.hpp"
 #include "sim/core/words.hpp"
 
@@ -233,8 +234,7 @@ std::vector<std::size_t> App::budgets_of(const Workload& workload) const {
 }
 
 std::string App::annotation(std::size_t object, std::string_view key) const {
-  const Value* found = tree::at(objects[object].object, "metadata/annotations").find(key);
-  return found == nullptr ? "" : tree::text(*found, "");
+  return admission::annotation_of(objects[object].object, key);
 }
 
 const Value::List& keep_independent(Value::List& objects) {

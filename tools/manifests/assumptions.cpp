@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "protocols/parts/admission/redacted.hpp"
 #include "tools/manifests/draft.hpp"
 #include "tools/manifests/trials.hpp"
 
@@ -36,8 +37,7 @@ std::string_view mark_for(Assumed what) {
 }
 
 Marks marks_of(const Value& object) {
-  const Value* annotation = tree::at(object, "metadata/annotations").find(kAssumedAnnotation);
-  const std::string text = annotation == nullptr ? "" : tree::text(*annotation, "");
+  const std::string text = admission::annotation_of(object, kAssumedAnnotation);
   Marks out;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const std::string word = text.substr(at, text.find(' ', at) - at);

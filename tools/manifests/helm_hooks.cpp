@@ -1,22 +1,16 @@
 #include "tools/manifests/helm_hooks.hpp"
 
+#include "protocols/parts/admission/redacted.hpp"
 #include "tools/manifests/app.hpp"
 
 namespace sim::manifests {
 
-namespace {
-
-std::string helm_annotation(const Value& object, std::string_view key) {
-  const Value* found = tree::at(object, "metadata/annotations").find(key);
-  return found == nullptr ? "" : tree::text(*found, "");
-}
-
-}  // namespace
+using admission::annotation_of;
 
 void leave_out_idle_hooks(Objects& objects) {
   std::vector<std::string> names;
   std::erase_if(objects.kept, [&](const yaml::Document& it) {
-    const std::string events = helm_annotation(it.value, "helm.sh/hook");
+    const std::string events = annotation_of(it.value, "helm.sh/hook");
     if (events.empty() || events.find("-install") != std::string::npos || events.find("-upgrade") != std::string::npos)
       return false;
     names.push_back(tree::text(it.value, "kind") + " " + tree::text(it.value, "metadata/name"));
@@ -27,8 +21,8 @@ void leave_out_idle_hooks(Objects& objects) {
 }
 
 bool is_deleted_after_success(const Value& object) {
-  return tree::text(object, "kind") == "Job" && !helm_annotation(object, "helm.sh/hook").empty() &&
-         helm_annotation(object, "helm.sh/hook-delete-policy").find("hook-succeeded") != std::string::npos;
+  return tree::text(object, "kind") == "Job" && !annotation_of(object, "helm.sh/hook").empty() &&
+         annotation_of(object, "helm.sh/hook-delete-policy").find("hook-succeeded") != std::string::npos;
 }
 
 }  // namespace sim::manifests

@@ -6,12 +6,12 @@
 
 namespace protocols::admission {
 
-namespace {
-
 std::string annotation_of(const Value& object, std::string_view key) {
   const Value* found = tree::at(object, "metadata/annotations").find(key);
   return found == nullptr ? "" : tree::text(*found, "");
 }
+
+namespace {
 
 std::optional<std::uint64_t> hexadecimal(std::string_view digits) {
   const char* const end = digits.data() + digits.size();

@@ -24,6 +24,8 @@ inline constexpr std::string_view kOtherRequestsAnnotation = "faultline/other-re
 /// Of the pod that stands for a static one.
 inline constexpr std::string_view kMirrorAnnotation = "kubernetes.io/config.mirror";
 
+/// An annotation of the object itself, or "".
+std::string annotation_of(const sim::Value& object, std::string_view key);
 /// Whether an annotation of an object's own metadata speaks to Faultline. It is kept, and is no part of a digest.
 bool is_instruction(std::string_view key);
 /// Removes from the annotations of a template those that stand for a digest of it.
