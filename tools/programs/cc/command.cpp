@@ -15,20 +15,11 @@
 #include "tools/host/os/spawn.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/symbols/symbols.hpp"
+#include "tools/programs/cc/openmp.hpp"
 
 namespace sim::cli {
 
 namespace {
-
-// With -flto the code would be made by the linker's call, which instruments nothing.
-constexpr std::string_view kOpenMpCompile =
-    "-fopenmp -fsanitize=thread -fsanitize-coverage=trace-pc -fno-inline-atomics -fno-builtin-memcpy -fno-builtin-memmove "
-    "-fno-builtin-memset -fno-builtin-strcpy -fno-builtin-strcat -fno-builtin-sprintf -fno-builtin-snprintf -U_FORTIFY_SOURCE "
-    "-Wno-tsan -fno-lto";
-constexpr std::string_view kOpenMpLink =
-    "-Wl,--wrap=memcpy,--wrap=memmove,--wrap=memset,--wrap=strcpy,--wrap=strcat,--wrap=sprintf,--wrap=snprintf,"
-    "--wrap=pthread_mutex_lock,--wrap=pthread_mutex_trylock,"
-    "--wrap=pthread_mutex_unlock,--wrap=__cxa_guard_acquire,--wrap=__cxa_guard_release,--wrap=__cxa_guard_abort";
 
 using Command = std::vector<std::string>;
 
@@ -126,7 +117,7 @@ int link_openmp(const Command& compiler, const Request& request) {
     const bool for_all = !it.file && !it.words[0].starts_with("-o") && !it.words[0].starts_with("-x");
     if (for_all) compile.insert(compile.end(), it.words.begin(), it.words.end());
   }
-  add_words(compile, kOpenMpCompile);
+  add_words(compile, openmp_compile_flags());
   Command link = compiler;
   for (const Argument& it : request.arguments) {
     if (!it.source()) {
@@ -139,7 +130,7 @@ int link_openmp(const Command& compiler, const Request& request) {
     if (const int code = call_compiler(one); code != 0) return code;
   }
   const bool hybrid = std::any_of(link.begin(), link.end(), calls_mpi);
-  add_words(link, kOpenMpLink);
+  add_words(link, openmp_link_flags());
   if (hybrid && !add_runtime(link, "mpi")) return static_cast<int>(Exit::usage);
   return add_runtime(link, "omp") ? call_compiler(link) : static_cast<int>(Exit::usage);
 }
@@ -160,7 +151,7 @@ int compile_program(bool cxx, const std::vector<std::string>& words) {
   command.insert(command.end(), {"-g", "-fno-optimize-sibling-calls", "-I" + (home_folder() / "lib/faultline/include").string()});
   if (request.openmp && request.links) return link_openmp(command, request);
   for (const Argument& it : request.arguments) command.insert(command.end(), it.words.begin(), it.words.end());
-  if (request.openmp) add_words(command, kOpenMpCompile);
+  if (request.openmp) add_words(command, openmp_compile_flags());
   if (request.links) {
     command.emplace_back("-Wl,--no-as-needed");
     if (!add_runtime(command, "mpi")) return static_cast<int>(Exit::usage);
