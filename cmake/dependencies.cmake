@@ -19,6 +19,17 @@ if(NOT FAULTLINE_DW_HEADERS)
   message(FATAL_ERROR "Faultline needs libdw of elfutils: the package libdw-dev of Debian and Ubuntu, elfutils-devel of Fedora")
 endif()
 set(elfutils -l:libdw.so.1 -l:libelf.so.1)
+# For gzip, and linked in the same way.
+find_path(FAULTLINE_ZLIB_HEADERS zlib.h)
+if(NOT FAULTLINE_ZLIB_HEADERS)
+  message(FATAL_ERROR "Faultline needs zlib: the package zlib1g-dev of Debian and Ubuntu, zlib-devel of Fedora")
+endif()
+set(zlib -l:libz.so.1)
+# For OTLP as protobuf. It has only headers.
+find_path(FAULTLINE_PROTOZERO_HEADERS protozero/pbf_reader.hpp)
+if(NOT FAULTLINE_PROTOZERO_HEADERS)
+  message(FATAL_ERROR "Faultline needs protozero: the package libprotozero-dev of Debian and Ubuntu, protozero-devel of Fedora")
+endif()
 # For sweeps over several cores; without it they take one.
 find_package(OpenMP QUIET COMPONENTS CXX)
 # For sweeps over several machines, under mpirun. The C interface is all that is used.

@@ -25,11 +25,12 @@ set_source_files_properties(${generated}/version.cpp PROPERTIES SKIP_PRECOMPILE_
 faultline_room(host/modules LIBRARIES ${CMAKE_DL_LIBS} SEES sim/core sim/check sim/scenario tools/host/os)
 faultline_arrows(tools/host/modules protocols/compute/mpi)  # its hook
 faultline_room(host/report SEES ${engine} tools/host/os)
-faultline_room(host/files SEES ${engine} tools/host/os tools/host/report)
+faultline_room(host/files LIBRARIES ${zstd} ${zlib} SEES ${engine} tools/host/os tools/host/report)
+target_include_directories(tools_host_files SYSTEM PRIVATE ${FAULTLINE_ZLIB_HEADERS})
 faultline_arrows(tools/host/options sim/scenario tools/host/os)
 set(host ${engine} sim/script tools/host/os tools/host/report tools/host/files)
 list(TRANSFORM host REPLACE "/" "_" OUTPUT_VARIABLE host_libraries)
-faultline_module(host OBJECTS ${host_libraries} tools_host_modules LIBRARIES fmt::fmt ${zstd} ${CMAKE_DL_LIBS})
+faultline_module(host OBJECTS ${host_libraries} tools_host_modules LIBRARIES fmt::fmt ${zstd} ${zlib} ${CMAKE_DL_LIBS})
 
 # A module of its own, so that only the commands that read binaries load libdw.
 faultline_room(host/symbols LIBRARIES ${elfutils} SEES sim/core)
