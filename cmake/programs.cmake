@@ -21,7 +21,7 @@ faultline_tool(cc OBJECTS tools_programs_cc USES tool_symbols)
 
 # ---- MPI. The runtime has the ints of MPI's C interface, and sums of the program's integers may wrap.
 faultline_runtime(faultline_mpi_runtime faultline-mpi tools/programs/mpi/runtime)
-faultline_arrows(tools/programs/mpi/runtime protocols/compute/mpi)
+faultline_arrows(tools/programs/mpi/runtime protocols/compute/mpi tools/programs/openmp/runtime)
 target_compile_options(faultline_mpi_runtime PRIVATE -fwrapv $<$<CONFIG:Release>:-O2> -Wno-sign-conversion -U_FORTIFY_SOURCE)
 target_link_options(faultline_mpi_runtime PRIVATE LINKER:-Bsymbolic-functions)
 foreach(header IN ITEMS mpi.h faultline_mpi_absent.h faultline_mpi_functions.h)
