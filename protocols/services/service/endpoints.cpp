@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <set>
 
 namespace protocols::services {
 
@@ -50,6 +49,9 @@ namespace {
 
 std::string wrong_endpoint(const Endpoint& e) {
   if (e.failures > sim::Ratio::one()) return "\"failures\" must be at most 100%";
+  if (std::max({e.variant, e.after, e.failures_after}) > sim::Ratio::one())
+    return R"("variant", "after" and "failures_after" must be at most 100%)";
+  if (e.calls.empty() && std::max(e.after, e.failures_after) > sim::Ratio{}) return R"("after" and "failures_after" need "calls")";
   if (e.share.billionths > 1'000'000 * sim::Ratio::kOne) return "\"share\" must be at most 1000000";
   if (!e.spread.empty() && (e.spread.begin()->first != sim::Ratio{} || e.spread.rbegin()->first != sim::Ratio::one()))
     return "\"spread\" must begin at 0% and end at 100%";
@@ -68,13 +70,21 @@ std::string wrong_endpoint(const Endpoint& e) {
 std::string read_endpoints(void* into, const sim::Value& from) { return read_objects<Endpoint>(into, from); }
 
 std::string wrong_endpoints(const std::vector<Endpoint>& endpoints) {
-  std::set<std::string> names;
+  std::map<std::string, const Endpoint*> first_named;
   for (const Endpoint& e : endpoints) {
     if (e.name.empty()) return "each endpoint needs a \"name\"";
-    if (!names.insert(e.name).second) return "two endpoints have the name " + sim::to_json(e.name);
+    const auto [first, fresh] = first_named.try_emplace(e.name, &e);
+    if (!fresh && std::min(e.variant, first->second->variant) == sim::Ratio{})
+      return "two endpoints have the name " + sim::to_json(e.name) +
+             R"(; variants of one endpoint each need a weight in "variant")";
     if (const std::string wrong = wrong_endpoint(e); !wrong.empty()) return "endpoint " + sim::to_json(e.name) + ": " + wrong;
   }
   return {};
+}
+
+sim::Duration share_of(sim::Duration time, sim::Ratio share) {
+  __extension__ using Wide = unsigned __int128;
+  return {static_cast<std::int64_t>(Wide{share.billionths} * static_cast<std::uint64_t>(time.ns) / sim::Ratio::kOne)};
 }
 
 sim::Duration spread_time(sim::Rng& rng, sim::Duration time, const Spread& spread) {

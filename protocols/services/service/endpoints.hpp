@@ -37,13 +37,19 @@ struct Endpoint {
   sim::Ratio failures{};       ///< in addition to those of the service
   std::uint32_t priority = 0;  ///< 0 is the most important. Calls inherit it
   std::vector<Downstream> calls;
-  SIM_DESCRIBE(Endpoint, name, share, time, spread, failures, priority, calls)
+  /// Above 0: several entries may have this name. A call to the name gets one of them, by these weights. So calls go together.
+  sim::Ratio variant{};
+  sim::Ratio after{};           ///< the share of its own work that follows its calls. A failed request leaves it out
+  sim::Ratio failures_after{};  ///< the share that fails at its end, when its calls are made
+  SIM_DESCRIBE(Endpoint, name, share, time, spread, failures, priority, calls, variant, after, failures_after)
 };
 
 /// The first problem with these endpoints, or "".
 std::string wrong_endpoints(const std::vector<Endpoint>& endpoints);
 /// A random time by a `spread` that is not empty.
 sim::Duration spread_time(sim::Rng& rng, sim::Duration time, const std::map<sim::Ratio, sim::Ratio>& spread);
+/// That part of a time. `share` is at most 100 %.
+sim::Duration share_of(sim::Duration time, sim::Ratio share);
 /// Reads the setting `endpoints` into a vector of them. Returns its first mistake, or "".
 std::string read_endpoints(void* into, const sim::Value& from);
 

@@ -193,7 +193,9 @@ void Node::begin(sim::Ctx& ctx, std::uint64_t id, Job job) {
   }
   ctx.tell(Deed{.did = Did::started, .at = ctx.steady_now(), .job = id});
   ctx.tell(sim::SpanEvent{.phase = Phase::started, .job = job.span});
-  const sim::Duration takes = work_time(ctx, job);
+  sim::Duration takes = work_time(ctx, job);
+  if (!config.endpoints.empty()) job.work_after = share_of(takes, config.endpoints[job.endpoint].after);
+  takes = takes - job.work_after;
   jobs.emplace(id, std::move(job));
   if (takes > sim::Duration{}) {
     ctx.work(takes);
@@ -231,6 +233,7 @@ void Node::on(sim::Ctx& ctx, const Worked& timer) {
 // A worker has finished its own part: the job fails, needs calls, or is done.
 void Node::worked(sim::Ctx& ctx, std::uint64_t id) {
   Job& job = jobs.at(id);
+  if (job.called) return conclude(ctx, id);
   sim::Rng& luck = ctx.stream("luck");
   if (luck.chance(config.failures) || (!config.endpoints.empty() && luck.chance(config.endpoints[job.endpoint].failures))) {
     job.status = Status::failed;

@@ -57,7 +57,10 @@ struct Job {
   std::uint32_t endpoint = 0;  ///< if the service has endpoints
   std::uint32_t priority = 0;
   std::vector<std::uint32_t> left;  ///< for each line of its endpoint's `calls`: how many calls are still to begin
-  SIM_DESCRIBE(Job, call, from, deadline, arrived, under_way, open, begun, status, span, endpoint, priority, left)
+  sim::Duration work_after{};       ///< its own work that follows its calls
+  bool called = false;              ///< its calls are over
+  SIM_DESCRIBE(Job, call, from, deadline, arrived, under_way, open, begun, status, span, endpoint, priority, left, work_after,
+               called)
 };
 
 /// One attempt at a call: on the wire, or waiting for its retry.
@@ -262,6 +265,8 @@ struct Node {
   std::uint32_t dependency_named(const std::string& name) const;
   void plan_calls(sim::Ctx& ctx, std::uint64_t id);
   void next_step(sim::Ctx& ctx, std::uint64_t id);
+  void calls_ended(sim::Ctx& ctx, std::uint64_t id);
+  void conclude(sim::Ctx& ctx, std::uint64_t id);
   void begin_line(sim::Ctx& ctx, std::uint64_t id, std::uint32_t line);
   void line_ended(sim::Ctx& ctx, const Attempt& attempt, Status status);
   static std::span<const sim::NodeId> servers_of(const sim::Ctx& ctx, const Dependency& d);

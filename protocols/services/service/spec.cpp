@@ -92,7 +92,7 @@ void add_settings(Spec<Node>& s) {
       {"hedge_share", "hedges that each call of the last budget_window allows"},
       {"cancellation", "tell the server when a call is given up; it drops the job, and cancels its own calls"},
       {"endpoints",
-       "kinds of requests, each with name, share, time, spread, failures, priority and calls; "
+       "kinds of requests, each with name, share, time, spread, failures, priority, calls, variant, after and failures_after; "
        "a call has to, endpoint, times, step, in_turn, fallback and wait"},
       {"shedding", "the request that a full queue refuses: the one that arrives (newest), or the least important one (priority)"},
       {"pick", "the server that gets a call: by the hash of the request's key, or the next one"},

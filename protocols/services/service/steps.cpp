@@ -12,15 +12,21 @@ namespace protocols::services {
 // The endpoint of a request, by its name or by chance. Empty: this service has no endpoints, or not this one.
 std::optional<std::uint32_t> Node::endpoint_for(sim::Ctx& ctx, const std::string& name) const {
   const std::vector<Endpoint>& all = config.endpoints;
-  std::uint64_t shares = 0;
-  for (const Endpoint& e : all) shares += e.share.billionths;
-  if (name.empty() && shares == 0) return std::nullopt;
-  std::uint64_t lot = name.empty() ? ctx.choose("endpoint", shares) : 0;
-  for (std::uint32_t i = 0; i < all.size(); ++i) {
-    if (name.empty() ? lot < all[i].share.billionths : name == all[i].name) return i;
-    lot -= all[i].share.billionths;
+  const auto weight = [&](const Endpoint& e) -> std::uint64_t {
+    if (name.empty()) return e.share.billionths;
+    return e.name == name ? e.variant.billionths : 0;
+  };
+  std::uint64_t weights = 0;
+  for (const Endpoint& e : all) weights += weight(e);
+  if (weights == 0) {
+    const auto named = std::find_if(all.begin(), all.end(), [&](const Endpoint& e) { return e.name == name; });
+    if (named == all.end()) return std::nullopt;
+    return static_cast<std::uint32_t>(named - all.begin());
   }
-  return std::nullopt;
+  std::uint64_t lot = ctx.choose("endpoint", weights);
+  std::uint32_t drawn = 0;
+  for (; lot >= weight(all[drawn]); ++drawn) lot -= weight(all[drawn]);
+  return drawn;
 }
 
 std::uint32_t Node::dependency_named(const std::string& name) const {
@@ -45,13 +51,29 @@ void Node::next_step(sim::Ctx& ctx, std::uint64_t id) {
   for (std::size_t i = 0; i < lines.size(); ++i) {
     if (job.left[i] > 0) step = std::min(step.value_or(lines[i].step), lines[i].step);
   }
-  if (!step || job.status != Status::ok) return finish(ctx, id);
+  if (job.status != Status::ok) return finish(ctx, id);
+  if (!step) return calls_ended(ctx, id);
   job.open = 1;  // a call that a guard refuses ends at once, and must not end the step
   for (std::uint32_t i = 0; i < lines.size(); ++i) {
     if (lines[i].step != *step) continue;
     for (std::uint32_t n = lines[i].in_turn ? 1 : job.left[i]; n > 0 && job.left[i] > 0; --n) begin_line(ctx, id, i);
   }
   if (--job.open == 0) next_step(ctx, id);
+}
+
+void Node::calls_ended(sim::Ctx& ctx, std::uint64_t id) {
+  Job& job = jobs.at(id);
+  job.called = true;
+  if (job.work_after == sim::Duration{}) return conclude(ctx, id);
+  ctx.work(job.work_after);
+  ctx.send_at_once(ctx.self(), Worked{id});
+}
+
+void Node::conclude(sim::Ctx& ctx, std::uint64_t id) {
+  Job& job = jobs.at(id);
+  const sim::Ratio failures = config.endpoints[job.endpoint].failures_after;
+  if (failures > sim::Ratio{} && ctx.stream("luck-after").chance(failures)) job.status = Status::failed;
+  finish(ctx, id);
 }
 
 void Node::begin_line(sim::Ctx& ctx, std::uint64_t id, std::uint32_t line) {
