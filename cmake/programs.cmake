@@ -19,6 +19,15 @@ endfunction()
 faultline_command(programs/cc SEES tools/host/symbols)
 faultline_tool(cc OBJECTS tools_programs_cc USES tool_symbols)
 
+# ---- The drop-in folder. `simulate` knows by its name what to be (tools/cli/drop_in.cpp). The links are right in an installation too.
+if(CMAKE_CXX_COMPILER MATCHES "/lib/faultline/bin/")
+  message(FATAL_ERROR "${CMAKE_CXX_COMPILER} would give Faultline its own OpenMP runtime. Take that folder out of PATH.")
+endif()
+file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/lib/faultline/bin)
+foreach(name IN ITEMS mpiexec mpirun mpicc mpicxx mpic++ mpiCC mpifort mpif77 mpif90 mpifc cc gcc c++ g++ gfortran f95)
+  file(CREATE_LINK ../../../bin/simulate ${PROJECT_BINARY_DIR}/lib/faultline/bin/${name} SYMBOLIC)
+endforeach()
+
 # ---- MPI. The runtime has the ints of MPI's C interface, and sums of the program's integers may wrap.
 faultline_runtime(faultline_mpi_runtime faultline-mpi tools/programs/mpi/runtime)
 faultline_arrows(tools/programs/mpi/runtime protocols/compute/mpi tools/programs/openmp/runtime)
@@ -30,7 +39,7 @@ endforeach()
 # These two use only the headers of the system, so that `faultline::engine` links without it.
 faultline_room(programs/mpi FILES *.cpp SEES sim/core tools/host/os tools/host/symbols)
 faultline_arrows(tools/programs/mpi protocols/compute/mpi)
-faultline_command(programs/mpi/mpirun SEES ${search} tools/programs/mpi)
+faultline_command(programs/mpi/mpirun EXCEPT launchers.cpp SEES ${search} tools/programs/mpi)
 faultline_arrows(tools/programs/mpi/mpirun protocols/compute/mpi)
 faultline_tool(mpirun OBJECTS tools_programs_mpi tools_programs_mpi_mpirun USES tool_search tool_symbols)
 

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "sim/core/words.hpp"
+#include "tools/cli/drop_in.hpp"
 #include "tools/completion/command.hpp"
 #include "tools/host/files/program_files.hpp"
 #include "tools/host/options.hpp"
@@ -166,8 +167,10 @@ std::string first_tutorial() {
 
 int run_arguments(int argc, char** argv, const Registry& registry, const Program& program) {
   prepare_ending();
+  leave_drop_in_folders();
   if (const std::vector<std::string> words(argv, argv + argc); argc > 2 && (words[1] == "cc" || words[1] == "c++")) {
-    if (words[2] != "--help" && words[2] != "-h") return compile_program(words[1] == "c++", {words.begin() + 2, words.end()});
+    const bool own = words[2] == "--help" || words[2] == "-h" || words[2] == "--print-path";
+    if (!own) return compile_program(words[1] == "c++" ? kSimulateCxx : kSimulateCc, {words.begin() + 2, words.end()});
   }
   CLI::App app{kIntroduction + first_tutorial() + "\n", "simulate"};
   app.require_subcommand(0, 1);  // with no command, the help is printed

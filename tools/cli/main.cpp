@@ -1,6 +1,9 @@
 // simulate: the host. It reads the command line, and loads a protocol or a tool when that is needed.
+#include <algorithm>
+
 #include "tools/check/command.hpp"
 #include "tools/cli/arguments.hpp"
+#include "tools/cli/drop_in.hpp"
 #include "tools/diff/command.hpp"
 #include "tools/drill/command.hpp"
 #include "tools/explore/command.hpp"
@@ -74,7 +77,9 @@ Exit maelstrom_serve(const std::string& program) { return IN_TOOL("maelstrom", m
 Exit run_mpi_program(const MpirunOptions& options, const Registry& registry) {
   return IN_TOOL("mpirun", run_mpi_program)(options, registry);
 }
-int compile_program(bool cxx, const std::vector<std::string>& words) { return IN_TOOL("cc", compile_program)(cxx, words); }
+int compile_program(const Wrapper& wrapper, const std::vector<std::string>& words) {
+  return IN_TOOL("cc", compile_program)(wrapper, words);
+}
 Exit check_histories(const CheckOptions& options) { return IN_TOOL("check", check_histories)(options); }
 
 namespace lab {
@@ -92,6 +97,14 @@ Exit lab_judge(const Registry& registry) { return IN_TOOL("lab", lab_judge)(regi
 }  // namespace sim::cli
 
 int main(int argc, char** argv) {
+  std::vector<std::string> words(argv, argv + argc);
+  if (const std::optional<int> code = sim::cli::run_drop_in_compiler(words)) return *code;
+  words = sim::cli::with_drop_in_launcher(std::move(words));
+  std::vector<char*> pointers(words.size() + 1);
+  std::transform(words.begin(), words.end(), pointers.begin(), [](std::string& word) { return word.data(); });
+  argc = static_cast<int>(words.size());
+  argv = pointers.data();
+
   sim::Registry registry;
   sim::cli::report_crashes(registry, argc, argv);
   sim::cli::convert_manifests_with(sim::cli::convert_manifests);

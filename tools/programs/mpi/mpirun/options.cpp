@@ -5,36 +5,63 @@
 #include <memory>
 
 #include "tools/host/options.hpp"
+#include "tools/programs/mpi/mpirun/launchers.hpp"
 
 namespace sim::cli {
 
 namespace {
 
+void remove_words(int& argc, char** argv, int at, int count) {
+  std::rotate(argv + at, argv + at + count, argv + argc);
+  argc -= count;
+}
+
+/// Reads the options from `at` on, and takes those of other launchers off the command line. Returns the place after the last one.
+int take_launcher_flags(CLI::App& command, int& argc, char** argv, int at, MpirunOptions& options, mpi::LauncherFlags& flags) {
+  while (at < argc && argv[at][0] == '-' && std::string_view(argv[at]) != "--") {
+    if (const char* own = mpi::own_spelling(argv[at])) argv[at] = const_cast<char*>(own);  // nobody writes to these words
+    const std::string name = argv[at];
+    const CLI::Option* option = command.get_option_no_throw(name);
+    const int foreign = option != nullptr ? 0 : static_cast<int>(flags.take({argv + at, argv + argc}));
+    const bool has_value = at + 1 < argc && (name == "--color" || (option != nullptr && option->get_items_expected_min() > 0));
+    const int words = foreign > 0 ? foreign : has_value ? 2 : 1;
+    const bool repeated =
+        !name.starts_with("--seed") && !name.starts_with("--bundle") && !name.starts_with("--out") && !name.starts_with("--jobs");
+    if (repeated) options.words.insert(options.words.end(), argv + at, argv + at + words);
+    remove_words(argc, argv, at, foreign);
+    at += words - foreign;
+  }
+  return at;
+}
+
 /// Takes the program's own arguments off the command line: all words after its name, as every mpirun does. Only --seeds may stand
-/// among them, unless "--" comes before the program.
-void take_program_words(CLI::App& command, int& argc, char** argv, MpirunOptions& options) {
+/// among them, and colons that begin further programs, unless "--" comes before the program.
+void take_program_words(CLI::App& command, int& argc, char** argv, MpirunOptions& options, mpi::LauncherFlags& flags) {
   const auto is = [&](int at, std::string_view word) { return at < argc && argv[at] == word; };
   int at = is(1, "--color") ? 3 : argc > 1 && std::string_view(argv[1]).starts_with("--color=") ? 2 : 1;
   if (!is(at++, "mpirun")) return;
-  for (int words = 1; at < argc && argv[at][0] == '-' && !is(at, "--"); at += words) {
-    if (is(at, "-np")) argv[at][2] = '\0';
-    const std::string name = argv[at];
-    const CLI::Option* option = command.get_option_no_throw(name);
-    words = at + 1 < argc && (name == "--color" || (option != nullptr && option->get_items_expected_min() > 0)) ? 2 : 1;
-    const bool repeated = !name.starts_with("--seed") && !name.starts_with("--bundle") && !name.starts_with("--out");
-    if (repeated) options.words.insert(options.words.end(), argv + at, argv + at + words);
-  }
+  const bool as_launcher = is(at, mpi::kAsLauncher);
+  if (as_launcher) remove_words(argc, argv, at, 1);
+  at = take_launcher_flags(command, argc, argv, at, options, flags);
   const bool verbatim = is(at, "--");
   if (verbatim) options.words.emplace_back(argv[at++]);
   if (at >= argc) return;
   for (int i = at + 1; !verbatim && i + 1 < argc; ++i) {
     if (!is(i, "--seeds")) continue;
-    std::rotate(argv + at, argv + i, argv + i + 2);
-    at += 2;
+    if (as_launcher) {
+      options.words.emplace_back("--");  // the command that repeats the run must leave it to the program too
+    } else {
+      std::rotate(argv + at, argv + i, argv + i + 2);
+      at += 2;
+    }
     break;
   }
   options.words.insert(options.words.end(), argv + at, argv + argc);
-  options.arguments.assign(argv + at + 1, argv + argc);
+  if (verbatim) {
+    options.arguments.assign(argv + at + 1, argv + argc);
+  } else {
+    flags.take_parts({argv + at + 1, argv + argc}, options);
+  }
   argc = at + 1;
 }
 
@@ -59,6 +86,8 @@ void add_job_options(CLI::App& command, const std::shared_ptr<MpirunOptions>& op
   command.add_flag_callback(
       "--leaks", [options] { options->settings.emplace_back("leaks", "true"); },
       "Also demand that communicators, groups, types and operators are freed");
+  command.add_flag("--compute-time", options->compute_time,
+                   "Computing takes virtual time, counted as `omp` counts it. Build with --instrument or -fopenmp");
   add_list("--ignore", options->ignored, "CLAIM", "Do not check this claim, for example output-repeats");
   command.add_option("--scenario", options->scenario, "Take hosts, network and faults from this scenario")->type_name("FILE");
   add_list("--set", options->sets, "PATH=VALUE", "Change a field of the scenario, for example network.loss=1%");
@@ -72,7 +101,9 @@ void add_mpirun(CLI::App& app, int& argc, char** argv, const Registry& registry,
   CLI::App* command = app.add_subcommand("mpirun", "Run an MPI program on simulated hosts, and find its deadlocks and races");
   command->add_option("PROGRAM", options->program, "A program that `simulate cc` has built. Its own arguments follow it")
       ->required();
-  command->add_option("-n,--np", options->ranks, "The number of ranks. Default: 4")->check(CLI::Range(1U, 4096U))->type_name("N");
+  command->add_option("-n,--np", options->ranks, "The number of ranks. Default: 4")
+      ->check(CLI::Range(1U, mpi::kMostRanks))
+      ->type_name("N");
   CLI::Option* seed = command->add_option("--seed", options->seed, "It decides the order of ranks, wildcards and buffering")
                           ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX}))
                           ->type_name("N")
@@ -80,6 +111,9 @@ void add_mpirun(CLI::App& app, int& argc, char** argv, const Registry& registry,
   command->add_option("--seeds", options->seeds, "Run these seeds until one fails, and compare their output")
       ->type_name("A..B")
       ->excludes(seed);
+  command->add_option("--jobs", options->jobs, "How many seeds run at a time. Default: all cores")
+      ->check(CLI::Range(1U, 1024U))
+      ->type_name("N");
   add_job_options(*command, options);
   command->add_option("--stdin", options->input, "What rank 0 reads. Default: the standard input")->type_name("FILE");
   command->add_flag("--tag-output", options->tag_output, "Begin each line of output with its rank");
@@ -88,12 +122,19 @@ void add_mpirun(CLI::App& app, int& argc, char** argv, const Registry& registry,
   CLI::Option* json = command->add_flag("--json", options->json, "Print the report and the output as one JSON object");
   command->add_flag("--verbose", options->verbose, "Print the full report: every fault, measure and claim")->excludes(json);
   command->footer(
-      "\nThe program's output goes to standard output, and the report to standard error.\n\nExamples:\n"
+      "\nThe program's output goes to standard output, and the report to standard error.\n"
+      "It also takes the usual flags of Open MPI and MPICH, such as -np, -x, -genv and -wdir.\n\nExamples:\n"
       "  simulate cc ring.c -o ring\n  simulate mpirun -n 4 ./ring\n  simulate mpirun -n 8 --seeds 1..100 --bundle bug.json "
       "./solver input.txt");
-  command->callback(
-      [&registry, &chosen, options] { chosen = [&registry, options] { return run_mpi_program(*options, registry); }; });
-  take_program_words(*command, argc, argv, *options);
+  auto flags = std::make_shared<mpi::LauncherFlags>();
+  take_program_words(*command, argc, argv, *options, *flags);
+  // Before CLI11 can miss the program, which a refused flag may have taken with it.
+  command->preparse_callback([flags](std::size_t) {
+    if (!flags->refusal().empty()) throw CLI::ValidationError(flags->refusal());
+  });
+  command->callback([&registry, &chosen, options, flags] {
+    chosen = [&registry, options, flags] { return flags->apply(*options) ? run_mpi_program(*options, registry) : Exit::usage; };
+  });
 }
 
 }  // namespace sim::cli

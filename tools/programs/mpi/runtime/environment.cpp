@@ -2,6 +2,7 @@
 #include <cstdlib>
 
 #include "tools/programs/mpi/runtime/requests.hpp"
+#include "tools/programs/mpi/runtime/singleton.hpp"
 
 namespace faultline::mpi {
 
@@ -43,6 +44,7 @@ struct InfoHandles : Handles<MPI_Info, Info> {
 };
 
 void initialize(int level) {
+  if (self().socket < 0) restart_as_singleton();
   if (self().socket < 0 || self().initialized)
     fail(Promise::arguments_valid, "calls " + self().here.text() + " after an earlier MPI_Init");
   self().initialized = true;

@@ -1,0 +1,25 @@
+# A project that knows nothing of Faultline. tests/cli/drop_in.sh builds it.
+cmake_minimum_required(VERSION 3.16)
+project(unchanged C)
+find_package(MPI REQUIRED)
+find_package(OpenMP REQUIRED)
+enable_testing()
+
+add_library(count STATIC count.c)
+target_link_libraries(count PRIVATE OpenMP::OpenMP_C)
+
+add_executable(threads threads.c)
+target_link_libraries(threads PRIVATE count)
+add_executable(ranks ranks.c)
+target_link_libraries(ranks PRIVATE MPI::MPI_C)
+add_executable(hybrid ranks.c)
+target_compile_definitions(hybrid PRIVATE HYBRID)
+target_link_libraries(hybrid PRIVATE MPI::MPI_C count)
+
+set(launch ${MPIEXEC_EXECUTABLE} ${MPIEXEC_NUMPROC_FLAG} 2 ${MPIEXEC_PREFLAGS})
+add_test(NAME threads COMMAND threads)
+add_test(NAME ranks COMMAND ${launch} $<TARGET_FILE:ranks>)
+add_test(NAME alone COMMAND ranks)
+add_test(NAME hybrid COMMAND ${launch} $<TARGET_FILE:hybrid>)
+add_test(NAME wrong_threads COMMAND threads race)
+add_test(NAME wrong_ranks COMMAND ${launch} $<TARGET_FILE:ranks> deadlock)
