@@ -148,7 +148,7 @@ fuzzed_by() { # NAME OPTION...
 # changed.
 fuzzed() {
   local job failed=0
-  build_whole fuzz_histories fuzz_traces fuzz_manifests fuzz_runs fuzz_binaries fuzz_baselines
+  build_whole fuzz_histories fuzz_traces fuzz_manifests fuzz_runs fuzz_binaries fuzz_baselines fuzz_arrivals
   mkdir -p build/fuzz/compiled
   gcc -g -x c - -o build/fuzz/compiled/program <<<'static int count; int main(void) { return ++count; }'
   fuzzed_by histories -runs=40000 -max_len=2048 &
@@ -158,6 +158,7 @@ fuzzed() {
   fuzzed_by runs -runs=1000 -max_len=4096 $(printf '%s\n' scenarios/*/ | grep -v mutants) tests/hostile &
   fuzzed_by binaries -runs=20000 -max_len=32768 build/fuzz/compiled &
   fuzzed_by baselines -runs=20000 -max_len=1024 &
+  fuzzed_by arrivals -runs=10000 -max_len=1024 &
   for job in $(jobs -p); do wait "$job" || failed=1; done
   return "$failed"
 }

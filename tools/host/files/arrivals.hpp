@@ -1,4 +1,4 @@
-// Arrivals: reads the CSV files that groups of clients name into the scenario's document, so that a bundle needs no other file.
+// Arrivals: reads the files that groups of clients name into the scenario's document, so that a bundle needs no other file.
 #pragma once
 
 #include <string>
@@ -9,8 +9,9 @@
 
 namespace sim::cli {
 
-/// `options` is the object "arrivals" (sim/scenario/arrivals.hpp), and `bytes` the content of its file. Returns the object with the
-/// members "times", "read_as" and so on. The `where` of an error is a line of the file, or empty.
+/// `options` is the object "arrivals" (sim/scenario/arrivals.hpp), and `bytes` the content of its file: CSV, or another
+/// format of arrivals_formats.hpp, also compressed. Returns the object with the members "times", "read_as" and so on. The `where`
+/// of an error is a line of the file, or empty.
 Result<Value> arrivals_of_csv(std::string_view bytes, const Value& options);
 
 /// Does so for each group of clients that names a file.
