@@ -185,3 +185,25 @@ refused "$cloud.types=[{\"name\": \"own\"}]" 'needs the price of an hour of "own
 refused "$cloud.policies=[{\"actions\": [\"terminat\"]}]" 'did you mean "terminate"'
 exits 2 "$SIMULATE" run "$scratch/base.json" --set "$cloud.groups=[{\"name\": \"vm\", \"zones\": [\"c\"]}]"
 says err 'group "vm": the zone "c" has no rack'
+
+# EC2 Auto Scaling replaces at most a tenth of a group at a time, so 18 of 20 instances outlive a trouble of 20 s.
+cat >"$scratch/unhealthy.json" <<'END'
+{"name": "unhealthy", "duration": "100s", "quiet": "0s",
+ "clients": [{"target": "web", "through": "lb", "interval": "5s", "from": "1s", "retry_after": "60s", "give_up_after": "60s"}], "systems": [
+  {"protocol": "cloud", "nodes": 1, "config": {
+    "images": [{"runs": "web"}], "groups": [{"name": "web", "balancer": "lb", "min": 20, "health": "balancer"}]}},
+  {"name": "racks", "protocol": "cloud-rack", "nodes": 2},
+  {"name": "web", "protocol": "service", "nodes": 0, "config": {
+    "brownout_at": "60s", "brownout_for": "20s", "brownout_factor": 1000, "service_distribution": "fixed"}},
+  {"name": "lb", "protocol": "balancer", "nodes": 1, "config": {"check": "http"}}]}
+END
+replaced() { # UNTIL COUNT [ARGUMENTS...]
+  until=$1
+  count=$2
+  shift 2
+  exits 0 "$SIMULATE" replay "$scratch/unhealthy.json" --set duration=10min --until "$until" --show instances "$@"
+  [ "$(grep -c '^i-.* \(terminated\|shutting-down\)' "$scratch/out")" -eq "$count" ] || fail "not $count replaced until $until"
+}
+replaced 500s 2
+replaced 300s 2 --set systems.2.config.brownout_for=10min
+replaced 500s 4 --set systems.2.config.brownout_for=10min

@@ -97,18 +97,35 @@ void Node::scale(sim::Ctx& ctx, std::uint32_t number) {
   fleet.put(size);
 }
 
+// An instance that no longer runs is replaced at once. One that only fails the balancer's check waits until less than a tenth of
+// the group is missing or warms up, so that a short trouble or a wrong check does not end them all (EC2 Auto Scaling, "How Amazon
+// EC2 Auto Scaling minimizes downtime").
 void Node::replace_unhealthy(sim::Ctx& ctx, std::uint32_t number) {
   const Group& group = config.groups[number];
   const Time now = ctx.steady_now();
+  const auto replace = [&](std::uint32_t member) {
+    ctx.mark("replaced");
+    move(ctx, fleet[member], State::shutting_down);
+  };
+  std::vector<std::uint32_t> refused;
   for (const std::uint32_t member : std::set<std::uint32_t>(fleet.members[number])) {
     const Instance& instance = fleet[member];
     const auto last = vitals.find(member);
-    bool fails = last != vitals.end() && (last->second.failed || (last->second.refused && group.health == Health::balancer));
-    BUG(impaired_kept) fails = false;
+    bool judged = last != vitals.end() && now - instance.since() >= group.grace;
+    BUG(impaired_kept) judged = false;
     const bool silent = now - fleet.racks.at(instance.rack).heard > config.patience();
-    if (!silent && !(fails && now - instance.since() >= group.grace)) continue;
-    ctx.mark("replaced");
-    move(ctx, instance, State::shutting_down);
+    if (silent || (judged && last->second.failed)) {
+      replace(member);
+    } else if (judged && last->second.refused && group.health == Health::balancer) {
+      refused.push_back(member);
+    }
+  }
+  const std::int64_t desired = fleet.sizes.at(number).desired;
+  const std::int64_t batch = std::max<std::int64_t>(desired / 10, 1);
+  for (const std::uint32_t member : refused) {
+    const auto is_warm = [&](std::uint32_t other) { return warm(fleet[other], now); };
+    if (desired - std::count_if(fleet.members[number].begin(), fleet.members[number].end(), is_warm) >= batch) return;
+    replace(member);
   }
 }
 
