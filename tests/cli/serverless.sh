@@ -7,7 +7,7 @@ cd "$scratch"
 
 for platform in lambda knative; do
   exits 0 "$SIMULATE" run serverless/burst --set "systems.0.config.platform=$platform"
-  says out 'serverless.cold-starts [0-9.]*%, median wait [0-9]*ms serverless.instances [^ ]* at most [0-9]* serverless.cost 0\.'
+  says out 'serverless.cold-starts [0-9.]*%, median wait [0-9]*ms serverless.cost 0\.[0-9]* serverless.instances [^ ]* at most [0-9]*'
 done
 says out 'knative, which does not use keep_alive'
 
@@ -61,3 +61,24 @@ changed 's/1m10s/long/' 'line 7: .*expected a duration'
 changed 's/containerConcurrency/containerConcurency/' 'line 9: .*did you mean "containerConcurrency"'
 changed 's/percent: 90/percent: 80/' 'add up to 90'
 changed 's,/v1,/v1alpha1,' 'no longer served'
+wrong config.memory=64000 'Lambda allows 128 to 10240 MiB'
+wrong 'config.functions=["a memory=64"]' 'Lambda allows 128 to 10240 MiB'
+
+# A file promises nothing about pods: an overshoot is a finding, and the run goes on to its cost.
+sed '/annotations\|metadata:$\|traffic/d; s/containerConcurrency: 20/containerConcurrency: 1/' service.yaml >single.yaml
+exits 0 "$SIMULATE" run single.yaml
+says out 'overshoot hello-00001 has [0-9]* pods, needs [0-9]* .*\.cost '
+
+# Lambda adds pollers while a queue has work: 10 messages a second of 2 s each need 20.
+cat >queue.json <<'END'
+{"name": "queue", "duration": "130s", "clients": [{"target": "jobs", "interval": "100ms", "until": "120s"}], "systems": [
+  {"name": "fn", "protocol": "serverless", "nodes": 3, "config": {"duration": "2s", "triggers": ["queue=jobs batch_size=1"]}},
+  {"name": "jobs", "protocol": "queue", "nodes": 3}]}
+END
+exits 0 "$SIMULATE" run queue.json --verbose
+says out 'queue.messages \([0-9]*\) sent: \1 deleted, 0 left'
+says out 'most-instances [23][0-9] '
+for line in concurrency=5 max_concurrency=8; do
+  exits 0 "$SIMULATE" run queue.json --verbose --set "systems.0.config.triggers=[\"queue=jobs batch_size=1 $line\"]"
+  says out "most-instances ${line#*=} "
+done

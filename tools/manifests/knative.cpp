@@ -363,7 +363,9 @@ class Converter {
   Value scenario(const Input& input) {
     remark("Assumed, unless a scenario sets cold_start and duration: a pod is ready after 2.3 s, and a request takes 100 ms.");
     if (!tree::has(input.given, "clients")) remark(std::string(kDefaultLoad));
-    const Value config = Value::Map{{"platform", "knative"}, {"cold_start", "2s"}, {"functions", functions_}};
+    // The files promise nothing about the number of pods, so an overshoot is a measure, and does not end the run.
+    const Value config =
+        Value::Map{{"platform", "knative"}, {"cold_start", "2s"}, {"overshoot_limit", std::int64_t{0}}, {"functions", functions_}};
     const Value system =
         Value::Map{{"name", "knative"}, {"protocol", "serverless"}, {"nodes", std::int64_t{4}}, {"config", config}};
     const Value clients = Value::Map{{"keys", std::max<std::int64_t>(routes_, 1)},

@@ -144,6 +144,9 @@ Result<Value> with_trial(Value scenario, const std::string& variant) {
                              {"give_up_after", to_text(kPatience + longest)}};
   if (load.peak > Duration{}) tree::put(clients, "rate", Value::Map{{to_text(load.peak), kPeakRate / kUsualRate}});
   for (const char* field : {"faults", "nemesis", "quiet", "checks", "requires", "expect"}) tree::erase(scenario, field);
+  // A trial learns of an overshoot from the claim.
+  const std::string overshoot_limit = serving_path(scenario) + "/config/overshoot_limit";
+  if (tree::integer(scenario, overshoot_limit, -1) == 0) tree::erase(scenario, overshoot_limit);
   tree::put(scenario, "clients", Value::List{std::move(clients)});
   tree::put(scenario, "duration", to_text(load.until + kPatience + longest + 1_s));
   if (trial == "instance-loss") {

@@ -84,7 +84,8 @@ Violation EventsRun::step(const Cluster& cluster, const Progress& progress, cons
   const sim::Duration longest_pause = std::max(300_s, c.retry_delay * (std::int64_t{1} << c.retry_attempts));
   const bool used_up = progress.step == Step::buried && owed.failures > c.retry_attempts;
   const bool too_old = progress.step == Step::expired && front_time(cluster) + longest_pause > owed.taken + c.max_event_age;
-  if (!owed.succeeded && !used_up && !too_old) {
+  const bool switched_off = progress.step == Step::refused && c.reserved_concurrency == 0;
+  if (!owed.succeeded && !used_up && !too_old && !switched_off) {
     return event_text(cluster, id) + (progress.step == Step::finished ? " is taken for done" : " is a dead letter") + ", but " +
            name_of(cluster, progress.function) + " has not succeeded with it, and has failed " + std::to_string(owed.failures) +
            " times";
@@ -149,7 +150,7 @@ Violation PodsFollowLoad::operator()(const Cluster& cluster, sim::NodeId changed
   return {};
 }
 
-Violation NoOvershoot::operator()(const Cluster& cluster, sim::NodeId changed) {
+std::vector<NoOvershoot::Growth> NoOvershoot::follow(const Cluster& cluster, sim::NodeId changed) {
   if (!is_front(cluster, changed) || !front_of(cluster).config().knative()) return {};
   const Front& front = front_of(cluster);
   for (const Arrived& arrived : cluster.told<Arrived>()) {
@@ -159,15 +160,24 @@ Violation NoOvershoot::operator()(const Cluster& cluster, sim::NodeId changed) {
     demand.work += static_cast<std::uint64_t>((front.settings(arrived.function).metric == Metric::rps ? 1_s : arrived.takes).ns);
     demand.most = std::max(demand.most, demand.work);
   }
+  std::vector<Growth> out;
   for (const Counted& counted : cluster.told<Counted>()) {
     const Config& c = front.settings(counted.function);
-    if (counted.change != Change::started || c.overshoot_limit == 0) continue;
+    if (counted.change != Change::started) continue;
     const std::uint64_t needed = std::max({1U, c.min_scale, c.initial_scale, c.activation_scale,
                                            pods_for({demands_[name_of(cluster, counted.function)].most}, c.pod_target())});
-    const std::size_t pods = front.functions[counted.function].revision->pods.size();
-    if (pods <= needed * c.overshoot_limit) continue;
-    return name_of(cluster, counted.function) + " has " + std::to_string(pods) +
-           " pods, but the work of its busiest second needs " + std::to_string(needed);
+    out.push_back(
+        {.function = counted.function, .pods = front.functions[counted.function].revision->pods.size(), .needed = needed});
+  }
+  return out;
+}
+
+Violation NoOvershoot::operator()(const Cluster& cluster, sim::NodeId changed) {
+  for (const Growth& growth : follow(cluster, changed)) {
+    const std::uint32_t limit = front_of(cluster).settings(growth.function).overshoot_limit;
+    if (limit == 0 || growth.pods <= growth.needed * limit) continue;
+    return name_of(cluster, growth.function) + " has " + std::to_string(growth.pods) +
+           " pods, but the work of its busiest second needs " + std::to_string(growth.needed);
   }
   return {};
 }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <vector>
 
 #include "protocols/platform/serverless/node.hpp"
 #include "sim/check/spec.hpp"
@@ -68,6 +69,14 @@ class PodsFollowLoad {
 class NoOvershoot {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
+
+  struct Growth {
+    std::uint32_t function = 0;
+    std::uint64_t pods = 0;
+    std::uint64_t needed = 0;
+  };
+  /// Follows the demand, and returns an entry for each pod that this event has started.
+  std::vector<Growth> follow(const Cluster& cluster, sim::NodeId changed);
 
  private:
   struct Demand {

@@ -14,6 +14,9 @@ namespace {
 constexpr std::uint32_t kMostFunctions = 100'000;
 constexpr std::uint32_t kMostAhead = 100'000;  // instances that a setting starts without a request
 constexpr std::int64_t kLeftUnreserved = 100;
+constexpr std::uint32_t kMostBatches = 1000;  // of one of Lambda's event source mappings
+constexpr std::uint32_t kLeastMemory = 128;
+constexpr std::uint32_t kMostMemory = 10'240;
 
 std::vector<std::string> words_of(std::string_view line) {
   std::vector<std::string> out;
@@ -109,7 +112,14 @@ std::string read_function(const std::string& line, Plan& plan) {
 
 std::string read_trigger(const std::string& line, Plan& plan) {
   Trigger trigger;
-  if (std::string wrong = read_words(words_of(line), trigger); !wrong.empty()) return wrong;
+  const std::vector<std::string> words = words_of(line);
+  if (std::string wrong = read_words(words, trigger); !wrong.empty()) return wrong;
+  const bool fixed =
+      std::any_of(words.begin(), words.end(), [](const std::string& word) { return word.starts_with("concurrency="); });
+  if (trigger.max_concurrency == 0)
+    trigger.max_concurrency = fixed || plan.kinds.front().knative() ? trigger.concurrency : kMostBatches;
+  if (fixed && trigger.concurrency > trigger.max_concurrency) return "concurrency is above max_concurrency";
+  trigger.concurrency = std::min(trigger.concurrency, trigger.max_concurrency);
   if (trigger.queue.empty() == trigger.broker.empty()) return "expected either queue=SYSTEM or broker=SYSTEM";
   if (trigger.batch_size == 0 || (!trigger.queue.empty() && trigger.batch_size > 10))
     return "batch_size must be at least 1, and for a queue at most 10";
@@ -203,6 +213,11 @@ std::vector<std::string> Config::dependencies() const {
 std::string Config::wrong_references(const sim::check::Surroundings& around) const {
   Plan plan;
   plan.read(*this);
+  // It is here, and not in wrong(), so that a stored run with such a size still opens.
+  for (const Config& kind : plan.kinds) {
+    if (!knative() && (kind.memory < kLeastMemory || kind.memory > kMostMemory))
+      return "memory is " + std::to_string(kind.memory) + ", and Lambda allows 128 to 10240 MiB";
+  }
   for (const Trigger& trigger : plan.triggers) {
     const sim::check::Neighbour* system = around.find(trigger.broker);
     if (system == nullptr) continue;  // it polls a queue

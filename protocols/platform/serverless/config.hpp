@@ -82,6 +82,7 @@ struct Config {
 
   bool knative() const { return platform == Platform::knative; }
   sim::Duration time_limit() const { return timeout > 0_s ? timeout : knative() ? 300_s : 3_s; }
+  bool switched_off() const { return !knative() && reserved_concurrency == 0; }
   /// How many requests one instance may run at once. 0: any number.
   std::uint32_t instance_concurrency() const { return knative() ? container_concurrency : 1; }
   /// The load that a pod can carry, and the load at which the autoscaler keeps it.
@@ -102,8 +103,9 @@ struct Trigger {
   std::string broker{};
   std::string topic = "t0";
   std::uint32_t batch_size = 10;
-  std::uint32_t concurrency = 5;  ///< queue: batches at the same time
-  SIM_DESCRIBE(Trigger, function, queue, broker, topic, batch_size, concurrency)
+  std::uint32_t concurrency = 5;      ///< queue: batches at the same time, at first
+  std::uint32_t max_concurrency = 0;  ///< and at most; 0: `concurrency` if the line has that, or else the platform's limit
+  SIM_DESCRIBE(Trigger, function, queue, broker, topic, batch_size, concurrency, max_concurrency)
 };
 
 /// The settings with their lines of text read.

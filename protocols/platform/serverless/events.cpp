@@ -67,14 +67,17 @@ void Front::attempted(sim::Ctx& ctx, const Request& request, Status status) {
   const sim::Duration pause = reached ? c.retry_delay * (std::int64_t{1} << event.attempts++) : pause_after(++event.refusals);
   event.running = false;
   event.due = ctx.steady_now() + pause;
-  event.over = status == Status::ok || event.attempts > c.retry_attempts || event.due > event.accepted + c.max_event_age;
+  const bool used_up = event.attempts > c.retry_attempts;
+  event.over = status == Status::ok || c.switched_off() || used_up || event.due > event.accepted + c.max_event_age;
   store(ctx, event);
   if (!event.over) {
     ctx.mark("event-retried");
     return ctx.set_timer(Attempt{event.number}, pause);
   }
   if (status != Status::ok) ctx.mark("dead-letter");
-  const Step step = status == Status::ok ? Step::finished : event.attempts > c.retry_attempts ? Step::buried : Step::expired;
+  Step step = used_up ? Step::buried : Step::expired;
+  if (c.switched_off()) step = Step::refused;
+  if (status == Status::ok) step = Step::finished;
   ctx.tell(Progress{step, request.events, request.function});
   events.erase(request.events.front().number);
 }

@@ -54,6 +54,7 @@ void Front::on(sim::Ctx& ctx, const Tick&) {
   } else {
     provision(ctx);
   }
+  add_pollers(ctx);
   ticked = ctx.steady_now();
   ctx.set_timer(Tick{}, 1_s);
 }

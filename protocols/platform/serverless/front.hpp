@@ -72,6 +72,17 @@ struct Instance {
   SIM_DESCRIBE(Instance, function, worker, provisioned, ready, leaves, busy, activated, idle_since)
 };
 
+/// The synchronous requests that a quota of concurrency has let in during one second.
+struct RequestRate {
+  std::int64_t second = 0;
+  std::int64_t requests = 0;
+  SIM_DESCRIBE(RequestRate, second, requests)
+
+  /// Lambda allows ten requests a second for each unit of a quota, however short they are.
+  bool allows(std::int64_t now, std::int64_t quota) const { return (now == second ? requests : 0) < quota * 10; }
+  void count(std::int64_t now) { *this = {.second = now, .requests = now == second ? requests + 1 : 1}; }
+};
+
 /// A function on Lambda.
 struct Pool {
   std::vector<std::uint64_t> idle{};   ///< the last was used last, and is used next
@@ -80,7 +91,9 @@ struct Pool {
   std::uint32_t busy = 0;  ///< requests on instances that are not provisioned
   sim::Time paid_until{};  ///< the scaling rate as a leaky bucket: when all starts so far have drained
   bool expires = false;    ///< the timer is set
-  SIM_DESCRIBE(Pool, idle, ahead, provisioned, busy, paid_until, expires)
+  RequestRate reserved_rate{};
+  RequestRate provisioned_rate{};
+  SIM_DESCRIBE(Pool, idle, ahead, provisioned, busy, paid_until, expires, reserved_rate, provisioned_rate)
 };
 
 /// Whether the ingress sends to the activator, or straight to the pods. It learns of a change late.
@@ -173,7 +186,8 @@ struct Poller {
   broker::Connection connection{};
   std::uint32_t coordinator = 0;
   std::map<std::uint32_t, Partition> partitions{};
-  SIM_DESCRIBE(Poller, leader, asked, sequence, receives, batches, connection, coordinator, partitions)
+  std::uint32_t added = 0;  ///< batches of a queue that may run beyond the trigger's `concurrency`
+  SIM_DESCRIBE(Poller, leader, asked, sequence, receives, batches, connection, coordinator, partitions, added)
 };
 
 struct Front {
@@ -192,8 +206,9 @@ struct Front {
   std::map<std::uint64_t, Event> events{};
   std::set<std::uint64_t> records{};  ///< of the events
   std::vector<Poller> pollers{};
+  RequestRate account_rate{};
   SIM_DESCRIBE(Front, plan, mutant, last_number, second, ticked, links, functions, by_name, routes, instances, requests, unreserved,
-               events, records, pollers)
+               events, records, pollers, account_rate)
 
   const Config& config() const { return plan->kinds.front(); }
   const Config& settings(std::uint32_t function) const { return plan->kinds[functions[function].kind]; }
@@ -228,6 +243,7 @@ struct Front {
   void lose(sim::Ctx& ctx, sim::NodeId worker);
   // lambda.cpp
   void place(sim::Ctx& ctx, std::uint64_t request);
+  bool admits(sim::Ctx& ctx, const Request& request);
   void release(sim::Ctx& ctx, std::uint64_t instance, Status status);
   void offer(sim::Ctx& ctx, std::uint64_t id);
   void provision(sim::Ctx& ctx);
@@ -245,6 +261,7 @@ struct Front {
   // triggers.cpp
   void start_triggers(sim::Ctx& ctx);
   void invoke_batch(sim::Ctx& ctx, Source source, std::uint64_t id, std::vector<EventId> batch);
+  void add_pollers(sim::Ctx& ctx);
   void receive(sim::Ctx& ctx, std::uint32_t trigger);
   void queue_batch_ended(sim::Ctx& ctx, const Request& request, Status status);
   void answered(sim::Ctx& ctx, std::uint32_t trigger, const broker::Answer& answer);

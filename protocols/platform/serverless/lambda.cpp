@@ -25,11 +25,34 @@ bool may_start(Pool& pool, const Config& c, sim::Time now) {
 
 }  // namespace
 
+// The limits on requests a second. Asynchronous events have none.
+bool Front::admits(sim::Ctx& ctx, const Request& request) {
+  if (request.source == Source::event) return true;
+  const Config& c = settings(request.function);
+  RequestRate& own = functions[request.function].pool.reserved_rate;
+  if (account_rate.allows(second, c.account_concurrency) &&
+      (c.reserved_concurrency <= 0 || own.allows(second, c.reserved_concurrency)))
+    return true;
+  ctx.mark("request-rate-reached");
+  return false;
+}
+
 void Front::place(sim::Ctx& ctx, std::uint64_t id) {
   Request& request = requests.at(id);
   const Config& c = settings(request.function);
   Pool& pool = functions[request.function].pool;
-  if (!pool.ahead.empty()) return dispatch(ctx, id, take_last(pool.ahead));
+  if (!admits(ctx, request)) return finish(ctx, {.request = id, .status = Status::throttled});
+  const bool synchronous = request.source != Source::event;
+  const auto send_to = [&](std::uint64_t instance) {
+    if (synchronous) account_rate.count(second);
+    if (synchronous) pool.reserved_rate.count(second);
+    dispatch(ctx, id, instance);
+  };
+  // Beyond their own rate, provisioned instances leave requests to the others.
+  if (!pool.ahead.empty() && (!synchronous || pool.provisioned_rate.allows(second, c.provisioned_concurrency))) {
+    if (synchronous) pool.provisioned_rate.count(second);
+    return send_to(take_last(pool.ahead));
+  }
   const bool reserved = c.reserved_concurrency >= 0;
   const bool room = reserved ? std::int64_t{pool.busy} + c.provisioned_concurrency < c.reserved_concurrency : unreserved > 0;
   if (!room || (pool.idle.empty() && !may_start(pool, c, ctx.steady_now()))) {
@@ -48,7 +71,7 @@ void Front::place(sim::Ctx& ctx, std::uint64_t id) {
   }
   ++pool.busy;
   if (!reserved) --unreserved;
-  dispatch(ctx, id, *instance);
+  send_to(*instance);
 }
 
 void Front::release(sim::Ctx& ctx, std::uint64_t id, Status status) {

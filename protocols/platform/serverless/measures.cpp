@@ -150,8 +150,28 @@ struct Fleet {
   }
 };
 
+/// The worst overshoot that the claim would not allow by default. A run that has no limit for it shows it so.
+struct Overshoot {
+  NoOvershoot demand{};
+  NoOvershoot::Growth worst{.pods = Config{}.overshoot_limit, .needed = 1};
+  std::string name{};
+
+  void operator()(const Cluster& cluster, sim::NodeId changed) {
+    for (const NoOvershoot::Growth& growth : demand.follow(cluster, changed)) {
+      const bool judged = front_of(cluster).settings(growth.function).overshoot_limit > 0;
+      if (judged || growth.pods * worst.needed <= worst.pods * growth.needed) continue;
+      worst = growth;
+      name = front_of(cluster).functions[growth.function].name;
+    }
+  }
+  Value value() const {
+    if (name.empty()) return {};
+    return name + " has " + std::to_string(worst.pods) + " pods, needs " + std::to_string(worst.needed);
+  }
+};
+
 struct EventFates {
-  std::array<std::uint64_t, 6> by_step{};
+  std::array<std::uint64_t, 7> by_step{};
 
   void operator()(const Cluster& cluster, sim::NodeId) {
     for (const Progress& progress : cluster.told<Progress>())
@@ -164,6 +184,7 @@ struct EventFates {
     add_part(out, of(Step::finished), "done");
     add_part(out, of(Step::buried), "dead letters after their attempts");
     add_part(out, of(Step::expired), "dead letters by age");
+    add_part(out, of(Step::refused), "dead letters of a function that is switched off");
     add_part(out, front_of(cluster).events.size(), "waiting");
     return out.empty() ? "none" : out;
   }
@@ -224,10 +245,12 @@ struct Charges {
 }  // namespace
 
 void add_measures(sim::check::Spec<Node>& s) {
-  // The first three fit the short report.
+  s.observe("overshoot", "with an overshoot_limit of 0: a function had more than ten times the pods that its work needs",
+            Overshoot{});
+  // The next three fit the short report.
   s.observe("cold-starts", "the share of invocations that waited for an instance to start", ColdStarts{ColdStarts::Figure::share});
-  s.observe("instances", "instances over time", Fleet{24});
   s.observe("cost", "the sum of the bill", Charges{Charges::Figure::cost});
+  s.observe("instances", "instances over time", Fleet{24});
   s.observe("invocations", "how invocations ended; each attempt of an event is one", Outcomes{});
   s.measure("platform", "the platform, and the given settings that only the other one has", platform_text);
   s.observe("events", "what became of asynchronous events, and of the messages and records of triggers", EventFates{});

@@ -165,8 +165,9 @@ enum class Step : std::uint8_t {
   finished,   ///< the front end forgets it, deletes it from its queue, or commits its offset
   buried,     ///< it is a dead letter after its attempts
   expired,    ///< it is a dead letter because of its age
+  refused,    ///< it is a dead letter because its function has a reserved concurrency of 0
 };
-SIM_DESCRIBE_ENUM(Step, taken, succeeded, failed, finished, buried, expired)
+SIM_DESCRIBE_ENUM(Step, taken, succeeded, failed, finished, buried, expired, refused)
 struct Progress {
   Step step{};
   std::vector<EventId> events{};

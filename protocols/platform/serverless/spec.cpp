@@ -16,8 +16,10 @@ void add_settings(Spec<Node>& s) {
       {"functions", "a line for each function: its name, then SETTING=VALUE for any setting from `route` on"},
       {"function_count", "without `functions`: there are this many, f1, f2 and so on. Recorded arrivals add those that they name"},
       {"triggers",
-       "a line for each: queue=SYSTEM or broker=SYSTEM, and perhaps function=NAME, batch_size=10, concurrency=5 (queue), topic=t0"},
-      {"account_concurrency", "lambda: the most requests at once, over all functions"},
+       "a line for each: queue=SYSTEM or broker=SYSTEM, and perhaps function=NAME, batch_size=10, topic=t0. On lambda, a queue has "
+       "5 "
+       "batches at once and adds 5 a second up to max_concurrency=1000; concurrency=N alone fixes their number"},
+      {"account_concurrency", "lambda: the most requests at once, over all functions; a second may have ten times as many"},
       {"worker_timeout", "a worker that is silent for this long is lost, with its instances"},
       {"prices", "prices by the items of the bill; the others are examples"},
       {"route", "functions with the same route share its requests, as revisions or weighted aliases do; empty: its own name"},
@@ -33,7 +35,7 @@ void add_settings(Spec<Node>& s) {
        "the handler is ended after this time; 0s: 3s for lambda, 300s for knative, where it also limits the wait in the activator"},
       {"failures", "the share of invocations that end with an error"},
       {"init_failures", "the share of instances that crash at the end of their init"},
-      {"memory", "of an instance, in MiB, for the bill"},
+      {"memory", "of an instance, in MiB, for the bill; lambda: 128 to 10240"},
       {"retry_attempts", "how often an asynchronous event runs again after an error"},
       {"retry_delay", "the wait before the first retry; it doubles"},
       {"max_event_age", "an event that cannot run within this time becomes a dead letter"},
@@ -85,6 +87,8 @@ void add_claims(Spec<Node>& s) {
   s.sometimes("cold-start", "a request waits for an instance to start");
   s.sometimes("throttled", "a request exceeds the reserved or the account's concurrency");
   s.sometimes("scaling-rate-reached", "a request is throttled because instances may not start faster");
+  s.sometimes("request-rate-reached", "a request is throttled because its second has had ten for each unit of concurrency");
+  s.sometimes("pollers-added", "a trigger takes more batches from its queue at once");
   s.sometimes("panic", "the autoscaler panics");
   s.sometimes("past-the-activator", "a request goes straight to a pod");
   s.sometimes("scaled-to-zero", "the last pod of a function stops");

@@ -12,6 +12,7 @@ constexpr sim::Duration kLongPoll = 2_s;
 constexpr sim::Duration kAnswerWithin = 500_ms;
 constexpr sim::Duration kIdlePause = 100_ms;
 constexpr sim::Duration kFailurePause = 1_s;
+constexpr std::uint32_t kAddedEachSecond = 5;  // Lambda adds up to 300 a minute
 
 broker::Membership group_of(const sim::Ctx& ctx, const Trigger& trigger) { return {.group = ctx.group() + "-" + trigger.function}; }
 
@@ -53,11 +54,24 @@ void Front::invoke_batch(sim::Ctx& ctx, Source source, std::uint64_t id, std::ve
 
 // ---- a queue --------------------------------------------------------------------------------------------------------
 
+// While all pollers of a queue are busy, Lambda adds more. An empty answer or a failed batch takes one away.
+void Front::add_pollers(sim::Ctx& ctx) {
+  for (std::uint32_t n = 0; n < pollers.size(); ++n) {
+    Poller& poller = pollers[n];
+    const Trigger& trigger = plan->triggers[n];
+    const std::uint32_t limit = trigger.concurrency + poller.added;
+    if (poller.batches.size() < limit || limit >= trigger.max_concurrency) continue;
+    ctx.mark("pollers-added");
+    poller.added += std::min(kAddedEachSecond, trigger.max_concurrency - limit);
+    if (!poller.receives) receive(ctx, n);
+  }
+}
+
 void Front::receive(sim::Ctx& ctx, std::uint32_t n) {
   Poller& poller = pollers[n];
   const Trigger& trigger = plan->triggers[n];
   const auto servers = ctx.members(trigger.queue);
-  poller.receives = poller.batches.size() < trigger.concurrency && !servers.empty();
+  poller.receives = poller.batches.size() < trigger.concurrency + poller.added && !servers.empty();
   if (!poller.receives) return ctx.cancel_timer(Poll{n});
   poller.asked.place = poller.leader.place %= static_cast<std::uint32_t>(servers.size());
   queue::Command command;
@@ -82,6 +96,7 @@ void Front::on(sim::Ctx& ctx, sim::NodeId from, const queue::Answer& answer) {
   }
   poller.receives = false;
   poller.asked.hops = 0;
+  if (answer.deliveries.empty() && poller.added > 0) --poller.added;
   if (answer.deliveries.empty()) return ctx.set_timer(Poll{n}, answer.status == queue::Status::ok ? 0_s : kIdlePause);
   ctx.tell(queue::Got{name, answer.deliveries});
   std::vector<EventId> batch;
@@ -102,6 +117,7 @@ void Front::queue_batch_ended(sim::Ctx& ctx, const Request& request, Status stat
   command.client = ctx.self();
   command.action = queue::Action::remove;
   command.receipts = std::move(poller.batches.extract(request.id).mapped());
+  if (status != Status::ok && poller.added > 0) --poller.added;
   if (!poller.receives) ctx.set_timer(Poll{n}, status == Status::ok ? 0_s : kFailurePause);
   BUG(failed_batch_deleted) status = Status::ok;
   const auto servers = ctx.members(name);

@@ -290,3 +290,23 @@ TEST_CASE("a client that does not replay arrivals refuses them") {
   REQUIRE(loaded.errors.size() == 1);
   CHECK(loaded.errors.front().where == "/clients/0/arrivals");
 }
+
+TEST_CASE("Lambda's quotas: a second has ten synchronous requests for each unit of concurrency") {
+  const std::string quick = R"("duration": "1ms", "cold_start": "1us", "init": "0s", )";
+  const std::string callers = R"({"interval": "4ms", "in_flight": 1000, "until": "5s")";
+  for (const char* quota : {R"("account_concurrency": 10)", R"("reserved_concurrency": 10)"}) {
+    const Played called(quick + quota, callers + "}", "6s");
+    CHECK(called.count(Status::ok) == 500);
+    CHECK(called.count(Status::throttled) > 600);
+    CHECK(Played(quick + quota, callers + R"(, "workload": "events"})", "6s").count(Status::throttled) == 0);
+  }
+  const Played ahead(quick + R"("provisioned_concurrency": 10)", callers + "}", "6s");
+  CHECK(ahead.count(Status::throttled) == 0);
+  CHECK(std::count_if(ahead.ended.begin(), ahead.ended.end(), [](const Ended& e) { return e.provisioned; }) == 500);
+}
+
+TEST_CASE("Lambda, asynchronous invocation: with a reserved concurrency of 0, an event is a dead letter without retries") {
+  const Played played(R"("reserved_concurrency": 0)", R"({"workload": "events", "operations": 1})", "10s");
+  CHECK(played.ended.size() == 1);
+  CHECK(played.text("events") == "1 dead letters of a function that is switched off");
+}
