@@ -39,6 +39,9 @@ exits 0 mpiexec -n 1 ./plain
 cp "$project/count.c" "$project/threads.c" "$project/ranks.c" .
 exits 0 sh -c "$(mpicc -show -fopenmp -DHYBRID ranks.c count.c -o shown)"
 exits 0 mpiexec -n 2 ./shown
+exits 0 gcc -I"$folder/../include" -c ranks.c # as a Makefile with MPI_HOME does
+exits 0 gcc ranks.o -L "${folder%/bin}/lib" -lmpi -o from_home
+exits 0 mpiexec -n 1 ./from_home
 exits 0 env OMPI_CC=another-cc mpicc -compile_info
 says out '^another-cc -g .*-I'
 exits 0 mpicc -cc=third-cc -showme:command

@@ -51,6 +51,11 @@ echo 'int main(void) { int n = 0; _Pragma("omp parallel") ++n; return !n; }' >ra
 exits 0 "$simulate" cc -fopenmp race.c -o race
 exits 1 "$simulate" omp ./race --threads 2
 says out 'race.c:1'
+for root in "$scratch/tar" "$scratch/deb/usr"; do
+  drop_in=$("$root/bin/simulate" cc --print-path)
+  exits 0 "$drop_in/mpicc" "$root/share/faultline/examples/mpi/ring.c" -o ring
+  exits 0 "$drop_in/mpiexec" -np 2 ./ring
+done
 
 # The stripped program loads a user's module.
 exits 0 g++ -std=c++20 -shared -fPIC -I "$prefix/include/faultline" "$prefix/share/faultline/examples/protocol/lock.cpp" -o lock.so

@@ -204,6 +204,8 @@ int run_wrapper(const Wrapper& wrapper, Words words) {
   if (openmp && compiler.back().find("clang") != std::string::npos)
     return refuse(fmt::format("{} needs gcc: {} calls other runtimes",
                               request.instrumented && !request.openmp ? "--instrument" : "-fopenmp", compiler.back()));
+  if (request.has({"-fopenmp=libomp", "-fopenmp=libiomp5", "-fopenmp=libgomp"}))
+    return refuse("-fopenmp=LIBRARY asks for another OpenMP runtime. Use gcc and -fopenmp");
   if (request.links && request.has({"-static", "-static-pie"}))
     return refuse("-static: Faultline's runtimes for MPI and OpenMP are shared libraries. Link without it");
 

@@ -11,32 +11,6 @@ namespace sim::cli::cc {
 
 namespace {
 
-/// The words of a response file, by gcc's rules: quotes of either kind keep spaces, and a backslash keeps the next character.
-Words words_in(std::string_view text) {
-  Words out;
-  bool in_word = false;
-  char quote = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (quote == 0 && std::isspace(static_cast<unsigned char>(c)) != 0) {
-      in_word = false;
-      continue;
-    }
-    if (!in_word) out.emplace_back();
-    in_word = true;
-    if (c == '\\' && i + 1 < text.size()) {
-      out.back() += text[++i];
-    } else if (quote != 0 && c == quote) {
-      quote = 0;
-    } else if (quote == 0 && (c == '"' || c == '\'')) {
-      quote = c;
-    } else {
-      out.back() += c;
-    }
-  }
-  return out;
-}
-
 /// With the words of each @FILE in its place. What cannot be read stays for the compiler, and so does a file that names itself.
 Words expanded(Words words) {
   constexpr int kMostFiles = 100;
@@ -86,6 +60,13 @@ std::string library_of(const Argument& argument) {
   return shared ? name.substr(3, end - 3) : "";
 }
 
+/// Whether it names a folder of Faultline's MPI: after `mpicc -show`, or as $(MPI_HOME)/include and $(MPI_HOME)/lib.
+bool names_mpi_folder(const Argument& argument) {
+  if (!argument.is("-I") && !argument.is("-isystem") && !argument.is("-L")) return false;
+  const std::string folder = (std::filesystem::path(argument.value()) / "").lexically_normal().string();
+  return folder.ends_with("lib/faultline/include/") || folder.ends_with("lib/faultline/lib/");
+}
+
 std::vector<Argument> arguments_of(const Words& words) {
   std::vector<Argument> out;
   std::string language = "none";
@@ -99,6 +80,31 @@ std::vector<Argument> arguments_of(const Words& words) {
 }
 
 }  // namespace
+
+Words words_in(std::string_view text) {
+  Words out;
+  bool in_word = false;
+  char quote = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const char c = text[i];
+    if (quote == 0 && std::isspace(static_cast<unsigned char>(c)) != 0) {
+      in_word = false;
+      continue;
+    }
+    if (!in_word) out.emplace_back();
+    in_word = true;
+    if (c == '\\' && i + 1 < text.size()) {
+      out.back() += text[++i];
+    } else if (quote != 0 && c == quote) {
+      quote = 0;
+    } else if (quote == 0 && (c == '"' || c == '\'')) {
+      quote = c;
+    } else {
+      out.back() += c;
+    }
+  }
+  return out;
+}
 
 void add_words(Words& words, std::string_view text) {
   std::istringstream stream{std::string(text)};
@@ -124,8 +130,7 @@ Request request_of(const Words& words, bool mpi) {
     const std::string library = library_of(it);
     if (it.words.front() == "-fopenmp" || library == "gomp") out.openmp = true;
     if (it.words.front() == "-fno-openmp") out.openmp = false;
-    // A build system has asked `mpicc -show`, and gives its words to a plain compiler.
-    if (library == "faultline-mpi" || it.words.back().ends_with("lib/faultline/include")) out.mpi = true;
+    if (library == "faultline-mpi" || names_mpi_folder(it)) out.mpi = true;
     if (it.is_source() || it.kind == Argument::Kind::linker_input) out.links = true;
   }
   out.instrumented = out.openmp || out.has({"--instrument"});

@@ -12,6 +12,8 @@ using Words = std::vector<std::string>;
 
 /// Appends the words of `text`, which spaces separate.
 void add_words(Words& words, std::string_view text);
+/// The words of a response file, by gcc's rules: quotes of either kind keep spaces, and a backslash keeps the next character.
+Words words_in(std::string_view text);
 bool among(std::string_view word, std::initializer_list<std::string_view> list);
 
 /// One argument of the compiler: a file, or an option with its value.
