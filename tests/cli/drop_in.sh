@@ -55,7 +55,7 @@ says out '^-O2 a b.c -lmpi $'
 exits 2 env FAULTLINE_CC="$folder/gcc" gcc threads.c
 says err 'called as its own compiler'
 
-# The link finds OpenMP in a response file, behind -l, and in a shared library.
+# The link finds what it needs in a response file, behind -l, and in a shared library.
 exits 0 gcc -fopenmp -fPIC -c count.c -o 'the count.o'
 printf '%s\n' "'the count.o'" '-o from\ file' >words
 exits 0 gcc threads.c @words
@@ -64,6 +64,10 @@ exits 0 gcc -shared 'the count.o' -o libcount.so
 exits 0 gcc threads.c -L . -lcount "-Wl,-rpath,$PWD" -MMD -o with_library
 exits 1 "$SIMULATE" omp ./with_library race
 grep -q '^with_library: threads.c' with_library.d || fail "-MMD has written no rule for the program"
+exits 0 mpicc -shared -fPIC -Dmain=in_library ranks.c -o libranks.so
+echo 'int in_library(int, char**); int main(int argc, char** argv) { return in_library(argc, argv); }' >outer.c
+exits 0 gcc outer.c "$PWD/libranks.so" -o outer
+exits 0 mpiexec -n 2 ./outer
 exits 0 mpicc -x c-header threads.c -o threads.gch
 exits 2 mpicc -static ranks.c
 says err '-static: .* shared libraries'

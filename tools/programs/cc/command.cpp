@@ -183,7 +183,7 @@ int run_wrapper(const Wrapper& wrapper, Words words) {
                     "one by its path",
                     wrapper.name));
   Words compiler = chosen_compiler(wrapper, words);
-  const Request request = request_of(words, wrapper.mpi);
+  Request request = request_of(words, wrapper.mpi);
   if (wrapper.mpi) {
     // Only the compiler of the drop-in folder makes the printed command right for OpenMP.
     const Words drop_in{(home_folder() / kDropInFolder / compilers_for(wrapper).gnu).string()};
@@ -195,6 +195,7 @@ int run_wrapper(const Wrapper& wrapper, Words words) {
     return refuse(fmt::format("{}: Faultline's MPI has no Fortran interface. For OpenMP without MPI, use gfortran", wrapper.name));
 
   const Needs needs = request.links ? needs_of(request) : Needs{};
+  request.mpi = request.mpi || needs.mpi_runtime;
   const bool openmp = request.instrumented || needs.openmp;
   if (compiler.empty()) compiler = default_compiler(wrapper, openmp);
   if (!openmp && !request.mpi) {

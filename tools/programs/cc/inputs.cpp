@@ -42,7 +42,12 @@ bool is_mpi_function(const std::string& name) {
 class Survey {
  public:
   void add_shared_library(const std::string& file, const Symbols& symbols) {
-    needs_.openmp = needs_.openmp || symbols.needs("libfaultline-omp.so");
+    const bool has_openmp = symbols.needs("libfaultline-omp.so");
+    const bool has_mpi = symbols.needs("libfaultline-mpi.so");
+    needs_.openmp = needs_.openmp || has_openmp;
+    needs_.mpi_runtime = needs_.mpi_runtime || has_mpi;
+    // It has got both only if MPI is called, perhaps by a library below it.
+    needs_.mpi = needs_.mpi || (has_openmp && has_mpi);
     for (const Symbol& it : symbols.dynamic) {
       if (it.defined) defined_.insert(it.name);
       if (!it.defined && is_mpi_function(it.name)) wanted_.insert(it.name);
