@@ -8,7 +8,7 @@ unset OMP_NUM_THREADS OMP_SCHEDULE FAULTLINE_CC FAULTLINE_CXX
 tests=$FAULTLINE_SOURCE_DIR/tests/openmp
 cd "$scratch"
 
-for source in "$FAULTLINE_SOURCE_DIR"/examples/openmp/*.c "$tests"/*.c; do
+for source in "$FAULTLINE_SOURCE_DIR"/examples/openmp/*.c "$tests/chunks.c" "$tests/right.c" "$tests/wrong.c"; do
   exits 0 "$SIMULATE" cc -fopenmp "$source" -o "$(basename "$source" .c)"
 done
 exits 0 "$SIMULATE" cc -fopenmp -O2 "$tests/right.c" -o optimised
@@ -52,10 +52,10 @@ found() {
   says out "$3"
   grep -n "// $2\$" "$tests/wrong.c" | while IFS=: read -r line _; do says out "wrong.c:$line\\>"; done
 }
-found 1 shift 'data race on a\[i\] '
-found 1 heap 'data race on account->balance '
+found 1 shift 'data race on a '
+found 1 heap 'data race of these two accesses'
 found 1 two-names 'data race on counter '
-found 1 overlap 'data race on text\[10\] '
+found 1 overlap 'data race of these two accesses'
 found 1 text 'data race of these two accesses'
 found 1 atomic 'data race on real .*writes atomically'
 found 1 relaxed 'data race on x '
@@ -85,6 +85,7 @@ says err 'a data race'
 # Only some seeds have the deadlock, and the command of the report repeats it.
 exits 1 omp ./transfer --seeds 1..20
 says out '^120 80 .*waits for the lock bob at transfer.c:16, which thread .* took at transfer.c:23'
+says out 'speed-up 0\... .* 0\...\( to 0\...\)* on 256 threads'
 exits 1 sh -c "$(sed -n 's/^reproduce  //p' out)"
 says out 'deadlock'
 

@@ -9,6 +9,7 @@
 
 #include "tools/host/symbols/source_lines.hpp"
 #include "tools/host/symbols/symbols.hpp"
+#include "tools/host/symbols/variables.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   static const int file = memfd_create("binary", MFD_CLOEXEC);
@@ -25,5 +26,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   const std::vector<sim::cli::SourcePlace> places = sim::cli::source_places(path, addresses);
   if (places.size() != addresses.size()) std::abort();
+  for (std::size_t i = 0; i < addresses.size(); i += 8) {
+    sim::cli::variable_in_frame(path, {.call = addresses[i], .below_top = 20 + i, .above_bottom = i});
+    sim::cli::member_of_parameter(path, addresses[i], i);
+  }
   return 0;
 }

@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "tools/host/symbols/elf_file.hpp"
+#include "tools/host/symbols/functions.hpp"
 #include "tools/host/symbols/symbols.hpp"
 
 namespace sim::cli {
@@ -146,6 +147,19 @@ bool SourcePlace::is_users() const {
   if (line == 0) return false;
   const std::string plain = fs::path(path).lexically_normal().string();  // clang names "/usr/bin/../lib/gcc/..."
   return !plain.starts_with("/usr/include/") && !plain.starts_with("/usr/lib/");
+}
+
+void with_function_at(const std::string& binary, std::uint64_t address, const std::function<void(Dwarf_Die&)>& use) {
+  const Result<ElfFile> file = file_with_lines(binary);
+  if (!file) return;
+  const std::unique_ptr<Dwarf, EndDwarf> dwarf(dwarf_begin_elf(file->get(), DWARF_C_READ, nullptr));
+  std::optional<Unit> unit = dwarf == nullptr ? std::nullopt : unit_of(dwarf.get(), address);
+  if (!unit) return;
+  std::vector<Dwarf_Die> functions;
+  add_functions(&unit->scopes, address, 0, functions);
+  for (Dwarf_Die& function : functions) {
+    if (dwarf_tag(&function) == DW_TAG_subprogram) return use(function);
+  }
 }
 
 std::vector<SourcePlace> source_places(const std::string& binary, const std::vector<std::uint64_t>& addresses) {

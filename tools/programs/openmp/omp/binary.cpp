@@ -6,6 +6,7 @@
 #include <cctype>
 #include <filesystem>
 #include <fstream>
+#include <set>
 
 #include "tools/host/symbols/symbols.hpp"
 
@@ -70,6 +71,19 @@ std::string_view operand_at(std::string_view line, std::size_t column, bool is_c
   return last_expression(line.substr(0, line.find_last_not_of("+-*/%&|^<>", sign - 1) + 1));
 }
 
+/// The linker lists each file, followed by its local names. Instrumentation gives a file a constructor of priority 99.
+std::vector<std::string> uninstrumented_files(const cli::Symbols& symbols) {
+  std::set<std::string> files;
+  for (const cli::Symbol& it : symbols.linked) {
+    if (!it.source.empty() && !it.source.ends_with(".o")) files.insert(it.source);
+  }
+  for (const cli::Symbol& it : symbols.linked) {
+    if (it.name.find("sub_I_00099_") != std::string::npos) files.erase(it.source);
+  }
+  for (const char* of_compiler : {"crtstuff.c", "abi-note.c", "crtfastmath.c"}) files.erase(of_compiler);
+  return {files.begin(), files.end()};
+}
+
 }  // namespace
 
 Result<Binary> Binary::open(const std::string& name) {
@@ -89,6 +103,7 @@ Result<Binary> Binary::open(const std::string& name) {
     const std::string whole = it.name.substr(0, it.name.find('.', 1));  // "count.0" is in a function
     out.symbols_[it.value] = {it.size, cli::demangled(whole)};
   }
+  out.uninstrumented_ = uninstrumented_files(*symbols);
   out.reads_input_ = symbols->reads_input();
   return out;
 }
@@ -98,6 +113,18 @@ std::string Binary::symbol(std::uint64_t address) const {
   if (address == 0 || found == symbols_.begin()) return {};
   --found;
   return address - found->first < found->second.size ? found->second.name : std::string();
+}
+
+std::string Binary::local(const cli::FrameByte& byte) {
+  const auto [it, fresh] = locals_.try_emplace({byte.call, byte.below_top});
+  if (fresh) it->second = cli::variable_in_frame(path_, byte);
+  return it->second;
+}
+
+std::string Binary::shared(std::uint64_t body, std::uint64_t offset) {
+  const auto [it, fresh] = locals_.try_emplace({body, offset});
+  if (fresh) it->second = cli::member_of_parameter(path_, body, offset);
+  return it->second;
 }
 
 void Binary::look_up(const Stack& addresses) {

@@ -1,4 +1,4 @@
-// Binary: the names in a program: its symbols, its source lines, and the variables that these lines assign to.
+// Binary: the names in a program: its symbols, its source lines, and its variables.
 #pragma once
 
 #include <cstdint>
@@ -8,6 +8,7 @@
 
 #include "sim/core/result.hpp"
 #include "tools/host/symbols/source_lines.hpp"
+#include "tools/host/symbols/variables.hpp"
 
 namespace sim::programs::openmp {
 
@@ -24,12 +25,18 @@ class Binary {
   bool reads_input() const { return reads_input_; }
   /// The static variable at this address, or "".
   std::string symbol(std::uint64_t address) const;
+  /// The variable on the stack, or "".
+  std::string local(const cli::FrameByte& byte);
+  /// The variable at this offset of the block that gcc gives to the body of a parallel region, or "".
+  std::string shared(std::uint64_t body, std::uint64_t offset);
+  /// Its source files that were compiled without instrumentation. Of a stripped program none is known.
+  const std::vector<std::string>& uninstrumented() const { return uninstrumented_; }
   /// Finds the places of many addresses in one go.
   void look_up(const Stack& addresses);
   /// The innermost call that is not in a header of the system. Its file is empty if there is none.
   cli::SourcePlace place(const Stack& stack);
-  /// The left side of the assignment that makes this access, as the source has it, or "". So variables on the stack and on the
-  /// heap get names, at any level of optimisation.
+  /// The left side of the assignment that makes this access, as the source has it, or "". In optimised code that may be
+  /// another variable than the one accessed, so reports do not use it.
   std::string assigned(const Stack& stack);
 
  private:
@@ -42,6 +49,8 @@ class Binary {
   bool reads_input_ = false;
   std::map<std::uint64_t, Symbol> symbols_;
   std::map<std::uint64_t, cli::SourcePlace> places_;
+  std::map<std::pair<std::uint64_t, std::uint64_t>, std::string> locals_;  ///< by an address of code, and an offset
+  std::vector<std::string> uninstrumented_;
 };
 
 /// The line of the source, or "" if the file is gone.

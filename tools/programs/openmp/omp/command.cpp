@@ -2,10 +2,8 @@
 #include "tools/programs/openmp/omp/command.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdlib>
 #include <filesystem>
 #include <set>
@@ -16,7 +14,9 @@
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/programs/openmp/omp/outputs.hpp"
 #include "tools/programs/openmp/omp/report.hpp"
+#include "tools/programs/openmp/omp/setup.hpp"
 #include "tools/sweep/bounds.hpp"
 
 namespace sim::cli {
@@ -25,76 +25,7 @@ namespace {
 
 namespace omp = programs::openmp;
 
-bool refuse(std::string_view option, std::string_view found, std::string_view expected) {
-  complain(fmt::format("{}: found \"{}\", expected {}", option, found, expected));
-  return false;
-}
-
-bool read_duration(const char* option, const std::string& text, Duration least, Duration most, Duration& into) {
-  const auto read = parse_duration(text);
-  if (!read || *read < least || *read > most)
-    return refuse(option, text, fmt::format("a time from {} to {}", to_text(least), to_text(most)));
-  into = *read;
-  return true;
-}
-
-/// Empty unless all of the text is a number up to `most`.
-std::optional<std::uint32_t> number_in(std::string_view text, std::uint32_t most) {
-  std::uint32_t out = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), out);
-  return read.ec == std::errc() && read.ptr == text.data() + text.size() && out <= most ? std::optional(out) : std::nullopt;
-}
-
-bool read_speed(const std::string& text, omp::Setup& into) {
-  const std::size_t sign = std::min(text.find('='), text.size());
-  const auto thread = number_in(std::string_view(text).substr(0, sign), 1023);
-  const auto speed = parse_ratio(text.substr(std::min(sign + 1, text.size())));
-  if (!thread || !speed || *speed < Ratio::per_million(1000) || *speed > Ratio::percent(1000))
-    return refuse("--slow", text, "a thread and a speed from 0.1% to 1000%, for example 2=50%");
-  into.speeds[*thread] = *speed;
-  return true;
-}
-
-/// The runtime reads the variables that it knows.
-bool read_environment(const OmpOptions& options, omp::Setup& into) {
-  if (!options.schedule.empty()) setenv("OMP_SCHEDULE", options.schedule.c_str(), 1);
-  const std::set<std::string_view> known{"OMP_NUM_THREADS", "OMP_SCHEDULE", "OMP_NESTED", "OMP_MAX_ACTIVE_LEVELS", "OMP_STACKSIZE"};
-  for (char** variable = environ; *variable != nullptr; ++variable) {
-    const std::string_view name = std::string_view(*variable).substr(0, std::string_view(*variable).find('='));
-    if ((name.starts_with("OMP_") || name.starts_with("GOMP_")) && !known.contains(name))
-      complain(fmt::format("{} has no effect here", name));
-  }
-  const char* threads = std::getenv("OMP_NUM_THREADS");
-  if (into.threads != 0 || threads == nullptr) return true;
-  into.threads = number_in(threads, 1024).value_or(0);
-  return into.threads != 0 || refuse("OMP_NUM_THREADS", threads, "one number from 1 to 1024");
-}
-
-std::optional<omp::Setup> setup_of(const OmpOptions& options, const omp::Binary& binary) {
-  omp::Setup out;
-  out.arguments = options.arguments;
-  out.threads = options.threads;
-  out.llvm = options.runtime == "llvm";
-  out.states = !options.trace.empty();
-  out.chunks = options.chunks;
-  const bool good =
-      read_duration("--access-cost", options.access_cost, 1_ns, 1_us, out.access_cost) &&
-      read_duration("--block-cost", options.block_cost, {}, 1_us, out.block_cost) &&
-      read_duration("--chunk-cost", options.chunk_cost, {}, 1_s, out.chunk_cost) &&
-      read_duration("--cpu-limit", options.cpu_limit, 1_s, 86'400_s, out.cpu_limit) &&
-      std::all_of(options.slow.begin(), options.slow.end(), [&](const std::string& it) { return read_speed(it, out); }) &&
-      read_environment(options, out);
-  if (!good) return std::nullopt;
-  if (!binary.reads_input()) return out;
-  if (isatty(STDIN_FILENO) != 0) complain("the program may read its input: type all of it, and then Ctrl-D");
-  auto input = read_file("-");  // every seed gets the same
-  if (!input) {
-    complain("cannot read standard input: " + input.error().what);
-    return std::nullopt;
-  }
-  out.input = *std::move(input);
-  return out;
-}
+constexpr std::size_t kMostShown = 20;  // findings, and names in one line
 
 std::string command_of(const OmpOptions& options, const omp::Outcome& run) {
   const OmpOptions usual;
@@ -110,6 +41,8 @@ std::string command_of(const OmpOptions& options, const omp::Outcome& run) {
   add("--chunk-cost", &OmpOptions::chunk_cost);
   add("--cpu-limit", &OmpOptions::cpu_limit);
   for (const std::string& slow : options.slow) out += " --slow " + shell_quoted(slow);
+  for (const std::string& it : options.suppress) out += " --suppress " + shell_quoted(it);
+  if (options.first_race) out += " --first-race";
   if (!options.arguments.empty()) out += " --";
   for (const std::string& argument : options.arguments) out += " " + shell_quoted(argument);
   return out;
@@ -126,7 +59,7 @@ std::optional<omp::Outcome> run_seed(const OmpOptions& options, omp::Binary& bin
 void print_output(const omp::Outcome& run) {
   constexpr std::size_t kEnough = 2000;  // of a program that prints in an endless loop
   const auto shown = [&](std::string_view text) {
-    if (run.finding && run.finding->kind == "endless" && text.size() > kEnough)
+    if (run.has("endless") && text.size() > kEnough)
       return fmt::format("{}\n(and {} more bytes)\n", text.substr(0, kEnough), grouped(text.size() - kEnough));
     return fmt::format("{}{}", text, text.empty() || text.ends_with('\n') ? "" : "\n");
   };
@@ -139,13 +72,62 @@ void note_unused_cores(const omp::Setup& setup, std::size_t threads) {
     complain(fmt::format("--slow: there was no thread {}; they count from 0", setup.speeds.rbegin()->first));
 }
 
-/// The runtime sees only the accesses that the compiler has instrumented.
-check::Caveats omp_caveats() {
-  return {.not_checked = {{.what = "code that `simulate cc` has not compiled", .why = "its accesses to memory are not seen"}}};
+template <class Names>
+std::string some_of(const Names& names) {
+  std::string out;
+  std::size_t count = 0;
+  for (const std::string& name : names) {
+    if (++count <= kMostShown) out += (out.empty() ? "" : ", ") + name;
+  }
+  return count > kMostShown ? fmt::format("{} and {} more", out, count - kMostShown) : out;
 }
 
-std::string omp_json(const OmpOptions& options, Value::List runs) {
-  return json_report(omp_caveats().added_to({{"program", options.program}, {"runs", std::move(runs)}})) + "\n";
+/// What the runs of one command have left out.
+class Unchecked {
+ public:
+  void add(const omp::Outcome& run) {
+    others_.add(run.caveats);
+    calls_.insert(run.unchecked_calls.begin(), run.unchecked_calls.end());
+    suppressions_.insert(run.suppressions.begin(), run.suppressions.end());
+  }
+
+  check::Caveats caveats(const omp::Binary& binary) const {
+    const std::string files = some_of(binary.uninstrumented());
+    check::Caveats out;
+    out.add_not_checked({.what = files.empty() ? "code that `simulate cc` has not compiled"
+                                               : "code that `simulate cc -fopenmp` has not compiled, such as " + files,
+                         .why = "its accesses to memory are not seen"});
+    if (!calls_.empty()) out.add_not_checked({.what = "calls of libraries from parallel regions", .why = some_of(calls_)});
+    out.add(others_);
+    return out;
+  }
+
+  void note_unused_suppressions(const OmpOptions& options) const {
+    for (const std::string& it : options.suppress) {
+      if (!suppressions_.contains(it)) complain(fmt::format("--suppress {}: no race has this variable or this line", it));
+    }
+  }
+
+ private:
+  check::Caveats others_;
+  std::set<std::string> calls_;
+  std::set<std::string> suppressions_;
+};
+
+std::string omp_json(const OmpOptions& options, const check::Caveats& caveats, Value::List runs) {
+  return json_report(caveats.added_to({{"program", options.program}, {"runs", std::move(runs)}})) + "\n";
+}
+
+/// The end of a report without findings.
+std::string passed_text(const check::Caveats& caveats, const char* runs) {
+  const check::Caveat* open = caveats.undecided();
+  return caveats_text(caveats) +
+         fmt::format("result     {}\n", open != nullptr ? "undecided: not checked were " + open->what
+                                                        : green(fmt::format("no data race and no deadlock in {}", runs)));
+}
+
+std::string more_findings_text(std::size_t count) {
+  return count > kMostShown ? fmt::format("           and {} more, which --json has\n", count - kMostShown) : "";
 }
 
 Exit run_one(const OmpOptions& options, omp::Binary& binary, const omp::Setup& setup) {
@@ -155,7 +137,11 @@ Exit run_one(const OmpOptions& options, omp::Binary& binary, const omp::Setup& s
   }();
   if (!run) return Exit::usage;
   note_unused_cores(setup, run->threads.size());
-  Exit exit = run->finding ? Exit::violated : Exit::ok;
+  Unchecked unchecked;
+  unchecked.add(*run);
+  unchecked.note_unused_suppressions(options);
+  const check::Caveats caveats = unchecked.caveats(binary);
+  Exit exit = exit_with(caveats, run->finding ? Exit::violated : Exit::ok);
   if (!options.trace.empty()) {
     if (run->states_cut) complain(fmt::format("{}: it has only the first {} events", options.trace, grouped(omp::kMostStates)));
     const std::string why =
@@ -164,7 +150,7 @@ Exit run_one(const OmpOptions& options, omp::Binary& binary, const omp::Setup& s
     if (!why.empty()) exit = Exit::usage;
   }
   if (options.json) {
-    print(omp_json(options, {omp::run_json(*run, binary)}));
+    print(omp_json(options, caveats, {omp::run_json(*run, binary)}));
     return exit;
   }
   print_output(*run);
@@ -174,10 +160,10 @@ Exit run_one(const OmpOptions& options, omp::Binary& binary, const omp::Setup& s
   text += threads == run->team ? "\n" : fmt::format(" (it was offered {})\n", run->team);
   if (options.chunks) text += omp::chunks_text(*run, binary);
   if (run->finding) {
-    text += omp::finding_text(*run->finding) + fmt::format("reproduce  {}\n", command_of(options, *run));
+    for (std::size_t i = 0; i < std::min(run->findings.size(), kMostShown); ++i) text += omp::finding_text(run->findings[i]);
+    text += more_findings_text(run->findings.size()) + fmt::format("reproduce  {}\n", command_of(options, *run));
   } else {
-    text += omp::figures_text(*run) + caveats_text(omp_caveats());
-    text += fmt::format("result     {}\n", green("no data race and no deadlock in this run"));
+    text += omp::figures_text(*run) + passed_text(caveats, "this run");
   }
   if (!options.trace.empty())
     text += fmt::format("see it     {} view {}\n", shell_quoted(options.simulate), shell_path(options.trace));
@@ -198,15 +184,16 @@ class Tally {
       return;
     }
     ++failed_;
-    const std::string cause = omp::cause_of(*run.finding);
-    auto same = std::find_if(causes_.begin(), causes_.end(), [&](const Cause& it) { return it.cause == cause; });
-    if (same == causes_.end())
-      same = causes_.insert(same, {cause, omp::finding_text(*run.finding), command_of(options, run), run.seed});
-    ++same->seeds;
+    for (const omp::Finding& finding : run.findings) {
+      const std::string cause = omp::cause_of(finding);
+      auto same = std::find_if(causes_.begin(), causes_.end(), [&](const Cause& it) { return it.cause == cause; });
+      if (same == causes_.end())
+        same = causes_.insert(same, {cause, omp::finding_text(finding), command_of(options, run), run.seed});
+      ++same->seeds;
+    }
   }
 
-  void print_all(const OmpOptions& options) const {
-    constexpr std::size_t kMostCauses = 5;
+  void print_all(const OmpOptions& options, const check::Caveats& caveats) const {
     if (first_) print_output(*first_);
     std::string text = fmt::format("program    {}, {} seed{}\n", options.program, grouped(runs_), runs_ == 1 ? "" : "s");
     if (outputs_.size() > 1)
@@ -218,16 +205,14 @@ class Tally {
       text += fmt::format("{:<11}{}{} on {} thread{}\n", std::exchange(label, ""), least, least == most ? "" : " to " + most, team,
                           team == 1 ? "" : "s");
     }
-    for (std::size_t i = 0; i < std::min(causes_.size(), kMostCauses); ++i) {
+    for (std::size_t i = 0; i < std::min(causes_.size(), kMostShown); ++i) {
       const Cause& it = causes_[i];
       text += fmt::format("{}found in   {} of {} seeds, first in seed {}\nreproduce  {}\n", it.text, it.seeds, runs_, it.first,
                           it.command);
     }
-    if (causes_.size() > kMostCauses)
-      text += fmt::format("           and {} more causes, which --json has\n", causes_.size() - kMostCauses);
-    if (failed_ == 0) text += caveats_text(omp_caveats());
-    print(text + fmt::format("result     {}\n", failed_ == 0 ? green("no data race and no deadlock in these runs")
-                                                             : red(fmt::format("{} of {} seeds fail", failed_, runs_))));
+    text += more_findings_text(causes_.size());
+    print(text + (failed_ == 0 ? passed_text(caveats, "these runs")
+                               : fmt::format("result     {}\n", red(fmt::format("{} of {} seeds fail", failed_, runs_)))));
   }
 
   bool failed() const { return failed_ > 0; }
@@ -252,25 +237,31 @@ class Tally {
 
 Exit run_many(const OmpOptions& options, omp::Binary& binary, const omp::Setup& setup, const explore::SeedRange& seeds) {
   Tally tally;
+  Unchecked unchecked;
+  omp::Outputs outputs(binary, setup);
   Value::List runs;
   {
     Progress progress;
     for (std::uint64_t done = 0; done < seeds.size(); ++done) {
       progress.show(static_cast<double>(done), static_cast<double>(seeds.size()), done, "seeds");
-      const auto run = run_seed(options, binary, setup, seeds.first + done);
+      auto run = run_seed(options, binary, setup, seeds.first + done);
       if (!run) return Exit::usage;
+      if (!options.outputs_may_differ) outputs.judge(*run);
+      unchecked.add(*run);
       tally.add(options, *run);
       if (options.json) runs.push_back(omp::run_json(*run, binary));
-      if (run->finding && run->finding->kind == "endless") break;  // each further seed might take as long
+      if (run->has("endless")) break;  // each further seed might take as long
     }
   }
   note_unused_cores(setup, tally.threads());
+  unchecked.note_unused_suppressions(options);
+  const check::Caveats caveats = unchecked.caveats(binary);
   if (options.json) {
-    print(omp_json(options, std::move(runs)));
+    print(omp_json(options, caveats, std::move(runs)));
   } else {
-    tally.print_all(options);
+    tally.print_all(options, caveats);
   }
-  return tally.failed() ? Exit::violated : Exit::ok;
+  return exit_with(caveats, tally.failed() ? Exit::violated : Exit::ok);
 }
 
 }  // namespace
@@ -288,7 +279,7 @@ Exit run_openmp(const OmpOptions& options) {
     return Exit::usage;
   }
   omp::Binary binary = *std::move(opened);
-  const auto setup = setup_of(options, binary);
+  const auto setup = omp_setup(options, binary);
   if (!setup) return Exit::usage;
   return options.seeds.empty() ? run_one(options, binary, *setup) : run_many(options, binary, *setup, *seeds);
 }

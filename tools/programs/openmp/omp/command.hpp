@@ -27,6 +27,9 @@ struct OmpOptions {
   std::string trace;
   bool chunks = false;
   bool json = false;
+  std::vector<std::string> suppress;
+  bool first_race = false;
+  bool outputs_may_differ = false;
 };
 
 extern "C" Exit run_openmp(const OmpOptions& options);

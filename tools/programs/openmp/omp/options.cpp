@@ -37,11 +37,22 @@ void add_omp(CLI::App& app, const std::string& program, Action& chosen) {
   text("--cpu-limit", options->cpu_limit, "DURATION", "End a run after this much real processor time");
   text("--trace", options->trace, "FILE", "Write the run for `view` and `export`, with a lane for each thread")->excludes(seeds);
   command->add_flag("--chunks", options->chunks, "List the chunks of the loops that the runtime schedules")->excludes(seeds);
+  CLI::Option* suppress =
+      command
+          ->add_option("--suppress", options->suppress,
+                       "Pass over the races on this variable, or with an access at this line.\nYou can repeat this option")
+          ->type_name("VARIABLE|FILE:LINE")
+          ->allow_extra_args(false);
+  command->add_flag("--first-race", options->first_race, "End a run at its first race")->excludes(suppress);
+  command->add_flag("--outputs-may-differ", options->outputs_may_differ,
+                    "Seeds with the same number of threads may print different results");
   command->add_flag("--json", options->json, "Print the report, with the program's output, as one JSON object");
   command->footer(
-      "\nExit codes:\n  0  nothing was found\n  1  a data race, a deadlock, a crash, an endless loop, or an exit code other than "
-      "0\n"
-      "  2  bad input, or the program uses what is not supported, such as `target`\n\nExample:\n"
+      "\nExit codes:\n  0  nothing was found\n"
+      "  1  a data race, a deadlock, a misused lock, a crash, an endless loop, an exit code other than 0, or outputs that differ "
+      "by seed\n"
+      "  2  bad input, or the program uses what is not supported, such as `target`\n"
+      "  3  undecided: a library ran a parallel region without instrumentation\n\nExample:\n"
       "  simulate cc -fopenmp sum.c -o sum\n  simulate omp ./sum --threads 4\n  simulate omp ./sum --seeds 1..20");
   command->callback([&chosen, options] { chosen = [options] { return run_openmp(*options); }; });
 }

@@ -5,9 +5,11 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "sim/check/caveats.hpp"
 #include "sim/core/ratio.hpp"
 #include "sim/core/time.hpp"
 #include "tools/programs/openmp/omp/binary.hpp"
@@ -26,9 +28,12 @@ struct Setup {
   std::map<std::uint32_t, Ratio> speeds;
   bool states = false;
   bool chunks = false;
+  bool first_race = false;                  ///< it ends the run
+  bool counted_clock = false;               ///< clocks show the same in all seeds
+  std::vector<std::string> suppressions{};  ///< of races: a variable, or FILE:LINE
 };
 
-/// What ends a run too early.
+/// What is wrong with a run.
 struct Finding {
   /// A thread's part in it.
   struct Party {
@@ -37,7 +42,7 @@ struct Finding {
     cli::SourcePlace place;
     std::string more{};  ///< follows the place
   };
-  std::string kind;  ///< data-race, deadlock, crash, endless, misuse, exit or unsupported
+  std::string kind;  ///< data-race, deadlock, crash, endless, misuse, exit, output or unsupported
   std::string text;
   std::string variable{};
   std::vector<Party> parties{};
@@ -78,7 +83,7 @@ struct Outcome {
   std::uint32_t team = 0;  ///< what omp_get_max_threads() gives at first
   std::string output;
   std::string errors;
-  std::optional<Finding> finding;
+  std::optional<Finding> finding;  ///< the first of `findings`
   std::vector<Thread> threads;
   Duration time;
   Duration parallel;  ///< the length of the outermost parallel regions
@@ -89,8 +94,17 @@ struct Outcome {
   std::uint64_t steals = 0;
   std::vector<State> states;
   bool states_cut = false;
-  std::map<std::uint64_t, Loop> loops;  ///< in the order of their beginnings
+  std::map<std::uint64_t, Loop> loops;    ///< in the order of their beginnings
+  std::vector<Finding> findings;          ///< the distinct races, and then what has ended the run
+  std::set<std::string> suppressions;     ///< those of the setup that have hidden a race
+  std::set<std::string> unchecked_calls;  ///< of libraries, from parallel regions
+  check::Caveats caveats;                 ///< all others
+  bool reads_clock = false;
+  bool prints_in_parallel = false;
 
+  void add(Finding found);
+  /// Whether one of the findings is of this kind.
+  bool has(std::string_view kind) const;
   /// The sum of all threads.
   Thread all() const;
 };

@@ -109,6 +109,7 @@ std::string finding_text(const Finding& finding) {
 }
 
 std::string cause_of(const Finding& finding) {
+  if (finding.kind == "output") return finding.kind;
   std::set<std::string> places;
   for (const Finding::Party& party : finding.parties) {
     if (finding.kind != "deadlock" || party.does.find("end of the region") == std::string::npos) places.insert(party.place.text());
@@ -159,6 +160,8 @@ Value run_json(const Outcome& run, Binary& binary) {
     threads.emplace_back(Value::Map{
         {"busy-ns", it.busy.ns}, {"overhead-ns", it.overhead.ns}, {"waiting-ns", it.waited.ns}, {"chunks", count(it.chunks)}});
   }
+  Value::List findings;
+  for (const Finding& it : run.findings) findings.push_back(finding_json(it));
   return Value::Map{{"seed", count(run.seed)},
                     {"threads", count(run.team)},
                     {"finding", run.finding ? finding_json(*run.finding) : Value()},
@@ -174,7 +177,8 @@ Value run_json(const Outcome& run, Binary& binary) {
                     {"tasks", count(run.tasks)},
                     {"steals", count(run.steals)},
                     {"by-thread", std::move(threads)},
-                    {"loops", loops_json(run, binary)}};
+                    {"loops", loops_json(run, binary)},
+                    {"findings", std::move(findings)}};
 }
 
 }  // namespace sim::programs::openmp

@@ -1,8 +1,12 @@
 // The routines of <omp.h> that only ask or set something, the clocks and sleeps of the C library, and what is refused.
+#include <sys/resource.h>
 #include <sys/time.h>
+#include <sys/times.h>
 
 #include <ctime>
 
+#include "tools/programs/openmp/runtime/hybrid.hpp"
+#include "tools/programs/openmp/runtime/library.hpp"
 #include "tools/programs/openmp/runtime/team.hpp"
 
 namespace omp {
@@ -11,6 +15,7 @@ namespace {
 
 constexpr std::int64_t kSecond = 1'000'000'000;
 constexpr std::int64_t kEpoch = 1'700'000'000;  // the date at which every run begins, in seconds
+constexpr std::int64_t kLongest = 100LL * 365 * 86'400;
 constexpr unsigned kMonotonicFlag = 1U << 31U;
 constexpr int kMostLevels = 255;
 
@@ -24,20 +29,32 @@ const Member* ancestor(int level) {
 }
 
 /// A reading takes time, so that a loop on the clock ends. Other libraries may ask before this one has started.
-std::int64_t read_clock() {
+std::int64_t read_clock(clockid_t which = CLOCK_MONOTONIC) {
   if (detector == nullptr) return 0;
+  static bool logged = false;
+  if (!std::exchange(logged, true)) log("clock\n");
   compute(20);
-  return now();
+  const std::int64_t time = now();
+  if (settings.counted_clock) return ++me->readings * (kSecond / 1000);
+  if (which == CLOCK_PROCESS_CPUTIME_ID) return totals.processor;
+  if (which == CLOCK_THREAD_CPUTIME_ID) return me->processor;
+  return host != nullptr ? host->clock() : time;
 }
 
+std::int64_t epoch_of(clockid_t which) { return which == CLOCK_REALTIME || which == CLOCK_REALTIME_COARSE ? kEpoch : 0; }
+
 int pass_time(std::int64_t seconds, std::int64_t nanoseconds) {
-  constexpr std::int64_t kLongest = 100LL * 365 * 86'400;
   if (seconds > kLongest - now() / kSecond) misuse(site_of(0), "the program sleeps for more than 100 years");
   sleep_for(std::max<std::int64_t>(seconds * kSecond + nanoseconds, 1));
   return 0;
 }
 
 }  // namespace
+
+std::int64_t time_until(clockid_t which, const timespec& deadline) {
+  const std::int64_t seconds = std::clamp<std::int64_t>(deadline.tv_sec, 0, kEpoch + kLongest) - epoch_of(which);
+  return std::max<std::int64_t>(seconds * kSecond + deadline.tv_nsec - read_clock(which), 0);
+}
 
 OMP_ENTRY int omp_get_thread_num() {
   bind();
@@ -115,13 +132,9 @@ OMP_ENTRY double omp_get_wtime() { return static_cast<double>(read_clock()) / kS
 OMP_ENTRY double omp_get_wtick() { return 1.0 / kSecond; }
 
 // These replace the C library's for everybody, so that std::chrono and std::thread come here too.
-#define OMP_REPLACES(result, name, ...)                    \
-  OMP_ENTRY result own_##name(__VA_ARGS__) __asm__(#name); \
-  result own_##name(__VA_ARGS__)
-
 OMP_REPLACES(int, clock_gettime, clockid_t which, timespec* out) {
-  const std::int64_t time = read_clock();
-  *out = {.tv_sec = time / kSecond + (which == CLOCK_REALTIME ? kEpoch : 0), .tv_nsec = time % kSecond};
+  const std::int64_t time = read_clock(which);
+  *out = {.tv_sec = time / kSecond + epoch_of(which), .tv_nsec = time % kSecond};
   return 0;
 }
 OMP_REPLACES(int, gettimeofday, timeval* out, void*) {
@@ -134,10 +147,27 @@ OMP_REPLACES(time_t, time, time_t* out) {
   if (out != nullptr) *out = seconds;
   return seconds;
 }
-OMP_REPLACES(clock_t, clock, ) { return read_clock() / (kSecond / CLOCKS_PER_SEC); }
+OMP_REPLACES(clock_t, clock, ) { return read_clock(CLOCK_PROCESS_CPUTIME_ID) / (kSecond / CLOCKS_PER_SEC); }
+OMP_REPLACES(int, getrusage, int who, rusage* out) {
+  const std::int64_t time =
+      who == RUSAGE_CHILDREN ? 0 : read_clock(who == RUSAGE_THREAD ? CLOCK_THREAD_CPUTIME_ID : CLOCK_PROCESS_CPUTIME_ID);
+  *out = {};
+  out->ru_utime = {.tv_sec = time / kSecond, .tv_usec = time % kSecond / 1000};
+  return 0;
+}
+OMP_REPLACES(clock_t, times, tms* out) {
+  constexpr std::int64_t kTick = kSecond / 100;
+  if (out != nullptr)
+    *out = {.tms_utime = read_clock(CLOCK_PROCESS_CPUTIME_ID) / kTick, .tms_stime = 0, .tms_cutime = 0, .tms_cstime = 0};
+  return read_clock() / kTick;
+}
+OMP_REPLACES(int, clock_nanosleep, clockid_t which, int flags, const timespec* time, timespec*) {
+  return (flags & TIMER_ABSTIME) != 0 ? pass_time(0, time_until(which, *time)) : pass_time(time->tv_sec, time->tv_nsec);
+}
 OMP_REPLACES(int, sleep, unsigned seconds) { return pass_time(seconds, 0); }
 OMP_REPLACES(int, usleep, unsigned microseconds) { return pass_time(0, std::int64_t{microseconds} * 1000); }
 OMP_REPLACES(int, nanosleep, const timespec* time, timespec*) { return pass_time(time->tv_sec, time->tv_nsec); }
 OMP_REPLACES(int, pthread_create, ) { refuse(site_of(OMP_CALLER), "a thread of pthread_create or std::thread is not supported"); }
+OMP_REPLACES(int, thrd_create, ) { refuse(site_of(OMP_CALLER), "a thread of thrd_create is not supported"); }
 
 }  // namespace omp

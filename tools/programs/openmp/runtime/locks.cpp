@@ -1,7 +1,5 @@
-// Locks: critical sections, OpenMP's locks, and the two kinds that C++ brings along. A lock is known by its address.
-#include <pthread.h>
-
-#include <cerrno>
+// Locks: critical sections, OpenMP's locks, and the guards of static variables. A lock is known by its address.
+#include <cstring>
 
 #include "tools/programs/openmp/runtime/team.hpp"
 
@@ -36,10 +34,13 @@ void approach() {
 void take(Lock& it, std::uintptr_t pc, const void* owner) {
   it.holder = me;
   it.owner = owner;
+  it.task = me->task;
   it.depth = 1;
   it.taken = site_of(pc);
   ++locks->held[me->id];
   actor().acquire(it.clock);
+  note_poll(it.address, it.version);
+  it.writes = me->writes;
 }
 
 void reset(const void* address, std::uintptr_t pc) {
@@ -49,8 +50,37 @@ void reset(const void* address, std::uintptr_t pc) {
   it = {};
 }
 
-const void* owner_if_recursive(const pthread_mutex_t* mutex) {
-  return (mutex->__data.__kind & 3) == PTHREAD_MUTEX_RECURSIVE ? me : nullptr;
+/// What an initialised lock of OpenMP has in its first four bytes.
+enum class Mark : std::uint32_t { none = 0, lock = 0x6B636F6C, nest_lock = 0x7473656E };
+
+void set_mark(void* address, Mark mark) { std::memcpy(address, &mark, sizeof mark); }
+
+const void* marked(const void* address, Mark mark, std::uintptr_t pc) {
+  Mark found{};
+  std::memcpy(&found, address, sizeof found);
+  if (found == mark) return address;
+  const bool other_kind = found == Mark::lock || found == Mark::nest_lock;
+  misuse(site_of(pc), other_kind ? "a simple lock is used as a nestable one, or the reverse"
+                                 : "a lock is used that is not initialised, or was destroyed");
+}
+
+void initialise_lock(void* address, Mark mark, std::uintptr_t pc) {
+  reset(address, pc);
+  set_mark(address, mark);
+}
+
+void destroy_lock(void* address, Mark mark, std::uintptr_t pc) {
+  if (lock_at(marked(address, mark, pc)).holder != nullptr) misuse(site_of(pc), "a lock is destroyed while it is set");
+  reset(address, pc);
+  set_mark(address, Mark::none);
+}
+
+/// Since OpenMP 3.0 a lock belongs to a task, not to a thread.
+void unset_lock(const void* address, Mark mark, std::uintptr_t pc) {
+  const Lock& it = lock_at(marked(address, mark, pc));
+  if (it.holder == me && it.task != me->task)
+    misuse(site_of(pc), "a task unsets a lock that another task has set. Each parallel region has tasks of its own");
+  unlock(address, pc);
 }
 
 }  // namespace
@@ -77,7 +107,10 @@ int try_lock(const void* address, std::uintptr_t pc, const void* nesting_owner) 
   Lock& it = lock_at(address);
   if (nesting_owner != nullptr && it.owner == nesting_owner) return ++it.depth;
   approach();
-  if (it.holder != nullptr) return 0;
+  if (it.holder != nullptr) {
+    note_poll(address, ~it.version);
+    return 0;
+  }
   take(it, pc, nesting_owner);
   return 1;
 }
@@ -87,8 +120,10 @@ void unlock(const void* address, std::uintptr_t pc) {
   compute(settings.access_cost);
   take_turn();
   if (it.depth == 0) misuse(site_of(pc), "a lock that is not set is unset");
+  if (it.holder != me) misuse(site_of(pc), "a thread unsets a lock that another thread has set");
   if (--it.depth > 0) return;
   actor().release(it.clock);
+  if (it.writes != me->writes) ++it.version;
   --locks->held[it.holder->id];
   it.owner = nullptr;
   it.holder = nullptr;
@@ -106,28 +141,15 @@ OMP_ENTRY void GOMP_critical_name_end(void* name) { unlock(name, OMP_CALLER); }
 OMP_ENTRY void GOMP_atomic_start() { lock(&kAtomicLock, OMP_CALLER); }
 OMP_ENTRY void GOMP_atomic_end() { unlock(&kAtomicLock, OMP_CALLER); }
 
-#define OMP_LOCK(kind, owner)                                                          \
-  OMP_ENTRY void omp_init_##kind(void* it) { reset(it, OMP_CALLER); }                  \
-  OMP_ENTRY void omp_init_##kind##_with_hint(void* it, int) { reset(it, OMP_CALLER); } \
-  OMP_ENTRY void omp_destroy_##kind(void* it) { reset(it, OMP_CALLER); }               \
-  OMP_ENTRY void omp_set_##kind(void* it) { lock(it, OMP_CALLER, owner); }             \
-  OMP_ENTRY int omp_test_##kind(void* it) { return try_lock(it, OMP_CALLER, owner); }  \
-  OMP_ENTRY void omp_unset_##kind(void* it) { unlock(it, OMP_CALLER); }
+#define OMP_LOCK(kind, owner)                                                                                         \
+  OMP_ENTRY void omp_init_##kind(void* it) { initialise_lock(it, Mark::kind, OMP_CALLER); }                           \
+  OMP_ENTRY void omp_init_##kind##_with_hint(void* it, int) { initialise_lock(it, Mark::kind, OMP_CALLER); }          \
+  OMP_ENTRY void omp_destroy_##kind(void* it) { destroy_lock(it, Mark::kind, OMP_CALLER); }                           \
+  OMP_ENTRY void omp_set_##kind(void* it) { lock(marked(it, Mark::kind, OMP_CALLER), OMP_CALLER, owner); }            \
+  OMP_ENTRY int omp_test_##kind(void* it) { return try_lock(marked(it, Mark::kind, OMP_CALLER), OMP_CALLER, owner); } \
+  OMP_ENTRY void omp_unset_##kind(void* it) { unset_lock(it, Mark::kind, OMP_CALLER); }
 OMP_LOCK(lock, nullptr)
 OMP_LOCK(nest_lock, me->task)
-
-// `simulate cc` links with --wrap, so that only the program's own calls come here.
-OMP_ENTRY int __wrap_pthread_mutex_lock(pthread_mutex_t* mutex) {
-  lock(mutex, OMP_CALLER, owner_if_recursive(mutex));
-  return 0;
-}
-OMP_ENTRY int __wrap_pthread_mutex_trylock(pthread_mutex_t* mutex) {
-  return try_lock(mutex, OMP_CALLER, owner_if_recursive(mutex)) > 0 ? 0 : EBUSY;
-}
-OMP_ENTRY int __wrap_pthread_mutex_unlock(pthread_mutex_t* mutex) {
-  unlock(mutex, OMP_CALLER);
-  return 0;
-}
 
 // The guard of a static variable in a function. The program itself reads its first byte, with an acquiring load.
 OMP_ENTRY int __wrap___cxa_guard_acquire(const char* guard) {

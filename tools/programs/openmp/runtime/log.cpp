@@ -10,13 +10,16 @@
 #include <cstdarg>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 
+#include "tools/programs/openmp/runtime/hybrid.hpp"
 #include "tools/programs/openmp/runtime/threads.hpp"
 
 namespace omp {
 
 Settings settings;
 std::vector<Site>* call_tree = nullptr;
+const Host* host = nullptr;
 
 namespace {
 
@@ -27,22 +30,34 @@ pid_t log_owner = 0;  // a child of the program writes nothing
 std::array<char, 1 << 16> log_buffer;
 std::size_t log_filled = 0;
 std::uintptr_t program_base = 0;
+std::uintptr_t program_begin = UINTPTR_MAX;
 std::uintptr_t program_end = 0;
 
 int note_program(dl_phdr_info* info, std::size_t, void*) {
   program_base = info->dlpi_addr;
   for (int i = 0; i < info->dlpi_phnum; ++i) {
     const auto& part = info->dlpi_phdr[i];
-    if (part.p_type == PT_LOAD) program_end = std::max<std::uintptr_t>(program_end, program_base + part.p_vaddr + part.p_memsz);
+    if (part.p_type != PT_LOAD) continue;
+    program_begin = std::min<std::uintptr_t>(program_begin, program_base + part.p_vaddr);
+    program_end = std::max<std::uintptr_t>(program_end, program_base + part.p_vaddr + part.p_memsz);
   }
   return 1;  // the program is the first
 }
 
-std::uintptr_t in_program(std::uintptr_t address) {
-  return address >= program_base && address < program_end ? address - program_base : 0;
+std::uintptr_t in_program(std::uintptr_t address) { return in_executable(address) ? address - program_base : 0; }
+
+void read_mode() {
+  const char* mode = std::getenv("FAULTLINE_OMP_MODE");
+  if (mode == nullptr) return;
+  settings.past_races = std::strstr(mode, "past-races") != nullptr;
+  settings.every_place = std::strstr(mode, "every-place") != nullptr;
+  settings.counted_clock = std::strstr(mode, "counted-clock") != nullptr;
+  unsetenv("FAULTLINE_OMP_MODE");
 }
 
 }  // namespace
+
+bool in_executable(std::uintptr_t address) { return address >= program_begin && address < program_end; }
 
 void open_log() {
   call_tree = new std::vector<Site>(1);
@@ -65,6 +80,7 @@ void open_log() {
   if (*text == ' ') log_file = open(text + 1, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
   log_owner = getpid();
   unsetenv("FAULTLINE_OMP");
+  read_mode();
   log("faultline-omp 1\n");
   flush_log();
 }
@@ -99,7 +115,14 @@ void log_site(Site site) {
   }
 }
 
+void log_not_checked(const char* kind, const char* what, const char* why) {
+  if (host != nullptr) host->not_checked(what, why);
+  log("%s %.300s", kind, what);
+  log("\t%s\n", why);
+}
+
 void stop(const char* what, int code) {
+  if (host != nullptr) host->stop(what, 0, code == 2);
   log_totals();
   fflush_unlocked(stdout);
   if (log_file < 0) std::fprintf(stderr, "Faultline: %s. `simulate omp %s` says where\n", what, program_invocation_name);
@@ -107,6 +130,7 @@ void stop(const char* what, int code) {
 }
 
 void refuse(Site site, const char* what) {
+  if (host != nullptr) host->stop(what, site.pc, true);
   log("refused");
   log_site(site);
   log(" %s\n", what);
@@ -114,6 +138,7 @@ void refuse(Site site, const char* what) {
 }
 
 void misuse(Site site, const char* what) {
+  if (host != nullptr) host->stop(what, site.pc, false);
   log("misuse");
   log_site(site);
   log(" %s\n", what);

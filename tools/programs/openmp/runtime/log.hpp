@@ -8,6 +8,10 @@
 
 /// A function that programs call.
 #define OMP_ENTRY extern "C" [[gnu::visibility("default")]]
+/// A function that takes the place of the C library's for everybody, also for other libraries.
+#define OMP_REPLACES(result, name, ...)                    \
+  OMP_ENTRY result own_##name(__VA_ARGS__) __asm__(#name); \
+  result own_##name(__VA_ARGS__)
 /// The place in the program that called this function.
 #define OMP_CALLER reinterpret_cast<std::uintptr_t>(__builtin_return_address(0))
 
@@ -25,6 +29,9 @@ struct Settings {
   std::uint64_t states = 0;                            ///< how many changes of a thread's state are still to be logged
   std::uint64_t chunks = 0;                            ///< the same for chunks
   std::array<std::int64_t, kMostThreads> speeds = {};  ///< by thread, in millionths; 0: full speed
+  bool past_races = false;                             ///< a race does not end the run
+  bool every_place = false;    ///< Shadow::keep_every_place() from the start, so that a suppressed race hides no other
+  bool counted_clock = false;  ///< a thread's nth reading of a clock is n ms, so that printed times are equal in all seeds
 };
 extern Settings settings;
 
@@ -35,6 +42,10 @@ struct Site {
 };
 extern std::vector<Site>* call_tree;
 
+struct Host;
+/// The MPI runtime, if the process is a rank. It gets the findings in place of the log.
+extern const Host* host;
+
 /// Reads the settings and opens the log. Without `simulate omp` there are defaults, and no log.
 void open_log();
 [[gnu::format(printf, 1, 2)]] void log(const char* format, ...);
@@ -42,6 +53,10 @@ void open_log();
 void log_address(std::uintptr_t address);
 void log_site(Site site);
 void flush_log();
+/// Whether the address is in the executable, and not in a library, on a stack or on the heap.
+bool in_executable(std::uintptr_t address);
+/// The verdict does not cover `what`. `kind` is the first word of the line in the log.
+void log_not_checked(const char* kind, const char* what, const char* why);
 
 /// Ends the run after its finding was logged. `what` is for those who run the program without `simulate omp`.
 [[noreturn]] void stop(const char* what, int code = 1);

@@ -1,45 +1,54 @@
 // What the compiler reports of a program: accesses and calls (-fsanitize=thread), and basic blocks (-fsanitize-coverage=trace-pc).
-#include <malloc.h>
+#include "tools/programs/openmp/runtime/memory.hpp"
 
-#include <cstdarg>
-#include <cstdio>
+#include <unwind.h>
+
 #include <cstring>
 
+#include "tools/programs/openmp/runtime/hybrid.hpp"
+#include "tools/programs/openmp/runtime/imports.hpp"
 #include "tools/programs/openmp/runtime/team.hpp"
-
-extern "C" void __libc_free(void*);
-extern "C" void* __libc_realloc(void*, std::size_t);
 
 namespace omp {
 
 namespace {
 
-[[noreturn]] void report(Race race, Access later) {
-  log("race");
-  log_address(race.address);
-  log("\n");
-  for (const Access& it : {race.earlier, later}) {
-    log("access %u %u", it.thread, it.kind);
-    log_site({.pc = it.pc, .callers = it.callers});
-    log("\n");
-  }
-  stop("a data race");
+/// What tells work from spinning, and which part of the stack is in the shadow.
+[[gnu::always_inline]] inline void note_progress(Thread& thread, std::uintptr_t address, unsigned kind) {
+  const auto here = reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
+  if (here < thread.stack_used) thread.stack_used = here;
+  thread.trail += address;
+  if ((kind & (kWrite | kAtomic)) == kWrite && (address < here || address >= thread.frames_top)) ++thread.writes;
 }
 
-void check(const void* pointer, std::size_t size, unsigned kind, std::uintptr_t pc) {
+[[gnu::always_inline]] inline bool needs_binding(const Thread& thread, const Actor& by, std::uintptr_t address) {
+  return !by.bound && address >= thread.tls_begin && address < thread.tls_end;
+}
+
+[[gnu::always_inline]] inline bool host_watches(std::uintptr_t address, std::size_t size) {
+  return host != nullptr && address < host->watch_end && address + size > host->watch_begin;
+}
+
+[[gnu::noinline]] void touch_slowly(const void* address, std::size_t size, unsigned kind, std::uintptr_t pc) {
+  if (budget < 0) take_turn();
+  check(address, size, kind, pc);
+}
+
+/// touch() for a single load or store. Nearly all of a program's time goes here, so it calls nothing but in its last step.
+template <unsigned size, unsigned kind>
+[[gnu::always_inline]] inline void touch_once(const void* pointer, std::uintptr_t pc) {
   const auto address = reinterpret_cast<std::uintptr_t>(pointer);
+  budget -= settings.access_cost * ((size + 7) / 8);
+  if (budget < 0 || size > 8 || host_watches(address, size)) [[unlikely]]
+    return touch_slowly(pointer, size, kind, pc);
+  if (active_teams == 0) return;
   Thread& thread = *me;
-  const Actor& by = actor();
-  if (!by.bound && address >= thread.tls_begin && address < thread.tls_end) bind();
-  thread.stack_used = std::min(thread.stack_used, reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0)));
-  const std::uint32_t known = thread.calls.empty() ? 0 : thread.calls.back().callers;
-  const Access access{.pc = pc, .thread = thread.id, .callers = known != 0 ? known : site_of(pc).callers, .kind = kind};
-  if (Race race; !detector->shadow.add(by, address, size, access, race)) report(race, access);
-}
-
-void touch(const void* address, std::size_t size, unsigned kind, std::uintptr_t pc) {
-  compute(settings.access_cost * static_cast<std::int64_t>((size + 7) / 8));
-  if (active_teams > 0) check(address, size, kind, pc);
+  const Actor& by = *thread.task->actor;
+  if (in_library || thread.calls.empty() || needs_binding(thread, by, address)) [[unlikely]]
+    return touch_slowly(pointer, size, kind, pc);
+  const Access access{.pc = pc, .thread = thread.id, .callers = thread.calls.back().callers, .kind = kind};
+  if (access.callers == 0 || !detector->shadow.add_quickly(by, address, size, access)) return touch_slowly(pointer, size, kind, pc);
+  note_progress(thread, address, kind);
 }
 
 void* copy(void* to, const void* from, std::size_t size, std::uintptr_t pc) {
@@ -49,9 +58,13 @@ void* copy(void* to, const void* from, std::size_t size, std::uintptr_t pc) {
   return to;
 }
 
-void forget_block(void* block) {
-  if (block != nullptr && detector != nullptr)
-    detector->shadow.forget(reinterpret_cast<std::uintptr_t>(block), malloc_usable_size(block));
+/// An instrumented function begins while the thread is entering a body. A body without instrumentation may have called it.
+[[gnu::noinline]] void note_entry(std::uintptr_t pc) {
+  static std::array<std::pair<std::uintptr_t, const void*>, 256> functions;
+  auto& [known, function] = functions[pc % functions.size()];
+  if (std::exchange(known, pc) != pc)
+    function = _Unwind_FindEnclosingFunction(reinterpret_cast<void*>(pc));  // NOLINT(performance-no-int-to-ptr)
+  if (function == me->entering || function == nullptr) me->entering = nullptr;
 }
 
 // ---- atomics: each reads the newest value. Only the order that the program asks for counts as happened-before -----------------
@@ -66,7 +79,7 @@ void before_atomic() {
 }
 
 void note_atomic(const void* address, std::size_t size, bool reads, bool writes, int order, std::uintptr_t pc) {
-  if (active_teams == 0) return;
+  if (active_teams == 0) return check(address, size, kAtomic + (writes ? kWrite : kRead), pc);
   Actor& by = actor();
   const auto found = detector->atomics.find(address);
   const bool known = found != detector->atomics.end();
@@ -81,11 +94,19 @@ void note_atomic(const void* address, std::size_t size, bool reads, bool writes,
   }
 }
 
+/// A thread that leaves an atomic variable as it is may be spinning.
+template <class T>
+T exchange_polled(T* address, T value) {
+  note_poll(address, static_cast<std::uint64_t>(*address));
+  if (*address != value) ++me->writes;
+  return std::exchange(*address, value);
+}
+
 template <class T, class Change>
 T update(T* address, int order, std::uintptr_t pc, const Change& change) {
   before_atomic();
   note_atomic(address, sizeof(T), true, true, order, pc);
-  return std::exchange(*address, static_cast<T>(change(*address)));
+  return exchange_polled(address, static_cast<T>(change(*address)));
 }
 
 template <class T>
@@ -93,7 +114,7 @@ bool compare_exchange(T* address, T* expected, T desired, int order, int order_i
   before_atomic();
   const bool equal = *address == *expected;
   note_atomic(address, sizeof(T), true, equal, equal ? order : order_if_not, pc);
-  *expected = std::exchange(*address, equal ? desired : *address);
+  *expected = exchange_polled(address, equal ? desired : *address);
   return equal;
 }
 
@@ -101,16 +122,45 @@ __extension__ using Wide = unsigned __int128;
 
 }  // namespace
 
-OMP_ENTRY void __tsan_init() {}
-OMP_ENTRY void __tsan_func_entry(void* caller) { me->calls.push_back({.pc = reinterpret_cast<std::uintptr_t>(caller)}); }
+void check_for_races(const void* pointer, std::size_t size, unsigned kind, std::uintptr_t pc) {
+  if (active_teams == 0) return;
+  constexpr std::size_t kMostFreedBytes = 1 << 16;
+  const auto address = reinterpret_cast<std::uintptr_t>(pointer);
+  Thread& thread = *me;
+  const Actor& by = actor();
+  if (needs_binding(thread, by, address)) bind();
+  note_progress(thread, address, kind);
+  const std::uint32_t known = thread.calls.empty() ? 0 : thread.calls.back().callers;
+  const Access access{.pc = pc, .thread = thread.id, .callers = known != 0 ? known : site_of(pc).callers, .kind = kind};
+  const auto report = [&](const Race& race) { report_race(race, access); };
+  if ((kind & kFree) != 0) return detector->shadow.add_sparsely(by, address, size, kMostFreedBytes, access, report);
+  detector->shadow.add(by, address, size, access, report);
+}
+
+void check(const void* address, std::size_t size, unsigned kind, std::uintptr_t pc) {
+  if (in_library) return;
+  if (host_watches(reinterpret_cast<std::uintptr_t>(address), size)) host->access(address, size, (kind & kWrite) != 0, pc);
+  check_for_races(address, size, kind, pc);
+}
+
+void touch(const void* address, std::size_t size, unsigned kind, std::uintptr_t pc) {
+  compute(settings.access_cost * static_cast<std::int64_t>((size + 7) / 8));
+  check(address, size, kind, pc);
+}
+
+OMP_ENTRY void __tsan_init() { watch_imports(__builtin_return_address(0)); }
+OMP_ENTRY void __tsan_func_entry(void* caller) {
+  me->calls.push_back({.pc = reinterpret_cast<std::uintptr_t>(caller)});
+  if (me->entering != nullptr) note_entry(OMP_CALLER);
+}
 OMP_ENTRY void __tsan_func_exit() {
   if (!me->calls.empty()) me->calls.pop_back();
 }
 OMP_ENTRY void __sanitizer_cov_trace_pc() { compute(settings.block_cost); }
 
-#define OMP_PLAIN(size)                                                                    \
-  OMP_ENTRY void __tsan_read##size(const void* at) { touch(at, size, kRead, OMP_CALLER); } \
-  OMP_ENTRY void __tsan_write##size(const void* at) { touch(at, size, kWrite, OMP_CALLER); }
+#define OMP_PLAIN(size)                                                                         \
+  OMP_ENTRY void __tsan_read##size(const void* at) { touch_once<size, kRead>(at, OMP_CALLER); } \
+  OMP_ENTRY void __tsan_write##size(const void* at) { touch_once<size, kWrite>(at, OMP_CALLER); }
 OMP_PLAIN(1)
 OMP_PLAIN(2)
 OMP_PLAIN(4)
@@ -132,12 +182,13 @@ OMP_ENTRY void __tsan_vptr_update(void* const* at, const void* table) {
   OMP_ENTRY T __tsan_atomic##bits##_load(const T* at, int order) {                                                     \
     before_atomic();                                                                                                   \
     note_atomic(at, bytes, true, false, order, OMP_CALLER);                                                            \
+    note_poll(at, static_cast<std::uint64_t>(*at));                                                                    \
     return *at;                                                                                                        \
   }                                                                                                                    \
   OMP_ENTRY void __tsan_atomic##bits##_store(T* at, T value, int order) {                                              \
     before_atomic();                                                                                                   \
     note_atomic(at, bytes, false, true, order, OMP_CALLER);                                                            \
-    *at = value;                                                                                                       \
+    if (std::exchange(*at, value) != value) ++me->writes;                                                              \
   }                                                                                                                    \
   OMP_UPDATE(bits, T, exchange, value)                                                                                 \
   OMP_UPDATE(bits, T, fetch_add, old + value)                                                                          \
@@ -177,38 +228,10 @@ OMP_ENTRY char* __wrap_strcat(char* to, const char* from) {
   copy(to + std::strlen(to), from, std::strlen(from) + 1, OMP_CALLER);
   return to;
 }
-OMP_ENTRY int __wrap_sprintf(char* to, const char* format, ...) {
-  va_list values;
-  va_start(values, format);
-  const int size = std::vsprintf(to, format, values);
-  va_end(values);
-  if (size >= 0) touch(to, static_cast<std::size_t>(size) + 1, kWrite, OMP_CALLER);
-  return size;
-}
-OMP_ENTRY int __wrap_snprintf(char* to, std::size_t room, const char* format, ...) {
-  va_list values;
-  va_start(values, format);
-  const int size = std::vsnprintf(to, room, format, values);
-  va_end(values);
-  if (size >= 0) touch(to, std::min(static_cast<std::size_t>(size) + 1, room), kWrite, OMP_CALLER);
-  return size;
-}
 OMP_ENTRY void* __wrap_memset(void* to, int byte, std::size_t size) {
   std::memset(to, byte, size);
   touch(to, size, kWrite, OMP_CALLER);
   return to;
-}
-
-// These replace the C library's for everybody: `delete` and std::string free memory from within libstdc++.
-OMP_ENTRY void own_free(void*) __asm__("free");
-void own_free(void* block) {
-  forget_block(block);
-  __libc_free(block);
-}
-OMP_ENTRY void* own_realloc(void*, std::size_t) __asm__("realloc");
-void* own_realloc(void* block, std::size_t size) {
-  forget_block(block);
-  return __libc_realloc(block, size);
 }
 
 }  // namespace omp

@@ -34,7 +34,7 @@ using TaskPointer = std::shared_ptr<Task>;
 void run_body(Task& task) {
   Task* const outer = std::exchange(me->task, &task);
   task.thread = me;
-  task.body(task.data);
+  call_body(task.body, task.data);
   std::free(task.data);
   task.users.clear();
   me->task = outer;

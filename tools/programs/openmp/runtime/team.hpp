@@ -18,6 +18,7 @@ using Body = void (*)(void*);
 /// The internal control variables that each task has for itself.
 struct Controls {
   std::uint32_t threads = 4;
+  const char* inner_threads = "";  ///< the rest of OMP_NUM_THREADS, such as ",3": the sizes of nested teams
   int most_active_levels = 1;
   bool dynamic = false;
   Schedule schedule;
@@ -69,6 +70,8 @@ struct Team {
   int level = 0;
   int active_level = 0;
   const Member* outer = nullptr;
+  Body body = nullptr;
+  const void* data = nullptr;  ///< the variables that the body shares, or their addresses
   std::vector<Thread*> threads;
   std::map<std::uint64_t, std::shared_ptr<Share>> shares;  ///< worksharing constructs that some thread has not reached yet
 
@@ -100,12 +103,17 @@ struct Detector {
 };
 extern Detector* detector;
 /// The number of teams with several threads. Without one, nothing can race.
-extern int active_teams;
+extern int active_teams __asm__("faultline_active_teams");
+
+/// Only the first call has an effect.
+void start_runtime();
 
 inline Actor& actor() { return *me->task->actor; }
 /// The running task depends on which thread runs it. So it is ordered with the others there that do.
 void bind();
 
+/// Calls the body of a region or a task. One that is not instrumented is refused, or leaves the verdict undecided.
+void call_body(Body body, void* data);
 /// Runs a parallel region. Each thread calls `first` before the body.
 void parallel(std::uintptr_t pc, Body body, void* data, std::uint32_t threads, const std::function<void()>& first);
 void barrier(std::uintptr_t pc, bool ends_region = false);

@@ -1,17 +1,12 @@
 #include "tools/programs/openmp/runtime/threads.hpp"
 
-#include <dlfcn.h>
-#include <link.h>
 #include <malloc.h>
-#include <pthread.h>
-#include <semaphore.h>
-#include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 #include <unwind.h>
 
+#include <cfenv>
 #include <cinttypes>
 #include <csignal>
 #include <cstdlib>
@@ -19,12 +14,15 @@
 #include <tuple>
 
 #include "sim/core/random.hpp"
+#include "tools/programs/openmp/runtime/hybrid.hpp"
+#include "tools/programs/openmp/runtime/storage.hpp"
 
 namespace omp {
 
 Thread* me = nullptr;
 Totals totals;
 std::int64_t budget = 0;
+bool in_library = false;
 
 namespace {
 
@@ -35,91 +33,35 @@ constexpr int kStepsHeld = 64;
 constexpr std::int64_t kLeadOverHeld = 1000;
 constexpr std::size_t kGuard = 1 << 20;
 constexpr std::size_t kMostCallSites = 1 << 20;
-constexpr std::array kDoingWords{"idle",     "serial",  "working", "chunk", "task",     "section", "single",
-                                 "sleeping", "barrier", "join",    "lock",  "taskwait", "ordered"};
+constexpr std::array kDoingWords{"idle",    "serial", "working", "chunk",    "task",    "section",   "single",   "sleeping",
+                                 "barrier", "join",   "lock",    "taskwait", "ordered", "semaphore", "condition"};
 
 struct Machine {
   using Turn = std::tuple<std::int64_t, std::uint64_t, Thread*>;  // the ticket breaks ties, so no address does
   std::vector<Thread*> threads;
   std::priority_queue<Turn, std::vector<Turn>, std::greater<>> ready;
   std::uint64_t tickets = 0;
+  std::int64_t latest = 0;                        // of all turns
+  const std::function<void()>* errand = nullptr;  // for the thread that is resumed; then the running one goes on
   Thread* held = nullptr;
   int steps_held = 0;
   std::int64_t granted = 0;  // the budget when time was last brought up to date
   sim::Rng rng{settings.seed, "openmp", 0};
   std::size_t stack_size = 8 << 20;
   std::size_t first_stack_size = 0;
-  bool writes_pointer = false;
   std::unordered_map<std::uint64_t, std::uint32_t> call_sites;
 };
 Machine* machine = nullptr;  // never deleted: the program's destructors still run on it
-
-// ---- thread-local storage ---------------------------------------------------------------------------------------------------
-
-void* thread_pointer() { return __builtin_thread_pointer(); }
-
-void set_thread_pointer(void* pointer) {
-#if defined(__x86_64__)
-  constexpr int kSetFs = 0x1002;
-  if (machine->writes_pointer) {
-    __asm__ volatile("wrfsbase %0" : : "r"(pointer) : "memory");
-  } else {
-    syscall(SYS_arch_prctl, kSetFs, pointer);
-  }
-#elif defined(__aarch64__)
-  __asm__ volatile("msr tpidr_el0, %0" : : "r"(pointer) : "memory");
-#else
-  static_cast<void>(pointer);
-  refuse({}, "threads are not supported on this processor");
-#endif
-}
-
-/// The blocks of all modules that were loaded at the start lie side by side.
-void note_storage(Thread& thread) {
-  thread.pointer = thread_pointer();
-  thread.tls_begin = UINTPTR_MAX;
-  const auto note = [](dl_phdr_info* info, std::size_t, void* data) {
-    Thread& it = *static_cast<Thread*>(data);
-    const auto begin = reinterpret_cast<std::uintptr_t>(info->dlpi_tls_data);
-    for (int i = 0; i < info->dlpi_phnum && begin != 0; ++i) {
-      if (info->dlpi_phdr[i].p_type != PT_TLS) continue;
-      it.tls_begin = std::min(it.tls_begin, begin);
-      it.tls_end = std::max<std::uintptr_t>(it.tls_end, begin + info->dlpi_phdr[i].p_memsz);
-    }
-    return 0;
-  };
-  dl_iterate_phdr(note, &thread);
-}
-
-/// The C library makes thread-local storage only for its own threads. So one is started, lends its storage, and sleeps forever.
-bool borrow_storage(Thread& thread) {
-  static sem_t lent;
-  const auto lend = +[](void* borrower) -> void* {
-    note_storage(*static_cast<Thread*>(borrower));
-    sem_post(&lent);
-    for (;;) syscall(SYS_ppoll, nullptr, 0, nullptr, nullptr, 0);  // pause() would write to the storage
-  };
-  sem_init(&lent, 0, 0);
-  sigset_t all;
-  sigfillset(&all);
-  pthread_attr_t attributes;
-  pthread_attr_init(&attributes);
-  pthread_attr_setsigmask_np(&attributes, &all);
-  pthread_attr_setstacksize(&attributes, (me->tls_end - me->tls_begin + (128 << 10)) / 4096 * 4096);
-  pthread_t lender{};
-  const auto create = reinterpret_cast<decltype(&pthread_create)>(dlsym(RTLD_NEXT, "pthread_create"));
-  const bool started = create(&lender, &attributes, lend, &thread) == 0;
-  pthread_attr_destroy(&attributes);
-  while (started && sem_wait(&lent) != 0) {
-  }
-  return started;
-}
 
 // ---- turns ------------------------------------------------------------------------------------------------------------------
 
 std::int64_t on_core(std::int64_t cost) { return me->speed == kFullSpeed ? cost : cost * kFullSpeed / me->speed; }
 
-void make_ready(Thread& thread) { machine->ready.emplace(thread.now, machine->tickets++, &thread); }
+void make_ready(Thread& thread, std::int64_t time) {
+  machine->latest = std::max(machine->latest, time);
+  machine->ready.emplace(time, machine->tickets++, &thread);
+}
+void make_ready(Thread& thread) { make_ready(thread, thread.now); }
 
 void release_held() {
   if (machine->held != nullptr) make_ready(*std::exchange(machine->held, nullptr));
@@ -141,11 +83,25 @@ void log_waiting() {
   }
 }
 
+[[gnu::noinline]] void jump_to(Thread& thread) {
+  if (thread.resume[1] == nullptr) setcontext(&thread.context);
+  __builtin_longjmp(thread.resume.data(), 1);
+}
+
+/// swapcontext() would make a system call each time, for the mask of signals.
+[[gnu::noinline]] void switch_stacks(Thread& from, Thread& to) {
+  femode_t rounding;
+  fegetmode(&rounding);
+  if (__builtin_setjmp(from.resume.data()) == 0) jump_to(to);
+  fesetmode(&rounding);
+}
+
 void run_earliest() {
   if (machine->ready.empty()) release_held();
   if (machine->ready.empty()) {
     log("deadlock\n");
     log_waiting();
+    if (host != nullptr) host->stop("a deadlock", me->site.pc, false);
     stop("a deadlock");
   }
   Thread* const next = std::get<Thread*>(machine->ready.top());
@@ -153,7 +109,11 @@ void run_earliest() {
   if (next == me) return;
   Thread* const before = std::exchange(me, next);
   set_thread_pointer(next->pointer);
-  swapcontext(&before->context, &next->context);
+  switch_stacks(*before, *next);
+  while (machine->errand != nullptr) {
+    (*std::exchange(machine->errand, nullptr))();
+    switch_stacks(*before, *me);
+  }
 }
 
 void serve() {
@@ -237,8 +197,6 @@ void read_stack_size() {
 
 void start_threads() {
   machine = new Machine;
-  constexpr unsigned kCanWriteFs = 2;
-  machine->writes_pointer = (getauxval(AT_HWCAP2) & kCanWriteFs) != 0;
   mallopt(M_ARENA_MAX, 1);
   read_stack_size();
   rlimit limit{};
@@ -251,6 +209,8 @@ void start_threads() {
   show(Doing::serial);
 }
 
+void reseed(std::uint64_t seed) { machine->rng = {seed, "openmp", 0}; }
+
 std::uint64_t choose(std::uint64_t options) { return machine->rng.below(options); }
 
 std::int64_t now() {
@@ -258,6 +218,8 @@ std::int64_t now() {
   const std::int64_t time = on_core(work);
   me->work += work;
   me->busy += time;
+  me->processor += time;
+  totals.processor += time;
   machine->granted = budget = kAccessesInTurn * settings.access_cost;
   return me->now += time;
 }
@@ -265,6 +227,7 @@ std::int64_t now() {
 void take_turn(std::int64_t slack) {
   const std::int64_t time = now();
   me->stack_used = std::min(me->stack_used, reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0)));
+  if (in_library) return;
   if (machine->held != nullptr && --machine->steps_held == 0) release_held();
   if (machine->ready.empty() || std::get<0>(machine->ready.top()) + slack >= time) return;
   make_ready(*me);
@@ -274,6 +237,8 @@ void take_turn(std::int64_t slack) {
 void spend(std::int64_t cost) {
   me->overhead += on_core(cost);
   me->now += on_core(cost);
+  me->processor += on_core(cost);
+  totals.processor += on_core(cost);
 }
 
 void sleep_for(std::int64_t time) {
@@ -282,12 +247,27 @@ void sleep_for(std::int64_t time) {
   me->now += time;
   me->work += time;  // a sleep stands for work in most programs that have one
   me->busy += time;
+  me->slept += time;
   take_turn();
   show(before);
 }
 
+void wait_until_time(std::int64_t time) {
+  const std::int64_t waited = std::max<std::int64_t>(time - now(), 0);
+  me->waited += waited;
+  me->now += waited;
+}
+
+std::uint32_t ready_threads() { return static_cast<std::uint32_t>(machine->ready.size()) + (machine->held != nullptr ? 1 : 0); }
+
+void yield_to_all() {
+  release_held();
+  make_ready(*me, std::max(now(), machine->latest));
+  run_earliest();
+}
+
 void hold_back() {
-  if (machine->held != nullptr || machine->ready.empty()) return;
+  if (machine->held != nullptr || machine->ready.empty() || in_library) return;
   now();
   machine->held = me;
   machine->steps_held = kStepsHeld;
@@ -352,6 +332,15 @@ Site site_of(std::uintptr_t pc) {
     calls[known].callers = callers;
   }
   return {.pc = pc, .callers = callers};
+}
+
+void on_stack_of(std::uintptr_t address, const std::function<void()>& errand) {
+  const auto holds = [&](const Thread* it) { return it->stack_top - address < machine->stack_size; };
+  const auto worker = std::find_if(machine->threads.begin() + 1, machine->threads.end(), holds);
+  Thread* const owner = worker != machine->threads.end() ? *worker : machine->threads.front();
+  if (owner == me) return errand();
+  machine->errand = &errand;
+  switch_stacks(*me, *owner);
 }
 
 void log_totals() {

@@ -14,6 +14,7 @@
 
 #include "tools/programs/openmp/runtime/log.hpp"
 #include "tools/programs/openmp/runtime/races.hpp"
+#include "tools/programs/openmp/runtime/spinning.hpp"
 
 namespace omp {
 
@@ -34,7 +35,9 @@ enum class Doing : std::uint8_t {
   join,
   lock,
   taskwait,
-  ordered
+  ordered,
+  semaphore,
+  condition
 };
 
 struct Lock;
@@ -57,7 +60,17 @@ struct Thread {
   std::int64_t busy = 0;  ///< the same on its core
   std::int64_t overhead = 0;
   std::int64_t waited = 0;
+  std::int64_t processor = 0;  ///< what it has computed, also while it spun
+  std::int64_t slept = 0;      ///< a part of `work` and of `busy`
   std::uint64_t chunks = 0;
+  std::int64_t readings = 0;  ///< of a counted clock
+
+  std::uint64_t trail = 0;        ///< the sum of the addresses that it has touched
+  std::uint64_t writes = 0;       ///< how often it has changed memory outside of its own frames
+  std::uintptr_t frames_top = 0;  ///< its frames in the current region are below this address
+  Spin spin;
+
+  const void* entering = nullptr;  ///< the body of a region or task that it has called, until that says that it is instrumented
 
   std::vector<Site> calls;  ///< its stack; `callers` is each entry's own place in the call tree, or 0 if it has none yet
   std::uintptr_t stack_top = 0;
@@ -66,14 +79,18 @@ struct Thread {
   std::uintptr_t tls_end = 0;
   void* pointer = nullptr;  ///< to its thread-local storage
   std::function<void()> job;
-  ucontext_t context{};
+  ucontext_t context{};           ///< where it starts
+  std::array<void*, 5> resume{};  ///< of __builtin_setjmp, once it has run
 };
 
 struct Lock {
   const void* address = nullptr;  ///< nullptr: the unnamed critical section
   const Thread* holder = nullptr;
   const void* owner = nullptr;  ///< of a lock that nests
+  const Task* task = nullptr;   ///< that has set it
   Site taken;
+  std::uint64_t writes = 0;   ///< Thread::writes of the holder when it took the lock
+  std::uint64_t version = 0;  ///< how many holders have changed something
   int depth = 0;
   Clock clock;
   std::vector<Thread*> waiting;
@@ -81,9 +98,10 @@ struct Lock {
 
 /// Sums over the whole run.
 struct Totals {
-  std::int64_t parallel = 0;  ///< the length of the outermost parallel regions
-  std::int64_t busiest = 0;   ///< the time of the busiest thread of each
-  std::int64_t mean = 0;      ///< that of its mean thread
+  std::int64_t parallel = 0;   ///< the length of the outermost parallel regions
+  std::int64_t busiest = 0;    ///< the time of the busiest thread of each
+  std::int64_t mean = 0;       ///< that of its mean thread
+  std::int64_t processor = 0;  ///< what all threads have computed
   std::uint64_t regions = 0;
   std::uint64_t tasks = 0;
   std::uint64_t steals = 0;
@@ -94,7 +112,11 @@ extern Totals totals;
 /// What the running thread may compute before others get a turn.
 extern std::int64_t budget;
 
+/// While MPI runs, threads do not switch, and the program's accesses are not checked.
+extern bool in_library;
+
 void start_threads();
+void reseed(std::uint64_t seed);
 /// A number below `options`, by the seed.
 std::uint64_t choose(std::uint64_t options);
 
@@ -108,6 +130,12 @@ inline void compute(std::int64_t cost) {
 /// Time that a sequential program would not need.
 void spend(std::int64_t cost);
 void sleep_for(std::int64_t time);
+/// The running thread has waited until then, if that is later than now(). No other thread runs.
+void wait_until_time(std::int64_t time);
+/// The number of other threads that can run.
+std::uint32_t ready_threads();
+/// Each of those gets a turn, even if it is ahead.
+void yield_to_all();
 /// Lets the others do a few steps first, although they are ahead. No time passes for this thread.
 void hold_back();
 /// The caller takes work that a thread which is held back might have taken. If it is far ahead of that one, it waits.
@@ -124,6 +152,8 @@ Thread& hire(std::uintptr_t pc, std::function<void()> job);
 void show(Doing doing, std::uintptr_t pc = 0, std::uint64_t begin = 0, std::uint64_t end = 0);
 /// The call at `pc` of the running thread.
 Site site_of(std::uintptr_t pc);
+/// Calls `errand` on top of the stack that `address` may be in, so that it can unwind that stack.
+void on_stack_of(std::uintptr_t address, const std::function<void()>& errand);
 void log_totals();
 
 }  // namespace omp

@@ -1,0 +1,106 @@
+#!/bin/sh
+# simulate omp gives no pass for what it has not seen, and accuses no program that synchronises with C++ or POSIX.
+set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+needs gcc g++
+unset OMP_NUM_THREADS OMP_SCHEDULE FAULTLINE_CC FAULTLINE_CXX
+tests=$FAULTLINE_SOURCE_DIR/tests/openmp
+cases=$tests/cases
+cd "$scratch"
+
+for name in lost_update processor_time spinning two_races uneven_barriers wrong_name; do
+  exits 0 "$SIMULATE" cc -O2 -fopenmp "$cases/$name.c" -o $name
+done
+exits 0 "$SIMULATE" cc -fopenmp "$tests/libraries.c" -o libraries -lm
+exits 0 "$SIMULATE" c++ -fopenmp "$tests/standard.cxx" -o standard
+omp() { "$SIMULATE" omp "$@"; }
+# found SOURCE CASE WORDS: the report has the words, and each line that is marked with the case.
+found() {
+  exits 1 omp "./${1%.*}" "$2" --threads 4
+  says out "$3"
+  grep -n "// $2\$" "$tests/$1" | while IFS=: read -r line _; do says out "$1:$line\\>"; done
+}
+line_of() { grep -n "$1" "$2" | head -n 1 | cut -d : -f 1; }
+
+# ---- Code without instrumentation.
+gcc -g -O2 -fopenmp -c "$cases/racy_sum.c" -o plain.o
+exits 0 "$SIMULATE" cc -fopenmp plain.o -o plain
+exits 2 omp ./plain
+says err 'racy_sum.c:5: this parallel region or task was compiled without instrumentation'
+gcc -fopenmp -fPIC -Dmain=sum -c "$cases/racy_sum.c" -o sum.o
+gcc -shared sum.o -o libsum.so
+echo 'int sum(void); int twice(int); int main(void) { return twice(sum()); }' >caller.c
+echo 'int twice(int n) { return 2 * n; }' >twice.c
+gcc -c twice.c
+exits 0 "$SIMULATE" cc -fopenmp caller.c twice.o "$PWD/libsum.so" -o caller
+exits 3 omp ./caller
+says out 'such as twice.c.*undecided: .*the parallel regions of libsum.so'
+exits 0 omp ./libraries unknown
+says out 'calls of libraries from parallel regions: getenv result'
+
+# ---- Races through libraries.
+found libraries.c strtok 'data race on the state of strtok'
+found libraries.c sscanf 'data race on number'
+found libraries.c printf 'data race on lines'
+found libraries.c strncpy 'data race on word'
+found libraries.c free 'frees at'
+found libraries.c freed 'thread 0 frees at .* thread 1 reads at'
+found libraries.c readers 'data race on item'
+found standard.cxx string 'data race on text'
+[ "$(grep -c '^data race' out)" = 1 ] || fail "one race is reported many times: $(cat out)"
+found standard.cxx stream 'data race'
+found standard.cxx delete 'frees at'
+
+# ---- Synchronisation.
+exits 0 omp ./libraries right --threads 4 --seeds 1..10
+says out '^4 4 '
+! grep 'calls of libraries' out || fail "a known function is listed"
+exits 0 omp ./standard right --threads 4 --seeds 1..10
+says out 'aaaa 212'
+found libraries.c uninitialised 'misuse .* not initialised'
+found libraries.c another 'misuse .* another thread has set'
+found libraries.c task 'misuse .* another task has set'
+found libraries.c held 'misuse .* destroyed while it is set'
+found libraries.c destroyed 'misuse .* was destroyed'
+found libraries.c never 'deadlock .* waits for a semaphore'
+exits 1 omp ./uneven_barriers
+says out 'end of the region at uneven_barriers.c:5'
+
+# ---- All races, their names, and suppressions.
+exits 1 omp ./two_races --seeds 1..3
+says out 'data race on team .* found in 3 of 3 seeds.* data race on sum .* found in 3 of 3 seeds'
+exits 1 omp ./two_races --first-race --json
+says out '"findings":\[{[^[]*"variable":"team","threads":\[[^]]*\]}\]'
+exits 1 omp ./two_races --suppress team
+says out 'threads data race on sum .* --suppress team'
+exits 0 omp ./two_races --suppress team --suppress cases/two_races.c:9 --suppress races.c:9
+says out 'the data race on team at two_races.c:7: --suppress team'
+says err 'races.c:9: no race has'
+exits 1 omp ./libraries hidden --suppress "libraries.c:$(line_of 'item = 1;' "$tests/libraries.c")"
+says out "libraries.c:$(line_of '// hidden' "$tests/libraries.c")"
+exits 1 omp ./wrong_name
+says out 'data race on partial'
+! grep 'race on out' out || fail "a wrong name"
+
+# ---- Outputs.
+exits 1 omp ./lost_update --threads 4 --seeds 1..10
+says out 'output with 4 threads, seed . prints "[0-9]*" where seed 1 prints'
+exits 0 omp ./lost_update --threads 4 --seeds 1..10 --outputs-may-differ
+exits 0 omp ./libraries varying --threads 4 --seeds 1..10
+says out 'only by rounding'
+exits 0 omp ./libraries pid --threads 4 --seeds 1..2
+says out 'two runs of one seed print different things'
+
+# ---- Time, and nested teams.
+exits 0 omp ./processor_time
+says out 'on 4: 1.0 '
+exits 0 omp ./spinning
+says out 'speed-up 1.00 on 4 threads'
+exits 0 omp ./libraries polling
+says out 'speed-up 1.0. on 4 threads'
+exits 0 omp ./libraries looking
+says out 'speed-up [34]\... on 4 threads'
+exits 0 env OMP_NUM_THREADS=2,3 "$SIMULATE" omp ./libraries nested
+says out 'teams of 2 and 3'
+exits 2 env OMP_NUM_THREADS=2, "$SIMULATE" omp ./libraries nested
