@@ -1,8 +1,11 @@
 #include "sim/scenario/run.hpp"
 
 #include <algorithm>
+#include <optional>
+#include <string_view>
 #include <utility>
 
+#include "sim/check/no_evidence.hpp"
 #include "sim/scenario/ailments.hpp"
 
 namespace sim {
@@ -12,6 +15,31 @@ namespace {
 bool is_promised(const Scenario& scenario, const std::string& measure) {
   return std::any_of(scenario.promises.begin(), scenario.promises.end(),
                      [&](const Promise& it) { return std::find(it.parts.begin(), it.parts.end(), measure) != it.parts.end(); });
+}
+
+/// The first place of this name as a word of its own, or npos: "db-1" is not in "db-10".
+std::size_t place_of_name(std::string_view text, std::string_view name) {
+  const auto ends_word = [&](std::size_t at) {
+    return at >= text.size() || std::string_view(" ,;:.'\"()[]").find(text[at]) != std::string_view::npos;
+  };
+  std::size_t at = text.find(name);
+  while (at != std::string_view::npos && !((at == 0 || ends_word(at - 1)) && ends_word(at + name.size())))
+    at = text.find(name, at + 1);
+  return at;
+}
+
+/// Liveness fails when time is up, at whichever node has the next event. The violation is at the first member that its sentence
+/// names.
+NodeId node_to_blame(const World& world, std::span<const NodeId> members, std::string_view sentence, NodeId of_event) {
+  NodeId out = of_event;
+  std::size_t first = std::string_view::npos;
+  for (const NodeId id : members) {
+    const std::size_t at = place_of_name(sentence, world.directory().node_names[index(id)]);
+    if (at >= first) continue;
+    first = at;
+    out = id;
+  }
+  return out;
 }
 
 }  // namespace
@@ -232,28 +260,43 @@ void Run::check_eventual(Watched& watched, const Step& step) {
   if (!quiet() || quiet_from_ >= scenario_->duration || world_.now() < watched.next_look) return;
   const Duration within = watched.within;
   const check::Violation found = watched.claim->check(world_, members_of(watched), world_.sight(step.node));
-  const bool before = watched.report.status == ClaimStatus::holds;
+  if (const auto why = check::why_no_evidence(found)) {
+    watched.report.status = ClaimStatus::not_judged;
+    watched.report.message = *why;
+    return;
+  }
   if (!found) {
-    if (!before) reach(watched, step, ClaimStatus::holds);
+    if (watched.report.status != ClaimStatus::holds) reach(watched, step, ClaimStatus::holds);
+    watched.report.message.clear();
     watched.false_since.reset();
     watched.next_look = world_.now() + within / looks;
     return;
   }
-  if (!watched.false_since) watched.false_since = before ? world_.now() : quiet_from_;
+  const bool before = !watched.report.node.empty();  // it has been true
+  // Evidence that comes after the first bound says nothing about that bound.
+  const bool late_evidence = !watched.report.message.empty() && world_.now() > judged_from(watched) + within;
+  if (!watched.false_since) watched.false_since = before || late_evidence ? world_.now() : quiet_from_;
   watched.false_since = std::max(*watched.false_since, judged_from(watched));  // an intervention may have delayed the quiet time
   const Time due = *watched.false_since + within;
-  if (world_.now() < due || (world_.now() == due && !over_)) return;
+  if (world_.now() < due || (world_.now() == due && !over_)) {
+    if (!watched.report.message.empty()) watched.report.message = "the run ended within its bound, while " + *found;
+    return;
+  }
   const std::string it = found->empty() ? '"' + watched.info->doc + '"' : "it";
   std::string message;
   if (before) {
     message = it + " was true at " + to_text(watched.report.at) + ", but since " + to_text(*watched.false_since) +
               " it has been false for more than " + to_text(within) + (found->empty() ? "" : ": " + *found);
+  } else if (*watched.false_since > judged_from(watched)) {
+    message = "since " + to_text(*watched.false_since) + " it has been false for more than " + to_text(within) + ": " + *found;
   } else {
     const Time rounded{judged_from(watched).ns / 1'000'000 * 1'000'000};  // a shrunk run may have quite odd times
     message = (watched.born > quiet_from_ ? "the group began at " : "quiet time began at ") + to_text(rounded) + ", but " +
               to_text(within) + " later " + (found->empty() ? "this is still not true: " + it : *found);
   }
-  violate(watched, step, message + "; " + ailments_text(world_, *scenario_));
+  Step blamed = step;
+  blamed.node = node_to_blame(world_, members_of(watched), *found, step.node);
+  violate(watched, blamed, message + "; " + ailments_text(world_, *scenario_));
 }
 
 void Run::reach(Watched& watched, const Step& step, ClaimStatus status) {
@@ -286,8 +329,13 @@ bool Run::ended(const Watched& watched) const {
 void Run::close_eventual(Time last_event) {
   for (Watched& watched : watched_) {
     if (watched.info->kind != check::ClaimKind::eventually || quiet_from_ >= scenario_->duration) continue;
-    if (!watched.false_since) watched.false_since = watched.report.status == ClaimStatus::holds ? last_event : judged_from(watched);
-    if (world_.now() < *watched.false_since + watched.within || ended(watched)) continue;
+    if (ended(watched)) continue;
+    const bool lacked_evidence = watched.report.status == ClaimStatus::not_judged && !watched.report.message.empty();
+    if (!lacked_evidence) {
+      if (!watched.false_since)
+        watched.false_since = watched.report.status == ClaimStatus::holds ? last_event : judged_from(watched);
+      if (world_.now() < *watched.false_since + watched.within) continue;
+    }
     const NodeId first = members_of(watched).front();
     watched.next_look = {};
     asking_ = watched.report.name.c_str();

@@ -28,7 +28,12 @@ Violation CallsSpread::operator()(const Cluster& cluster, sim::NodeId changed) {
       return std::all_of(members.begin(), members.end(), [&](sim::NodeId id) { return cluster.in_touch(caller, id); });
     };
     if (std::exchange(to_, changed) != changed || !std::all_of(callers_.begin(), callers_.end(), reaches_all)) row_ = 0;
-    if (++row_ == 1) since_ = cluster.now();
+    if (++row_ == 1) {
+      since_ = cluster.now();
+      keys_.clear();
+    }
+    if (keys_.size() < kManyKeys) keys_.insert(d.key.empty() ? std::to_string(row_) : d.key);
+    if (keys_.size() < kManyKeys) continue;
     if (row_ < kMany || cluster.now() - since_ < 2000_ms) continue;  // a member that was slow may have many at once
     return "the last " + std::to_string(kMany) + " calls all went to " + cluster.name(changed) + ", though all " +
            std::to_string(members.size()) + " members can be reached";
@@ -41,11 +46,15 @@ Violation answers_understood(const Cluster& cluster, sim::NodeId changed) {
     if (d.did != Did::settled) continue;
     const bool by_rules = d.status == Status::rejected || d.status == Status::missing_key || d.status == Status::conflict ||
                           d.status == Status::mismatch || d.status == Status::cancelled;
-    const auto callees = cluster.members(cluster.node(changed).dependencies[d.dependency].name);
-    const Node* callee = callees.empty() ? nullptr : cluster.other<Node>(callees.front());
-    if (d.status == Status::rejected && callee != nullptr && callee->dependencies.empty() &&
-        callee->config.refusals == sim::Ratio{})
-      return cluster.name(changed) + " was told that " + cluster.name(callees.front()) +
+    const auto never_rejects = [&](sim::NodeId id) {
+      const Node* callee = cluster.other<Node>(id);
+      return callee != nullptr && callee->dependencies.empty() && callee->config.refusals == sim::Ratio{};
+    };
+    // A sidecar rejects callers that its policy does not allow, and an earlier life of the server may have had other rules.
+    const sim::NodeId answerer = cluster.happening().from;
+    if (d.status == Status::rejected && !cluster.happening().proxied && never_rejects(answerer) &&
+        cluster.incarnation(answerer) == 0)
+      return cluster.name(changed) + " was told that " + cluster.name(answerer) +
              " rejects a request by its business rules, but it has none";
     const Outcome expected = d.status == Status::ok ? Outcome::success : by_rules ? Outcome::ignored : Outcome::failure;
     if (d.outcome == expected) continue;
@@ -222,7 +231,12 @@ Violation CallsAreNew::operator()(const Cluster& cluster, sim::NodeId changed) {
   for (const Deed& d : cluster.told<Deed>()) {
     if (d.did != Did::called || !cluster.node(changed).numbered) continue;  // the first ones wait for the disk
     if (std::exchange(looked_.of(cluster, changed), true)) continue;
-    if (used_.emplace(changed, cluster.node(changed).calls.life).second) continue;
+    Used& used = used_[changed];
+    const std::uint64_t life = cluster.node(changed).calls.life;
+    const bool other_disk = life < used.saved;
+    if (other_disk) used.lives.clear();
+    used.saved = cluster.saved<Lives>(changed).count;
+    if (used.lives.insert(life).second) continue;
     return cluster.name(changed) + " has restarted, and gives its calls the same numbers as before";
   }
   return {};
@@ -281,13 +295,13 @@ Violation WorkLasts::operator()(const Cluster& cluster, sim::NodeId changed) {
   if (!c.endpoints.empty()) return {};
   auto& begun = begun_.of(cluster, changed);
   for (const Deed& d : cluster.told<Deed>()) {
-    if (d.did == Did::started) begun[d.job] = {cluster.now(), d.at};
+    if (d.did == Did::started) begun[d.job] = {.at = cluster.now(), .clock = d.at, .work = d.until - d.at};
     const auto job = d.did == Did::ended ? begun.find(d.job) : begun.end();
     if (job == begun.end()) continue;
     const sim::Duration into = job->second.clock - (sim::Time{} + c.brownout_at);
     const bool slow = into >= sim::Duration{} && into < c.brownout_for;
     const sim::Duration least = slow ? c.service_time * c.brownout_factor : c.service_time;
-    const sim::Duration took = cluster.now() - job->second.at;
+    const sim::Duration took = std::max(cluster.now() - job->second.at, job->second.work);
     begun.erase(job);
     if (d.status == Status::cancelled) continue;
     if (took >= least - least / 20) continue;  // clocks are never exact
@@ -400,37 +414,6 @@ Violation LimitedForReason::operator()(const Cluster& cluster, sim::NodeId chang
     }
     if (d.did != Did::turned_away || d.status != Status::limited || full(config, d.at, seen)) continue;
     return cluster.name(changed) + " refused a request at " + to_text(d.at) + ", though its limit is not reached";
-  }
-  return {};
-}
-
-// ---- goodput --------------------------------------------------------------------------------------------------------
-
-void GoodputRecovers::see(const Cluster& cluster, sim::NodeId changed) {
-  const std::int64_t second = resilience::stretch(cluster.now(), 1000_ms);
-  if (second != second_) {
-    for (const sim::NodeId id : cluster.members()) {
-      Seen& seen = seen_.of(cluster, id);
-      seen.last_second = second == second_ + 1 ? seen.now : Traffic{};
-      seen.now = {};
-      // Only whole seconds in the quiet time count.
-      const bool counts = judged_from_ >= 0 && second > judged_from_ + 1;
-      if (counts && seen.last_second.good * 5 >= seen.last_second.arrived * 4) seen.recovered = true;
-    }
-    second_ = second;
-  }
-  for (const Traffic& t : cluster.told<Traffic>()) seen_.of(cluster, changed).now += t;
-}
-
-Violation GoodputRecovers::operator()(const Cluster& cluster, sim::NodeId) {
-  if (judged_from_ < 0) judged_from_ = second_;
-  // Nothing happened here for a whole second: all clients have left.
-  if (resilience::stretch(cluster.now(), 1000_ms) > std::max(second_, judged_from_) + 1) return {};
-  for (const sim::NodeId id : cluster.members()) {
-    const Seen& seen = seen_.of(cluster, id);
-    if (seen.recovered) continue;
-    return "of " + std::to_string(seen.last_second.arrived) + " requests that arrived at " + cluster.name(id) +
-           " in the last second, " + std::to_string(seen.last_second.good) + " were answered successfully and in time";
   }
   return {};
 }

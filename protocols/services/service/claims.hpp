@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "protocols/services/service/goodput.hpp"
 #include "protocols/services/service/node.hpp"
 #include "sim/check/per_life.hpp"
 #include "sim/check/spec.hpp"
@@ -21,25 +22,33 @@ using sim::check::PerLife;
 using sim::check::Violation;
 
 /// A service that restarts gives its calls new numbers. Otherwise it takes a late answer to an old call for one to a new call.
+/// A new machine at an old address has another disk, and cannot know the old numbers. Nor can one whose disk was wiped.
 class CallsAreNew {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:
   PerLife<bool> looked_;
-  std::set<std::pair<sim::NodeId, std::uint64_t>> used_;  // a service, and the first part of its numbers
+  struct Used {
+    std::set<std::uint64_t> lives;  // the first parts of its numbers
+    std::uint64_t saved = 0;        // the count of lives that is durable on its disk
+  };
+  sim::check::PerNode<Used> used_;
 };
 
 /// Calls are spread over the members of a system. If all callers reach all members, the calls do not all go to one. (A single
-/// caller may call only one member, because it gets only requests whose keys lead there.)
+/// caller may call only one member, because it gets only requests whose keys lead there. And all calls with one key go to one
+/// member, however many a request makes.)
 class CallsSpread {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:
   static constexpr std::uint32_t kMany = 250;  // with up to three attempts each, by chance once in 2^80
+  static constexpr std::size_t kManyKeys = 40;
   std::set<sim::NodeId> callers_;
-  sim::NodeId to_{};  // the member that got the last call
+  std::set<std::string> keys_;  // of the row, until they are many
+  sim::NodeId to_{};            // the member that got the last call
   std::uint32_t row_ = 0;
   sim::Time since_{};  // the first call of the row
 };
@@ -150,7 +159,7 @@ class ThrottleHolds {
   PerLife<std::vector<Seen>> seen_;  // by dependency
 };
 
-/// No job is done faster than service_time and the brownout say. Only a fixed service_time can be judged.
+/// No job is done faster than service_time and the brownout say, unless its host is fast. Only a fixed service_time can be judged.
 class WorkLasts {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
@@ -158,7 +167,8 @@ class WorkLasts {
  private:
   struct Begun {
     sim::Time at{};
-    sim::Time clock{};  // the same by the service's own clock
+    sim::Time clock{};     // the same by the service's own clock
+    sim::Duration work{};  // what it asks of its host
   };
   PerLife<std::map<std::uint64_t, Begun>> begun_;  // jobs in work
 };
@@ -224,23 +234,19 @@ class LimitedForReason {
   PerLife<Seen> seen_;
 };
 
-/// Liveness: in a whole second, each service answers at least four in five of its requests ok and in time. Seconds are the
-/// observer's, because a service's own clock may have jumped ahead before.
+/// Liveness: each server answers at least four in five of its requests ok and in time (goodput.hpp). Times are the observer's,
+/// because a service's own clock may have jumped.
 class GoodputRecovers {
  public:
-  /// Adds up the traffic of each second.
+  /// Follows each request from its arrival to its answer.
   void see(const Cluster& cluster, sim::NodeId changed);
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:
-  struct Seen {
-    Traffic now;          ///< in the current second
-    Traffic last_second;  ///< in the one before
-    bool recovered = false;
-  };
-  std::int64_t second_ = 0;
-  std::int64_t judged_from_ = -1;  ///< the second of the claim's first look; -1: none yet
-  PerLife<Seen> seen_;
+  Goodput goodput_;
+  sim::check::Restarts restarts_;
+  Goodput::Verdict verdict_;
+  sim::Time stale_from_{};
 };
 
 }  // namespace protocols::services

@@ -20,6 +20,13 @@ const Effect* effect_at(const Cluster& cluster, sim::NodeId service, std::uint64
   return place < log.first() || place > log.last() ? nullptr : &log.at(place);
 }
 
+/// Whether the address outlives its processes.
+bool is_seat(const Cluster& cluster, sim::NodeId service) {
+  const sim::Directory& directory = cluster.view().directory();
+  const std::vector<sim::NodeId>& seats = directory.systems[directory.system_of[index(service)]].seats;
+  return std::find(seats.begin(), seats.end(), service) != seats.end();
+}
+
 }  // namespace
 
 std::string key_of(const Effect& effect) { return std::to_string(index(effect.tenant)) + "/" + effect.key; }
@@ -74,6 +81,10 @@ Violation OneEffectPerKey::operator()(const Cluster& cluster, sim::NodeId change
 
 Violation ServersShareWork::operator()(const Cluster& cluster, sim::NodeId changed) {
   const Node& node = cluster.node(changed);
+  // Round robin gives calls that nobody waits for their turns too. So the others may all meet one server.
+  const auto takes_turns = [](const Endpoint& e) {
+    return std::ranges::any_of(e.calls, [](const Downstream& call) { return !call.wait; });
+  };
   for (const Deed& d : cluster.told<Deed>()) {
     if (d.did != Did::called) continue;
     const std::string& name = node.dependencies[d.dependency].name;
@@ -84,6 +95,10 @@ Violation ServersShareWork::operator()(const Cluster& cluster, sim::NodeId chang
     if (d.to != last.to) last = {d.to, {}};
     last.keys.insert(d.key.substr(d.key.find('/') + 1));
     if (last.keys.size() < kMany) continue;
+    if (node.config.pick == Pick::round_robin && std::ranges::any_of(node.config.endpoints, takes_turns)) {
+      last.keys.clear();
+      continue;
+    }
     return cluster.name(changed) + " has sent its calls for the last " + std::to_string(kMany) + " keys to " + cluster.name(d.to) +
            ", though " + name + " has " + std::to_string(cluster.members(name).size()) + " servers";
   }
@@ -134,11 +149,15 @@ Violation ReceiptsLast::operator()(const Cluster& cluster, sim::NodeId changed) 
   bool& looked = looked_.of(cluster, changed);
   if (std::exchange(looked, true) || !cluster.node(changed).config.effects) return {};
   const auto& log = effects_of(cluster, changed);
+  const bool new_disk = is_seat(cluster, changed) && log.last() == 0;
   for (const sim::NodeId id : cluster.members("clients")) {
     const Client* client = cluster.other<Client>(id);
     if (client == nullptr) continue;  // another kind of client
     const auto got = client->receipts.find(changed);
     if (got == client->receipts.end()) continue;
+    std::string& old = void_[{changed, id}];
+    if (new_disk) old = got->second;
+    if (got->second == old) continue;
     std::uint64_t at = log.last();
     while (at >= log.first() && log.at(at).receipt != got->second) --at;
     if (at >= log.first()) continue;

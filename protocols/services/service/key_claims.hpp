@@ -93,13 +93,15 @@ class AnsweredIsDone {
   EffectIndex effects_{receipt_of};
 };
 
-/// If a client has got a receipt, the service has the work on its disk, also after a power failure.
+/// If a client has got a receipt, the service has the work on its disk, also after a power failure. A new process that takes
+/// over an address without its volume owes nothing for the receipts of the old one.
 class ReceiptsLast {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:
   PerLife<bool> looked_;
+  std::map<std::pair<sim::NodeId, sim::NodeId>, std::string> void_;  // by server and client: the last receipt of an old process
 };
 
 /// The ok answers of each key, with their payloads. The two claims below share it.

@@ -151,7 +151,7 @@ bool Node::let_in(sim::Ctx& ctx, const Job& job) {
     ctx.mark("limited");
     return no(Status::limited);
   }
-  ctx.tell(Deed{.did = Did::admitted, .at = ctx.steady_now()});
+  ctx.tell(Deed{.did = Did::admitted, .at = ctx.steady_now(), .key = request.key});
   if (!config.idempotency) return true;
   recall(ctx, scoped(request));
   switch (keys.begin(scoped(request), request.payload, ctx.now())) {
@@ -191,9 +191,9 @@ void Node::begin(sim::Ctx& ctx, std::uint64_t id, Job job) {
     refuse(ctx, job, Status::late);
     return;
   }
-  ctx.tell(Deed{.did = Did::started, .at = ctx.steady_now(), .job = id});
-  ctx.tell(sim::SpanEvent{.phase = Phase::started, .job = job.span});
   sim::Duration takes = work_time(ctx, job);
+  ctx.tell(Deed{.did = Did::started, .at = ctx.steady_now(), .job = id, .until = ctx.steady_now() + takes});
+  ctx.tell(sim::SpanEvent{.phase = Phase::started, .job = job.span});
   if (!config.endpoints.empty()) job.work_after = share_of(takes, config.endpoints[job.endpoint].after);
   takes = takes - job.work_after;
   jobs.emplace(id, std::move(job));

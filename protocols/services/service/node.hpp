@@ -93,8 +93,8 @@ struct Dependency {
 
 /// An action that a service reports to observers (ctx.tell).
 enum class Did : std::uint8_t {
-  admitted,     ///< a request passed the limiter
-  started,      ///< a worker began a job
+  admitted,     ///< a request passed the limiter; `key` is its key without the tenant
+  started,      ///< a worker began a job; on a free core of the usual speed, its work lasts `until` then
   requested,    ///< a call is needed; retries do not count
   retried,      ///< a retry was granted; it is made at `until`
   called,       ///< an attempt went out

@@ -178,8 +178,10 @@ void add_other_claims(Spec<Node>& s) {
   s.sometimes("key-replayed", "a repeated request gets the first answer again");
   s.sometimes("key-conflict", "a request comes while the work for its key is not finished");
   s.sometimes("key-mismatch", "a request uses a key that belongs to another payload");
-  s.eventually("goodput-recovers", "during one whole second, at least 80 % of the requests are answered successfully and in time",
-               GoodputRecovers{}, 5_s);
+  s.eventually(
+      "goodput-recovers",
+      "each server answers at least 80 % of its requests successfully and in time; refusals by rules or limiters do not count",
+      GoodputRecovers{}, 5_s);
   s.eventually("half-open-ends", "no breaker stays half-open because calls that ended keep all its places", half_open_ends, 5_s);
 }
 
