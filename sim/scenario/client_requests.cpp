@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "sim/node/span_event.hpp"
 #include "sim/scenario/client_end.hpp"
 #include "sim/scenario/run.hpp"
 
@@ -61,6 +62,12 @@ std::vector<ClientRequest> client_requests(const World& world) {
   return out;
 }
 
+std::uint64_t requests_in_flight(const World& world) {
+  const std::vector<ClientRequest> requests = client_requests(world);
+  const auto waits = [&](const ClientRequest& request) { return !request.outcome && request.ended == world.now(); };
+  return static_cast<std::uint64_t>(std::count_if(requests.begin(), requests.end(), waits));
+}
+
 std::optional<Duration> time_to_finish(const std::vector<ClientRequest>& requests, const ClientPlan& group) {
   const std::vector<Duration> times = success_times(requests, group);
   if (times.empty()) return std::nullopt;
@@ -82,14 +89,39 @@ std::optional<Duration> time_if_clients_wait(const Scenario& scenario, std::uint
   check::Workload& workload = waiting.clients[group].workload;
   workload.give_up_after = scenario.duration - Time{};
   std::vector<Duration> times = success_times_in(waiting, seed, group);
+  Duration patience = scenario.clients[group].workload.give_up_after;
   if (times.empty()) {
-    workload.retry_after = workload.give_up_after;  // some clients accept only the answer to their newest attempt
+    patience = std::min(patience, workload.retry_after);  // some clients accept only the answer to their newest attempt
+    workload.retry_after = workload.give_up_after;
     times = success_times_in(waiting, seed, group);
   }
   // A single late answer may be a stall that has ended.
   constexpr std::size_t kEnough = 3;
-  if (times.size() < kEnough || times.front() < scenario.clients[group].workload.give_up_after) return std::nullopt;
+  if (times.size() < kEnough || times.front() < patience) return std::nullopt;
   return times.front();
+}
+
+std::set<EventId> refusals_in(const Run& run) {
+  if (std::ranges::any_of(run.scenario().systems, runs_real_programs)) return {};
+  Scenario same = run.scenario();
+  same.swarm.operations = false;  // these choices are made
+  same.swarm.settings.clear();
+  Run again(same, run.world().seed(), {.claims = false, .history = false, .decisions = run.options().decisions});
+  std::set<EventId> out;
+  bool servers_refuse = false;  // otherwise a proxy does, which may be the very mistake
+  while (again.step()) {
+    const Step& step = again.world().last();
+    bool passes_on = false;
+    for (const SpanEvent& event : check::Told<SpanEvent>(again.world().told())) {
+      if (event.status != "limited" && event.status != "rejected") continue;
+      const bool heard = event.phase == SpanEvent::Phase::heard;
+      if (heard && same.is_client(step.node)) out.insert(step.event);
+      if (heard) passes_on = true;
+      if (!passes_on) servers_refuse = true;
+    }
+  }
+  if (!servers_refuse || again.world().trace_digest() != run.world().trace_digest()) return {};
+  return out;
 }
 
 }  // namespace sim

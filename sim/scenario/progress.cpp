@@ -90,6 +90,7 @@ struct Asker {
   bool cut_off = false;                          ///< the scenario gives it no working link to its servers
   Time lossless_from{};                          ///< from then on, no message of a new request is lost
   Duration needs{};                              ///< the time that a request may take without being late
+  bool awaits_work = false;                      ///< it calls a service, whose single requests may take far longer than most
   std::vector<const ClientRequest*> requests{};  ///< those that were open in the quiet time
 };
 
@@ -151,11 +152,36 @@ class Askers {
       if (needs > Duration{} || !gave_up(group)) continue;
       const Duration patience = group.workload.give_up_after;
       Duration takes = round_trip(world, group);
-      if (takes < patience) takes = time_if_clients_wait(*scenario_, world.seed(), i).value_or(takes);
-      if (takes >= patience)
-        excuse(group, "gives up after " + to_text(patience) + ", and the fastest answer takes " + to_text(takes));
+      if (takes < patience) takes = time_if_clients_wait(*scenario_, world.seed(), i).value_or(Duration{});
+      if (takes == Duration{}) continue;
+      const std::string fastest = ", and the fastest answer takes " + to_text(takes);
+      if (takes >= patience) {
+        excuse(group, "gives up after " + to_text(patience) + fastest + R"(: raise its "give_up_after")");
+      } else {
+        excuse(group, "drops an attempt after " + to_text(group.workload.retry_after) + fastest + R"(: raise its "retry_after")");
+      }
     }
     return longest;
+  }
+  /// A service works on a request for as long as its settings say, and refuses what they forbid. Neither is a stall. `services`
+  /// are the systems to which calls were told as spans. Returns why this may hide a stall, or "" if no client calls one.
+  std::string allow_for_services(const Run& run, const std::vector<std::string>& services) {
+    bool any = false;
+    for (auto& [client, asker] : all_) {
+      const bool has_succeeded = asker.needs > Duration{};
+      asker.awaits_work = has_succeeded && std::ranges::count(services, asker.group->workload.target) > 0;
+      any = any || asker.awaits_work;
+    }
+    if (!any) return {};
+    if (!first_stall()) return "single requests take longer than its bound of " + to_text(within_);
+    const auto failed = [](const ClientRequest* request) { return request->outcome == check::Outcome::fail; };
+    const std::set<EventId> refusals = std::ranges::any_of(together_, failed) ? refusals_in(run) : std::set<EventId>();
+    const auto refused = [&](const ClientRequest* request) {
+      return failed(request) && all_.at(request->client).awaits_work && refusals.contains(request->event);
+    };
+    std::erase_if(together_, refused);
+    for (auto& [client, asker] : all_) std::erase_if(asker.requests, refused);
+    return "rate limits or business rules refuse all requests for longer than its bound of " + to_text(within_);
   }
   void excuse_unservable(const World& world) {
     for (const Mark& mark : world.marks()) {
@@ -256,6 +282,12 @@ class Askers {
     return Wait{.from = from, .to = late && arrives ? request.ended : from};
   }
 
+  /// Whether a service may just have had long work with it.
+  bool may_be_work(const ClientRequest& request) const {
+    const Asker& asker = all_.at(request.client);
+    return asker.awaits_work && request.began >= asker.lossless_from && (request.succeeded() || !request.outcome);
+  }
+
   /// The first stall of one client, or of all together.
   std::optional<Stall> stall_in(const Requests& requests, std::optional<NodeId> client) const {
     std::vector<Time> successes;
@@ -272,7 +304,11 @@ class Askers {
       const bool last = i == successes.size();
       const Time end = last ? now_ : successes[i];
       waits.clear();
-      for (; next != requests.end() && (*next)->began < end; ++next) {
+      const auto after = std::find_if(next, requests.end(), [&](const ClientRequest* request) { return request->began >= end; });
+      const auto is_long_work = [&](const ClientRequest* request) { return may_be_work(*request) && wait_of(*request); };
+      const bool by_chance = std::count_if(next, after, is_long_work) < kAttempts;
+      for (; next != after; ++next) {
+        if (by_chance && may_be_work(**next)) continue;
         if (const auto wait = wait_of(**next)) waits.push_back({.from = wait->from, .to = std::min(wait->to, end)});
       }
       const std::optional<Time> until = bound_reached(waits, last);
@@ -372,10 +408,11 @@ ClaimReport Run::progress() const {
   askers.excuse_unservable(world_);
   askers.excuse_without_voters(world_);
   const Duration needs = askers.allow_time_to_finish(world_);
+  const std::string of_services = askers.first_stall() ? askers.allow_for_services(*this, requests_.callees()) : "";
   stall = askers.first_stall();
   if (!stall) {
     const Duration bound = scenario_->bound_of("clients.progress", kProgressWithin);
-    out.message = askers.excuse();
+    out.message = of_services.empty() ? askers.excuse() : of_services;
     if (out.message.empty())
       out.message = "its bound is " + to_text(bound) + ", and a request may take " + to_text(needs) + " without any stall";
     return out;

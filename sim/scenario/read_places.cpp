@@ -210,9 +210,11 @@ std::optional<Place> Scenario::find_place(std::string_view wanted) const {
     if (zones[i].name == wanted) return Place{i + 1, zones[i].region};
     if (zones[i].region > 0 && regions[zones[i].region - 1] == wanted) places.push_back({i + 1, zones[i].region});
   }
-  if (places.empty()) return std::nullopt;
   if (places.size() == 1) return places.front();
-  return Place{static_cast<std::uint32_t>(zones.size()) + 1, places.front().region};  // in the region, but in none of its zones
+  const auto region = std::find(regions.begin(), regions.end(), wanted);
+  if (region == regions.end()) return std::nullopt;
+  // In the region, but in none of its zones. A region of clients alone has none.
+  return Place{static_cast<std::uint32_t>(zones.size()) + 1, static_cast<std::uint32_t>(region - regions.begin()) + 1};
 }
 
 }  // namespace sim
