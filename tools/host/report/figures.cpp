@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 
+#include "sim/scenario/client_requests.hpp"
 #include "sim/scenario/watched_claims.hpp"
 #include "tools/host/report/partitions.hpp"
 
@@ -62,12 +63,15 @@ void add_latencies(Values& out, const Run& run) {
   }
 }
 
-void add_clients(Values& out, const Report& report) {
+void add_clients(Values& out, const Run& run, const Report& report) {
   const ClientReport& c = report.clients;
   if (c.invoked == 0) return;
   out.emplace_back("clients.ok", static_cast<double>(c.ok));
   out.emplace_back("clients.failed", static_cast<double>(c.failed));
   out.emplace_back("clients.unknown", static_cast<double>(c.unknown));
+  const std::uint64_t open = requests_in_flight(run.world());
+  out.emplace_back("clients.given-up", static_cast<double>(c.unknown - open));
+  out.emplace_back("clients.in-flight", static_cast<double>(open));
   out.emplace_back("clients.per-second", static_cast<double>(c.per_second));
   if (c.ok == 0) return;
   out.emplace_back("clients.p50-ms", milliseconds(c.p50));
@@ -141,6 +145,8 @@ std::vector<Figure> figures_of(const Scenario& scenario) {
     out.push_back({"clients.ok", "requests that were answered"});
     out.push_back({"clients.failed", "requests that certainly did nothing"});
     out.push_back({"clients.unknown", "requests without an answer"});
+    out.push_back({"clients.given-up", "those of them for which no client waits any more", false});
+    out.push_back({"clients.in-flight", "those of them that are open at the end", false});
     latencies("clients", "requests", true);
     out.push_back({"clients.max-ms", "milliseconds until the slowest answer", false});
     out.push_back({"clients.per-second", "requests that were answered, per second", false});
@@ -181,7 +187,7 @@ std::vector<std::pair<std::string, double>> figures_in(const Run& run, const Rep
   Values out;
   const Report at_end = report.violation() == nullptr ? Report() : run.report();  // the run went on after the violation
   const Report& last = report.violation() == nullptr ? report : at_end;
-  add_clients(out, last);
+  add_clients(out, run, last);
   add_latencies(out, run);
   if (judged) add_order(out, run, report);
   out.emplace_back("messages.sent", static_cast<double>(last.counters.sent));

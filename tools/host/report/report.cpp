@@ -10,6 +10,7 @@
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/junit.hpp"
+#include "tools/host/report/patience.hpp"
 #include "tools/host/report/pieces.hpp"
 #include "tools/host/report/services.hpp"
 #include "tools/host/report/words.hpp"
@@ -85,13 +86,17 @@ std::string faults_text(const Scenario& scenario, const Report& report) {
   return out.empty() ? "faults     none\n" : out;
 }
 
-std::string traffic_text(const Report& report) {
+std::uint64_t in_flight(const Report& report) {
+  const Value* open = measure_named(report, kInFlight);
+  return open == nullptr ? 0 : static_cast<std::uint64_t>(*open->integer());
+}
+
+std::string traffic_text(const Scenario& scenario, const Report& report) {
   const ClientReport& c = report.clients;
   const Counters& n = report.counters;
   std::string out;
   if (c.invoked > 0) {
-    out += fmt::format("operations {} ok, {} failed, {} unknown; {} a second\n", grouped(c.ok), grouped(c.failed),
-                       grouped(c.unknown), grouped(c.per_second));
+    out += operations_line(scenario, report);
     out += fmt::format("           {} in {}\n", series_text(c.over_time),
                        brief(report.virtual_time / static_cast<std::int64_t>(ClientReport::kParts)));
     out += fmt::format("latency    p50 {}, p99 {}, max {}\n", brief(c.p50), brief(c.p99), brief(c.max));
@@ -168,7 +173,7 @@ std::string measures_text(const Report& report) {
   for (const MeasureReport& measure : report.measures) wide = std::max(wide, measure.value.is_nil() ? 0 : measure.name.size());
   for (const MeasureReport& measure : report.measures) {
     if (measure.value.is_nil()) continue;  // it has no value in this run
-    if (measure.name == kServiceTable || measure.name == kCriticalPath || is_remarks(measure)) continue;
+    if (has_own_place(measure) || is_remarks(measure)) continue;
     const std::string value = measure_text(measure.value);
     const bool lines = value.starts_with('\n');
     const std::string doc = lines || value.size() <= 12 ? (lines ? "" : "  ") + faint(measure.doc) : "";
@@ -271,6 +276,18 @@ std::string network_lines(const Scenario& scenario) {
   return out;
 }
 
+// Each client of a store in a closed loop has one operation open at the end, which is no news.
+std::string operations_line(const Scenario& scenario, const Report& report) {
+  const ClientReport& c = report.clients;
+  const auto open_loop = [](const ClientPlan& group) { return group.workload.open_loop(); };
+  const bool matters = measure_named(report, kServiceTable) != nullptr || std::ranges::any_of(scenario.clients, open_loop);
+  const std::uint64_t open = in_flight(report);
+  const std::string rest = matters && open > 0 ? fmt::format("{} given up, {} in flight", grouped(c.unknown - open), grouped(open))
+                                               : grouped(c.unknown) + " unknown";
+  return fmt::format("operations {} ok, {} failed, {}; {} a second\n", grouped(c.ok), grouped(c.failed), rest,
+                     grouped(c.per_second));
+}
+
 // A list of integers as one line of bars, and other values unchanged.
 std::string measure_text(const Value& value) {
   if (value.text() != nullptr) return *value.text();
@@ -311,6 +328,7 @@ bool is_remarks(const MeasureReport& measure) { return measure.name.substr(measu
 
 check::Caveats caveats_in(const Scenario& scenario, const Report& report) {
   check::Caveats out = report.caveats;
+  for (std::string& sentence : impatient_clients(scenario)) out.add_assumed({.what = std::move(sentence)});
   for (const MeasureReport& measure : report.measures) {
     if (!is_remarks(measure) || measure.value.list() == nullptr) continue;
     for (const Value& remark : *measure.value.list()) {
@@ -346,7 +364,7 @@ std::string failed_share_text(const Unpromised& unpromised) {
 std::string report_text(const Scenario& scenario, const Report& report, double wall) {
   std::string out = fmt::format("{}  seed {}\n", bold(scenario.name), report.seed);
   if (!scenario.description.empty()) out += wrapped(scenario.description, 80, 0) + "\n";
-  out += "\n" + cluster_text(scenario) + choices_text(report) + faults_text(scenario, report) + traffic_text(report) +
+  out += "\n" + cluster_text(scenario) + choices_text(report) + faults_text(scenario, report) + traffic_text(scenario, report) +
          services_text(report) + measures_text(report) + "claims\n";
   for (const ClaimReport& claim : report.claims) out += claim_line(scenario, claim);
   return out + caveats_text(caveats_in(scenario, report)) + closing_lines(scenario, report, wall);
@@ -365,7 +383,9 @@ std::string report_json(const Scenario& scenario, const Report& report, double w
   Value::Map marks;
   for (const Mark& mark : report.marks) marks.emplace_back(mark.name, count(mark.count));
   Value::Map measures;
-  for (const MeasureReport& measure : report.measures) measures.emplace_back(measure.name, measure.value);
+  for (const MeasureReport& measure : report.measures) {
+    if (measure.name != kInFlight) measures.emplace_back(measure.name, measure.value);
+  }
   Value::List over_time;
   for (const std::uint64_t n : report.clients.over_time) over_time.push_back(count(n));
   const ClaimReport* violation = report.violation();
@@ -388,6 +408,8 @@ std::string report_json(const Scenario& scenario, const Report& report, double w
                              {"ok", count(c.ok)},
                              {"failed", count(c.failed)},
                              {"unknown", count(c.unknown)},
+                             {"given_up", count(c.unknown - in_flight(report))},
+                             {"in_flight", count(in_flight(report))},
                              {"per_second", count(c.per_second)},
                              {"ok_over_time", Value(std::move(over_time))},
                              {"p50_seconds", seconds(c.p50)},

@@ -4,9 +4,12 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 
+#include "sim/scenario/client_requests.hpp"
 #include "sim/spans/recorder.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/capacity.hpp"
 #include "tools/host/report/screen.hpp"
 #include "tools/host/report/table.hpp"
 
@@ -23,41 +26,10 @@ std::string name_of(const Value& row, std::string_view key) {
   return clipped(spans::printable(*row.find(key)->text()), kServiceColumns);
 }
 
-}  // namespace
-
-std::vector<MeasureReport> finish_traced(Run& run, PartitionLog& partitions) {
-  constexpr std::uint64_t piece = 16;  // an event may take long with a hundred thousand nodes
-  Progress progress;
-  const World& world = run.world();
-  spans::Recorder recorder(true);
-  spans::Summary summary;
-  const auto sum_up = [&] {
-    for (const spans::Trace& trace : recorder.done) summary.add(trace);
-    recorder.done.clear();
-  };
-  for (std::uint64_t steps = 1; run.step(); ++steps) {
-    partitions.see(run);
-    if (!world.told().empty()) recorder.see(world, world.last().node);
-    if (steps % piece != 0) continue;
-    sum_up();
-    progress.show(static_cast<double>(world.now().ns), static_cast<double>(run.scenario().duration.ns), steps, "events");
-  }
-  recorder.finish(world);
-  sum_up();
-  std::vector<spans::ServiceRow> rows = summary.rows(recorder.names);
-  if (rows.empty()) return {};
-  for (spans::ServiceRow& row : rows) row.workers *= world.directory().members(row.name).size();
-  return {{std::string(kServiceTable), "rate, errors, latency and busy workers of each service",
-           service_table(std::move(rows), static_cast<double>(world.now().ns) / 1e9)},
-          {std::string(kCriticalPath), "where the slowest hundredth of the requests spent its time",
-           critical_path(summary.slow_path(recorder.names))}};
-}
-
-Value service_table(std::vector<spans::ServiceRow> rows, double seconds) {
-  seconds = std::max(seconds, 1e-9);
-  const auto saturation = [&](const spans::ServiceRow& row) {
-    return row.workers == 0 ? 0 : static_cast<double>(row.busy_us) / 1e4 / seconds / static_cast<double>(row.workers);
-  };
+/// `percent_busy` is asked only for rows with workers.
+Value table_of(std::vector<spans::ServiceRow> rows, double seconds,
+               const std::function<double(const spans::ServiceRow&)>& percent_busy) {
+  const auto saturation = [&](const spans::ServiceRow& row) { return row.workers == 0 ? 0 : percent_busy(row); };
   std::stable_sort(rows.begin(), rows.end(), [&](const auto& a, const auto& b) { return saturation(a) > saturation(b); });
   Value::List out;
   for (const spans::ServiceRow& row : rows) {
@@ -71,6 +43,50 @@ Value service_table(std::vector<spans::ServiceRow> rows, double seconds) {
                                 {"saturation-percent", row.workers == 0 ? Value() : Value(saturation(row))}});
   }
   return out;
+}
+
+}  // namespace
+
+std::vector<MeasureReport> finish_traced(Run& run, PartitionLog& partitions) {
+  constexpr std::uint64_t piece = 16;  // an event may take long with a hundred thousand nodes
+  Progress progress;
+  const World& world = run.world();
+  spans::Recorder recorder(true);
+  spans::Summary summary;
+  Capacity capacity;
+  const auto sum_up = [&] {
+    for (const spans::Trace& trace : recorder.done) summary.add(trace);
+    recorder.done.clear();
+  };
+  for (std::uint64_t steps = 1; run.step(); ++steps) {
+    partitions.see(run);
+    capacity.see(world);
+    if (!world.told().empty()) recorder.see(world, world.last().node);
+    if (steps % piece != 0) continue;
+    sum_up();
+    progress.show(static_cast<double>(world.now().ns), static_cast<double>(run.scenario().duration.ns), steps, "events");
+  }
+  recorder.finish(world);
+  capacity.finish(world, recorder.done, recorder.names);
+  sum_up();
+  std::vector<MeasureReport> out;
+  if (std::vector<spans::ServiceRow> rows = summary.rows(recorder.names); !rows.empty()) {
+    const double seconds = std::max(static_cast<double>(world.now().ns) / 1e9, 1e-9);
+    out.push_back({std::string(kServiceTable), "rate, errors, latency and busy workers of each service",
+                   table_of(std::move(rows), seconds, [&](const spans::ServiceRow& row) { return capacity.percent_busy(row); })});
+    out.push_back({std::string(kCriticalPath), "where the slowest hundredth of the requests spent its time",
+                   critical_path(summary.slow_path(recorder.names))});
+  }
+  out.push_back(
+      {std::string(kInFlight), "operations that are open at the end", Value(static_cast<std::int64_t>(requests_in_flight(world)))});
+  return out;
+}
+
+Value service_table(std::vector<spans::ServiceRow> rows, double seconds) {
+  seconds = std::max(seconds, 1e-9);
+  return table_of(std::move(rows), seconds, [&](const spans::ServiceRow& row) {
+    return static_cast<double>(row.busy_us) / 1e4 / seconds / static_cast<double>(row.workers);
+  });
 }
 
 Value critical_path(const spans::SlowPath& path) {
@@ -112,6 +128,10 @@ std::string critical_path_lines(const Value& path, std::size_t lines) {
                         endpoint.empty() ? "" : " " + endpoint, share);
   }
   return "slowest 1% " + clipped_lines(fmt::format("{}, critical path:{}", time_of(path, "ms"), text), lines, kLabelColumns);
+}
+
+bool has_own_place(const MeasureReport& measure) {
+  return measure.name == kServiceTable || measure.name == kCriticalPath || measure.name == kInFlight;
 }
 
 const Value* measure_named(const Report& report, std::string_view name) {

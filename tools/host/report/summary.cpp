@@ -86,14 +86,11 @@ std::vector<ScreenPart> fault_parts(const Scenario& scenario, const Report& repo
   return {std::move(happened), std::move(omitted)};
 }
 
-std::string traffic_summary(const Report& report, bool terse) {
+std::string traffic_summary(const Scenario& scenario, const Report& report, bool terse) {
   const ClientReport& c = report.clients;
   const Counters& n = report.counters;
   std::string out;
-  if (c.invoked > 0) {
-    out += labelled("operations", fmt::format("{} ok, {} failed, {} unknown; {} a second", grouped(c.ok), grouped(c.failed),
-                                              grouped(c.unknown), grouped(c.per_second)));
-  }
+  if (c.invoked > 0) out += operations_line(scenario, report);
   if (c.ok > 0) out += labelled("latency", fmt::format("p50 {}, p99 {}, max {}", brief(c.p50), brief(c.p99), brief(c.max)));
   if (terse) return out;
   return out + labelled("messages", fmt::format("{} sent, {} dropped, {} duplicated", grouped(n.sent),
@@ -105,7 +102,7 @@ ScreenPart measures_part(const Report& report) {
   std::map<std::string, std::size_t> seen;
   std::multimap<std::size_t, std::string> by_rank;
   for (const MeasureReport& measure : report.measures) {
-    if (measure.value.is_nil() || measure.name == kServiceTable || measure.name == kCriticalPath) continue;
+    if (measure.value.is_nil() || has_own_place(measure)) continue;
     const std::string value = measure_text(measure.value);
     const std::string whole = fmt::format("{:<28} {}", measure.name, value);
     const std::string line = clipped(whole, kAfterLabel);
@@ -203,7 +200,7 @@ std::string summary_text(const Scenario& scenario, const Report& report, double 
                                 {.items = {network_lines(scenario)}, .least = 0},
                                 choices_part(report)};
   for (ScreenPart& part : fault_parts(scenario, report)) parts.push_back(std::move(part));
-  parts.push_back({{traffic_summary(report, terse)}});
+  parts.push_back({{traffic_summary(scenario, report, terse)}});
   if (ScreenPart tables = tables_part(scenario, report); !tables.items.empty()) parts.push_back(std::move(tables));
   parts.push_back({{claims_summary(scenario, report) + labelled("", faint("--verbose lists every fault, measure and claim")) +
                     caveats_summary(scenario, report) + closing_lines(scenario, report, wall) + last_lines}});
