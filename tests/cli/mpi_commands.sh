@@ -58,11 +58,11 @@ exits 0 "$SIMULATE" cc -fopenmp hybrid.c -o hybrid
 exits 0 mpirun -n 2 ./hybrid
 says out '^6 6 $'
 
-echo 'static void wait_alone(void) { MPI_Probe(0, 0, MPI_COMM_SELF, NULL); }' >inner.h
+echo 'static void wait_alone(void) { MPI_Probe(0, 0, MPI_COMM_SELF, MPI_STATUS_IGNORE); }' >inner.h
 printf '#include <mpi.h>\n#include "inner.h"\nint main(void) { MPI_Init(NULL, NULL); wait_alone(); }\n' >outer.c
 exits 0 "$SIMULATE" cc -g outer.c -o outer
 exits 1 mpirun -n 1 ./outer
-says err 'MPI_Probe at inner.h:1'
+says err 'MPI_Probe at inner.h:1 (from outer.c:3)'
 
 for name in halo head_to_head; do exits 0 "$SIMULATE" cc -O2 "$examples/$name.c" -o "$name"; done
 refuses() { # SENTENCE WORD...

@@ -3,12 +3,13 @@
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+# shellcheck source=tests/mpi/finds.sh
+. "$FAULTLINE_SOURCE_DIR/tests/mpi/finds.sh"
 needs cc
 cd "$scratch"
 for source in tests/mpi/right.c tests/mpi/wrong.c examples/mpi/timing.c examples/mpi/head_to_head.c examples/mpi/race.c; do
   exits 0 "$SIMULATE" cc "$FAULTLINE_SOURCE_DIR/$source" -o "$(basename "$source" .c)"
 done
-mpirun() { "$SIMULATE" mpirun "$@"; }
 
 for ranks in 1 2 3 4 7 8 13; do
   exits 0 mpirun -n "$ranks" --leaks --seeds 1..6 ./right
@@ -46,13 +47,7 @@ exits 1 mpirun --seeds 1..10 ./race
 says err 'output depends on the seed: rank 0 prints .* MPI_Recv at race.c:12 matches rank'
 exits 0 mpirun --seeds 1..10 --ignore output-repeats ./race
 
-finds() { # MISTAKE CLAIM SENTENCE OPTION...: @ in the sentence is the place of the mistake
-  mistake=$1 claim=$2 sentence=$3
-  shift 3
-  line=$(grep -n -m 1 "IS(\"$mistake\")" "$FAULTLINE_SOURCE_DIR/tests/mpi/wrong.c" | cut -d : -f 1)
-  exits "$([ "$claim" = calls-supported ] && echo 2 || echo 1)" mpirun -n 2 "$@" ./wrong "$mistake"
-  says err "mpi.$claim, seed .* $(echo "$sentence" | sed "s/@/at wrong.c:$line/g")"
-}
+program=wrong ranks=2
 exits 0 mpirun -n 2 --leaks ./wrong none
 finds deadlock no-deadlock 'rank 0 waits in MPI_Recv @ for a message from rank 1 (tag 0) rank 1 waits in MPI_Recv @'
 finds absent no-deadlock 'rank 1 waits in MPI_Recv @ .* rank 0 has called MPI_Finalize'
@@ -82,7 +77,7 @@ finds uncommitted arguments-valid 'MPI_Bcast @ with a datatype that is not commi
 finds before arguments-valid 'MPI_Comm_rank @ before MPI_Init'
 finds handle handles-freed 'never frees the communicator of MPI_Comm_dup @' --leaks
 exits 0 mpirun -n 2 ./wrong handle
-finds window calls-supported 'MPI_Win_create @, which Faultline does not simulate'
+finds port calls-supported 'MPI_Open_port @, which Faultline does not simulate'
 finds crash ranks-survive 'rank 1 crashes @ with a segmentation fault'
 finds wild ranks-survive 'rank 1 crashes in MPI_Send @ with a segmentation fault'
 finds assertion ranks-survive 'rank 1 crashes @ with abort'

@@ -8,25 +8,26 @@
 #include <unistd.h>
 
 #define WORLD MPI_COMM_WORLD
+#define NO_STATUS MPI_STATUS_IGNORE
 #define IS(name) (strcmp(mistake, name) == 0)
 static const char* mistake;
 static int rank, other, x[4], y[4], flag;
 static MPI_Request request;
 
 static void in_messages(void) {
-  if (IS("deadlock")) MPI_Recv(x, 1, MPI_INT, other, 0, WORLD, NULL);
-  if (IS("absent") && rank == 1) MPI_Recv(x, 1, MPI_INT, 0, 0, WORLD, NULL);
-  if (IS("tag")) MPI_Sendrecv(x, 1, MPI_INT, other, 1, y, 1, MPI_INT, other, 2, WORLD, NULL);
-  while (IS("polls") && !flag) MPI_Iprobe(other, 0, WORLD, &flag, NULL);
-  if (IS("type")) MPI_Sendrecv(x, 1, MPI_INT, other, 0, y, 1, MPI_FLOAT, other, 0, WORLD, NULL);
-  if (IS("size")) MPI_Sendrecv(x, 4, MPI_INT, other, 0, y, 2, MPI_INT, other, 0, WORLD, NULL);
+  if (IS("deadlock")) MPI_Recv(x, 1, MPI_INT, other, 0, WORLD, NO_STATUS);
+  if (IS("absent") && rank == 1) MPI_Recv(x, 1, MPI_INT, 0, 0, WORLD, NO_STATUS);
+  if (IS("tag")) MPI_Sendrecv(x, 1, MPI_INT, other, 1, y, 1, MPI_INT, other, 2, WORLD, NO_STATUS);
+  while (IS("polls") && !flag) MPI_Iprobe(other, 0, WORLD, &flag, NO_STATUS);
+  if (IS("type")) MPI_Sendrecv(x, 1, MPI_INT, other, 0, y, 1, MPI_FLOAT, other, 0, WORLD, NO_STATUS);
+  if (IS("size")) MPI_Sendrecv(x, 4, MPI_INT, other, 0, y, 2, MPI_INT, other, 0, WORLD, NO_STATUS);
   if (IS("unreceived") && rank == 0) MPI_Send(x, 1, MPI_INT, 1, 7, WORLD);
   if (IS("ready")) MPI_Rsend(x, 1, MPI_INT, other, 0, WORLD);
   if (IS("bsend")) MPI_Bsend(x, 1, MPI_INT, other, 0, WORLD);
   if (IS("leak")) MPI_Irecv(x, 1, MPI_INT, other, 0, WORLD, &request);
-  if (IS("changed")) MPI_Isend(x, 1, MPI_INT, other, 0, WORLD, &request), ++x[0], MPI_Recv(y, 1, MPI_INT, other, 0, WORLD, NULL);
+  if (IS("changed")) MPI_Isend(x, 1, MPI_INT, other, 0, WORLD, &request), ++x[0], MPI_Recv(y, 1, MPI_INT, other, 0, WORLD, NO_STATUS);
   if (IS("written")) MPI_Irecv(x, 1, MPI_INT, other, 0, WORLD, &request), ++x[0], MPI_Send(y, 1, MPI_INT, other, 0, WORLD);
-  if (!IS("leak")) MPI_Wait(&request, NULL);
+  if (!IS("leak")) MPI_Wait(&request, NO_STATUS);
 }
 
 static void in_collectives(void) {
@@ -41,15 +42,14 @@ static void in_collectives(void) {
 static void in_arguments(void) {
   MPI_Comm comm, copy;
   MPI_Datatype type;
-  MPI_Win window;
   if (IS("rank")) MPI_Send(x, 1, MPI_INT, 2, 0, WORLD);
   if (IS("count")) MPI_Send(x, -1, MPI_INT, other, 0, WORLD);
-  if (IS("null")) MPI_Recv(NULL, 1, MPI_INT, other, 0, WORLD, NULL);
+  if (IS("null")) MPI_Recv(NULL, 1, MPI_INT, other, 0, WORLD, NO_STATUS);
   if (IS("bits")) MPI_Allreduce(x, y, 1, MPI_FLOAT, MPI_BOR, WORLD);
   if (IS("freed")) MPI_Comm_dup(WORLD, &comm), copy = comm, MPI_Comm_free(&comm), MPI_Barrier(copy);
   if (IS("uncommitted")) MPI_Type_contiguous(2, MPI_INT, &type), MPI_Bcast(x, 1, type, 0, WORLD);
   if (IS("handle")) MPI_Comm_dup(WORLD, &comm);
-  if (IS("window")) MPI_Win_create(x, 4, 1, MPI_INFO_NULL, WORLD, &window);
+  if (IS("port")) MPI_Open_port(MPI_INFO_NULL, NULL);
 }
 
 static int deeper(volatile int n) { return IS("recursion") ? deeper(n + 1) + n : 0; }

@@ -113,17 +113,49 @@ Violation finishes(const Job& job, sim::NodeId) {
   return {};
 }
 
+void CollectivesMatch::note_place(const Open& open, const Entered& call) {
+  std::vector<bool>& callers = callers_[call.call.site];
+  callers.resize(std::max<std::size_t>(callers.size(), call.world_rank + 1));
+  callers[call.world_rank] = true;
+  if (open.calls.empty() || open.calls.front().call.site == call.call.site) return;
+  constexpr std::size_t kKept = 32;
+  std::vector<Parting>& partings = partings_[call.context];
+  const auto same = [&](const Parting& it) {
+    return std::minmax(it.a.call.site, it.b.call.site) == std::minmax(open.calls.front().call.site, call.call.site);
+  };
+  if (partings.size() < kKept && std::none_of(partings.begin(), partings.end(), same))
+    partings.push_back({open.calls.front(), call});
+}
+
+// A root and the others may well call from two branches. Ranks are out of step if one also makes the very call of the other.
+std::string CollectivesMatch::first_parting(const Entered& call) const {
+  const auto partings = partings_.find(call.context);
+  if (partings == partings_.end()) return {};
+  const auto also_makes = [&](const Entered& one, const Entered& other) {
+    const std::vector<bool>& callers = callers_.at(other.call.site);
+    return one.world_rank < callers.size() && callers[one.world_rank];
+  };
+  const std::vector<Parting>& all = partings->second;
+  const auto out_of_step =
+      std::find_if(all.begin(), all.end(), [&](const Parting& it) { return also_makes(it.a, it.b) || also_makes(it.b, it.a); });
+  const Parting& first = out_of_step == all.end() ? all.back() : *out_of_step;
+  return std::string(out_of_step == all.end() ? "; the ranks may have parted" : "; the ranks first part") +
+         " in their collective " + std::to_string(first.a.sequence + 1) + ": " + named(first.a.world_rank) + " calls " +
+         first.a.call.text() + ", and " + named(first.b.world_rank) + first.b.call.at();
+}
+
 Violation CollectivesMatch::enter(const Entered& call) {
   const std::pair key(call.context, call.sequence);
   Open& open = open_[key];
   if (Violation wrong = data_differs(call, call)) return wrong;
   bool known = false;
   for (const Entered& other : open.calls) {
-    if (Violation wrong = calls_differ(other, call)) return wrong;
+    if (Violation wrong = calls_differ(other, call)) return *wrong + first_parting(call);
     known = known || (!call.irregular && other.gives == call.gives && other.takes == call.takes);
   }
+  note_place(open, call);
   if (!known) open.calls.push_back(call);
-  if (call.call.function == "MPI_Finalize") ++finalized_;
+  if (call.call.function == "MPI_Finalize" && call.context == 0) ++finalized_;
   if (++open.entered == call.ranks) open_.erase(key);
   return {};
 }
@@ -136,7 +168,7 @@ Violation CollectivesMatch::operator()(const Job& job, sim::NodeId) {
   const Open& open = open_.begin()->second;
   const Entered& first = open.calls.front();
   return named(first.world_rank) + " calls " + first.call.text() + ", but only " + std::to_string(open.entered) + " of the " +
-         std::to_string(first.ranks) + " ranks of that communicator do";
+         std::to_string(first.ranks) + " ranks of that communicator do" + first_parting(first);
 }
 
 Violation Keeps::operator()(const Job& job, sim::NodeId changed) const {

@@ -34,7 +34,17 @@ class CollectivesMatch {
     std::vector<Entered> calls;  // of a regular collective, only those that differ
     std::uint32_t entered = 0;
   };
+  /// Two calls that match, from different places in the program.
+  struct Parting {
+    Entered a;
+    Entered b;
+  };
   sim::check::Violation enter(const Entered& call);
+  void note_place(const Open& open, const Entered& call);
+  std::string first_parting(const Entered& call) const;
+
+  std::map<std::uint64_t, std::vector<Parting>> partings_;  // by communicator: the first ones
+  std::map<std::uint64_t, std::vector<bool>> callers_;      // by site: the ranks that have made that call
   std::map<std::pair<std::uint64_t, std::uint64_t>, Open> open_;
   std::size_t finalized_ = 0;
 };

@@ -91,6 +91,7 @@ void Node::proceed(sim::Ctx& ctx, Key key) {
   }
   if (c.entered.size() < c.receivers.size()) return;
   Frame frame{{.request = c.request}};
+  frame.clock = c.heard;
   frame.pieces.assign(c.slots.begin() + c.plan.result, c.slots.begin() + c.plan.result + c.plan.results);
   if (c.plan.cut && !frame.pieces.empty()) frame.pieces = {joined(frame.pieces)};
   collectives_.erase(key);
@@ -112,6 +113,7 @@ bool Node::take_step(sim::Ctx& ctx, Key key, Collective& c) {
                   .envelope = {.context = key.first},
                   .pieces = std::move(pieces),
                   .sequence = key.second};
+    packet.call.clock.join(c.heard);
     c.sent_until = std::max(c.sent_until, transmit(ctx, c.world_rank(step.peer), std::move(packet)));
     return true;
   }

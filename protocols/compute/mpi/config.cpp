@@ -27,7 +27,38 @@ std::string wrong_base64(const Config& config) {
   return {};
 }
 
+std::string wrong_variables(const std::vector<std::string>& environment) {
+  for (const std::string& variable : environment) {
+    if (variable.starts_with('=') || variable.find('=') == std::string::npos)
+      return "environment: \"" + variable + "\" is not NAME=VALUE";
+  }
+  return {};
+}
+
+std::string wrong_parts(const Config& config, std::size_t nodes) {
+  if (config.program.empty() && !(config.parts.empty() && config.environment.empty() && config.directory.empty()))
+    return "parts, environment and directory need a program";
+  if (!parts_in(config.parts))
+    return "parts: each begins with first_rank=N, followed by program=, argument=, variable= or directory=";
+  std::uint32_t last = 0;
+  for (const Part& part : config.other_programs()) {
+    if (part.program.empty()) return "each part needs a program";
+    if (part.first_rank <= last || part.first_rank >= nodes)
+      return "first_rank must be above 0, grow from part to part, and be a rank of the job";
+    if (std::string why = wrong_variables(part.environment); !why.empty()) return why;
+    last = part.first_rank;
+  }
+  return wrong_variables(config.environment);
+}
+
 }  // namespace
+
+std::vector<std::string> Config::programs() const {
+  std::vector<std::string> out;
+  if (!program.empty()) out.push_back(program);
+  for (const Part& part : other_programs()) out.push_back(part.program);
+  return out;
+}
 
 std::string Config::wrong(std::size_t nodes) const {
   using enum Algorithm;
@@ -41,6 +72,8 @@ std::string Config::wrong(std::size_t nodes) const {
   if (nodes > kMostRanks) return "a job has at most " + std::to_string(kMostRanks) + " ranks";
   const bool feeds_program = !arguments.empty() || !arguments_base64.empty() || !input.empty() || !input_base64.empty();
   if (program.empty() && feeds_program) return "arguments and input need a program";
+  if (program.empty() && compute_time) return "compute_time needs a program; a pattern has `work`";
+  if (std::string why = wrong_parts(*this, nodes); !why.empty()) return why;
   if (std::string why = wrong_base64(*this); !why.empty()) return why;
   if (bytes < 8 || bytes % 8 != 0 || std::uint64_t{bytes} * nodes > 1U << 30U)
     return "bytes must be a multiple of 8, from 8 on, and at most 1 GiB for all ranks together";

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "protocols/compute/mpi/parts.hpp"
 #include "sim/core/describe.hpp"
 
 namespace protocols::mpi {
@@ -78,13 +79,20 @@ struct Config {
   // JSON holds only UTF-8, so other bytes take these two in place of `arguments` and `input`.
   std::vector<std::string> arguments_base64{};
   std::string input_base64{};
+
+  bool compute_time = false;
+  std::vector<std::string> environment{};
+  std::string directory{};
+  std::vector<std::string> parts{};
   SIM_DESCRIBE(Config, program, arguments, input, pattern, bytes, rounds, work, library, allgather, allreduce, alltoall, bcast,
                reduce, buffering, eager_limit, wildcard_delay, send_time, send_bandwidth, single_port, reduce_bandwidth,
-               resend_after, counted_clock, leaks, cpu_limit, call_limit, poll_limit, arguments_base64, input_base64)
+               resend_after, counted_clock, leaks, cpu_limit, call_limit, poll_limit, arguments_base64, input_base64, compute_time,
+               environment, directory, parts)
 
   /// The largest message that may be buffered: the limits of MPICH's ch3 and of Open MPI over TCP.
   std::uint64_t largest_eager() const { return eager_limit > 0 ? eager_limit : library == Library::mpich ? 131'072 : 65'536; }
-  std::vector<std::string> programs() const { return program.empty() ? std::vector<std::string>() : std::vector{program}; }
+  std::vector<std::string> programs() const;
+  std::vector<Part> other_programs() const { return parts_in(parts).value_or(std::vector<Part>()); }
   std::string wrong(std::size_t nodes) const;
 };
 

@@ -37,7 +37,9 @@ void Node::release(sim::Ctx& ctx, const Packet& answer) {
     sending.message.receive = answer.receive;
     sending.left = transmit(ctx, sending.to, std::move(sending.message));
   }
-  complete(ctx, {{.request = answer.send}}, std::max(sending.left, ctx.steady_now()));
+  Frame done{{.request = answer.send}};
+  done.clock = answer.call.clock;
+  complete(ctx, std::move(done), std::max(sending.left, ctx.steady_now()));
   sending_.erase(it);
 }
 
@@ -126,9 +128,12 @@ bool Node::try_match(sim::Ctx& ctx, std::size_t at) {
   } else {
     if (message.envelope == probed_) probed_.reset();
     const bool eager = message.sort == Sort::eager;
-    if (message.send != 0)
-      transmit(ctx, sender,
-               {.sort = eager ? Sort::matched : Sort::clear_to_send, .send = message.send, .receive = receive.request});
+    if (message.send != 0) {
+      Packet matched{.sort = eager ? Sort::matched : Sort::clear_to_send, .send = message.send, .receive = receive.request};
+      // Only a synchronous send tells its program that the receive has begun.
+      if (message.mode == Mode::synchronous) matched.call.clock = receive.call.clock;
+      transmit(ctx, sender, std::move(matched));
+    }
     if (eager) deliver(ctx, receive.request, message, true);
     unexpected_bytes_ -= message.wire_bytes();
     unexpected_.erase(unexpected_.begin() + static_cast<std::ptrdiff_t>(*chosen));
@@ -154,6 +159,7 @@ void Node::deliver(sim::Ctx& ctx, std::uint32_t request, const Packet& message, 
                .site = message.call.site,
                .signature = message.holds.signature},
               message.call.function};
+  frame.clock = message.call.clock;
   if (with_data) frame.pieces = message.pieces;
   complete(ctx, std::move(frame), ctx.steady_now());
 }

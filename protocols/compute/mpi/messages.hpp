@@ -21,8 +21,10 @@ enum class Sort : std::uint8_t {
   matched,     ///< to a sender that waits for the receive
   collective,  ///< one step of a collective
   entered,     ///< the receiver of such a step has entered the collective
+  question,    ///< to a library, for a window or a file. Its first piece is a header
+  answer,
 };
-SIM_DESCRIBE_ENUM(Sort, eager, request_to_send, clear_to_send, data, matched, collective, entered)
+SIM_DESCRIBE_ENUM(Sort, eager, request_to_send, clear_to_send, data, matched, collective, entered, question, answer)
 
 /// A signature that a trace shows as "3 MPI_INT".
 struct Holds {
@@ -50,10 +52,11 @@ struct Packet {
   std::uint64_t wire_bytes() const {
     std::uint64_t sum = 0;
     for (const Bytes& piece : pieces) sum += piece.size();
-    return sum;
+    return sum - (sort == Sort::question ? pieces.front().size() : 0);
   }
   std::string_view shown_as() const {
-    constexpr std::array<std::string_view, 7> kNames{"Message", "RTS", "CTS", "Data", "Matched", "Collective", "Entered"};
+    constexpr std::array<std::string_view, 9> kNames{"Message",    "RTS",     "CTS",      "Data",  "Matched",
+                                                     "Collective", "Entered", "Question", "Answer"};
     return kNames[static_cast<std::size_t>(sort)];
   }
 };
@@ -89,6 +92,13 @@ struct Found {
   Promise promise{};
   std::string text;
   SIM_DESCRIBE(Found, promise, text)
+};
+
+/// Told: the verdict does not cover something that the program does.
+struct Unchecked {
+  std::string what;
+  std::string why;
+  SIM_DESCRIBE(Unchecked, what, why)
 };
 
 /// Told: the rank has entered a collective, or MPI_Finalize.

@@ -13,6 +13,18 @@ constexpr std::size_t kMostPosted = 1'000'000;
 
 bool polls(Mode mode) { return mode == Mode::poll_all || mode == Mode::poll_any; }
 
+std::uint32_t flags_of(const Config& config) {
+  return (config.counted_clock ? kCountedClock : 0) | (config.compute_time ? kComputeTime : 0) |
+         (config.library == Library::open_mpi ? kNullIgnoresStatus : 0);
+}
+
+/// A poll takes 100 ns, and up to a millisecond in a long row of them. After a minute of those it grows again, to 7 s.
+sim::Duration time_of_poll(std::uint64_t vain_rounds) {
+  constexpr std::uint64_t kRoundsInMinute = 73'000;
+  const std::uint64_t later = vain_rounds > kRoundsInMinute ? (vain_rounds - kRoundsInMinute) / 8 : 0;
+  return {std::int64_t{100} << (std::min<std::uint64_t>(vain_rounds / 4, 13) + std::min<std::uint64_t>(later, 13))};
+}
+
 }  // namespace
 
 void Node::start(sim::Ctx& ctx) {
@@ -77,13 +89,14 @@ void Node::resume(sim::Ctx& ctx) {
     if (done.at <= now) encode(replies, done.frame);
     return done.at <= now;
   });
-  Frame go{{.verb = Verb::resume, .peer = ranks_, .rank = rank, .tag = config_->counted_clock ? 1U : 0U, .amount = now.ns}};
+  Frame go{{.verb = Verb::resume, .peer = ranks_, .rank = rank, .tag = flags_of(*config_), .amount = now.ns}};
   go.context = ctx.choose("luck", kAny);
-  if (state == State::starting) go.text = ctx.name();
-  // A program that polls and polls saves the exchanges. The number is random, or a loop over two polls might always skip the same.
+  if (state == State::starting) {
+    go.text = ctx.name();
+    go.numbers = {static_cast<std::uint32_t>(part_of(config_->other_programs(), rank))};
+  }
   if (state == State::polling && replies.empty()) {
-    if (++vain_rounds_ > 64) go.sequence = std::min<std::uint64_t>(vain_polls_ / 8, 16'384) + ctx.choose("polls", 16);
-    vain_polls_ += 1 + go.sequence;
+    go.sequence = free_polls(ctx);
   } else {
     vain_rounds_ = vain_polls_ = 0;
   }
@@ -99,6 +112,16 @@ void Node::resume(sim::Ctx& ctx) {
   }
 }
 
+// A program that polls and polls saves the exchanges. The number is random, or a loop over two polls might always skip the same.
+std::uint64_t Node::free_polls(sim::Ctx& ctx) {
+  std::uint64_t polls = 0;
+  if (++vain_rounds_ > 64) polls = std::min<std::uint64_t>(vain_polls_ / 8, 16'384) + ctx.choose("polls", 16);
+  // Beyond the limit it only waits, and need not really make them. A loop over up to six polls still skips the same ones.
+  if (vain_polls_ >= config_->poll_limit) polls %= 60;
+  vain_polls_ += 1 + polls;
+  return polls;
+}
+
 bool Node::well_formed(const Frame& f) const {
   const auto all_below = [](const std::vector<std::uint32_t>& list, std::size_t end) {
     return std::all_of(list.begin(), list.end(), [&](std::uint32_t one) { return one < end; });
@@ -110,6 +133,10 @@ bool Node::well_formed(const Frame& f) const {
     case Verb::collective:
       return f.request != 0 && f.rank < members && f.peer < members && f.amount > 0 && all_below(f.numbers, ranks_) &&
              all_below(f.to, members) && all_below(f.from, members);
+    case Verb::ask: return f.peer < ranks_ && !f.pieces.empty();
+    case Verb::answer: return f.peer < ranks_;
+    case Verb::stack: return false;
+    case Verb::alarm:
     case Verb::work:
     case Verb::sleep: return f.amount >= 0 && f.amount <= sim::Duration::longest().ns;
     default: return f.verb < Verb::folded;
@@ -118,12 +145,16 @@ bool Node::well_formed(const Frame& f) const {
 
 void Node::obey(sim::Ctx& ctx, Frame& frame) {
   if (!well_formed(frame)) return fail(ctx, Promise::ranks_survive, "has overwritten the memory of the MPI library");
-  if (frame.verb == Verb::send || frame.verb == Verb::collective) vain_rounds_ = vain_polls_ = 0;
+  if (frame.verb == Verb::send || frame.verb == Verb::collective || frame.verb == Verb::ask) vain_rounds_ = vain_polls_ = 0;
   switch (frame.verb) {
     case Verb::send: ++calls_; return post_send(ctx, frame);
     case Verb::receive: return post_receive(ctx, frame);
     case Verb::cancel: return cancel(ctx, frame.request);
     case Verb::collective: ++calls_; return enter(ctx, frame);
+    case Verb::ask: ++calls_; return ask(ctx, frame);
+    case Verb::answer: return answer(ctx, frame);
+    case Verb::alarm: ++calls_; return complete(ctx, {{.request = frame.request}}, ctx.steady_now() + sim::Duration{frame.amount});
+    case Verb::caveat: return ctx.tell(Unchecked{.what = std::move(frame.function), .why = std::move(frame.text)});
     case Verb::finalize:
       finalized_ = true;
       return ctx.tell(
@@ -142,7 +173,11 @@ void Node::obey(sim::Ctx& ctx, Frame& frame) {
 
 void Node::begin_wait(sim::Ctx& ctx, Frame& frame) {
   const sim::Time now = ctx.steady_now();
-  wait_ = {.call = call_of(frame), .mode = frame.mode, .requests = std::move(frame.numbers), .since = now};
+  wait_ = {.call = call_of(frame),
+           .mode = frame.mode,
+           .requests = std::move(frame.numbers),
+           .since = now,
+           .remark = std::move(frame.text)};
   if (frame.verb != Verb::wait || polls(frame.mode) || wait_.requests.empty()) ++calls_;
   if (frame.verb == Verb::work) {
     state = State::computing;
@@ -155,8 +190,7 @@ void Node::begin_wait(sim::Ctx& ctx, Frame& frame) {
     return;
   }
   state = polls(frame.mode) ? State::polling : State::waiting;
-  // A poll takes 100 ns, and up to a millisecond in a long row of them. It ends early if it succeeds.
-  wait_.until = now + sim::Duration{std::int64_t{100} << std::min<std::uint64_t>(vain_rounds_ / 4, 13)};
+  wait_.until = now + time_of_poll(vain_rounds_);  // it ends early if it succeeds
   if (vain_rounds_ == 0 && (polls(frame.mode) || (frame.mode == Mode::any && wait_.requests.size() > 1)))
     ctx.tell(Chose{.call = wait_.call, .rank = rank, .source = kAny});
   std::sort(wait_.requests.begin(), wait_.requests.end());

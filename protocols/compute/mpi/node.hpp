@@ -82,6 +82,7 @@ class Node {
   std::int64_t activity() const;
   Obstacle obstacle() const;
   const Queue<Packet>& unexpected() const { return unexpected_; }
+  bool finalized() const { return finalized_; }
 
   std::uint32_t rank = 0;
   State state = State::starting;
@@ -98,7 +99,8 @@ class Node {
     sim::Time latest{};
     std::optional<sim::Time> due{};  // when enough of them are complete
     sim::Time since{};
-    sim::Time until{};  // of a poll or a sleep
+    sim::Time until{};     // of a poll or a sleep
+    std::string remark{};  // for a deadlock
   };
   struct Done {
     sim::Time at;
@@ -114,7 +116,8 @@ class Node {
     std::multimap<std::uint32_t, std::vector<Bytes>> arrived{};  // by sender; also before this rank has entered
     std::set<std::uint32_t> entered{};
     std::uint32_t request = 0;  // 0: this rank has not entered
-    Call call{};
+    Call call{};                // until then, that of the first packet
+    VectorClock heard{};        // of all packets so far
     std::vector<std::uint32_t> members{};
     Plan plan{};
     std::size_t next = 0;
@@ -124,6 +127,11 @@ class Node {
     sim::Time folds_until{};
 
     std::uint32_t world_rank(std::uint32_t member) const { return members.empty() ? member : members[member]; }
+  };
+  struct Asked {
+    Call call{};
+    std::uint32_t peer = 0;
+    std::string what{};
   };
   struct Link {
     std::uint64_t sent = 0;
@@ -138,6 +146,7 @@ class Node {
   void advance(sim::Ctx& ctx);
   void resume(sim::Ctx& ctx);
   std::vector<Frame> exchange(std::string_view replies) { return guest_.exchange(*config_, rank, ranks_, replies); }
+  std::uint64_t free_polls(sim::Ctx& ctx);
   void obey(sim::Ctx& ctx, Frame& frame);
   bool well_formed(const Frame& frame) const;
   void begin_wait(sim::Ctx& ctx, Frame& frame);
@@ -148,7 +157,7 @@ class Node {
   sim::Duration hesitation(sim::Ctx& ctx) const;
   void find(sim::Ctx& ctx, Promise promise, std::string_view text) const;
   void fail(sim::Ctx& ctx, Promise promise, std::string_view text);
-  Call call_of(const Frame& frame) const { return {frame.function, frame.site, guest_.source()}; }
+  Call call_of(const Frame& frame) const { return {frame.function, frame.site, guest_.source(), frame.clock}; }
 
   // matching.cpp: point-to-point.
   void post_send(sim::Ctx& ctx, Frame& frame);
@@ -167,6 +176,15 @@ class Node {
   void proceed(sim::Ctx& ctx, Key key);
   bool take_step(sim::Ctx& ctx, Key key, Collective& collective);
   bool fold(sim::Ctx& ctx, Collective& collective, const Step& step, std::vector<Bytes>& theirs);
+
+  // questions.cpp
+  void ask(sim::Ctx& ctx, Frame& frame);
+  void answer(sim::Ctx& ctx, Frame& frame);
+  void serve(sim::Ctx& ctx, const Packet& question);
+  void take_answer(sim::Ctx& ctx, const Packet& answer);
+
+  // obstacle.cpp
+  std::string near_miss(const Envelope& wants) const;
 
   // transport.cpp: each packet arrives once and in order.
   sim::Time transmit(sim::Ctx& ctx, std::uint32_t to, Packet packet);
@@ -197,6 +215,8 @@ class Node {
   std::optional<Envelope> probed_;
   std::map<std::uint32_t, Sending> sending_;
   std::map<Key, Collective> collectives_;
+  std::map<std::uint32_t, Asked> asked_;
+  std::uint64_t own_answers_ = 0;  // in a row
 
   std::map<std::uint32_t, Link> links_;
   std::int64_t balance_ = 0;  // packets sent, minus those accepted

@@ -10,17 +10,24 @@ namespace {
 std::string rank_text(std::uint32_t rank) { return rank == kAny ? "any rank" : "rank " + std::to_string(rank); }
 std::string tag_text(std::uint32_t tag) { return tag == kAny ? "any tag" : "tag " + std::to_string(tag); }
 
-/// Names a message of the right sender that has come, but does not fit.
-std::string near_miss(const Envelope& wants, const Queue<Packet>& unexpected) {
-  for (const Packet& message : unexpected) {
+}  // namespace
+
+// Names a message of the right sender that has come, but does not fit.
+std::string Node::near_miss(const Envelope& wants) const {
+  for (const Packet& message : unexpected_) {
     if (wants.source != kAny && wants.source != message.envelope.source) continue;
     return ", but the message of " + message.call.text() + " has " +
            (wants.context == message.envelope.context ? tag_text(message.envelope.tag) : "another communicator");
   }
+  for (const auto& [key, collective] : collectives_) {
+    if (collective.request != 0 || collective.arrived.empty()) continue;
+    const std::uint32_t sender = collective.arrived.begin()->first;
+    if (wants.source != kAny && !collective.arrived.contains(wants.source)) continue;
+    return ", but " + rank_text(wants.source == kAny ? sender : wants.source) + " has called " + collective.call.text() +
+           ", which no receive can match: all ranks must call it";
+  }
   return {};
 }
-
-}  // namespace
 
 Obstacle Node::obstacle() const {
   if (state == State::finished) return {{}, finalized_ ? "has called MPI_Finalize" : "has ended"};
@@ -38,8 +45,7 @@ Obstacle Node::obstacle() const {
   };
   for (const Receive& r : posted_) {
     add(r.request, r.call, r.wants.source, [&](const std::string& by) {
-      return "a message from " + rank_text(r.wants.source) + " (" + tag_text(r.wants.tag) + by + ")" +
-             near_miss(r.wants, unexpected_);
+      return "a message from " + rank_text(r.wants.source) + " (" + tag_text(r.wants.tag) + by + ")" + near_miss(r.wants);
     });
   }
   for (const auto& entry : sending_) {
@@ -61,6 +67,13 @@ Obstacle Node::obstacle() const {
                             [&](const std::string& by) { return rank_text(peer) + (by.empty() ? "" : " (" + by.substr(2) + ")"); });
     out.unbuffered = out.unbuffered || (blocks && !receives);
   }
+  for (const auto& entry : asked_) {
+    const Asked& asked = entry.second;
+    add(entry.first, asked.call, asked.peer, [&](const std::string& by) {
+      return rank_text(asked.peer) + " " + asked.what + (by.empty() ? "" : " (" + by.substr(2) + ")");
+    });
+  }
+  out.text += wait_.remark;
   return out;
 }
 

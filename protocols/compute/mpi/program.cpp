@@ -15,7 +15,7 @@ constexpr std::uint64_t kJournalBytes = std::uint64_t{128} << 20U;
 std::uint64_t shape_of(const std::vector<Frame>& frames) {
   sim::Digest d;
   for (const Frame& f : frames) {
-    if (f.verb == Verb::output) continue;
+    if (f.verb == Verb::output || f.verb == Verb::caveat) continue;
     d.add(static_cast<std::uint64_t>(f.verb), f.request);
     d.add(f.peer, f.tag);
     d.add(f.signature.bytes, static_cast<std::uint64_t>(f.amount));
@@ -48,8 +48,9 @@ struct Guest::Live {
 std::unique_ptr<Process> start_program(const Config& config, std::uint32_t rank) {
   struct Refusal final : Process {
     std::vector<Frame> exchange(std::string_view) override {
-      return {
-          {{.verb = Verb::fail}, "", "cannot start: programs need the command of Faultline (FAULTLINE_COMMAND, sim::cli::run)"}};
+      return {{{.verb = Verb::fail, .promise = Promise::ranks_start},
+               "",
+               "cannot start: programs need the command of Faultline (FAULTLINE_COMMAND, sim::cli::run)"}};
     }
   };
   if (find_launcher == nullptr) return std::make_unique<Refusal>();

@@ -14,7 +14,7 @@ namespace protocols::mpi {
 class Source {
  public:
   virtual ~Source() = default;
-  /// "ring.c:12".
+  /// "ring.c:12", or with its callers "ring.c:12 (from ring.c:30, main.c:8)".
   virtual std::string place(std::uint64_t site) const = 0;
 };
 
@@ -23,12 +23,13 @@ struct Call {
   std::string function{};
   std::uint64_t site = 0;
   const Source* source = nullptr;
+  VectorClock clock{};  ///< what has happened before it
 
   /// " at ring.c:12", or nothing.
   std::string at() const { return source == nullptr || site == 0 ? "" : " at " + source->place(site); }
   std::string text() const { return function + at(); }
 
-  friend bool operator==(const Call&, const Call&) = default;
+  friend bool operator==(const Call& a, const Call& b) { return a.function == b.function && a.site == b.site; }
   friend void hash_into(sim::Digest&, const Call&) {}
   friend void json_into(std::string& out, const Call& call) { sim::append_json_string(out, call.text()); }
 };

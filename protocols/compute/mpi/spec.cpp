@@ -77,6 +77,10 @@ void add_settings(sim::check::Spec<Node>& s) {
       {"poll_limit", "a rank that polls in vain so often in a row counts as waiting"},
       {"arguments_base64", "in place of `arguments`, if one of them is not UTF-8: each in base64"},
       {"input_base64", "in place of `input`, for bytes that are no text in UTF-8: the input in base64"},
+      {"compute_time", "what the program computes takes virtual time; it must be built with --instrument or -fopenmp"},
+      {"environment", "NAME=VALUE: variables that the ranks get in addition to those of the simulator"},
+      {"directory", "the folder in which the ranks start. Programs are still found from the current one"},
+      {"parts", "other programs for later ranks: first_rank=N, then program=, argument=, variable= and directory="},
   });
 }
 
@@ -84,16 +88,19 @@ void add_claims(sim::check::Spec<Node>& s) {
   const auto keeps = [&](Promise promise, std::string_view doc) {
     s.always(sim::enum_name(promise), doc, Keeps{promise}, sim::check::when_told());
   };
+  keeps(Promise::ranks_start, "the process of every rank can be started");
   keeps(Promise::calls_supported, "the program calls only functions that Faultline simulates");
   keeps(Promise::arguments_valid, "every call has valid arguments, and comes between MPI_Init and MPI_Finalize");
   keeps(Promise::types_match, "a message has the types of its receive, and fits its buffer");
-  keeps(Promise::buffers_untouched, "no buffer changes while its request is open");
+  keeps(Promise::buffers_untouched, "no buffer is changed, and no receive buffer is used, while its request is open");
+  keeps(Promise::race_free, "conflicting accesses are ordered: to a window, to a file, and by the threads of a rank");
   keeps(Promise::requests_complete, "every request is completed or freed before MPI_Finalize");
   s.always("collectives-match", "the ranks of a communicator make the same collective calls, with arguments that fit",
            CollectivesMatch{}, sim::check::when_told());
   keeps(Promise::ranks_survive, "no rank crashes, loops, or is lost with its host");
   keeps(Promise::ranks_succeed, "no rank calls MPI_Abort, or ends with an error code or without MPI_Finalize");
-  keeps(Promise::handles_freed, "with `leaks`: communicators, groups, datatypes and operators are freed before MPI_Finalize");
+  keeps(Promise::handles_freed,
+        "with `leaks`: communicators, groups, datatypes, operators, windows and files are freed before MPI_Finalize");
   keeps(Promise::results_right, "every MPIX_Check holds; a pattern receives what a serial program would compute, in order");
   s.always("no-deadlock", "while some rank has not ended, some rank can go on", AtRest(no_deadlock));
   s.always("messages-received", "every message is received before the job ends", AtRest(messages_received));

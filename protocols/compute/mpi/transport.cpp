@@ -23,7 +23,9 @@ sim::Time Node::transmit(sim::Ctx& ctx, std::uint32_t to, Packet packet) {
   ++balance_;
   burst_ += bytes;
   totals.bytes += bytes;
-  if (packet.sort == Sort::eager || packet.sort == Sort::request_to_send || packet.sort == Sort::collective) ++totals.messages;
+  if (packet.sort == Sort::eager || packet.sort == Sort::request_to_send || packet.sort == Sort::collective ||
+      (packet.sort >= Sort::question && bytes > 0))
+    ++totals.messages;
   if (config_->resend_after > sim::Duration{}) {
     if (link.unacked.empty()) link.heard = ctx.steady_now();
     link.unacked.emplace(packet.number, std::pair(ctx.steady_now(), packet));
@@ -69,7 +71,15 @@ void Node::accept(sim::Ctx& ctx, const Packet& packet) {
     case Sort::clear_to_send:
     case Sort::matched: return release(ctx, packet);
     case Sort::data: return deliver(ctx, packet.receive, packet, true);
-    case Sort::collective: collectives_[key].arrived.emplace(packet.envelope.source, packet.pieces); break;
+    case Sort::question: return serve(ctx, packet);
+    case Sort::answer: return take_answer(ctx, packet);
+    case Sort::collective: {
+      Collective& collective = collectives_[key];
+      if (collective.request == 0 && collective.arrived.empty()) collective.call = packet.call;
+      collective.arrived.emplace(packet.envelope.source, packet.pieces);
+      collective.heard.join(packet.call.clock);
+      break;
+    }
     case Sort::entered: collectives_[key].entered.insert(packet.envelope.source); break;
   }
   proceed(ctx, key);

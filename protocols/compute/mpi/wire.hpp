@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "protocols/compute/mpi/vector_clock.hpp"
 #include "sim/core/describe.hpp"
 #include "sim/core/rc.hpp"
 
@@ -65,16 +66,22 @@ enum class Verb : std::uint8_t {
   finalize,
   finding,  ///< `text` breaks `promise`
   output,   ///< `text`, to the descriptor `tag`
+  ask,      ///< a question to the library of `peer`. `request`: 0 if it needs no answer; `text`: what the rank then waits for
+  answer,   ///< to the question `request` of `peer`
+  alarm,    ///< `request` is complete after `amount` nanoseconds
+  caveat,   ///< `function` is not checked, and `text` says why
+  stack,    ///< `site` stands for the addresses in `numbers`: a call and its callers. Only the launcher sees it
   // From the program, which blocks.
   wait,    ///< for the requests in `numbers`
   work,    ///< `amount` nanoseconds of a core
   sleep,   ///< `amount` nanoseconds
   fail,    ///< a finding after which it cannot go on
   exit,    ///< with the code `amount`; `tag` is 1 if it has not skipped a needed MPI_Finalize
-  folded,  ///< the answer to `fold`
+  folded,  ///< the end of the answer to `fold` or `serve`
   // From the node.
   done,    ///< `request` is complete
   fold,    ///< apply the operator of `request` to two pieces
+  serve,   ///< what `peer` has asked
   resume,  ///< at the time `amount`, with a random number in `context`. It may answer `sequence` polls with "no" by itself
 };
 
@@ -121,14 +128,21 @@ enum class Promise : std::uint8_t {
   handles_freed,
   calls_supported,
   results_right,
+  race_free,
+  ranks_start,
 };
 SIM_DESCRIBE_ENUM(Promise, ranks_survive, ranks_succeed, arguments_valid, types_match, buffers_untouched, requests_complete,
-                  handles_freed, calls_supported, results_right)
+                  handles_freed, calls_supported, results_right, race_free, ranks_start)
 
 /// The `tag` of a collective.
 inline constexpr std::uint32_t kIrregular = 1;    // each rank may have another count
 inline constexpr std::uint32_t kOwnOperator = 2;  // of MPI_Op_create
 inline constexpr std::uint32_t kKeepsOrder = 4;   // the operator does not commute
+
+/// The `tag` of Verb::resume.
+inline constexpr std::uint32_t kCountedClock = 1;
+inline constexpr std::uint32_t kComputeTime = 2;
+inline constexpr std::uint32_t kNullIgnoresStatus = 4;  // as in Open MPI
 
 /// The part of a frame that has a fixed size.
 struct Head {
@@ -140,10 +154,11 @@ struct Head {
   std::uint32_t peer = 0;  ///< the other end, as a rank of MPI_COMM_WORLD; of a collective: the root, as a rank of its communicator
   std::uint32_t rank = 0;  ///< the sender's or the caller's rank in the communicator
   std::uint32_t tag = 0;
-  std::uint64_t context = 0;   ///< the communicator; 0: MPI_COMM_WORLD
-  std::uint64_t sequence = 0;  ///< of a collective: how many came before it on its communicator
-  std::uint64_t site = 0;      ///< the address of the call in the program's file; 0: unknown
-  std::int64_t amount = 0;     ///< of a reduction: the bytes of one element
+  std::uint32_t has_clock = 0;  ///< only on the wire
+  std::uint64_t context = 0;    ///< the communicator; 0: MPI_COMM_WORLD
+  std::uint64_t sequence = 0;   ///< of a collective: how many came before it on its communicator
+  std::uint64_t site = 0;       ///< the address of the call in the program's file, or a name from Verb::stack; 0: unknown
+  std::int64_t amount = 0;      ///< of a reduction: the bytes of one element
   Signature signature{};
 };
 
@@ -158,10 +173,19 @@ struct Frame : Head {
   /// Of Kind::neighbors: the ranks that get the pieces, and those whose pieces make the result.
   std::vector<std::uint32_t> to{};
   std::vector<std::uint32_t> from{};
+  VectorClock clock{};
 };
 
 /// Stands for " at ring.c:12" in a finding. Only the simulator reads the debug information.
 inline std::string site_mark(std::uint64_t site) { return '\1' + std::to_string(site) + '\2'; }
+
+/// The site that stands for a call and its callers in a program. No address is so large.
+inline std::uint64_t name_of_stack(std::string_view program, const std::vector<std::uint32_t>& addresses) {
+  sim::Digest digest;
+  digest.add(program);
+  for (const std::uint32_t address : addresses) digest.add(std::uint64_t{address});
+  return digest.value() | std::uint64_t{1} << 63U;
+}
 
 namespace wire {
 
@@ -191,7 +215,10 @@ bool take(std::string_view& in, Range& range) {
 }  // namespace wire
 
 inline void encode(std::string& out, const Frame& frame) {
-  out.append(reinterpret_cast<const char*>(static_cast<const Head*>(&frame)), sizeof(Head));
+  Head head = static_cast<const Head&>(frame);
+  head.has_clock = frame.clock.empty() ? 0 : 1;
+  out.append(reinterpret_cast<const char*>(&head), sizeof head);
+  if (head.has_clock != 0) wire::put(out, frame.clock.ticks());
   wire::put(out, frame.function);
   wire::put(out, frame.text);
   wire::put(out, frame.numbers);
@@ -214,8 +241,13 @@ inline bool decode(std::string_view in, std::vector<Frame>& frames) {
     Frame& f = frames.emplace_back();
     std::uint64_t pieces = 0;
     if (!wire::take_bytes(in, static_cast<Head*>(&f), sizeof(Head))) return false;
-    if (f.verb > Verb::resume || f.mode > Mode::cancelled || f.kind > Kind::neighbors || f.promise > Promise::results_right)
+    if (f.verb > Verb::resume || f.mode > Mode::cancelled || f.kind > Kind::neighbors || f.promise > Promise::ranks_start)
       return false;
+    if (f.has_clock != 0) {
+      std::vector<std::uint32_t> ticks;
+      if (!take(in, ticks)) return false;
+      f.clock = VectorClock(std::move(ticks));
+    }
     if (!take(in, f.function) || !take(in, f.text) || !take(in, f.numbers)) return false;
     if (f.verb == Verb::collective && !(take(in, f.gives) && take(in, f.takes) && take(in, f.to) && take(in, f.from))) return false;
     if (!wire::take_bytes(in, &pieces, sizeof pieces)) return false;

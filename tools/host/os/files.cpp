@@ -113,7 +113,8 @@ struct InputFile::State {
       error = "more than " + std::to_string(kMostText >> 20U) + " MiB in one piece is no scenario, bundle or line of a trace";
     if (!error.empty()) return false;
     if (more || packed.pos < packed.size) return unpack();
-    const std::size_t n = std::fread(piece.data(), 1, piece.size(), file);
+    // A terminal would wait for a second Ctrl-D.
+    const std::size_t n = std::feof(file) != 0 ? 0 : std::fread(piece.data(), 1, piece.size(), file);
     if (n > 0) {
       if (zstd == nullptr) {
         text.append(piece.data(), n);

@@ -116,6 +116,22 @@ void find_place(Dwarf* dwarf, Dwarf_Addr address, SourcePlace& place) {
   }
 }
 
+/// Adds the calls at which the functions around an address were inlined.
+void add_inlined_callers(Dwarf* dwarf, Dwarf_Addr address, const SourcePlace& innermost, std::vector<SourcePlace>& out) {
+  std::optional<Unit> unit = unit_of(dwarf, address);
+  if (!unit) return;
+  std::vector<Dwarf_Die> functions;
+  add_functions(&unit->scopes, address, 0, functions);
+  bool reached = innermost.column != 0;  // otherwise find_place() has already moved out of some
+  SourcePlace place;
+  for (Dwarf_Die& function : functions) {
+    if (!move_to_call(place, *unit, &function)) return;
+    const bool repeats = !reached && place.path == innermost.path && place.line == innermost.line;
+    if (place.is_users() && !repeats) out.push_back(place);
+    reached = reached || place.is_users();
+  }
+}
+
 std::string_view build_id(const ElfFile& file) {
   const void* bytes = nullptr;
   const ssize_t size = dwelf_elf_gnu_build_id(file.get(), &bytes);
@@ -173,6 +189,19 @@ std::vector<SourcePlace> source_places(const std::string& binary, const std::vec
   const std::unique_ptr<Dwarf, EndDwarf> dwarf(dwarf_begin_elf(file->get(), DWARF_C_READ, nullptr));
   if (dwarf == nullptr) return out;
   for (std::size_t i = 0; i < out.size(); ++i) find_place(dwarf.get(), addresses[i], out[i]);
+  return out;
+}
+
+std::vector<SourcePlace> source_stack(const std::string& binary, const std::vector<std::uint64_t>& addresses) {
+  const std::vector<SourcePlace> places = source_places(binary, addresses);
+  const Result<ElfFile> file = file_with_lines(binary);
+  const std::unique_ptr<Dwarf, EndDwarf> dwarf(file ? dwarf_begin_elf(file->get(), DWARF_C_READ, nullptr) : nullptr);
+  std::vector<SourcePlace> out;
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    if (i > 0 && !places[i].is_users()) continue;
+    out.push_back(places[i]);
+    if (dwarf != nullptr) add_inlined_callers(dwarf.get(), addresses[i], places[i], out);
+  }
   return out;
 }
 

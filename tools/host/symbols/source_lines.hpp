@@ -24,4 +24,8 @@ struct SourcePlace {
 /// return address minus 1. Code that was inlined from a header of the system gets the place that uses it.
 std::vector<SourcePlace> source_places(const std::string& binary, const std::vector<std::uint64_t>& addresses);
 
+/// The places of the user's source that a stack stands for, the innermost first, with the calls of inlined functions among them. If
+/// none is known, the place of the first address.
+std::vector<SourcePlace> source_stack(const std::string& binary, const std::vector<std::uint64_t>& addresses);
+
 }  // namespace sim::cli

@@ -9,6 +9,8 @@ struct Binary {
   std::string refusal{};     ///< why it cannot run as a rank; empty: it can
   bool sanitized = false;    ///< by AddressSanitizer
   bool reads_input = false;  ///< it names a function that reads the standard input
+  bool reads_clock = false;
+  bool opens_files = false;
 };
 
 /// It also makes sure that the runtime is there.

@@ -13,6 +13,7 @@
 #include <cassert>
 #include <csignal>
 #include <cstdlib>
+#include <filesystem>
 #include <map>
 #include <mutex>
 
@@ -22,8 +23,8 @@
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/spawn.hpp"
 #include "tools/host/os/terminal.hpp"
-#include "tools/host/symbols/source_lines.hpp"
 #include "tools/programs/mpi/binary.hpp"
+#include "tools/programs/mpi/debug_source.hpp"
 
 namespace protocols::mpi {
 
@@ -61,22 +62,6 @@ Descriptor memory_file(off_t size, std::string_view text = {}) {
   return made && (text.empty() || pwrite(*file, text.data(), text.size(), 0) == std::ssize(text)) ? std::move(file) : Descriptor();
 }
 
-class DebugSource final : public Source {
- public:
-  explicit DebugSource(std::string binary) : binary_(std::move(binary)) {}
-  std::string place(std::uint64_t site) const override {
-    const std::lock_guard lock(mutex_);
-    const auto [it, fresh] = places_.try_emplace(site);
-    if (fresh) it->second = sim::cli::source_places(binary_, {site}).front().text();
-    return it->second;
-  }
-
- private:
-  std::string binary_;
-  mutable std::mutex mutex_;
-  mutable std::map<std::uint64_t, std::string> places_;
-};
-
 /// What all ranks of a program have in common.
 struct Known {
   explicit Known(const std::string& path) : source(path), binary(sim::cli::mpi::examine(path)) {}
@@ -95,13 +80,22 @@ const Known& known(const std::string& path) {
   return programs->try_emplace(path, path).first->second;
 }
 
-/// The rank gets this simulator's runtime, wherever it was linked.
-std::vector<std::string> rank_environment() {
-  const char* libraries = std::getenv("LD_LIBRARY_PATH");
-  std::vector<std::string> out{fmt::format("{}=3", kSocketVariable), "LD_LIBRARY_PATH=" + sim::cli::mpi::runtime_folder()};
-  if (libraries != nullptr && *libraries != '\0') out.back().append(":").append(libraries);
-  for (char** it = environ; *it != nullptr; ++it) {
-    if (!std::string_view(*it).starts_with("LD_LIBRARY_PATH=")) out.emplace_back(*it);
+/// The rank gets this simulator's runtime, wherever it was linked. Of two variables with one name, the later one counts.
+std::vector<std::string> rank_environment(const std::vector<std::string>& added) {
+  std::vector<std::string> variables;
+  for (char** it = environ; *it != nullptr; ++it) variables.emplace_back(*it);
+  for (const std::string& variable : added) {
+    std::erase_if(variables, [&](const std::string& it) { return it.starts_with(variable.substr(0, variable.find('=') + 1)); });
+    variables.push_back(variable);
+  }
+  constexpr std::string_view kLibraries = "LD_LIBRARY_PATH=";
+  std::vector<std::string> out{fmt::format("{}=3", kSocketVariable), std::string(kLibraries) + sim::cli::mpi::runtime_folder()};
+  for (std::string& variable : variables) {
+    if (!variable.starts_with(kLibraries)) {
+      out.push_back(std::move(variable));
+    } else if (variable != kLibraries) {
+      out[1].append(":").append(variable.substr(kLibraries.size()));
+    }
   }
   return out;
 }
@@ -115,6 +109,19 @@ std::string decoded(const std::string& base64) {
 
 std::string input_of(const Config& config) { return config.input_base64.empty() ? config.input : decoded(config.input_base64); }
 
+/// What a rank runs, with all that it takes from the job.
+Part part_for(const Config& config, std::uint32_t rank) {
+  const std::vector<Part> others = config.other_programs();
+  const std::size_t number = part_of(others, rank);
+  Part part = number > 0 ? others[number - 1] : Part{.program = config.program, .arguments = config.arguments};
+  for (std::size_t i = 0; number == 0 && i < config.arguments_base64.size(); ++i)
+    part.arguments.push_back(decoded(config.arguments_base64[i]));
+  part.environment.insert(part.environment.begin(), config.environment.begin(), config.environment.end());
+  if (part.directory.empty()) part.directory = config.directory;
+  return part;
+}
+
+Frame no_start(std::string text) { return {{.verb = Verb::fail, .promise = Promise::ranks_start}, "", std::move(text)}; }
 Frame failure(std::string text) { return {{.verb = Verb::fail, .promise = Promise::ranks_survive}, "", std::move(text)}; }
 
 std::string signal_text(int signal) {
@@ -131,9 +138,10 @@ std::string signal_text(int signal) {
 
 class Child final : public Process {
  public:
-  Child(const Config& config, std::uint32_t rank) : program_(known(config.program)), limit_(config.cpu_limit) {
-    const std::string why = program_.binary.refusal.empty() ? spawn(config, rank) : program_.binary.refusal;
-    if (!why.empty()) last_ = failure(fmt::format("cannot start {}: {}", config.program, why));
+  Child(const Config& config, std::uint32_t rank, const Part& part) : program_(known(part.program)), limit_(config.cpu_limit) {
+    const std::string why =
+        program_.binary.refusal.empty() ? spawn(part, rank == 0 ? input_of(config) : "") : program_.binary.refusal;
+    if (!why.empty()) last_ = no_start(fmt::format("cannot start {}: {}", part.program, why));
   }
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
@@ -152,6 +160,11 @@ class Child final : public Process {
     } else if (!decode(std::string_view(batch).substr(sizeof(std::uint64_t)), frames) || !blocks_once(frames)) {
       frames = {failure("has overwritten the memory of the MPI library")};
     }
+    std::erase_if(frames, [&](const Frame& frame) {
+      if (frame.verb == Verb::stack) program_.source.add_stack(frame.site, frame.numbers);
+      return frame.verb == Verb::stack;
+    });
+    has_spoken_ = true;
     Frame& last = frames.back();
     if (last.verb == Verb::fail && last.text.empty()) last = failure(ending_text(last));
     if (last.verb == Verb::fail || last.verb == Verb::exit) last_ = last;
@@ -163,8 +176,7 @@ class Child final : public Process {
 
  private:
   /// Returns the reason for a failure.
-  std::string spawn(const Config& config, std::uint32_t rank) {
-    const std::string text = rank == 0 ? input_of(config) : "";
+  std::string spawn(const Part& part, const std::string& text) {
     const Descriptor input = memory_file(std::ssize(text), text);
     outputs_ = {memory_file(most_output_), memory_file(most_output_)};
     std::array<int, 2> ends{-1, -1};
@@ -175,12 +187,12 @@ class Child final : public Process {
     const Descriptor their_socket(ends[1]);
     const Descriptor their_line(line[0]);
     if (!made || *input < 0 || *outputs_[0] < 0 || *outputs_[1] < 0) return kTooManyFiles;
-    if (!sim::cli::program_allowed(config.program)) return "the command line has no --allow " + config.program;
+    if (!sim::cli::program_allowed(part.program)) return "the command line has no --allow " + part.program;
     const timeval tick{.tv_sec = 0, .tv_usec = 1'000'000 / kTicksPerSecond};
     for (const int option : {SO_RCVTIMEO, SO_SNDTIMEO}) {
       if (setsockopt(*socket_, SOL_SOCKET, option, &tick, sizeof tick) != 0) return std::strerror(errno);
     }
-    sim::cli::Spawn plan = plan_of(config);
+    sim::cli::Spawn plan = plan_of(part);
     plan.descriptors = {*input, *outputs_[0], *outputs_[1], *their_socket, *their_line};
     const sim::cli::Spawned child = sim::cli::spawn(plan);
     if (!child) return child.error == EMFILE ? kTooManyFiles : child.why();
@@ -191,13 +203,15 @@ class Child final : public Process {
     return tied ? "" : std::strerror(errno);
   }
 
-  sim::cli::Spawn plan_of(const Config& config) const {
-    sim::cli::Spawn out{.arguments = {(config.program.find('/') == std::string::npos ? "./" : "") + config.program},
-                        .environment = rank_environment(),
+  sim::cli::Spawn plan_of(const Part& part) const {
+    std::error_code no_folder;
+    const std::string path = part.directory.empty() ? part.program : std::filesystem::absolute(part.program, no_folder).string();
+    sim::cli::Spawn out{.arguments = {(path.find('/') == std::string::npos ? "./" : "") + path},
+                        .environment = rank_environment(part.environment),
+                        .folder = part.directory,
                         .family = sim::cli::Spawn::Family::group,
                         .fixed_addresses = true};
-    out.arguments.insert(out.arguments.end(), config.arguments.begin(), config.arguments.end());
-    for (const std::string& encoded : config.arguments_base64) out.arguments.push_back(decoded(encoded));
+    out.arguments.insert(out.arguments.end(), part.arguments.begin(), part.arguments.end());
     // The simulator has lowered its own limit to the machine's memory, and the sanitizer reserves terabytes.
     if (program_.binary.sanitized) out.limits.push_back({.resource = RLIMIT_DATA, .soft = RLIM_INFINITY});
     return out;
@@ -250,7 +264,8 @@ class Child final : public Process {
 
   /// For the frame of the runtime's signal handler.
   std::string ending_text(const Frame& frame) const {
-    const std::string where = (frame.function.empty() ? "" : " in " + frame.function) + site_mark(frame.site);
+    const std::string where =
+        (frame.function.empty() ? "" : " in " + frame.function) + site_mark(program_.source.add_stack(frame.numbers));
     if (!watch_.stopped) return fmt::format("crashes{} with {}", where, signal_text(static_cast<int>(frame.amount)));
     if (watch_.blocked) return fmt::format("is blocked outside MPI{}, for more than {} of real time", where, to_text(limit_));
     return fmt::format("loops{}: it has computed for {} without waiting for MPI. If it needs more, raise the CPU limit", where,
@@ -265,6 +280,9 @@ class Child final : public Process {
       usleep(1000);
     }
     if (ended.si_pid == 0 && !watch_.stopped) return failure("has closed the socket of the MPI library");
+    constexpr int kLoaderFailed = 127;
+    if (!has_spoken_ && ended.si_code == CLD_EXITED && ended.si_status == kLoaderFailed)
+      return no_start("cannot start: the loader has not found a library or a function that the program needs");
     return {{.verb = ended.si_code == CLD_EXITED ? Verb::exit : Verb::fail, .amount = ended.si_status}};
   }
 
@@ -308,10 +326,13 @@ class Child final : public Process {
   Descriptor lifeline_;
   std::array<Descriptor, 2> outputs_{Descriptor(), Descriptor()};
   Watch watch_;
+  bool has_spoken_ = false;
   std::optional<Frame> last_;  // it has ended with this frame
 };
 
-std::unique_ptr<Process> start_child(const Config& config, std::uint32_t rank) { return std::make_unique<Child>(config, rank); }
+std::unique_ptr<Process> start_child(const Config& config, std::uint32_t rank) {
+  return std::make_unique<Child>(config, rank, part_for(config, rank));
+}
 
 void give_up(const std::string& why, bool differs) {
   sim::cli::complain(why);

@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cstdio>
+#include <mutex>
 
 #include "protocols/compute/mpi/node.hpp"
 #include "sim/check/spec.hpp"
@@ -18,26 +20,21 @@
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/programs/mpi/binary.hpp"
 #include "tools/programs/mpi/mpirun/job.hpp"
+#include "tools/programs/mpi/mpirun/trial.hpp"
 #include "tools/sweep/bounds.hpp"
+#include "tools/sweep/crew.hpp"
 
 namespace sim::cli {
 
 namespace {
 
+using mpi::Trial;
 using protocols::mpi::Chose;
 using protocols::mpi::Printed;
 
-/// One seed, after its run.
-struct Trial {
-  Report report{};
-  std::vector<std::string> output{};          ///< by rank: its standard output, if it was kept
-  std::vector<std::vector<Chose>> choices{};  ///< by rank: the first ones
-  Time last_event{};
-  Exit exit = Exit::ok;
-  std::string claim{};  ///< with `message`: what is wrong
-  std::string message{};
-};
+constexpr const char* kHowToCount = "build with `simulate cc --instrument`, and run with --compute-time";
 
 /// As shell_quoted(), also for bytes that the terminal would not get unchanged.
 std::string quoted_bytes(const std::string& word) {
@@ -62,33 +59,61 @@ class Launcher {
         ranks_(scenario.systems.front().members.size()) {}
 
   Exit run() {
-    const bool compares = std::find(options_.ignored.begin(), options_.ignored.end(), mpi::kOutputClaim) == options_.ignored.end();
-    const Trial first = try_seed(scenario_, seeds_.first, !options_.json);
-    if (first.exit != Exit::ok) return conclude(first);
-    for (std::uint64_t seed = seeds_.first; seed < seeds_.last;) {
-      Trial next = try_seed(scenario_, ++seed, false);
-      ++tried_;
-      if (next.exit == Exit::ok && compares && next.output != first.output) compare(next);
-      if (next.exit != Exit::ok) return conclude(next);
-    }
-    return conclude(first);
+    const Trial first = try_seed(scenario_, seeds_.first, !options_.json, true);
+    if (first.exit != Exit::ok || seeds_.size() == 1) return conclude(first);
+    const std::optional<Trial> failed = first_failure_after(first);
+    tried_ = (failed ? failed->report.seed : seeds_.last) - seeds_.first + 1;
+    return conclude(failed ? *failed : first);
   }
 
  private:
-  Trial try_seed(const Scenario& scenario, std::uint64_t seed, bool shown) {
+  bool any_program(bool mpi::Binary::*trait) const {
+    const auto has_it = [&](const MpirunPart& part) { return mpi::examine(part.program).*trait; };
+    return has_it({.program = options_.program}) || std::any_of(options_.parts.begin(), options_.parts.end(), has_it);
+  }
+
+  // Files are real, so two runs of a program that writes one would meet there.
+  unsigned jobs() {
+    const std::uint64_t most = std::min<std::uint64_t>(seeds_.size() - 1, protocols::mpi::kMostRanks / ranks_);
+    const auto jobs = static_cast<unsigned>(std::min<std::uint64_t>(options_.jobs > 0 ? options_.jobs : default_jobs(), most));
+    for_files_ = jobs > 1 && options_.jobs == 0 && any_program(&mpi::Binary::opens_files);
+    return for_files_ ? 1 : jobs;
+  }
+
+  /// That of the lowest seed, however many run at a time.
+  std::optional<Trial> first_failure_after(const Trial& first) {
+    const bool compares = std::find(options_.ignored.begin(), options_.ignored.end(), mpi::kOutputClaim) == options_.ignored.end();
+    std::atomic<std::uint64_t> next = seeds_.first + 1;
+    std::optional<Trial> failed;
+    std::mutex mutex;
+    run_crew(jobs(), [&](bool main) {
+      for (std::uint64_t seed = next++; seed <= seeds_.last; seed = next++) {
+        Trial trial = try_seed(scenario_, seed, false, main);
+        if (trial.exit == Exit::ok && compares && trial.output != first.output) compare(trial, main);
+        const std::lock_guard lock(mutex);
+        program_caveats_.add(trial.program_caveats);
+        if (trial.exit != Exit::ok && (!failed || seed < failed->report.seed)) failed = std::move(trial);
+        if (failed) next = seeds_.last + 1;
+      }
+    });
+    return failed;
+  }
+
+  /// `main`: in the thread that may use the terminal.
+  Trial try_seed(const Scenario& scenario, std::uint64_t seed, bool shown, bool main) {
     Trial trial{.output = std::vector<std::string>(ranks_), .choices = std::vector<std::vector<Chose>>(ranks_)};
     Run run(scenario, seed);
     while (run.step()) {
       listen(run, trial, shown);
       trial.last_event = run.world().now();
-      if (progress_ && run.world().counters().events % 16 == 0)
+      if (main && progress_ && run.world().counters().events % 16 == 0)
         progress_->say(fmt::format("seed {}, at {} of virtual time", seed, brief(run.world().now() - Time{})));
     }
     trial.report = run.report();
     trial.report.measures = run.measures();
     // judge() sees that without a quiet time.
     std::erase_if(trial.report.caveats.not_checked, [](const check::Caveat& it) { return it.what.ends_with(".finishes"); });
-    judge(run, trial);
+    mpi::judge(run, trial);
     // Often all ranks give up at once, and only one of them says why.
     if (trial.claim.ends_with(".ranks-succeed")) {
       run.forget_claims();
@@ -104,6 +129,8 @@ class Launcher {
       if (const auto* chose = told.as<Chose>();
           chose != nullptr && kept && chose->rank < ranks_ && trial.choices[chose->rank].size() < kChoices)
         trial.choices[chose->rank].push_back(*chose);
+      if (const auto* unchecked = told.as<protocols::mpi::Unchecked>())
+        trial.program_caveats.add_not_checked({.what = unchecked->what, .why = unchecked->why});
       const auto* printed = told.as<Printed>();
       if (printed == nullptr || printed->rank >= ranks_) continue;
       if (kept && printed->descriptor == 1) trial.output[printed->rank] += printed->text;
@@ -124,83 +151,25 @@ class Launcher {
     in_line_ = !printed.text.ends_with('\n');
   }
 
-  void judge(const Run& run, Trial& trial) const {
-    if (const ClaimReport* violation = trial.report.violation(); violation != nullptr) {
-      trial.claim = violation->name;
-      trial.message = violation->message;
-      trial.exit = trial.claim.ends_with(".calls-supported") ? Exit::usage : Exit::violated;
-      return;
-    }
-    const std::vector<NodeId>& members = run.scenario().systems.front().members;
-    for (std::size_t rank = 0; rank < members.size() && trial.exit != Exit::violated; ++rank) {
-      if (run.world().node(members[rank]).as<protocols::mpi::Node>()->state == protocols::mpi::State::finished) continue;
-      const bool down = !run.world().up(members[rank]);
-      trial.claim = "mpi.finishes";
-      trial.message = fmt::format(
-          "rank {} {}", rank, down ? "is down, and MPI cannot go on without it" : "has not ended within the scenario's duration");
-      trial.exit = down ? Exit::violated : Exit::undecided;
-    }
-    if (const check::Caveat* open = trial.report.caveats.undecided(); open != nullptr && trial.exit == Exit::ok) {
-      trial.claim = open->what;
-      trial.message = open->why;
-      trial.exit = Exit::undecided;
-    }
-  }
-
   // Times differ between seeds, and programs print them. So both seeds run again with a clock that only counts.
-  void compare(Trial& trial) {
-    if (!counted_) counted_ = mpi::with_counted_clock(scenario_, registry_);
+  void compare(Trial& trial, bool main) {
+    std::call_once(baseline_made_, [&] {
+      counted_ = mpi::with_counted_clock(scenario_, registry_);
+      if (counted_) baseline_ = try_seed(*counted_, seeds_.first, false, main);
+    });
     if (!counted_) return void(trial.exit = Exit::usage);
-    if (!baseline_) baseline_ = try_seed(*counted_, seeds_.first, false);
-    const Trial other = try_seed(*counted_, trial.report.seed, false);
+    const Trial other = try_seed(*counted_, trial.report.seed, false, main);
     if (other.output == baseline_->output) return;
-    const Trial again = try_seed(*counted_, seeds_.first, false);
+    const Trial again = try_seed(*counted_, seeds_.first, false, main);
     trial.claim = fmt::format("mpi.{}", mpi::kOutputClaim);
     if (again.output != baseline_->output) {
       trial.exit = Exit::nondeterministic;
       trial.message =
-          "one seed gives two outputs, so the program depends on something outside the run: " + difference(*baseline_, again);
+          "one seed gives two outputs, so the program depends on something outside the run: " + mpi::difference(*baseline_, again);
     } else {
       trial.exit = Exit::violated;
-      trial.message = "the output depends on the seed: " + difference(*baseline_, other) + cause(*baseline_, other);
+      trial.message = "the output depends on the seed: " + mpi::difference(*baseline_, other) + mpi::cause(*baseline_, other);
     }
-  }
-
-  static std::size_t differing_rank(const Trial& a, const Trial& b) {
-    return static_cast<std::size_t>(std::mismatch(a.output.begin(), a.output.end(), b.output.begin()).first - a.output.begin());
-  }
-
-  static std::string difference(const Trial& a, const Trial& b) {
-    const std::size_t rank = differing_rank(a, b);
-    const std::string& text = a.output[rank];
-    const auto at = std::mismatch(text.begin(), text.end(), b.output[rank].begin(), b.output[rank].end()).first - text.begin();
-    const std::size_t begin = at == 0 ? 0 : text.rfind('\n', static_cast<std::size_t>(at) - 1) + 1;
-    const auto line = [&](const Trial& it) {
-      const std::string rest = it.output[rank].substr(begin, 200);
-      return fmt::format("{} with seed {}", rest.empty() ? "nothing more" : '"' + rest.substr(0, rest.find('\n')) + '"',
-                         it.report.seed);
-    };
-    return fmt::format("rank {} prints {}, and {}", rank, line(a), line(b));
-  }
-
-  /// The first wildcard that has matched differently, or else a call whose result the time decides. That rank comes first.
-  static std::string cause(const Trial& a, const Trial& b) {
-    std::string suspect;
-    for (std::size_t i = 0; i < a.choices.size(); ++i) {
-      const std::size_t rank = (differing_rank(a, b) + i) % a.choices.size();
-      for (std::size_t n = 0; n < std::min(a.choices[rank].size(), b.choices[rank].size()); ++n) {
-        const Chose& x = a.choices[rank][n];
-        const Chose& y = b.choices[rank][n];
-        if (x.source == protocols::mpi::kAny || y.source == protocols::mpi::kAny) {
-          if (suspect.empty())
-            suspect = fmt::format("; the result of {} in rank {} depends on when messages arrive", x.call.text(), rank);
-        } else if (x.source != y.source) {
-          return fmt::format("; in rank {}, {} matches rank {} with seed {}, and rank {} with seed {}", rank, x.call.text(),
-                             x.source, a.report.seed, y.source, b.report.seed);
-        }
-      }
-    }
-    return suspect;
   }
 
   std::string repetition(const Trial& trial) const {
@@ -219,10 +188,16 @@ class Launcher {
     return {};
   }
 
+  /// Whether the program may time what it computes, and would be misled.
+  bool times_nothing() const { return !mpi::counts_computing(scenario_) && any_program(&mpi::Binary::reads_clock); }
+
   check::Caveats caveats_of(const Trial& trial) const {
     check::Caveats out = trial.report.caveats;
     std::erase_if(out.not_checked, [&](const check::Caveat& it) { return it.why == kNotInChecks && options_.scenario.empty(); });
     for (const std::string& claim : options_.ignored) out.add_not_checked({.what = "mpi." + claim, .why = "--ignore names it"});
+    out.add(trial.program_caveats);
+    out.add(program_caveats_);
+    if (times_nothing()) out.add_assumed({.what = "computing takes no time", .why = kHowToCount});
     if (trial.exit == Exit::undecided) out.add_not_checked({.what = trial.claim, .why = trial.message, .asked_for = true});
     return out;
   }
@@ -237,7 +212,8 @@ class Launcher {
       std::fputs(visible(caveats_text(caveats_of(trial))).c_str(), stderr);
       const std::string seeds =
           tried_ == 1 ? "; --seeds 1..100 tries other schedules" : fmt::format(" with {} seeds", grouped(tried_));
-      return complain("verdict    every claim holds" + seeds + (baseline_ ? "; only the times in the output differ" : ""));
+      return complain("verdict    every claim holds" + seeds + (baseline_ ? "; only the times in the output differ" : "") +
+                      (for_files_ ? "; one at a time, since the program opens files (see --jobs)" : ""));
     }
     const char* label = trial.exit == Exit::violated ? "violation " : trial.exit == Exit::usage ? "refused   " : "undecided ";
     complain(fmt::format("{} {}, seed {}", label, trial.claim, trial.report.seed));
@@ -246,6 +222,8 @@ class Launcher {
       complain(fmt::format("           {}", rest.substr(0, end)));
       rest.remove_prefix(std::min(rest.size(), std::min(end, rest.size()) + 2));
     }
+    if (trial.claim.ends_with(".ranks-survive") && trial.message.find(" loop") != std::string::npos && times_nothing())
+      complain(fmt::format("           computing takes no time, so a loop until it has taken some never ends: {}", kHowToCount));
     complain("reproduce  " + repetition(trial));
   }
 
@@ -271,7 +249,7 @@ class Launcher {
     const bool open_ended = options_.scenario.empty() && options_.sets.empty() && trial.report.violation() == nullptr;
     const std::string duration = "duration=" + to_text(trial.last_event - Time{} + 1_us);
     const auto cut = open_ended ? open_scenario("mpirun", scenario_.source.to_json(), {duration}, registry_) : std::nullopt;
-    return cut ? bundle_of(*cut, try_seed(*cut, trial.report.seed, false).report) : bundle_of(scenario_, trial.report);
+    return cut ? bundle_of(*cut, try_seed(*cut, trial.report.seed, false, true).report) : bundle_of(scenario_, trial.report);
   }
 
   Exit conclude(const Trial& trial) {
@@ -297,6 +275,9 @@ class Launcher {
   std::optional<Progress> progress_{std::in_place};
   std::optional<Scenario> counted_;
   std::optional<Trial> baseline_;  // the first seed of `counted_`
+  std::once_flag baseline_made_;
+  check::Caveats program_caveats_;  // of the seeds after the first
+  bool for_files_ = false;          // the seeds have run one at a time
   bool in_line_ = false;
   bool unwritten_ = false;
 };

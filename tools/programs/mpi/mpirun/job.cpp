@@ -85,8 +85,8 @@ bool add_algorithms(const MpirunOptions& options, Sets& sets) {
 }
 
 bool add_checks(const MpirunOptions& options, const check::SystemInfo& protocol, Sets& sets) {
-  const std::vector<std::string> optional{"buffers-untouched", "messages-received", kOutputClaim, "requests-complete",
-                                          "types-match"};
+  const std::vector<std::string> optional{"buffers-untouched", "messages-received", kOutputClaim,
+                                          "race-free",         "requests-complete", "types-match"};
   for (const std::string& name : options.ignored) {
     if (std::find(optional.begin(), optional.end(), name) != optional.end()) continue;
     complain(fmt::format(R"(--ignore: found "{}", {})", name, expected_one_of(name, optional)));
@@ -133,7 +133,8 @@ void remark_on_unread_input() {
 // The input is read beforehand, because every seed and every repetition needs all of it.
 bool add_input(const MpirunOptions& options, Sets& sets) {
   const std::string path = options.input.empty() ? "-" : options.input;
-  if (path == "-" && isatty(STDIN_FILENO) != 0) complain("type the input of rank 0, and end it with Ctrl-D");
+  if (path == "-" && isatty(STDIN_FILENO) != 0)
+    complain("type all the input of rank 0 now, and end it with Ctrl-D; its prompts come afterwards");
   const auto bytes = read_bytes(path);
   if (!bytes) return complain(fmt::format("{}: cannot read it: {}", path, bytes.error().what)), false;
   if (bytes->empty()) return true;
@@ -143,17 +144,59 @@ bool add_input(const MpirunOptions& options, Sets& sets) {
   return true;
 }
 
+/// Allows it, if it can run as a rank.
+std::optional<Binary> usable(const std::string& program) {
+  const Binary binary = examine(program);
+  if (!binary.refusal.empty()) return complain(fmt::format("{}: {}", program, binary.refusal)), std::nullopt;
+  if (!is_utf8(program))
+    return complain(program + ": a scenario can name only a path in UTF-8; rename the program, or link to it"), std::nullopt;
+  allow_program(program);
+  return binary;
+}
+
+bool usable_surroundings(std::vector<std::string> words, const std::vector<std::string>& environment,
+                         const std::string& directory) {
+  words.insert(words.end(), environment.begin(), environment.end());
+  words.push_back(directory);
+  if (!std::all_of(words.begin(), words.end(), is_utf8))
+    return complain("variables, folders, and the arguments after a colon must be text in UTF-8"), false;
+  std::error_code missing;
+  if (!directory.empty() && !std::filesystem::is_directory(directory, missing))
+    return complain(directory + ": this is no folder"), false;
+  return true;
+}
+
+std::uint32_t first_ranks(const MpirunOptions& options) {
+  return options.ranks > 0 ? options.ranks : options.parts.empty() ? 4 : 1;
+}
+
+bool add_parts(const MpirunOptions& options, Sets& sets) {
+  if (!usable_surroundings({}, options.environment, options.directory)) return false;
+  if (!options.environment.empty()) sets.push_back(setting("environment", list_of(options.environment)));
+  if (!options.directory.empty()) sets.push_back(setting("directory", options.directory));
+  std::vector<std::string> parts;
+  std::int64_t first_rank = first_ranks(options);
+  for (const MpirunPart& part : options.parts) {
+    if (!usable(part.program) || !usable_surroundings(part.arguments, part.environment, part.directory)) return false;
+    parts.insert(parts.end(), {fmt::format("first_rank={}", first_rank), "program=" + part.program});
+    for (const std::string& argument : part.arguments) parts.push_back("argument=" + argument);
+    for (const std::string& variable : part.environment) parts.push_back("variable=" + variable);
+    if (!part.directory.empty()) parts.push_back("directory=" + part.directory);
+    first_rank += part.ranks;
+  }
+  if (!parts.empty()) sets.push_back(setting("parts", list_of(parts)));
+  return true;
+}
+
 bool add_program(const MpirunOptions& options, Sets& sets) {
-  const Binary binary = examine(options.program);
-  if (!binary.refusal.empty()) return complain(fmt::format("{}: {}", options.program, binary.refusal)), false;
-  if (!is_utf8(options.program))
-    return complain(options.program + ": a scenario can name only a path in UTF-8; rename the program, or link to it"), false;
-  allow_program(options.program);
+  const std::optional<Binary> binary = usable(options.program);
+  if (!binary || !add_parts(options, sets)) return false;
+  if (options.compute_time) sets.push_back(setting("compute_time", true));
   sets.push_back(setting("program", options.program));
   add_arguments(options, sets);
   if (!options.input.empty()) return add_input(options, sets);
   if (options.scenario == "-") return true;
-  if (binary.reads_input) return add_input(options, sets);
+  if (binary->reads_input) return add_input(options, sets);
   remark_on_unread_input();
   return true;
 }
@@ -165,8 +208,9 @@ std::optional<Scenario> scenario_of(const MpirunOptions& options, const Registry
   if (protocol == nullptr) return complain("this program does not have the protocol mpi"), std::nullopt;
   const bool own = !options.scenario.empty();
   Sets sets;
-  if (options.ranks > 0 || !own) {
-    std::vector<std::string> names(options.ranks > 0 ? options.ranks : 4);
+  if (options.ranks > 0 || !options.parts.empty() || !own) {
+    std::vector<std::string> names(first_ranks(options));
+    for (const MpirunPart& part : options.parts) names.resize(names.size() + part.ranks);
     for (std::size_t rank = 0; rank < names.size(); ++rank) names[rank] = fmt::format("r{}", rank);
     sets.push_back("systems.0.nodes=" + list_of(names).to_json());
   }
@@ -184,6 +228,12 @@ std::optional<Scenario> scenario_of(const MpirunOptions& options, const Registry
 
 std::optional<Scenario> with_counted_clock(const Scenario& scenario, const Registry& registry) {
   return open_scenario("mpirun", scenario.source.to_json(), {setting("counted_clock", true)}, registry);
+}
+
+bool counts_computing(const Scenario& scenario) {
+  const Value* config = scenario.source.find("systems")->list()->front().find("config");
+  const Value* counts = config == nullptr ? nullptr : config->find("compute_time");
+  return counts != nullptr && *counts == Value(true);
 }
 
 }  // namespace sim::cli::mpi

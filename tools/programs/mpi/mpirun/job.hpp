@@ -15,5 +15,7 @@ inline constexpr const char* kOutputClaim = "output-repeats";
 std::optional<Scenario> scenario_of(const MpirunOptions& options, const Registry& registry);
 /// The same job with clocks that do not depend on the seed.
 std::optional<Scenario> with_counted_clock(const Scenario& scenario, const Registry& registry);
+/// Whether it has the setting compute_time.
+bool counts_computing(const Scenario& scenario);
 
 }  // namespace sim::cli::mpi

@@ -73,7 +73,7 @@ struct Predefined : Handles<MPI_Datatype, Type> {
 
   void add_basic(MPI_Datatype handle, const Basic& basic, MPI_Aint alignment) {
     const auto type = std::make_shared<Type>();
-    type->only = new Basic(basic);
+    type->only = new Basic{basic.name, basic.size, basic.fold, handle};
     type->blocks = {{0, basic.size}};
     type->runs = {{type->only, 1}};
     type->size = type->ub = type->true_ub = basic.size;
@@ -88,7 +88,7 @@ struct Predefined : Handles<MPI_Datatype, Type> {
     type->append(*(*this)[value], 0, 1);
     type->append(*(*this)[MPI_INT], std::max<MPI_Aint>(type->size, alignof(int)), 1);
     type->ub = (type->ub + type->alignment - 1) / type->alignment * type->alignment;
-    type->only = new Basic(basic);
+    type->only = new Basic{basic.name, basic.size, basic.fold, handle};
     type->committed = true;
     type->name = basic.name;
     predefine(handle, type);

@@ -4,10 +4,12 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <cerrno>
 #include <ctime>
 
-#include "tools/programs/mpi/runtime/rank.hpp"
+#include "tools/programs/mpi/runtime/requests.hpp"
+#include "tools/programs/mpi/runtime/threads.hpp"
 
 using namespace faultline::mpi;
 
@@ -22,24 +24,16 @@ constexpr std::int64_t kLongest = 100'000'000 * kSecond;
 bool clock_may_wait = true;
 
 void let_pass(Verb verb, std::int64_t ns, const Here& here) {
-  block({{.verb = verb, .site = here.site, .amount = std::min(ns, kLongest)}, here.function});
-}
-
-// A loop on the clock is work. It gets more time with each hundred readings, so it ends soon, and less than 2 % too late.
-std::int64_t read_clock() {
-  static std::int64_t counted = 0;
-  static std::int64_t readings = 0;
-  static std::int64_t since = 0;
-  static std::int64_t last = 0;
-  Rank& me = self();
-  if (me.counted_clock) return ++counted * 1'000'000;
-  if (me.now != last) {
-    readings = 0;
-    since = me.now;
+  const InLibrary inside;
+  charge_work();
+  if (verb == Verb::sleep && others_can_run()) {
+    // The threads of a rank pause side by side.
+    const auto alarm = std::make_shared<Request>();
+    alarm->frame = {{.verb = Verb::alarm, .site = here.site, .amount = std::min(ns, kLongest)}, here.function};
+    return await_among_threads(std::array{start(alarm)}, Mode::all);
   }
-  if (clock_may_wait && ++readings % 100 == 0)
-    let_pass(Verb::work, std::clamp<std::int64_t>((me.now - since) / 64, 100, 1'000'000), {"a reading of the clock"});
-  return last = me.now;
+  self().may_have_stored = true;
+  block({{.verb = verb, .site = here.site, .amount = std::min(ns, kLongest)}, here.function});
 }
 
 int pause_for(const timespec* time, timespec* rest, const Here& here) {
@@ -51,13 +45,40 @@ int pause_for(const timespec* time, timespec* rest, const Here& here) {
 
 timespec time_by(clockid_t clock) {
   timespec out{};
-  if (!simulated()) return syscall(SYS_clock_gettime, clock, &out), out;
+  if (!is_rank()) return syscall(SYS_clock_gettime, clock, &out), out;
   const std::int64_t ns = read_clock();
   const bool date = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
   return {.tv_sec = ns / kSecond + (date ? kEpoch : 0), .tv_nsec = ns % kSecond};
 }
 
 }  // namespace
+
+// A loop on the clock is work. It gets more time with each hundred readings, so it ends soon, and less than 2 % too late.
+std::int64_t faultline::mpi::read_clock() {
+  static std::int64_t counted = 0;
+  static std::int64_t readings = 0;
+  static std::int64_t since = 0;
+  static std::int64_t last = 0;
+  Rank& me = self();
+  if (!simulated()) {
+    // A thread of the C library cannot wait for the node, but its loop on the clock must end too.
+    static std::atomic<std::int64_t> elsewhere = 0;
+    return me.now + (elsewhere += 100);
+  }
+  if (me.counted_clock) return ++counted * 1'000'000;
+  if (me.compute_time) {
+    // A slow host stretches the work, which only the node knows.
+    if (uncharged_work() > 1'000'000) let_pass(Verb::work, 0, {"a reading of the clock"});
+    return me.now + uncharged_work();
+  }
+  if (me.now != last) {
+    readings = 0;
+    since = me.now;
+  }
+  if (clock_may_wait && ++readings % 100 == 0)
+    let_pass(Verb::work, std::clamp<std::int64_t>((me.now - since) / 64, 100, 1'000'000), {"a reading of the clock"});
+  return last = me.now;
+}
 
 extern "C" {
 
@@ -76,7 +97,8 @@ int MPIX_Work(double seconds) {
 }
 
 int clock_gettime(clockid_t clock, timespec* to) noexcept {
-  if (!simulated()) return static_cast<int>(syscall(SYS_clock_gettime, clock, to));
+  if (!is_rank()) return static_cast<int>(syscall(SYS_clock_gettime, clock, to));
+  if (!simulated()) return *to = time_by(clock), 0;
   // AddressSanitizer reads the clock while it holds its allocator's lock, and waiting for the node needs memory.
   const bool before = std::exchange(clock_may_wait, __asan_init == nullptr);
   *to = time_by(clock);

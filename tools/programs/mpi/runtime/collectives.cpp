@@ -82,7 +82,7 @@ struct Collective {
     if (irregular) frame.tag |= kIrregular;
     frame.gives = signatures(reads, irregular);
     frame.takes = signatures(writes, irregular);
-    if (!in_place && !reads.empty() && !writes.empty() && reads[0].overlaps(writes[0]))
+    if (!in_place && overlap(reads, writes))
       throw Mistake{MPI_ERR_BUFFER, "with send and receive buffers that overlap; that needs MPI_IN_PLACE"};
   }
   /// `bytes` chooses the algorithm, so all ranks must have the same.
@@ -178,18 +178,24 @@ Pending neighbors(const Parts& out, const Parts& in, bool same, MPI_Comm comm) {
     c.frame.from.push_back(topology.sources[i]);
     c.writes.push_back(in.at(i));
   }
+  if (overlap(c.reads, c.writes)) throw Mistake{MPI_ERR_BUFFER, "with send and receive buffers that overlap"};
   return c.begin(0);
 }
 
 }  // namespace
 
-Pending start_barrier(Comm& comm) { return Collective(Kind::barrier, comm.both ? *comm.both : comm).begin(0); }
+Pending start_barrier(Comm& comm, std::string argument) {
+  Collective c(Kind::barrier, comm.both ? *comm.both : comm);
+  c.frame.text = std::move(argument);
+  return c.begin(0);
+}
 
 std::vector<std::vector<int>> share(Comm& comm, const std::vector<int>& mine) {
   Collective c(Kind::allgather, comm);
   c.reads = {{mine.data(), std::ssize(mine), MPI_INT}};
   std::vector<std::vector<int>> all;
-  for (const Bytes& piece : result_of(c.begin(0)).pieces) {
+  const Frame result = result_of(c.begin(0));
+  for (const Bytes& piece : result.pieces) {
     std::vector<int>& one = all.emplace_back(piece.size() / sizeof(int));
     Buffer(one.data(), std::ssize(one), MPI_INT).unpack(piece.view());
   }

@@ -94,11 +94,18 @@ int Comm::checked(int member, const char* what, int code) const {
   return member;
 }
 
-bool handled_by_program(int code) {
+bool handled_by_program(int code, bool of_system) {
   if (!self().initialized) return false;
   const std::shared_ptr<Comm> comm = self().comm ? self().comm : comms()[MPI_COMM_WORLD];
   if (comm->handler != nullptr) comm->handler(&comm->handle, &code);
-  return comm->errors_return || comm->handler != nullptr;
+  return comm->errors_return || comm->handler != nullptr || (of_system && comm->io_errors_return);
+}
+
+std::shared_ptr<Comm> private_copy(const Comm& parent, void* handle) {
+  return std::make_shared<Comm>(Comm{.handle = static_cast<MPI_Comm>(handle),
+                                     .context = context_of(parent.context, parent.collectives, kAny),
+                                     .group = parent.group,
+                                     .rank = parent.rank});
 }
 
 std::shared_ptr<Comm> split(Comm& parent, int color, int key) {

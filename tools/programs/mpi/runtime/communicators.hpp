@@ -36,6 +36,7 @@ struct Comm {
   Topology topology{};
   std::string name{};
   bool errors_return = false;
+  bool io_errors_return = false;  ///< the default of files: errors of the system return, and mistakes of the program are reported
   MPI_Comm_errhandler_function* handler = nullptr;
   std::map<int, void*> attributes{};
 
@@ -50,7 +51,9 @@ Comm& comm_of(MPI_Comm handle);
 Comm& intracomm_of(MPI_Comm handle);
 Comm& intercomm_of(MPI_Comm handle);
 /// Gives an error to the program, if it has asked for that.
-bool handled_by_program(int code);
+bool handled_by_program(int code, bool of_system = false);
+/// The communicator of a window or a file, whose callbacks get `handle`. A collective call on `parent` must follow.
+std::shared_ptr<Comm> private_copy(const Comm& parent, void* handle);
 
 /// A collective call in which each rank learns the numbers of all.
 std::vector<std::vector<int>> share(Comm& comm, const std::vector<int>& mine);
@@ -59,6 +62,17 @@ std::shared_ptr<Comm> split(Comm& parent, int color, int key);
 void hand_out_comm(MPI_Comm* to, const std::shared_ptr<Comm>& comm);
 
 void copy_attributes(const Comm& from, Comm& to);
+void set_attribute(Comm& comm, int key, void* value);
+void get_attribute(const Comm& comm, int key, void* value, int* flag);
+void delete_attribute(Comm& comm, int key);
 void delete_attributes(Comm& comm);
+
+void set_errhandler(Comm& comm, MPI_Errhandler handler);
+void get_errhandler(const Comm& comm, MPI_Errhandler* handler);
+void call_errhandler(int code);
+
+/// It may be MPI_INFO_NULL.
+void check_info(MPI_Info info);
+void hand_out_empty_info(MPI_Info* to);
 
 }  // namespace faultline::mpi

@@ -47,8 +47,28 @@ Type with_bounds(Type type, MPI_Aint lb, MPI_Aint extent) {
   return type;
 }
 
+/// The elements of one dimension that a process has: blocks of `block` elements go to the processes in rotation.
+Type distributed(const Type& element, MPI_Aint size, MPI_Aint block, MPI_Aint processes, MPI_Aint process) {
+  Type row;
+  for (MPI_Aint at = process * block; at < size; at += processes * block)
+    row.append(element, at * element.extent(), std::min(block, size - at));
+  return with_bounds(std::move(row), 0, size * element.extent());
+}
+
+MPI_Aint block_of(int distribution, int argument, int size, int processes) {
+  if (distribution < MPI_DISTRIBUTE_BLOCK || distribution > MPI_DISTRIBUTE_NONE)
+    wrong(MPI_ERR_ARG, "distribution", distribution, "that is no MPI_DISTRIBUTE");
+  if (distribution == MPI_DISTRIBUTE_NONE) return size;
+  if (argument == MPI_DISTRIBUTE_DFLT_DARG)
+    return distribution == MPI_DISTRIBUTE_CYCLIC ? 1 : (MPI_Aint{size} + processes - 1) / processes;
+  if (argument < 1 || (distribution == MPI_DISTRIBUTE_BLOCK && MPI_Aint{argument} * processes < size))
+    wrong(MPI_ERR_ARG, "a block of", argument, "the blocks must cover their dimension");
+  return argument;
+}
+
 MPI_Count count_of(const MPI_Status* status, MPI_Datatype datatype, bool basic_values) {
   const auto type = types()[datatype];
+  if (status == MPI_STATUS_IGNORE) throw Mistake{MPI_ERR_ARG, "with MPI_STATUS_IGNORE, which holds no count"};
   const MPI_Count bytes = given(status, "the status")->faultline_bytes;
   if (type->size == 0) return bytes == 0 ? 0 : MPI_UNDEFINED;
   if (basic_values) return static_cast<MPI_Count>(type->signature(bytes).items);
@@ -130,6 +150,32 @@ int MPI_Type_create_subarray(int dimensions, const int sizes[], const int subsiz
       Type row;
       row.append(type, starts[d] * type.extent(), subsizes[d]);
       type = with_bounds(std::move(row), 0, sizes[d] * type.extent());
+    }
+    hand_out_type(made, std::move(type));
+  });
+}
+
+int MPI_Type_create_darray(int size, int rank, int dimensions, const int sizes[], const int distributions[], const int arguments[],
+                           const int processes[], int order, MPI_Datatype old, MPI_Datatype* made) {
+  return run(HERE, [&] {
+    if (dimensions < 1) wrong(MPI_ERR_DIMS, "a number of dimensions of", dimensions, "it must be positive");
+    if (order != MPI_ORDER_C && order != MPI_ORDER_FORTRAN) wrong(MPI_ERR_ARG, "order", order, "that is no MPI_ORDER");
+    if (rank < 0 || rank >= size) wrong(MPI_ERR_RANK, "rank", rank, "the size is " + to_string(size));
+    std::vector<int> place(dimensions);  // the grid of processes is in the order of C, whatever the array's is
+    MPI_Aint grid = 1;
+    for (int d = dimensions - 1; d >= 0 && grid <= size; --d) {
+      if (given(processes, "the processes")[d] < 1 || given(sizes, "the sizes")[d] < 1)
+        throw Mistake{MPI_ERR_ARG, "with a dimension that is empty"};
+      place[d] = static_cast<int>(rank / grid % processes[d]);
+      grid *= processes[d];
+    }
+    if (grid != size) wrong(MPI_ERR_ARG, "size", size, "the grid has another number of processes");
+    Type type = *types()[old];
+    for (int i = 0; i < dimensions; ++i) {
+      const int d = order == MPI_ORDER_C ? dimensions - 1 - i : i;
+      const MPI_Aint block =
+          block_of(given(distributions, "the distributions")[d], given(arguments, "the arguments")[d], sizes[d], processes[d]);
+      type = distributed(type, sizes[d], block, processes[d], place[d]);
     }
     hand_out_type(made, std::move(type));
   });

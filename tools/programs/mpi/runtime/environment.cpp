@@ -1,8 +1,10 @@
 // The beginning and the end, error handlers, attributes and hints.
 #include <cstdlib>
 
-#include "tools/programs/mpi/runtime/requests.hpp"
+#include "tools/programs/mpi/runtime/files.hpp"
 #include "tools/programs/mpi/runtime/singleton.hpp"
+#include "tools/programs/mpi/runtime/threads.hpp"
+#include "tools/programs/mpi/runtime/windows.hpp"
 
 namespace faultline::mpi {
 
@@ -22,13 +24,6 @@ const Keyval& keyval(int key) {
   return all[key - kFirstKeyval];
 }
 
-void delete_attribute(Comm& comm, int key) {
-  const Keyval it = keyval(key);
-  const auto held = comm.attributes.extract(key);
-  if (held && it.erase != nullptr && it.erase(comm.handle, key, held.mapped(), it.extra) != MPI_SUCCESS)
-    throw Mistake{MPI_ERR_OTHER, "and the function that deletes an attribute fails"};
-}
-
 struct Errhandler {
   MPI_Comm_errhandler_function* function = nullptr;
 };
@@ -38,17 +33,12 @@ struct ErrhandlerHandles : Handles<MPI_Errhandler, Errhandler> {
   }
 };
 
-using Info = std::map<std::string, std::string>;
-struct InfoHandles : Handles<MPI_Info, Info> {
-  InfoHandles() : Handles("info object", MPI_ERR_INFO) {}
-};
-
 void initialize(int level) {
   if (self().socket < 0) restart_as_singleton();
   if (self().socket < 0 || self().initialized)
     fail(Promise::arguments_valid, "calls " + self().here.text() + " after an earlier MPI_Init");
+  grant_thread_level(level);
   self().initialized = true;
-  self().thread_level = std::min<int>(level, MPI_THREAD_SERIALIZED);
 }
 
 }  // namespace
@@ -64,8 +54,42 @@ void copy_attributes(const Comm& from, Comm& to) {
   }
 }
 
+void set_attribute(Comm& comm, int key, void* value) {
+  delete_attribute(comm, key);
+  comm.attributes[key] = value;
+}
+
+void get_attribute(const Comm& comm, int key, void* value, int* flag) {
+  keyval(key);
+  give(flag, comm.attributes.contains(key));
+  if (*flag != 0) give(static_cast<void**>(value), comm.attributes.at(key));
+}
+
+void delete_attribute(Comm& comm, int key) {
+  const Keyval it = keyval(key);
+  const auto held = comm.attributes.extract(key);
+  if (held && it.erase != nullptr && it.erase(comm.handle, key, held.mapped(), it.extra) != MPI_SUCCESS)
+    throw Mistake{MPI_ERR_OTHER, "and the function that deletes an attribute fails"};
+}
+
 void delete_attributes(Comm& comm) {
   while (!comm.attributes.empty()) delete_attribute(comm, comm.attributes.rbegin()->first);
+}
+
+void set_errhandler(Comm& comm, MPI_Errhandler handler) {
+  comm.handler = the<ErrhandlerHandles>()[handler]->function;
+  comm.errors_return = handler == MPI_ERRORS_RETURN;
+  comm.io_errors_return = false;
+}
+
+void get_errhandler(const Comm& comm, MPI_Errhandler* handler) {
+  if (comm.handler == nullptr)
+    return give(handler, comm.errors_return || comm.io_errors_return ? MPI_ERRORS_RETURN : MPI_ERRORS_ARE_FATAL);
+  the<ErrhandlerHandles>().hand_out(handler, std::make_shared<Errhandler>(Errhandler{comm.handler}));
+}
+
+void call_errhandler(int code) {
+  if (!handled_by_program(code, true)) wrong(code, "code", code, "errors are fatal");
 }
 
 }  // namespace faultline::mpi
@@ -83,7 +107,10 @@ int MPI_Init_thread(int*, char***, int required, int* provided) {
 int MPI_Finalize() {
   return run(HERE, [&] {
     delete_attributes(comm_of(MPI_COMM_SELF));
+    charge_work();
     report_open_requests();
+    leave_windows();
+    leave_files();
     for (const AnyHandles* handles : std::initializer_list<const AnyHandles*>{&comms(), &groups(), &types(), &ops()})
       handles->report_leaks(Promise::handles_freed);
     post(frame_of({.verb = Verb::finalize, .sequence = comm_of(MPI_COMM_WORLD).collectives}));
@@ -117,7 +144,7 @@ int MPI_Query_thread(int* provided) {
 }
 
 int MPI_Is_thread_main(int* flag) {
-  return run(HERE, [&] { give(flag, simulated()); });
+  return run(HERE, [&] { give(flag, is_main_thread()); });
 }
 
 int MPI_Get_version(int* version, int* subversion) {
@@ -143,7 +170,12 @@ int MPI_Alloc_mem(MPI_Aint size, MPI_Info, void* address) {
 }
 
 int MPI_Free_mem(void* address) {
-  return run(HERE, [&] { std::free(address); });
+  return run(HERE, [&] {
+    const auto begin = reinterpret_cast<MPI_Aint>(address);
+    if (const Exposure* window = exposure_in({begin, begin + 1}))
+      throw Mistake{MPI_ERR_BASE, "with memory that is still in the window of " + window->call.text()};
+    std::free(address);
+  });
 }
 
 int MPI_Comm_create_errhandler(MPI_Comm_errhandler_function* function, MPI_Errhandler* made) {
@@ -153,26 +185,19 @@ int MPI_Comm_create_errhandler(MPI_Comm_errhandler_function* function, MPI_Errha
 }
 
 int MPI_Comm_set_errhandler(MPI_Comm comm, MPI_Errhandler handler) {
-  return run(HERE, [&] {
-    comm_of(comm).handler = the<ErrhandlerHandles>()[handler]->function;
-    comm_of(comm).errors_return = handler == MPI_ERRORS_RETURN;
-  });
+  return run(HERE, [&] { set_errhandler(comm_of(comm), handler); });
 }
 
 int MPI_Errhandler_set(MPI_Comm comm, MPI_Errhandler handler) { return MPI_Comm_set_errhandler(comm, handler); }
 
 int MPI_Comm_get_errhandler(MPI_Comm comm, MPI_Errhandler* handler) {
-  return run(HERE, [&] {
-    const Comm& it = comm_of(comm);
-    if (it.handler == nullptr) return give(handler, it.errors_return ? MPI_ERRORS_RETURN : MPI_ERRORS_ARE_FATAL);
-    the<ErrhandlerHandles>().hand_out(handler, std::make_shared<Errhandler>(Errhandler{it.handler}));
-  });
+  return run(HERE, [&] { get_errhandler(comm_of(comm), handler); });
 }
 
 int MPI_Comm_call_errhandler(MPI_Comm comm, int code) {
   return run(HERE, [&] {
     comm_of(comm);
-    if (!handled_by_program(code)) wrong(code, "code", code, "errors are fatal");
+    call_errhandler(code);
   });
 }
 
@@ -193,7 +218,15 @@ int MPI_Error_string(int code, char* text, int* length) {
       "request, "
       "invalid root, invalid group, invalid operator, invalid topology, invalid dimension, invalid argument, unknown error, "
       "message "
-      "truncated, other error, internal error, error in a status, pending request, invalid key, out of memory, invalid info object";
+      "truncated, other error, internal error, error in a status, pending request, invalid key, out of memory, invalid info "
+      "object, "
+      "no such key, invalid window, invalid size, invalid displacement, invalid base address, invalid assertion, invalid lock "
+      "type, "
+      "wrong synchronization of a window, conflicting accesses to a window, access outside a window, memory cannot be attached, "
+      "memory cannot be shared, wrong kind of window, invalid file, ranks differ, invalid access mode, unsupported data "
+      "representation, "
+      "unsupported operation, no such file, file exists, invalid file name, permission denied, no space left, quota exceeded, "
+      "file is read-only, file is in use, input/output error";
   return run_any_time(HERE, [&] {
     const int known = code >= 0 && code < MPI_ERR_LASTCODE ? code : int{MPI_ERR_UNKNOWN};
     copy_text(text, length, std::string(sim::nth_name(kErrors, known)), MPI_MAX_ERROR_STRING);
@@ -213,18 +246,17 @@ int MPI_Comm_free_keyval(int* key) {
 }
 
 int MPI_Comm_set_attr(MPI_Comm comm, int key, void* value) {
-  return run(HERE, [&] { delete_attribute(comm_of(comm), key), comm_of(comm).attributes[key] = value; });
+  return run(HERE, [&] { set_attribute(comm_of(comm), key, value); });
 }
 
 int MPI_Comm_get_attr(MPI_Comm comm, int key, void* value, int* flag) {
   static std::array<int, 8> predefined;
   return run(HERE, [&] {
-    const auto& attributes = comm_of(comm).attributes;
-    predefined = {0, kLargestTag, MPI_PROC_NULL, MPI_ANY_SOURCE, 1, self().ranks, 0, MPI_ERR_LASTCODE};
-    const bool known = key >= MPI_TAG_UB && key <= MPI_LASTUSEDCODE;
-    if (!known) keyval(key);
-    give(flag, known || attributes.contains(key));
-    if (*flag != 0) give(static_cast<void**>(value), known ? &predefined[key] : attributes.at(key));
+    const Comm& it = comm_of(comm);
+    if (key < MPI_TAG_UB || key > MPI_LASTUSEDCODE) return get_attribute(it, key, value, flag);
+    predefined = {0, kLargestTag, MPI_PROC_NULL, MPI_ANY_SOURCE, 1, self().ranks, self().part, MPI_ERR_LASTCODE};
+    give(flag, 1);
+    give(static_cast<void**>(value), &predefined[key]);
   });
 }
 
@@ -232,26 +264,6 @@ int MPI_Attr_get(MPI_Comm comm, int key, void* value, int* flag) { return MPI_Co
 
 int MPI_Comm_delete_attr(MPI_Comm comm, int key) {
   return run(HERE, [&] { delete_attribute(comm_of(comm), key); });
-}
-
-int MPI_Info_create(MPI_Info* info) {
-  return run(HERE, [&] { the<InfoHandles>().hand_out(info, std::make_shared<Info>()); });
-}
-
-int MPI_Info_set(MPI_Info info, const char* key, const char* value) {
-  return run(HERE, [&] { (*the<InfoHandles>()[info])[given(key, "the key")] = given(value, "the value"); });
-}
-
-int MPI_Info_get(MPI_Info info, const char* key, int room, char* value, int* flag) {
-  return run(HERE, [&] {
-    const Info& hints = *the<InfoHandles>()[info];
-    give(flag, hints.contains(given(key, "the key")));
-    if (*flag != 0) copy_text(value, &room, hints.at(key), not_negative(room, "length") + 1L);
-  });
-}
-
-int MPI_Info_free(MPI_Info* info) {
-  return run(HERE, [&] { the<InfoHandles>().free(info); });
 }
 
 #define ABSENT(name)                                                                                       \

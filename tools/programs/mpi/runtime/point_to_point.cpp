@@ -24,10 +24,6 @@ Pending request_with(Verb verb, Mode mode, int peer, int tag, MPI_Comm handle) {
   return request;
 }
 
-void set_status(MPI_Status* to, const MPI_Status& status) {
-  if (to != nullptr) *to = status;
-}
-
 Pending persistent(Pending request) {
   request->persistent = true;
   return request;
@@ -37,13 +33,9 @@ void exchange(const Pending& out, const Pending& in, MPI_Status* status) {
   start(in);
   // One wait for both, so that a deadlock's report names both.
   start(out);
-  if (!in->result && !out->result) {
-    Frame wait = frame_of({.verb = Verb::wait, .mode = Mode::all});
-    wait.numbers = {in->frame.request, out->frame.request};
-    block(wait);
-  }
+  await(std::array{in, out}, Mode::all);
   finish(out);
-  set_status(status, finish(in));
+  give_status(status, finish(in));
 }
 
 /// A matched probe takes the whole message, and keeps it until the program names a buffer.
@@ -53,7 +45,7 @@ struct MessageHandles : Handles<MPI_Message, Request> {
 
 void take_message(int source, int tag, MPI_Comm comm, MPI_Message* message, MPI_Status* status) {
   const Pending request = start(request_with(Verb::receive, Mode::plain, source, tag, comm));
-  set_status(status, status_of(result_of(request)));
+  give_status(status, status_of(result_of(request)));
   request->to_nobody ? give(message, MPI_MESSAGE_NO_PROC) : the<MessageHandles>().hand_out(message, request);
 }
 
@@ -66,6 +58,8 @@ Pending receive_taken(Buffer buffer, MPI_Message* message) {
   the<MessageHandles>().free(message);
   request->made = self().here;
   request->writes = {std::move(buffer)};
+  check_written_once(request->writes);
+  check_against_loans(request->writes[0], true, request->made);
   return request;
 }
 
@@ -111,7 +105,9 @@ SENDS(Bsend, Ibsend, Mode::buffered)
 SENDS(Rsend, Irsend, Mode::ready)
 
 int MPI_Recv(void* buffer, int count, MPI_Datatype type, int source, int tag, MPI_Comm comm, MPI_Status* status) {
-  return run(HERE, [&] { comm_of(comm), set_status(status, finish(start(receive_of({buffer, count, type}, source, tag, comm)))); });
+  return run(HERE, [&] {
+    comm_of(comm), give_status(status, finish(start(receive_of({buffer, count, type}, source, tag, comm))));
+  });
 }
 
 int MPI_Irecv(void* buffer, int count, MPI_Datatype type, int source, int tag, MPI_Comm comm, MPI_Request* request) {
@@ -130,7 +126,7 @@ int MPI_Sendrecv(const void* send_buffer, int send_count, MPI_Datatype send_type
     comm_of(comm);
     const Pending out = send_of({send_buffer, send_count, send_type}, destination, send_tag, comm, Mode::plain);
     const Pending in = receive_of({buffer, count, type}, source, tag, comm);
-    if (!out->to_nobody && !in->to_nobody && out->reads[0].overlaps(in->writes[0]))
+    if (!out->to_nobody && !in->to_nobody && overlap(out->reads, in->writes))
       throw Mistake{MPI_ERR_BUFFER, "with buffers that overlap; MPI_Sendrecv_replace allows that"};
     exchange(out, in, status);
   });
@@ -146,15 +142,18 @@ int MPI_Sendrecv_replace(void* buffer, int count, MPI_Datatype type, int destina
 }
 
 int MPI_Probe(int source, int tag, MPI_Comm comm, MPI_Status* status) {
-  return run(HERE,
-             [&] { set_status(status, status_of(result_of(start(request_with(Verb::receive, Mode::probe, source, tag, comm))))); });
+  return run(
+      HERE, [&] { give_status(status, status_of(result_of(start(request_with(Verb::receive, Mode::probe, source, tag, comm))))); });
 }
 
 int MPI_Iprobe(int source, int tag, MPI_Comm comm, int* flag, MPI_Status* status) {
+  const Poll poll(__func__, source, tag, comm, flag, status);
+  if (poll.fails_again()) return failed_poll(flag);
   return run(HERE, [&] {
     const Pending probe = request_with(Verb::receive, Mode::glance, source, tag, comm);
-    give(flag, glance(probe));
-    if (*flag != 0) set_status(status, status_of(*probe->result));
+    status_place(status);
+    give(flag, poll.has(glance(probe)));
+    if (*flag != 0) give_status(status, status_of(*probe->result));
   });
 }
 
@@ -163,14 +162,16 @@ int MPI_Mprobe(int source, int tag, MPI_Comm comm, MPI_Message* message, MPI_Sta
 }
 
 int MPI_Improbe(int source, int tag, MPI_Comm comm, int* flag, MPI_Message* message, MPI_Status* status) {
+  const Poll poll(__func__, source, tag, comm, flag, status);
+  if (poll.fails_again()) return failed_poll(flag);
   return run(HERE, [&] {
-    give(flag, glance(request_with(Verb::receive, Mode::glance, source, tag, comm)));
+    give(flag, poll.has(glance(request_with(Verb::receive, Mode::glance, source, tag, comm))));
     if (*flag != 0) take_message(source, tag, comm, message, status);
   });
 }
 
 int MPI_Mrecv(void* buffer, int count, MPI_Datatype type, MPI_Message* message, MPI_Status* status) {
-  return run(HERE, [&] { set_status(status, finish(receive_taken({buffer, count, type}, message))); });
+  return run(HERE, [&] { give_status(status, finish(receive_taken({buffer, count, type}, message))); });
 }
 
 int MPI_Imrecv(void* buffer, int count, MPI_Datatype type, MPI_Message* message, MPI_Request* request) {

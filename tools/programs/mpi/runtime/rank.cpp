@@ -2,70 +2,48 @@
 #include "tools/programs/mpi/runtime/rank.hpp"
 
 #include <fcntl.h>
-#include <link.h>
 #include <pthread.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include <unwind.h>
 
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <set>
 
 #include "tools/programs/mpi/runtime/communicators.hpp"
+#include "tools/programs/mpi/runtime/conflicts.hpp"
+#include "tools/programs/mpi/runtime/threads.hpp"
 
 namespace faultline::mpi {
 
 namespace {
 
-/// The program's own file in memory, without its libraries.
-struct Image {
-  std::uintptr_t base = 0;
-  std::uintptr_t begin = UINTPTR_MAX;
-  std::uintptr_t end = 0;
-  bool holds(std::uintptr_t address) const { return address >= begin && address < end; }
-};
-Image image;
 pthread_t main_thread;
 bool begun = false;  // an allocator may read the clock, even while self() is made
 bool folding = false;
 
-int note_image(dl_phdr_info* info, std::size_t, void*) {
-  image.base = info->dlpi_addr;
-  for (int i = 0; i < info->dlpi_phnum; ++i) {
-    const auto& segment = info->dlpi_phdr[i];
-    if (segment.p_type != PT_LOAD) continue;
-    image.begin = std::min<std::uintptr_t>(image.begin, image.base + segment.p_vaddr);
-    image.end = std::max<std::uintptr_t>(image.end, image.base + segment.p_vaddr + segment.p_memsz);
-  }
-  return 1;  // the program comes first
-}
-
-/// The innermost place of the stack that is in the program's file.
-std::uint64_t site_on_stack() {
-  std::uint64_t site = 0;
-  const auto look = [](_Unwind_Context* context, void* found) {
-    int exact = 0;
-    const std::uintptr_t address = _Unwind_GetIPInfo(context, &exact);
-    if (!image.holds(address)) return _URC_NO_REASON;
-    *static_cast<std::uint64_t*>(found) = address - image.base - (exact != 0 ? 0 : 1);
-    return _URC_END_OF_STACK;
-  };
-  _Unwind_Backtrace(look, &site);
-  return site;
-}
-
-/// A batch begins with its length, for which `batch` has room. If the simulator is gone, so is the reason to run.
-constexpr std::size_t kLength = sizeof(std::uint64_t);
-void send_batch(std::string& batch) {
-  const std::uint64_t length = batch.size() - kLength;
-  std::memcpy(batch.data(), &length, kLength);
-  for (std::string_view rest = batch; !rest.empty();) {
+/// If the simulator is gone, so is the reason to run.
+void send_bytes(std::string_view rest) {
+  while (!rest.empty()) {
     const ssize_t sent = ::send(self().socket, rest.data(), rest.size(), MSG_NOSIGNAL);
     if (sent < 0 && errno != EINTR) _exit(1);
     if (sent > 0) rest.remove_prefix(sent);
   }
+}
+
+/// A batch begins with its length, for which `batch` has room.
+constexpr std::size_t kLength = sizeof(std::uint64_t);
+void send_batch(std::string& batch) {
+  std::string& aside = self().aside;
+  const std::uint64_t length = aside.size() + batch.size() - kLength;
+  std::memcpy(batch.data(), &length, kLength);
+  const std::size_t before_aside = aside.empty() ? 0 : kLength;
+  send_bytes(std::string_view(batch).substr(0, before_aside));
+  send_bytes(aside);
+  send_bytes(std::string_view(batch).substr(before_aside));
+  aside.clear();
   batch.resize(kLength);
 }
 
@@ -87,11 +65,15 @@ std::vector<Frame> receive_batch() {
 void await_node() {
   Rank& me = self();
   std::vector<Frame> frames = receive_batch();
-  for (; frames.back().verb == Verb::fold; frames = receive_batch()) {
+  for (; frames.back().verb != Verb::resume; frames = receive_batch()) {
     const Frame& ask = frames.back();
     Frame answer{{.verb = Verb::folded}};
     folding = true;
-    answer.pieces = {fold_for(ask.request, ask.pieces[0].view(), ask.pieces[1].view())};
+    if (ask.verb == Verb::serve) {
+      serve(ask);
+    } else {
+      answer.pieces = {fold_for(ask.request, ask.pieces[0].view(), ask.pieces[1].view())};
+    }
     folding = false;
     encode(me.outbox, answer);
     send_batch(me.outbox);
@@ -99,11 +81,15 @@ void await_node() {
   const Frame& go = frames.back();
   me.rank = static_cast<int>(go.rank);
   me.ranks = static_cast<int>(go.peer);
-  me.counted_clock = go.tag != 0;
+  me.counted_clock = (go.tag & kCountedClock) != 0;
+  me.compute_time = (go.tag & kComputeTime) != 0;
+  me.null_ignores_status = (go.tag & kNullIgnoresStatus) != 0;
   me.now = go.amount;
   me.luck = go.context;
   me.free_polls = go.sequence;
+  me.vain_polls = {};
   if (me.host.empty()) me.host = go.text;
+  if (!go.numbers.empty()) me.part = static_cast<int>(go.numbers[0]);
   frames.pop_back();
   for (Frame& done : frames) complete(std::move(done));
 }
@@ -117,6 +103,8 @@ void await_node() {
 
 void at_end(int code, void*) {
   if (!simulated()) return;
+  const InLibrary inside;
+  charge_work();
   if (code == 0 && self().initialized && !self().finalized)
     fail(Promise::ranks_succeed, "ends without MPI_Finalize, after " + self().here.text());
   last_words({{.verb = Verb::exit, .tag = 1, .amount = code & 0xff}});
@@ -131,7 +119,7 @@ void at_signal(int signal) {
   if (self().socket < 0) return void(std::raise(signal));
   Crash& crash = the<Crash>();
   crash.frame.amount = signal;
-  crash.frame.site = site_on_stack();
+  add_stack(crash.frame.numbers);
   crash.frame.function.assign(self().depth > 0 && !folding ? self().here.function : "");
   encode(crash.batch, crash.frame);
   fflush_unlocked(stdout);
@@ -145,6 +133,7 @@ void catch_signals() {
   sigaltstack(&stack, nullptr);
   the<Crash>().batch.reserve(1024);
   the<Crash>().frame.function.reserve(64);
+  the<Crash>().frame.numbers.reserve(kMostCallers);
   struct sigaction action {};
   action.sa_handler = at_signal;
   action.sa_flags = static_cast<int>(SA_ONSTACK | SA_RESETHAND);
@@ -153,7 +142,7 @@ void catch_signals() {
 
 // It runs before the program's constructors, and so at_end() runs after its destructors.
 [[gnu::constructor]] void begin_rank() {
-  dl_iterate_phdr(note_image, nullptr);
+  note_program_image();
   const char* socket = std::getenv(kSocketVariable);
   if (socket == nullptr) return;
   Rank& me = self();
@@ -168,17 +157,15 @@ void catch_signals() {
   catch_signals();
   on_exit(at_end, nullptr);
   await_node();
+  attach_threads();
   begun = true;
 }
 
 }  // namespace
 
-std::uint64_t site_of(const void* return_address) {
-  const auto address = reinterpret_cast<std::uintptr_t>(return_address);
-  return image.holds(address) ? address - image.base - 1 : site_on_stack();
-}
+bool is_rank() { return begun && self().socket >= 0; }
 
-bool simulated() { return begun && self().socket >= 0 && pthread_equal(pthread_self(), main_thread) != 0 && !folding; }
+bool simulated() { return is_rank() && (instrumented() || pthread_equal(pthread_self(), main_thread) != 0) && !folding; }
 
 Frame frame_of(Head head) {
   head.site = self().here.site;
@@ -191,18 +178,27 @@ void post(const Frame& frame) {
   encode(self().outbox, frame);
 }
 
+void post_aside(const Frame& frame) { encode(self().aside, frame); }
+
 void block(const Frame& frame) {
   if (folding) fail(Promise::arguments_valid, "calls " + self().here.text() + " inside an operator, which must not communicate");
   const int error = errno;
   std::fflush(stdout);
+  notice_stores();
   encode(self().outbox, frame);
   send_batch(self().outbox);
   await_node();
+  note_resumed();
   errno = error;
 }
 
 void report(Promise promise, const std::string& text) {
   encode(self().outbox, {{.verb = Verb::finding, .promise = promise}, "", text});
+}
+
+void not_checked(const std::string& what, const std::string& why) {
+  if (the<std::set<std::pair<std::string, std::string>>>().emplace(what, why).second)
+    post_aside({{.verb = Verb::caveat}, what, why});
 }
 
 void fail(Promise promise, const std::string& text) {
@@ -213,7 +209,9 @@ void fail(Promise promise, const std::string& text) {
 }
 
 int run_any_time(const Here& here, Body body) {
+  const InLibrary inside;
   Rank& me = self();
+  me.may_have_stored = true;
   const Here outer = std::exchange(me.here, here);
   if (me.depth++ == 0) me.comm.reset();
   int code = MPI_SUCCESS;
@@ -221,7 +219,7 @@ int run_any_time(const Here& here, Body body) {
     body();
   } catch (const Mistake& mistake) {
     code = mistake.code;
-    if (!handled_by_program(code)) fail(mistake.promise, "calls " + here.text() + " " + mistake.text);
+    if (!handled_by_program(code, mistake.of_system)) fail(mistake.promise, "calls " + here.text() + " " + mistake.text);
   } catch (const std::bad_alloc&) {
     fail(Promise::ranks_survive, "has too little memory for " + here.text());
   } catch (const std::length_error&) {
@@ -232,7 +230,11 @@ int run_any_time(const Here& here, Body body) {
 }
 
 int run(const Here& here, Body body) {
-  if (self().initialized && !self().finalized) return run_any_time(here, body);
+  const InLibrary inside;
+  if (self().initialized && !self().finalized) {
+    check_thread_level(here);
+    return run_any_time(here, body);
+  }
   self().here = here;
   fail(Promise::arguments_valid, "calls " + here.text() + (self().finalized ? " after MPI_Finalize" : " before MPI_Init"));
 }
@@ -270,6 +272,7 @@ void AnyHandles::remove(std::uintptr_t handle) {
   find(handle);
   if (handle < kFirstOwn) throw Mistake{code_, std::string("with a predefined ") + kind_};
   entries_.erase(handle);
+  self().vain_polls = {};
   freed_[frees_++ % freed_.size()] = {handle, self().here};
 }
 

@@ -8,6 +8,7 @@
 
 #include "protocols/compute/mpi/wire.hpp"
 #include "tools/programs/mpi/runtime/include/mpi.h"
+#include "tools/programs/mpi/runtime/sites.hpp"
 
 namespace faultline::mpi {
 
@@ -18,16 +19,21 @@ using std::to_string;
 struct Here {
   const char* function = "";
   std::uint64_t site = 0;
+  std::uintptr_t pc = 0;        ///< where it returns to
+  const void* frame = nullptr;  ///< its frame on the stack
   std::string text() const { return function + site_mark(site); }
 };
-std::uint64_t site_of(const void* return_address);
-#define HERE (::faultline::mpi::Here{__func__, ::faultline::mpi::site_of(__builtin_return_address(0))})
+inline Here call_at(const char* function, const void* return_address, const void* frame) {
+  return {function, site_of(return_address, frame), reinterpret_cast<std::uintptr_t>(return_address), frame};
+}
+#define HERE (::faultline::mpi::call_at(__func__, __builtin_return_address(0), __builtin_frame_address(0)))
 
 /// Thrown inside an MPI function, for the error handler of its communicator. `text` follows "calls MPI_Send at ring.c:12".
 struct Mistake {
   int code;
   std::string text;
   Promise promise = Promise::arguments_valid;
+  bool of_system = false;  ///< a file is missing or the disk is full, which a right program may meet
 };
 
 /// The body of an MPI function, without a copy of the error handling for each of them.
@@ -51,6 +57,7 @@ struct Rank {
   int socket = -1;  ///< -1: `simulate` has not started this process
   int rank = 0;
   int ranks = 1;
+  int part = 0;  ///< of a job with several programs
   std::string host;
   bool initialized = false;
   bool finalized = false;
@@ -62,9 +69,14 @@ struct Rank {
 
   std::int64_t now = 0;
   bool counted_clock = false;
+  bool compute_time = false;
+  bool null_ignores_status = false;
+  bool may_have_stored = false;  ///< the program has run since its windows were last compared
   std::uint64_t luck = 0;
   std::uint64_t free_polls = 0;
+  std::array<std::uint64_t, 8> vain_polls{};  ///< digests of polls that have failed since the node last spoke
   std::string outbox;
+  std::string aside;
 };
 /// The state of the library. It is never destroyed, because the program's destructors may still call MPI.
 template <class T>
@@ -78,15 +90,25 @@ inline Rank& self() { return the<Rank>(); }
 Frame frame_of(Head head);
 /// Queues a frame for the node.
 void post(const Frame& frame);
+/// The same for a frame that changes nothing in the run. It goes first, and also if the rank crashes.
+void post_aside(const Frame& frame);
 /// Sends the queue and this frame, and returns when the node lets the program go on.
 void block(const Frame& frame);
 /// Reports a broken promise. `text` follows "rank 3".
 void report(Promise promise, const std::string& text);
 [[noreturn]] void fail(Promise promise, const std::string& text);
+/// Puts a caveat beside the verdict.
+void not_checked(const std::string& what, const std::string& why);
+/// Whether `simulate` has started this process, and it has begun.
+bool is_rank();
 /// Whether this thread of this process may speak to the node.
 bool simulated();
 
-/// What the node asks of requests.cpp.
+/// The rank's virtual time in nanoseconds, as its program reads it.
+std::int64_t read_clock();
+
+/// What the node asks of requests.cpp and questions.cpp.
+void serve(const Frame& question);
 void complete(Frame done);
 Bytes fold_for(std::uint32_t request, std::string_view left, std::string_view right);
 
@@ -140,6 +162,12 @@ class Handles : public AnyHandles {
     *to = reinterpret_cast<Handle>(add(std::move(object)));  // NOLINT(performance-no-int-to-ptr)
   }
   std::shared_ptr<T> operator[](Handle handle) const { return std::static_pointer_cast<T>(find(number(handle))); }
+  /// In the order in which they were made.
+  std::vector<std::shared_ptr<T>> all() const {
+    std::vector<std::shared_ptr<T>> out;
+    for (const auto& entry : entries_) out.push_back(std::static_pointer_cast<T>(entry.second.object));
+    return out;
+  }
   void free(Handle* handle) {
     remove(number(*given(handle, "the handle")));
     *handle = nullptr;

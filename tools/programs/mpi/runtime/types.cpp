@@ -118,12 +118,20 @@ std::uint64_t Buffer::checksum() const {
   return digest.value();
 }
 
-bool Buffer::overlaps(const Buffer& other) const {
-  if (bytes() == 0 || other.bytes() == 0) return false;
-  const char* mine = base + type->blocks[0].offset;
-  const char* theirs = other.base + other.type->blocks[0].offset;
-  const auto solid = [](const Buffer& b) { return b.type->dense() ? b.bytes() : b.type->blocks[0].bytes; };
-  return mine < theirs + solid(other) && theirs < mine + solid(*this);
+Ranges Buffer::parts(MPI_Aint first_bytes) const {
+  Ranges out;
+  each_part(*this, first_bytes, [&](const char* part, MPI_Aint size) {
+    const auto begin = reinterpret_cast<MPI_Aint>(part);
+    out.push_back({begin, begin + size});
+  });
+  return out;
+}
+
+Range Buffer::bounds() const {
+  if (bytes() == 0) return {};
+  const auto begin = reinterpret_cast<MPI_Aint>(base);
+  const MPI_Aint span = (count - 1) * type->extent();
+  return {begin + type->true_lb + std::min<MPI_Aint>(span, 0), begin + type->true_ub + std::max<MPI_Aint>(span, 0)};
 }
 
 }  // namespace faultline::mpi

@@ -1,6 +1,7 @@
 // Datatypes, buffers and operators.
 #pragma once
 
+#include "tools/programs/mpi/runtime/intervals.hpp"
 #include "tools/programs/mpi/runtime/rank.hpp"
 
 namespace faultline::mpi {
@@ -14,6 +15,7 @@ struct Basic {
   MPI_Aint size;
   /// right = left op right, on packed values. False: the standard does not define this operator for this type.
   bool (*fold)(Fold op, const char* left, char* right, std::size_t bytes);
+  MPI_Datatype handle = nullptr;
 };
 
 /// A type map (MPI 4.1, section 5.1), with neighbours joined.
@@ -64,8 +66,10 @@ struct Buffer {
   /// Fills its beginning. What does not fit is left out.
   void unpack(std::string_view data) const;
   std::uint64_t checksum() const;
-  /// It may overlook that two buffers with holes overlap.
-  bool overlaps(const Buffer& other) const;
+  /// The addresses of its first bytes, in the order of its datatype.
+  Ranges parts(MPI_Aint first_bytes = PTRDIFF_MAX) const;
+  /// From its lowest byte to its highest.
+  Range bounds() const;
 };
 
 struct Op {

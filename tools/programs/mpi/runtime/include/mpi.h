@@ -43,6 +43,10 @@ typedef void MPI_User_function(void* in, void* inout, int* count, MPI_Datatype* 
 typedef void MPI_Comm_errhandler_function(MPI_Comm* comm, int* code, ...);
 typedef int MPI_Comm_copy_attr_function(MPI_Comm comm, int key, void* extra, void* value, void* copy, int* flag);
 typedef int MPI_Comm_delete_attr_function(MPI_Comm comm, int key, void* value, void* extra);
+typedef void MPI_Win_errhandler_function(MPI_Win* window, int* code, ...);
+typedef int MPI_Win_copy_attr_function(MPI_Win window, int key, void* extra, void* value, void* copy, int* flag);
+typedef int MPI_Win_delete_attr_function(MPI_Win window, int key, void* value, void* extra);
+typedef void MPI_File_errhandler_function(MPI_File* file, int* code, ...);
 
 #define MPI_COMM_NULL ((MPI_Comm)0)
 #define MPI_COMM_WORLD ((MPI_Comm)0x101)
@@ -57,6 +61,7 @@ typedef int MPI_Comm_delete_attr_function(MPI_Comm comm, int key, void* value, v
 #define MPI_MESSAGE_NO_PROC ((MPI_Message)0x131)
 #define MPI_REQUEST_NULL ((MPI_Request)0)
 #define MPI_INFO_NULL ((MPI_Info)0)
+#define MPI_INFO_ENV ((MPI_Info)0x151)
 #define MPI_WIN_NULL ((MPI_Win)0)
 #define MPI_FILE_NULL ((MPI_File)0)
 
@@ -136,15 +141,25 @@ typedef int MPI_Comm_delete_attr_function(MPI_Comm comm, int key, void* value, v
 
 #define MPI_BOTTOM ((void*)0)
 #define MPI_IN_PLACE ((void*)1)
-#define MPI_STATUS_IGNORE ((MPI_Status*)0)
-#define MPI_STATUSES_IGNORE ((MPI_Status*)0)
+#define MPI_STATUS_IGNORE ((MPI_Status*)1)
+#define MPI_STATUSES_IGNORE ((MPI_Status*)1)
 #define MPI_UNWEIGHTED ((int*)2)
 #define MPI_WEIGHTS_EMPTY ((int*)3)
 #define MPI_COMM_NULL_COPY_FN ((MPI_Comm_copy_attr_function*)0)
 #define MPI_COMM_DUP_FN ((MPI_Comm_copy_attr_function*)1)
 #define MPI_COMM_NULL_DELETE_FN ((MPI_Comm_delete_attr_function*)0)
+#define MPI_WIN_NULL_COPY_FN ((MPI_Win_copy_attr_function*)0)
+#define MPI_WIN_DUP_FN ((MPI_Win_copy_attr_function*)1)
+#define MPI_WIN_NULL_DELETE_FN ((MPI_Win_delete_attr_function*)0)
+#define MPI_DISPLACEMENT_CURRENT (-105)
+
+/* It tells the library that in this program MPI_STATUS_IGNORE is not the null pointer. */
+#ifndef faultline_mpi_runtime_EXPORTS
+__attribute__((weak, visibility("default"))) int faultline_mpi_null_is_no_status = 1;
+#endif
 
 #define MPI_BSEND_OVERHEAD 96
+#define MPI_MAX_DATAREP_STRING 128
 #define MPI_MAX_ERROR_STRING 512
 #define MPI_MAX_INFO_KEY 255
 #define MPI_MAX_INFO_VAL 1024
@@ -159,6 +174,15 @@ enum { MPI_ORDER_C = 1, MPI_ORDER_FORTRAN };
 enum { MPI_COMM_TYPE_SHARED = 1 };
 enum { MPI_TYPECLASS_REAL = 1, MPI_TYPECLASS_INTEGER, MPI_TYPECLASS_COMPLEX };
 enum { MPI_KEYVAL_INVALID, MPI_TAG_UB, MPI_HOST, MPI_IO, MPI_WTIME_IS_GLOBAL, MPI_UNIVERSE_SIZE, MPI_APPNUM, MPI_LASTUSEDCODE };
+enum { MPI_LOCK_EXCLUSIVE = 1, MPI_LOCK_SHARED };
+enum { MPI_MODE_NOCHECK = 1, MPI_MODE_NOPRECEDE = 2, MPI_MODE_NOPUT = 4, MPI_MODE_NOSTORE = 8, MPI_MODE_NOSUCCEED = 16 };
+enum { MPI_MODE_CREATE = 1, MPI_MODE_RDONLY = 2, MPI_MODE_WRONLY = 4, MPI_MODE_RDWR = 8, MPI_MODE_DELETE_ON_CLOSE = 16,
+       MPI_MODE_UNIQUE_OPEN = 32, MPI_MODE_EXCL = 64, MPI_MODE_APPEND = 128, MPI_MODE_SEQUENTIAL = 256 };
+enum { MPI_SEEK_SET, MPI_SEEK_CUR, MPI_SEEK_END };
+enum { MPI_WIN_BASE = 101, MPI_WIN_SIZE, MPI_WIN_DISP_UNIT, MPI_WIN_CREATE_FLAVOR, MPI_WIN_MODEL };
+enum { MPI_WIN_FLAVOR_CREATE = 1, MPI_WIN_FLAVOR_ALLOCATE, MPI_WIN_FLAVOR_DYNAMIC, MPI_WIN_FLAVOR_SHARED };
+enum { MPI_WIN_SEPARATE = 1, MPI_WIN_UNIFIED };
+enum { MPI_DISTRIBUTE_BLOCK = 1, MPI_DISTRIBUTE_CYCLIC, MPI_DISTRIBUTE_NONE, MPI_DISTRIBUTE_DFLT_DARG = -1 };
 
 #define MPI_SUCCESS 0
 enum {
@@ -184,10 +208,37 @@ enum {
   MPI_ERR_KEYVAL,
   MPI_ERR_NO_MEM,
   MPI_ERR_INFO,
+  MPI_ERR_INFO_NOKEY,
+  MPI_ERR_WIN,
+  MPI_ERR_SIZE,
+  MPI_ERR_DISP,
+  MPI_ERR_BASE,
+  MPI_ERR_ASSERT,
+  MPI_ERR_LOCKTYPE,
+  MPI_ERR_RMA_SYNC,
+  MPI_ERR_RMA_CONFLICT,
+  MPI_ERR_RMA_RANGE,
+  MPI_ERR_RMA_ATTACH,
+  MPI_ERR_RMA_SHARED,
+  MPI_ERR_RMA_FLAVOR,
+  MPI_ERR_FILE,
+  MPI_ERR_NOT_SAME,
+  MPI_ERR_AMODE,
+  MPI_ERR_UNSUPPORTED_DATAREP,
+  MPI_ERR_UNSUPPORTED_OPERATION,
+  MPI_ERR_NO_SUCH_FILE,
+  MPI_ERR_FILE_EXISTS,
+  MPI_ERR_BAD_FILE,
+  MPI_ERR_ACCESS,
+  MPI_ERR_NO_SPACE,
+  MPI_ERR_QUOTA,
+  MPI_ERR_READ_ONLY,
+  MPI_ERR_FILE_IN_USE,
+  MPI_ERR_IO,
   MPI_ERR_LASTCODE
 };
 
-/* Not in the standard: the rank computes for this long on a core of its host. Its real computation takes no virtual time. */
+/* Not in the standard: the rank computes for this long on a core of its host. */
 int MPIX_Work(double seconds);
 /* Not in the standard: unless `holds`, the claim results-right is violated, and `text` says why. */
 int MPIX_Check(int holds, const char* text);
