@@ -104,3 +104,16 @@ says out 'speed-up [34]\... on 4 threads'
 exits 0 env OMP_NUM_THREADS=2,3 "$SIMULATE" omp ./libraries nested
 says out 'teams of 2 and 3'
 exits 2 env OMP_NUM_THREADS=2, "$SIMULATE" omp ./libraries nested
+
+# ---- A program with its own operator new, which the runtime must not use.
+cat >own.cxx <<'END'
+#include <cstdlib>
+void* operator new(std::size_t size) { return std::malloc(size); }
+void operator delete(void* block, std::size_t) noexcept { std::free(block); }
+int main() {
+#pragma omp parallel
+  delete new int(1);
+}
+END
+exits 0 "$SIMULATE" c++ -fopenmp own.cxx -o own
+exits 0 omp ./own --seeds 1..3

@@ -165,15 +165,15 @@ static void right(void) {
 }
 
 static void outputs(void) {
-  double sum = 0;
+  float sum = 0;
   const double begun = omp_get_wtime();
   CASE("varying") {
-#pragma omp parallel for schedule(dynamic) reduction(+ : sum)
-    for (int i = 1; i < 40; i++) {
+#pragma omp parallel for reduction(+ : sum)
+    for (int i = 1; i <= 40; i++) {
       printf("row %d\n", i);
-      sum += sin(i) * i * i;
+      sum += sqrtf(i) * i * i / 999;
     }
-    printf("%.17g in %.9f s at %p\n", sum, omp_get_wtime() - begun, (void*)&sum);
+    printf("%.9g in %.9f s at %p\n", sum, omp_get_wtime() - begun, (void*)&sum);
   }
   CASE("pid") printf("%d\n", getpid());
   CASE("unknown") {

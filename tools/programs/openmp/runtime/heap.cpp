@@ -2,11 +2,24 @@
 // meets that write, and finds the old contents.
 #include <malloc.h>
 
+#include <new>
+
 #include "tools/programs/openmp/runtime/memory.hpp"
 #include "tools/programs/openmp/runtime/team.hpp"
 
+extern "C" void* __libc_malloc(std::size_t);
 extern "C" void __libc_free(void*);
 extern "C" void* __libc_realloc(void*, std::size_t);
+
+// For the runtime alone. A program may have its own, which are instrumented and would call back in the middle of a check.
+__asm__(".hidden _Znwm, _ZdlPv, _ZdlPvm");
+void* operator new(std::size_t size) {
+  void* const block = __libc_malloc(size);
+  if (block == nullptr) throw std::bad_alloc();
+  return block;
+}
+void operator delete(void* block) noexcept { __libc_free(block); }
+void operator delete(void* block, std::size_t) noexcept { __libc_free(block); }
 
 namespace omp {
 

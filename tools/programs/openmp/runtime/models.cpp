@@ -70,8 +70,13 @@ void splits(const Call& call, const char* text) {
   if (*end != '\0') writes(call, end, 1);
 }
 
-/// A stream's position is in its buffer. The standard streams have none of their own, unless sync_with_stdio is off, and so any
-/// thread may use them. A buffer of the program's own class is instrumented.
+/// The position of a stream: the six pointers of its buffer.
+void uses_buffer(const Call& call, const void* buffer, unsigned kind) {
+  check(static_cast<const char*>(buffer) + sizeof(void*), 6 * sizeof(void*), kind, call.pc);
+}
+
+/// The standard streams have no position of their own, unless sync_with_stdio is off, and so any thread may use them.
+/// A buffer of the program's own class is instrumented.
 void uses_stream(const Call& call, const char* stream, unsigned kind) {
   // Input and output streams find their virtual base in the same way.
   const std::streambuf* buffer = reinterpret_cast<const std::istream*>(stream)->rdbuf();
@@ -80,8 +85,7 @@ void uses_stream(const Call& call, const char* stream, unsigned kind) {
   const std::string_view name = type == nullptr ? "" : type->name();
   const bool in_memory = name.find("15basic_stringbuf") != std::string_view::npos;
   if (!in_memory && kind == kWrite) note_output();
-  if (in_memory || name.starts_with("St13basic_filebuf"))
-    check(reinterpret_cast<const char*>(buffer) + sizeof(void*), 6 * sizeof(void*), kind, call.pc);
+  if (in_memory || name.starts_with("St13basic_filebuf")) uses_buffer(call, buffer, kind);
 }
 void moves_stream(const Call& call) { uses_stream(call, call.arguments[0], kWrite); }
 
@@ -154,6 +158,7 @@ constexpr std::array kModels {
           "_ZNSirs* _ZNSi3getEv _ZNSi4peekEv _ZNSi6ignoreE* _ZNSi5seekgE* _ZNSt7__cxx11*stringstreamI*3strERK*",
           moves_stream(call)),
       OMP_MODEL("_ZNKSt7__cxx11*stringstreamI*3strEv _ZNKRSt7__cxx11*stringstreamI*3strEv", uses_stream(call, b, kRead)),
+      OMP_MODEL("_ZNKSt7__cxx11*stringbufI*3strEv _ZNKRSt7__cxx11*stringbufI*3strEv", uses_buffer(call, b, kRead)),
       OMP_MODEL("_ZSt11_Hash_bytes*", reads(call, a, number_at(call, 1))),
 
       OMP_MODEL(

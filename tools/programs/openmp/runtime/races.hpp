@@ -154,7 +154,6 @@ class Shadow {
 
   /// The memory begins a new life.
   void forget(std::uintptr_t address, std::size_t size) {
-    if (growing_) return;  // its own tables are freed, which no program has touched
     for (const std::uintptr_t end = address + size; address < end;) {
       const std::uintptr_t stop = std::min(end, end_of_page(address));
       Page* page = find(address >> (3 + kPageBits));
@@ -259,29 +258,19 @@ class Shadow {
     recent = {.number = number, .page = &found->second};
     return recent.page;
   }
-  [[gnu::noinline]] Page* add_page(std::uintptr_t number) {
-    growing_ = true;
-    Page* page = &pages_[number];
-    growing_ = false;
-    return page;
-  }
   std::uint32_t new_record() {
     if (const std::uint32_t n = unused_; n != 0) {
       unused_ = record(n).next;
       return n;
     }
-    if (made_ / kBlock == blocks_.size()) {
-      growing_ = true;
-      blocks_.push_back(std::make_unique<std::array<Record, kBlock>>());
-      growing_ = false;
-    }
+    if (made_ / kBlock == blocks_.size()) blocks_.push_back(std::make_unique<std::array<Record, kBlock>>());
     return made_++;
   }
 
   template <class Report>
   void add_to_word(const Strand& by, std::uintptr_t word, unsigned bytes, const Access& access, const Report& report) {
     Page* page = find(word >> kPageBits);
-    Record& head = (*(page != nullptr ? page : add_page(word >> kPageBits)))[word % kPageWords];
+    Record& head = (page != nullptr ? *page : pages_[word >> kPageBits])[word % kPageWords];
     if (stale(head)) {
       head = record_of(by, access, bytes);
       return;
@@ -315,7 +304,6 @@ class Shadow {
 
   std::uint64_t generation_ = kGeneration;
   bool every_place_ = false;
-  bool growing_ = false;
   std::uint32_t made_ = 1;
   std::uint32_t unused_ = 0;
   std::unordered_map<std::uintptr_t, Page> pages_;
