@@ -98,6 +98,7 @@ class LogReader {
     std::getline(words >> address >> std::ws, function);
     found.push_back(
         {.kind = "data-race", .text = {}, .variable = function.empty() ? binary_.symbol(address) : "the state of " + function});
+    found.back().states_before = out_.states.size();
   }
   void variable(const std::string& kind, std::istream& words) {
     std::uint64_t code = 0;

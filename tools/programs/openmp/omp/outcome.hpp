@@ -46,6 +46,7 @@ struct Finding {
   std::string text;
   std::string variable{};
   std::vector<Party> parties{};
+  std::optional<std::size_t> states_before{};  ///< of a race: how many of Outcome::states the run had reached
 };
 
 struct Outcome {

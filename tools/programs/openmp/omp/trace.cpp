@@ -104,6 +104,8 @@ class TraceWriter {
 
 std::string trace_text(const Outcome& run, Binary& binary, const std::string& name) {
   std::vector<Outcome::State> states = run.states;
+  const bool ends_at_race = run.finding && run.finding->states_before;
+  if (ends_at_race) states.resize(*run.finding->states_before);
   std::stable_sort(states.begin(), states.end(), [](const auto& a, const auto& b) { return a.at < b.at; });
   std::size_t threads = std::max<std::size_t>(run.threads.size(), 1);
   Stack calls;
@@ -118,7 +120,7 @@ std::string trace_text(const Outcome& run, Binary& binary, const std::string& na
   writer.header(name, run.seed);
   for (const Outcome::State& it : states) writer.state(it);
   const Duration last = states.empty() ? Duration{} : states.back().at;
-  writer.ending(run.finding, run.states_cut ? last : std::max(last, run.time));
+  writer.ending(run.finding, run.states_cut || ends_at_race ? last : std::max(last, run.time));
   return std::move(writer.text);
 }
 
