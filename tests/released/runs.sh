@@ -20,6 +20,11 @@ for table in "$FAULTLINE_SOURCE_DIR"/tests/released/*/runs.tsv; do
     fail "$release: runs.tsv has not exactly one row for each scenario"
   awk -v release="$release" 'NR == FNR { hash[$2] = $1; next } !/^#/ { print release, $1, $2, $3, $4, hash[$1] }' hashes "$table" >>rows
 done
+# A run whose result was wrong has the row of corrected.tsv instead, which names it by its released digest.
+awk 'NR == FNR { if (!/^#/) today[$1, $2] = $3 " " $4 " " $5; next }
+     ($2, $3) in today { print $1, $2, today[$2, $3], $6; next }
+     { print }' "$FAULTLINE_SOURCE_DIR/tests/released/corrected.tsv" rows >corrected
+mv corrected rows
 # None of these scenarios reads another file. So one run answers for all releases that have the same bytes and the same row.
 awk '!seen[$2, $3, $4, $5, $6]++ { print $1 "/" $2, $3, $4, $5 }' rows >distinct
 awk -v shard="$shard" -v shards="$shards" '(NR - 1) % shards + 1 == shard' distinct >mine

@@ -18,9 +18,10 @@ for bundle in stored/bundles/*.json; do
     [ "$status" -le 1 ] || fail "$bundle: exit $status"
   else
     # In the run of raft-grows, two new servers changed Raft's majority without any agreement. That was a wrong result.
+    # mesh-pays-twice pushed Envoy's timeout and circuit breakers to its sidecars, where Istio has none.
     # A seed keeps its run only from 5d909112 on.
     case $1:$bundle in
-      5d909112:*/raft-grows.json | bf226ca6:*) ;;
+      5d909112:*/raft-grows.json | 47324dfe:*/mesh-pays-twice.json | bf226ca6:*) ;;
       *) fail "$bundle gives another run: $(cat err)" ;;
     esac
     [ "$status" -eq 4 ] || fail "$bundle gives another run, and replay ends with $status: $(cat err)"

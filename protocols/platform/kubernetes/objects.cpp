@@ -83,6 +83,8 @@ balancer::Config mesh_defaults() {
   out.max_requests = 0;
   out.max_pending = ~std::uint32_t{0};
   out.max_retries = 0;
+  out.previous_hosts = true;
+  out.host_selection_retries = 0;
   return out;
 }
 

@@ -176,6 +176,7 @@ void read_balancing(balancer::Config& into, const Value& in) {
     return;
   }
   into.policy = tree::has(hash, "maglev") ? Policy::maglev : Policy::ring_hash;
+  into.previous_hosts = false;  // Istio keeps a retry at the host of its key
   if (tree::has(hash, "httpCookie") || tree::flag(hash, "useSourceIp")) into.hash_on = balancer::HashOn::caller;
   if (const std::uint32_t size = count_at(hash, "ringHash/minimumRingSize", count_at(hash, "minimumRingSize")); size > 0)
     into.ring_size = size;

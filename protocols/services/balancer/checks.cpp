@@ -68,6 +68,7 @@ void Node::checked(sim::Ctx& ctx, std::uint32_t place, bool passed, bool at_once
   if (turns) {
     host.failing = !passed;
     probe.against = 0;
+    if (passed && config().slow_start > Duration{}) host.warming_since = ctx.steady_now();
     ctx.mark(passed ? "marked-up" : "marked-down");
   }
   // Envoy: a check that passes ends an ejection early.

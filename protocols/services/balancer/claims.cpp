@@ -41,7 +41,15 @@ Violation EndsOnce::see(const Deed& deed, const Pool&, const Names& names) {
   return "answers request " + std::to_string(deed.tag.number) + " of " + names(deed.tag.caller) + ", which has ended already";
 }
 
+// A retry that stays at its host makes no choice. HAProxy decides on that before its pause, in which the host may go down.
 Violation OnlyAvailableHosts::see(const Deed& deed, const Pool& pool, const Names& names) {
+  const bool may_stay = !pool.config.redispatch || pool.config.preset == Preset::haproxy;
+  if (deed.did == Did::retried && may_stay && (!pool.config.redispatch || roster.available(deed.host)))
+    retried[deed.tag] = deed.host;
+  if (deed.did == Did::sent || deed.did == Did::ended) {
+    const auto earlier = retried.extract(deed.tag);
+    if (earlier && earlier.mapped() == deed.host) return {};
+  }
   if (roster.update(deed) || deed.did != Did::sent || roster.available(deed.host) || roster.panics(pool, deed.host)) return {};
   return "sends a request of " + names(deed.tag.caller) + " to " + host_name(pool, deed.host, names) + ", which is " +
          sim::enum_name(roster.standings[deed.host]) + ", and there is no reason to panic";
@@ -56,12 +64,17 @@ Violation RefusedOnlyWithoutHosts::see(const Deed& deed, const Pool& pool, const
   return {};
 }
 
-// A round is over when each host of the group has had its weight. Until then none may have more.
+// A round is over when each host of the group has had its weight. Until then none may have more. nginx carries what
+// has disturbed its rotation into later rounds, so it is judged only until then.
 Violation WeightsAreExact::see(const Deed& deed, const Pool& pool, const Names& names) {
   if (roster.update(deed)) picks.assign(roster.standings.size(), 0);
+  begun = begun || deed.did == Did::sent;
+  disturbed = disturbed || (deed.did == Did::sent && !deed.plain) || (deed.did == Did::marked && begun);
+  if (disturbed && pool.config.preset == Preset::nginx) return {};
   const bool in_turn = pool.config.policy == Policy::round_robin || pool.config.policy == Policy::smooth_weighted;
-  if (deed.did != Did::sent || !deed.plain || !in_turn) return {};
+  if ((deed.did != Did::sent && deed.did != Did::skipped) || !deed.plain || !in_turn) return {};
   const Server& server = pool.hosts[deed.host].server;
+  if (server.priority > 0 && !pool.config.all_backups) return {};
   if (++picks[deed.host] <= server.weight) return {};
   const bool panic = roster.panics(pool, deed.host);
   for (std::uint32_t other = 0; other < picks.size(); ++other) {
@@ -127,7 +140,7 @@ Violation RetriesWithinBudget::see(const Deed& deed, const Pool& pool, const Nam
 Violation miscounted(const Router& router, const Names& names) {
   std::vector<std::uint32_t> attempts(router.pool.hosts.size());
   for (const auto& [id, e] : router.exchanges) {
-    if (e.link) ++attempts[e.tried.back()];
+    if (e.link || e.keeps_host) ++attempts[e.tried.back()];
   }
   for (std::uint32_t host = 0; host < attempts.size(); ++host) {
     const std::uint32_t counted = router.pool.hosts[host].active;
@@ -138,14 +151,16 @@ Violation miscounted(const Router& router, const Names& names) {
   return {};
 }
 
-// Without `timeout`, each attempt may wait for a host, for its answer, and before the next one.
+// Without `timeout`, each attempt may wait for a host, for its connection, for its answer, and before the next one.
 Violation overdue(const Router& router, Time now, const Names& names) {
   const Config& config = router.pool.config;
+  const Duration connecting = config.preset == Preset::envoy ? Duration{} : config.connect_timeout;
+  const Duration per_attempt =
+      config.longest_queueing() + connecting + config.try_timeout + config.backoff * 10 + config.turnaround();
   for (const auto& [id, e] : router.exchanges) {
     const Duration age = now - e.began;
-    const bool late = config.timeout > Duration{}
-                          ? age > config.timeout
-                          : age / static_cast<std::int64_t>(e.tried.size() + 1) > config.try_timeout * 2 + config.backoff * 10;
+    const bool late =
+        config.timeout > Duration{} ? age > config.timeout : age / static_cast<std::int64_t>(e.tried.size() + 1) > per_attempt;
     if (late && e.tag.dialect != Dialect::opaque)
       return "has a request of " + names(e.tag.caller) + " that is " + to_text(age) + " old";
   }

@@ -54,6 +54,7 @@ struct EndsOnce {
 
 struct OnlyAvailableHosts {
   Roster roster;
+  std::map<Tag, std::uint32_t> retried{};  ///< the host at which a request has failed last
   Violation see(const Deed& deed, const Pool& pool, const Names& names);
 };
 
@@ -65,6 +66,8 @@ struct RefusedOnlyWithoutHosts {
 struct WeightsAreExact {
   Roster roster;
   std::vector<std::uint32_t> picks;  ///< by host, in the current round of its group
+  bool begun = false;
+  bool disturbed = false;  ///< by a retry, a full host or a change of health
   Violation see(const Deed& deed, const Pool& pool, const Names& names);
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <limits>
 #include <set>
 
 #include "protocols/parts/balancing/maglev.hpp"
@@ -72,8 +73,8 @@ std::string wrong_retries(const Config& c) {
     if (std::find(known.begin(), known.end(), word) == known.end())
       return R"("retry_on": unknown word ")" + word + "\", " + sim::expected_one_of(word, known);
   }
-  if (c.timeout == Duration{} && c.try_timeout == Duration{})
-    return R"(without "timeout" or "try_timeout" a request may never end)";
+  if (c.previous_hosts && !c.redispatch) return R"("previous_hosts" needs "redispatch": without it, a retry keeps its host)";
+  if (c.host_selection_retries > 100) return "\"host_selection_retries\" must be at most 100; 0 is no limit";
   if (c.backoff > 3600_s) return "\"backoff\" must be at most 1h";
   return {};
 }
@@ -101,6 +102,25 @@ Line::Line(std::string_view text) {
   }
 }
 
+// A mesh sends these settings in messages, so they are a part of a run's digest. The last six count only if they are not Istio's:
+// runs that were stored without them keep their digests.
+void hash_into(sim::Digest& digest, const Config& c) {
+  constexpr std::size_t kAlwaysHashed = 50;
+  constexpr std::size_t kAll = kAlwaysHashed + 6;
+  static_assert(sim::nth_name(Config::field_list(), kAlwaysHashed) == "redispatch");
+  static_assert(sim::nth_name(Config::field_list(), kAll).empty());
+  const bool retries_as_istio = c.redispatch && c.previous_hosts == !c.hashes() && c.host_selection_retries == 0;
+  const bool as_istio = retries_as_istio && c.all_backups && c.reuse_connections && c.queue_timeout == Duration{};
+  const std::size_t hashed = as_istio ? kAlwaysHashed : kAll;
+  std::size_t place = 0;
+  const auto add = [&](const auto& field) {
+    if (place < hashed) sim::hash_into(digest, field);
+    ++place;
+  };
+  digest.add(sim::digest_of_text(Config::type_name()));
+  c.fields([&](const auto&... field) { (add(field), ...); });
+}
+
 // The defaults of nginx's upstream and proxy modules, and of HAProxy's backends. Neither panics, and both use a backup only when no
 // other server is left. HAProxy has no default timeouts, and warns of that: it gets those of nginx.
 Config Config::of(Preset preset) {
@@ -114,7 +134,11 @@ Config Config::of(Preset preset) {
   c.idle_check_interval = c.timeout = c.backoff = {};
   c.try_timeout = c.connect_timeout = 60_s;
   c.max_requests = c.max_retries = 0;
+  c.host_selection_retries = 0;
+  c.reuse_connections = false;
   if (preset == Preset::nginx) {
+    c.previous_hosts = true;
+    c.max_pending = 0;
     c.ejection = Ejection::max_fails;
     c.attempts = 0;
     c.retry_on = "connect-failure,reset,timeout";
@@ -125,6 +149,9 @@ Config Config::of(Preset preset) {
     c.mode = Mode::connection;
     c.attempts = 4;
     c.bad_status_at_once = false;
+    c.redispatch = false;
+    c.all_backups = false;
+    c.max_pending = std::numeric_limits<std::uint32_t>::max();
   }
   return c;
 }
@@ -155,6 +182,13 @@ std::string Config::wrong() const {
 std::vector<std::string> Config::dependencies() const {
   return {backends + (check == Check::http ? ":service" : check == Check::leader ? ":raft|paxos" : "")};
 }
+
+std::size_t Config::max_attempts(std::size_t hosts) const {
+  if (attempts == 0) return hosts;
+  return tries_each_once() ? std::min<std::size_t>(attempts, hosts) : attempts;
+}
+
+Duration Config::turnaround() const { return preset == Preset::haproxy ? std::min(connect_timeout, 1_s) : Duration{}; }
 
 std::uint32_t Config::retry_bits() const {
   const std::vector<std::string> known = retry_words();

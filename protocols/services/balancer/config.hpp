@@ -116,12 +116,21 @@ struct Config {
   std::uint32_t max_pending = 1024;
   std::uint32_t max_retries = 3;
   Ratio retry_budget{};
+  // Where a retry goes, and what else sets the proxies apart.
+  bool redispatch = true;
+  bool previous_hosts = false;
+  std::uint32_t host_selection_retries = 1;
+  bool all_backups = true;
+  bool reuse_connections = true;
+  Duration queue_timeout{};
   SIM_DESCRIBE(Config, preset, backends, servers, mode, policy, choices, ewma_decay, hash_on, ring_size, table_size, load_factor,
                sticky, slow_start, aggression, overprovisioning, panic_threshold, locality_policy, localities, local, check,
                check_interval, check_timeout, fall, rise, idle_check_interval, bad_status_at_once, shutdown_sessions, ejection,
                consecutive_errors, ejection_interval, ejection_time, max_ejection_time, max_ejection, success_rate_factor,
                success_rate_volume, max_fails, fail_timeout, timeout, try_timeout, connect_timeout, idle_timeout,
-               max_connection_age, attempts, retry_on, backoff, max_requests, max_per_host, max_pending, max_retries, retry_budget)
+               max_connection_age, attempts, retry_on, backoff, max_requests, max_per_host, max_pending, max_retries, retry_budget,
+               redispatch, previous_hosts, host_selection_retries, all_backups, reuse_connections, queue_timeout)
+  friend void hash_into(sim::Digest& digest, const Config& config);
 
   static Config of(Preset preset);
   /// The first problem with these settings, or "".
@@ -130,6 +139,13 @@ struct Config {
   std::string wrong_references(const sim::check::Surroundings& around) const;
 
   bool hashes() const { return policy == Policy::ring_hash || policy == Policy::maglev; }
+  /// nginx's way: a request meets no host twice, and goes on to the backups when the others are tried or full.
+  bool tries_each_once() const { return attempts == 0 || (preset == Preset::nginx && previous_hosts); }
+  std::size_t max_attempts(std::size_t hosts) const;
+  /// How long a request may wait for a host with room. 0: no limit of its own.
+  Duration longest_queueing() const { return queue_timeout > Duration{} ? queue_timeout : try_timeout; }
+  /// HAProxy's pause before it connects again to a server that has refused.
+  Duration turnaround() const;
   /// A bit for each Result in `retry_on`.
   std::uint32_t retry_bits() const;
   /// The line of that name, or the defaults.

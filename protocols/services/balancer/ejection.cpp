@@ -33,19 +33,42 @@ void Pool::learn(sim::Ctx& ctx, std::uint32_t place, Result result, bool listed,
   review(ctx);
 }
 
+// nginx compares whole seconds, so a host stays out until the end of a second. It would not accept a fail_timeout with a fraction.
+Time Pool::end_of_fail_timeout(Time from) const {
+  const Time end = from + config.fail_timeout;
+  if (config.fail_timeout.ns % (1_s).ns != 0) return end;
+  return end + Duration{(1_s).ns - end.ns % (1_s).ns};
+}
+
+// After fail_timeout nginx lets one request through. The host is out for the others until a request succeeds there, or until
+// fail_timeout has passed again (ngx_http_upstream_get_peer).
+void Pool::attempted(sim::Ctx& ctx, std::uint32_t place) {
+  Record& record = hosts[place].record;
+  const Time now = ctx.steady_now();
+  if (config.ejection != Ejection::max_fails || record.errors == 0 || now < end_of_fail_timeout(record.checked)) return;
+  record.checked = now;
+  if (record.errors < config.max_fails) return;
+  record.ejected_until = end_of_fail_timeout(now);
+  await_returns(ctx);
+  review(ctx);
+}
+
 // nginx never takes out its only server.
 void Pool::count_fail(sim::Ctx& ctx, Host& host, bool failed) {
   if (config.max_fails == 0 || hosts.size() == 1) return;
   Record& record = host.record;
   const Time now = ctx.steady_now();
   if (!failed) {
-    if (now - record.last_error >= config.fail_timeout) record.errors = 0;
-    return;
+    if (record.last_error >= record.checked || record.errors == 0) return;
+    record.errors = 0;
+    record.ejected_until.reset();
+    return review(ctx);
   }
   record.last_error = now;
+  record.checked = now;
   host.penalty = std::min(host.server.weight, host.penalty + host.server.weight / config.max_fails);
   if (++record.errors < config.max_fails) return;
-  record.ejected_until = now + config.fail_timeout;
+  record.ejected_until = end_of_fail_timeout(now);
   ctx.mark("ejected");
   await_returns(ctx);
   review(ctx);

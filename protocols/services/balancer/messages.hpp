@@ -99,8 +99,9 @@ enum class Did : std::uint8_t {
   no_host,   ///< found no host for a first attempt
   ended,     ///< answered the caller, or gave up
   marked,    ///< `host` has joined, or its standing has changed
+  skipped,   ///< `host` has had its turn in the rotation, but a retry avoids it
 };
-SIM_DESCRIBE_ENUM(Did, began, sent, accepted, retried, no_host, ended, marked)
+SIM_DESCRIBE_ENUM(Did, began, sent, accepted, retried, no_host, ended, marked, skipped)
 
 /// If several apply, the last counts.
 enum class Standing : std::uint8_t { available, failing, ejected, draining };

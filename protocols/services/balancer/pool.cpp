@@ -49,8 +49,11 @@ void Pool::review(sim::Ctx& ctx) {
     Host& host = hosts[place];
     if (host.standing == standing_of(host)) continue;
     changed = true;
+    // An outlier has never stopped, so Envoy gives it its whole weight at once.
+    const bool was_outlier = host.standing == Standing::ejected && config.ejection == Ejection::outliers;
     host.standing = standing_of(host);
-    if (host.standing == Standing::available && config.slow_start > Duration{}) host.warming_since = ctx.steady_now();
+    if (host.standing == Standing::available && !was_outlier && config.slow_start > Duration{})
+      host.warming_since = ctx.steady_now();
     ctx.tell(Deed{.did = Did::marked, .router = router, .host = place, .standing = host.standing});
     ctx.note(ctx.name_of(host.node) + " is " + sim::enum_name(host.standing));
   }
@@ -87,6 +90,7 @@ void Pool::share_load() {
       std::erase_if(group.usable, [&](std::uint32_t place) {
         return hosts[place].gone || (!panic && hosts[place].standing != Standing::available);
       });
+      if (priority > 0 && !config.all_backups && !group.usable.empty()) group.usable.resize(1);
       const bool weighted = config.locality_policy == LocalityPolicy::weighted && !panic;
       group.weight = weighted ? std::uint64_t{group.locality.weight} * health_of(census(group.hosts), config.overprovisioning)
                               : group.usable.size();

@@ -23,7 +23,8 @@ struct Record {
   std::uint32_t ejections = 0;  ///< multiplies the ejection time
   Time last_error{};
   std::optional<Time> ejected_until;
-  SIM_DESCRIBE(Record, errors, requests, successes, ejections, last_error, ejected_until)
+  Time checked{};  ///< max-fails: its last failure, or the first attempt after fail_timeout had passed
+  SIM_DESCRIBE(Record, errors, requests, successes, ejections, last_error, ejected_until, checked)
 };
 
 struct Host {
@@ -78,6 +79,7 @@ struct Wish {
   NodeId addressed{};
   std::uint64_t hash = 0;
   std::span<const std::uint32_t> tried;
+  std::uint32_t reselection = 0;  ///< how many choices were rejected for this attempt
 };
 
 struct Choice {
@@ -106,7 +108,9 @@ struct Pool {
   Choice choose(sim::Ctx& ctx, const Wish& wish);
 
   // ejection.cpp
-  /// An attempt has ended. `listed`: its result is in retry_on.
+  /// An attempt has begun.
+  void attempted(sim::Ctx& ctx, std::uint32_t place);
+  /// An attempt has ended. `listed`: its result is in retry_on, and the request has attempts left.
   void learn(sim::Ctx& ctx, std::uint32_t place, Result result, bool listed, Duration took);
   void sweep(sim::Ctx& ctx);
 
@@ -118,16 +122,20 @@ struct Pool {
   void weigh_zones(Level& level) const;
 
   bool full(std::uint32_t place) const { return config.max_per_host > 0 && hosts[place].active >= config.max_per_host; }
+  Choice choose_again(sim::Ctx& ctx, const Wish& wish);
+  Choice choose_once(sim::Ctx& ctx, const Wish& wish);
   Group* choose_group(sim::Ctx& ctx, const Wish& wish);
   Choice choose_elsewhere(sim::Ctx& ctx, Group& first, const Wish& wish);
   Choice choose_in(sim::Ctx& ctx, Group& group, Places candidates, const Wish& wish);
   std::int64_t weight_of(std::uint32_t place, Time now) const;
   std::uint32_t in_turn(Places candidates);
   std::uint32_t least_loaded(sim::Ctx& ctx, Places candidates) const;
-  std::optional<std::uint32_t> by_hash(sim::Ctx& ctx, Group& group, Places candidates, std::uint64_t hash) const;
+  std::uint32_t least_connections(Places candidates, Time now);
+  std::optional<std::uint32_t> by_hash(sim::Ctx& ctx, Group& group, Places candidates, const Wish& wish) const;
   std::vector<balancing::Host> named(sim::Ctx& ctx, Places some) const;
 
   void count_fail(sim::Ctx& ctx, Host& host, bool failed);
+  Time end_of_fail_timeout(Time from) const;
   void eject(sim::Ctx& ctx, Host& host);
   void eject_by_success_rate(sim::Ctx& ctx);
   void await_returns(sim::Ctx& ctx) const;

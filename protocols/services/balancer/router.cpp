@@ -15,6 +15,9 @@ constexpr std::size_t kMostHeld = 1024;
 
 bool is_connection(const Exchange& e) { return e.tag.dialect == Dialect::opaque; }
 
+/// nginx's proxy_read_timeout and HAProxy's "timeout server" begin when the connection is open.
+bool connects_before_timing(const Config& config) { return config.preset != Preset::envoy; }
+
 }  // namespace
 
 Router::Router(std::uint32_t number, const Config& c, Mutant mutant) : retry_bits(c.retry_bits()) {
@@ -83,7 +86,7 @@ void Router::attempt_or_queue(sim::Ctx& ctx, Exchange& e) {
   }
   ctx.mark("queued");
   pending.insert(e.id);
-  await(ctx, e, Wait::host, config().try_timeout);
+  await(ctx, e, Wait::host, config().longest_queueing());
 }
 
 void Router::pump(sim::Ctx& ctx) {
@@ -104,7 +107,9 @@ void Router::pump(sim::Ctx& ctx) {
 
 // False: every host that would do is full.
 bool Router::attempt(sim::Ctx& ctx, Exchange& e) {
-  const Choice choice = pool.choose(ctx, {.caller = e.tag.caller, .addressed = e.first.to, .hash = e.hash, .tried = e.tried});
+  const Wish wish{.caller = e.tag.caller, .addressed = e.first.to, .hash = e.hash, .tried = e.tried};
+  const Choice choice = e.keeps_host ? Choice{.host = e.tried.back()} : pool.choose(ctx, wish);
+  leave_kept_host(e);
   if (choice.busy) return false;
   if (!choice.host) {
     if (e.tried.empty()) ctx.tell(Deed{.did = Did::no_host, .router = pool.router, .tag = e.tag});
@@ -115,14 +120,17 @@ bool Router::attempt(sim::Ctx& ctx, Exchange& e) {
   Host& host = pool.hosts[*choice.host];
   ++host.active;
   ++host.served;
+  tally.retries += e.tried.empty() ? 0 : 1;
   e.tried.push_back(*choice.host);
   e.sent = ctx.steady_now();
-  e.link = link_to(ctx, *choice.host, is_connection(e));
-  ctx.expect("attempts-are-bounded", e.tried.size() <= (config().attempts == 0 ? pool.hosts.size() : config().attempts));
+  e.link = link_to(ctx, *choice.host, is_connection(e) || !config().reuse_connections);
+  ctx.expect("attempts-are-bounded", e.tried.size() <= config().max_attempts(pool.hosts.size()));
   ctx.expect("hosts-are-not-overfilled", config().max_per_host == 0 || host.active <= config().max_per_host);
   ctx.tell(
       Deed{.did = Did::sent, .router = pool.router, .tag = e.tag, .host = *choice.host, .plain = choice.plain, .hash = e.hash});
-  await(ctx, e, Wait::answer, config().try_timeout);
+  pool.attempted(ctx, *choice.host);
+  const bool connects_first = connects_before_timing(config()) && !links.at(*e.link).open;
+  await(ctx, e, Wait::answer, connects_first ? Duration{} : config().try_timeout);
   if (is_connection(e)) return true;
   if (e.link->acceptor == host.node) {
     ctx.forward(e.first, *e.link);
@@ -158,6 +166,7 @@ void Router::await(sim::Ctx& ctx, Exchange& e, Wait what, Duration longest) {
   const bool endless = longest == Duration{} && what != Wait::backoff;
   const bool last = deadline_of(e) != Time::max() && (endless || left <= longest);
   e.wait = last ? Wait::deadline : what;
+  if (endless && !last) return ctx.cancel_timer(Due{pool.router, e.id});
   ctx.set_timer(Due{pool.router, e.id}, last ? left : longest);
 }
 
@@ -199,7 +208,10 @@ void Router::on(sim::Ctx& ctx, const sim::tcp::Connected& news) {
   ctx.cancel_timer(Opening{pool.router, news.connection});
   for (const std::uint64_t id : users_of(news.connection)) {
     Exchange& e = exchanges.at(id);
-    if (!is_connection(e)) return;
+    if (!is_connection(e)) {
+      if (connects_before_timing(config())) await(ctx, e, Wait::answer, config().try_timeout);
+      continue;
+    }
     pool.learn(ctx, e.tried.back(), Result::ok, false, ctx.steady_now() - e.sent);
     retrying -= std::exchange(e.retried, false) ? 1 : 0;
     ctx.tell(Deed{.did = Did::accepted, .router = pool.router, .tag = e.tag});
@@ -282,32 +294,13 @@ void Router::fail(sim::Ctx& ctx, Exchange& e, Flag flag) {
 
 void Router::settle(sim::Ctx& ctx, Exchange& e, Result result, const sim::Intercepted* answer) {
   const bool listed = (retry_bits >> static_cast<unsigned>(result) & 1U) != 0;
-  pool.learn(ctx, e.tried.back(), result, listed, ctx.steady_now() - e.sent);
+  const bool wanted = listed && e.tried.size() < config().max_attempts(pool.hosts.size());
+  pool.learn(ctx, e.tried.back(), result, wanted, ctx.steady_now() - e.sent);
   release(ctx, e, result);
-  if (listed && may_retry(ctx, e)) {
-    ctx.mark("retried");
-    ctx.tell(Deed{.did = Did::retried, .router = pool.router, .tag = e.tag, .host = e.tried.back()});
-    retrying += std::exchange(e.retried, true) ? 0 : 1;
-    ++tally.retries;
-    return await(ctx, e, Wait::backoff, ctx.jitter({}, backoff_ceiling(config().backoff, e.tried.size())));
-  }
+  if (wanted && within_budget(ctx, e)) return retry(ctx, e, result);
   if (answer == nullptr) return give_up(ctx, e, e.flag);
   e.flag = Flag::none;
   end(ctx, e, {.from = e.first.to, .to = answer->to, .what = answer->what, .cause = answer->cause});
-}
-
-bool Router::may_retry(sim::Ctx& ctx, const Exchange& e) const {
-  const Mutant mutant = pool.mutant;
-  if (e.tried.size() >= (config().attempts == 0 ? pool.hosts.size() : config().attempts)) return false;
-  const std::uint64_t allowed =
-      std::max<std::uint64_t>(config().max_retries, config().retry_budget.billionths * exchanges.size() / Ratio::kOne);
-  if (e.retried || (config().max_retries == 0 && config().retry_budget == Ratio{})) return true;
-  std::int64_t under_way = retrying;
-  const auto same_host = [&](const auto& other) { return other.second.retried && other.second.tried.front() == e.tried.front(); };
-  BUG(budget_per_host) under_way = std::count_if(exchanges.begin(), exchanges.end(), same_host);
-  if (std::cmp_less(under_way, allowed)) return true;
-  ctx.mark("retry-refused");
-  return false;
 }
 
 // The attempt no longer counts at its host. A link that nobody needs is closed.
@@ -322,6 +315,10 @@ void Router::release(sim::Ctx& ctx, Exchange& e, Result result) {
   if (const auto own = shared.find(host); own == shared.end() || own->second != connection) drop_link(ctx, connection);
 }
 
+void Router::leave_kept_host(Exchange& e) {
+  if (std::exchange(e.keeps_host, false)) --pool.hosts[e.tried.back()].active;
+}
+
 void Router::give_up(sim::Ctx& ctx, Exchange& e, Flag flag) {
   ++tally.failed;
   e.flag = flag;
@@ -331,6 +328,7 @@ void Router::give_up(sim::Ctx& ctx, Exchange& e, Flag flag) {
 
 void Router::end(sim::Ctx& ctx, Exchange& e, const sim::Intercepted& answer) {
   if (e.link) release(ctx, e, Result::ok);
+  leave_kept_host(e);
   reply(ctx, e, answer);
   const std::uint64_t id = e.id;
   retrying -= e.retried ? 1 : 0;

@@ -33,7 +33,8 @@ struct Exchange {
   Time sent{};                     ///< the latest attempt; of an open connection, its caller's latest message
   std::optional<Time> hangs_up{};  ///< the deadline of a request that came as a Named
   Flag flag{};                     ///< why it has no answer of a host so far
-  SIM_DESCRIBE(Exchange, id, tag, first, held, hash, tried, link, retried, wait, began, sent, hangs_up, flag)
+  bool keeps_host = false;         ///< between two attempts at one host: it still counts as active there
+  SIM_DESCRIBE(Exchange, id, tag, first, held, hash, tried, link, retried, wait, began, sent, hangs_up, flag, keeps_host)
 };
 
 /// A connection to a host.
@@ -104,11 +105,16 @@ struct Router {
   void break_link(sim::Ctx& ctx, Connection connection, Flag flag);
   void fail(sim::Ctx& ctx, Exchange& e, Flag flag);
   void settle(sim::Ctx& ctx, Exchange& e, Result result, const sim::Intercepted* answer);
-  bool may_retry(sim::Ctx& ctx, const Exchange& e) const;
+  void leave_kept_host(Exchange& e);
   void release(sim::Ctx& ctx, Exchange& e, Result result);
   void give_up(sim::Ctx& ctx, Exchange& e, Flag flag);
   void end(sim::Ctx& ctx, Exchange& e, const sim::Intercepted& answer);
   void reply(sim::Ctx& ctx, const Exchange& e, const sim::Intercepted& answer) const;
+
+  // retries.cpp
+  bool within_budget(sim::Ctx& ctx, const Exchange& e) const;
+  void retry(sim::Ctx& ctx, Exchange& e, Result result);
+  bool stays_at_host(const Exchange& e) const;
 };
 
 }  // namespace protocols::balancer

@@ -27,7 +27,8 @@ void add_settings(Spec<Node>& s) {
       {"table_size", "maglev: the number of slots, a prime"},
       {"load_factor", "ring-hash, maglev: a host with more than this percentage of the mean load is passed over; 0: none is"},
       {"sticky", "a caller keeps its host as long as that is available"},
-      {"slow_start", "the time in which the weight of a new or recovered host grows from 10 % to the whole"},
+      {"slow_start",
+       "the time in which the weight of a new or recovered host grows from 10 % to the whole; not after an outlier's ejection"},
       {"aggression", "slow start: the weight grows with time^(1 / aggression)"},
       {"overprovisioning",
        "in percent: with 140, a priority or locality carries its whole load while 72 % of its hosts are available"},
@@ -38,7 +39,7 @@ void add_settings(Spec<Node>& s) {
       {"local", "zone-aware: the locality of the balancer"},
       {"check", "the active health check: a connection, a request that a service answers ok, or a read that only a leader answers"},
       {"check_interval", "the time from one check of a host to the next"},
-      {"check_timeout", "a check fails after this time"},
+      {"check_timeout", "a check fails after this time; with the preset haproxy, the default is check_interval"},
       {"fall", "a host is down after this many failed checks in a row; its first check decides alone"},
       {"rise", "a host is up again after this many passed checks in a row"},
       {"idle_check_interval", "replaces check_interval until the first request has come; 0: it does not"},
@@ -53,13 +54,13 @@ void add_settings(Spec<Node>& s) {
       {"success_rate_factor", "outliers: a host is ejected if its success rate is this many standard deviations below the mean"},
       {"success_rate_volume", "outliers: that needs five hosts with this many requests since the last sweep; 0: never"},
       {"max_fails", "max-fails: a host is out after this many failures; 0: never"},
-      {"fail_timeout", "max-fails: how long it is out, and how long its failures are remembered"},
+      {"fail_timeout", "max-fails: how long it is out, and how long its failures are remembered; then one request tries it first"},
       {"timeout", "for a request with all its attempts; 0: none"},
-      {"try_timeout", "for one attempt, and for the wait for a host with room; 0: none"},
+      {"try_timeout", "for one attempt; with the presets nginx and haproxy it begins when the connection is open; 0: none"},
       {"connect_timeout", "for opening a connection to a host"},
       {"idle_timeout", "by connection: it ends after this time without a message"},
       {"max_connection_age", "by connection: after this time, the next message gets a new choice; 0: never"},
-      {"attempts", "for a request, the first included; hosts that were not tried come first; 0: each host once"},
+      {"attempts", "for a request, the first included; 0: each host once, whatever redispatch and previous_hosts say"},
       {"retry_on",
        "with commas: connect-failure, reset, timeout, http-500, http-503, http-504, 5xx for all these, misdirected (not the "
        "leader)"},
@@ -69,6 +70,13 @@ void add_settings(Spec<Node>& s) {
       {"max_pending", "circuit breaker: how many may wait for that"},
       {"max_retries", "circuit breaker: requests that are being retried at one time; 0, without a budget: no limit"},
       {"retry_budget", "allows more retries than max_retries: this share of the requests under way"},
+      {"redispatch", "a retry gets a new choice of a host, as with HAProxy's option; false: it stays at its host"},
+      {"previous_hosts", "a retry avoids the hosts that its request has tried, as with Envoy's predicate"},
+      {"host_selection_retries", "previous_hosts: after rejecting this many choices, a retry takes any host; 0: no limit"},
+      {"all_backups", "all hosts of a priority above 0 share its load; false: the first that is available takes it"},
+      {"reuse_connections", "requests share a connection to each host; false: each attempt opens its own"},
+      {"queue_timeout",
+       "for the wait for a host with room; 0: try_timeout; with the preset haproxy, the default is connect_timeout"},
   });
 }
 
@@ -88,11 +96,14 @@ auto of_router(Look look) {
 void add_claims(Spec<Node>& s) {
   using sim::check::when_told;
   add_router_claims(s);
-  s.always("only-available-hosts", "no request goes to a host that is ejected, failing or draining, except in a panic",
+  s.always("only-available-hosts",
+           "no request goes to a host that is ejected, failing or draining, except in a panic, or as a retry that stays there",
            EachRouter<OnlyAvailableHosts>{}, when_told());
   s.always("refused-only-without-hosts", "a request finds a host if one is available", EachRouter<RefusedOnlyWithoutHosts>{},
            when_told());
-  s.always("weights-are-exact", "in turn, over the sum of their weights, each host gets exactly its weight",
+  s.always("weights-are-exact",
+           "in turn, over the sum of their weights, each host gets exactly its weight; in nginx, until a retry, a full host or a "
+           "change of health",
            EachRouter<WeightsAreExact>{}, when_told());
   s.always("keys-stay", "on a ring, a host that goes moves only its own keys; a sticky session keeps its host",
            EachRouter<KeysStay>{}, when_told());
@@ -130,6 +141,12 @@ sim::Value attempts_by_host(const Balancers& cluster) {
   return out;
 }
 
+// HAProxy's manual, "timeout check" and "timeout queue".
+void follow_other_timeouts(Config& config, const sim::Value& settings) {
+  if (settings.find("check_timeout") == nullptr) config.check_timeout = config.check_interval;
+  if (settings.find("queue_timeout") == nullptr) config.queue_timeout = config.connect_timeout;
+}
+
 // The preset is read first, because it gives the other settings their defaults.
 std::optional<sim::NodeBox> make_balancer(const sim::Value& settings, const std::string& mutant, std::size_t,
                                           const std::string& path, std::vector<sim::Error>& errors) {
@@ -140,8 +157,11 @@ std::optional<sim::NodeBox> make_balancer(const sim::Value& settings, const std:
     if (!wrong.empty()) return std::nullopt;
     config = Config::of(config.preset);
     sim::check::read_config(config, settings, path);
+    if (config.preset == Preset::haproxy) follow_other_timeouts(config, settings);
   }
-  if (std::string wrong = config.wrong(); !wrong.empty()) {
+  const bool endless = config.timeout == Duration{} && config.try_timeout == Duration{};
+  if (std::string wrong = endless ? R"(without "timeout" or "try_timeout" a request may never end)" : config.wrong();
+      !wrong.empty()) {
     errors.push_back({path, std::move(wrong)});
     return std::nullopt;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <limits>
 
 namespace protocols::mesh {
 
@@ -11,9 +12,10 @@ namespace {
 using balancer::Line;
 
 /// Settings of a balancer that a sidecar has no use for.
-constexpr auto kNotForSidecars = std::to_array<std::string_view>(
-    {"preset", "backends", "servers", "mode", "locality_policy", "localities", "local", "check", "check_interval", "check_timeout",
-     "fall", "rise", "idle_check_interval", "bad_status_at_once", "shutdown_sessions", "idle_timeout", "max_connection_age"});
+constexpr auto kNotForSidecars =
+    std::to_array<std::string_view>({"preset", "backends", "servers", "mode", "locality_policy", "localities", "local", "check",
+                                     "check_interval", "check_timeout", "fall", "rise", "idle_check_interval", "bad_status_at_once",
+                                     "shutdown_sessions", "idle_timeout", "max_connection_age", "redispatch", "all_backups"});
 
 bool is_routing(std::string_view key) {
   bool found = false;
@@ -43,16 +45,40 @@ std::string wrong_service(const Routing& routing, balancer::Config cluster) {
   return cluster.wrong();
 }
 
-std::string add_service(const Line& defaults, const Line& line, Plan& plan) {
-  balancer::Config cluster;  // Envoy's defaults, with Istio's policy and retries
+// What Istio changes of Envoy's defaults: DefaultPolicy of its retries, getDefaultCircuitBreakerThresholds and
+// applyOutlierDetection.
+balancer::Config istio_cluster() {
+  balancer::Config cluster;
   cluster.policy = balancer::Policy::least_request;
   cluster.attempts = 3;
+  cluster.previous_hosts = true;
+  cluster.host_selection_retries = 0;
+  cluster.timeout = {};
+  cluster.connect_timeout = 10_s;
+  cluster.max_requests = 0;
+  cluster.max_pending = std::numeric_limits<std::uint32_t>::max();
+  cluster.max_retries = 0;
+  cluster.panic_threshold = {};
+  cluster.success_rate_volume = 0;
+  return cluster;
+}
+
+bool sets(const Line& line, std::string_view key) {
+  return std::any_of(line.settings.begin(), line.settings.end(), [&](const auto& setting) { return setting.first == key; });
+}
+
+std::string add_service(const Line& defaults, const Line& line, Plan& plan) {
+  balancer::Config cluster = istio_cluster();
   if (line.name.empty()) return "a line does not begin with the name of a system";
   if (plan.routes.by_service.contains(line.name)) return line.name + " has two lines";
   Route& route = plan.routes.by_service[line.name].emplace_back();
   for (const Line* one : {&defaults, &line}) {
     if (std::string wrong = read_service(*one, route.routing, cluster); !wrong.empty()) return wrong;
   }
+  const auto is_set = [&](std::string_view key) { return sets(defaults, key) || sets(line, key); };
+  // Istio keeps a retry at the host of its key. A budget always allows three retries (min_retry_concurrency).
+  if (cluster.hashes() && !is_set("previous_hosts")) cluster.previous_hosts = false;
+  if (cluster.retry_budget > Ratio{} && !is_set("max_retries")) cluster.max_retries = 3;
   if (const std::string wrong = wrong_service(route.routing, cluster); !wrong.empty()) return line.name + ": " + wrong;
   const auto add_cluster = [&](const std::string& system, std::string_view ending) {
     std::string name = (system == line.name ? "" : line.name + "/") + system + std::string(ending);

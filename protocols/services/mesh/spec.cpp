@@ -81,7 +81,9 @@ Spec<Control> control_spec() {
       {"services",
        "the services whose requests are routed, as in \"reviews timeout=1s split=reviews:90,reviews-v2:10\": a name, then a "
        "balancer's settings, or split, mirror, mirror_share, delay, delay_share, abort_share, abort_status"},
-      {"defaults", "such settings for all of them; without any, they are Envoy's with policy=least-request attempts=3"},
+      {"defaults",
+       "such settings for all of them; without any, they are Istio's: policy=least-request attempts=3 previous_hosts, and no "
+       "timeout, circuit breaker or panic"},
       {"authorization", "rules such as \"allow from=web to=db\" and \"deny from=clients\", with the names of systems; deny wins"},
       {"mtls", "strict: sidecars refuse callers that have no sidecar"},
       {"certificate_lifetime", "how long a certificate is valid; a sidecar renews it after half of that"},

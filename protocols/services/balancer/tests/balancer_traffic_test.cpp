@@ -253,6 +253,94 @@ TEST_CASE("balancer: two attempts that each fail with p fail with p squared, at 
   CHECK(between(static_cast<double>(b.count(false)) / 4000, 0.075, 0.105));
 }
 
+// Envoy's RetryPolicy, retry_host_predicate and host_selection_retry_max_attempts; chooseHost of its load balancers.
+TEST_CASE("balancer: Envoy's retry avoids a dead host only with previous_hosts, and as often as it may reselect", "[balancer]") {
+  const auto failed = [](const std::string& config) {
+    Balanced b(R"("attempts": 2, "backoff": "0s", )" + config,
+               {"systems.0.nodes=2", "clients.0.operations=800", "clients.0.think=1ms", "duration=20s",
+                R"(faults=[{"at": "0s", "kill": "web-1"}])"});
+    return static_cast<double>(b.finish().count(false)) / 800;
+  };
+  CHECK(between(failed(R"("policy": "random")"), 0.21, 0.29));
+  CHECK(between(failed(R"("policy": "random", "previous_hosts": true)"), 0.09, 0.16));
+  CHECK(between(failed(R"("policy": "random", "previous_hosts": true, "host_selection_retries": 0)"), 0, 0));
+  CHECK(between(failed(R"("policy": "round-robin")"), 0, 0));  // the retry takes the next turn
+  for (const std::string hash : {R"("policy": "ring-hash")", R"("policy": "maglev", "table_size": 1009)"}) {
+    CHECK(between(failed(hash), 0.44, 0.56));  // a key has one host
+    CHECK(between(failed(hash + R"(, "previous_hosts": true)"), 0.19,
+                  0.38));  // in a table of two hosts, the two slots are not independent
+    CHECK(between(failed(hash + R"(, "previous_hosts": true, "host_selection_retries": 0)"), 0, 0));
+  }
+}
+
+// Envoy's MaglevTable::chooseHost.
+TEST_CASE("balancer: Maglev's retry hashes anew", "[balancer]") {
+  for (const std::string limit : {"0", "100"}) {
+    Balanced b(R"("policy": "maglev", "table_size": 1009, "attempts": 2, "retry_on": "5xx", "previous_hosts": true, )"
+               R"("host_selection_retries": )" +
+                   limit,
+               {"systems.0.nodes=6", "systems.0.config.failures=100%", "clients.0.operations=50"});
+    const std::string order = b.order();
+    const auto& table = *b.pool().levels.at(0).groups.at("").table.maglev;
+    for (std::size_t n = 0; n < 50; ++n) {
+      const std::uint64_t hash = protocols::balancing::xxhash64("0." + std::to_string(n + 1));
+      std::uint32_t second = table.owner(hash);
+      for (std::uint64_t attempt = 1; second == table.owner(hash); ++attempt) second = table.owner(hash ^ (~0ULL - attempt + 1));
+      CHECK(order.at(2 * n + 1) == static_cast<char>('a' + second));
+    }
+  }
+}
+
+// Envoy, "Priority levels": a priority has load only by the health of those before it.
+TEST_CASE("balancer: Envoy sends neither a retry nor what a full host cannot take to a priority without load", "[balancer]") {
+  const std::string backup = lines({"", "priority=1"}) + ", ";
+  CHECK(Balanced(backup + R"("attempts": 3, "retry_on": "5xx", "previous_hosts": true, "host_selection_retries": 0)",
+                 {"systems.0.nodes=2", "systems.0.config.failures=100%", "clients.0.operations=10"})
+            .served() == Counts{30, 0});
+  CHECK(Balanced(backup + R"("max_per_host": 1)", {"systems.0.nodes=2", "clients.0.count=5", "clients.0.operations=1"}).served() ==
+        Counts{5, 0});
+}
+
+// Envoy, "Slow start mode": a host enters it when it joins, and when an active check passes again.
+TEST_CASE("balancer: a host starts slowly after failed checks, and not after an ejection", "[balancer]") {
+  const Sets sets{"systems.0.nodes=2", "duration=3s", R"(faults=[{"at": "0s", "for": "1950ms", "kill": "web-1"}])"};
+  const std::string ejected =
+      R"("slow_start": "20s", "ejection": "outliers", "max_ejection": "50%", "ejection_interval": "1s", "ejection_time": "1s")";
+  CHECK(between(share(Balanced(ejected, sets).served(2300_ms, 3_s), 0, 1), 0.47, 0.53));
+  CHECK(between(share(Balanced(ejected + ", " + kChecked, sets).served(2300_ms, 3_s), 0, 1), 0.05, 0.13));
+}
+
+// HAProxy's configuration manual: "retries" and "option redispatch". tests/proxies compares the rest with HAProxy itself.
+TEST_CASE("balancer: HAProxy leaves the server of a hash only for the last retry", "[balancer]") {
+  const std::string hashed =
+      R"("preset": "haproxy", "mode": "request", "policy": "ring-hash", "retry_on": "5xx", "redispatch": true)";
+  const std::string order = Balanced(hashed, {"systems.0.config.failures=100%", "clients.0.operations=1"}).order();
+  REQUIRE(order.size() == 4);
+  CHECK(order.substr(0, 3) == std::string(3, order.front()));
+  CHECK(order.back() != order.front());
+}
+
+TEST_CASE("balancer: the promises hold for each kind of retry while hosts die, pause and fill up", "[balancer]") {
+  for (const std::string kind :
+       {R"("preset": "nginx", "fail_timeout": "1s")", R"("preset": "nginx", "policy": "least-request", "max_fails": 2)",
+        R"("preset": "haproxy")", R"("preset": "haproxy", "redispatch": true)",
+        R"("preset": "haproxy", "redispatch": true, "sticky": true)",
+        R"("preset": "haproxy", "redispatch": true, "policy": "ring-hash")", R"("previous_hosts": true, "attempts": 3)",
+        R"("previous_hosts": true, "attempts": 3, "policy": "ring-hash")", R"("redispatch": false, "attempts": 3)"}) {
+    const sim::Scenario scenario = catalog_support::scenario(
+        "balancer/nemesis.json",
+        {"systems.1.config={" + kind + ", " + kChecked + ", " +
+             lines({"weight=3", "", "drain=5s", "", "priority=1", "priority=1"}) +
+             R"(, "mode": "request", "try_timeout": "300ms", "connect_timeout": "200ms", "retry_on": "5xx", "max_per_host": 2})",
+         "duration=12s", "quiet=3s", "requires=[]", "within={}"});
+    for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+      const std::string claim = violated(scenario, seed);
+      INFO(kind << ", seed " << seed << ": " << claim);
+      CHECK(claim.empty());
+    }
+  }
+}
+
 // Envoy, "Circuit breaking".
 TEST_CASE("balancer: circuit breakers and the retry budget bound what is under way", "[balancer]") {
   const Sets burst{"clients.0.count=100", "clients.0.operations=1", "systems.0.config.workers=100",
@@ -283,11 +371,11 @@ TEST_CASE("balancer: by connection a caller keeps its host, until the connection
   CHECK(Balanced(R"("mode": "connection", "max_connection_age": "200ms")", sets).served() == Counts{4});
 }
 
-// nginx 1.22.1 with three servers: one 504, then 502 for fail_timeout.
+// nginx 1.22.1 with three servers: one 504, then 502 for fail_timeout and the rest of that second.
 TEST_CASE("balancer: one slow request takes every server out of nginx, and each cure differs in one setting", "[balancer]") {
   Played cause(catalog_support::scenario("balancer/one-slow-request.json"));
   CHECK(cause.finish().count(true, {}, 12_s) == 0);
-  CHECK(cause.count(false, 12100_ms) == 0);
+  CHECK(cause.count(false, 13100_ms) == 0);
   for (const std::string cure : {"systems.1.config.max_fails=0", "systems.1.config.retry_on=connect-failure,reset"})
     CHECK(Played(catalog_support::scenario("balancer/one-slow-request.json", {cure})).finish().count(false) == 1);
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
@@ -336,6 +424,8 @@ TEST_CASE("balancer: wrong settings are refused", "[balancer]") {
                                      {R"("retry_on": "timeot")", "did you mean \"timeout\""},
                                      {R"("table_size": 1000)", "prime"},
                                      {R"("timeout": "0s")", "may never end"},
+                                     {R"("preset": "haproxy", "previous_hosts": true)", R"(needs "redispatch")"},
+                                     {R"("host_selection_retries": 101)", "at most 100"},
                                      {R"("check": "leader")", "expected \"raft\" or \"paxos\""},
                                      {R"("backends": "wbe")", "unknown system"},
                                      {R"("servers": ["web-9 weight=2"])", R"("servers" names "web-9")"}}) {

@@ -121,6 +121,36 @@ TEST_CASE("mesh: the sidecar of a dead process answers 503, and ejection ends th
   CHECK(Meshed(web(""), {R"(faults=[{"at": "1001ms", "kill": "web-1-mesh"}])"}).finish().count(false, 1100_ms) == 0);
 }
 
+// Istio's getDefaultCircuitBreakerThresholds and applyOutlierDetection, and "timeout" of its HTTPRoute.
+TEST_CASE("mesh: by default there is no limit on retries or requests, no timeout and no panic", "[mesh]") {
+  std::string times = R"("2s")";
+  for (int n = 1; n < 40; ++n) times += R"(, "2s")";
+  const Sets two_dead{R"(clients=[{"retry_after": "100s", "give_up_after": "100s", "arrivals": {"times": [)" + times + "]}}]",
+                      "systems.0.nodes=4", R"(faults=[{"at": "1s", "kill": ["web-1-mesh", "web-2-mesh"]}])"};
+  CHECK(Meshed(web(""), two_dead).finish().count(true) == 40);
+  CHECK(Meshed(web("max_retries=3"), two_dead).finish().count(false) > 10);
+  CHECK(Meshed(web("")).until(1_s).node<Sidecar>("c1-mesh").router_numbered(1).pool.config.max_requests == 0);
+  CHECK(Meshed(web(""), {"systems.0.config.service_time=90s", "clients.0.operations=1", "duration=95s"}).finish().count(true) == 1);
+  Meshed most_dead(web("ejection=outliers max_ejection=100%"),
+                   {"systems.0.nodes=3", R"(faults=[{"at": "1s", "kill": ["web-1", "web-2"]}])"});
+  CHECK(most_dead.finish().count(false) == 10);
+}
+
+// Istio's DefaultConsistentHashPolicy, and min_retry_concurrency of Envoy's budget.
+TEST_CASE("mesh: a hash keeps a retry at its host, a budget allows three retries, and a push can change either", "[mesh]") {
+  const auto cluster = [](const std::string& settings) {
+    ControlConfig config;
+    config.services = {"web " + settings};
+    return config.plan().clusters.at("web");
+  };
+  CHECK_FALSE(cluster("policy=maglev").previous_hosts);
+  CHECK(cluster("policy=maglev previous_hosts").previous_hosts);
+  CHECK(cluster("retry_budget=20%").max_retries == 3);
+  for (const std::string other :
+       {"previous_hosts=false", "host_selection_retries=5", "reuse_connections=false", "queue_timeout=1s"})
+    CHECK(sim::digest_of(cluster(other)) != sim::digest_of(cluster("")));
+}
+
 TEST_CASE("mesh: a new node of a service gets a sidecar and requests", "[mesh]") {
   Meshed m(web("policy=round-robin") + R"(, "mtls": "strict")", {R"(faults=[{"at": "1500ms", "spawn": "web"}])"});
   CHECK(m.finish().count(false) == 0);
