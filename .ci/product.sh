@@ -80,6 +80,15 @@ site() {
   ./faultline site --build
 }
 
+# The balancer's presets beside nginx and HAProxy themselves. The first tier has their recorded answers.
+real_proxies() {
+  local PATH=$PATH:/usr/sbin
+  needs python3 nginx haproxy
+  cd "$checkout" || return
+  python3 -B tests/proxies/record.py >"$logs/proxies.json"
+  python3 -B tests/proxies/compare.py build/release/bin/simulate "$logs/proxies.json"
+}
+
 # One digest from both. The build of clang++ fills the variables that nobody initialised with patterns.
 two_compilers() {
   use_sanitized_build
