@@ -48,8 +48,10 @@ void check_printed(const char* format, va_list arguments, std::uintptr_t pc) {
       const int given = it.options[i] == '*' ? va_arg(rest, int) : 0;
       if (it.options[i] == '*' && i > point) most = given;
     }
-    if (it.among("aAeEfFgG")) {
-      static_cast<void>(it.has('L') ? va_arg(rest, long double) : va_arg(rest, double));
+    if (it.among("aAeEfFgG") && it.has('L')) {
+      [[maybe_unused]] const auto skipped = va_arg(rest, long double);
+    } else if (it.among("aAeEfFgG")) {
+      static_cast<void>(va_arg(rest, double));
     } else if (it.letter != 'm') {
       const char* text = va_arg(rest, const char*);  // an integer takes the same room
       if (it.letter == 's' && !it.has('l') && text != nullptr)
