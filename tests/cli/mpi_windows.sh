@@ -5,7 +5,7 @@ set -eu
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 # shellcheck source=tests/mpi/finds.sh
 . "$FAULTLINE_SOURCE_DIR/tests/mpi/finds.sh"
-needs cc gcc
+needs cc gcc c++
 cd "$scratch"
 sources=$FAULTLINE_SOURCE_DIR/tests/mpi
 for name in windows files wrong_access; do exits 0 "$SIMULATE" cc "$sources/$name.c" -o "$name"; done
@@ -62,3 +62,7 @@ exits 0 mpirun -n 3 --seeds 1..3 ./windows
 finds store race-free 'rank 0 writes in a store @'
 finds load race-free 'rank 0 reads in a load @'
 finds early buffers-untouched 'loads @ from the receive buffer of MPI_Get @'
+
+exits 0 c++ -std=c++20 -I "$FAULTLINE_SOURCE_DIR" "$sources/shadow.cpp" -o shadow
+exits 0 ./shadow
+says out '^8 accesses before a race'

@@ -1,0 +1,96 @@
+#!/bin/sh
+# Threads in ranks, the time of computing, callers in reports, and jobs that do not begin.
+set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+needs cc gcc jq
+cd "$scratch"
+cases=$FAULTLINE_SOURCE_DIR/tests/mpi/cases
+mpirun() { "$SIMULATE" mpirun "$@"; }
+build() { # NAME FLAG...
+  name=$1
+  shift
+  exits 0 "$SIMULATE" cc "$@" "$cases/$name.c" -o "$name"
+}
+at_level() { # NAME LEVEL: the same program with another level
+  sed "s/MPI_THREAD_[A-Z]*, &level/MPI_THREAD_$2, \&level/" "$cases/$1.c" >level.c
+  exits 0 "$SIMULATE" cc -fopenmp level.c -o level
+}
+
+for name in thread_level thread_multiple hybrid_clock hybrid_race thread_turns; do build "$name" -fopenmp; done
+exits 1 mpirun -n 2 --seeds 1..10 ./thread_level
+says err 'MPI_Sendrecv at thread_level.c:11.* in thread [1-3], but MPI_Init_thread at thread_level.c:6 has provided MPI_THREAD_FUNNELED'
+at_level thread_level SERIALIZED
+exits 1 mpirun -n 2 --seeds 1..10 ./level
+says err 'MPI_THREAD_SERIALIZED'
+at_level thread_level MULTIPLE
+exits 0 mpirun -n 2 --seeds 1..10 ./level
+exits 0 mpirun -n 2 --seeds 1..10 --json ./thread_multiple
+[ "$(jq -c .output out)" = '["1\n","0\n"]' ] || fail "the threads have not exchanged their ranks"
+exits 0 mpirun -n 2 --seeds 1..5 ./thread_turns
+says out '^1.0 s 1.0 s $'
+exits 1 mpirun -n 2 --seeds 1..5 ./thread_turns unordered
+says err 'nothing orders that after MPI_Comm_size at thread_turns.c'
+exits 0 mpirun -n 1 --seeds 1..3 ./hybrid_clock
+says out '^0.000000 s $'
+exits 1 mpirun -n 2 ./hybrid_race
+says err 'race-free.* has a data race: thread . [a-z]* at hybrid_race.c:10.*, and thread . [a-z]* at hybrid_race.c:10'
+
+build scaling -O2
+exits 0 mpirun -n 2 ./scaling
+says err 'assumed: computing takes no time'
+exits 2 mpirun --compute-time ./scaling
+says err 'cannot count what it computes'
+build scaling -O2 --instrument
+exits 0 mpirun -n 1 --compute-time --json ./scaling
+alone=$(jq '.measures["mpi.time-us"]' out)
+exits 0 mpirun -n 8 --compute-time --json ./scaling
+[ "$(jq "$alone / .measures[\"mpi.time-us\"] | . > 7.5 and . < 8" out)" = true ] || fail "8 ranks should be nearly 8 times as fast"
+build calibration
+exits 1 mpirun -n 1 --cpu-limit 1s ./calibration
+says err 'loops .* computing takes no time'
+build calibration --instrument
+exits 0 mpirun -n 1 --compute-time ./calibration
+
+build polling
+exits 0 mpirun -n 2 --json ./polling
+[ "$(jq '.measures["mpi.time-us"]' out)" = 5000010 ] || fail "a poll should end when its message comes"
+build error_in_status
+exits 0 mpirun -n 2 ./error_in_status
+says out '^1 1 $'
+for flag in -O0 -O2; do
+  build skipped_reduction "$flag"
+  exits 1 mpirun ./skipped_reduction
+  says err 'first part in their collective 1: .*c:6 (from skipped_reduction.c:1[56]), and rank . at .*c:6 (from skipped_reduction.c:1[56])'
+done
+build broadcast_received
+exits 1 mpirun ./broadcast_received
+says err 'rank 0 has called MPI_Bcast at broadcast_received.c:9, which no receive can match'
+
+# The lowest seed that fails is reported, however many run at a time.
+exits 0 "$SIMULATE" cc "$FAULTLINE_SOURCE_DIR/examples/mpi/race.c" -o race
+exits 1 mpirun --seeds 1..50 --json --jobs 1 ./race
+mv out one
+exits 1 mpirun --seeds 1..50 --json --jobs 4 ./race
+cmp one out || fail "--jobs has changed the report"
+
+echo 'int part(void) { return 0; }' | cc -shared -fPIC -x c - -o libpart.so
+echo 'int part(void); int main(void) { return part(); }' >plain.c
+exits 0 "$SIMULATE" cc plain.c -L. -lpart -o plain
+exits 2 mpirun ./plain
+says err 'refused .*cannot start'
+export LD_LIBRARY_PATH=.
+exits 3 mpirun ./plain
+says err 'no rank has called MPI_Init'
+exits 1 mpirun -n 2 ./error_in_status : -n 1 ./plain
+says err 'rank 2 ends without MPI_Init'
+
+if command -v script >/dev/null; then
+  build prompt
+  # The terminal stays open after one Ctrl-D.
+  mkfifo keys
+  exec 3<>keys
+  printf '7\n\004' >&3
+  timeout 20 script -qec "'$SIMULATE' mpirun -n 1 ./prompt" /dev/null <keys >out || fail "one Ctrl-D should end the input"
+  says out 'How many? 7'
+fi
