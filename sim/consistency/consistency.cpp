@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "sim/consistency/elle.hpp"
+
 namespace sim::check {
 
 namespace {
@@ -65,12 +67,17 @@ constexpr std::array<std::pair<Consistency, Consistency>, 28> kImplied{{
     {linearizable, strict_serializable},
 }};
 
-constexpr std::array<std::pair<std::string_view, Consistency>, 16> kOtherNames{{
+constexpr std::array<std::pair<std::string_view, Consistency>, 21> kOtherNames{{
     {"PL-1", read_uncommitted},
     {"PL-2", read_committed},
     {"PL-2.99", repeatable_read},
     {"PL-SI", snapshot_isolation},
     {"PL-3", serializable},
+    {"conflict-serializable", serializable},
+    {"view-serializable", serializable},
+    {"1SR", serializable},
+    {"session-serializable", strong_session_serializable},
+    {"PL-SS", strict_serializable},
     {"strong-serializable", strict_serializable},
     {"strong-session-serializability", strong_session_serializable},
     {"RC", read_committed},
@@ -98,7 +105,10 @@ constexpr std::array<std::uint64_t, kInfo.size()> kAllImplied = [] {
 
 std::span<const ConsistencyInfo> all_consistencies() { return kInfo; }
 
-std::string_view to_text(Consistency name) { return kInfo.at(static_cast<std::size_t>(name)).text; }
+std::string_view to_text(Consistency name) {
+  const ElleModel* further = elle_model(name);
+  return further != nullptr ? further->text : kInfo.at(static_cast<std::size_t>(name)).text;
+}
 
 std::optional<Consistency> consistency_named(std::string_view text) {
   for (const ConsistencyInfo& info : kInfo) {
@@ -107,10 +117,15 @@ std::optional<Consistency> consistency_named(std::string_view text) {
   for (const auto& [name, model] : kOtherNames) {
     if (name == text) return model;
   }
+  for (const ElleModel& model : elle_models()) {
+    if (model.text == text || (!text.empty() && model.adya == text)) return model.name();
+  }
   return std::nullopt;
 }
 
 bool implies(Consistency strong, Consistency weak) {
+  if (elle_model(weak) != nullptr) return strong == weak || implies(strong, strict_serializable);
+  if (const ElleModel* further = elle_model(strong)) return implies(further->base, weak);
   return (kAllImplied[static_cast<std::size_t>(strong)] >> static_cast<unsigned>(weak) & 1U) != 0;
 }
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/consistency/elle.hpp"
 #include "sim/consistency/judge.hpp"
 #include "sim/consistency/objects/judge.hpp"
 #include "sim/consistency/objects/sequential.hpp"
@@ -43,6 +44,12 @@ bool reads_whole(const History& history) {
   return !all.empty() && std::all_of(all.begin(), all.end(), [](const Operation& op) {
     return op.f == "add" && (op.output.boolean() == nullptr || op.output == op.input);
   });
+}
+
+bool may_ask(ModelName model, Consistency consistency) {
+  const ElleModel* further = elle_model(consistency);
+  const std::vector<Consistency> may = askable(model);
+  return std::find(may.begin(), may.end(), further != nullptr ? further->base : consistency) != may.end();
 }
 
 }  // namespace
@@ -94,11 +101,7 @@ std::optional<Question> question_named(std::string_view text) {
     const std::string_view before = text.substr(0, text.size() - info.text.size());
     if (!before.ends_with('-')) continue;
     const auto consistency = consistency_named(before.substr(0, before.size() - 1));
-    if (!consistency) continue;
-    const auto may = askable(info.name);
-    if (std::find(may.begin(), may.end(), *consistency) != may.end()) {
-      return Question{.model = info.name, .consistency = consistency};
-    }
+    if (consistency && may_ask(info.name, *consistency)) return Question{.model = info.name, .consistency = consistency};
   }
   return std::nullopt;
 }
@@ -407,8 +410,8 @@ std::optional<Judgement> judge_existence(const History& history, const Limits& l
 Result<Judgement> judge_by_numbers(const Question& asked, const Recorded& recorded, const Limits& limits) {
   Question question = asked;
   if (!question.consistency) question.consistency = usual_consistency(question.model);
-  const std::vector<Consistency> may = askable(question.model);
-  if (question.consistency && std::find(may.begin(), may.end(), *question.consistency) == may.end()) {
+  if (question.consistency && !may_ask(question.model, *question.consistency)) {
+    const std::vector<Consistency> may = askable(question.model);
     std::string names;
     for (const Consistency c : may) names += (names.empty() ? "" : ", ") + std::string(to_text(c));
     return cannot_judge(question,

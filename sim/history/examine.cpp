@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/consistency/elle.hpp"
 #include "sim/consistency/workloads/common.hpp"
 #include "sim/history/guess.hpp"
+#include "sim/history/maelstrom.hpp"
 #include "sim/history/remarks.hpp"
 #include "sim/history/trial.hpp"
 
@@ -113,12 +115,21 @@ class Examiner {
 
   std::optional<Error> as_guessed() {
     const Guess guess = guess_subject(out_.recorded, marks_.closing);
-    if (guess.certain()) return as_one(guess.subject);
+    if (guess.certain()) return as_one(with_unmarked_end(guess.subject));
     if (const std::vector<Part> parts = parts_of_run(*history()); !parts.empty()) return as_parts(parts);
     if (!guess.foreign.empty()) return lacks_functions(guess.subject, guess.foreign, *history());
     out_.label = "no model";
     out_.judgement.explanation = why_uncertain(guess);
     return std::nullopt;
+  }
+
+  // history.txt has no marks. So only its end tells Maelstrom's counters, which may lag, from Jepsen's.
+  Subject with_unmarked_end(const Subject& subject) {
+    const bool counter = format_ == Format::txt && subject == subject_of(ModelName::counter);
+    if (!counter || !workloads::ends_with_final_reads(*history())) return subject;
+    const auto subtracts = [](const Operation& op) { return op.input.integer() != nullptr && *op.input.integer() < 0; };
+    return *subject_named(std::any_of(history()->operations.begin(), history()->operations.end(), subtracts) ? "pn-counter"
+                                                                                                             : "g-counter");
   }
 
   Trial trial_of(const Subject& subject, std::optional<Consistency> consistency) {
@@ -130,9 +141,10 @@ class Examiner {
               .unstated = {.initial = !request_.initial && !dialect_.states_initial,
                            .nil_reads = !request_.nil_reads_match_any.has_value() && !dialect_.states_nil_reads},
               .limits = request_.limits};
-    // The registers of Knossos' tests are 0 at first, and the keys of Porcupine's are "". Those of jepsen.independent are nil.
+    // The registers of Knossos' tests are 0 at first, and the keys of Porcupine's are "". Those of jepsen.independent are nil,
+    // also in its file for each key. That has no keys, but unlike Knossos' files it has indices.
     const bool keyless = history() != nullptr && !history()->operations.empty() && !history()->operations.front().key;
-    if (out.unstated.initial && (format_ == Format::kv || (format_ == Format::edn && keyless))) {
+    if (out.unstated.initial && (format_ == Format::kv || (format_ == Format::edn && keyless && !dialect_.indexed))) {
       out.unstated.other_initial = dialect_.initial;
     }
     return out;
@@ -163,7 +175,9 @@ class Examiner {
   Result<Judgement> explained(const Trial& trial, Recorded& recorded, const std::vector<bool>& closing) const {
     auto judged = hold(trial, recorded, closing);
     if (!judged.ok()) return judged;
-    std::string mistake = trial.subject.model == ModelName::kv ? "" : mistaken_type(recorded, *judged);  // kv compares texts
+    // kv compares texts, and the numbers of kafka are keys and offsets too.
+    const bool typed = trial.subject.model != ModelName::kv && trial.subject.model != ModelName::kafka;
+    std::string mistake = typed ? mistaken_type(recorded, *judged) : "";
     if (!mistake.empty()) judged->notes.insert(judged->notes.begin(), std::move(mistake));
     find_the_others(trial.question, recorded, request_.limits, *judged);
     return judged;
@@ -193,7 +207,8 @@ class Examiner {
     std::uint64_t steps = 0;
     for (const Part& part : parts) {
       const std::vector<Consistency> may = askable(part.guess.subject.model);
-      const bool asked = std::find(may.begin(), may.end(), request_.consistency) != may.end();
+      const ElleModel* further = request_.consistency ? elle_model(*request_.consistency) : nullptr;
+      const bool asked = std::find(may.begin(), may.end(), further != nullptr ? further->base : request_.consistency) != may.end();
       const Trial trial = trial_of(part.guess.subject, asked ? request_.consistency : std::nullopt);
       auto judged = judge_part(trial, part);
       if (!judged.ok()) return judged.error();

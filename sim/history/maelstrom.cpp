@@ -194,6 +194,18 @@ Result<Judgement> judge_final_reads(const History& history, const std::vector<bo
                              (marked ? " marked as final" : " at the end") + " must be right (--model counter judges every read)"});
 }
 
+bool ends_with_final_reads(const History& history) {
+  std::uint64_t last_add = 0;
+  std::map<std::int64_t, const Operation*> last;  // by process
+  for (const Operation& op : history.operations) {
+    if (!op.is("read")) last_add = std::max(last_add, op.outcome == Outcome::ok ? op.returned : op.invoked);
+    last[op.process] = &op;
+  }
+  const auto is_final = [&](const auto& it) { return it.second->is("read") && it.second->invoked > last_add; };
+  const auto is_done = [&](const auto& it) { return it.second->outcome == Outcome::info || is_final(it); };
+  return std::any_of(last.begin(), last.end(), is_final) && std::all_of(last.begin(), last.end(), is_done);
+}
+
 std::optional<std::uint64_t> start_of_last_polls(const History& history, const std::vector<bool>& closing) {
   std::optional<std::uint64_t> marked;
   std::optional<std::uint64_t> unmarked;

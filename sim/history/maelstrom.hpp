@@ -19,6 +19,9 @@ Judgement judge_echo(const History& history);
 /// of the history, one of each process. Finding: wrong-sum. Error: a value that is no whole number, or an overflow.
 Result<Judgement> judge_final_reads(const History& history, const std::vector<bool>& closing);
 
+/// Whether a history ends as Maelstrom's tests of counters do: when no add is open, each process that has not crashed reads.
+bool ends_with_final_reads(const History& history);
+
 /// The position at which Jepsen's last polls of a log begin, which must see every message. It is an `assign` that `closing` marks.
 /// A file without marks shows it as an `assign` after a `crash` after the last send.
 std::optional<std::uint64_t> start_of_last_polls(const History& history, const std::vector<bool>& closing);

@@ -79,8 +79,28 @@ Result<Judgement> or_worse(Judgement first, Result<Judgement> second) {
   return second;
 }
 
+// A poll that succeeded, and whose completion only repeats its call. An empty result would be a map.
+bool lacks_result(const Operation& op) {
+  const Value::List* steps = op.output.list();
+  const auto bare = [](const Value& step) { return head_of(step) == "poll" && step.list()->back().map() == nullptr; };
+  return op.is("poll") && op.outcome == Outcome::ok &&
+         (op.output.is_nil() || (steps != nullptr && std::any_of(steps->begin(), steps->end(), bare)));
+}
+
+Result<Judgement> judge_messages(const History& history, const std::vector<bool>& closing) {
+  const std::optional<std::uint64_t> last_polls = workloads::start_of_last_polls(history, closing);
+  auto judged = workloads::judge_kafka(history, {.last_polls = last_polls});
+  const auto blind = [&](const Operation& op) { return op.invoked > *last_polls && lacks_result(op); };
+  if (!last_polls || !judged.ok() || judged->verdict != Verdict::invalid || !any_operation(history, blind)) return judged;
+  judged = workloads::judge_kafka(history);
+  if (!judged.ok() || judged->verdict != Verdict::valid) return judged;
+  judged->verdict = Verdict::undecided;
+  judged->explanation = "the file does not record what the last polls returned, and no other poll has seen all messages";
+  return judged;
+}
+
 Result<Judgement> judge_log(const History& history, const std::vector<bool>& closing) {
-  auto judged = workloads::judge_kafka(history, {.last_polls = workloads::start_of_last_polls(history, closing)});
+  auto judged = judge_messages(history, closing);
   return judged.ok() ? or_worse(*std::move(judged), workloads::judge_committed_offsets(history)) : judged;
 }
 

@@ -97,7 +97,9 @@ TEST_CASE("read committed and read atomic", "[check][causal]") {
   const Log fractured = sessions("0 [[w x 1] [w y 1]]\n1 [[r x nil] [r y 1]]");
   CHECK(valid(fractured, read_committed));
   CHECK_FALSE(valid(fractured, read_atomic));
-  const Log early = sessions("0 [[w x 1] [w y 1]]\n1 [[r y 1] [r x nil]]");
+  Log early = sessions("0 [[w x 1] [w y 1]]\n1 [[r y 1] [r x nil]]");
+  CHECK(valid(early, read_committed));  // Adya's
+  early.sessions_in_models = true;
   CHECK_FALSE(valid(early, read_committed));
   Log own = sessions("0 [[w x 1]]\n0 [[r x nil]]");
   CHECK(valid(own, read_atomic));

@@ -51,10 +51,17 @@ class Oracle {
     return true;
   }
 
+  bool monotonic_view() {
+    monotonic_ = true;
+    const bool out = weak(Consistency::read_committed);
+    monotonic_ = false;
+    return out;
+  }
+
   // Adya's PL-1 and, with `reads`, PL-2. Some order of the transactions agrees with the order of all versions. With `reads`, it
   // also agrees with the reads, and no aborted value is read. A transaction that reads a register and writes it writes the later
-  // version.
-  bool isolated(bool reads) {
+  // version. The order also keeps `keep`.
+  bool isolated(bool reads, Beyond keep = Beyond::data) {
     relation_.assign(n_, std::vector<bool>(n_, false));
     live_.assign(n_, false);
     for (std::size_t t = 0; t < n_; ++t) live_[t] = log_.txn(t).outcome == Outcome::ok;
@@ -78,7 +85,7 @@ class Oracle {
       for (std::size_t i = 0; i < order.size(); ++i) rank[order[i]] = i;
       bool fine = keeps_lists(rank);
       for (const std::size_t a : order) {
-        for (const std::size_t b : order) fine = fine && !(wr(a, b) && rank[a] > rank[b]);
+        for (const std::size_t b : order) fine = fine && !((wr(a, b) || before(a, b, keep)) && rank[a] > rank[b]);
       }
       if (fine) return true;
     } while (std::next_permutation(order.begin(), order.end()));
@@ -285,7 +292,9 @@ class Oracle {
       return false;
     };
     switch (model) {
-      case read_committed: return std::find(read.seen_earlier.begin(), read.seen_earlier.end(), t2) != read.seen_earlier.end();
+      case read_committed:
+        return (monotonic_ || log_.sessions_in_models) &&
+               std::find(read.seen_earlier.begin(), read.seen_earlier.end(), t2) != read.seen_earlier.end();
       case read_atomic: return wr(t2, t3) || (log_.sessions_in_models && so(t2, t3));
       case read_your_writes: return so(t2, t3);
       case monotonic_reads: return any([&](std::size_t t) { return wr(t2, t) && so(t, t3); });
@@ -399,6 +408,7 @@ class Oracle {
 
   const Log& log_;
   bool lists_;
+  bool monotonic_ = false;
   std::size_t n_;
   std::vector<bool> done_;
   std::vector<int> stage_;

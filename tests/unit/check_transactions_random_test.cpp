@@ -83,7 +83,8 @@ void compare_weak(const Shape& shape, std::uint64_t first, std::uint64_t last, b
     }
   }
   for (const Consistency model : kWeak) {
-    if (shape.kind == Kind::list_append && model == Consistency::read_committed) continue;
+    // Without sessions, only dirty reads break read committed.
+    if ((shape.kind == Kind::list_append || !sessions) && model == Consistency::read_committed) continue;
     INFO(to_text(model) << " " << counts[model].first << " " << counts[model].second);
     CHECK(counts[model].first > 0);
     CHECK(counts[model].second > 0);

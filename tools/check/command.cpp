@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/check/caveats.hpp"
+#include "sim/consistency/elle.hpp"
 #include "sim/consistency/question.hpp"
 #include "sim/core/words.hpp"
 #include "sim/history/examine.hpp"
@@ -288,6 +289,7 @@ std::optional<Asked> understood(const CheckOptions& options) {
   check::Request& request = asked.request;
   std::vector<std::string> consistencies;
   for (const check::ConsistencyInfo& c : check::all_consistencies()) consistencies.emplace_back(c.text);
+  for (const check::ElleModel& model : check::elle_models()) consistencies.emplace_back(model.text);
   if (!named("--format", options.format, check::format_named, format_names(), asked.format)) return std::nullopt;
   if (!named("--model", options.model, check::subject_named, check::subject_names(), request.subject)) return std::nullopt;
   if (!named("--consistency", options.consistency, check::consistency_named, consistencies, request.consistency))

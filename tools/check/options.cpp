@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "sim/consistency/consistency.hpp"
+#include "sim/consistency/elle.hpp"
 #include "sim/consistency/format.hpp"
 #include "sim/consistency/models.hpp"
 #include "tools/host/options.hpp"
@@ -30,6 +31,8 @@ std::string models_help() {
       "\n\nConsistency, from weak to strong. Transactions accept all but the last two, register accepts all,\n"
       "and other objects only the last two. The models from bank to comments have rules of their own:";
   for (const check::ConsistencyInfo& c : check::all_consistencies()) out += fmt::format("\n  {:<35}{}", c.text, c.summary);
+  out += "\n\nFurther models of Elle, for transactions and register:";
+  for (const check::ElleModel& m : check::elle_models()) out += fmt::format("\n  {:<35}{}", m.text, m.summary);
   return out;
 }
 

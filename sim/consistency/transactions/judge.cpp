@@ -6,6 +6,7 @@
 
 #include "sim/consistency/transactions/cycles.hpp"
 #include "sim/consistency/transactions/explain.hpp"
+#include "sim/consistency/transactions/further.hpp"
 #include "sim/consistency/transactions/infer.hpp"
 #include "sim/consistency/transactions/versions.hpp"
 #include "sim/consistency/transactions/weak.hpp"
@@ -475,6 +476,7 @@ Kind kind_of(const Log& log) {
 }
 
 Result<Judgement> judge(const Log& log, Kind kind, Consistency wanted, const Limits& limits, const Assumptions& assume) {
+  if (const ElleModel* further = elle_model(wanted)) return judge_further(log, kind, *further, limits, assume);
   if (log.keys() >= Edge::kKeys)
     return Error{"", std::to_string(log.keys()) + " objects are more than transactions can be judged with"};
   auto judged = Judge(log, kind, wanted, limits, assume, false).run();

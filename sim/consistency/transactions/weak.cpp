@@ -37,8 +37,9 @@ std::string_view name_of(Consistency model) {
 
 class Weak {
  public:
-  Weak(const Inferred& all, Kind kind, const Limits& limits)
-      : all_(all), log_(all.log), kind_(kind), limits_(limits), sights_(all, kind) {}
+  /// `monotonic`: read committed stands for monotonic atomic view.
+  Weak(const Inferred& all, Kind kind, const Limits& limits, bool monotonic)
+      : all_(all), log_(all.log), kind_(kind), limits_(limits), monotonic_(monotonic), sights_(all, kind) {}
 
   WeakStudy run(std::span<const Consistency> models) {
     for (const Consistency model : models) judge(model);
@@ -123,6 +124,7 @@ class Weak {
   }
 
   void bind_committed(std::uint32_t t) {
+    if (!monotonic_) return;
     for (const Sight& read : sights_.reads(t)) {
       const auto seen = sights_.seen(t).subspan(0, read.seen_before);
       for (const std::uint32_t other : seen) {
@@ -532,6 +534,7 @@ class Weak {
   const Log& log_;
   Kind kind_;
   Limits limits_;
+  bool monotonic_;
   Sights sights_;
   Consistency model_ = causal;
   std::vector<Bound> bounds_;
@@ -544,14 +547,7 @@ class Weak {
   WeakStudy out_;
 };
 
-}  // namespace
-
-bool is_weak(Consistency model, Kind kind) {
-  if (model == read_committed) return kind == Kind::rw_register;
-  return !name_of(model).empty();
-}
-
-WeakStudy judge_weak(const Inferred& all, Kind kind, std::span<const Consistency> models, const Limits& limits) {
+WeakStudy study_weak(const Inferred& all, Kind kind, std::span<const Consistency> models, const Limits& limits, bool monotonic) {
   // The work grows with the number of elements in all lists that were read.
   std::uint64_t elements = 0;
   for (const Access& a : all.log.accesses()) elements += 1 + (a.list() ? a.count() : 0);
@@ -562,7 +558,23 @@ WeakStudy judge_weak(const Inferred& all, Kind kind, std::span<const Consistency
                       std::to_string(limits.steps) + " steps and " + std::to_string(limits.bytes) + " bytes allow";
     return out;
   }
-  return Weak(all, kind, limits).run(models);
+  return Weak(all, kind, limits, monotonic).run(models);
+}
+
+}  // namespace
+
+bool is_weak(Consistency model, Kind kind) {
+  if (model == read_committed) return kind == Kind::rw_register;
+  return !name_of(model).empty();
+}
+
+WeakStudy judge_weak(const Inferred& all, Kind kind, std::span<const Consistency> models, const Limits& limits) {
+  return study_weak(all, kind, models, limits, all.log.sessions_in_models);
+}
+
+WeakStudy judge_monotonic_view(const Inferred& all, Kind kind, const Limits& limits) {
+  const Consistency model = read_committed;
+  return study_weak(all, kind, {&model, 1}, limits, true);
 }
 
 }  // namespace sim::check::transactions

@@ -4,7 +4,8 @@
 // All models but one have the same form (Biswas and Enea, OOPSLA 2019). There must be an order of the transactions that contains
 // the session order (so) and the reads-from relation (wr). Assume that t3 reads object x from t1, and t2 also wrote x. If t3 must
 // see t2, then t2 must come before t1 in this order. The models differ in this condition. t3 must see t2 if:
-// - read committed: t3 read something from t2 before this read;
+// - monotonic atomic view: t3 read something from t2 before this read. This is Biswas and Enea's read committed, and so that of
+//   logs with sessions_in_models. For other logs read committed is Adya's PL-2, in which t3 need not see anything;
 // - read atomic: t3 reads anything from t2, or t2 came before t3 in its session;
 // - causal convergence: t2 is in t3's causal past, by any number of so and wr (CyclicCF of Bouajjani et al., POPL 2017);
 // - read your writes: t2 came before t3 in its session;
@@ -49,5 +50,7 @@ bool is_weak(Consistency model, Kind kind);
 
 /// Judges by each of the models. The result is exact, unless a limit is reached.
 WeakStudy judge_weak(const Inferred& all, Kind kind, std::span<const Consistency> models, const Limits& limits);
+/// The same for monotonic atomic view. Its findings are filed under read committed.
+WeakStudy judge_monotonic_view(const Inferred& all, Kind kind, const Limits& limits);
 
 }  // namespace sim::check::transactions

@@ -52,6 +52,7 @@ struct Dialect {
   ProcessNames clients{};            ///< processes that events call by a name; it grows while they are read
   std::vector<std::string> notes{};  ///< what the reader could not use; complete at the end
   std::vector<std::string> assumed{};
+  bool indexed = false;  ///< events have the member index, as Jepsen writes them
 };
 
 /// Reads the events of a text in order. Its memory does not grow with the text.

@@ -153,6 +153,7 @@ class MapEvents final : public EventReader {
       if (name == "f") found.f = held.is_nil() ? nullptr : &held;
       if (name == "key") found.key = held.is_nil() ? nullptr : &held;
       if (name == "time") time(held, out);
+      if (name == "index") dialect_.indexed = true;
       if (name == "value") out.value = std::move(const_cast<Value&>(held));  // the map is ours; Value has no other way in
       if (name == "final?" || name == "seek-to-beginning?") out.closing = out.closing || held == Value(true);
     }
