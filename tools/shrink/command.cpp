@@ -72,10 +72,22 @@ std::string size_row(std::string_view name, std::uint64_t before, std::uint64_t 
   return fmt::format("{:<11}{:>14} -> {}\n", name, grouped(before), bold(grouped(after)));
 }
 
-std::string table_text(const Shrunk& shrunk) {
+/// Several systems get a row each: their sum would count services and stores among the nodes.
+std::string node_rows(const Scenario& original, const Shrunk& shrunk) {
+  if (original.systems.size() == 1) return size_row("nodes", shrunk.before.nodes, shrunk.after.nodes);
+  const std::vector<SystemPlan>& left = shrunk.smallest.scenario.systems;
+  std::string out;
+  for (const SystemPlan& system : original.systems) {
+    const auto same = std::find_if(left.begin(), left.end(), [&](const SystemPlan& it) { return it.name == system.name; });
+    out += size_row(system.name, system.members.size(), same == left.end() ? 0 : same->members.size());
+  }
+  return out;
+}
+
+std::string table_text(const Scenario& original, const Shrunk& shrunk) {
   const RunSize& before = shrunk.before;
   const RunSize& after = shrunk.after;
-  return size_row("nodes", before.nodes, after.nodes) + size_row("clients", before.clients, after.clients) +
+  return node_rows(original, shrunk) + size_row("clients", before.clients, after.clients) +
          size_row("events", before.events, after.events) + size_row("deliveries", before.delivered, after.delivered) +
          size_row("timers", before.timers, after.timers) + size_row("faults", before.faults, after.faults) +
          fmt::format("{:<11}{:>14} -> {}\n", "time", brief(before.virtual_time), bold(brief(after.virtual_time)));
@@ -96,7 +108,8 @@ std::string shrunk_json(const Shrunk& shrunk, const Report& report, const Value&
 
 /// `replay` is the command that runs the result again. Empty: the bundle could not be written. `limit` is the time that
 /// shrinking had, in seconds. The search for the decisive event gets a tenth of it more.
-std::string shrunk_text(const Shrunk& shrunk, const Report& report, const std::string& replay, double wall, double limit) {
+std::string shrunk_text(const Scenario& original, const Shrunk& shrunk, const Report& report, const std::string& replay,
+                        double wall, double limit) {
   const ShrinkCase& it = shrunk.smallest;
   Run run(it.scenario, it.seed, {.decisions = it.decisions});
   std::string out = fmt::format("{}  seed {}\n\n", bold(it.scenario.name), it.seed);
@@ -111,7 +124,7 @@ std::string shrunk_text(const Shrunk& shrunk, const Report& report, const std::s
   out += story_text(run, kStoryLines, 80, named);
   out += "\nverdict    " + violation_text(*report.violation());
   out += fmt::format("omitted    {} of this seed's messages and timers\n\n", grouped(it.decisions.omissions.size()));
-  out += table_text(shrunk);
+  out += table_text(original, shrunk);
   out += fmt::format(
       "shrunk     {} runs in {:.1f} s; {}\n", grouped(shrunk.runs), wall,
       shrunk.complete ? "none of what is left can go" : yellow("stopped before its end: more runs may make it smaller"));
@@ -161,8 +174,9 @@ Exit shrink_bundle(const ShrinkArguments& arguments, const Registry& registry) {
   const Exit exit = why.empty() ? Exit::ok : Exit::usage;
   if (*out == "-") return exit;  // the bundle itself is the output
   const bool kept = why.empty();
-  print(arguments.json ? shrunk_json(*shrunk, report, kept ? Value(*out) : Value(), wall)
-                       : shrunk_text(*shrunk, report, kept ? replay_command(arguments.program, *out) : "", wall, *seconds));
+  print(arguments.json
+            ? shrunk_json(*shrunk, report, kept ? Value(*out) : Value(), wall)
+            : shrunk_text(opened->scenario, *shrunk, report, kept ? replay_command(arguments.program, *out) : "", wall, *seconds));
   return exit;
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/scenario/json.hpp"
@@ -66,6 +67,9 @@ bool take_bundle(RunSource& source, const Bundle& bundle, const Registry& regist
   auto opened = load_bundle(source.path, bundle, registry, errors);
   if (!opened && stored_will_do && !errors.empty()) {
     const Error& first = errors.front();
+    const auto needs_allow = [](const Error& error) { return error.what.ends_with("name it with --allow"); };
+    if (std::all_of(errors.begin(), errors.end(), needs_allow))
+      return take_stored_run(source, bundle, "; without --allow its program is not started");
     const std::string what = first.what.substr(0, first.what.find(", expected one of"));
     return take_stored_run(source, bundle, fmt::format("; {} cannot repeat it: {}: {}", this_version(), first.where, what));
   }
