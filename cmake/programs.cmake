@@ -56,7 +56,7 @@ faultline_tool(omp OBJECTS tools_programs_openmp_omp USES tool_search tool_symbo
 
 # ---- Nodes in any language: the protocols `maelstrom` and `maelstrom-service`, the command, and the labs that programs can solve.
 faultline_library(tools_programs_ptrace FOLDER tools/programs/ptrace EXCEPTIONS SEES sim/core tools/host/os tools/host/symbols)
-set(of_command command.cpp results.cpp scenario.cpp)
+set(of_command command.cpp onlooker.cpp results.cpp scenario.cpp)
 faultline_command(programs/maelstrom EXCEPT ${of_command} SEES sim/history tools/programs/ptrace)
 faultline_module(maelstrom OBJECTS tools_programs_ptrace tools_programs_maelstrom USES tool_check tool_symbols)
 set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES module_maelstrom)

@@ -87,7 +87,7 @@ bad 'floods the network' 'yes "{\"src\":\"n0\",\"dest\":\"n1\",\"body\":{}}" | h
 cpu=1
 bad 'loops: it computed for 1 s' 'while :; do :; done'
 tested 1 --bin sleep 100
-says out 'n1 has not answered init within 10s'
+says out 'n[1-5] has not answered init within 10s'
 tested 1 -w unique-ids --bin ./node --time-limit 3 continue
 says out 'none of [0-9]* operations has succeeded'
 # shellcheck disable=SC2016 # the node expands it

@@ -38,6 +38,7 @@ exits 2 "$SIMULATE" replay "$bundle" --allow "$nodes/shell_node.sh"
 exits 0 "$SIMULATE" validate store/latest/scenario.json
 exits 0 "$SIMULATE" export "$bundle" --to jsonl
 says out '"type":"generate_ok"'
+says err 'without --allow its program is not started'
 says out '"kind":"note","node":"n[01]","text":"request 1"'
 starts_at_most 0 "opening files"
 
@@ -50,6 +51,7 @@ says out 'confirmed'
 exits 0 "$SIMULATE" replay "$bundle" --until violation --show n0 --show n1 --allow ./node
 says out 'stderr.*request 2'
 exits 0 "$SIMULATE" shrink "$bundle" --allow ./node --runs 150 --out small.json
+says out 'nodes 2 -> [12] services 4 ->'
 [ "$(sed 's/.*"events":\([0-9]*\),.*/\1/' small.json)" -lt 25 ] || fail "the shrunk run is long: $(cat out)"
 exits 0 "$SIMULATE" why small.json --allow ./node
 says out 'unique-ids'
@@ -72,4 +74,4 @@ changing='[ "${dest%%,*}" != \"n1\" ] || [ "$number" -lt 3 ] || { read -r id <co
 echo 1 >count
 tested 0 -w unique-ids --bin ./shell_node.sh --node-count 2 --time-limit 3 "$changing"
 exits 4 "$SIMULATE" replay t/bundle.json --allow shell_node.sh
-says err 'the first difference is at n1, in its step 4 '
+says err 'the first difference is at n1, in its step 5 '

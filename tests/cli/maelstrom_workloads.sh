@@ -6,7 +6,7 @@ set -eu
 needs python3
 needs_ptrace
 
-# solved CODE WORKLOAD SERVICE BUG FLAG...: `check` must come to the same verdict from history.edn.
+# solved CODE WORKLOAD SERVICE BUG FLAG...: `check` must come to the same verdict from history.edn and history.txt.
 solved() {
   verdict=$1 workload=$2 service=$3 bug=$4
   shift 4
@@ -14,7 +14,8 @@ solved() {
 }
 checked() {
   cp out report
-  exits "$verdict" "$SIMULATE" check t/history.edn
+  exits "$verdict" "$SIMULATE" check t/history.edn "$@"
+  exits "$verdict" "$SIMULATE" check t/history.txt "$@"
   cp report out
 }
 
@@ -26,6 +27,7 @@ done
 solved 0 unique-ids lin-tso ''
 solved 1 echo lin-kv shouts
 says out 'n[01] has answered the echo "Please echo [0-9]*" with'
+checked
 solved 1 unique-ids lin-kv counts
 checked
 for name in broadcast g-set; do
@@ -33,9 +35,11 @@ for name in broadcast g-set; do
   says out 'the final read at n[01] lacks'
   checked
 done
-solved 1 pn-counter own ''
-says out 'though the adds sum up to'
-checked
+for name in g-counter pn-counter; do
+  solved 1 "$name" own ''
+  says out 'though the adds sum up to'
+  checked
+done
 solved 1 kafka own ''
 checked
 solved 1 kafka lin-kv hides-the-last
@@ -45,11 +49,15 @@ checked
 # seq-kv serves old states, but loses no write. lww-kv loses writes.
 solved 1 lin-kv seq-kv '' --concurrency 4
 says out 'maelstrom.linearizable-kv'
+checked
 solved 0 txn-list-append seq-kv '' --consistency-models serializable
+checked --consistency serializable
 solved 1 txn-list-append seq-kv ''
+checked
 solved 1 g-set lww-kv ''
 solved 0 txn-rw-register own '' --consistency-models read-uncommitted,read-committed --availability total --nemesis partition
 solved 1 txn-rw-register own ''
+checked
 
 # Error codes: the operation has surely failed, or nobody knows.
 for error in 0:info 1:fail 10:fail 11:fail 12:fail 13:info 14:fail 20:fail 21:fail 22:fail 30:fail 1000:info; do
@@ -84,6 +92,7 @@ says err 'n0: n0 n1'
 solved 1 g-counter own '' --node-count 1 --nemesis crash --nemesis-interval 1
 solved 0 g-counter own saves --node-count 1 --nemesis crash --nemesis-interval 1
 solved 0 lin-kv lin-kv '' --nemesis partition,loss,duplicates,delay,clog,pauses,clocks,crashes,kill --nemesis-interval 0.5 --node-count 5
+checked
 
 # The last command of Gossip Glomers has an en dash.
 solved 0 txn-rw-register own '' --concurrency 2n --consistency-models read-committed --availability total "$(printf '\342\200\223')-nemesis" partition

@@ -38,7 +38,9 @@ def change(key, default, how):
             own[key] = new
             return result
         reply = yield from call(service, type="cas", key=key, to=new, create_if_not_exists=True, **{"from": old})
-        if reply["type"] == "cas_ok":
+        if reply.get("code") == 20:  # lww-kv creates no key by a cas
+            reply = yield from call(service, type="write", key=key, value=new)
+        if reply["type"] != "error":
             return result
 
 
@@ -89,6 +91,8 @@ def answer(kind, body):
         reply = yield from call(service, **{name: value for name, value in body.items() if name != "msg_id"})
         return {name: value for name, value in reply.items() if name != "in_reply_to"}
     empty = 0 if workload.endswith("counter") else []
+    if kind == "read" and bug == me + "-forgets":
+        return {"value": empty}
     if kind == "read":
         return {"messages" if workload == "broadcast" else "value": (yield from get("all", empty))}
     more = body["delta"] if "delta" in body else [body.get("message", body.get("element"))]

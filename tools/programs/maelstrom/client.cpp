@@ -67,7 +67,9 @@ void Client::start(Ctx& ctx) {
   plan(ctx);
 }
 
-Time Client::deadline() const { return std::min(schedule.end, schedule.quiet + kConvergence) - 1_us; }
+Time Client::deadline() const {
+  return std::min(schedule.end, schedule.quiet + (catches_up() ? kCatchingUp : kConvergence)) - 1_us;
+}
 
 // As in Jepsen, the time between two operations is uniform, and an operation that is late begins at once.
 void Client::plan(Ctx& ctx) {
@@ -80,6 +82,7 @@ void Client::plan(Ctx& ctx) {
   const bool late = (converges(load) && due >= schedule.quiet) || (workload.until > Duration{} && due >= Time{} + workload.until);
   if (wait && !enough && !late) return ctx.set_timer(Next{}, due - now);
   if (!converges(load) || schedule.quiet == schedule.end) return ctx.tell(Finished{server, !converges(load)});
+  if (catches_up()) share_ends(ctx);
   const Time read = schedule.quiet + std::min(kRecovery, (schedule.end - schedule.quiet) * 2 / 3);
   ctx.set_timer(FinalRead{}, std::max(read, now) - now);
 }
@@ -90,6 +93,7 @@ void Client::on(Ctx& ctx, const Next&) {
 }
 
 void Client::on(Ctx& ctx, const FinalRead&) {
+  if (catches_up()) return catch_up(ctx);
   final = true;
   if (load == Load::kafka) return begin_final_polls(ctx);
   invoke(ctx, "read", "null", {"read"});
@@ -106,7 +110,8 @@ void Client::ask(Ctx& ctx, const Request& request) {
   const std::string members = fmt::format("{}{}\"msg_id\":{}", request.members, request.members.empty() ? "" : ",", ++msg_id);
   post(ctx, server, message_of(ctx.name(), asked, members));
   const Time now = ctx.steady_now();
-  ctx.set_timer(Timeout{}, final ? std::max(deadline(), now) - now : workload.give_up_after);
+  const Duration left = std::max(deadline(), now) - now;
+  ctx.set_timer(Timeout{}, !final ? workload.give_up_after : catches_up() ? std::min(left, workload.give_up_after) : left);
 }
 
 void Client::on(Ctx& ctx, const Timeout&) {
@@ -147,6 +152,7 @@ void Client::complete(Ctx& ctx, Outcome outcome, std::string value, std::int64_t
     offsets.clear();
   }
   if (!final) return plan(ctx);
+  if (catches_up()) return after_catching_up(ctx, op);
   if (load == Load::kafka && outcome == Outcome::ok) return begin_final_polls(ctx);
   ctx.tell(Finished{server, outcome == Outcome::ok});
 }

@@ -33,6 +33,8 @@ constexpr bool converges(Load load) { return load >= Load::broadcast && load <= 
 inline constexpr Duration kRecovery = 10_s;
 /// The quiet time that the final reads need.
 inline constexpr Duration kConvergence = 15_s;
+/// The same for clients of kafka that catch up: they poll for up to 10 s.
+inline constexpr Duration kCatchingUp = 21_s;
 
 /// Timers.
 struct Next {
@@ -43,6 +45,13 @@ struct FinalRead {
 };
 struct Timeout {
   SIM_DESCRIBE(Timeout)
+};
+
+/// From one client of kafka to another: by key, the last offset that it was given for a send.
+struct LogEnds {
+  std::string target;  ///< as in Workload
+  std::map<std::string, std::int64_t> offsets;
+  SIM_DESCRIBE(LogEnds, target, offsets)
 };
 
 struct Client {
@@ -75,9 +84,10 @@ struct Client {
   std::string polled{};                           ///< kafka: the result of a poll that is being committed
   std::vector<std::uint64_t> unread{};            ///< kafka: keys that the final polls have not reached
   std::uint32_t empty_polls = 0;                  ///< kafka: one more than the empty final polls in a row; 0 before the first
+  std::map<std::string, std::int64_t> ends{};     ///< kafka, if it catches up: as in LogEnds, of all sends that it knows
   SIM_DESCRIBE(Client, load, workload, schedule, server, process, born, due, operations, msg_id, final, open, asked, slots, offsets,
-               polled, unread, empty_polls)
-  using Inbox = Accepts<Message, Next, FinalRead, Timeout, check::Schedule>;
+               polled, unread, empty_polls, ends)
+  using Inbox = Accepts<Message, Next, FinalRead, Timeout, check::Schedule, LogEnds>;
 
   void start(Ctx& ctx);
   void on(Ctx&, const check::Schedule& given) { schedule = given; }
@@ -85,6 +95,7 @@ struct Client {
   void on(Ctx& ctx, const FinalRead&);
   void on(Ctx& ctx, const Timeout&);
   void on(Ctx& ctx, NodeId from, const Message& reply);
+  void on(Ctx& ctx, NodeId from, const LogEnds& theirs);
 
   // client.cpp
   void plan(Ctx& ctx);
@@ -104,6 +115,11 @@ struct Client {
   // kafka.cpp
   void begin_log_operation(Ctx& ctx);
   void begin_final_polls(Ctx& ctx);
+  /// Whether its final polls are Maelstrom's. A `retry_after` of its own asks for that, and is the longest pause between two.
+  bool catches_up() const { return load == Load::kafka && workload.retry_after != check::Workload{}.retry_after; }
+  void share_ends(Ctx& ctx) const;
+  void catch_up(Ctx& ctx);
+  void after_catching_up(Ctx& ctx, const Op& last);
   void take_log_answer(Ctx& ctx, const Message& reply);
   void take_poll(Ctx& ctx, const Message& reply);
 };

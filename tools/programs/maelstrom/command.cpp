@@ -21,7 +21,7 @@
 #include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/programs/maelstrom/journal.hpp"
-#include "tools/programs/maelstrom/program.hpp"
+#include "tools/programs/maelstrom/onlooker.hpp"
 #include "tools/programs/maelstrom/results.hpp"
 #include "tools/programs/maelstrom/scenario.hpp"
 #include "tools/programs/maelstrom/spec.hpp"
@@ -53,73 +53,6 @@ std::string program_at(const std::string& bin) {
   return {};
 }
 
-/// Follows a run, and prints the logs that were asked for.
-class Onlooker final : public Sink {
- public:
-  Onlooker(const MaelstromOptions& options, const Run& run, MaelstromResults& results)
-      : options_(options), run_(run), results_(results) {}
-
-  void write(const Record& record) override {
-    if (record.kind == RecordKind::deliver) print_message("recv", record.node, *record.what);
-  }
-
-  void after_event() {
-    const World& world = run_.world();
-    const NodeId node = world.last().node;
-    if (world.last().kind == EventKind::fault) return;
-    if (const auto* program = world.last().kind == EventKind::start ? world.node(node).as<maelstrom::Node>() : nullptr) {
-      results_.logs.try_emplace(name_of(node));
-      results_.client_messages += program->config().topology == maelstrom::Topology::none ? 2 : 4;
-    }
-    for (const Payload& told : world.told()) {
-      if (const auto* op = told.as<maelstrom::Op>()) results_.ledger.add(*op, world.now());
-      if (const auto* logged = told.as<maelstrom::Logged>()) add_to_log(node, logged->lines);
-      const auto* posted = told.as<maelstrom::Posted>();
-      if (posted == nullptr) continue;
-      const bool client = run_.protocol_of(node) == nullptr || run_.protocol_of(posted->to) == nullptr;
-      ++(client ? results_.client_messages : results_.server_messages);
-      if (options_.log_net_send) print_message("send", posted->to, posted->message);
-    }
-  }
-
- private:
-  const std::string& name_of(NodeId node) const { return run_.world().directory().node_names[index(node)]; }
-  std::string clock() const { return fmt::format("{:12.6f}", static_cast<double>(run_.world().now().ns) / 1e9); }
-
-  void print_message(std::string_view verb, NodeId to, const Payload& what) const {
-    if (const auto* message = what.as<maelstrom::Message>())
-      complain(fmt::format("{} {} {} -> {} {}", clock(), verb, message->src, name_of(to), message->body));
-  }
-  void add_to_log(NodeId node, const std::vector<std::string>& lines) {
-    for (const std::string& line : lines) {
-      results_.logs[name_of(node)].append(line).append("\n");
-      if (options_.log_stderr) complain(fmt::format("{} {}: {}", clock(), name_of(node), line));
-    }
-  }
-
-  const MaelstromOptions& options_;
-  const Run& run_;
-  MaelstromResults& results_;
-};
-
-MaelstromResults run_test(const Scenario& scenario, std::uint64_t seed, const MaelstromOptions& options) {
-  const std::vector<std::string> loads = enum_names<maelstrom::Load>();
-  MaelstromResults out{.load =
-                           static_cast<maelstrom::Load>(std::find(loads.begin(), loads.end(), options.workload) - loads.begin())};
-  Run run(scenario, seed);
-  Onlooker onlooker(options, run, out);
-  if (options.log_net_recv) run.world().watch(&onlooker);
-  Progress progress;
-  while (run.step()) {
-    onlooker.after_event();
-    if (options.log_stderr || options.log_net_send || options.log_net_recv) continue;
-    progress.show(static_cast<double>(run.world().now().ns), static_cast<double>(scenario.duration.ns),
-                  run.world().counters().events, "events");
-  }
-  out.report = run.report();
-  return out;
-}
-
 /// A new folder in store/, to which store/latest then leads. Empty: it cannot be made (reported).
 std::string new_store_folder(const std::string& workload) {
   const fs::path all = fs::path(kStore) / workload;
@@ -143,7 +76,7 @@ bool write_results(const std::string& folder, const Scenario& scenario, const Ma
     return why.empty();
   };
   bool written = make_folder(folder + "/node-logs") && write(folder + "/history.edn", history_edn(results)) &&
-                 write(folder + "/results.edn", results_edn(figures)) &&
+                 write(folder + "/history.txt", history_txt(results)) && write(folder + "/results.edn", results_edn(figures)) &&
                  write(folder + "/scenario.json", scenario.source.to_json() + "\n") &&
                  write(folder + "/" + kBundleFile, bundle_of(scenario, results.report, {}, frequency));
   for (const auto& [node, log] : results.logs) written = written && write(file_in(folder + "/node-logs", node, ".log"), log);
@@ -224,9 +157,10 @@ std::string test_text(const MaelstromOptions& options, const MaelstromResults& r
   for (const check::Caveat& it : caveats.not_checked) {
     if (report.violation() == nullptr) out += maelstrom_line("not checked", it.text());
   }
-  out += maelstrom_line("results", folder + ": history.edn, results.edn, node-logs, scenario.json, bundle.json");
+  out += maelstrom_line("results", folder + ": history.edn, history.txt, results.edn, node-logs, scenario.json, bundle.json");
   out += verdict_lines(report);
   if (report.violation() == nullptr) return out;
+  if (!results.stricter.empty()) out += maelstrom_line("", results.stricter);
   const std::string replay = replay_command(options.program, folder + "/" + kBundleFile);
   const auto command = [&](const char* label, const char* name) {
     return fmt::format("{:<18}{}\n", label, std::string(replay).replace(replay.find(" replay ") + 1, 6, name));
@@ -236,17 +170,13 @@ std::string test_text(const MaelstromOptions& options, const MaelstromResults& r
   return out + command("repeat it", "replay") + command("make it small", "shrink") + command("see it", "view");
 }
 
-std::optional<Scenario> scenario_of(const MaelstromOptions& options, const Registry& registry) {
-  const std::string bin = program_at(options.bin);
-  if (bin.empty()) return std::nullopt;
-  const auto document = maelstrom_scenario(options, bin);
+std::optional<Scenario> scenario_of(const MaelstromOptions& options, const std::string& bin, const Registry& registry,
+                                    std::optional<Duration> start) {
+  const auto document = maelstrom_scenario(options, bin, start);
   if (!document) {
     complain(document.error().where + ": " + document.error().what);
     return std::nullopt;
   }
-  note_input(bin);
-  allow_program(bin);
-  repeat_with_program(bin);
   return open_scenario("the scenario of this test", document->to_json(), options.sets, registry);
 }
 
@@ -257,16 +187,29 @@ Exit maelstrom_test(const MaelstromOptions& options) {
   faultline_add_maelstrom(catalog);
   Registry registry;  // a program that is linked with the engine alone has this command too
   for (check::SystemInfo& system : catalog.systems) registry.add(std::move(system));
-  const auto scenario = scenario_of(options, registry);
+  const std::string bin = program_at(options.bin);
+  if (bin.empty()) return Exit::usage;
+  note_input(bin);
+  allow_program(bin);
+  repeat_with_program(bin);
+  auto scenario = scenario_of(options, bin, registry, std::nullopt);
   const auto range = options.seeds.empty() ? explore::SeedRange{options.seed, options.seed + options.test_count - 1}
                                            : seeds_in("--seeds", options.seeds);
   if (!scenario || !range) return Exit::usage;
   const std::string folder = options.out.empty() ? new_store_folder(options.workload) : options.out;
   if (folder.empty() || !make_folder(folder)) return Exit::usage;
-  const Seeds seeds = range->first == range->last ? Seeds{.shown = range->first} : run_seeds(*scenario, *range, options.jobs);
-
-  remember_steps_of_programs();  // the bundle repeats the run
-  const MaelstromResults results = run_test(*scenario, seeds.shown, options);
+  Seeds seeds;
+  const auto run_all = [&](bool may_stop) {
+    seeds = range->first == range->last ? Seeds{.shown = range->first} : run_seeds(*scenario, *range, options.jobs);
+    remember_steps_of_programs();  // the bundle repeats the run
+    return run_maelstrom_seed(*scenario, seeds.shown, options, may_stop);
+  };
+  MaelstromResults results = run_all(true);
+  if (results.later_start) {  // Maelstrom begins when all nodes have answered init. A scenario needs a time for that
+    scenario = scenario_of(options, bin, registry, results.later_start);
+    if (!scenario) return Exit::usage;
+    results = run_all(false);
+  }
   const Value figures = maelstrom_figures(results);
   const ClaimReport* violation = results.report.violation();
   const bool written = write_results(folder, *scenario, results, figures, violation == nullptr ? std::nullopt : seeds.frequency);

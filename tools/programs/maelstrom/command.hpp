@@ -43,6 +43,8 @@ struct MaelstromOptions {
   bool real_time = false;
   std::string out;  ///< empty: a new folder in store/
   bool json = false;
+  std::vector<std::string> without{};
+  std::string initial{};  ///< JSON; empty: null
 };
 
 extern "C" Exit maelstrom_test(const MaelstromOptions& options);

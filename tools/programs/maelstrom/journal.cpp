@@ -132,6 +132,9 @@ guest::Step Journal::step(guest::Moment now, std::string input) {
   if (!last_) {
     d.add(std::string_view(program));
     for (const std::string& argument : origin_->command.arguments) d.add(std::string_view(argument));
+    const guest::Command& how = origin_->command;
+    if (how.call_takes != 0 || how.preemption != 0 || !how.diagnostics)
+      d.add(static_cast<std::uint64_t>(how.call_takes), std::uint64_t{how.preemption} * 2 + (how.diagnostics ? 1 : 0));
   }
   d.add(static_cast<std::uint64_t>(now.steady), static_cast<std::uint64_t>(now.wall));
   d.add(std::string_view(input));

@@ -1,5 +1,9 @@
 // The clients of the workload kafka. Each sends, and is a consumer of a few keys: it commits what it has polled, and a new consumer
-// of a key begins at the committed offset. At the end the clients share out all keys, and poll each from its beginning.
+// of a key begins at the committed offset.
+//
+// At the end they poll the logs from their beginning. Clients that catch up do so as in Jepsen (final-polls of jepsen.tests.kafka):
+// at each node, until they have seen the last acknowledged message of every key, for up to 10 s, whatever fails. Other clients
+// share out the keys, and stop after some empty polls.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -18,6 +22,7 @@ constexpr std::uint64_t kMostAssigned = 4;
 constexpr std::size_t kKeysOfFinalPoll = 16;
 /// A store may lag, so one empty poll does not show the end of a log.
 constexpr std::uint32_t kEmptyPollsAtEnd = 3;
+constexpr Duration kLastPollTakes = 1_s;
 
 std::string log_name(std::uint64_t key) { return fmt::format("\"{}\"", key); }
 
@@ -28,6 +33,11 @@ std::string offsets_member(const std::map<std::string, std::int64_t>& offsets) {
 }
 
 void begin_poll(Client& client, Ctx& ctx) { client.invoke(ctx, "poll", R"([["poll"]])", {"poll", offsets_member(client.offsets)}); }
+
+void note_end(Client& client, const std::string& key, std::int64_t offset) {
+  std::int64_t& end = client.ends.try_emplace(key, offset).first->second;
+  end = std::max(end, offset);
+}
 
 void become_new_consumer(Client& client, const Ctx& ctx) {
   client.process += static_cast<std::int64_t>(count_of_clients(ctx));
@@ -50,6 +60,41 @@ void Client::begin_log_operation(Ctx& ctx) {
   if (!value) return begin_poll(*this, ctx);
   const std::string key = log_name(key_in(ctx, slot));
   invoke(ctx, "send", fmt::format(R"([["send",{},{}]])", key, *value), {"send", fmt::format(R"("key":{},"msg":{})", key, *value)});
+}
+
+// Clients share no memory. The first one of each node hears from all others, and so polls all keys.
+void Client::share_ends(Ctx& ctx) const {
+  const std::size_t listeners = std::min(ctx.peers().size(), ctx.members(workload.target).size());
+  for (const NodeId other : ctx.peers().first(listeners)) {
+    if (other != ctx.self() && !ends.empty()) ctx.send(other, LogEnds{.target = workload.target, .offsets = ends});
+  }
+}
+
+void Client::on(Ctx&, NodeId, const LogEnds& theirs) {
+  if (final || theirs.target != workload.target) return;
+  for (const auto& [key, offset] : theirs.offsets) note_end(*this, key, offset);
+}
+
+// Jepsen's clients crash first. In a history.txt, only that shows where the final polls begin.
+void Client::catch_up(Ctx& ctx) {
+  if (std::exchange(final, true)) return begin_poll(*this, ctx);
+  invoke(ctx, "crash", "null", {""});
+  complete(ctx, check::Outcome::info, "null", kCrash);
+}
+
+void Client::after_catching_up(Ctx& ctx, const Op& last) {
+  if (last.f == "assign") return begin_poll(*this, ctx);
+  const auto seen = [&](const auto& end) { return offsets.contains(end.first) && offsets.at(end.first) > end.second; };
+  const bool late = ctx.steady_now() + kLastPollTakes >= deadline();
+  if (late || std::all_of(ends.begin(), ends.end(), seen)) return ctx.tell(Finished{server, true});
+  if (last.outcome != check::Outcome::info) return ctx.set_timer(FinalRead{}, ctx.jitter({}, workload.retry_after));
+  std::string keys = "[]";  // it is a new process, which has no keys yet
+  for (const auto& [key, end] : ends) {
+    offsets[key] = 0;
+    json::append(keys, key);
+  }
+  invoke(ctx, "assign", keys, {""});
+  complete(ctx, check::Outcome::ok, keys);
 }
 
 // It is called at the final read's time, and after each final operation that succeeds.
@@ -79,6 +124,7 @@ void Client::take_log_answer(Ctx& ctx, const Message& reply) {
     const auto offset = json::integer(json::member(reply.body, "offset"));
     if (!offset) return malformed(ctx, reply, "a whole number as offset");
     const std::vector<std::string_view> step = json::elements(json::elements(open->value)[0]);
+    if (catches_up()) note_end(*this, std::string(step[1]), *offset);
     return complete(ctx, check::Outcome::ok, fmt::format(R"([["send",{},[{},{}]]])", step[1], *offset, step[2]));
   }
   const std::string_view committed = json::member(reply.body, "offsets");

@@ -18,8 +18,17 @@ using Lines = std::vector<std::shared_ptr<const Ledger::Line>>;
 
 bool succeeded(const Op& op) { return op.outcome == check::Outcome::ok; }
 
-/// Jepsen looks only at the very last read, so there a node that lacks an element fails by chance. Here each final read counts.
-std::optional<std::string> missing_element(const Lines& lines, const std::vector<std::string>& names) {
+/// A final read of a set that lacks acknowledged elements.
+struct Lack {
+  const Ledger::Line* read = nullptr;
+  const Ledger::Line* add = nullptr;  ///< the first of them
+  std::ptrdiff_t more = 0;
+  bool by_chance = false;  ///< another final read lacks none, and Jepsen looks only at the very last one
+};
+
+std::optional<Lack> first_lack(const Lines& lines) {
+  std::optional<Lack> out;
+  bool any_complete = false;
   std::vector<const Ledger::Line*> added;
   for (const auto& line : lines) {
     const Op& op = line->op;
@@ -29,13 +38,20 @@ std::optional<std::string> missing_element(const Lines& lines, const std::vector
     const std::set<std::string_view> read(elements.begin(), elements.end());
     const auto lacks = [&](const Ledger::Line* add) { return !read.contains(add->op.value); };
     const auto first = std::find_if(added.begin(), added.end(), lacks);
-    if (first == added.end()) continue;
-    const auto more = std::count_if(first + 1, added.end(), lacks);
-    return fmt::format("the final read at {} lacks {}, which {} had acknowledged at {}{}", names[index(op.server)],
-                       (*first)->op.value, names[index((*first)->op.server)],
-                       to_text(Time{(*first)->at.ns / 1'000'000 * 1'000'000}), more == 0 ? "" : fmt::format(", and {} more", more));
+    any_complete = any_complete || first == added.end();
+    if (first != added.end() && !out)
+      out = {.read = line.get(), .add = *first, .more = std::count_if(first + 1, added.end(), lacks)};
   }
-  return std::nullopt;
+  if (out) out->by_chance = any_complete;
+  return out;
+}
+
+std::string lack_text(const Lack& lack, const std::vector<std::string>& names) {
+  return fmt::format(
+      "the final read at {} lacks {}, which {} had acknowledged at {}{}{}", names[index(lack.read->op.server)], lack.add->op.value,
+      names[index(lack.add->op.server)], to_text(Time{lack.add->at.ns / 1'000'000 * 1'000'000}),
+      lack.more == 0 ? "" : fmt::format(", and {} more", lack.more),
+      lack.by_chance ? " (Maelstrom lets this pass unless that read is its last: --without complete-final-reads)" : "");
 }
 
 check::Judgement invalid(std::string why) {
@@ -47,10 +63,24 @@ check::Judgement invalid(std::string why) {
 
 }  // namespace
 
+Lines Ledger::with_worst_read_last() const {
+  Lines out = lines_;
+  const std::optional<Lack> lack = first_lack(lines_);
+  if (!lack) return out;
+  const auto begins_final = [](const auto& line) { return line->op.final && !line->op.outcome; };
+  const auto is_worst = [&](const auto& line) { return begins_final(line) && line->op.process == lack->read->op.process; };
+  const auto worst = std::find_if(out.begin(), out.end(), is_worst);
+  assert(worst != out.end());
+  const auto at_once = [&](const auto& line) { return begins_final(line) && line->at == (*worst)->at; };
+  std::rotate(worst, worst + 1, std::find_if_not(worst, out.end(), at_once));
+  return out;
+}
+
 std::vector<Ledger::Count> Ledger::counts() const {
   std::map<std::string, Count> all;
   for (const auto& line : lines_) {
     const Op& op = line->op;
+    if (op.f == "crash") continue;  // it asks no node
     Count& count = all[op.f];
     count.f = op.f;
     count.invoked += op.outcome ? 0 : 1;
@@ -108,16 +138,17 @@ std::optional<std::string> Ledger::unavailable(Ratio least) const {
                          : fmt::format(". The first other one ended at {} with {}", to_text((*first)->at), (*first)->op.error));
 }
 
-check::Judgement Ledger::convergence(Load load, bool complete, const std::vector<std::string>& names) const {
+check::Judgement Ledger::convergence(Load load, bool complete, const std::vector<std::string>& names, bool strict) const {
   std::vector<bool> closing;
   bool any_final = false;
   for (const auto& line : lines_) {
     if (!line->op.outcome) closing.push_back(line->op.final);
     any_final = any_final || (line->op.final && succeeded(line->op) && line->op.f != "assign");
   }
-  if (!any_final) return invalid("no final read has succeeded");
-  if (load == Load::broadcast || load == Load::g_set) {
-    if (auto why = missing_element(lines_, names)) return invalid(*std::move(why));
+  if (strict && !any_final && !(load == Load::kafka && complete))
+    return invalid("no final read has succeeded (Maelstrom may let this pass: --without complete-final-reads)");
+  if (strict && (load == Load::broadcast || load == Load::g_set)) {
+    if (const auto lack = first_lack(lines_)) return invalid(lack_text(*lack, names));
   }
   if (load == Load::kafka && !complete) closing.assign(closing.size(), false);  // a message may be unseen because time ran out
   const check::Subject subject = *check::subject_named(enum_name(load));

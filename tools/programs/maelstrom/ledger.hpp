@@ -30,6 +30,10 @@ class Ledger {
   void add(const Op& op, Time at) { lines_.push_back(std::make_shared<const Line>(Line{op, at})); }
   const std::vector<std::shared_ptr<const Line>>& lines() const { return lines_; }
 
+  /// Jepsen judges a set by the read that began last, and the final reads begin at one moment. So their order is free. In these
+  /// lines the last one lacks an element, if any does.
+  std::vector<std::shared_ptr<const Line>> with_worst_read_last() const;
+
   /// By function, in the order of their names.
   std::vector<Count> counts() const;
   Count total() const;
@@ -38,7 +42,8 @@ class Ledger {
   /// A sentence if too few operations have succeeded, or none of one function.
   std::optional<std::string> unavailable(Ratio least) const;
   /// The verdict about a workload that converges. `complete`: all final reads have succeeded. `names` are those of the nodes.
-  check::Judgement convergence(Load load, bool complete, const std::vector<std::string>& names) const;
+  /// `strict` is Config::complete_final_reads.
+  check::Judgement convergence(Load load, bool complete, const std::vector<std::string>& names, bool strict = true) const;
   /// For each element of a set that stayed: the time from when it was known to the beginning of the last read without it. Sorted.
   std::vector<Duration> stable_latencies() const;
 

@@ -41,6 +41,14 @@ struct Logged {
   SIM_DESCRIBE(Logged, lines)
 };
 
+/// Told: a program gets a message of this sender in two parts.
+struct Split {
+  std::string src;
+  SIM_DESCRIBE(Split, src)
+};
+inline constexpr std::string_view kSplitIsStricter =
+    "A pipe allows that, but Maelstrom lets it pass, because it writes short lines whole (--without split-reads)";
+
 /// Told: a line of the history, in Jepsen's form.
 struct Op {
   std::int64_t process = 0;
@@ -66,6 +74,7 @@ enum ErrorCode : std::uint8_t {
   kTimeout = 0,
   kNotSupported = 10,
   kMalformedRequest = 12,
+  kCrash = 13,
   kNoSuchKey = 20,
   kPreconditionFailed = 22
 };

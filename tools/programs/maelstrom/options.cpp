@@ -62,6 +62,13 @@ void add_own_flags(CLI::App& test, MaelstromOptions& o) {
       ->type_name("PATH=VALUE")
       ->allow_extra_args(false);
   test.add_option("--env", o.env, "Pass this environment variable on to the nodes")->type_name("NAME")->allow_extra_args(false);
+  test.add_option("--without", o.without,
+                  "Leave out what is stricter than Maelstrom: preemption, split-reads,\njoined-reads or complete-final-reads")
+      ->type_name("NAMES")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  test.add_option("--initial", o.initial, "For txn-rw-register: what an unwritten key may read besides null, as JSON")
+      ->type_name("VALUE");
   test.add_flag("--real-time", o.real_time, "Run the nodes through pipes in real time, as where ptrace is missing");
   test.add_option("--out", o.out, "The folder for the results. Default: store/WORKLOAD/NUMBER")->type_name("DIR");
   test.add_flag("--json", o.json, "Print the report as one JSON object");

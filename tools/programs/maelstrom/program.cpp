@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tools/programs/maelstrom/json_text.hpp"
+#include "tools/programs/maelstrom/schemas.hpp"
 
 namespace sim::maelstrom {
 
@@ -12,7 +13,7 @@ namespace {
 
 /// The client that sends `init` and `topology`. The others are called c1, c2 and so on.
 constexpr std::string_view kSetupClient = "c0";
-constexpr Duration kSetupTime = 10_s;
+constexpr Duration kLongestHoldBack = 2_ms;
 constexpr std::size_t kLogLines = 12;
 
 /// What a program has sent to "disk".
@@ -42,6 +43,14 @@ std::vector<Message> setup_of(const Ctx& ctx, Topology topology) {
   return out;
 }
 
+/// Each node starts in the first half of a slot of its own, so no two clocks agree at the start. Any node may be the first.
+Duration start_delay(Ctx& ctx, Duration stagger) {
+  const std::span<const NodeId> peers = ctx.peers();
+  const auto own = static_cast<std::uint64_t>(std::find(peers.begin(), peers.end(), ctx.self()) - peers.begin());
+  const std::uint64_t slot = (own + ctx.choose_for_run("first-to-start", peers.size())) % peers.size();
+  return stagger * static_cast<std::int64_t>(slot) + ctx.jitter({}, stagger / 2);
+}
+
 }  // namespace
 
 std::vector<std::size_t> neighbours_in(Topology topology, std::size_t node, std::size_t count) {
@@ -66,23 +75,60 @@ std::vector<std::size_t> neighbours_in(Topology topology, std::size_t node, std:
 std::string Config::wrong() const {
   if (bin.empty()) return "\"bin\" is missing: the path of the program";
   if (availability > Ratio::one()) return "\"availability\" is a share of all operations, at most 100%";
+  if (std::max({preemption, split_reads, joined_reads}) > Ratio::one())
+    return "\"preemption\", \"split_reads\" and \"joined_reads\" are shares, at most 100%";
+  if (call_takes > 10_us || stagger > 1_s) return "\"call_takes\" is at most 10us, and \"stagger\" at most 1s";
+  if (!initial.empty() && !json::compact(initial)) return "\"initial\" is a text with JSON, such as \"0\"";
   if (cpu_seconds == 0 || most_messages == 0) return "\"cpu_seconds\" and \"most_messages\" are at least 1";
   const auto has_value = [](const std::string& name) { return name.find('=') != std::string::npos; };
   return std::any_of(env.begin(), env.end(), has_value) ? "\"env\" has only names: the values come from your environment" : "";
 }
 
 guest::Command Config::command() const {
-  return {.program = bin, .arguments = args, .variables = env, .cpu_seconds = cpu_seconds, .real_time = real_time};
+  return {.program = bin,
+          .arguments = args,
+          .variables = env,
+          .cpu_seconds = cpu_seconds,
+          .real_time = real_time,
+          .call_takes = call_takes.ns,
+          .preemption = static_cast<std::uint32_t>(preemption.billionths),
+          .diagnostics = diagnostics};
 }
 
 std::vector<Local> Program::start(Ctx& ctx) {
   journal_ = Journal(config_.command(), ctx.choose("process", std::uint64_t{1} << 62U), ctx.name());
   setup_ = setup_of(ctx, config_.topology);
   setup_due_ = ctx.steady_now() + kSetupTime;
-  return deliver(ctx, setup_.front());
+  if (config_.stagger == Duration{}) return deliver(ctx, setup_.front());
+  const Duration delay = start_delay(ctx, config_.stagger);
+  phase_ = Phase::unborn;
+  setup_due_ = setup_due_ + delay;
+  ctx.set_timer(Wake{}, delay);
+  return {};
 }
 
-std::vector<Local> Program::deliver(Ctx& ctx, const Message& message) { return feed(ctx, line_of(ctx, message)); }
+std::vector<Local> Program::deliver(Ctx& ctx, const Message& message) {
+  const bool joins = !unsent_.empty();
+  unsent_ += line_of(ctx, message);
+  if (phase_ != Phase::running) return {};
+  const std::size_t kept = joins || !ready() ? 0 : hold_back(ctx, message, unsent_.size());
+  std::string input = unsent_.substr(0, unsent_.size() - kept);
+  unsent_.erase(0, input.size());
+  if (!input.empty()) return feed(ctx, std::move(input));
+  set_wake(ctx);
+  return {};
+}
+
+// A pipe keeps no boundaries. Returns how many bytes at the end of a line wait for a moment, or for the next message.
+std::size_t Program::hold_back(Ctx& ctx, const Message& message, std::size_t bytes) {
+  const auto happens = [&](Ratio share) { return share > Ratio{} && ctx.stream("pipe").chance(share); };
+  const bool splits = happens(config_.split_reads);
+  if (!splits && !happens(config_.joined_reads)) return 0;
+  unsent_due_ = ctx.steady_now() + ctx.jitter({}, kLongestHoldBack);
+  if (!splits) return bytes;
+  ctx.tell(Split{message.src});
+  return 1 + ctx.choose("split", bytes - 1);
+}
 
 std::vector<Local> Program::request(Ctx& ctx, const Message& message) {
   if (ready()) return deliver(ctx, message);
@@ -91,7 +137,14 @@ std::vector<Local> Program::request(Ctx& ctx, const Message& message) {
 }
 
 std::vector<Local> Program::wake(Ctx& ctx) {
-  std::vector<Local> out = feed(ctx, {});
+  std::string input;
+  if (phase_ == Phase::unborn) {
+    phase_ = Phase::starting;
+    input = line_of(ctx, setup_.front());
+  } else if (phase_ == Phase::running && ctx.steady_now() >= unsent_due_) {
+    input = std::exchange(unsent_, {});
+  }
+  std::vector<Local> out = feed(ctx, std::move(input));
   if (!ready() && ctx.steady_now() >= setup_due_) {
     fail(ctx, kSpeaksTheProtocol,
          fmt::format("has not answered {0} within {1}. It must write {0}_ok with in_reply_to as one line, and flush its stdout",
@@ -111,19 +164,32 @@ std::vector<Local> Program::feed(Ctx& ctx, std::string input) {
   std::vector<Local> locals;
   const Time now = ctx.steady_now();
   for (bool first = true; !failed_ && (first || !input.empty()); first = false) {
+    if (!input.empty()) amid_line_ = !input.ends_with('\n');
     guest::Step step = journal_.step({.steady = now.ns, .wall = ctx.now().ns}, std::exchange(input, {}));
     keep_log(ctx, std::move(step.log));
     for (std::size_t i = 0; i < step.out.size() && !failed_; ++i) take_line(ctx, step.out[i], locals, input);
     if (!step.end.empty()) fail(ctx, step.unsupported ? kCanBeSimulated : kKeepsRunning, step.end);
-    std::optional<Time> next = step.wake ? std::optional(Time{*step.wake}) : std::nullopt;
-    if (!ready()) next = std::min(next.value_or(setup_due_), setup_due_);
-    if (next && !failed_) {
-      ctx.set_timer(Wake{}, std::max(*next, now) - now);
-    } else {
-      ctx.cancel_timer(Wake{});
+    wake_ = step.wake ? std::optional(Time{*step.wake}) : std::nullopt;
+    // A program that waits before it answers init may be waiting for a peer.
+    if (phase_ == Phase::starting && (!step.out.empty() || !wake_ || *wake_ > now + 1_ms)) {
+      phase_ = Phase::running;
+      input += std::exchange(unsent_, {});
     }
+    set_wake(ctx);
   }
   return locals;
+}
+
+void Program::set_wake(Ctx& ctx) const {
+  const Time now = ctx.steady_now();
+  std::optional<Time> next = wake_;
+  if (!ready()) next = std::min(next.value_or(setup_due_), setup_due_);
+  if (phase_ == Phase::running && !unsent_.empty()) next = std::min(next.value_or(unsent_due_), unsent_due_);
+  if (next && !failed_) {
+    ctx.set_timer(Wake{}, std::max(*next, now) - now);
+  } else {
+    ctx.cancel_timer(Wake{});
+  }
 }
 
 // Of a long trace of a crash, the first lines say what has happened in Go and Java, and the last ones in Python.
@@ -140,7 +206,10 @@ void Program::keep_log(Ctx& ctx, std::vector<std::string> lines) {
 }
 
 void Program::take_line(Ctx& ctx, const std::string& line, std::vector<Local>& locals, std::string& input) {
-  if (line.find_first_not_of(" \t\r") == std::string::npos) return;
+  if (line.find_first_not_of(" \t\r") == std::string::npos) {
+    if (config_.exact_messages) fail(ctx, kSpeaksTheProtocol, "wrote an empty line to stdout, which Maelstrom refuses");
+    return;
+  }
   const auto text = json::compact(line);
   if (!text)
     return fail(ctx, kSpeaksTheProtocol, "wrote a line to stdout that is no JSON (logs belong on stderr): " + clipped(line));
@@ -163,6 +232,9 @@ void Program::take_line(Ctx& ctx, const std::string& line, std::vector<Local>& l
                             config_.most_messages));
   }
   Message message{.type = clipped(json::text(json::member(body, "type")).value_or(""), 60), .src = *src, .body = std::string(body)};
+  if (const std::string refused = config_.exact_messages ? refusal_of(ctx, *text, *dest, message) : ""; !refused.empty())
+    return fail(ctx, kSpeaksTheProtocol, "sent a message that Maelstrom refuses: it has " + refused);
+  if (!config_.initial.empty() && message.type == "txn_ok") message.body = with_null_for(config_.initial, body);
   if (const auto node = node_named(ctx, *dest)) return post(ctx, *node, std::move(message));
   if (*dest == kSetupClient) return take_setup_reply(ctx, message, input);
   if (*dest == "disk" && message.type == "save" && !json::member(body, "value").empty())
@@ -171,6 +243,16 @@ void Program::take_line(Ctx& ctx, const std::string& line, std::vector<Local>& l
   fail(ctx, kSpeaksTheProtocol,
        *dest == "disk" ? "sent the disk something other than the type save with a value: " + last_sent_
                        : fmt::format("sent a message to {}, but nobody in this scenario has that name", json::quoted(*dest)));
+}
+
+// A node may pass a request on in its client's name.
+std::string Program::refusal_of(const Ctx& ctx, std::string_view line, const std::string& dest, const Message& message) const {
+  if (message.src != ctx.name() && message.src != kSetupClient && !node_named(ctx, message.src))
+    return fmt::format("the src {}, which is nobody's name. init gives a node its own", json::quoted(clipped(message.src, 40)));
+  if (std::string refused = refused_in_envelope(line); !refused.empty()) return refused;
+  const std::optional<NodeId> to = node_named(ctx, dest);
+  const bool to_client = to ? ctx.group_of(*to) == "clients" : dest == kSetupClient;
+  return to_client ? refused_in_answer(message, config_.topology != Topology::none) : "";
 }
 
 void Program::take_setup_reply(Ctx& ctx, const Message& reply, std::string& input) {
@@ -200,6 +282,7 @@ std::optional<NodeId> Program::node_named(const Ctx& ctx, const std::string& nam
 void Program::fail(Ctx& ctx, std::string_view claim, const std::string& predicate) {
   if (std::exchange(failed_, true)) return;
   std::string sentence = ctx.name() + " " + predicate;
+  if (amid_line_) sentence += fmt::format("\nIts last input ended within a line. {}", kSplitIsStricter);
   if (!last_sent_.empty()) sentence += "\nIts last message: " + last_sent_;
   if (!log_.empty()) sentence += "\nIts last lines on stderr:";
   for (const std::string& line : log_) sentence += "\n  " + line;

@@ -20,6 +20,9 @@ SIM_DESCRIBE_ENUM(Topology, none, grid, line, tree2, tree3, tree4, total)
 /// The neighbours of one of `count` nodes, by their indices.
 std::vector<std::size_t> neighbours_in(Topology topology, std::size_t node, std::size_t count);
 
+/// The time for the answers to `init` and `topology`.
+inline constexpr Duration kSetupTime = 10_s;
+
 struct Config {
   std::string bin{};
   std::vector<std::string> args{};
@@ -30,7 +33,17 @@ struct Config {
   std::uint32_t cpu_seconds = 5;
   std::uint32_t most_messages = 50'000;
   bool real_time = false;
-  SIM_DESCRIBE(Config, bin, args, env, topology, talks_to, availability, cpu_seconds, most_messages, real_time)
+  bool exact_messages = false;
+  Duration stagger{};
+  Duration call_takes{};
+  bool diagnostics = true;
+  Ratio preemption{};
+  Ratio split_reads{};
+  Ratio joined_reads{};
+  bool complete_final_reads = true;
+  std::string initial{};
+  SIM_DESCRIBE(Config, bin, args, env, topology, talks_to, availability, cpu_seconds, most_messages, real_time, exact_messages,
+               stagger, call_takes, diagnostics, preemption, split_reads, joined_reads, complete_final_reads, initial)
 
   std::string wrong() const;
   std::vector<std::string> programs() const { return {bin}; }
@@ -72,10 +85,20 @@ class Program {
   void fields(Visitor&& visitor) const {
     visitor(log_);
   }
-  friend bool operator==(const Program& a, const Program& b) { return a.journal_ == b.journal_ && a.held_ == b.held_; }
-  friend void hash_into(Digest& d, const Program& program) { d.add(program.journal_.digest(), program.held_.size()); }
+  friend bool operator==(const Program& a, const Program& b) {
+    return a.journal_ == b.journal_ && a.held_ == b.held_ && a.unsent_ == b.unsent_;
+  }
+  friend void hash_into(Digest& d, const Program& program) {
+    d.add(program.journal_.digest(), program.held_.size() + program.unsent_.size());
+  }
 
  private:
+  /// With Config::stagger, it is not running at once. Then messages wait until it has dealt with `init`.
+  enum class Phase : std::uint8_t { unborn, starting, running };
+
+  std::size_t hold_back(Ctx& ctx, const Message& message, std::size_t bytes);
+  void set_wake(Ctx& ctx) const;
+  std::string refusal_of(const Ctx& ctx, std::string_view line, const std::string& dest, const Message& message) const;
   std::vector<Local> feed(Ctx& ctx, std::string input);
   std::string line_of(const Ctx& ctx, const Message& message);
   void keep_log(Ctx& ctx, std::vector<std::string> lines);
@@ -90,6 +113,11 @@ class Program {
   std::string last_sent_;
   std::vector<Message> setup_;  // not answered yet; it has got the first
   std::vector<Message> held_;
+  Phase phase_ = Phase::running;
+  std::string unsent_;  // input that has not reached the pipe
+  Time unsent_due_{};
+  bool amid_line_ = false;    // the pipe has got only a part of its last one
+  std::optional<Time> wake_;  // as its last step has asked
   Time setup_due_{};
   std::uint64_t lines_in_ = 0;
   std::int64_t second_ = 0;

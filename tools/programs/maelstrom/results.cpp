@@ -68,6 +68,44 @@ std::string value_edn(const maelstrom::Op& op) {
   return "[" + out + "]";
 }
 
+/// An operation or a fault, with its parts as EDN.
+struct HistoryLine {
+  Time at{};
+  std::string process;
+  std::string_view type;
+  std::string_view f;
+  std::string value;
+  std::string_view mark{};
+  std::string error{};
+};
+
+std::vector<HistoryLine> history_lines(const MaelstromResults& results) {
+  std::vector<HistoryLine> out;
+  auto fault = results.report.faults.begin();
+  const auto faults_until = [&](Time time) {
+    for (; fault != results.report.faults.end() && fault->at <= time; ++fault)
+      out.push_back(
+          {.at = fault->at, .process = ":nemesis", .type = "info", .f = "fault", .value = text_json::quoted(fault->text)});
+  };
+  const bool set = results.load == maelstrom::Load::broadcast || results.load == maelstrom::Load::g_set;
+  for (const auto& line : set&& results.complete_final_reads ? results.ledger.with_worst_read_last() : results.ledger.lines()) {
+    faults_until(line->at);
+    const maelstrom::Op& op = line->op;
+    const bool marked = op.final && op.f != "poll" && op.f != "crash";
+    out.push_back({.at = line->at,
+                   .process = std::to_string(op.process),
+                   .type = op.outcome ? check::to_text(*op.outcome) : "invoke",
+                   .f = op.f,
+                   .value = value_edn(op),
+                   .mark = !marked            ? ""
+                           : op.f == "assign" ? ", :seek-to-beginning? true"
+                                              : ", :final? true",
+                   .error = op.error});
+  }
+  faults_until(Time::max());
+  return out;
+}
+
 }  // namespace
 
 Value maelstrom_figures(const MaelstromResults& results) {
@@ -85,6 +123,7 @@ Value maelstrom_figures(const MaelstromResults& results) {
   if (Value::Map stable = stable_latencies_of(results); !stable.empty())
     workload.emplace_back("stable-latencies", std::move(stable));
   if (violation != nullptr) workload.insert(workload.end(), {{"claim", violation->name}, {"error", violation->message}});
+  if (!results.stricter.empty()) workload.emplace_back("stricter", results.stricter);
   return Value::Map{{"valid?", verdict == "undecided" ? Value("unknown") : Value(verdict == "ok")},
                     {"stats", std::move(stats)},
                     {"availability", Value::Map{{"ok-fraction", share(all.ok, all.invoked, 1)}}},
@@ -126,22 +165,19 @@ std::string maelstrom_figures_text(const MaelstromResults& results) {
 std::string history_edn(const MaelstromResults& results) {
   std::string out;
   std::size_t number = 0;
-  auto fault = results.report.faults.begin();
-  const auto faults_until = [&](Time time) {
-    for (; fault != results.report.faults.end() && fault->at <= time; ++fault) {
-      out += fmt::format("{{:index {}, :time {}, :type :info, :process :nemesis, :f :fault, :value {}}}\n", number++, fault->at.ns,
-                         text_json::quoted(fault->text));
-    }
-  };
-  for (const auto& line : results.ledger.lines()) {
-    faults_until(line->at);
-    const maelstrom::Op& op = line->op;
-    const char* const mark = !op.final || op.f == "poll" ? "" : op.f == "assign" ? ", :seek-to-beginning? true" : ", :final? true";
-    out += fmt::format("{{:index {}, :time {}, :type :{}, :process {}, :f :{}, :value {}{}{}}}\n", number++, line->at.ns,
-                       op.outcome ? check::to_text(*op.outcome) : "invoke", op.process, op.f, value_edn(op), mark,
-                       op.error.empty() ? "" : ", :error :" + op.error);
+  for (const HistoryLine& line : history_lines(results)) {
+    out += fmt::format("{{:index {}, :time {}, :type :{}, :process {}, :f :{}, :value {}{}{}}}\n", number++, line.at.ns, line.type,
+                       line.process, line.f, line.value, line.mark, line.error.empty() ? "" : ", :error :" + line.error);
   }
-  faults_until(Time::max());
+  return out;
+}
+
+std::string history_txt(const MaelstromResults& results) {
+  std::string out;
+  for (const HistoryLine& line : history_lines(results)) {
+    out += fmt::format("{}\t:{}\t:{}\t{}{}\n", line.process, line.type, line.f, line.value,
+                       line.error.empty() ? "" : "\t:" + line.error);
+  }
   return out;
 }
 

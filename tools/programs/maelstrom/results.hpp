@@ -17,6 +17,9 @@ struct MaelstromResults {
   std::uint64_t client_messages = 0;  ///< from or to a client, also those of the setup
   std::uint64_t server_messages = 0;
   std::map<std::string, std::string> logs{};  ///< by node
+  bool complete_final_reads = true;           ///< as in Config
+  std::string stricter{};                     ///< a sentence, if Maelstrom would let the violation pass and its own does not say so
+  std::optional<Duration> later_start{};      ///< clients began before all nodes had answered init, and should begin then
 };
 
 /// The figures under Maelstrom's names.
@@ -26,8 +29,9 @@ std::string maelstrom_figures_text(const MaelstromResults& results);
 /// A label and a text, wrapped as in all reports. Line breaks in the text stay.
 std::string maelstrom_line(std::string_view label, std::string_view text);
 
-/// The files history.edn and results.edn.
+/// The files history.edn, history.txt and results.edn.
 std::string history_edn(const MaelstromResults& results);
+std::string history_txt(const MaelstromResults& results);
 std::string results_edn(const Value& figures);
 
 }  // namespace sim::cli

@@ -4,11 +4,14 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 
+#include "sim/consistency/elle.hpp"
 #include "sim/consistency/question.hpp"
 #include "sim/core/words.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/programs/maelstrom/client.hpp"
+#include "tools/programs/maelstrom/json_text.hpp"
 #include "tools/programs/maelstrom/program.hpp"
 #include "tools/programs/maelstrom/service.hpp"
 
@@ -20,6 +23,8 @@ using maelstrom::Load;
 
 /// What pipes and threads take in Maelstrom. Without any latency, a loop of messages would never let time pass.
 constexpr Duration kLeastLatency = 200_us;
+/// The mean time between the starts of two nodes.
+constexpr Duration kStagger = 4_ms;
 
 Duration of_seconds(double seconds) { return {static_cast<std::int64_t>(seconds * 1e6) * 1000}; }
 
@@ -38,7 +43,7 @@ class ScenarioWriter {
  public:
   explicit ScenarioWriter(const MaelstromOptions& options) : o_(options) {}
 
-  Result<Value> document(const std::string& bin) {
+  Result<Value> document(const std::string& bin, std::optional<Duration> start) {
     load_ = static_cast<Load>(one_of("--workload", o_.workload, enum_names<Load>()));
     in_range("--time-limit", o_.time_limit, 0.001, 1e6);
     in_range("--rate", o_.rate, o_.rate == 0 ? 0 : 0.0001, 1e6);
@@ -51,14 +56,19 @@ class ScenarioWriter {
       for (std::uint32_t i = 0; i < (o_.node_count == 0 ? 5 : o_.node_count); ++i) names_.push_back(fmt::format("n{}", first + i));
     }
     limit_ = of_seconds(o_.time_limit);
+    // What nodes send at their start arrives before the first partition.
+    start_ = start.value_or(kStagger * static_cast<std::int64_t>(names_.size()) + 30_ms + of_seconds(o_.latency / 1000) * 4);
     patience_ = load_ == Load::lin_kv ? std::max(1_s, of_seconds(o_.latency / 100)) : 5_s;
-    const Duration quiet = converges(load_) ? maelstrom::kConvergence : patience_ + 1_ms;
+    const Duration quiet = load_ == Load::kafka ? maelstrom::kCatchingUp
+                           : converges(load_)   ? maelstrom::kConvergence
+                                                : patience_ + 1_ms;
     Value::Map out{{"name", "maelstrom-" + o_.workload},
                    {"systems", Value::List{programs(bin), services()}},
                    {"network", network()},
                    {"clients", Value::List{clients()}}};
     add_faults(out);
-    out.insert(out.end(), {{"checks", checks()}, {"duration", time_text(limit_ + quiet)}, {"quiet", time_text(quiet)}});
+    out.insert(out.end(), {{"checks", checks()}, {"duration", time_text(start_ + limit_ + quiet)}, {"quiet", time_text(quiet)}});
+    if (load_ == Load::kafka) out.emplace_back("within", Value::Map{{"maelstrom.converges", time_text(quiet)}});
     if (error_) return *error_;
     return Value(std::move(out));
   }
@@ -93,13 +103,37 @@ class ScenarioWriter {
       config.emplace_back("availability", fmt::format("{:.6f}%", share * 100));
     }
     if (o_.real_time) config.emplace_back("real_time", true);
+    if (!o_.initial.empty()) config.emplace_back("initial", initial());
+    add_realism(config);
     return Value::Map{
         {"name", "nodes"}, {"protocol", "maelstrom"}, {"nodes", list_of_texts(names_)}, {"config", std::move(config)}};
   }
 
+  std::string initial() {
+    const auto value = maelstrom::json::compact(o_.initial);
+    if (load_ != Load::txn_rw_register) wrong("--initial", "only the workload txn-rw-register takes it");
+    if (!value || maelstrom::json::integer(*value).value_or(0) > 0)
+      wrong("--initial", fmt::format("found \"{}\", expected JSON such as 0. Clients write the numbers from 1 on", o_.initial));
+    return o_.initial;
+  }
+
+  // The defaults of these settings are those of the scenarios of earlier releases, which must keep their runs.
+  void add_realism(Value::Map& config) {
+    const std::vector<std::string> optional{"preemption", "split-reads", "joined-reads", "complete-final-reads"};
+    std::set<std::string> without;
+    for (const std::string& word : o_.without) without.insert(optional[one_of("--without", without_blanks(word), optional)]);
+    config.insert(config.end(),
+                  {{"exact_messages", true}, {"stagger", time_text(kStagger)}, {"call_takes", "100ns"}, {"diagnostics", false}});
+    if (!without.contains("preemption")) config.emplace_back("preemption", "10%");
+    if (!without.contains("split-reads")) config.emplace_back("split_reads", "2%");
+    if (!without.contains("joined-reads")) config.emplace_back("joined_reads", "5%");
+    if (without.contains("complete-final-reads")) config.emplace_back("complete_final_reads", false);
+  }
+
   static Value services() {
     const Value::List names(maelstrom::kServices.begin(), maelstrom::kServices.end());
-    return Value::Map{{"name", "services"}, {"protocol", "maelstrom-service"}, {"nodes", names}};
+    return Value::Map{
+        {"name", "services"}, {"protocol", "maelstrom-service"}, {"nodes", names}, {"config", Value::Map{{"lww_creates", false}}}};
   }
 
   // As in Maelstrom, clients have no latency: it would hide anomalies.
@@ -132,9 +166,12 @@ class ScenarioWriter {
     Value::Map out{{"count", count(all)},
                    {"workload", o_.workload},
                    {"interval", time_text(interval)},
-                   {"give_up_after", time_text(patience_)}};
+                   {"give_up_after", time_text(patience_)},
+                   {"from", time_text(start_)}};
     if (o_.rate == 0) out.emplace_back("rate", Value::Map{{"0s", count(0)}});
-    if (!converges(load_)) out.emplace_back("until", time_text(limit_));
+    if (!converges(load_)) out.emplace_back("until", time_text(start_ + limit_));
+    if (load_ == Load::g_counter) out.emplace_back("reads", "66.7%");    // Maelstrom drops the negative half of pn-counter's adds
+    if (load_ == Load::kafka) out.emplace_back("retry_after", "400ms");  // five final polls a second
     const bool transactions = load_ == Load::txn_list_append || load_ == Load::txn_rw_register;
     if (load_ == Load::lin_kv)
       out.emplace_back("keys", count(o_.key_count != 0 ? o_.key_count : std::max<std::uint64_t>(1, all / (2 * names_.size()))));
@@ -162,7 +199,7 @@ class ScenarioWriter {
     return out;
   }
 
-  // Each kind of fault happens once for sure, and then at random times.
+  // Each kind of fault happens once for sure, and then at random times. As in Jepsen, the first partition begins with the test.
   void add_faults(Value::Map& out) {
     const std::vector<std::string> kinds{"partition", "loss", "duplicate", "delay", "clog", "pause", "clock", "crash", "kill"};
     const Duration interval = of_seconds(o_.nemesis_interval);
@@ -182,14 +219,29 @@ class ScenarioWriter {
         mix.emplace_back(form);
         if (&form != &forms.front()) continue;
         const auto later = (limit_ - first) * static_cast<std::int64_t>(i) / static_cast<std::int64_t>(o_.nemesis.size() + 1);
-        form.emplace(form.begin(), "at", time_text(first + later / 1'000'000 * 1'000'000));
+        form.emplace(form.begin(), "at", time_text(kind == "partition" ? start_ : start_ + first + later / 1'000'000 * 1'000'000));
         sure.emplace_back(form);
       }
     }
     if (!remarks.empty()) out.emplace_back("remarks", std::move(remarks));
     if (mix.empty()) return;
     out.emplace_back("faults", std::move(sure));
-    out.emplace_back("nemesis", Value::Map{{"every", time_text(interval * 2)}, {"mix", std::move(mix)}});
+    out.emplace_back("nemesis", Value::Map{{"every", time_text(interval * 2)}, {"at", time_text(start_)}, {"mix", std::move(mix)}});
+  }
+
+  // Elle also takes the names of three models of single objects.
+  std::vector<std::string> consistency_models() const {
+    std::vector<std::string> out;
+    for (const std::string& given : o_.consistency_models) {
+      const std::string name = without_blanks(given);
+      if (name == "PRAM") {
+        out.insert(out.end(), {"monotonic-reads", "monotonic-writes", "read-your-writes"});
+      } else {
+        out.push_back(name == "linearizable" ? "strict-serializable" : name == "sequential" ? "strong-session-serializable" : name);
+      }
+    }
+    if (out.empty()) out.emplace_back("strict-serializable");
+    return out;
   }
 
   Value checks() {
@@ -202,11 +254,12 @@ class ScenarioWriter {
     const check::ModelName model = load_ == Load::txn_list_append ? check::ModelName::list_append : check::ModelName::rw_register;
     std::vector<std::string> known;
     for (const check::Consistency consistency : check::askable(model)) known.emplace_back(to_text(consistency));
-    for (const std::string& given :
-         o_.consistency_models.empty() ? std::vector<std::string>{"strict-serializable"} : o_.consistency_models) {
-      const auto named = check::consistency_named(without_blanks(given));
+    for (const check::ElleModel& further : check::elle_models()) known.emplace_back(further.text);
+    for (const std::string& given : consistency_models()) {
+      const auto named = check::consistency_named(given);
       const std::string& name = known[one_of("--consistency-models", named ? std::string(to_text(*named)) : given, known)];
-      if (load_ >= Load::txn_list_append) names.push_back(fmt::format("{}-{}", name, to_text(model)));
+      const std::string claim = fmt::format("{}-{}", name, to_text(model));
+      if (load_ >= Load::txn_list_append && std::find(names.begin(), names.end(), claim) == names.end()) names.push_back(claim);
     }
     for (std::string& name : names) name.insert(0, "maelstrom.");
     return list_of_texts(names);
@@ -215,6 +268,7 @@ class ScenarioWriter {
   const MaelstromOptions& o_;
   Load load_{};
   std::vector<std::string> names_;
+  Duration start_{};
   Duration limit_{};
   Duration patience_{};
   std::optional<Error> error_;
@@ -222,8 +276,8 @@ class ScenarioWriter {
 
 }  // namespace
 
-Result<Value> maelstrom_scenario(const MaelstromOptions& options, const std::string& bin) {
-  return ScenarioWriter(options).document(bin);
+Result<Value> maelstrom_scenario(const MaelstromOptions& options, const std::string& bin, std::optional<Duration> start) {
+  return ScenarioWriter(options).document(bin, start);
 }
 
 }  // namespace sim::cli

@@ -78,7 +78,9 @@ Served last_write_wins(Service& store, Ctx& ctx, const std::string& key, const M
     Service::Version& own = to.keys[key];
     if (std::tie(own.stamp, own.value) < std::tie(news->second.stamp, news->second.value)) own = news->second;
   }
-  return apply(store.replicas.at(ctx.choose("replica", 2)), key, request);
+  Service::Replica& replica = store.replicas.at(ctx.choose("replica", 2));
+  if (request.type == "cas" && !store.lww_creates && !value_at(replica, key)) return refusal(kNoSuchKey, "key does not exist");
+  return apply(replica, key, request);
 }
 
 Served served_by(Service& store, Ctx& ctx, const Message& request) {

@@ -2,8 +2,7 @@
 //
 //   lin-kv   linearizable: one map
 //   seq-kv   sequentially consistent: a request that changes nothing may see any of the last 32 states, but none before the one
-//   that
-//            its sender saw last
+//            that its sender saw last
 //   lww-kv   two replicas that take requests independently. Now and then they merge a key, and the greater timestamp wins
 //   lin-tso  a counter
 #pragma once
@@ -21,7 +20,15 @@ namespace sim::maelstrom {
 
 inline constexpr std::array<std::string_view, 4> kServices{"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
 
+struct ServiceConfig {
+  bool lww_creates = true;
+  SIM_DESCRIBE(ServiceConfig, lww_creates)
+};
+
 struct Service {
+  Service() = default;
+  explicit Service(const ServiceConfig& config) : lww_creates(config.lww_creates) {}
+
   /// Keys and values are JSON.
   struct Version {
     std::string value;
@@ -42,7 +49,8 @@ struct Service {
   std::array<Replica, 2> replicas;
   std::vector<Undo> undo;                     ///< seq-kv: of the last changes, the oldest first
   std::map<std::string, std::uint64_t> seen;  ///< seq-kv: by sender, the number of changes in the state that it saw last
-  SIM_DESCRIBE(Service, replicas, undo, seen)
+  bool lww_creates = true;
+  SIM_DESCRIBE(Service, replicas, undo, seen, lww_creates)
   using Inbox = Accepts<Message>;
 
   void start(Ctx& ctx);

@@ -4,6 +4,7 @@
 
 #include "sim/check/spec.hpp"
 #include "sim/check/surroundings.hpp"
+#include "sim/consistency/elle.hpp"
 #include "sim/consistency/question.hpp"
 #include "tools/programs/maelstrom/ledger.hpp"
 #include "tools/programs/maelstrom/program.hpp"
@@ -77,7 +78,8 @@ struct Converges {
         const Listener::Heard& heard = listener.by_load[load];
         const bool all = heard.finished >= clients.size();
         if (!all && nodes.now() < clients.front()->deadline()) return "the final reads have not ended";
-        verdicts[load] = clients.empty() ? check::Violation() : judged(nodes, load, heard.ledger, all && heard.complete);
+        const bool complete = (all && heard.complete) || (!clients.empty() && clients.front()->catches_up());
+        verdicts[load] = clients.empty() ? check::Violation() : judged(nodes, load, heard.ledger, complete);
       }
       if (verdicts[load]) return verdicts[load];
     }
@@ -89,7 +91,8 @@ struct Converges {
       names.resize(std::max<std::size_t>(names.size(), index(id) + 1));
       names[index(id)] = nodes.name(id);
     }
-    const check::Judgement judgement = ledger.convergence(load, complete, names);
+    const bool strict = nodes.node(nodes.members().front()).config().complete_final_reads;
+    const check::Judgement judgement = ledger.convergence(load, complete, names, strict);
     return judgement.verdict == check::Verdict::invalid ? check::Violation(judgement.explanation) : std::nullopt;
   }
 };
@@ -111,7 +114,16 @@ check::SystemInfo programs() {
        {"availability", "the share of the operations that must succeed"},
        {"cpu_seconds", "after this processor time without a wait, the program counts as looping"},
        {"most_messages", "with more messages than this within a second, a node counts as flooding"},
-       {"real_time", "run it through pipes in real time, as where ptrace is missing"}});
+       {"real_time", "run it through pipes in real time, as where ptrace is missing"},
+       {"exact_messages", "refuse what Maelstrom refuses: other members in a message or an answer, an unknown src, an empty line"},
+       {"stagger", "the mean time between the starts of two nodes"},
+       {"call_takes", "the virtual time of a system call, at most 10us"},
+       {"diagnostics", "false: .NET is told to open no pipes for a debugger"},
+       {"preemption", "the share of system calls before which a thread loses the processor, for up to 4 ms"},
+       {"split_reads", "the share of messages that reach stdin in two parts"},
+       {"joined_reads", "the share of messages that wait up to 2 ms for the next one"},
+       {"complete_final_reads", "each final read of a set has all elements, and some final read succeeds; false: as in Maelstrom"},
+       {"initial", "JSON that a transaction may read from an unwritten register, besides null"}});
   spec.costs(kCosts).watches_all();
   spec.conformance(kKeepsRunning, "no node exits, loops, or floods its output or the network");
   spec.conformance(kSpeaksTheProtocol, "each line on stdout is a message, and each answer has the form of its workload");
@@ -125,6 +137,8 @@ check::SystemInfo programs() {
        {std::pair(check::ModelName::list_append, Load::txn_list_append), {check::ModelName::rw_register, Load::txn_rw_register}}) {
     for (const check::Consistency consistency : check::askable(model))
       spec.history(to_text(check::Question{.model = model, .consistency = consistency}), enum_name(load));
+    for (const check::ElleModel& further : check::elle_models())
+      spec.history(to_text(check::Question{.model = model, .consistency = further.name()}), enum_name(load));
   }
   check::SystemInfo out = spec.info();
   out.workloads = {workload<Load::lin_kv>("read, write and cas of keys"),
@@ -142,6 +156,7 @@ check::SystemInfo programs() {
 
 check::SystemInfo services() {
   check::Spec<Service> spec("maelstrom-service", "the stores that such programs can use: lin-kv, seq-kv, lww-kv and lin-tso");
+  spec.config<ServiceConfig>({{"lww_creates", "whether lww-kv knows create_if_not_exists. In Maelstrom it does not"}});
   spec.conformance("has-a-known-name", "the name of each node is that of a service");
   check::SystemInfo out = spec.info();
   out.wrong_references = [](const Value&, const check::Surroundings& around) -> std::string {

@@ -176,6 +176,7 @@ Traced::Next Traced::take_output(Thread& t, Stream stream) {
   }
   t.answer(written);
   if (out) t.polls = 0;
+  if (out && !std::exchange(has_written_, true)) weigh_start(*t.process);
   return order_.below(one_switch_in) == 0 ? Next::other : Next::go;
 }
 
@@ -228,7 +229,8 @@ Traced::Next Traced::on_open(Thread& t) {
   const std::size_t first = t.call() == SYS_openat ? 1 : 0;
   const std::string path = t.text(t.argument(first));
   const bool writes = t.call() == SYS_creat || (t.small(first + 1) & O_ACCMODE) != O_RDONLY;
-  if (path.find("/hsperfdata_") != std::string::npos) {  // two runs of a JVM would quarrel about the file of their process id
+  // Two runs of a JVM would quarrel about the file of their process id. .NET would wait for a debugger at a named pipe.
+  if (path.find("/hsperfdata_") != std::string::npos || path.find("/clr-debug-pipe-") != std::string::npos) {
     t.answer(-EACCES);
     return Next::go;
   }

@@ -154,6 +154,7 @@ Traced::Next Traced::on_wait(Thread& t) {
 // The end of the first thread is reported only with that of all others, so it ends last.
 Traced::Next Traced::on_exit(Thread& t) {
   t.process->exiting = t.call() == SYS_exit_group;
+  if (t.process->exiting && !has_written_) cpu_of_ended_ += cpu_time_of(t.process->pid);
   if (t.process->exiting || t.tid != t.process->pid) return Next::first;
   t.wait = Wait{.last_thread = true};
   return Next::other;

@@ -19,7 +19,10 @@ faultline_vdso_clock_gettime:
   incq 24(%rcx)
   cmpq $256, 24(%rcx)
   jge 2f
-  addq $100, (%rcx)
+  mov $100, %eax
+  cmpq $16, 24(%rcx)
+  cmovg 32(%rcx), %rax
+  add %rax, (%rcx)
   mov 8(%rcx), %rax
   cmp $11, %edi
   ja 1f

@@ -23,6 +23,7 @@ class ClockPage {
     std::int64_t steady_origin = 0;
     std::int64_t wall_origin = 0;
     std::int64_t readings = 0;
+    std::int64_t later_reading = kReading;  ///< the time of each reading after 16 in a row
   };
 
   ClockPage();

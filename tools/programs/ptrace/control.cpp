@@ -17,6 +17,7 @@ namespace sim::guest {
 int Traced::resume(Thread& t, __ptrace_request how) {
   // The first thread of a process is reported only after the ends of all others. But to wait for one thread is much faster.
   pid_t awaited = t.signal != 0 || t.process->exiting ? -group_ : t.tid;
+  core_.bind(t.tid, t.core);
   ptrace(how, t.tid, nullptr, static_cast<long>(std::exchange(t.signal, 0)));
   running_ = &t;
   int status = 0;

@@ -20,6 +20,9 @@ struct Command {
   std::vector<std::string> variables{};  ///< names of environment variables that it gets besides those of language runtimes
   std::uint32_t cpu_seconds = 5;         ///< the longest computation without a wait
   bool real_time = false;                ///< use pipes, even if there is ptrace
+  std::int64_t call_takes = 0;           ///< the virtual time of a system call, in nanoseconds
+  std::uint32_t preemption = 0;          ///< billionths of the system calls before which a thread loses the processor
+  bool diagnostics = true;               ///< false: runtimes are told not to wait for a debugger
 };
 
 /// The clocks of its host, in nanoseconds since the run began.

@@ -58,8 +58,13 @@ class Filter {
     }
     give(SECCOMP_RET_TRACE);
   }
-  sock_fprog finish() {
+  void let_pass(long call) {
+    code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 1, static_cast<std::uint32_t>(call)});
     give(SECCOMP_RET_ALLOW);
+  }
+  /// `others` is the verdict on all calls that were not named.
+  sock_fprog finish(std::uint32_t others) {
+    give(others);
     return {static_cast<unsigned short>(code_.size()), code_.data()};
   }
 
@@ -68,6 +73,12 @@ class Filter {
   void give(std::uint32_t verdict) { code_.push_back({BPF_RET | BPF_K, 0, 0, verdict}); }
   std::vector<sock_filter> code_;
 };
+
+/// A filter that stops at all other calls lets these pass. Those that begin a thread or a program are events of ptrace. The rest
+/// manage memory, and runtimes make thousands of them.
+constexpr std::array<long, 13> kUnseenCalls{SYS_clone,    SYS_clone3,       SYS_fork,  SYS_vfork,  SYS_execve,
+                                            SYS_execveat, SYS_rt_sigreturn, SYS_mmap,  SYS_munmap, SYS_mprotect,
+                                            SYS_brk,      SYS_madvise,      SYS_mremap};
 
 /// The child's last step before exec. `filter` is a sock_fprog.
 __attribute__((no_sanitize("address", "thread", "undefined"))) const char* submit_to_tracer(const void* filter) {
@@ -132,7 +143,13 @@ bool names_random_device(const Thread& t) {
 
 std::string Traced::launch(const Command& command) {
   Filter filter;
-  for (const Call& call : calls()) filter.stop_at(call.number);
+  if (stops_at_all_calls()) {
+    for (const long call : kUnseenCalls) filter.let_pass(call);
+    filter.stop_at(SYS_exit);
+  } else {
+    for (const Call& call : calls()) filter.stop_at(call.number);
+  }
+  const sock_fprog program = filter.finish(stops_at_all_calls() ? SECCOMP_RET_TRACE : SECCOMP_RET_ALLOW);
   const std::vector<int> descriptors{input_.reader(), out_.writer.get(), err_.writer.get()};
   for (std::size_t i = 0; i < inodes_.size(); ++i) {
     struct stat info {};
@@ -142,7 +159,7 @@ std::string Traced::launch(const Command& command) {
     }
     inodes_.at(i) = info.st_ino;
   }
-  const cli::Spawned started = spawn_traced(command, descriptors, filter.finish());
+  const cli::Spawned started = spawn_traced(command, descriptors, program);
   if (failed_to_submit(started.failed)) return refusal(started.failed, started.error);
   if (!started) {
     end(end_by_failed_start(command, started), true);
@@ -199,6 +216,7 @@ void Traced::prepare_image(Thread& t) {
   }
   t.id = t.process->id;
   t.process->streams = {};
+  t.process->cpu_before = cpu_time_of(t.process->pid);
   timers_.remove_if([&](const Timer& timer) { return timer.process == t.process && timer.kind == Timer::Kind::posix; });
   if (constexpr std::uint64_t long_mode = 0x33; t.regs.cs != long_mode)
     return end("is a program of 32 bits, which cannot be simulated", true);
@@ -222,6 +240,30 @@ void Traced::prepare_image(Thread& t) {
   t.regs.orig_rax = ~0ULL;
   t.store_registers();
   set_auxiliary_vector(t, vdso);
+}
+
+// At the first output, of the process `node`. The node is that process since its exec, with all that still run and are not its
+// ancestors. The rest was spent on starting it. Real time decides here, but only about a remark.
+void Traced::weigh_start(const Process& node) {
+  constexpr std::int64_t least_waste = 20 * kMillisecond;
+  constexpr std::int64_t least_factor = 4;
+  std::int64_t own = 0;
+  std::int64_t waste = cpu_of_ended_;
+  long ancestor = node.parent;
+  for (auto process = processes_.rbegin(); process != processes_.rend(); ++process) {  // a child follows its parent
+    const bool launches = process->id == ancestor;
+    if (launches) ancestor = process->parent;
+    if (process->dead) continue;
+    const std::int64_t spent = cpu_time_of(process->pid);
+    const std::int64_t before = launches ? spent : process->cpu_before;
+    waste += before;
+    own += spent - before;
+  }
+  if (waste < least_waste || waste < least_factor * own) return;
+  remark(
+      "starts its node through a script or a launcher, which makes each start at least five times dearer. Build first, and name "
+      "the "
+      "program itself; for an interpreter, its real path and not the shim of a version manager");
 }
 
 // It follows the arguments and the environment on the stack. Without a vDSO, the program asks for the time by system calls.
@@ -250,7 +292,7 @@ bool Traced::emulate_instruction(Thread& t) {
   } else if (code[1] == 0xa2) {
     const auto leaf = static_cast<unsigned>(t.regs.rax);
     unsigned a = 0, b = 0, c = 0, d = 0;
-    __cpuid_count(leaf, static_cast<unsigned>(t.regs.rcx), a, b, c, d);
+    core_.with_cpuid([&] { __cpuid_count(leaf, static_cast<unsigned>(t.regs.rcx), a, b, c, d); });
     if (leaf == 1) b &= 0x00ffffffU;
     if (leaf == 1) c &= ~static_cast<unsigned>(bit_RDRND);
     if (leaf == 7) b &= ~static_cast<unsigned>(bit_RDSEED);

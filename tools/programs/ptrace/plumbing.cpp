@@ -72,10 +72,11 @@ Pipe::Pipe() {
 
 Input::Input() { fcntl(pipe_.writer.get(), F_SETFL, O_NONBLOCK); }
 
-void Input::flush() {
-  if (backlog_.empty()) return;
+bool Input::flush() {
+  if (backlog_.empty()) return false;
   const ssize_t written = write(pipe_.writer.get(), backlog_.data(), backlog_.size());
   if (written > 0) backlog_.erase(0, static_cast<std::size_t>(written));
+  return true;
 }
 
 bool Lines::add(std::string_view bytes, std::int64_t now, std::vector<std::string>& lines) {
@@ -103,6 +104,7 @@ cli::Spawn plan_of(const Command& command) {
   // tokio block one of its workers.
   std::map<std::string, std::string> variables{
       {"LANG", "C.UTF-8"}, {"TZ", "UTC"}, {"PYTHONDONTWRITEBYTECODE", "1"}, {"TOKIO_WORKER_THREADS", "4"}};
+  if (!command.diagnostics) variables["DOTNET_EnableDiagnostics"] = "0";
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view text = *entry;
     const std::string name(text.substr(0, text.find('=')));

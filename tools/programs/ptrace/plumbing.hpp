@@ -59,8 +59,8 @@ class Input {
   Input();
   int reader() const { return pipe_.reader.get(); }
   void add(std::string_view text) { backlog_ += text; }
-  /// Writes as much as the pipe takes.
-  void flush();
+  /// Writes as much as the pipe takes. False: there was nothing to write.
+  bool flush();
 
  private:
   Pipe pipe_;

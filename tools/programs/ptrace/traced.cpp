@@ -24,6 +24,12 @@ constexpr std::int64_t kBusy = 40 * kMicrosecond;
 constexpr std::int64_t kSkew = 20 * kMicrosecond;
 /// A thread gives way after so many stops. V8's main thread would otherwise starve the threads of its collector.
 constexpr int kSlice = 32;
+/// Computation takes no time. But .NET doubles a loop until two readings of the clock around it are a microsecond apart.
+constexpr std::int64_t kMeasuredComputation = 2 * kMicrosecond;
+/// A preempted thread is held up for at most this time, and threads together for at most one part in kStallShare of all time. So
+/// latencies hardly change.
+constexpr std::int64_t kLongestStall = 4 * kMillisecond;
+constexpr std::int64_t kStallShare = 4;
 /// After so many calls that find nothing to do, time passes: more with each call, up to kLongestPoll.
 constexpr int kFreePolls = 16;
 constexpr std::int64_t kLongestPoll = 10 * kMillisecond;
@@ -51,10 +57,13 @@ Traced::Traced(const Command& command, std::uint64_t seed)
     : chance_(seed, "chance", 0),
       order_(seed, "order", 0),
       cpu_seconds_(command.cpu_seconds),
+      call_takes_(command.call_takes),
+      preemption_{command.preemption},
       owner_(number_of_this_thread()),
       skew_(static_cast<std::int64_t>(chance_.below(kSkew))),
       next_id_(kFirstId + static_cast<long>(chance_.below(kFirstId))) {
   clock_->steady_origin = 1000 * kSecond + skew_;
+  if (call_takes_ > 0) clock_->later_reading = kMeasuredComputation;
 }
 
 Traced::~Traced() {
@@ -77,11 +86,21 @@ Step Traced::step(Moment now, std::string_view input) {
     t.polls = 0;
     if (t.wait && t.wait->polls) t.wait->until = clock_->now;
   }
-  stops_ = 0;
-  watch_ = {};
+  if (!at_work_ || !input.empty()) {
+    stops_ = 0;
+    lines_ = 0;
+    watch_ = {};
+  }
   set_ticker(ticker_, 100 * kMillisecond);
+  core_.enter();
   schedule(now.steady + kHorizon);
+  core_.leave();
   set_ticker(ticker_, 0);
+  // If calls take time, a loop lasts many steps.
+  const auto works = [](const Thread& t) { return !t.wait || t.wait->preempted; };
+  at_work_ = stops_at_all_calls() && std::any_of(threads_.begin(), threads_.end(), works);
+  lines_ += step_.out.size() + step_.log.size();
+  has_answered_ = has_written_;
   if (!born_) born_ = now.steady;
   if (now.steady != born_) busy_until_ = now.steady + static_cast<std::int64_t>(order_.below(kBusy));  // a start is one event
   step_.end = end_;
@@ -97,7 +116,7 @@ Step Traced::step(Moment now, std::string_view input) {
 void Traced::schedule(std::int64_t horizon) {
   std::vector<Thread*> ready;
   while (end_.empty()) {
-    input_.flush();
+    if (input_.flush()) input_empty_ = false;
     threads_.remove_if([](const Thread& t) { return t.dead; });
     timers_.remove_if([](const Timer& timer) { return timer.process->dead; });
     processes_.remove_if([](const Process& process) { return process.reaped; });
@@ -135,6 +154,10 @@ bool Traced::can_continue(Thread& t) {
 
 // The thread can continue. Mostly the kernel can now make the call, which returns at once: with data, or because of a signal.
 Traced::Next Traced::end_wait(Thread& t) {
+  if (t.wait->preempted) {
+    t.wait.reset();
+    return handle_call(t);
+  }
   const long call = t.call();
   const bool ready = any_ready(t.wait->files) || (t.wait->child && !child_would_wait(*t.process, *t.wait->child));
   const std::int64_t left = t.wait->until - clock_->now;
@@ -144,7 +167,7 @@ Traced::Next Traced::end_wait(Thread& t) {
   if (last_thread) return Next::first;
   if (ready || polls) {
     const int polled = std::exchange(t.polls, 0);
-    const Next next = stopped(t, PTRACE_EVENT_SECCOMP << 16);
+    const Next next = handle_call(t);
     if (!ready) t.polls = polled;
     return next;
   }
@@ -166,7 +189,7 @@ void Traced::run(Thread& t) {
     t.load_registers();
     next = stopped(t, status);
     if (++stops_ > kMostStops) {
-      const bool floods = step_.out.size() + step_.log.size() > kMostStops / 8;
+      const bool floods = lines_ + step_.out.size() + step_.log.size() > kMostStops / 8;
       end(std::string(floods ? "floods its output" : "loops") + ": it made 200,000 system calls without waiting for input or time");
     }
   }
@@ -190,15 +213,45 @@ Traced::Next Traced::stopped(Thread& t, int status) {
       return Next::go;
     }
   }
+  clock_->now += call_takes_;
+  return preempt(t) ? Next::other : handle_call(t);
+}
+
+// Before the first answer nothing can overlap: Maelstrom waits for init_ok too.
+bool Traced::preempt(Thread& t) {
+  if (!has_answered_ || threads_.size() == 1 || !order_.chance(preemption_)) return false;
+  std::int64_t stall = 0;
+  // Most calls are those of a runtime's scheduler. They would use up the time for stalls.
+  const long call = t.call();
+  const bool schedules = call == SYS_futex || call == SYS_nanosleep || call == SYS_epoll_pwait || call == SYS_sched_yield;
+  if (clock_->now >= next_stall_ && (!schedules || order_.below(8) == 0)) {
+    const std::int64_t longest = kLongestStall >> order_.below(4);
+    stall = static_cast<std::int64_t>(order_.below(static_cast<std::uint64_t>(longest)));
+    next_stall_ = clock_->now + stall * kStallShare;
+  }
+  t.wait = Wait{.until = clock_->now + stall, .preempted = true};
+  return true;
+}
+
+Traced::Next Traced::handle_call(Thread& t) {
   constexpr std::uint64_t long_mode = 0x33;
   const auto all = calls();
   const auto call = std::find_if(all.begin(), all.end(), [&](const Call& it) { return it.number == t.call(); });
-  if (call == all.end() || t.regs.cs != long_mode) {
+  if ((call == all.end() && !stops_at_all_calls()) || t.regs.cs != long_mode) {
     end("is a program of 32 bits, which cannot be simulated", true);
     return Next::other;
   }
+  if (call == all.end()) return Next::go;
   if (call->handle != &Traced::on_clock) clock_->readings = 0;
   return (this->*call->handle)(t);
+}
+
+// Most waits are for stdin alone, which stays empty until this process writes to it.
+bool Traced::any_ready(std::vector<pollfd>& files) {
+  const bool input = files.size() == 1 && files.front().fd == input_.reader() && files.front().events == POLLIN;
+  if (!input) return guest::any_ready(files);
+  input_empty_ = input_empty_ || !guest::any_ready(files);
+  return !input_empty_;
 }
 
 bool Traced::polls_in_vain(Thread& t) {

@@ -4,6 +4,9 @@
 // time, and the seed picks it. No call ever waits in the kernel: the thread stays stopped until the call would return at once, or
 // until its virtual time is up. Computation takes no virtual time. Threads switch only at system calls, so a race between two
 // plain accesses to memory stays hidden.
+//
+// With Command::preemption or call_takes, the filter stops at all calls but those that manage memory. Before any of them a thread
+// may lose the processor, also for some virtual time, in which more input arrives. So requests overlap.
 #pragma once
 
 #include <sys/ptrace.h>
@@ -16,6 +19,7 @@
 
 #include "sim/core/random.hpp"
 #include "tools/programs/ptrace/clock_page.hpp"
+#include "tools/programs/ptrace/one_core.hpp"
 #include "tools/programs/ptrace/tracee.hpp"
 
 namespace sim::guest {
@@ -62,6 +66,10 @@ class Traced final : public Guest {
   Next end_wait(Thread& t);
   void run(Thread& t);
   Next stopped(Thread& t, int status);
+  bool preempt(Thread& t);
+  Next handle_call(Thread& t);
+  bool any_ready(std::vector<pollfd>& files);
+  bool stops_at_all_calls() const { return call_takes_ > 0 || preemption_.billionths > 0; }
   Next wait_for(Thread& t, Wait wait, std::int64_t span);
   bool polls_in_vain(Thread& t);
   void end(std::string why, bool unsupported = false);
@@ -83,6 +91,7 @@ class Traced final : public Guest {
   long inject(Thread& t, long number, std::initializer_list<long> arguments);
   void set_auxiliary_vector(Thread& t, long vdso);
   bool emulate_instruction(Thread& t);
+  void weigh_start(const Process& node);
 
   // calls_files.cpp
   static std::span<const Call> calls();
@@ -131,6 +140,9 @@ class Traced final : public Guest {
   Rng chance_;  // what the guest draws
   Rng order_;   // of its threads
   std::uint32_t cpu_seconds_;
+  std::int64_t call_takes_;
+  Ratio preemption_;
+  OneCore core_;
   std::uint64_t owner_;  // the tracing thread
   ClockPage clock_;
   std::int64_t skew_;
@@ -154,7 +166,14 @@ class Traced final : public Guest {
   std::optional<std::int64_t> born_;
   std::int64_t busy_until_ = 0;
   std::int64_t wake_ = kNever;
-  std::uint64_t stops_ = 0;  // in this step
+  std::uint64_t stops_ = 0;        // in this step, and in earlier ones that ended before all threads waited
+  std::uint64_t lines_ = 0;        // written in those earlier ones
+  bool at_work_ = false;           // the last step was such a one
+  bool input_empty_ = true;        // known without asking the kernel
+  bool has_written_ = false;       // to stdout
+  bool has_answered_ = false;      // the same, in an earlier step
+  std::int64_t next_stall_ = 0;    // no thread is held up before this time
+  std::int64_t cpu_of_ended_ = 0;  // processes, until it has written
 
   // A timer interrupts waitpid during a step, to look at a thread that does not stop.
   int ticker_ = -1;

@@ -38,7 +38,8 @@ struct Process {
   std::array<Stream, 3> streams{};  ///< of the descriptors 0 to 2, if they are known
   bool exiting = false;
   bool dead = false;
-  bool reaped = false;  ///< by its parent
+  bool reaped = false;          ///< by its parent
+  std::int64_t cpu_before = 0;  ///< its processor time before it executed its program
 
   /// The same open file in this process.
   Fd copy_of(long fd) const;
@@ -60,6 +61,7 @@ struct Wait {
   std::optional<std::uint64_t> mask{};  ///< the blocked signals during the call, if it sets them
   std::uint64_t awaited = 0;            ///< signals that end it although they are blocked
   bool signals_checked = false;
+  bool preempted = false;  ///< only for the processor: its call has not been looked at. No signal ends this wait
 };
 
 struct Thread {
@@ -73,6 +75,7 @@ struct Thread {
   int polls = 0;                 ///< calls in a row that found nothing to do
   bool signalled = false;        ///< a signal may be pending
   bool dead = false;
+  int core = -1;  ///< to which it is bound; -1: that of its parent
 
   long call() const { return static_cast<long>(regs.orig_rax); }
   long argument(std::size_t n) const;
