@@ -148,7 +148,7 @@ fuzzed_by() { # NAME OPTION...
 # changed.
 fuzzed() {
   local job failed=0
-  build_whole fuzz_histories fuzz_traces fuzz_manifests fuzz_runs fuzz_binaries fuzz_baselines fuzz_arrivals fuzz_compiler_words
+  build_whole fuzz_histories fuzz_traces fuzz_manifests fuzz_runs fuzz_binaries fuzz_baselines fuzz_arrivals fuzz_spans fuzz_compiler_words
   mkdir -p build/fuzz/compiled
   gcc -g -x c - -o build/fuzz/compiled/program <<<'static int count; int main(void) { return ++count; }'
   fuzzed_by histories -runs=40000 -max_len=2048 &
@@ -159,6 +159,7 @@ fuzzed() {
   fuzzed_by binaries -runs=20000 -max_len=32768 build/fuzz/compiled &
   fuzzed_by baselines -runs=20000 -max_len=1024 &
   fuzzed_by arrivals -runs=10000 -max_len=1024 &
+  fuzzed_by spans -runs=5000 -max_len=4096 &
   fuzzed_by compiler_words -runs=10000 -max_len=512 &
   for job in $(jobs -p); do wait "$job" || failed=1; done
   return "$failed"

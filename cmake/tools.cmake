@@ -76,6 +76,7 @@ faultline_tool(lab OBJECTS tools_lab USES tool_search tool_symbols)
 
 # ---- Users' traces and manifests. These tools link no system, only the readers of Kubernetes' objects and images.
 faultline_room(traces SEES ${host})
+target_include_directories(tools_traces SYSTEM PRIVATE ${FAULTLINE_PROTOZERO_HEADERS})
 faultline_command(import SEES tools/traces)
 faultline_tool(import OBJECTS tools_traces tools_import USES host)
 

@@ -12,7 +12,7 @@ fail() {
 }
 
 # imports FILE...: the report is in `report`, the scenario in app.json.
-imports() { "$SIMULATE" import "$@" --out app.json --json >report 2>err || fail "$*: exit $?: $(cat err)"; }
+imports() { "$SIMULATE" import "$@" --out app.json --json --no-check >report 2>err || fail "$*: exit $?: $(cat err)"; }
 has() { grep -qF -e "$2" "$1" || fail "$1 lacks $2: $(cat "$1")"; }
 median() { "$SIMULATE" run "$1" --json | sed 's/.*"p50_seconds":\([0-9.e-]*\).*/\1/'; }
 

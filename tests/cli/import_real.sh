@@ -29,7 +29,7 @@ imports() {
 imports otlp-example.json '1 span of 1 trace: 1 service' 'from outside: 1' 'slowest 1% 1s'
 imports otlp-lines.jsonl '4 spans of 1 trace: 1 service' 'slowest 1% 176ms'
 imports zipkin-yelp.json '16 spans of 1 trace' 'slowest 1% 132ms' memcache
-imports zipkin-smartthings.json '175 spans of 1 trace: 8 services' 'last child: 19'
+imports zipkin-smartthings.json '175 spans of 1 trace: 9 services' 'last child: 19'
 imports jaeger-dependencies.json '1,238 services, 4,271 edges'
 
 # Each case of uber-research/CRISP states the time of each operation on the critical path, in microseconds.
@@ -37,7 +37,7 @@ cases=0
 for file in "$traces"/critical-path/*.json; do
   tr -d ' \r\n' <"$file" | sed 's/.*"testing":[^{]*{\("opTimeExclusive":{\)\{0,1\}\([^}]*\)}.*/\2/' | tr ',' '\n' | tr -d '"' |
     awk -F: '$2 > 0 { print $1, $2 }' | sort >"$scratch/stated"
-  "$SIMULATE" import "$file" --json | grep -o '"service":"[^"]*","endpoint":"[^"]*","ms":[0-9.]*' |
+  "$SIMULATE" import "$file" --json --no-check | grep -o '"service":"[^"]*","endpoint":"[^"]*","ms":[0-9.]*' |
     awk -F'"' '{ printf "[%s]%s %.0f\n", $4, $8, substr($11, 2) * 1000 }' | sort >"$scratch/found"
   { [ -s "$scratch/stated" ] && cmp -s "$scratch/stated" "$scratch/found"; } || fail "$file: $(cat "$scratch/found"), stated: $(cat "$scratch/stated")"
   cases=$((cases + 1))

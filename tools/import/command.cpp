@@ -5,8 +5,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
-#include <set>
 
 #include "sim/core/tree.hpp"
 #include "sim/scenario/json.hpp"
@@ -16,23 +14,14 @@
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/screen.hpp"
-#include "tools/host/report/services.hpp"
 #include "tools/host/report/together.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/import/report.hpp"
 #include "tools/traces/documents.hpp"
-#include "tools/traces/model.hpp"
 
 namespace sim::cli {
 
 namespace {
-
-struct Imported {
-  imports::Model model;
-  std::uint64_t spans = 0;
-  std::uint64_t traces = 0;
-  Value table = Value::List();
-  Value path = critical_path({});
-};
 
 void complain_of(const std::string& path, const Error& error) {
   complain(fmt::format("{}: {}{}{}", path, error.where, error.where.empty() ? "" : ": ", spans::printable(error.what)));
@@ -50,14 +39,15 @@ Peeked peek(const std::string& path) {
   constexpr std::size_t kHead = std::size_t{1} << 16U;
   std::error_code none;
   Peeked out{path};
-  auto file = std::filesystem::is_directory(path, none) ? Error{} : InputFile::open(path);
+  auto file = std::filesystem::is_directory(path, none) ? Error{} : imports::open_traces(path);
   std::string head(kHead, '\0');
   std::size_t filled = 0;
   for (std::size_t got = 1; file && got > 0 && filled < kHead; filled += got)
     got = file->read(head.data() + filled, kHead - filled);
   head.resize(filled);
   const auto has = [&](std::string_view word) { return head.find(word) != std::string::npos; };
-  const bool traces = has("\"traceId\"") || has("\"traceID\"") || has("\"resourceSpans\"");
+  const bool traces = imports::is_binary(head) || has("\"traceId\"") || has("\"traceID\"") || has("\"resourceSpans\"") ||
+                      has("\"resourceLogs\"") || has("\"resourceMetrics\"");
   out.manifests = !traces && (means_manifests(path, head) || has("\"manifests\""));
   if (!file || (path != "-" && std::filesystem::is_regular_file(path, none))) return out;
   out.head = std::move(head);
@@ -70,19 +60,19 @@ bool read_recording(std::vector<Peeked>& files, imports::Recording& recording) {
   for (Peeked& peeked : files) {
     const std::string& path = peeked.path;
     const std::size_t before = recording.spans.size() + recording.edges.size();
-    auto file = peeked.pipe ? Result<InputFile>(*std::move(peeked.pipe)) : InputFile::open(path);
+    auto file = peeked.pipe ? Result<InputFile>(*std::move(peeked.pipe)) : imports::open_traces(path);
     std::optional<Error> error =
-        file ? imports::read_documents(
-                   *file, [&](const Value& document) { return imports::add_document(recording, document); }, peeked.head)
-             : Error{"", "cannot read it: " + file.error().what};
-    if (!error && recording.spans.size() + recording.edges.size() == before) error = Error{"", "it has no spans"};
+        file ? imports::read_documents(*file, recording, peeked.head) : Error{"", "cannot read it: " + file.error().what};
+    if (!error && recording.spans.size() + recording.edges.size() == before)
+      error = Error{"", recording.notes.contains(std::string(imports::kOtherSignals))
+                            ? "it has no spans, and metrics and logs give no model"
+                            : "it has no spans"};
     if (!error && !recording.spans.empty() && !recording.edges.empty())
       error = Error{"", "spans and a list of dependencies cannot be imported together"};
     if (error) {
       complain_of(path, *error);
       return false;
     }
-    ++recording.file;
   }
   return true;
 }
@@ -90,8 +80,8 @@ bool read_recording(std::vector<Peeked>& files, imports::Recording& recording) {
 std::optional<Imported> import_traces(std::vector<Peeked>& files, double sampled) {
   imports::Recording recording;
   if (!read_recording(files, recording)) return std::nullopt;
-  if (!recording.edges.empty()) return Imported{imports::model_of(recording.edges, recording.names)};
-  const auto forest = imports::assemble(std::move(recording.spans));
+  if (!recording.edges.empty()) return Imported{.model = imports::model_of(recording.edges, recording.names)};
+  auto forest = imports::assemble(recording);
   if (!forest) {
     complain_of(files[std::stoul(forest.error().where)].path, {"", forest.error().what});
     return std::nullopt;
@@ -103,12 +93,11 @@ std::optional<Imported> import_traces(std::vector<Peeked>& files, double sampled
   }
   spans::Summary summary;
   for (const spans::Trace& trace : forest->traces) summary.add(trace);
-  std::map<std::string, std::uint64_t> workers;
-  for (const imports::ServiceModel& service : model->services) workers[service.name] = service.workers * service.instances;
-  std::vector<spans::ServiceRow> rows = summary.rows(recording.names);
-  for (spans::ServiceRow& row : rows) row.workers = workers.at(row.name);
-  const Value table = service_table(std::move(rows), model->seconds);
-  return Imported{*std::move(model), forest->spans, forest->trace_ids, table, critical_path(summary.slow_path(recording.names))};
+  return Imported{.model = *std::move(model),
+                  .spans = forest->spans,
+                  .traces = forest->trace_ids,
+                  .recorded = summary.rows(recording.names),
+                  .path = summary.slow_path(recording.names)};
 }
 
 void note_new_names(imports::Model& model) {
@@ -127,42 +116,6 @@ bool can_run(const std::string& text, const Registry& registry) {
   const std::vector<Error> errors = document ? load_scenario(*document, registry).errors : std::vector{document.error()};
   if (!errors.empty()) complain_of("the traces give no valid scenario", errors.front());
   return errors.empty();
-}
-
-std::set<std::pair<std::string, std::string>> call_graph(const imports::Model& model) {
-  std::set<std::pair<std::string, std::string>> edges;
-  for (const imports::ServiceModel& service : model.services) {
-    for (const imports::EndpointModel& endpoint : service.endpoints) {
-      for (const imports::CallModel& call : endpoint.calls) edges.emplace(service.name, model.services[call.service].name);
-    }
-  }
-  return edges;
-}
-
-std::string imported_json(const Imported& it) {
-  Value::List calls;
-  for (const auto& [from, to] : call_graph(it.model)) calls.emplace_back(Value::List{Value(from), Value(to)});
-  return json_report({{"spans", static_cast<std::int64_t>(it.spans)},
-                      {"traces", static_cast<std::int64_t>(it.traces)},
-                      {"services", it.table},
-                      {"calls", std::move(calls)},
-                      {"critical-path", it.path},
-                      {"assumed", Value::List(it.model.assumptions.begin(), it.model.assumptions.end())}});
-}
-
-std::string imported_text(const Imported& it, const std::string& out) {
-  const auto counted = [](std::uint64_t n, std::string_view what) {
-    return fmt::format("{} {}{}", grouped(n), what, n == 1 ? "" : "s");
-  };
-  const std::string read =
-      it.spans == 0 ? "a list of dependencies" : counted(it.spans, "span") + " of " + counted(it.traces, "trace");
-  std::string assumed;
-  for (const std::string& line : it.model.assumptions)
-    assumed += fmt::format("{:<{}}{}", assumed.empty() ? "assumed" : "", kLabelColumns, clipped_lines(line, 2, kLabelColumns));
-  return fitted({{{fmt::format("read       {}: {}, {}\n", read, counted(it.model.services.size(), "service"),
-                               counted(call_graph(it.model).size(), "edge"))}},
-                 {.items = service_lines(it.table), .least = 3, .counted = true},
-                 {{critical_path_lines(it.path, 3) + assumed + (out.empty() ? "" : fmt::format("wrote      {}\n", out))}}});
 }
 
 bool write_scenario(const std::string& path, const std::string& text) {
@@ -234,12 +187,13 @@ Exit import_files(const ImportOptions& options, const Registry& registry) {
   auto imported = import_traces(files, static_cast<double>(sampled->billionths) / 1e9);
   if (!imported) return Exit::usage;
   note_new_names(imported->model);
-  if (!options.out.empty()) {
-    const std::string name = options.out == "-" ? "imported" : std::filesystem::path(options.out).stem().string();
-    const std::string text = imports::scenario_text(imported->model, name);
-    if (!can_run(text, registry) || !write_scenario(options.out, text)) return Exit::usage;
-  }
-  if (options.out != "-") print(options.json ? imported_json(*imported) : imported_text(*imported, options.out));
+  const std::string name =
+      options.out.empty() || options.out == "-" ? "imported" : std::filesystem::path(options.out).stem().string();
+  const std::string text = imports::scenario_text(imported->model, name);
+  if (!options.out.empty() && (!can_run(text, registry) || !write_scenario(options.out, text))) return Exit::usage;
+  if (options.out == "-") return Exit::ok;
+  const Result<Proof> proof = options.no_check ? Error{"", "--no-check"} : prove(*imported, text, registry);
+  print(options.json ? imported_json(*imported, proof) : imported_text(*imported, proof, options.out));
   return Exit::ok;
 }
 

@@ -13,7 +13,7 @@ void add_import(CLI::App& app, const Registry& registry, Action& chosen) {
   command
       ->add_option(
           "FILE", options->paths,
-          "Manifests (files or folders), a compose file, JSON of OpenTelemetry,\nJaeger or Zipkin, or - for standard input")
+          "Manifests (files or folders), a compose file, traces of OpenTelemetry,\nJaeger or Zipkin, or - for standard input")
       ->required();
   command->add_option("--out", options->out, "Where to write the scenario. Default: only the report")->type_name("FILE");
   command->add_option("--sampled", options->sampled, "The share of all requests that the traces have")
@@ -21,6 +21,7 @@ void add_import(CLI::App& app, const Registry& registry, Action& chosen) {
       ->capture_default_str();
   command->add_option("--set", options->sets, "For manifests: change a field of the scenario, for example machines=5")
       ->type_name("PATH=VALUE");
+  command->add_flag("--no-check", options->no_check, "For traces: do not run the model to compare it with them");
   command->add_flag("--json", options->json, "Print the report as JSON, with every service and call");
   command->footer(
       "\nExit codes:\n  0  imported\n  2  bad input; nothing is written\n\nExample:\n"

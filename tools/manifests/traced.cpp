@@ -17,16 +17,15 @@ namespace {
 Result<imports::Model> traced_model(const std::vector<std::string>& paths, double sampled) {
   imports::Recording recording;
   for (const std::string& path : paths) {
-    auto file = cli::InputFile::open(path);
+    auto file = imports::open_traces(path);
     if (!file) return Error{path, "cannot read it: " + file.error().what};
-    const auto error = imports::read_documents(*file, [&](const Value& it) { return imports::add_document(recording, it); });
+    const auto error = imports::read_documents(*file, recording);
     if (error) return Error{path + (error->where.empty() ? "" : ": ") + error->where, error->what};
-    ++recording.file;
   }
   if (recording.spans.empty() == recording.edges.empty())
     return Error{paths.front(), "expected either spans or a list of dependencies"};
   if (!recording.edges.empty()) return imports::model_of(recording.edges, recording.names);
-  const auto forest = imports::assemble(std::move(recording.spans));
+  auto forest = imports::assemble(recording);
   if (!forest) return Error{paths[std::stoul(forest.error().where)], forest.error().what};
   auto model = imports::model_of(*forest, recording.names, sampled);
   if (!model) return Error{paths.front(), model.error().what};
@@ -117,11 +116,14 @@ void add_traced_images(Draft& draft) {
     const imports::ServiceModel& traced = model->services[i];
     Value endpoints = tree::at(tree::items(*scenario, "systems")[i], "config/endpoints");
     redirect_calls(endpoints, services);
-    const Value settings = Value::Map{{"service_distribution", "fixed"}, {"endpoints", std::move(endpoints)}};
-    const auto workers = static_cast<std::int64_t>(std::max<std::uint64_t>(16, traced.workers * traced.instances));
+    Value::Map settings{{"service_distribution", "fixed"}, {"endpoints", std::move(endpoints)}};
+    if (!imports::calls_of(traced).empty()) settings.emplace_back("timeout", to_text(traced.timeout.value_or(model->timeout)));
+    const std::int64_t workers = traced.workers.value_or(imports::kUnlimited);
     for (const std::size_t workload : services[systems[i]]->workloads)
-      draft.images.emplace_back(
-          Value::Map{{"workload", draft.app.workloads[workload].key}, {"workers", workers}, {"settings", settings}});
+      draft.images.emplace_back(Value::Map{{"workload", draft.app.workloads[workload].key},
+                                           {"workers", workers},
+                                           {"queue", std::int64_t{imports::kUnlimited}},
+                                           {"settings", settings}});
     for (const imports::EndpointModel& endpoint : traced.endpoints) {
       if (endpoint.outside > 0) draft.traced_rates[services[systems[i]]->key] += endpoint.outside;
     }
@@ -129,7 +131,7 @@ void add_traced_images(Draft& draft) {
   draft.remarks.push_back(
       fmt::format("from the traces: the times, calls and load of {} of {} Services", services.size(), draft.app.services.size()));
   if (!unknown.empty()) draft.remarks.push_back("traced, but not in the manifests, and left out: " + listed(unknown));
-  for (const std::string& assumed : model->assumptions) draft.remarks.push_back("of the traces: " + assumed);
+  for (const std::string& assumed : imports::all_assumptions(*model)) draft.remarks.push_back("of the traces: " + assumed);
 }
 
 }  // namespace sim::manifests

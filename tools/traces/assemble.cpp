@@ -24,6 +24,8 @@ struct Repairs {
   std::uint64_t timeless = 0;
   std::uint64_t endless = 0;
   std::uint64_t skewed = 0;
+  std::uint64_t outlasted = 0;
+  std::uint64_t unanswered = 0;
   std::set<std::uint32_t> silent_peers;
 };
 
@@ -62,7 +64,8 @@ std::uint32_t parent_of(std::span<const RawSpan> all, const RawSpan& child) {
   return kNoSpan;
 }
 
-void repair_times(Trace& trace, Repairs& repairs) {
+/// Returns how far each span was moved.
+std::vector<Duration> repair_times(Trace& trace, Repairs& repairs) {
   std::vector<Duration> shifts(trace.size());
   const auto timed = std::find_if(trace.begin(), trace.end(), [](const Span& s) { return s.begin != kNoTime; });
   const Time first = timed == trace.end() ? Time{} : timed->begin;
@@ -93,15 +96,50 @@ void repair_times(Trace& trace, Repairs& repairs) {
     if (parent.calls()) trace[i].detached = true;  // Zipkin's one-way call: no answer, so no duration
     if (!trace[i].detached) parent.end = std::max(parent.end, trace[i].end);
   }
+  return shifts;
+}
+
+/// A consumer's span may cover only the receipt, with the work in its children. Nobody waits for an answer, so the request lasts as
+/// long as they do.
+void extend_consumers(Trace& trace, Repairs& repairs) {
+  std::vector<Time> work_ends(trace.size());  // of a span's descendants in the same request
+  std::vector<bool> work_fails(trace.size());
+  for (auto i = static_cast<std::uint32_t>(trace.size()); i-- > 0;) {
+    Span& span = trace[i];
+    if (!spans::is_request(trace, i)) {
+      if (i == 0) continue;
+      work_ends[span.parent] = std::max({work_ends[span.parent], work_ends[i], span.end});
+      if (span.error && !span.calls() && span.end > trace[span.parent].end) work_fails[span.parent] = true;
+    } else if ((span.detached || (i > 0 && trace[span.parent].kind == spans::Kind::producer)) && work_ends[i] >= span.end) {
+      repairs.outlasted += work_ends[i] > span.end ? 1 : 0;
+      span.end = work_ends[i];
+      span.error = span.error || work_fails[i];
+      span.open = span.open && span.took() == Duration{};
+    }
+  }
+}
+
+/// A peer that some call has reached in a traced service is an address of that service.
+void add_traced_peers(const Trace& trace, std::set<std::uint32_t>& reporting) {
+  for (std::size_t i = 1; i < trace.size(); ++i) {
+    const Span& call = trace[trace[i].parent];
+    if (call.kind == spans::Kind::client && trace[i].kind == spans::Kind::server) reporting.insert(call.peer);
+  }
 }
 
 /// Databases and caches report no spans. All that is known of them is how long their callers waited.
 void add_silent_peers(Trace& trace, const std::set<std::uint32_t>& reporting, Repairs& repairs) {
-  std::vector<bool> has_child(trace.size());
-  for (std::size_t i = 1; i < trace.size(); ++i) has_child[trace[i].parent] = true;
-  for (std::uint32_t i = 0; i < has_child.size(); ++i) {
+  std::vector<bool> leads_on(trace.size());  // to a request or another call
+  for (auto i = static_cast<std::uint32_t>(trace.size()); i-- > 1;) {
+    if (leads_on[i] || trace[i].calls() || spans::is_request(trace, i)) leads_on[trace[i].parent] = true;
+  }
+  for (std::uint32_t i = 0; i < leads_on.size(); ++i) {
     Span served = trace[i];
-    if (served.kind != spans::Kind::client || has_child[i] || served.peer == 0 || reporting.contains(served.peer)) continue;
+    if (!served.calls() || leads_on[i]) continue;
+    if (served.kind != spans::Kind::client || served.peer == 0 || reporting.contains(served.peer)) {
+      ++repairs.unanswered;
+      continue;
+    }
     served.parent = i;
     served.kind = spans::Kind::server;
     served.service = std::exchange(served.peer, 0);
@@ -136,31 +174,23 @@ bool add_trees(std::span<const RawSpan> all, std::vector<Trace>& trees, std::vec
   return placed == all.size();
 }
 
-Duration covered(const std::vector<Trace>& traces, const std::vector<std::uint32_t>& files) {
-  std::map<std::uint32_t, std::pair<Time, Time>> by_file;
-  for (std::size_t i = 0; i < traces.size(); ++i) {
-    const Time at = traces[i].front().begin;
-    if (at == Time{}) continue;  // it has no time
-    auto& [from, until] = by_file.try_emplace(files[i], at, at).first->second;
-    from = std::min(from, at);
-    until = std::max(until, at);
+/// A peer's name may stand for several addresses: instances of one service, or not.
+std::uint64_t silent_with_several_hosts(Recording& recording, const std::set<std::uint32_t>& silent) {
+  std::map<std::uint32_t, std::set<std::string>> hosts;
+  for (const auto& [peer, number] : recording.peers) {
+    if (peer.system.empty() && !peer.host.empty()) hosts[recording.names.number(peer.service)].insert(peer.host);
   }
-  std::set<std::pair<Time, Time>> periods;
-  for (const auto& [file, period] : by_file) periods.insert(period);
-  Duration sum{};
-  Time reached{};
-  for (const auto& [from, until] : periods) {
-    sum = sum + std::max(until - std::max(from, reached), Duration{});
-    reached = std::max(reached, until);
-  }
-  // With one trace in each file, the gaps are all there is.
-  return sum == Duration{} && !periods.empty() ? reached - periods.begin()->first : sum;
+  return static_cast<std::uint64_t>(
+      std::count_if(silent.begin(), silent.end(), [&](std::uint32_t name) { return hosts[name].size() > 1; }));
 }
 
 }  // namespace
 
-Result<Forest> assemble(std::vector<RawSpan> raw) {
+Result<Forest> assemble(Recording& recording) {
+  name_services(recording);
+  std::vector<RawSpan> raw = std::move(recording.spans);
   Forest out;
+  out.notes.assign(recording.notes.begin(), recording.notes.end());
   Repairs repairs;
   merge_repeated(raw, repairs);
   out.spans = raw.size();
@@ -173,11 +203,14 @@ Result<Forest> assemble(std::vector<RawSpan> raw) {
       return Error{std::to_string(from->file), "some spans of a trace are their own ancestors"};
     from = until;
   }
+  for (const Trace& trace : out.traces) add_traced_peers(trace, reporting);
   for (Trace& trace : out.traces) {
-    repair_times(trace, repairs);
+    out.shifts.push_back(repair_times(trace, repairs));
+    extend_consumers(trace, repairs);
     add_silent_peers(trace, reporting, repairs);
+    out.shifts.back().resize(trace.size());
   }
-  out.window = covered(out.traces, files);
+  find_window(out, files);
   const auto note = [&](std::uint64_t count, std::string_view what) {
     if (count > 0) out.notes.push_back(fmt::format("{}: {}", what, cli::grouped(count)));
   };
@@ -187,6 +220,10 @@ Result<Forest> assemble(std::vector<RawSpan> raw) {
   note(repairs.repeated, "spans that are repeated count once");
   note(repairs.skewed, "spans outside their call were moved into it, as clock skew");
   note(repairs.silent_peers.size(), "peers without spans take as long as the calls to them");
+  note(silent_with_several_hosts(recording, repairs.silent_peers), "of these, names with several hosts are one service each");
+  note(repairs.outlasted, "consumers last until the work in their children ends");
+  note(repairs.unanswered, "calls and messages that no span receives count as their sender's own time");
+  note(recording.linking, "links between spans are not followed");
   return out;
 }
 

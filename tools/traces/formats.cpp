@@ -15,8 +15,7 @@ namespace {
 using spans::Kind;
 using Keys = std::initializer_list<std::string_view>;
 
-constexpr std::int64_t kLatestNs = std::int64_t{1} << 62;       // in the year 2116
-constexpr std::int64_t kLongestNs = 30LL * 86'400'000'000'000;  // 30 days
+constexpr std::int64_t kLatestNs = std::int64_t{1} << 62;  // in the year 2116
 
 std::string lower(std::string text) {
   for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
@@ -45,6 +44,7 @@ class At {
     if (*this && value_->text() == nullptr) refuse("a text");
     return *this ? *value_->text() : std::string();
   }
+  bool is_filled_list() const { return *this && value_->list() != nullptr && !value_->list()->empty(); }
   /// A text, a number or a boolean as text.
   std::string word() const { return !*this ? "" : value_->text() != nullptr ? *value_->text() : value_->to_json(); }
   /// A number, or its digits as text, times `unit`.
@@ -90,25 +90,66 @@ class At {
   std::size_t index_ = 0;
 };
 
-/// The value of the first of these keys in a list of attributes (OpenTelemetry) or tags (Jaeger).
-std::string tag(const At& tags, Keys keys) {
-  std::string out;
-  auto best = keys.end();
-  tags.each([&](const At& entry) {
-    const auto key = std::find(keys.begin(), best, entry["key"].text());
-    const At value = entry["value"];
-    if (key == best || !value) return;
-    best = key;
-    out = value.value().map() == nullptr ? value.word() : value["stringValue"].text();
-  });
-  return out;
+/// A list of attributes (OpenTelemetry) or tags (Jaeger), or an object of tags (Zipkin).
+class Tags {
+ public:
+  explicit Tags(const At& tags) {
+    if (tags && tags.value().map() != nullptr) {
+      for (const auto& [key, value] : *tags.value().map()) all_.emplace_back(key, &value);
+      return;
+    }
+    tags.each([&](const At& entry) {
+      const At key = entry["key"];
+      if (key && key.value().text() == nullptr) key.refuse("a text");
+      if (key && entry["value"]) all_.emplace_back(*key.value().text(), &entry["value"].value());
+    });
+  }
+  /// The value of the first of these keys that has one.
+  std::string first(Keys keys) const {
+    for (const std::string_view key : keys) {
+      const auto found = std::find_if(all_.begin(), all_.end(), [&](const auto& tag) { return tag.first == key; });
+      if (found == all_.end()) continue;
+      const At value(*found->second);
+      std::string word =
+          !value || value.value().map() == nullptr ? value.word() : value["stringValue"].word() + value["intValue"].word();
+      if (!word.empty()) return word;
+    }
+    return {};
+  }
+
+ private:
+  std::vector<std::pair<std::string_view, const Value*>> all_;
+};
+
+/// "https://user@host:8080/path" gives "host" and "8080".
+void take_address(std::string_view url, Peer& peer) {
+  const std::size_t scheme = url.find("://");
+  if (scheme == std::string_view::npos) return;
+  url.remove_prefix(scheme + 3);
+  url = url.substr(0, url.find_first_of("/?#"));
+  url.remove_prefix(url.rfind('@') + 1);
+  const std::size_t colon = url.ends_with(']') ? std::string_view::npos : url.rfind(':');
+  peer.host = url.substr(0, colon);
+  if (colon != std::string_view::npos) peer.port = url.substr(colon + 1);
 }
 
-std::string peer_in(const At& tags) {
-  return tag(tags, {"peer.service", "db.system.name", "db.system", "server.address", "net.peer.name"});
+/// By the semantic conventions of OpenTelemetry, their earlier versions, and those of OpenTracing.
+Peer peer_in(const Tags& tags) {
+  Peer peer{.service = tags.first({"peer.service", "service.peer.name"}),
+            .system = tags.first({"db.system.name", "db.system", "db.type"}),
+            .host = tags.first({"server.address", "net.peer.name", "peer.hostname"}),
+            .port = tags.first({"server.port", "net.peer.port", "peer.port", "network.peer.port"})};
+  if (peer.host.empty()) take_address(tags.first({"url.full", "http.url"}), peer);
+  if (peer.host.empty()) peer.host = tags.first({"network.peer.address", "net.peer.ip", "net.sock.peer.addr"});
+  if (peer.host.empty()) peer.database = tags.first({"db.namespace", "db.name", "db.instance"});
+  return peer;
 }
-std::string instance_in(const At& tags) {
-  return tag(tags, {"service.instance.id", "k8s.pod.name", "host.name", "hostname", "ip"});
+std::uint32_t number_of(Recording& into, Peer peer) {
+  return into.peers.try_emplace(std::move(peer), into.peers.size()).first->second;
+}
+
+std::string instance_in(const Tags& tags) {
+  return tags.first({"service.instance.id", "k8s.pod.name", "host.name", "hostname", "ip"});
 }
 
 Kind kind_named(const std::string& word, const At& where) {
@@ -125,7 +166,7 @@ Kind kind_named(const std::string& word, const At& where) {
 void set_times(spans::Span& span, const At& begin, const At& duration) {
   span.begin = begin ? Time{begin.number(1000, kLatestNs, "microseconds since 1970")} : kNoTime;
   span.open = !duration;
-  span.end = span.begin + Duration{duration ? duration.number(1000, kLongestNs, "microseconds, at most 30 days") : 0};
+  span.end = span.begin + Duration{duration ? duration.number(1000, kLongestSpan.ns, "microseconds, at most 30 days") : 0};
 }
 
 void add(Recording& into, RawSpan raw, const std::string& service, const At& where) {
@@ -137,37 +178,39 @@ void add(Recording& into, RawSpan raw, const std::string& service, const At& whe
   into.spans.push_back(raw);
 }
 
-RawSpan otlp_span(spans::Names& names, const At& at) {
+RawSpan otlp_span(Recording& into, const At& at) {
   RawSpan raw{.trace = at["traceId"].needed_id(), .id = at["spanId"].needed_id(), .parent = at["parentSpanId"].id(), .span = {}};
   spans::Span& span = raw.span;
-  span.name = names.number(at["name"].text());
+  span.name = into.names.number(at["name"].text());
   span.kind = kind_named(at["kind"].word(), at["kind"]);
   span.begin = Time{at["startTimeUnixNano"].number(1, kLatestNs, "nanoseconds since 1970")};
   const At end = at["endTimeUnixNano"];
   const Time ended = end ? Time{end.number(1, kLatestNs, "nanoseconds since 1970")} : kNoTime;
   span.open = ended < span.begin;
   span.end = std::max(ended, span.begin);
-  if (span.took().ns > kLongestNs) end.refuse("a time at most 30 days after the start");
+  if (span.took() > kLongestSpan) end.refuse("a time at most 30 days after the start");
   const std::string status = at["status"]["code"].word();
   span.error = status == "2" || status == "STATUS_CODE_ERROR";
-  if (span.calls()) span.peer = names.number(peer_in(at["attributes"]));
+  if (span.calls()) raw.peer = number_of(into, peer_in(Tags(at["attributes"])));
+  into.linking += at["links"].is_filled_list() ? 1 : 0;
   return raw;
 }
 
-void add_otlp(Recording& into, const At& resources) {
-  resources.each([&](const At& resource) {
-    const std::string service = tag(resource["resource"]["attributes"], {"service.name"});
-    const std::uint32_t instance = into.names.number(instance_in(resource["resource"]["attributes"]));
-    for (const std::string_view scopes : {"scopeSpans", "instrumentationLibrarySpans"}) {
-      resource[scopes].each([&](const At& scope) {
-        scope["spans"].each([&](const At& at) {
-          RawSpan raw = otlp_span(into.names, at);
-          raw.span.instance = instance;
-          add(into, raw, service, at);
-        });
+void add_otlp(Recording& into, const At& resource) {
+  const Tags attributes(resource["resource"]["attributes"]);
+  const std::string service = attributes.first({"service.name"});
+  const std::uint32_t space = into.names.number(attributes.first({"service.namespace"}));
+  const std::uint32_t instance = into.names.number(instance_in(attributes));
+  for (const std::string_view scopes : {"scopeSpans", "instrumentationLibrarySpans"}) {
+    resource[scopes].each([&](const At& scope) {
+      scope["spans"].each([&](const At& at) {
+        RawSpan raw = otlp_span(into, at);
+        raw.space = space;
+        raw.span.instance = instance;
+        add(into, raw, service, at);
       });
-    }
-  });
+    });
+  }
 }
 
 void add_jaeger(Recording& into, const At& trace) {
@@ -177,6 +220,7 @@ void add_jaeger(Recording& into, const At& trace) {
     at["references"].each([&](const At& reference) {
       const bool follows = reference["refType"].text() == "FOLLOWS_FROM";
       const bool here = !reference["traceID"] || reference["traceID"].id() == raw.trace;
+      into.linking += here ? 0 : 1;
       if (!here || (raw.parent != 0 && (follows || !raw.span.detached))) return;
       raw.parent = reference["spanID"].id();
       raw.span.detached = follows;
@@ -184,15 +228,26 @@ void add_jaeger(Recording& into, const At& trace) {
     const std::string process_id = at["processID"].text();
     const At process = at["process"] ? at["process"] : processes[process_id];
     if (!process) at["processID"].refuse("one of the trace's \"processes\"");
-    const At tags = at["tags"];
+    const Tags tags(at["tags"]);
+    const Tags process_tags(process["tags"]);
     raw.span.name = into.names.number(at["operationName"].text());
-    raw.span.kind = kind_named(tag(tags, {"span.kind"}), tags);
-    raw.span.error = tag(tags, {"error"}) == "true" || tag(tags, {"otel.status_code"}) == "ERROR";
-    if (raw.span.calls()) raw.span.peer = into.names.number(peer_in(tags));
-    raw.span.instance = into.names.number(instance_in(process["tags"]));
+    raw.span.kind = kind_named(tags.first({"span.kind"}), at["tags"]);
+    raw.span.error = tags.first({"error"}) == "true" || tags.first({"otel.status_code"}) == "ERROR";
+    if (raw.span.calls()) raw.peer = number_of(into, peer_in(tags));
+    raw.space = into.names.number(process_tags.first({"service.namespace"}));
+    raw.span.instance = into.names.number(instance_in(process_tags));
     set_times(raw.span, at["startTime"], at["duration"]);
     add(into, raw, process["serviceName"].text(), at);
   });
+}
+
+Peer zipkin_peer(const At& span) {
+  Peer peer = peer_in(Tags(span["tags"]));
+  const At remote = span["remoteEndpoint"];
+  if (const std::string name = remote["serviceName"].text(); !name.empty() && name != peer.host) peer.service = name;
+  if (peer.host.empty()) peer.host = remote["ipv4"] ? remote["ipv4"].text() : remote["ipv6"].text();
+  if (peer.port.empty()) peer.port = remote["port"].word();
+  return peer;
 }
 
 void add_zipkin(Recording& into, const At& at) {
@@ -201,7 +256,7 @@ void add_zipkin(Recording& into, const At& at) {
   raw.span.name = into.names.number(at["name"].text());
   raw.span.kind = !at["kind"] && at["shared"].word() == "true" ? Kind::server : kind_named(at["kind"].text(), at["kind"]);
   raw.span.error = at["tags"]["error"] && at["tags"]["error"].word() != "false";
-  if (raw.span.calls()) raw.span.peer = into.names.number(at["remoteEndpoint"]["serviceName"].text());
+  if (raw.span.calls()) raw.peer = number_of(into, zipkin_peer(at));
   raw.span.instance = into.names.number(at["localEndpoint"]["ipv4"].text());
   set_times(raw.span, at["timestamp"], at["duration"]);
   add(into, raw, at["localEndpoint"]["serviceName"].text(), at);
@@ -222,9 +277,12 @@ void add_any(Recording& into, const At& at) {
   if (at && at.value().list() != nullptr) return at.each([&](const At& entry) { add_any(into, entry); });
   if (at && at.value().map() != nullptr) {
     if (at.value().map()->empty()) return;  // a request of OpenTelemetry without spans
+    const bool other_signal = at["resourceMetrics"] || at["resourceLogs"] || at["resourceProfiles"];
+    if (other_signal) into.notes.emplace(kOtherSignals);
     for (const std::string_view key : {"resourceSpans", "batches"}) {
-      if (at[key]) return add_otlp(into, at[key]);
+      if (at[key]) return at[key].each([&](const At& resource) { add_otlp(into, resource); });
     }
+    if (other_signal) return;
     for (const std::string_view wrapper : {"data", "result", "trace"}) {
       if (at[wrapper]) return add_any(into, at[wrapper]);
     }
@@ -235,15 +293,18 @@ void add_any(Recording& into, const At& at) {
   at.refuse(R"(traces of OpenTelemetry ("resourceSpans"), Jaeger ("data") or Zipkin (a list of spans))");
 }
 
-}  // namespace
-
-std::optional<Error> add_document(Recording& into, const Value& document) {
+std::optional<Error> refusal_of(void (*add_all)(Recording&, const At&), Recording& into, const Value& value) {
   try {
-    add_any(into, At(document));
+    add_all(into, At(value));
   } catch (const Error& error) {
     return error;
   }
   return std::nullopt;
 }
+
+}  // namespace
+
+std::optional<Error> add_document(Recording& into, const Value& document) { return refusal_of(add_any, into, document); }
+std::optional<Error> add_resource(Recording& into, const Value& resource) { return refusal_of(add_otlp, into, resource); }
 
 }  // namespace sim::imports

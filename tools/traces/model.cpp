@@ -6,112 +6,31 @@
 #include <cmath>
 #include <map>
 #include <set>
-#include <tuple>
 
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/screen.hpp"
+#include "tools/traces/queueing.hpp"
+#include "tools/traces/requests.hpp"
+#include "tools/traces/variants.hpp"
 
 namespace sim::imports {
 
 namespace {
 
 constexpr std::size_t kMostEndpoints = 50;  // of a service. More mean ids in their names
-constexpr std::size_t kMostKnots = 14;
-constexpr std::uint64_t kLeastWorkers = 10;
-constexpr double kJudgedRate = 5;  // requests a second
-
-using Place = std::pair<std::uint32_t, std::uint32_t>;  // a service and its endpoint
-using LineKey = std::pair<Place, bool>;                 // a callee, and whether the caller waits
-
-double seconds_of(Duration d) { return static_cast<double>(d.ns) / 1e9; }
-
-/// One call in a trace, by its caller's clock.
-struct SeenCall {
-  Time begin;
-  Time end;
-  LineKey line;
-  bool error;
-};
-
-/// All calls of one endpoint to another.
-struct Line {
-  double calls[2] = {};             // by whether the caller's request failed
-  double errors[2] = {};            // the same
-  double rounds = 0;                // the sum of the numbers of their rounds. The calls of a round overlap
-  double repeats = 0;               // calls after the first of a request
-  double in_turn = 0;               // those that began after the one before had ended
-  std::map<LineKey, double> mates;  // how often it overlapped with the first of these lines in its round
-
-  double all() const { return calls[0] + calls[1]; }
-};
-
-struct Tally {
-  double requests[2] = {};  // by whether they failed
-  double own_failures = 0;
-  double outside = 0;
-  std::vector<Duration> own[2];  // 0: of requests that succeeded and have a duration
-  std::map<LineKey, Line> lines;
-};
 
 struct ServiceTally {
-  std::vector<Tally> endpoints;
+  std::vector<std::vector<SeenRequest>> requests;  // this and the next are by endpoint
+  std::vector<double> outside;
   std::set<std::uint32_t> instances;
-  std::vector<std::pair<Time, int>> changes;  // of the number of requests
-  double busy = 0;                            // seconds
+  std::vector<Duration> answered;  // its calls that succeeded
+  std::vector<Duration> given_up;  // those that failed before their server had ended
+  std::uint64_t lost_calls = 0;    // they failed, but not their server, and not by the timeout
+  std::uint64_t waited = 0;        // requests, for a worker
+  Duration tail{};                 // the most that one of its calls took beyond its link's latency, where that matters
+  Duration background{};           // the same for work after an answer
+  Duration lag{};                  // the same for the wait of a message for its consumer
 };
-
-/// A few points of a distribution. It adds the sample that the lines between them miss most, until they miss none by 5 %.
-void fit_time(std::vector<Duration>& samples, EndpointModel& endpoint) {
-  std::sort(samples.begin(), samples.end());
-  const std::size_t last = samples.size() - 1;
-  endpoint.time = samples[samples.size() / 2];
-  if (seconds_of(samples[last]) <= 1.02 * seconds_of(samples[0])) return;
-  endpoint.time = std::max({endpoint.time, samples[last] / 100'000, Duration{1}});
-  const auto factor = [&](std::size_t i) { return seconds_of(samples[i]) / seconds_of(endpoint.time); };
-  std::set<std::size_t> knots{0, samples.size() / 2, last};
-  while (knots.size() < kMostKnots) {
-    std::pair<double, std::size_t> worst(0.05, 0);
-    for (auto low = knots.begin(), high = std::next(low); high != knots.end(); ++low, ++high) {
-      const double slope = (factor(*high) - factor(*low)) / static_cast<double>(*high - *low);
-      for (std::size_t i = *low + 1; i < *high; ++i) {
-        const double miss = std::abs(factor(*low) + slope * static_cast<double>(i - *low) - factor(i));
-        worst = std::max(worst, {miss / std::max(factor(i), 1.0), i});
-      }
-    }
-    if (!knots.insert(worst.second).second) break;
-  }
-  for (const std::size_t i : knots) endpoint.spread.emplace_back(static_cast<double>(i) / static_cast<double>(last), factor(i));
-}
-
-/// Lines that mostly overlap are one step. Steps are in the order of their mean round.
-std::vector<CallModel> fit_calls(const Tally& tally) {
-  std::map<LineKey, LineKey> leaders;
-  std::vector<std::tuple<double, LineKey, LineKey>> order;
-  for (const auto& [key, line] : tally.lines) {  // a mate is a smaller key, so it has its leader already
-    const auto mate = std::max_element(line.mates.begin(), line.mates.end(), [](auto& a, auto& b) { return a.second < b.second; });
-    const LineKey leader = mate != line.mates.end() && 2 * mate->second > line.all() ? leaders.at(mate->first) : key;
-    leaders[key] = leader;
-    order.emplace_back(tally.lines.at(leader).rounds / tally.lines.at(leader).all(), leader, key);
-  }
-  std::sort(order.begin(), order.end());
-  std::vector<CallModel> out;
-  std::uint32_t step = 0;
-  for (std::size_t i = 0; i < order.size(); ++i) {
-    const auto& [round, leader, key] = order[i];
-    const Line& line = tally.lines.at(key);
-    step += i > 0 && std::get<1>(order[i - 1]) != leader ? 1 : 0;
-    // A request that fails leaves out calls, and the model does the same.
-    const double times =
-        line.calls[0] > 0 ? line.calls[0] / tally.requests[0] : line.all() / (tally.requests[0] + tally.requests[1]);
-    out.push_back({.service = key.first.first,
-                   .endpoint = key.first.second,
-                   .times = times,
-                   .step = step,
-                   .in_turn = key.second && times > 1 && 2 * line.in_turn > line.repeats,
-                   .fallback = key.second && line.errors[0] > line.errors[1],
-                   .wait = key.second});
-  }
-  return out;
-}
 
 /// Around the median, as wide as the narrower side.
 LinkModel fit_link(Place ends, std::vector<Duration>& samples) {
@@ -122,29 +41,66 @@ LinkModel fit_link(Place ends, std::vector<Duration>& samples) {
   return {ends.first, ends.second, median - width, median + width};
 }
 
+/// Calls that were given up after one and the same time, which the others do not exceed.
+std::optional<Duration> fit_timeout(ServiceTally& tally) {
+  std::vector<Duration>& times = tally.given_up;
+  if (times.size() < 3) return std::nullopt;
+  std::sort(times.begin(), times.end());
+  const Duration median = times[times.size() / 2];
+  const Duration most = median + median / 10;
+  const auto longer = std::count_if(tally.answered.begin(), tally.answered.end(), [&](Duration took) { return took > most; });
+  const bool alike = times[times.size() / 10] >= median - median / 10 && times[times.size() * 9 / 10] <= most;
+  if (!alike || median == Duration{} || static_cast<std::size_t>(longer) > times.size() / 10) return std::nullopt;
+  return median;
+}
+
+/// "PREFIX: a, b, c and 4 more", unless there is no entry.
+void add_listed(std::vector<std::string>& lines, std::string_view prefix, const std::vector<std::string>& entries) {
+  constexpr std::size_t kNamed = 3;
+  if (entries.empty()) return;
+  std::string& line = lines.emplace_back(prefix);
+  for (std::size_t i = 0; i < std::min(entries.size(), kNamed); ++i) line += (i == 0 ? ": " : ", ") + entries[i];
+  if (entries.size() > kNamed) line += fmt::format(" and {} more", entries.size() - kNamed);
+}
+
 class Modeller {
  public:
-  Modeller(const Forest& forest, const spans::Names& names) {
-    name_endpoints(forest, names);
-    for (const spans::Trace& trace : forest.traces) add(trace);
-  }
+  Modeller(const Forest& forest, const spans::Names& names) { name_endpoints(forest, names); }
   bool empty() const { return tallies_.empty(); }
-  Model finish(const Forest& forest, double sampled) &&;
+  Model fit(const Forest& forest, double sampled) &&;
 
  private:
   void name_endpoints(const Forest& forest, const spans::Names& names);
-  void add(const spans::Trace& trace);
-  void add_request(const spans::Span& request, std::vector<SeenCall>& calls);
-  void fit_service(ServiceTally& tally, ServiceModel& service, double sampled);
+  void add_hops(const spans::Trace& trace);
   void fit_network();
+  void add_requests(const spans::Trace& trace);
+  Duration tail_of(std::uint32_t from, const spans::Trace& trace, const Request& request) const;
+  SeenCall seen_call(const spans::Span& caller, const spans::Trace& trace, const Request& callee);
+  void fit_service(std::size_t place);
+  void state_decisive(double sampled);
+  void state_simplified();
   Place place_of(const spans::Span& span) const { return places_.at({span.service, span.name}); }
+  std::string name_of(std::size_t service) const { return cli::clipped(spans::printable(model_.services[service].name), 40); }
+  /// "NAME DETAIL" for each service for which `detail` gives one.
+  template <class Detail>
+  std::vector<std::string> services_with(const Detail& detail) const {
+    std::vector<std::string> out;
+    for (std::size_t i = 0; i < tallies_.size(); ++i) {
+      if (const std::string text = detail(tallies_[i], model_.services[i]); !text.empty()) out.push_back(name_of(i) + " " + text);
+    }
+    return out;
+  }
 
   Model model_;
   std::map<Place, Place> places_;  // by the numbers of their names
   std::vector<ServiceTally> tallies_;
-  std::map<Place, std::vector<Duration>> latencies_;  // by two services, the smaller first
-  Duration longest_{};
+  std::map<Place, std::vector<Duration>> latencies_;  // this and the next are by two services, the smaller first
+  std::map<Place, LinkModel> links_;
+  Duration outside_tail_{};
   double outside_seconds_ = 0;
+  std::set<std::string> fallbacks_;
+  std::vector<std::string> blurred_;
+  std::vector<std::string> notes_;
 };
 
 // Services come in the order in which the traces reach them, and endpoints by their frequency.
@@ -167,109 +123,29 @@ void Modeller::name_endpoints(const Forest& forest, const spans::Names& names) {
       if (model.endpoints.size() < kMostEndpoints) model.endpoints.emplace_back().name = names[name];
       places_[{service, name}] = Place(model_.services.size() - 1, model.endpoints.size() - 1);
     }
-    tallies_.emplace_back().endpoints.resize(model.endpoints.size());
+    ServiceTally& tally = tallies_.emplace_back();
+    tally.requests.resize(model.endpoints.size());
+    tally.outside.resize(model.endpoints.size());
     if (ranked.size() <= kMostEndpoints) continue;
     model.endpoints.back().name = fmt::format("{} others", ranked.size() - kMostEndpoints + 1);
-    model_.assumptions.push_back(
+    notes_.push_back(
         fmt::format("the rarest endpoints of {} are one: \"{}\"", spans::printable(model.name), model.endpoints.back().name));
   }
 }
 
-void Modeller::add(const spans::Trace& trace) {
-  std::vector<std::uint32_t> owner(trace.size(), spans::kNoSpan);  // the nearest request at or above a span
-  std::vector<bool> loose(trace.size());                           // that request does not wait for it
-  std::vector<std::vector<SeenCall>> calls(trace.size());
-  for (std::uint32_t i = 0; i < trace.size(); ++i) {
-    const spans::Span& span = trace[i];
-    owner[i] = i == 0 ? spans::kNoSpan : owner[span.parent];
-    loose[i] = span.detached || (i > 0 && loose[span.parent]);
-    if (!spans::is_request(trace, i)) continue;
-    const spans::Span& call = i > 0 && trace[span.parent].calls() ? trace[span.parent] : span;
-    const Place place = place_of(span);
-    const std::uint32_t caller = std::exchange(owner[i], i);
-    const std::uint32_t from = caller == spans::kNoSpan ? kOutside : place_of(trace[caller]).first;
-    if (!loose[i] && !call.error && !span.open && call.took() >= span.took() && from != place.first)
-      latencies_[std::minmax(from, place.first)].push_back((call.took() - span.took()) / 2);
-    longest_ = std::max({longest_, call.took(), span.took()});
-    if (caller == spans::kNoSpan) {
-      ++tallies_[place.first].endpoints[place.second].outside;
-      outside_seconds_ += seconds_of(call.took());
-    } else {
-      const bool waits = !loose[i] && call.begin + call.took() / 2 <= trace[caller].end;
-      calls[caller].push_back({call.begin, call.end, {place, waits}, call.error || span.error});
-    }
-    loose[i] = false;
+void Modeller::add_hops(const spans::Trace& trace) {
+  const std::vector<Request> requests = requests_of(trace);
+  for (const Request& request : requests) {
+    const spans::Span& span = trace[request.span];
+    const spans::Span& call = trace[request.call];
+    const std::uint32_t to = place_of(span).first;
+    const std::uint32_t from = request.caller == spans::kNoSpan ? kOutside : place_of(trace[requests[request.caller].span]).first;
+    if (request.round_trip && from != to) latencies_[std::minmax(from, to)].push_back(*request.round_trip / 2);
+    model_.longest = std::min(std::max({model_.longest, call.took(), span.took()}), kLongestSpan);
+    if (!request.awaited) continue;
+    if (!call.error) tallies_[from].answered.push_back(call.took());
+    if (call.error && span.took() > call.took()) tallies_[from].given_up.push_back(call.took());
   }
-  for (std::uint32_t i = 0; i < trace.size(); ++i) {
-    if (owner[i] == i) add_request(trace[i], calls[i]);
-  }
-}
-
-void Modeller::add_request(const spans::Span& request, std::vector<SeenCall>& calls) {
-  ServiceTally& service = tallies_[place_of(request).first];
-  service.instances.insert(request.instance);
-  service.changes.insert(service.changes.end(), {{request.begin, 1}, {request.end, -1}});
-  service.busy += seconds_of(request.took());
-  Tally& tally = service.endpoints[place_of(request).second];
-  const std::size_t failed = request.error ? 1 : 0;
-  ++tally.requests[failed];
-  std::sort(calls.begin(), calls.end(),
-            [](const SeenCall& a, const SeenCall& b) { return std::tie(a.begin, a.line) < std::tie(b.begin, b.line); });
-  Duration own = request.took();
-  Time reached = request.begin;
-  std::vector<std::vector<LineKey>> rounds;
-  std::map<LineKey, Time> ends;
-  bool call_failed = false;
-  for (const SeenCall& call : calls) {
-    const Duration slack = std::min(request.took() / 100, (call.end - call.begin) / 10);
-    if (rounds.empty() || call.begin + slack >= reached) rounds.emplace_back();
-    rounds.back().push_back(call.line);
-    Line& line = tally.lines[call.line];
-    ++line.calls[failed];
-    line.rounds += static_cast<double>(rounds.size());
-    if (!call.line.second) continue;
-    line.errors[failed] += call.error ? 1 : 0;
-    call_failed = call_failed || call.error;
-    if (const auto before = ends.find(call.line); before != ends.end()) {
-      ++line.repeats;
-      line.in_turn += call.begin + slack >= before->second ? 1 : 0;
-    }
-    ends[call.line] = call.end;
-    own = own - std::max(std::min(call.end, request.end) - std::max(call.begin, reached), Duration{});
-    reached = std::max(reached, call.end);
-  }
-  for (const std::vector<LineKey>& round : rounds) {
-    const LineKey first = *std::min_element(round.begin(), round.end());
-    for (const LineKey& key : round) {
-      if (key != first) ++tally.lines[key].mates[first];
-    }
-  }
-  tally.own_failures += request.error && !call_failed ? 1 : 0;
-  tally.own[request.error || request.open ? 1 : 0].push_back(own);
-}
-
-void Modeller::fit_service(ServiceTally& tally, ServiceModel& service, double sampled) {
-  service.instances = std::max<std::size_t>(tally.instances.size() - tally.instances.count(0), 1);
-  std::sort(tally.changes.begin(), tally.changes.end());
-  int at_once = 0;
-  int peak = 0;
-  for (const auto& [at, change] : tally.changes) peak = std::max(peak, at_once += change);
-  const double needed =
-      std::max(2.0 * peak / std::sqrt(sampled), 4 * tally.busy / model_.seconds) / static_cast<double>(service.instances);
-  service.workers = std::max(kLeastWorkers, static_cast<std::uint64_t>(std::min(std::ceil(needed), 1e9)));
-  double requests = 0;
-  double failed = 0;
-  for (std::size_t i = 0; i < tally.endpoints.size(); ++i) {
-    Tally& seen = tally.endpoints[i];
-    EndpointModel& endpoint = service.endpoints[i];
-    requests += seen.requests[0] + seen.requests[1];
-    failed += seen.requests[1];
-    endpoint.outside = seen.outside / model_.seconds;
-    endpoint.failures = seen.own_failures / (seen.requests[0] + seen.requests[1]);
-    fit_time(seen.own[seen.own[0].empty() ? 1 : 0], endpoint);
-    endpoint.calls = fit_calls(seen);
-  }
-  service.judged = requests >= kJudgedRate * model_.seconds && failed <= requests / 10;
 }
 
 void Modeller::fit_network() {
@@ -279,76 +155,168 @@ void Modeller::fit_network() {
   const Duration usual = model_.network.least + model_.network.most;
   for (auto& [ends, samples] : latencies_) {
     const LinkModel link = fit_link(ends, samples);
-    if (std::abs((link.least + link.most - usual).ns) > usual.ns / 10) model_.links.push_back(link);
+    const bool differs = std::abs((link.least + link.most - usual).ns) > usual.ns / 10;
+    if (differs) model_.links.push_back(link);
+    links_[ends] = differs ? link : model_.network;
   }
 }
 
-Model Modeller::finish(const Forest& forest, double sampled) && {
+// What a call took beyond the longest round trip that its link has in the model.
+Duration Modeller::tail_of(std::uint32_t from, const spans::Trace& trace, const Request& request) const {
+  if (!request.round_trip) return {};
+  const auto link = links_.find(std::minmax(from, place_of(trace[request.span]).first));
+  return std::max(*request.round_trip - (link == links_.end() ? Duration{} : link->second.most * 2), Duration{});
+}
+
+// A link's latency has no tail. The call ends earlier by its tail, which so becomes its caller's own time.
+SeenCall Modeller::seen_call(const spans::Span& caller, const spans::Trace& trace, const Request& callee) {
+  const std::uint32_t from = place_of(caller).first;
+  const spans::Span& call = trace[callee.call];
+  const spans::Span& served = trace[callee.span];
+  const Duration tail = tail_of(from, trace, callee);
+  if (callee.awaited && tail > caller.took() / 10) tallies_[from].tail = std::max(tallies_[from].tail, tail);
+  if (served.detached && served.begin - call.end > served.took()) {
+    Duration& lag = tallies_[place_of(served).first].lag;
+    lag = std::max(lag, served.begin - call.end);
+  }
+  const std::optional<Duration> timeout = model_.services[from].timeout;
+  const bool timed_out = call.error && timeout && served.took() > call.took();
+  if (callee.awaited && call.error && !served.error && !timed_out) ++tallies_[from].lost_calls;
+  return {
+      .begin = call.begin, .end = call.end - tail, .line = {place_of(served), callee.awaited}, .error = served.error || timed_out};
+}
+
+void Modeller::add_requests(const spans::Trace& trace) {
+  const std::vector<Request> requests = requests_of(trace);
+  for (const Request& request : requests) {
+    const spans::Span& span = trace[request.span];
+    const auto [service, endpoint] = place_of(span);
+    ServiceTally& tally = tallies_[service];
+    tally.instances.insert(span.instance);
+    tally.waited += span.queued > Duration{} ? 1 : 0;
+    if (request.background > std::max(span.took() / 10, 1_ms)) tally.background = std::max(tally.background, request.background);
+    if (span.workers > 0) model_.services[service].workers = span.workers;
+    if (request.caller == spans::kNoSpan) {
+      ++tally.outside[endpoint];
+      outside_seconds_ += seconds_of(trace[request.call].took());
+      if (const Duration tail = tail_of(kOutside, trace, request); tail > span.took() / 10)
+        outside_tail_ = std::max(outside_tail_, tail);
+    }
+    SeenRequest seen{.begin = span.begin + span.queued, .end = span.end, .error = span.error, .open = span.open};
+    for (const std::uint32_t callee : request.callees) seen.calls.push_back(seen_call(span, trace, requests[callee]));
+    tally.requests[endpoint].push_back(std::move(seen));
+  }
+}
+
+void Modeller::fit_service(std::size_t place) {
+  const ServiceTally& tally = tallies_[place];
+  ServiceModel& service = model_.services[place];
+  service.instances = std::max<std::size_t>(tally.instances.size() - tally.instances.count(0), 1);
+  service.lost_calls = tally.lost_calls;
+  double requests = 0;
+  double failed = 0;
+  for (std::size_t i = 0; i < service.endpoints.size(); ++i) {
+    const std::vector<SeenRequest>& seen = tally.requests[i];
+    requests += static_cast<double>(seen.size());
+    failed += static_cast<double>(std::count_if(seen.begin(), seen.end(), [](const SeenRequest& r) { return r.error; }));
+    FittedEndpoint fitted = fit_endpoint(seen);
+    service.blurred = service.blurred || fitted.blurred;
+    service.mixed_fallback = service.mixed_fallback || fitted.mixed_fallback;
+    service.endpoints[i].outside = tally.outside[i] / model_.seconds;
+    service.endpoints[i].variants = std::move(fitted.variants);
+  }
+  if (service.blurred) blurred_.push_back(name_of(place));
+  for (const CallModel& call : calls_of(service)) {
+    if (call.fallback) fallbacks_.insert(name_of(place) + " without " + name_of(call.service));
+  }
+  service.judged = requests >= kJudgedRate * model_.seconds && failed <= requests / 10;
+}
+
+void Modeller::state_decisive(double sampled) {
+  std::vector<std::string>& lines = model_.decisive;
+  const auto limits = services_with([](const ServiceTally& tally, const ServiceModel& service) {
+    return service.workers ? fmt::format("{} ({} waited)", *service.workers, cli::grouped(tally.waited)) : "";
+  });
+  add_listed(lines, "no limit of workers or queues, but these workers where requests queue", limits);
+  if (limits.empty())
+    lines.emplace_back(sampled < 1 ? "no limit of workers, since sampled traces cannot show queueing"
+                                   : "no limit of workers, since the traces show no queueing");
+  if (std::all_of(model_.services.begin(), model_.services.end(), [](const ServiceModel& s) { return calls_of(s).empty(); }))
+    return;
+  const auto timeouts = services_with(
+      [](const ServiceTally&, const ServiceModel& service) { return service.timeout ? cli::brief(*service.timeout) : ""; });
+  const std::string patient = fmt::format("no retries, and no timeout below {}s", model_.timeout.ns / 1'000'000'000);
+  add_listed(lines, patient + ", but those that the traces show", timeouts);
+  if (timeouts.empty()) lines.push_back(patient);
+  add_listed(lines, "a failed call fails its request, but these go on (a retry looks the same)",
+             {fallbacks_.begin(), fallbacks_.end()});
+  if (fallbacks_.empty()) lines.emplace_back("a failed call fails its request, since the traces show no fallback");
+}
+
+void Modeller::state_simplified() {
+  const auto up_to = [&](Duration ServiceTally::*field) {
+    return services_with([&](const ServiceTally& tally, const ServiceModel&) {
+      return tally.*field > Duration{} ? "up to " + cli::brief(tally.*field) : "";
+    });
+  };
+  add_listed(notes_, "the network's tail counts as the caller's own time", up_to(&ServiceTally::tail));
+  if (outside_tail_ > Duration{})
+    notes_.push_back("the network's tail to the clients is left out: up to " + cli::brief(outside_tail_));
+  add_listed(notes_, "work after the answer is left out", up_to(&ServiceTally::background));
+  add_listed(notes_, "the wait of messages for their consumer is left out", up_to(&ServiceTally::lag));
+  add_listed(notes_, "calls that failed although their server did not are their caller's failures",
+             services_with([](const ServiceTally& tally, const ServiceModel&) {
+               return tally.lost_calls > 0 ? cli::grouped(tally.lost_calls) : "";
+             }));
+  add_listed(notes_, "rare sets and numbers of calls are merged", blurred_);
+  const auto nameless =
+      std::count_if(tallies_.begin(), tallies_.end(), [](const ServiceTally& t) { return *t.instances.rbegin() == 0; });
+  if (nameless > 0) notes_.push_back(fmt::format("services whose spans name no host have one instance: {}", nameless));
+}
+
+Model Modeller::fit(const Forest& forest, double sampled) && {
   const auto traces = static_cast<double>(forest.trace_ids);
   const bool has_rate = forest.trace_ids > 1 && forest.window > Duration{};
   model_.seconds = (has_rate ? seconds_of(forest.window) * traces / (traces - 1) : traces / 10) * sampled;
-  model_.in_flight = outside_seconds_ / model_.seconds;
-  model_.timeout = std::max(1_s, 1_s * ((4 * longest_.ns + 999'999'999) / 1'000'000'000));
-  for (std::size_t i = 0; i < tallies_.size(); ++i) fit_service(tallies_[i], model_.services[i], sampled);
+  for (const spans::Trace& trace : forest.traces) add_hops(trace);
   fit_network();
-  std::vector<std::string> assumed{
-      "workers: twice the most requests seen at once, and at least 10", "own times include the recorded waits for a worker",
-      fmt::format("a timeout of {} and no retries; recorded retries count as calls", to_text(model_.timeout))};
+  model_.timeout = std::max(model_.timeout, 1_s * ((4 * model_.longest.ns + 999'999'999) / 1'000'000'000));
+  for (std::size_t i = 0; i < tallies_.size(); ++i) model_.services[i].timeout = fit_timeout(tallies_[i]);
+  for (const spans::Trace& trace : forest.traces) add_requests(trace);
+  model_.in_flight = outside_seconds_ / model_.seconds;
+  for (std::size_t i = 0; i < tallies_.size(); ++i) fit_service(i);
+  state_decisive(sampled);
+  state_simplified();
+  std::vector<std::string>& assumed = model_.assumptions;
   if (!has_rate) assumed.push_back(fmt::format("{} traces a second, because the files show no rate", cli::rate(10 / sampled)));
   if (has_rate)
-    assumed.push_back(sampled < 1 ? "requests arrive at random (Poisson)"
-                                  : "requests arrive at random (Poisson), and none was sampled out (--sampled)");
-  const auto nameless =
-      std::count_if(tallies_.begin(), tallies_.end(), [](const ServiceTally& t) { return *t.instances.rbegin() == 0; });
-  if (nameless > 0) assumed.push_back(fmt::format("services whose spans name no host have one instance: {}", nameless));
+    assumed.emplace_back(sampled < 1 ? "Poisson arrivals" : "Poisson arrivals, and no request was sampled out (--sampled)");
+  assumed.insert(assumed.end(), notes_.begin(), notes_.end());
   assumed.insert(assumed.end(), forest.notes.begin(), forest.notes.end());
-  model_.assumptions.insert(model_.assumptions.begin(), assumed.begin(), assumed.end());
   return std::move(model_);
 }
 
 }  // namespace
 
-Result<Model> model_of(const Forest& forest, const spans::Names& names, double sampled) {
-  Modeller modeller(forest, names);
-  if (modeller.empty()) return Error{"", "all spans are calls without a server or a named peer, so there is no service to model"};
-  return std::move(modeller).finish(forest, sampled);
+std::vector<CallModel> calls_of(const ServiceModel& service) {
+  std::vector<CallModel> out;
+  for (const EndpointModel& endpoint : service.endpoints) {
+    for (const VariantModel& variant : endpoint.variants) out.insert(out.end(), variant.calls.begin(), variant.calls.end());
+  }
+  return out;
 }
 
-// A service gets at least as many requests as it makes calls on one edge. Those that no edge brings come from outside. So all
-// counts keep their proportions, and a cycle ends.
-Model model_of(const std::vector<CountedEdge>& edges, const spans::Names& names) {
-  constexpr double kRate = 100;
-  Model model;
-  std::map<std::uint32_t, std::uint32_t> places;
-  std::map<Place, double> counts;
-  const auto place_of = [&](std::uint32_t name) {
-    const auto [at, fresh] = places.try_emplace(name, places.size());
-    if (fresh) model.services.push_back({names[name], 1, 100, {{"request", 0, 1_ms, {}, 0, {}}}});
-    return at->second;
-  };
-  for (const CountedEdge& edge : edges) {
-    const std::uint32_t from = place_of(edge.from);
-    counts[{from, place_of(edge.to)}] += edge.calls;
-  }
-  std::vector<double> called(places.size());
-  for (const auto& [ends, calls] : counts) called[ends.second] += calls;
-  std::vector<double> requests = called;
-  for (const auto& [ends, calls] : counts) requests[ends.first] = std::max(requests[ends.first], calls);
-  if (requests == called) requests.front() *= 2;  // only cycles: requests must begin somewhere
-  double outside = 0;
-  for (std::size_t i = 0; i < called.size(); ++i) outside += requests[i] - called[i];
-  for (std::size_t i = 0; i < called.size(); ++i)
-    model.services[i].endpoints[0].outside = kRate * (requests[i] - called[i]) / outside;
-  for (const auto& [ends, calls] : counts)
-    model.services[ends.first].endpoints[0].calls.push_back({.service = ends.second, .times = calls / requests[ends.first]});
-  for (std::size_t i = 0; i < called.size(); ++i) model.services[i].judged = kRate * requests[i] >= kJudgedRate * outside;
-  model.network = {0, 0, 500_us, 500_us};
-  model.timeout = 1_s;
-  model.assumptions = {
-      "the file has counts of calls and no times: each request takes 1ms, each message 500us, and all calls are parallel",
-      "100 requests a second from outside, to the services that call more than they are called",
-      "one instance with 100 workers for each service, a timeout of 1s and no retries"};
-  return model;
+std::vector<std::string> all_assumptions(const Model& model) {
+  std::vector<std::string> out = model.decisive;
+  out.insert(out.end(), model.assumptions.begin(), model.assumptions.end());
+  return out;
+}
+
+Result<Model> model_of(Forest& forest, const spans::Names& names, double sampled) {
+  Modeller modeller(forest, names);
+  if (modeller.empty()) return Error{"", "all spans are calls without a server or a named peer, so there is no service to model"};
+  if (sampled == 1) find_queues(forest, names);
+  return std::move(modeller).fit(forest, sampled);
 }
 
 }  // namespace sim::imports

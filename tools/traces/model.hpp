@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,6 +12,9 @@
 namespace sim::imports {
 
 inline constexpr std::uint32_t kOutside = ~std::uint32_t{0};
+/// Workers, or places in a queue, that stand for no limit.
+inline constexpr std::uint32_t kUnlimited = 1'000'000;
+inline constexpr double kJudgedRate = 5;  ///< requests a second
 
 /// The fields are those of `service` (docs/systems/service.md).
 struct CallModel {
@@ -23,22 +27,37 @@ struct CallModel {
   bool wait = true;
 };
 
-struct EndpointModel {
-  std::string name;
-  double outside = 0;  ///< requests from outside, a second
+struct VariantModel {
+  double share = 1;  ///< of its endpoint's requests
   Duration time{};
-  std::vector<std::pair<double, double>> spread;  ///< factors by percentile; empty: always `time`
+  std::vector<std::pair<double, double>> spread{};  ///< factors by percentile; empty: always `time`
+  double after = 0;
   double failures = 0;
-  std::vector<CallModel> calls;
+  double failures_after = 0;
+  std::vector<CallModel> calls{};
+};
+
+struct EndpointModel {
+  std::string name{};
+  double outside = 0;  ///< requests from outside, a second
+  std::vector<VariantModel> variants{};
 };
 
 struct ServiceModel {
-  std::string name;  ///< as in the traces
+  std::string name{};  ///< as in the traces
   std::uint64_t instances = 1;
-  std::uint64_t workers = 0;  ///< of each
-  std::vector<EndpointModel> endpoints;
+  std::optional<std::uint32_t> workers{};  ///< of each instance. This and the next are there only if the traces show them
+  std::optional<Duration> timeout{};
+  std::vector<EndpointModel> endpoints{};
   bool judged = false;  ///< it has enough requests, and few enough errors, for the claim goodput-recovers
+  // What the model has only roughly. These explain a difference from the recording.
+  std::uint64_t lost_calls = 0;  ///< they failed although their server did not
+  bool blurred = false;
+  bool mixed_fallback = false;
 };
+
+/// Those of all its endpoints.
+std::vector<CallModel> calls_of(const ServiceModel& service);
 
 /// A latency from `least` to `most`, between two services or with the clients (kOutside).
 struct LinkModel {
@@ -51,15 +70,20 @@ struct LinkModel {
 struct Model {
   std::vector<ServiceModel> services;
   LinkModel network;
-  std::vector<LinkModel> links;  ///< those that differ from it
-  double seconds = 1;            ///< the time in which the recorded requests would arrive at the scenario's rate
-  Duration timeout{};
-  double in_flight = 0;  ///< requests from outside, on average
-  std::vector<std::string> assumptions;
+  std::vector<LinkModel> links;          ///< those that differ from it
+  double seconds = 1;                    ///< the time in which the recorded requests would arrive at the scenario's rate
+  Duration longest{};                    ///< of the recorded requests
+  Duration timeout = 60_s;               ///< where the traces show none: so long that it decides nothing
+  double in_flight = 0;                  ///< requests from outside, on average
+  std::vector<std::string> decisive;     ///< the assumptions that decide how the model fails. Each of its runs repeats them
+  std::vector<std::string> assumptions;  ///< the others
 };
 
-/// `sampled` is the share of all requests that the traces have. Error: no span is a request.
-Result<Model> model_of(const Forest& forest, const spans::Names& names, double sampled);
+std::vector<std::string> all_assumptions(const Model& model);
+
+/// `sampled` is the share of all requests that the traces have. It marks waits for workers in the forest. Error: no span is a
+/// request.
+Result<Model> model_of(Forest& forest, const spans::Names& names, double sampled);
 /// From Jaeger's dependencies, which have counts and no times.
 Model model_of(const std::vector<CountedEdge>& edges, const spans::Names& names);
 

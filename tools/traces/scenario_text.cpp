@@ -50,10 +50,10 @@ double outside_of(const ServiceModel& service) {
   return sum;
 }
 
-std::string spread_text(const EndpointModel& endpoint) {
+std::string spread_text(const VariantModel& variant) {
   std::string out;
   std::set<std::string> known;
-  for (const auto& [at, factor] : endpoint.spread) {
+  for (const auto& [at, factor] : variant.spread) {
     // The distance from 100 % has its digits, so that 99.97 % is not 100 %.
     const double shown = at <= 0.5 ? at : 1 - static_cast<double>(rounded((1 - at) * 1e9, 3)) / 1e9;
     const std::string key = percent_text(shown, at <= 0.5 ? 3 : 10);
@@ -62,20 +62,25 @@ std::string spread_text(const EndpointModel& endpoint) {
   return out.empty() ? out : ",\n        \"spread\": {" + out + "}";
 }
 
-std::string endpoint_text(const Model& model, const std::vector<std::string>& systems, const EndpointModel& endpoint,
-                          double outside) {
-  std::string out = fmt::format(R"({{"name": {}, "time": {})", in_quotes(endpoint.name), time_text(endpoint.time));
-  if (outside > 0 && endpoint.outside < outside) out += ", \"share\": " + percent_text(endpoint.outside / outside, 3);
-  if (endpoint.failures > 0) out += ", \"failures\": " + percent_text(endpoint.failures, 3);
-  out += spread_text(endpoint);
+std::string variant_text(const Model& model, const std::vector<std::string>& systems, const EndpointModel& endpoint,
+                         const VariantModel& variant, double outside) {
+  std::string out = R"({"name": )" + in_quotes(endpoint.name);
+  if (endpoint.variants.size() > 1) out += ", \"variant\": " + percent_text(variant.share, 3);
+  out += ", \"time\": " + time_text(variant.time);
+  const double share = outside > 0 ? variant.share * endpoint.outside / outside : 1;
+  if (share < 1) out += ", \"share\": " + percent_text(share, 3);
+  if (variant.after > 0) out += ", \"after\": " + percent_text(variant.after, 2);
+  if (variant.failures > 0) out += ", \"failures\": " + percent_text(variant.failures, 3);
+  if (variant.failures_after > 0) out += ", \"failures_after\": " + percent_text(variant.failures_after, 3);
+  out += spread_text(variant);
   std::vector<std::string> calls;
-  for (const CallModel& call : endpoint.calls) {
+  for (const CallModel& call : variant.calls) {
     std::string text = fmt::format(R"({{"to": {}, "endpoint": {})", in_quotes(systems[call.service]),
                                    in_quotes(model.services[call.service].endpoints[call.endpoint].name));
     // Rounded up to a whole call, a cycle would never end.
     const int digits = call.times > 0.99 && call.times < 1 ? 9 : 3;
     if (call.times != 1) text += ", \"times\": " + factor_text(call.times, digits);
-    if (endpoint.calls.back().step > 0) text += fmt::format(", \"step\": {}", call.step + 1);
+    if (variant.calls.back().step > 0) text += fmt::format(", \"step\": {}", call.step + 1);
     if (call.in_turn) text += ", \"in_turn\": true";
     if (call.fallback) text += ", \"fallback\": true";
     calls.push_back(text + (call.wait ? "}" : ", \"wait\": false}"));
@@ -86,17 +91,17 @@ std::string endpoint_text(const Model& model, const std::vector<std::string>& sy
 std::string system_text(const Model& model, const std::vector<std::string>& systems, std::size_t place) {
   const ServiceModel& service = model.services[place];
   std::vector<std::string> endpoints;
-  bool calls = false;
   for (const EndpointModel& endpoint : service.endpoints) {
-    endpoints.push_back(endpoint_text(model, systems, endpoint, outside_of(service)));
-    calls = calls || !endpoint.calls.empty();
+    for (const VariantModel& variant : endpoint.variants)
+      endpoints.push_back(variant_text(model, systems, endpoint, variant, outside_of(service)));
   }
-  const std::string calling =
-      calls ? fmt::format(R"(, "timeout": {}, "attempts": 1, "pick": "round-robin")", time_text(model.timeout)) : "";
-  return fmt::format(
-      "{{\"name\": {}, \"protocol\": \"service\", \"nodes\": {}, \"config\": {{\n"
-      "      \"workers\": {}, \"service_distribution\": \"fixed\"{}, \"endpoints\": {}}}}}",
-      in_quotes(systems[place]), service.instances, service.workers, calling, list_text(endpoints, 4));
+  std::string settings = fmt::format(R"("workers": {}, "queue": {}, "service_distribution": "fixed")",
+                                     service.workers.value_or(kUnlimited), kUnlimited);
+  if (!calls_of(service).empty())
+    settings +=
+        fmt::format(R"(, "timeout": {}, "attempts": 1, "pick": "round-robin")", time_text(service.timeout.value_or(model.timeout)));
+  return fmt::format("{{\"name\": {}, \"protocol\": \"service\", \"nodes\": {}, \"config\": {{\n      {}, \"endpoints\": {}}}}}",
+                     in_quotes(systems[place]), service.instances, settings, list_text(endpoints, 4));
 }
 
 /// Empty if all claims can be judged.
@@ -147,17 +152,17 @@ std::vector<std::string> system_names(const Model& model) {
 
 std::string scenario_text(const Model& model, const std::string& name) {
   const std::vector<std::string> names = system_names(model);
-  // A client has at most 1,000 open requests.
-  const double count = std::clamp(std::ceil(model.in_flight / 250), 1.0, 10'000.0);
+  double rate = 0;
+  for (const ServiceModel& service : model.services) rate += outside_of(service);
+  // A client has at most 1,000 open requests. That must be no limit either, also if each request takes ten seconds.
+  const double count = std::clamp(std::ceil(std::max(model.in_flight / 250, std::min(rate / 100, 100.0))), 1.0, 10'000.0);
   std::vector<std::string> systems;
   std::vector<std::string> clients;
   std::vector<std::string> own_clients(names.size());
-  double rate = 0;
   for (std::size_t i = 0; i < names.size(); ++i) {
     systems.push_back(system_text(model, names, i));
     const double outside = outside_of(model.services[i]);
     if (outside == 0) continue;
-    rate += outside;
     for (std::size_t n = 1; n <= static_cast<std::size_t>(count); ++n)
       own_clients[i] += fmt::format("{}\"c{}\"", n > 1 ? ", " : "", clients.size() * static_cast<std::size_t>(count) + n);
     clients.push_back(fmt::format(
@@ -171,17 +176,21 @@ std::string scenario_text(const Model& model, const std::string& name) {
                                 link.to == kOutside ? "[" + own_clients[link.from] + "]" : in_quotes(names[link.to]),
                                 latency_text(link)));
   }
-  std::string description = "Imported from traces. Assumed:";
+  std::vector<std::string> remarks(model.decisive.size());
+  std::transform(model.decisive.begin(), model.decisive.end(), remarks.begin(), in_quotes);
+  std::string description = "Imported from traces. Assumed, beside the remarks:";
   for (const std::string& assumed : model.assumptions)
     description += " " + assumed + (&assumed == &model.assumptions.back() ? "." : ";");
   // Long enough for 3,000 requests, and for the slowest of them.
   const double seconds =
-      std::ceil(std::max({10.0, std::min(3000 / rate, 86'400.0), 2 * static_cast<double>(model.timeout.ns) / 1e9}));
+      std::ceil(std::max({10.0, std::min(3000 / rate, 86'400.0), 8 * static_cast<double>(model.longest.ns) / 1e9}));
   return fmt::format(
-      "{{\n  \"name\": {},\n  \"description\": {},\n  \"systems\": {},\n  \"network\": {{\"latency\": {}{}}},\n  \"clients\": {},\n"
+      "{{\n  \"name\": {},\n  \"description\": {},\n  \"remarks\": {},\n  \"systems\": {},\n"
+      "  \"network\": {{\"latency\": {}{}}},\n  \"clients\": {},\n"
       "  \"duration\": \"{:.0f}s\"{}\n}}\n",
-      in_quotes(plain_name(name)), in_quotes(description), list_text(systems, 2), latency_text(model.network),
-      links.empty() ? "" : ", \"links\": " + list_text(links, 2), list_text(clients, 2), seconds, checks_text(model, names));
+      in_quotes(plain_name(name)), in_quotes(description), list_text(remarks, 2), list_text(systems, 2),
+      latency_text(model.network), links.empty() ? "" : ", \"links\": " + list_text(links, 2), list_text(clients, 2), seconds,
+      checks_text(model, names));
 }
 
 }  // namespace sim::imports
