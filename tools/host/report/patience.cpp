@@ -195,6 +195,11 @@ std::vector<std::string> impatient_clients(const Scenario& scenario) {
     if (w.in_flight == check::Workload().in_flight && open > w.in_flight)
       out.push_back(fmt::format(R"({} keeps the default "in_flight" of {} and drops further requests, but {} may need {:.0f})",
                                 client, w.in_flight, w.target, std::ceil(open)));
+    constexpr std::uint32_t kMostOpen = 1000;  // of one client, whatever "in_flight" says
+    const double burst = w.arrivals.recording ? static_cast<double>(w.arrivals.recording->arrivals.size()) : 0;
+    if (w.in_flight > kMostOpen && std::max(open, burst) > kMostOpen)
+      out.push_back(
+          fmt::format(R"({} has at most {} requests open, and drops further ones: for more, raise "count")", client, kMostOpen));
   }
   return out;
 }
