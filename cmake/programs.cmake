@@ -50,7 +50,7 @@ target_compile_options(faultline_omp_runtime PRIVATE $<$<CONFIG:Release>:-O3> -f
 # A program has its own, instrumented copies of the standard templates. The runtime must not call those.
 target_link_options(faultline_omp_runtime PRIVATE LINKER:-Bsymbolic LINKER:--no-undefined)
 target_link_libraries(faultline_omp_runtime PRIVATE ${CMAKE_DL_LIBS})
-configure_file(tools/programs/openmp/runtime/include/bits/c++config.h lib/faultline/include/bits/c++config.h COPYONLY)
+configure_file(tools/programs/openmp/runtime/include/bits/c++config.h lib/faultline/openmp/include/bits/c++config.h COPYONLY)
 faultline_command(programs/openmp/omp SEES ${search} tools/host/symbols)
 faultline_tool(omp OBJECTS tools_programs_openmp_omp USES tool_search tool_symbols)
 

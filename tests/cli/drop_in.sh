@@ -55,6 +55,10 @@ says out '^-O2 a b.c -lmpi $'
 exits 2 env FAULTLINE_CC="$folder/gcc" gcc threads.c
 says err 'called as its own compiler'
 
+# With OpenMP it gets the header that makes std::string visible, and no mpi.h.
+printf '#include <bits/c++config.h>\n#if _GLIBCXX_EXTERN_TEMPLATE != -1 || __has_include(<faultline_mpi_absent.h>)\n#error\n#endif\n' >headers.cpp
+exits 0 g++ -fopenmp -c headers.cpp
+
 # The link finds what it needs in a response file, behind -l, and in a shared library.
 exits 0 gcc -fopenmp -fPIC -c count.c -o 'the count.o'
 printf '%s\n' "'the count.o'" '-o from\ file' >words

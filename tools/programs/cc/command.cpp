@@ -73,8 +73,10 @@ int refuse(const std::string& why) {
 void append(Words& command, const Words& words) { command.insert(command.end(), words.begin(), words.end()); }
 
 Words instrumentation(const Request& request, bool fortran) {
-  Words out;
-  if (request.instrumented) add_words(out, openmp_compile_flags());
+  if (!request.instrumented) return {};
+  // Not the folder of mpi.h, which a plain compiler must not find.
+  Words out{"-I" + (runtime_folder() / "openmp/include").string()};
+  add_words(out, openmp_compile_flags());
   if (!request.openmp) std::erase(out, "-fopenmp");
   // gfortran warns of the flags that are only for C and C++.
   const auto only_for_c = [](const std::string& word) {
