@@ -33,7 +33,8 @@ static void fences(void) {
 }
 
 static void posts(void) {
-  int cell = -1, done = 0;
+  _Alignas(16) int cell = -1;  // MPICH 4.0.2 misses a window that is not aligned
+  int done = 0;
   MPI_Group all, from, to;
   MPI_Win window;
   MPI_Win_create(&cell, sizeof cell, 1, MPI_INFO_NULL, WORLD, &window);

@@ -259,9 +259,10 @@ class Launcher {
     if (options_.bundle.empty()) return trial.exit;
     const std::string why = write_file(options_.bundle, bundle_text(trial));
     if (!why.empty()) return complain(fmt::format("{}: cannot write it: {}", options_.bundle, why)), Exit::usage;
-    if (!options_.json)
-      complain(fmt::format("see it     {} view {} --allow {}", shell_quoted(options_.simulate), shell_path(options_.bundle),
-                           shell_path(options_.program)));
+    std::string view = fmt::format("{} view {} --allow {}", shell_quoted(options_.simulate), shell_path(options_.bundle),
+                                   shell_path(options_.program));
+    for (const MpirunPart& part : options_.parts) view += " --allow " + shell_path(part.program);
+    if (!options_.json) complain("see it     " + view);
     return trial.exit;
   }
 

@@ -10,6 +10,7 @@
 namespace faultline::mpi {
 
 inline constexpr int kLargestTag = (1 << 28) - 1;
+inline constexpr MPI_Status kEmptyStatus{MPI_ANY_SOURCE, MPI_ANY_TAG, MPI_SUCCESS, 0, 0};
 
 struct Request {
   Frame frame{};  ///< what starts it, without the data
@@ -32,6 +33,7 @@ struct Request {
   std::optional<MPI_Status> status{};  ///< set once the result is in the program's buffers
 };
 using Pending = std::shared_ptr<Request>;
+Handles<MPI_Request, Request>& requests();
 
 Pending send_of(Buffer buffer, int destination, int tag, MPI_Comm comm, Mode mode);
 Pending receive_of(Buffer buffer, int source, int tag, MPI_Comm comm);
@@ -45,6 +47,8 @@ Pending start(Pending request);
 void await(std::span<const Pending> list, Mode mode);
 /// Lets other ranks go on, as a poll that fails does.
 void poll_for_nothing();
+/// Gives the program the result of a request that has one.
+MPI_Status settle(Request& request);
 /// Waits for a request that the program does not know.
 MPI_Status finish(const Pending& request);
 void finish_all(const std::vector<Pending>& list);
