@@ -47,7 +47,7 @@ double load_seconds(const imports::Model& model, const std::vector<ServiceRow>& 
     for (const imports::EndpointModel& endpoint : model.services[i].endpoints) outside += endpoint.outside;
     saturated = saturated || is_saturated(model.services[i], recorded[i], model.seconds);
   }
-  const double enough = std::clamp(3000 / outside, 10'000 / all, 200'000 / all);
+  const double enough = std::clamp(6000 / outside, 10'000 / all, 200'000 / all);
   constexpr double kYear = 365 * 86'400;
   return std::clamp(saturated ? std::min(enough, model.seconds) : enough, 1e-6, kYear);
 }
@@ -146,7 +146,7 @@ class Causes {
     if (service.workers) return "its queue gets Poisson arrivals; the recorded ones were more even, or came in bursts";
     if (service.lost_calls > 0) return "it gave up calls that the model waits for; set its \"timeout\"";
     if (service.blurred) return "its requests make more different sets of calls than the model keeps";
-    if (callees_[place].empty()) return "chance, since its times have a gap at this percentile";
+    if (callees_[place].empty()) return "chance, since its times vary widely around this percentile";
     return "the model draws the times of its calls independently; in the traces they depend on the caller, or on each other";
   }
 

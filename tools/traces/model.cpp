@@ -175,7 +175,7 @@ SeenCall Modeller::seen_call(const spans::Span& caller, const spans::Trace& trac
   const spans::Span& served = trace[callee.span];
   const Duration tail = tail_of(from, trace, callee);
   if (callee.awaited && tail > caller.took() / 10) tallies_[from].tail = std::max(tallies_[from].tail, tail);
-  if (served.detached && served.begin - call.end > served.took()) {
+  if (served.detached && served.begin - call.end > std::max(served.took(), 10_ms)) {
     Duration& lag = tallies_[place_of(served).first].lag;
     lag = std::max(lag, served.begin - call.end);
   }
