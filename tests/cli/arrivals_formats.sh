@@ -83,6 +83,16 @@ for title in value requests 'sum(rate(http_requests_total[5m]))' checkout; do
   sed "s/request_count/$title/" per-minute.csv >titled.csv
   asks titled.csv 'seems to count requests.*"count".*"rate".*"counter"'
 done
+for minute in 0 1 3 5 6 9; do echo "2026-03-02 10:0$minute:00,10,2"; done >sparse
+{ echo Time,200,500 && cat sparse; } >sparse.csv
+asks sparse.csv 'one of "200", "500" seems to count requests'
+reads sparse.csv 60 '"count": "200", "speed": 3'
+printf 'time,count\n0,#DIV/0!\n60,30\n' >broken.csv
+asks broken.csv 'line 2: "count" has "#DIV/0!"'
+printf 'time,RequestCount\n0,1003\n1,1001\n5,1002\n' >numbered.csv
+asks numbered.csv 'if each row is one request'
+printf 'time,Name,Requests/s\n0,/a,10\n0,Aggregated,10\n1,/a,10\n1,Aggregated,10\n' >locust.csv
+reads locust.csv 20
 printf 'time,count\n0,100\n10,110\n20,130\n30,130\n40,160\n' >growing.csv
 asks growing.csv '"counter": "count"'
 echo '50,5' >>growing.csv

@@ -116,10 +116,18 @@ void Goodput::expire(Server& server, sim::Time now) {
 
 // The servers together must meet the goal, because each alone may have too few requests to show it. And none may be in doubt.
 Goodput::Verdict Goodput::judge(sim::Time now) {
-  if (!quiet_) quiet_ = now;
-  for (auto& [id, server] : servers_) expire(server, now);
+  std::int64_t open = 0;
+  for (auto& [id, server] : servers_) {
+    expire(server, now);
+    open += static_cast<std::int64_t>(server.open.size());
+  }
+  if (!quiet_) {
+    quiet_ = now;
+    open_before_ = open;
+  }
   if (in_quiet_.good + in_quiet_.failed == 0) return {.finding = Finding::idle};
-  bool in_doubt = in_quiet_.good == 0;
+  // A backlog that grows has no failures until its deadlines come.
+  bool in_doubt = in_quiet_.good == 0 || clearly_below(in_quiet_.good, std::max<std::int64_t>(open - open_before_, 0));
   for (const auto& [id, server] : servers_) {
     Stretch proof(server.ended, now);
     if (is_failing(proof, static_cast<std::int64_t>(server.open.size())))

@@ -68,6 +68,7 @@ class Goodput {
   Seconds together_;
   std::optional<sim::Time> quiet_;
   Count in_quiet_;
+  std::int64_t open_before_ = 0;  // requests that were open when the quiet time began
 };
 
 }  // namespace protocols::services

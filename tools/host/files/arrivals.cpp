@@ -230,9 +230,9 @@ class Reader {
   }
 
   std::optional<Error> expand_series() {
-    if (auto wrong = ask_about_counter(sheet_, requests_)) return wrong;
+    if (auto wrong = ask_about_title(sheet_, requests_)) return wrong;
     Series series = sheet_.series;
-    if (series.step == 0) series.step = spacing_of(requests_).median;
+    if (series.step == 0) series.step = spacing_of(requests_).usual;
     if (series.step == 0)
       return Error{"",
                    fmt::format(R"({} seems to count requests, and one time does not tell for how long: add "step", as in "1min")",

@@ -36,12 +36,12 @@ bool names_amount(const Sheet& sheet) {
 /// The columns that are not read otherwise, and have plain numbers.
 std::vector<std::size_t> columns_of_numbers(const Sheet& sheet) {
   std::vector<std::size_t> out = sheet.unused();
+  constexpr std::size_t kSampleRows = 1000;
+  const auto end = sheet.rows.begin() + static_cast<std::ptrdiff_t>(std::min(sheet.rows.size(), kSampleRows));
   std::erase_if(out, [&](std::size_t column) {
-    const auto filled = [&](const Row& row) { return !is_missing(row[column]); };
-    const auto row = std::find_if(sheet.rows.begin(), sheet.rows.end(), filled);
-    if (row == sheet.rows.end()) return true;
-    const std::string_view cell = (*row)[column];
-    return !Number::of(cell.substr(0, cell.find(' ')));  // a dashboard may write "12 req/s"
+    // A dashboard may write "12 req/s".
+    const auto has_number = [&](const Row& row) { return Number::of(row[column].substr(0, row[column].find(' '))).has_value(); };
+    return std::none_of(sheet.rows.begin(), end, has_number);
   });
   return out;
 }
@@ -73,7 +73,7 @@ std::optional<Error> take_named_amount(Sheet& sheet) {
 std::optional<Error> take_titled_amount(Sheet& sheet) {
   std::vector<std::size_t> found;
   bool certain = false;
-  for (const std::size_t column : columns_of_numbers(sheet)) {
+  for (const std::size_t column : sheet.unused()) {
     const Heading heading(sheet.header[column]);
     if (sheet.given("time") && heading.unit == 0 && is_listed(heading.name, kOverriddenTitles)) {
       sheet.of_requests = true;
@@ -122,6 +122,14 @@ std::optional<Error> find_amount(Sheet& sheet) {
     if (const auto number = Number::of(row[column]); number && number->unit != 0)
       return at_row(row, fmt::format("{} has {}, expected a number of requests", sheet.title(column), in_quotes(row[column])));
   }
+  const auto is_total = [](const Row& row) {
+    return std::any_of(row.cells.begin(), row.cells.end(),
+                       [](const std::string& cell) { return cell == "Aggregated" || cell == "Total"; });
+  };
+  if (!std::all_of(sheet.rows.begin(), sheet.rows.end(), is_total)) {
+    if (const std::size_t totals = std::erase_if(sheet.rows, is_total))
+      sheet.notes.push_back(fmt::format("rows that are totals: {}", totals));
+  }
   const std::size_t empty = std::erase_if(sheet.rows, [&](const Row& row) { return is_missing(row[column]); });
   if (sheet.rows.empty()) return Error{"", sheet.title(column) + " has no numbers"};
   if (empty > 0) sheet.notes.push_back(fmt::format("rows without a number: {}", empty));
@@ -130,7 +138,7 @@ std::optional<Error> find_amount(Sheet& sheet) {
 
 std::optional<Error> ask_about_series(const Sheet& sheet, const Spacing& spacing, bool dated) {
   constexpr Nanos kBusyLogStep = Nanos{10} * kSecond;  // below this, the rows of a busy log share evenly spaced times too
-  if (sheet.of_requests || !spacing.even || spacing.median < kSecond) return {};
+  if (sheet.of_requests || !spacing.even || spacing.usual < kSecond) return {};
   const std::vector<std::size_t> numbers = columns_of_numbers(sheet);
   std::vector<std::size_t> titled = numbers;
   std::erase_if(titled, [&](std::size_t column) {
@@ -138,17 +146,20 @@ std::optional<Error> ask_about_series(const Sheet& sheet, const Spacing& spacing
     return std::none_of(words.begin(), words.end(), [](const std::string& word) { return is_listed(word, kVagueWords); });
   });
   if (!titled.empty()) return question(sheet, titled);
-  const bool like_a_series = dated && spacing.times >= 3 && (!spacing.shared || spacing.median >= kBusyLogStep);
+  const bool like_a_series = dated && spacing.times >= 3 && (!spacing.shared || spacing.usual >= kBusyLogStep);
   if (like_a_series && !numbers.empty()) return question(sheet, numbers);
   return {};
 }
 
-std::optional<Error> ask_about_counter(const Sheet& sheet, const std::vector<Request>& rows) {
-  constexpr std::size_t kLeastReadings = 5;
-  if (names_amount(sheet) || sheet.series.amount != Amount::count || rows.size() < kLeastReadings) return {};
+std::optional<Error> ask_about_title(const Sheet& sheet, const std::vector<Request>& rows) {
+  constexpr std::size_t kLeastReadings = 3;
+  if (names_amount(sheet)) return {};
+  const Spacing spacing = spacing_of(rows);
+  const bool like_a_log = (spacing.times > 1 && !spacing.even) || (spacing.shared && !sheet.function);
   const auto by_amount = [](const Request& a, const Request& b) { return a.amount < b.amount; };
   const bool grows = std::is_sorted(rows.begin(), rows.end(), by_amount) && rows.front().amount < rows.back().amount;
-  if (grows && !spacing_of(rows).shared) return question(sheet, {*sheet.amount});
+  const bool like_a_counter = sheet.series.amount == Amount::count && rows.size() >= kLeastReadings && grows && !spacing.shared;
+  if (like_a_log || like_a_counter) return question(sheet, {*sheet.amount});
   return {};
 }
 

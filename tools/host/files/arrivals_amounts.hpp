@@ -15,8 +15,8 @@ std::optional<Error> find_amount(Sheet& sheet);
 /// For a sheet without that column: an error if its rows look like a series. `dated`: its times are no plain offsets.
 std::optional<Error> ask_about_series(const Sheet& sheet, const Spacing& spacing, bool dated);
 
-/// For a column that was found by its title: an error if it only ever grows.
-std::optional<Error> ask_about_counter(const Sheet& sheet, const std::vector<Request>& rows);
+/// For a column that was found by its title: an error if the rows look like those of a log, or of a counter.
+std::optional<Error> ask_about_title(const Sheet& sheet, const std::vector<Request>& rows);
 
 /// For the report: "counts in ...".
 std::string amount_text(const Sheet& sheet);

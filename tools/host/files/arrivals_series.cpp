@@ -76,10 +76,16 @@ Spacing spacing_of(const std::vector<Request>& rows) {
   Spacing out{.shared = gaps.size() + 1 < rows.size(), .times = gaps.size() + 1};
   if (gaps.empty()) return out;
   std::sort(gaps.begin(), gaps.end());
-  out.median = gaps[(gaps.size() - 1) / 2];
+  out.usual = gaps[(gaps.size() - 1) / 2];
   // Scrapes are a few milliseconds late, and exports lack a row now and then.
-  const auto is_usual = [&](Nanos gap) { return gap * 50 >= out.median * 49 && gap * 50 <= out.median * 51; };
+  const auto is_usual = [&](Nanos gap) { return gap * 50 >= out.usual * 49 && gap * 50 <= out.usual * 51; };
   out.even = static_cast<std::size_t>(std::count_if(gaps.begin(), gaps.end(), is_usual)) * 5 >= gaps.size() * 4;
+  // A series of rare requests lacks many rows. By chance, long gaps are not all multiples of one.
+  const auto is_multiple = [&](Nanos gap) { return gap % gaps.front() == 0; };
+  if (!out.even && gaps.front() >= Nanos{10} * kSecond && std::all_of(gaps.begin(), gaps.end(), is_multiple)) {
+    out.usual = gaps.front();
+    out.even = true;
+  }
   return out;
 }
 

@@ -39,8 +39,8 @@ struct Series {
 
 /// The gaps between the distinct times of sorted rows.
 struct Spacing {
-  Nanos median = 0;     ///< 0: all rows have one time
-  bool even = false;    ///< nearly all gaps are the median
+  Nanos usual = 0;      ///< 0: all rows have one time
+  bool even = false;    ///< nearly all gaps are the usual one, or all are multiples of it
   bool shared = false;  ///< several rows have one time
   std::size_t times = 0;
 };

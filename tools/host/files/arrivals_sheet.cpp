@@ -176,6 +176,9 @@ std::optional<Error> find_csv_header(Sheet& sheet) {
   };
   const auto near = sheet.rows.begin() + static_cast<std::ptrdiff_t>(std::min<std::size_t>(sheet.rows.size(), 50));
   auto header = std::find_if(sheet.rows.begin(), near, is_header);
+  // The titles of a dashboard's columns may be numbers, such as status codes.
+  const Column titled = sheet.rows.size() > 1 ? named(sheet.rows[0], kStartNames) : std::nullopt;
+  if (header == near && titled && is_time(std::string(sheet.rows[1][*titled]))) header = sheet.rows.begin();
   const auto is_title = [&](auto row) {  // such as "Arrivals"
     return row + 1 < near && row->cells.size() == 1 && !has_times(row[1]) && (row[1].cells.size() > 1 || is_header(row[1]));
   };

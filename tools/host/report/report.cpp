@@ -326,8 +326,20 @@ std::string closing_lines(const Scenario& scenario, const Report& report, double
 
 bool is_remarks(const MeasureReport& measure) { return measure.name.substr(measure.name.rfind('.') + 1) == check::kRemarks; }
 
+/// Servers may answer every request in time that a proxy has given up already.
+void add_failures_at_proxies(const Scenario& scenario, const Report& report, check::Caveats& caveats) {
+  const bool proxied = std::ranges::any_of(scenario.clients, [](const ClientPlan& group) { return !group.through.empty(); }) ||
+                       std::ranges::any_of(scenario.systems, [](const SystemPlan& system) { return !system.beside.empty(); });
+  if (!proxied || report.clients.failed * 4 <= report.clients.ok) return;
+  for (const ClaimReport& claim : report.claims) {
+    if (claim.status == ClaimStatus::holds && claim.name.ends_with(".goodput-recovers"))
+      caveats.add_not_checked({.what = claim.name, .why = "for the requests that fail or time out at a proxy"});
+  }
+}
+
 check::Caveats caveats_in(const Scenario& scenario, const Report& report) {
   check::Caveats out = report.caveats;
+  add_failures_at_proxies(scenario, report, out);
   for (std::string& sentence : impatient_clients(scenario)) out.add_assumed({.what = std::move(sentence)});
   for (const MeasureReport& measure : report.measures) {
     if (!is_remarks(measure) || measure.value.list() == nullptr) continue;

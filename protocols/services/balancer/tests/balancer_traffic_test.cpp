@@ -329,7 +329,7 @@ TEST_CASE("balancer: the promises hold for each kind of retry while hosts die, p
         R"("previous_hosts": true, "attempts": 3, "policy": "ring-hash")", R"("redispatch": false, "attempts": 3)"}) {
     const sim::Scenario scenario = catalog_support::scenario(
         "balancer/nemesis.json",
-        {"systems.1.config={" + kind + ", " + kChecked + ", " +
+        {std::string("systems.1.config={").append(kind).append(", ").append(kChecked).append(", ") +
              lines({"weight=3", "", "drain=5s", "", "priority=1", "priority=1"}) +
              R"(, "mode": "request", "try_timeout": "300ms", "connect_timeout": "200ms", "retry_on": "5xx", "max_per_host": 2})",
          "duration=12s", "quiet=3s", "requires=[]", "within={}"});

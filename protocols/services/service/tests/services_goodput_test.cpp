@@ -86,6 +86,8 @@ class SlowJudge {
     const Counted in_quiet = count(std::nullopt, quiet_);
     if (in_quiet.good + in_quiet.failed == 0) return {.finding = Finding::idle};
     bool good = in_quiet.good > 0 && share_met(deciding(std::nullopt));
+    const double growth = in_quiet.open - SlowJudge(*requests_, servers_, quiet_, quiet_).count(std::nullopt, quiet_).open;
+    if (growth > 0 && z(in_quiet.good, growth) < -4.5 + kRounding) good = false;
     for (std::uint32_t i = 0; i < servers_; ++i) {
       if (failing(NodeId{i})) return {.finding = Finding::failing, .server = NodeId{i}};
       const Counted own = deciding(NodeId{i});
@@ -212,6 +214,8 @@ TEST_CASE("services: the judge of goodput passes no server at which most request
     CHECK(percent_found({.interval = interval, .percent_failing = 70, .end = Time{} + 60_s}, Finding::good) == 0);
   }
   CHECK(percent_found({.interval = 50_ms, .percent_failing = 70}, Finding::failing) == 100);
+  // One server in two hangs, and no deadline comes.
+  CHECK(percent_found({.servers = 2, .interval = 50_ms, .outage_until = Time::max()}, Finding::good) == 0);
   // One server in four hangs.
   CHECK(percent_found({.servers = 4, .interval = 20_ms, .patience = 1_s, .outage_until = Time::max()}, Finding::failing) == 100);
 }
