@@ -22,11 +22,11 @@ runs() {
   for setting in "$@"; do set -- "$@" --set "$setting" && shift; done
   "$SIMULATE" run app.json --json "$@" | jq '.. | arrays | select(.[0]?."p99-ms"?)' >table
 }
-# traces COUNT PROGRAM: Zipkin's spans, a trace every 10 ms. The awk program calls span() and call() for the trace n, in ms.
+# traces COUNT PROGRAM: Zipkin's spans, a trace every 10 ms. The awk program calls span() and call() for the trace n, in ms. It may set `host`.
 traces() {
   awk -v count="$1" '
     function span(parent, kind, service, at, took, more) {
-      printf "{\"traceId\":\"%x\",\"id\":\"%x\",\"parentId\":\"%x\",\"kind\":\"%s\",\"localEndpoint\":{\"serviceName\":\"%s\"},", n, ++id, parent, kind, service
+      printf "{\"traceId\":\"%x\",\"id\":\"%x\",\"parentId\":\"%x\",\"kind\":\"%s\",\"localEndpoint\":{\"serviceName\":\"%s\",\"ipv4\":\"%s\"},", n, ++id, parent, kind, service, host
       printf "\"timestamp\":%d,\"duration\":%d%s}\n", 1000 * (1000 + 10 * n + at), 1000 * took, more ? ",\"tags\":{" more "}" : ""
       return id
     }
@@ -78,6 +78,70 @@ traces 200 'slow = n % 5 == 0; web = span(0, "SERVER", "web", 0, slow ? 51 : 6, 
   span(span(web, "CLIENT", "web", 1, slow ? 50 : 5, slow ? error : ""), "SERVER", "api", 1, slow ? 300 : 5)'
 agrees made.jsonl
 holds app.json '.systems[0].config.timeout == "50ms"'
+
+# remarks TEXT, no_remark TEXT: what every run repeats.
+remarks() { holds app.json "any(.remarks[]; contains(\"$1\"))"; }
+no_remark() { holds app.json "any(.remarks[]; contains(\"$1\")) | not"; }
+
+# ---- After a failed call. A retry is no fallback: without its callee, every request fails.
+traces 600 'a = rand() < 0.3; b = a && rand() < 0.3; web = span(0, "SERVER", "web", 0, a ? 27 : 12, b ? error : "")
+  call(web, "web", "pay", 1, 10, a ? error : ""); if (a) call(web, "web", "pay", 16, 10, b ? error : "")'
+agrees made.jsonl
+holds app.json '(.systems[0].config | .attempts == 2 and .backoff_base == "5ms") and .checks == null'
+remarks 'goodput-recovers allows 20% errors'
+runs systems.1.config.failures=100%
+holds table 'row("web")."errors-percent" > 99'
+# A retry with a fallback after it, beside a call that is not retried.
+traces 60 'web = span(0, "SERVER", "web", 0, 9); call(web, "web", "ads", 0, 2, n % 7 ? "" : error)
+  call(web, "web", "pay", 2, 2, n % 3 ? "" : error); if (n % 3 == 0) call(web, "web", "pay", 4, 2, n % 9 ? "" : error)'
+imports made.jsonl --no-check
+holds app.json '.systems[0].config | .attempts == 2 and all(.endpoints[].calls[]; .fallback and .times == null)'
+remarks 'get all attempts too: web to ads'
+no_remark 'when'
+# A loop that goes on after a failure does not retry.
+traces 60 'web = span(0, "SERVER", "web", 0, 9); for (i = 0; i < 3; ++i) call(web, "web", "pay", 3 * i, 2, i || n % 5 ? "" : error)'
+imports made.jsonl --no-check
+holds app.json '.systems[0].config | .attempts == 1 and .endpoints[0].calls[0].fallback'
+# A call that only a failure brings, and one that it prevents.
+traces 100 'web = span(0, "SERVER", "web", 0, 9); call(web, "web", "cache", 1, 2, n % 10 ? "" : error); call(web, "web", n % 10 ? "log" : "db", 4, 4)'
+imports made.jsonl --no-check
+remarks 'web calls db when cache fails, web skips log when cache fails'
+
+# ---- Hosts: one after another, unequal, and equal but for chance.
+traces 300 'host = "pod" int((n - 1) / 50); span(0, "SERVER", "web", 0, 5)'
+imports made.jsonl --no-check
+holds app.json '.systems[0].nodes == 1'
+remarks 'web 1 of 6'
+no_remark 'hosts differ'
+traces 200 'host = "h" n % 4; span(0, "SERVER", "web", 0, n % 4 ? 5 : 100, n % 4 == 1 ? error : "")'
+imports made.jsonl --no-check
+remarks 'web (h1 fails 100%; h0 takes 100ms and h2 5ms)'
+traces 200 'host = n % 10 ? "hot" : "cold"; span(0, "SERVER", "web", 0, 5)'
+imports made.jsonl --no-check
+remarks 'web (hot gets 90% of the requests)'
+traces 600 'host = "h" int(12 * rand()); span(0, "SERVER", "web", 0, -9 * log(1 - rand()), rand() < 0.1 ? error : "")'
+imports made.jsonl --no-check
+holds app.json '.systems[0].nodes == 12 and (.remarks | length) == 1'
+
+# ---- Many like gaps are load.
+traces 400 'span(0, "SERVER", "web", 9600 * int((n - 1) / 40), 5)'
+imports made.jsonl --no-check
+holds out '.services[0]."per-second" | near(4.4)'
+remarks 'comes in bursts'
+
+# ---- A status overrules the mark of an error, or its absence.
+traces 40 'span(0, "SERVER", "web", 0, 5, "\"http.status_code\":\"" (n % 4 ? 200 : 503) "\"")'
+agrees made.jsonl
+holds out '.services[0]."errors-percent" == 25'
+remarks 'although they are not marked: 10'
+traces 40 'span(span(0, "SERVER", "web", 0, 5), "CLIENT", "web", 1, 3, "\"peer.service\":\"pay\"" (n % 4 ? "" : ",\"http.status_code\":\"404\"," error))'
+agrees made.jsonl
+remarks 'count as successful: 10'
+remarks 'the traces show no fallback'
+traces 40 'span(span(span(0, "SERVER", "web", 0, 5), "CLIENT", "web", 1, 3, n % 4 ? "" : error), "SERVER", "pay", 1, 3)'
+agrees made.jsonl
+remarks 'count as successful: web 10'
+no_remark "their caller's failures"
 
 # ---- A difference is named. Here a call is slow when the other one is quick, and the model draws them independently.
 traces 400 'web = span(0, "SERVER", "web", 0, 100); first = 1 + int(98 * rand())

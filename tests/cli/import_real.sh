@@ -20,9 +20,7 @@ imports() {
   shift
   "$SIMULATE" import "$traces/$file" --out "$scratch/app.json" >"$scratch/report" || fail "$file: exit $?"
   for words in "$@"; do grep -qF -e "$words" "$scratch/report" || fail "$file: no \"$words\" in $(cat "$scratch/report")"; done
-  # A large scenario names its claims, and such a short run cannot judge those about recovery.
-  "$SIMULATE" run "$scratch/app.json" --set duration=4s --set quiet=0s >"$scratch/run" ||
-    grep -q '^verdict    undecided: .*goodput-recovers was not checked' "$scratch/run" || fail "$file: $(cat "$scratch/run")"
+  "$SIMULATE" run "$scratch/app.json" --set duration=4s --set quiet=0s >"$scratch/run" || fail "$file: $(cat "$scratch/run")"
   grep -q '^operations [1-9]' "$scratch/run" || fail "$file: no request succeeds: $(cat "$scratch/run")"
 }
 

@@ -132,8 +132,8 @@ class Causes {
 
   std::string of_errors(std::size_t place) const {
     const imports::ServiceModel& service = model_.services[place];
-    if (service.mixed_fallback)
-      return "some of its requests outlived a failed call, as with retries; set \"attempts\" or \"fallback\"";
+    if (service.mixed_fallback) return "some of its requests outlived a failed call, and others did not; set \"fallback\"";
+    if (service.attempts > 1) return "the model retries all its calls, and each attempt fails independently";
     if (service.timeout) return "its calls reach their timeout more or less often than they did";
     if (callees_[place].empty()) return "chance";
     return "its calls fail independently in the model; in the traces they failed together, or for certain callers";

@@ -118,6 +118,10 @@ void add_traced_images(Draft& draft) {
     redirect_calls(endpoints, services);
     Value::Map settings{{"service_distribution", "fixed"}, {"endpoints", std::move(endpoints)}};
     if (!imports::calls_of(traced).empty()) settings.emplace_back("timeout", to_text(traced.timeout.value_or(model->timeout)));
+    if (traced.attempts > 1) {
+      settings.emplace_back("attempts", std::int64_t{traced.attempts});
+      settings.emplace_back("backoff_base", to_text(traced.backoff));
+    }
     const std::int64_t workers = traced.workers.value_or(imports::kUnlimited);
     for (const std::size_t workload : services[systems[i]]->workloads)
       draft.images.emplace_back(Value::Map{{"workload", draft.app.workloads[workload].key},

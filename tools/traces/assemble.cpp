@@ -184,6 +184,15 @@ std::uint64_t silent_with_several_hosts(Recording& recording, const std::set<std
       std::count_if(silent.begin(), silent.end(), [&](std::uint32_t name) { return hosts[name].size() > 1; }));
 }
 
+void state_overruled(const std::vector<RawSpan>& raw, std::vector<std::string>& lines) {
+  const auto state = [&](Overruled how, std::string_view what) {
+    const auto count = std::count_if(raw.begin(), raw.end(), [&](const RawSpan& one) { return one.overruled == how; });
+    if (count > 0) lines.push_back(fmt::format("{}: {}", what, cli::grouped(static_cast<std::uint64_t>(count))));
+  };
+  state(Overruled::to_error, "spans with a status of 5xx, or its like in gRPC, count as errors although they are not marked");
+  state(Overruled::to_success, "calls that were answered with 4xx, or its like in gRPC, count as successful");
+}
+
 }  // namespace
 
 Result<Forest> assemble(Recording& recording) {
@@ -194,6 +203,7 @@ Result<Forest> assemble(Recording& recording) {
   Repairs repairs;
   merge_repeated(raw, repairs);
   out.spans = raw.size();
+  state_overruled(raw, out.decisive);
   std::set<std::uint32_t> reporting;
   for (const RawSpan& one : raw) reporting.insert(one.span.service);
   std::vector<std::uint32_t> files;

@@ -34,7 +34,6 @@ Model model_of(const std::vector<CountedEdge>& edges, const spans::Names& names)
   for (const auto& [ends, calls] : counts)
     model.services[ends.first].endpoints[0].variants[0].calls.push_back(
         {.service = ends.second, .times = calls / requests[ends.first]});
-  for (std::size_t i = 0; i < called.size(); ++i) model.services[i].judged = kRate * requests[i] >= kJudgedRate * outside;
   model.network = {0, 0, 500_us, 500_us};
   model.assumptions = {
       "the file has counts of calls and no times: each request takes 1ms, each message 500us, and all calls are parallel",

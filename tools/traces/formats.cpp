@@ -152,6 +152,21 @@ std::string instance_in(const Tags& tags) {
   return tags.first({"service.instance.id", "k8s.pod.name", "host.name", "hostname", "ip"});
 }
 
+/// Not every tracer marks a server's error. And a call that is answered "not found" is marked, although nothing is out of order.
+void heed_status(RawSpan& raw, const Tags& tags) {
+  const auto among = [](const std::string& code, Keys codes) { return std::find(codes.begin(), codes.end(), code) != codes.end(); };
+  const std::string http = tags.first({"http.response.status_code", "http.status_code"});
+  const std::string grpc = tags.first({"rpc.grpc.status_code", "grpc.status_code"});
+  const auto of_class = [&](char digit) { return http.size() == 3 && http.front() == digit; };
+  // The codes of gRPC that OpenTelemetry counts as a server's errors, and those that blame the request.
+  const bool failed = of_class('5') || among(grpc, {"2", "4", "12", "13", "14", "15"});
+  const bool declined =
+      (of_class('4') && !among(http, {"408", "429", "499"})) || among(grpc, {"3", "5", "6", "7", "9", "11", "16"});
+  if (failed && !raw.span.error) raw.overruled = Overruled::to_error;
+  if (!failed && declined && raw.span.error && raw.span.kind == Kind::client) raw.overruled = Overruled::to_success;
+  if (raw.overruled != Overruled::no) raw.span.error = failed;
+}
+
 Kind kind_named(const std::string& word, const At& where) {
   constexpr std::string_view names[] = {"unspecified", "internal", "server", "client", "producer", "consumer"};
   std::string name = lower(word);
@@ -191,7 +206,9 @@ RawSpan otlp_span(Recording& into, const At& at) {
   if (span.took() > kLongestSpan) end.refuse("a time at most 30 days after the start");
   const std::string status = at["status"]["code"].word();
   span.error = status == "2" || status == "STATUS_CODE_ERROR";
-  if (span.calls()) raw.peer = number_of(into, peer_in(Tags(at["attributes"])));
+  const Tags tags(at["attributes"]);
+  heed_status(raw, tags);
+  if (span.calls()) raw.peer = number_of(into, peer_in(tags));
   into.linking += at["links"].is_filled_list() ? 1 : 0;
   return raw;
 }
@@ -233,6 +250,7 @@ void add_jaeger(Recording& into, const At& trace) {
     raw.span.name = into.names.number(at["operationName"].text());
     raw.span.kind = kind_named(tags.first({"span.kind"}), at["tags"]);
     raw.span.error = tags.first({"error"}) == "true" || tags.first({"otel.status_code"}) == "ERROR";
+    heed_status(raw, tags);
     if (raw.span.calls()) raw.peer = number_of(into, peer_in(tags));
     raw.space = into.names.number(process_tags.first({"service.namespace"}));
     raw.span.instance = into.names.number(instance_in(process_tags));
@@ -256,6 +274,7 @@ void add_zipkin(Recording& into, const At& at) {
   raw.span.name = into.names.number(at["name"].text());
   raw.span.kind = !at["kind"] && at["shared"].word() == "true" ? Kind::server : kind_named(at["kind"].text(), at["kind"]);
   raw.span.error = at["tags"]["error"] && at["tags"]["error"].word() != "false";
+  heed_status(raw, Tags(at["tags"]));
   if (raw.span.calls()) raw.peer = number_of(into, zipkin_peer(at));
   raw.span.instance = into.names.number(at["localEndpoint"]["ipv4"].text());
   set_times(raw.span, at["timestamp"], at["duration"]);

@@ -9,8 +9,11 @@
 
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/screen.hpp"
+#include "tools/traces/hosts.hpp"
 #include "tools/traces/queueing.hpp"
+#include "tools/traces/reactions.hpp"
 #include "tools/traces/requests.hpp"
+#include "tools/traces/shares.hpp"
 #include "tools/traces/variants.hpp"
 
 namespace sim::imports {
@@ -22,10 +25,14 @@ constexpr std::size_t kMostEndpoints = 50;  // of a service. More mean ids in th
 struct ServiceTally {
   std::vector<std::vector<SeenRequest>> requests;  // this and the next are by endpoint
   std::vector<double> outside;
-  std::set<std::uint32_t> instances;
+  HostRequests hosts;
+  std::string unequal_hosts;
+  Retries retries;
+  Share errors;
   std::vector<Duration> answered;  // its calls that succeeded
   std::vector<Duration> given_up;  // those that failed before their server had ended
   std::uint64_t lost_calls = 0;    // they failed, but not their server, and not by the timeout
+  std::uint64_t outlived = 0;      // the same, in requests that succeeded
   std::uint64_t waited = 0;        // requests, for a worker
   Duration tail{};                 // the most that one of its calls took beyond its link's latency, where that matters
   Duration background{};           // the same for work after an answer
@@ -65,7 +72,7 @@ void add_listed(std::vector<std::string>& lines, std::string_view prefix, const 
 
 class Modeller {
  public:
-  Modeller(const Forest& forest, const spans::Names& names) { name_endpoints(forest, names); }
+  Modeller(const Forest& forest, const spans::Names& names) : names_(names) { name_endpoints(forest, names); }
   bool empty() const { return tallies_.empty(); }
   Model fit(const Forest& forest, double sampled) &&;
 
@@ -78,6 +85,8 @@ class Modeller {
   SeenCall seen_call(const spans::Span& caller, const spans::Trace& trace, const Request& callee);
   void fit_service(std::size_t place);
   void state_decisive(double sampled);
+  void state_calls();
+  void state_hosts();
   void state_simplified();
   Place place_of(const spans::Span& span) const { return places_.at({span.service, span.name}); }
   std::string name_of(std::size_t service) const { return cli::clipped(spans::printable(model_.services[service].name), 40); }
@@ -91,6 +100,7 @@ class Modeller {
     return out;
   }
 
+  const spans::Names& names_;
   Model model_;
   std::map<Place, Place> places_;  // by the numbers of their names
   std::vector<ServiceTally> tallies_;
@@ -99,6 +109,7 @@ class Modeller {
   Duration outside_tail_{};
   double outside_seconds_ = 0;
   std::set<std::string> fallbacks_;
+  std::set<std::string> reactions_;
   std::vector<std::string> blurred_;
   std::vector<std::string> notes_;
 };
@@ -181,9 +192,13 @@ SeenCall Modeller::seen_call(const spans::Span& caller, const spans::Trace& trac
   }
   const std::optional<Duration> timeout = model_.services[from].timeout;
   const bool timed_out = call.error && timeout && served.took() > call.took();
-  if (callee.awaited && call.error && !served.error && !timed_out) ++tallies_[from].lost_calls;
-  return {
-      .begin = call.begin, .end = call.end - tail, .line = {place_of(served), callee.awaited}, .error = served.error || timed_out};
+  const bool lost = callee.awaited && call.error && !served.error && !timed_out;
+  if (lost) ++(caller.error ? tallies_[from].lost_calls : tallies_[from].outlived);
+  return {.begin = call.begin,
+          .end = call.end - tail,
+          .line = {place_of(served), callee.awaited},
+          .error = served.error || timed_out,
+          .lost = lost};
 }
 
 void Modeller::add_requests(const spans::Trace& trace) {
@@ -192,7 +207,8 @@ void Modeller::add_requests(const spans::Trace& trace) {
     const spans::Span& span = trace[request.span];
     const auto [service, endpoint] = place_of(span);
     ServiceTally& tally = tallies_[service];
-    tally.instances.insert(span.instance);
+    if (span.instance != 0) tally.hosts[span.instance].push_back({span.begin, span.took(), span.error});
+    tally.errors.add(span.error ? 1 : 0);
     tally.waited += span.queued > Duration{} ? 1 : 0;
     if (request.background > std::max(span.took() / 10, 1_ms)) tally.background = std::max(tally.background, request.background);
     if (span.workers > 0) model_.services[service].workers = span.workers;
@@ -209,16 +225,20 @@ void Modeller::add_requests(const spans::Trace& trace) {
 }
 
 void Modeller::fit_service(std::size_t place) {
-  const ServiceTally& tally = tallies_[place];
+  ServiceTally& tally = tallies_[place];
   ServiceModel& service = model_.services[place];
-  service.instances = std::max<std::size_t>(tally.instances.size() - tally.instances.count(0), 1);
-  service.lost_calls = tally.lost_calls;
-  double requests = 0;
-  double failed = 0;
+  Hosts hosts = fit_hosts(tally.hosts, names_);
+  service.instances = hosts.at_once;
+  tally.unequal_hosts = std::move(hosts.differences);
+  service.lost_calls = tally.lost_calls + tally.outlived;
+  tally.retries = fold_retries(tally.requests);
+  service.attempts = tally.retries.attempts;
+  service.backoff = tally.retries.backoff;
   for (std::size_t i = 0; i < service.endpoints.size(); ++i) {
     const std::vector<SeenRequest>& seen = tally.requests[i];
-    requests += static_cast<double>(seen.size());
-    failed += static_cast<double>(std::count_if(seen.begin(), seen.end(), [](const SeenRequest& r) { return r.error; }));
+    for (const Reaction& it : reactions_of(seen))
+      reactions_.insert(fmt::format("{} {} {} when {} fails", name_of(place), it.more ? "calls" : "skips", name_of(it.other),
+                                    name_of(it.failed)));
     FittedEndpoint fitted = fit_endpoint(seen);
     service.blurred = service.blurred || fitted.blurred;
     service.mixed_fallback = service.mixed_fallback || fitted.mixed_fallback;
@@ -229,7 +249,6 @@ void Modeller::fit_service(std::size_t place) {
   for (const CallModel& call : calls_of(service)) {
     if (call.fallback) fallbacks_.insert(name_of(place) + " without " + name_of(call.service));
   }
-  service.judged = requests >= kJudgedRate * model_.seconds && failed <= requests / 10;
 }
 
 void Modeller::state_decisive(double sampled) {
@@ -241,16 +260,56 @@ void Modeller::state_decisive(double sampled) {
   if (limits.empty())
     lines.emplace_back(sampled < 1 ? "no limit of workers, since sampled traces cannot show queueing"
                                    : "no limit of workers, since the traces show no queueing");
-  if (std::all_of(model_.services.begin(), model_.services.end(), [](const ServiceModel& s) { return calls_of(s).empty(); }))
-    return;
+  if (std::any_of(model_.services.begin(), model_.services.end(), [](const ServiceModel& s) { return !calls_of(s).empty(); }))
+    state_calls();
+  state_hosts();
+  add_listed(lines, "goodput-recovers allows 20% errors, and may fail without a fault where the traces have more",
+             services_with([](const ServiceTally& tally, const ServiceModel&) {
+               return tally.errors.value() > 0.2 ? fmt::format("{:.0f}%", 100 * tally.errors.value()) : "";
+             }));
+}
+
+void Modeller::state_calls() {
+  std::vector<std::string>& lines = model_.decisive;
+  const auto retries = services_with([](const ServiceTally& tally, const ServiceModel& service) {
+    return service.attempts > 1 ? fmt::format("{}{}", service.attempts, tally.retries.used_up ? "" : " (it may allow more)") : "";
+  });
+  add_listed(lines, "every call of these services gets so many attempts, which fail independently; no other service retries",
+             retries);
+  std::vector<std::string> not_retried;
+  for (std::size_t i = 0; i < tallies_.size(); ++i) {
+    for (const std::uint32_t callee : tallies_[i].retries.not_retried) not_retried.push_back(name_of(i) + " to " + name_of(callee));
+  }
+  add_listed(lines, "calls that were given up sooner get all attempts too", not_retried);
   const auto timeouts = services_with(
       [](const ServiceTally&, const ServiceModel& service) { return service.timeout ? cli::brief(*service.timeout) : ""; });
-  const std::string patient = fmt::format("no retries, and no timeout below {}s", model_.timeout.ns / 1'000'000'000);
+  const std::string patient =
+      fmt::format("{}no timeout below {}s", retries.empty() ? "no retries, and " : "", model_.timeout.ns / 1'000'000'000);
   add_listed(lines, patient + ", but those that the traces show", timeouts);
   if (timeouts.empty()) lines.push_back(patient);
-  add_listed(lines, "a failed call fails its request, but these go on (a retry looks the same)",
-             {fallbacks_.begin(), fallbacks_.end()});
+  add_listed(lines, "a failed call fails its request, but these go on", {fallbacks_.begin(), fallbacks_.end()});
   if (fallbacks_.empty()) lines.emplace_back("a failed call fails its request, since the traces show no fallback");
+  add_listed(lines, "a failure changes no other call, which keeps its recorded share; in the traces",
+             {reactions_.begin(), reactions_.end()});
+  const auto counted = [&](std::uint64_t ServiceTally::*field) {
+    return services_with(
+        [&](const ServiceTally& tally, const ServiceModel&) { return tally.*field > 0 ? cli::grouped(tally.*field) : ""; });
+  };
+  add_listed(lines, "calls that failed although their server did not are their caller's failures",
+             counted(&ServiceTally::lost_calls));
+  add_listed(lines, "calls that failed although neither their server nor their request did count as successful",
+             counted(&ServiceTally::outlived));
+}
+
+void Modeller::state_hosts() {
+  add_listed(model_.decisive, "hosts came and went; the nodes are as many as mostly ran at once",
+             services_with([](const ServiceTally& tally, const ServiceModel& service) {
+               return service.instances < tally.hosts.size() ? fmt::format("{} of {}", service.instances, tally.hosts.size()) : "";
+             }));
+  add_listed(model_.decisive, "the nodes of a service are alike and share its load evenly; the recorded hosts differ",
+             services_with([](const ServiceTally& tally, const ServiceModel&) {
+               return tally.unequal_hosts.empty() ? "" : "(" + tally.unequal_hosts + ")";
+             }));
 }
 
 void Modeller::state_simplified() {
@@ -264,13 +323,8 @@ void Modeller::state_simplified() {
     notes_.push_back("the network's tail to the clients is left out: up to " + cli::brief(outside_tail_));
   add_listed(notes_, "work after the answer is left out", up_to(&ServiceTally::background));
   add_listed(notes_, "the wait of messages for their consumer is left out", up_to(&ServiceTally::lag));
-  add_listed(notes_, "calls that failed although their server did not are their caller's failures",
-             services_with([](const ServiceTally& tally, const ServiceModel&) {
-               return tally.lost_calls > 0 ? cli::grouped(tally.lost_calls) : "";
-             }));
   add_listed(notes_, "rare sets and numbers of calls are merged", blurred_);
-  const auto nameless =
-      std::count_if(tallies_.begin(), tallies_.end(), [](const ServiceTally& t) { return *t.instances.rbegin() == 0; });
+  const auto nameless = std::count_if(tallies_.begin(), tallies_.end(), [](const ServiceTally& t) { return t.hosts.empty(); });
   if (nameless > 0) notes_.push_back(fmt::format("services whose spans name no host have one instance: {}", nameless));
 }
 
@@ -286,6 +340,7 @@ Model Modeller::fit(const Forest& forest, double sampled) && {
   model_.in_flight = outside_seconds_ / model_.seconds;
   for (std::size_t i = 0; i < tallies_.size(); ++i) fit_service(i);
   state_decisive(sampled);
+  model_.decisive.insert(model_.decisive.end(), forest.decisive.begin(), forest.decisive.end());
   state_simplified();
   std::vector<std::string>& assumed = model_.assumptions;
   if (!has_rate) assumed.push_back(fmt::format("{} traces a second, because the files show no rate", cli::rate(10 / sampled)));

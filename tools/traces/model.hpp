@@ -14,7 +14,6 @@ namespace sim::imports {
 inline constexpr std::uint32_t kOutside = ~std::uint32_t{0};
 /// Workers, or places in a queue, that stand for no limit.
 inline constexpr std::uint32_t kUnlimited = 1'000'000;
-inline constexpr double kJudgedRate = 5;  ///< requests a second
 
 /// The fields are those of `service` (docs/systems/service.md).
 struct CallModel {
@@ -49,7 +48,8 @@ struct ServiceModel {
   std::optional<std::uint32_t> workers{};  ///< of each instance. This and the next are there only if the traces show them
   std::optional<Duration> timeout{};
   std::vector<EndpointModel> endpoints{};
-  bool judged = false;  ///< it has enough requests, and few enough errors, for the claim goodput-recovers
+  std::uint32_t attempts = 1;  ///< of each call
+  Duration backoff{};
   // What the model has only roughly. These explain a difference from the recording.
   std::uint64_t lost_calls = 0;  ///< they failed although their server did not
   bool blurred = false;

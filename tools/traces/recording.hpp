@@ -31,6 +31,9 @@ struct Peer {
   friend auto operator<=>(const Peer&, const Peer&) = default;
 };
 
+/// Where the status of HTTP or gRPC overrules a span's mark of an error.
+enum class Overruled : std::uint8_t { no, to_error, to_success };
+
 struct RawSpan {
   std::uint64_t trace = 0;  ///< digests of the ids
   std::uint64_t id = 0;
@@ -38,7 +41,8 @@ struct RawSpan {
   std::uint32_t file = 0;
   std::uint32_t space = 0;  ///< its service.namespace, as a number of Names
   std::uint32_t peer = 0;   ///< of a call: its number in Recording::peers
-  spans::Span span;         ///< without `parent` and `peer`; `begin` may be kNoTime, and `took()` is right also then
+  Overruled overruled = Overruled::no;
+  spans::Span span;  ///< without `parent` and `peer`; `begin` may be kNoTime, and `took()` is right also then
 };
 
 /// An entry of Jaeger's list of dependencies.
@@ -71,8 +75,9 @@ struct Forest {
   std::vector<std::vector<Duration>> shifts;  ///< by trace and span: how far it was moved to repair clock skew
   std::uint64_t trace_ids = 0;
   std::uint64_t spans = 0;
-  Duration window{};               ///< from the first request to the last, without the gaps between captures
-  std::vector<std::string> notes;  ///< what was repaired
+  Duration window{};                  ///< from the first request to the last, without the gaps between captures
+  std::vector<std::string> notes;     ///< what was repaired
+  std::vector<std::string> decisive;  ///< as in Model
 };
 
 /// Joins spans to trees, and takes them out of the recording. It repairs orphans, shared ids, repeated spans, missing times and

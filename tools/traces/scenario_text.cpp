@@ -98,22 +98,11 @@ std::string system_text(const Model& model, const std::vector<std::string>& syst
   std::string settings = fmt::format(R"("workers": {}, "queue": {}, "service_distribution": "fixed")",
                                      service.workers.value_or(kUnlimited), kUnlimited);
   if (!calls_of(service).empty())
-    settings +=
-        fmt::format(R"(, "timeout": {}, "attempts": 1, "pick": "round-robin")", time_text(service.timeout.value_or(model.timeout)));
+    settings += fmt::format(R"(, "timeout": {}, "attempts": {}, "pick": "round-robin")",
+                            time_text(service.timeout.value_or(model.timeout)), service.attempts);
+  if (service.attempts > 1) settings += ", \"backoff_base\": " + time_text(service.backoff);
   return fmt::format("{{\"name\": {}, \"protocol\": \"service\", \"nodes\": {}, \"config\": {{\n      {}, \"endpoints\": {}}}}}",
                      in_quotes(systems[place]), service.instances, settings, list_text(endpoints, 4));
-}
-
-/// Empty if all claims can be judged.
-std::string checks_text(const Model& model, const std::vector<std::string>& systems) {
-  if (std::all_of(model.services.begin(), model.services.end(), [](const ServiceModel& s) { return s.judged; })) return {};
-  std::vector<std::string> checks;
-  for (std::size_t i = 0; i < systems.size(); ++i) {
-    const std::string system = systems.size() == 1 ? "service" : systems[i];
-    checks.push_back(in_quotes(system + ".endpoints-exist"));
-    if (model.services[i].judged) checks.back() += ", " + in_quotes(system + ".goodput-recovers");
-  }
-  return ",\n  \"checks\": " + list_text(checks, 2);
 }
 
 std::string plain_name(std::string_view name) {
@@ -187,10 +176,9 @@ std::string scenario_text(const Model& model, const std::string& name) {
   return fmt::format(
       "{{\n  \"name\": {},\n  \"description\": {},\n  \"remarks\": {},\n  \"systems\": {},\n"
       "  \"network\": {{\"latency\": {}{}}},\n  \"clients\": {},\n"
-      "  \"duration\": \"{:.0f}s\"{}\n}}\n",
+      "  \"duration\": \"{:.0f}s\"\n}}\n",
       in_quotes(plain_name(name)), in_quotes(description), list_text(remarks, 2), list_text(systems, 2),
-      latency_text(model.network), links.empty() ? "" : ", \"links\": " + list_text(links, 2), list_text(clients, 2), seconds,
-      checks_text(model, names));
+      latency_text(model.network), links.empty() ? "" : ", \"links\": " + list_text(links, 2), list_text(clients, 2), seconds);
 }
 
 }  // namespace sim::imports

@@ -18,6 +18,8 @@ struct SeenCall {
   Time end{};
   LineKey line{};
   bool error = false;  ///< of a kind that the model has too
+  bool lost = false;   ///< it failed although its server did not
+  std::uint32_t attempts = 1;
 };
 
 struct SeenRequest {
