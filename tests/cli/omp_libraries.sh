@@ -36,10 +36,28 @@ gcc -c twice.c
 exits 0 "$SIMULATE" cc -fopenmp caller.c twice.o "$PWD/libsum.so" -o caller
 exits 3 omp ./caller
 says out 'such as twice.c.*undecided: .*the parallel regions of libsum.so'
+exits 3 ./caller
+says err 'undecided: .*the parallel regions of libsum.so'
 exits 0 omp ./libraries unknown
-says out 'calls of libraries from parallel regions: getenv result'
+says out 'structs that a call takes or returns by value.*calls of libraries from parallel regions: getenv result'
+
+# ---- A shared library with instrumentation has its own lines, or else the names of its functions.
+exits 0 "$SIMULATE" cc -fopenmp -fPIC -shared -Dmain=sum "$cases/racy_sum.c" -o libsum.so
+exits 1 omp ./caller
+says out 'data race on total .* at racy_sum.c:[0-9]'
+strip --strip-debug libsum.so
+exits 1 omp ./caller
+says out 'at libsum.so+0x[0-9a-f]* in sum'
+! grep 'caller.c' out || fail "the line of the caller stands for the library"
 
 # ---- Races through libraries.
+found libraries.c clock 'data race on now'
+found libraries.c lgamma 'data race on the state of lgamma'
+found libraries.c fclose 'data race'
+found libraries.c mutex 'data race on mutex'
+found libraries.c copied 'data race on shared'
+found standard.cxx list 'data race on list'
+found standard.cxx tree 'data race'
 found libraries.c strtok 'data race on the state of strtok'
 found libraries.c sscanf 'data race on number'
 found libraries.c printf 'data race on lines'
@@ -59,6 +77,7 @@ says out '^4 4 '
 exits 0 omp ./standard right --threads 4 --seeds 1..10
 says out 'aaaa 212'
 found libraries.c uninitialised 'misuse .* not initialised'
+found libraries.c twice 'misuse .* initialised already'
 found libraries.c another 'misuse .* another thread has set'
 found libraries.c task 'misuse .* another task has set'
 found libraries.c held 'misuse .* destroyed while it is set'

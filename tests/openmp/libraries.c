@@ -62,6 +62,42 @@ static void races(void) {
       number = block[100];  // freed
     }
   }
+  CASE("clock") {
+    struct timespec now;
+#pragma omp parallel
+    clock_gettime(CLOCK_MONOTONIC, &now);  // clock
+  }
+  CASE("lgamma") {
+#pragma omp parallel reduction(+ : sum)
+    sum += lgamma(item - 3.5);  // lgamma
+  }
+  CASE("fclose") {
+    FILE* file = tmpfile();
+#pragma omp parallel num_threads(2)
+    if (omp_get_thread_num() == 0) {
+      fclose(file);  // fclose
+    } else {
+      usleep(10);
+      fputs(word, file);  // fclose
+    }
+  }
+  CASE("mutex") {
+    pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+#pragma omp parallel sections
+    {
+      pthread_mutex_init(&mutex, NULL);  // mutex
+#pragma omp section
+      pthread_mutex_lock(&mutex);  // mutex
+    }
+  }
+  CASE("copied") {
+    div_t shared;
+#pragma omp parallel
+    {
+      const div_t own = div(item, 3);
+      shared = own;  // copied
+    }
+  }
   CASE("readers") {
     pthread_rwlock_t lock = PTHREAD_RWLOCK_INITIALIZER;
 #pragma omp parallel
@@ -93,6 +129,9 @@ static void misuses(void) {
   memset(&lock, 1, sizeof lock);
   CASE("uninitialised") omp_set_lock(&lock);  // uninitialised
   omp_init_lock(&lock);
+  static omp_lock_t lasting;
+  omp_init_lock(&lasting);
+  CASE("twice") omp_init_lock(&lasting);  // twice
   CASE("another") {
 #pragma omp parallel num_threads(2)
     {
@@ -129,12 +168,19 @@ static void right(void) {
   sem_init(&ready, 0, 0);
   mtx_init(&mutex, mtx_plain);
   cnd_init(&changed);
+  pthread_mutexattr_t attributes;
+  pthread_mutex_t checking;
+  pthread_mutexattr_init(&attributes);
+  pthread_mutexattr_settype(&attributes, PTHREAD_MUTEX_ERRORCHECK);
+  pthread_mutex_init(&checking, &attributes);
 #pragma omp parallel num_threads(4)
   {
     const int me = omp_get_thread_num();
     char *rest, *own = strdup(lines[0]);
     for (char* it = strtok_r(own, " ", &rest); it; it = strtok_r(NULL, " ", &rest)) assert(strlen(it) == 1 && sin(me) < 1);
     free(own);
+    assert(pthread_mutex_lock(&checking) == 0 && pthread_mutex_lock(&checking) == EDEADLK);
+    assert(pthread_mutex_unlock(&checking) == 0 && pthread_mutex_unlock(&checking) == EPERM);
     pthread_once(&once, fill);
     assert(item == 7);
     pthread_rwlock_wrlock(&shared);

@@ -6,7 +6,9 @@
 #include <condition_variable>
 #include <future>
 #include <iostream>
+#include <list>
 #include <memory>
+#include <set>
 #include <shared_mutex>
 #include <sstream>
 #include <string>
@@ -22,6 +24,7 @@ static void right() {
   std::future<int> future = promise.get_future();
   std::string letters(4, ' '), all;
   int table = 0, arrived = 0;
+  std::set<int> keys;
 #pragma omp parallel num_threads(4)
   {
     const int me = omp_get_thread_num();
@@ -34,10 +37,15 @@ static void right() {
     {
       const std::unique_lock<std::shared_mutex> writing(shared);
       all += own.str();
+      for (int i = 0; i < 200; i++) keys.insert((i * 37 + me) % 101);
+      for (int i = 0; i < 60; i++) keys.erase((i * 53 + me) % 101);
     }
     {
       const std::shared_lock<std::shared_mutex> reading(shared);
       assert(!all.empty());
+      std::list<int> up(keys.begin(), keys.end()), down(keys.rbegin(), keys.rend());
+      down.sort();
+      assert(up == down);
     }
     if (me == 3) promise.set_value(5);
     if (me == 0) assert(future.get() == 5);
@@ -69,6 +77,21 @@ int main(int argc, char** argv) {
       std::cout << *number;  // delete
 #pragma omp section
       delete number;  // delete
+    }
+  }
+  std::list<int> list{1, 2, 3};
+  CASE("list") {
+#pragma omp parallel
+    list.reverse();  // list
+  }
+  std::set<int> keys{0, 2, 4, 6, 8};
+  auto last = keys.find(8);
+  CASE("tree") {
+#pragma omp parallel sections
+    {
+      keys.insert(9);  // tree
+#pragma omp section
+      ++last;  // tree
     }
   }
   CASE("right") right();

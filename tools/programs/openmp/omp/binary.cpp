@@ -7,12 +7,16 @@
 #include <filesystem>
 #include <fstream>
 #include <set>
-
-#include "tools/host/symbols/symbols.hpp"
+#include <utility>
 
 namespace sim::programs::openmp {
 
 namespace {
+
+constexpr unsigned kLibraryShift = 48;
+
+std::uint64_t library_of(std::uint64_t address) { return address >> kLibraryShift; }
+std::uint64_t offset_of(std::uint64_t address) { return address - (library_of(address) << kLibraryShift); }
 
 bool in_name(char c) {
   const auto byte = static_cast<unsigned char>(c);
@@ -98,42 +102,74 @@ Result<Binary> Binary::open(const std::string& name) {
     const std::string why = symbols ? "" : " (" + symbols.error().what + ")";
     return Error{name, "it is not linked with Faultline's OpenMP runtime" + why + ". " + how};
   }
-  for (const cli::Symbol& it : symbols->linked) {
-    if (!it.variable || it.per_thread) continue;
-    const std::string whole = it.name.substr(0, it.name.find('.', 1));  // "count.0" is in a function
-    out.symbols_[it.value] = {it.size, cli::demangled(whole)};
-  }
+  out.add_names(symbols->linked, 0);
   out.uninstrumented_ = uninstrumented_files(*symbols);
   out.reads_input_ = symbols->reads_input();
   return out;
 }
 
-std::string Binary::symbol(std::uint64_t address) const {
-  auto found = symbols_.upper_bound(address);
-  if (address == 0 || found == symbols_.begin()) return {};
+void Binary::add_names(const std::vector<cli::Symbol>& symbols, std::uint64_t base) {
+  for (const cli::Symbol& it : symbols) {
+    if (it.per_thread || it.size == 0 || (!it.variable && base == 0)) continue;
+    const std::string whole = it.name.substr(0, it.name.find('.', 1));  // "count.0" is in a function
+    (it.variable ? symbols_ : functions_)[base + it.value] = {it.size, cli::demangled(whole)};
+  }
+}
+
+void Binary::set_library(std::uint64_t number, const std::string& path) {
+  if (number == 0 || std::exchange(libraries_[number], path) == path) return;
+  // With dlopen, another seed may have given the number to another library.
+  const auto in_it = [&](const auto& entry) { return library_of(entry.first) == number; };
+  std::erase_if(symbols_, in_it);
+  std::erase_if(functions_, in_it);
+  std::erase_if(places_, in_it);
+  locals_.clear();
+  if (const Result<cli::Symbols> symbols = cli::read_symbols(path))
+    add_names(symbols->linked.empty() ? symbols->dynamic : symbols->linked, number << kLibraryShift);
+}
+
+const std::string& Binary::file_with(std::uint64_t address) {
+  return library_of(address) == 0 ? path_ : libraries_[library_of(address)];
+}
+
+std::string Binary::symbol(std::uint64_t address) const { return name_at(symbols_, address); }
+
+std::string Binary::name_at(const std::map<std::uint64_t, Symbol>& names, std::uint64_t address) {
+  auto found = names.upper_bound(address);
+  if (address == 0 || found == names.begin()) return {};
   --found;
   return address - found->first < found->second.size ? found->second.name : std::string();
 }
 
 std::string Binary::local(const cli::FrameByte& byte) {
   const auto [it, fresh] = locals_.try_emplace({byte.call, byte.below_top});
-  if (fresh) it->second = cli::variable_in_frame(path_, byte);
+  cli::FrameByte in_file = byte;
+  in_file.call = offset_of(byte.call);
+  if (fresh) it->second = cli::variable_in_frame(file_with(byte.call), in_file);
   return it->second;
 }
 
 std::string Binary::shared(std::uint64_t body, std::uint64_t offset) {
   const auto [it, fresh] = locals_.try_emplace({body, offset});
-  if (fresh) it->second = cli::member_of_parameter(path_, body, offset);
+  if (fresh) it->second = cli::member_of_parameter(file_with(body), offset_of(body), offset);
   return it->second;
 }
 
 void Binary::look_up(const Stack& addresses) {
-  Stack calls;
+  std::map<std::uint64_t, Stack> calls_by_library;
   for (const std::uint64_t address : addresses) {
-    if (address != 0 && places_.try_emplace(address).second) calls.push_back(address - 1);
+    if (address != 0 && places_.try_emplace(address).second)
+      calls_by_library[library_of(address)].push_back(offset_of(address) - 1);
   }
-  std::vector<cli::SourcePlace> found = cli::source_places(path_, calls);
-  for (std::size_t i = 0; i < calls.size(); ++i) places_[calls[i] + 1] = std::move(found[i]);
+  for (const auto& [number, calls] : calls_by_library) {
+    const std::uint64_t base = number << kLibraryShift;
+    std::vector<cli::SourcePlace> found = cli::source_places(file_with(base), calls);
+    for (std::size_t i = 0; i < calls.size(); ++i) {
+      const std::string function = name_at(functions_, base + calls[i]);
+      if (found[i].line == 0 && !function.empty()) found[i].file += " in " + function;
+      places_[base + calls[i] + 1] = std::move(found[i]);
+    }
+  }
 }
 
 cli::SourcePlace Binary::place(const Stack& stack) {
@@ -142,7 +178,8 @@ cli::SourcePlace Binary::place(const Stack& stack) {
   for (const std::uint64_t address : stack) {
     if (address == 0) continue;
     const cli::SourcePlace& it = places_[address];
-    if (it.is_users()) return it;
+    // For a library without lines, the line of its caller would mislead.
+    if (it.is_users() || (it.line == 0 && library_of(address) != 0)) return it;
     if (innermost.file.empty()) innermost = it;
   }
   return innermost;

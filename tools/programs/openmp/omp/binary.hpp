@@ -8,11 +8,13 @@
 
 #include "sim/core/result.hpp"
 #include "tools/host/symbols/source_lines.hpp"
+#include "tools/host/symbols/symbols.hpp"
 #include "tools/host/symbols/variables.hpp"
 
 namespace sim::programs::openmp {
 
-/// Return addresses relative to the program, the innermost first. 0 stands for one in a library.
+/// Return addresses relative to the program, the innermost first. One in an instrumented library is relative to that, and has
+/// its number above bit 48. 0 stands for any other.
 using Stack = std::vector<std::uint64_t>;
 
 class Binary {
@@ -23,6 +25,8 @@ class Binary {
   const std::string& path() const { return path_; }
   /// Whether it calls a function that reads standard input.
   bool reads_input() const { return reads_input_; }
+  /// The run that is being read has this instrumented library under this number.
+  void set_library(std::uint64_t number, const std::string& path);
   /// The static variable at this address, or "".
   std::string symbol(std::uint64_t address) const;
   /// The variable on the stack, or "".
@@ -45,7 +49,13 @@ class Binary {
     std::string name;
   };
 
+  const std::string& file_with(std::uint64_t address);
+  void add_names(const std::vector<cli::Symbol>& symbols, std::uint64_t base);
+  static std::string name_at(const std::map<std::uint64_t, Symbol>& names, std::uint64_t address);
+
   std::string path_;
+  std::map<std::uint64_t, std::string> libraries_;
+  std::map<std::uint64_t, Symbol> functions_;  ///< of libraries
   bool reads_input_ = false;
   std::map<std::uint64_t, Symbol> symbols_;
   std::map<std::uint64_t, cli::SourcePlace> places_;

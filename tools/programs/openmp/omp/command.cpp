@@ -97,6 +97,7 @@ class Unchecked {
     out.add_not_checked({.what = files.empty() ? "code that `simulate cc` has not compiled"
                                                : "code that `simulate cc -fopenmp` has not compiled, such as " + files,
                          .why = "its accesses to memory are not seen"});
+    out.add_not_checked({.what = "structs that a call takes or returns by value", .why = "gcc hides them"});
     if (!calls_.empty()) out.add_not_checked({.what = "calls of libraries from parallel regions", .why = some_of(calls_)});
     out.add(others_);
     return out;

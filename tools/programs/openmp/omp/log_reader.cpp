@@ -35,6 +35,7 @@ class LogReader {
     if (kind == "chunk") return chunk(words);
     if (kind == "thread") return thread(words);
     if (kind == "total") return total(words);
+    if (kind == "library") return library(words);
     if (kind == "race") return race(words);
     if (kind == "signal") return signal(words);
     if (kind == "refused" || kind == "misuse") return complaint(kind == "misuse" ? "misuse" : "unsupported", words);
@@ -62,6 +63,12 @@ class LogReader {
     } else {
       out_.caveats.add_not_checked(std::move(it));
     }
+  }
+
+  void library(std::istream& words) {
+    std::uint64_t number = 0;
+    std::string path;
+    if (std::getline(words >> number >> std::ws, path)) binary_.set_library(number, path);
   }
 
   void state(std::istream& words) {

@@ -5,7 +5,8 @@
 #include <climits>
 #include <cstdint>
 
-#include "tools/programs/openmp/runtime/threads.hpp"
+#include "tools/programs/openmp/runtime/imports.hpp"
+#include "tools/programs/openmp/runtime/team.hpp"
 
 // Each passes its call on to the function for C, by a tail call, so that a report has the line of the program. With another name in
 // C++, the declaration does not depend on the types in the definition.
@@ -48,7 +49,20 @@ using Statement = void (*)(void*);
 
 Statement of_libgfortran(const char* name) { return reinterpret_cast<Statement>(dlsym(RTLD_DEFAULT, name)); }
 
+/// libgfortran itself writes to the text that stands for a unit.
+void note_internal_file(const void* parameters) {
+  struct Head {
+    std::uint32_t flags;
+    std::int32_t unit;
+  };
+  static bool said = false;
+  const Head& head = *static_cast<const Head*>(parameters);
+  const bool internal = head.unit == -1 || head.unit == -2;
+  if (internal && !std::exchange(said, true)) log_unchecked_call("READ or WRITE of an internal file");
+}
+
 void begin_statement(Statement begin, void* parameters) {
+  if (active_teams > 0) note_internal_file(parameters);
   constexpr std::int64_t kNap = 10'000;
   while (open_statements > 0 && in_statement != me) sleep_for(kNap);
   in_statement = me;

@@ -126,6 +126,13 @@ struct Module {
     const auto found = std::find_if(parts.begin(), parts.end(), has);
     return found == parts.end() ? nullptr : &*found;
   }
+  std::uintptr_t end() const {
+    std::uintptr_t out = base;
+    for (const ElfW(Phdr) & it : parts) {
+      if (it.p_type == PT_LOAD) out = std::max<std::uintptr_t>(out, base + it.p_vaddr + it.p_memsz);
+    }
+    return out;
+  }
   /// An entry of its dynamic section, or 0. The loader has made those absolute that are addresses.
   std::uintptr_t dynamic(ElfW(Sxword) tag) const {
     for (const ElfW(Phdr) & part : parts) {
@@ -189,10 +196,10 @@ void* stub_for(const char* name, void* target, Model model) {
 }
 
 void* replacement_for(const char* name, void* target) {
-  const bool own = own_module().part_with(target) != nullptr;
-  if (own && std::strcmp(name, "free") != 0 && std::strcmp(name, "realloc") != 0) return target;
+  const Model model = model_of(name);
+  if (model == nullptr && own_module().part_with(target) != nullptr) return target;
   if (void* const wrapper = wrapper_of(name)) return wrapper;
-  return stub_for(name, target, model_of(name));
+  return stub_for(name, target, model);
 }
 
 void redirect(const Module& module, const ElfW(Rela) & relocation) {
@@ -220,9 +227,8 @@ void set_protection(const Module& module, int protection) {
 
 bool is_unchecked(const Import& import) {
   const auto has_it = [&](const Module& it) { return it.part_with(import.target) != nullptr; };
-  if (is_harmless(import.name) || std::any_of(watched_modules().begin(), watched_modules().end(), has_it)) return false;
-  const std::string_view library = basename(module_with(import.target).path);
-  return !library.starts_with("libm.so") && !library.starts_with("libmvec.so") && !library.starts_with("libgcc_s.so");
+  if (std::any_of(watched_modules().begin(), watched_modules().end(), has_it)) return false;
+  return !is_harmless(import.name, basename(module_with(import.target).path));
 }
 
 }  // namespace
@@ -233,6 +239,7 @@ void watch_imports(const void* address) {
     if (it.parts.data() == module.parts.data()) return;
   }
   watched_modules().push_back(module);
+  if (address != nullptr) log_library(module.path, module.base, module.end());
   set_protection(module, PROT_READ | PROT_WRITE);
   for (const auto& [table, size] : {std::pair(DT_RELA, DT_RELASZ), std::pair(DT_JMPREL, DT_PLTRELSZ)}) {
     const std::span relocations(at_address<const ElfW(Rela)>(module.dynamic(table)), module.dynamic(size) / sizeof(ElfW(Rela)));

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstdint>
+#include <string_view>
 
 namespace omp {
 
@@ -19,8 +20,8 @@ using Model = void (*)(const Call&);
 
 /// nullptr: there is none.
 Model model_of(const char* function);
-/// Whether the function shares no memory with the program, or only such as the program's own code touches with each call.
-bool is_harmless(const char* function);
+/// Whether the function shares no memory with the program. `library` is the name of its file.
+bool is_harmless(const char* function, std::string_view library);
 /// The function of the C library whose hidden state this address stands for, or "".
 const char* hidden_state_at(const void* address);
 /// The program writes output in a parallel region, so its order depends on the seed.

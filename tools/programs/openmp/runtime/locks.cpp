@@ -1,6 +1,7 @@
 // Locks: critical sections, OpenMP's locks, and the guards of static variables. A lock is known by its address.
 #include <cstring>
 
+#include "tools/programs/openmp/runtime/memory.hpp"
 #include "tools/programs/openmp/runtime/team.hpp"
 
 namespace omp {
@@ -53,11 +54,20 @@ void reset(const void* address, std::uintptr_t pc) {
 /// What an initialised lock of OpenMP has in its first four bytes.
 enum class Mark : std::uint32_t { none = 0, lock = 0x6B636F6C, nest_lock = 0x7473656E };
 
-void set_mark(void* address, Mark mark) { std::memcpy(address, &mark, sizeof mark); }
+void set_mark(void* address, Mark mark, std::uintptr_t pc) {
+  check(address, sizeof mark, kWrite, pc);
+  std::memcpy(address, &mark, sizeof mark);
+}
+
+Mark mark_at(const void* address, std::uintptr_t pc) {
+  Mark found{};
+  check(address, sizeof found, kRead, pc);
+  std::memcpy(&found, address, sizeof found);
+  return found;
+}
 
 const void* marked(const void* address, Mark mark, std::uintptr_t pc) {
-  Mark found{};
-  std::memcpy(&found, address, sizeof found);
+  const Mark found = mark_at(address, pc);
   if (found == mark) return address;
   const bool other_kind = found == Mark::lock || found == Mark::nest_lock;
   misuse(site_of(pc), other_kind ? "a simple lock is used as a nestable one, or the reverse"
@@ -65,14 +75,17 @@ const void* marked(const void* address, Mark mark, std::uintptr_t pc) {
 }
 
 void initialise_lock(void* address, Mark mark, std::uintptr_t pc) {
+  // On a stack or on the heap, the mark may be left from an earlier lock that was never destroyed.
+  if (in_executable(reinterpret_cast<std::uintptr_t>(address)) && mark_at(address, pc) == mark)
+    misuse(site_of(pc), "a lock is initialised that is initialised already");
   reset(address, pc);
-  set_mark(address, mark);
+  set_mark(address, mark, pc);
 }
 
 void destroy_lock(void* address, Mark mark, std::uintptr_t pc) {
   if (lock_at(marked(address, mark, pc)).holder != nullptr) misuse(site_of(pc), "a lock is destroyed while it is set");
   reset(address, pc);
-  set_mark(address, Mark::none);
+  set_mark(address, Mark::none, pc);
 }
 
 /// Since OpenMP 3.0 a lock belongs to a task, not to a thread.
@@ -114,6 +127,8 @@ int try_lock(const void* address, std::uintptr_t pc, const void* nesting_owner) 
   take(it, pc, nesting_owner);
   return 1;
 }
+
+bool holds_lock(const void* address) { return lock_at(address).holder == me; }
 
 void unlock(const void* address, std::uintptr_t pc) {
   Lock& it = lock_at(address);

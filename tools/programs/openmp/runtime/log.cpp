@@ -44,7 +44,34 @@ int note_program(dl_phdr_info* info, std::size_t, void*) {
   return 1;  // the program is the first
 }
 
-std::uintptr_t in_program(std::uintptr_t address) { return in_executable(address) ? address - program_base : 0; }
+struct Library {
+  std::uintptr_t base;
+  std::uintptr_t end;
+};
+std::array<Library, 1024> libraries;
+std::size_t library_count = 0;
+
+std::uintptr_t in_program(std::uintptr_t address) {
+  if (in_executable(address)) return address - program_base;
+  for (std::size_t number = library_count; number > 0; --number) {  // a later one may lie where one was unloaded
+    const Library& it = libraries[number - 1];
+    if (address >= it.base && address < it.end) return number << 48U | (address - it.base);
+  }
+  return 0;
+}
+
+/// A program that was started directly, as by ctest, has only its exit code for a verdict.
+bool undecided_alone = false;
+
+/// A handler that is registered this late runs after the destructors of all libraries, which may still write output.
+[[gnu::destructor]] void fail_if_undecided() {
+  const auto replace_success = [](int code, void*) {
+    if (code != 0) return;
+    std::fflush(nullptr);
+    _exit(3);
+  };
+  if (undecided_alone) on_exit(replace_success, nullptr);
+}
 
 void read_mode() {
   const char* mode = std::getenv("FAULTLINE_OMP_MODE");
@@ -105,6 +132,14 @@ void log(const char* format, ...) {
   log_filled += std::min(static_cast<std::size_t>(std::max(size, 0)), kLongestPiece - 1);
 }
 
+void log_library(const char* path, std::uintptr_t base, std::uintptr_t end) {
+  if (library_count == libraries.size()) return;
+  libraries[library_count++] = {.base = base, .end = end};
+  log("library %zu ", library_count);
+  for (std::size_t done = 0; done < std::strlen(path); done += 256) log("%.256s", path + done);
+  log("\n");
+}
+
 void log_address(std::uintptr_t address) { log(" %" PRIuPTR, in_program(address)); }
 
 void log_site(Site site) {
@@ -117,6 +152,10 @@ void log_site(Site site) {
 
 void log_not_checked(const char* kind, const char* what, const char* why) {
   if (host != nullptr) host->not_checked(what, why);
+  if (host == nullptr && log_file < 0 && std::strcmp(kind, "undecided") == 0) {
+    std::fprintf(stderr, "Faultline: undecided: not checked were %s: %s\n", what, why);
+    undecided_alone = true;
+  }
   log("%s %.300s", kind, what);
   log("\t%s\n", why);
 }

@@ -49,7 +49,10 @@ extern const Host* host;
 /// Reads the settings and opens the log. Without `simulate omp` there are defaults, and no log.
 void open_log();
 [[gnu::format(printf, 1, 2)]] void log(const char* format, ...);
-/// These two write one word after a space: addresses relative to the program, or 0 for those outside of it.
+/// An instrumented library lies in [base, end). It gets a number, from 1.
+void log_library(const char* path, std::uintptr_t base, std::uintptr_t end);
+/// These two write one word after a space: addresses relative to the program, or to such a library with its number above bit 48.
+/// Any other is 0.
 void log_address(std::uintptr_t address);
 void log_site(Site site);
 void flush_log();

@@ -114,6 +114,7 @@ bool compare_exchange(T* address, T* expected, T desired, int order, int order_i
   before_atomic();
   const bool equal = *address == *expected;
   note_atomic(address, sizeof(T), true, equal, equal ? order : order_if_not, pc);
+  check(expected, sizeof(T), equal ? kRead : kWrite, pc);
   *expected = exchange_polled(address, equal ? desired : *address);
   return equal;
 }
@@ -148,7 +149,10 @@ void touch(const void* address, std::size_t size, unsigned kind, std::uintptr_t 
   check(address, size, kind, pc);
 }
 
-OMP_ENTRY void __tsan_init() { watch_imports(__builtin_return_address(0)); }
+OMP_ENTRY void __tsan_init() {
+  start_runtime();  // the loader may begin with a library of the program
+  watch_imports(__builtin_return_address(0));
+}
 OMP_ENTRY void __tsan_func_entry(void* caller) {
   me->calls.push_back({.pc = reinterpret_cast<std::uintptr_t>(caller)});
   if (me->entering != nullptr) note_entry(OMP_CALLER);

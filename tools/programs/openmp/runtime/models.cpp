@@ -1,7 +1,11 @@
 // What functions of the C library, of libstdc++ and of libgfortran do to the program's memory.
 // A model claims no more than the call surely touches. One byte of a variable is enough to find a race on it.
 #include <fnmatch.h>
+#include <sys/resource.h>
+#include <sys/times.h>
 
+#include <cmath>
+#include <cstdio>
 #include <cstring>
 #include <istream>
 #include <string_view>
@@ -70,6 +74,19 @@ void splits(const Call& call, const char* text) {
   if (*end != '\0') writes(call, end, 1);
 }
 
+/// A FILE has a lock of its own, so a use only reads it. It races with fclose.
+void uses_file(const Call& call, const void* file) { reads(call, file, 1); }
+void prints_to(const Call& call, const void* file) {
+  uses_file(call, file);
+  note_output();
+}
+
+void reads_line(const Call& call, const void* file) {
+  uses_file(call, file);
+  writes(call, call.arguments[0], sizeof(char*));
+  writes(call, call.arguments[1], sizeof(std::size_t));
+}
+
 /// The position of a stream: the six pointers of its buffer.
 void uses_buffer(const Call& call, const void* buffer, unsigned kind) {
   check(static_cast<const char*>(buffer) + sizeof(void*), 6 * sizeof(void*), kind, call.pc);
@@ -91,6 +108,9 @@ void moves_stream(const Call& call) { uses_stream(call, call.arguments[0], kWrit
 
 /// The length of a std::string, which each change of it writes.
 const char* length_of(const char* string) { return string + sizeof(void*); }
+
+/// What rdstate() gives. It follows the table of methods, the precision, the width, the flags and the mask of exceptions.
+const char* state_of(const char* ios) { return ios + 3 * sizeof(void*) + 2 * sizeof(int); }
 
 struct Entry {
   std::string_view patterns;  ///< of the shell, between spaces
@@ -134,17 +154,35 @@ constexpr std::array kModels {
       OMP_MODEL("strtok", changes(call, Hidden::strtok); splits(call, a)),
       OMP_MODEL("strtok_r", splits(call, a != nullptr ? a : *reinterpret_cast<char**>(c)); writes(call, c, sizeof(char*))),
       OMP_MODEL("strsep", splits(call, *reinterpret_cast<char**>(a)); writes(call, a, sizeof(char*))),
-      OMP_MODEL("localtime gmtime", changes(call, Hidden::localtime)), OMP_MODEL("asctime ctime", changes(call, Hidden::asctime)),
+      OMP_MODEL("localtime gmtime", reads(call, a, 1); changes(call, Hidden::localtime)),
+      OMP_MODEL("asctime ctime", reads(call, a, 1); changes(call, Hidden::asctime)),
       OMP_MODEL("localtime_r gmtime_r asctime_r ctime_r", reads(call, a, 1); writes(call, b, 1)),
       OMP_MODEL("[dlms]rand48", changes(call, Hidden::drand48)),
-      OMP_MODEL("rand_r [ejn]rand48 frexp frexp[fl] modf modf[fl] remquo remquo[fl] lgamma*_r", writes(call, a, 1)),
-      OMP_MODEL("sincos sincos[fl]", writes(call, a, 1); writes(call, b, 1)),
+      OMP_MODEL("rand_r [ejn]rand48 frexp* modf* remquo* lgamma*_r", writes(call, a, 1)),
+      OMP_MODEL("sincos* omp_get_schedule omp_get_schedule_", writes(call, a, 1); writes(call, b, 1)),
+      OMP_MODEL("lgamma* gamma gamma[fl]", writes(call, &signgam, sizeof signgam)),
 
-      // A FILE has a lock of its own.
-      OMP_MODEL("puts fputs perror", reads_text(call, a); note_output()), OMP_MODEL("putchar putc fputc", note_output()),
-      OMP_MODEL("fwrite", reads(call, a, number_at(call, 1) * number_at(call, 2)); note_output()),
+      OMP_MODEL("time", writes(call, a, sizeof(time_t))), OMP_MODEL("times", writes(call, a, sizeof(tms))),
+      OMP_MODEL("gettimeofday", writes(call, a, sizeof(timeval))), OMP_MODEL("clock_gettime", writes(call, b, sizeof(timespec))),
+      OMP_MODEL("getrusage", writes(call, b, sizeof(rusage))), OMP_MODEL("nanosleep", reads(call, a, sizeof(timespec))),
+      OMP_MODEL("clock_nanosleep", reads(call, c, sizeof(timespec))),
+
+      // Who takes a lock or a semaphore reads its first byte.
+      OMP_MODEL(
+          "pthread_*_init pthread_*_destroy pthread_*attr_set* sem_init sem_destroy mtx_init mtx_destroy cnd_init cnd_destroy",
+          writes(call, a, 1)),
+      OMP_MODEL("pthread_*attr_get* sem_getvalue", reads(call, a, 1); writes(call, b, 1)),
+
+      OMP_MODEL("fopen fopen64", reads_text(call, a); reads_text(call, b)),
+      OMP_MODEL("fclose", writes(call, a, 1); expect_free(a, call.pc)),
+      OMP_MODEL("fflush feof ferror fgetc getc", uses_file(call, a)), OMP_MODEL("getchar", uses_file(call, stdin)),
+      OMP_MODEL("puts", reads_text(call, a); prints_to(call, stdout)),
+      OMP_MODEL("perror", reads_text(call, a); prints_to(call, stderr)),
+      OMP_MODEL("fputs", reads_text(call, a); prints_to(call, b)), OMP_MODEL("putchar", prints_to(call, stdout)),
+      OMP_MODEL("putc fputc", prints_to(call, b)),
+      OMP_MODEL("fwrite", reads(call, a, number_at(call, 1) * number_at(call, 2)); prints_to(call, d)),
       OMP_MODEL("write pwrite pwrite64", reads(call, b, number_at(call, 2)); note_output()),
-      OMP_MODEL("getline getdelim __getdelim", writes(call, a, sizeof(char*)); writes(call, b, sizeof(std::size_t))),
+      OMP_MODEL("getline", reads_line(call, c)), OMP_MODEL("getdelim __getdelim", reads_line(call, d)),
 
       OMP_MODEL("_ZSt16__ostream_insertIc* _ZNSo5writeE*", moves_stream(call); reads(call, b, number_at(call, 2))),
       OMP_MODEL("_ZStlsIcS*basic_ostream*__cxx1112basic_stringI*", moves_stream(call); reads(call, length_of(b), 1)),
@@ -159,6 +197,14 @@ constexpr std::array kModels {
           moves_stream(call)),
       OMP_MODEL("_ZNKSt7__cxx11*stringstreamI*3strEv _ZNKRSt7__cxx11*stringstreamI*3strEv", uses_stream(call, b, kRead)),
       OMP_MODEL("_ZNKSt7__cxx11*stringbufI*3strEv _ZNKRSt7__cxx11*stringbufI*3strEv", uses_buffer(call, b, kRead)),
+      OMP_MODEL("_ZNSt7__cxx11*stringstreamI*EED1Ev", moves_stream(call)),
+      OMP_MODEL("_ZNSt7__cxx1115basic_stringbufI*7_M_syncE*", uses_buffer(call, a, kWrite)),
+      OMP_MODEL("_ZNSt9basic_iosI*5clearE* _ZNSt9basic_iosI*4initE*", writes(call, state_of(a), 1)),
+      OMP_MODEL(
+          "_ZNSt7__cxx11*stringstreamI*EE[CD][012]E* _ZNS[iod][CD][012]E* _ZNSt8ios_base[CD]* _ZNSt6locale[CD]* "
+          "_ZNSt18condition_variable[CD]* _ZNSt*_errorC*",
+          writes(call, a, 1)),
+      OMP_MODEL("_ZNKSt8__detail20_Prime_rehash_policy*", writes(call, a + sizeof(std::size_t), 1)),
       OMP_MODEL("_ZSt11_Hash_bytes*", reads(call, a, number_at(call, 1))),
 
       OMP_MODEL(
@@ -170,7 +216,8 @@ constexpr std::array kModels {
       OMP_MODEL("_gfortran_transfer_integer _gfortran_transfer_real _gfortran_transfer_logical _gfortran_transfer_complex",
                 writes(call, b, 1)),
       OMP_MODEL("_gfortran_transfer_character", writes(call, b, number_at(call, 2))),
-      OMP_MODEL("_gfortran_random_r[48] _gfortran_cpu_time_[48] _gfortran_system_clock_[48]", writes(call, a, 1)),
+      OMP_MODEL("_gfortran_random_r[48] _gfortran_cpu_time_[48]", writes(call, a, 1)),
+      OMP_MODEL("_gfortran_system_clock_[48]", writes(call, a, 1); writes(call, b, 1); writes(call, c, 1)),
       OMP_MODEL("_gfortran_string_len_trim", reads(call, b, number_at(call, 0))),
       OMP_MODEL("_gfortran_concat_string", reads(call, d, number_at(call, 2)); reads(call, f, number_at(call, 4));
                 writes(call, b, number_at(call, 0))),
@@ -179,16 +226,15 @@ constexpr std::array kModels {
 constexpr std::string_view kHarmless =
     "malloc calloc aligned_alloc memalign _Zn[wa]m* abort exit __assert_fail __errno_location __tls_get_addr __ctype_*_loc "
     "isalnum isalpha isdigit islower isupper isspace ispunct isprint isxdigit tolower toupper abs labs llabs ldexp ldexp[fl] "
-    "fflush fopen fopen64 fclose feof ferror fgetc getc getchar sched_yield sched_getcpu pthread_self getpid "
-    "pthread_*_init pthread_*_destroy pthread_*attr_* sem_init sem_destroy sem_getvalue mtx_init mtx_destroy cnd_init cnd_destroy "
-    "MPI_* MPIX_* PMPI_* _gfortran_st_* _gfortran_runtime_error* "
-    "__cxa_* __gxx_personality_v0 __dynamic_cast __once_proxy _ZSt*__throw_* _ZNSaI* _ZNSt6chrono* _ZNSt6locale[CD]* "
-    "_ZNSt*_error[CD]* _ZNKSt*4whatEv _ZNSt9exceptionD* _ZNSt15__exception_ptr* _ZNSt13__future_base* "
-    "_ZNSt18condition_variable[CD]* "
-    "_ZNSt8ios_base[CD]* _ZNSt9basic_iosI*4initE* _ZNSt9basic_iosI*5clearE* _ZNKSt9basic_iosI* _ZNKSt5ctypeI* _ZSt9use_facetI* "
-    "_ZNSt7__cxx11*stringstreamI*EE[CD][012]E* _ZNSt7__cxx1115basic_stringbufI*7_M_syncE* _ZNS[iod][CD][012]E* "
-    // Each change of a container also writes its size, which the program's own code does.
-    "_ZSt*_Rb_tree_* _ZNSt8__detail15_List_node_base* _ZNKSt8__detail20_Prime_rehash_policy*";
+    "sched_yield sched_getcpu pthread_self getpid MPI_* MPIX_* PMPI_* _gfortran_runtime_error* "
+    "__cxa_[!d]* __gxx_personality_v0 __dynamic_cast __once_proxy _ZSt*__throw_* _ZNSaI* _ZNSt6chrono* "
+    "_ZNKSt9basic_iosI* _ZNKSt5ctypeI* _ZSt9use_facetI* "
+    // The last owner destroys an exception, and libstdc++ counts the owners with atomics that are not seen.
+    "_ZNSt*_errorD* _ZNKSt*4whatEv _ZNSt9exceptionD* _ZNSt15__exception_ptr* _ZNSt13__future_base*";
+
+/// Those of libm that have no model. All others take and give only numbers.
+constexpr std::string_view kMathWithPointers =
+    "fe*env fe*exceptflag fe*mode feholdexcept nan* *payload* totalorder* canonicalize* _ZGV*sincos*";
 
 bool matches(std::string_view patterns, const char* function) {
   while (!patterns.empty()) {
@@ -209,13 +255,16 @@ Model model_of(const char* function) {
   return found == kModels.end() ? nullptr : found->model;
 }
 
-bool is_harmless(const char* function) { return matches(kHarmless, function); }
+bool is_harmless(const char* function, std::string_view library) {
+  if (library.starts_with("libm.so") || library.starts_with("libmvec.so")) return !matches(kMathWithPointers, function);
+  return library.starts_with("libgcc_s.so") || matches(kHarmless, function);
+}
 
 const char* hidden_state_at(const void* address) {
   for (std::size_t i = 0; i < hidden_states.size(); ++i) {
     if (address == &hidden_states[i]) return kHiddenNames[i];
   }
-  return "";
+  return address == &signgam ? "lgamma" : "";
 }
 
 void note_output() {

@@ -13,6 +13,7 @@
 
 #include "tools/programs/openmp/runtime/imports.hpp"
 #include "tools/programs/openmp/runtime/library.hpp"
+#include "tools/programs/openmp/runtime/memory.hpp"
 #include "tools/programs/openmp/runtime/team.hpp"
 
 namespace omp {
@@ -69,6 +70,12 @@ bool await(Object& object, Doing doing, std::uintptr_t pc, std::int64_t timeout,
   return true;
 }
 
+/// A use of an object races with its initialisation and its destruction, which write this byte.
+const void* in_use(const void* object, std::uintptr_t pc) {
+  check(object, 1, kRead, pc);
+  return object;
+}
+
 int failure(int error) {
   errno = error;
   return -1;
@@ -76,12 +83,15 @@ int failure(int error) {
 
 // ---- mutexes and conditions -------------------------------------------------------------------------------------------------
 
-const void* owner_if_recursive(const void* mutex) {
-  return (static_cast<const pthread_mutex_t*>(mutex)->__data.__kind & 3) == PTHREAD_MUTEX_RECURSIVE ? me : nullptr;
-}
+int type_of(const void* mutex) { return static_cast<const pthread_mutex_t*>(mutex)->__data.__kind & 3; }
+const void* owner_if_recursive(const void* mutex) { return type_of(mutex) == PTHREAD_MUTEX_RECURSIVE ? me : nullptr; }
+
+/// An error-checking mutex answers these two mistakes with an error, and the program goes on.
+bool refuses_lock(const void* mutex) { return type_of(mutex) == PTHREAD_MUTEX_ERRORCHECK && holds_lock(mutex); }
+bool refuses_unlock(const void* mutex) { return type_of(mutex) == PTHREAD_MUTEX_ERRORCHECK && !holds_lock(mutex); }
 
 bool lock_mutex(const void* mutex, std::uintptr_t pc, std::int64_t timeout) {
-  const void* owner = owner_if_recursive(mutex);
+  const void* owner = owner_if_recursive(in_use(mutex, pc));
   if (timeout != kForever) return await(object_at(mutex), Doing::lock, pc, timeout, [&] { return try_lock(mutex, pc, owner) > 0; });
   lock(mutex, pc, owner);
   return true;
@@ -139,7 +149,7 @@ long futex(const unsigned* word, int operation, unsigned value, const timespec* 
 
 /// Readers are ordered after writers, but not among themselves.
 bool lock_shared(const void* address, bool writes, std::uintptr_t pc, std::int64_t timeout) {
-  Object& it = visit(address);
+  Object& it = visit(in_use(address, pc));
   if (!await(it, Doing::lock, pc, timeout, [&] { return it.writer == nullptr && (!writes || it.count == 0); })) return false;
   actor().acquire(it.clock);
   if (writes) {
@@ -153,7 +163,7 @@ bool lock_shared(const void* address, bool writes, std::uintptr_t pc, std::int64
 
 /// The real semaphore keeps the count.
 int take_semaphore(sem_t* semaphore, std::uintptr_t pc, std::int64_t timeout, int error) {
-  Object& it = visit(semaphore);
+  Object& it = visit(in_use(semaphore, pc));
   if (!await(it, Doing::semaphore, pc, timeout, [&] { return sem_trywait(semaphore) == 0; })) return failure(error);
   actor().acquire(it.clock);
   return 0;
@@ -211,17 +221,23 @@ int zero_or(int error, bool succeeded) { return succeeded ? 0 : error; }
   }
 
 OMP_TIMED(pthread_mutex_lock, pthread_mutex_timedlock, pthread_mutex_clocklock,
-          zero_or(ETIMEDOUT, lock_mutex(it, OMP_CALLER, timeout)), const void* it)
+          refuses_lock(it) ? EDEADLK : zero_or(ETIMEDOUT, lock_mutex(it, OMP_CALLER, timeout)), const void* it)
 OMP_ENTRY int __wrap_pthread_mutex_trylock(const void* it) {
-  return zero_or(EBUSY, try_lock(it, OMP_CALLER, owner_if_recursive(it)) > 0);
+  return zero_or(EBUSY, try_lock(in_use(it, OMP_CALLER), OMP_CALLER, owner_if_recursive(it)) > 0);
 }
-OMP_UNLOCKS(pthread_mutex_unlock)
-
-OMP_ENTRY int __wrap_pthread_spin_lock(const void* it) {
-  lock(it, OMP_CALLER);
+OMP_ENTRY int __wrap_pthread_mutex_unlock(const void* it) {
+  if (refuses_unlock(it)) return EPERM;
+  unlock(it, OMP_CALLER);
   return 0;
 }
-OMP_ENTRY int __wrap_pthread_spin_trylock(const void* it) { return zero_or(EBUSY, try_lock(it, OMP_CALLER) > 0); }
+
+OMP_ENTRY int __wrap_pthread_spin_lock(const void* it) {
+  lock(in_use(it, OMP_CALLER), OMP_CALLER);
+  return 0;
+}
+OMP_ENTRY int __wrap_pthread_spin_trylock(const void* it) {
+  return zero_or(EBUSY, try_lock(in_use(it, OMP_CALLER), OMP_CALLER) > 0);
+}
 OMP_UNLOCKS(pthread_spin_unlock)
 
 OMP_ENTRY void __wrap_flockfile(const void* it) { lock(it, OMP_CALLER, me); }
@@ -249,26 +265,28 @@ OMP_ENTRY int __wrap_pthread_rwlock_unlock(const void* address) {
 }
 
 OMP_TIMED(pthread_cond_wait, pthread_cond_timedwait, pthread_cond_clockwait,
-          zero_or(ETIMEDOUT, wait_for_condition(it, mutex, OMP_CALLER, timeout)), const void* it, const void* mutex)
+          refuses_unlock(mutex) ? EPERM : zero_or(ETIMEDOUT, wait_for_condition(it, mutex, OMP_CALLER, timeout)), const void* it,
+          const void* mutex)
 OMP_SIGNALS(pthread_cond_signal, 1)
 OMP_SIGNALS(pthread_cond_broadcast, INT_MAX)
 
 OMP_TIMED(sem_wait, sem_timedwait, sem_clockwait, take_semaphore(it, OMP_CALLER, timeout, ETIMEDOUT), sem_t* it)
 OMP_ENTRY int __wrap_sem_trywait(sem_t* it) { return take_semaphore(it, OMP_CALLER, 0, EAGAIN); }
 OMP_ENTRY int __wrap_sem_post(sem_t* semaphore) {
-  Object& it = visit(semaphore);
+  Object& it = visit(in_use(semaphore, OMP_CALLER));
   actor().release(it.clock);
   wake_all(it);
   return sem_post(semaphore);
 }
 
 OMP_ENTRY int __wrap_pthread_barrier_init(pthread_barrier_t* address, const pthread_barrierattr_t* attributes, unsigned parties) {
+  check(address, 1, kWrite, OMP_CALLER);
   object_at(address) = {};
   object_at(address).parties = parties;
   return pthread_barrier_init(address, attributes, parties);
 }
 OMP_ENTRY int __wrap_pthread_barrier_wait(const void* address) {
-  Object& it = visit(address);
+  Object& it = visit(in_use(address, OMP_CALLER));
   if (it.parties == 0) misuse(site_of(OMP_CALLER), "a barrier is used that is not initialised");
   const std::uint64_t round = it.count / it.parties;
   actor().release(it.clock);

@@ -54,6 +54,7 @@ void check_printed(const char* format, va_list arguments, std::uintptr_t pc) {
       static_cast<void>(va_arg(rest, double));
     } else if (it.letter != 'm') {
       const char* text = va_arg(rest, const char*);  // an integer takes the same room
+      if (it.letter == 'n') check(text, 1, kWrite, pc);
       if (it.letter == 's' && !it.has('l') && text != nullptr)
         check(text, most < 0 ? std::strlen(text) + 1 : strnlen(text, static_cast<std::size_t>(most)), kRead, pc);
     }
@@ -84,7 +85,11 @@ void check_scanned(const char* format, va_list arguments, int count, std::uintpt
   }
 }
 
+/// A use of a FILE races only with fclose.
+void check_open(const std::FILE* file, std::uintptr_t pc) { check(file, 1, kRead, pc); }
+
 int print_to_file(std::FILE* file, const char* format, va_list arguments, std::uintptr_t pc) {
+  check_open(file, pc);
   note_output();
   check_printed(format, arguments, pc);
   return std::vfprintf(file, format, arguments);
@@ -103,6 +108,7 @@ int scan(const char* text, std::FILE* file, const char* format, va_list argument
   va_list again;
   va_copy(again, arguments);
   if (text != nullptr) check(text, std::strlen(text) + 1, kRead, pc);
+  if (text == nullptr) check_open(file, pc);
   const int count = text != nullptr ? std::vsscanf(text, format, arguments) : std::vfscanf(file, format, arguments);
   check_scanned(format, again, count, pc);
   va_end(again);
@@ -139,11 +145,13 @@ OMP_SCANNERS(__isoc99_)
 OMP_SCANNERS(__isoc23_)
 
 OMP_ENTRY char* __wrap_fgets(char* to, int room, std::FILE* file) {
+  check_open(file, OMP_CALLER);
   char* const line = std::fgets(to, room, file);
   if (line != nullptr) check(line, std::strlen(line) + 1, kWrite, OMP_CALLER);
   return line;
 }
 OMP_ENTRY std::size_t __wrap_fread(void* to, std::size_t size, std::size_t count, std::FILE* file) {
+  check_open(file, OMP_CALLER);
   const std::size_t got = std::fread(to, size, count, file);
   check(to, got * size, kWrite, OMP_CALLER);
   return got;

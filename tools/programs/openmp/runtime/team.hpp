@@ -126,5 +126,7 @@ void lock(const void* address, std::uintptr_t pc, const void* nesting_owner = nu
 /// Returns the depth, or 0 if another has the lock.
 int try_lock(const void* address, std::uintptr_t pc, const void* nesting_owner = nullptr);
 void unlock(const void* address, std::uintptr_t pc);
+/// Whether the running thread has the lock.
+bool holds_lock(const void* address);
 
 }  // namespace omp
