@@ -36,6 +36,53 @@ says out '^0.000000 s $'
 exits 1 mpirun -n 2 ./hybrid_race
 says err 'race-free.* has a data race: thread . [a-z]* at hybrid_race.c:10.*, and thread . [a-z]* at hybrid_race.c:10'
 
+build thread_calls -fopenmp
+exits 0 mpirun -n 2 --seeds 1..5 ./thread_calls right
+exits 1 mpirun -n 2 ./thread_calls collective
+says err 'MPI_Allreduce at thread_calls.c:18.* nothing orders that after the collective at thread_calls.c:18.* a message does not count'
+for mistake in result:19 status:20 'request:2[12]'; do
+  exits 1 mpirun -n 2 ./thread_calls "${mistake%:*}"
+  says err "has a data race: thread . [a-z]* at thread_calls.c:${mistake#*:}"
+done
+
+# A library whose parallel region has no instrumentation.
+cat >region.c <<'END'
+int sum;
+void region(void) {
+#pragma omp parallel num_threads(2)
+  ++sum;
+}
+END
+gcc -fopenmp -fPIC -shared region.c -o libregion.so
+cat >caller.c <<'END'
+#include <mpi.h>
+void region(void);
+int main(int argc, char **argv) {
+  MPI_Init(&argc, &argv);
+  if (argc > 1) region();
+  return MPI_Finalize();
+}
+END
+for flag in -O0 -fopenmp; do
+  exits 0 "$SIMULATE" cc "$flag" caller.c -L. -lregion -Wl,-rpath,"$PWD" -o "caller$flag"
+  exits 3 mpirun -n 1 --seeds 1..2 "./caller$flag" region
+  says err 'undecided .*not checked: the parallel regions o[fn] lib'
+done
+exits 0 mpirun -n 1 ./caller-O0
+says err 'not checked: code that uses libgomp'
+exits 0 "$SIMULATE" cc -fopenmp caller.c region.c -o caller
+exits 0 mpirun -n 1 --ignore race-free ./caller region
+says err 'not checked:.* threads under MPI_THREAD_SINGLE'
+exits 0 mpirun -n 1 ./caller
+! grep 'not checked' err || fail "a rank with one thread has nothing unchecked"
+
+build busy_wait --instrument
+exits 0 mpirun -n 1 --compute-time --cpu-limit 2s ./busy_wait
+says out '^5.0 s $'
+says err 'not checked: the time of a loop'
+exits 1 mpirun -n 1 --compute-time --cpu-limit 1s ./busy_wait endless
+says err 'loops .*busy_wait.c.* has computed for 1s'
+
 build scaling -O2
 exits 0 mpirun -n 2 ./scaling
 says err 'assumed: computing takes no time'

@@ -66,3 +66,18 @@ finds early buffers-untouched 'loads @ from the receive buffer of MPI_Get @'
 exits 0 c++ -std=c++20 -I "$FAULTLINE_SOURCE_DIR" "$sources/shadow.cpp" -o shadow
 exits 0 ./shadow
 says out '^8 accesses before a race'
+
+exits 0 mpirun -n 2 ./files
+says err 'not checked:.* races between separate openings of one file.* a missing MPI_File_sync'
+
+exits 0 "$SIMULATE" cc "$sources/cases/local_calls.c" -o local_calls
+exits 0 mpirun -n 1 ./local_calls right
+for mistake in pack:Pack unpack:Unpack reduce:Reduce_local free:Free_mem; do
+  exits 1 mpirun -n 1 ./local_calls "${mistake%:*}"
+  says err "calls MPI_${mistake#*:} at .* the receive buffer of MPI_Irecv"
+done
+exits 1 mpirun -n 1 ./local_calls attached
+says err 'which reads the buffer of MPI_Buffer_attach at local_calls.c:12, which is not detached'
+exits 0 "$SIMULATE" cc --instrument "$sources/cases/local_calls.c" -o local_calls
+exits 0 mpirun -n 1 ./local_calls right
+says err 'not checked: a free or delete of an open request'

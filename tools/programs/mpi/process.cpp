@@ -138,7 +138,8 @@ std::string signal_text(int signal) {
 
 class Child final : public Process {
  public:
-  Child(const Config& config, std::uint32_t rank, const Part& part) : program_(known(part.program)), limit_(config.cpu_limit) {
+  Child(const Config& config, std::uint32_t rank, const Part& part)
+      : program_(known(part.program)), limit_(config.cpu_limit), counts_work_(config.compute_time) {
     const std::string why =
         program_.binary.refusal.empty() ? spawn(part, rank == 0 ? input_of(config) : "") : program_.binary.refusal;
     if (!why.empty()) last_ = no_start(fmt::format("cannot start {}: {}", part.program, why));
@@ -151,11 +152,13 @@ class Child final : public Process {
 
   std::vector<Frame> exchange(std::string_view replies) override {
     if (last_) return {*last_};
-    watch_ = {};
+    watch_ = {.first_used = only_computed_ ? watch_.first_used : std::nullopt};
+    // Such exchanges may come too often for the socket's timeout.
+    if (only_computed_) watch_processor();
     std::vector<Frame> frames;
     std::string batch;
     wire::put(batch, replies);
-    if (!send_all(batch) || !receive(batch)) {
+    if ((!watch_.stopped && !send_all(batch)) || !receive(batch)) {
       frames = {last_frame()};
     } else if (!decode(std::string_view(batch).substr(sizeof(std::uint64_t)), frames) || !blocks_once(frames)) {
       frames = {failure("has overwritten the memory of the MPI library")};
@@ -165,6 +168,8 @@ class Child final : public Process {
       return frame.verb == Verb::stack;
     });
     has_spoken_ = true;
+    only_computed_ =
+        counts_work_ && std::all_of(frames.begin(), frames.end(), [](const Frame& it) { return it.verb == Verb::work; });
     Frame& last = frames.back();
     if (last.verb == Verb::fail && last.text.empty()) last = failure(ending_text(last));
     if (last.verb == Verb::fail || last.verb == Verb::exit) last_ = last;
@@ -249,6 +254,10 @@ class Child final : public Process {
   bool may_try_again() {
     if (errno != EAGAIN) return errno == EINTR;
     if (watch_.stopped) return ++watch_.idle_ticks < 5 * kTicksPerSecond;
+    return watch_processor();
+  }
+
+  bool watch_processor() {
     clockid_t clock{};
     timespec time{};
     if (clock_getcpuclockid(pid_, &clock) != 0 || clock_gettime(clock, &time) != 0) return false;
@@ -311,7 +320,7 @@ class Child final : public Process {
 
   /// Of the running exchange.
   struct Watch {
-    std::optional<std::int64_t> first_used;
+    std::optional<std::int64_t> first_used{};
     std::int64_t used = 0;
     std::int64_t idle_ticks = 0;
     bool blocked = false;
@@ -320,6 +329,8 @@ class Child final : public Process {
 
   const Known& program_;
   sim::Duration limit_;
+  bool counts_work_;
+  bool only_computed_ = false;  // the last exchange has only let the time of its work pass, so the limit goes on counting
   off_t most_output_ = most_output();
   pid_t pid_ = 0;
   Descriptor socket_;

@@ -36,6 +36,9 @@ using protocols::mpi::Printed;
 
 constexpr const char* kHowToCount = "build with `simulate cc --instrument`, and run with --compute-time";
 
+/// How the runtimes begin a caveat about parallel regions that have run without instrumentation. Those leave the verdict undecided.
+constexpr std::string_view kUnseenRegions = "the parallel regions ";
+
 /// As shell_quoted(), also for bytes that the terminal would not get unchanged.
 std::string quoted_bytes(const std::string& word) {
   std::string quoted = shell_quoted(word);
@@ -130,7 +133,8 @@ class Launcher {
           chose != nullptr && kept && chose->rank < ranks_ && trial.choices[chose->rank].size() < kChoices)
         trial.choices[chose->rank].push_back(*chose);
       if (const auto* unchecked = told.as<protocols::mpi::Unchecked>())
-        trial.program_caveats.add_not_checked({.what = unchecked->what, .why = unchecked->why});
+        trial.program_caveats.add_not_checked(
+            {.what = unchecked->what, .why = unchecked->why, .asked_for = unchecked->what.starts_with(kUnseenRegions)});
       const auto* printed = told.as<Printed>();
       if (printed == nullptr || printed->rank >= ranks_) continue;
       if (kept && printed->descriptor == 1) trial.output[printed->rank] += printed->text;
@@ -252,8 +256,15 @@ class Launcher {
     return cut ? bundle_of(*cut, try_seed(*cut, trial.report.seed, false, true).report) : bundle_of(scenario_, trial.report);
   }
 
-  Exit conclude(const Trial& trial) {
+  Exit conclude(Trial trial) {
     progress_.reset();
+    // Only now, so that the other seeds could still find a violation.
+    const check::Caveats caveats = caveats_of(trial);
+    if (const check::Caveat* open = caveats.undecided(); open != nullptr && trial.exit == Exit::ok) {
+      trial.exit = Exit::undecided;
+      trial.claim = "mpi.race-free";
+      trial.message = "not checked: " + open->text();
+    }
     options_.json ? print(json_of(trial)) : say(trial);
     if (unwritten_) return complain("the program's output could not be written"), Exit::usage;
     if (options_.bundle.empty()) return trial.exit;

@@ -1,6 +1,7 @@
 // The predefined types, and the operators on them.
 #include <complex>
 
+#include "tools/programs/mpi/runtime/conflicts.hpp"
 #include "tools/programs/mpi/runtime/types.hpp"
 
 namespace faultline::mpi {
@@ -206,6 +207,10 @@ int MPI_Op_commutative(MPI_Op op, int* commutes) {
 int MPI_Reduce_local(const void* in, void* inout, int count, MPI_Datatype type, MPI_Op op) {
   return run(HERE, [&] {
     const Buffer right(inout, count, type);
-    right.unpack(Reduction(op, type).apply(Buffer(in, count, type).pack(), right.pack()));
+    const Reduction reduction(op, type);
+    const Buffer left(in, count, type);
+    use_at_once(left, false);
+    use_at_once(right, true);
+    right.unpack(reduction.apply(left.pack(), right.pack()));
   });
 }

@@ -67,6 +67,7 @@ std::int64_t faultline::mpi::read_clock() {
   }
   if (me.counted_clock) return ++counted * 1'000'000;
   if (me.compute_time) {
+    hasten_loop_on_clock();
     // A slow host stretches the work, which only the node knows.
     if (uncharged_work() > 1'000'000) let_pass(Verb::work, 0, {"a reading of the clock"});
     return me.now + uncharged_work();

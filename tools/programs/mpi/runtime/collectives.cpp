@@ -3,6 +3,7 @@
 #include <numeric>
 
 #include "tools/programs/mpi/runtime/requests.hpp"
+#include "tools/programs/mpi/runtime/threads.hpp"
 
 namespace faultline::mpi {
 
@@ -89,6 +90,7 @@ struct Collective {
   Pending begin(std::uint64_t bytes) {
     frame.rank = comm.rank;
     frame.context = comm.context;
+    check_order_of_collectives(comm);
     frame.sequence = comm.collectives++;
     frame.signature.bytes = bytes;
     if (comm.handle != MPI_COMM_WORLD) frame.numbers.assign(comm.group.begin(), comm.group.end());

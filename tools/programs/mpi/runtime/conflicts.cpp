@@ -67,6 +67,8 @@ void each_loan_against(const Range& bounds, bool writes, F f) {
 
 void report_use_of_loan(const Loan::Lent& loan, bool written, const std::string& use, std::uint64_t site) {
   if (!first_report(loan.call.site, site)) return;
+  if (std::string_view(loan.call.function) == "MPI_Buffer_attach")
+    return report(Promise::buffers_untouched, use + " the buffer of " + loan.call.text() + ", which is not detached");
   report(Promise::buffers_untouched,
          use + " the " + (written ? "receive" : "send") + " buffer of " + loan.call.text() + ", which is not complete");
 }
@@ -174,6 +176,12 @@ void check_against_loans(const Buffer& buffer, bool writes, const Here& call) {
 }
 
 void use_buffer(const Buffer& buffer, bool writes, const Here& call) { touch_windows(buffer, writes, call); }
+
+void use_at_once(const Buffer& buffer, bool writes) {
+  check_against_loans(buffer, writes, self().here);
+  use_buffer(buffer, writes, self().here);
+  note_thread_access(buffer, writes);
+}
 
 Loan::Loan(const Buffer& buffer, bool writes, const Here& call) : writes_(writes) {
   if (buffer.bytes() == 0) return;

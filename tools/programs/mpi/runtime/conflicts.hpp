@@ -28,6 +28,8 @@ bool overlap(const std::vector<Buffer>& some, const std::vector<Buffer>& others)
 void check_against_loans(const Buffer& buffer, bool writes, const Here& call);
 /// A blocking call reads or writes a buffer now, which may lie in a window.
 void use_buffer(const Buffer& buffer, bool writes, const Here& call);
+/// All checks for a call that reads or writes a buffer without a request, as MPI_Pack does.
+void use_at_once(const Buffer& buffer, bool writes);
 
 /// A buffer belongs to MPI for as long as one of these lives.
 class Loan {

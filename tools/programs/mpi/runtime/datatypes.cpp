@@ -2,6 +2,7 @@
 #include <climits>
 
 #include "tools/programs/mpi/runtime/communicators.hpp"
+#include "tools/programs/mpi/runtime/conflicts.hpp"
 #include "tools/programs/mpi/runtime/types.hpp"
 
 using namespace faultline::mpi;
@@ -69,7 +70,7 @@ MPI_Aint block_of(int distribution, int argument, int size, int processes) {
 MPI_Count count_of(const MPI_Status* status, MPI_Datatype datatype, bool basic_values) {
   const auto type = types()[datatype];
   if (status == MPI_STATUS_IGNORE) throw Mistake{MPI_ERR_ARG, "with MPI_STATUS_IGNORE, which holds no count"};
-  const MPI_Count bytes = given(status, "the status")->faultline_bytes;
+  const MPI_Count bytes = to_read(status, "the status")->faultline_bytes;
   if (type->size == 0) return bytes == 0 ? 0 : MPI_UNDEFINED;
   if (basic_values) return static_cast<MPI_Count>(type->signature(bytes).items);
   return bytes % type->size == 0 ? bytes / type->size : MPI_UNDEFINED;
@@ -77,13 +78,19 @@ MPI_Count count_of(const MPI_Status* status, MPI_Datatype datatype, bool basic_v
 
 MPI_Count as_int(MPI_Count value) { return value > INT_MAX ? MPI_UNDEFINED : value; }
 
-/// Where the next `bytes` of a packed buffer begin. It moves the position past them.
-int advance(const void* packed, int size, int* position, MPI_Aint bytes) {
-  const int at = not_negative(*given(position, "the position"), "position");
+/// The next `bytes` of a packed buffer. It moves the position past them.
+Buffer advance(const void* packed, int size, int* position, MPI_Aint bytes) {
+  const int at = not_negative(*to_write(position, "the position"), "position");
   if (at + bytes > size) wrong(MPI_ERR_TRUNCATE, "a buffer of size", size, "it needs " + to_string(at + bytes) + " bytes");
   given(packed, "the packed buffer", static_cast<int>(bytes));
   *position += static_cast<int>(bytes);
-  return at;
+  return {packed, bytes, MPI_BYTE, at};
+}
+
+void copy_at_once(const Buffer& from, const Buffer& to) {
+  use_at_once(from, false);
+  use_at_once(to, true);
+  to.unpack(from.pack());
 }
 
 }  // namespace
@@ -257,8 +264,8 @@ int MPI_Get_elements_x(const MPI_Status* status, MPI_Datatype type, MPI_Count* c
 int MPI_Pack(const void* buffer, int count, MPI_Datatype type, void* packed, int size, int* position, MPI_Comm comm) {
   return run(HERE, [&] {
     comm_of(comm);
-    const std::string data = Buffer(buffer, count, type).pack();
-    data.copy(static_cast<char*>(packed) + advance(packed, size, position, static_cast<MPI_Aint>(data.size())), data.size());
+    const Buffer from(buffer, count, type);
+    copy_at_once(from, advance(packed, size, position, from.bytes()));
   });
 }
 
@@ -266,7 +273,7 @@ int MPI_Unpack(const void* packed, int size, int* position, void* buffer, int co
   return run(HERE, [&] {
     comm_of(comm);
     const Buffer to(buffer, count, type);
-    to.unpack(std::string_view(static_cast<const char*>(packed) + advance(packed, size, position, to.bytes()), to.bytes()));
+    copy_at_once(advance(packed, size, position, to.bytes()), to);
   });
 }
 

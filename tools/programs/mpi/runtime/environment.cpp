@@ -1,4 +1,6 @@
 // The beginning and the end, error handlers, attributes and hints.
+#include <malloc.h>
+
 #include <cstdlib>
 
 #include "tools/programs/mpi/runtime/files.hpp"
@@ -109,6 +111,8 @@ int MPI_Finalize() {
     delete_attributes(comm_of(MPI_COMM_SELF));
     charge_work();
     report_open_requests();
+    the<Attached>().loan.reset();
+    name_unchecked_threads();
     leave_windows();
     leave_files();
     for (const AnyHandles* handles : std::initializer_list<const AnyHandles*>{&comms(), &groups(), &types(), &ops()})
@@ -163,7 +167,7 @@ int MPI_Pcontrol(int, ...) { return MPI_SUCCESS; }
 
 int MPI_Alloc_mem(MPI_Aint size, MPI_Info, void* address) {
   return run(HERE, [&] {
-    void** to = given(static_cast<void**>(address), "a result");
+    void** to = to_write(static_cast<void**>(address), "a result");
     *to = size < 0 ? nullptr : std::malloc(std::max<MPI_Aint>(size, 1));
     if (*to == nullptr) wrong(MPI_ERR_NO_MEM, "size", size, "there is no such memory");
   });
@@ -174,6 +178,7 @@ int MPI_Free_mem(void* address) {
     const auto begin = reinterpret_cast<MPI_Aint>(address);
     if (const Exposure* window = exposure_in({begin, begin + 1}))
       throw Mistake{MPI_ERR_BASE, "with memory that is still in the window of " + window->call.text()};
+    use_at_once({address, static_cast<MPI_Aint>(malloc_usable_size(address)), MPI_BYTE}, true);
     std::free(address);
   });
 }

@@ -61,6 +61,10 @@ void open_file(MPI_Comm handle, const char* path, int mode, MPI_Info info, MPI_F
   file->comm = private_copy(parent, nullptr);
   start_clock();
   finish(start_barrier(parent, "mode " + to_string(mode)));
+  if ((mode & MPI_MODE_RDONLY) == 0) {
+    not_checked("races between separate openings of one file", "only accesses through one MPI_File_open are compared");
+    not_checked("a missing MPI_File_sync", "any order between two ranks' accesses to a file counts as enough");
+  }
   const auto open_with = [&](int more) {
     file->descriptor = open(path, flags | more, 0666);
     return file->descriptor < 0 ? errno : 0;

@@ -85,7 +85,7 @@ int MPI_Group_translate_ranks(MPI_Group group, int count, const int ranks[], MPI
   return run(HERE, [&] {
     for (int i = 0; i < not_negative(count, "count"); ++i) {
       const int rank = given(ranks, "the ranks")[i];
-      given(translated, "a result")[i] =
+      *to_write(given(translated, "a result") + i, "a result") =
           rank == MPI_PROC_NULL ? rank : place_in(*groups()[other], member_at(*groups()[group], rank));
     }
   });

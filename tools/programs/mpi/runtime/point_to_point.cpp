@@ -184,6 +184,9 @@ int MPI_Buffer_attach(void* buffer, int size) {
     if (attached.address != nullptr) throw Mistake{MPI_ERR_BUFFER, "while a buffer is attached"};
     attached.address = given(buffer, "the buffer", not_negative(size, "size"));
     attached.size = size;
+    const Buffer room(buffer, size, MPI_BYTE);
+    check_against_loans(room, true, self().here);
+    attached.loan.emplace(room, true, self().here);
   });
 }
 
@@ -191,6 +194,7 @@ int MPI_Buffer_detach(void* address, int* size) {
   return run(HERE, [&] {
     Attached& attached = the<Attached>();
     for (std::int64_t ns = 1000; attached.used > 0; ns *= 2) block(frame_of({.verb = Verb::sleep, .amount = ns}));
+    attached.loan.reset();
     give(static_cast<void**>(address), std::exchange(attached.address, nullptr));
     give(size, std::exchange(attached.size, 0));
   });

@@ -105,6 +105,7 @@ void at_end(int code, void*) {
   if (!simulated()) return;
   const InLibrary inside;
   charge_work();
+  name_unchecked_threads();
   if (code == 0 && self().initialized && !self().finalized)
     fail(Promise::ranks_succeed, "ends without MPI_Finalize, after " + self().here.text());
   last_words({{.verb = Verb::exit, .tag = 1, .amount = code & 0xff}});
@@ -250,7 +251,8 @@ int not_negative(int value, const char* what, int code) {
 
 void copy_text(char* to, int* length, const std::string& text, std::size_t room) {
   const std::size_t size = text.copy(given(to, "a result"), room - 1);
-  to[size] = '\0';
+  give(to + size, '\0');
+  note_thread_access(to, size, true);
   give(length, size);
 }
 

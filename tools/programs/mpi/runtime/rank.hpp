@@ -120,9 +120,27 @@ T* given(T* pointer, const char* what, int count = 1) {
   if (pointer == nullptr && count > 0) throw Mistake{MPI_ERR_ARG, std::string("with a null pointer for ") + what};
   return pointer;
 }
+/// The running call reads or writes these bytes of the program now, which must not race with another thread.
+void note_thread_access(const void* address, std::size_t bytes, bool writes);
+/// given(), for what the running call reads or writes now.
+template <class T>
+T* accessed(T* pointer, bool writes, const char* what, int count = 1) {
+  given(pointer, what, count);
+  // NOLINTNEXTLINE(bugprone-sizeof-expression): a handle is a pointer
+  if (count > 0) note_thread_access(pointer, sizeof(T) * count, writes);
+  return pointer;
+}
+template <class T>
+T* to_read(T* pointer, const char* what, int count = 1) {
+  return accessed(pointer, false, what, count);
+}
+template <class T>
+T* to_write(T* pointer, const char* what, int count = 1) {
+  return accessed(pointer, true, what, count);
+}
 template <class T, class V>
 void give(T* to, V value) {
-  *given(to, "a result") = static_cast<T>(value);
+  *to_write(to, "a result") = static_cast<T>(value);
 }
 void copy_text(char* to, int* length, const std::string& text, std::size_t room);
 
@@ -158,7 +176,7 @@ class Handles : public AnyHandles {
   void predefine(Handle handle, std::shared_ptr<T> object) { entries_[number(handle)].object = std::move(object); }
   /// Gives the program a new handle.
   void hand_out(Handle* to, std::shared_ptr<T> object) {
-    given(to, "the new handle");
+    to_write(to, "the new handle");
     *to = reinterpret_cast<Handle>(add(std::move(object)));  // NOLINT(performance-no-int-to-ptr)
   }
   std::shared_ptr<T> operator[](Handle handle) const { return std::static_pointer_cast<T>(find(number(handle))); }
@@ -169,7 +187,7 @@ class Handles : public AnyHandles {
     return out;
   }
   void free(Handle* handle) {
-    remove(number(*given(handle, "the handle")));
+    remove(number(*to_write(handle, "the handle")));
     *handle = nullptr;
   }
 

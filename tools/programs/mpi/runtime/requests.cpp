@@ -227,6 +227,7 @@ bool glance(const Pending& request) {
 
 void lend_buffers(Request& request) {
   if (request.to_nobody) return;
+  if (instrumented()) not_checked("a free or delete of an open request's buffer", "it is seen only if it changes the buffer");
   request.checksums = {checksum_of(request.reads), checksum_of(request.writes)};
   request.loans.reserve(request.reads.size() + request.writes.size());
   for (const Buffer& buffer : request.writes) request.loans.emplace_back(buffer, true, request.made);
@@ -250,7 +251,7 @@ MPI_Status* status_place(MPI_Status* status, int count) {
 }
 
 void give_status(MPI_Status* to, const MPI_Status& status) {
-  if (status_place(to) != nullptr) *to = status;
+  if (status_place(to) != nullptr) give(to, status);
 }
 
 }  // namespace faultline::mpi

@@ -96,6 +96,7 @@ struct Attached {
   void* address = nullptr;
   int size = 0;
   MPI_Aint used = 0;
+  std::optional<Loan> loan{};
 };
 
 }  // namespace faultline::mpi

@@ -1,6 +1,8 @@
 #include "tools/programs/mpi/runtime/threads.hpp"
 
+#include <link.h>
 #include <pthread.h>
+#include <sys/single_threaded.h>
 
 #include "tools/programs/mpi/runtime/conflicts.hpp"
 #include "tools/programs/mpi/runtime/requests.hpp"
@@ -37,6 +39,14 @@ struct Callers {
   std::uint64_t last = 0;  // the thread of the latest call
   char turn = 0;           // each call writes it, so calls that are not ordered race on it
   std::vector<const Waiter*> waiters;
+  const void* collectives = nullptr;  // what the latest collective has written, as each call writes `turn`
+};
+
+/// A thread's readings of the clock with next to no work between them.
+struct ClockLoop {
+  std::int64_t since = 0;
+  std::int64_t last = 0;
+  std::int64_t readings = 0;
 };
 
 std::uint64_t running_thread() { return omp_threads != nullptr ? omp_threads->current() : pthread_self(); }
@@ -56,8 +66,33 @@ void on_race(const void* address, omp::RacingAccess earlier, omp::RacingAccess l
     return thread_text(it.thread) + (it.writes ? " writes" : " reads") + site_mark(plain_site(it.pc));
   };
   if (!first_report(plain_site(earlier.pc), plain_site(later.pc))) return;
-  post_aside(
-      {{.verb = Verb::finding, .promise = Promise::race_free}, "", "has a data race: " + text(earlier) + ", and " + text(later)});
+  std::string finding = "has a data race: " + text(earlier) + ", and " + text(later);
+  if (address == the<Callers>().collectives) {
+    finding = "calls " + self().here.text() + " in " + thread_text(later.thread) +
+              ", and nothing orders that after the collective" + site_mark(plain_site(earlier.pc)) + " in " +
+              thread_text(earlier.thread) + "; threads must take turns with the collectives of one communicator, window or file";
+  }
+  if (self().thread_level == MPI_THREAD_MULTIPLE) finding += "; a message does not count as an order between threads";
+  post_aside({{.verb = Verb::finding, .promise = Promise::race_free}, "", finding});
+}
+
+/// The name of a real OpenMP runtime in this process, or "". Faultline's own takes the calls of libgomp.
+std::string foreign_openmp() {
+  const auto look = [](dl_phdr_info* library, std::size_t, void* found) {
+    const std::string_view path = library->dlpi_name;
+    const std::string_view name = path.substr(path.rfind('/') + 1);
+    const bool is_one =
+        (name.starts_with("libgomp") && !instrumented()) || name.starts_with("libomp.") || name.starts_with("libiomp");
+    if (is_one) *static_cast<std::string*>(found) = name;
+    return is_one ? 1 : 0;
+  };
+  std::string found;
+  dl_iterate_phdr(look, &found);
+  return found;
+}
+
+void name_threads_under_single() {
+  not_checked("threads under MPI_THREAD_SINGLE", "that level promises one thread; ask MPI_Init_thread for MPI_THREAD_FUNNELED");
 }
 
 void on_stop(const char* what, std::uintptr_t pc, bool refused) {
@@ -147,6 +182,7 @@ void check_thread_level(const Here& here) {
   Callers& callers = the<Callers>();
   const int level = self().thread_level;
   const std::uint64_t thread = running_thread();
+  if (level == MPI_THREAD_SINGLE && others_can_run()) name_threads_under_single();
   if (thread == callers.main && level != MPI_THREAD_SERIALIZED) return;
   const std::string_view function = here.function;
   if (function == "MPI_Is_thread_main" || function == "MPI_Query_thread") return;
@@ -169,6 +205,29 @@ void check_thread_level(const Here& here) {
 void note_thread_access(const Buffer& buffer, bool writes) {
   if (omp_threads == nullptr) return;
   for (const Range& part : buffer.parts()) omp_threads->access(part.memory(), part.bytes(), writes, self().here.pc);
+}
+
+void note_thread_access(const void* address, std::size_t bytes, bool writes) {
+  if (omp_threads != nullptr && bytes > 0) omp_threads->access(address, bytes, writes, self().here.pc);
+}
+
+void check_order_of_collectives(const Comm& comm) {
+  the<Callers>().collectives = &comm.collectives;
+  note_thread_access(&comm.collectives, 1, true);
+  the<Callers>().collectives = nullptr;
+}
+
+void name_unchecked_threads() {
+  const bool had_threads = __libc_single_threaded == 0;
+  const std::string runtime = foreign_openmp();
+  if (had_threads && self().initialized && self().thread_level == MPI_THREAD_SINGLE) name_threads_under_single();
+  if (!runtime.empty()) {
+    // By the words "the parallel regions", mpirun knows that the verdict is undecided.
+    not_checked((had_threads ? "the parallel regions on " : "code that uses ") + runtime,
+                "`simulate cc -fopenmp` has not compiled it");
+  } else if (had_threads && !instrumented()) {
+    not_checked("races between threads", "without -fopenmp, threads are real");
+  }
 }
 
 std::string remark_on_threads() {
@@ -206,6 +265,22 @@ void await_among_threads(std::span<const Pending> requests, Mode mode) {
 
 std::int64_t uncharged_work() {
   return self().compute_time && omp_threads != nullptr ? std::max<std::int64_t>(omp_threads->now() - self().now, 0) : 0;
+}
+
+// As without compute_time, each hundred readings get more time, so the loop ends soon, and less than 2 % too late.
+void hasten_loop_on_clock() {
+  constexpr std::int64_t kMostWork = 64;
+  constexpr std::int64_t kHonestReadings = 10'000;
+  if (omp_threads == nullptr) return;
+  const InLibrary inside;
+  ClockLoop& loop = the<std::map<std::uint64_t, ClockLoop>>()[running_thread()];
+  const std::int64_t now = omp_threads->now();
+  if (now - loop.last > kMostWork) loop = {.since = now};
+  loop.last = now;
+  if (++loop.readings < kHonestReadings || loop.readings % 100 != 0) return;
+  not_checked("the time of a loop that does little but read the clock", "it is taken to wait, and skips ahead");
+  loop.last += std::min<std::int64_t>((now - loop.since) / 64, 1'000'000);
+  omp_threads->waited_until(loop.last);
 }
 
 void charge_work() {

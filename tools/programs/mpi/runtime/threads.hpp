@@ -34,6 +34,10 @@ bool is_main_thread();
 void check_thread_level(const Here& here);
 /// The running call reads or writes this buffer now, which must not race with another thread.
 void note_thread_access(const Buffer& buffer, bool writes);
+/// The running call starts a collective. Reports it if nothing orders that after another thread's on this communicator.
+void check_order_of_collectives(const Comm& comm);
+/// Puts the threads that have run unchecked beside the verdict. Call it as late as possible.
+void name_unchecked_threads();
 /// What a deadlock's report should say of the other threads. Mostly nothing.
 std::string remark_on_threads();
 
@@ -46,7 +50,9 @@ void await_among_threads(std::span<const std::shared_ptr<Request>> requests, Mod
 
 /// With the setting compute_time: what the running thread has computed since the node last let time pass, in nanoseconds.
 std::int64_t uncharged_work();
-/// Lets that time pass. Call it before anything that other ranks can see.
+/// The program reads the clock. If its thread does little else, that skips ahead in time.
+void hasten_loop_on_clock();
+/// Lets the uncharged work's time pass. Call it before anything that other ranks can see.
 void charge_work();
 /// The node has let the running thread go on.
 void note_resumed();

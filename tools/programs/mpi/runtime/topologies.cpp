@@ -14,7 +14,7 @@ Numbers numbers(const int* array, int count, const char* what) {
 
 void give_all(int* to, int room, const Numbers& values) {
   const int count = std::min(not_negative(room, "an array of length"), static_cast<int>(values.size()));
-  std::copy_n(values.begin(), count, given(to, "a result", count));
+  std::copy_n(values.begin(), count, to_write(to, "a result", count));
 }
 
 const Topology& topology_of(MPI_Comm comm, int kind) {
@@ -99,6 +99,7 @@ int MPI_Dims_create(int ranks, int dimensions, int sizes[]) {
     if (rest < 1 || (open == 0 && rest != 1))
       wrong(MPI_ERR_DIMS, "a number of ranks of", ranks, "the given dimensions do not make it");
     const Numbers found = open == 0 ? Numbers() : factors(rest, open, rest);
+    if (open > 0) to_write(sizes, "the dimensions", dimensions);
     for (int d = 0, next = 0; d < dimensions; ++d) sizes[d] = sizes[d] == 0 ? found[next++] : sizes[d];
   });
 }

@@ -10,7 +10,7 @@ class Awaited {
  public:
   /// `several`: the call has a status for each request, which then takes that one's error.
   Awaited(int count, MPI_Request* handles, Mode mode, bool several = false)
-      : handles_(given(handles, "the requests", not_negative(count, "count", MPI_ERR_COUNT))), several_(several) {
+      : handles_(to_read(handles, "the requests", not_negative(count, "count", MPI_ERR_COUNT))), several_(several) {
     list_.reserve(count);
     for (int i = 0; i < count; ++i) {
       list_.push_back(handles[i] == MPI_REQUEST_NULL ? nullptr : requests()[handles[i]]);
@@ -35,15 +35,15 @@ class Awaited {
     const std::vector<int> found = complete();
     give(index, found.empty() ? MPI_UNDEFINED : found[(self().luck = sim::digest_of(self().luck)) % found.size()]);
     if (!found.empty()) retire(*index, status);
-    if (none() && status != nullptr) *status = kEmptyStatus;
+    if (none() && status != nullptr) give(status, kEmptyStatus);
     return !found.empty() || none();
   }
   bool some(int* count, int* indices, MPI_Status* place) {
     MPI_Status* statuses = status_place(place, static_cast<int>(list_.size()));
     const std::vector<int> found = complete();
     give(count, none() ? MPI_UNDEFINED : std::ssize(found));
-    for (int i = 0; i < *count; ++i)
-      retire(given(indices, "the indices")[i] = found[i], statuses == nullptr ? nullptr : statuses + i);
+    std::copy(found.begin(), found.end(), to_write(indices, "the indices", *count));
+    for (int i = 0; i < *count; ++i) retire(found[i], statuses == nullptr ? nullptr : statuses + i);
     throw_first_mistake();
     return *count != 0;
   }
@@ -69,7 +69,7 @@ class Awaited {
       status.MPI_ERROR = mistake.code;
       if (!failed_) failed_.emplace(mistake, list_[i]->comm);
     }
-    if (to != nullptr) *to = status;
+    if (to != nullptr) give(to, status);
   }
   // MPI 3.1, 3.7.5.
   void throw_first_mistake() {
@@ -169,22 +169,22 @@ int MPI_Request_free(MPI_Request* handle) {
 }
 
 int MPI_Start(MPI_Request* request) {
-  return run(HERE, [&] { restart(*given(request, "the request")); });
+  return run(HERE, [&] { restart(*to_read(request, "the request")); });
 }
 
 int MPI_Startall(int count, MPI_Request list[]) {
   return run(HERE,
-             [&] { std::for_each_n(given(list, "the requests", count), not_negative(count, "count", MPI_ERR_COUNT), restart); });
+             [&] { std::for_each_n(to_read(list, "the requests", count), not_negative(count, "count", MPI_ERR_COUNT), restart); });
 }
 
 int MPI_Cancel(MPI_Request* handle) {
   return run(HERE, [&] {
-    const Pending request = requests()[*given(handle, "the request")];
+    const Pending request = requests()[*to_read(handle, "the request")];
     if (request->frame.verb == Verb::collective) throw Mistake{MPI_ERR_REQUEST, "with the request of a collective"};
     if (request->active && !request->result) post({{.verb = Verb::cancel, .request = request->frame.request}});
   });
 }
 
 int MPI_Test_cancelled(const MPI_Status* status, int* flag) {
-  return run(HERE, [&] { give(flag, given(status, "the status")->faultline_cancelled); });
+  return run(HERE, [&] { give(flag, to_read(status, "the status")->faultline_cancelled); });
 }

@@ -49,7 +49,7 @@ void make_window(int flavor, void* base, MPI_Aint size, int unit, MPI_Info info,
 
 void allocate_window(int flavor, MPI_Aint size, int unit, MPI_Info info, MPI_Comm comm, void* base, MPI_Win* to) {
   comm_of(comm);
-  void** address = given(static_cast<void**>(base), "the address");
+  void** address = to_write(static_cast<void**>(base), "the address");
   *address = size > 0 ? std::calloc(size, 1) : nullptr;
   if (size > 0 && *address == nullptr) wrong(MPI_ERR_NO_MEM, "size", size, "there is no such memory");
   make_window(flavor, *address, size, unit, info, comm, to);
