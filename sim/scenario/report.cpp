@@ -76,6 +76,13 @@ Value value_of(const std::string& json) {
 }
 
 /// Adds what a client reported to a history.
+// parse_json() reads 1.0 as 1, but they are two ids.
+Value answer_of(const check::Operation* open, const std::string& json) {
+  Value value = value_of(json);
+  const bool real = value.integer() != nullptr && json.find_first_of(".eE") != std::string::npos;
+  return real && open != nullptr && open->is("generate") ? Value(static_cast<double>(*value.integer())) : value;
+}
+
 void add_to(check::HistoryBuilder& builder, const Observation& o) {
   if (const auto* invoked = o.what.as<check::Invoked>(); invoked != nullptr) {
     const auto added = builder.invoke({.process = static_cast<std::int64_t>(invoked->process),
@@ -99,10 +106,11 @@ void add_to(check::HistoryBuilder& builder, const Observation& o) {
                                          .value = output_of(open->f, *returned)});
     assert(ended.ok());
   } else if (const auto* answered = o.what.as<check::Answered>(); answered != nullptr) {
-    const auto ended = builder.complete({.process = static_cast<std::int64_t>(answered->process),
-                                         .time = o.at,
-                                         .outcome = answered->outcome,
-                                         .value = value_of(answered->output)});
+    const auto ended =
+        builder.complete({.process = static_cast<std::int64_t>(answered->process),
+                          .time = o.at,
+                          .outcome = answered->outcome,
+                          .value = answer_of(builder.open(static_cast<std::int64_t>(answered->process)), answered->output)});
     assert(ended.ok());
   }
 }

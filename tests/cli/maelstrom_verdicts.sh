@@ -95,3 +95,49 @@ exits 1 "$SIMULATE" check t/history.edn
 exits 1 "$SIMULATE" check t/history.txt
 forgets 0 --without complete-final-reads
 exits 0 "$SIMULATE" check t/history.edn
+
+# agreed CODE WORKLOAD DEFECT FLAG...: the run and both of its histories have one verdict. `out` is the run's, in one line.
+agreed() {
+  verdict=$1 name=$2 defect=$3
+  shift 3
+  ran "$verdict" one-defect "$name" --rate 50 "$@" "$defect" "$name"
+  tr -s ' \n' ' ' <out >report
+  exits "$verdict" "$SIMULATE" check t/history.edn --html why.html
+  exits "$verdict" "$SIMULATE" check t/history.txt
+  mv report out
+}
+
+# ---- Each function needs a success, and the history notes what its operations do not show.
+agreed 1 broadcast mute:broadcast
+says out 'none of 1 operations "broadcast" has succeeded'
+agreed 1 g-counter error:add:13
+agreed 1 unique-ids error:generate:20
+agreed 1 g-set late-error:read:11
+agreed 0 g-set late-error:read:11 --without complete-final-reads
+agreed 1 g-counter late-error:read:11
+agreed 1 unique-ids extra
+grep -v faultline-violated t/history.edn >unsigned.edn
+exits 0 "$SIMULATE" check unsigned.edn
+
+# ---- A poll includes its commit, and a listed offset is not used.
+agreed 1 kafka error:commit_offsets:10
+says out 'A poll ended with not-supported'
+grep -q ':type :fail, .*:value \[\[:poll\]\], :error :not-supported' t/history.edn || fail "no poll has failed"
+agreed 1 kafka mute:commit_offsets
+agreed 1 kafka late-error:commit_offsets:11
+agreed 0 kafka minus-one --concurrency 2n
+
+# ---- Elements that Maelstrom does not ask about.
+for flaw in twice invents; do
+  agreed 1 g-set "$flaw"
+  says out 'Maelstrom lets this pass: --without exact-elements'
+  agreed 0 g-set "$flaw" --without exact-elements
+done
+
+# ---- 1 is not 1.0, topology has 5 s of its own, and a fault that is left out is named.
+agreed 0 unique-ids floats
+agreed 1 broadcast slow:topology:6
+says out 'has not answered topology within 5s'
+agreed 0 broadcast slow:topology:4
+agreed 0 unique-ids none --node-count 2 --time-limit 3 --nemesis partition --without split-reads --concurrency 1
+says out 'not checked a further fault at a random time .*left out, because'

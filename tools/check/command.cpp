@@ -13,6 +13,7 @@
 #include "sim/history/formats/formats.hpp"
 #include "sim/history/values.hpp"
 #include "tools/check/command.hpp"
+#include "tools/check/signs.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
@@ -65,7 +66,9 @@ Result<Checked> check_one(const std::string& path, const Asked& asked) {
   const Waiting waiting("judging " + path);
   auto reading = read_history(path, asked);
   if (!reading) return reading.error();
-  return check::examine(*std::move(reading), asked.request);
+  auto checked = check::examine(*std::move(reading), asked.request);
+  if (checked) heed_signs(*checked);
+  return checked;
 }
 
 std::string names_of(const std::vector<check::Consistency>& models) {
@@ -197,7 +200,7 @@ std::string witness_text(const check::History& history, const std::vector<std::s
 std::vector<std::size_t> order_of_the_others(const Checked& checked, const check::History& history) {
   constexpr std::size_t kMost = 64;
   const check::Judgement& judgement = checked.judgement;
-  if (judgement.verdict != check::Verdict::invalid || judgement.core.size() > kMost ||
+  if (judgement.verdict != check::Verdict::invalid || judgement.core.empty() || judgement.core.size() > kMost ||
       checked.subject->rule != check::OwnRule::none)
     return {};
   check::History part;

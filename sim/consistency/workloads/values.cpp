@@ -28,14 +28,16 @@ Result<Judgement> judge_unique_ids(const History& history) {
     } else {
       whole = false;
     }
-    const std::uint32_t id = ids.of(op.output);
+    // As in Clojure, 1 and 1.0 are two ids, though their JSON is the same here.
+    const std::uint32_t id = ids.of(Value::List{op.output, Value(op.output.real() != nullptr)});
     if (id == first.size()) {
       first.push_back(i);
       continue;
     }
     duplicated.insert(id);
-    findings.add("duplicated", {first[id], i},
-                 named(history, i) + " returned " + ids.name(id) + ", which " + named(history, first[id]) + " had returned too");
+    findings.add(
+        "duplicated", {first[id], i},
+        named(history, i) + " returned " + shown(op.output) + ", which " + named(history, first[id]) + " had returned too");
   }
   std::vector<std::string> notes{std::to_string(attempted) + " attempted, " + std::to_string(acknowledged) + " acknowledged"};
   if (!duplicated.empty()) notes.push_back(counted(duplicated.size(), "id") + " not unique");

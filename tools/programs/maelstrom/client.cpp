@@ -137,7 +137,8 @@ void Client::complete(Ctx& ctx, Outcome outcome, std::string value, std::int64_t
   Op op = *std::exchange(open, std::nullopt);
   ctx.cancel_timer(Timeout{});
   if (outcome == Outcome::info && (op.f == "read" || op.f == "assign")) outcome = Outcome::fail;  // they change nothing
-  if (outcome != Outcome::ok && !polled.empty()) {  // only the commit has failed: the consumer has seen these messages
+  // Only the commit has failed, and the consumer has seen these messages. Maelstrom's history does not record them.
+  if (outcome != Outcome::ok && !polled.empty() && !catches_up()) {
     outcome = Outcome::info;
     value = polled;
   }

@@ -115,7 +115,8 @@ struct Client {
   // kafka.cpp
   void begin_log_operation(Ctx& ctx);
   void begin_final_polls(Ctx& ctx);
-  /// Whether its final polls are Maelstrom's. A `retry_after` of its own asks for that, and is the longest pause between two.
+  /// Whether it consumes as Maelstrom's clients do. A `retry_after` of its own asks for that, and is the longest pause between two
+  /// final polls.
   bool catches_up() const { return load == Load::kafka && workload.retry_after != check::Workload{}.retry_after; }
   void share_ends(Ctx& ctx) const;
   void catch_up(Ctx& ctx);

@@ -130,12 +130,39 @@ std::string verdict_lines(const Report& report) {
 }
 
 /// What the programs did outside of the seed's control is assumed to do no harm.
-check::Caveats test_caveats(const Report& report) {
-  check::Caveats out = report.caveats;
+check::Caveats test_caveats(const MaelstromResults& results) {
+  constexpr std::size_t most_named = 3;
+  check::Caveats out = results.report.caveats;
+  if (results.left_out.size() <= most_named)  // their number says no more than their names
+    std::erase_if(out.not_checked, [](const check::Caveat& it) { return it.why == "left out"; });
+  for (std::size_t i = 0; i < std::min(results.left_out.size(), most_named); ++i) {
+    const LeftOut& it = results.left_out[i];
+    const std::string what = it.fault == "the nemesis" ? "a further fault at a random time (--nemesis-interval)"
+                                                       : fmt::format("{} at {}", it.fault, brief(it.at - Time{}));
+    out.add_not_checked({.what = what, .why = "left out, because " + it.reason});
+  }
+  for (const maelstrom::Ledger::Count& it : results.ledger.counts()) {
+    if (results.report.violation() != nullptr || it.ok > 0 || it.declined < it.invoked) continue;
+    out.add_not_checked(
+        {.what = it.f,
+         .why = "each one was declined, as may happen by chance. Maelstrom wants one success: raise --rate or --time-limit"});
+  }
   // Those are the claims of the other workloads.
   std::erase_if(out.not_checked, [](const check::Caveat& it) { return it.why == kNotInChecks; });
   for (const std::string& remark : maelstrom::remarks_on_programs()) out.add_assumed({.what = remark});
   return out;
+}
+
+/// A failed poll looks like a message that was skipped or never served.
+std::string failed_polls_line(const MaelstromResults& results) {
+  const auto& lines = results.ledger.lines();
+  const auto first =
+      std::find_if(lines.begin(), lines.end(), [](const auto& it) { return it->op.f == "poll" && !it->op.error.empty(); });
+  if (first == lines.end()) return {};
+  return maelstrom_line(
+      "", fmt::format(
+              "A poll ended with {} at {}. As in Maelstrom, its messages count as polled only if its commit_offsets succeeds too",
+              (*first)->op.error, brief((*first)->at - Time{})));
 }
 
 std::string test_text(const MaelstromOptions& options, const MaelstromResults& results, const Seeds& seeds,
@@ -152,7 +179,7 @@ std::string test_text(const MaelstromOptions& options, const MaelstromResults& r
   if (report.faults.size() > 6) faults += fmt::format("\nand {} more, in history.edn", report.faults.size() - 6);
   if (!faults.empty()) out += maelstrom_line("faults", faults);
   out += maelstrom_figures_text(results);
-  const check::Caveats caveats = test_caveats(report);
+  const check::Caveats caveats = test_caveats(results);
   for (const check::Caveat& it : caveats.assumed) out += maelstrom_line("remark", it.text());
   for (const check::Caveat& it : caveats.not_checked) {
     if (report.violation() == nullptr) out += maelstrom_line("not checked", it.text());
@@ -161,6 +188,8 @@ std::string test_text(const MaelstromOptions& options, const MaelstromResults& r
   out += verdict_lines(report);
   if (report.violation() == nullptr) return out;
   if (!results.stricter.empty()) out += maelstrom_line("", results.stricter);
+  if (report.violation()->name.ends_with(".kafka") || report.violation()->name.ends_with(".converges"))
+    out += failed_polls_line(results);
   const std::string replay = replay_command(options.program, folder + "/" + kBundleFile);
   const auto command = [&](const char* label, const char* name) {
     return fmt::format("{:<18}{}\n", label, std::string(replay).replace(replay.find(" replay ") + 1, 6, name));
@@ -223,7 +252,7 @@ Exit maelstrom_test(const MaelstromOptions& options) {
                                    {"real-time", maelstrom::ran_in_real_time()},
                                    {"remarks", Value::List(remarks.begin(), remarks.end())},
                                    {"folder", folder}});
-    print(json_report(test_caveats(results.report).added_to(std::move(members))));
+    print(json_report(test_caveats(results).added_to(std::move(members))));
   } else {
     print(test_text(options, results, seeds, folder));
   }

@@ -1,5 +1,6 @@
 // The clients of the workload kafka. Each sends, and is a consumer of a few keys: it commits what it has polled, and a new consumer
-// of a key begins at the committed offset.
+// of a key begins at the committed offset. Clients that catch up begin at 0, as Maelstrom's do: those look for the key beside the
+// member `offsets` of the answer, and never find it.
 //
 // At the end they poll the logs from their beginning. Clients that catch up do so as in Jepsen (final-polls of jepsen.tests.kafka):
 // at each node, until they have seen the last acknowledged message of every key, for up to 10 s, whatever fails. Other clients
@@ -134,7 +135,8 @@ void Client::take_log_answer(Ctx& ctx, const Message& reply) {
     const std::string_view offset = json::member(committed, *json::text(key));
     if (!offset.empty() && !json::integer(offset)) return malformed(ctx, reply, "whole numbers as offsets");
     const auto own = offsets.find(std::string(key));
-    assigned[std::string(key)] = own != offsets.end() ? own->second : json::integer(offset).value_or(0);
+    const std::int64_t first = catches_up() ? 0 : json::integer(offset).value_or(0);
+    assigned[std::string(key)] = own != offsets.end() ? own->second : first;
   }
   offsets = std::move(assigned);
   complete(ctx, check::Outcome::ok, open->value);
@@ -163,7 +165,7 @@ void Client::take_poll(Ctx& ctx, const Message& reply) {
   }
   result = "[[\"poll\"," + result + "]]";
   if (final) empty_polls = news ? 1 : empty_polls + 1;
-  if (final || highest.empty()) return complete(ctx, check::Outcome::ok, result);
+  if ((final && !catches_up()) || highest.empty()) return complete(ctx, check::Outcome::ok, result);
   polled = std::move(result);
   ask(ctx, {"commit_offsets", offsets_member(highest)});
 }

@@ -138,16 +138,30 @@ std::optional<std::string> Ledger::unavailable(Ratio least) const {
                          : fmt::format(". The first other one ended at {} with {}", to_text((*first)->at), (*first)->op.error));
 }
 
-check::Judgement Ledger::convergence(Load load, bool complete, const std::vector<std::string>& names, bool strict) const {
+std::optional<std::string> Ledger::function_without_success(Load load) const {
+  for (const Count& count : counts()) {
+    const bool by_chance = load == Load::lin_kv && count.f != "write" && count.declined == count.invoked;
+    if (count.ok == 0 && !by_chance)
+      return fmt::format("none of {} operations {} has succeeded", count.invoked, json::quoted(count.f));
+  }
+  return std::nullopt;
+}
+
+bool Ledger::any_final_read() const {
+  return std::any_of(lines_.begin(), lines_.end(),
+                     [](const auto& line) { return line->op.final && succeeded(line->op) && line->op.f != "assign"; });
+}
+
+check::Judgement Ledger::convergence(Load load, bool complete, const std::vector<std::string>& names, bool strict,
+                                     bool exact) const {
+  const bool set = load == Load::broadcast || load == Load::g_set;
   std::vector<bool> closing;
-  bool any_final = false;
   for (const auto& line : lines_) {
     if (!line->op.outcome) closing.push_back(line->op.final);
-    any_final = any_final || (line->op.final && succeeded(line->op) && line->op.f != "assign");
   }
-  if (strict && !any_final && !(load == Load::kafka && complete))
+  if (strict && !any_final_read() && !(load == Load::kafka && complete))
     return invalid("no final read has succeeded (Maelstrom may let this pass: --without complete-final-reads)");
-  if (strict && (load == Load::broadcast || load == Load::g_set)) {
+  if (strict && set) {
     if (const auto lack = first_lack(lines_)) return invalid(lack_text(*lack, names));
   }
   if (load == Load::kafka && !complete) closing.assign(closing.size(), false);  // a message may be unseen because time ran out
@@ -155,6 +169,17 @@ check::Judgement Ledger::convergence(Load load, bool complete, const std::vector
   check::Recorded recorded(history());
   auto judged = check::hold({.subject = subject, .question = {.model = subject.model}}, recorded, closing);
   if (!judged) return invalid(judged.error().what);
+  if (set && !judged->findings.empty()) {  // Jepsen's set-full fails only for lost elements
+    const auto is_loss = [](const check::Finding& finding) { return finding.name == "lost"; };
+    const auto loss = std::find_if(judged->findings.begin(), judged->findings.end(), is_loss);
+    if (loss != judged->findings.end()) {
+      judged->explanation = loss->explanation;
+    } else if (exact) {
+      judged->explanation += " (Maelstrom lets this pass: --without exact-elements)";
+    } else {
+      judged->verdict = check::Verdict::valid;
+    }
+  }
   check::ProcessNames clients;
   for (const auto& line : lines_) {
     if (judged->verdict == check::Verdict::invalid && !line->op.outcome)

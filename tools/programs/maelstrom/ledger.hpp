@@ -41,9 +41,14 @@ class Ledger {
 
   /// A sentence if too few operations have succeeded, or none of one function.
   std::optional<std::string> unavailable(Ratio least) const;
+  /// A sentence if a function has no success, however few its attempts. A right lin-kv may decline all of a few reads or
+  /// compare-and-sets, so those are left to unavailable().
+  std::optional<std::string> function_without_success(Load load) const;
+  bool any_final_read() const;
   /// The verdict about a workload that converges. `complete`: all final reads have succeeded. `names` are those of the nodes.
-  /// `strict` is Config::complete_final_reads.
-  check::Judgement convergence(Load load, bool complete, const std::vector<std::string>& names, bool strict = true) const;
+  /// `strict` is Config::complete_final_reads, and `exact` Config::exact_elements.
+  check::Judgement convergence(Load load, bool complete, const std::vector<std::string>& names, bool strict = true,
+                               bool exact = true) const;
   /// For each element of a set that stayed: the time from when it was known to the beginning of the last read without it. Sorted.
   std::vector<Duration> stable_latencies() const;
 

@@ -57,6 +57,7 @@ class Onlooker final : public Sink {
     if (results_.logs.try_emplace(name_of(node)).second) starting_.insert(node);
     results_.client_messages += program->config().topology == maelstrom::Topology::none ? 2 : 4;
     results_.complete_final_reads = program->config().complete_final_reads;
+    results_.exact_elements = program->config().exact_elements;
   }
   void note_operation(NodeId client, const maelstrom::Op& op) {
     results_.ledger.add(op, run_.world().now());
@@ -131,12 +132,14 @@ MaelstromResults run_maelstrom_seed(const Scenario& scenario, std::uint64_t seed
   }
   if (late) {
     // Other seeds take other times, so this one's is doubled.
-    const Duration longest = onlooker.clients_begin() - Time{} + maelstrom::kSetupTime;
+    const Duration longest = onlooker.clients_begin() - Time{} + maelstrom::kSetupTime +
+                             (out.load == maelstrom::Load::broadcast ? maelstrom::kTopologyTime : Duration{});
     const Duration taken = (run.world().now() - Time{} + 100_ms) / (100_ms).ns * (100_ms).ns;
     out.later_start = onlooker.all_ready() ? std::min(taken * 2, longest) : longest;
     return out;
   }
   out.report = run.report();
+  out.left_out = left_out(scenario.plan, seed, scenario.faults_stop, scenario.node_names);
   const ClaimReport* violation = out.report.violation();
   if (violation == nullptr) return out;
   if (out.load >= maelstrom::Load::txn_list_append) out.stricter = beyond_elle(violation->name, out.ledger);

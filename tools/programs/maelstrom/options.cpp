@@ -63,7 +63,8 @@ void add_own_flags(CLI::App& test, MaelstromOptions& o) {
       ->allow_extra_args(false);
   test.add_option("--env", o.env, "Pass this environment variable on to the nodes")->type_name("NAME")->allow_extra_args(false);
   test.add_option("--without", o.without,
-                  "Leave out what is stricter than Maelstrom: preemption, split-reads,\njoined-reads or complete-final-reads")
+                  "Leave out what is stricter than Maelstrom: preemption, split-reads,\njoined-reads, complete-final-reads or "
+                  "exact-elements")
       ->type_name("NAMES")
       ->delimiter(',')
       ->allow_extra_args(false);

@@ -146,9 +146,10 @@ std::vector<Local> Program::wake(Ctx& ctx) {
   }
   std::vector<Local> out = feed(ctx, std::move(input));
   if (!ready() && ctx.steady_now() >= setup_due_) {
+    const bool own_time = setup_.front().type == "topology" && config_.topology_within > Duration{};
     fail(ctx, kSpeaksTheProtocol,
          fmt::format("has not answered {0} within {1}. It must write {0}_ok with in_reply_to as one line, and flush its stdout",
-                     setup_.front().type, to_text(kSetupTime)));
+                     setup_.front().type, to_text(own_time ? config_.topology_within : kSetupTime)));
   }
   return out;
 }
@@ -262,6 +263,7 @@ void Program::take_setup_reply(Ctx& ctx, const Message& reply, std::string& inpu
                 fmt::format("answered {0} with something other than {0}_ok: {1}", asked, clipped(reply.body)));
   setup_.erase(setup_.begin());
   if (!ready()) {
+    if (config_.topology_within > Duration{}) setup_due_ = ctx.steady_now() + config_.topology_within;
     input += line_of(ctx, setup_.front());
     return;
   }

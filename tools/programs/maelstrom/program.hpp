@@ -22,6 +22,8 @@ std::vector<std::size_t> neighbours_in(Topology topology, std::size_t node, std:
 
 /// The time for the answers to `init` and `topology`.
 inline constexpr Duration kSetupTime = 10_s;
+/// What Maelstrom allows for `topology` alone: it is a request of a client.
+inline constexpr Duration kTopologyTime = 5_s;
 
 struct Config {
   std::string bin{};
@@ -42,8 +44,12 @@ struct Config {
   Ratio joined_reads{};
   bool complete_final_reads = true;
   std::string initial{};
+  bool each_function_succeeds = false;
+  bool exact_elements = true;
+  Duration topology_within{};
   SIM_DESCRIBE(Config, bin, args, env, topology, talks_to, availability, cpu_seconds, most_messages, real_time, exact_messages,
-               stagger, call_takes, diagnostics, preemption, split_reads, joined_reads, complete_final_reads, initial)
+               stagger, call_takes, diagnostics, preemption, split_reads, joined_reads, complete_final_reads, initial,
+               each_function_succeeds, exact_elements, topology_within)
 
   std::string wrong() const;
   std::vector<std::string> programs() const { return {bin}; }

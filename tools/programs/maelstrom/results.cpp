@@ -79,6 +79,28 @@ struct HistoryLine {
   std::string error{};
 };
 
+/// Whether the checker of the workload cannot find this violation in the operations.
+bool is_beyond_model(const ClaimReport& violation, const MaelstromResults& results) {
+  const std::string_view name = std::string_view(violation.name).substr(violation.name.find('.') + 1);
+  if (name == "converges") return !results.ledger.any_final_read();
+  return name == "available" || name == maelstrom::kKeepsRunning || name == maelstrom::kSpeaksTheProtocol ||
+         name == maelstrom::kEchoes;
+}
+
+/// What `simulate check` needs besides the operations. Other readers pass over lines of the nemesis.
+void add_signs(const MaelstromResults& results, std::vector<HistoryLine>& out) {
+  const Time end = std::max(Time{} + results.report.virtual_time, out.empty() ? Time{} : out.back().at);
+  const auto sign = [&](std::string_view f, const std::string& text) {
+    out.push_back({.at = end, .process = ":nemesis", .type = "info", .f = f, .value = text_json::quoted(text)});
+  };
+  if (!results.exact_elements) sign("faultline-without", "exact-elements");
+  const ClaimReport* violation = results.report.violation();
+  if (violation == nullptr) return;
+  const std::string sentence = violation->name + ": " + violation->message.substr(0, violation->message.find('\n'));
+  if (violation->name.ends_with(maelstrom::kCanBeSimulated)) sign("faultline-stopped", sentence);
+  if (is_beyond_model(*violation, results)) sign("faultline-violated", sentence);
+}
+
 std::vector<HistoryLine> history_lines(const MaelstromResults& results) {
   std::vector<HistoryLine> out;
   auto fault = results.report.faults.begin();
@@ -103,6 +125,7 @@ std::vector<HistoryLine> history_lines(const MaelstromResults& results) {
                    .error = op.error});
   }
   faults_until(Time::max());
+  add_signs(results, out);
   return out;
 }
 

@@ -4,7 +4,9 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
+#include "sim/fault/left_out.hpp"
 #include "sim/scenario/run.hpp"
 #include "tools/programs/maelstrom/ledger.hpp"
 
@@ -20,6 +22,8 @@ struct MaelstromResults {
   bool complete_final_reads = true;           ///< as in Config
   std::string stricter{};                     ///< a sentence, if Maelstrom would let the violation pass and its own does not say so
   std::optional<Duration> later_start{};      ///< clients began before all nodes had answered init, and should begin then
+  bool exact_elements = true;                 ///< as in Config
+  std::vector<LeftOut> left_out{};
 };
 
 /// The figures under Maelstrom's names.

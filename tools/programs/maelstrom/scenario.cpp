@@ -119,15 +119,20 @@ class ScenarioWriter {
 
   // The defaults of these settings are those of the scenarios of earlier releases, which must keep their runs.
   void add_realism(Value::Map& config) {
-    const std::vector<std::string> optional{"preemption", "split-reads", "joined-reads", "complete-final-reads"};
+    const std::vector<std::string> optional{"preemption", "split-reads", "joined-reads", "complete-final-reads", "exact-elements"};
     std::set<std::string> without;
     for (const std::string& word : o_.without) without.insert(optional[one_of("--without", without_blanks(word), optional)]);
-    config.insert(config.end(),
-                  {{"exact_messages", true}, {"stagger", time_text(kStagger)}, {"call_takes", "100ns"}, {"diagnostics", false}});
+    config.insert(config.end(), {{"exact_messages", true},
+                                 {"stagger", time_text(kStagger)},
+                                 {"call_takes", "100ns"},
+                                 {"diagnostics", false},
+                                 {"each_function_succeeds", true}});
     if (!without.contains("preemption")) config.emplace_back("preemption", "10%");
     if (!without.contains("split-reads")) config.emplace_back("split_reads", "2%");
     if (!without.contains("joined-reads")) config.emplace_back("joined_reads", "5%");
     if (without.contains("complete-final-reads")) config.emplace_back("complete_final_reads", false);
+    if (without.contains("exact-elements")) config.emplace_back("exact_elements", false);
+    if (load_ == Load::broadcast) config.emplace_back("topology_within", time_text(maelstrom::kTopologyTime));
   }
 
   static Value services() {

@@ -62,7 +62,9 @@ struct Available {
     const Load load = nodes.other<Client>(changed)->load;
     const Listener::Heard& heard = listener.by_load[load];
     if (heard.finished < Listener::clients_of(nodes, load).size()) return {};
-    return heard.ledger.unavailable(nodes.node(nodes.members().front()).config().availability);
+    const Config& config = nodes.node(nodes.members().front()).config();
+    const check::Violation few = heard.ledger.unavailable(config.availability);
+    return few || !config.each_function_succeeds ? few : heard.ledger.function_without_success(load);
   }
 };
 
@@ -91,8 +93,9 @@ struct Converges {
       names.resize(std::max<std::size_t>(names.size(), index(id) + 1));
       names[index(id)] = nodes.name(id);
     }
-    const bool strict = nodes.node(nodes.members().front()).config().complete_final_reads;
-    const check::Judgement judgement = ledger.convergence(load, complete, names, strict);
+    const Config& config = nodes.node(nodes.members().front()).config();
+    const check::Judgement judgement =
+        ledger.convergence(load, complete, names, config.complete_final_reads, config.exact_elements);
     return judgement.verdict == check::Verdict::invalid ? check::Violation(judgement.explanation) : std::nullopt;
   }
 };
@@ -123,7 +126,10 @@ check::SystemInfo programs() {
        {"split_reads", "the share of messages that reach stdin in two parts"},
        {"joined_reads", "the share of messages that wait up to 2 ms for the next one"},
        {"complete_final_reads", "each final read of a set has all elements, and some final read succeeds; false: as in Maelstrom"},
-       {"initial", "JSON that a transaction may read from an unwritten register, besides null"}});
+       {"initial", "JSON that a transaction may read from an unwritten register, besides null"},
+       {"each_function_succeeds", "as in Maelstrom, a function without a success is a violation after one attempt; false: after 8"},
+       {"exact_elements", "a read of a set has no element that was not added, and in g-set none twice; false: as in Maelstrom"},
+       {"topology_within", "the time for the answer to topology; 0s: what init has left of its 10s"}});
   spec.costs(kCosts).watches_all();
   spec.conformance(kKeepsRunning, "no node exits, loops, or floods its output or the network");
   spec.conformance(kSpeaksTheProtocol, "each line on stdout is a message, and each answer has the form of its workload");
