@@ -41,7 +41,7 @@ std::vector<Line> filled_lines(std::string_view text) {
 /// Makes a table with a column for each name that any record has.
 class TableMaker {
  public:
-  std::optional<Error> add(std::size_t line, Fields fields) {
+  std::optional<Error> add(std::size_t line, Fields&& fields) {
     Row row{.line = line, .cells = {}};
     for (auto& [name, cell] : fields) {
       if (cell.empty()) continue;
