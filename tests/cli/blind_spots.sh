@@ -77,7 +77,8 @@ sed 's/"duration": "10s"/"duration": "10s", "quiet": "4s"/' "$wipe" >"$scratch/s
 exits 0 validate "$scratch/short.json"
 says 'warning: raft.leader-exists cannot fail: its bound is 5s, the quiet time only 4s.*warning: clients.progress cannot fail'
 exits 0 validate scenarios/*/*.json
-lacks warning
+# The seeds of three released mutants depend on clients that give up early, and `validate` says so.
+grep -v '^scenarios/mutants/service-.*keeps the default "retry_after"' "$scratch/out" | grep warning && fail "a stock scenario has a warning"
 
 # No operation succeeds: the servers never stand for election.
 sleepy='systems.0.config={"election_timeout_min": "1h", "election_timeout_max": "2h"}'

@@ -139,7 +139,8 @@ measure cloud-user.refused 11.2 13.2
 
 # Two zones that are each cut off a tenth of the time, independently, fail together a hundredth of the time.
 exits 0 "$SIMULATE" run cloud/static-stability --set $cloud.groups.0.min=2 --set "$cloud.groups.0.zones=[\"a\", \"b\"]" --set systems.2.config.service_time=0s \
-  --set 'systems.3.config={"attempts": 2, "retry_on": "5xx", "try_timeout": "20ms", "connect_timeout": "20ms", "backoff": "0s", "max_retries": 0}' \
+  --set 'systems.3.config={"attempts": 2, "retry_on": "5xx", "try_timeout": "20ms", "connect_timeout": "20ms", "backoff": "0s", "max_retries": 0,
+  "previous_hosts": true, "host_selection_retries": 0}' \
   --set network.latency=1ms --set 'within={}' --set quiet=0s --set duration=2000s --set 'faults=[
   {"at": "0s", "every": "100s", "for": "10s", "partition": "a", "against": "lb"}, {"at": "0s", "every": "10s", "for": "1s", "partition": "b", "against": "lb"}]'
 within 190 290 '^operations [0-9,]* ok, \([0-9,]*\) failed'

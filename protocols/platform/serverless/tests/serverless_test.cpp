@@ -192,7 +192,7 @@ TEST_CASE("an event that always fails runs at 0, 1 and 3 min, and is then a dead
 }
 
 TEST_CASE("a throttled event is tried from 1 s to 5 min apart, for 6 h") {
-  const Played run(R"("reserved_concurrency": 0)", bursts({{"0s", 1}}, R"(, "workload": "events")"), "7h");
+  const Played run(R"("account_concurrency": 0)", bursts({{"0s", 1}}, R"(, "workload": "events")"), "7h");
   CHECK(run.count(Status::throttled) == 10 + (21'600 - 511) / 300);  // 1 + 2 + ... + 256 s are 511 s
   CHECK(run.text("events") == "1 dead letters by age");
 }
@@ -257,8 +257,9 @@ TEST_CASE("reserved concurrency throttles as Erlang B says, with any distributio
 TEST_CASE("busy instances have a Poisson distribution, and provisioned ones overflow as Erlang B says") {
   double overflow = 1;
   for (int servers = 1; servers <= 7; ++servers) overflow = 5 * overflow / (servers + 5 * overflow);
-  const Played run(R"("provisioned_concurrency": 7, "duration": "50ms", "keep_alive": "0s", "cold_start": "0s", "init": "0s")",
-                   R"({"workload": "load", "interval": "10ms", "in_flight": 99})", "400s");
+  // At 10 requests a second, their limit of 70 a second plays no part.
+  const Played run(R"("provisioned_concurrency": 7, "duration": "500ms", "keep_alive": "0s", "cold_start": "0s", "init": "0s")",
+                   R"({"workload": "load", "interval": "100ms", "in_flight": 99})", "4000s");
   CHECK(std::abs(run.share(run.number("cold-count")) - overflow) < 0.01);
   std::int64_t above = 0;
   const Played free(R"("duration": "50ms", "keep_alive": "0s", "cold_start": "0s", "init": "0s")",
