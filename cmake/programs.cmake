@@ -65,6 +65,32 @@ faultline_library(tools_programs_maelstrom_command FOLDER tools/programs/maelstr
                   SEES ${search} tools/programs/maelstrom)
 faultline_tool(maelstrom OBJECTS tools_programs_maelstrom_command USES maelstrom tool_search)
 
+# ---- Real servers: the protocol `servers`, and the program that is the machine of each of its nodes.
+faultline_library(tools_programs_servers_wire FOLDER tools/programs/servers/wire EXCEPTIONS SEES sim/core)
+faultline_room(programs/servers FILES *.cpp SEES ${host} tools/programs/ptrace tools/programs/maelstrom tools/programs/servers/wire)
+faultline_module(servers OBJECTS tools_programs_servers tools_programs_servers_wire USES maelstrom)
+set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES module_servers)
+faultline_room_system(servers programs)
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  # The names of system calls are those of the kernel's headers.
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -dM -E -x c++ -include sys/syscall.h /dev/null OUTPUT_VARIABLE macros)
+  string(REGEX MATCHALL "#define __NR_[a-z0-9_]+ [0-9]+" calls "${macros}")
+  list(SORT calls)
+  list(TRANSFORM calls REPLACE "#define __NR_([a-z0-9_]+) ([0-9]+)" "{\\2, \"\\1\"},")
+  list(JOIN calls "\n" calls)
+  file(CONFIGURE OUTPUT ${generated}/machine/syscall_names.inc CONTENT "@calls@\n" @ONLY)
+  faultline_library(tools_programs_servers_machine FOLDER tools/programs/servers/machine EXCEPTIONS EXCEPT main.cpp
+                    SEES sim/core tools/host/os tools/programs/ptrace tools/programs/servers/wire)
+  target_include_directories(tools_programs_servers_machine PRIVATE ${generated}/machine)
+  add_executable(faultline-machine EXCLUDE_FROM_ALL tools/programs/servers/machine/main.cpp)
+  faultline_common(faultline-machine EXCEPTIONS)
+  target_link_libraries(faultline-machine PRIVATE tools_programs_servers_machine)
+  target_compile_definitions(faultline-machine PRIVATE $<$<BOOL:${FAULTLINE_SANITIZE}>:FAULTLINE_SANITIZED>)
+  set_target_properties(faultline-machine PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib/faultline)
+  add_dependencies(module_servers faultline-machine)
+  set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES faultline-machine)
+endif()
+
 # The module lab_NAME has the lab's own lab.cpp, and so its claims. In place of the student's header stands one that asks a program.
 foreach(lab IN ITEMS ask-twice merge rumours)
   string(REPLACE "-" "_" name lab_${lab})

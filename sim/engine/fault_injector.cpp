@@ -6,6 +6,7 @@
 
 #include "sim/engine/fault_text.hpp"
 #include "sim/engine/life_cycle.hpp"
+#include "sim/engine/own_file_system.hpp"
 
 namespace sim {
 
@@ -157,6 +158,7 @@ void FaultInjector::begin_on_hosts(std::uint32_t number, const std::vector<NodeI
     if (fault.kind == FaultKind::clock) topology_->change_clock(id, stage_->now, fault.clock_offset, fault.drift_per_billion);
     for (const NodeId node : topology_->nodes_on(id)) {
       topology_->update_ailing(node);
+      tell_file_system(*stage_, node, destroying ? DiskNews::damaged : DiskNews::trouble_changed);
       if (!destroying || destroy_data(fault, node)) planned.hit.push_back(node);
     }
   }
@@ -339,6 +341,7 @@ void FaultInjector::mend_disk(std::uint32_t number, HostId id) {
   disk.end(fault);
   const bool goes_on = fault.effect == DiskEffect::stall && disk.stalls == 0;
   for (const NodeId node : topology_->nodes_on(id)) {
+    tell_file_system(*stage_, node, DiskNews::trouble_changed);
     const NodeSlot& s = (*topology_)[node];
     if (goes_on && s.stalled_sync > 0) {
       stage_->queue.push(stage_->now, {.cause = stage_->last.event,

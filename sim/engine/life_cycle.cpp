@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/own_file_system.hpp"
+
 namespace sim {
 
 namespace {
@@ -77,6 +79,7 @@ bool halt_node(Stage& stage, NodeId id, std::uint32_t by_fault, bool power_loss)
   }
   if (power_loss) {
     s.disk.crash(s.disk_luck);
+    tell_file_system(stage, id, DiskNews::power_lost);
   } else if (stage.topology.host(s.host).disk.lies > 0) {
     s.disk.pretend_sync(s.disk.written());
   } else {

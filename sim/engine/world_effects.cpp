@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/engine/life_cycle.hpp"
+#include "sim/engine/own_file_system.hpp"
 #include "sim/engine/world.hpp"
 
 namespace sim {
@@ -176,7 +177,8 @@ bool World::persist_ailing(NodeId id) {
     if (!s.syncing) begin_sync(id, takes);
     return true;
   }
-  if (trouble.full > 0) {  // the process cannot write, so it stops until there is room again
+  const bool own_file_system = tell_file_system(stage_, id, DiskNews::trouble_changed);
+  if (trouble.full > 0 && !own_file_system) {  // the process cannot write, so it stops until there is room again
     effects_.clear();
     const std::uint32_t by = faults_.filled(s.host);
     for (const NodeId node : stage_.topology.nodes_of(s.process)) halt_node(stage_, node, by, true);

@@ -3,7 +3,7 @@
 #include <cassert>
 #include <map>
 
-#include "sim/check/schedule.hpp"
+#include "sim/scenario/briefing.hpp"
 #include "sim/scenario/reading.hpp"
 #include "sim/scenario/run.hpp"
 
@@ -106,17 +106,6 @@ void put_link(const LinkPlan& plan, World& world) {
   if (from != plan.from || to != plan.to) world.network().set_link(from, to, plan.link);
 }
 
-NodeBox client_of(const ClientPlan& group, const check::Workload& workload, const Scenario& scenario) {
-  NodeBox client = group.kind->make(workload);
-  if (group.protocol->programs == nullptr) return client;
-  Pool* const pool = Pool::create();
-  Environment nothing;
-  Ctx ctx(nothing);
-  client->deliver(ctx, {}, Payload::of(*pool, check::Schedule{.quiet = scenario.faults_stop, .end = scenario.duration}));
-  pool->release();
-  return client;
-}
-
 }  // namespace
 
 void Run::build() {
@@ -153,8 +142,9 @@ void Run::build() {
   for (const SystemPlan& system : scenario.systems) {
     world_.add_group(system.name);
     if (system.members.empty()) continue;
-    const auto node = system.protocol->make_node(system.config, system.mutant, system.members.size(), "", none);
+    auto node = system.protocol->make_node(system.config, system.mutant, system.members.size(), "", none);
     assert(node.has_value());
+    brief(*node, *system.protocol, scenario);
     for (const NodeId id : system.members) {
       world_.add(*node, {.system = system.name,
                          .name = scenario.node_names[index(id)],
@@ -167,7 +157,9 @@ void Run::build() {
   for (const ClientPlan& group : scenario.clients) {
     check::Workload workload = group.workload;
     for (const NodeId id : group.members) {
-      world_.add(client_of(group, workload, scenario),
+      NodeBox client = group.kind->make(workload);
+      brief(client, *group.protocol, scenario);
+      world_.add(std::move(client),
                  {.system = "clients", .name = scenario.node_names[index(id)], .host = host_of(id, {}), .client = true});
       if (workload.arrivals) ++workload.arrivals.place;  // the clients take turns
     }

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "sim/scenario/briefing.hpp"
 #include "sim/scenario/dependencies.hpp"
 #include "sim/scenario/reading.hpp"
 
@@ -103,6 +104,7 @@ std::vector<Rc<Version>> make_versions(const Scenario& scenario) {
     auto node = system.protocol->make_node(with_settings(system.config, plan.config), plan.mutant.value_or(system.mutant),
                                            system.members.size(), "", none);
     assert(node.has_value());
+    brief(*node, *system.protocol, scenario);
     std::string name;
     if (plan.mutant) name = plan.mutant->empty() ? "no mutant" : "mutant " + *plan.mutant;
     if (plan.config.map() != nullptr) {

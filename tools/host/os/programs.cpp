@@ -13,6 +13,7 @@ namespace {
 struct Allowed {
   std::vector<std::string> paths;
   bool all = false;
+  std::string folder_for_nodes;
   std::atomic<bool> remembered{false};
 };
 
@@ -32,6 +33,10 @@ std::string first_allowed_program() { return allowed_programs().paths.empty() ? 
 void remember_steps_of_programs() { allowed_programs().remembered = true; }
 
 bool steps_are_remembered() { return allowed_programs().remembered; }
+
+void set_folder_for_nodes(const std::string& folder) { allowed_programs().folder_for_nodes = folder; }
+
+std::string folder_for_nodes() { return allowed_programs().folder_for_nodes; }
 
 bool program_allowed(const std::string& path) {
   const auto is_it = [&](const std::string& known) {

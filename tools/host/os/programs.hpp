@@ -19,4 +19,10 @@ std::string first_allowed_program();
 void remember_steps_of_programs();
 bool steps_are_remembered();
 
+/// A system whose nodes have real files offers a text of this name (Spec::show). To make it, it saves them into that folder, and
+/// the text names the nodes for which it could not.
+inline constexpr const char* kNodeFiles = "node-files";
+void set_folder_for_nodes(const std::string& folder);
+std::string folder_for_nodes();
+
 }  // namespace sim::cli

@@ -85,8 +85,9 @@ std::uint64_t result_of(const guest::Step& step) {
   return d.value();
 }
 
-[[noreturn]] void differs(const std::string& name, std::size_t number, guest::Moment at, const guest::Step& step) {
+[[noreturn]] void differs(const std::string& name, std::size_t number, guest::Moment at, const guest::Step& step, bool text) {
   const std::string now = !step.end.empty()  ? "it " + step.end
+                          : !text            ? "it sends other data, or at another time"
                           : step.out.empty() ? "it writes nothing"
                                              : "it writes " + clipped(step.out.front());
   const std::lock_guard lock(g_remarks_mutex);  // one thread says it
@@ -105,7 +106,8 @@ std::uint64_t Journal::digest() const { return last_ ? last_->digest : origin_ ?
 
 std::unique_ptr<guest::Guest> Journal::take_process() const {
   if (last_ && last_->process && last_->process->belongs_to_this_thread()) return std::move(last_->process);
-  std::unique_ptr<guest::Guest> process = guest::start(origin_->command, origin_->seed);
+  const auto start = origin_->command.starter == nullptr ? guest::start : origin_->command.starter;
+  std::unique_ptr<guest::Guest> process = start(origin_->command, origin_->seed);
   const std::string why = process->why_real_time();
   if (!why.empty()) {
     g_real_time = true;
@@ -118,7 +120,8 @@ std::unique_ptr<guest::Guest> Journal::take_process() const {
   for (std::size_t number = 1; number <= past.size(); ++number) {
     const Entry& entry = *past[past.size() - number];
     const guest::Step step = process->step(entry.at, entry.input);
-    if (why.empty() && result_of(step) != entry.result) differs(origin_->name, number, entry.at, step);
+    if (why.empty() && result_of(step) != entry.result)
+      differs(origin_->name, number, entry.at, step, origin_->command.starter == nullptr);
   }
   return process;
 }
@@ -149,7 +152,8 @@ guest::Step Journal::step(guest::Moment now, std::string input) {
     out = entry->process->step(now, input);
     if (cli::steps_are_remembered()) memo.add(key, out);
   }
-  for (const std::string& remark : out.remarks) remark_once(fmt::format("{} {}", program, remark));
+  const std::string& subject = origin_->command.starter == nullptr ? program : origin_->name;
+  for (const std::string& remark : out.remarks) remark_once(fmt::format("{} {}", subject, remark));
   entry->at = now;
   entry->input = std::move(input);
   entry->result = result_of(out);

@@ -3,6 +3,7 @@
 #include "tools/programs/ptrace/clock_page.hpp"
 
 #include <elf.h>
+#include <fcntl.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -135,7 +136,9 @@ VdsoImage vdso_image() {
 
 }  // namespace
 
-ClockPage::ClockPage() : file_(memfd_create("clock", MFD_CLOEXEC)) {
+ClockPage::ClockPage(std::string path)
+    : path_(std::move(path)),
+      file_(path_.empty() ? memfd_create("clock", MFD_CLOEXEC) : open(path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0700)) {
   if (!file_ || ftruncate(file_.get(), kBytes) != 0) return;
   void* const memory = mmap(nullptr, kBytes, PROT_READ | PROT_WRITE, MAP_SHARED, file_.get(), 0);
   if (memory == MAP_FAILED) return;
@@ -145,6 +148,10 @@ ClockPage::ClockPage() : file_(memfd_create("clock", MFD_CLOEXEC)) {
   std::memcpy(bytes, &image, sizeof image);
   std::memcpy(bytes + kCodeAt, faultline_vdso_clock_gettime, offset_in_code(faultline_vdso_end));
   data_ = new (bytes + kDataAt) Data;
+}
+
+std::string ClockPage::path() const {
+  return path_.empty() ? "/proc/" + std::to_string(getpid()) + "/fd/" + std::to_string(file()) : path_;
 }
 
 ClockPage::~ClockPage() {

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 
 #include "tools/programs/ptrace/plumbing.hpp"
 
@@ -26,16 +27,21 @@ class ClockPage {
     std::int64_t later_reading = kReading;  ///< the time of each reading after 16 in a row
   };
 
-  ClockPage();
+  ClockPage() : ClockPage(std::string()) {}
+  /// `path`: a new file for it. Empty: it is only in memory.
+  explicit ClockPage(std::string path);
   ClockPage(const ClockPage&) = delete;
   ClockPage& operator=(const ClockPage&) = delete;
   ~ClockPage();
 
   /// The file to map. -1: it could not be made, and guests make system calls.
   int file() const { return mapped_ == nullptr ? -1 : file_.get(); }
+  /// A name under which a guest can open that file.
+  std::string path() const;
   Data* operator->() const { return data_; }
 
  private:
+  std::string path_;
   Fd file_;
   void* mapped_ = nullptr;
   Data unshared_;

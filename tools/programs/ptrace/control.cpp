@@ -56,7 +56,7 @@ void Traced::look_at_running_thread() {
   if (watch_.process == process) watch_.spent += cpu - watch_.cpu;
   const bool asleep = watch_.stops == stops_ && running_->proc_file("status").find("\nState:\tS") != std::string::npos;
   watch_ = {.process = process, .cpu = cpu, .spent = watch_.spent, .stops = stops_, .asleep = asleep ? watch_.asleep + 1 : 0};
-  if (watch_.spent > cpu_seconds_ * kSecond) end(end_by_loop(cpu_seconds_));
+  if (end_.empty() && watch_.spent > cpu_seconds_ * kSecond) end(end_by_loop(cpu_seconds_) + place_of_loop(*running_));
   if (watch_.asleep > most_asleep) {
     const std::string call = running_->proc_file("syscall");
     end("waits in system call " + call.substr(0, call.find(' ')) + ", which is not simulated (a lock on a file, a named pipe?)",
@@ -82,7 +82,7 @@ long Traced::complete(Thread& t, const user_regs_struct& restored) {
 
 // Without a process, the thread is the first of a new one.
 Thread& Traced::add_thread(pid_t tid, Process* process, const Process* parent) {
-  const long id = next_id_++;
+  const long id = is_init_ ? tid : next_id_++;
   if (process == nullptr) {
     Fd handle(syscall(SYS_pidfd_open, tid, 0));
     // For the first process, launch() finds this out. It may still run in real time.
@@ -91,7 +91,8 @@ Thread& Traced::add_thread(pid_t tid, Process* process, const Process* parent) {
                                                .id = id,
                                                .parent = parent == nullptr ? 1 : parent->id,
                                                .group = parent == nullptr ? id : parent->group,
-                                               .handle = std::move(handle)});
+                                               .handle = std::move(handle),
+                                               .root = parent == nullptr ? id : parent->root});
   }
   return threads_.emplace_back(Thread{.tid = tid, .id = id, .process = process});
 }
@@ -140,7 +141,11 @@ void Traced::died(pid_t tid, int status) {
     process.reaped = false;
     note_signal(other);
   }
-  if (tid == group_) end(end_by_status(status));
+  process_ended(process, status);
+}
+
+void Traced::process_ended(const Process& process, int status) {
+  if (process.pid == group_) end(end_by_status(status));
 }
 
 // Waits until a process that is ending has ended with all its threads.

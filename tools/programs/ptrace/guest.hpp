@@ -13,6 +13,8 @@
 
 namespace sim::guest {
 
+class Guest;
+
 /// What to start.
 struct Command {
   std::string program;  ///< a path, which is not looked up in PATH
@@ -23,6 +25,8 @@ struct Command {
   std::int64_t call_takes = 0;           ///< the virtual time of a system call, in nanoseconds
   std::uint32_t preemption = 0;          ///< billionths of the system calls before which a thread loses the processor
   bool diagnostics = true;               ///< false: runtimes are told not to wait for a debugger
+  /// Starts another kind of guest, whose input and output are not lines of text. nullptr: start() does.
+  std::unique_ptr<Guest> (*starter)(const Command& command, std::uint64_t seed) = nullptr;
 };
 
 /// The clocks of its host, in nanoseconds since the run began.

@@ -5,8 +5,6 @@
 #include <cpuid.h>
 #include <elf.h>
 #include <fcntl.h>
-#include <linux/audit.h>
-#include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -25,54 +23,12 @@
 
 #include "tools/host/os/spawn.hpp"
 #include "tools/host/symbols/symbols.hpp"
+#include "tools/programs/ptrace/filter.hpp"
 #include "tools/programs/ptrace/traced.hpp"
 
 namespace sim::guest {
 
 namespace {
-
-class Filter {
- public:
-  Filter() {
-    load(offsetof(seccomp_data, arch));
-    code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, 1, 0, AUDIT_ARCH_X86_64});
-    give(SECCOMP_RET_TRACE);
-    load(offsetof(seccomp_data, nr));
-  }
-  void stop_at(long call) {
-    if (call == SYS_exit) {  // before exec nobody answers a stop, and the child must be able to end
-      code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 4, SYS_exit});
-      load(offsetof(seccomp_data, args));
-      code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 1, cli::Spawn::kExecFailed});
-      give(SECCOMP_RET_ALLOW);
-      return give(SECCOMP_RET_TRACE);
-    }
-    const bool replaces = call == SYS_dup2 || call == SYS_dup3;
-    const bool only_standard = replaces || call == SYS_close;
-    code_.push_back(
-        {BPF_JMP | BPF_JEQ | BPF_K, 0, static_cast<std::uint8_t>(only_standard ? 4 : 1), static_cast<std::uint32_t>(call)});
-    if (only_standard) {
-      load(offsetof(seccomp_data, args) + (replaces ? sizeof(std::uint64_t) : 0));
-      code_.push_back({BPF_JMP | BPF_JGT | BPF_K, 0, 1, STDERR_FILENO});
-      give(SECCOMP_RET_ALLOW);
-    }
-    give(SECCOMP_RET_TRACE);
-  }
-  void let_pass(long call) {
-    code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 1, static_cast<std::uint32_t>(call)});
-    give(SECCOMP_RET_ALLOW);
-  }
-  /// `others` is the verdict on all calls that were not named.
-  sock_fprog finish(std::uint32_t others) {
-    give(others);
-    return {static_cast<unsigned short>(code_.size()), code_.data()};
-  }
-
- private:
-  void load(std::size_t offset) { code_.push_back({BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)}); }
-  void give(std::uint32_t verdict) { code_.push_back({BPF_RET | BPF_K, 0, 0, verdict}); }
-  std::vector<sock_filter> code_;
-};
 
 /// A filter that stops at all other calls lets these pass. Those that begin a thread or a program are events of ptrace. The rest
 /// manage memory, and runtimes make thousands of them.
@@ -93,15 +49,13 @@ bool failed_to_submit(std::string_view call) {
   return call == "PR_SET_NO_NEW_PRIVS" || call == "ptrace" || call == "PR_SET_TSC" || call == "seccomp";
 }
 
-cli::Spawned spawn_traced(const Command& command, std::vector<int> descriptors, const sock_fprog& filter) {
-  cli::Spawn plan = plan_of(command);
-  plan.descriptors = std::move(descriptors);
+cli::Spawned spawn_traced(cli::Spawn plan, const sock_fprog& filter) {
   plan.family = cli::Spawn::Family::session;  // Ctrl-C is not part of its run
   plan.dies_with_thread = true;
   plan.fixed_addresses = true;
-  plan.limits = {{.resource = RLIMIT_CORE, .soft = 0},
-                 {.resource = RLIMIT_NOFILE, .soft = 4096},
-                 {.resource = RLIMIT_DATA, .soft = RLIM_INFINITY}};
+  plan.limits.insert(plan.limits.begin(), {{.resource = RLIMIT_CORE, .soft = 0},
+                                           {.resource = RLIMIT_NOFILE, .soft = 4096},
+                                           {.resource = RLIMIT_DATA, .soft = RLIM_INFINITY}});
   plan.before_exec = submit_to_tracer;
   plan.context = &filter;
   const std::lock_guard lock(births());
@@ -159,16 +113,22 @@ std::string Traced::launch(const Command& command) {
     }
     inodes_.at(i) = info.st_ino;
   }
-  const cli::Spawned started = spawn_traced(command, descriptors, program);
+  cli::Spawn plan = plan_of(command);
+  plan.descriptors = descriptors;
+  return start_process(command, std::move(plan), program);
+}
+
+// `command` is for messages. The new process is the last of processes_.
+std::string Traced::start_process(const Command& command, cli::Spawn plan, const sock_fprog& filter) {
+  const cli::Spawned started = spawn_traced(std::move(plan), filter);
   if (failed_to_submit(started.failed)) return refusal(started.failed, started.error);
   if (!started) {
     end(end_by_failed_start(command, started), true);
     return {};
   }
   const pid_t child = started.pid;
-  group_ = child;
-  add_thread(child, nullptr, nullptr);
-  Thread& first = threads_.front();
+  group_ = is_init_ ? 1 : child;
+  Thread& first = add_thread(child, nullptr, nullptr);
   for (int status = 0; next_event(child, status) == 0 && errno == EINTR;) {
   }
   if (first.dead) return {};
@@ -179,7 +139,7 @@ std::string Traced::launch(const Command& command) {
   first.load_registers();
   if (long word = 0; !first.read(static_cast<long>(first.regs.rsp), &word, sizeof word)) return refusal("process_vm_readv", errno);
   if (!started.fixed_addresses) remark("has other addresses in each run, because personality() is refused here");
-  ticker_ = new_ticker();
+  if (ticker_ < 0) ticker_ = new_ticker();
   if (ticker_ < 0) return refusal("timer_create", errno);
   prepare_image(first);
   return {};
@@ -225,7 +185,7 @@ void Traced::prepare_image(Thread& t) {
   const long original = ptrace(PTRACE_PEEKTEXT, t.tid, t.regs.rip, nullptr);
   ptrace(PTRACE_POKETEXT, t.tid, t.regs.rip, code);
   inject(t, -1, {});  // leaves execve
-  const std::string path = "/proc/" + std::to_string(getpid()) + "/fd/" + std::to_string(clock_.file());
+  const std::string path = clock_.path();
   const long below_stack = static_cast<long>(t.regs.rsp) - 256;
   const auto unused = t.get<std::array<char, 64>>(below_stack);
   t.write(below_stack, path.c_str(), path.size() + 1);

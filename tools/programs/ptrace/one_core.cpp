@@ -38,6 +38,7 @@ struct OneCore::Seat {
   pid_t thread = gettid();
   int core = -1;
   std::uint64_t steps = 0;
+  bool follows = false;
 
   Seat() = default;
   Seat(const Seat&) = delete;
@@ -65,9 +66,21 @@ OneCore::OneCore() {
 
 OneCore::~OneCore() = default;
 
-void OneCore::enter() {
+int OneCore::settle() {
   constexpr std::uint64_t steps_on_a_core = 512;
-  if (seat_->steps++ % steps_on_a_core == 0) seat_->choose();
+  if (!seat_->follows && seat_->steps++ % steps_on_a_core == 0) seat_->choose();
+  return seat_->core;
+}
+
+void OneCore::follow(int core) {
+  seat_->follows = true;
+  if (core < 0 || core == seat_->core) return;
+  seat_->core = core;
+  bind_to_core(0, core);
+}
+
+void OneCore::enter() {
+  settle();
   entered_ = true;
   allow_cpuid(false);
 }

@@ -27,6 +27,9 @@ class OneCore {
     work();
     allow_cpuid(!entered_);
   }
+  /// For a guest whose tracer is another process: the core of this thread before a step, which that tracer then follows. -1: any.
+  int settle();
+  void follow(int core);
   /// Moves a thread of the guest to the tracer's core. `core` is the one that it has.
   void bind(pid_t thread, int& core) const;
 

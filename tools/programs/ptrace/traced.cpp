@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cassert>
 #include <cerrno>
 #include <csignal>
 
@@ -53,15 +54,18 @@ void set_ticker(int ticker, std::int64_t period) {
 
 }  // namespace
 
-Traced::Traced(const Command& command, std::uint64_t seed)
+Traced::Traced(const Command& command, std::uint64_t seed, const std::string& clock_file)
     : chance_(seed, "chance", 0),
       order_(seed, "order", 0),
       cpu_seconds_(command.cpu_seconds),
       call_takes_(command.call_takes),
       preemption_{command.preemption},
       owner_(number_of_this_thread()),
+      clock_(clock_file),
       skew_(static_cast<std::int64_t>(chance_.below(kSkew))),
+      is_init_(!clock_file.empty()),
       next_id_(kFirstId + static_cast<long>(chance_.below(kFirstId))) {
+  assert(!is_init_ || getpid() == 1);  // or kill_all() would hit all processes of the user
   clock_->steady_origin = 1000 * kSecond + skew_;
   if (call_takes_ > 0) clock_->later_reading = kMeasuredComputation;
 }
@@ -79,8 +83,7 @@ Step Traced::step(Moment now, std::string_view input) {
     wake_ = std::min(busy_until_, wake_);
     return {.wake = wake_};
   }
-  clock_->now = std::max(clock_->now, now.steady);
-  clock_->wall_origin = kWallOrigin + skew_ + now.wall - now.steady;
+  set_clocks(now);
   for (Thread& t : threads_) {
     if (input.empty()) break;
     t.polls = 0;
@@ -91,11 +94,7 @@ Step Traced::step(Moment now, std::string_view input) {
     lines_ = 0;
     watch_ = {};
   }
-  set_ticker(ticker_, 100 * kMillisecond);
-  core_.enter();
-  schedule(now.steady + kHorizon);
-  core_.leave();
-  set_ticker(ticker_, 0);
+  run_threads(now);
   // If calls take time, a loop lasts many steps.
   const auto works = [](const Thread& t) { return !t.wait || t.wait->preempted; };
   at_work_ = stops_at_all_calls() && std::any_of(threads_.begin(), threads_.end(), works);
@@ -113,10 +112,27 @@ Step Traced::step(Moment now, std::string_view input) {
   return std::exchange(step_, {});
 }
 
+void Traced::set_clocks(Moment now) {
+  clock_->now = std::max(clock_->now, now.steady);
+  clock_->wall_origin = kWallOrigin + skew_ + now.wall - now.steady;
+}
+
+void Traced::run_threads(Moment now) {
+  set_ticker(ticker_, 100 * kMillisecond);
+  core_.enter();
+  schedule(now.steady + kHorizon);
+  core_.leave();
+  set_ticker(ticker_, 0);
+}
+
+void Traced::between_turns() {
+  if (input_.flush()) input_empty_ = false;
+}
+
 void Traced::schedule(std::int64_t horizon) {
   std::vector<Thread*> ready;
   while (end_.empty()) {
-    if (input_.flush()) input_empty_ = false;
+    between_turns();
     threads_.remove_if([](const Thread& t) { return t.dead; });
     timers_.remove_if([](const Timer& timer) { return timer.process->dead; });
     processes_.remove_if([](const Process& process) { return process.reaped; });
@@ -173,8 +189,9 @@ Traced::Next Traced::end_wait(Thread& t) {
   }
   if (left <= 0) {
     time_out(t);
-  } else if (call == SYS_futex || call == SYS_nanosleep || call == SYS_clock_nanosleep || call == SYS_select) {
-    // The kernel would take their times for real ones.
+  } else if (call == SYS_futex || call == SYS_nanosleep || call == SYS_clock_nanosleep || call == SYS_select ||
+             call == SYS_connect) {
+    // The kernel would take their times and addresses for real ones.
     if (call == SYS_nanosleep || call == SYS_clock_nanosleep) t.put_span(t.argument(call == SYS_nanosleep ? 1 : 3), left);
     t.answer(-EINTR);
   }

@@ -22,11 +22,13 @@
 #include "tools/programs/ptrace/one_core.hpp"
 #include "tools/programs/ptrace/tracee.hpp"
 
+struct sock_fprog;
+
 namespace sim::guest {
 
-class Traced final : public Guest {
+class Traced : public Guest {
  public:
-  Traced(const Command& command, std::uint64_t seed);
+  Traced(const Command& command, std::uint64_t seed) : Traced(command, seed, {}) {}
   ~Traced() override;
   /// Returns the reason why programs cannot be traced here, or an empty text.
   std::string launch(const Command& command);
@@ -34,7 +36,11 @@ class Traced final : public Guest {
   Step step(Moment now, std::string_view input) override;
   bool belongs_to_this_thread() const override;
 
- private:
+ protected:
+  /// For a tracer that is process 1 of a namespace: a whole host (tools/programs/servers/machine). Its guests see their real ids,
+  /// which repeat there. `clock_file` is as for ClockPage.
+  Traced(const Command& command, std::uint64_t seed, const std::string& clock_file);
+
   /// What follows a stop.
   enum class Next : std::uint8_t {
     go,     ///< the thread continues, perhaps after others
@@ -61,13 +67,17 @@ class Traced final : public Guest {
   };
 
   // traced.cpp: who runs next
+  void set_clocks(Moment now);
+  /// Lets threads run until all wait, or until a little virtual time has passed. Sets wake_.
+  void run_threads(Moment now);
   void schedule(std::int64_t horizon);
+  virtual void between_turns();
   bool can_continue(Thread& t);
   Next end_wait(Thread& t);
   void run(Thread& t);
   Next stopped(Thread& t, int status);
   bool preempt(Thread& t);
-  Next handle_call(Thread& t);
+  virtual Next handle_call(Thread& t);
   bool any_ready(std::vector<pollfd>& files);
   bool stops_at_all_calls() const { return call_takes_ > 0 || preemption_.billionths > 0; }
   Next wait_for(Thread& t, Wait wait, std::int64_t span);
@@ -79,14 +89,18 @@ class Traced final : public Guest {
   int resume(Thread& t, __ptrace_request how);
   pid_t next_event(pid_t of, int& status);
   void look_at_running_thread();
+  /// For the sentence about a loop: " at ADDRESS", or nothing.
+  virtual std::string place_of_loop(const Thread&) { return {}; }
   long complete(Thread& t, const user_regs_struct& restored);
   Next born(Thread& t, bool vfork);
   Thread& add_thread(pid_t tid, Process* process, const Process* parent);
   void died(pid_t tid, int status);
+  virtual void process_ended(const Process& process, int status);
   void bury(const Process& process);
   void kill_all();
 
   // launch.cpp: a new program
+  std::string start_process(const Command& command, cli::Spawn plan, const sock_fprog& filter);
   void prepare_image(Thread& t);
   long inject(Thread& t, long number, std::initializer_list<long> arguments);
   void set_auxiliary_vector(Thread& t, long vdso);
@@ -113,7 +127,7 @@ class Traced final : public Guest {
 
   // calls_time.cpp
   std::int64_t until(std::int64_t absolute, bool wall) const;
-  void time_out(Thread& t);
+  virtual void time_out(Thread& t);
   Next on_clock(Thread& t);
   Next on_sleep(Thread& t);
   Next on_yield(Thread& t);
@@ -128,7 +142,7 @@ class Traced final : public Guest {
 
   // calls_processes.cpp
   pid_t real_id(long id) const;
-  void note_signal(const Process& process, pid_t thread = 0);
+  virtual void note_signal(const Process& process, pid_t thread = 0);
   bool child_would_wait(const Process& parent, long id) const;
   Next on_id(Thread& t);
   Next on_foreign_id(Thread& t);
@@ -153,7 +167,9 @@ class Traced final : public Guest {
   Lines out_lines_;
   Lines err_lines_;
 
-  pid_t group_ = 0;  // the first process; all others stay in its process group
+  // The first process; all others stay in its process group. For process 1 it is 1, and -1 means all its processes.
+  pid_t group_ = 0;
+  bool is_init_;
   long next_id_;
   std::list<Process> processes_;
   std::list<Thread> threads_;

@@ -93,7 +93,8 @@ bool Thread::interrupted() {
   // A traced thread gets even those signals that it ignores. Those that would stop it are not delivered.
   constexpr std::uint64_t harmless = bit_of(SIGCHLD) | bit_of(SIGURG) | bit_of(SIGWINCH) | bit_of(SIGCONT) | bit_of(SIGSTOP) |
                                      bit_of(SIGTSTP) | bit_of(SIGTTIN) | bit_of(SIGTTOU);
-  if (!signalled || wait->signals_checked || wait->vforked != 0 || wait->last_thread || wait->preempted) return false;
+  if (!signalled || wait->signals_checked) return false;
+  if (wait->vforked != 0 || wait->last_thread || wait->preempted || wait->uninterruptible) return false;
   const std::string status = proc_file("status");
   const std::uint64_t pending = signal_set(status, "\nSigPnd:") | signal_set(status, "\nShdPnd:");
   const std::uint64_t ignored = signal_set(status, "\nSigIgn:") | (harmless & ~signal_set(status, "\nSigCgt:"));
@@ -101,6 +102,11 @@ bool Thread::interrupted() {
   signalled = pending != 0;
   wait->signals_checked = (pending & (~(blocked | ignored) | wait->awaited)) == 0;
   return !wait->signals_checked;
+}
+
+std::uint64_t Thread::pending_signals() const {
+  const std::string status = proc_file("status");
+  return signal_set(status, "\nSigPnd:") | signal_set(status, "\nShdPnd:");
 }
 
 bool any_ready(std::vector<pollfd>& files) {

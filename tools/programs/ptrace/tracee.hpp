@@ -40,6 +40,7 @@ struct Process {
   bool dead = false;
   bool reaped = false;          ///< by its parent
   std::int64_t cpu_before = 0;  ///< its processor time before it executed its program
+  long root = 0;                ///< the id of its first ancestor, which the tracer has started
 
   /// The same open file in this process.
   Fd copy_of(long fd) const;
@@ -61,7 +62,8 @@ struct Wait {
   std::optional<std::uint64_t> mask{};  ///< the blocked signals during the call, if it sets them
   std::uint64_t awaited = 0;            ///< signals that end it although they are blocked
   bool signals_checked = false;
-  bool preempted = false;  ///< only for the processor: its call has not been looked at. No signal ends this wait
+  bool preempted = false;        ///< only for the processor: its call has not been looked at. No signal ends this wait
+  bool uninterruptible = false;  ///< as for a disk
 };
 
 struct Thread {
@@ -108,6 +110,8 @@ struct Thread {
 
   /// A file of /proc/TID.
   std::string proc_file(const char* name) const;
+  /// A bit for each, the lowest for signal 1.
+  std::uint64_t pending_signals() const;
   /// Whether a pending signal would end its wait.
   bool interrupted();
 };

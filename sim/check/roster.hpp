@@ -1,0 +1,18 @@
+// Roster: the systems of a scenario, for nodes that run programs which know each other by name.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "sim/check/schedule.hpp"
+
+namespace sim::check {
+
+/// The nodes and clients of a protocol that runs programs get it before they start, as they get a Schedule.
+struct Roster {
+  std::map<std::string, std::string> settings;  ///< by the name of each system: its "config" as JSON
+  Schedule schedule;
+  SIM_DESCRIBE(Roster, settings, schedule)
+};
+
+}  // namespace sim::check

@@ -1,0 +1,19 @@
+#include "sim/scenario/briefing.hpp"
+
+#include "sim/check/roster.hpp"
+
+namespace sim {
+
+void brief(NodeBox& node, const check::SystemInfo& protocol, const Scenario& scenario) {
+  if (protocol.programs == nullptr) return;
+  check::Roster roster{.settings = {}, .schedule = {.quiet = scenario.faults_stop, .end = scenario.duration}};
+  for (const SystemPlan& system : scenario.systems) roster.settings[system.name] = system.config.to_json();
+  Pool* const pool = Pool::create();
+  Environment nothing;
+  Ctx ctx(nothing);
+  node->deliver(ctx, {}, Payload::of(*pool, roster.schedule));
+  node->deliver(ctx, {}, Payload::of(*pool, std::move(roster)));
+  pool->release();
+}
+
+}  // namespace sim

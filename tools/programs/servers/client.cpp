@@ -1,0 +1,146 @@
+#include "tools/programs/servers/client.hpp"
+
+#include <fmt/format.h>
+
+#include <csignal>
+
+#include "sim/core/tree.hpp"
+#include "sim/scenario/json.hpp"
+#include "tools/programs/maelstrom/messages.hpp"
+#include "tools/programs/ptrace/plumbing.hpp"
+
+namespace sim::servers {
+
+namespace {
+
+using check::Outcome;
+
+/// A driver may fail at once, without any message.
+constexpr Duration kPauseAfterFailure = 50_ms;
+
+}  // namespace
+
+void Client::on(Ctx& ctx, const check::Roster& roster) {
+  Host::on(ctx, roster);
+  // The loader has reported the mistakes of the settings.
+  if (const auto settings = parse_json(roster.settings.at(target())); settings && !settings->is_nil())
+    check::read_config(config_, *settings, "");
+}
+
+void Client::start(Ctx& ctx) {
+  if (is_script() ? config_.test.empty() : config_.client.empty()) {
+    return fail(ctx, kCanBeSimulated,
+                fmt::format("has no program: the system {} needs the setting \"{}\"", target(), is_script() ? "test" : "client"));
+  }
+  operations_.start(ctx);
+  Host::start(ctx);
+  const Time now = ctx.steady_now();
+  if (is_script()) ctx.set_timer(GiveUp{}, std::max(schedule().end - 1_us, now) - now);
+}
+
+void Client::begin(Ctx& ctx) {
+  started_ = true;
+  const Time now = ctx.steady_now();
+  if (is_script()) return ctx.set_timer(Next{}, std::max(Time{} + operations_.workload().from, now) - now);
+  plan(ctx, {});
+}
+
+std::optional<Time> Client::last_read() const {
+  if (operations_.load() != Load::set && operations_.load() != Load::counter) return std::nullopt;
+  return schedule().quiet + (schedule().end - schedule().quiet) * 2 / 3;
+}
+
+void Client::plan(Ctx& ctx, Duration least) {
+  const check::Workload& workload = operations_.workload();
+  const Time now = ctx.steady_now();
+  const Duration since_last = now - last_begun_;
+  const Duration usual =
+      workload.interval > Duration{} ? std::max(ctx.jitter({}, workload.interval * 2), since_last) - since_last : workload.think;
+  std::optional<Duration> wait = workload.wait(now, std::max(usual, least));
+  if (workload.operations != 0 && begun_ >= workload.operations) wait.reset();
+  if (const std::optional<Time> last = last_read()) {
+    const Duration left = std::max(*last, now + least) - now;
+    wait = std::min(wait.value_or(left), left);
+  }
+  if (wait && !finished_) ctx.set_timer(Next{}, *wait);
+}
+
+void Client::on(Ctx& ctx, const Next&) {
+  if (is_script()) {
+    start_task(ctx, Task::test, config_.test);
+    return step(ctx);
+  }
+  assert(program_ != Program::is_killed);  // a kill is over within its event
+  if (program_ == Program::absent) start_task(ctx, Task::client, config_.client);
+  program_ = Program::runs;
+  ++begun_;
+  last_begun_ = ctx.steady_now();
+  unserved_ = !served_ && last_begun_ >= schedule().quiet;
+  const bool is_last = last_read() && last_begun_ >= *last_read();
+  order({.kind = Event::Kind::input, .task = Task::client, .text = operations_.begin(ctx, is_last)});
+  ctx.set_timer(GiveUp{}, operations_.workload().give_up_after);
+  step(ctx);
+}
+
+// Its driver may be in any state, so the next operation gets a new program, as in Jepsen.
+void Client::on(Ctx& ctx, const GiveUp&) {
+  if (is_script())
+    return fail(ctx, kTestPasses,
+                started_ ? "has not finished its test when the run ends" : "never began its test: not all servers got ready");
+  last_answer_ = fmt::format("nothing within {}", to_text(operations_.workload().give_up_after));
+  program_ = Program::is_killed;
+  order({.kind = Event::Kind::signal, .task = Task::client, .number = SIGKILL});
+  complete(ctx, Outcome::info, {});
+  step(ctx);
+}
+
+void Client::hear(Ctx& ctx, const Event& news) {
+  if (news.kind == Event::Kind::output && program_ == Program::runs) take_answer(ctx, news.text);
+  if (news.kind != Event::Kind::exited) return;
+  const std::string end = guest::end_by_status(static_cast<int>(news.number));
+  if (is_script()) {
+    finished_ = true;
+    ctx.cancel_timer(GiveUp{});
+    if (news.number != 0) fail(ctx, kTestPasses, "ran the test, which " + end);
+  } else if (std::exchange(program_, Program::absent) != Program::is_killed) {
+    fail(ctx, kSpeaksTheProtocol,
+         "has a client program that " + end + ". It must go on reading lines, and answer an error with info");
+  }
+}
+
+void Client::take_answer(Ctx& ctx, const std::string& line) {
+  last_answer_ = maelstrom::clipped(line);
+  if (!operations_.open())
+    return fail(ctx, kSpeaksTheProtocol, "wrote a line that answers no operation (logs belong on stderr): " + last_answer_);
+  const auto answer = parse_json(line);
+  const std::string type = answer && answer->map() != nullptr ? tree::text(*answer, "type") : "";
+  const std::string answered = fmt::format("answered {} with {}. Expected: ", operations_.request().to_json(), last_answer_);
+  if (type != "ok" && type != "fail" && type != "info")
+    return fail(ctx, kSpeaksTheProtocol, answered + R"(a JSON object whose "type" is "ok", "fail" or "info")");
+  const Value& value = tree::at(*answer, "value");
+  if (const std::string wrong = type == "ok" ? operations_.wrong(value) : ""; !wrong.empty())
+    return fail(ctx, kSpeaksTheProtocol, answered + "a \"value\" that is " + wrong);
+  if (type != "ok") ctx.note(last_answer_);
+  complete(ctx, type == "ok" ? Outcome::ok : type == "fail" ? Outcome::fail : Outcome::info, value);
+}
+
+void Client::complete(Ctx& ctx, Outcome outcome, const Value& value) {
+  ctx.cancel_timer(GiveUp{});
+  operations_.end(ctx, outcome, value);
+  if (outcome != Outcome::ok) return plan(ctx, kPauseAfterFailure);
+  served_ = last_begun_ >= schedule().quiet;
+  unserved_ = false;
+  finished_ = last_read() && last_begun_ >= *last_read();
+  plan(ctx, {});
+}
+
+std::string Client::why_not_served() const {
+  if (!started_) return "has not begun, because not all servers were ready";
+  if (is_script() || served_) return {};
+  const check::Workload& workload = operations_.workload();
+  const bool has_left = (workload.operations != 0 && begun_ >= workload.operations) || !workload.steady();
+  if (has_left && !unserved_) return {};
+  return "has had no success since the faults stopped. Its last answer: " + last_answer_;
+}
+
+}  // namespace sim::servers

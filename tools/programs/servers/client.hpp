@@ -1,0 +1,67 @@
+// Client: a host of its own that runs the user's client program, with the real driver. It writes a line for an operation, and reads
+// one for its outcome. With the workload `script` it runs a test, whose exit code is the verdict.
+#pragma once
+
+#include "tools/programs/servers/host.hpp"
+#include "tools/programs/servers/operations.hpp"
+
+namespace sim::servers {
+
+/// Timers.
+struct Next {
+  SIM_DESCRIBE(Next)
+};
+struct GiveUp {
+  SIM_DESCRIBE(GiveUp)
+};
+
+class Client : public Host {
+ public:
+  Client(Load load, const check::Workload& workload) : operations_(load, workload) {}
+
+  using Inbox = InboxWith<Next, GiveUp>;
+  using Host::on;
+  void start(Ctx& ctx);
+  void on(Ctx& ctx, const check::Roster& roster);
+  void on(Ctx& ctx, const Next&);
+  void on(Ctx& ctx, const GiveUp&);
+
+  const std::string& target() const { return operations_.workload().target; }
+  /// What it still waits for, without a subject. Empty: it has been served since the faults stopped, or has asked for nothing.
+  std::string why_not_served() const;
+
+  static constexpr std::string_view type_name() { return "Client"; }
+  static constexpr std::string_view field_list() { return "begun, last_answer"; }
+  template <class Visitor>
+  void fields(Visitor&& visitor) const {
+    visitor(begun_, last_answer_);
+  }
+  friend bool operator==(const Client& a, const Client& b) { return a.begun_ == b.begun_ && a.last_answer_ == b.last_answer_; }
+
+ private:
+  enum class Program : std::uint8_t { absent, runs, is_killed };
+
+  std::vector<std::string> awaited(const Ctx&) const override { return {target()}; }
+  const std::string& cluster(const Ctx&) const override { return target(); }
+  void begin(Ctx& ctx) override;
+  void hear(Ctx& ctx, const Event& news) override;
+
+  bool is_script() const { return operations_.load() == Load::script; }
+  /// When a workload that is judged by a last read stops adding.
+  std::optional<Time> last_read() const;
+  void plan(Ctx& ctx, Duration least);
+  void take_answer(Ctx& ctx, const std::string& line);
+  void complete(Ctx& ctx, check::Outcome outcome, const Value& value);
+
+  Operations operations_;
+  Program program_ = Program::absent;
+  std::uint64_t begun_ = 0;
+  Time last_begun_{};
+  std::string last_answer_;
+  bool started_ = false;
+  bool unserved_ = false;  // it has asked in the quiet time, and has had no success there
+  bool served_ = false;
+  bool finished_ = false;  // with its test, or with its last read
+};
+
+}  // namespace sim::servers

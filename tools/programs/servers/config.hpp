@@ -1,0 +1,54 @@
+// The settings of the protocol `servers`.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/check/surroundings.hpp"
+#include "sim/core/describe.hpp"
+
+namespace sim::servers {
+
+/// All commands are lines for this shell, so the command line must allow it.
+inline constexpr const char* kShell = "/bin/sh";
+
+enum class OnExit : std::uint8_t { violation, restart, done };
+SIM_DESCRIBE_ENUM(OnExit, violation, restart, done)
+
+enum class FileSystem : std::uint8_t { ext4, posix };
+SIM_DESCRIBE_ENUM(FileSystem, ext4, posix)
+
+struct Config {
+  std::string command{};
+  std::string setup{};
+  std::vector<std::string> env{};
+  std::vector<std::string> files{};
+  std::vector<std::string> visible{};
+  std::uint16_t port = 0;
+  std::string healthcheck{};
+  std::string role{};
+  std::vector<std::string> role_lines{};
+  Duration probe_every = 1_s;
+  std::vector<std::string> depends_on{};
+  OnExit on_exit = OnExit::violation;
+  std::string client{};
+  std::string test{};
+  FileSystem file_system = FileSystem::ext4;
+  std::uint32_t cpu_seconds = 10;
+  SIM_DESCRIBE(Config, command, setup, env, files, visible, port, healthcheck, role, role_lines, probe_every, depends_on, on_exit,
+               client, test, file_system, cpu_seconds)
+
+  std::string wrong() const;
+  std::string wrong_references(const check::Surroundings& around) const;
+  static std::vector<std::string> programs() { return {kShell}; }
+};
+
+/// An entry of Config::files.
+struct Copy {
+  std::string source;
+  std::string target;
+};
+Copy copy_in(const std::string& entry);
+
+}  // namespace sim::servers

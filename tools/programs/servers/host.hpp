@@ -1,0 +1,123 @@
+// Host: joins a machine (machine/machine.hpp) to the engine. Servers and clients are built on it.
+//
+// A machine outlives kills and power losses, so its journal lies on the node's disk. When the node starts again, the machine
+// learns how the last life has ended. Its packets travel on the engine's connections, and its syncs wait for the engine's disk.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/check/roster.hpp"
+#include "sim/node/disk_condition.hpp"
+#include "sim/node/node.hpp"
+#include "tools/programs/maelstrom/journal.hpp"
+#include "tools/programs/servers/config.hpp"
+#include "tools/programs/servers/messages.hpp"
+
+namespace sim::servers {
+
+/// What a node keeps on its disk.
+struct Remains {
+  maelstrom::Journal journal{};
+  DiskCondition known{};  ///< what the machine has been told
+  bool installed = false;
+  std::vector<std::string> remarks{};  ///< what it has done that is not simulated
+
+  static constexpr std::string_view type_name() { return "Remains"; }
+  static constexpr std::string_view field_list() { return "installed"; }
+  template <class Visitor>
+  void fields(Visitor&& visitor) const {
+    visitor(installed);
+  }
+  friend bool operator==(const Remains&, const Remains&) = default;
+  friend void hash_into(Digest& d, const Remains& remains) { d.add(remains.journal.digest()); }
+};
+
+/// Timers, and the message of a node to itself that waits for its disk.
+struct Wake {
+  SIM_DESCRIBE(Wake)
+};
+struct Flush {
+  SIM_DESCRIBE(Flush)
+};
+struct Flushed {
+  SIM_DESCRIBE(Flushed)
+};
+struct Begin {
+  SIM_DESCRIBE(Begin)
+};
+
+class Host {
+ public:
+  template <class... More>
+  using InboxWith = Accepts<Bytes, Wake, Flush, Flushed, tcp::Connected, tcp::Disconnected, Begin, Ready, check::Roster, More...>;
+
+  void start(Ctx& ctx);
+  void on(Ctx&, const check::Roster& roster);
+  void on(Ctx& ctx, NodeId from, const Bytes& bytes);
+  void on(Ctx& ctx, NodeId from, const tcp::Connected& news);
+  void on(Ctx& ctx, NodeId from, const tcp::Disconnected& news);
+  void on(Ctx& ctx, const Wake&) { step(ctx); }
+  void on(Ctx& ctx, const Flush&);
+  void on(Ctx& ctx, NodeId, const Flushed&);
+  void on(Ctx& ctx, const Begin&);
+  void on(Ctx& ctx, NodeId from, const Ready&);
+
+  const Config& config() const { return config_; }
+  const check::Schedule& schedule() const { return roster_.schedule; }
+  /// Its last lines, for the end of a sentence about it.
+  std::string last_words() const;
+  /// Copies its log and its files into a new folder. Returns why it could not, or nothing.
+  static std::string save_files(Remains remains, const DiskCondition& disk, bool up, guest::Moment now, const std::string& folder);
+
+ protected:
+  Host() = default;
+  explicit Host(Config config) : config_(std::move(config)) {}
+  Host(const Host&) = default;
+  Host& operator=(const Host&) = default;
+  ~Host() = default;
+
+  /// The systems that must be ready before begin().
+  virtual std::vector<std::string> awaited(const Ctx& ctx) const = 0;
+  /// The system whose nodes are $NODES.
+  virtual const std::string& cluster(const Ctx& ctx) const = 0;
+  virtual void begin(Ctx& ctx) = 0;
+  /// An event of the kind output, exited or listening. Orders that it gives are carried out in the same event.
+  virtual void hear(Ctx& ctx, const Event& news) = 0;
+  virtual void read_log(const std::string&) {}
+
+  void order(const Event& event) { append(orders_, event); }
+  void start_task(const Ctx& ctx, Task task, const std::string& line);
+  /// Gives the machine the orders so far, and lets it run.
+  void step(Ctx& ctx);
+  /// Ends the run with a sentence about this node.
+  void fail(Ctx& ctx, std::string_view claim, const std::string& predicate);
+  /// Saves them at no cost: they are no write of the program.
+  static void keep(Ctx& ctx, Remains remains);
+
+  Config config_;
+  check::Roster roster_;
+  std::vector<std::string> log_;  // its last lines
+
+ private:
+  struct Link {
+    tcp::Connection connection;
+    std::int64_t stream = 0;
+  };
+
+  std::string boot_orders(Ctx& ctx) const;
+  void send_packet(Ctx& ctx, Event packet);
+  void keep_log(Ctx& ctx, const std::vector<std::string>& lines);
+
+  std::string orders_;
+  bool awake_ = false;  // the machine has made a step in this life
+  bool failed_ = false;
+  std::set<NodeId> ready_;
+  std::map<std::uint64_t, Link> links_;                // by the number of the connection
+  std::map<std::int64_t, std::uint64_t> connections_;  // by stream
+};
+
+}  // namespace sim::servers

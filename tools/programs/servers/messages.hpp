@@ -1,0 +1,42 @@
+// What real servers and their clients send to each other.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "sim/node/ctx.hpp"
+#include "tools/programs/servers/wire/event.hpp"
+
+namespace sim::servers {
+
+/// A datagram, or a packet on a connection of the engine.
+struct Bytes {
+  Packet packet{};
+  std::uint64_t connection = 0;
+  std::uint16_t from_port = 0;
+  std::uint16_t to_port = 0;
+  std::int64_t window = 0;
+  std::string data{};
+  SIM_DESCRIBE(Bytes, packet, connection, from_port, to_port, window, data)
+
+  std::string_view shown_as() const;
+  std::uint64_t wire_bytes() const;
+};
+/// Traces show the ports, the size and the beginning of the data.
+void json_into(std::string& out, const Bytes& bytes);
+
+/// From a node that waits for another one, as Compose or a test harness would.
+struct AreYouReady {
+  SIM_DESCRIBE(AreYouReady)
+};
+struct Ready {
+  SIM_DESCRIBE(Ready)
+};
+
+/// The claims that nodes and clients check themselves.
+inline constexpr std::string_view kKeepsRunning = "keeps-running";
+inline constexpr std::string_view kCanBeSimulated = "can-be-simulated";
+inline constexpr std::string_view kSpeaksTheProtocol = "speaks-the-protocol";
+inline constexpr std::string_view kTestPasses = "test-passes";
+
+}  // namespace sim::servers

@@ -1,0 +1,50 @@
+// The operations of the workloads for real servers: what a client program is asked, and what its answer puts into the history.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "sim/check/workload.hpp"
+#include "sim/node/ctx.hpp"
+
+namespace sim::servers {
+
+enum class Load : std::uint8_t { keyed, set, counter, unique_ids, list_append, script };
+
+/// One client's operations, one at a time.
+class Operations {
+ public:
+  Operations(Load load, check::Workload workload) : load_(load), workload_(std::move(workload)) {}
+
+  Load load() const { return load_; }
+  const check::Workload& workload() const { return workload_; }
+  bool open() const { return !request_.is_nil(); }
+  const Value& request() const { return request_; }
+
+  /// When the node starts.
+  void start(const Ctx& ctx);
+  /// Begins the next one, or a read, and returns the line for the program.
+  std::string begin(Ctx& ctx, bool must_read);
+  /// What is wrong with the value of an `ok`. Empty: nothing.
+  std::string wrong(const Value& value) const;
+  void end(Ctx& ctx, check::Outcome outcome, const Value& value);
+
+ private:
+  std::uint32_t draw_key(Ctx& ctx, bool writes);
+  std::int64_t fresh_number(const Ctx& ctx);
+  void begin_keyed(Ctx& ctx, bool reads);
+  Value transaction(Ctx& ctx);
+  void end_keyed(Ctx& ctx, check::Outcome outcome, const Value& value);
+
+  Load load_;
+  check::Workload workload_;
+  Value request_;
+  check::Invoked invoked_;  // of a keyed one
+  std::uint64_t process_ = 0;
+  std::int64_t values_ = 0;
+  std::map<std::uint32_t, std::uint64_t> writes_;  // by the slot of a key
+  std::map<std::uint32_t, std::string> seen_;      // by key: the last value, which a cas expects
+};
+
+}  // namespace sim::servers

@@ -1,0 +1,142 @@
+#include "tools/programs/servers/remote.hpp"
+
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <filesystem>
+#include <system_error>
+#include <thread>
+
+#include "tools/host/os/home.hpp"
+#include "tools/host/os/spawn.hpp"
+#include "tools/programs/ptrace/one_core.hpp"
+#include "tools/programs/ptrace/plumbing.hpp"
+#include "tools/programs/servers/wire/event.hpp"
+
+namespace sim::servers {
+
+namespace {
+
+#ifdef __x86_64__
+
+namespace fs = std::filesystem;
+
+class RemoteMachine final : public guest::Guest {
+ public:
+  RemoteMachine(const guest::Command& command, std::uint64_t seed) {
+    int ends[2] = {-1, -1};
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
+      failure_ = guest::end_by_lost_track(errno);
+      return;
+    }
+    socket_ = guest::Fd(ends[0]);
+    const guest::Fd theirs(ends[1]);
+    const std::string program = cli::home_folder() / "lib/faultline/faultline-machine";
+    const cli::Spawned started = cli::spawn({.arguments = {program, std::to_string(seed), std::to_string(command.cpu_seconds)},
+                                             .environment = std::vector<std::string>{},
+                                             .descriptors = {theirs.get(), cli::Spawn::kNull, STDERR_FILENO},
+                                             .family = cli::Spawn::Family::session,
+                                             .dies_with_thread = true,
+                                             .limits = {{.resource = RLIMIT_NOFILE, .soft = RLIM_INFINITY}}});
+    pid_ = started.pid;
+    if (!started) failure_ = "cannot be started: " + program + ": " + started.why();
+  }
+
+  // The machine reads the end of its input, and exits. The kernel ends all its processes before it reports that.
+  ~RemoteMachine() override {
+    shutdown(socket_.get(), SHUT_RDWR);
+    if (pid_ != 0) cli::wait_for_end(pid_);
+  }
+
+  bool belongs_to_this_thread() const override { return owner_ == std::this_thread::get_id(); }
+
+  guest::Step step(guest::Moment now, std::string_view input) override {
+    if (!failure_.empty()) return {.end = failure_, .unsupported = true};
+    std::string request;
+    const auto core = static_cast<std::uint32_t>(core_.settle() + 1);
+    append(request, {.kind = Event::Kind::step, .address = core, .stream = now.wall, .number = now.steady});
+    request += input;
+    const std::optional<std::string> answer = send_frame(socket_.get(), request) ? receive_frame(socket_.get()) : std::nullopt;
+    if (!answer) failure_ = "cannot be simulated any further: its machine has ended. Was it killed, or out of memory?";
+    if (!answer) return {.end = failure_, .unsupported = true};
+    guest::Step out;
+    for (Event& event : events_in(*answer)) take(std::move(event), out);
+    return out;
+  }
+
+ private:
+  void take(Event event, guest::Step& out) const {
+    switch (event.kind) {
+      case Event::Kind::log: return out.log.push_back(std::move(event.text));
+      case Event::Kind::remark: return out.remarks.push_back(std::move(event.text));
+      case Event::Kind::wake: out.wake = event.number; return;
+      case Event::Kind::failed:
+        out.end = std::move(event.text);
+        out.unsupported = event.number != 0;
+        return;
+      case Event::Kind::save_files: return save_files(event.text, out);
+      default: append(out.out.emplace_back(), event);
+    }
+  }
+
+  /// The machine cannot reach the real host's folders, but this process can reach the machine's.
+  void save_files(const fs::path& folder, guest::Step& out) const {
+    const fs::path root = fs::path("/proc") / std::to_string(pid_) / "root";
+    try {
+      fs::create_directories(folder);
+      fs::copy_file(root / kLogFile.substr(1), folder / "log");
+      for (const fs::directory_entry& entry : fs::directory_iterator(root)) {
+        if (!entry.is_symlink() && entry.path().filename() != "etc" && entry.path().filename() != "sys")
+          copy_own(entry.path(), folder / "files" / entry.path().filename(), device_of(root));
+      }
+    } catch (const fs::filesystem_error& error) {
+      out.end = error.what();
+    }
+  }
+
+  static dev_t device_of(const fs::path& path) {
+    struct stat facts {};
+    stat(path.c_str(), &facts);  // if it fails, the device is none
+    return facts.st_dev;
+  }
+
+  /// Without what is mounted, sockets, and the machine's own files.
+  static void copy_own(const fs::path& source, const fs::path& target, dev_t disk) {
+    if (source.filename() == ".machine") return;
+    if (fs::is_symlink(source)) return fs::copy_symlink(source, target);
+    if (device_of(source) != disk) return;
+    if (fs::is_regular_file(source)) fs::copy_file(source, target);
+    if (!fs::is_directory(source)) return;
+    fs::create_directories(target);
+    for (const fs::directory_entry& entry : fs::directory_iterator(source))
+      copy_own(entry.path(), target / entry.path().filename(), disk);
+  }
+
+  guest::OneCore core_;
+  std::thread::id owner_ = std::this_thread::get_id();
+  guest::Fd socket_;
+  pid_t pid_ = 0;
+  std::string failure_;
+};
+
+#else
+
+class RemoteMachine final : public guest::Guest {
+ public:
+  RemoteMachine(const guest::Command&, std::uint64_t) {}
+  guest::Step step(guest::Moment, std::string_view) override {
+    return {.end = "cannot be simulated: real servers need Linux on x86-64", .unsupported = true};
+  }
+};
+
+#endif
+
+}  // namespace
+
+std::unique_ptr<guest::Guest> start_machine(const guest::Command& command, std::uint64_t seed) {
+  return std::make_unique<RemoteMachine>(command, seed);
+}
+
+}  // namespace sim::servers

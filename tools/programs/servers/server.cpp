@@ -1,0 +1,122 @@
+#include "tools/programs/servers/server.hpp"
+
+#include <fmt/format.h>
+
+#include <csignal>
+
+#include "tools/programs/maelstrom/messages.hpp"
+#include "tools/programs/ptrace/plumbing.hpp"
+
+namespace sim::servers {
+
+namespace {
+
+constexpr Duration kRestartAfter = 1_s;
+
+}  // namespace
+
+std::vector<std::string> Server::awaited(const Ctx& ctx) const {
+  return ctx.saved<Remains>().installed ? std::vector<std::string>() : config_.depends_on;
+}
+
+void Server::begin(Ctx& ctx) {
+  if (config_.setup.empty() || ctx.saved<Remains>().installed) return installed(ctx);
+  launch(ctx, Task::setup);
+}
+
+void Server::installed(Ctx& ctx) {
+  auto remains = ctx.saved<Remains>();
+  remains.installed = true;
+  keep(ctx, std::move(remains));
+  launch(ctx, Task::server);
+  if (!config_.healthcheck.empty()) ctx.set_timer(Start{Task::healthcheck}, config_.probe_every);
+  if (!config_.role.empty()) ctx.set_timer(Start{Task::role}, config_.probe_every);
+}
+
+void Server::launch(Ctx& ctx, Task task) {
+  if (stopping_ || !running_.insert(task).second) return;
+  const std::map<Task, const std::string*> lines{{Task::setup, &config_.setup},
+                                                 {Task::server, &config_.command},
+                                                 {Task::healthcheck, &config_.healthcheck},
+                                                 {Task::role, &config_.role}};
+  start_task(ctx, task, *lines.at(task));
+}
+
+void Server::on(Ctx& ctx, const Start& timer) {
+  if (timer.task == Task::server) {
+    installed(ctx);
+  } else {
+    launch(ctx, timer.task);
+  }
+  step(ctx);
+}
+
+void Server::on(Ctx& ctx, NodeId from, const AreYouReady&) const {
+  if (why_not_ready({}).empty()) ctx.send_at_once(from, Ready{});
+}
+
+void Server::on(Ctx& ctx, NodeId, const Stopping&) {
+  stopping_ = true;
+  if (!running_.contains(Task::server)) return ctx.exit();
+  order({.kind = Event::Kind::signal, .task = Task::server, .number = SIGTERM});
+  step(ctx);
+}
+
+std::string Server::why_not_ready(Time since) const {
+  if (done_) return {};
+  if (running_.contains(Task::setup)) return "has not finished its setup";
+  if (!running_.contains(Task::server)) return "does not run";
+  if (config_.on_exit == OnExit::done) return "has not ended";
+  if (config_.port != 0 && !listens_) return fmt::format("does not listen on port {}", config_.port);
+  if (!config_.healthcheck.empty() && (!healthy_at_ || *healthy_at_ < since)) return "does not pass its health check";
+  return {};
+}
+
+void Server::read_log(const std::string& line) {
+  for (const std::string& entry : config_.role_lines) {
+    const std::size_t equals = entry.find('=');
+    if (line.find(std::string_view(entry).substr(equals + 1)) != std::string::npos) role_ = entry.substr(0, equals);
+  }
+}
+
+void Server::hear(Ctx& ctx, const Event& news) {
+  if (news.kind == Event::Kind::listening) listens_ = listens_ || news.to_port == config_.port;
+  if (news.kind == Event::Kind::output) role_ = maelstrom::clipped(news.text, 40);
+  if (news.kind != Event::Kind::exited) return;
+  running_.erase(news.task);
+  const bool succeeded = news.number == 0;
+  const Time now = ctx.steady_now();
+  switch (news.task) {
+    case Task::setup:
+      if (!succeeded) return fail(ctx, kKeepsRunning, "has a setup that " + guest::end_by_status(static_cast<int>(news.number)));
+      order({.kind = Event::Kind::sync_all});
+      return installed(ctx);
+    case Task::server: return server_ended(ctx, news);
+    case Task::healthcheck:
+      // It is asked until it passes: after each start, and when the faults have stopped.
+      if (!succeeded) return ctx.set_timer(Start{Task::healthcheck}, config_.probe_every);
+      healthy_at_ = now;
+      if (now < schedule().quiet) ctx.set_timer(Start{Task::healthcheck}, schedule().quiet - now);
+      return;
+    default: return ctx.set_timer(Start{news.task}, config_.probe_every);
+  }
+}
+
+void Server::server_ended(Ctx& ctx, const Event& news) {
+  const int status = static_cast<int>(news.number);
+  listens_ = false;
+  healthy_at_.reset();
+  role_.clear();
+  if (stopping_) return ctx.exit();
+  done_ = config_.on_exit == OnExit::done && status == 0;
+  if (done_) return;
+  // To stop is a fair answer to a full disk.
+  if (config_.on_exit == OnExit::restart || news.address != 0) {
+    ctx.note("the server " + guest::end_by_status(status) + ", and is restarted");
+    ctx.mark("restarted");
+    return ctx.set_timer(Start{Task::server}, kRestartAfter);
+  }
+  fail(ctx, kKeepsRunning, guest::end_by_status(status) + (status == 0 ? ". The command must stay in the foreground" : ""));
+}
+
+}  // namespace sim::servers

@@ -1,0 +1,58 @@
+// Server: the node of the protocol `servers`. It does what a service manager would: it installs and starts a command, asks whether
+// it is healthy, and stops it.
+#pragma once
+
+#include "tools/programs/servers/host.hpp"
+
+namespace sim::servers {
+
+/// Timer: this task starts, or starts again.
+struct Start {
+  Task task{};
+  SIM_DESCRIBE(Start, task)
+};
+
+class Server : public Host {
+ public:
+  explicit Server(const Config& config) : Host(config) {}
+
+  using Inbox = InboxWith<Start, AreYouReady, Stopping>;
+  using Host::on;
+  void on(Ctx& ctx, const Start& timer);
+  void on(Ctx& ctx, NodeId from, const AreYouReady&) const;
+  void on(Ctx& ctx, NodeId, const Stopping&);
+
+  const std::string& role() const { return role_; }
+  /// What it lacks to be ready, without a subject. Empty: nothing. A health check counts only if it has passed at `since` or later.
+  std::string why_not_ready(Time since) const;
+
+  static constexpr std::string_view type_name() { return "Server"; }
+  static constexpr std::string_view field_list() { return "role, listens, healthy_at"; }
+  template <class Visitor>
+  void fields(Visitor&& visitor) const {
+    visitor(role_, listens_, healthy_at_);
+  }
+  friend bool operator==(const Server& a, const Server& b) {
+    return a.role_ == b.role_ && a.listens_ == b.listens_ && a.healthy_at_ == b.healthy_at_ && a.running_ == b.running_;
+  }
+
+ private:
+  std::vector<std::string> awaited(const Ctx& ctx) const override;
+  const std::string& cluster(const Ctx& ctx) const override { return ctx.group(); }
+  void begin(Ctx& ctx) override;
+  void hear(Ctx& ctx, const Event& news) override;
+  void read_log(const std::string& line) override;
+
+  void launch(Ctx& ctx, Task task);
+  void installed(Ctx& ctx);
+  void server_ended(Ctx& ctx, const Event& news);
+
+  std::set<Task> running_;
+  std::string role_;
+  bool listens_ = false;
+  std::optional<Time> healthy_at_;
+  bool done_ = false;  // it was a job
+  bool stopping_ = false;
+};
+
+}  // namespace sim::servers

@@ -1,0 +1,147 @@
+#include "tools/programs/servers/spec.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/check/measure_names.hpp"
+#include "sim/check/no_evidence.hpp"
+#include "sim/check/spec.hpp"
+#include "tools/host/os/programs.hpp"
+#include "tools/programs/servers/client.hpp"
+#include "tools/programs/servers/server.hpp"
+
+namespace sim::servers {
+
+namespace {
+
+using Servers = check::Cluster<Server>;
+
+/// A step of a machine takes about 100 us, and its start 0.3 s. An ordinary event takes 0.3 us.
+constexpr check::Costs kCosts{.event = 300, .start = 1'000'000};
+/// TCP alone may need half as long as a partition has lasted.
+constexpr Duration kRecovery = 20_s;
+
+std::vector<NodeId> clients_of(const Servers& servers) {
+  std::vector<NodeId> out;
+  for (const NodeId id : servers.members("clients")) {
+    const Client* client = servers.other<Client>(id);
+    if (client != nullptr && std::ranges::equal(servers.members(client->target()), servers.members())) out.push_back(id);
+  }
+  return out;
+}
+
+/// Servers and clients.
+std::vector<NodeId> hosts_of(const Servers& servers) {
+  std::vector<NodeId> out(servers.members().begin(), servers.members().end());
+  std::ranges::copy(clients_of(servers), std::back_inserter(out));
+  return out;
+}
+
+check::Violation service_returns(const Servers& servers, NodeId) {
+  const std::vector<NodeId> clients = clients_of(servers);
+  bool evidence = !clients.empty();
+  for (const NodeId id : servers.members()) {
+    if (!servers.up(id)) continue;  // a fault has left it down
+    const Server& server = servers.node(id);
+    const std::string lacks = server.why_not_ready(server.schedule().quiet);
+    if (!lacks.empty()) return servers.name(id) + " " + lacks + server.last_words();
+    evidence =
+        evidence || server.config().port != 0 || !server.config().healthcheck.empty() || server.config().on_exit == OnExit::done;
+  }
+  for (const NodeId id : clients) {
+    const Client& client = *servers.other<Client>(id);
+    if (const std::string lacks = client.why_not_served(); servers.up(id) && !lacks.empty()) return servers.name(id) + " " + lacks;
+  }
+  return evidence ? check::Violation() : check::no_evidence("the system has no port, no healthcheck and no clients");
+}
+
+Value remarks_of(const Servers& servers) {
+  std::vector<std::pair<std::string, std::vector<std::string>>> names;  // by remark
+  for (const NodeId id : hosts_of(servers)) {
+    for (const std::string& remark : servers.saved<Remains>(id).remarks) {
+      auto known = std::ranges::find_if(names, [&](const auto& it) { return it.first == remark; });
+      if (known == names.end()) known = names.insert(known, {remark, {}});
+      known->second.push_back(servers.name(id));
+    }
+  }
+  Value::List out;
+  for (const auto& [remark, who] : names) out.emplace_back(fmt::format("{} {}", fmt::join(who, ", "), remark));
+  return out;
+}
+
+std::string save_files(const Servers& servers) {
+  std::string out;
+  for (const NodeId id : hosts_of(servers)) {
+    const std::string folder = cli::folder_for_nodes() + "/" + servers.name(id);
+    const guest::Moment now{.steady = servers.steady_clock(id).ns, .wall = servers.clock(id).ns};
+    const std::string failure =
+        Host::save_files(servers.saved<Remains>(id), servers.saved<DiskCondition>(id), servers.up(id), now, folder);
+    if (!failure.empty()) out += fmt::format("{}: {}\n", servers.name(id), failure);
+  }
+  return out;
+}
+
+std::string_view role_of(const Server& server) { return server.role(); }
+
+template <Load L>
+check::WorkloadInfo workload(std::string name, std::string doc, check::WorkloadKind kind = check::WorkloadKind::own) {
+  return {std::move(name), std::move(doc), kind, [](const check::Workload& given) { return NodeBox(Client(L, given)); }};
+}
+
+check::SystemInfo servers() {
+  check::Spec<Server> spec("servers", "real servers, unchanged, on simulated sockets and disks");
+  spec.config<Config>(
+      {{"command", "the shell line that runs the server, in the foreground. The command line must allow it: --allow /bin/sh"},
+       {"setup", "a shell line that runs before it, once for each fresh disk. What it writes is durable"},
+       {"env", "environment variables, as NAME=value"},
+       {"files", "files and folders that are copied into /node, or PATH:TARGET. A path counts from the folder of the scenario"},
+       {"visible", "folders of the real host that it can read, besides /usr, /opt, /home and the like"},
+       {"port", "it is ready when it listens on this TCP port; 0: at once"},
+       {"healthcheck", "a shell line: it is ready when this exits with 0. It runs after each start, and after the faults"},
+       {"role", "a shell line. Each line that it prints is the node's role from then on. It runs again when it has ended"},
+       {"role_lines", "as ROLE=TEXT: the node has this role after a line of its log with this text"},
+       {"probe_every", "the pause between two runs of healthcheck, or of role"},
+       {"depends_on", "systems whose nodes must be ready before its first start"},
+       {"on_exit", "if the command ends: a violation, a restart after 1s, or with the code 0 it is done and ready"},
+       {"client", "the shell line of the clients' program, which reads a line for each operation and writes one for its outcome"},
+       {"test", "the shell line that the workload script runs. Its exit code is the verdict"},
+       {"file_system", "ext4: the sync of a file makes its name durable too; posix: only that of its directory does"},
+       {"cpu_seconds", "after this processor time without a system call, a program counts as looping"}});
+  spec.costs(kCosts).watches_all().role<role_of>();
+  spec.conformance(kKeepsRunning, "no server ends by itself, loops, or floods its log");
+  spec.conformance(kCanBeSimulated, "the programs can be started, and wait in no system call that is not simulated");
+  spec.conformance(kSpeaksTheProtocol, "each client program answers each operation with one line of the right form");
+  spec.conformance(kTestPasses, "each test script exits with 0 before the run ends");
+  spec.sometimes("restarted", "a server has ended by itself, and was started again");
+  spec.eventually("service-returns", "all servers are ready, and each client has had a success", service_returns, kRecovery);
+  spec.measure(check::kRemarks, "what the programs have done that is not simulated", remarks_of);
+  spec.show(cli::kNodeFiles, "saves the log and the files of each node", save_files);
+
+  std::vector<check::WorkloadInfo> workloads{
+      workload<Load::keyed>("kv", "get, put, cas, append and delete on keys", check::WorkloadKind::kv),
+      workload<Load::keyed>("register", "get and put of one key", check::WorkloadKind::reg),
+      workload<Load::keyed>("cas-register", "get, put and cas of one key", check::WorkloadKind::cas_register),
+      workload<Load::set>("set", "add an element, and read all; it ends with a read"),
+      workload<Load::counter>("counter", "add to a counter, and read it; it ends with a read"),
+      workload<Load::unique_ids>("unique-ids", "generate an id"),
+      workload<Load::script>("script", "runs the setting test once")};
+  spec.history("linearizable-kv", "kv")
+      .history("set-full", "set")
+      .history("counter", "counter")
+      .history("unique-ids", "unique-ids");
+  for (const char* isolation : {"strict-serializable", "serializable", "snapshot-isolation", "read-committed"}) {
+    const std::string name = fmt::format("{}-list-append", isolation);
+    spec.history(name, name);
+    workloads.push_back(workload<Load::list_append>(name, fmt::format("transactions on lists, judged as {}", isolation)));
+  }
+  check::SystemInfo out = spec.info();
+  out.workloads = std::move(workloads);
+  return out;
+}
+
+}  // namespace
+
+}  // namespace sim::servers
+
+void faultline_add_servers(sim::check::Catalog& catalog) { catalog.add(sim::servers::servers()); }
