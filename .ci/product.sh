@@ -89,6 +89,12 @@ real_proxies() {
   python3 -B tests/proxies/compare.py build/release/bin/simulate "$logs/proxies.json"
 }
 
+# All examples of real servers. The first tier has one seed of etcd and Redis.
+real_servers() {
+  FAULTLINE_SOURCE_DIR=$checkout SIMULATE=$checkout/build/release/bin/simulate \
+    sh "$checkout/tests/servers/examples.sh" 5 redis etcd nats postgres zookeeper own
+}
+
 # One digest from both. The build of clang++ fills the variables that nobody initialised with patterns.
 two_compilers() {
   use_sanitized_build

@@ -110,6 +110,7 @@ install(TARGETS simulate DESTINATION bin COMPONENT engine)
 install(TARGETS module_host DESTINATION lib/faultline COMPONENT engine)
 install(TARGETS ${modules} DESTINATION lib/faultline COMPONENT engine OPTIONAL)  # the target `libraries` does not wait for them
 install(DIRECTORY ${PROJECT_BINARY_DIR}/lib/faultline/bin DESTINATION lib/faultline COMPONENT engine)
+install(DIRECTORY tools/programs/servers/compose/images DESTINATION lib/faultline COMPONENT engine)
 install(DIRECTORY tools/programs/mpi/runtime/include DESTINATION lib/faultline COMPONENT engine)
 install(DIRECTORY tools/programs/openmp/runtime/include DESTINATION lib/faultline/openmp COMPONENT engine)
 install(FILES ${PROJECT_BINARY_DIR}/lib/faultline/index.tsv DESTINATION lib/faultline COMPONENT engine)

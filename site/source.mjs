@@ -71,7 +71,7 @@ function sourcesOf(folder) {
 }
 
 const systems = readdirSync(path.join(root, 'protocols'), {recursive: true, encoding: 'utf8'})
-    .filter(file => file.endsWith('/index.tsv')).map(file => `protocols/${path.dirname(file)}`).concat('tools/programs/maelstrom');
+    .filter(file => file.endsWith('/index.tsv')).map(file => `protocols/${path.dirname(file)}`).concat('tools/programs/maelstrom', 'tools/programs/servers');
 
 /**
  * The folder of a protocol's system.

@@ -15,6 +15,10 @@ faultline_catch_tests(tool_tests FILES ${tool_tests} USES tool_export tool_check
 faultline_catch_tests(states_tests FILES unit/states_*test.cpp USES tool_search)
 faultline_catch_tests(seats_tests FILES unit/seats_test.cpp USES raft)
 faultline_catch_tests(maelstrom_tests FILES maelstrom/*_test.cpp USES maelstrom)
+if(TARGET tools_programs_servers_machine)
+  faultline_catch_tests(servers_tests FILES servers/*_test.cpp USES maelstrom)
+  target_sources(servers_tests PRIVATE ../tools/programs/servers/machine/volume.cpp)
+endif()
 target_sources(tool_tests PRIVATE $<TARGET_OBJECTS:viz_model>)
 # Tests of one topic are compiled together: most of their time goes into the same headers. The tests of the checkers stay apart,
 # because their helpers have the same names.
@@ -61,6 +65,12 @@ if(TARGET simulate)
   endforeach()
   set_tests_properties(cli.soak cli.sweep_ranks PROPERTIES LABELS "cli;sweeps;long")
 endif()
+
+# Two of the examples of real servers. CI's full tier runs all, with more seeds.
+foreach(folder IN ITEMS etcd redis)
+  faultline_script_test(servers.${folder} ${CMAKE_CURRENT_SOURCE_DIR}/servers/examples.sh 1 ${folder})
+  set_tests_properties(servers.${folder} PROPERTIES LABELS long TIMEOUT 900 PROCESSORS 2)
+endforeach()
 
 # The two promises to the users of releases. tests/released has what each release stored and offered.
 set(released ${CMAKE_CURRENT_SOURCE_DIR}/released)
@@ -172,7 +182,7 @@ if(FAULTLINE_SANITIZE MATCHES fuzzer)
     if(stem STREQUAL "runs")
       target_link_libraries(fuzz_${stem} PRIVATE protocols_catalog)
     elseif(stem STREQUAL "manifests")
-      target_link_libraries(fuzz_${stem} PRIVATE tools_manifests)
+      target_link_libraries(fuzz_${stem} PRIVATE tools_programs_servers_compose)
     elseif(stem STREQUAL "spans")
       target_link_libraries(fuzz_${stem} PRIVATE tools_traces)
     elseif(stem STREQUAL "baselines")

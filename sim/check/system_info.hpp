@@ -176,6 +176,7 @@ struct SystemInfo {
   /// A sentence about a name in these settings that the scenario does not have, or "". nullptr: they name nothing.
   std::string (*wrong_references)(const Value& config, const Surroundings& around) = nullptr;
   bool hands_over_to = false;  ///< its nodes handle admin::HandOverTo
+  bool opaque = false;         ///< its nodes are real servers: shrinking keeps them all, and leaves out no message or timer
 };
 
 }  // namespace sim::check

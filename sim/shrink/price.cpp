@@ -18,6 +18,10 @@ bool is_dear(const Scenario& scenario) {
   return costs.event > 1 || costs.start > 0;
 }
 
+bool is_opaque(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.systems, [](const SystemPlan& system) { return system.protocol->opaque; });
+}
+
 std::uint64_t cost_of_last_event(const Run& run) {
   const Step& step = run.world().last();
   const check::SystemInfo* protocol = step.kind == EventKind::fault ? nullptr : run.protocol_of(step.node);

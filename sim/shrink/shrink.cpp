@@ -355,6 +355,8 @@ Result<Shrunk> shrink(ShrinkCase failing, const Registry& registry, const Shrink
   ShrinkSearch search({std::move(failing), out.before}, std::move(claim), registry, options);
   if (search.claim().of_promise()) {
     shrink_promise(search);
+  } else if (explore::is_opaque(search.current().scenario)) {
+    shrink_opaque(search);
   } else {
     shrink_everything(search, options);
   }

@@ -217,7 +217,7 @@ void shrink_faults(ShrinkSearch& search) {
           const std::vector<std::uint32_t> without = fewer.faults;
           const bool nothing_new =
               !search.fair() && search.attempt_nothing_new(without, kept, Sameness::exact, search.size().events);
-          if (!nothing_new && !search.attempt(std::move(fewer), search.size().events)) return false;
+          if (!nothing_new && !search.attempt(std::move(fewer), search.most_events())) return false;
           faults.erase(faults.begin() + static_cast<std::ptrdiff_t>(begin), faults.begin() + static_cast<std::ptrdiff_t>(end));
           kept = keys_without(search.happenings().events, 0, 0, Sameness::exact);
           return true;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/shrink/price.hpp"
 #include "sim/shrink/shrink.hpp"
 
 namespace sim {
@@ -111,7 +112,9 @@ class ShrinkSearch {
   /// Whether the budget is used up or the watcher has stopped the search. Then nothing is tried any more.
   bool stopped() const { return stopped_; }
   /// As in ShrinkOptions. Then no message or timer is left out.
-  bool fair() const { return options_->fair || claim_.of_promise(); }
+  bool fair() const { return options_->fair || claim_.of_promise() || explore::is_opaque(current().scenario); }
+  /// How many a run may have with fewer faults. Real servers have more events when they are up than when they are down.
+  std::uint64_t most_events() const { return size().events * (explore::is_opaque(current().scenario) ? 10 : 1); }
   void begin_stage(std::string_view name) { stage_ = name; }
 
   /// Whether the candidate fails by the claim within `most` events. If so, it becomes the current one.
@@ -190,6 +193,8 @@ void tidy(ShrinkSearch& search, const Value& original);
 void shrink_duration(ShrinkSearch& search);
 /// Leaves out faults that the seed planned.
 void shrink_faults(ShrinkSearch& search);
+/// All stages for real servers: fewer faults, fewer operations, an earlier end.
+void shrink_opaque(ShrinkSearch& search);
 /// Leaves out timers and messages, at last one by one. `roughly`: only many at a time, which needs little work. It ends when
 /// `until` thousandths of the budget are used.
 void shrink_events(ShrinkSearch& search, std::uint64_t until, bool roughly = false);

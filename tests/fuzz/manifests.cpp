@@ -7,9 +7,21 @@
 #include "tools/manifests/compose_trials.hpp"
 #include "tools/manifests/knative_trials.hpp"
 #include "tools/manifests/trials.hpp"
+#include "tools/programs/servers/compose/plan.hpp"
+
+namespace {
+
+/// The same holds for `simulate test`.
+void as_real_servers(const std::string& text) {
+  const auto plan = sim::servers::compose::plan_of({{"compose.yaml", text}}, {});
+  if (plan.errors.empty() && plan.scenario.find("systems") == nullptr) std::abort();
+}
+
+}  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   static const sim::Registry registry;
+  as_real_servers(std::string(data, data + size));
   const sim::cli::ManifestCall call{{{"app.yaml", std::string(data, data + size)}}, "app", {}, {}, "app.yaml"};
   sim::cli::Converted out;
   sim::cli::convert_manifests(call, registry, out);

@@ -221,6 +221,17 @@ if [ $# -eq 1 ] && grep -qs -e '^<!-- needs python3 and ptrace -->$' -- "$1"; th
   )
 fi
 
+if [ $# -eq 1 ] && grep -qs -e '^<!-- needs Redis and namespaces -->$' -- "$1"; then
+  (
+    FAULTLINE_SOURCE_DIR=$root SIMULATE=$program
+    # shellcheck source=tests/servers/common.sh
+    . "$root/tests/servers/common.sh"
+    needs redis-server
+    needs_modules redis
+    needs_namespaces
+  )
+fi
+
 failed=0
 case ${1:-} in
   --control) control; control_update ;;

@@ -148,8 +148,9 @@ void add_commands(CLI::App& app, int& argc, char** argv, const Registry& registr
   add_omp(app, program, chosen);
   close_group(app, "If you have a Maelstrom node, or an MPI or OpenMP program");
 
+  add_test(app, program, registry, chosen);
   add_check(app, chosen);
-  close_group(app, "If you have the history of a real system");
+  close_group(app, "If you have real servers, or the history of a real system");
 
   add_completion(app, program, chosen);
   close_group(app, "For your shell");

@@ -19,6 +19,7 @@
 #include "tools/programs/maelstrom/command.hpp"
 #include "tools/programs/mpi/mpirun/command.hpp"
 #include "tools/programs/openmp/omp/command.hpp"
+#include "tools/programs/servers/compose/command.hpp"
 #include "tools/replay/command.hpp"
 #include "tools/run/command.hpp"
 #include "tools/shrink/command.hpp"
@@ -80,6 +81,7 @@ Exit run_mpi_program(const MpirunOptions& options, const Registry& registry) {
 int compile_program(const Wrapper& wrapper, const std::vector<std::string>& words) {
   return IN_TOOL("cc", compile_program)(wrapper, words);
 }
+Exit test_compose(const TestOptions& options, const Registry& registry) { return IN_TOOL("test", test_compose)(options, registry); }
 Exit check_histories(const CheckOptions& options) { return IN_TOOL("check", check_histories)(options); }
 
 namespace lab {

@@ -440,7 +440,7 @@ std::string folded_line(std::size_t hidden, const std::string& about) {
 
 std::string violation_text(const ClaimReport& violation) {
   return fmt::format("violation of {}{}\n           {}\n", red(violation.name),
-                     violation.node.empty() ? "" : " at " + violation.node, wrapped(violation.message, 69, 11));
+                     violation.node.empty() ? "" : " at " + violation.node, wrapped_message(violation.message, 69, 11));
 }
 
 }  // namespace sim::cli

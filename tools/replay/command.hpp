@@ -22,6 +22,7 @@ struct ReplayOptions {
   bool verbose = false;
   std::optional<std::uint64_t> seed;  ///< these two are for a scenario or manifests
   std::vector<std::string> sets;
+  std::string files{};  ///< the folder for the files of real servers; empty: one that is named after the event
 };
 
 extern "C" Exit replay_bundle(const ReplayOptions& options, const Registry& registry);

@@ -2,14 +2,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 
 #include "sim/core/words.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/shrink/look.hpp"
+#include "sim/shrink/price.hpp"
 #include "tools/explain/look_text.hpp"
 #include "tools/explain/survey.hpp"
 #include "tools/host/os/exit.hpp"
+#include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/running.hpp"
 #include "tools/host/report/table.hpp"
@@ -192,6 +195,25 @@ std::optional<std::string> offered_text(const OpenedBundle& opened, const std::s
   return out;
 }
 
+/// Leaves the files and logs of real servers in a new folder, and returns its name. Empty: the scenario has none.
+Result<std::string> save_node_files(const OpenedBundle& opened, const ReplayOptions& options, EventId moment) {
+  if (options.until.empty() || !explore::is_opaque(opened.scenario)) {
+    if (!options.files.empty()) return Error{"", "--files: only real servers have files, and this run has none"};
+    return std::string();
+  }
+  std::error_code error;
+  const std::string usual = fmt::format("at-{}", index(moment));
+  std::string folder = options.files.empty() ? usual : options.files;
+  for (int n = 2; options.files.empty() && std::filesystem::exists(folder, error); ++n) folder = fmt::format("{}-{}", usual, n);
+  std::filesystem::create_directories(folder, error);
+  if (error) return Error{"", fmt::format("{}: cannot make this folder: {}", folder, error.message())};
+  if (!std::filesystem::is_empty(folder, error)) return Error{"", fmt::format("--files {}: this folder is not empty", folder)};
+  set_folder_for_nodes(std::filesystem::absolute(folder, error));
+  const std::string failures = offered_text(opened, kNodeFiles, moment).value_or("");
+  if (!failures.empty()) complain("no files of " + failures.substr(0, failures.size() - 1));
+  return folder;
+}
+
 }  // namespace
 
 std::string step_text(const Survey& survey, const Look& look) {
@@ -225,7 +247,7 @@ Exit show_nodes(const OpenedBundle& opened, const ReplayOptions& options) {
   Value::Map texts;
   for (const std::string& name : options.show) {
     const bool is_node = std::find(node_names.begin(), node_names.end(), name) != node_names.end();
-    const auto text = is_node ? std::nullopt : offered_text(opened, name, moment->event);
+    const auto text = is_node || name == kNodeFiles ? std::nullopt : offered_text(opened, name, moment->event);
     if (text) texts.emplace_back(name, *text);
     if (!text) names.push_back(name);
   }
@@ -239,17 +261,24 @@ Exit show_nodes(const OpenedBundle& opened, const ReplayOptions& options) {
     return Exit::usage;
   }
   std::erase_if(all, absent);
+  const auto folder = save_node_files(opened, options, moment->event);
+  if (!folder) {
+    complain(folder.error().what);
+    return Exit::usage;
+  }
   if (options.json) {
     Value::List seen;
     for (const Seen& one : all) seen.push_back(seen_value(*whole, one));
-    print(json_report({{"scenario", Value(opened.scenario.name)},
+    Value::Map members{{"scenario", Value(opened.scenario.name)},
                        {"seed", count(opened.bundle.seed)},
                        {"t", Value(moment->at.ns)},
                        {"event", count(index(moment->event))},
                        {"end", Value(moment->event == whole->last())},
                        {"beyond_end", Value(moment->beyond)},
                        {"nodes", Value(std::move(seen))},
-                       {"shown", Value(std::move(texts))}}));
+                       {"shown", Value(std::move(texts))}};
+    if (!folder->empty()) members.emplace_back("files", *folder);
+    print(json_report(std::move(members)));
     return Exit::ok;
   }
   std::string text = head_of(opened) + moment_text(*moment) + "\n";
@@ -261,6 +290,7 @@ Exit show_nodes(const OpenedBundle& opened, const ReplayOptions& options) {
     for (const auto& [name, shown] : texts) text += "\n" + *shown.text();
     for (const Seen& seen : all) text += node_text(*whole, seen, moment->at);
   }
+  if (!folder->empty()) text += fmt::format("\nfiles      {0}/NODE/log and {0}/NODE/files\n", *folder);
   print(text);
   return Exit::ok;
 }

@@ -32,6 +32,11 @@ void add_replay(CLI::App& app, const Registry& registry, Action& chosen) {
           "--follow", options->follow,
           "Show which events led to an event. WHEN is its number, a time (the\nlast event up to then), or the word violation")
       ->type_name("WHEN");
+  command
+      ->add_option("--files", options->files,
+                   "With --until: a new folder for the files and logs of real servers.\nDefault: at-EVENT")
+      ->type_name("DIR")
+      ->needs("--until");
   command->add_option("--hops", options->hops, "With --follow: the maximum number of events to show")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{INT64_MAX}))
       ->type_name("N")

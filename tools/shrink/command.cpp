@@ -5,6 +5,7 @@
 
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/shrink/price.hpp"
 #include "sim/shrink/shrink.hpp"
 #include "tools/explain/infection_text.hpp"
 #include "tools/explain/story.hpp"
@@ -49,6 +50,9 @@ class ShrinkProgress final : public ShrinkWatcher {
   double until_;
   double said_ = 0;
 };
+
+/// A run of real servers takes seconds, so they get some minutes.
+std::uint64_t work_for(const Scenario& scenario) { return ShrinkOptions{}.work * (explore::is_opaque(scenario) ? 4 : 1); }
 
 /// "bug.json" becomes "bug.min.json".
 std::string small_name(const std::string& path) {
@@ -158,7 +162,7 @@ Exit shrink_bundle(const ShrinkArguments& arguments, const Registry& registry) {
   auto shrunk = [&] {
     ShrinkProgress progress(*seconds);
     return shrink({opened->scenario, opened->bundle.seed, opened->decisions}, registry,
-                  {.runs = arguments.runs, .watcher = &progress});
+                  {.runs = arguments.runs, .work = work_for(opened->scenario), .watcher = &progress});
   }();
   if (!shrunk) {
     complain(fmt::format("{}: {}: there is nothing to shrink", arguments.path, shrunk.error().what));

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The workload `cas-register` on etcd. With READS=serializable, a member answers reads from its own state."""
+# mypy: disable-error-code="import"
 import json
 import os
 import sys

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The workload `set` on Redis. With the argument `sentinel`, it asks the Sentinel of its server for the primary."""
+# mypy: disable-error-code="import"
 import json
 import os
 import sys

@@ -161,6 +161,18 @@ std::string wrapped(std::string_view text, std::size_t width, std::size_t indent
   return out;
 }
 
+std::string wrapped_message(std::string_view text, std::size_t width, std::size_t indent) {
+  constexpr std::string_view quotation = "\n  ";
+  std::size_t end = std::min(text.find(quotation), text.size());
+  std::string out = wrapped(text.substr(0, end), width, indent);
+  while (end < text.size()) {
+    const std::size_t begin = end + quotation.size();
+    end = std::min(text.find(quotation, begin), text.size());
+    out.append("\n").append(indent + 2, ' ').append(text.substr(begin, end - begin));
+  }
+  return out;
+}
+
 double wall_seconds() { return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count(); }
 
 double processor_seconds() {

@@ -44,6 +44,8 @@ std::string brief(Duration d);
 /// Breaks text at spaces into lines of at most `width`. Each line after the first is indented by `indent` spaces. The first line
 /// is meant to follow `before` other characters.
 std::string wrapped(std::string_view text, std::size_t width, std::size_t indent, std::size_t before = 0);
+/// The same for the message of a violation. Each line of it that begins with two spaces is a quotation, and stays a line.
+std::string wrapped_message(std::string_view text, std::size_t width, std::size_t indent);
 
 /// A line on stderr with the progress of long work. It appears only on a terminal and only after a second. It changes ten times
 /// per second.

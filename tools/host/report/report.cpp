@@ -209,7 +209,7 @@ std::string verdict_text(const Scenario& scenario, const Report& report) {
       fmt::format("verdict    {} {}{}{}\n           at {:.6f}s, event {}{}\n", red("violation of"), bold(violation->name), where,
                   warnings, static_cast<double>(violation->at.ns) / 1e9, grouped(index(violation->event)),
                   scenario.expect && *scenario.expect == violation->name ? ", as expected" : "");
-  return out + "           " + wrapped(violation->message, 69, 11) + "\n";
+  return out + "           " + wrapped_message(violation->message, 69, 11) + "\n";
 }
 
 Value time_value(Time t) { return Value(static_cast<double>(t.ns) / 1e9); }

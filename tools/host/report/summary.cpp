@@ -102,7 +102,7 @@ ScreenPart measures_part(const Report& report) {
   std::map<std::string, std::size_t> seen;
   std::multimap<std::size_t, std::string> by_rank;
   for (const MeasureReport& measure : report.measures) {
-    if (measure.value.is_nil() || has_own_place(measure)) continue;
+    if (measure.value.is_nil() || has_own_place(measure) || is_remarks(measure)) continue;
     const std::string value = measure_text(measure.value);
     const std::string whole = fmt::format("{:<28} {}", measure.name, value);
     const std::string line = clipped(whole, kAfterLabel);

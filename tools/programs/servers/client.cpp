@@ -22,9 +22,7 @@ constexpr Duration kPauseAfterFailure = 50_ms;
 
 void Client::on(Ctx& ctx, const check::Roster& roster) {
   Host::on(ctx, roster);
-  // The loader has reported the mistakes of the settings.
-  if (const auto settings = parse_json(roster.settings.at(target())); settings && !settings->is_nil())
-    check::read_config(config_, *settings, "");
+  config_ = config_in(roster.settings.at(target()));
 }
 
 void Client::start(Ctx& ctx) {

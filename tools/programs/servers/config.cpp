@@ -1,9 +1,12 @@
 #include "tools/programs/servers/config.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <filesystem>
 #include <set>
 
+#include "sim/check/config.hpp"
+#include "sim/scenario/json.hpp"
 #include "tools/programs/servers/wire/event.hpp"
 
 namespace sim::servers {
@@ -13,6 +16,11 @@ namespace {
 bool is_assignment(const std::string& text) {
   const std::size_t equals = text.find('=');
   return equals != std::string::npos && equals > 0;
+}
+
+bool is_host_name(const std::string& text) {
+  const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-'; };
+  return !text.empty() && std::ranges::all_of(text, fits);
 }
 
 /// Whether the first start of `from` waits for `wanted`.
@@ -29,9 +37,18 @@ Copy copy_in(const std::string& entry) {
   const std::size_t colon = entry.rfind(':');
   const std::string source = entry.substr(0, colon);
   const std::string own_name = std::filesystem::path(source.substr(0, source.find_last_not_of('/') + 1)).filename();
-  const std::filesystem::path target =
-      std::filesystem::path(kHome) / (colon == std::string::npos ? own_name : entry.substr(colon + 1));
-  return {source, target.lexically_normal().string()};
+  return {source, on_node(colon == std::string::npos ? own_name : entry.substr(colon + 1))};
+}
+
+std::string on_node(const std::string& path) {
+  const std::string whole = (std::filesystem::path(kHome) / path).lexically_normal();
+  return whole.substr(0, std::max<std::size_t>(1, whole.find_last_not_of('/') + 1));
+}
+
+Config config_in(const std::string& json) {
+  Config out;
+  if (const auto settings = parse_json(json); settings && !settings->is_nil()) check::read_config(out, *settings, "");
+  return out;
 }
 
 std::string Config::wrong() const {
@@ -40,7 +57,10 @@ std::string Config::wrong() const {
   if (!std::ranges::all_of(role_lines, is_assignment)) return "each entry of \"role_lines\" is ROLE=text of a line in the log";
   if (std::ranges::any_of(files, [](const std::string& entry) { return copy_in(entry).source.empty(); }))
     return "each entry of \"files\" is a path, or PATH:TARGET";
-  if (probe_every < 10_ms) return "\"probe_every\" is at least 10ms";
+  if (std::ranges::any_of(files, [](const std::string& entry) { return copy_in(entry).target == "/"; }))
+    return "no entry of \"files\" can take the place of /";
+  if (!std::ranges::all_of(aliases, is_host_name)) return "each entry of \"aliases\" has only letters, digits, '.', '_' and '-'";
+  if (std::min(probe_every, probe_timeout) < 10_ms) return R"("probe_every" and "probe_timeout" are at least 10ms)";
   if (cpu_seconds == 0) return "\"cpu_seconds\" is at least 1";
   for (const std::string& folder : visible) {
     if (!folder.starts_with('/') || std::filesystem::path(folder).lexically_normal() == "/")

@@ -24,20 +24,26 @@ struct Config {
   std::string setup{};
   std::vector<std::string> env{};
   std::vector<std::string> files{};
+  std::vector<std::string> folders{};
   std::vector<std::string> visible{};
+  std::vector<std::string> aliases{};
   std::uint16_t port = 0;
+  bool listens = false;
   std::string healthcheck{};
   std::string role{};
   std::vector<std::string> role_lines{};
   Duration probe_every = 1_s;
+  Duration probe_timeout = 5_s;
   std::vector<std::string> depends_on{};
+  Duration start_at{};
   OnExit on_exit = OnExit::violation;
+  bool may_finish = false;
   std::string client{};
   std::string test{};
   FileSystem file_system = FileSystem::ext4;
   std::uint32_t cpu_seconds = 10;
-  SIM_DESCRIBE(Config, command, setup, env, files, visible, port, healthcheck, role, role_lines, probe_every, depends_on, on_exit,
-               client, test, file_system, cpu_seconds)
+  SIM_DESCRIBE(Config, command, setup, env, files, folders, visible, aliases, port, listens, healthcheck, role, role_lines,
+               probe_every, probe_timeout, depends_on, start_at, on_exit, may_finish, client, test, file_system, cpu_seconds)
 
   std::string wrong() const;
   std::string wrong_references(const check::Surroundings& around) const;
@@ -50,5 +56,9 @@ struct Copy {
   std::string target;
 };
 Copy copy_in(const std::string& entry);
+/// A path of the settings as an absolute one, on a node.
+std::string on_node(const std::string& path);
+/// Of the "config" of a system as JSON. What is wrong in it keeps its default: the loader reports that.
+Config config_in(const std::string& json);
 
 }  // namespace sim::servers

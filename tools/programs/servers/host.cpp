@@ -62,7 +62,7 @@ void Host::start(Ctx& ctx) {
   if (!ctx.disk().saved(kPayloadType<DiskCondition>)) ctx.save(DiskCondition{});
   // Half an installation is none.
   if (const auto remains = ctx.saved<Remains>(); remains.journal.begun() && !remains.installed) keep(ctx, {});
-  ctx.set_timer(Begin{}, ctx.jitter({}, kLatestStart));
+  ctx.set_timer(Begin{}, std::max(earliest_start(), ctx.steady_now()) - ctx.steady_now() + ctx.jitter({}, kLatestStart));
 }
 
 void Host::on(Ctx& ctx, const Begin&) {
@@ -83,12 +83,15 @@ void Host::on(Ctx&, NodeId from, const Ready&) { ready_.insert(from); }
 
 std::string Host::boot_orders(Ctx& ctx) const {
   std::string hosts = "127.0.0.1 localhost\n";
-  for (const auto& [id, system] : named_nodes(ctx, roster_))
-    hosts += fmt::format("{} {} {}\n", address_text(id), ctx.name_of(id), system);
+  for (const auto& [id, system] : named_nodes(ctx, roster_)) {
+    const Config config = system.empty() ? Config() : config_in(roster_.settings.at(system));
+    hosts += fmt::format("{} {} {} {}\n", address_text(id), ctx.name_of(id), system, fmt::join(config.aliases, " "));
+  }
   std::string out;
   append(out, {.kind = Kind::name, .address = address_of(ctx.self()), .text = ctx.name()});
   append(out, {.kind = Kind::hosts, .text = hosts});
   for (const std::string& folder : config_.visible) append(out, {.kind = Kind::show, .text = folder});
+  for (const std::string& folder : config_.folders) append(out, {.kind = Kind::folder, .text = on_node(folder)});
   for (const std::string& entry : config_.files) {
     const Copy copy = copy_in(entry);
     append(out, {.kind = Kind::copy, .text = copy.source + '\0' + copy.target});

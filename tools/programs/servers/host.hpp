@@ -80,6 +80,7 @@ class Host {
   Host& operator=(const Host&) = default;
   ~Host() = default;
 
+  virtual Time earliest_start() const { return {}; }
   /// The systems that must be ready before begin().
   virtual std::vector<std::string> awaited(const Ctx& ctx) const = 0;
   /// The system whose nodes are $NODES.

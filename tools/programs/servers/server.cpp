@@ -12,6 +12,7 @@ namespace sim::servers {
 namespace {
 
 constexpr Duration kRestartAfter = 1_s;
+constexpr Duration kSettles = 5_s;
 
 }  // namespace
 
@@ -40,6 +41,13 @@ void Server::launch(Ctx& ctx, Task task) {
                                                  {Task::healthcheck, &config_.healthcheck},
                                                  {Task::role, &config_.role}};
   start_task(ctx, task, *lines.at(task));
+  if (task == Task::healthcheck) ctx.set_timer(Overdue{}, config_.probe_timeout);
+}
+
+void Server::on(Ctx& ctx, const Overdue&) {
+  ctx.note("the health check is killed after " + to_text(config_.probe_timeout));
+  order({.kind = Event::Kind::signal, .task = Task::healthcheck, .number = SIGKILL});
+  step(ctx);
 }
 
 void Server::on(Ctx& ctx, const Start& timer) {
@@ -68,6 +76,7 @@ std::string Server::why_not_ready(Time since) const {
   if (!running_.contains(Task::server)) return "does not run";
   if (config_.on_exit == OnExit::done) return "has not ended";
   if (config_.port != 0 && !listens_) return fmt::format("does not listen on port {}", config_.port);
+  if (config_.listens && !listens_) return "does not listen on any port";
   if (!config_.healthcheck.empty() && (!healthy_at_ || *healthy_at_ < since)) return "does not pass its health check";
   return {};
 }
@@ -80,7 +89,7 @@ void Server::read_log(const std::string& line) {
 }
 
 void Server::hear(Ctx& ctx, const Event& news) {
-  if (news.kind == Event::Kind::listening) listens_ = listens_ || news.to_port == config_.port;
+  if (news.kind == Event::Kind::listening) listens_ = listens_ || config_.port == 0 || news.to_port == config_.port;
   if (news.kind == Event::Kind::output) role_ = maelstrom::clipped(news.text, 40);
   if (news.kind != Event::Kind::exited) return;
   running_.erase(news.task);
@@ -93,6 +102,7 @@ void Server::hear(Ctx& ctx, const Event& news) {
       return installed(ctx);
     case Task::server: return server_ended(ctx, news);
     case Task::healthcheck:
+      ctx.cancel_timer(Overdue{});
       // It is asked until it passes: after each start, and when the faults have stopped.
       if (!succeeded) return ctx.set_timer(Start{Task::healthcheck}, config_.probe_every);
       healthy_at_ = now;
@@ -108,14 +118,17 @@ void Server::server_ended(Ctx& ctx, const Event& news) {
   healthy_at_.reset();
   role_.clear();
   if (stopping_) return ctx.exit();
-  done_ = config_.on_exit == OnExit::done && status == 0;
+  done_ = (config_.on_exit == OnExit::done || config_.may_finish) && status == 0;
   if (done_) return;
   // To stop is a fair answer to a full disk.
   if (config_.on_exit == OnExit::restart || news.address != 0) {
     ctx.note("the server " + guest::end_by_status(status) + ", and is restarted");
     ctx.mark("restarted");
+    last_end_ = guest::end_by_status(status);
+    ctx.set_timer(Settled{}, kSettles);
     return ctx.set_timer(Start{Task::server}, kRestartAfter);
   }
+  if (config_.on_exit == OnExit::done) return fail(ctx, kTestPasses, guest::end_by_status(status));
   fail(ctx, kKeepsRunning, guest::end_by_status(status) + (status == 0 ? ". The command must stay in the foreground" : ""));
 }
 

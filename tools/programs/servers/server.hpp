@@ -12,19 +12,32 @@ struct Start {
   SIM_DESCRIBE(Start, task)
 };
 
+/// Timers: a health check takes too long; a server that was restarted has run for a while.
+struct Overdue {
+  SIM_DESCRIBE(Overdue)
+};
+struct Settled {
+  SIM_DESCRIBE(Settled)
+};
+
 class Server : public Host {
  public:
   explicit Server(const Config& config) : Host(config) {}
 
-  using Inbox = InboxWith<Start, AreYouReady, Stopping>;
+  using Inbox = InboxWith<Start, Overdue, Settled, AreYouReady, Stopping>;
   using Host::on;
   void on(Ctx& ctx, const Start& timer);
+  void on(Ctx& ctx, const Overdue&);
+  void on(Ctx&, const Settled&) { last_end_.clear(); }
   void on(Ctx& ctx, NodeId from, const AreYouReady&) const;
   void on(Ctx& ctx, NodeId, const Stopping&);
 
   const std::string& role() const { return role_; }
   /// What it lacks to be ready, without a subject. Empty: nothing. A health check counts only if it has passed at `since` or later.
   std::string why_not_ready(Time since) const;
+
+  /// How it has ended by itself, if that was only a moment ago. Otherwise empty.
+  const std::string& last_end() const { return last_end_; }
 
   static constexpr std::string_view type_name() { return "Server"; }
   static constexpr std::string_view field_list() { return "role, listens, healthy_at"; }
@@ -37,6 +50,7 @@ class Server : public Host {
   }
 
  private:
+  Time earliest_start() const override { return Time{} + config_.start_at; }
   std::vector<std::string> awaited(const Ctx& ctx) const override;
   const std::string& cluster(const Ctx& ctx) const override { return ctx.group(); }
   void begin(Ctx& ctx) override;
@@ -51,7 +65,8 @@ class Server : public Host {
   std::string role_;
   bool listens_ = false;
   std::optional<Time> healthy_at_;
-  bool done_ = false;  // it was a job
+  std::string last_end_;
+  bool done_ = false;  // it was a job, or has finished
   bool stopping_ = false;
 };
 

@@ -46,8 +46,10 @@ check::Violation service_returns(const Servers& servers, NodeId) {
     const Server& server = servers.node(id);
     const std::string lacks = server.why_not_ready(server.schedule().quiet);
     if (!lacks.empty()) return servers.name(id) + " " + lacks + server.last_words();
-    evidence =
-        evidence || server.config().port != 0 || !server.config().healthcheck.empty() || server.config().on_exit == OnExit::done;
+    if (!server.last_end().empty())
+      return fmt::format("{} still ends and is restarted: it {}{}", servers.name(id), server.last_end(), server.last_words());
+    const Config& config = server.config();
+    evidence = evidence || config.port != 0 || config.listens || !config.healthcheck.empty() || config.on_exit == OnExit::done;
   }
   for (const NodeId id : clients) {
     const Client& client = *servers.other<Client>(id);
@@ -96,14 +98,20 @@ check::SystemInfo servers() {
        {"setup", "a shell line that runs before it, once for each fresh disk. What it writes is durable"},
        {"env", "environment variables, as NAME=value"},
        {"files", "files and folders that are copied into /node, or PATH:TARGET. A path counts from the folder of the scenario"},
+       {"folders", "empty folders on its disk. They and the targets of files may also lie below /usr or /opt"},
        {"visible", "folders of the real host that it can read, besides /usr, /opt, /home and the like"},
-       {"port", "it is ready when it listens on this TCP port; 0: at once"},
+       {"aliases", "further host names of the system"},
+       {"port", "it is ready when it listens on this TCP port; 0: none"},
+       {"listens", "it is ready when it listens on any TCP port"},
        {"healthcheck", "a shell line: it is ready when this exits with 0. It runs after each start, and after the faults"},
        {"role", "a shell line. Each line that it prints is the node's role from then on. It runs again when it has ended"},
        {"role_lines", "as ROLE=TEXT: the node has this role after a line of its log with this text"},
        {"probe_every", "the pause between two runs of healthcheck, or of role"},
+       {"probe_timeout", "a health check that takes longer has failed"},
        {"depends_on", "systems whose nodes must be ready before its first start"},
+       {"start_at", "it does not start before this time"},
        {"on_exit", "if the command ends: a violation, a restart after 1s, or with the code 0 it is done and ready"},
+       {"may_finish", "the code 0 is a proper end, whatever on_exit says"},
        {"client", "the shell line of the clients' program, which reads a line for each operation and writes one for its outcome"},
        {"test", "the shell line that the workload script runs. Its exit code is the verdict"},
        {"file_system", "ext4: the sync of a file makes its name durable too; posix: only that of its directory does"},
@@ -112,7 +120,7 @@ check::SystemInfo servers() {
   spec.conformance(kKeepsRunning, "no server ends by itself, loops, or floods its log");
   spec.conformance(kCanBeSimulated, "the programs can be started, and wait in no system call that is not simulated");
   spec.conformance(kSpeaksTheProtocol, "each client program answers each operation with one line of the right form");
-  spec.conformance(kTestPasses, "each test script exits with 0 before the run ends");
+  spec.conformance(kTestPasses, "each test script and each job exits with 0");
   spec.sometimes("restarted", "a server has ended by itself, and was started again");
   spec.eventually("service-returns", "all servers are ready, and each client has had a success", service_returns, kRecovery);
   spec.measure(check::kRemarks, "what the programs have done that is not simulated", remarks_of);
@@ -137,6 +145,7 @@ check::SystemInfo servers() {
   }
   check::SystemInfo out = spec.info();
   out.workloads = std::move(workloads);
+  out.opaque = true;
   return out;
 }
 

@@ -81,7 +81,7 @@ bool are_one_file(const std::string& a, const std::string& b) {
 
 std::string path_in_call(const guest::Thread& t, int folder, long address) {
   constexpr std::string_view self = "/proc/self/";
-  const std::string path = text_in_call(t, address);
+  std::string path = text_in_call(t, address);
   const std::string own = "/proc/" + std::to_string(t.tid) + "/";
   if (path.starts_with(self)) return own + path.substr(self.size());
   if (path.starts_with('/')) return path;

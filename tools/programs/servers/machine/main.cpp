@@ -24,6 +24,7 @@ Layout layout_in(const std::vector<Event>& request) {
     }
     if (event.kind == Event::Kind::hosts) layout.hosts = event.text;
     if (event.kind == Event::Kind::show) layout.shown.push_back(event.text);
+    if (event.kind == Event::Kind::folder) layout.folders.push_back(event.text);
     if (event.kind == Event::Kind::copy) {
       const std::size_t zero = event.text.find('\0');
       layout.copies.emplace_back(event.text.substr(0, zero), event.text.substr(zero + 1));

@@ -58,11 +58,15 @@ void bind_mount(const fs::path& source, const fs::path& target) {
   require(mount(source.c_str(), target.c_str(), nullptr, MS_BIND | MS_REC, nullptr) == 0, "mounting " + target.string());
 }
 
-void show_folder(const fs::path& source, const fs::path& target) {
+void show(const fs::path& source, const fs::path& target) {
   constexpr long kMountSetattr = 442;  // since Linux 5.12
   constexpr long kRecursive = 0x8000;
   constexpr std::array<std::uint64_t, 4> kReadOnly{1, 0, 0, 0};
-  fs::create_directories(target);
+  if (fs::is_directory(source)) {
+    fs::create_directories(target);
+  } else {
+    require(write_text(target, ""), "writing " + target.string());
+  }
   bind_mount(source, target);
   require(syscall(kMountSetattr, AT_FDCWD, target.c_str(), kRecursive, kReadOnly.data(), sizeof kReadOnly) == 0,
           "mount_setattr of Linux 5.12");
@@ -113,15 +117,24 @@ void copy_tree(const fs::path& source, const fs::path& target) {
   for (const fs::path& entry : entries_of(source)) copy_tree(entry, target / entry.filename());
 }
 
+/// Shows a path of the real host. The folders on the way to an `own` path belong to the disk, and their other entries are shown.
+void show_around(const std::string& path, const std::vector<std::string>& own) {
+  std::error_code hidden;
+  const fs::file_status kind = fs::symlink_status(real(path), hidden);
+  if (std::ranges::count(own, path) > 0) return;
+  if (fs::is_symlink(kind)) return fs::copy_symlink(real(path), path);
+  if (!fs::is_directory(kind) && !fs::is_regular_file(kind)) return;
+  const auto is_below = [&](const std::string& it) { return it.starts_with(path + "/"); };
+  if (!fs::is_directory(kind) || std::ranges::none_of(own, is_below)) return show(real(path), path);
+  fs::create_directory(path);
+  for (const fs::path& entry : entries_of(real(path))) show_around(path + "/" + entry.filename().string(), own);
+}
+
 void show_programs(const Layout& layout) {
-  for (const char* folder : kShownFolders) {
-    if (fs::is_symlink(real(folder))) {
-      fs::copy_symlink(real(folder), folder);
-    } else if (fs::is_directory(real(folder))) {
-      show_folder(real(folder), folder);
-    }
-  }
-  show_folder(real("/etc"), kRealEtc);
+  std::vector<std::string> own = layout.folders;
+  for (const auto& [source, target] : layout.copies) own.push_back(target);
+  for (const char* folder : kShownFolders) show_around(folder, own);
+  show(real("/etc"), kRealEtc);
   link_entries(kRealEtc, "/etc");
   make_file("/etc/hosts", layout.hosts);
   make_file("/etc/hostname", layout.name + "\n");
@@ -226,7 +239,8 @@ void build_root(const Layout& layout) {
   make_devices();
   describe_hardware();
   name_host(layout);
-  for (std::size_t i = 0; i < shown.size(); ++i) show_folder(shown[i], layout.shown[i]);
+  for (std::size_t i = 0; i < shown.size(); ++i) show(shown[i], layout.shown[i]);
+  for (const std::string& folder : layout.folders) make_room_for(fs::path(folder) / "any");
   for (std::size_t i = 0; i < sources.size(); ++i) {
     const auto& [source, target] = layout.copies[i];
     try {

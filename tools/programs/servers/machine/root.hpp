@@ -16,6 +16,7 @@ struct Layout {
   std::uint32_t address = 0;
   std::string hosts;
   std::vector<std::string> shown;                           ///< further folders of the real host
+  std::vector<std::string> folders;                         ///< empty ones on the disk
   std::vector<std::pair<std::string, std::string>> copies;  ///< from the real host to the disk
 };
 

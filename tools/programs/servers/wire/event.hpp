@@ -40,6 +40,7 @@ struct Event {
     name,        ///< `text`, and its `address`
     hosts,       ///< `text` is /etc/hosts
     show,        ///< the folder `text` of the real host
+    folder,      ///< `text` is an empty folder on the disk
     copy,        ///< `text`: source and target, with a zero between them
     posix,       ///< only the sync of a directory makes its entries durable
     variable,    ///< `text`: NAME=value for the next task

@@ -1,0 +1,39 @@
+#!/bin/sh
+# What the faults of disks, processes and clocks do to real servers, and what is named as not simulated.
+set -eu
+# shellcheck source=tests/servers/common.sh
+. "$FAULTLINE_SOURCE_DIR/tests/servers/common.sh"
+needs_modules ctypes
+needs_namespaces
+
+all='found: renamed=1 synced=5000 unsynced=5000'
+probed 1 files '{"at": "2s", "for": "1s", "kill": "n1"}' 4s
+logged "$all"
+probed 1 files '{"at": "32s", "for": "1s", "crash": "n1"}' 34s
+logged "$all"
+probed 12 files '{"at": "2s", "for": "1s", "crash": "s"}' 4s
+[ "$(grep -c ' synced=5000' log)" -eq 12 ] || fail "a synced file was lost: $(cat log)"
+logged 'found: old=1 synced=5000$'
+probed 1 files '{"at": "2s", "for": "1s", "crash": "n1", "wipe": true}' 4s
+! grep -q found log || fail "a wiped disk has files"
+
+probed 1 full_disk '{"at": "1s", "for": "2s", "disk": "n1", "effect": "full"}, {"at": "3500ms", "for": "2s", "disk": "n1", "effect": "slow", "delay": "400ms"}'
+[ "$(tr '\n' ';' <log)" = 'write: ENOSPC slow: False;write: None slow: True;write: None slow: False;' ] || fail "$(cat log)"
+
+probed 1 mapped '' 1s
+says out 'not checked .*n1 maps /node/mapped for writing'
+probed 1 unknown_call '' 1s
+logged 'io_uring: -1 ENOSYS'
+says out 'refused the system call io_uring_setup'
+
+probed 1 clocks '{"at": "1500ms", "clock": "n1", "offset": "60s"}, {"at": "3500ms", "for": "4500ms", "pause": "n1"}' 12s
+logged 'took 61 by the wall and 1$'
+logged 'took 5 by the wall and 5$'
+probed 1 terminated '{"at": "1s", "for": "2s", "stop": "n1"}' 4s
+logged 'asked to stop'
+
+# Files may lie where the host has its own, which stay in sight.
+scenario 1 '"folders": ["/usr/local/share/new"], "command": "echo x >/usr/local/share/new/x && ls /usr/bin/env && sleep 9"'
+ran 0
+logged /usr/bin/env
+[ ! -e /usr/local/share/new ] || fail "a node has written to the real host"

@@ -1,0 +1,84 @@
+#!/bin/sh
+# The claims about real servers, and the commands that take their runs.
+set -eu
+# shellcheck source=tests/servers/common.sh
+. "$FAULTLINE_SOURCE_DIR/tests/servers/common.sh"
+needs pgrep
+needs_modules http.server
+needs_namespaces
+quiet='"duration": "25s", "quiet": "20s"'
+web='"command": "python3 -m http.server 8000", "port": 8000'
+
+scenario 1 '"command": "sleep 9"'
+exits 2 "$SIMULATE" run s.json
+says err '--allow /bin/sh'
+
+scenario 1 '"command": "echo last words; exit 3"'
+ran 1
+says out 'servers.keeps-running .* n1 exited with code 3 .* last words'
+scenario 1 '"command": "while :; do :; done", "cpu_seconds": 1'
+ran 1
+says out 'at the address 0x'
+scenario 1 '"command": "sleep 1e6", "port": 80' "$quiet"
+ran 1
+says out 'service-returns .* does not listen on port 80'
+scenario 1 '"command": "sleep 1e6", "healthcheck": "sleep 1e6"' "$quiet"
+ran 1
+says out 'does not pass its health check'
+scenario 1 '"command": "sleep 1e6", "healthcheck": "test -e once || { touch once; sleep 1e6; }"' "$quiet"
+ran 0
+scenario 1 '"command": "sleep 2; exit 1", "on_exit": "restart", "healthcheck": "true"' "$quiet"
+ran 1
+says out 'still ends and is restarted'
+
+script='"clients": [{"workload": "script"}], "duration": "5s"'
+scenario 1 "$web, \"test\": \"python3 -c 'import urllib.request as u; u.urlopen(\\\"http://n1:8000/probe.py\\\")'\"" "$script"
+ran 0
+scenario 1 "$web, \"test\": \"exit 7\"" "$script"
+ran 1
+says out 'test-passes .* exited with code 7'
+scenario 1 '"command": "sleep 9", "client": "while read -r line; do echo hello; done"' '"clients": [{"workload": "set"}], "duration": "1s"'
+ran 1
+says out 'speaks-the-protocol .* hello'
+
+# A server that does not start after a power loss which has taken its file.
+cat >server.sh <<'END'
+if [ -e started ] && [ ! -s state ]; then echo "state is lost" && exit 1; fi
+touch started && sync && echo 1 >state && echo "<b>serving</b>" && exec sleep 1e6
+END
+scenario 1 '"command": "sh server.sh"' '"duration": "20s", "nemesis": {"every": "1s", "mix": [{"crash": "any", "for": "200ms"}, {"pause": "any", "for": "1s"}]}'
+sed -i 's/"probe.py"/"server.sh"/' s.json
+exits 1 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..4 --out bugs
+for bundle in bugs/*.json; do break; done
+exits 0 "$SIMULATE" run s.json --allow /bin/sh --set nemesis=null --verify
+exits 1 "$SIMULATE" replay "$bundle" --allow /bin/sh
+says out 'confirmed: the digest'
+exits 0 "$SIMULATE" shrink "$bundle" --allow /bin/sh --out small.json
+says out 'faults [0-9]* -> 2 '
+
+exits 0 "$SIMULATE" replay small.json --allow /bin/sh --until violation --files at
+grep -q 'state is lost' at/n1/log || fail "the log is not saved"
+cmp server.sh at/n1/files/node/server.sh
+exits 2 "$SIMULATE" replay small.json --allow /bin/sh --until violation --files at
+says err 'not empty'
+
+sed -i '1i sleep 0.01' server.sh
+exits 4 "$SIMULATE" replay small.json --allow /bin/sh
+says err 'n1'
+rm server.sh
+exits 0 "$SIMULATE" export small.json --to html --out small.html
+grep -q 'state is lost' small.html || fail "the export lacks the log"
+! grep -q '<b>serving' small.html || fail "a line of the log has become markup"
+
+# No process outlives `simulate`, even if that is killed.
+marker=4$$.5
+scenario 1 "\"command\": \"sleep $marker & while sleep 0.01; do :; done\"" '"duration": "10000s"'
+"$SIMULATE" run s.json --allow /bin/sh >out 2>&1 &
+running=$!
+until pgrep -f "^sleep $marker" >/dev/null; do sleep 0.1; done
+kill -9 "$running"
+for _ in $(seq 100); do
+  pgrep -f "^sleep $marker" >/dev/null || exit 0
+  sleep 0.1
+done
+fail "a server has outlived simulate"

@@ -1,0 +1,74 @@
+#!/bin/sh
+# simulate test: a compose file as real servers.
+set -eu
+# shellcheck source=tests/servers/common.sh
+. "$FAULTLINE_SOURCE_DIR/tests/servers/common.sh"
+needs_modules http.server
+needs_namespaces
+
+refused() { # PATTERN FILE [OPTION...]
+  pattern=$1
+  printf '%s\n' "$2" >compose.yaml
+  shift 2
+  exits 2 "$SIMULATE" test "$@"
+  says err "$pattern"
+}
+refused 'services.web: only the image knows its program.* --run web=LINE' 'services: {web: {image: example/web}}'
+refused 'only the image knows' 'services: {db: {image: bitnami/redis}}'
+refused 'no program no-such-server' 'services: {web: {image: x, command: no-such-server --port 1}}'
+refused 'a quote is not closed' "services: {web: {image: x, command: sleep 'x}}"
+refused 'no service "wbe".*web' 'services: {web: {image: x, command: sleep 9}}' --without wbe
+refused 'no compose file' 'kind: Deployment'
+[ ! -e faultline-test ] || fail "a refused file has left a folder"
+
+mkdir site
+echo hello >site/index.html
+echo 'GREETING=hello' >.env
+cat >compose.yaml <<'END'
+services:
+  web:
+    image: python:3
+    command: python3 -m http.server 8000
+    working_dir: /usr/src/site
+    volumes: ["./site:/usr/src/site"]
+    container_name: front
+    ports: ["80:8000"]
+    cap_add: [NET_ADMIN]
+    depends_on: {prepare: {condition: service_completed_successfully}}
+  prepare:
+    image: busybox
+    command: [sh, -c, 'test "$$A $$B" = "hello two words"']
+    environment: {A: "${GREETING}", B: two words}
+  check:
+    image: python:3
+    command: [python3, -c, "import urllib.request as u, os; assert u.urlopen('http://front:8000').read().strip() == os.environb[b'GREETING']"]
+    environment: [GREETING]
+    profiles: [test]
+END
+exits 0 "$SIMULATE" test --seeds 1..2 --exit-code-from check
+says out 'cap_add of web'
+says out 'every claim holds'
+
+echo other >site/index.html
+exits 1 "$SIMULATE" test --seeds 1..2 --exit-code-from check
+says err 'fails without any fault'
+says out 'check.test-passes .*AssertionError'
+
+# An edited scenario stays.
+echo ' ' >>faultline-test/scenario.json
+cp faultline-test/scenario.json edited
+exits 0 "$SIMULATE" test --dry-run
+says out 'scenario-2.json'
+cmp edited faultline-test/scenario.json
+
+# Compose does not wait for a service that has only started.
+cat >compose.yaml <<'END'
+services:
+  db: {image: x, command: sh -c 'sleep 2; exec python3 -m http.server 8000', healthcheck: {test: "python3 -S -c 'import socket; socket.create_connection((\"db\", 8000))'"}}
+  app: {image: x, command: [python3, -S, -c, "import socket; socket.create_connection(('db', 8000))"], depends_on: [db]}
+END
+exits 1 "$SIMULATE" test --seeds 1
+says out 'app.keeps-running .*ConnectionRefusedError'
+sed -i 's/depends_on: .db./depends_on: {db: {condition: service_healthy}}/' compose.yaml
+exits 0 "$SIMULATE" test --seeds 1 --set nemesis=null
+says out 'not checked .*the data'

@@ -1,0 +1,41 @@
+# shellcheck shell=sh
+# What the tests of real servers share. They work in $scratch.
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+cd "$scratch" || exit 1
+cp "$FAULTLINE_SOURCE_DIR/tests/servers/probe.py" .
+
+# scenario NODES CONFIG [MEMBERS]: writes s.json, with one system whose nodes have probe.py.
+scenario() {
+  printf '{"name": "s", "systems": [{"name": "s", "protocol": "servers", "nodes": %s, "config": {"files": ["probe.py"], %s}}], %s}' \
+    "$1" "$2" "${3:-\"duration\": \"2s\"}" >s.json
+}
+
+# ran CODE [OPTION...]: runs s.json. The lines that its programs have logged are in the file `log`.
+ran() {
+  code=$1
+  shift
+  exits "$code" "$SIMULATE" run s.json --allow /bin/sh --trace trace.jsonl "$@"
+  sed -n 's/.*"kind":"note".*"text":"\(.*\)".*/\1/p' trace.jsonl >log
+}
+
+# probed NODES PROBE FAULTS [DURATION]: each node runs that function of probe.py.
+probed() {
+  scenario "$1" "\"command\": \"python3 -S probe.py $2\"" "\"duration\": \"${4:-10s}\", \"quiet\": \"0s\", \"faults\": [$3]"
+  ran 0
+}
+
+logged() { grep -q -e "$1" log || fail "\"$1\" is not in the log: $(tail -n 20 log)"; }
+
+# needs_modules MODULE...: of the Python that nodes find.
+needs_modules() {
+  for module; do
+    PATH=/usr/local/bin:/usr/bin:/bin python3 -c "import $module" 2>/dev/null || skip "no module $module of Python here"
+  done
+}
+
+needs_namespaces() {
+  scenario 1 '"command": "sleep 9"'
+  "$SIMULATE" run s.json --allow /bin/sh >out 2>&1 || true
+  ! tr -s ' \n' ' ' <out | grep -q -i 'real servers need' || skip "$(grep -A 6 '^verdict' out)"
+}
