@@ -219,6 +219,8 @@ if [ $# -eq 1 ] && grep -qs -e '^<!-- needs python3 and ptrace -->$' -- "$1"; th
     needs python3
     needs_ptrace
   )
+  # A version manager's script in front of it would make each start of a node ten times dearer.
+  [ ! -x /usr/bin/python3 ] || PATH=$scratch/bin:/usr/bin:$PATH
 fi
 
 if [ $# -eq 1 ] && grep -qs -e '^<!-- needs Redis and namespaces -->$' -- "$1"; then
