@@ -21,7 +21,7 @@ probed 1 full_disk '{"at": "1s", "for": "2s", "disk": "n1", "effect": "full"}, {
 [ "$(tr '\n' ';' <log)" = 'write: ENOSPC slow: False;write: None slow: True;write: None slow: False;' ] || fail "$(cat log)"
 
 probed 1 mapped '' 1s
-says out 'not checked .*n1 maps /node/mapped for writing'
+says out 'not checked:.*n1 maps /node/mapped for writing'
 probed 1 unknown_call '' 1s
 logged 'io_uring: -1 ENOSYS'
 says out 'refused the system call io_uring_setup'

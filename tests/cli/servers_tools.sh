@@ -11,7 +11,7 @@ web='"command": "python3 -m http.server 8000", "port": 8000'
 
 scenario 1 '"command": "sleep 9"'
 exits 2 "$SIMULATE" run s.json
-says err '--allow /bin/sh'
+says err '"/bin/sh".* --allow'
 
 scenario 1 '"command": "echo last words; exit 3"'
 ran 1
@@ -50,7 +50,7 @@ scenario 1 '"command": "sh server.sh"' '"duration": "20s", "nemesis": {"every": 
 sed -i 's/"probe.py"/"server.sh"/' s.json
 exits 1 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..4 --out bugs
 for bundle in bugs/*.json; do break; done
-exits 0 "$SIMULATE" run s.json --allow /bin/sh --set nemesis=null --verify
+exits 0 "$SIMULATE" run s.json --allow /bin/sh --set nemesis.until=0s --verify
 exits 1 "$SIMULATE" replay "$bundle" --allow /bin/sh
 says out 'confirmed: the digest'
 exits 0 "$SIMULATE" shrink "$bundle" --allow /bin/sh --out small.json

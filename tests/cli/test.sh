@@ -70,5 +70,5 @@ END
 exits 1 "$SIMULATE" test --seeds 1
 says out 'app.keeps-running .*ConnectionRefusedError'
 sed -i 's/depends_on: .db./depends_on: {db: {condition: service_healthy}}/' compose.yaml
-exits 0 "$SIMULATE" test --seeds 1 --set nemesis=null
-says out 'not checked .*the data'
+exits 0 "$SIMULATE" test --seeds 1 --set nemesis.until=0s
+says out 'not checked:.*the data'

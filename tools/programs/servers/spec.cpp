@@ -44,10 +44,10 @@ check::Violation service_returns(const Servers& servers, NodeId) {
   for (const NodeId id : servers.members()) {
     if (!servers.up(id)) continue;  // a fault has left it down
     const Server& server = servers.node(id);
-    const std::string lacks = server.why_not_ready(server.schedule().quiet);
-    if (!lacks.empty()) return servers.name(id) + " " + lacks + server.last_words();
     if (!server.last_end().empty())
       return fmt::format("{} still ends and is restarted: it {}{}", servers.name(id), server.last_end(), server.last_words());
+    const std::string lacks = server.why_not_ready(server.schedule().quiet);
+    if (!lacks.empty()) return servers.name(id) + " " + lacks + server.last_words();
     const Config& config = server.config();
     evidence = evidence || config.port != 0 || config.listens || !config.healthcheck.empty() || config.on_exit == OnExit::done;
   }

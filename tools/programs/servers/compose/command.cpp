@@ -74,7 +74,7 @@ std::string plan_text(const servers::compose::Plan& plan, const std::string& pat
 
 /// What fails without any fault would fail in each seed. Returns ok if the sweep should follow.
 Exit try_without_faults(SweepOptions sweep, std::uint64_t seed, const Registry& registry) {
-  sweep.sets.emplace_back("nemesis=null");
+  sweep.sets.emplace_back("nemesis.until=0s");
   const auto scenario = open_scenario(sweep.path, sweep.sets, registry);
   if (!scenario) return Exit::usage;
   const double begun = wall_seconds();

@@ -209,7 +209,7 @@ void Sockets::emit(Socket& socket, Packet packet, std::int64_t number, std::stri
 void Sockets::watch(Socket& socket) {
   const bool reads = socket.state == Socket::State::connected && !socket.fin_sent;
   const bool has_window = socket.unconfirmed < kWindow;
-  std::optional<std::uint32_t> wanted = (reads && has_window ? EPOLLIN : 0U) | (socket.inbox.empty() ? 0U : EPOLLOUT);
+  std::optional<std::uint32_t> wanted = (reads && has_window ? EPOLLIN | EPOLLRDHUP : 0U) | (socket.inbox.empty() ? 0U : EPOLLOUT);
   if (reads && *wanted == 0) wanted.reset();
   if (wanted == socket.watched) return;
   epoll_event event{.events = wanted.value_or(0), .data = {.u64 = static_cast<std::uint64_t>(socket.stream)}};
@@ -253,7 +253,7 @@ void Sockets::collect(std::int64_t stream, std::uint32_t events) {
     if (socket.peer_closed) return end(socket, EPIPE);
     socket.unconfirmed += size;
     emit(socket, Packet::data, 0, std::string(scratch().data(), static_cast<std::size_t>(size)));
-    if (static_cast<std::size_t>(size) < scratch().size() && !hung_up) break;
+    if (static_cast<std::size_t>(size) < scratch().size() && (events & (EPOLLHUP | EPOLLRDHUP)) == 0) break;
   }
   if (hung_up && socket.fin_sent) return closed_by_program(socket, !socket.inbox.empty());
   hand_over(socket);
