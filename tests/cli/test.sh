@@ -72,3 +72,4 @@ says out 'app.keeps-running .*ConnectionRefusedError'
 sed -i 's/depends_on: .db./depends_on: {db: {condition: service_healthy}}/' compose.yaml
 exits 0 "$SIMULATE" test --seeds 1 --set nemesis.until=0s
 says out 'not checked:.*the data'
+says out 'assumed:.* app may exit with 0'

@@ -140,6 +140,8 @@ class Planner {
     const std::string name = group_name(draft.name);
     if (name != draft.name) tree::append(service.config, "aliases", draft.name);
     if (!draft.job) targets_.emplace_back(name);
+    if (tree::flag(service.config, "may_finish"))
+      tree::append(out_.scenario, "remarks", draft.name + " may exit with 0, since it has no port and no health check");
     nodes_ += replicas_of(draft);
     for (const std::string& field : service.unsimulated) unsimulated_[field].push_back(draft.name);
     for (const std::string& volume : service.volumes) writers_[volume] += replicas_of(draft);
