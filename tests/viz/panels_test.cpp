@@ -122,6 +122,24 @@ TEST_CASE("what is typed into the search filters, and a result takes the focus",
   CHECK(pilot.ui.tab == Tab::find);
 }
 
+TEST_CASE("notes stand in their lanes and in the log, where a click selects their event", "[viz]") {
+  Pilot pilot(viz::test_session("scenarios/snapshot/bank.json", 1));
+  const sim::Timeline& timeline = *pilot.ui.timeline();
+  const auto is_note_of_n2 = [](const auto& aside) { return aside.kind == sim::RecordKind::note && aside.node == 1; };
+  const auto note = std::ranges::find_if(timeline.asides, is_note_of_n2);
+  REQUIRE(note != timeline.asides.end());
+  const auto number = static_cast<std::uint32_t>(note - timeline.asides.begin());
+  CHECK(std::ranges::count(pilot.ui.views[0].scene.notes, number, &viz::NoteTick::aside) == 1);
+
+  pilot.type("6");
+  const std::string line = "log/" + std::to_string(number);
+  pilot.click("log/node/n1");
+  CHECK_FALSE(pilot.sees(line));
+  pilot.click("log/node/n2");
+  pilot.click(line);
+  CHECK(pilot.ui.focus.event() == note->event);
+}
+
 TEST_CASE("chips filter by kind and by node", "[viz]") {
   Pilot pilot(viz::test_session(kRaft, 8));
   pilot.type("5");

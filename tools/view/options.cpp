@@ -36,7 +36,7 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
       ->type_name("SCALE")
       ->capture_default_str();
   command->add_option("--panel", options->panel, "The panel to show on the right")
-      ->check(CLI::IsMember({"event", "state", "history", "claims", "find"}))
+      ->check(CLI::IsMember({"event", "state", "history", "claims", "find", "log"}))
       ->type_name("PANEL");
   command->add_option("--node", options->node, "Show the state of this node")->type_name("NODE");
   command->add_option("--find", options->find, "Search for this text")->type_name("TEXT");

@@ -129,9 +129,9 @@ std::string set_panel(Ui& ui, const ViewOptions& options) {
     ui.tab = Tab::state;
   }
   if (options.panel.empty()) return {};
-  constexpr const char* names[kTabs] = {"event", "state", "history", "claims", "find"};
+  constexpr const char* names[kTabs] = {"event", "state", "history", "claims", "find", "log"};
   const auto found = std::find(std::begin(names), std::end(names), options.panel);
-  if (found == std::end(names)) return "--panel " + options.panel + ": expected event, state, history, claims or find";
+  if (found == std::end(names)) return "--panel " + options.panel + ": expected event, state, history, claims, find or log";
   ui.tab = static_cast<Tab>(found - std::begin(names));
   return {};
 }

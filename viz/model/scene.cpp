@@ -228,6 +228,7 @@ Scene compose(const SceneInput& input) {
   add_risk(frame);
   add_flags(frame);
   add_cuts(frame);
+  add_notes(frame);
   return out;
 }
 

@@ -143,6 +143,12 @@ struct CutLine {
   std::string label;          ///< the protocol's note, if there is room for it; else empty
   bool past = false;          ///< it is not of a note: the whole past of the focused event ends here
 };
+/// A note of a node, or the first of several that are too close to distinguish. It stands on the lane's lower edge.
+struct NoteTick {
+  float x = 0, y = 0;
+  std::uint32_t aside = 0;
+  float room = 0;  ///< for its text, in pixels
+};
 /// The risk of the violation between two moments at which it is known.
 struct RiskStep {
   float x0 = 0, x1 = 0;
@@ -175,6 +181,7 @@ struct Scene {
   std::vector<RateColumn> rates;
   std::vector<Dot> dots;      ///< at rates: only events that are related to the focus
   std::vector<CutLine> cuts;  ///< if the whole past is shown, its end is the last one
+  std::vector<NoteTick> notes;
   std::vector<RiskStep> risk;
   std::vector<Flag> flags;
   float focus_x = -1;         ///< position of the focused event; negative: not visible

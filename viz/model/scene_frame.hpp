@@ -107,5 +107,6 @@ void add_lanes(Frame& frame);                                     ///< shades, r
 void add_messages(Frame& frame);                                  ///< arrows and bundles
 void add_flags(Frame& frame);
 void add_cuts(Frame& frame);
+void add_notes(Frame& frame);
 
 }  // namespace viz

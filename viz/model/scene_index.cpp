@@ -9,8 +9,13 @@ SceneIndex::SceneIndex(const sim::Timeline& timeline)
   part_way_ns_ = static_cast<std::int64_t>(static_cast<double>(timeline.usual_flight.ns) * kPartWay);
   index_operations();
   index_ailments();
+  notes_by_node_.resize(timeline.nodes.size());
   for (std::uint32_t i = 0; i < timeline.asides.size(); ++i) {
-    if (timeline.asides[i].kind == sim::RecordKind::mark) marks_.push_back(i);
+    const sim::Timeline::Aside& aside = timeline.asides[i];
+    if (aside.kind == sim::RecordKind::mark) marks_.push_back(i);
+    if (aside.kind != sim::RecordKind::note || aside.event == 0 || aside.node >= timeline.nodes.size()) continue;
+    notes_.push_back(i);
+    notes_by_node_[aside.node].push_back(i);
   }
   sift({});
 }

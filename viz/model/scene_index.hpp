@@ -95,6 +95,9 @@ class SceneIndex {
   Columns columns_of_ailment(std::size_t i) const { return ailments_[i]; }
   /// The asides that are marks, in order.
   const std::vector<std::uint32_t>& marks() const { return marks_; }
+  /// The asides that are notes, in order: all, or those of a node.
+  const std::vector<std::uint32_t>& notes() const { return notes_; }
+  const std::vector<std::uint32_t>& notes_of(std::uint32_t node) const { return notes_by_node_[node]; }
   const std::vector<sim::Cut>& cuts() const { return cuts_; }
 
  private:
@@ -123,6 +126,8 @@ class SceneIndex {
   MessageIndex messages_[2];
   std::vector<Columns> ailments_;
   std::vector<std::uint32_t> marks_;
+  std::vector<std::uint32_t> notes_;
+  std::vector<std::vector<std::uint32_t>> notes_by_node_;
   std::vector<sim::Cut> cuts_;
 };
 

@@ -66,6 +66,7 @@ void draw_tab(Ui& ui) {
     case Tab::history: return draw_history(ui);
     case Tab::claims: return draw_claims(ui);
     case Tab::find: return draw_find(ui);
+    case Tab::log: return draw_notes(ui);
   }
 }
 

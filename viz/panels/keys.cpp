@@ -85,7 +85,8 @@ void take_character(Ui& ui, char32_t c) {
     case '2':
     case '3':
     case '4':
-    case '5': return show_tab(ui, static_cast<Tab>(c - '1'));
+    case '5':
+    case '6': return show_tab(ui, static_cast<Tab>(c - '1'));
     case '<': return set_speed(ui, -1);
     case '>': return set_speed(ui, 1);
     case ',': return next_bookmark(ui, -1);
@@ -207,7 +208,7 @@ const std::vector<KeyGroup>& key_groups() {
                                                  {"L", "light or dark"},
                                                  {"(  )", "smaller, larger letters"}}},
                                                {"Panels",
-                                                {{"1 .. 5", "event, state, history, claims, find"},
+                                                {{"1 .. 6", "event, state, history, claims, find, log"},
                                                  {"F, /", "find; Enter goes to the next hit"},
                                                  {"O", "open another scenario"},
                                                  {"?", "this help"},

@@ -32,6 +32,7 @@ class Plot {
     arrows();
     dots(false);
     cuts();
+    notes();
     labels();
     dots(true);
     list_.PopClipRect();
@@ -210,6 +211,19 @@ class Plot {
       const CutLine::Place& first = cut.places.front();
       const float y = first.y0 + in_.metrics.ribbon + px(2);
       if (!cut.label.empty()) label(first.x, in_.size.x, y, theme_.text, theme_.plot, cut.label);
+    }
+  }
+
+  /// Their texts are written above the label of a fault, if the lane has room for both below its events.
+  void notes() {
+    const float height = size_of(in_.fonts->small) + px(2);
+    const bool roomy = in_.metrics.lane - in_.metrics.ribbon >= 4 * height;
+    for (const NoteTick& note : scene_.notes) {
+      const bool written = roomy && note.room > 0;
+      list_.AddLine(at(note.x, note.y - (written ? 2 * height : px(5))), at(note.x, note.y), faded(theme_.text, 0.7F), px(1));
+      if (!written) continue;
+      const std::string& words = in_.timeline->asides[note.aside].text;
+      label(note.x, note.x + note.room, note.y - 2 * height, theme_.text, theme_.plot, words.substr(0, words.find('\n')));
     }
   }
 

@@ -21,9 +21,9 @@ namespace viz {
 inline constexpr std::uint32_t kNone = sim::Timeline::kNone;
 
 /// The panels on the right. One of them is visible.
-enum class Tab : std::uint8_t { event, state, history, claims, find };
-inline constexpr std::size_t kTabs = 5;
-inline constexpr const char* kTabNames[kTabs] = {"Event", "State", "History", "Claims", "Find"};
+enum class Tab : std::uint8_t { event, state, history, claims, find, log };
+inline constexpr std::size_t kTabs = 6;
+inline constexpr const char* kTabNames[kTabs] = {"Event", "State", "History", "Claims", "Find", "Log"};
 
 /// A checker's result for an operation, for its bar.
 struct OperationNote {
@@ -132,6 +132,7 @@ struct Ui {
 
   Tab tab = Tab::event;
   std::optional<std::uint32_t> node;  ///< the node whose state is shown; empty: the node of the focused event
+  std::uint32_t log_node = kNone;     ///< the node whose notes are listed; kNone: all
   bool help = false;
   bool quit = false;
   bool find_typing = false;  ///< in this frame, the search field gets the keyboard
