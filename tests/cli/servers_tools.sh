@@ -31,6 +31,11 @@ scenario 1 '"command": "sleep 2; exit 1", "on_exit": "restart", "healthcheck": "
 ran 1
 says out 'still ends and is restarted'
 
+# Each change of a role is in the trace, also to a name of the same length.
+scenario 1 '"command": "echo I lead; sleep 1; echo I follow; sleep 9", "role_lines": ["primary=I lead", "replica=I follow"]'
+ran 0
+[ "$(grep -c -E '"kind":"role".*"(primary|replica)"' trace.jsonl)" -eq 2 ] || fail "a role is missing: $(grep '"role"' trace.jsonl)"
+
 script='"clients": [{"workload": "script"}], "duration": "5s"'
 scenario 1 "$web, \"test\": \"python3 -c 'import urllib.request as u; u.urlopen(\\\"http://n1:8000/probe.py\\\")'\"" "$script"
 ran 0

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <mutex>
+#include <set>
 
 #include "sim/check/measure_names.hpp"
 #include "sim/check/no_evidence.hpp"
@@ -84,7 +86,13 @@ std::string save_files(const Servers& servers) {
   return out;
 }
 
-std::string_view role_of(const Server& server) { return server.role(); }
+/// A run keeps the view of the last role, to notice a change. So the text must not be the node's own, which is overwritten.
+std::string_view role_of(const Server& server) {
+  static std::mutex mutex;
+  static std::set<std::string> all;
+  const std::lock_guard lock(mutex);
+  return *all.insert(server.role()).first;
+}
 
 template <Load L>
 check::WorkloadInfo workload(std::string name, std::string doc, check::WorkloadKind kind = check::WorkloadKind::own) {
