@@ -107,7 +107,7 @@ void Host::start_task(const Ctx& ctx, Task task, const std::string& line) {
   names.reserve(nodes.size());
   for (const NodeId id : nodes) names.emplace_back(ctx.name_of(id));
   const auto place = static_cast<std::size_t>(std::ranges::find(ctx.peers(), ctx.self()) - ctx.peers().begin());
-  std::map<std::string, std::string> variables{{"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
+  std::map<std::string, std::string> variables{{"PATH", fmt::format("{}", fmt::join(kProgramFolders, ":"))},
                                                {"HOME", std::string(kHome)},
                                                {"USER", "user"},
                                                {"LANG", "C.UTF-8"},

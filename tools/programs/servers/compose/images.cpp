@@ -6,6 +6,7 @@
 #include <array>
 
 #include "tools/host/os/home.hpp"
+#include "tools/programs/servers/wire/event.hpp"
 
 namespace sim::servers::compose {
 
@@ -50,8 +51,8 @@ std::string known_image_names() {
 bool is_installed(std::string_view program) {
   const std::string name(program);
   if (name.starts_with('/')) return access(name.c_str(), F_OK) == 0;
-  constexpr std::array folders{"/usr/local/sbin/", "/usr/local/bin/", "/usr/sbin/", "/usr/bin/", "/sbin/", "/bin/"};
-  return std::ranges::any_of(folders, [&](const char* folder) { return access((folder + name).c_str(), X_OK) == 0; });
+  const std::string ending = "/" + name;
+  return std::ranges::any_of(kProgramFolders, [&](const char* folder) { return access((folder + ending).c_str(), X_OK) == 0; });
 }
 
 }  // namespace sim::servers::compose

@@ -6,6 +6,9 @@
 #include "sim/core/tree.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/programs/servers/compose/images.hpp"
+#include "tools/programs/servers/compose/mounts.hpp"
+#include "tools/programs/servers/compose/words.hpp"
+#include "tools/programs/servers/wire/event.hpp"
 
 namespace sim::servers::compose {
 
@@ -14,73 +17,20 @@ namespace {
 namespace fs = std::filesystem;
 using manifests::compose::Draft;
 using manifests::compose::Field;
-using Words = std::vector<std::string>;
 
 constexpr Duration kLongestProbe = 10_s;  // a check that began during a fault must end while the service has time to return
-
-/// Compose splits a command as a shell does, but expands nothing. Nothing: a quote is not closed.
-std::optional<Words> split_command(std::string_view text) {
-  Words out;
-  bool in_word = false;
-  char quote = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    const bool blank = quote == 0 && (c == ' ' || c == '\t' || c == '\n' || c == '\r');
-    if (!blank && !in_word) out.emplace_back();
-    in_word = !blank;
-    if (blank) continue;
-    if (c == '\\' && quote != '\'' && i + 1 < text.size()) {
-      out.back() += text[++i];
-    } else if (c == quote) {
-      quote = 0;
-    } else if (quote == 0 && (c == '\'' || c == '"')) {
-      quote = c;
-    } else {
-      out.back() += c;
-    }
-  }
-  return quote == 0 ? std::optional(out) : std::nullopt;
-}
-
-/// Of a command, which a later file replaces as a whole.
-Words words_in(Field field) {
-  field.earlier.clear();
-  if (field.value->list() == nullptr) {
-    const std::optional<Words> words = split_command(field.text().value_or(""));
-    if (!words) field.wrong("a quote is not closed");
-    return words.value_or(Words());
-  }
-  Words out;
-  for (const Field& item : field.items()) out.push_back(item.text().value_or(""));
-  return out;
-}
-
-std::string line_of(const Words& words) {
-  std::string out;
-  for (const std::string& word : words) out.append(out.empty() ? "" : " ").append(cli::shell_quoted(word));
-  return out;
-}
-
-/// From the folder of the file that has the field.
-fs::path path_beside(const Field& field, const std::string& path) {
-  std::error_code none;
-  return fs::weakly_canonical(fs::absolute(fs::path(field.source->document.file).parent_path() / path, none), none);
-}
 
 class Reader {
  public:
   Reader(const Draft& draft, const std::string& out)
-      : draft_(&draft), fields_(&draft.definition), image_(known_image(tree::text(draft.settings, "image"))) {
-    std::error_code none;
-    out_folder_ = fs::weakly_canonical(fs::absolute(out, none), none);
-  }
+      : draft_(&draft), fields_(&draft.definition), image_(known_image(tree::text(draft.settings, "image"))), mounts_(out_, out) {}
 
   Service read(const std::optional<std::string>& line) && {
     if (line) image_ = nullptr;
     folder_ = field("working_dir").text().value_or(image_ == nullptr ? "" : std::string(image_->folder));
-    read_build();
-    for (const Field& volume : field("volumes").items()) read_volume(volume);
-    if (!folder_.empty() && !is_copied(folder_)) tree::append(out_.config, "folders", folder_);
+    if (field("build")) mounts_.add_build(field("build"), folder_.empty() ? std::string(kHome) : folder_);
+    for (const Field& volume : field("volumes").items()) mounts_.add_volume(volume);
+    if (!folder_.empty() && !mounts_.is_copied(folder_)) tree::append(out_.config, "folders", folder_);
     read_environment();
     read_names();
     if (line) {
@@ -100,58 +50,6 @@ class Reader {
 
   std::string in_folder(const std::string& line) const {
     return folder_.empty() ? line : "cd " + cli::shell_quoted(folder_) + " || exit; " + line;
-  }
-
-  // ---- files ----
-  bool is_copied(const std::string& path) const {
-    return std::ranges::any_of(targets_, [&](const std::string& it) { return path == it || path.starts_with(it + "/"); });
-  }
-
-  /// A folder with results or a history is listed entry by entry, so that a later run finds the same files.
-  void copy(const fs::path& source, const std::string& target) {
-    std::error_code none;
-    if (source == out_folder_ || source.filename() == ".git") return;
-    const bool has_out = out_folder_.string().starts_with((source / "").string());
-    if (!has_out && !fs::exists(source / ".git", none)) return tree::append(out_.config, "files", source.string() + ":" + target);
-    std::set<fs::path> entries;
-    for (const fs::directory_entry& entry : fs::directory_iterator(source, none)) entries.insert(entry.path());
-    tree::append(out_.config, "folders", target);
-    for (const fs::path& entry : entries) copy(entry, target + "/" + entry.filename().string());
-  }
-
-  void read_build() {
-    const Field build = field("build");
-    if (!build) return;
-    const fs::path context = path_beside(build, (build.value->map() == nullptr ? build : build["context"]).text().value_or("."));
-    if (std::error_code none; !fs::is_directory(context, none)) return build.wrong("there is no folder " + context.string());
-    targets_.push_back(folder_.empty() ? "/node" : folder_);
-    copy(context, targets_.back());
-    out_.unsimulated.insert("Dockerfile");
-  }
-
-  void read_volume(const Field& volume) {
-    const bool long_form = volume.value->map() != nullptr;
-    const std::string text = long_form ? "" : volume.text().value_or("");
-    const std::size_t colon = text.find(':');
-    const std::string rest = colon == std::string::npos ? text : text.substr(colon + 1);
-    const std::string source =
-        long_form ? volume["source"].text().value_or("") : text.substr(0, colon == std::string::npos ? 0 : colon);
-    std::string target = long_form ? volume["target"].text().value_or("") : rest.substr(0, rest.find(':'));
-    target = target.substr(0, target.find_last_not_of('/') + 1);
-    if (!target.starts_with('/')) return volume.wrong("expected an absolute path in the container, other than /");
-    const bool read_only = long_form ? volume["read_only"].flag().value_or(false) : rest.find(":ro") != std::string::npos;
-    if (source.starts_with('~')) return volume.wrong("write the path without ~");
-    const bool is_path = long_form ? volume["type"].text() == "bind" : source.starts_with('.') || source.starts_with('/');
-    if (long_form && volume["type"].text() == "tmpfs") out_.unsimulated.insert("tmpfs");
-    std::error_code none;
-    const fs::file_status kind =
-        is_path ? fs::status(path_beside(volume, source), none) : fs::file_status(fs::file_type::not_found);
-    if (!source.empty() && !read_only && !fs::is_regular_file(kind)) out_.volumes.insert(source);
-    if (!fs::exists(kind)) return tree::append(out_.config, "folders", target);  // Docker makes it too
-    if (!fs::is_regular_file(kind) && !fs::is_directory(kind))
-      return static_cast<void>(out_.unsimulated.insert("the volume " + source));
-    targets_.push_back(target);
-    copy(path_beside(volume, source), target);
   }
 
   // ---- names and variables ----
@@ -200,7 +98,7 @@ class Reader {
   /// An image may have a program in another folder than this machine has.
   Words localized(Words words, const Field& where) const {
     std::string& program = words.front();
-    if (program.starts_with('/') && !is_copied(program) && !is_installed(program)) program = fs::path(program).filename();
+    if (program.starts_with('/') && !mounts_.is_copied(program) && !is_installed(program)) program = fs::path(program).filename();
     const bool may_be_there = program.find('/') != std::string::npos || program.starts_with('-') || own_path_ || image_ != nullptr;
     if (!may_be_there && !is_installed(program)) {
       where.wrong("this machine has no program " + program + " in /usr/bin or /usr/local/bin. Install it, or give --run " +
@@ -278,12 +176,11 @@ class Reader {
   const Draft* draft_;
   const Field* fields_;
   const Image* image_;  // nullptr: its command alone runs
-  fs::path out_folder_;
   std::string folder_;  // its working directory; empty: /node
-  Words targets_;       // of copies
   bool own_path_ = false;
   bool serves_ = false;  // it runs the server of its image
   Service out_;
+  Mounts mounts_;
 };
 
 }  // namespace

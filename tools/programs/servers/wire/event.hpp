@@ -1,6 +1,7 @@
 // Event: all that passes between a node of the simulation and the process that is its machine (machine/machine.hpp).
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -84,6 +85,8 @@ std::vector<Event> events_in(std::string_view bytes);
 bool send_frame(int socket, std::string_view bytes);
 std::optional<std::string> receive_frame(int socket);
 
+/// The PATH of all commands.
+inline constexpr std::array kProgramFolders{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"};
 /// The folder in which commands run, and the file with all that they have logged.
 inline constexpr std::string_view kHome = "/node";
 inline constexpr std::string_view kLogFile = "/.machine/log";
