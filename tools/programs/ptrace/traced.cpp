@@ -181,6 +181,11 @@ Traced::Next Traced::end_wait(Thread& t) {
   const bool last_thread = t.wait->last_thread;
   t.wait.reset();
   if (last_thread) return Next::first;
+  if (ready && is_init_ && (call == SYS_epoll_wait || call == SYS_epoll_pwait)) {  // handle_call() would only ask again
+    clock_->readings = 0;
+    t.polls = 0;
+    return Next::first;
+  }
   if (ready || polls) {
     const int polled = std::exchange(t.polls, 0);
     const Next next = handle_call(t);
