@@ -71,7 +71,7 @@ faultline_room(programs/servers FILES *.cpp SEES ${host} tools/programs/ptrace t
 faultline_module(servers OBJECTS tools_programs_servers tools_programs_servers_wire USES maelstrom)
 set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES module_servers)
 faultline_room_system(servers programs)
-faultline_command(programs/servers/compose SEES ${search} tools/manifests tools/manifests/yaml)
+faultline_command(programs/servers/compose SEES ${search} tools/manifests tools/manifests/yaml tools/programs/servers/wire)
 faultline_tool(test OBJECTS tools_programs_servers_compose USES tool_manifests tool_search)
 file(GLOB images CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/tools/programs/servers/compose tools/programs/servers/compose/images/*.sh)
 foreach(image IN LISTS images)

@@ -70,7 +70,10 @@ bool Scenario::asks_for(const std::string& claim) const {
 
 Duration Scenario::bound_of(const std::string& claim, Duration usual) const {
   const auto found = within.find(claim);
-  return found == within.end() ? usual : found->second;
+  if (found != within.end()) return found->second;
+  // Real programs take seconds to start, and TCP backs off.
+  const bool real = std::ranges::any_of(systems, [](const SystemPlan& system) { return system.protocol->opaque; });
+  return real && claim == "clients.progress" ? 20_s : usual;
 }
 
 std::string Scenario::claim_name(const SystemPlan& system, std::string_view claim) const {

@@ -19,9 +19,9 @@ import json, os, subprocess, sys, time
 
 simulate, path, seconds = sys.argv[1], sys.argv[2], int(sys.argv[3])
 scenario = json.load(open(path))
-del scenario["nemesis"], scenario["within"], scenario["clients"][0]["think"]
+del scenario["nemesis"], scenario["clients"][0]["think"]
 scenario["clients"][0].update(count=3, interval="150ms")
-scenario.update(duration=f"{seconds}s", quiet="0s")  # so the clients work until the end
+scenario.update(duration=f"{seconds}s", quiet="0s", within={})  # so the clients work until the end
 json.dump(scenario, open(path, "w"))
 run = subprocess.Popen([simulate, "run", path, "--allow", "/bin/sh"], stdout=subprocess.DEVNULL)
 peak = 0

@@ -15,6 +15,10 @@ probed 2 reset '' 2s
 logged 'read: ECONNRESET'
 probed 2 half_close '' 2s
 logged "answer: b'ABC'"
+probed 2 time_wait '' 65s
+logged "7000 again: .'EADDRINUSE', 'EADDRINUSE'"
+logged "7001 again: .'EADDRINUSE', 'None'"
+logged 'n1 a minute later: None'
 probed 2 half_open '{"at": "2s", "for": "1s", "crash": "n1"}'
 logged 'silence: timeout'
 logged 'after a write: ECONNRESET'

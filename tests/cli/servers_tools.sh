@@ -15,7 +15,7 @@ says err '"/bin/sh".* --allow'
 
 scenario 1 '"command": "echo last words; exit 3"'
 ran 1
-says out 'servers.keeps-running .* n1 exited with code 3 .* last words'
+says out 'servers.keeps-running .* n1 exited with code 3; .* last words'
 scenario 1 '"command": "while :; do :; done", "cpu_seconds": 1'
 ran 1
 says out 'at the address 0x'
@@ -30,6 +30,17 @@ ran 0
 scenario 1 '"command": "sleep 2; exit 1", "on_exit": "restart", "healthcheck": "true"' "$quiet"
 ran 1
 says out 'still ends and is restarted'
+scenario 1 '"command": "sleep 2", "on_exit": "restart"' "$quiet"
+ran 0
+! grep -q 'by itself' out || fail "a periodic job counts as a failure"
+scenario 1 '"command": "sleep 12; exit 1", "on_exit": "restart", "healthcheck": "true"' "$quiet"
+exits 0 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2
+says out 'not checked:.* n1 exited with code 1 by itself'
+
+# Lines of the log make no causes of their own.
+scenario 1 '"command": "head -c 9 /dev/urandom | base64 | tr -d 0-9; exit 3"'
+exits 1 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..3
+! grep -q 'causes' out || fail "one failure has several causes: $(cat out)"
 
 # Each change of a role is in the trace, also to a name of the same length.
 scenario 1 '"command": "echo I lead; sleep 1; echo I follow; sleep 9", "role_lines": ["primary=I lead", "replica=I follow"]'
@@ -52,7 +63,7 @@ if [ -e started ] && [ ! -s state ]; then echo "state is lost" && exit 1; fi
 touch started && sync && echo 1 >state && echo "<b>serving</b>" && exec sleep 1e6
 END
 scenario 1 '"command": "sh server.sh"' '"duration": "20s", "nemesis": {"every": "1s", "mix": [{"crash": "any", "for": "200ms"}, {"pause": "any", "for": "1s"}]}'
-sed -i 's/"probe.py"/"server.sh"/' s.json
+sed -i 's|"probe.py"|"server.sh", "server.sh:/.copy"|' s.json
 exits 1 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..4 --out bugs
 for bundle in bugs/*.json; do break; done
 exits 0 "$SIMULATE" run s.json --allow /bin/sh --set nemesis.until=0s --verify
@@ -64,6 +75,7 @@ says out 'faults [0-9]* -> 2 '
 exits 0 "$SIMULATE" replay small.json --allow /bin/sh --until violation --files at
 grep -q 'state is lost' at/n1/log || fail "the log is not saved"
 cmp server.sh at/n1/files/node/server.sh
+cmp server.sh at/n1/files/.copy
 exits 2 "$SIMULATE" replay small.json --allow /bin/sh --until violation --files at
 says err 'not empty'
 

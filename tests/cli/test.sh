@@ -73,3 +73,23 @@ sed -i 's/depends_on: .db./depends_on: {db: {condition: service_healthy}}/' comp
 exits 0 "$SIMULATE" test --seeds 1 --set nemesis.until=0s
 says out 'not checked:.*the data'
 says out 'assumed:.* app may exit with 0'
+
+# Nobody can reach a service on loopback, or on a port that the file does not name.
+for wrong in '--bind 127.0.0.1 8000' 9000; do
+  echo "services: {web: {image: x, command: python3 -m http.server $wrong, ports: ['80:8000']}}" >compose.yaml
+  exits 1 "$SIMULATE" test --seeds 1
+  says out 'does not listen on port 8000 for other nodes'
+done
+
+# A slow start is allowed by its start period, and a secret outlasts power losses.
+echo word >password
+cat >compose.yaml <<'END'
+services:
+  slow:
+    image: x
+    command: sh -c 'grep word /run/secrets/password && sleep 30 && touch /run/up && exec sleep 1e6'
+    healthcheck: {test: test -e /run/up, start_period: 30s}
+    secrets: [password]
+secrets: {password: {file: ./password}}
+END
+exits 0 "$SIMULATE" test --seeds 1..3

@@ -65,6 +65,27 @@ def half_close():
         print("answer:", connection.makefile("rb").read())
 
 
+def time_wait():
+    """n1 closes first. Its port is then free only with SO_REUSEADDR, and only if the old socket had that too."""
+    def listener(port, reuse):
+        made = socket.socket()
+        made.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, reuse)
+        made.bind(("", port))
+        made.listen()
+        return made
+
+    for port, reuse in (7000, 0), (7001, 1):
+        if NODE == "n1":
+            with listener(port, reuse) as old:
+                old.accept()[0].close()
+            print(port, "again:", [outcome(lambda: listener(port, it).close()) for it in (0, 1)])
+        else:
+            time.sleep(0.5)
+            socket.create_connection(("n1", port)).recv(1)
+    time.sleep(61)
+    print(NODE, "a minute later:", outcome(lambda: listener(7000, 0).close()))
+
+
 def half_open():
     """n1 loses power, and n2 learns that only by writing."""
     if NODE == "n1":

@@ -8,7 +8,9 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/outputs.hpp"
+#include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
 #include "tools/host/report/table.hpp"
 #include "tools/soak/soaked.hpp"
 #include "tools/soak/varied.hpp"
@@ -53,6 +55,9 @@ Exit print_soak(const std::vector<Soaked>& all) {
     ++scenarios;
   }
   print(table.text());
+  check::Caveats caveats;
+  for (std::string& sentence : remarks_of_nodes()) caveats.add_not_checked({.what = std::move(sentence)});
+  print(caveats_text(caveats));
   print(fmt::format("{} seeds of {} scenarios, {} violations\n", seeds, scenarios, failed));
   return failed > 0 ? Exit::violated : Exit::ok;
 }

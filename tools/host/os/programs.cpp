@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
+#include <map>
+#include <mutex>
+#include <set>
 #include <system_error>
 #include <vector>
 
@@ -15,6 +18,8 @@ struct Allowed {
   bool all = false;
   std::string folder_for_nodes;
   std::atomic<bool> remembered{false};
+  std::mutex remarks_mutex;
+  std::map<std::string, std::set<std::string>> nodes_by_remark;
 };
 
 Allowed& allowed_programs() {
@@ -33,6 +38,22 @@ std::string first_allowed_program() { return allowed_programs().paths.empty() ? 
 void remember_steps_of_programs() { allowed_programs().remembered = true; }
 
 bool steps_are_remembered() { return allowed_programs().remembered; }
+
+void add_remark_of_node(const std::string& node, const std::string& remark) {
+  const std::lock_guard lock(allowed_programs().remarks_mutex);
+  allowed_programs().nodes_by_remark[remark].insert(node);
+}
+
+std::vector<std::string> remarks_of_nodes() {
+  const std::lock_guard lock(allowed_programs().remarks_mutex);
+  std::vector<std::string> out;
+  for (const auto& [remark, nodes] : allowed_programs().nodes_by_remark) {
+    std::string sentence;
+    for (const std::string& node : nodes) sentence.append(sentence.empty() ? "" : ", ").append(node);
+    out.push_back(sentence.append(" ").append(remark));
+  }
+  return out;
+}
 
 void set_folder_for_nodes(const std::string& folder) { allowed_programs().folder_for_nodes = folder; }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 namespace sim::cli {
 
@@ -18,6 +19,11 @@ std::string first_allowed_program();
 /// a run, and do not have to prove that it repeats.
 void remember_steps_of_programs();
 bool steps_are_remembered();
+
+/// What the programs of a node have done that is not simulated, in any run of this process. A sweep keeps no reports of its runs.
+void add_remark_of_node(const std::string& node, const std::string& remark);
+/// As sentences: "n1, n2 write through mmap".
+std::vector<std::string> remarks_of_nodes();
 
 /// A system whose nodes have real files offers a text of this name (Spec::show). To make it, it saves them into that folder, and
 /// the text names the nodes for which it could not.

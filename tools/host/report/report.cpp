@@ -1,4 +1,5 @@
 #include "tools/host/report/report.hpp"
+#include "tools/host/os/programs.hpp"
 
 #include <fmt/format.h>
 
@@ -361,7 +362,9 @@ check::Caveats caveats_in(const Scenario& scenario) {
   Report before;
   before.caveats = caveats_of(scenario);
   if (!names.empty()) before.measures = Run(scenario, 1, {.claims = false}).measures(names);
-  return caveats_in(scenario, before);
+  check::Caveats out = caveats_in(scenario, before);
+  for (std::string& sentence : remarks_of_nodes()) out.add_not_checked({.what = std::move(sentence)});
+  return out;
 }
 
 std::string failed_share_text(const Unpromised& unpromised) {

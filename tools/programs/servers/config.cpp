@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <charconv>
 #include <filesystem>
 #include <set>
 
@@ -21,6 +22,12 @@ bool is_assignment(const std::string& text) {
 bool is_host_name(const std::string& text) {
   const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-'; };
   return !text.empty() && std::ranges::all_of(text, fits);
+}
+
+bool is_port(const std::string& text) {
+  std::uint16_t port = 0;
+  std::from_chars(text.data(), text.data() + text.size(), port);  // if it fails, the port stays 0
+  return port != 0 && std::to_string(port) == text;
 }
 
 /// Whether the first start of `from` waits for `wanted`.
@@ -61,6 +68,8 @@ std::string Config::wrong() const {
     return "no entry of \"files\" can take the place of /";
   if (!std::ranges::all_of(aliases, is_host_name)) return "each entry of \"aliases\" has only letters, digits, '.', '_' and '-'";
   if (std::min(probe_every, probe_timeout) < 10_ms) return R"("probe_every" and "probe_timeout" are at least 10ms)";
+  if (!std::ranges::all_of(published, is_port)) return R"(each entry of "published" is a port, as "8000")";
+  if (!published.empty() && !listens) return R"("published" needs "listens")";
   if (cpu_seconds == 0) return "\"cpu_seconds\" is at least 1";
   for (const std::string& folder : visible) {
     if (!folder.starts_with('/') || std::filesystem::path(folder).lexically_normal() == "/")

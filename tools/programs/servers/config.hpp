@@ -29,6 +29,7 @@ struct Config {
   std::vector<std::string> aliases{};
   std::uint16_t port = 0;
   bool listens = false;
+  std::vector<std::string> published{};
   std::string healthcheck{};
   std::string role{};
   std::vector<std::string> role_lines{};
@@ -42,9 +43,11 @@ struct Config {
   std::string test{};
   FileSystem file_system = FileSystem::ext4;
   std::uint32_t cpu_seconds = 10;
-  SIM_DESCRIBE(Config, command, setup, env, files, folders, visible, aliases, port, listens, healthcheck, role, role_lines,
-               probe_every, probe_timeout, depends_on, start_at, on_exit, may_finish, client, test, file_system, cpu_seconds)
+  SIM_DESCRIBE(Config, command, setup, env, files, folders, visible, aliases, port, listens, published, healthcheck, role,
+               role_lines, probe_every, probe_timeout, depends_on, start_at, on_exit, may_finish, client, test, file_system,
+               cpu_seconds)
 
+  bool says_when_ready() const { return port != 0 || listens || !healthcheck.empty(); }
   std::string wrong() const;
   std::string wrong_references(const check::Surroundings& around) const;
   static std::vector<std::string> programs() { return {kShell}; }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "tools/host/os/programs.hpp"
 #include "tools/programs/maelstrom/messages.hpp"
 #include "tools/programs/servers/remote.hpp"
 
@@ -48,8 +49,10 @@ std::string disk_orders(const DiskCondition& known, const DiskCondition& disk, b
   return out;
 }
 
-void add_remark(Remains& remains, const std::string& text) {
-  if (std::ranges::count(remains.remarks, text) == 0) remains.remarks.push_back(text);
+/// What a terminal would show of a line, such as that of a progress meter.
+std::string after_last_return(const std::string& line) {
+  const std::string text = line.substr(0, line.find_last_not_of('\r') + 1);
+  return text.substr(text.rfind('\r') + 1);
 }
 
 }  // namespace
@@ -131,6 +134,14 @@ void Host::keep(Ctx& ctx, Remains remains) {
   ctx.disk().sync(ctx.disk().written());
 }
 
+void Host::remark(Ctx& ctx, const std::string& predicate) {
+  auto remains = ctx.saved<Remains>();
+  if (std::ranges::count(remains.remarks, predicate) > 0) return;
+  remains.remarks.push_back(predicate);
+  keep(ctx, std::move(remains));
+  cli::add_remark_of_node(ctx.name(), predicate);
+}
+
 void Host::step(Ctx& ctx) {
   for (bool first = true; !failed_ && (first || !orders_.empty()); first = false) {
     auto remains = ctx.saved<Remains>();
@@ -147,9 +158,9 @@ void Host::step(Ctx& ctx) {
 
     const Time now = ctx.steady_now();
     const guest::Step done = remains.journal.step({.steady = now.ns, .wall = ctx.now().ns}, std::move(input));
-    for (const std::string& remark : done.remarks) add_remark(remains, remark);
-    if (disk.damaged) add_remark(remains, "was hit by a fault that damages a disk, which is not carried out for real servers");
     keep(ctx, std::move(remains));
+    for (const std::string& text : done.remarks) remark(ctx, text);
+    if (disk.damaged) remark(ctx, "was hit by a fault that damages a disk, which is not carried out for real servers");
 
     keep_log(ctx, done.log);
     for (const std::string& bytes : done.out) {
@@ -255,16 +266,15 @@ void Host::on(Ctx& ctx, NodeId, const tcp::Disconnected& news) {
 void Host::keep_log(Ctx& ctx, const std::vector<std::string>& lines) {
   for (const std::string& line : lines) {
     read_log(line);
-    log_.push_back(maelstrom::clipped(line, 300));
+    log_.push_back(maelstrom::clipped(after_last_return(line), 300));
     ctx.note(log_.back());
   }
   log_.erase(log_.begin(), log_.end() - static_cast<std::ptrdiff_t>(std::min(log_.size(), kLogLines)));
 }
 
+// What follows a semicolon is no part of a violation's cause, by which a sweep counts them.
 std::string Host::last_words() const {
-  std::string out = log_.empty() ? "" : "\nThe last lines of its log:";
-  for (const std::string& line : log_) out += "\n  " + line;
-  return out;
+  return log_.empty() ? "" : fmt::format("; the last lines of its log: [\n  {}\n  ]", fmt::join(log_, "\n  "));
 }
 
 void Host::fail(Ctx& ctx, std::string_view claim, const std::string& predicate) {

@@ -96,6 +96,8 @@ class Host {
   void step(Ctx& ctx);
   /// Ends the run with a sentence about this node.
   void fail(Ctx& ctx, std::string_view claim, const std::string& predicate);
+  /// Lists a sentence about this node as not checked.
+  static void remark(Ctx& ctx, const std::string& predicate);
   /// Saves them at no cost: they are no write of the program.
   static void keep(Ctx& ctx, Remains remains);
 

@@ -85,7 +85,7 @@ class RemoteMachine final : public guest::Guest {
   void save_files(const fs::path& folder, guest::Step& out) const {
     const fs::path root = fs::path("/proc") / std::to_string(pid_) / "root";
     try {
-      fs::create_directories(folder);
+      fs::create_directories(folder / "files");
       fs::copy_file(root / kLogFile.substr(1), folder / "log");
       for (const fs::directory_entry& entry : fs::directory_iterator(root)) {
         if (!entry.is_symlink() && entry.path().filename() != "etc" && entry.path().filename() != "sys")

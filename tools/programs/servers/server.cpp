@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <csignal>
 
 #include "tools/programs/maelstrom/messages.hpp"
@@ -13,6 +14,12 @@ namespace {
 
 constexpr Duration kRestartAfter = 1_s;
 constexpr Duration kSettles = 5_s;
+
+bool makes_ready(const Config& config, const Event& listening) {
+  if (config.port != 0) return listening.to_port == config.port;
+  const bool on_loopback = listening.address >> 24U == 127;
+  return !on_loopback && (config.published.empty() || std::ranges::count(config.published, std::to_string(listening.to_port)) > 0);
+}
 
 }  // namespace
 
@@ -76,7 +83,10 @@ std::string Server::why_not_ready(Time since) const {
   if (!running_.contains(Task::server)) return "does not run";
   if (config_.on_exit == OnExit::done) return "has not ended";
   if (config_.port != 0 && !listens_) return fmt::format("does not listen on port {}", config_.port);
-  if (config_.listens && !listens_) return "does not listen on any port";
+  if (config_.listens && !listens_) {
+    const std::string ports = config_.published.empty() ? "any port" : fmt::format("port {}", fmt::join(config_.published, " or "));
+    return "does not listen on " + ports + " for other nodes";
+  }
   if (!config_.healthcheck.empty() && (!healthy_at_ || *healthy_at_ < since)) return "does not pass its health check";
   return {};
 }
@@ -89,7 +99,7 @@ void Server::read_log(const std::string& line) {
 }
 
 void Server::hear(Ctx& ctx, const Event& news) {
-  if (news.kind == Event::Kind::listening) listens_ = listens_ || config_.port == 0 || news.to_port == config_.port;
+  if (news.kind == Event::Kind::listening) listens_ = listens_ || makes_ready(config_, news);
   if (news.kind == Event::Kind::output) role_ = maelstrom::clipped(news.text, 40);
   if (news.kind != Event::Kind::exited) return;
   running_.erase(news.task);
@@ -124,8 +134,12 @@ void Server::server_ended(Ctx& ctx, const Event& news) {
   if (config_.on_exit == OnExit::restart || news.address != 0) {
     ctx.note("the server " + guest::end_by_status(status) + ", and is restarted");
     ctx.mark("restarted");
-    last_end_ = guest::end_by_status(status);
-    ctx.set_timer(Settled{}, kSettles);
+    const bool is_periodic_job = status == 0 && !config_.says_when_ready();
+    if (!is_periodic_job) {
+      last_end_ = guest::end_by_status(status);
+      ctx.set_timer(Settled{}, kSettles);
+      if (news.address == 0) remark(ctx, last_end_ + " by itself, and was restarted, which its settings allow");
+    }
     return ctx.set_timer(Start{Task::server}, kRestartAfter);
   }
   if (config_.on_exit == OnExit::done) return fail(ctx, kTestPasses, guest::end_by_status(status));

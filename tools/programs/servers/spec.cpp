@@ -51,7 +51,7 @@ check::Violation service_returns(const Servers& servers, NodeId) {
     const std::string lacks = server.why_not_ready(server.schedule().quiet);
     if (!lacks.empty()) return servers.name(id) + " " + lacks + server.last_words();
     const Config& config = server.config();
-    evidence = evidence || config.port != 0 || config.listens || !config.healthcheck.empty() || config.on_exit == OnExit::done;
+    evidence = evidence || config.says_when_ready() || config.on_exit == OnExit::done;
   }
   for (const NodeId id : clients) {
     const Client& client = *servers.other<Client>(id);
@@ -110,7 +110,8 @@ check::SystemInfo servers() {
        {"visible", "folders of the real host that it can read, besides /usr, /opt, /home and the like"},
        {"aliases", "further host names of the system"},
        {"port", "it is ready when it listens on this TCP port; 0: none"},
-       {"listens", "it is ready when it listens on any TCP port"},
+       {"listens", "it is ready when it listens on any TCP port that other nodes can reach"},
+       {"published", "with listens: only one of these ports counts, each a number as a text"},
        {"healthcheck", "a shell line: it is ready when this exits with 0. It runs after each start, and after the faults"},
        {"role", "a shell line. Each line that it prints is the node's role from then on. It runs again when it has ended"},
        {"role_lines", "as ROLE=TEXT: the node has this role after a line of its log with this text"},

@@ -49,6 +49,17 @@ void Mounts::add_build(const Field& build, const std::string& target) {
   service_->unsimulated.insert("Dockerfile");
 }
 
+void Mounts::add_grant(const Field& grant, const Field& section, const fs::path& folder) {
+  const bool long_form = grant.value->map() != nullptr;
+  const std::string name = (long_form ? grant["source"] : grant).text().value_or("");
+  const Field file = section[name]["file"];
+  if (!file) return static_cast<void>(service_->unsimulated.insert(name + ", which is in no file,"));
+  const fs::path source = path_beside(file, file.text().value_or(""));
+  if (std::error_code none; !fs::exists(source, none)) return file.wrong("there is no file " + source.string());
+  targets_.push_back(folder / (long_form ? grant["target"].text().value_or(name) : name));
+  copy(source, targets_.back());
+}
+
 void Mounts::add_volume(const Field& volume) {
   const bool long_form = volume.value->map() != nullptr;
   const std::string text = long_form ? "" : volume.text().value_or("");

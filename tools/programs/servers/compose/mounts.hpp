@@ -16,6 +16,9 @@ class Mounts {
 
   void add_build(const manifests::compose::Field& build, const std::string& target);
   void add_volume(const manifests::compose::Field& volume);
+  /// A secret or a config, which is declared in `section`. A relative target counts from `folder`.
+  void add_grant(const manifests::compose::Field& grant, const manifests::compose::Field& section,
+                 const std::filesystem::path& folder);
   /// Whether this path of a node lies in a copy.
   bool is_copied(const std::string& path) const;
 

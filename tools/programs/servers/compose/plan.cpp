@@ -18,9 +18,11 @@ using manifests::compose::group_name;
 using manifests::compose::Project;
 using manifests::compose::with_commas;
 
+constexpr Duration kFaultsBegin = 5_s;
 constexpr Duration kFaultsStop = 30_s;
 constexpr Duration kRecovery = 20_s;
 constexpr Duration kTestTakes = 30_s;
+constexpr Duration kLongestStart = 600_s;
 constexpr std::int64_t kMostNodes = 100;  // each is a process with its own namespaces
 
 void read_project(Project& project, const std::vector<cli::TextFile>& files) {
@@ -41,7 +43,7 @@ void read_project(Project& project, const std::vector<cli::TextFile>& files) {
 }
 
 /// Power losses, kills, pauses, partitions, bad links and slow disks.
-Value nemesis_for(const Value::List& systems, bool has_network) {
+Value nemesis_for(const Value::List& systems, bool has_network, Duration begin) {
   const Value lasts = Value::Map{{"uniform", Value::List{"500ms", "6s"}}};
   Value::List mix{Value::Map{{"crash", systems}, {"for", lasts}}};
   for (const Value& system : systems) {
@@ -52,7 +54,7 @@ Value nemesis_for(const Value::List& systems, bool has_network) {
     mix.emplace_back(Value::Map{{"partition", one}, {"for", lasts}, {"weight", std::int64_t{2}}});
     mix.emplace_back(Value::Map{{"link", one}, {"loss", "20%"}, {"delay", "50ms"}, {"for", lasts}});
   }
-  return Value::Map{{"at", "5s"}, {"every", "2500ms"}, {"mix", std::move(mix)}};
+  return Value::Map{{"at", to_text(begin)}, {"every", "2500ms"}, {"mix", std::move(mix)}};
 }
 
 class Planner {
@@ -64,13 +66,17 @@ class Planner {
     if (!errors().empty()) return {.errors = errors()};
     tree::put(out_.scenario, "name", name);
     for (const Draft& draft : project_->services) {
+      const Duration period = manifests::compose::time_at(draft.settings, "healthcheck/start_period", {});
+      if (runs(draft) && !draft.unchecked) start_period_ = std::clamp(period, start_period_, kLongestStart);
+    }
+    for (const Draft& draft : project_->services) {
       if (runs(draft)) add_system(draft);
       if (!runs(draft)) left_out_.push_back(draft.name);
     }
     if (targets_.empty()) errors().push_back({name, "no service is left that runs on, so faults would hit nothing"});
     if (nodes_ > kMostNodes) errors().push_back({name, fmt::format("at most {} containers can run as real servers", kMostNodes)});
     if (!errors().empty()) return {.errors = errors()};
-    tree::put(out_.scenario, "nemesis", nemesis_for(targets_, nodes_ > 1));
+    tree::put(out_.scenario, "nemesis", nemesis_for(targets_, nodes_ > 1, kFaultsBegin + start_period_));
     add_times();
     add_caveats();
     return std::move(out_);
@@ -134,9 +140,9 @@ class Planner {
 
   void add_system(const Draft& draft) {
     const auto line = lines_.contains(draft.name) ? std::optional(lines_.at(draft.name)) : std::nullopt;
-    Service service = service_of(draft, line, options_->sweep.out);
+    Service service = service_of(draft, project_->root, line, options_->sweep.out);
     add_dependencies(draft, service.config);
-    if (draft.name == options_->exit_code_from) tree::put(service.config, "start_at", to_text(test_at_));
+    if (draft.name == options_->exit_code_from) tree::put(service.config, "start_at", to_text(test_at()));
     const std::string name = group_name(draft.name);
     if (name != draft.name) tree::append(service.config, "aliases", draft.name);
     if (!draft.job) targets_.emplace_back(name);
@@ -150,12 +156,22 @@ class Planner {
                  Value::Map{{"name", name}, {"protocol", "servers"}, {"nodes", node_names(draft)}, {"config", service.config}});
   }
 
+  // A service may take its start period before the faults, and again after them.
+  Duration faults_stop() const { return kFaultsStop + start_period_; }
+  Duration recovery() const { return kRecovery + start_period_; }
+  Duration test_at() const { return test_at_.value_or(faults_stop() + recovery()); }
+
   void add_times() {
     const std::string& test = options_->exit_code_from;
-    const Duration quiet = test.empty() ? kRecovery : std::max(kRecovery, test_at_ - kFaultsStop) + kTestTakes;
-    tree::put(out_.scenario, "duration", to_text(kFaultsStop + quiet));
+    const Duration quiet = test.empty() ? recovery() : std::max(recovery(), test_at() - faults_stop()) + kTestTakes;
+    tree::put(out_.scenario, "duration", to_text(faults_stop() + quiet));
     tree::put(out_.scenario, "quiet", to_text(quiet));
-    if (!test.empty()) tree::slot(tree::slot(out_.scenario, "within"), group_name(test) + ".service-returns") = to_text(quiet);
+    const bool alone = std::ranges::count_if(project_->services, runs) == 1;  // then its claims are named after the protocol
+    for (const Draft& draft : project_->services) {
+      const std::string claim = (alone ? "servers" : group_name(draft.name)) + ".service-returns";
+      const Duration bound = draft.name == test ? quiet : recovery();
+      if (runs(draft) && bound != kRecovery) tree::slot(tree::slot(out_.scenario, "within"), claim) = to_text(bound);
+    }
   }
 
   void add_caveats() {
@@ -175,8 +191,9 @@ class Planner {
   Project* project_;
   const cli::TestOptions* options_;
   std::map<std::string, std::string> lines_;  // by service
-  Duration test_at_ = kFaultsStop + kRecovery;
-  Value::List targets_;  // the systems that faults hit
+  std::optional<Duration> test_at_;
+  Duration start_period_{};  // the longest
+  Value::List targets_;      // the systems that faults hit
   std::int64_t nodes_ = 0;
   std::vector<std::string> left_out_;
   std::map<std::string, std::vector<std::string>> unsimulated_;  // the services, by field

@@ -20,16 +20,29 @@ using manifests::compose::Field;
 
 constexpr Duration kLongestProbe = 10_s;  // a check that began during a fault must end while the service has time to return
 
+/// Of an entry of `ports` or `expose`. Empty: it is a range, or a variable in it has no value.
+std::string port_in_container(const Field& entry) {
+  const std::string text = (entry.value->map() == nullptr ? entry : entry["target"]).peek().value_or("");
+  const std::string last = text.substr(text.rfind(':') + 1);
+  return last.find('-') == std::string::npos ? last.substr(0, last.find('/')) : "";
+}
+
 class Reader {
  public:
-  Reader(const Draft& draft, const std::string& out)
-      : draft_(&draft), fields_(&draft.definition), image_(known_image(tree::text(draft.settings, "image"))), mounts_(out_, out) {}
+  Reader(const Draft& draft, const Field& root, const std::string& out)
+      : draft_(&draft),
+        fields_(&draft.definition),
+        root_(&root),
+        image_(known_image(tree::text(draft.settings, "image"))),
+        mounts_(out_, out) {}
 
   Service read(const std::optional<std::string>& line) && {
     if (line) image_ = nullptr;
     folder_ = field("working_dir").text().value_or(image_ == nullptr ? "" : std::string(image_->folder));
     if (field("build")) mounts_.add_build(field("build"), folder_.empty() ? std::string(kHome) : folder_);
     for (const Field& volume : field("volumes").items()) mounts_.add_volume(volume);
+    for (const Field& secret : field("secrets").items()) mounts_.add_grant(secret, (*root_)["secrets"], kSecrets);
+    for (const Field& config : field("configs").items()) mounts_.add_grant(config, (*root_)["configs"], "/");
     if (!folder_.empty() && !mounts_.is_copied(folder_)) tree::append(out_.config, "folders", folder_);
     read_environment();
     read_names();
@@ -149,22 +162,26 @@ class Reader {
   }
 
   void read_ending() {
-    const auto is_tcp = [](const Field& port) { return port.value->to_json().find("udp") == std::string::npos; };
-    const bool listens =
-        serves_ || std::ranges::any_of(field("ports").items(), is_tcp) || std::ranges::any_of(field("expose").items(), is_tcp);
+    std::vector<Field> ports = field("ports").items();
+    std::ranges::copy(field("expose").items(), std::back_inserter(ports));
+    std::erase_if(ports, [](const Field& port) { return port.value->to_json().find("udp") != std::string::npos; });
+    const bool listens = serves_ || !ports.empty();
     const std::string restart = tree::text(draft_->settings, "restart", "no");
     if (draft_->job) return tree::put(out_.config, "on_exit", "done");
     if (listens) tree::put(out_.config, "listens", true);
+    if (std::ranges::all_of(ports, [](const Field& port) { return !port_in_container(port).empty(); })) {
+      for (const Field& port : ports) tree::append(out_.config, "published", port_in_container(port));
+    }
     if (restart != "no") tree::put(out_.config, "on_exit", "restart");
     const bool serves = listens || tree::has(out_.config, "healthcheck");
     if (!serves && (restart == "no" || restart == "on-failure")) tree::put(out_.config, "may_finish", true);
   }
 
   void note_unsimulated() {
-    static const std::set<std::string> kRead{"build",    "command",     "container_name", "depends_on", "entrypoint",
-                                             "env_file", "environment", "expose",         "extends",    "healthcheck",
-                                             "image",    "labels",      "ports",          "profiles",   "restart",
-                                             "scale",    "volumes",     "working_dir"};
+    static const std::set<std::string> kRead{"build",       "command",  "configs",     "container_name", "depends_on",
+                                             "entrypoint",  "env_file", "environment", "expose",         "extends",
+                                             "healthcheck", "image",    "labels",      "ports",          "profiles",
+                                             "restart",     "scale",    "secrets",     "volumes",        "working_dir"};
     for (const std::string& key : fields_->keys()) {
       if (!key.starts_with("x-") && !kRead.contains(key) && key != "deploy") out_.unsimulated.insert(key);
     }
@@ -175,6 +192,7 @@ class Reader {
 
   const Draft* draft_;
   const Field* fields_;
+  const Field* root_;   // of all files
   const Image* image_;  // nullptr: its command alone runs
   std::string folder_;  // its working directory; empty: /node
   bool own_path_ = false;
@@ -185,8 +203,8 @@ class Reader {
 
 }  // namespace
 
-Service service_of(const Draft& draft, const std::optional<std::string>& line, const std::string& out) {
-  return Reader(draft, out).read(line);
+Service service_of(const Draft& draft, const Field& root, const std::optional<std::string>& line, const std::string& out) {
+  return Reader(draft, root, out).read(line);
 }
 
 }  // namespace sim::servers::compose

@@ -16,8 +16,9 @@ struct Service {
   std::set<std::string> volumes{};      ///< the sources of those that it may write
 };
 
-/// `line` takes the place of its image and command. No copy of a folder has the folder `out`, which changes. Mistakes and missing
-/// programs are added to the findings of the draft.
-Service service_of(const manifests::compose::Draft& draft, const std::optional<std::string>& line, const std::string& out);
+/// `root` is that of the project. `line` takes the place of its image and command. No copy of a folder has the folder `out`, which
+/// changes. Mistakes and missing programs are added to the findings of the draft.
+Service service_of(const manifests::compose::Draft& draft, const manifests::compose::Field& root,
+                   const std::optional<std::string>& line, const std::string& out);
 
 }  // namespace sim::servers::compose

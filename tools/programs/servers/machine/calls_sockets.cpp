@@ -68,8 +68,12 @@ Machine::Next Machine::on_socket_call(Thread& t) {
   if (socket == nullptr) return on_unix_socket_call(t, *std::move(file));
   switch (t.call()) {
     case SYS_bind: {
+      collect_written();  // a connection that was closed in this turn may hold the port
       const std::optional<Endpoint> to = endpoint_at(t, t.argument(1));
-      return answer(t, to ? sockets_.bind(*socket, file->copy.get(), *to) : -EAFNOSUPPORT);
+      const long result = to ? sockets_.bind(*socket, file->copy.get(), *to) : -EAFNOSUPPORT;
+      if (result == -EADDRINUSE && socket->option(SOL_SOCKET, SO_REUSEPORT) != 0)
+        remark("was refused a port: SO_REUSEPORT is not simulated");
+      return answer(t, result);
     }
     case SYS_listen: return answer(t, sockets_.listen(*socket, file->copy.get()));
     case SYS_connect: return on_connect(t, *std::move(file), *socket);
@@ -81,6 +85,7 @@ Machine::Next Machine::on_socket_call(Thread& t) {
     case SYS_getsockopt: return get_option(t, *file, *socket);
     case SYS_setsockopt:
       if (t.small(1) == IPPROTO_IP && t.small(2) == IP_ADD_MEMBERSHIP) remark("joins a multicast group, which is not simulated");
+      if (t.small(1) == IPPROTO_TCP && t.small(2) == TCP_USER_TIMEOUT) remark("sets TCP_USER_TIMEOUT, which has no effect here");
       return set_option(t, *socket);
     default: return socket->state == Socket::State::listening ? on_accept(t, *std::move(file)) : answer(t, -EINVAL);
   }
@@ -133,7 +138,7 @@ Machine::Next Machine::on_accept(Thread& t, File file) {
   return Next::go;
 }
 
-// Options are only remembered. sockets.cpp reads those of keep-alive and SO_LINGER.
+// Options are only remembered. sockets.cpp reads those of keep-alive, SO_LINGER and SO_REUSEADDR.
 Machine::Next Machine::set_option(Thread& t, Socket& socket) {
   const int level = t.small(1);
   const int name = t.small(2);

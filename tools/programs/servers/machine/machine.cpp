@@ -94,6 +94,7 @@ void Machine::obey(const Event& order) {
     case Kind::kill_all: return kill_tasks();
     case Kind::power_loss:
       kill_tasks();
+      sockets_.lose_power();
       volume_.advance(order.number);
       volume_.lose_power(disk_luck_);
       return clear_volatile_files();
@@ -204,11 +205,15 @@ void Machine::kill_tasks() {
   next_syncs_.clear();
 }
 
-// What the last turn has written is taken in the order of the keys, which does not depend on the kernel.
 void Machine::between_turns() {
   finish_tasks();
   for (auto& [task, running] : tasks_) running.input->flush();
   update_signal_files();
+  collect_written();
+}
+
+// In the order of the keys, which does not depend on the kernel.
+void Machine::collect_written() {
   sockets_.set_time(clock_->now);
   sockets_.deliver_local();
   do {

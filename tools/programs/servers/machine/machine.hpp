@@ -68,6 +68,7 @@ class Machine final : guest::Traced {
   void finish_tasks();
   void kill_tasks();
   void between_turns() override;
+  void collect_written();
   void process_ended(const Process& process, int status) override;
   std::string place_of_loop(const Thread& t) override;
 

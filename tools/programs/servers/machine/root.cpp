@@ -256,7 +256,9 @@ void build_root(const Layout& layout) {
 
 void clear_volatile_files() {
   for (const char* folder : {"/run", "/dev/shm"}) {
-    for (const fs::path& entry : entries_of(folder)) fs::remove_all(entry);
+    for (const fs::path& entry : entries_of(folder)) {
+      if (entry != kSecrets) fs::remove_all(entry);
+    }
   }
   require(unshare(CLONE_NEWIPC) == 0, "unshare");
 }

@@ -85,7 +85,30 @@ bool Sockets::is_local(std::uint32_t address) const { return address == address_
 
 std::uint16_t Sockets::free_port() { return static_cast<std::uint16_t>(kFirstPort + ports_used_++ % kPorts); }
 
+// Linux keeps the port of a connection that this side has closed first, unless both sockets have SO_REUSEADDR.
+void Sockets::begin_time_wait(const Socket& socket, std::int64_t since) {
+  constexpr std::int64_t lasts = 60 * guest::kSecond;
+  if (socket.state != Socket::State::connected || socket.fin_received) return;
+  std::int64_t& until = time_wait_[{socket.own.port, socket.option(SOL_SOCKET, SO_REUSEADDR) != 0}];
+  until = std::max(until, since + lasts);
+}
+
+bool Sockets::is_in_time_wait(std::uint16_t port, const Socket& asker) const {
+  const auto holds = [&](bool reusable) {
+    const auto found = time_wait_.find({port, reusable});
+    return found != time_wait_.end() && now_ < found->second;
+  };
+  return holds(false) || (holds(true) && asker.option(SOL_SOCKET, SO_REUSEADDR) == 0);
+}
+
+void Sockets::lose_power() {
+  clear();
+  time_wait_.clear();
+}
+
 void Sockets::clear() {
+  // A machine learns of a kill only when it starts again. So the wait counts from the last sign of life, and may be too short.
+  for (const auto& [stream, socket] : streams_) begin_time_wait(*socket, socket->last_heard);
   by_inode_.clear();
   streams_.clear();
   unaccepted_.clear();
@@ -108,6 +131,7 @@ Socket* Sockets::find(const struct stat& facts) {
 long Sockets::bind(Socket& socket, int file, Endpoint to) {
   if (socket.own.port != 0) return -EINVAL;
   if (!is_local(to.address)) return -EADDRNOTAVAIL;
+  if (!socket.udp && is_in_time_wait(to.port, socket)) return -EADDRINUSE;
   if (to.port == 0) to.port = free_port();
   // A TCP socket gets its name only if it listens.
   const Fd trial = checked(::socket(AF_UNIX, kStreamType, 0));
@@ -124,7 +148,7 @@ long Sockets::listen(Socket& socket, int file) {
   if (socket.own.port == 0) socket.own.port = free_port();
   if (!give_name(file, name_of(false, socket.own)) || ::listen(file, backlog) != 0) return -errno;
   socket.state = Socket::State::listening;
-  news_->push_back({.kind = Event::Kind::listening, .to_port = socket.own.port});
+  news_->push_back({.kind = Event::Kind::listening, .to_port = socket.own.port, .address = socket.own.address});
   return 0;
 }
 
@@ -247,6 +271,7 @@ void Sockets::collect(std::int64_t stream, std::uint32_t events) {
     if (size < 0) return closed_by_program(socket, true);  // it was closed with unread data
     if (size == 0) {
       socket.fin_sent = true;
+      if (socket.option(SOL_SOCKET, SO_LINGER, -1) != 0) begin_time_wait(socket, now_);
       if (!hung_up) emit(socket, Packet::fin);
       break;
     }

@@ -85,10 +85,13 @@ class Sockets {
   std::int64_t keep_alive();
   /// The programs are gone, and the engine has told the other ends, or has not.
   void clear();
+  void lose_power();
 
  private:
   bool is_local(std::uint32_t address) const;
   std::uint16_t free_port();
+  void begin_time_wait(const Socket& socket, std::int64_t since);
+  bool is_in_time_wait(std::uint16_t port, const Socket& asker) const;
   void emit(Socket& socket, Packet packet, std::int64_t number = 0, std::string bytes = {});
   void open(const Event& packet);
   void receive_datagram(const Event& packet);
@@ -108,6 +111,7 @@ class Sockets {
   std::map<std::int64_t, std::shared_ptr<Socket>> streams_;
   std::map<std::int64_t, std::shared_ptr<Socket>> unaccepted_;
   std::deque<Event> local_;
+  std::map<std::pair<std::uint16_t, bool>, std::int64_t> time_wait_;  // its end, by port and SO_REUSEADDR
 };
 
 /// Puts a datagram into the Unix socket of that abstract name. False: there is none, or it is full.

@@ -58,7 +58,7 @@ struct Event {
     // From the machine.
     output,     ///< a line on the stdout of a `task` that speaks to the node
     exited,     ///< `number`: its wait status; `address`: 1 if it had found the disk full
-    listening,  ///< on `to_port`
+    listening,  ///< on `to_port` of its own `address`
     flush,      ///< a sync waits for the disk
     log,        ///< these four become the members of a guest::Step
     remark,
@@ -90,5 +90,7 @@ inline constexpr std::array kProgramFolders{"/usr/local/sbin", "/usr/local/bin",
 /// The folder in which commands run, and the file with all that they have logged.
 inline constexpr std::string_view kHome = "/node";
 inline constexpr std::string_view kLogFile = "/.machine/log";
+/// A power loss empties /run, except for this folder.
+inline constexpr std::string_view kSecrets = "/run/secrets";
 
 }  // namespace sim::servers

@@ -1,10 +1,14 @@
 # shellcheck shell=sh
 # The image `postgres`, with the newest version that is installed. It reads PGDATA, POSTGRES_USER, POSTGRES_PASSWORD, POSTGRES_DB,
-# POSTGRES_HOST_AUTH_METHOD and POSTGRES_INITDB_ARGS, and runs the files in /docker-entrypoint-initdb.d.
+# POSTGRES_HOST_AUTH_METHOD and POSTGRES_INITDB_ARGS, and runs the files in /docker-entrypoint-initdb.d. With _FILE, the user,
+# the password and the database are read from a file.
 set -eu
 step=$1
 shift
 PATH=$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1):$PATH
+[ -z "${POSTGRES_USER_FILE:-}" ] || POSTGRES_USER=$(cat "$POSTGRES_USER_FILE")
+[ -z "${POSTGRES_PASSWORD_FILE:-}" ] || POSTGRES_PASSWORD=$(cat "$POSTGRES_PASSWORD_FILE")
+[ -z "${POSTGRES_DB_FILE:-}" ] || POSTGRES_DB=$(cat "$POSTGRES_DB_FILE")
 export PGDATA="${PGDATA:-/var/lib/postgresql/data}" POSTGRES_USER="${POSTGRES_USER:-postgres}"
 export POSTGRES_DB="${POSTGRES_DB:-$POSTGRES_USER}"
 mkdir -p /run/postgresql
