@@ -29,3 +29,6 @@ for line in sys.stdin:
         print(json.dumps({"type": "ok", "value": perform(operation["f"], operation["key"], operation.get("value"))}))
     except (etcd3.exceptions.Etcd3Exception, grpc.RpcError) as error:
         print(json.dumps({"type": "info", "error": repr(error)}))
+        # On a half-open connection, gRPC would wait 20 s for its handshake.
+        database.close()
+        database = etcd3.client(os.environ["SERVER"], timeout=1.5)
