@@ -13,6 +13,13 @@ scenario 1 '"command": "sleep 9"'
 exits 2 "$SIMULATE" run s.json
 says err '"/bin/sh".* --allow'
 
+# In a user namespace that allows no further one.
+if command -v unshare >/dev/null; then
+  # shellcheck disable=SC2016
+  unshare --map-root-user sh -c 'echo 0 >/proc/sys/user/max_user_namespaces && "$SIMULATE" run s.json --allow /bin/sh' >out 2>&1 || true
+  says out 'can-be-simulated .* user namespaces'
+fi
+
 scenario 1 '"command": "echo last words; exit 3"'
 ran 1
 says out 'servers.keeps-running .* n1 exited with code 3; .* last words'
