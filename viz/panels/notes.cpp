@@ -1,7 +1,6 @@
 // Log: the notes of all nodes in the order of time. For real servers, these are the lines of their logs.
 #include <algorithm>
 #include <string>
-#include <utility>
 
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
@@ -53,8 +52,10 @@ void draw_notes(Ui& ui) {
 
   ImGui::BeginChild("log", ImVec2(0, 0), false, ImGuiWindowFlags_HorizontalScrollbar);
   const std::uint32_t focus = ui.focus.event();
-  // A new window has no size yet, and cannot scroll.
-  if (!ImGui::IsWindowAppearing() && std::exchange(view.followed["log"], focus) != focus) {
+  std::uint32_t& followed = view.followed["log"];
+  const bool can_scroll = !ImGui::IsWindowAppearing();  // a new window has no size yet
+  if (can_scroll && followed != focus) {
+    followed = focus;
     const auto next = std::ranges::partition_point(notes, [&](std::uint32_t i) { return timeline->asides[i].event < focus; });
     ImGui::SetScrollY(static_cast<float>(next - notes.begin()) * ImGui::GetTextLineHeightWithSpacing() -
                       ImGui::GetWindowHeight() / 2);
