@@ -265,6 +265,14 @@ class Spec : public detail::SpecBase {
     return *this;
   }
 
+  /// A function that says what the viewer draws of the system: curves, roles, logs, and lanes for things such as pods. See
+  /// sketch.hpp.
+  template <void (*Draw)(const Cluster<N>&, Sketch&)>
+  Spec& sketch() {
+    info_.sketch = [](const View& view, std::span<const NodeId> members, Sketch& out) { Draw(Cluster<N>(view, members), out); };
+    return *this;
+  }
+
  private:
   template <class C, class M>
   static N made_of(const C& config, M mutant) {

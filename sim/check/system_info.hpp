@@ -133,6 +133,7 @@ struct Launched {
   std::size_t nodes = 0;  ///< the size of its group; 0: only the run can tell
 };
 
+struct Sketch;        // sketch.hpp
 struct Surroundings;  // surroundings.hpp
 
 /// All facts about a protocol that the command `simulate` needs.
@@ -177,6 +178,8 @@ struct SystemInfo {
   std::string (*wrong_references)(const Value& config, const Surroundings& around) = nullptr;
   bool hands_over_to = false;  ///< its nodes handle admin::HandOverTo
   bool opaque = false;         ///< its nodes are real servers: shrinking keeps them all, and leaves out no message or timer
+  /// What a viewer draws of the state of these members. nullptr: only their roles and messages.
+  void (*sketch)(const View& view, std::span<const NodeId> members, Sketch& out) = nullptr;
 };
 
 }  // namespace sim::check
