@@ -63,7 +63,7 @@ bool find_request_figure(const Scenario& scenario, Promise& promise) {
   // Both halves may have dots.
   for (std::size_t dot = name.find('.'); dot != std::string::npos; dot = name.find('.', dot + 1)) {
     const std::string_view last = std::string_view(name).substr(dot + 1);
-    const auto* named =
+    const auto named =
         std::find_if(kRequestFigures.begin(), kRequestFigures.end(), [&](const auto& it) { return it.name == last; });
     const std::optional<Ratio> quantile = quantile_named(last);
     if (named == kRequestFigures.end() && !quantile) continue;
@@ -114,7 +114,7 @@ void read_bound(const Object& object, Promise& promise) {
     object.errors().push_back({object.path(), R"(expected exactly one of "below", "at_most", "above" and "at_least")"});
     return;
   }
-  const auto* key = std::find_if(relations.begin(), relations.end(), is_there);
+  const auto key = std::find_if(relations.begin(), relations.end(), is_there);
   promise.relation = static_cast<Promise::Relation>(key - relations.begin());
   const std::optional<Quantity> bound = Quantity::from(*object.find(*key));
   const std::optional<Unit> unit = unit_of(promise.figure);

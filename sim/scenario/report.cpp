@@ -33,7 +33,7 @@ void add_faults_without_target(const World& world, check::Caveats& caveats) {
 struct Latencies {
   std::vector<Duration> sorted;
   Duration quantile(std::uint64_t percent) const {
-    return sorted.empty() ? Duration{} : sorted[std::min(sorted.size() - 1, sorted.size() * percent / 100)];
+    return sorted.empty() ? Duration{} : sorted[std::min<std::uint64_t>(sorted.size() - 1, sorted.size() * percent / 100)];
   }
 };
 

@@ -108,7 +108,7 @@ Result<Outcome> outcome_from(const Value& value) {
   out.virtual_time = {numbers[3]};
   if ((*list)[4].text() == nullptr || (*list)[5].list() == nullptr) return none;
   for (const char c : *(*list)[4].text()) {
-    const auto* flag = std::find_if(kFlags.begin(), kFlags.end(), [&](const auto& one) { return one.first == c; });
+    const auto flag = std::find_if(kFlags.begin(), kFlags.end(), [&](const auto& one) { return one.first == c; });
     if (flag != kFlags.end()) {
       out.*flag->second = true;
       continue;

@@ -14,15 +14,14 @@ Result<Bounds> with_bounds(Bounds bounds, const Value& stated) {
   constexpr auto flags = Bounds::flags();
   for (const auto& member : *stated.map()) {
     const auto& [name, value] = member;
-    const auto* flag = std::find_if(flags.begin(), flags.end(), [&](const Bounds::Flag& it) { return it.name == member.first; });
+    const auto flag = std::find_if(flags.begin(), flags.end(), [&](const Bounds::Flag& it) { return it.name == member.first; });
     if (flag != flags.end()) {
       if (value != Value(true) && value != Value(false))
         return Error{name, "found " + value.to_json() + ", expected true or false"};
       bounds.*flag->member = value == Value(true);
       continue;
     }
-    const auto* field =
-        std::find_if(fields.begin(), fields.end(), [&](const Bounds::Field& it) { return it.name == member.first; });
+    const auto field = std::find_if(fields.begin(), fields.end(), [&](const Bounds::Field& it) { return it.name == member.first; });
     if (field == fields.end()) {
       std::vector<std::string> names;
       names.reserve(flags.size() + fields.size());

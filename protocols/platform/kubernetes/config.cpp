@@ -84,7 +84,7 @@ std::string read_member(Action& into, const Form& form, const std::string& name,
 }
 
 std::string read_action(Action& into, const Value& from, const std::string& path) {
-  const auto* form = std::find_if(kForms.begin(), kForms.end(), [&](const Form& f) { return from.find(f.word) != nullptr; });
+  const auto form = std::find_if(kForms.begin(), kForms.end(), [&](const Form& f) { return from.find(f.word) != nullptr; });
   if (form == kForms.end() || from.find("at") == nullptr)
     return path + R"(: expected "at", and one of apply, restart, set, scale, rollback, drain, cordon, uncordon and delete)";
   into.command = static_cast<Command>(form - kForms.begin());
@@ -250,7 +250,7 @@ std::pair<std::string, std::string> cut(const std::string& text, char at) {
 std::optional<Taint> taint_of(const std::string& text) {
   const auto [pair, word] = cut(text, ':');
   constexpr std::array<std::string_view, 3> kEffects{"NoSchedule", "PreferNoSchedule", "NoExecute"};
-  const auto* effect = std::find(kEffects.begin(), kEffects.end(), word);
+  const auto effect = std::find(kEffects.begin(), kEffects.end(), word);
   if (effect == kEffects.end() || pair.empty()) return std::nullopt;
   return Taint{
       .key = cut(pair, '=').first, .value = cut(pair, '=').second, .effect = static_cast<Effect>(effect - kEffects.begin())};

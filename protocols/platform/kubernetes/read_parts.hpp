@@ -28,7 +28,7 @@ inline std::optional<Duration> optional_seconds(const Value& in, std::string_vie
 /// `words` are in the order of the enum. Any other word is the first.
 template <class E>
 E word_at(const Value& in, std::string_view path, std::initializer_list<std::string_view> words) {
-  const auto* const found = std::find(words.begin(), words.end(), tree::text(in, path));
+  const auto found = std::find(words.begin(), words.end(), tree::text(in, path));
   return static_cast<E>(found == words.end() ? 0 : found - words.begin());
 }
 

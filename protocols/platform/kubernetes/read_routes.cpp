@@ -50,7 +50,7 @@ bool read_retry_on(std::string& into, const std::vector<std::string>& conditions
   into.clear();
   for (std::string condition : conditions) {
     std::erase(condition, ' ');
-    const auto* const known = std::find_if(kWords.begin(), kWords.end(), [&](const auto& it) { return it.first == condition; });
+    const auto known = std::find_if(kWords.begin(), kWords.end(), [&](const auto& it) { return it.first == condition; });
     all = all && known != kWords.end();
     if (known != kWords.end()) into += known->second;
   }

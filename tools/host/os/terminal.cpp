@@ -21,6 +21,12 @@ namespace sim::cli {
 
 namespace {
 
+#ifdef __EMSCRIPTEN__
+constexpr bool kHasThreads = false;  // in a browser they need HTTP headers that static hosts cannot send
+#else
+constexpr bool kHasThreads = true;
+#endif
+
 bool g_colored = false;  // for the stdout of this process; set once before any output
 
 /// Begins a colour within text. UTF-8 never contains this byte. So no text from a file can be taken for a colour.
@@ -219,7 +225,7 @@ void Progress::show(double done, double all, std::uint64_t worked, std::string_v
 }
 
 Waiting::Waiting(std::string what) : what_(std::move(what)) {
-  if (isatty(STDERR_FILENO) == 0) return;
+  if (!kHasThreads || isatty(STDERR_FILENO) == 0) return;
   thread_ = std::thread([this] {
     Progress progress;
     const double begun = wall_seconds();
