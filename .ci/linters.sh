@@ -8,14 +8,14 @@ to_lint() {
 
 formatted() {
   needs clang-format-14
-  find sim protocols tools viz tests -name '*.[ch]pp' ! -path 'tests/re*ed/*' ! -path 'tests/limits/*' >"$logs/format-files"
+  find sim protocols tools viz playground tests -name '*.[ch]pp' ! -path 'tests/re*ed/*' ! -path 'tests/limits/*' >"$logs/format-files"
   xargs clang-format-14 --dry-run --Werror <"$logs/format-files"
   echo "$(wc -l <"$logs/format-files") files are formatted (./faultline format does it)"
 }
 
 shell_clean() {
   needs shellcheck python3
-  printf '%s\n' faultline .ci/run .ci/*.sh cmake/*.sh tests/*/*.sh >"$logs/shell-files"
+  printf '%s\n' faultline .ci/run .ci/*.sh cmake/*.sh playground/*.sh tests/*/*.sh >"$logs/shell-files"
   to_lint '[.]sh([.]in)?$' >>"$logs/shell-files"
   sort -u "$logs/shell-files" | xargs shellcheck -x -S warning
 }

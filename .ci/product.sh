@@ -80,6 +80,16 @@ site() {
   ./faultline site --build
 }
 
+# The playground in headless Chromium, beside the command.
+playground() {
+  needs_npm
+  needs chromium
+  cd "$checkout" || return
+  sh playground/build.sh --fetch || skip "the playground's tools cannot be had"
+  ./faultline playground --build
+  node tests/playground/playground.mjs
+}
+
 # The balancer's presets beside nginx and HAProxy themselves. The first tier has their recorded answers.
 real_proxies() {
   local PATH=$PATH:/usr/sbin

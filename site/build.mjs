@@ -6,6 +6,7 @@ import path from 'node:path';
 
 import {map} from './consistency.mjs';
 import {commit, facts, labs, read} from './facts.mjs';
+import * as live from './live.mjs';
 import {run} from './markdown.mjs';
 import * as museum from './museum.mjs';
 import {draw} from './pictures.mjs';
@@ -85,12 +86,13 @@ async function staged(file, all) {
   text = await replaced(text, /^<!-- run: (.*) -->\n(?:\nLook at this run: `(.*)`(?: \(in the source folder\))?$)?/gm, async (args, command) => {
     const src = await exported(args.split(/\s+/));
     if (!command) problems.push(`${file}: behind the run ${args} stands no line "Look at this run: \`simulate view ...\`"`);
-    return src && command ? run(src, command) : '';
+    return src && command ? run(src, command, live.addressOf(args.split(/\s+/), command)) : '';
   });
   text = await replaced(text, /^<!-- consistency: map -->$/gm, map);
   text = await replaced(text, /^<!-- systems: table -->[^]*?<!-- end -->$/gm, () => systems.index(all));
   const protocol = all.protocols.find(one => file === `docs/systems/${one.name}.md`);
   if (protocol) text += systems.generated(protocol, all);
+  if (lessons.has(file)) text = live.withLabLink(text, path.basename(path.dirname(file)));
   text = text.replace('<!-- mutants: list -->', () => museum.list(all.mutants));
   return text;
 }
@@ -116,12 +118,14 @@ all.mutants.forEach((mutant, i) => {
   if (!rooms[i].told) problems.push(`${mutant.run} does not show the bug any more: simulate mutants ${mutant.scenario.file} --shrink --keep docs/museum/runs`);
 });
 
+if (live.built) cpSync(live.folder, path.join(pages, 'public/playground'), {recursive: true});
 cpSync(path.join(root, 'site/vitepress'), path.join(pages, '.vitepress'), {recursive: true});
 write('.vitepress/facts.json', JSON.stringify({
   commit: commit(),
   families: all.protocols.map(({name, family}) => ({name, family})),
   mutants: all.mutants.map(({name, protocol}) => ({name, protocol: protocol.name})),
   labs,
+  playground: live.built,
 }));
 const count = readdirSync(pages, {recursive: true}).filter(file => file.endsWith('.md')).length;
 console.log(`${count} pages, ${known.size} runs, ${all.mutants.length} mutants, in ${((Date.now() - begun) / 1000).toFixed(1)} s`);

@@ -19,4 +19,6 @@ export const sentence = text => {
 };
 
 /// What a run that one can click on stands in; `src` is a page of `simulate export --to html --embed`.
-export const run = (src, command) => `\n<Run src="${src}" command="${command.replaceAll('"', '&quot;')}" />\n`;
+/// `live` is the address of the same run in the playground, or empty.
+export const run = (src, command, live) =>
+    `\n<Run src="${src}" command="${command.replaceAll('"', '&quot;')}" live="${live.replaceAll('&', '&amp;')}" />\n`;

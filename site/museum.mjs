@@ -3,6 +3,7 @@ import {existsSync} from 'node:fs';
 import path from 'node:path';
 
 import {read} from './facts.mjs';
+import {addressOf} from './live.mjs';
 import {code, plain, run, sentence, source, table} from './markdown.mjs';
 import {root, simulate} from './simulate.mjs';
 import {bugLines, folderOf, sourcePlace} from './source.mjs';
@@ -57,7 +58,7 @@ export async function page(mutant, exported, next) {
     lines.push('', '## What happens', '',
                `This is the smallest run that \`simulate shrink\` found. At its end, ${code(violated[1].split(' ')[0])} is violated: ` +
                    plain(violated[2].trim().replace(/\s+/g, ' ')) + '.',
-               drawn ? run(drawn, `simulate view ${mutant.run}`) : '', '```text', shortened(told), '```');
+               drawn ? run(drawn, `simulate view ${mutant.run}`, addressOf([mutant.run], '')) : '', '```text', shortened(told), '```');
   }
   lines.push('', '## Try it', '', '```sh');
   if (told) lines.push(`simulate view ${mutant.run}`, `simulate replay ${mutant.run} --follow violation`);

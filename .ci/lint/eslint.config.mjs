@@ -1,4 +1,5 @@
-// Modules run in Node.js; plain scripts are embedded in the pages that `simulate` writes.
+// Modules run in Node.js; plain scripts are embedded in the pages that `simulate` writes. The playground's are modules
+// for a browser.
 import js from '@eslint/js';
 import globals from 'globals';
 
@@ -6,4 +7,5 @@ export default [
   js.configs.recommended,
   {files: ['**/*.mjs'], languageOptions: {globals: globals.node}},
   {files: ['**/*.js'], languageOptions: {sourceType: 'script', globals: globals.browser}},
+  {files: ['site/playground/*.js'], languageOptions: {sourceType: 'module'}},
 ];

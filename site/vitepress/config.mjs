@@ -32,6 +32,7 @@ const sidebar = [
   group('Guides', [
     page('Debug a seed', '/guides/debug-a-seed'),
     page('The viewer', '/guides/viewer'),
+    page('The playground', '/guides/playground'),
     page('Clients and histories', '/guides/clients-and-histories'),
     page('Roles and epochs', '/guides/roles-and-epochs'),
     page('Use it in CI', '/guides/use-in-ci'),
@@ -115,7 +116,9 @@ export default defineConfig({
   markdown: {anchor: {slugify}, config: md => { md.options.html = true; }},
   themeConfig: {
     nav: [page('Learn', '/labs/'), page('Teach', '/labs/teaching'), page('Design', '/start/first-protocol'), page('Systems', '/systems/'),
-          page('Museum', '/museum/'), page('Reference', '/reference/commands/')],
+          page('Museum', '/museum/'), page('Reference', '/reference/commands/'),
+          // With a target, the router leaves the link to the browser.
+          ...(facts.playground ? [{...page('Playground', '/playground/index.html'), target: '_self'}] : [])],
     sidebar,
     outline: [2, 3],
     search: {provider: 'local'},

@@ -3,7 +3,7 @@
 import {useData, withBase} from 'vitepress';
 import {computed, onMounted, ref} from 'vue';
 
-const props = defineProps({src: String, command: String});
+const props = defineProps({src: String, command: String, live: String});
 const {isDark} = useData();
 const address = computed(() => withBase(props.src) + (isDark.value ? '#dark' : ''));
 const frame = ref(null);
@@ -20,7 +20,8 @@ onMounted(fit); // the frame may have been there first
   <figure class="run">
     <iframe :src="address" :style="{height: height + 'px'}" title="A run: click an event to see what led to it" ref="frame" @load="fit"></iframe>
     <figcaption>
-      Click an event to see what led to it. In the viewer: <code>{{ command }}</code>
+      Click an event to see what led to it.
+      <template v-if="live"><a :href="withBase(live)" target="_blank">Look at this run live</a>, and fork it. </template>In the viewer: <code>{{ command }}</code>
     </figcaption>
   </figure>
 </template>

@@ -1,0 +1,26 @@
+// crash.hpp, crash_report.hpp and ending.hpp in a browser. It has no signals: a crash ends the worker, whose files end with it,
+// and the page shows the browser's message. So nothing is recorded for a report.
+#include <cstdlib>
+
+#include "tools/host/files/crash_report.hpp"
+#include "tools/host/os/crash.hpp"
+#include "tools/host/os/ending.hpp"
+
+namespace sim::cli {
+
+void remember_unfinished(const char* /*path*/) {}
+void forget_unfinished(const char* /*path*/) {}
+
+RunningSeed::RunningSeed(std::uint64_t /*seed*/) {}
+RunningSeed::~RunningSeed() = default;
+
+CrashOrder::CrashOrder(std::function<bool()> due) : due_(std::move(due)) {}
+CrashOrder::~CrashOrder() = default;
+
+void name_scenario(const Scenario& /*scenario*/, const std::string& /*path*/, const std::vector<std::string>& /*sets*/) {}
+void name_bundle(const OpenedBundle& /*opened*/) {}
+void hand_crashes_to(std::function<void(const CrashedRun&)> /*take*/) {}
+void supervise_search(const std::function<SearchedRun()>& /*so_far*/, const std::function<void()>& work) { work(); }
+std::string CrashedRun::bundle() const { std::abort(); }  // hand_crashes_to() hands over none
+
+}  // namespace sim::cli
