@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "protocols/compute/actors/claims.hpp"
+#include "protocols/compute/actors/sketch.hpp"
 
 namespace protocols::actors {
 
@@ -149,6 +150,7 @@ void add_claims_and_measures(Spec<Node>& s) {
   s.sometimes("shards-given-up", "a node stops its entities, because it has no majority or was downed");
   s.mutants<Mutant>();
   s.role<role_of>({"coordinator", "member", "outside"});
+  s.sketch<&draw_state>();
   s.measure("result", "of the program, on the first node that has one", result_of);
   s.measure("messages", "since each node last started", messages_of);
   s.measure("actors", "the same", actors_of);

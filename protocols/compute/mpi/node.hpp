@@ -81,6 +81,9 @@ class Node {
   /// Summed over all ranks: the packets on their way, and the ranks that can go on without one. At 0, nothing more happens.
   std::int64_t activity() const;
   Obstacle obstacle() const;
+  /// The call in which it waits or polls.
+  const Call& blocking_call() const { return wait_.call; }
+  bool has_packet_in_flight_to(const Node& peer) const;
   const Queue<Packet>& unexpected() const { return unexpected_; }
   bool finalized() const { return finalized_; }
 

@@ -1,6 +1,7 @@
 #include "protocols/compute/mpi/spec.hpp"
 
 #include "protocols/compute/mpi/claims.hpp"
+#include "protocols/compute/mpi/sketch.hpp"
 
 namespace protocols::mpi {
 
@@ -125,6 +126,7 @@ sim::check::Spec<Node> spec() {
   s.show("calls", "the call in which each rank is, and what it waits for", calls_text);
   s.costs({.event = 50, .start = 10'000});
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   return s;
 }
 

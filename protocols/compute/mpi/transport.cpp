@@ -118,4 +118,12 @@ void Node::on(sim::Ctx& ctx, const Resend&) {
   if (resent && back_off_ < 2) ++back_off_;
 }
 
+bool Node::has_packet_in_flight_to(const Node& peer) const {
+  const auto out = links_.find(peer.rank);
+  if (out == links_.end()) return false;
+  const auto in = peer.links_.find(rank);
+  const std::uint64_t accepted = in == peer.links_.end() ? 0 : in->second.expected;
+  return out->second.sent > accepted;
+}
+
 }  // namespace protocols::mpi

@@ -5,6 +5,8 @@
 #include <map>
 #include <string>
 
+#include "protocols/compute/openmp/sketch.hpp"
+
 namespace protocols::openmp {
 
 namespace {
@@ -158,6 +160,7 @@ sim::check::Spec<Node> spec() {
   s.sometimes("chunk-stolen", "a thread takes chunks that were dealt to another");
   add_measures(s);
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   return s;
 }
 

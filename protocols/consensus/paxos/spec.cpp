@@ -1,6 +1,7 @@
 #include "protocols/consensus/paxos/spec.hpp"
 
 #include "protocols/consensus/paxos/claims.hpp"
+#include "protocols/consensus/paxos/sketch.hpp"
 #include "protocols/parts/kv/calm.hpp"
 #include "protocols/parts/kv/client.hpp"
 #include "sim/check/periodic.hpp"
@@ -131,6 +132,7 @@ Spec<Node> spec() {
   s.epoch<&epoch_of>("round");
   add_claims(s);
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   return s;
 }
 

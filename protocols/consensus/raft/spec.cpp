@@ -3,6 +3,7 @@
 #include "protocols/consensus/raft/claims.hpp"
 #include "protocols/consensus/raft/electorate.hpp"
 #include "protocols/consensus/raft/leadership.hpp"
+#include "protocols/consensus/raft/sketch.hpp"
 #include "protocols/parts/kv/calm.hpp"
 #include "protocols/parts/kv/client.hpp"
 #include "sim/check/periodic.hpp"
@@ -164,6 +165,7 @@ Spec<Node> spec() {
   add_claims(s);
   s.show("members", "the configuration that each server has", members_text);
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   return s;
 }
 

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "protocols/eventual/crdt/claims.hpp"
+#include "protocols/eventual/crdt/sketch.hpp"
 #include "protocols/eventual/crdt/text_claims.hpp"
 #include "protocols/eventual/crdt/types/or_map.hpp"
 #include "protocols/eventual/crdt/types/or_set.hpp"
@@ -42,6 +43,7 @@ TypeSpec common(std::string_view name, std::string_view summary) {
        "share of the edits that are allowed but odd: very large amounts, empty names and values, long pasted texts, places beyond "
        "the end"},
   });
+  s.sketch<&draw_state>();
   return s;
 }
 

@@ -6,6 +6,7 @@
 #include "protocols/eventual/dynamo/clients.hpp"
 #include "protocols/eventual/dynamo/measures.hpp"
 #include "protocols/eventual/dynamo/promise_claims.hpp"
+#include "protocols/eventual/dynamo/sketch.hpp"
 #include "protocols/parts/kv/client.hpp"
 #include "protocols/parts/kv/measures.hpp"
 #include "sim/check/periodic.hpp"
@@ -163,6 +164,7 @@ sim::check::SystemInfo spec() {
   add_claims(s);
   add_measures(s);
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   sim::check::SystemInfo info = s.info();
   std::erase_if(info.workloads, [](const auto& w) { return w.kind == sim::check::WorkloadKind::cas_register; });
   for (sim::check::WorkloadInfo& w : info.workloads) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "protocols/gossip/rumour/claims.hpp"
+#include "protocols/gossip/rumour/sketch.hpp"
 #include "protocols/gossip/rumour/store_claims.hpp"
 #include "protocols/parts/kv/client.hpp"
 #include "sim/check/periodic.hpp"
@@ -181,6 +182,7 @@ Spec<Node> spec() {
   add_claims(s);
   add_measures(s);
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   return s;
 }
 

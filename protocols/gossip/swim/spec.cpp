@@ -4,6 +4,7 @@
 
 #include "protocols/gossip/swim/claims.hpp"
 #include "protocols/gossip/swim/detection_claims.hpp"
+#include "protocols/gossip/swim/sketch.hpp"
 #include "sim/check/periodic.hpp"
 
 namespace protocols::swim {
@@ -136,6 +137,7 @@ Spec<Node> spec() {
   add_claims(s);
   add_measures(s);
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   return s;
 }
 

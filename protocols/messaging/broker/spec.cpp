@@ -5,6 +5,7 @@
 #include "protocols/messaging/broker/group_claims.hpp"
 #include "protocols/messaging/broker/loader.hpp"
 #include "protocols/messaging/broker/measures.hpp"
+#include "protocols/messaging/broker/sketch.hpp"
 #include "protocols/messaging/broker/table.hpp"
 #include "protocols/messaging/broker/transactor.hpp"
 #include "sim/check/periodic.hpp"
@@ -170,6 +171,7 @@ Spec<Node> spec() {
   s.observe("lag", "for each group and each of its members, the records that are not done yet, every 100 ms", Lag{});
   s.measure("records", "records that are committed", committed_records);
   s.measure("generations", "rebalances of all groups", generations);
+  s.sketch<&draw_state>();
   return s;
 }
 

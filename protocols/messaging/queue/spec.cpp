@@ -4,6 +4,7 @@
 #include "protocols/messaging/queue/consumer_claims.hpp"
 #include "protocols/messaging/queue/measures.hpp"
 #include "protocols/messaging/queue/producer.hpp"
+#include "protocols/messaging/queue/sketch.hpp"
 #include "protocols/parts/log/claims.hpp"
 
 namespace protocols::queue {
@@ -92,6 +93,7 @@ Spec<Node> spec() {
   s.observe("visible", "messages that wait for a consumer, over time", Lag(Lag::Figure::visible));
   s.observe("in-flight", "messages that consumers work on, over time", Lag(Lag::Figure::leased));
   s.observe("oldest", "age of the oldest message in seconds, over time", Lag(Lag::Figure::oldest));
+  s.sketch<&draw_state>();
   return s;
 }
 

@@ -8,6 +8,7 @@
 #include "protocols/platform/cloud/shuffle.hpp"
 #include "protocols/platform/cloud/storage.hpp"
 #include "protocols/platform/cloud/user.hpp"
+#include "sim/check/sketch.hpp"
 
 namespace protocols::cloud {
 
@@ -15,6 +16,7 @@ namespace {
 
 using sim::Value;
 using sim::check::Cluster;
+using sim::check::Sketch;
 using sim::check::Spec;
 
 Value number(std::uint64_t count) { return static_cast<std::int64_t>(count); }
@@ -76,6 +78,43 @@ std::string instances_text(const Cloud& cloud) {
     out += '\n';
   }
   return out.empty() ? "no instances\n" : out;
+}
+
+Sketch::Item instance_item(const Node& control, const Instance& instance) {
+  Sketch::Item out{.name = control.id_of(instance.number), .phase = sim::enum_name(instance.state()), .version = instance.zone};
+  if (!instance.wanted()) {
+    out.health = Sketch::Health::ending;
+  } else if (instance.noticed) {
+    out.phase = "spot notice";
+    out.health = Sketch::Health::bad;
+  } else if (instance.draining) {
+    out.phase = "draining";
+    out.health = Sketch::Health::ending;
+  } else if (instance.state() == State::running) {
+    out.health = Sketch::Health::good;
+  }
+  return out;
+}
+
+/// The instances as the control plane knows them, coloured by zone, and the bill.
+void draw_state(const Cloud& cloud, Sketch& out) {
+  if (cloud.members().empty()) return;
+  const Node& control = control_of(cloud);
+  std::size_t running = 0;
+  std::size_t pending = 0;
+  for (const Instance& instance : control.fleet.instances) {
+    if (instance.state() != State::terminated) out.items.push_back(instance_item(control, instance));
+    running += instance.state() == State::running ? 1 : 0;
+    pending += instance.state() == State::pending ? 1 : 0;
+  }
+  std::size_t desired = 0;
+  for (const auto& [group, size] : control.fleet.sizes) desired += group < control.config.groups.size() ? size.desired : 0;
+  out.gauge("instances", "running", running);
+  out.gauge("instances", "pending", pending);
+  if (!control.config.groups.empty()) out.gauge("instances", "desired", desired);
+
+  const billing::Money cost = bill_of(cloud).total(control.config.prices);
+  out.gauge("cost", "so far", static_cast<double>(cost.billionths) / 1e9);
 }
 
 void add_settings(Spec<Node>& s) {
@@ -190,6 +229,7 @@ sim::check::SystemInfo spec() {
   s.measure("launched", "instances in all", [](const Cloud& cloud) { return number(control_of(cloud).fleet.instances.size()); });
   s.measure("running", "instances over time, as the control plane knew them", running_over_time);
   s.show("instances", "each instance with its state, host, address and volume", instances_text);
+  s.sketch<&draw_state>();
   return s.info();
 }
 

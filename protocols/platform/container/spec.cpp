@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "protocols/platform/container/claims.hpp"
+#include "protocols/platform/container/sketch.hpp"
 #include "protocols/platform/container/stand_in.hpp"
 #include "protocols/platform/container/troubles.hpp"
 
@@ -182,6 +183,7 @@ Spec<Daemon> spec() {
   add_claims(s);
   add_figures(s);
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   return s;
 }
 

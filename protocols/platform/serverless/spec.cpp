@@ -3,6 +3,7 @@
 #include "protocols/platform/serverless/claims.hpp"
 #include "protocols/platform/serverless/client.hpp"
 #include "protocols/platform/serverless/measures.hpp"
+#include "protocols/platform/serverless/sketch.hpp"
 
 namespace protocols::serverless {
 
@@ -119,6 +120,7 @@ sim::check::SystemInfo spec() {
   add_measures(s);
   s.mutants<Mutant>();
   s.role<&role_of>({"front", "worker"});
+  s.sketch<&draw_state>();
   sim::check::SystemInfo info = s.info();
   info.workloads = {workload<Calls::invoke>("call a function and wait, without retries; keys and skew choose among the functions"),
                     workload<Calls::events>("send asynchronous events, and wait only until they are accepted"),

@@ -2,6 +2,7 @@
 
 #include "protocols/parts/kv/client.hpp"
 #include "protocols/replication/isr/claims.hpp"
+#include "protocols/replication/isr/sketch.hpp"
 #include "sim/check/periodic.hpp"
 
 namespace protocols::isr {
@@ -103,6 +104,7 @@ Spec<Node> spec() {
   s.epoch<&epoch_of>("leader epoch");
   add_claims(s);
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   return s;
 }
 

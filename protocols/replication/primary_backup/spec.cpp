@@ -2,6 +2,7 @@
 
 #include "protocols/parts/kv/measures.hpp"
 #include "protocols/replication/primary_backup/claims.hpp"
+#include "protocols/replication/primary_backup/sketch.hpp"
 #include "sim/check/periodic.hpp"
 
 namespace protocols::primary_backup {
@@ -109,6 +110,7 @@ Spec<Node> spec() {
   add_claims(s);
   s.mutants<Mutant>();
   kv::add_measures<&machine_of, &progress_of>(s);
+  s.sketch<&draw_state>();
   return s;
 }
 

@@ -4,6 +4,7 @@
 
 #include "protocols/parts/kv/client.hpp"
 #include "protocols/replication/quorum/claims.hpp"
+#include "protocols/replication/quorum/sketch.hpp"
 
 namespace protocols::quorum {
 
@@ -60,6 +61,7 @@ sim::check::SystemInfo spec() {
   s.history("linearizable-kv");
   add_claims(s);
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   sim::check::SystemInfo info = s.info();
   std::erase_if(info.workloads, [](const auto& w) { return w.kind == sim::check::WorkloadKind::cas_register; });
   for (sim::check::WorkloadInfo& w : info.workloads) w.make = client;

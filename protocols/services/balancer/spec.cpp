@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "protocols/services/balancer/claims.hpp"
+#include "protocols/services/balancer/sketch.hpp"
 
 namespace protocols::balancer {
 
@@ -180,6 +181,7 @@ sim::check::SystemInfo spec() {
   s.measure("attempts", "requests or connections that each host got, since the balancer's last start", attempts_by_host);
   s.measure("retries", "attempts after the first, since its last start", total_of<&Tally::retries>);
   s.measure("unanswered", "requests that no host answered, since its last start", total_of<&Tally::failed>);
+  s.sketch<&draw_state>();
   sim::check::SystemInfo info = s.info();
   info.make_node = make_balancer;
   return info;

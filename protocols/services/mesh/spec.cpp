@@ -2,6 +2,7 @@
 
 #include "protocols/services/balancer/claims.hpp"
 #include "protocols/services/mesh/claims.hpp"
+#include "protocols/services/mesh/sketch.hpp"
 
 namespace protocols::mesh {
 
@@ -71,6 +72,7 @@ Spec<Sidecar> spec() {
       {config_dies_with_stream, keepalive_missing, renewal_at_expiry, expiry_unchecked, first_rule_wins, mirror_answers});
   s.measure("attempts", "attempts at each cluster, since it last changed", attempts_by_cluster);
   s.measure("rejecting", "sidecars that have rejected the latest clusters", rejecting);
+  s.sketch<&draw_state>();
   return s;
 }
 

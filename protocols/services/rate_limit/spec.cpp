@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "protocols/services/rate_limit/sketch.hpp"
 #include "protocols/services/service/client.hpp"
 
 namespace protocols::rate_limit {
@@ -88,6 +89,7 @@ sim::check::Spec<Node> spec() {
   s.observe("ideal", "requests that one token bucket would have admitted", Counted(Counted::Figure::ideal));
   s.observe("store-trips", "questions to the store", Counted(Counted::Figure::trips));
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   return s;
 }
 

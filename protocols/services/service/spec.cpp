@@ -9,6 +9,7 @@
 #include "protocols/services/service/claims.hpp"
 #include "protocols/services/service/client.hpp"
 #include "protocols/services/service/key_claims.hpp"
+#include "protocols/services/service/sketch.hpp"
 #include "protocols/services/service/tail_claims.hpp"
 
 namespace protocols::services {
@@ -218,6 +219,7 @@ Spec<Node> spec() {
   s.observe("calls", "calls to other services, with retries, for each second", EachSecond<&Traffic::calls>{});
   s.observe("shed", "requests that the full queue has shed, by priority", ShedByPriority{});
   s.observe("extra-calls", "with hedging: retries and hedges, in percent of the first attempts", ExtraCalls{});
+  s.sketch<&draw_state>();
   return s;
 }
 

@@ -4,6 +4,7 @@
 
 #include "protocols/parts/kv/client.hpp"
 #include "protocols/sharding/hash_ring/claims.hpp"
+#include "protocols/sharding/hash_ring/sketch.hpp"
 #include "sim/check/periodic.hpp"
 
 namespace protocols::hash_ring {
@@ -61,6 +62,7 @@ sim::check::Spec<Node> spec() {
   s.history("linearizable-kv");
   add_claims(s);
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   return s;
 }
 

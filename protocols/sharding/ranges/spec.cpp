@@ -6,6 +6,7 @@
 #include "protocols/parts/transactions/workloads.hpp"
 #include "protocols/sharding/ranges/claims.hpp"
 #include "protocols/sharding/ranges/placement_claims.hpp"
+#include "protocols/sharding/ranges/sketch.hpp"
 #include "protocols/sharding/ranges/story.hpp"
 #include "protocols/sharding/ranges/transaction_claims.hpp"
 #include "sim/check/periodic.hpp"
@@ -168,6 +169,7 @@ sim::check::SystemInfo spec() {
   s.measure("generations", "how many generations of shards there were", generations);
   s.observe("owners", "which store owned each key: 1 to 9, then a to z", Owners{});
   s.observe("load", "requests per second that each store answered", HostLoad{});
+  s.sketch<&draw_state>();
   sim::check::SystemInfo out = s.info();
   transactions::add_workloads(out);
   return out;

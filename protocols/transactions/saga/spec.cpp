@@ -5,6 +5,7 @@
 #include "protocols/parts/clients/answered.hpp"
 #include "protocols/transactions/saga/claims.hpp"
 #include "protocols/transactions/saga/client.hpp"
+#include "protocols/transactions/saga/sketch.hpp"
 
 namespace protocols::saga {
 
@@ -75,6 +76,7 @@ Spec<Node> spec() {
     return n;
   });
   s.mutants<Mutant>();
+  s.sketch<&draw_state>();
   return s;
 }
 

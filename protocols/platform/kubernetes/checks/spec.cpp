@@ -4,6 +4,7 @@
 
 #include "protocols/platform/kubernetes/checks/measures.hpp"
 #include "protocols/platform/kubernetes/checks/outcomes.hpp"
+#include "protocols/platform/kubernetes/checks/sketch.hpp"
 #include "sim/check/measure_names.hpp"
 
 namespace protocols::kubernetes {
@@ -85,6 +86,7 @@ Spec<ApiServer> spec() {
   add_cluster_measures(s);
   s.mutants<Mutant>();
   s.role<control_role>({"leader", "standby"});
+  s.sketch<&draw_state>();
   return s;
 }
 
