@@ -82,12 +82,15 @@ class Plot {
  private:
   /// Ends an element. `title` is shown when the pointer rests on it.
   void end(std::string_view name, const std::string& title) {
-    if (!d_.titles) {
+    if (d_.scripted) {
       out_ += "/>\n";
     } else {
       out_ += "><title>" + xml(title) + "</title></" + std::string(name) + ">\n";
     }
   }
+
+  /// How much of a label fits depends on the zoom, so a page leaves that to its script.
+  std::string label_for_script(std::string_view text) const { return d_.scripted ? attribute("data-label", xml(text)) : ""; }
 
   /// The line of a node. It is dotted before the node begins and after it has ended, which is not the same as being down.
   void draw_life(const Diagram::Lane& lane) {
@@ -163,11 +166,11 @@ class Plot {
       const std::int64_t x0 = d_.x10(roles[i].begin);
       const std::int64_t width = std::max(d_.x10(until) - x0, std::int64_t{8});
       const std::string text = timeline_.role_text(roles[i]);
-      out_ += rect("role r" + number(d_.role_colors[roles[i].role]), x0, px(lane.top) + 10, width, 50);
+      out_ += rect("role r" + number(d_.role_colors[roles[i].role]), x0, px(lane.top) + 10, width, 50, label_for_script(text));
       end("rect", name_of(timeline_, lane.node) + " is " + text + ", " + span_text(roles[i].begin, until));
       const std::string label = fitting(text, width);
-      if (label.empty()) continue;
-      labels_ += words("small", x0, px(lane.top) + 160, label, moved(30) + attribute("data-room", width));
+      if (label.empty() || d_.scripted) continue;
+      labels_ += words("small", x0, px(lane.top) + 160, label, moved(30));
       if (d_.labels) taken_.push_back({x0, px(lane.top) + 160, static_cast<std::int64_t>(label.size()) * kLetter10});
     }
   }
@@ -180,8 +183,10 @@ class Plot {
     const std::int64_t width = std::max(d_.x10(bar.until) - x0, std::int64_t{15});
     const std::int64_t y = px(lane.middle + 12 + static_cast<int>(bar.row) * 16);
     const std::string_view outcome = open ? "op open" : o.outcome == "fail" ? "op fail" : o.outcome == "info" ? "op info" : "op";
-    out_ += rect(outcome, x0, y, width, 140, attribute("rx", 20) + attribute("data-e", number(o.begin_event)));
+    out_ += rect(outcome, x0, y, width, 140,
+                 attribute("rx", 20) + attribute("data-e", number(o.begin_event)) + label_for_script(operation_label(o)));
     end("rect", operation_text(timeline_, o));
+    if (d_.scripted) return;
     if (const std::string label = fitting(operation_label(o), width); !label.empty())
       labels_ += words("small", x0, y + 105, label, moved(30));
   }
@@ -191,9 +196,10 @@ class Plot {
     const std::int64_t x0 = d_.x10(fault.begin);
     const std::int64_t width = std::max(d_.x10(fault.end) - x0, std::int64_t{40});
     const std::int64_t y = px(d_.axis + 4 + bar.row * 18);
-    out_ +=
-        rect("fault " + std::string(class_of_fault(fault.kind)), x0, y, width, 150, attribute("data-e", number(fault.begin_event)));
+    out_ += rect("fault " + std::string(class_of_fault(fault.kind)), x0, y, width, 150,
+                 attribute("data-e", number(fault.begin_event)) + label_for_script(fault.text));
     end("rect", fault.text + ", " + span_text(fault.begin, fault.end));
+    if (d_.scripted) return;
     const std::string label = fitting(fault.text, width);
     const bool beside = label.empty() && width < 200;
     if (!label.empty() || beside) out_ += words("small", x0, y + 112, beside ? fault.kind : label, moved(beside ? width + 20 : 30));
@@ -218,11 +224,11 @@ class Plot {
     if (m.late) classes += " late";
     // If the end of the range cuts an arrow, it has no head.
     const bool whole = m.fate == MessageFate::delivered && s_.covers(m.ended);
-    std::string more = attribute("data-m", number(i));
+    std::string more = attribute("data-m", number(i)) + label_for_script(timeline_.text(m.type));
     if (whole) more += attribute("marker-end", "url(#h" + color + ")");
     out_ += line(classes, x0, y0, x1, y1, more);
     end("line", message_text(timeline_, m));
-    if (d_.labels) label_message(timeline_.text(m.type), "label f" + color, {x0, x1}, {y0, y1});
+    if (d_.labels && !d_.scripted) label_message(timeline_.text(m.type), "label f" + color, {x0, x1}, {y0, y1});
   }
 
   /// Puts the label on a free place along the arrow. If there is none, there is no label.

@@ -19,20 +19,27 @@ constexpr std::string_view kPageStyle =
     ".bar{display:flex;gap:.4rem;align-items:center;margin:.4rem 0}.bar span{color:var(--dim);margin-left:.6rem;font-size:.85rem}"
     "button{font:inherit;color:inherit;padding:.1rem .7rem;border:1px solid "
     "var(--border);border-radius:4px;background:var(--raised)}"
-    ".what{position:sticky;bottom:0;background:var(--panel);border:1px solid var(--border);border-radius:4px;margin-top:.6rem;"
-    "padding:.4rem .8rem;height:11rem;overflow:auto;font:13px/1.45 ui-monospace,Menlo,Consolas,monospace}"
+    ".what.follows{position:sticky;bottom:0}.what{background:var(--panel);border:1px solid "
+    "var(--border);border-radius:4px;margin-top:.6rem;"
+    "padding:.4rem .8rem;height:9rem;overflow:auto;font:13px/1.45 ui-monospace,Menlo,Consolas,monospace}"
     ".what b{display:block}.what pre{margin:.2rem 0;white-space:pre-wrap;font:inherit}.what a{display:block;cursor:pointer}"
     "table{border-collapse:collapse;font-size:.9rem;margin-bottom:.6rem}"
     "td,th{text-align:left;vertical-align:top;padding:.15rem 1rem .15rem 0;border-bottom:1px solid var(--grid)}"
     "td.bad{color:var(--bad);font-weight:bold}td.good{color:var(--good)}"
-    "[data-e],[data-m]{cursor:pointer}.m:hover{stroke-width:3}.picked .m,.picked .e,.picked .op,.picked .label{opacity:.35}"
-    ".picked .past{opacity:1}.picked .m.past{stroke-width:2.4}.e.past{stroke:var(--past);stroke-width:1.5}"
+    "[data-e],[data-m]{cursor:pointer}.m:hover{stroke-width:3}"
+    ".picked .m,.picked .e,.picked .op{opacity:.5}#labels{pointer-events:none}#labels "
+    ".small{font-size:11.5px;stroke-opacity:1;stroke-width:4px}"
+    "#labels .label{font-size:11px;fill:var(--text)}"
+    ".dense .m{opacity:.13;stroke-width:.7;marker-end:none}.dense .m.lost{stroke:var(--bad)}.dense .e{r:1.5px;stroke:none}"
+    ".dense .sync,.dense .mark{display:none}"
+    ".picked .past{opacity:1}.picked:not(.dense) .m.past{stroke-width:2.4}.e.past{stroke:var(--past);stroke-width:1.5}"
     ".e.self{stroke:var(--self);stroke-width:2.5}";
 
 // For a frame in another page: there are no margins, and the details of an event are below the diagram, not above it. The outer
 // page adds "#dark" to the address if it is dark.
 constexpr std::string_view kEmbedStyle =
-    "main{padding:0 .4rem}body{font-size:14px}.what{position:static;height:7.5rem}.warn{margin:.2rem 0}.bar span{display:none}"
+    "main{padding:0 .4rem}body{font-size:14px}.what,.what.follows{position:static;height:7.5rem}.warn{margin:.2rem 0}.bar "
+    "span{display:none}"
     ".legend{overflow-x:auto}";
 
 constexpr std::string_view kPageScript =
@@ -60,7 +67,7 @@ class Page {
  public:
   Page(const Selection& s, std::uint64_t most, bool embed, Writer& out)
       : s_(s), timeline_(*s.timeline), out_(out), embed_(embed), diagram_(Diagram::of(s, most, kPageWidest)) {
-    diagram_.titles = false;  // the page shows more than a title could
+    diagram_.scripted = true;
     find_values();
     notice_ = joined(joined(s.notice, diagram_.notice), values_notice_);
   }
@@ -135,10 +142,9 @@ class Page {
     out_ += "<div class=\"legend\"><svg width=\"" + number(width + 10) + "\" height=\"" + number(height + 4) + "\">" +
             diagram_heads() + legend + "</svg></div>\n";
     out_ +=
-        "<div class=\"bar\"><button id=\"out\">narrower</button><button id=\"in\">wider</button><button id=\"fit\">all of "
-        "it</button>"
-        "<button id=\"one\">as it was</button><span>point at an event or message to read it; click for what led to it; Escape to "
-        "let go</span></div>\n";
+        "<div class=\"bar\"><button id=\"out\">zoom out</button><button id=\"in\">zoom in</button>"
+        "<button id=\"fit\">whole run</button><button id=\"one\">reset</button>"
+        "<span>point at an event or message for details; click for its causes; double-click to zoom in</span></div>\n";
     out_ += "<div class=\"frame\"><svg class=\"names\" width=\"" + number(diagram_.names) + "\" height=\"" +
             number(diagram_.height) + "\">\n";
     draw_names(diagram_, out_);
@@ -237,6 +243,8 @@ class Page {
       out_ += for_script((more ? "," : "") + json(enum_name(aside.kind) + ": " + aside.text));
     }
     out_ += std::string(s_.asides.empty() ? "" : "]") + "\n}";
+    out_ += ",\"range\":[" + number(s_.from.ns) + "," + number(s_.until.ns) + "]";
+    out_ += ",\"padding\":" + number(diagram_.x10(s_.from) / 10);
     const std::uint32_t last = s_.events.empty() ? 0 : s_.events.back();
     if (timeline_.number_in_run(last) != last) out_ += ",\"skipped\":" + number(timeline_.number_in_run(last) - last);
     out_ += "}</script>\n";

@@ -139,7 +139,7 @@ struct Diagram {
   bool others = false;               ///< there are more types
   std::vector<int> role_colors;      ///< by text: see role_colour()
   bool labels = false;               ///< each message has a label, because there are few
-  bool titles = true;                ///< with a <title> for hovering
+  bool scripted = false;             ///< a script shows details and places labels: no <title>, and data-label for a text
   std::string notice;                ///< a sentence about omitted messages
 
   /// Draws at most `most` messages (0: no limit). The plot is at most `widest` pixels wide.

@@ -352,6 +352,16 @@ TEST_CASE("html: one page with the diagram, the claims, the faults and what each
   for (const char* id : {"plot", "what", "in", "out", "fit", "one"}) CHECK(page.with("id", id) != nullptr);
 }
 
+TEST_CASE("html: the script gets whole labels and the range of the axis, for any zoom", "[export]") {
+  const Markup page(exported(story(), ExportFormat::html), true);
+  CHECK(page.with("data-label", "Ask") != nullptr);
+  CHECK(page.with("data-label", "partition: n3 | n1, n2") != nullptr);
+  const Value data = data_of(page);
+  CHECK(data.find("range")->to_json() == "[0," + std::to_string(story().end.ns) + "]");
+  CHECK(*data.find("padding")->integer() > 0);
+  CHECK(exported(story(), ExportFormat::svg).find("data-label") == std::string::npos);
+}
+
 TEST_CASE("svg: the risk rises above the axis up to the violation, with a dot at each decisive event", "[export]") {
   const std::string text = exported(explained_story(), ExportFormat::svg);
   const Markup svg(text, false);
