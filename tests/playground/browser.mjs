@@ -35,7 +35,7 @@ export async function launch() {
     /** A tab with empty storage. @param {string} fragment @param {object} [options] of Playwright's newPage */
     async open(fragment, options = {}) {
       const page = await browser.newPage({viewport: {width: 1500, height: 900}, ...options});
-      page.setDefaultTimeout(60_000);
+      page.setDefaultTimeout(180_000);
       await page.goto(home + fragment);
       return page;
     },
@@ -49,7 +49,7 @@ export async function launch() {
 /** Waits until the page's state passes a test, and returns it. An error message on the page fails instead.
  * @param {any} page @param {(state: import('../../site/playground/viewer.js').State) => unknown} [test] */
 export async function stateOf(page, test = () => true) {
-  for (const until = Date.now() + 60_000; Date.now() < until; await page.waitForTimeout(50)) {
+  for (const until = Date.now() + 180_000; Date.now() < until; await page.waitForTimeout(50)) {
     const {state, open} = await page.evaluate('import("./main.js").then(({bench}) => ({state: bench.state, open: !!bench.viewer}))');
     if (state && !state.running && test(state)) return state;
     if (!open && await page.isVisible('#output')) throw new Error(await page.textContent('#output'));

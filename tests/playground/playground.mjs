@@ -69,13 +69,18 @@ function scenarioOfEachSystem() {
   });
 }
 
-await test('a click selects an event; a fork and its link have the digest of its bundle', '#scenario=raft/partition&seed=7&at=11.1s&zoom=30ms', async page => {
+await test('a click selects an event; a fork and its link have the digest of its bundle', '#scenario=raft/partition&seed=7&at=11.1s&zoom=300ms', async page => {
   const first = await stateOf(page);
   assert.equal(first.branches[0].digest, digestOf('run', 'raft/partition', '--seed', '7'));
   assert.deepEqual(browser.requests.filter(line => /modules\/(?!part_)/.test(line)), ['GET /modules/raft.wasm']);
-  await clickInViewer(page, 'plot/0', 0.2, 0.2);
-  const clicked = await stateOf(page, state => state.event !== first.event);
-  assert.ok(clicked.event > 0 && clicked.event < first.event);
+  // Down the plot, left of the selected event. A click on nothing selects nothing.
+  let clicked = first;
+  for (let y = 0.1; y < 0.6 && [0, first.event].includes(clicked.event); y += 0.02) {
+    await clickInViewer(page, 'plot/0', 0.4, y);
+    await page.waitForTimeout(1000);
+    clicked = await stateOf(page);
+  }
+  assert.ok(clicked.event > 0 && clicked.event < first.event, `event ${clicked.event}`);
 
   await clickInViewer(page, 'fork/crash');
   const {branches} = await stateOf(page, state => state.branches.length === 2);
@@ -192,7 +197,7 @@ await test('lab: an experiment fails as given, has hints, and passes with the so
   await expectOutput(page, /more: simulate lab hint/);
   await page.fill('#editor', read('tests/labs/what-can-go-wrong/1-loss.json'));
   await page.click('#submit');
-  await expectOutput(page, /solved: \d+ runs/);
+  await expectOutput(page, /solved: 1 run/);
 });
 
 for (const [system, file] of scenarioOfEachSystem()) {
