@@ -121,14 +121,34 @@ bool depends_on_open(const Promise& promise, Requests requests, Duration age) {
   return judge_requests(promise, given_up).status == ClaimStatus::violated;
 }
 
-/// The windows in turn. The last ends with the span and may overlap the one before: a short rest would have too few requests.
-std::vector<std::pair<Time, Time>> windows_of(const Promise& promise, Time from) {
-  const Duration length = std::min(promise.window.value_or(Duration::longest()), promise.until - from);
-  std::vector<std::pair<Time, Time>> out;
-  for (Time begin = from; begin + length < promise.until; begin = begin + length) out.emplace_back(begin, begin + length);
-  out.emplace_back(promise.until - length, promise.until);
-  return out;
-}
+/// A success belongs to the time at which it ends, and all else to the time at which the request was made.
+bool counts_by_end(const Promise& promise) { return promise.figure == Figure::per_second || promise.figure == Figure::ok; }
+
+/// Takes the figure of a promise in any window.
+class Meter {
+ public:
+  Meter(const Promise& promise, Requests requests)
+      : promise_(promise), requests_(requests), sorted_(requests.begin(), requests.end()) {
+    std::stable_sort(sorted_.begin(), sorted_.end(), [&](const auto& a, const auto& b) { return time_of(a) < time_of(b); });
+  }
+
+  std::optional<Measured> measure(Time from, Time until) const {
+    const Requests inside(first_at(from), first_at(until));
+    if (counts_by_end(promise_)) return successes_of(inside, promise_, until - from);
+    if (promise_.figure == Figure::outage) return outage_of(requests_, from, until);
+    return promise_.figure == Figure::latency ? latency_of(inside, promise_) : errors_of(inside);
+  }
+
+ private:
+  Time time_of(const SeenRequest& it) const { return counts_by_end(promise_) ? it.end : it.begin; }
+  std::vector<SeenRequest>::const_iterator first_at(Time at) const {
+    return std::partition_point(sorted_.begin(), sorted_.end(), [&](const SeenRequest& it) { return time_of(it) < at; });
+  }
+
+  const Promise& promise_;
+  Requests requests_;
+  std::vector<SeenRequest> sorted_;
+};
 
 ClaimReport not_judged(const Promise& promise, std::string why) {
   return {promise.name, "promise", ClaimStatus::not_judged, std::move(why), {}, {}, {}};
@@ -144,38 +164,42 @@ ClaimReport broken(const Promise& promise, const std::string& found) {
 
 bool is_worse(const Promise& promise, double value, double than) { return promise.is_upper_bound() ? value > than : value < than; }
 
-/// A measure may go on after its figure: "3.8%, median wait 500ms".
+}  // namespace
+
 std::optional<Quantity> quantity_in(const Value& value) {
   return Quantity::from(value.text() == nullptr ? value : Value(value.text()->substr(0, value.text()->find(", "))));
 }
 
-}  // namespace
-
-ClaimReport judge_requests(const Promise& promise, Requests requests) {
-  assert(promise.about_requests() && promise.from < promise.until);
-  // A success belongs to the time at which it ends, and all else to the time at which the request was made.
-  const bool by_end = promise.figure == Figure::per_second || promise.figure == Figure::ok;
-  const auto time_of = [&](const SeenRequest& it) { return by_end ? it.end : it.begin; };
-  std::vector<SeenRequest> sorted(requests.begin(), requests.end());
-  std::stable_sort(sorted.begin(), sorted.end(), [&](const auto& a, const auto& b) { return time_of(a) < time_of(b); });
-  const auto first_at = [&](Time at) {
-    return std::partition_point(sorted.begin(), sorted.end(), [&](const SeenRequest& it) { return time_of(it) < at; });
-  };
-  const auto measure = [&](Time from, Time until) -> std::optional<Measured> {
-    const Requests inside(first_at(from), first_at(until));
-    if (by_end) return successes_of(inside, promise, until - from);
-    if (promise.figure == Figure::outage) return outage_of(requests, from, until);
-    return promise.figure == Figure::latency ? latency_of(inside, promise) : errors_of(inside);
-  };
-
+std::vector<Window> judged_windows(const Promise& promise, Requests requests) {
   // No success is due before the load begins.
   Time first_request = Time::max();
   for (const SeenRequest& it : requests) first_request = std::min(first_request, it.begin);
-  const bool waits_for_load = by_end && promise.from == Time{} && first_request < promise.until;
+  const bool waits_for_load = counts_by_end(promise) && promise.from == Time{} && first_request < promise.until;
+  const Time from = waits_for_load ? first_request : promise.from;
 
+  const Duration length = std::min(promise.window.value_or(Duration::longest()), promise.until - from);
+  std::vector<Window> out;
+  for (Time begin = from; begin + length < promise.until; begin = begin + length) out.emplace_back(begin, begin + length);
+  out.emplace_back(promise.until - length, promise.until);
+  return out;
+}
+
+std::vector<std::optional<double>> figures_in(const Promise& promise, Requests requests, std::span<const Window> windows) {
+  const Meter meter(promise, requests);
+  std::vector<std::optional<double>> out;
+  for (const auto& [from, until] : windows) {
+    const std::optional<Measured> found = meter.measure(from, until);
+    out.push_back(found ? std::optional(found->value) : std::nullopt);
+  }
+  return out;
+}
+
+ClaimReport judge_requests(const Promise& promise, Requests requests) {
+  assert(promise.about_requests() && promise.from < promise.until);
+  const Meter meter(promise, requests);
   std::optional<Measured> worst;
-  for (const auto& [from, until] : windows_of(promise, waits_for_load ? first_request : promise.from)) {
-    std::optional<Measured> found = requests.empty() ? std::nullopt : measure(from, until);
+  for (const auto& [from, until] : judged_windows(promise, requests)) {
+    std::optional<Measured> found = requests.empty() ? std::nullopt : meter.measure(from, until);
     if (!found) continue;
     if (promise.window) found->text += " from " + time_text(from) + " to " + time_text(until);
     if (!promise.kept_by(found->value)) {

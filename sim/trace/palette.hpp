@@ -104,7 +104,7 @@ inline constexpr Palette kDarkPalette{
     .on_role = 0x10131a,
     .down = 0xd4552a,
     .paused = 0x8792a5,
-    .cut = 0xd9a21b,
+    .cut = 0x22b8c8,
     .ailing = 0xb07fd0,
 };
 
@@ -138,7 +138,7 @@ inline constexpr Palette kLightPalette{
     .on_role = 0x1b2430,
     .down = 0xd55e00,
     .paused = 0x8792a5,
-    .cut = 0xd9a21b,
+    .cut = 0x0e95a6,
     .ailing = 0x9a62c0,
 };
 

@@ -230,6 +230,7 @@ Exit view_run(const ViewArguments& arguments, const Registry& registry) {
   options.find = arguments.find;
   options.lanes = arguments.lanes;
   options.actor = arguments.actor;
+  options.curves = arguments.curves;
   options.fork = arguments.fork;
   options.scale = arguments.scale == "events" ? viz::Scale::events : viz::Scale::time;
   options.light = arguments.light;

@@ -33,6 +33,7 @@ struct ViewArguments {
   bool keys = false;
   bool stored = false;  ///< of a bundle: its stored run, without running anything
   bool today = false;   ///< of a bundle: the run of today's code
+  std::vector<std::string> curves;
 };
 
 extern "C" Exit view_run(const ViewArguments& arguments, const Registry& registry);

@@ -35,9 +35,18 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
       ->check(CLI::IsMember({"time", "events"}))
       ->type_name("SCALE")
       ->capture_default_str();
-  command->add_option("--panel", options->panel, "The panel to show on the right")
-      ->check(CLI::IsMember({"event", "state", "history", "claims", "find", "log"}))
+  command
+      ->add_option("--panel", options->panel,
+                   "The panel to show on the right. request: the waterfall of the selected\nrequest, or of the slowest")
+      ->check(CLI::IsMember({"event", "state", "history", "claims", "find", "log", "cluster", "request"}))
       ->type_name("PANEL");
+  command
+      ->add_option("--curves", options->curves,
+                   "The curves below the lanes, with commas between: latency, errors, any\nmeasure, or none. A wrong name lists "
+                   "all. Default: the most telling ones")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->type_name("NAMES");
   command->add_option("--node", options->node, "Show the state of this node")->type_name("NODE");
   command->add_option("--find", options->find, "Search for this text")->type_name("TEXT");
   command

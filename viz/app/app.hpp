@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "viz/model/axis.hpp"
 #include "viz/model/door.hpp"
@@ -17,7 +18,7 @@ struct ViewOptions {
   std::string at{};     ///< "4.2s", an event's number, or "violation"; empty: the first violation, if there is one
   bool past = false;    ///< show everything that happened before the selected event
   std::string zoom{};   ///< "all", a visible duration ("50ms"), or "10x"; empty: "all", or 2% of the run around --at
-  std::string panel{};  ///< the panel to show on the right: event, state, history, claims, find or log; or empty
+  std::string panel{};  ///< event, state, history, claims, find, log, cluster or request; or empty
   std::string node{};   ///< the node whose state is shown; empty: the node of the focused event
   std::string find{};   ///< the text to search for
   std::string lanes{};  ///< "hosts" or "all", or the name of a log whose lanes are shown alone; empty: what has room
@@ -27,7 +28,8 @@ struct ViewOptions {
   bool help = false;   ///< show the overlay with the keys
   int width = 1280;
   int height = 800;
-  std::string actor{};  ///< the actor to follow
+  std::string actor{};                ///< the actor to follow
+  std::vector<std::string> curves{};  ///< the names of the charts to show, or "none"; empty: the most telling ones
 };
 
 /// Draws the content of the window into a PNG file. Returns the error, or an empty text.

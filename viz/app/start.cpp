@@ -129,9 +129,14 @@ std::string set_panel(Ui& ui, const ViewOptions& options) {
     ui.tab = Tab::state;
   }
   if (options.panel.empty()) return {};
-  constexpr const char* names[kTabs] = {"event", "state", "history", "claims", "find", "log"};
+  if (options.panel == "request") {
+    show_request(ui);
+    return ui.request == 0 ? "--panel request: " + ui.notice : "";
+  }
+  constexpr const char* names[kTabs] = {"event", "state", "history", "claims", "find", "log", "cluster"};
   const auto found = std::find(std::begin(names), std::end(names), options.panel);
-  if (found == std::end(names)) return "--panel " + options.panel + ": expected event, state, history, claims, find or log";
+  if (found == std::end(names))
+    return "--panel " + options.panel + ": expected event, state, history, claims, find, log, cluster or request";
   ui.tab = static_cast<Tab>(found - std::begin(names));
   return {};
 }
@@ -161,6 +166,35 @@ std::string set_lanes(Ui& ui, const std::string& lanes) {
   }
   return "--lanes " + lanes + ": expected workloads, machines, systems, hosts or all" +
          (known.empty() ? std::string() : ", or one of the logs" + known.substr(1));
+}
+
+/// A name may be shortened to any part that only one chart has. The measures are taken only if no other chart has the name.
+std::string set_curves(Ui& ui, const std::vector<std::string>& wanted) {
+  if (wanted.empty()) return {};
+  Branch& branch = ui.session->branch(0);
+  const auto names_with = [&](const std::string& part) {
+    std::vector<std::string> out;
+    for (const Chart& chart : branch.charts()) {
+      if (chart.name == part) return std::vector{part};
+      if (chart.name.find(part) != std::string::npos) out.push_back(chart.name);
+    }
+    return out;
+  };
+  ui.curves.chosen.emplace();
+  for (const std::string& part : wanted) {
+    if (part == "none") continue;
+    if (names_with(part).empty()) branch.measure();
+    while (ui.running()) advance(ui, 100'000);
+    const std::vector<std::string> found = names_with(part);
+    if (found.size() != 1) {
+      std::string names;
+      for (const std::string& name : found.empty() ? names_with("") : found) names += (names.empty() ? "\"" : ", \"") + name + "\"";
+      return "--curves: found \"" + part + "\", " + (names.empty() ? "but this run has no curves" : "expected one of " + names);
+    }
+    std::erase(*ui.curves.chosen, found.front());
+    ui.curves.chosen->push_back(found.front());
+  }
+  return {};
 }
 
 std::string set_actor(Ui& ui, const std::string& name) {
@@ -225,6 +259,7 @@ std::string start(Ui& ui, const ViewOptions& options) {
   if (error.empty()) error = set_lanes(ui, options.lanes);
   if (options.past) toggle_whole_past(ui);
   if (error.empty()) error = set_zoom(ui, options);
+  if (error.empty()) error = set_curves(ui, options.curves);
   if (error.empty()) error = make_fork(ui, options.fork);
   if (error.empty()) error = set_panel(ui, options);
   if (error.empty()) error = set_actor(ui, options.actor);

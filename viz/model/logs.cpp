@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/trace/palette.hpp"
+#include "viz/model/sketches.hpp"
 
 namespace viz {
 
@@ -90,7 +91,7 @@ std::vector<Timeline::Role> roles_together(const Timeline& timeline, const std::
 
 }  // namespace
 
-bool leads(std::string_view role) { return sim::role_leads(role); }
+bool leads(std::string_view role) { return sim::role_leads(role_name(role)); }
 
 std::vector<Log> logs_of(const Timeline& timeline) {
   std::vector<Log> out;

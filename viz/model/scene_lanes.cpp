@@ -108,6 +108,14 @@ std::int64_t end_of_run(const Frame& frame) {
   return frame.by_time() ? frame.timeline.end.ns : static_cast<std::int64_t>(frame.timeline.events.size());
 }
 
+/// From the longest to the shortest: "waiting, MPI_Recv at ring.c:14", "waiting, MPI_Recv", "waiting".
+std::vector<std::string> labels_of(const sim::Timeline& timeline, const sim::Timeline::Role& role) {
+  const std::string& text = timeline.text(role.role);
+  const std::size_t comma = text.find(", ");
+  if (comma == std::string::npos) return {timeline.role_text(role), text};
+  return {timeline.role_text(role), text.substr(0, text.find(" at ", comma)), text.substr(0, comma)};
+}
+
 void add_ribbons(Frame& frame, const FrameRow& row) {
   const sim::Timeline& t = frame.timeline;
   const std::span<const sim::Timeline::Role> roles =
@@ -130,11 +138,9 @@ void add_ribbons(Frame& frame, const FrameRow& row) {
                   count};
     const float room = ribbon.x1 - ribbon.x0;
     if (count == 1 && room > kLetter * 3) {
-      const std::string& epoch = t.nodes[row.node].epoch;
-      ribbon.label = t.text(role.role);
-      std::string with_epoch = epoch.empty() ? ribbon.label : ribbon.label + ", " + epoch + " " + std::to_string(role.epoch);
-      with_epoch = Frame::fitting(std::move(with_epoch), room);
-      ribbon.label = with_epoch.empty() ? Frame::fitting(std::move(ribbon.label), room) : std::move(with_epoch);
+      for (std::string& label : labels_of(t, role)) {
+        if (ribbon.label.empty()) ribbon.label = Frame::fitting(std::move(label), room);
+      }
     }
     frame.out.ribbons.push_back(std::move(ribbon));
   });

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <iterator>
 #include <map>
 #include <utility>
 
@@ -11,6 +12,7 @@
 #include "sim/shrink/look.hpp"
 #include "sim/shrink/why.hpp"
 #include "sim/spans/recorder.hpp"
+#include "viz/model/request_charts.hpp"
 
 namespace viz {
 
@@ -34,6 +36,8 @@ struct Branch::Recording {
   explicit Recording(const sim::Scenario& scenario) : recorder(scenario, {}) {}
   sim::TimelineRecorder recorder;
   sim::spans::Recorder spans{false};
+  sim::RequestLog requests{true};
+  SketchRecorder sketches;
 };
 
 Branch::Branch(Wish wish, std::string title) : title_(std::move(title)), wish_(std::move(wish)) {
@@ -47,18 +51,23 @@ Branch::Branch(Wish wish, std::string title) : title_(std::move(title)), wish_(s
   snapshots_.back().forget_claims();
 }
 
-Branch::Branch(Timeline trace, std::string title) : title_(std::move(title)), timeline_(std::move(trace)), finished_(true) {}
+Branch::Branch(Timeline trace, std::string title) : title_(std::move(title)), timeline_(std::move(trace)), finished_(true) {
+  charts_ = request_charts(requests_in(timeline_), timeline_.end);
+}
 
 Branch::~Branch() = default;
 
 bool Branch::advance(std::uint64_t events) {
-  if (finished_) return false;
+  if (finished_) return measure_on(events);
   for (std::uint64_t i = 0; i < events; ++i) {
     if (!run_->step()) {
       finish();
       return false;
     }
     recording_->spans.see(run_->world(), run_->world().last().node);
+    recording_->sketches.see(*run_);
+    if (run_->world().last().kind != sim::EventKind::fault && !run_->world().told().empty())
+      recording_->requests.see(run_->world());
     if (events_of(*run_) < events_of(snapshots_.back()) + spacing_) continue;
     snapshots_.push_back(*run_);
     snapshots_.back().forget_claims();
@@ -79,8 +88,62 @@ void Branch::finish() {
   timeline_ = std::move(recording_->recorder).finish(*run_, *report_);
   recording_->spans.finish(run_->world());
   requests_ = Requests(std::move(recording_->spans.done), std::move(recording_->spans.names));
+  sketches_ = std::move(recording_->sketches).finish(*run_, timeline_);
+  make_charts(recording_->requests);
   recording_.reset();
   finished_ = true;
+}
+
+void Branch::make_charts(const sim::RequestLog& requests) {
+  const sim::Scenario& scenario = run_->scenario();
+  for (const sim::Promise& promise : scenario.promises) {
+    if (!promise.about_requests()) {
+      measure();
+      continue;
+    }
+    const bool attempts = promise.figure == sim::Promise::Figure::failed_attempts;
+    charts_.push_back(promise_chart(promise, requests.to(promise.subject, attempts, run_->world(), scenario), timeline_));
+  }
+  // Of a system's charts, the first in which something happens comes before the requests, and so does the second if it is alone.
+  const std::size_t leading = sketches_.charts.size() == 1 ? 2 : 1;
+  std::vector<Chart> rest = request_charts(requests.to("clients", false, run_->world(), scenario), timeline_.end);
+  for (std::vector<Chart>& of_system : sketches_.charts) {
+    const std::size_t before = charts_.size();
+    for (Chart& chart : of_system) {
+      const bool leads = chart.varies() && charts_.size() < before + leading;
+      (leads ? charts_ : rest).push_back(std::move(chart));
+    }
+  }
+  sketches_.charts.clear();
+  std::move(rest.begin(), rest.end(), std::back_inserter(charts_));
+}
+
+void Branch::measure() {
+  if (!live() || measured_ || measuring_ != nullptr) return;
+  measuring_ = std::make_unique<Measuring>(*wish_.scenario, wish_.seed, wish_.decisions, timeline_);
+}
+
+bool Branch::measure_on(std::uint64_t events) {
+  if (measuring_ == nullptr) return false;
+  if (measuring_->advance(events)) return true;
+  for (Chart& chart : std::move(*measuring_).charts()) charts_.push_back(std::move(chart));
+  std::stable_partition(charts_.begin(), charts_.end(), [](const Chart& chart) { return chart.bound.has_value(); });
+  measuring_.reset();
+  measured_ = true;
+  return false;
+}
+
+const Moment& Branch::moment(std::uint32_t event) {
+  assert(live() && finished_);
+  if (event != moment_event_) moment_ = moment_of(run_until(event));
+  moment_event_ = event;
+  return moment_;
+}
+
+bool Branch::blocked(std::uint32_t event, std::uint32_t from, std::uint32_t to) {
+  assert(live() && finished_);
+  const sim::World& world = run_until(event).world();
+  return std::max(from, to) < world.size() && world.network().blocked(NodeId{from}, NodeId{to});
 }
 
 void Branch::explain(const sim::explore::Reasons& reasons) { sim::explore::tell(reasons, timeline_); }
@@ -318,6 +381,7 @@ sim::Result<std::size_t> Session::fork(std::size_t of, const Change& change) {
     return sim::Error{"", from.origin.empty() ? "a trace cannot be forked: open its scenario or a bundle of the run"
                                               : "a stored run cannot be forked: --today opens today's run"};
   if (!from.finished()) return sim::Error{"", "the run is not over yet"};
+  if (!from.wish().decisions.moves.empty()) return sim::Error{"", std::string(kCounterexampleEnds)};
   const Timeline& timeline = from.timeline();
   const bool of_message = change.kind == Change::Kind::drop || change.kind == Change::Kind::delay;
   if (of_message && change.message >= timeline.messages.size()) return sim::Error{"", "no message is selected"};

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/consistency/history.hpp"
@@ -13,6 +14,9 @@
 #include "sim/core/result.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/trace/timeline.hpp"
+#include "viz/model/measuring.hpp"
+#include "viz/model/moment.hpp"
+#include "viz/model/sketches.hpp"
 #include "viz/model/waterfall.hpp"
 
 namespace sim::explore {
@@ -63,7 +67,7 @@ class Branch {
   bool live() const { return wish_.scenario != nullptr; }
   const Wish& wish() const { return wish_; }
 
-  /// Runs up to this many more events. False: the run is over, and the timeline is complete.
+  /// Runs up to this many more events. False: the run is over, and the timeline is complete; or measure() is done.
   bool advance(std::uint64_t events);
   bool finished() const { return finished_; }
   /// Its progress from 0 to 1, by virtual time.
@@ -73,6 +77,19 @@ class Branch {
   const sim::Timeline& timeline() const { return timeline_; }
   /// Its requests as spans. Only for a finished run; a trace has none.
   const Requests& requests() const { return requests_; }
+  /// The curves of a finished run, the most telling first: promises, the first chart of each system, requests, and all others.
+  const std::vector<Chart>& charts() const { return charts_; }
+  /// Its pods, instances and the like; a trace has none.
+  const Sketches& sketches() const { return sketches_; }
+  /// Begins to make the charts of all measures, unless that was done before. advance() then continues it. Not for a trace.
+  void measure();
+  /// Set from then until they are added to charts().
+  const Measuring* measuring() const { return measuring_.get(); }
+  bool measured() const { return measured_; }
+  /// The cluster directly after an event. Not for a trace.
+  const Moment& moment(std::uint32_t event);
+  /// Whether a partition stops the messages from one node to another, directly after an event. Not for a trace.
+  bool blocked(std::uint32_t event, std::uint32_t from, std::uint32_t to);
   /// Writes the reasons of its failure into the timeline.
   void explain(const sim::explore::Reasons& reasons);
   /// nullptr for a trace.
@@ -95,6 +112,8 @@ class Branch {
  private:
   struct Recording;
   void finish();
+  void make_charts(const sim::RequestLog& requests);
+  bool measure_on(std::uint64_t events);
   sim::Run& run_until(std::uint32_t event);
   std::uint32_t last_at(std::uint32_t node, std::uint32_t event) const;
 
@@ -110,6 +129,12 @@ class Branch {
   std::optional<sim::Report> report_;
   std::optional<std::vector<JudgedHistory>> histories_;
   bool finished_ = false;
+  Sketches sketches_;
+  std::vector<Chart> charts_;
+  std::unique_ptr<Measuring> measuring_;
+  bool measured_ = false;
+  Moment moment_;
+  std::uint32_t moment_event_ = sim::Timeline::kNone;
 };
 
 /// The change that a fork makes, from the focused event on.
@@ -129,6 +154,10 @@ struct Change {
 };
 /// "n2 crashes after event 1,204", "AppendEntries from n1 to n3 is lost".
 std::string describe(const sim::Timeline& timeline, const Change& change);
+
+/// Why a run of moves has no forks.
+inline constexpr std::string_view kCounterexampleEnds =
+    "a counterexample of explore is a fixed list of steps without real times, so it cannot go on after a change";
 
 /// A run and its forks, in the order of their creation. The first one is the opened run.
 class Session {

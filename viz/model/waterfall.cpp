@@ -54,12 +54,11 @@ std::optional<Waterfall> Requests::at(std::uint32_t event) const {
     until = std::max(until, trace[i].end);
   }
   until = std::min(until, trace.front().end + trace.front().took() / 2);  // work that nobody waits for must not squeeze the rest
-  Waterfall out{trace.front().took(), {}};
+  Waterfall out{.took = trace.front().took(), .rows = {}, .shown = std::max(until - trace.front().begin, sim::Duration{1})};
   for (std::vector<std::pair<std::uint32_t, std::uint32_t>> open{{0, 0}}; !open.empty();) {
     const auto [i, depth] = open.back();
     open.pop_back();
-    Waterfall::Row row =
-        row_of_span(trace[i], names_, trace.front().begin, std::max(until - trace.front().begin, sim::Duration{1}));
+    Waterfall::Row row = row_of_span(trace[i], names_, trace.front().begin, out.shown);
     row.depth = depth;
     row.critical = critical[i] > sim::Duration{};
     row.focused = trace[i].first_event == event || trace[i].last_event == event;

@@ -28,6 +28,7 @@ struct Waterfall {
   };
   sim::Duration took{};  ///< by the root
   std::vector<Row> rows;
+  sim::Duration shown{};  ///< the whole time of the rows
 };
 
 /// The requests of a finished run.

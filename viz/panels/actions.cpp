@@ -73,6 +73,7 @@ void begin_view(Ui& ui, std::size_t i) {
   if (unexplained) judge(ui, i);
   if (branch.live() && branch.report()->violation() != nullptr && timeline.events.size() < kLongest)
     ui.views[i].inquiry = std::make_unique<Inquiry>(branch.wish());
+  if (ui.session->branch(0).measured()) ui.session->branch(i).measure();
   const sim::Timeline::Claim* violated = timeline.violation();
   if (i == 0) {
     ui.range = ui.whole();
@@ -117,6 +118,8 @@ void open_session(Ui& ui, std::unique_ptr<Session> session) {
   ui.node.reset();
   ui.log.clear();
   ui.found = Found();
+  ui.curves.chosen.reset();
+  ui.request = 0;
   ui.inspection.reset();
   ui.colours = Colours();
   ui.picker.open = ui.session == nullptr;
@@ -127,7 +130,7 @@ void advance(Ui& ui, std::uint64_t events) {
   if (ui.session == nullptr) return;
   for (std::size_t i = 0; i < ui.session->size(); ++i) {
     Branch& branch = ui.session->branch(i);
-    if (!branch.finished()) branch.advance(events);
+    branch.advance(events);
     if (i >= ui.views.size()) ui.views.resize(i + 1);
     if (branch.finished() && !ui.views[i].index) begin_view(ui, i);
   }
@@ -150,7 +153,11 @@ void select(Ui& ui, std::size_t branch, std::uint32_t event, bool reveal) {
   if (ui.session == nullptr || branch >= ui.session->size() || !ui.session->branch(branch).finished()) return;
   const sim::Timeline& timeline = ui.session->branch(branch).timeline();
   if (event > timeline.events.size()) return;
-  if (branch != ui.active) ui.found.fresh = false;
+  if (branch != ui.active) {
+    ui.found.fresh = false;
+    ui.request = 0;
+  }
+  if (ui.request != 0 && ui.session->branch(branch).requests().at(event)) ui.request = event;
   ui.steered = true;
   ui.active = branch;
   const bool delivery = event != 0 && timeline.event(event).kind == sim::RecordKind::deliver;
@@ -333,6 +340,17 @@ void next_decisive(Ui& ui) {
   show_decisive(ui, next == all.end() ? all.front() : *next);
 }
 
+void show_request(Ui& ui) {
+  if (ui.branch() == nullptr) return;
+  const Requests& requests = ui.branch()->requests();
+  if (!requests.at(ui.focus.event())) {
+    if (requests.slowest() == 0) return say(ui, "this run has no requests with spans");
+    ui.trail.clear();
+    select(ui, ui.active, requests.slowest());
+  }
+  ui.request = ui.focus.event();
+}
+
 void set_light(Ui& ui, bool light) {
   ui.theme = light ? &light_theme() : &dark_theme();
   apply(*ui.theme, ui.fonts.scale);
@@ -368,6 +386,7 @@ void close_branch(Ui& ui, std::size_t i) {
   for (Bookmark& bookmark : ui.bookmarks) bookmark.branch -= bookmark.branch > i ? 1 : 0;
   ui.inspection.reset();
   ui.found.fresh = false;
+  ui.request = 0;
   const std::uint32_t event = ui.focus.event();
   const bool was_active = ui.active == i;
   if (ui.active >= i) --ui.active;

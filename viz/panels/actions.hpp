@@ -57,6 +57,8 @@ void next_bookmark(Ui& ui, int direction);
 void go_to_violation(Ui& ui);
 /// Selects the next decisive event after the focus. After the last one, it selects the first.
 void next_decisive(Ui& ui);
+/// Shows the request of the focused event as a waterfall; if it has none, the slowest.
+void show_request(Ui& ui);
 void set_light(Ui& ui, bool light);
 
 /// Makes a fork and returns its index. If it fails, it returns nothing, and the notice gives the reason.

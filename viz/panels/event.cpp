@@ -59,10 +59,10 @@ void draw_message(Ui& ui, const sim::Timeline& timeline) {
   const sim::Timeline::Message& message = timeline.messages[ui.message];
   heading(ui, "Message");
   field(ui, "type", timeline.text(message.type));
-  field(ui, "way", timeline.nodes[message.from].name + " " + arrow(ui) + " " + timeline.nodes[message.to].name);
+  field(ui, "route", timeline.nodes[message.from].name + " " + arrow(ui) + " " + timeline.nodes[message.to].name);
   field(ui, "sent", sim::to_text(message.sent));
   if (message.fate == sim::MessageFate::delivered) {
-    field(ui, "under way", sim::to_text(message.ended - message.sent));
+    field(ui, "in flight", sim::to_text(message.ended - message.sent));
   } else {
     field_name(ui, "fate");
     text(ui.theme->bad, "never delivered");

@@ -71,6 +71,8 @@ void draw_reseed(Ui& ui) {
 void draw_fork(Ui& ui) {
   if (ui.branch() == nullptr || !ui.branch()->live()) return;
   heading(ui, "Fork from here");
+  if (!ui.branch()->wish().decisions.moves.empty())
+    return wrapped(ui.theme->dim, sentence(*ui.timeline(), std::string(kCounterexampleEnds)));
   tip("The same run up to this event, then something else. Both stay on the screen.");
   draw_for_message(ui);
   draw_for_node(ui, ui.timeline()->event(ui.focus.event()).node);

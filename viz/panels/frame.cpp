@@ -13,6 +13,7 @@ constexpr float kToolbar = 46;
 constexpr float kStatus = 24;
 constexpr float kMinimap = 44;
 constexpr float kLegend = 48;
+constexpr float kCurveMenu = 84;
 constexpr float kSplitter = 6;
 constexpr float kLeastSide = 300;
 constexpr float kLeastPlot = 420;
@@ -39,17 +40,26 @@ class Pane {
 };
 
 void draw_tabs(Ui& ui) {
-  const float width = ImGui::GetContentRegionAvail().x / static_cast<float>(kTabs);
+  const float all = ImGui::GetContentRegionAvail().x;
+  const auto letters = [](ImFont* font) {
+    float sum = 0;
+    for (const char* name : kTabNames) sum += text_width(font, name);
+    return sum;
+  };
+  const bool roomy = letters(ui.fonts.text) + ui.em(8) * kTabs <= all;
+  ImFont* plain = roomy ? ui.fonts.text : ui.fonts.small;
+  const float padding = (all - letters(plain)) / static_cast<float>(kTabs);
   const float height = ui.em(34);
   ImDrawList& list = *ImGui::GetWindowDrawList();
   for (std::size_t i = 0; i < kTabs; ++i) {
     const ImVec2 at = ImGui::GetCursorScreenPos();
+    const float width = std::max(text_width(plain, kTabNames[i]) + padding, 1.0F);
     const std::string name = std::string("tab/") + kTabNames[i];
     if (ImGui::InvisibleButton(name.c_str(), ImVec2(width, height))) ui.tab = static_cast<Tab>(i);
     ui.mark(name);
     const bool on = ui.tab == static_cast<Tab>(i);
     if (!on && ImGui::IsItemHovered()) list.AddRectFilled(at, ImVec2(at.x + width, at.y + height), ui.theme->raised);
-    ImFont* font = on ? ui.fonts.bold : ui.fonts.text;
+    ImFont* font = on && roomy ? ui.fonts.bold : plain;
     const float room = text_width(font, kTabNames[i]);
     list.AddText(font, size_of(font), ImVec2(at.x + (width - room) / 2, at.y + (height - size_of(font)) / 2),
                  on ? ui.theme->text : ui.theme->dim, kTabNames[i]);
@@ -67,6 +77,7 @@ void draw_tab(Ui& ui) {
     case Tab::claims: return draw_claims(ui);
     case Tab::find: return draw_find(ui);
     case Tab::log: return draw_notes(ui);
+    case Tab::cluster: return draw_cluster(ui);
   }
 }
 
@@ -94,6 +105,12 @@ void draw_splitter(Ui& ui, ImVec2 from, ImVec2 to) {
 }
 
 void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
+  if (ui.request != 0) {
+    const float top = to.y - std::min(request_height(ui), (to.y - from.y) / 2);
+    const Pane pane("request", ImVec2(from.x, top), to, ui.theme->panel, ImVec2(ui.em(12), ui.em(6)), true);
+    draw_request(ui);
+    to.y = top;
+  }
   const float most = (to.x - from.x) / ui.fonts.scale - kLeastPlot;
   ui.side = std::max(std::min(ui.side, most), kLeastSide);
   const float split = to.x - ui.em(ui.side);
@@ -102,9 +119,16 @@ void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
     const float right = split - ui.em(kSplitter);
     const float legend = to.y - ui.em(kLegend);
     const float map = legend - ui.em(kMinimap);
-    draw_timeline(ui, from, ImVec2(right, map - ui.em(6)));
+    float bottom = map - ui.em(6);
+    if (ui.request == 0) {
+      bottom = draw_curves(ui, from, ImVec2(right, bottom));
+      bottom = draw_lifelines(ui, from, ImVec2(right, bottom));
+    }
+    draw_timeline(ui, from, ImVec2(right, bottom));
     draw_minimap(ui, ImVec2(from.x, map), ImVec2(right, legend));
-    draw_legend(ui, ImVec2(from.x, legend), ImVec2(right, to.y));
+    draw_legend(ui, ImVec2(from.x, legend), ImVec2(right - ui.em(kCurveMenu), to.y));
+    ImGui::SetCursorScreenPos(ImVec2(right - ui.em(kCurveMenu - 6), legend + ui.em(12)));
+    draw_curve_menu(ui);
   }
   draw_splitter(ui, ImVec2(split - ui.em(kSplitter), from.y), ImVec2(split, to.y));
   draw_side(ui, ImVec2(split, from.y), to);

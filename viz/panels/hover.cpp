@@ -49,7 +49,7 @@ void on_message(Lines& lines, const sim::Timeline& timeline, const sim::Timeline
   const std::string& from = timeline.nodes[message.from].name;
   lines.title(timeline.text(message.type) + ", " + from + " " + arrow(ui) + " " + timeline.nodes[message.to].name);
   if (message.fate == sim::MessageFate::delivered) {
-    lines.pale("sent at " + clock_text(message.sent) + ", under way for " + sim::to_text(message.ended - message.sent));
+    lines.pale("sent at " + clock_text(message.sent) + ", in flight for " + sim::to_text(message.ended - message.sent));
   } else {
     lines.pale("sent at " + clock_text(message.sent) + ", never delivered");
   }
@@ -78,13 +78,13 @@ void on_bundle(Lines& lines, const sim::Timeline& timeline, const BundleLine& bu
   const std::string& type = timeline.text(bundle.type);
   lines.title(grouped(bundle.count) + (type.empty() ? std::string(" messages") : " messages, most of them " + type));
   if (bundle.disturbed > 0) lines.bad(grouped(bundle.disturbed) + " lost, doubled, held or late");
-  lines.pale("Click, or turn the wheel, to come closer.");
+  lines.pale("Click, or turn the wheel, to zoom in.");
 }
 
 void on_rate(Lines& lines, const RateColumn& rate) {
   lines.title(grouped(rate.count) + (rate.count == 1 ? " event" : " events"));
   if (rate.lost > 0) lines.bad(grouped(rate.lost) + " messages to this node were lost");
-  lines.pale("Click, or turn the wheel, to come closer.");
+  lines.pale("Click, or turn the wheel, to zoom in.");
 }
 
 void on_flag(Lines& lines, const sim::Timeline& timeline, const Flag& flag) {
@@ -129,7 +129,7 @@ void draw_hover(const Ui& ui, const View& view, const sim::Timeline& timeline, c
       return;
     case Hit::Kind::folded:
       lines.title(grouped(hit.count) + " too close together to be told apart");
-      lines.pale("Click, or turn the wheel, to come closer.");
+      lines.pale("Click, or turn the wheel, to zoom in.");
       return;
     case Hit::Kind::flag: return on_flag(lines, timeline, view.scene.flags[hit.index]);
     case Hit::Kind::bundle: return on_bundle(lines, timeline, view.scene.bundles[hit.index]);

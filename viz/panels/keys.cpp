@@ -47,6 +47,13 @@ void take_escape(Ui& ui) {
 
 void show_tab(Ui& ui, Tab tab) { ui.tab = tab; }
 
+void toggle(bool& on) { on = !on; }
+
+void toggle_request(Ui& ui) {
+  if (ui.request == 0) return show_request(ui);
+  ui.request = 0;
+}
+
 void look_for(Ui& ui) {
   ui.tab = Tab::find;
   ui.find_typing = true;
@@ -86,7 +93,8 @@ void take_character(Ui& ui, char32_t c) {
     case '3':
     case '4':
     case '5':
-    case '6': return show_tab(ui, static_cast<Tab>(c - '1'));
+    case '6':
+    case '7': return show_tab(ui, static_cast<Tab>(c - '1'));
     case '<': return set_speed(ui, -1);
     case '>': return set_speed(ui, 1);
     case ',': return next_bookmark(ui, -1);
@@ -99,6 +107,9 @@ void take_character(Ui& ui, char32_t c) {
     case 'g': return follow_next_log(ui);
     case 'z': return toggle_folds(ui);
     case 'm': return next_pools(ui);
+    case 'k': return toggle(ui.curves.hidden);
+    case 'i': return toggle(ui.lifelines);
+    case 'e': return toggle_request(ui);
     case 'h': return pan(ui, -kPan);
     case 'j': return pan(ui, kPan);
     case 'n': return next_branch(ui);
@@ -197,7 +208,7 @@ const std::vector<KeyGroup>& key_groups() {
                                                  {"X", "close this fork"},
                                                  {"S", "save this run as a bundle"}}},
                                                {"Seeing",
-                                                {{"+  -", "closer, farther"},
+                                                {{"+  -", "zoom in, out"},
                                                  {"0, Home", "the whole run"},
                                                  {"H  J", "to the left, to the right"},
                                                  {"up, down", "scroll the lanes"},
@@ -208,16 +219,18 @@ const std::vector<KeyGroup>& key_groups() {
                                                  {"L", "light or dark"},
                                                  {"(  )", "smaller, larger letters"}}},
                                                {"Panels",
-                                                {{"1 .. 6", "event, state, history, claims, find, log"},
+                                                {{"1 .. 7", "the panels on the right"},
+                                                 {"K  I", "hide or show curves; lifelines"},
+                                                 {"E", "a request as a waterfall"},
                                                  {"F, /", "find; Enter goes to the next hit"},
                                                  {"O", "open another scenario"},
                                                  {"?", "this help"},
                                                  {"Esc", "close, or select nothing"},
                                                  {"Q", "quit"}}},
                                                {"With the mouse",
-                                                {{"wheel", "closer or farther, at the pointer"},
-                                                 {"drag", "move along"},
-                                                 {"right drag", "show just this stretch"},
+                                                {{"wheel", "zoom at the pointer"},
+                                                 {"drag", "pan"},
+                                                 {"right drag", "zoom to this range"},
                                                  {"shift + drag", "the focus follows the pointer"},
                                                  {"double click", "the whole run"},
                                                  {"ctrl + wheel", "scroll the lanes"}}}};

@@ -3,6 +3,7 @@
 
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
+#include "viz/panels/strip.hpp"
 #include "viz/panels/widgets.hpp"
 
 namespace viz {
@@ -10,10 +11,9 @@ namespace viz {
 namespace {
 
 /// The strip of the active branch, on the common axis.
-class Strip {
+class Map {
  public:
-  Strip(Ui& ui, ImVec2 from, ImVec2 to)
-      : ui_(ui), from_(from), to_(to), whole_(ui.whole()), axis_{ui.scale, whole_, to.x - from.x} {}
+  Map(Ui& ui, ImVec2 from, ImVec2 to) : ui_(ui), from_(from), to_(to), whole_(ui.whole()), axis_{ui.scale, whole_, to.x - from.x} {}
 
   void draw() {
     ImDrawList& list = *ImGui::GetWindowDrawList();
@@ -119,11 +119,11 @@ class Strip {
 
 void draw_minimap(Ui& ui, ImVec2 from, ImVec2 to) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  const float names = ui.em(136);
+  const float names = ui.em(kGutter);
   draw_text(list, ui.fonts.small, ImVec2(from.x + ui.em(12), (from.y + to.y - size_of(ui.fonts.small)) / 2), ui.theme->dim,
             "whole run", names);
   if (ui.timeline() == nullptr || ui.active >= ui.views.size()) return;
-  Strip strip(ui, ImVec2(from.x + names, from.y), to);
+  Map strip(ui, ImVec2(from.x + names, from.y), to);
   strip.use();
   strip.draw();
 }

@@ -97,7 +97,7 @@ void draw_overview(Ui& ui) {
   draw_waterfall(ui);
   heading(ui, "Where to begin");
   wrapped(ui.theme->dim,
-          "Turn the wheel over the timeline to come closer, drag to move, click an event or an arrow to see what it is, what led "
+          "Turn the wheel over the timeline to zoom in, drag to pan, click an event or an arrow to see what it is, what led "
           "to it and what "
           "came of it. The arrow keys walk from event to event; ? shows all keys.");
 }

@@ -26,6 +26,11 @@ const std::vector<KeyGroup>& key_groups();
 void draw_toolbar(Ui& ui);
 /// The branches one above the other, into a rectangle of the screen.
 void draw_timeline(Ui& ui, ImVec2 from, ImVec2 to);
+/// These two take the lower part of a rectangle, and return the height at which it begins.
+float draw_curves(Ui& ui, ImVec2 from, ImVec2 to);
+float draw_lifelines(Ui& ui, ImVec2 from, ImVec2 to);
+/// A button that opens the list of all curves.
+void draw_curve_menu(Ui& ui);
 /// Describes the object under the pointer.
 void draw_hover(const Ui& ui, const View& view, const sim::Timeline& timeline, const Hit& hit);
 void draw_minimap(Ui& ui, ImVec2 from, ImVec2 to);
@@ -39,8 +44,14 @@ void draw_overview(Ui& ui);
 void draw_logs(Ui& ui);
 /// The actors of the run, to choose one.
 void draw_actors(Ui& ui);
-/// The request of the focused event as spans, if the run has any.
+/// Links that open a request as a waterfall, if the run has spans.
 void draw_waterfall(Ui& ui);
+/// That waterfall. It takes the whole width of its window.
+void draw_request(Ui& ui);
+/// The height that it needs.
+float request_height(const Ui& ui);
+void draw_cluster(Ui& ui);
+void draw_log_grid(Ui& ui, const Moment::Log& log);
 void draw_fork(Ui& ui);
 void draw_state(Ui& ui);
 void draw_history(Ui& ui);

@@ -10,6 +10,8 @@ namespace viz {
 
 namespace {
 
+constexpr float kPixelsPerLabelledArrow = 10;
+
 /// Draws one scene.
 class Plot {
  public:
@@ -33,6 +35,7 @@ class Plot {
     dots(false);
     cuts();
     notes();
+    arrow_labels();
     labels();
     dots(true);
     list_.PopClipRect();
@@ -280,6 +283,47 @@ class Plot {
       if (hovered(Hit::Kind::message, line.message)) under = &line;
     }
     if (under != nullptr) arrow(*under, true);
+  }
+
+  /// Whether a label of this width would cover another.
+  bool taken(ImVec2 from, float width) const {
+    ImFont* font = in_.fonts->small;
+    return std::any_of(labels_.begin(), labels_.end(), [&](const Label& one) {
+      if (std::abs(one.from.y - from.y) > size_of(font) + px(1)) return false;
+      const float right = one.from.x + std::min(text_width(font, one.words), one.room);
+      return from.x < right + px(8) && one.from.x < from.x + width + px(8);
+    });
+  }
+
+  /// The type of a message stands beside its arrow, at the first place where it covers no other label.
+  void arrow_label(const ArrowLine& line) {
+    const float drop = std::abs(line.y1 - line.y0);
+    if (drop < px(12)) return;
+    const std::string& type = in_.timeline->text(line.type);
+    const float width = text_width(in_.fonts->small, type);
+    const float near_sender = std::min(0.3F * in_.metrics.lane / drop, 0.5F);
+    for (const float share : {near_sender, 1 - near_sender}) {
+      const float x = line.x0 + (line.x1 - line.x0) * share + px(6);
+      const float y = line.y0 + (line.y1 - line.y0) * share - size_of(in_.fonts->small) / 2;
+      if (x < 0 || x + width > in_.size.x || y < in_.metrics.axis || taken(at(x, y), width)) continue;
+      const ImU32 colour = faded(in_.colours->type(theme_, type), std::max(weight(line.kin), 0.6F));
+      labels_.push_back({at(x, y), width + 1, colour, theme_.plot, type});
+      return;
+    }
+  }
+
+  /// Arrows that are related to the focus choose first. Among many, the others get none: it would not be clear whose it is.
+  void arrow_labels() {
+    const bool sparse = static_cast<float>(scene_.arrows.size()) * px(kPixelsPerLabelledArrow) <= in_.size.x;
+    const auto related =
+        std::count_if(scene_.arrows.begin(), scene_.arrows.end(), [](const ArrowLine& line) { return line.kin != Kin::none; });
+    if (scene_.detail != Detail::arrows || static_cast<float>(related) * px(kPixelsPerLabelledArrow) > in_.size.x) return;
+    for (const ArrowLine& line : scene_.arrows) {
+      if (line.kin != Kin::none) arrow_label(line);
+    }
+    for (const ArrowLine& line : scene_.arrows) {
+      if (line.kin == Kin::none && sparse) arrow_label(line);
+    }
   }
 
   ImU32 dot_colour(const Dot& dot) const {

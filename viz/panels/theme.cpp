@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/trace/palette.hpp"
+#include "viz/model/sketches.hpp"
 
 namespace viz {
 
@@ -154,8 +155,9 @@ void Colours::learn(const sim::Timeline& timeline) {
     const auto& role = timeline.roles[i];
     const bool last = i + 1 == timeline.roles.size() || timeline.roles[i + 1].node != role.node;
     const std::int64_t length = ((last ? timeline.end : timeline.roles[i + 1].begin) - role.begin).ns;
-    played[timeline.text(role.role)] += length;
-    played_in[timeline.nodes[role.node].system][timeline.text(role.role)] += length;
+    const std::string name(role_name(timeline.text(role.role)));
+    played[name] += length;
+    played_in[timeline.nodes[role.node].system][name] += length;
   }
   append_by_weight(roles_, played);
   for (const auto& system : played_in) rank_roles(system.second);
@@ -183,6 +185,7 @@ ImU32 Colours::type(const Theme& theme, std::string_view name) const {
 }
 
 ImU32 Colours::role(const Theme& theme, std::string_view name) const {
+  name = role_name(name);
   const auto rank = ranks_.find(name);
   const std::size_t colour = sim::role_colour(name, rank == ranks_.end() ? 0 : rank->second);
   return colour == sim::kUsualRole ? theme.usual_role : theme.roles[colour];

@@ -5,13 +5,13 @@
 #include "viz/model/pools.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
+#include "viz/panels/strip.hpp"
 #include "viz/panels/widgets.hpp"
 
 namespace viz {
 
 namespace {
 
-constexpr float kGutter = 136;   // width of the lanes' names
 constexpr float kLeast = 30;     // height of a lane
 constexpr float kHeader = 26;    // height of a branch's header, if there are several branches
 constexpr float kDragFrom = 4;   // minimum pixels for a drag; less is a click

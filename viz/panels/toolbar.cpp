@@ -64,9 +64,9 @@ void draw_transport(Ui& ui) {
 }
 
 void draw_zoom(Ui& ui) {
-  if (icon_button(ui, "toolbar/out", Icon::out, "Farther (-)")) zoom(ui, 0.5);
+  if (icon_button(ui, "toolbar/out", Icon::out, "Zoom out (-)")) zoom(ui, 0.5);
   ImGui::SameLine(0, 0);
-  if (icon_button(ui, "toolbar/in", Icon::in, "Closer (+)")) zoom(ui, 2);
+  if (icon_button(ui, "toolbar/in", Icon::in, "Zoom in (+)")) zoom(ui, 2);
   ImGui::SameLine(0, 0);
   if (icon_button(ui, "toolbar/fit", Icon::fit, "The whole run (0)")) fit(ui);
 }

@@ -34,7 +34,7 @@ Range Ui::whole() const {
 
 bool Ui::running() const {
   for (std::size_t i = 0; session != nullptr && i < session->size(); ++i) {
-    if (!session->branch(i).finished()) return true;
+    if (!session->branch(i).finished() || session->branch(i).measuring() != nullptr) return true;
   }
   return false;
 }

@@ -21,9 +21,9 @@ namespace viz {
 inline constexpr std::uint32_t kNone = sim::Timeline::kNone;
 
 /// The panels on the right. One of them is visible.
-enum class Tab : std::uint8_t { event, state, history, claims, find, log };
-inline constexpr std::size_t kTabs = 6;
-inline constexpr const char* kTabNames[kTabs] = {"Event", "State", "History", "Claims", "Find", "Log"};
+enum class Tab : std::uint8_t { event, state, history, claims, find, log, cluster };
+inline constexpr std::size_t kTabs = 7;
+inline constexpr const char* kTabNames[kTabs] = {"Event", "State", "History", "Claims", "Find", "Log", "Cluster"};
 
 /// A checker's result for an operation, for its bar.
 struct OperationNote {
@@ -110,6 +110,13 @@ struct Found {
   std::size_t total = 0;
 };
 
+/// The charts below the lanes, by their names.
+struct Curves {
+  std::optional<std::vector<std::string>> chosen;  ///< empty: the viewer chooses
+  bool hidden = false;
+  std::vector<std::string> shown;  ///< in the last frame
+};
+
 struct Ui {
   const Door* door = nullptr;
   std::unique_ptr<Session> session;  ///< nullptr: only the picker is shown
@@ -129,6 +136,10 @@ struct Ui {
   Play play;
   Grip grip;
   std::optional<std::uint32_t> reveal;  ///< in the next frame, the lanes scroll to this node
+
+  Curves curves;
+  bool lifelines = true;
+  std::uint32_t request = 0;  ///< an event of the request that is shown as a waterfall; 0: none is
 
   Tab tab = Tab::event;
   std::optional<std::uint32_t> node;  ///< the node whose state is shown; empty: the node of the focused event
@@ -166,7 +177,7 @@ struct Ui {
   const sim::Timeline* timeline() const;
   /// The full range of the axis, from the longest branch.
   Range whole() const;
-  /// Whether a branch is not finished yet.
+  /// Whether a branch is not finished yet, or takes its measures.
   bool running() const;
 };
 

@@ -1,0 +1,75 @@
+#include "viz/model/moment.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "viz/model/sketches.hpp"
+
+namespace viz {
+
+namespace {
+
+LogGrid::Cell cell_of(const Sketch::Log& copy, std::uint64_t index) {
+  const auto stretch =
+      std::partition_point(copy.stretches.begin(), copy.stretches.end(), [&](const auto& one) { return one.last < index; });
+  LogGrid::Cell out{.committed = index <= copy.committed};
+  if (stretch != copy.stretches.end() && stretch->first <= index) {
+    out.kind = LogGrid::Cell::Kind::held;
+    out.term = stretch->term;
+  } else if (index <= copy.snapshot) {
+    out.kind = LogGrid::Cell::Kind::compacted;
+  }
+  return out;
+}
+
+}  // namespace
+
+LogGrid grid_of(std::span<const Sketch::Log> copies, std::size_t max_columns) {
+  std::set<std::uint64_t> borders{0};  // a column begins after each, and ends with the next
+  for (const Sketch::Log& copy : copies) {
+    borders.insert({copy.snapshot, copy.committed});
+    for (const Sketch::Log::Stretch& stretch : copy.stretches) borders.insert({stretch.first - 1, stretch.last});
+  }
+  for (std::uint64_t index = *borders.rbegin(); index > 0 && borders.size() <= max_columns; --index) borders.insert(index);
+  while (borders.size() > max_columns + 1) borders.erase(borders.begin());
+
+  LogGrid out;
+  for (auto it = borders.begin(); std::next(it) != borders.end(); ++it) out.columns.push_back({*it + 1, *std::next(it)});
+  for (const Sketch::Log& copy : copies) {
+    std::vector<LogGrid::Cell>& row = out.rows.emplace_back();
+    for (const LogGrid::Entries& column : out.columns) row.push_back(cell_of(copy, column.first));
+  }
+  return out;
+}
+
+void mark_cycles(std::vector<Moment::Wait>& waits) {
+  std::multimap<std::uint32_t, std::uint32_t> waits_on;
+  for (const Moment::Wait& wait : waits) waits_on.emplace(wait.node, wait.on);
+  std::map<std::uint32_t, std::set<std::uint32_t>> reached_from;
+  for (Moment::Wait& wait : waits) {
+    std::set<std::uint32_t>& reached = reached_from[wait.on];
+    // A node that was searched from before has reached itself, and is not searched from again.
+    for (std::vector<std::uint32_t> open{wait.on}; !open.empty();) {
+      const std::uint32_t node = open.back();
+      open.pop_back();
+      if (!reached.insert(node).second) continue;
+      for (auto [it, end] = waits_on.equal_range(node); it != end; ++it) open.push_back(it->second);
+    }
+    wait.in_cycle = reached.contains(wait.node);
+  }
+}
+
+Moment moment_of(const sim::Run& run) {
+  Moment out;
+  const auto& groups = run.world().directory().systems;
+  for (std::size_t group = 0; group < groups.size(); ++group) {
+    Sketch sketch = sketch_of(run, group, true);
+    if (!sketch.logs.empty()) out.logs.push_back({groups[group].name, std::move(sketch.logs)});
+    for (const Sketch::Wait& wait : sketch.waits) out.waits.push_back({.node = index(wait.node), .on = index(wait.on)});
+  }
+  mark_cycles(out.waits);
+  return out;
+}
+
+}  // namespace viz

@@ -1,0 +1,303 @@
+// Cluster: the nodes at the cursor in a circle, with their roles, the cut routes, the messages in flight and who waits for whom.
+#include <algorithm>
+#include <cmath>
+#include <numbers>
+#include <string>
+#include <vector>
+
+#include "viz/panels/actions.hpp"
+#include "viz/panels/panels.hpp"
+#include "viz/panels/strip.hpp"
+#include "viz/panels/widgets.hpp"
+
+namespace viz {
+
+namespace {
+
+constexpr std::size_t kMaxVertices = 64;
+constexpr std::size_t kMaxNamed = 18;   // more have their names in tooltips only
+constexpr std::size_t kMaxMeshed = 12;  // between more, only cut routes are drawn
+constexpr std::size_t kMaxFlights = 400;
+constexpr float kNameRoom = 62;  // beside the circle
+
+/// A lane that exists at the cursor. So the picture is folded as the lanes are.
+struct Vertex {
+  const Lane* lane = nullptr;
+  std::uint32_t node = 0;  ///< the newest of its nodes that exists; of a folded host, the host's own
+  ImVec2 at{};
+};
+
+ImVec2 between(ImVec2 a, ImVec2 b, float share) { return {a.x + (b.x - a.x) * share, a.y + (b.y - a.y) * share}; }
+
+class Picture {
+ public:
+  Picture(Ui& ui, std::uint32_t event)
+      : ui_(ui),
+        branch_(*ui.branch()),
+        timeline_(branch_.timeline()),
+        list_(*ImGui::GetWindowDrawList()),
+        event_(event),
+        now_(cursor_time(ui)),
+        vertex_of_(timeline_.nodes.size(), kNone) {
+    for (const LaneGroup& group : ui.views[ui.active].lanes.groups) {
+      for (const Lane& lane : group.lanes) add_vertex(lane);
+    }
+  }
+
+  void draw(float max_height) {
+    const ImVec2 from = ImGui::GetCursorScreenPos();
+    const ImVec2 size(ImGui::GetContentRegionAvail().x, std::min(ImGui::GetContentRegionAvail().x, max_height));
+    place(from, size);
+    if (branch_.live()) draw_routes();
+    const std::size_t flights = draw_flights();
+    if (branch_.live()) draw_waits();
+    for (const Vertex& vertex : vertices_) draw_vertex(vertex);
+    ImGui::SetCursorScreenPos(from);
+    ImGui::Dummy(size);
+    ui_.mark("cluster");
+
+    std::string words = grouped(flights) + (flights == 1 ? " message is" : " messages are") + " in flight.";
+    if (cut_) words += " A route with a cross is cut by a partition.";
+    if (!branch_.live()) words += " A trace does not say which routes are cut.";
+    if (left_out_ > 0) words += " " + grouped(left_out_) + " more lanes have no room here: fold or hide some.";
+    wrapped(ui_.theme->dim, words);
+  }
+
+ private:
+  void add_vertex(const Lane& lane) {
+    if (!lane.shown()) return;
+    std::uint32_t node = kNone;
+    for (const std::uint32_t one : lane.drawn()) {
+      const bool exists = timeline_.nodes[one].begin <= now_ && now_ <= timeline_.nodes[one].end;
+      if (exists && (node == kNone || !lane.folded)) node = one;
+    }
+    if (node == kNone) return;
+    if (vertices_.size() == kMaxVertices) {
+      ++left_out_;
+      return;
+    }
+    for (const std::uint32_t one : lane.drawn()) vertex_of_[one] = static_cast<std::uint32_t>(vertices_.size());
+    vertices_.push_back({.lane = &lane, .node = node});
+  }
+
+  void place(ImVec2 from, ImVec2 size) {
+    centre_ = ImVec2(from.x + size.x / 2, from.y + size.y / 2);
+    left_ = from.x;
+    right_ = from.x + size.x;
+    radius_ = ui_.em(vertices_.size() <= kMaxMeshed ? 11 : 6);
+    const float margin = vertices_.size() <= kMaxNamed ? ui_.em(44) : 2 * radius_;
+    const ImVec2 half(size.x / 2 - std::max(margin, ui_.em(kNameRoom)), size.y / 2 - margin);
+    for (std::size_t i = 0; i < vertices_.size(); ++i) {
+      const float angle = 2 * std::numbers::pi_v<float> * static_cast<float>(i) / static_cast<float>(vertices_.size());
+      vertices_[i].at = ImVec2(centre_.x + half.x * std::sin(angle), centre_.y - half.y * std::cos(angle));
+    }
+  }
+
+  void draw_routes() {
+    for (std::size_t a = 0; a < vertices_.size(); ++a) {
+      for (std::size_t b = a + 1; b < vertices_.size(); ++b) {
+        // A folded system is on many hosts, of which a partition may cut some.
+        if (!vertices_[a].lane->system && !vertices_[b].lane->system) draw_route(vertices_[a], vertices_[b]);
+      }
+    }
+  }
+
+  /// Each direction that is cut ends in a cross near its sender.
+  void draw_route(const Vertex& a, const Vertex& b) {
+    const bool there = branch_.blocked(event_, a.node, b.node);
+    const bool back = branch_.blocked(event_, b.node, a.node);
+    if (!there && !back) {
+      const bool of_client = a.lane->client || b.lane->client;
+      if (vertices_.size() <= kMaxMeshed && !of_client) list_.AddLine(a.at, b.at, faded(ui_.theme->faint, 0.7F), ui_.em(1));
+      return;
+    }
+    cut_ = true;
+    const ArrowStyle style{.colour = ui_.theme->cut,
+                           .bad = ui_.theme->cut,
+                           .width = ui_.em(1),
+                           .scale = ui_.fonts.scale,
+                           .fate = sim::MessageFate::cut};
+    if (there) draw_arrow(list_, a.at, between(a.at, b.at, 0.4F), style);
+    if (back) draw_arrow(list_, b.at, between(b.at, a.at, 0.4F), style);
+  }
+
+  /// Returns their number, also of those that have no route in the picture.
+  std::size_t draw_flights() {
+    std::size_t count = 0;
+    ui_.views[ui_.active].index->each_message(Scale::time, now_.ns, now_.ns, [&](std::uint32_t number) {
+      const sim::Timeline::Message& message = timeline_.messages[number];
+      const bool ended = message.event != 0 ? message.event <= event_ : message.ended < now_;
+      if (message.cause > event_ || ended || message.from == message.to) return;
+      ++count;
+      if (count <= kMaxFlights) draw_flight(message);
+    });
+    return count;
+  }
+
+  void draw_flight(const sim::Timeline::Message& message) {
+    const std::uint32_t from = vertex_of_[message.from];
+    const std::uint32_t to = vertex_of_[message.to];
+    if (from == kNone || to == kNone || from == to) return;
+    const auto flight = static_cast<double>((message.ended - message.sent).ns);
+    const auto done = static_cast<float>(flight > 0 ? static_cast<double>((now_ - message.sent).ns) / flight : 0);
+    // It is visible beside both nodes.
+    const float share = 0.25F + 0.6F * done;
+    const ImVec2 head = between(vertices_[from].at, vertices_[to].at, share);
+    const ImVec2 tail = between(vertices_[from].at, vertices_[to].at, share - 0.12F);
+    const std::string& type = timeline_.text(message.type);
+    draw_arrow(list_, tail, head,
+               {.colour = ui_.colours.type(*ui_.theme, type),
+                .bad = ui_.theme->bad,
+                .width = ui_.em(2.2F),
+                .scale = ui_.fonts.scale,
+                .fate = message.fate});
+    const float near = ui_.em(7);
+    if (!ImGui::IsWindowHovered() ||
+        !ImGui::IsMouseHoveringRect(ImVec2(head.x - near, head.y - near), ImVec2(head.x + near, head.y + near)))
+      return;
+    ImGui::BeginTooltip();
+    text(ui_.theme->text, type + " from " + timeline_.nodes[message.from].name + " to " + timeline_.nodes[message.to].name);
+    ImGui::EndTooltip();
+  }
+
+  void draw_waits() {
+    for (const Moment::Wait& wait : branch_.moment(event_).waits) {
+      const std::uint32_t from = vertex_of_[wait.node];
+      const std::uint32_t to = vertex_of_[wait.on];
+      if (from == kNone || to == kNone || from == to) continue;
+      const ImVec2 a = vertices_[from].at;
+      const ImVec2 b = vertices_[to].at;
+      // Each keeps to its right side, so that two who wait for each other have two arrows.
+      const float length = std::max(std::hypot(b.x - a.x, b.y - a.y), 1.0F);
+      const ImVec2 aside((a.y - b.y) / length * ui_.em(5), (b.x - a.x) / length * ui_.em(5));
+      const float gap = (radius_ + ui_.em(3)) / length;
+      const ImVec2 tail = between(a, b, gap);
+      const ImVec2 head = between(a, b, 1 - gap);
+      draw_arrow(
+          list_, ImVec2(tail.x + aside.x, tail.y + aside.y), ImVec2(head.x + aside.x, head.y + aside.y),
+          {.colour = wait.in_cycle ? ui_.theme->bad : ui_.theme->dim, .width = ui_.em(2.2F), .scale = 1.4F * ui_.fonts.scale});
+    }
+  }
+
+  /// Its role directly after the event; empty: it has none.
+  std::string role_of(const Vertex& vertex) const {
+    if (vertex.lane->system) return {};
+    const auto roles = timeline_.roles_of(vertex.node);
+    const auto after = std::partition_point(roles.begin(), roles.end(), [&](const auto& role) { return role.event <= event_; });
+    return after == roles.begin() ? std::string() : timeline_.role_text(*std::prev(after));
+  }
+
+  /// The newest fault that affects it; nullptr: none.
+  const sim::Timeline::Fault* fault_of(const Vertex& vertex) const {
+    const sim::Timeline::Fault* out = nullptr;
+    if (vertex.lane->system) return out;
+    for (const sim::Timeline::Ailment& ailment : timeline_.ailments_of(vertex.node)) {
+      const sim::Timeline::Fault& fault = timeline_.faults[ailment.fault];
+      if (fault.begin_event <= event_ && ailment.begin <= now_ && now_ < ailment.end) out = &fault;
+    }
+    return out;
+  }
+
+  void draw_vertex(const Vertex& vertex) {
+    const std::string& name = vertex.lane->name.empty() ? timeline_.nodes[vertex.node].name : vertex.lane->name;
+    const std::string role = role_of(vertex);
+    const sim::Timeline::Fault* fault = fault_of(vertex);
+    const ImVec2 from(vertex.at.x - radius_, vertex.at.y - radius_);
+    const ImVec2 to(vertex.at.x + radius_, vertex.at.y + radius_);
+    ImU32 fill = role.empty() ? ui_.theme->usual_role : ui_.colours.role(*ui_.theme, role);
+    if (role == "down") fill = ui_.theme->down;
+    const ImU32 edge = fault != nullptr ? fault_colour(*ui_.theme, fault->kind) : ui_.theme->faint;
+    const float rounding = vertex.lane->client ? ui_.em(2) : radius_;
+    list_.AddRectFilled(from, to, vertex.lane->client ? ui_.theme->bar : fill, rounding);
+    list_.AddRect(from, to, edge, rounding, 0, ui_.em(fault != nullptr ? 2.5F : 1));
+    if (vertices_.size() <= kMaxNamed) draw_words(vertex, name, role.empty() && fault != nullptr ? fault->kind : role);
+
+    ImGui::SetCursorScreenPos(from);
+    const std::string id = "cluster/" + timeline_.nodes[vertex.node].name;
+    ImGui::PushID(static_cast<int>(vertex.node));
+    const bool pressed = ImGui::InvisibleButton(id.c_str(), ImVec2(2 * radius_, 2 * radius_));
+    ImGui::PopID();
+    ui_.mark(id);
+    tip((name + (role.empty() ? "" : ": " + role) + (fault == nullptr ? "" : "\n" + fault->text)).c_str());
+    if (!pressed) return;
+    ui_.node = vertex.node;
+    ui_.tab = Tab::state;
+  }
+
+  /// Above the nodes of the upper half, and below the others.
+  void draw_words(const Vertex& vertex, const std::string& name, const std::string& role) {
+    ImFont* font = ui_.fonts.small;
+    const float line = size_of(font) + ui_.em(1);
+    const float lines = role.empty() ? 1 : 2;
+    const float top =
+        vertex.at.y < centre_.y - 1 ? vertex.at.y - radius_ - lines * line - ui_.em(2) : vertex.at.y + radius_ + ui_.em(2);
+    const float room = ui_.em(vertices_.size() <= 6 ? 190 : 2 * kNameRoom - 14);
+    const auto write = [&](const std::string& words, float y, ImU32 colour) {
+      const float width = std::min(text_width(font, words), room);
+      const float x = std::max(std::min(vertex.at.x - width / 2, right_ - width), left_);
+      list_.AddRectFilled(ImVec2(x, y), ImVec2(x + width, y + line), faded(ui_.theme->panel, 0.8F));
+      draw_text(list_, font, ImVec2(x, y), colour, words, width + 1);
+    };
+    write(name, top, ui_.theme->text);
+    write(role, top + line, ui_.theme->dim);
+  }
+
+  Ui& ui_;
+  Branch& branch_;
+  const sim::Timeline& timeline_;
+  ImDrawList& list_;
+  std::uint32_t event_;
+  sim::Time now_;
+  std::vector<Vertex> vertices_;
+  std::vector<std::uint32_t> vertex_of_;  // by node
+  std::size_t left_out_ = 0;
+  ImVec2 centre_;
+  float left_ = 0;
+  float right_ = 0;
+  float radius_ = 0;
+  bool cut_ = false;
+};
+
+/// Those of a cycle first.
+void list_waits(Ui& ui, const Moment& moment) {
+  constexpr std::size_t kMaxListed = 32;
+  if (moment.waits.empty()) return;
+  const sim::Timeline& timeline = *ui.timeline();
+  std::vector<Moment::Wait> waits = moment.waits;
+  std::stable_partition(waits.begin(), waits.end(), [](const Moment::Wait& wait) { return wait.in_cycle; });
+  heading(ui, waits.front().in_cycle ? "A cycle of waits" : "Waits");
+  ui.mark(waits.front().in_cycle ? "cluster/cycle" : "cluster/waits");
+  for (std::size_t i = 0; i < std::min(waits.size(), kMaxListed); ++i) {
+    std::string words = timeline.nodes[waits[i].node].name + " waits for " + timeline.nodes[waits[i].on].name;
+    const std::uint32_t role = timeline.role_at(waits[i].node, cursor_time(ui));
+    const std::string& doing = timeline.text(role == kNone ? 0 : timeline.roles[role].role);
+    if (const std::size_t comma = doing.find(','); comma != std::string::npos) words += ":" + doing.substr(comma + 1);
+    wrapped(waits[i].in_cycle ? ui.theme->bad : ui.theme->dim, words);
+  }
+  if (waits.size() > kMaxListed) text(ui.theme->dim, "and " + grouped(waits.size() - kMaxListed) + " more");
+}
+
+}  // namespace
+
+void draw_cluster(Ui& ui) {
+  Branch* branch = ui.branch();
+  if (branch == nullptr) return;
+  const sim::Timeline& timeline = branch->timeline();
+  const std::uint32_t event = ui.focus.event() != 0 ? ui.focus.event() : timeline.last_until(cursor_time(ui));
+  text(ui.theme->text, "At " + clock_text(cursor_time(ui)) + ", after event " + grouped(event));
+  if (const sim::Timeline::Claim* claim = timeline.violation(); claim != nullptr && claim->event <= event)
+    line(ui, ui.theme->bad, claim->name + " is violated");
+  const Moment none;
+  const Moment& moment = branch->live() ? branch->moment(event) : none;
+  const bool more = !moment.logs.empty() || !moment.waits.empty();
+  Picture(ui, event).draw(std::max(ImGui::GetWindowHeight() * (more ? 0.46F : 0.75F), ui.em(200)));
+  list_waits(ui, moment);
+  for (const Moment::Log& log : moment.logs) {
+    if (ui.log.empty() || log.system.starts_with(ui.log)) draw_log_grid(ui, log);
+  }
+  if (!moment.logs.empty())
+    wrapped(ui.theme->dim,
+            "Each cell has its term, and is filled up to the commit index. A pile is several entries; S is a snapshot.");
+}
+
+}  // namespace viz
