@@ -1,0 +1,89 @@
+// What the viewer shows of a system's state: curves, lifelines, logs and waits.
+#include <cmath>
+
+#include "pilot.hpp"
+#include "tests/unit/catch.hpp"
+
+namespace viz {
+namespace {
+
+TEST_CASE("the curve of a promise lies beyond its line exactly if the promise is broken") {
+  Pilot pilot(test_session("scenarios/services/rolling-restart.json", 1));
+  pilot.finish();
+  pilot.wait();
+  CHECK(pilot.sees("curve/promises.few-errors"));
+  const Branch& branch = *pilot.ui.branch();
+  REQUIRE(branch.charts().size() > branch.wish().scenario->promises.size());
+  for (const sim::Promise& promise : branch.wish().scenario->promises) {
+    const auto chart =
+        std::find_if(branch.charts().begin(), branch.charts().end(), [&](const Chart& one) { return one.name == promise.name; });
+    REQUIRE(chart != branch.charts().end());
+    const Line& line = chart->lines.front();
+    const auto breaks = [&](const Line::Point& point) { return !std::isnan(point.value) && !promise.kept_by(point.value); };
+    const bool beyond = promise.window ? std::any_of(line.points.begin(), line.points.end(), breaks)
+                                       : breaks({.value = line.value_at(branch.timeline().end - sim::Duration{1})});
+    CHECK(chart->bound.value_or(Chart::Bound{}).broken == beyond);
+  }
+  pilot.type("k");
+  pilot.wait();
+  CHECK_FALSE(pilot.sees("curve/promises.few-errors"));
+}
+
+TEST_CASE("a peak that lasts no time is in its column") {
+  sim::Timeline timeline;
+  timeline.end = sim::Time{1000};
+  Line line{.name = "queue"};
+  line.add(sim::Time{0}, 1);
+  line.add(sim::Time{550}, 9);
+  line.add(sim::Time{550}, 2);
+  const std::vector<Column> columns = columns_of(line, timeline, {Scale::time, {0, 1000}, 10});
+  CHECK(columns[4].high == 1);
+  CHECK(columns[5].high == 9);
+  CHECK(columns[6].high == 2);
+}
+
+TEST_CASE("in a rollout, pods of the old version die and those of the new one are born") {
+  Pilot pilot(test_session("scenarios/kubernetes/rollout-errors-cured.json", 1));
+  pilot.wait();
+  CHECK(pilot.sees("lifelines"));
+  const std::vector<Lifeline>& pods = pilot.ui.branch()->sketches().lifelines;
+  REQUIRE(pods.size() >= 6);
+  CHECK(pods.front().end_event != 0);
+  CHECK(pods.back().end_event == 0);
+  CHECK(pods.front().phases.back().version != pods.back().phases.back().version);
+}
+
+TEST_CASE("the grid of a log shows where two copies part") {
+  Sketch::Log leader{.committed = 101};
+  Sketch::Log stale{.snapshot = 40, .committed = 100};
+  for (std::uint64_t index = 1; index <= 102; ++index) leader.add(index, index <= 100 ? 1 : 2);
+  for (std::uint64_t index = 41; index <= 101; ++index) stale.add(index, 1);
+  const LogGrid grid = grid_of(std::vector{leader, stale}, 4);
+  REQUIRE(grid.columns.size() == 4);
+  CHECK(grid.columns[1].first == 41);
+  CHECK(grid.columns[1].last == 100);
+  CHECK(grid.rows[1][0].kind == LogGrid::Cell::Kind::compacted);
+  CHECK(grid.rows[0][2].term == 2);
+  CHECK(grid.rows[0][2].committed);
+  CHECK(grid.rows[1][2].term == 1);
+  CHECK_FALSE(grid.rows[1][2].committed);
+  CHECK(grid.rows[1][3].kind == LogGrid::Cell::Kind::missing);
+}
+
+TEST_CASE("a wait that only leads to a cycle is not part of it") {
+  std::vector<Moment::Wait> waits{{.node = 0, .on = 1}, {.node = 1, .on = 2}, {.node = 2, .on = 1}};
+  mark_cycles(waits);
+  CHECK_FALSE(waits[0].in_cycle);
+  CHECK(waits[1].in_cycle);
+  CHECK(waits[2].in_cycle);
+}
+
+TEST_CASE("the panel Cluster shows a deadlock as a cycle") {
+  Pilot pilot(test_session("scenarios/mpi/head-to-head.json", 1));
+  pilot.click("tab/Cluster");
+  pilot.wait();
+  CHECK(pilot.sees("cluster/cycle"));
+}
+
+}  // namespace
+}  // namespace viz
