@@ -98,7 +98,9 @@ void draw_chart_title(const Ui& ui, const Chart& chart, sim::Time at, ImVec2 fro
   for (std::size_t i = 0; i < chart.lines.size() && x + ui.em(40) < right; ++i) {
     list.AddRectFilled(ImVec2(x, from.y + ui.em(9)), ImVec2(x + ui.em(10), from.y + ui.em(12)), line_colour(ui, i));
     x += ui.em(14);
-    const double value = chart.lines[i].value_at(at);
+    double value = chart.lines[i].value_at(at);
+    // Lines of requests end with the run, so their last value is the one just before.
+    if (std::isnan(value)) value = chart.lines[i].value_at(at - sim::Duration{1});
     write(ui.theme->dim, chart.lines[i].name + (std::isnan(value) ? "" : ": " + chart.text(value)));
   }
 }
@@ -133,8 +135,7 @@ void draw_chart(Ui& ui, const Chart& chart, ImVec2 from, ImVec2 to) {
   };
   scale_label(field.extent.high, field.from.y - ui.em(4));
   scale_label(field.extent.low, to.y - size_of(ui.fonts.small) - ui.em(1));
-  // Lines of requests end with the run, so their last value is the one just before.
-  draw_chart_title(ui, chart, std::min(cursor_time(ui), timeline.end - sim::Duration{1}), from, to.x);
+  draw_chart_title(ui, chart, cursor_time(ui), from, to.x);
   if (strip.hovered()) draw_values(ui, chart, strip.axis().time_at(timeline, strip.pointed()));
   if (strip.clicked()) seek(ui, strip.pointed());
 }
