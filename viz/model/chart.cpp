@@ -64,7 +64,10 @@ std::vector<Column> columns_of(const Line& line, const sim::Timeline& timeline, 
 
 double round_up(double value) {
   if (value <= 0) return 1;
-  const double power = std::pow(10.0, std::floor(std::log10(value)));
+  assert(std::isfinite(value));
+  double power = 1;
+  while (power > value) power /= 10;
+  while (power * 10 <= value) power *= 10;
   for (const double factor : {1.0, 1.5, 2.0, 3.0, 4.0, 5.0, 6.0, 8.0}) {
     if (factor * power >= value) return factor * power;
   }
