@@ -25,10 +25,12 @@ sim::Value state_of(const viz::Ui& ui) {
                    {"digest", report == nullptr ? "" : sim::cli::hex(report->digest)},
                    {"decisions", branch.live() ? to_value(branch.wish().decisions, *branch.wish().scenario).to_json() : ""}});
   }
-  return Value::Map{{"branches", std::move(branches)},
-                    {"running", ui.running()},
-                    {"active", count(ui.active)},
-                    {"event", count(ui.focus.event())}};
+  Value::Map out{{"branches", std::move(branches)},
+                 {"running", ui.running()},
+                 {"active", count(ui.active)},
+                 {"event", count(ui.focus.event())}};
+  if (ui.curves.chosen) out.emplace_back("curves", Value::List(ui.curves.chosen->begin(), ui.curves.chosen->end()));
+  return out;
 }
 
 sim::Value recipe_of(const viz::Branch& branch) {

@@ -102,6 +102,7 @@ viz::ViewOptions options_of(const sim::Value& request) {
   out.find = text("find");
   out.lanes = text("lanes");
   out.actor = text("actor");
+  out.curves = texts_of(request, "curves");
   return out;
 }
 

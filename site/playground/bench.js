@@ -72,8 +72,9 @@ export class Bench {
     this.closeViewer();
     const {seed, sets} = this.#arguments();
     const shown = {source: this.source, seed, sets};
+    const curves = view.curves?.split(',') ?? [];
     const light = !matchMedia('(prefers-color-scheme: dark)').matches;
-    const viewer = new Viewer({command: 'view', ...this.#arguments(), forks, view, light}, this.#files(), {
+    const viewer = new Viewer({command: 'view', ...this.#arguments(), forks, view, curves, light}, this.#files(), {
       progress: ({text, share}) => showProgress({text: text || 'Running', share}),
       state: text => this.#take(JSON.parse(text)),
       bundle: content => this.#takeBundle(content),
@@ -169,7 +170,9 @@ export class Bench {
     const {source, seed, sets} = this.#shown;
     const document = source.stock ? {scenario: source.path.replace(/^scenarios\/(.*)[.]json$/, '$1')} : {json: textOf(source.content)};
     const forks = this.state.branches.slice(1).map(branch => branch.decisions);
+    /** @type {Record<string, string>} */
     const view = this.state.event > 0 && forks.length === 0 ? {at: String(this.state.event)} : {};
+    if (this.state.curves) view.curves = this.state.curves.join(',') || 'none';
     const address = new URL(await fragmentOf({...document, seed, sets, forks, view}), location.href).href;
     if (address.length > MAX_LINK_LENGTH) throw new Error('This run is too large for a link. Press S in the viewer to save it as a bundle.');
     return address;

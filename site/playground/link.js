@@ -9,7 +9,7 @@
  * @property {Record<string, string>} view
  * @property {string} [lab] */
 
-export const VIEW_OPTIONS = ['at', 'zoom', 'panel', 'node', 'find', 'lanes', 'actor'];
+export const VIEW_OPTIONS = ['at', 'zoom', 'panel', 'node', 'find', 'lanes', 'actor', 'curves'];
 // The size of a scenario in docs/reference/limits.md. A short link could unpack to far more.
 const MAX_TEXT_BYTES = 64 << 20;
 
@@ -55,9 +55,13 @@ export async function fragmentOf(link) {
 export async function linkOf(fragment) {
   const fields = new URLSearchParams(fragment.slice(1));
   const known = ['scenario', 'json', 'seed', 'set', 'fork', 'lab', ...VIEW_OPTIONS];
-  fields.forEach((_, name) => {
+  fields.forEach((value, name) => {
     if (!known.includes(name)) throw new Error(`This link has the field "${name}", expected one of ${known.join(', ')}.`);
+    if (value === '') throw new Error(`This link has no value for "${name}". It may have been cut short.`);
+    if (name !== 'set' && name !== 'fork' && fields.getAll(name).length > 1) throw new Error(`This link has the field "${name}" twice.`);
   });
+  const sources = ['scenario', 'json', 'lab'].filter(name => fields.has(name));
+  if (sources.length !== 1) throw new Error('This link must have exactly one of the fields scenario, json and lab.');
   return {
     scenario: fields.get('scenario') ?? undefined,
     json: fields.has('json') ? await unpacked(fields.get('json')) : undefined,

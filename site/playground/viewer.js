@@ -3,7 +3,8 @@ import {Process} from './process.js';
 
 /** @typedef {{events: number, violated: string, decisive: number, verdict: string, digest: string, decisions: string}} Branch
  * A trace has no verdict, digest or decisions.
- * @typedef {{branches: Branch[], running: boolean, active: number, event: number}} State */
+ * @typedef {{branches: Branch[], running: boolean, active: number, event: number, curves?: string[]}} State
+ * It has curves if the user chose them. */
 
 // What a wheel's notch is in WheelEvent, by its deltaMode: pixels, lines or pages.
 const NOTCH = [100, 3, 1];

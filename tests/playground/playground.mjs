@@ -114,6 +114,11 @@ await test('an edited scenario with a large seed and a change survives a link', 
   await other.close();
 });
 
+await test('a link keeps the chosen curves', '#scenario=raft/partition&curves=term,latency', async page => {
+  assert.deepEqual((await stateOf(page)).curves, ['store: term', 'latency']);
+  assert.equal(new URLSearchParams(await copiedLink(page)).get('curves'), 'store: term,latency');
+});
+
 await test('a sweep finds a failure, which is explained and shrunk', `#scenario=${MUTANT}`, async page => {
   await stateOf(page);
   await page.fill('#seeds', '1..40');
