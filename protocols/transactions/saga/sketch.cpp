@@ -6,6 +6,17 @@ namespace protocols::saga {
 
 using sim::check::Sketch;
 
+namespace {
+
+Sketch::Item item_of(const std::string& name, const Purchase::State& state) {
+  if (state.stage == Stage::holding)
+    return {.name = name, .phase = "step " + std::to_string(state.steps), .health = Sketch::Health::starting};
+  if (state.stage == Stage::undoing) return {.name = name, .phase = "compensating", .health = Sketch::Health::bad};
+  return {.name = name, .phase = "settling", .health = Sketch::Health::good};
+}
+
+}  // namespace
+
 void draw_state(const sim::check::Cluster<Node>& cluster, Sketch& out) {
   std::map<Stage, std::size_t> running;
   std::size_t approved = 0;
@@ -13,7 +24,10 @@ void draw_state(const sim::check::Cluster<Node>& cluster, Sketch& out) {
   // Sagas are durable, so those of an orchestrator that is down still count.
   for (const sim::NodeId id : cluster.members()) {
     const Node& node = cluster.node(id);
-    for (const auto& [order, saga] : node.sagas.running()) ++running[saga.state().stage];
+    for (const auto& [order, saga] : node.sagas.running()) {
+      ++running[saga.state().stage];
+      out.items.push_back(item_of("order " + cluster.text(order), saga.state()));
+    }
     for (const auto& [order, is_approved] : node.finished) {
       approved += is_approved ? 1 : 0;
       undone += is_approved ? 0 : 1;
