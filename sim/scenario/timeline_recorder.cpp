@@ -295,6 +295,10 @@ std::optional<Error> TraceReader::line(std::string_view text) {
   const std::string type = line.text("type");
   builder_.write({record, type, line.raw("value")});
   if (record.kind == RecordKind::observe) observe(line, record);
+  if (record.kind != RecordKind::role) return std::nullopt;
+  std::vector<NodeId> waits_for;
+  if (!find_nodes(line.value("waits_for"), waits_for)) return Error{"/waits_for", "expected a list of the names of nodes"};
+  builder_.add_role_detail(record, line.text("detail"), std::move(waits_for));
   return std::nullopt;
 }
 

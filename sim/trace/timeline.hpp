@@ -108,6 +108,13 @@ struct Timeline {
     std::uint32_t node = 0;
     std::uint16_t role = 0;  ///< index into texts; 0: none, because the node has crashed
   };
+  /// What the `role` line of a trace says besides the role. It holds as long as that role. In the order of events.
+  struct RoleDetail {
+    std::uint32_t event = 0;
+    std::uint32_t node = 0;
+    std::string text;  ///< "at ring.c:14"
+    std::vector<NodeId> waits_for;
+  };
   /// A client's request and its answer, in the order of invocations.
   struct Operation {
     Time begin{};
@@ -186,6 +193,7 @@ struct Timeline {
   /// JSON of the messages and timers of events, if it was kept. The part of event n ends at values_end[n - 1].
   std::string values;
   std::vector<std::uint64_t> values_end;
+  std::vector<RoleDetail> role_details{};
 
   const std::string& text(std::uint16_t i) const { return texts[i]; }
   const Event& event(std::uint32_t number) const { return events[number - 1]; }
@@ -243,6 +251,8 @@ class TimelineBuilder final : public Sink {
   void begin_operation(std::uint64_t process, NodeId node, EventId event, Time at, std::string function, std::string input);
   void end_operation(std::uint64_t process, EventId event, Time at, std::string outcome, std::string output);
   void add_claim(Timeline::Claim claim);
+  /// `role` is the record that was written last.
+  void add_role_detail(const Record& role, std::string text, std::vector<NodeId> waits_for);
 
   /// The number of events so far.
   std::size_t events() const { return out_.events.size(); }

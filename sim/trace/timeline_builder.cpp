@@ -115,6 +115,12 @@ void TimelineBuilder::write(const Line& line) {
   out_.values_end.push_back(out_.values.size());
 }
 
+void TimelineBuilder::add_role_detail(const Record& role, std::string text, std::vector<NodeId> waits_for) {
+  if (!wanted(role) || (text.empty() && waits_for.empty())) return;
+  out_.role_details.push_back(
+      {.event = out_.roles.back().event, .node = index(role.node), .text = std::move(text), .waits_for = std::move(waits_for)});
+}
+
 void TimelineBuilder::add(const Record& record, std::uint16_t type) {
   switch (record.kind) {
     case RecordKind::start:

@@ -126,6 +126,9 @@ says out '"t6"'
 exits 1 omp ./sum --threads 3 --trace sum.jsonl
 exits 0 "$SIMULATE" export sum.jsonl --to story
 says out 'program.no-data-race.* on sum'
+for seed in $(seq 20); do omp ./transfer --seed "$seed" --trace transfer.jsonl >out || break; done
+says transfer.jsonl '"text":"lock","detail":"at transfer.c:16"'
+[ "$(grep -c '"text":"lock".*"waits_for":\["t[0-9]*"\]' transfer.jsonl)" -eq 2 ] || fail "the trace lacks the cycle of the deadlock"
 
 # ---- Bad input.
 exits 2 omp ./real-chunks

@@ -2,6 +2,7 @@
 #include <cmath>
 
 #include "pilot.hpp"
+#include "sim/scenario/timeline_recorder.hpp"
 #include "tests/unit/catch.hpp"
 
 namespace viz {
@@ -83,6 +84,33 @@ TEST_CASE("the panel Cluster shows a deadlock as a cycle") {
   pilot.click("tab/Cluster");
   pilot.wait();
   CHECK(pilot.sees("cluster/cycle"));
+}
+
+TEST_CASE("the roles of a trace have their details, and their waits end with them") {
+  auto reader = sim::TraceReader::begin(R"({"kind":"trace","scenario":{},"nodes":[{"name":"t0"},{"name":"t1"}]})", {});
+  REQUIRE(reader.ok());
+  for (const char* line :
+       {R"({"event":1,"t":0,"kind":"start","node":"t0"})",
+        R"({"event":1,"t":0,"kind":"role","node":"t0","text":"lock","detail":"at a.c:7","waits_for":["t1"]})",
+        R"({"event":2,"t":0,"kind":"start","node":"t1"})",
+        R"({"event":2,"t":0,"kind":"role","node":"t1","text":"lock","waits_for":["t0"]})",
+        R"({"event":3,"t":5,"kind":"timer","node":"t1"})", R"({"event":3,"t":5,"kind":"role","node":"t1","text":"working"})"})
+    REQUIRE_FALSE(reader->line(line));
+  CHECK(reader->line(R"({"event":3,"t":5,"kind":"role","node":"t1","text":"working","waits_for":["t9"]})"));
+  Branch trace(std::move(*reader).finish(), "trace");
+  CHECK(trace.timeline().role_text(trace.timeline().roles_of(0).front()) == "lock, at a.c:7");
+  CHECK(trace.moment(2).waits.at(0).in_cycle);
+  CHECK(trace.moment(3).waits.size() == 1);
+}
+
+TEST_CASE("a count that is kept on disk does not fall to zero while its node restarts") {
+  Pilot pilot(test_session("scenarios/saga/orders.json", 1));
+  const std::vector<Chart>& charts = pilot.ui.branch()->charts();
+  const auto finished =
+      std::find_if(charts.begin(), charts.end(), [](const Chart& one) { return one.name == "orders: finished sagas"; });
+  REQUIRE(finished != charts.end());
+  const std::vector<Line::Point>& points = finished->lines.back().points;
+  CHECK(std::count_if(points.begin(), points.end(), [](const Line::Point& point) { return point.value == 0; }) == 1);
 }
 
 }  // namespace

@@ -32,7 +32,8 @@ std::size_t place_of(std::vector<Key>& keys, const Key& key) {
 /// Puts the lanes of further processes below those of their hosts.
 void add_further(const sim::Timeline& timeline, std::vector<LaneGroup>& groups, std::uint32_t& most_led) {
   std::vector<std::vector<Lane>> further(timeline.nodes.size());  // by host
-  for (const Log& log : logs_of(timeline)) {
+  const std::vector<Log> logs = logs_of(timeline);
+  for (const Log& log : logs) {
     for (Lane& lane : lanes_of(timeline, log)) further[lane.host].push_back(std::move(lane));
   }
   for (LaneGroup& group : groups) {
@@ -42,6 +43,8 @@ void add_further(const sim::Timeline& timeline, std::vector<LaneGroup>& groups, 
       if (!beside.empty()) {
         own.all = {own.node};
         for (const Lane& lane : beside) own.all.insert(own.all.end(), lane.drawn().begin(), lane.drawn().end());
+        // A single log only serves the system on its hosts, whose roles say more than who leads the log.
+        own.keeps_role = logs.size() == 1 && !timeline.roles_of(own.node).empty();
         own.led = led_by(timeline, beside);
         for (const Lead& lead : own.led) most_led = std::max(most_led, lead.count);
       }

@@ -44,8 +44,10 @@ struct Lane {
   std::vector<std::uint32_t> all{};           ///< for a host with further processes: the nodes of all of them
   std::vector<Lead> led{};                    ///< the same: which logs they lead
   bool system = false;                        ///< it is the one lane of a folded system: `all` has its nodes
-  Pool pool{};  ///< for such a lane: it is that of a workload or a machine, and `led` counts its processes
+  Pool pool{};              ///< for such a lane: it is that of a workload or a machine, and `led` counts its processes
+  bool keeps_role = false;  ///< a folded host still shows the role of its own node
 
+  bool shows_leads() const { return folded && !keeps_role; }
   bool shown() const { return !hidden && !tucked; }
   /// The nodes that are drawn in this lane now.
   std::span<const std::uint32_t> drawn() const {

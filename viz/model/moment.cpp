@@ -72,4 +72,18 @@ Moment moment_of(const sim::Run& run) {
   return out;
 }
 
+Moment moment_of(const sim::Timeline& trace, std::uint32_t event) {
+  Moment out;
+  for (const sim::Timeline::RoleDetail& detail : trace.role_details) {
+    if (detail.waits_for.empty() || detail.event > event) continue;
+    const auto roles = trace.roles_of(detail.node);
+    const auto next =
+        std::partition_point(roles.begin(), roles.end(), [&](const auto& role) { return role.event <= detail.event; });
+    if (next != roles.end() && next->event <= event) continue;
+    for (const sim::NodeId other : detail.waits_for) out.waits.push_back({.node = detail.node, .on = index(other)});
+  }
+  mark_cycles(out.waits);
+  return out;
+}
+
 }  // namespace viz

@@ -1,4 +1,4 @@
-// Moment: the cluster directly after one event, as only the run itself knows it.
+// Moment: the cluster directly after one event: its logs, and who waits for whom.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +9,7 @@
 
 #include "sim/check/sketch.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/trace/timeline.hpp"
 
 namespace viz {
 
@@ -43,6 +44,7 @@ struct Moment {
   std::vector<Wait> waits;
 };
 Moment moment_of(const sim::Run& run);
+Moment moment_of(const sim::Timeline& trace, std::uint32_t event);
 
 /// Sets `in_cycle` of each wait from whose end other waits lead back to its beginning.
 void mark_cycles(std::vector<Moment::Wait>& waits);

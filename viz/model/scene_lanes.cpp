@@ -113,7 +113,7 @@ std::vector<std::string> labels_of(const sim::Timeline& timeline, const sim::Tim
   const std::string& text = timeline.text(role.role);
   const std::size_t comma = text.find(", ");
   if (comma == std::string::npos) return {timeline.role_text(role), text};
-  return {timeline.role_text(role), text.substr(0, text.find(" at ", comma)), text.substr(0, comma)};
+  return {timeline.role_text(role), text.substr(0, text.find(" at ", comma + 2)), text.substr(0, comma)};
 }
 
 void add_ribbons(Frame& frame, const FrameRow& row) {
@@ -350,7 +350,7 @@ void add_lanes(Frame& frame) {
     sights[r] = events_in_sight(frame, row);
     frame.out.events += sights[r].end - sights[r].begin;
     add_shades(frame, row);
-    if (row.lane->folded) {
+    if (row.lane->shows_leads()) {
       add_leads(frame, row.lane->led, frame.in.lanes->most_led, row.y, row.y + frame.in.metrics.ribbon);
     } else {
       add_ribbons(frame, row);

@@ -52,6 +52,7 @@ Branch::Branch(Wish wish, std::string title) : title_(std::move(title)), wish_(s
 }
 
 Branch::Branch(Timeline trace, std::string title) : title_(std::move(title)), timeline_(std::move(trace)), finished_(true) {
+  add_details_to_roles(timeline_);
   charts_ = request_charts(requests_in(timeline_), timeline_.end);
 }
 
@@ -88,13 +89,13 @@ void Branch::finish() {
   timeline_ = std::move(recording_->recorder).finish(*run_, *report_);
   recording_->spans.finish(run_->world());
   requests_ = Requests(std::move(recording_->spans.done), std::move(recording_->spans.names));
-  sketches_ = std::move(recording_->sketches).finish(*run_, timeline_);
-  make_charts(recording_->requests);
+  sketches_ = recording_->sketches.finish(*run_, timeline_);
+  make_charts(recording_->requests, recording_->sketches.take_charts(run_->world().directory()));
   recording_.reset();
   finished_ = true;
 }
 
-void Branch::make_charts(const sim::RequestLog& requests) {
+void Branch::make_charts(const sim::RequestLog& requests, std::vector<std::vector<Chart>> of_systems) {
   const sim::Scenario& scenario = run_->scenario();
   for (const sim::Promise& promise : scenario.promises) {
     if (!promise.about_requests()) {
@@ -104,17 +105,17 @@ void Branch::make_charts(const sim::RequestLog& requests) {
     const bool attempts = promise.figure == sim::Promise::Figure::failed_attempts;
     charts_.push_back(promise_chart(promise, requests.to(promise.subject, attempts, run_->world(), scenario), timeline_));
   }
-  // Of a system's charts, the first in which something happens comes before the requests, and so does the second if it is alone.
-  const std::size_t leading = sketches_.charts.size() == 1 ? 2 : 1;
+  // Of a system's charts, the first in which something happens comes before the requests, and so does the second if the system is
+  // alone and has no lifelines.
+  const std::size_t leading = of_systems.size() == 1 && sketches_.lifelines.empty() ? 2 : 1;
   std::vector<Chart> rest = request_charts(requests.to("clients", false, run_->world(), scenario), timeline_.end);
-  for (std::vector<Chart>& of_system : sketches_.charts) {
+  for (std::vector<Chart>& of_system : of_systems) {
     const std::size_t before = charts_.size();
     for (Chart& chart : of_system) {
       const bool leads = chart.varies() && charts_.size() < before + leading;
       (leads ? charts_ : rest).push_back(std::move(chart));
     }
   }
-  sketches_.charts.clear();
   std::move(rest.begin(), rest.end(), std::back_inserter(charts_));
 }
 
@@ -134,8 +135,8 @@ bool Branch::measure_on(std::uint64_t events) {
 }
 
 const Moment& Branch::moment(std::uint32_t event) {
-  assert(live() && finished_);
-  if (event != moment_event_) moment_ = moment_of(run_until(event));
+  assert(finished_);
+  if (event != moment_event_) moment_ = live() ? moment_of(run_until(event)) : moment_of(timeline_, event);
   moment_event_ = event;
   return moment_;
 }

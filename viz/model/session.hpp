@@ -86,7 +86,7 @@ class Branch {
   /// Set from then until they are added to charts().
   const Measuring* measuring() const { return measuring_.get(); }
   bool measured() const { return measured_; }
-  /// The cluster directly after an event. Not for a trace.
+  /// The cluster directly after an event. A trace has no logs.
   const Moment& moment(std::uint32_t event);
   /// Whether a partition stops the messages from one node to another, directly after an event. Not for a trace.
   bool blocked(std::uint32_t event, std::uint32_t from, std::uint32_t to);
@@ -112,7 +112,7 @@ class Branch {
  private:
   struct Recording;
   void finish();
-  void make_charts(const sim::RequestLog& requests);
+  void make_charts(const sim::RequestLog& requests, std::vector<std::vector<Chart>> of_systems);
   bool measure_on(std::uint64_t events);
   sim::Run& run_until(std::uint32_t event);
   std::uint32_t last_at(std::uint32_t node, std::uint32_t event) const;

@@ -51,9 +51,23 @@ Sketch sketch_of(const sim::Run& run, std::size_t group, bool wants_logs) {
   return out;
 }
 
+void add_details_to_roles(sim::Timeline& trace) {
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::string> details;  // by node and event
+  for (const sim::Timeline::RoleDetail& detail : trace.role_details) {
+    if (!detail.text.empty()) details[{detail.node, detail.event}] = detail.text;
+  }
+  Texts texts(trace.texts);
+  for (sim::Timeline::Role& role : trace.roles) {
+    const auto detail = details.find({role.node, role.event});
+    if (detail != details.end()) role.role = texts.number_of(trace.text(role.role) + ", " + detail->second);
+  }
+}
+
 void SketchRecorder::see(const sim::Run& run) {
   const sim::World& world = run.world();
   groups_.resize(world.directory().systems.size());
+  started_.resize(world.size());
+  if (world.last().kind == sim::EventKind::start) started_[index(world.last().node)] = world.incarnation(world.last().node);
   if (world.last().kind == sim::EventKind::fault) {
     for (std::size_t group = 0; group < groups_.size(); ++group) touch(world, group);
   } else if (const auto* protocol = run.protocol_of(world.last().node); protocol != nullptr && protocol->sketch != nullptr) {
@@ -70,15 +84,23 @@ void SketchRecorder::touch(const sim::World& world, std::size_t group) {
   groups_[group].at = world.now();
 }
 
+// Between a restart and its start event a node is blank: it has not read its disk yet.
+bool SketchRecorder::restarts(const sim::World& world, const sim::Directory::System& system) const {
+  return std::any_of(system.members.begin(), system.members.end(), [&](sim::NodeId id) {
+    return world.incarnation(id) != started_[index(id)] && world.since(id) == world.now();
+  });
+}
+
 void SketchRecorder::take_changed(const sim::Run& run) {
   for (const std::size_t number : changed_) {
     const sim::Directory::System& system = run.world().directory().systems[number];
-    const Sketch sketch = sketch_of(run, number, false);
     Group& group = groups_[number];
+    group.changed = false;
+    if (restarts(run.world(), system)) continue;
+    const Sketch sketch = sketch_of(run, number, false);
     add_gauges(group, sketch);
     add_items(group, sketch);
     add_roles(group, run.world(), sketch);
-    group.changed = false;
     spent_ += static_cast<double>(system.members.size() + sketch.gauges.size() + sketch.items.size() + sketch.roles.size());
   }
   changed_.clear();
@@ -169,18 +191,23 @@ void SketchRecorder::write_roles(sim::Timeline& timeline) const {
   timeline.roles = std::move(merged);
 }
 
-Sketches SketchRecorder::finish(const sim::Run& run, sim::Timeline& timeline) && {
+Sketches SketchRecorder::finish(const sim::Run& run, sim::Timeline& timeline) {
   take_changed(run);
   write_roles(timeline);
   for (Lifeline& lifeline : out_.lifelines) {
     if (lifeline.end_event == 0) lifeline.end = timeline.end;
   }
+  return std::move(out_);
+}
+
+std::vector<std::vector<Chart>> SketchRecorder::take_charts(const sim::Directory& directory) {
+  std::vector<std::vector<Chart>> out;
   for (std::size_t number = 0; number < groups_.size(); ++number) {
     std::vector<Chart>& charts = groups_[number].charts;
-    for (Chart& chart : charts) chart.name = run.world().directory().systems[number].name + ": " + chart.name;
-    if (!charts.empty()) out_.charts.push_back(std::move(charts));
+    for (Chart& chart : charts) chart.name = directory.systems[number].name + ": " + chart.name;
+    if (!charts.empty()) out.push_back(std::move(charts));
   }
-  return std::move(out_);
+  return out;
 }
 
 }  // namespace viz

@@ -33,9 +33,8 @@ struct Lifeline {
 };
 
 struct Sketches {
-  std::vector<std::vector<Chart>> charts;  ///< by system, in the order in which it has named them
-  std::vector<Lifeline> lifelines;         ///< in the order of their births
-  std::vector<std::string> versions;       ///< of lifelines, in the order of their first use
+  std::vector<Lifeline> lifelines;    ///< in the order of their births
+  std::vector<std::string> versions;  ///< of lifelines, in the order of their first use
 };
 
 /// The role that decides the colour: "waiting" of "waiting, MPI_Recv at ring.c:14".
@@ -44,6 +43,9 @@ inline std::string_view role_name(std::string_view role) { return role.substr(0,
 /// What a group of the world's directory says now. Empty if its protocol says nothing.
 Sketch sketch_of(const sim::Run& run, std::size_t group, bool wants_logs);
 
+/// Appends the details that a trace has to the texts of their roles, as those of a sketch are.
+void add_details_to_roles(sim::Timeline& trace);
+
 /// Takes a group's sketch after each of its events, as long as a budget allows. So a short run is exact, and a long run of a large
 /// system is sampled: a state that lasts less than about a thousandth of it may be missing.
 class SketchRecorder {
@@ -51,7 +53,9 @@ class SketchRecorder {
   /// Call it after each event.
   void see(const sim::Run& run);
   /// It also writes the sketches' roles into the timeline.
-  Sketches finish(const sim::Run& run, sim::Timeline& timeline) &&;
+  Sketches finish(const sim::Run& run, sim::Timeline& timeline);
+  /// After finish(): the charts of each system that has any, in the order in which it has named them.
+  std::vector<std::vector<Chart>> take_charts(const sim::Directory& directory);
 
  private:
   struct Group {
@@ -69,6 +73,7 @@ class SketchRecorder {
   };
 
   void touch(const sim::World& world, std::size_t group);
+  bool restarts(const sim::World& world, const sim::Directory::System& system) const;
   void take_changed(const sim::Run& run);
   static void add_gauges(Group& group, const Sketch& sketch);
   void add_items(Group& group, const Sketch& sketch);
@@ -78,6 +83,7 @@ class SketchRecorder {
   std::vector<Group> groups_;
   std::vector<std::size_t> changed_;
   std::vector<std::vector<RoleChange>> roles_;  // by node
+  std::vector<std::uint32_t> started_;          // by node: the incarnation of its last start
   Sketches out_;
   double spent_ = 0;
 };

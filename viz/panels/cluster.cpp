@@ -17,6 +17,7 @@ namespace {
 constexpr std::size_t kMaxVertices = 64;
 constexpr std::size_t kMaxNamed = 18;   // more have their names in tooltips only
 constexpr std::size_t kMaxMeshed = 12;  // between more, only cut routes are drawn
+constexpr std::size_t kMaxCrossed = 9;  // between more, a route that is cut both ways only has a gap
 constexpr std::size_t kMaxFlights = 400;
 constexpr float kNameRoom = 62;  // beside the circle
 
@@ -50,14 +51,14 @@ class Picture {
     place(from, size);
     if (branch_.live()) draw_routes();
     const std::size_t flights = draw_flights();
-    if (branch_.live()) draw_waits();
+    draw_waits();
     for (const Vertex& vertex : vertices_) draw_vertex(vertex);
     ImGui::SetCursorScreenPos(from);
     ImGui::Dummy(size);
     ui_.mark("cluster");
 
     std::string words = grouped(flights) + (flights == 1 ? " message is" : " messages are") + " in flight.";
-    if (cut_) words += " A route with a cross is cut by a partition.";
+    if (cut_) words += " A route with a gap or a cross is cut by a partition.";
     if (!branch_.live()) words += " A trace does not say which routes are cut.";
     if (left_out_ > 0) words += " " + grouped(left_out_) + " more lanes have no room here: fold or hide some.";
     wrapped(ui_.theme->dim, words);
@@ -112,6 +113,11 @@ class Picture {
       return;
     }
     cut_ = true;
+    if (there && back && vertices_.size() > kMaxCrossed) {
+      list_.AddLine(a.at, between(a.at, b.at, 0.3F), ui_.theme->cut, ui_.em(1));
+      list_.AddLine(b.at, between(b.at, a.at, 0.3F), ui_.theme->cut, ui_.em(1));
+      return;
+    }
     const ArrowStyle style{.colour = ui_.theme->cut,
                            .bad = ui_.theme->cut,
                            .width = ui_.em(1),
@@ -287,8 +293,7 @@ void draw_cluster(Ui& ui) {
   text(ui.theme->text, "At " + clock_text(cursor_time(ui)) + ", after event " + grouped(event));
   if (const sim::Timeline::Claim* claim = timeline.violation(); claim != nullptr && claim->event <= event)
     line(ui, ui.theme->bad, claim->name + " is violated");
-  const Moment none;
-  const Moment& moment = branch->live() ? branch->moment(event) : none;
+  const Moment& moment = branch->moment(event);
   const bool more = !moment.logs.empty() || !moment.waits.empty();
   Picture(ui, event).draw(std::max(ImGui::GetWindowHeight() * (more ? 0.46F : 0.75F), ui.em(200)));
   list_waits(ui, moment);

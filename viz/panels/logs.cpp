@@ -124,8 +124,7 @@ void follow_next_log(Ui& ui) {
 void draw_logs(Ui& ui) {
   const std::vector<Log>& logs = ui.views[ui.active].logs;
   if (logs.empty()) return;
-  const auto is_workload = [](const Log& log) { return log.system.find('/') != std::string::npos; };
-  heading(ui, std::any_of(logs.begin(), logs.end(), is_workload) ? "Workloads and logs (G)" : "Replicated logs (G)");
+  heading(ui, "Follow one group (G)");
   bool first = true;
   std::string chosen = ui.log;
   for (const Log& log : logs) {

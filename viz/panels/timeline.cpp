@@ -39,7 +39,7 @@ Metrics metrics_for(const Ui& ui, const Lanes& lanes, float height, bool risk) {
 
 /// The time for which lanes show the roles of their nodes: the focus, or the end of the visible range.
 sim::Time moment(const Ui& ui, const sim::Timeline& timeline) {
-  if (ui.focus.event() != 0) return ui.timeline()->event(ui.focus.event()).at;
+  if (ui.focus.event() != 0) return cursor_time(ui);
   return Axis{ui.scale, ui.range, 1}.time_at(timeline, ui.range.end);
 }
 
@@ -67,7 +67,7 @@ Part part_of(const Ui& ui, const sim::Timeline& timeline, const Lane& lane, sim:
     return {std::to_string(hosts) + (hosts == 1 ? " node" : " nodes"), ui.theme->usual_role};
   }
   if (at < timeline.nodes[lane.node].begin) return {"not started", ui.theme->usual_role};
-  if (lane.folded) {
+  if (lane.shows_leads()) {
     const Lead* lead = period_at(lane.led, at);
     if (lead == nullptr || lead->count == 0) return {"leads nothing", ui.theme->usual_role};
     return {"leads " + lead->words, ui.theme->roles[0]};

@@ -48,6 +48,7 @@ class LogReader {
     if (kind == "shared" || kind == "frame") return variable(kind, words);
     if (kind == "access") return access(words);
     if (kind == "waits") return waits(words);
+    if (kind == "awaits") return awaits(words);
     if (kind == "frames") return frames(words);
   }
 
@@ -154,6 +155,12 @@ class LogReader {
                             binary_.place(read_stack(words)).text());
     }
     found.back().parties.push_back(std::move(it));
+  }
+
+  void awaits(std::istream& words) {
+    std::vector<Finding::Party>& parties = found.back().parties;
+    std::uint32_t thread = 0;
+    if (words >> thread && !parties.empty()) parties.back().waits_for.push_back(thread);
   }
 
   void signal(std::istream& words) {

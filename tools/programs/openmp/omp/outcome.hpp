@@ -40,7 +40,8 @@ struct Finding {
     std::uint32_t thread = 0;
     std::string does;  ///< "writes", "waits at the barrier"
     cli::SourcePlace place;
-    std::string more{};  ///< follows the place
+    std::string more{};                      ///< follows the place
+    std::vector<std::uint32_t> waits_for{};  ///< threads
   };
   std::string kind;  ///< data-race, deadlock, crash, endless, misuse, exit, output or unsupported
   std::string text;

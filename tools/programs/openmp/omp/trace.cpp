@@ -30,13 +30,14 @@ class TraceWriter {
             "\n";
     for (std::uint32_t i = 0; i < lanes_.size(); ++i) {
       event(i, {}, 0, "start", {});
-      line(events_, {}, 0, "role", {{"node", lane_of(i)}, {"text", "idle"}});
+      role(i, {}, "", {});
     }
   }
 
   void state(const Outcome::State& it) {
     Value::Map value;
-    if (it.pc != 0) value.emplace_back("at", binary_.place({it.pc}).text());
+    const std::string place = it.pc != 0 ? binary_.place({it.pc}).text() : "";
+    if (!place.empty()) value.emplace_back("at", place);
     if (it.end != 0) value.insert(value.end(), {{"first", cli::count(it.begin)}, {"last", cli::count(it.end - 1)}});
     std::string type = it.doing;
     type.front() = static_cast<char>(type.front() - 'a' + 'A');
@@ -46,8 +47,11 @@ class TraceWriter {
       members.insert(members.begin(),
                      {{"from", lane_of(it.waker)}, {"number", cli::count(lanes_[it.waker].sent++)}, {"sent", it.woken.ns}});
     event(it.thread, it.at, last_event(it.waker, woken ? it.woken : it.at), woken ? "deliver" : "timer", members);
-    if (std::exchange(lanes_[it.thread].doing, it.doing) != it.doing)
-      line(events_, it.at, 0, "role", {{"node", lane_of(it.thread)}, {"text", it.doing}});
+    Lane& lane = lanes_[it.thread];
+    if (lane.doing == it.doing && lane.place == place) return;
+    lane.doing = it.doing;
+    lane.place = place;
+    role(it.thread, it.at, place.empty() ? "" : "at " + place, {});
   }
 
   void ending(const std::optional<Finding>& finding, Duration at) {
@@ -60,6 +64,7 @@ class TraceWriter {
       for (const Finding::Party& it : finding->parties) {
         const std::string deed = fmt::format("{} at {}{}", it.does, it.place.text(), it.more);
         event(it.thread, at, last_event(it.thread, at), "timer", {{"type", "Finding"}, {"value", Value::Map{{"does", deed}}}});
+        if (!it.waits_for.empty()) role(it.thread, at, deed, it.waits_for);
         words += fmt::format("; {} {}", lane_of(it.thread), deed);
         blamed = events_;
       }
@@ -76,8 +81,20 @@ class TraceWriter {
   struct Lane {
     std::vector<std::pair<Duration, std::uint64_t>> events;
     std::string doing = "idle";
+    std::string place;
     std::uint64_t sent = 0;
   };
+
+  void role(std::uint32_t thread, Duration at, const std::string& detail, const std::vector<std::uint32_t>& waits_for) {
+    Value::Map members{{"node", lane_of(thread)}, {"text", lanes_[thread].doing}};
+    if (!detail.empty()) members.emplace_back("detail", detail);
+    Value::List awaited;
+    for (const std::uint32_t other : waits_for) {
+      if (other < lanes_.size()) awaited.emplace_back(lane_of(other));
+    }
+    if (!awaited.empty()) members.emplace_back("waits_for", std::move(awaited));
+    line(events_, at, 0, "role", members);
+  }
 
   std::uint64_t last_event(std::uint32_t thread, Duration until) const {
     const auto& events = lanes_[thread].events;

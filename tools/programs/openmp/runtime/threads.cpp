@@ -16,6 +16,7 @@
 #include "sim/core/random.hpp"
 #include "tools/programs/openmp/runtime/hybrid.hpp"
 #include "tools/programs/openmp/runtime/storage.hpp"
+#include "tools/programs/openmp/runtime/team.hpp"
 
 namespace omp {
 
@@ -67,6 +68,16 @@ void release_held() {
   if (machine->held != nullptr) make_ready(*std::exchange(machine->held, nullptr));
 }
 
+/// A lock waits for its holder, and a barrier for the threads of its team that are elsewhere.
+void log_awaited(const Thread& thread) {
+  if (thread.wanted != nullptr) log("awaits %u\n", thread.wanted->holder->id);
+  if (thread.doing != Doing::barrier && thread.doing != Doing::join) return;
+  for (const Thread* other : thread.member->team->threads) {
+    const bool arrived = other->doing == thread.doing && other->member->team == thread.member->team;
+    if (!arrived) log("awaits %u\n", other->id);
+  }
+}
+
 void log_waiting() {
   for (const Thread* thread : machine->threads) {
     if (!thread->blocked || thread->doing == Doing::idle) continue;
@@ -80,6 +91,7 @@ void log_waiting() {
       log_site(lock->taken);
     }
     log("\n");
+    log_awaited(*thread);
   }
 }
 
