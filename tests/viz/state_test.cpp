@@ -4,6 +4,7 @@
 #include "pilot.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
 #include "tests/unit/catch.hpp"
+#include "viz/model/request_charts.hpp"
 
 namespace viz {
 namespace {
@@ -24,10 +25,23 @@ TEST_CASE("the curve of a promise lies beyond its line exactly if the promise is
     const bool beyond = promise.window ? std::any_of(line.points.begin(), line.points.end(), breaks)
                                        : breaks({.value = line.value_at(branch.timeline().end - sim::Duration{1})});
     CHECK(chart->bound.value_or(Chart::Bound{}).broken == beyond);
+    CHECK(chart->bound.value_or(Chart::Bound{}).holds == !beyond);
   }
   pilot.type("k");
   pilot.wait();
   CHECK_FALSE(pilot.sees("curve/promises.few-errors"));
+}
+
+TEST_CASE("a promise that was not judged is not drawn as one that holds") {
+  sim::Promise promise;
+  promise.name = "promises.fast";
+  sim::Timeline timeline;
+  timeline.claims.emplace_back().name = promise.name;
+  timeline.claims.back().status = "not-judged";
+  const Chart::Bound bound = bound_of(promise, timeline);
+  CHECK_FALSE(bound.holds);
+  CHECK_FALSE(bound.broken);
+  CHECK(bound.label.starts_with("not judged"));
 }
 
 TEST_CASE("a peak that lasts no time is in its column") {

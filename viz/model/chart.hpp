@@ -34,6 +34,7 @@ struct Chart {
     std::string label;
     double value = 0;
     bool broken = false;
+    bool holds = false;  ///< neither: it was not judged
   };
   std::string name;  ///< "web.queue", "latency", "promises.fast"
   sim::Quantity::Unit unit{};

@@ -57,7 +57,8 @@ bool Measuring::advance(std::uint64_t events) {
     const bool violation_ends_it = timeline_->end < run_.scenario().duration;
     if (violation_ends_it && run_.world().counters().events >= timeline_->events.size()) return false;
     if (!run_.step()) return false;
-    if (run_.world().now() < next_sample_) continue;
+    const bool last = run_.world().counters().events == timeline_->events.size();
+    if (run_.world().now() < next_sample_ && !last) continue;
     sample();
     next_sample_ = run_.world().now() + sim::Duration{timeline_->end.ns / kSamples + 1};
     // A sample can take as long as many events, and the caller must not wait for several.

@@ -100,10 +100,16 @@ std::vector<Chart> request_charts(Seen requests, sim::Time end) {
 }
 
 Chart::Bound bound_of(const sim::Promise& promise, const sim::Timeline& timeline) {
-  const bool broken = std::any_of(timeline.claims.begin(), timeline.claims.end(), [&](const sim::Timeline::Claim& claim) {
-    return claim.name == promise.name && claim.status == "violated";
-  });
-  return {.label = (broken ? "broken: " : "promised: ") + promise.text(), .value = promise.bound.value, .broken = broken};
+  const auto has_status = [&](std::string_view status) {
+    return std::any_of(timeline.claims.begin(), timeline.claims.end(),
+                       [&](const sim::Timeline::Claim& claim) { return claim.name == promise.name && claim.status == status; });
+  };
+  Chart::Bound out{
+      .label = "not judged: ", .value = promise.bound.value, .broken = has_status("violated"), .holds = has_status("holds")};
+  if (out.broken) out.label = "broken: ";
+  if (out.holds) out.label = "promised: ";
+  out.label += promise.text();
+  return out;
 }
 
 Chart promise_chart(sim::Promise promise, Seen requests, const sim::Timeline& timeline) {

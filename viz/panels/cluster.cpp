@@ -60,6 +60,7 @@ class Picture {
     std::string words = grouped(flights) + (flights == 1 ? " message is" : " messages are") + " in flight.";
     if (cut_) words += " A route with a gap or a cross is cut by a partition.";
     if (!branch_.live()) words += " A trace does not say which routes are cut.";
+    if (!branch_.live() && timeline_.role_details.empty()) words += " Nor does this one say who waits for whom.";
     if (left_out_ > 0) words += " " + grouped(left_out_) + " more lanes have no room here: fold or hide some.";
     wrapped(ui_.theme->dim, words);
   }

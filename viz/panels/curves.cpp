@@ -62,7 +62,13 @@ void draw_line(const Ui& ui, const Field& field, const std::vector<Column>& colu
     const Column& column = columns[x];
     std::size_t end = x + 1;
     while (end < columns.size() && columns[end].low == column.low && columns[end].high == column.high) ++end;
-    if (!std::isnan(column.low)) {
+    if (std::isinf(column.low)) {
+      // A line along the upper edge would read as the value of that edge.
+      const ImVec2 from(field.from.x + static_cast<float>(x), field.from.y);
+      const ImVec2 to(field.from.x + static_cast<float>(end), field.from.y + size_of(ui.fonts.small));
+      ImGui::GetWindowDrawList()->AddRectFilled(from, to, mixed(ui.theme->plot, colour, 0.35F));
+      draw_text(*ImGui::GetWindowDrawList(), ui.fonts.small, from, ui.theme->text, " unbounded", to.x - from.x);
+    } else if (!std::isnan(column.low)) {
       const ImVec2 from(field.from.x + static_cast<float>(x), field.y(column.high) - half);
       const ImVec2 to(field.from.x + static_cast<float>(end) + half, field.y(column.low) + half);
       ImGui::GetWindowDrawList()->AddRectFilled(from, to, colour);
@@ -71,9 +77,14 @@ void draw_line(const Ui& ui, const Field& field, const std::vector<Column>& colu
   }
 }
 
+ImU32 bound_colour(const Ui& ui, const Chart::Bound& bound) {
+  if (bound.broken) return ui.theme->bad;
+  return bound.holds ? ui.theme->good : ui.theme->dim;
+}
+
 void draw_bound(const Ui& ui, const Field& field, const Chart::Bound& bound) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  const ImU32 colour = bound.broken ? ui.theme->bad : ui.theme->good;
+  const ImU32 colour = bound_colour(ui, bound);
   const float y = field.y(bound.value);
   const float dash = ui.em(6);
   const auto dashes = static_cast<int>((field.to.x - field.from.x) / (2 * dash));
@@ -94,7 +105,7 @@ void draw_chart_title(const Ui& ui, const Chart& chart, sim::Time at, ImVec2 fro
   };
   write(ui.theme->text, chart.name);
   x = std::max(x, from.x + ui.em(kGutter));
-  if (chart.bound) write(chart.bound->broken ? ui.theme->bad : ui.theme->good, chart.bound->label);
+  if (chart.bound) write(bound_colour(ui, *chart.bound), chart.bound->label);
   for (std::size_t i = 0; i < chart.lines.size() && x + ui.em(40) < right; ++i) {
     list.AddRectFilled(ImVec2(x, from.y + ui.em(9)), ImVec2(x + ui.em(10), from.y + ui.em(12)), line_colour(ui, i));
     x += ui.em(14);

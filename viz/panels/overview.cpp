@@ -83,6 +83,11 @@ void draw_overview(Ui& ui) {
   wrapped(ui.theme->text, branch.title());
   ImGui::PopFont();
   if (!branch.notice.empty()) wrapped(ui.theme->bad, branch.notice);
+  for (const sim::Intervention& it : branch.wish().decisions.interventions) {
+    const auto after = static_cast<std::uint64_t>(it.after);
+    if (after > timeline.events.size())
+      wrapped(ui.theme->bad, "The run ended before its intervention after event " + grouped(after) + ".");
+  }
   if (branch.live()) wrapped(ui.theme->text, branch.wish().scenario->description);
   ImGui::Dummy(ImVec2(0, ui.em(2)));
   std::string size = grouped(timeline.events.size()) + " events and " + grouped(timeline.messages.size()) + " messages";

@@ -187,6 +187,11 @@ ImU32 Colours::type(const Theme& theme, std::string_view name) const {
 ImU32 Colours::role(const Theme& theme, std::string_view name) const {
   name = role_name(name);
   const auto rank = ranks_.find(name);
+  // The palette tells three ranks apart. Further ones borrow hues of messages, made light enough for a ribbon's text.
+  constexpr std::size_t kInPalette = 3;
+  constexpr std::array<std::size_t, 3> kBorrowed{5, 3, 6};
+  if (rank != ranks_.end() && rank->second >= kInPalette)
+    return mixed(theme.hues[kBorrowed[(rank->second - kInPalette) % kBorrowed.size()]], IM_COL32_WHITE, 0.45F);
   const std::size_t colour = sim::role_colour(name, rank == ranks_.end() ? 0 : rank->second);
   return colour == sim::kUsualRole ? theme.usual_role : theme.roles[colour];
 }

@@ -192,6 +192,7 @@ std::string grouped(std::uint64_t n) {
 
 std::string clock_text(sim::Time at) {
   constexpr std::int64_t micro = 1000;
+  if (at.ns > 0 && at.ns < micro) return std::to_string(at.ns) + "ns";
   return sim::to_text(sim::Time{(at.ns + micro / 2) / micro * micro});  // rounded, as in reports
 }
 

@@ -25,6 +25,13 @@ void draw_waits(const sim::check::Cluster<Node>& cluster, sim::NodeId id, Sketch
   }
 }
 
+/// A wait for any rank has no arrow, so its text says it.
+std::string wait_text(const Node& node) {
+  const std::vector<std::uint32_t> awaited = node.obstacle().ranks;
+  const bool for_any = std::find(awaited.begin(), awaited.end(), kAny) != awaited.end();
+  return (for_any ? "for any rank in " : "") + node.blocking_call().text();
+}
+
 }  // namespace
 
 void draw_state(const sim::check::Cluster<Node>& cluster, Sketch& out) {
@@ -38,7 +45,7 @@ void draw_state(const sim::check::Cluster<Node>& cluster, Sketch& out) {
       continue;
     }
     ++waiting;
-    out.roles.push_back({.node = id, .name = "waiting", .detail = node.blocking_call().text()});
+    out.roles.push_back({.node = id, .name = "waiting", .detail = wait_text(node)});
     draw_waits(cluster, id, out);
   }
   out.gauge("ranks", "computing", computing);
