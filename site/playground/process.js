@@ -9,6 +9,7 @@ import {catalog, download} from './stock.js';
  * @property {string[]} [sets]
  * @property {string[]} [forks] the decisions of each, as JSON
  * @property {Record<string, string>} [view] options of `simulate view`
+ * @property {string[]} [curves]
  * @property {boolean} [light]
  * @property {string} [out]
  * @property {string} [lab]

@@ -110,6 +110,7 @@ export default defineConfig({
   title: 'Faultline',
   description: 'A deterministic simulator of distributed systems',
   lang: 'en',
+  srcExclude: ['public/**'], // the playground's lessons are its data, and no pages
   outDir: '../dist',
   cacheDir: '../cache',
   lastUpdated: false,
