@@ -14,6 +14,7 @@ fail() {
 # Open MPI leaves memory behind that a sanitizer would take for our own leaks.
 ASAN_OPTIONS=${ASAN_OPTIONS:+$ASAN_OPTIONS:}detect_leaks=0
 export ASAN_OPTIONS
+export OMPI_MCA_pml=ob1 OMPI_MCA_btl=self,vader OMPI_MCA_oob_tcp_if_include=lo OMPI_MCA_odls_base_sigkill_timeout=0
 
 # A launcher of another MPI library leaves this variable, and each process believes that it is alone.
 status=0

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 #include <memory>
+#include <set>
 #include <sstream>
 
 #include "sim/core/words.hpp"
@@ -15,6 +16,7 @@
 #include "tools/host/os/ending.hpp"
 #include "tools/host/os/guard.hpp"
 #include "tools/host/os/home.hpp"
+#include "tools/host/os/launcher.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/os/version.hpp"
@@ -164,6 +166,15 @@ std::string first_tutorial() {
   return (missing ? page : installed).string();
 }
 
+/// Under mpirun, a command shares its work, or refuses, or says here that it does neither.
+void warn_unless_aware_of_ranks(const CLI::App& app) {
+  const std::set<std::string> aware{"sweep", "drill", "maelstrom test", "test", "mpirun", "omp", "soak"};
+  const CLI::App* command = app.get_subcommands().front();
+  std::string name = command->get_name();
+  for (const CLI::App* inner : command->get_subcommands()) name += " " + inner->get_name();
+  if (!aware.contains(name)) warn_of_unshared_work("`" + name + "` is not shared between ranks");
+}
+
 }  // namespace
 
 int run_arguments(int argc, char** argv, const Registry& registry, const Program& program) {
@@ -171,8 +182,13 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   leave_drop_in_folders();
   if (const std::vector<std::string> words(argv, argv + argc); argc > 2 && (words[1] == "cc" || words[1] == "c++")) {
     const bool own = words[2] == "--help" || words[2] == "-h" || words[2] == "--print-path";
-    if (!own) return compile_program(words[1] == "c++" ? kSimulateCxx : kSimulateCc, {words.begin() + 2, words.end()});
+    if (!own) {
+      warn_of_unshared_work("compiling is not shared between ranks");
+      return compile_program(words[1] == "c++" ? kSimulateCxx : kSimulateCc, {words.begin() + 2, words.end()});
+    }
   }
+  hide_launcher_variables();
+  launched_call().words.assign(argv, argv + argc);
   CLI::App app{kIntroduction + first_tutorial() + "\n", "simulate"};
   app.require_subcommand(0, 1);  // with no command, the help is printed
   app.set_version_flag("--version", "simulate " + std::string(kVersion) +
@@ -244,6 +260,8 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   }
   if (!app.got_subcommand("check") && !program.prepare(modules)) return static_cast<int>(Exit::usage);  // it needs no protocols
   repeat_with_modules(modules);
+  launched_call().modules = modules;
+  warn_unless_aware_of_ranks(app);
   if (app.got_subcommand("validate")) allow_all_programs();
   for (const char* name : {"shrink", "why", "export", "view", "lab"}) {
     if (app.got_subcommand(name)) remember_steps_of_programs();

@@ -10,6 +10,7 @@
 #include "sim/core/words.hpp"
 #include "tools/drill/drill.hpp"
 #include "tools/drill/files.hpp"
+#include "tools/drill/observation.hpp"
 #include "tools/drill/platform.hpp"
 #include "tools/drill/report.hpp"
 #include "tools/drill/written.hpp"
@@ -22,6 +23,7 @@
 #include "tools/manifests/knative_trials.hpp"
 #include "tools/manifests/trials.hpp"
 #include "tools/sweep/crew.hpp"
+#include "tools/sweep/roles.hpp"
 
 namespace sim::cli {
 
@@ -30,17 +32,15 @@ namespace {
 /// What kind of system a scenario has, and how it is drilled.
 struct DrillSubject {
   std::vector<std::string> trials;
-  Result<drill::DrillResult> (*run)(const Value& scenario, const drill::DrillPlan& plan) = nullptr;
-  bool is_kubernetes = false;
+  const drill::Platform* platform = nullptr;  ///< none: Kubernetes
 };
 
 std::optional<DrillSubject> drill_subject(const Value& scenario) {
-  if (!manifests::control_path(scenario).empty())
-    return DrillSubject{{manifests::kTrials.begin(), manifests::kTrials.end()}, drill::run_drill, true};
+  if (!manifests::control_path(scenario).empty()) return DrillSubject{{manifests::kTrials.begin(), manifests::kTrials.end()}};
   if (!manifests::compose::host_path(scenario).empty())
-    return DrillSubject{{manifests::compose::kTrials.begin(), manifests::compose::kTrials.end()}, drill::drill_compose};
+    return DrillSubject{drill::compose_platform().trials, &drill::compose_platform()};
   if (!manifests::knative::serving_path(scenario).empty())
-    return DrillSubject{{manifests::knative::kTrials.begin(), manifests::knative::kTrials.end()}, drill::drill_knative};
+    return DrillSubject{drill::knative_platform().trials, &drill::knative_platform()};
   return std::nullopt;
 }
 
@@ -85,7 +85,7 @@ check::Caveats scenario_caveats(const Value& document, const Scenario& scenario,
 
 /// Nothing after a mistake, which was reported.
 std::optional<drill::DrillResult> run_trials(const DrillOptions& options, const Value& document, const Registry& registry,
-                                             const drill::Acceptances& acceptances) {
+                                             const drill::Acceptances& acceptances, Ranks& ranks) {
   const Loaded loaded = load_scenario(document, registry);
   complain_all(options.path, loaded.errors);
   if (!loaded.scenario) return std::nullopt;
@@ -107,14 +107,16 @@ std::optional<drill::DrillResult> run_trials(const DrillOptions& options, const 
       .jobs = options.jobs == 0 ? default_jobs() : options.jobs,
       .progress = [&](const std::string& text) { progress.say(text); },
       .accepted = [&](drill::Rule rule, const drill::DrilledObject& it) { return accepts_all || acceptances.covers(rule, it); },
-      .all_runs = options.all_runs};
-  auto result = subject->run(document, plan);
+      .all_runs = options.all_runs,
+      .ranks = &ranks};
+  const bool is_kubernetes = subject->platform == nullptr;
+  auto result = is_kubernetes ? drill::run_drill(document, plan) : drill::drill_platform(*subject->platform, document, plan);
   if (!result) {
     const Error& error = result.error();
     complain(fmt::format("{}{}{}: {}", options.path, error.where.empty() ? "" : ", ", error.where, error.what));
     return std::nullopt;
   }
-  check::Caveats caveats = scenario_caveats(document, *loaded.scenario, subject->is_kubernetes);
+  check::Caveats caveats = scenario_caveats(document, *loaded.scenario, is_kubernetes);
   caveats.add(result->caveats);
   result->caveats = std::move(caveats);
   return *std::move(result);
@@ -133,9 +135,14 @@ void sort_out_accepted(drill::DrillResult result, drill::Acceptances acceptances
   report.result = std::move(result);
 }
 
-}  // namespace
+Task drill_task(const Value& description, const Registry& registry) {
+  if (tree::has(description, "variants")) return drill::kubernetes_task(description, registry);
+  const std::optional<DrillSubject> subject = drill_subject(tree::at(description, "scenario"));
+  assert(subject && subject->platform != nullptr);
+  return drill::platform_task(*subject->platform, description, registry);
+}
 
-Exit drill_manifests(const DrillOptions& options, const Registry& registry) {
+Exit lead_drill(const DrillOptions& options, const Registry& registry, Ranks& ranks) {
   const auto baseline = drill::open_baseline(options);
   const auto text = baseline ? read_scenario_text(options.path) : std::nullopt;
   if (!text || !drill::plan_outputs(options)) return Exit::usage;
@@ -144,7 +151,7 @@ Exit drill_manifests(const DrillOptions& options, const Registry& registry) {
   if (!whole.errors.empty()) return Exit::usage;
   const std::vector<yaml::Document> documents = drill::written_documents(whole, {options.path, *text});
   const drill::Acceptances acceptances = acceptances_of(documents, *baseline);
-  const auto result = run_trials(options, whole.scenario, registry, acceptances);
+  const auto result = run_trials(options, whole.scenario, registry, acceptances, ranks);
   if (!result) return Exit::usage;
   if (result->workloads.empty()) {
     complain(options.path + ": there is no workload to drill");
@@ -169,6 +176,14 @@ Exit drill_manifests(const DrillOptions& options, const Registry& registry) {
   if (!drill::prints_a_file(options)) print(options.json ? drill_json(report) : drill_text(report, terminal_columns()));
   if (!drill::write_reports(options, report) || !written) return Exit::usage;
   return exit_with(report.result.caveats, report.fails() ? Exit::violated : Exit::ok);
+}
+
+}  // namespace
+
+Exit drill_manifests(const DrillOptions& options, const Registry& registry) {
+  return play_role({.lead = [&](Ranks& ranks) { return lead_drill(options, registry, ranks); },
+                    .make_task = [&](const Value& description) { return drill_task(description, registry); },
+                    .threads = options.jobs});
 }
 
 }  // namespace sim::cli

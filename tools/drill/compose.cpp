@@ -333,28 +333,33 @@ class Examiner {
   Sighting out_;
 };
 
-Sighting examine(const Value& scenario, const std::string& variant, const Run& run, const Report& /*report*/) {
+Value measure(const Value& scenario, const Run& run, const Report& /*report*/) {
   const std::vector<MeasureReport> measures = run.measures();
   const std::string system = tree::text(scenario, compose::host_path(scenario) + "/name", "container");
   const auto is_it = [&](const MeasureReport& it) { return it.name == "container.services" || it.name == system + ".services"; };
   const auto found = std::find_if(measures.begin(), measures.end(), is_it);
   assert(found != measures.end());
-  return Examiner(scenario, variant, found->value).sighting();
+  return found->value;
+}
+
+Sighting examine(const Value& scenario, const std::string& variant, const Value& figures) {
+  return Examiner(scenario, variant, figures).sighting();
 }
 
 }  // namespace
 }  // namespace containers
 
-Result<DrillResult> drill_compose(const Value& scenario, const DrillPlan& plan) {
+const Platform& compose_platform() {
   namespace compose = manifests::compose;
-  const Platform platform{.trials = {compose::kTrials.begin(), compose::kTrials.end()},
-                          .variants_of = compose::variants_of,
-                          .with_trial = compose::with_trial,
-                          .describe = containers::describe,
-                          .assumption_of = containers::assumption_of,
-                          .examine = containers::examine,
-                          .explained_claims = {"container.services-come-up", "container.services-stay-up"}};
-  return drill_platform(platform, scenario, plan);
+  static const Platform platform{.trials = {compose::kTrials.begin(), compose::kTrials.end()},
+                                 .variants_of = compose::variants_of,
+                                 .with_trial = compose::with_trial,
+                                 .describe = containers::describe,
+                                 .assumption_of = containers::assumption_of,
+                                 .measure = containers::measure,
+                                 .examine = containers::examine,
+                                 .explained_claims = {"container.services-come-up", "container.services-stay-up"}};
+  return platform;
 }
 
 }  // namespace sim::drill

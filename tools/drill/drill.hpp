@@ -10,6 +10,10 @@
 #include "sim/scenario/registry.hpp"
 #include "tools/drill/result.hpp"
 
+namespace sim::cli {
+class Ranks;
+}
+
 namespace sim::drill {
 
 struct DrillPlan {
@@ -23,6 +27,7 @@ struct DrillPlan {
   std::function<bool(Rule, const DrilledObject&)> accepted{};
   /// The user has asked for `runs`. Otherwise that is a limit, and a trial ends when further seeds are unlikely to show more.
   bool all_runs = false;
+  cli::Ranks* ranks = nullptr;  ///< they share the runs
 };
 
 /// `scenario` has a system of `kubernetes`. Without a workload in it, the result is empty.

@@ -92,10 +92,8 @@ class RouteExaminer {
     }
   }
 
-  void examine(std::string_view trial, const check::History& history, Time end) {
-    Duration takes{};
-    for (const std::size_t i : revisions_) takes = std::max(takes, functions_[i].takes);
-    traffic_ = traffic_of(history, route_, takes, end);
+  void examine(std::string_view trial, const Traffic& traffic) {
+    traffic_ = traffic;
     out_.cells.push_back(traffic_.cell);
     if (revisions_.empty()) return;
     const bool fails = traffic_.cell.failed > traffic_.cut_off;
@@ -244,32 +242,59 @@ void add_overshoot(const std::vector<Function>& functions, const std::string& de
         .question = "Can the cluster take so many pods? max-scale limits them."}});
 }
 
-Sighting examine(const Value& scenario, const std::string& variant, const Run& run, const Report& report) {
+/// The longest time that a request takes in a revision which serves the route.
+Duration request_time(const std::vector<Function>& functions, const std::string& route) {
+  Duration out{};
+  for (const Function& it : functions) {
+    if (it.route == route && it.percent > 0) out = std::max(out, it.takes);
+  }
+  return out;
+}
+
+Value measure(const Value& scenario, const Run& run, const Report& report) {
   const std::vector<Function> functions = knative::functions_of(scenario);
+  const std::vector<std::string> routes = knative::routes_of(functions);
   const check::History history = run.history();
-  const std::size_t routes = knative::routes_of(functions).size();
-  Sighting out;
-  for (std::size_t route = 0; route < routes; ++route)
-    RouteExaminer(scenario, functions, route, out).examine(variant.substr(0, variant.find(':')), history, run.world().now());
+  Value out;
+  for (std::size_t route = 0; route < routes.size(); ++route) {
+    const auto [cell, cut_off] = traffic_of(history, route, request_time(functions, routes[route]), run.world().now());
+    tree::append(out, "routes",
+                 Value::Map{{"requests", cell.requests}, {"failed", cell.failed}, {"down_ms", cell.down_ms}, {"cut_off", cut_off}});
+  }
   if (const ClaimReport* broken = report.violation(); broken != nullptr && broken->name == kOvershoot)
-    add_overshoot(functions, broken->message, out);
+    tree::put(out, "overshoot", broken->message);
+  return out;
+}
+
+Sighting examine(const Value& scenario, const std::string& variant, const Value& figures) {
+  const std::vector<Function> functions = knative::functions_of(scenario);
+  const Value::List& routes = tree::items(figures, "routes");
+  Sighting out;
+  for (std::size_t route = 0; route < routes.size(); ++route) {
+    const auto figure = [&](const char* name) { return tree::integer(routes[route], name); };
+    const Traffic traffic{.cell = {.requests = figure("requests"), .failed = figure("failed"), .down_ms = figure("down_ms")},
+                          .cut_off = figure("cut_off")};
+    RouteExaminer(scenario, functions, route, out).examine(variant.substr(0, variant.find(':')), traffic);
+  }
+  if (tree::has(figures, "overshoot")) add_overshoot(functions, tree::text(figures, "overshoot"), out);
   return out;
 }
 
 }  // namespace
 }  // namespace serving
 
-Result<DrillResult> drill_knative(const Value& scenario, const DrillPlan& plan) {
+const Platform& knative_platform() {
   namespace knative = manifests::knative;
-  const Platform platform{.trials = {knative::kTrials.begin(), knative::kTrials.end()},
-                          .variants_of = knative::variants_of,
-                          .with_trial = knative::with_trial,
-                          .describe = serving::describe,
-                          .assumption_of = serving::assumption_of,
-                          .examine = serving::examine,
-                          .explained_claims = {"clients.progress", std::string(serving::kOvershoot)},
-                          .premises = {"the load of the trial"}};
-  return drill_platform(platform, scenario, plan);
+  static const Platform platform{.trials = {knative::kTrials.begin(), knative::kTrials.end()},
+                                 .variants_of = knative::variants_of,
+                                 .with_trial = knative::with_trial,
+                                 .describe = serving::describe,
+                                 .assumption_of = serving::assumption_of,
+                                 .measure = serving::measure,
+                                 .examine = serving::examine,
+                                 .explained_claims = {"clients.progress", std::string(serving::kOvershoot)},
+                                 .premises = {"the load of the trial"}};
+  return platform;
 }
 
 }  // namespace sim::drill

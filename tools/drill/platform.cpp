@@ -3,12 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
 #include <map>
 #include <tuple>
 
 #include "sim/core/tree.hpp"
-#include "tools/sweep/crew.hpp"
+#include "tools/drill/observation.hpp"
+#include "tools/sweep/in_order.hpp"
+#include "tools/sweep/letters.hpp"
 
 namespace sim::drill {
 
@@ -25,7 +26,6 @@ struct TrialRun {
   std::uint64_t seed = 0;
   Sighting seen{};
   std::vector<ClaimReport> unjudged{};  ///< promises
-  std::optional<Error> error{};
 };
 
 /// Symptoms with the same key are one occurrence.
@@ -45,6 +45,26 @@ std::map<Key, Symptom> symptoms_in(const std::vector<TrialRun>& runs) {
     }
   }
   return out;
+}
+
+Value observe(const Platform& platform, const Value& scenario, const std::string& variant, std::uint64_t seed,
+              const Registry& registry) {
+  const auto document = platform.with_trial(scenario, variant);
+  if (!document) return mistake_value(document.error());
+  const Loaded loaded = load_scenario(*document, registry);
+  if (!loaded.scenario) return mistake_value(loaded.errors.front());
+  std::optional<Run> run;
+  run.emplace(*loaded.scenario, seed, Run::Options{.measures = true});
+  run->finish();
+  const Report report = run->report();
+  // A violation ends a run, but the figures and the promises are about the whole trial.
+  if (run->world().now() < loaded.scenario->duration && run->violated()) {
+    run.emplace(*loaded.scenario, seed, Run::Options{.claims = false, .history = false, .measures = true});
+    run->finish();
+  }
+  return Value::Map{{"figures", platform.measure(scenario, *run, report)},
+                    {"claims", claims_value(report.claims)},
+                    {"promises", claims_value(run->promises())}};
 }
 
 class Driller {
@@ -93,44 +113,32 @@ class Driller {
   Result<std::vector<TrialRun>> run_trials(const Value& scenario, const std::vector<std::string>& trials,
                                            std::string_view purpose) const {
     std::vector<TrialRun> runs = planned_runs(trials);
-    std::atomic<std::size_t> next{0};
-    cli::run_crew(plan_.jobs, [&](bool main) {
-      for (std::size_t i = next++; i < runs.size(); i = next++) {
-        if (main && plan_.progress) plan_.progress(fmt::format("{}{}: {} of {} runs", runs[i].trial, purpose, i, runs.size()));
-        perform(scenario, runs[i]);
-      }
-    });
-    for (const TrialRun& run : runs) {
-      if (run.error)
-        return Error{"in the trial " + run.variant + (run.error->where.empty() ? "" : ": ") + run.error->where, run.error->what};
-    }
+    Value description = Value::Map{{"scenario", scenario}};
+    for (const TrialRun& run : runs)
+      tree::append(description, "runs", Value::Map{{"variant", run.variant}, {"seed", cli::number_value(run.seed)}});
+    std::optional<Error> mistake;
+    const auto read = [&](std::uint64_t number, const Value& observation) {
+      TrialRun& run = runs[number];
+      if (plan_.progress) plan_.progress(fmt::format("{}{}: {} of {} runs", run.trial, purpose, number + 1, runs.size()));
+      mistake = mistake_in(observation, run.variant);
+      if (!mistake) examine(scenario, observation, run);
+      return !mistake;
+    };
+    const cli::Job job{.task = platform_task(platform_, description, plan_.registry), .describe = [&] { return description; }};
+    cli::run_in_order(job, runs.size(), plan_.jobs, plan_.ranks, read);
+    if (mistake) return *mistake;
     return runs;
   }
 
-  void perform(const Value& scenario, TrialRun& out) const {
-    const auto document = platform_.with_trial(scenario, out.variant);
-    const Loaded loaded = document ? load_scenario(*document, plan_.registry) : Loaded{};
-    if (!loaded.scenario) {
-      out.error = document ? loaded.errors.front() : document.error();
-      return;
-    }
-    std::optional<Run> run;
-    run.emplace(*loaded.scenario, out.seed, Run::Options{.measures = true});
-    run->finish();
-    const Report report = run->report();
-    // A violation ends a run, but the figures and the promises are about the whole trial.
-    if (run->world().now() < loaded.scenario->duration && run->violated()) {
-      run.emplace(*loaded.scenario, out.seed, Run::Options{.claims = false, .history = false, .measures = true});
-      run->finish();
-    }
-    out.seen = platform_.examine(scenario, out.variant, *run, report);
-    for (const ClaimReport& claim : report.claims) {
+  void examine(const Value& scenario, const Value& observation, TrialRun& out) const {
+    out.seen = platform_.examine(scenario, out.variant, tree::at(observation, "figures"));
+    for (const ClaimReport& claim : claims_at(observation, "claims")) {
       const std::vector<std::string>& explained = platform_.explained_claims;
       if (claim.status == ClaimStatus::violated && claim.kind != "promise" &&
           std::count(explained.begin(), explained.end(), claim.name) == 0)
         add_violation(Rule::claim_violated, claim, claim.node, out.seen);
     }
-    for (const ClaimReport& promise : run->promises()) {
+    for (const ClaimReport& promise : claims_at(observation, "promises")) {
       const Value* stated = tree::at(scenario, "promises").find(promise.name.substr(promise.name.find('.') + 1));
       const std::string measure = stated == nullptr ? "" : tree::text(*stated, "measure");
       if (promise.status == ClaimStatus::violated) add_violation(Rule::promise_violated, promise, measure, out.seen);
@@ -291,6 +299,14 @@ class Driller {
 
 Result<DrillResult> drill_platform(const Platform& platform, const Value& scenario, const DrillPlan& plan) {
   return platform::Driller(platform, scenario, plan).run();
+}
+
+cli::Task platform_task(const Platform& platform, const Value& description, const Registry& registry) {
+  return {.run = [&](const cli::Ticket& ticket) {
+    const Value& order = tree::items(description, "runs").at(ticket.number);
+    return platform::observe(platform, tree::at(description, "scenario"), tree::text(order, "variant"),
+                             cli::number_at(order, "seed"), registry);
+  }};
 }
 
 }  // namespace sim::drill

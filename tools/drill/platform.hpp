@@ -9,6 +9,7 @@
 
 #include "sim/scenario/run.hpp"
 #include "tools/drill/drill.hpp"
+#include "tools/sweep/job.hpp"
 
 namespace sim::drill {
 
@@ -38,8 +39,10 @@ struct Platform {
   DrillResult (*describe)(const Value& scenario);
   /// What a trial assumes. It may be empty.
   std::string (*assumption_of)(std::string_view trial);
-  /// `scenario` is the one without the trial, and the run has ended.
-  Sighting (*examine)(const Value& scenario, const std::string& variant, const Run& run, const Report& report);
+  /// The figures of a run that has ended, as plain data. `scenario` is the one without the trial.
+  Value (*measure)(const Value& scenario, const Run& run, const Report& report);
+  /// What those figures show.
+  Sighting (*examine)(const Value& scenario, const std::string& variant, const Value& figures);
   /// Claims whose violation `examine` explains.
   std::vector<std::string> explained_claims{};
   /// What the violation of any other claim rests on.
@@ -47,10 +50,12 @@ struct Platform {
 };
 
 Result<DrillResult> drill_platform(const Platform& platform, const Value& scenario, const DrillPlan& plan);
+/// For a worker: the task of a job that drill_platform() has described. All three must outlive it.
+cli::Task platform_task(const Platform& platform, const Value& description, const Registry& registry);
 
-/// The scenario has a system of `container`.
-Result<DrillResult> drill_compose(const Value& scenario, const DrillPlan& plan);
-/// The scenario has a system of `serverless` that is Knative.
-Result<DrillResult> drill_knative(const Value& scenario, const DrillPlan& plan);
+/// For a scenario with a system of `container`.
+const Platform& compose_platform();
+/// For one with a system of `serverless` that is Knative.
+const Platform& knative_platform();
 
 }  // namespace sim::drill

@@ -1,12 +1,13 @@
 #include "tools/drill/runs.hpp"
 
 #include <algorithm>
-#include <atomic>
 
 #include "sim/core/tree.hpp"
 #include "sim/scenario/run.hpp"
+#include "tools/drill/observation.hpp"
 #include "tools/manifests/trials.hpp"
-#include "tools/sweep/crew.hpp"
+#include "tools/sweep/in_order.hpp"
+#include "tools/sweep/letters.hpp"
 
 namespace sim::drill {
 
@@ -81,16 +82,16 @@ Holdup read_holdup(const Value& entry) {
   return out;
 }
 
-void read_measure(const MeasureReport& measure, Outcome& out) {
-  if (measure.name.ends_with(".workloads")) {
-    for (const auto& [key, row] : tree::members(measure.value)) out.workloads[key] = read_workload_row(row);
-  } else if (measure.name.ends_with(".services")) {
-    for (const auto& [host, row] : tree::members(measure.value)) {
+void read_measure(std::string_view name, const Value& value, Outcome& out) {
+  if (name.ends_with(".workloads")) {
+    for (const auto& [key, row] : tree::members(value)) out.workloads[key] = read_workload_row(row);
+  } else if (name.ends_with(".services")) {
+    for (const auto& [host, row] : tree::members(value)) {
       if (tree::integer(row, "failed") > 0) out.failures_by_host[host] = counts_by_enumerator<kubernetes::Fate>(row, "failures");
     }
-  } else if (measure.name.ends_with(".drains")) {
-    out.drained = tree::items(measure.value, "unfinished").empty();
-    for (const Value& entry : tree::items(measure.value, "holdups")) out.holdups.push_back(read_holdup(entry));
+  } else if (name.ends_with(".drains")) {
+    out.drained = tree::items(value, "unfinished").empty();
+    for (const Value& entry : tree::items(value, "holdups")) out.holdups.push_back(read_holdup(entry));
   }
 }
 
@@ -131,37 +132,57 @@ void run_until_settled(Run& run, Time disturbed) {
     if (run.world().now() < next_look) continue;
     next_look = run.world().now() + kSettlePeriod;
     Outcome state;
-    for (const MeasureReport& measure : run.measures()) read_measure(measure, state);
+    for (const MeasureReport& measure : run.measures()) read_measure(measure.name, measure.value, state);
     settled_looks = has_settled(state) ? settled_looks + 1 : 0;
   }
 }
 
 /// Each thread loads its own scenario: the objects of a cluster are shared without locks.
-std::optional<Error> observe(const Variant& variant, const Registry& registry, Outcome& out) {
+Value observe(const Variant& variant, std::uint64_t seed, const Registry& registry) {
   const Value& document = variant.scenario;
   const Loaded loaded = load_scenario(document, registry);
-  if (!loaded.scenario) return loaded.errors.front();
+  if (!loaded.scenario) return mistake_value(loaded.errors.front());
   const bool claims = runs_systems(document);
-  Run run(*loaded.scenario, out.seed, {.claims = claims, .history = claims, .measures = true});
+  Run run(*loaded.scenario, seed, {.claims = claims, .history = claims, .measures = true});
   if (const std::optional<Time> disturbed = last_disturbance(variant)) {
     run_until_settled(run, *disturbed);
   } else {
     run.finish();
   }
-  for (const MeasureReport& measure : run.measures()) read_measure(measure, out);
-  out.promises = run.promises();
-  if (!claims) return std::nullopt;
+  Value::Map measures;
+  for (MeasureReport& measure : run.measures()) measures.emplace_back(measure.name, std::move(measure.value));
+  Value out = Value::Map{{"promises", claims_value(run.promises())}};
+  tree::put(out, "measures", std::move(measures));
+  if (!claims) return out;
   const Report report = run.report();
   const ClaimReport* broken = report.violation();
-  if (broken == nullptr || broken->kind == "promise") return std::nullopt;
-  out.cut_short = true;
+  if (broken == nullptr || broken->kind == "promise") return out;
+  tree::put(out, "cut_short", true);
   // A failed Job has a finding of its own.
-  if (!broken->name.ends_with(".jobs-succeed")) out.violation = broken->name + ": " + broken->message;
-  return std::nullopt;
+  if (!broken->name.ends_with(".jobs-succeed")) tree::put(out, "violation", broken->name + ": " + broken->message);
+  return out;
 }
 
-Error in_trial(const std::string& variant, const Error& error) {
-  return {"in the trial " + variant + (error.where.empty() ? "" : ": " + error.where), error.what};
+Outcome read_observation(const RunOrder& order, const Value& observation) {
+  Outcome out{.variant = order.variant->name,
+              .seed = order.seed,
+              .cut_short = tree::flag(observation, "cut_short"),
+              .violation = tree::text(observation, "violation"),
+              .promises = claims_at(observation, "promises")};
+  for (const auto& [name, value] : tree::members(observation, "measures")) read_measure(name, value, out);
+  return out;
+}
+
+/// Each variant is there once, however many seeds it has.
+Value describe_orders(const std::vector<RunOrder>& orders) {
+  Value out;
+  std::map<const Variant*, std::size_t> places;
+  for (const RunOrder& order : orders) {
+    const auto [place, is_new] = places.try_emplace(order.variant, places.size());
+    if (is_new) tree::append(out, "variants", Value::Map{{"name", order.variant->name}, {"scenario", order.variant->scenario}});
+    tree::append(out, "runs", Value::Map{{"variant", cli::number_value(place->second)}, {"seed", cli::number_value(order.seed)}});
+  }
+  return out;
 }
 
 }  // namespace
@@ -218,22 +239,29 @@ Result<std::vector<Variant>> variants_for(const Value& scenario, std::string_vie
 
 Result<std::vector<Outcome>> Runner::run(const std::vector<RunOrder>& orders) const {
   std::vector<Outcome> out;
-  out.reserve(orders.size());
-  for (const RunOrder& order : orders) out.push_back({order.variant->name, order.seed});
-  std::vector<std::optional<Error>> errors(out.size());
-  std::atomic<std::size_t> next{0};
-  std::atomic<std::size_t> done{0};
-  cli::run_crew(jobs, [&](bool main) {
-    for (std::size_t i = next++; i < out.size(); i = next++) {
-      errors[i] = observe(*orders[i].variant, registry, out[i]);
-      ++done;
-      if (main && progress) progress(done, out.size());
-    }
-  });
-  for (std::size_t i = 0; i < out.size(); ++i) {
-    if (errors[i]) return in_trial(out[i].variant, *errors[i]);
-  }
+  std::optional<Error> mistake;
+  const auto run = [&](const cli::Ticket& ticket) {
+    const RunOrder& order = orders[ticket.number];
+    return observe(*order.variant, order.seed, registry);
+  };
+  const auto read = [&](std::uint64_t number, const Value& observation) {
+    mistake = mistake_in(observation, orders[number].variant->name);
+    if (mistake) return false;
+    out.push_back(read_observation(orders[number], observation));
+    if (progress) progress(out.size(), orders.size());
+    return true;
+  };
+  cli::run_in_order({.task = {.run = run}, .describe = [&] { return describe_orders(orders); }}, orders.size(), jobs, ranks, read);
+  if (mistake) return *mistake;
   return out;
+}
+
+cli::Task kubernetes_task(const Value& description, const Registry& registry) {
+  return {.run = [&](const cli::Ticket& ticket) {
+    const Value& order = tree::items(description, "runs").at(ticket.number);
+    const Value& variant = tree::items(description, "variants").at(cli::number_at(order, "variant"));
+    return observe({tree::text(variant, "name"), tree::at(variant, "scenario")}, cli::number_at(order, "seed"), registry);
+  }};
 }
 
 }  // namespace sim::drill

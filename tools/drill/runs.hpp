@@ -13,6 +13,10 @@
 #include "sim/core/value.hpp"
 #include "sim/scenario/run.hpp"
 
+namespace sim::cli {
+class Ranks;
+}
+
 namespace sim::drill {
 
 namespace kubernetes = protocols::kubernetes;
@@ -98,6 +102,7 @@ struct Runner {
   const Registry& registry;
   unsigned jobs = 1;
   std::function<void(std::size_t done, std::size_t all)> progress;
+  cli::Ranks* ranks = nullptr;
 
   /// An outcome for each order. Error: a scenario has a mistake.
   Result<std::vector<Outcome>> run(const std::vector<RunOrder>& orders) const;

@@ -90,7 +90,7 @@ std::optional<Error> Survey::run_up_to(const std::map<Trial, std::uint64_t>& see
     const std::string_view trial = manifests::name_of(owners[std::min(done, all - 1)]);
     if (plan_.progress) plan_.progress(fmt::format("trial {}{}: {} of {} runs", trial, label_, done, all));
   };
-  auto outcomes = Runner{plan_.registry, plan_.jobs, say}.run(orders);
+  auto outcomes = Runner{plan_.registry, plan_.jobs, say, plan_.ranks}.run(orders);
   if (!outcomes) return outcomes.error();
   for (std::size_t i = 0; i < orders.size(); ++i) trials_.at(owners[i]).outcomes.push_back(std::move((*outcomes)[i]));
   for (const auto& [trial, count] : seeds) examine(trial);

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tools/host/files/bundle.hpp"
 #include "tools/host/files/scenario_file.hpp"
@@ -21,6 +20,8 @@
 #include "tools/sweep/crew.hpp"
 #include "tools/sweep/options.hpp"
 #include "tools/sweep/reasons.hpp"
+#include "tools/sweep/roles.hpp"
+#include "tools/sweep/seed_task.hpp"
 #include "tools/sweep/sweep_report.hpp"
 
 namespace sim::cli {
@@ -157,17 +158,6 @@ Exit lead(const Scenario& scenario, const SweepOptions& options, const SweepBoun
   return exit_as_expected(options.path, scenario, usual, violated);
 }
 
-/// `document` comes from rank 0, because other ranks may not have the file.
-Exit help(const std::string& document, unsigned jobs, Ranks& ranks, const Registry& registry) {
-  if (document.empty()) return Exit::usage;
-  const auto parsed = parse_json(document);
-  assert(parsed.ok());
-  const Loaded loaded = load_scenario(*parsed, registry);
-  assert(loaded.scenario.has_value());
-  help_sweep(*loaded.scenario, jobs, ranks);
-  return Exit::ok;
-}
-
 /// Whether a group that begins during a run may bring the claim of this full name. Some systems start others, and the run decides
 /// which.
 bool may_have_claim(const Scenario& scenario, const Registry& registry, const std::string& claim) {
@@ -182,9 +172,13 @@ bool may_have_claim(const Scenario& scenario, const Registry& registry, const st
 }  // namespace
 
 Exit sweep_seeds(const SweepOptions& options, const Registry& registry) {
-  Ranks ranks;
+  return play_role({.lead = [&](Ranks& ranks) { return lead_sweep(options, registry, ranks); },
+                    .make_task = seed_task_maker(registry, options.path, options.sets),
+                    .threads = options.jobs});
+}
+
+Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ranks) {
   const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
-  if (ranks.rank() > 0) return help(ranks.share({}), jobs, ranks, registry);
   std::optional<Earlier> earlier;
   const auto bounds = bounds_of(options, earlier);
   auto scenario = bounds ? open_scenario(options.path, options.sets, registry) : std::nullopt;
@@ -195,7 +189,6 @@ Exit sweep_seeds(const SweepOptions& options, const Registry& registry) {
     complain(fmt::format("--after {}: {} has no claim {}", options.after, options.path, earlier->claim));
     scenario.reset();
   }
-  ranks.share(scenario ? scenario->source.to_json() : "");
   return scenario ? lead(*scenario, options, *bounds, earlier, jobs, ranks) : Exit::usage;
 }
 

@@ -12,4 +12,8 @@ extern "C" Exit sweep_seeds(const SweepOptions& options, const Registry& registr
 /// Compares settings, or finds the value at which a claim begins to fail.
 extern "C" Exit compare_settings(const CompareOptions& options, const Registry& registry);
 
+class Ranks;
+/// The part of rank 0 in sweep_seeds(), for a command that has joined the other ranks already.
+Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ranks);
+
 }  // namespace sim::cli

@@ -14,6 +14,7 @@ namespace sim::cli {
 
 Ranks::Ranks() {
   if (mpi_processes() < 2) return;
+  const LauncherVariables for_mpi;
   // The program's run path has the folder of the modules. Open MPI's own plug-ins need its symbols to be global.
   void* const module = dlopen("tool_ranks.so", RTLD_NOW | RTLD_GLOBAL);
   void* const entry = module == nullptr ? nullptr : dlsym(module, "open_wire");
@@ -36,7 +37,15 @@ Ranks::Ranks() {
   std::exit(static_cast<int>(Exit::usage));
 }
 
-Ranks::~Ranks() = default;
+Ranks::~Ranks() { leave(); }
+
+void Ranks::leave() {
+  if (!wire_) return;
+  const LauncherVariables for_mpi;
+  wire_.reset();
+  rank_ = 0;
+  size_ = 1;
+}
 
 std::string Ranks::share(std::string text) {
   if (wire_) wire_->share(text);
@@ -50,7 +59,7 @@ std::optional<Ranks::Letter> Ranks::poll() { return wire_ ? wire_->poll() : std:
 Ranks::Letter Ranks::wait() {
   while (true) {
     if (auto letter = poll()) return *std::move(letter);
-    usleep(100);  // MPI itself would wait with a busy loop
+    usleep(kNapMicroseconds);
   }
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <string_view>
 #include <vector>
 
@@ -29,14 +30,29 @@ void add_words(std::vector<std::string>& words, const Value& value, std::string_
   }
 }
 
-}  // namespace
-
-std::string note_program_word(const std::string& word) {
+std::vector<std::string> paths_in_word(const std::string& word) {
   std::vector<std::string> paths{word};
   if (const std::size_t equals = word.find('='); equals != std::string::npos) paths.push_back(word.substr(equals + 1));
   if (word.size() > 2 && word[0] == '-' && word[1] != '-') paths.push_back(word.substr(2));
   if (word.starts_with('@')) paths.push_back(word.substr(1));
-  for (const std::string& path : paths) {
+  return paths;
+}
+
+void add_server_files(std::set<std::string>& paths, const Value& value) {
+  if (tree::text(value, "protocol") == "servers") {
+    for (const Value& entry : tree::items(value, "config/files")) {
+      const std::string source_and_target = tree::text(entry, "");
+      paths.insert(source_and_target.substr(0, source_and_target.rfind(':')));
+    }
+  }
+  for (const Value& item : tree::items(value)) add_server_files(paths, item);
+  for (const auto& [key, member] : tree::members(value)) add_server_files(paths, member);
+}
+
+}  // namespace
+
+std::string note_program_word(const std::string& word) {
+  for (const std::string& path : paths_in_word(word)) {
     if (std::string why = note_input(path); !why.empty()) return why;
   }
   return {};
@@ -49,6 +65,19 @@ std::optional<Error> note_program_files(const Value& scenario) {
     if (std::string why = note_program_word(word); !why.empty()) return Error{word, std::move(why)};
   }
   return std::nullopt;
+}
+
+std::set<std::string> files_of_programs(const Value& document) {
+  std::set<std::string> out;
+  add_server_files(out, document);
+  std::vector<std::string> words;
+  add_words(words, document, {});
+  for (const std::string& word : words) {
+    for (const std::string& path : paths_in_word(word)) {
+      if (std::error_code none; std::filesystem::is_regular_file(path, none)) out.insert(path);
+    }
+  }
+  return out;
 }
 
 }  // namespace sim::cli

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "sim/core/result.hpp"
@@ -14,5 +15,8 @@ namespace sim::cli {
 std::string note_program_word(const std::string& word);
 /// The same for each program in a scenario document, and for its arguments. The `where` of the error is the word.
 std::optional<Error> note_program_files(const Value& scenario);
+
+/// The existing files that those words name anywhere in a document, and the files and folders that its real servers get.
+std::set<std::string> files_of_programs(const Value& document);
 
 }  // namespace sim::cli

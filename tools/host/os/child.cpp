@@ -22,6 +22,7 @@
 
 #include "tools/host/os/ending.hpp"
 #include "tools/host/os/interrupt.hpp"
+#include "tools/host/os/launcher.hpp"
 #include "tools/host/os/spawn.hpp"
 #include "tools/host/os/terminal.hpp"
 
@@ -154,6 +155,12 @@ Spawn plan_of(const std::vector<std::string>& command, const std::string& folder
   if (!limits.environment) {
     const char* path = std::getenv("PATH");
     out.environment = std::vector{std::string("PATH=") + (path == nullptr ? "/usr/bin:/bin" : path)};
+  }
+  for (const std::string& variable : limits.variables) {
+    if (!out.environment) out.environment = whole_environment();
+    const std::string name = variable.substr(0, variable.find('=') + 1);
+    std::erase_if(*out.environment, [&](const std::string& it) { return it.starts_with(name); });
+    out.environment->push_back(variable);
   }
   return out;
 }

@@ -15,6 +15,7 @@ struct Limits {
   std::uint64_t memory = 4'000'000'000;  ///< bytes of address space
   std::uint64_t file_size = 64'000'000;  ///< bytes of each file that it writes, also of its output
   bool environment = true;               ///< false: it gets only PATH
+  std::vector<std::string> variables{};  ///< "NAME=value": it gets these too
 };
 
 /// How a child has ended.

@@ -9,6 +9,9 @@
 #include <system_error>
 #include <vector>
 
+#include "sim/core/tree.hpp"
+#include "tools/host/os/terminal.hpp"
+
 namespace sim::cli {
 
 namespace {
@@ -20,6 +23,9 @@ struct Allowed {
   std::atomic<bool> remembered{false};
   std::mutex remarks_mutex;
   std::map<std::string, std::set<std::string>> nodes_by_remark;
+  std::vector<std::string> program_remarks;
+  std::atomic<bool> quiet{false};
+  std::atomic<bool> real_time{false};
 };
 
 Allowed& allowed_programs() {
@@ -34,6 +40,8 @@ void allow_program(const std::string& path) { allowed_programs().paths.push_back
 void allow_all_programs() { allowed_programs().all = true; }
 
 std::string first_allowed_program() { return allowed_programs().paths.empty() ? "" : allowed_programs().paths.front(); }
+
+std::vector<std::string> all_allowed_programs() { return allowed_programs().paths; }
 
 void remember_steps_of_programs() { allowed_programs().remembered = true; }
 
@@ -53,6 +61,45 @@ std::vector<std::string> remarks_of_nodes() {
     out.push_back(sentence.append(" ").append(remark));
   }
   return out;
+}
+
+void add_remark_of_program(const std::string& sentence) {
+  constexpr std::size_t most = 12;
+  const std::lock_guard lock(allowed_programs().remarks_mutex);
+  std::vector<std::string>& all = allowed_programs().program_remarks;
+  if (all.size() == most || std::find(all.begin(), all.end(), sentence) != all.end()) return;
+  all.push_back(sentence);
+  if (!allowed_programs().quiet) complain(sentence);
+}
+
+std::vector<std::string> remarks_of_programs() {
+  const std::lock_guard lock(allowed_programs().remarks_mutex);
+  return allowed_programs().program_remarks;
+}
+
+void note_run_in_real_time() { allowed_programs().real_time = true; }
+
+bool programs_ran_in_real_time() { return allowed_programs().real_time; }
+
+void keep_remarks_quiet() { allowed_programs().quiet = true; }
+
+Value export_remarks() {
+  const std::lock_guard lock(allowed_programs().remarks_mutex);
+  Value::Map of_nodes;
+  for (const auto& [remark, nodes] : allowed_programs().nodes_by_remark)
+    of_nodes.emplace_back(remark, Value::List(nodes.begin(), nodes.end()));
+  const std::vector<std::string>& sentences = allowed_programs().program_remarks;
+  return Value::Map{{"nodes", std::move(of_nodes)},
+                    {"programs", Value::List(sentences.begin(), sentences.end())},
+                    {"real_time", programs_ran_in_real_time()}};
+}
+
+void import_remarks(const Value& remarks) {
+  for (const auto& [remark, nodes] : tree::members(remarks, "nodes")) {
+    for (const Value& node : tree::items(nodes)) add_remark_of_node(tree::text(node, ""), remark);
+  }
+  for (const Value& sentence : tree::items(remarks, "programs")) add_remark_of_program(tree::text(sentence, ""));
+  if (tree::flag(remarks, "real_time")) note_run_in_real_time();
 }
 
 void set_folder_for_nodes(const std::string& folder) { allowed_programs().folder_for_nodes = folder; }

@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/core/value.hpp"
+
 namespace sim::cli {
 
 /// Call these before a scenario is opened, and before there are threads.
@@ -14,6 +16,7 @@ void allow_all_programs();
 bool program_allowed(const std::string& path);
 /// The one that was allowed first. Empty: none was.
 std::string first_allowed_program();
+std::vector<std::string> all_allowed_programs();
 
 /// From now on, a program is not asked again for a step that it has made after the same inputs. For commands that repeat much of
 /// a run, and do not have to prove that it repeats.
@@ -24,6 +27,16 @@ bool steps_are_remembered();
 void add_remark_of_node(const std::string& node, const std::string& remark);
 /// As sentences: "n1, n2 write through mmap".
 std::vector<std::string> remarks_of_nodes();
+/// The same for what a program has done outside of the seed's control. Each of the first few is said on stderr, once.
+void add_remark_of_program(const std::string& sentence);
+std::vector<std::string> remarks_of_programs();
+void note_run_in_real_time();
+bool programs_ran_in_real_time();
+
+/// A worker says none of all this itself. It exports it, and rank 0 imports it.
+void keep_remarks_quiet();
+Value export_remarks();
+void import_remarks(const Value& remarks);
 
 /// A system whose nodes have real files offers a text of this name (Spec::show). To make it, it saves them into that folder, and
 /// the text names the nodes for which it could not.

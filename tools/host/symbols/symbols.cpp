@@ -106,6 +106,19 @@ bool Symbols::needs(std::string_view library) const {
   return std::find(libraries.begin(), libraries.end(), library) != libraries.end();
 }
 
+bool Symbols::imports(std::initializer_list<std::string_view> beginnings) const {
+  return std::any_of(dynamic.begin(), dynamic.end(), [&](const Symbol& symbol) {
+    const std::string_view name = std::string_view(symbol.name).substr(symbol.name.starts_with("__wrap_") ? 7 : 0);
+    return !symbol.defined &&
+           std::any_of(beginnings.begin(), beginnings.end(), [&](std::string_view it) { return name.starts_with(it); });
+  });
+}
+
+bool Symbols::opens_files() const {
+  return imports({"fopen", "freopen", "open", "__open", "creat", "mkdir", "system", "popen", "MPI_File_open", "H5F",
+                  "_ZNSt13basic_filebuf", "_ZNSt14basic_ofstream", "_ZNSt13basic_fstream", "_gfortran_st_open"});
+}
+
 bool Symbols::reads_input() const {
   constexpr std::array<std::string_view, 6> kReaders{"stdin", "scanf", "__isoc99_scanf", "__isoc23_scanf", "getchar", "_ZSt3cin"};
   return std::any_of(dynamic.begin(), dynamic.end(),

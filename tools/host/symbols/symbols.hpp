@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,6 +35,9 @@ struct Symbols {
   bool needs(std::string_view library) const;
   /// Whether it imports a function or a stream that reads the standard input.
   bool reads_input() const;
+  /// Whether it imports a name with one of these beginnings.
+  bool imports(std::initializer_list<std::string_view> beginnings) const;
+  bool opens_files() const;
 };
 
 /// Of an executable, a shared library or an object file. Of an archive: those of all its members.

@@ -27,6 +27,8 @@
 #include "tools/programs/maelstrom/spec.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/crew.hpp"
+#include "tools/sweep/roles.hpp"
+#include "tools/sweep/seed_task.hpp"
 #include "tools/sweep/sweep.hpp"
 
 namespace sim::cli {
@@ -92,9 +94,8 @@ struct Seeds {
   bool all_judged = true;
 };
 
-Seeds run_seeds(const Scenario& scenario, explore::SeedRange range, unsigned jobs) {
+Seeds run_seeds(const Scenario& scenario, explore::SeedRange range, unsigned jobs, Ranks& ranks) {
   constexpr std::size_t most_named = 10;
-  Ranks ranks;
   const Swept swept = sweep(scenario, {.seeds = range}, jobs == 0 ? default_jobs() : jobs, ranks);
   const explore::Tally& tally = swept.tally;
   Seeds out{.shown = tally.undecided_seeds().empty() ? range.first : tally.undecided_seeds().front(),
@@ -209,13 +210,7 @@ std::optional<Scenario> scenario_of(const MaelstromOptions& options, const std::
   return open_scenario("the scenario of this test", document->to_json(), options.sets, registry);
 }
 
-}  // namespace
-
-Exit maelstrom_test(const MaelstromOptions& options) {
-  check::Catalog catalog;
-  faultline_add_maelstrom(catalog);
-  Registry registry;  // a program that is linked with the engine alone has this command too
-  for (check::SystemInfo& system : catalog.systems) registry.add(std::move(system));
+Exit lead_maelstrom_test(const MaelstromOptions& options, const Registry& registry, Ranks& ranks) {
   const std::string bin = program_at(options.bin);
   if (bin.empty()) return Exit::usage;
   note_input(bin);
@@ -229,7 +224,7 @@ Exit maelstrom_test(const MaelstromOptions& options) {
   if (folder.empty() || !make_folder(folder)) return Exit::usage;
   Seeds seeds;
   const auto run_all = [&](bool may_stop) {
-    seeds = range->first == range->last ? Seeds{.shown = range->first} : run_seeds(*scenario, *range, options.jobs);
+    seeds = range->first == range->last ? Seeds{.shown = range->first} : run_seeds(*scenario, *range, options.jobs, ranks);
     remember_steps_of_programs();  // the bundle repeats the run
     return run_maelstrom_seed(*scenario, seeds.shown, options, may_stop);
   };
@@ -262,6 +257,19 @@ Exit maelstrom_test(const MaelstromOptions& options) {
     return maelstrom::ran_in_real_time() ? Exit::violated : Exit::nondeterministic;
   }
   return violation == nullptr && !seeds.all_judged ? Exit::undecided : exit_of(results.report);
+}
+
+}  // namespace
+
+Exit maelstrom_test(const MaelstromOptions& options) {
+  check::Catalog catalog;
+  faultline_add_maelstrom(catalog);
+  Registry registry;  // a program that is linked with the engine alone has this command too
+  for (check::SystemInfo& system : catalog.systems) registry.add(std::move(system));
+  return play_role({.lead = [&](Ranks& ranks) { return lead_maelstrom_test(options, registry, ranks); },
+                    .make_task = seed_task_maker(registry),
+                    .threads = options.jobs,
+                    .sweeps = !options.seeds.empty() || options.test_count > 1});
 }
 
 Exit maelstrom_serve(const std::string& program) {

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <atomic>
 #include <cstdlib>
 #include <map>
 #include <mutex>
@@ -38,23 +36,6 @@ struct Journal::Entry {
 
 namespace {
 
-std::atomic<bool> g_real_time{false};
-std::mutex g_remarks_mutex;
-
-std::vector<std::string>& all_remarks() {
-  static std::vector<std::string> all;
-  return all;
-}
-
-void remark_once(const std::string& sentence) {
-  constexpr std::size_t most = 12;
-  const std::lock_guard lock(g_remarks_mutex);
-  std::vector<std::string>& all = all_remarks();
-  if (all.size() == most || std::find(all.begin(), all.end(), sentence) != all.end()) return;
-  all.push_back(sentence);
-  cli::complain(sentence);
-}
-
 /// The steps that this thread has seen, by the digest of the journal with the step's input.
 class Memo {
  public:
@@ -64,7 +45,7 @@ class Memo {
   }
   void add(std::uint64_t key, const guest::Step& step) {
     constexpr std::size_t most_bytes = std::size_t{512} << 20U;
-    if (bytes_ > most_bytes && !g_real_time) *this = {};  // in real time, nothing else can repeat the run for its bundle
+    if (bytes_ > most_bytes && !ran_in_real_time()) *this = {};  // in real time, nothing else can repeat the run for its bundle
     steps_.emplace(key, step);
     bytes_ += sizeof step;
     for (const auto* lines : {&step.out, &step.log}) {
@@ -90,7 +71,8 @@ std::uint64_t result_of(const guest::Step& step) {
                           : !text            ? "it sends other data, or at another time"
                           : step.out.empty() ? "it writes nothing"
                                              : "it writes " + clipped(step.out.front());
-  const std::lock_guard lock(g_remarks_mutex);  // one thread says it
+  static std::mutex mutex;
+  const std::lock_guard lock(mutex);  // one thread says it
   cli::complain(fmt::format("{} is not deterministic: with the same inputs, its step {} (at {}) is another one. Now {}", name,
                             number, to_text(Duration{at.steady}), now));
   cli::complain("It depends on something that the seed does not control, such as a file that changes.");
@@ -110,8 +92,8 @@ std::unique_ptr<guest::Guest> Journal::take_process() const {
   std::unique_ptr<guest::Guest> process = start(origin_->command, origin_->seed);
   const std::string why = process->why_real_time();
   if (!why.empty()) {
-    g_real_time = true;
-    remark_once(fmt::format(
+    cli::note_run_in_real_time();
+    cli::add_remark_of_program(fmt::format(
         "{} runs in real time, because {}. The seed repeats nothing, and the program notices no pause and no wrong clock",
         origin_->command.program, why));
   }
@@ -153,7 +135,7 @@ guest::Step Journal::step(guest::Moment now, std::string input) {
     if (cli::steps_are_remembered()) memo.add(key, out);
   }
   const std::string& subject = origin_->command.starter == nullptr ? program : origin_->name;
-  for (const std::string& remark : out.remarks) remark_once(fmt::format("{} {}", subject, remark));
+  for (const std::string& remark : out.remarks) cli::add_remark_of_program(fmt::format("{} {}", subject, remark));
   entry->at = now;
   entry->input = std::move(input);
   entry->result = result_of(out);
@@ -164,11 +146,8 @@ guest::Step Journal::step(guest::Moment now, std::string input) {
   return out;
 }
 
-std::vector<std::string> remarks_on_programs() {
-  const std::lock_guard lock(g_remarks_mutex);
-  return all_remarks();
-}
+std::vector<std::string> remarks_on_programs() { return cli::remarks_of_programs(); }
 
-bool ran_in_real_time() { return g_real_time; }
+bool ran_in_real_time() { return cli::programs_ran_in_real_time(); }
 
 }  // namespace sim::maelstrom

@@ -3,7 +3,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 
 #include "protocols/compute/mpi/wire.hpp"
@@ -11,18 +10,6 @@
 #include "tools/host/symbols/symbols.hpp"
 
 namespace sim::cli::mpi {
-
-namespace {
-
-bool imports(const Symbols& symbols, std::initializer_list<std::string_view> beginnings) {
-  return std::any_of(symbols.dynamic.begin(), symbols.dynamic.end(), [&](const Symbol& symbol) {
-    const std::string_view name = std::string_view(symbol.name).substr(symbol.name.starts_with("__wrap_") ? 7 : 0);
-    return !symbol.defined &&
-           std::any_of(beginnings.begin(), beginnings.end(), [&](std::string_view it) { return name.starts_with(it); });
-  });
-}
-
-}  // namespace
 
 std::string runtime_folder() { return (home_folder() / "lib/faultline").string(); }
 
@@ -39,10 +26,8 @@ Binary examine(const std::string& path) {
     return {"it does not have Faultline's MPI" + why + ". Build it with `simulate cc` or `simulate c++`"};
   }
   Binary out{.sanitized = symbols->has("__asan_init"), .reads_input = symbols->reads_input()};
-  out.reads_clock = imports(*symbols, {"MPI_Wtime", "omp_get_wtime", "clock", "gettimeofday", "_ZNSt6chrono"});
-  out.opens_files =
-      imports(*symbols, {"fopen", "freopen", "open", "__open", "creat", "mkdir", "system", "popen", "MPI_File_open", "H5F",
-                         "_ZNSt13basic_filebuf", "_ZNSt14basic_ofstream", "_ZNSt13basic_fstream", "_gfortran_st_open"});
+  out.reads_clock = symbols->imports({"MPI_Wtime", "omp_get_wtime", "clock", "gettimeofday", "_ZNSt6chrono"});
+  out.opens_files = symbols->opens_files();
   // A program with its own main() may lie anywhere. Its ranks use the runtime that they were linked with.
   if (home_is_build_tree())
     out.refusal = provide(std::filesystem::path(runtime_folder()) / kRuntimeLibrary, "faultline_mpi_runtime", "the MPI runtime");

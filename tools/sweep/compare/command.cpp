@@ -16,7 +16,8 @@
 #include "tools/sweep/compare/grid_report.hpp"
 #include "tools/sweep/compare/threshold.hpp"
 #include "tools/sweep/crew.hpp"
-#include "tools/sweep/ranks.hpp"
+#include "tools/sweep/roles.hpp"
+#include "tools/sweep/seed_task.hpp"
 #include "tools/sweep/sweep_report.hpp"
 
 namespace sim::cli {
@@ -124,7 +125,7 @@ bool knows_measures(const CompareOptions& options, const std::vector<Figure>& kn
   return all;
 }
 
-Exit compare(const Source& source, const SweepBounds& bounds, unsigned jobs) {
+Exit compare(const Source& source, const SweepBounds& bounds, unsigned jobs, Ranks& ranks) {
   const CompareOptions& options = source.options;
   std::vector<Cell> cells;
   for (std::vector<std::string>& values : combinations(source.axes)) {
@@ -136,7 +137,7 @@ Exit compare(const Source& source, const SweepBounds& bounds, unsigned jobs) {
   if (!knows_measures(options, known) || !all_writable({options.csv, options.svg})) return Exit::usage;
   const bool measures = options.measures.empty() || std::any_of(options.measures.begin(), options.measures.end(), needs_measures);
   const bool judged = std::find(options.measures.begin(), options.measures.end(), kLinearizable) != options.measures.end();
-  const GridTally tally = run_grid(cells, bounds, jobs, measures, judged);
+  const GridTally tally = run_grid(cells, bounds, jobs, measures, judged, ranks);
   GridReport report{options, source.axes, cells, tally, std::move(known), {}};
   choose_figures(report);
   print(options.json ? grid_json(report) : grid_text(report));
@@ -169,7 +170,7 @@ std::optional<Tried> first_violation(const Scenario& scenario, SweepBounds bound
   return Tried{};
 }
 
-Exit find(const Source& source, const SweepBounds& bounds, unsigned jobs) {
+Exit find(const Source& source, const SweepBounds& bounds, unsigned jobs, Ranks& ranks) {
   const CompareOptions& options = source.options;
   const auto parts = split_assignment(options.find, "PATH=LOW..HIGH, as in network.latency=1ms..500ms");
   const auto range = parts ? parse_range(parts->second) : Result<Range>(parts.error());
@@ -177,7 +178,6 @@ Exit find(const Source& source, const SweepBounds& bounds, unsigned jobs) {
     complain("--find: " + range.error().what);
     return Exit::usage;
   }
-  Ranks ranks;
   std::vector<ThresholdRow> rows;
   check::Caveats caveats;
   bool all = true;
@@ -204,13 +204,7 @@ Exit find(const Source& source, const SweepBounds& bounds, unsigned jobs) {
   return all ? Exit::ok : Exit::undecided;
 }
 
-}  // namespace
-
-Exit compare_settings(const CompareOptions& options, const Registry& registry) {
-  if (mpi_processes() > 1) {
-    complain("--vary and --find use one process: start them without mpirun");
-    return Exit::usage;
-  }
+Exit lead_comparison(const CompareOptions& options, const Registry& registry, Ranks& ranks) {
   const auto seeds = seeds_in("--seeds", options.seeds);
   const auto limit = seconds_of_limit(options.time_limit);
   const auto axes = axes_of(options);
@@ -220,7 +214,16 @@ Exit compare_settings(const CompareOptions& options, const Registry& registry) {
   if (!text) return Exit::usage;
   const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
   const Source source{options, registry, *axes, *std::move(text)};
-  return options.find.empty() ? compare(source, bounds, jobs) : find(source, bounds, jobs);
+  return options.find.empty() ? compare(source, bounds, jobs, ranks) : find(source, bounds, jobs, ranks);
+}
+
+}  // namespace
+
+Exit compare_settings(const CompareOptions& options, const Registry& registry) {
+  const TaskMaker of_grid = [&](const Value& description) { return grid_task(description, registry); };
+  return play_role({.lead = [&](Ranks& ranks) { return lead_comparison(options, registry, ranks); },
+                    .make_task = options.find.empty() ? of_grid : seed_task_maker(registry),
+                    .threads = options.jobs});
 }
 
 }  // namespace sim::cli

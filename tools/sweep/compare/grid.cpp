@@ -10,6 +10,7 @@
 #include <optional>
 
 #include "sim/core/digest.hpp"
+#include "sim/core/tree.hpp"
 #include "sim/scenario/run.hpp"
 #include "tools/host/os/ending.hpp"
 #include "tools/host/os/interrupt.hpp"
@@ -17,6 +18,9 @@
 #include "tools/host/report/figures.hpp"
 #include "tools/host/report/partitions.hpp"
 #include "tools/sweep/crew.hpp"
+#include "tools/sweep/dispatcher.hpp"
+#include "tools/sweep/letters.hpp"
+#include "tools/sweep/seed_task.hpp"
 
 namespace sim::cli {
 
@@ -33,9 +37,35 @@ struct Sample {
   Unpromised unpromised{};
 };
 
+Value sample_value(const Sample& sample) {
+  const auto& [seed, digest, violated, undecided, figures, caveats, unpromised] = sample;
+  const auto counts = [](const FailureCount& it) { return Value::List{number_value(it.ended), number_value(it.failed)}; };
+  return Value::Map{{"seed", number_value(seed)},
+                    {"digest", number_value(digest)},
+                    {"violated", violated},
+                    {"undecided", undecided},
+                    {"figures", Value::Map(figures.begin(), figures.end())},
+                    {"caveats", caveats_value(caveats)},
+                    {"requests", counts(unpromised.requests)},
+                    {"attempts", counts(unpromised.attempts)}};
+}
+
+Sample sample_from(const Value& value) {
+  const auto counts = [](const Value& it) { return FailureCount{.ended = number_at(it, "0"), .failed = number_at(it, "1")}; };
+  Sample out{.seed = number_at(value, "seed"),
+             .digest = number_at(value, "digest"),
+             .violated = tree::text(value, "violated"),
+             .undecided = tree::flag(value, "undecided"),
+             .figures = {},
+             .caveats = caveats_at(value, "caveats"),
+             .unpromised = {.requests = counts(tree::at(value, "requests")), .attempts = counts(tree::at(value, "attempts"))}};
+  for (const auto& [name, figure] : tree::members(value, "figures")) out.figures.emplace_back(name, *figure.real());
+  return out;
+}
+
 /// Gives out runs, and adds up their results. Run number n has the cell n % cells and the seed n / cells. So the first seeds are
 /// complete in all cells, however early the work ends.
-class Work {
+class Work final : public Backlog {
  public:
   Work(const std::vector<Cell>& cells, const SweepBounds& bounds)
       : cells_(cells), bounds_(bounds), all_(cells.size() * bounds.seeds.size()) {
@@ -48,12 +78,23 @@ class Work {
       if (stopped()) return std::nullopt;
       {
         const std::lock_guard lock(mutex_);
-        if (next_ == all_) return std::nullopt;
-        if (next_ < added_ + kWindow) return next_++;
+        if ((main ? added_ : next_) == all_) return std::nullopt;  // the main thread awaits the other ranks
       }
+      if (const auto taken = take(1)) return taken->first;
       usleep(200);
     }
   }
+
+  std::optional<explore::SeedRange> take(std::uint64_t most) override {
+    const std::lock_guard lock(mutex_);
+    const std::uint64_t end = std::min({next_ + most, added_ + kWindow, all_});
+    if (end <= next_) return std::nullopt;
+    const explore::SeedRange out{.first = next_, .last = end - 1};
+    next_ = end;
+    return out;
+  }
+
+  void receive(std::uint64_t number, Value result) override { done(number, sample_from(result)); }
 
   bool wanted(bool main) {
     if (main) attend();
@@ -125,15 +166,24 @@ class Work {
   Progress progress_;
 };
 
-std::optional<Sample> run_cell(const Scenario& scenario, std::uint64_t seed, bool measures, bool judged, Work& work, bool main) {
+struct GridPlan {
+  std::vector<const Scenario*> scenarios{};  // by cell
+  std::uint64_t first_seed = 0;
+  bool measures = false;
+  bool judged = false;
+};
+
+std::optional<Sample> run_cell(const GridPlan& plan, const Ticket& ticket) {
+  const Scenario& scenario = *plan.scenarios[ticket.number % plan.scenarios.size()];
+  const std::uint64_t seed = plan.first_seed + ticket.number / plan.scenarios.size();
   constexpr std::uint64_t piece = 4096;  // number of events, for one or two milliseconds
   const RunningSeed running(seed);
-  Run run(scenario, seed, {.measures = measures});
+  Run run(scenario, seed, {.measures = plan.measures});
   PartitionLog partitions;
   const auto finish = [&] {
     for (std::uint64_t steps = 1; run.step(); ++steps) {
       partitions.see(run);
-      if (steps % piece == 0 && !work.wanted(main)) return false;
+      if (steps % piece == 0 && !ticket.wanted()) return false;
     }
     return true;
   };
@@ -151,7 +201,22 @@ std::optional<Sample> run_cell(const Scenario& scenario, std::uint64_t seed, boo
     run.forget_claims();
     if (!finish()) return std::nullopt;
   }
-  out.figures = figures_in(run, report, measures ? &partitions : nullptr, judged);
+  out.figures = figures_in(run, report, plan.measures ? &partitions : nullptr, plan.judged);
+  return out;
+}
+
+Task task_of_grid(const GridPlan& plan) {
+  const auto run = [plan](const Ticket& ticket) {
+    const auto sample = run_cell(plan, ticket);
+    return sample ? sample_value(*sample) : Value();
+  };
+  return {
+      .run = run, .control = [plan] { return digest_of_seed(*plan.scenarios.front(), plan.first_seed); }, .interruptible = true};
+}
+
+Value describe_grid(const GridPlan& plan) {
+  Value out = Value::Map{{"first_seed", number_value(plan.first_seed)}, {"measures", plan.measures}, {"judged", plan.judged}};
+  for (const Scenario* scenario : plan.scenarios) tree::append(out, "cells", scenario->source);
   return out;
 }
 
@@ -169,16 +234,41 @@ void Spread::add(double number) {
 double Spread::deviation() const { return count_ < 2 ? 0 : std::sqrt(squares_ / static_cast<double>(count_ - 1)); }
 
 GridTally run_grid(const std::vector<Cell>& cells, const SweepBounds& bounds, unsigned jobs, bool measures, bool judged) {
+  Ranks alone{Ranks::Alone{}};
+  return run_grid(cells, bounds, jobs, measures, judged, alone);
+}
+
+GridTally run_grid(const std::vector<Cell>& cells, const SweepBounds& bounds, unsigned jobs, bool measures, bool judged,
+                   Ranks& ranks) {
   const Interrupt interrupt;
+  GridPlan plan{.first_seed = bounds.seeds.first, .measures = measures, .judged = judged};
+  for (const Cell& cell : cells) plan.scenarios.push_back(&cell.scenario);
+  Dispatcher dispatcher(ranks, {.task = task_of_grid(plan), .describe = [&] { return describe_grid(plan); }});
   Work work(cells, bounds);
-  run_crew(jobs, [&](bool main) {
+  const auto run_cells = [&](bool main) {
     while (const auto number = work.next(main)) {
-      const std::uint64_t seed = bounds.seeds.first + *number / cells.size();
-      if (auto sample = run_cell(cells[*number % cells.size()].scenario, seed, measures, judged, work, main))
-        work.done(*number, *std::move(sample));
+      auto sample = run_cell(plan, {.number = *number, .wanted = [&] { return work.wanted(main); }});
+      if (sample) work.done(*number, *std::move(sample));
     }
-  });
+  };
+  dispatcher.share(work, [&] { run_crew(jobs, run_cells); });
   return work.result();
+}
+
+Result<Task> grid_task(const Value& description, const Registry& registry) {
+  GridPlan plan{.first_seed = number_at(description, "first_seed"),
+                .measures = tree::flag(description, "measures"),
+                .judged = tree::flag(description, "judged")};
+  std::vector<std::shared_ptr<const void>> owned;
+  for (const Value& document : tree::items(description, "cells")) {
+    const auto scenario = scenario_from_lead(document, registry);
+    if (!scenario) return scenario.error();
+    plan.scenarios.push_back(scenario->get());
+    owned.push_back(*scenario);
+  }
+  Task task = task_of_grid(plan);
+  task.owned = std::move(owned);
+  return task;
 }
 
 }  // namespace sim::cli

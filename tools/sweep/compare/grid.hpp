@@ -6,11 +6,14 @@
 #include <string>
 #include <vector>
 
+#include "sim/scenario/registry.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/sweep/sweep.hpp"
 
 namespace sim::cli {
+
+struct Task;
 
 /// One combination of settings.
 struct Cell {
@@ -65,5 +68,9 @@ struct GridTally {
 /// Runs each seed in each cell. A run goes on after a violation, so that its figures can be compared. `measures` and
 /// `judged`: also collect figures that make runs slower (figures_in). `bounds.stop_after` is ignored.
 GridTally run_grid(const std::vector<Cell>& cells, const SweepBounds& bounds, unsigned jobs, bool measures, bool judged);
+/// The same with the help of other ranks. They make their task with grid_task().
+GridTally run_grid(const std::vector<Cell>& cells, const SweepBounds& bounds, unsigned jobs, bool measures, bool judged,
+                   Ranks& ranks);
+Result<Task> grid_task(const Value& description, const Registry& registry);
 
 }  // namespace sim::cli

@@ -3,6 +3,8 @@
 #include <mpi.h>
 
 #include <array>
+#include <cassert>
+#include <climits>
 
 namespace sim::cli {
 
@@ -12,7 +14,8 @@ class MpiWire final : public Wire {
  public:
   MpiWire() {
     int provided = 0;
-    MPI_Init_thread(nullptr, nullptr, MPI_THREAD_FUNNELED, &provided);
+    MPI_Init_thread(nullptr, nullptr, MPI_THREAD_SERIALIZED, &provided);
+    assert(provided >= MPI_THREAD_SERIALIZED);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank_);
     MPI_Comm_size(MPI_COMM_WORLD, &size_);
   }
@@ -39,6 +42,7 @@ class MpiWire final : public Wire {
   }
 
   void send(int to, std::string_view text) override {
+    assert(text.size() <= INT_MAX);
     MPI_Send(text.data(), static_cast<int>(text.size()), MPI_CHAR, to, 0, MPI_COMM_WORLD);
   }
 

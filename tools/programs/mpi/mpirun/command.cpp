@@ -4,12 +4,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
 #include <cstdio>
+#include <map>
 #include <mutex>
 
 #include "protocols/compute/mpi/node.hpp"
 #include "sim/check/spec.hpp"
+#include "sim/core/tree.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/run.hpp"
 #include "tools/host/files/bundle.hpp"
@@ -25,6 +26,10 @@
 #include "tools/programs/mpi/mpirun/trial.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/crew.hpp"
+#include "tools/sweep/in_order.hpp"
+#include "tools/sweep/letters.hpp"
+#include "tools/sweep/roles.hpp"
+#include "tools/sweep/seed_task.hpp"
 
 namespace sim::cli {
 
@@ -61,12 +66,25 @@ class Launcher {
         seeds_(seeds),
         ranks_(scenario.systems.front().members.size()) {}
 
-  Exit run() {
+  Exit run(Ranks& machines) {
     const Trial first = try_seed(scenario_, seeds_.first, !options_.json, true);
     if (first.exit != Exit::ok || seeds_.size() == 1) return conclude(first);
-    const std::optional<Trial> failed = first_failure_after(first);
+    const std::optional<Trial> failed = first_failure_after(first, machines);
     tried_ = (failed ? failed->report.seed : seeds_.last) - seeds_.first + 1;
     return conclude(failed ? *failed : first);
+  }
+
+  /// The task for the seeds after the first, which has printed `first_output`.
+  Task later_seeds(std::vector<std::string> first_output) {
+    first_output_ = std::move(first_output);
+    const auto control = [this] {
+      const Trial trial = try_seed(scenario_, seeds_.first, false, false);
+      return digest_of(std::pair(trial.report.digest, compares_outputs() ? trial.output : std::vector<std::string>()));
+    };
+    return {
+        .run = [this](const Ticket& ticket) { return try_later_seed(ticket); },
+        .control = control,
+        .max_threads = static_cast<unsigned>(std::clamp<std::uint64_t>(protocols::mpi::kMostRanks / ranks_, 1, seeds_.size() - 1))};
   }
 
  private:
@@ -75,31 +93,62 @@ class Launcher {
     return has_it({.program = options_.program}) || std::any_of(options_.parts.begin(), options_.parts.end(), has_it);
   }
 
-  // Files are real, so two runs of a program that writes one would meet there.
-  unsigned jobs() {
-    const std::uint64_t most = std::min<std::uint64_t>(seeds_.size() - 1, protocols::mpi::kMostRanks / ranks_);
-    const auto jobs = static_cast<unsigned>(std::min<std::uint64_t>(options_.jobs > 0 ? options_.jobs : default_jobs(), most));
-    for_files_ = jobs > 1 && options_.jobs == 0 && any_program(&mpi::Binary::opens_files);
-    return for_files_ ? 1 : jobs;
+  bool compares_outputs() const {
+    return std::find(options_.ignored.begin(), options_.ignored.end(), mpi::kOutputClaim) == options_.ignored.end();
+  }
+
+  std::uint64_t later_seed(std::uint64_t number) const { return seeds_.first + 1 + number; }
+
+  /// A trial that fails stays in `failures_`.
+  Value try_later_seed(const Ticket& ticket) {
+    Trial trial = try_seed(scenario_, later_seed(ticket.number), false, ticket.main);
+    const bool differs = trial.exit == Exit::ok && compares_outputs() && trial.output != first_output_;
+    if (differs) compare(trial, ticket.main);
+    const bool failed = trial.exit != Exit::ok;
+    Value::Map out{{kEndsJob, failed},
+                   {"output_differs", differs},
+                   {"caveats", caveats_value(trial.program_caveats)},
+                   {"claim", trial.claim},
+                   {"message", trial.message}};
+    const std::lock_guard lock(mutex_);
+    if (failed) failures_.emplace(ticket.number, std::move(trial));
+    return out;
   }
 
   /// That of the lowest seed, however many run at a time.
-  std::optional<Trial> first_failure_after(const Trial& first) {
-    const bool compares = std::find(options_.ignored.begin(), options_.ignored.end(), mpi::kOutputClaim) == options_.ignored.end();
-    std::atomic<std::uint64_t> next = seeds_.first + 1;
-    std::optional<Trial> failed;
-    std::mutex mutex;
-    run_crew(jobs(), [&](bool main) {
-      for (std::uint64_t seed = next++; seed <= seeds_.last; seed = next++) {
-        Trial trial = try_seed(scenario_, seed, false, main);
-        if (trial.exit == Exit::ok && compares && trial.output != first.output) compare(trial, main);
-        const std::lock_guard lock(mutex);
-        program_caveats_.add(trial.program_caveats);
-        if (trial.exit != Exit::ok && (!failed || seed < failed->report.seed)) failed = std::move(trial);
-        if (failed) next = seeds_.last + 1;
-      }
-    });
-    return failed;
+  std::optional<Trial> first_failure_after(const Trial& first, Ranks& machines) {
+    const auto describe = [&] {
+      return Value::Map{{"scenario", scenario_.source},
+                        {"first_seed", number_value(seeds_.first)},
+                        {"last_seed", number_value(seeds_.last)},
+                        {"first_output", texts_value(first.output)}};
+    };
+    const Job job{.task = later_seeds(first.output), .describe = describe};
+    const unsigned threads = std::min(options_.jobs > 0 ? options_.jobs : default_jobs(), job.task.max_threads);
+    // Files are real, so two runs of a program that writes one would meet there.
+    for_files_ = (threads > 1 || machines.size() > 1) && options_.jobs == 0 && any_program(&mpi::Binary::opens_files);
+    if (for_files_) warn_of_idle_workers(machines);
+    std::optional<std::pair<std::uint64_t, Value>> failed;
+    const auto read = [&](std::uint64_t number, const Value& result) {
+      program_caveats_.add(caveats_at(result, "caveats"));
+      times_differ_ = times_differ_ || tree::flag(result, "output_differs");
+      if (tree::flag(result, kEndsJob)) failed.emplace(number, result);
+      return !failed;
+    };
+    run_in_order(job, seeds_.size() - 1, for_files_ ? 1 : threads, for_files_ ? nullptr : &machines, read);
+    if (!failed) return std::nullopt;
+    return failed_trial(failed->first, failed->second);
+  }
+
+  /// If a worker has found it, it runs again here, for the report and the bundle.
+  Trial failed_trial(std::uint64_t number, const Value& result) {
+    if (!failures_.contains(number)) try_later_seed({.number = number, .main = true});
+    if (failures_.contains(number)) return failures_.at(number);
+    Trial trial = try_seed(scenario_, later_seed(number), false, true);
+    trial.exit = Exit::nondeterministic;
+    trial.claim = tree::text(result, "claim");
+    trial.message = "this seed fails only in another process of the sweep; " + tree::text(result, "message");
+    return trial;
   }
 
   /// `main`: in the thread that may use the terminal.
@@ -216,7 +265,7 @@ class Launcher {
       std::fputs(visible(caveats_text(caveats_of(trial))).c_str(), stderr);
       const std::string seeds =
           tried_ == 1 ? "; --seeds 1..100 tries other schedules" : fmt::format(" with {} seeds", grouped(tried_));
-      return complain("verdict    every claim holds" + seeds + (baseline_ ? "; only the times in the output differ" : "") +
+      return complain("verdict    every claim holds" + seeds + (times_differ_ ? "; only the times in the output differ" : "") +
                       (for_files_ ? "; one at a time, since the program opens files (see --jobs)" : ""));
     }
     const char* label = trial.exit == Exit::violated ? "violation " : trial.exit == Exit::usage ? "refused   " : "undecided ";
@@ -288,21 +337,43 @@ class Launcher {
   std::optional<Scenario> counted_;
   std::optional<Trial> baseline_;  // the first seed of `counted_`
   std::once_flag baseline_made_;
+  std::vector<std::string> first_output_;
+  std::mutex mutex_;
+  std::map<std::uint64_t, Trial> failures_;  // by the number of a ticket
+  bool times_differ_ = false;
   check::Caveats program_caveats_;  // of the seeds after the first
   bool for_files_ = false;          // the seeds have run one at a time
   bool in_line_ = false;
   bool unwritten_ = false;
 };
 
-}  // namespace
+Result<Task> mpi_task(const MpirunOptions& options, const Registry& registry, const Value& description) {
+  const auto scenario = scenario_from_lead(tree::at(description, "scenario"), registry);
+  if (!scenario) return scenario.error();
+  const explore::SeedRange seeds{.first = number_at(description, "first_seed"), .last = number_at(description, "last_seed")};
+  const auto launcher = std::make_shared<Launcher>(options, registry, **scenario, seeds);
+  Task task = launcher->later_seeds(texts_at(description, "first_output"));
+  task.owned = {*scenario, launcher};
+  return task;
+}
 
-Exit run_mpi_program(const MpirunOptions& options, const Registry& registry) {
+/// `machines` are the ranks of a real mpirun, and not those of the simulated job.
+Exit lead_mpi_program(const MpirunOptions& options, const Registry& registry, Ranks& machines) {
   const auto seeds = options.seeds.empty() ? explore::SeedRange{options.seed, options.seed} : seeds_in("--seeds", options.seeds);
   const auto scenario = seeds ? mpi::scenario_of(options, registry) : std::nullopt;
   if (!scenario || !all_writable({options.bundle, options.out})) return Exit::usage;
   const std::string why = options.out.empty() ? "" : write_document(options.out, scenario->source.to_json() + "\n");
   if (!why.empty()) return complain(fmt::format("{}: cannot write it: {}", options.out, why)), Exit::usage;
-  return Launcher(options, registry, *scenario, *seeds).run();
+  return Launcher(options, registry, *scenario, *seeds).run(machines);
+}
+
+}  // namespace
+
+Exit run_mpi_program(const MpirunOptions& options, const Registry& registry) {
+  return play_role({.lead = [&](Ranks& machines) { return lead_mpi_program(options, registry, machines); },
+                    .make_task = [&](const Value& description) { return mpi_task(options, registry, description); },
+                    .threads = options.jobs,
+                    .sweeps = !options.seeds.empty()});
 }
 
 }  // namespace sim::cli

@@ -105,6 +105,7 @@ Result<Binary> Binary::open(const std::string& name) {
   out.add_names(symbols->linked, 0);
   out.uninstrumented_ = uninstrumented_files(*symbols);
   out.reads_input_ = symbols->reads_input();
+  out.opens_files_ = symbols->opens_files();
   return out;
 }
 

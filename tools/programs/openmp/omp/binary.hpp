@@ -25,6 +25,7 @@ class Binary {
   const std::string& path() const { return path_; }
   /// Whether it calls a function that reads standard input.
   bool reads_input() const { return reads_input_; }
+  bool opens_files() const { return opens_files_; }
   /// The run that is being read has this instrumented library under this number.
   void set_library(std::uint64_t number, const std::string& path);
   /// The static variable at this address, or "".
@@ -57,6 +58,7 @@ class Binary {
   std::map<std::uint64_t, std::string> libraries_;
   std::map<std::uint64_t, Symbol> functions_;  ///< of libraries
   bool reads_input_ = false;
+  bool opens_files_ = false;
   std::map<std::uint64_t, Symbol> symbols_;
   std::map<std::uint64_t, cli::SourcePlace> places_;
   std::map<std::pair<std::uint64_t, std::uint64_t>, std::string> locals_;  ///< by an address of code, and an offset

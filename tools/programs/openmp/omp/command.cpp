@@ -11,13 +11,17 @@
 #include "sim/core/digest.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
+#include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/programs/openmp/omp/execution.hpp"
 #include "tools/programs/openmp/omp/outputs.hpp"
 #include "tools/programs/openmp/omp/report.hpp"
 #include "tools/programs/openmp/omp/setup.hpp"
 #include "tools/sweep/bounds.hpp"
+#include "tools/sweep/in_order.hpp"
+#include "tools/sweep/roles.hpp"
 
 namespace sim::cli {
 
@@ -49,8 +53,7 @@ std::string command_of(const OmpOptions& options, const omp::Outcome& run) {
 }
 
 /// Empty: the program cannot run here (reported on stderr).
-std::optional<omp::Outcome> run_seed(const OmpOptions& options, omp::Binary& binary, const omp::Setup& setup, std::uint64_t seed) {
-  auto run = omp::run(binary, setup, seed);
+std::optional<omp::Outcome> if_supported(const OmpOptions& options, Result<omp::Outcome> run) {
   if (run && !(run->finding && run->finding->kind == "unsupported")) return *std::move(run);
   complain(fmt::format("{}: {}", options.program, run ? run->finding->text : run.error().what));
   return std::nullopt;
@@ -134,7 +137,7 @@ std::string more_findings_text(std::size_t count) {
 Exit run_one(const OmpOptions& options, omp::Binary& binary, const omp::Setup& setup) {
   const auto run = [&] {
     const Waiting waiting("running " + options.program);
-    return run_seed(options, binary, setup, options.seed);
+    return if_supported(options, omp::run(binary, setup, options.seed));
   }();
   if (!run) return Exit::usage;
   note_unused_cores(setup, run->threads.size());
@@ -236,24 +239,32 @@ class Tally {
   std::map<std::size_t, std::set<double>> speed_ups_;
 };
 
-Exit run_many(const OmpOptions& options, omp::Binary& binary, const omp::Setup& setup, const explore::SeedRange& seeds) {
+Exit run_many(const OmpOptions& options, omp::Binary& binary, const omp::Setup& setup, const explore::SeedRange& seeds,
+              Ranks& ranks) {
   Tally tally;
   Unchecked unchecked;
   omp::Outputs outputs(binary, setup);
   Value::List runs;
-  {
-    Progress progress;
-    for (std::uint64_t done = 0; done < seeds.size(); ++done) {
-      progress.show(static_cast<double>(done), static_cast<double>(seeds.size()), done, "seeds");
-      auto run = run_seed(options, binary, setup, seeds.first + done);
-      if (!run) return Exit::usage;
-      if (!options.outputs_may_differ) outputs.judge(*run);
-      unchecked.add(*run);
-      tally.add(options, *run);
-      if (options.json) runs.push_back(omp::run_json(*run, binary));
-      if (run->has("endless")) break;  // each further seed might take as long
-    }
-  }
+  bool supported = true;
+  std::optional<Progress> progress(std::in_place);
+  const auto read = [&](std::uint64_t number, const Value& record) {
+    auto run = if_supported(options, omp::outcome_of_record(binary, setup, record));
+    supported = run.has_value();
+    if (!supported) return false;
+    if (!options.outputs_may_differ) outputs.judge(*run);
+    unchecked.add(*run);
+    tally.add(options, *run);
+    if (options.json) runs.push_back(omp::run_json(*run, binary));
+    progress->show(static_cast<double>(number + 1), static_cast<double>(seeds.size()), number + 1, "seeds");
+    return !run->has("endless");  // each further seed might take as long
+  };
+  const bool one_at_a_time = options.jobs == 0 && binary.opens_files();
+  if (one_at_a_time) warn_of_idle_workers(ranks);
+  const Value order = omp::execution_order(options.program, setup, seeds.first);
+  const Job job{.task = omp::execution_task(order), .describe = [&] { return Value(order); }};
+  run_in_order(job, seeds.size(), std::max(options.jobs, 1U), one_at_a_time ? nullptr : &ranks, read);
+  progress.reset();
+  if (!supported) return Exit::usage;
   note_unused_cores(setup, tally.threads());
   unchecked.note_unused_suppressions(options);
   const check::Caveats caveats = unchecked.caveats(binary);
@@ -265,9 +276,7 @@ Exit run_many(const OmpOptions& options, omp::Binary& binary, const omp::Setup& 
   return exit_with(caveats, tally.failed() ? Exit::violated : Exit::ok);
 }
 
-}  // namespace
-
-Exit run_openmp(const OmpOptions& options) {
+Exit lead_openmp(const OmpOptions& options, Ranks& ranks) {
   const auto seeds = options.seeds.empty() ? explore::SeedRange{} : seeds_in("--seeds", options.seeds);
   if (!seeds || !all_writable({options.trace})) return Exit::usage;
   if (options.trace == "-") {
@@ -280,9 +289,19 @@ Exit run_openmp(const OmpOptions& options) {
     return Exit::usage;
   }
   omp::Binary binary = *std::move(opened);
+  allow_program(options.program);
   const auto setup = omp_setup(options, binary);
   if (!setup) return Exit::usage;
-  return options.seeds.empty() ? run_one(options, binary, *setup) : run_many(options, binary, *setup, *seeds);
+  return options.seeds.empty() ? run_one(options, binary, *setup) : run_many(options, binary, *setup, *seeds, ranks);
+}
+
+}  // namespace
+
+Exit run_openmp(const OmpOptions& options) {
+  return play_role({.lead = [&](Ranks& ranks) { return lead_openmp(options, ranks); },
+                    .make_task = omp::execution_task,
+                    .threads = std::max(options.jobs, 1U),
+                    .sweeps = !options.seeds.empty()});
 }
 
 }  // namespace sim::cli

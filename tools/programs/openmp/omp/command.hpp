@@ -30,6 +30,7 @@ struct OmpOptions {
   std::vector<std::string> suppress;
   bool first_race = false;
   bool outputs_may_differ = false;
+  unsigned jobs = 0;  ///< how many seeds run at a time; 0: it was not given
 };
 
 extern "C" Exit run_openmp(const OmpOptions& options);

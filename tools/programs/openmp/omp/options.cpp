@@ -24,6 +24,10 @@ void add_omp(CLI::App& app, const std::string& program, Action& chosen) {
                           ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX}))
                           ->type_name("N");
   CLI::Option* seeds = text("--seeds", options->seeds, "A..B", "Run these seeds, and group what they find")->excludes(seed);
+  command->add_option("--jobs,-j", options->jobs, "How many seeds run at a time, on each rank under mpirun. Default: 1")
+      ->check(CLI::Range(1U, 1024U))
+      ->type_name("N")
+      ->needs(seeds);
   text("--runtime", options->runtime, "NAME", "Whose rules make the chunks of a loop")->check(CLI::IsMember({"libgomp", "llvm"}));
   text("--schedule", options->schedule, "KIND[,CHUNK]", "For loops with schedule(runtime). Default: OMP_SCHEDULE");
   command

@@ -3,33 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <csignal>
-#include <cstdlib>
-#include <fstream>
+#include <sstream>
 
-#include "tools/host/os/child.hpp"
+#include "sim/core/tree.hpp"
+#include "tools/programs/openmp/omp/execution.hpp"
 #include "tools/programs/openmp/omp/log_reader.hpp"
+#include "tools/sweep/letters.hpp"
 
 namespace sim::programs::openmp {
 
 namespace {
-
-/// By turns, so that any ten seeds in a row try them all. Some races need more threads than a loop has pairs of iterations.
-constexpr std::array<std::uint32_t, 10> kTeams{256, 4, 2, 8, 3, 16, 5, 7, 64, 12};
-
-std::string settings_text(const Setup& setup, const Outcome& of, const std::string& log) {
-  std::string out =
-      fmt::format("{} {} {} {} {} {} {} {} {}", of.seed, of.team, setup.llvm ? 1 : 0, setup.access_cost.ns, setup.block_cost.ns,
-                  setup.chunk_cost.ns, setup.states ? kMostStates : 0, setup.chunks ? kMostChunks : 0, setup.speeds.size());
-  for (const auto& [thread, speed] : setup.speeds) out += fmt::format(" {} {}", thread, speed.billionths / 1000);
-  return out + " " + log;
-}
-
-std::string mode_text(const Setup& setup) {
-  return fmt::format("{} {} {}", setup.first_race ? "" : "past-races", setup.suppressions.empty() ? "" : "every-place",
-                     setup.counted_clock ? "counted-clock" : "");
-}
 
 /// One race for each pair of lines and each variable. One without a name is left out if its lines also race on a variable, as
 /// those do that append to a string: its characters are on the heap.
@@ -92,39 +75,25 @@ Outcome::Thread Outcome::all() const {
   return sum;
 }
 
-Result<Outcome> run(Binary& binary, const Setup& setup, std::uint64_t seed) {
-  const cli::lab::TemporaryFolder folder;
-  if (folder.path().empty()) return Error{"", "there is no room for temporary files"};
+Result<Outcome> outcome_of_record(Binary& binary, const Setup& setup, const Value& record) {
+  if (tree::has(record, "error")) return Error{"", tree::text(record, "error")};
   Outcome out;
-  out.seed = seed;
-  out.team = setup.threads != 0 ? setup.threads : kTeams[seed % kTeams.size()];
-  const std::string log_path = (folder.path() / "log").string();
-  setenv("FAULTLINE_OMP", settings_text(setup, out, log_path).c_str(), 1);
-  setenv("FAULTLINE_OMP_MODE", mode_text(setup).c_str(), 1);
-  std::vector<std::string> command{binary.path()};
-  command.insert(command.end(), setup.arguments.begin(), setup.arguments.end());
-  // Limits add a second. Most of the address space is for the stacks of threads.
-  const cli::lab::Limits limits{
-      .seconds = static_cast<double>(setup.cpu_limit.ns - 1) / 1e9, .memory = 16'000'000'000, .file_size = 256'000'000};
-  cli::lab::Ended ended = cli::lab::run_child(command, ".", setup.input, limits);
-  unsetenv("FAULTLINE_OMP");
-  unsetenv("FAULTLINE_OMP_MODE");
-  std::ifstream log(log_path);
-  std::string line;
-  if (!std::getline(log, line) || line != "faultline-omp 1")
-    return Error{"",
-                 fmt::format("it {} before it reached this Faultline's runtime. Build it again\n{}", ended.words(), ended.errors)};
+  out.seed = cli::number_at(record, "seed");
+  out.team = static_cast<std::uint32_t>(tree::integer(record, "team"));
+  std::istringstream log(tree::text(record, "log"));
   std::vector<Finding> found = distinct(read_log(log, binary, setup, out));
   const bool stopped = !found.empty() && (found.back().kind != "data-race" || setup.first_race);
   for (Finding& it : found) add_unless_suppressed(std::move(it), setup, out);
-  if (!stopped && !ended.ok())
-    out.add({.kind = ended.too_long || ended.signal == SIGXFSZ ? "endless"
-                     : ended.signal != 0                       ? "crash"
-                                                               : "exit",
-             .text = "the program " + ended.words()});
-  out.output = std::move(ended.out);
-  out.errors = std::move(ended.errors);
+  if (!stopped && tree::has(record, "failure"))
+    out.add({.kind = tree::text(record, "failure/kind"), .text = tree::text(record, "failure/text")});
+  out.output = tree::text(record, "output");
+  out.errors = tree::text(record, "errors");
   return out;
+}
+
+Result<Outcome> run(Binary& binary, const Setup& setup, std::uint64_t seed) {
+  const Value order = execution_order(binary.path(), setup, seed);
+  return outcome_of_record(binary, setup, execution_task(order).run({.number = 0}));
 }
 
 }  // namespace sim::programs::openmp

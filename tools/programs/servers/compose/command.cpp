@@ -18,6 +18,8 @@
 #include "tools/programs/servers/compose/plan.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/command.hpp"
+#include "tools/sweep/roles.hpp"
+#include "tools/sweep/seed_task.hpp"
 
 namespace sim::cli {
 
@@ -92,9 +94,7 @@ Exit try_without_faults(SweepOptions sweep, std::uint64_t seed, const Registry& 
   return why.empty() ? exit_of(report) : Exit::usage;
 }
 
-}  // namespace
-
-Exit test_compose(const TestOptions& options, const Registry& registry) {
+Exit lead_test(const TestOptions& options, const Registry& registry, Ranks& ranks) {
   const auto seeds = seeds_in("--seeds", options.sweep.seeds);
   const auto files = read_files(options.files.empty() ? usual_files() : options.files);
   if (!seeds || !files) return Exit::usage;
@@ -114,7 +114,15 @@ Exit test_compose(const TestOptions& options, const Registry& registry) {
     return Exit::ok;
   }
   const Exit calm = try_without_faults(sweep, seeds->first, registry);
-  return calm == Exit::ok ? sweep_seeds(sweep, registry) : calm;
+  return calm == Exit::ok ? lead_sweep(sweep, registry, ranks) : calm;
+}
+
+}  // namespace
+
+Exit test_compose(const TestOptions& options, const Registry& registry) {
+  return play_role({.lead = [&](Ranks& ranks) { return lead_test(options, registry, ranks); },
+                    .make_task = seed_task_maker(registry),
+                    .threads = options.sweep.jobs});
 }
 
 }  // namespace sim::cli

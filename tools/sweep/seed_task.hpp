@@ -1,0 +1,29 @@
+// The task of a sweep over the seeds of a scenario, whatever its nodes are. The number of a run is its seed.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "sim/scenario/registry.hpp"
+#include "sim/shrink/outcome.hpp"
+#include "tools/sweep/job.hpp"
+
+namespace sim::cli {
+
+/// Empty: it is no longer wanted.
+std::optional<explore::Outcome> outcome_of_seed(const Scenario& scenario, const std::vector<explore::ClaimName>& claims,
+                                                const Ticket& ticket);
+/// For Task::control.
+std::uint64_t digest_of_seed(const Scenario& scenario, std::uint64_t seed);
+
+/// The scenario must outlive these two.
+Job seed_job(const Scenario& scenario, std::uint64_t first_seed);
+Task seed_task(const Scenario& scenario, const Value& description);
+
+/// For a worker: the scenario of a document that rank 0 has loaded.
+Result<std::shared_ptr<const Scenario>> scenario_from_lead(const Value& document, const Registry& registry);
+/// The same for a seed_job(). If there is a `path`, the report of a crash names the scenario by it and by `sets`.
+TaskMaker seed_task_maker(const Registry& registry, const std::string& path = {}, const std::vector<std::string>& sets = {});
+
+}  // namespace sim::cli
