@@ -42,6 +42,7 @@ int main(void) {
 END
 printf '#include <stdio.h>\nint main(void) { return fopen("data", "w") == NULL; }\n' >opens.c
 export WORD=1
+export TMPDIR="$scratch" # the far ranks have one too, and the probe takes time for each variable
 exits 0 "$SIMULATE" cc probe.c -o mpi-probe
 exits 0 "$SIMULATE" cc "$FAULTLINE_SOURCE_DIR/examples/mpi/race.c" -o race
 exits 0 "$SIMULATE" cc -fopenmp probe.c -o omp-probe
