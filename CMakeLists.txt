@@ -44,6 +44,8 @@ faultline_library(sim_script FOLDER sim/script SEES sim/core sim/disk sim/node)
 faultline_library(sim_check FOLDER sim/check SEES sim/core sim/node)
 faultline_library(sim_consistency FOLDER sim/consistency HEADERS judge SEES sim/core sim/check)
 faultline_library(sim_engine FOLDER sim/engine FAST SEES sim/core sim/node sim/net sim/disk sim/trace)
+# In a larger unit, g++ reaches its limit of growth before it has inlined the path of an event.
+set_source_files_properties(sim/engine/world_step.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 faultline_library(sim_fault FOLDER sim/fault SEES sim/core sim/node sim/net sim/disk sim/trace sim/engine)
 set(engine sim/core sim/node sim/net sim/disk sim/trace sim/check sim/consistency sim/engine sim/fault)
 # The only one that includes nlohmann-json, which does not throw where exceptions are off.

@@ -147,7 +147,7 @@ std::int64_t normal(std::uint64_t bits) {
 
 }  // namespace fixed
 
-Duration exponential(Rng& rng, Duration mean) {
+[[gnu::flatten]] Duration exponential(Rng& rng, Duration mean) {
   assert(mean.ns >= 0);
   constexpr std::uint64_t ln2 = 2977044472;  // in 32 fractional bits
   const std::uint64_t logs = fixed::negative_log2(rng.next());

@@ -7,7 +7,7 @@ namespace sim {
 
 namespace {
 
-void meter(Topology& topology, NodeId from, NodeId to, MessageSize& size) {
+[[gnu::noinline]] void meter(Topology& topology, NodeId from, NodeId to, MessageSize& size) {
   const Distance distance = topology.network().distance(topology[from].host, topology[to].host);
   if (distance < Distance::region) return;
   host::Usage& usage = topology.change(topology[from].host).usage;
@@ -51,7 +51,8 @@ void Transport::send_troubled(Stage& stage, NodeId from, NodeId to, std::uint64_
   transmit(stage, from, to, number, std::move(what), cause);
 }
 
-void Transport::transmit(Stage& stage, NodeId from, NodeId to, std::uint64_t number, Payload&& what, EventId cause) {
+[[gnu::flatten]] void Transport::transmit(Stage& stage, NodeId from, NodeId to, std::uint64_t number, Payload&& what,
+                                          EventId cause) {
   Network& network = stage.topology.network();
   const std::uint64_t draw =
       network.draws_by_time() ? mix(static_cast<std::uint64_t>(stage.now.ns), what.type().name_digest) : number;

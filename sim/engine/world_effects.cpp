@@ -1,4 +1,4 @@
-// Applies the effects that a handler recorded: messages, timers, writes, work.
+// Applies the effects that a handler recorded: writes, work, and what it tells observers.
 #include <algorithm>
 #include <utility>
 
@@ -17,26 +17,9 @@ std::uint64_t throttled_speed(const Host& host) {
 
 }  // namespace
 
-void World::apply_effects(NodeId id, NodeSlot& s) {
-  for (Effect& effect : effects_) {
-    switch (effect.kind) {
-      case EffectKind::send:
-        if (s.disk.synced() < s.disk.written()) {
-          s.held.push_back({s.disk.written(), effect.to, last().event, std::move(effect.what)});
-          break;
-        }
-        [[fallthrough]];
-      case EffectKind::send_at_once: transport_.send(stage_, id, s, effect.to, std::move(effect.what), last().event); break;
-      case EffectKind::set_timer: set_timer(id, s, effect.what, effect.after, last().event); break;
-      case EffectKind::cancel_timer: s.timers.cancel(effect.what); break;
-      default: apply_rare(id, effect);
-    }
-  }
-  effects_.clear();
-}
-
-[[gnu::noinline]] void World::apply_rare(NodeId id, const Effect& effect) {
+void World::apply_rare(NodeId id, const Effect& effect) {
   switch (effect.kind) {
+    case EffectKind::cancel_timer: change(id).timers.cancel(effect.what); break;
     case EffectKind::observe:
       stage_.observers.observe({now(), id, last().event, effect.what});
       stage_.record(RecordKind::observe, id, id, &effect.what);
@@ -53,15 +36,6 @@ void World::apply_effects(NodeId id, NodeSlot& s) {
     case EffectKind::use_memory: use_memory(stage_, id, effect.what.as<Memory>()->bytes); break;
     default: break;
   }
-}
-
-void World::set_timer(NodeId id, NodeSlot& s, const Payload& what, Duration after, EventId cause) {
-  const std::optional<TimerTable::Entry> entry = s.timers.set(what, now() + s.clock.true_length(after), cause);
-  if (!entry) return;
-  stage_.queue.push(entry->at, {.detail = EventDetail::Timer{entry->place, entry->generation},
-                                .to = id,
-                                .incarnation = s.incarnation,
-                                .kind = EventKind::timer});
 }
 
 // ---- work -----------------------------------------------------------------------------------------------------------

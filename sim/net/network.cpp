@@ -135,8 +135,8 @@ bool Network::disturbed(NodeId from, NodeId to) const {
          std::any_of(disturbances_.begin(), disturbances_.end(), [&](const auto& d) { return hits(d.second, a, b); });
 }
 
-Time Network::arrival(const Link& link, std::uint64_t bytes_per_second, NodeId from, NodeId to, Time now, Duration latency,
-                      MessageSize& size) {
+[[gnu::noinline]] Time Network::arrival(const Link& link, std::uint64_t bytes_per_second, NodeId from, NodeId to, Time now,
+                                        Duration latency, MessageSize& size) {
   if (!has_wires_ || (bytes_per_second == 0 && !link.fifo)) return now + latency;
   Wire& w = wires_(index(host_of(from)), index(host_of(to)));
   Time leaves = now;
@@ -203,7 +203,7 @@ bool Network::blocked(NodeId from, NodeId to) const {
   return now.cut || now.clog;
 }
 
-Route Network::route(NodeId from, NodeId to, std::uint64_t n, Time now, MessageSize& size) {
+[[gnu::flatten]] Route Network::route(NodeId from, NodeId to, std::uint64_t n, Time now, MessageSize& size) {
   const Link& link = this->link(from, to);
   const Trouble trouble = this->trouble(link, from, to, now);
   if (trouble.cut) return {.fate = Fate::cut};

@@ -8,7 +8,10 @@ namespace {
 
 std::string text(std::uint64_t n) { return std::to_string(n); }
 
-const sim::CowLog<Entry>& log_of(const Cluster& cluster, sim::NodeId id) { return cluster.log<Entry>(id, Node::kLog); }
+// Inlined, the name of the log is compared as a constant.
+[[gnu::flatten]] const sim::CowLog<Entry>& log_of(const Cluster& cluster, sim::NodeId id) {
+  return cluster.log<Entry>(id, Node::kLog);
+}
 
 // The term of the entry at i. The entry is in the log, or is the snapshot's last.
 std::uint64_t term_at(const Node& node, const sim::CowLog<Entry>& log, std::uint64_t i) {

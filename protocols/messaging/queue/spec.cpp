@@ -21,20 +21,25 @@ std::string_view role_of_consumer(const Consumer& consumer) {
 
 void add_claims(Spec<Node>& s) {
   s.conformance("long-polls-end-well", "a long poll gets no error if too many messages are in flight");
-  s.always("servers-agree", "the same happens to each message at every server, in the same order", ServersAgree{});
+  s.always("servers-agree", "the same happens to each message at every server, in the same order", ServersAgree{},
+           sim::check::when_told());
   s.always("names-leader", "a server that does not lead sends clients to the leader, as far as it knows one",
            log::names_leader<Node, Answer>, sim::check::when_told());
   s.always("one-fate", "each message is delayed, visible, leased, deleted, dead-lettered or expired, and the sum is what was sent",
-           OneFate{});
+           OneFate{}, sim::check::when_told());
   s.always("leases-last",
            "nobody receives a message while the visibility timeout of another consumer runs, and no consumer is told a longer one",
            LeasesLast{});
-  s.conformance("receives-bounded", "no message is received more than max_receive_count times", ReceivesBounded{});
-  s.always("owner-deletes", "a message is deleted only if the consumer that received it last asks for it", OwnerDeletes{});
+  s.conformance("receives-bounded", "no message is received more than max_receive_count times", ReceivesBounded{},
+                sim::check::when_told());
+  s.always("owner-deletes", "a message is deleted only if the consumer that received it last asks for it", OwnerDeletes{},
+           sim::check::when_told());
   s.always("confirmed-is-kept", "a message that a producer was told about is in the queue, with the same content",
-           ConfirmedIsKept{});
-  s.always("groups-in-order", "FIFO: a group's messages are received in order, by one consumer at a time", GroupsInOrder{});
-  s.always("no-duplicates", "FIFO: a message that is sent again within the deduplication interval is stored once", NoDuplicates{});
+           ConfirmedIsKept{}, sim::check::when_told());
+  s.always("groups-in-order", "FIFO: a group's messages are received in order, by one consumer at a time", GroupsInOrder{},
+           sim::check::when_told());
+  s.always("no-duplicates", "FIFO: a message that is sent again within the deduplication interval is stored once", NoDuplicates{},
+           sim::check::when_told());
   s.always("nobody-waits-in-vain",
            "no consumer waits at the leader while there is a message for it, or at a server that no longer leads",
            NobodyWaitsInVain{});
@@ -43,14 +48,15 @@ void add_claims(Spec<Node>& s) {
                 LongPollsLast{});
   s.conformance("on-time", "delays, visibility timeouts and retention periods end on time, also if nothing else happens", OnTime{});
   s.always("consumers-told-true", "a consumer is told the content, the age and the number of receives of a message as they are",
-           ConsumersToldTrue{});
+           ConsumersToldTrue{}, sim::check::when_told());
   s.conformance("limits-hold", "a consumer gets no more messages than it wants, and no more than max_in_flight are in flight");
   s.always("owner-extends", "only the consumer that received a message last changes its visibility timeout, to what it asked for",
-           OwnerExtends{});
+           OwnerExtends{}, sim::check::when_told());
   s.always("each-is-changed",
            "each message of a request gets its new visibility timeout, also if its consumer has lost another one", EachIsChanged{},
            sim::check::when_told());
-  s.always("removed-is-gone", "a message whose consumer was told that it is deleted is no longer in the queue", RemovedIsGone{});
+  s.always("removed-is-gone", "a message whose consumer was told that it is deleted is no longer in the queue", RemovedIsGone{},
+           sim::check::when_told());
   s.eventually("everybody-catches-up", "every server that can reach the leader has all messages that others had",
                EverybodyCatchesUp{}, 5_s);
   s.watches_all();

@@ -197,11 +197,11 @@ Violation BooksStaySmall::operator()(const Cluster& cluster, sim::NodeId) const 
 Violation IdleForgotten::operator()(const Cluster& cluster, sim::NodeId) {
   for (const sim::NodeId store : cluster.members()) {
     std::map<EffortId, Seen>& seen = seen_[store];
-    if (!cluster.in_touch(store, store)) {
+    const auto& efforts = cluster.node(store).efforts;
+    if (efforts.empty() || !cluster.in_touch(store, store)) {
       seen.clear();
       continue;
     }
-    const auto& efforts = cluster.node(store).efforts;
     std::erase_if(seen, [&](const auto& it) { return !efforts.contains(it.first); });
     for (const auto& [id, effort] : efforts) {
       const auto [at, fresh] = seen.try_emplace(id, Seen{effort.until, cluster.now()});

@@ -159,6 +159,7 @@ Violation StepsEndInTime::operator()(const Cluster& cluster, sim::NodeId) {
 Violation StepsEndInTime::look_at(const Cluster& cluster, sim::NodeId id) {
   const Node& node = cluster.node(id);
   Seen& seen = seen_.of(cluster, id);
+  if (node.sagas.running().empty() && seen.steps.empty()) return {};  // a halt before a step has begun excuses nothing
   const sim::Time now = cluster.steady_clock(id);
   if (!cluster.in_touch(id, id)) seen.stood_still = now;
   if (!cluster.up(id)) return {};
