@@ -57,6 +57,14 @@ agree 1 omp ./sum --seeds 1..6
 exits 1 "$SIMULATE" omp ./sum --seeds 1..6 --jobs 3
 cmp ../out ../alone/report || fail "three threads give another report than one"
 
+# A script in a rank may call such a command twice, and in one rank only. With `exec` the command is the rank.
+echo '"$SIMULATE" omp ./omp-probe --seeds 1..2 && "$SIMULATE" mpirun -n 2 ./mpi-probe --seeds 1..2 && echo both' >twice.sh
+exits 0 launch -n 1 sh twice.sh : -n 1 true
+says out '^both'
+says err 'a script shares this command only with'
+exits 0 launch -n 2 sh -c 'exec "$SIMULATE" omp ./omp-probe --seeds 1..6'
+says err 'by rank 1'
+
 exits 0 ranks omp ./opens --seeds 1..3
 says err 'opens files, so rank 0 runs all seeds'
 refused 'lacks ./opens' omp ./opens --seeds 1..3 --jobs 1

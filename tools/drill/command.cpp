@@ -183,7 +183,8 @@ Exit lead_drill(const DrillOptions& options, const Registry& registry, Ranks& ra
 Exit drill_manifests(const DrillOptions& options, const Registry& registry) {
   return play_role({.lead = [&](Ranks& ranks) { return lead_drill(options, registry, ranks); },
                     .make_task = [&](const Value& description) { return drill_task(description, registry); },
-                    .threads = options.jobs});
+                    .threads = options.jobs,
+                    .alone_in_scripts = true});
 }
 
 }  // namespace sim::cli

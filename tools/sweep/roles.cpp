@@ -1,8 +1,10 @@
 #include "tools/sweep/roles.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <fstream>
 
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/os/version.hpp"
@@ -43,6 +45,22 @@ std::string rank_that_differs(Ranks& ranks, const std::string& text) {
   return ranks.share(lowest == ranks.size() ? "" : std::to_string(lowest));
 }
 
+/// Whether the rank is not this process, but a script that has started it.
+bool called_within_rank() {
+  if (mpi_processes() < 2) return false;
+  std::ifstream of_parent(fmt::format("/proc/{}/environ", getppid()));
+  for (std::string entry; std::getline(of_parent, entry, '\0');) {
+    if (entry.starts_with("OMPI_COMM_WORLD_SIZE=") || entry.starts_with("PMI_SIZE=")) return true;
+  }
+  return false;
+}
+
+Exit lead_alone(const Roles& roles, std::string_view why) {
+  warn_of_unshared_work(why);
+  Ranks alone{Ranks::Alone{}};
+  return roles.lead(alone);
+}
+
 void tell_shares(const Ranks& ranks) {
   std::string shares;
   for (const auto& [rank, runs] : ranks.runs()) shares += fmt::format(", {} by rank {}", grouped(runs), rank);
@@ -52,11 +70,8 @@ void tell_shares(const Ranks& ranks) {
 }  // namespace
 
 Exit play_role(const Roles& roles) {
-  if (!roles.sweeps) {
-    warn_of_unshared_work("a single seed is not shared between ranks");
-    Ranks alone{Ranks::Alone{}};
-    return roles.lead(alone);
-  }
+  if (!roles.sweeps) return lead_alone(roles, "a single seed is not shared between ranks");
+  if (roles.alone_in_scripts && called_within_rank()) return lead_alone(roles, "a script shares this command only with `exec`");
   Ranks ranks;
   const std::string build = fmt::format("{} {} {}", kVersion, built_commit(), built_stamp());
   if (const std::string other = rank_that_differs(ranks, build); !other.empty()) {

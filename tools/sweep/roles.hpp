@@ -12,6 +12,8 @@ struct Roles {
   TaskMaker make_task{};               ///< for its jobs
   unsigned threads = 0;                ///< of a worker; 0: default_jobs()
   bool sweeps = true;                  ///< false: it makes a single run, so there is nothing to share
+  /// MPI starts once in a rank, and in all ranks together. Scripts for releases call this command more often, or in some ranks.
+  bool alone_in_scripts = false;
 };
 
 /// Rank 0 leads, as does a process without mpirun. The others work for it, and end with Exit::ok: so mpirun passes on the exit code

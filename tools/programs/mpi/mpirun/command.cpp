@@ -373,7 +373,8 @@ Exit run_mpi_program(const MpirunOptions& options, const Registry& registry) {
   return play_role({.lead = [&](Ranks& machines) { return lead_mpi_program(options, registry, machines); },
                     .make_task = [&](const Value& description) { return mpi_task(options, registry, description); },
                     .threads = options.jobs,
-                    .sweeps = !options.seeds.empty()});
+                    .sweeps = !options.seeds.empty(),
+                    .alone_in_scripts = true});
 }
 
 }  // namespace sim::cli

@@ -301,7 +301,8 @@ Exit run_openmp(const OmpOptions& options) {
   return play_role({.lead = [&](Ranks& ranks) { return lead_openmp(options, ranks); },
                     .make_task = omp::execution_task,
                     .threads = std::max(options.jobs, 1U),
-                    .sweeps = !options.seeds.empty()});
+                    .sweeps = !options.seeds.empty(),
+                    .alone_in_scripts = true});
 }
 
 }  // namespace sim::cli
