@@ -32,6 +32,12 @@ as_a_reader() {
   ./faultline test
 }
 
+instructions() {
+  needs valgrind jq
+  [[ $(uname -m) == x86_64 && $(g++ -dumpversion) == 12 ]] || skip "the counts are recorded for g++ 12 on x86-64"
+  sh "$checkout/tests/bench/instructions.sh" "$checkout/build/release/bin/simulate"
+}
+
 # What `./faultline test` leaves out for the sake of its reader's time, except the labs and the long round trips.
 pages() {
   cd "$checkout" || return

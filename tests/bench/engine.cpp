@@ -96,13 +96,16 @@ void print_quiet() {
       (started - begun) * 1e3, (cpu_seconds() - started) * 10, kept / 100);
 }
 
-int bench_main(const Options& options) {
+/// `only`: the name of the one row to measure. Empty: all.
+int bench_main(const Options& options, std::string_view only) {
   sim::Registry registry;
   protocols::add_all(registry);
   const std::uint64_t n = options.smoke ? 20'000 : 2'000'000;
   const Latency exponential{.kind = sim::LatencyKind::exponential, .mean = 1_ms};
   const Latency slow{.kind = sim::LatencyKind::exponential, .mean = 50_ms};
-  const auto row = [&](std::string name, double reach, auto&& ours, auto&& floor) {
+  std::vector<Row> rows;
+  const auto add_row = [&](std::string name, double reach, auto&& ours, auto&& floor) {
+    if (!only.empty() && name != only) return;
     // Interleaved, so that a noisy neighbour hits both.
     std::vector<double> a;
     std::vector<double> b;
@@ -110,14 +113,15 @@ int bench_main(const Options& options) {
       a.push_back(ours());
       b.push_back(floor());
     }
-    return Row{std::move(name), median(options.runs, [&, i = 0]() mutable { return a[static_cast<std::size_t>(i++)]; }),
-               median(options.runs, [&, i = 0]() mutable { return b[static_cast<std::size_t>(i++)]; }), reach};
+    rows.push_back({std::move(name), median(options.runs, [&, i = 0]() mutable { return a[static_cast<std::size_t>(i++)]; }),
+                    median(options.runs, [&, i = 0]() mutable { return b[static_cast<std::size_t>(i++)]; }), reach});
   };
-  std::vector<Row> rows;
-  if (!options.smoke) print_copy(registry, false);
-  if (!options.smoke) print_quiet();
-  rows.push_back(row(
-      "pingpong", 100, [&] { return world_ns(2, PingPong{}, Latency::fixed(1_ms), n); }, [&] { return floor_pingpong(n); }));
+  if (!options.smoke && only.empty()) {
+    print_copy(registry, false);
+    print_quiet();
+  }
+  add_row(
+      "pingpong", 100, [&] { return world_ns(2, PingPong{}, Latency::fixed(1_ms), n); }, [&] { return floor_pingpong(n); });
   struct Size {
     std::uint32_t nodes;
     std::uint32_t population;
@@ -125,19 +129,23 @@ int bench_main(const Options& options) {
   };
   for (const Size size : {Size{64, 1, 180}, Size{1024, 1, 220}, Size{1024, 16, 350}, Size{65536, 1, 650}, Size{65536, 16, 900}}) {
     if (options.smoke && size.nodes > 1024) continue;
-    rows.push_back(row(
+    add_row(
         fmt::format("phold {}x{}", size.nodes, size.population), size.reach,
         [&] { return world_ns(size.nodes, Phold{size.population}, exponential, n); },
-        [&] { return floor_phold(size.nodes, size.population, false, n); }));
+        [&] { return floor_phold(size.nodes, size.population, false, n); });
   }
-  rows.push_back(row(
-      "timers", 350, [&] { return world_ns(1024, Timers{}, slow, n); }, [&] { return floor_phold(1024, 1, true, n); }));
+  add_row(
+      "timers", 350, [&] { return world_ns(1024, Timers{}, slow, n); }, [&] { return floor_phold(1024, 1, true, n); });
   for (const int clients : {1, 16}) {
     const auto none = [] { return 0.0; };
-    rows.push_back(row(
-        fmt::format("raft5, {} clients", clients), 500, [&] { return raft_ns(registry, clients, false, n / 4); }, none));
-    rows.push_back(row(
-        fmt::format("raft5, {} clients, claims", clients), 1000, [&] { return raft_ns(registry, clients, true, n / 4); }, none));
+    add_row(
+        fmt::format("raft5, {} clients", clients), 500, [&] { return raft_ns(registry, clients, false, n / 4); }, none);
+    add_row(
+        fmt::format("raft5, {} clients, claims", clients), 1000, [&] { return raft_ns(registry, clients, true, n / 4); }, none);
+  }
+  if (rows.empty()) {
+    fmt::print(stderr, "--only: there is no workload \"{}\"\n", only);
+    return 2;
   }
   print_rows(rows, options.json);
   return 0;
@@ -146,4 +154,10 @@ int bench_main(const Options& options) {
 }  // namespace
 }  // namespace bench
 
-int main(int argc, char** argv) { return bench::bench_main(bench::options(argc, argv)); }
+int main(int argc, char** argv) {
+  std::string_view only;
+  for (int i = 1; i + 1 < argc; ++i) {
+    if (std::string_view(argv[i]) == "--only") only = argv[i + 1];
+  }
+  return bench::bench_main(bench::options(argc, argv), only);
+}
