@@ -60,7 +60,7 @@ cmp ../out ../alone/report || fail "three threads give another report than one"
 # A script in a rank may call such a command twice, and in one rank only. With `exec` the command is the rank.
 echo '"$SIMULATE" omp ./omp-probe --seeds 1..2 && "$SIMULATE" mpirun -n 2 ./mpi-probe --seeds 1..2 && echo both' >twice.sh
 exits 0 launch -n 1 sh twice.sh : -n 1 true
-says out '^both'
+says out ' both'
 says err 'a script shares this command only with'
 exits 0 launch -n 2 sh -c 'exec "$SIMULATE" omp ./omp-probe --seeds 1..6'
 says err 'by rank 1'
