@@ -21,7 +21,10 @@ count() { # SCENARIO SEEDS
 }
 
 grown=''
-grep -v '^#' "$table" >"$scratch/rows"
+if ! grep '^[^#]' "$table" >"$scratch/rows" || awk 'NF != 3 || $3 !~ /^[1-9][0-9]*$/' "$scratch/rows" | grep . >&2; then
+  echo "$table: expected rows of a scenario, its seeds and its instructions" >&2
+  exit 2
+fi
 sed -n '/^#/p' "$table" >"$scratch/table"
 while read -r scenario seeds recorded; do
   counted=$(count "$scenario" "$seeds")
@@ -33,6 +36,6 @@ done <"$scratch/rows"
 if [ "$record" ]; then
   cp "$scratch/table" "$table"
 elif [ "$grown" ]; then
-  echo "grown by more than 5 %:$grown. If that is meant: sh $0 --record $simulate" >&2
+  echo "grown by more than 5 %:$grown. If that is meant: sh $0 --record $simulate $table" >&2
   exit 1
 fi
