@@ -29,8 +29,11 @@ says out 'refused the system call io_uring_setup'
 probed 1 clocks '{"at": "1500ms", "clock": "n1", "offset": "60s"}, {"at": "3500ms", "for": "4500ms", "pause": "n1"}' 12s
 logged 'took 61 by the wall and 1$'
 logged 'took 5 by the wall and 5$'
-probed 1 terminated '{"at": "1s", "for": "2s", "stop": "n1"}' 4s
+# A server has its grace period of a second, and no more, although its shell dies at once.
+probed 1 'terminated 0.5' '{"at": "1s", "for": "2s", "stop": "n1"}' 4s
 logged 'asked to stop'
+probed 1 'terminated 1.5' '{"at": "1s", "for": "2s", "stop": "n1"}' 4s
+[ "$(tr '\n' ';' <log)" = 'started;started;' ] || fail "$(cat log)"
 
 # Files may lie where the host has its own, which stay in sight.
 scenario 1 '"folders": ["/usr/local/share/new"], "command": "echo x >/usr/local/share/new/x && ls /usr/bin/env && sleep 9"'

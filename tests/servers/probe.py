@@ -205,7 +205,12 @@ def clocks():
 
 
 def terminated():
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("asked to stop"))
+    def shut_down(*_):
+        time.sleep(float(sys.argv[2]))
+        sys.exit("asked to stop")
+
+    signal.signal(signal.SIGTERM, shut_down)
+    print("started")
 
 
 globals()[sys.argv[1]]()

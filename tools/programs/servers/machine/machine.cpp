@@ -136,6 +136,7 @@ void Machine::start_task(Task task, const std::string& line) {
 void Machine::signal_task(Task task, int signal) {
   const auto found = tasks_.find(task);
   if (found == tasks_.end()) return;
+  if (signal == SIGTERM) found->second.asked_to_stop = true;
   const long root = found->second.root;
   for (const Process& process : processes_) {
     if (process.dead || process.root != root || (signal != SIGKILL && process.group != root)) continue;
@@ -153,7 +154,7 @@ void Machine::read_output(Task task, std::size_t stream) {
   if (size == 0) output.pipe = Fd();
   if (size > 0 && !output.lines.add({buffer.data(), static_cast<std::size_t>(size)}, clock_->now, lines))
     end(guest::end_by_flood("output"));
-  if (tasks_.at(task).status) output.lines.close(lines);
+  if (has_ended(tasks_.at(task))) output.lines.close(lines);
   for (std::string& line : lines) {
     if (stream == kForLog) {
       log(task, std::move(line));
@@ -178,11 +179,19 @@ void Machine::process_ended(const Process& process, int status) {
   std::erase_if(signal_files_, [&](const auto& it) { return it.second.process == process.id; });
 }
 
-// As in a container, a task ends with its first process.
+// As in a container, a task ends with its first process. But a shell dies of SIGTERM at once, and the server that it has started
+// must still get its grace period.
+bool Machine::has_ended(const Running& running) const {
+  if (!running.status) return false;
+  const bool terminated = running.asked_to_stop && WIFSIGNALED(*running.status) && WTERMSIG(*running.status) == SIGTERM;
+  const auto shuts_down = [&](const Process& it) { return !it.dead && it.root == running.root && it.group == running.root; };
+  return !terminated || std::ranges::none_of(processes_, shuts_down);
+}
+
 void Machine::finish_tasks() {
   for (auto at = tasks_.begin(); at != tasks_.end();) {
     const Task task = at->first;
-    if (!at->second.status) {
+    if (!has_ended(at->second)) {
       ++at;
       continue;
     }

@@ -41,6 +41,7 @@ class Machine final : guest::Traced {
     std::unique_ptr<guest::Input> input{};
     std::array<Output, 2> outputs{};  // for the node, and for the log
     std::optional<int> status{};
+    bool asked_to_stop = false;
   };
   /// A copy of a program's descriptor.
   struct File {
@@ -65,6 +66,7 @@ class Machine final : guest::Traced {
   void signal_task(Task task, int signal);
   void read_output(Task task, std::size_t stream);
   void log(Task task, std::string line);
+  bool has_ended(const Running& running) const;
   void finish_tasks();
   void kill_tasks();
   void between_turns() override;
