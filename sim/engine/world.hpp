@@ -206,7 +206,7 @@ class World final : public View, private Starter {
   const NodeSlot& slot(NodeId id) const { return stage_.topology[id]; }
   NodeSlot& change(NodeId id) { return stage_.topology.change(id); }
 
-  // world.cpp: events.
+  // world_step.cpp: events. The rare parts are in world.cpp.
   static constexpr std::size_t kMany = 4096;
   void fetch_ahead() const;
   bool handle(Event& event);
@@ -244,7 +244,7 @@ class World final : public View, private Starter {
   bool handle_move(const search::Move& move, Event event);
   void gather_pending();
 
-  // world_effects.cpp: requests of handlers.
+  // world_effects.cpp: requests of handlers. Messages and timers are in world_step.cpp.
   NodeId spawn(NodeBox node, Launch how) override { return births_.spawn(stage_, std::move(node), std::move(how)); }
   NodeId spawn(std::string_view protocol, std::string_view settings, Launch how) override {
     return run({.protocol = std::string(protocol), .settings = std::string(settings)}, std::move(how));
