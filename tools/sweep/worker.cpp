@@ -89,8 +89,10 @@ class Stock {
     }
     written_ = now;
     Value::Map letter{{"want", number_value(hungry ? std::max(batch_, idle_threads_) : 0)}, {"remarks", export_remarks()}};
-    letter.emplace_back("results", std::exchange(results_, {}));
-    if (!fingerprint_.is_nil()) letter.emplace_back("fingerprint", std::exchange(fingerprint_, {}));
+    letter.emplace_back("results", std::move(results_));
+    results_.clear();
+    if (!fingerprint_.is_nil()) letter.emplace_back("fingerprint", fingerprint_);
+    fingerprint_ = Value();
     return Value(std::move(letter));
   }
 
