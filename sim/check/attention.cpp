@@ -20,13 +20,30 @@ void Attention::Watched::find(const Sight& at) {
   mask = std::bit_cast<std::uint64_t>(bytes);
 }
 
+void Attention::add_to(std::vector<OfType>& known, const void* type, Claims claim) {
+  auto at = std::find_if(known.begin(), known.end(), [&](const OfType& it) { return it.type == type; });
+  if (at == known.end()) at = known.insert(at, {type, 0});
+  at->claims |= claim;
+}
+
+Attention::Claims Attention::claims_of(const std::vector<OfType>& known, const void* type) {
+  for (const OfType& it : known) {
+    if (it.type == type) return it.claims;
+  }
+  return 0;
+}
+
 Attention::Claims Attention::add(const Occasion& occasion) {
   const bool shares = claims_ >= kLast;
   const Claims claim = Claims{1} << std::min(claims_++, kLast);
   if (occasion.always() || shares) always_ |= claim;
   if (occasion.told) told_ |= claim;
+  if (occasion.told && occasion.told_types.empty()) hears_all_ |= claim;
+  for (const PayloadType* type : occasion.told_types) add_to(by_told_type_, type, claim);
+  for (const void* type : occasion.node_types) add_to(by_node_type_, type, claim);
+  last_node_ = {};
   if (occasion.every > Duration{}) {
-    if (occasion.fields.empty() && !occasion.told && !shares) only_timed_ |= claim;
+    if (occasion.only_timed() && !shares) only_timed_ |= claim;
     timed_.push_back({claim, occasion.every, Time{} + occasion.every});
     due_ = std::min(due_, timed_.back().due);
   }
@@ -42,6 +59,9 @@ Attention::Claims Attention::add(const Occasion& occasion) {
 
 Attention::Claims Attention::after(const Sight& changed, Time now, bool told) {
   Claims out = told ? always_ | told_ : always_;
+  const void* const type = changed.node->type();
+  if (type != last_node_.type) last_node_ = {type, claims_of(by_node_type_, type)};
+  out |= last_node_.claims;
   if (now >= due_) out |= come_due(now);
   if (placed_.empty() && called_.empty()) return out;
   Seen& seen = seen_[changed.id];
@@ -65,6 +85,12 @@ Attention::Claims Attention::after(const Sight& changed, Time now, bool told) {
   return out;
 }
 
+Attention::Claims Attention::hearers_of(std::span<const Payload> told) const {
+  Claims out = hears_all_;
+  for (const Payload& value : told) out |= claims_of(by_told_type_, &value.type());
+  return out;
+}
+
 Attention::Claims Attention::come_due(Time now) {
   Claims out = 0;
   due_ = Time::max();
@@ -83,6 +109,11 @@ void Attention::drop(std::size_t n) {
   const Claims others = ~(Claims{1} << n);
   always_ &= others;
   told_ &= others;
+  hears_all_ &= others;
+  for (std::vector<OfType>* types : {&by_told_type_, &by_node_type_}) {
+    for (OfType& type : *types) type.claims &= others;
+  }
+  last_node_ = {};
   for (std::vector<Watched>* fields : {&placed_, &called_}) {
     for (Watched& field : *fields) field.claims &= others;
   }

@@ -5,6 +5,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "sim/check/occasion.hpp"
@@ -22,6 +23,11 @@ class Attention {
   Claims add(const Occasion& occasion);
   /// The claims to check after an event at this node. `told`: it told observers something.
   Claims after(const Sight& changed, Time now, bool told = false);
+  /// The same with the values that it told. A claim that waits for other types is left out.
+  Claims after(const Sight& changed, Time now, std::span<const Payload> told) {
+    const Claims out = after(changed, now);
+    return told.empty() ? out : out | hearers_of(told);
+  }
   /// Calls `ask(n)` for the number n of each of these claims, in order. The first claim has the number 0.
   template <class Ask>
   void for_each(Claims claims, Ask&& ask) const {
@@ -57,11 +63,22 @@ class Attention {
     std::array<std::uint64_t, kMostFields> values{};
     std::uint32_t lives = 0;
   };
+  struct OfType {
+    const void* type;
+    Claims claims;
+  };
+  static void add_to(std::vector<OfType>& known, const void* type, Claims claim);
+  static Claims claims_of(const std::vector<OfType>& known, const void* type);
   Claims come_due(Time now);
+  Claims hearers_of(std::span<const Payload> told) const;
 
   std::size_t claims_ = 0;
   Claims always_ = 0;
   Claims told_ = 0;
+  Claims hears_all_ = 0;  // those of them that name no type
+  std::vector<OfType> by_told_type_;
+  std::vector<OfType> by_node_type_;
+  OfType last_node_{};      // the type of the last event's node, with its claims. It seldom changes: most groups have one type
   Claims only_timed_ = 0;   // each may look at every node, so thousands of nodes that start must not each ask for it
   Time due_ = Time::max();  // of the next timed claim
   // All nodes of a group have one type. So a field that has a place has the same one in each of them. To compare its bytes there

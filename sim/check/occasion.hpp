@@ -34,13 +34,21 @@ struct Occasion {
   Occasion(std::initializer_list<Field> changed, Duration time, bool when_told);
   SIM_DECLARE_COPIES(Occasion)
 
-  std::vector<Field> fields{};  ///< after an event that has changed one of these
-  Duration every{};             ///< at the first event after this time; 0: not because of the time
-  bool told = false;            ///< after an event at which the node told observers something
-  bool always() const { return fields.empty() && every == Duration{} && !told; }
+  std::vector<Field> fields{};                   ///< after an event that has changed one of these
+  Duration every{};                              ///< at the first event after this time; 0: not because of the time
+  bool told = false;                             ///< after an event at which the node told observers something
+  std::vector<const PayloadType*> told_types{};  ///< of `told`, only values of these types count; empty: all do
+  std::vector<const void*> node_types{};         ///< after every event at a node whose AnyNode::type() is one of these
+
+  bool always() const { return every == Duration{} && !by_events(); }
+  /// Whether nothing but the time decides. Such a claim could say something else if it looked more often.
+  bool only_timed() const { return every > Duration{} && !by_events(); }
 
   /// On either occasion.
   friend Occasion operator|(const Occasion& a, const Occasion& b);
+
+ private:
+  bool by_events() const { return !fields.empty() || told || !node_types.empty(); }
 };
 
 namespace detail {
@@ -89,6 +97,9 @@ Occasion::Field field() {
   return {&value_of<What>};
 }
 
+Occasion when_told_of(std::initializer_list<const PayloadType*> types);
+Occasion at_nodes_of(std::initializer_list<const void*> types);
+
 }  // namespace detail
 
 /// After events that have changed one of these: members of the node's type, functions of it, or functions of a Sight. Each gives a
@@ -101,6 +112,17 @@ Occasion after() {
 inline Occasion every(Duration time) { return {{}, time, false}; }
 /// After events at which the node told observers something (ctx.tell).
 inline Occasion when_told() { return {{}, {}, true}; }
+/// The same, if one of the values has one of these types.
+template <Described First, Described... More>
+Occasion when_told() {
+  return detail::when_told_of({&kPayloadType<First>, &kPayloadType<More>...});
+}
+/// For Spec::watches_all(): after every event at a node of one of these types, in whichever system. The claim may be asked at other
+/// nodes too, so it must still look at the type of the node.
+template <Node First, Node... More>
+Occasion at_nodes() {
+  return detail::at_nodes_of({&sim::detail::kNodeType<First>, &sim::detail::kNodeType<More>...});
+}
 
 /// For after(): the node has written to its disk, or its disk has made something durable.
 inline std::uint64_t written(const Sight& at) { return at.disk->written(); }

@@ -218,8 +218,8 @@ class Spec : public detail::SpecBase {
     return *this;
   }
   /// Claims are checked after events at all nodes of the scenario, not only at members. Use it for claims about several systems.
-  /// `changed` may then be a node of another system. A claim whose only occasion is when_told() keeps it; all others are
-  /// checked after every event.
+  /// `changed` may then be a node of another system. A claim whose only occasions are when_told() and at_nodes() keeps them;
+  /// all others are checked after every event.
   Spec& watches_all() {
     info_.watches_all = true;
     return *this;

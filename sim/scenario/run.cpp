@@ -91,13 +91,12 @@ void Run::watch_group(std::uint32_t group) {
   protocols_.push_back(protocol);
   const auto ask = [&](Asked& asked, std::uint32_t claim, const check::Occasion& when) {
     asked.claims.push_back(claim);
-    // A claim that only looks from time to time could say something else if it looked more often.
-    const bool seldom = when.fields.empty() && !when.told && when.every > Duration{};
-    const check::Attention::Claims bit = asked.attention.add(options_.asks_all && !seldom ? check::Occasion() : when);
+    const check::Attention::Claims bit = asked.attention.add(options_.asks_all && !when.only_timed() ? check::Occasion() : when);
     const Watched& watched = watched_[claim];
     if (watched.kind == check::ClaimKind::eventually && !watched.sees) asked.in_quiet |= bit;
   };
-  // Nodes of other systems have other fields, and the time of a claim is kept for each group. But each node can tell something.
+  // Nodes of other systems have other fields, and the time of a claim is kept for each group. But each node has a type, and can
+  // tell something.
   const auto ask_everywhere = [&](Asked& asked, std::uint32_t claim) {
     const check::Occasion& when = watched_[claim].info->when;
     ask(asked, claim, when.fields.empty() && when.every == Duration{} ? when : check::Occasion());
@@ -198,7 +197,7 @@ void Run::check_claims(const Step& step) {
   const std::uint32_t group = world_.directory().system_of[index(step.node)];
   const bool quiet_now = quiet();
   Asked& asked = asked_[group];
-  check::Attention::Claims now = asked.attention.after(changed, world_.now(), !world_.told().empty());
+  check::Attention::Claims now = asked.attention.after(changed, world_.now(), world_.told());
   if (!quiet_now) now &= ~asked.in_quiet;
   // Several systems together have a hundred claims for each event. So this loop has only what happens when they all hold.
   const Directory::System* groups = world_.directory().systems.data();

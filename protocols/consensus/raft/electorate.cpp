@@ -44,21 +44,27 @@ bool too_few_intact_voters(const Cluster& cluster, sim::NodeId member) {
 
 }  // namespace
 
-std::vector<sim::NodeId> Electorate::servers(const Cluster& cluster) {
-  std::vector<sim::NodeId> out(cluster.members().begin(), cluster.members().end());
-  if (out.empty()) return out;
-  const bool as_founded = std::ranges::equal(out, cluster.founders(out.front()));
-  const auto add = [&](sim::NodeId id) {
-    if (!std::ranges::binary_search(cluster.members(), id) && !has(out, id)) out.push_back(id);
-  };
+void ServerList::add(sim::NodeId id) {
+  if (std::ranges::binary_search(members_, id) || has(with_retired_, id)) return;
+  if (with_retired_.empty()) with_retired_.assign(members_.begin(), members_.end());
+  with_retired_.push_back(id);
+}
+
+ServerList Electorate::servers(const Cluster& cluster) {
+  const auto members = cluster.members();
+  ServerList out(members);
+  if (members.empty()) return out;
+  const bool as_founded = std::ranges::equal(members, cluster.founders(members.front()));
+  const Node* previous = nullptr;
   for (std::size_t i = 0; i < out.size(); ++i) {  // NOLINT(modernize-loop-convert): it grows
-    const Node& node = cluster.node(out[i]);
+    const Node& node = cluster.node(out.begin()[i]);
     if (as_founded && node.members.index == 0) continue;  // it knows only the founders
-    if (node.leader) add(*node.leader);
     // Most servers agree, and a large system must not pay for each pair.
-    if (i > 0 && node.members.same_as(cluster.node(out[i - 1]).members)) continue;
-    for (const sim::NodeId id : node.members.voters) add(id);
-    for (const sim::NodeId id : node.members.outgoing) add(id);
+    const Node* const before = std::exchange(previous, &node);
+    if (node.leader && (before == nullptr || before->leader != node.leader)) out.add(*node.leader);
+    if (node.members.voters.empty() || (before != nullptr && node.members.same_as(before->members))) continue;
+    for (const sim::NodeId id : node.members.voters) out.add(id);
+    for (const sim::NodeId id : node.members.outgoing) out.add(id);
   }
   return out;
 }

@@ -6,16 +6,34 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "protocols/consensus/raft/claims.hpp"
 
 namespace protocols::raft {
 
+/// The members, followed by some retired servers. Claims ask for this list all the time, so it copies the members only if there is
+/// a retired server.
+class ServerList {
+ public:
+  explicit ServerList(std::span<const sim::NodeId> members) : members_(members) {}
+  /// No effect if it is in the list.
+  void add(sim::NodeId id);
+
+  const sim::NodeId* begin() const { return with_retired_.empty() ? members_.data() : with_retired_.data(); }
+  const sim::NodeId* end() const { return begin() + size(); }
+  std::size_t size() const { return with_retired_.empty() ? members_.size() : with_retired_.size(); }
+
+ private:
+  std::span<const sim::NodeId> members_;
+  std::vector<sim::NodeId> with_retired_;
+};
+
 /// The functions of AllVote.
 struct Electorate {
   /// The members, and the retired servers that a configuration still has or that a server still follows.
-  static std::vector<sim::NodeId> servers(const Cluster& cluster);
+  static ServerList servers(const Cluster& cluster);
   static bool feeds(const Cluster& cluster, sim::NodeId leader, sim::NodeId id);
   template <class Counts>
   static bool is_quorum(const Cluster& cluster, sim::NodeId leader, const Counts& counts) {

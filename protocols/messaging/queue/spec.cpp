@@ -11,7 +11,9 @@ namespace protocols::queue {
 
 namespace {
 
+using sim::check::at_nodes;
 using sim::check::Spec;
+using sim::check::when_told;
 
 std::string_view role_of(const Node& node) { return node.log.leads ? "leader" : "follower"; }
 std::uint64_t epoch_of(const Node& node) { return node.log.epoch; }
@@ -22,41 +24,41 @@ std::string_view role_of_consumer(const Consumer& consumer) {
 void add_claims(Spec<Node>& s) {
   s.conformance("long-polls-end-well", "a long poll gets no error if too many messages are in flight");
   s.always("servers-agree", "the same happens to each message at every server, in the same order", ServersAgree{},
-           sim::check::when_told());
+           when_told<News>());
   s.always("names-leader", "a server that does not lead sends clients to the leader, as far as it knows one",
-           log::names_leader<Node, Answer>, sim::check::when_told());
+           log::names_leader<Node, Answer>, when_told<Answer>());
   s.always("one-fate", "each message is delayed, visible, leased, deleted, dead-lettered or expired, and the sum is what was sent",
-           OneFate{}, sim::check::when_told());
+           OneFate{}, when_told<News>());
   s.always("leases-last",
            "nobody receives a message while the visibility timeout of another consumer runs, and no consumer is told a longer one",
-           LeasesLast{});
+           LeasesLast{}, at_nodes<Node>() | when_told<Got>());
   s.conformance("receives-bounded", "no message is received more than max_receive_count times", ReceivesBounded{},
-                sim::check::when_told());
+                when_told<News>());
   s.always("owner-deletes", "a message is deleted only if the consumer that received it last asks for it", OwnerDeletes{},
-           sim::check::when_told());
+           when_told<News, Deleting>());
   s.always("confirmed-is-kept", "a message that a producer was told about is in the queue, with the same content",
-           ConfirmedIsKept{}, sim::check::when_told());
+           ConfirmedIsKept{}, when_told<News, Confirmed>());
   s.always("groups-in-order", "FIFO: a group's messages are received in order, by one consumer at a time", GroupsInOrder{},
-           sim::check::when_told());
+           when_told<News>());
   s.always("no-duplicates", "FIFO: a message that is sent again within the deduplication interval is stored once", NoDuplicates{},
-           sim::check::when_told());
+           when_told<News>());
   s.always("nobody-waits-in-vain",
            "no consumer waits at the leader while there is a message for it, or at a server that no longer leads",
-           NobodyWaitsInVain{});
-  s.always("one-request-waits", "a request that its consumer has given up gets no message", one_request_waits);
+           NobodyWaitsInVain{}, at_nodes<Node>());
+  s.always("one-request-waits", "a request that its consumer has given up gets no message", one_request_waits, at_nodes<Node>());
   s.conformance("long-polls-last", "a consumer is told that there is no message only when it has waited as long as it wants to",
-                LongPollsLast{});
+                LongPollsLast{}, at_nodes<Consumer>());
   s.conformance("on-time", "delays, visibility timeouts and retention periods end on time, also if nothing else happens", OnTime{});
   s.always("consumers-told-true", "a consumer is told the content, the age and the number of receives of a message as they are",
-           ConsumersToldTrue{}, sim::check::when_told());
+           ConsumersToldTrue{}, when_told<News, Got>());
   s.conformance("limits-hold", "a consumer gets no more messages than it wants, and no more than max_in_flight are in flight");
   s.always("owner-extends", "only the consumer that received a message last changes its visibility timeout, to what it asked for",
-           OwnerExtends{}, sim::check::when_told());
+           OwnerExtends{}, when_told<News, Changing>());
   s.always("each-is-changed",
            "each message of a request gets its new visibility timeout, also if its consumer has lost another one", EachIsChanged{},
-           sim::check::when_told());
+           when_told<News>());
   s.always("removed-is-gone", "a message whose consumer was told that it is deleted is no longer in the queue", RemovedIsGone{},
-           sim::check::when_told());
+           when_told<News, Removed, NotRemoved>());
   s.eventually("everybody-catches-up", "every server that can reach the leader has all messages that others had",
                EverybodyCatchesUp{}, 5_s);
   s.watches_all();

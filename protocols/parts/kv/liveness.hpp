@@ -434,29 +434,38 @@ class SnapshotsAreSpaced {
   sim::check::Violation operator()(const sim::check::Cluster<N>& cluster, sim::NodeId) {
     for (const sim::NodeId id : cluster.members()) {
       SentSnapshots now = sent_by(cluster.node(id));
-      const SentSnapshots before = std::exchange(seen_[id], now);
-      std::vector<std::uint32_t>& early = early_[id];
-      if (now.epoch == 0 || now.epoch != before.epoch || now.servers != before.servers) {
-        early.assign(now.to_server.size(), 0);
-        continue;
-      }
-      for (std::size_t i = 0; i < now.to_server.size(); ++i) {
-        const SentSnapshot& last = before.to_server[i];
-        const sim::Duration apart = now.to_server[i].resend - last.resend;
-        if (apart == sim::Duration{}) continue;
-        const bool again = last.resend != sim::Time{} && now.to_server[i].match == last.match;
-        early[i] = again && apart < cluster.node(id).config.snapshot_resend ? early[i] + 1 : 0;
-        if (early[i] < kMost) continue;
-        const sim::NodeId to = now.servers.empty() ? cluster.members()[i] : now.servers[i];
-        return cluster.name(id) + " has sent a snapshot to " + cluster.name(to) + " again after " + to_text(apart) +
-               ", though there was no answer";
-      }
+      SentSnapshots& before = seen_[id];
+      if (now.epoch == 0 && before.epoch == 0) continue;
+      sim::check::Violation violation = compare(cluster, id, before, now);
+      before = std::move(now);
+      if (violation) return violation;
     }
     return {};
   }
 
  private:
   static constexpr std::uint32_t kMost = 3;
+
+  sim::check::Violation compare(const sim::check::Cluster<N>& cluster, sim::NodeId id, const SentSnapshots& before,
+                                const SentSnapshots& now) {
+    std::vector<std::uint32_t>& early = early_[id];
+    if (now.epoch == 0 || now.epoch != before.epoch || now.servers != before.servers) {
+      early.assign(now.to_server.size(), 0);
+      return {};
+    }
+    for (std::size_t i = 0; i < now.to_server.size(); ++i) {
+      const SentSnapshot& last = before.to_server[i];
+      const sim::Duration apart = now.to_server[i].resend - last.resend;
+      if (apart == sim::Duration{}) continue;
+      const bool again = last.resend != sim::Time{} && now.to_server[i].match == last.match;
+      early[i] = again && apart < cluster.node(id).config.snapshot_resend ? early[i] + 1 : 0;
+      if (early[i] < kMost) continue;
+      const sim::NodeId to = now.servers.empty() ? cluster.members()[i] : now.servers[i];
+      return cluster.name(id) + " has sent a snapshot to " + cluster.name(to) + " again after " + to_text(apart) +
+             ", though there was no answer";
+    }
+    return {};
+  }
 
   sim::check::PerNode<SentSnapshots> seen_;
   sim::check::PerNode<std::vector<std::uint32_t>> early_;  // by place among the servers: how often in a row it was too early
@@ -484,6 +493,7 @@ class LeaderIsAnswered {
     for (const sim::NodeId id : Electorate::servers(cluster)) {
       Answers now = answers_to(cluster.node(id), cluster.members().size());
       Seen& seen = seen_[id];
+      if (now.epoch == 0 && seen.answers.epoch == 0) continue;
       const bool same = now.epoch == seen.answers.epoch && now.voters == seen.answers.voters;
       if (slept || now.epoch == 0 || !same || !cluster.in_touch(id, id)) {
         seen.heard.assign(now.rounds.size(), looked_);
@@ -494,10 +504,12 @@ class LeaderIsAnswered {
         const sim::NodeId voter = now.voters.empty() ? cluster.members()[i] : now.voters[i];
         if (now.rounds[i] != seen.answers.rounds[i] || voter == id) seen.heard[i] = looked_;
       }
-      std::vector<sim::Time> newest = seen.heard;
-      std::sort(newest.begin(), newest.end(), std::greater<>());
-      const sim::Duration silent = looked_ - newest[now.quorum - 1];
-      if (silent > now.timeout * kTimeouts + sim::Duration{200'000'000}) {
+      const sim::Duration most = now.timeout * kTimeouts + sim::Duration{200'000'000};
+      const auto recent = std::ranges::count_if(seen.heard, [&](sim::Time heard) { return looked_ - heard <= most; });
+      if (static_cast<std::size_t>(recent) < now.quorum) {
+        std::vector<sim::Time> newest = seen.heard;
+        std::sort(newest.begin(), newest.end(), std::greater<>());
+        const sim::Duration silent = looked_ - newest[now.quorum - 1];
         return cluster.name(id) + " still leads, though fewer than " + std::to_string(now.quorum) +
                " servers, itself included, have answered it for " + to_text(silent);
       }

@@ -199,16 +199,17 @@ Violation OnlyOrdered::operator()(const Workers& cluster, sim::NodeId changed) {
   if (service == nullptr) return {};
   const auto entry = service->entries.find(service->changed);
   if (entry == service->entries.end() || !in_effect(entry->second.standing)) return {};
-  const std::string taken =
-      cluster.name(changed) + " has taken " + std::to_string(entry->second.amount) + " for " + order_text(entry->first);
+  const auto taken = [&] {
+    return cluster.name(changed) + " has taken " + std::to_string(entry->second.amount) + " for " + order_text(entry->first);
+  };
   const std::optional<Articles> placed = placed_.of(entry->first);
-  if (!placed) return taken + ", which no customer has placed";
+  if (!placed) return taken() + ", which no customer has placed";
   const std::uint64_t account = entry->first / kCarts % service->config.accounts;  // each customer has its own
   if (entry->second.account != account)
-    return taken + " from account " + std::to_string(entry->second.account) + ", but its customer has account " +
+    return taken() + " from account " + std::to_string(entry->second.account) + ", but its customer has account " +
            std::to_string(account);
   const auto ordered = static_cast<std::uint64_t>(std::popcount(*placed));
-  return entry->second.amount == ordered ? Violation() : taken + ", which has " + std::to_string(ordered) + " articles";
+  return entry->second.amount == ordered ? Violation() : taken() + ", which has " + std::to_string(ordered) + " articles";
 }
 
 Violation PaidIsRecorded::operator()(const Workers& cluster, sim::NodeId) {

@@ -2,10 +2,13 @@
 
 #include "protocols/services/shop/claims.hpp"
 #include "protocols/services/shop/measures.hpp"
+#include "protocols/transactions/saga/service.hpp"
 
 namespace protocols::shop {
 
+using sim::check::at_nodes;
 using sim::check::Spec;
+using sim::check::when_told;
 
 namespace {
 
@@ -41,15 +44,17 @@ Spec<Node> spec() {
   s.watches_all();
   s.always("cart-is-complete",
            "a customer finds every article in the cart that it was told is there, and no other, nor one that it has taken out",
-           CartIsComplete{});
-  s.always("looking-writes-nothing", "a cart is written only if its customer changes it", LookingWritesNothing{});
-  s.always("outcome-is-true", "a customer hears the outcome that is in the store", OutcomeIsTrue{});
+           CartIsComplete{}, at_nodes<Customer>() | when_told<dynamo::Issued>());
+  s.always("looking-writes-nothing", "a cart is written only if its customer changes it", LookingWritesNothing{},
+           at_nodes<Customer>() | when_told<dynamo::Issued>());
+  s.always("outcome-is-true", "a customer hears the outcome that is in the store", OutcomeIsTrue{}, at_nodes<Customer>());
   s.eventually("accepted-orders-end", "every order that a customer was told is accepted gets its outcome", AcceptedOrdersEnd{},
                10_s);
   s.eventually("outcomes-are-told", "a customer hears the outcome of every accepted order", OutcomesAreTold{}, 14_s);
   s.sometimes("lost-while-moving", "two or more servers of the store go down while a shard moves, and one of them has a part in it",
-              LostWhileMoving{});
-  s.sometimes("taken-out", "a customer takes an article out of the cart, and does not see it there again", TakenOut{});
+              LostWhileMoving{}, at_nodes<ranges::Store>());
+  s.sometimes("taken-out", "a customer takes an article out of the cart, and does not see it there again", TakenOut{},
+              at_nodes<Customer>());
   s.sometimes("cart-merged", "a cart has several versions, and the shop merges them");
   s.sometimes("cart-asked-again", "one host was not enough to read or write a cart");
   s.sometimes("queue-asked-again", "a server of the queue does not lead or does not answer, so another one is asked");
@@ -71,9 +76,9 @@ Spec<Worker> worker_spec() {
   s.role<&role_of>({"waiting", "working"});
   s.watches_all();
   s.always("record-is-true", "an order has one outcome in the store: that of its saga, and every service has done its part",
-           RecordIsTrue{});
+           RecordIsTrue{}, at_nodes<Customer>() | when_told<ranges::Took>());
   s.always("only-ordered", "no service takes anything that this customer has not ordered, so nobody pays twice, or for others",
-           OnlyOrdered{});
+           OnlyOrdered{}, at_nodes<Customer, saga::Service>());
   s.eventually("paid-is-recorded", "an order that was paid is recorded as paid", PaidIsRecorded{}, 10_s);
   s.sometimes("delivered-again", "a worker gets an order that another one had before");
   s.sometimes("outcome-unknown", "the saga does not answer in time, so the order stays in the queue");

@@ -9,6 +9,7 @@
 
 namespace protocols::saga {
 
+using sim::check::at_nodes;
 using sim::check::Spec;
 
 namespace {
@@ -34,24 +35,26 @@ Spec<Node> spec() {
   });
   s.clients<Client>("orders", "place orders, one after the other, and wait for their outcome");
   s.watches_all();
-  s.always("all-or-nothing", "when a saga ends, all its steps are settled, or none has any effect", AllOrNothing{});
-  s.always("no-step-after-end", "after the end of a saga, none of its steps takes effect", no_step_after_end);
-  s.always("reverse-order", "steps are undone in reverse order", reverse_order);
+  s.always("all-or-nothing", "when a saga ends, all its steps are settled, or none has any effect", AllOrNothing{},
+           at_nodes<Node>());
+  s.always("no-step-after-end", "after the end of a saga, none of its steps takes effect", no_step_after_end, at_nodes<Service>());
+  s.always("reverse-order", "steps are undone in reverse order", reverse_order, at_nodes<Service>());
   s.always("steps-in-order", "a step is begun only while all steps before it are in effect, and only begun steps are undone",
-           StepsInOrder{});
-  s.always("pivot-is-final", "after the last step has succeeded, nothing is undone", pivot_is_final);
+           StepsInOrder{}, at_nodes<Service>());
+  s.always("pivot-is-final", "after the last step has succeeded, nothing is undone", pivot_is_final, at_nodes<Service>());
   s.always("refused-for-reason", "an order is refused only if a service refuses its step, or answers none of the attempts",
-           RefusedForReason{});
+           RefusedForReason{}, at_nodes<Node>());
   s.conformance("steps-end-in-time", "a step counts as failed as soon as all its attempts have waited for \"timeout\"",
                 StepsEndInTime{}, sim::check::every(StepsEndInTime::kEvery));
   s.always("repeated-is-answered", "a service answers a command that comes again", RepeatedIsAnswered{});
   s.conformance(
       "waits-longer",
       "a command that must succeed is sent again after \"timeout\", and later more and more seldom, up to \"longest_timeout\"",
-      WaitsLonger{}, sim::check::when_told());
+      WaitsLonger{}, sim::check::when_told<Repeated>());
   s.always("told-is-true", "a client hears the truth: an approved order is settled at every service, a refused one at none",
-           ToldIsTrue{});
-  s.always("as-ordered", "each service takes the ordered amount from the account that the client named", AsOrdered{});
+           ToldIsTrue{}, at_nodes<Client, Service>());
+  s.always("as-ordered", "each service takes the ordered amount from the account that the client named", AsOrdered{},
+           at_nodes<Client, Service>());
   s.eventually("every-saga-ends", "after the faults have stopped, every saga ends and frees what it set aside", EverySagaEnds{},
                5_s);
   using Answered = clients::EveryoneIsAnswered<Client>;
