@@ -34,7 +34,7 @@ class CowTable {
   /// Loads an element into the cache before it is needed. It must be inlined: g++ drops a call without side effects.
   [[gnu::always_inline]] void fetch(std::size_t place) const {
     const auto* at = static_cast<const std::byte*>(static_cast<const void*>(boxes_[place]));
-    for (std::size_t line = 0; line < 4; ++line) __builtin_prefetch(at + line * 64);
+    for (std::size_t line = 0; line < 5; ++line) __builtin_prefetch(at + line * 64);
   }
   /// For writing. The element is copied first if another table shares it.
   T& change(std::size_t place) {

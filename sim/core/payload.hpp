@@ -156,6 +156,9 @@ class Payload {
   /// The same, but it differs between types with one name, also in payloads within this one. nullptr: it does not.
   std::uint64_t digest(Namesakes* namesakes) const { return namesakes == nullptr ? digest() : exact_digest(*namesakes); }
 
+  /// Loads it into the cache before it is needed. It must be inlined: g++ drops a call without side effects.
+  [[gnu::always_inline]] void fetch() const { __builtin_prefetch(held_); }
+
   /// The value if its type is T, else nullptr.
   template <Described T>
   const T* as() const {

@@ -90,11 +90,13 @@ std::uint64_t negative_log2(std::uint64_t x) {
   const std::uint64_t rise = kLog2[cell + 1] - low;
   // Linear interpolation ignores the curvature: its error within a cell is up to 2.8e-6. A parabola corrects it.
   const auto linear = static_cast<std::uint64_t>((static_cast<Wide>(rise) * rest) >> 32U);
-  // -f''/2 * h^2 * t(1 - t), with f'' = -1 / (ln 2 * (1 + x)^2)
-  const double t = static_cast<double>(rest) / kTwo32;
-  const double at = 1 + (static_cast<double>(cell) + t) / kSteps;
-  const double bend = t * (1 - t) / (2 * 0.693147180559945309417 * at * at * kSteps * kSteps);
-  const std::uint64_t fraction = low + linear + static_cast<std::uint64_t>(bend * kTwo32 * 4096);
+  // -f''/2 * h^2 * t(1 - t), with f'' = -1 / (ln 2 * (1 + x)^2). Powers of two do not change how a product is rounded, so one
+  // constant has them all: t has 32 fractional bits, 1 + x has 40, h is 2^-8, and the result gets 44.
+  constexpr double scale = 2 * 0.693147180559945309417 / (kTwo32 * 4096);
+  const auto t = static_cast<double>(rest);
+  const auto at = static_cast<double>((std::uint64_t{1} << 40U) + (mantissa >> 24U));
+  const auto bend = static_cast<std::int64_t>(t * (kTwo32 - t) / (scale * at * at));
+  const std::uint64_t fraction = low + linear + static_cast<std::uint64_t>(bend);
   const std::uint64_t log2 = (static_cast<std::uint64_t>(63 - zeros) << 32U) + ((fraction + 2048) >> 12U);
   return (std::uint64_t{64} << 32U) - log2;
 }

@@ -1,6 +1,7 @@
 // EventQueue: the pending events of a world, ordered by time. Events at the same time keep the order in which they were added.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cassert>
@@ -44,6 +45,8 @@ class EventQueue {
     }
   }
 
+  /// Whether soon() knows no event until the next call of due().
+  bool needs_refill() const { return front_.empty(); }
   /// Whether an event is due at or before `limit`. Then time() says when, and take() gives it.
   bool due(Time limit) {
     if (front_.empty() && !refill()) return false;
@@ -84,7 +87,8 @@ class EventQueue {
   static constexpr std::uint32_t kNone = ~std::uint32_t{0};
   static constexpr std::uint64_t kForever = std::numeric_limits<std::uint64_t>::max();
   static constexpr std::size_t kFew = 24;  // this many entries are cheap to keep sorted
-  static constexpr unsigned kBits = 4;     // bits per digit
+  static constexpr std::size_t kMostSorted = 512;
+  static constexpr unsigned kBits = 4;  // bits per digit
   static constexpr unsigned kValues = 1U << kBits;
   static constexpr unsigned kDigits = 64 / kBits;
 
@@ -95,62 +99,22 @@ class EventQueue {
   }
 
   // ---- the sorted array ----
+  // How many entries the array should have at most. While it has a small share of all, few new ones have to be inserted into it.
+  std::size_t sorted_limit() const { return std::clamp(size_ / 8, kFew, kMostSorted); }
   void insert(Key key) {
     const std::size_t count = front_.size();
     front_.push_back(key);
     Key* const first = front_.data();
-    Key* const far = count > kFew ? first + (count - kFew) : first;
+    Key* const far = count > kFew ? first + (count - std::min(count, sorted_limit())) : first;
     Key* place = first + count;
     for (; place != far && place[-1].time <= key.time; --place) *place = place[-1];
     *place = key;
     if (place == far && far != first) [[unlikely]]
       insert_far(static_cast<std::size_t>(place - first));
   }
-  // Many entries come before the one at `place`. So it moves to a bucket, with all entries from its time on.
-  [[gnu::noinline]] void insert_far(std::size_t place) {
-    const Key key = front_[place];
-    front_.erase(front_.begin() + static_cast<std::ptrdiff_t>(place));
-    // In two cases this would break the order, and the entry stays in the array. Both need an earlier limit that was not reached.
-    const bool stays = key.time < passed_ || front_.front().time >= horizon_;
-    std::size_t later = 0;
-    while (later < front_.size() && (front_[later].time > key.time || (!stays && front_[later].time == key.time))) ++later;
-    if (stays) {
-      front_.insert(front_.begin() + static_cast<std::ptrdiff_t>(later), key);
-      return;
-    }
-    for (std::size_t i = later; i-- > 0;) put(front_[i]);
-    front_.erase(front_.begin(), front_.begin() + static_cast<std::ptrdiff_t>(later));
-    horizon_ = key.time;
-    put(key);
-  }
-  // Takes the next entries from the buckets. False: there are none.
-  [[gnu::noinline]] bool refill() {
-    horizon_ = kForever;
-    while (front_.empty() && digits_ != 0) {
-      const auto digit = static_cast<unsigned>(std::countr_zero(digits_));
-      const auto value = static_cast<unsigned>(std::countr_zero(values_[digit]));
-      values_[digit] = static_cast<std::uint16_t>(values_[digit] & ~(1U << value));
-      if (values_[digit] == 0) digits_ &= ~(1U << digit);
-      const std::uint8_t list = lists_of_[digit * kValues + value];
-      std::vector<Key> bucket = std::move(lists_[list]);
-      horizon_ = digits_ == 0 ? kForever : (bucket.front().time | ((std::uint64_t{1} << (digit * kBits)) - 1)) + 1;
-      if (bucket.size() <= kFew) {
-        for (const Key& key : bucket) {
-          __builtin_prefetch(&slab_[key.slot]);
-          insert(key);
-        }
-      } else if (digit == 0) {  // all have the same time; later entries for that time go to a bucket and follow them
-        front_.assign(bucket.rbegin(), bucket.rend());
-        horizon_ = bucket.front().time;
-      } else {
-        spread(bucket);
-      }
-      bucket.clear();
-      lists_[list] = std::move(bucket);
-      spare_.push_back(list);
-    }
-    return !front_.empty();
-  }
+  void insert_far(std::size_t place);
+  bool refill();
+  bool sort_into_front(const std::vector<Key>& bucket, unsigned bits);
 
   // ---- the buckets ----
   void put(Key key) {
@@ -176,14 +140,7 @@ class EventQueue {
     return list;
   }
   static unsigned highest_digit(std::uint64_t bits) { return static_cast<unsigned>(63 - std::countl_zero(bits | 1U)) / kBits; }
-  // Distributes the entries over buckets of lower digits.
-  void spread(const std::vector<Key>& bucket) {
-    std::uint64_t differs = 0;
-    for (const Key& key : bucket) differs |= key.time ^ bucket.front().time;
-    const std::uint64_t below = (std::uint64_t{kValues} << (highest_digit(differs) * kBits)) - 1;
-    passed_ = bucket.front().time & ~below;
-    for (const Key& key : bucket) put(key);
-  }
+  void spread(const std::vector<Key>& bucket);
 
   std::vector<Key> front_;            // the next entry is the last element
   std::uint64_t horizon_ = kForever;  // entries from this time on are in buckets

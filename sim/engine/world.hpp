@@ -207,8 +207,8 @@ class World final : public View, private Starter {
   NodeSlot& change(NodeId id) { return stage_.topology.change(id); }
 
   // world_step.cpp: events. The rare parts are in world.cpp.
-  static constexpr std::size_t kMany = 4096;
-  void fetch_ahead() const;
+  static constexpr std::size_t kMany = 512;
+  void fetch_ahead(bool refilled) const;
   bool handle(Event& event);
   bool on_start(Event& event);
   bool on_message(Event& event);

@@ -18,20 +18,44 @@ namespace {
 
 }  // namespace
 
-// There are more nodes than the processor's caches hold. So data for the next events is loaded while this one is handled.
-[[gnu::always_inline]] inline void World::fetch_ahead() const {
-  if (const Event* later = stage_.queue.soon(2); later != nullptr) stage_.topology.fetch(later->to);
-  if (const Event* next = stage_.queue.soon(0); next != nullptr) __builtin_prefetch(&*slot(next->to).node);
+// There are more nodes than the processor's first caches hold. So data for the next events is loaded while this one is handled.
+// Each load needs the one before: the event, then its message and the slot of its node, then what the slot points to. After a
+// refill of the queue, the nearer events have not been loaded either.
+[[gnu::always_inline]] inline void World::fetch_ahead(bool refilled) const {
+  constexpr std::size_t kEvents = 8;
+  constexpr std::size_t kSlots = 4;
+  constexpr std::size_t kNodes = 2;
+  for (std::size_t ahead = refilled ? 0 : kEvents; ahead <= kEvents; ++ahead) {
+    const Event* event = stage_.queue.soon(ahead);
+    if (event == nullptr) break;
+    __builtin_prefetch(&event->what);
+    __builtin_prefetch(&event->kind);  // it may lie in the next line of the cache
+  }
+  for (std::size_t ahead = refilled ? 0 : kSlots; ahead <= kSlots; ++ahead) {
+    const Event* event = stage_.queue.soon(ahead);
+    if (event == nullptr) break;
+    event->what.fetch();
+    stage_.topology.fetch(event->to);
+  }
+  for (std::size_t ahead = refilled ? 0 : kNodes; ahead <= kNodes; ++ahead) {
+    const Event* event = stage_.queue.soon(ahead);
+    if (event == nullptr) break;
+    const NodeSlot& s = slot(event->to);
+    __builtin_prefetch(&*s.node);
+    if (s.timers.size() > 0) __builtin_prefetch(&s.timers[0]);
+  }
 }
 
 [[gnu::flatten]] bool World::step(Time limit) {
   if (following_) [[unlikely]]
     return step_as_told();
-  while (stage_.queue.due(limit)) {
+  while (true) {
+    const bool refills = stage_.queue.needs_refill();
+    if (!stage_.queue.due(limit)) break;
+    if (size() > kMany) [[unlikely]]
+      fetch_ahead(refills);
     stage_.now = stage_.queue.time();
     Event event = stage_.queue.take();
-    if (size() > kMany) [[unlikely]]
-      fetch_ahead();
     // Most events are messages. Only their path is inlined here.
     if (event.kind == EventKind::message ? on_message(event) : handle(event)) return true;
   }
