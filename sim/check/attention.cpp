@@ -34,7 +34,7 @@ Attention::Claims Attention::claims_of(const std::vector<OfType>& known, const v
 }
 
 Attention::Claims Attention::add(const Occasion& occasion) {
-  const bool shares = claims_ >= kLast;
+  const bool shares = full();
   const Claims claim = Claims{1} << std::min(claims_++, kLast);
   if (occasion.always() || shares) always_ |= claim;
   if (occasion.told) told_ |= claim;

@@ -21,6 +21,8 @@ class Attention {
 
   /// The next claim, with its occasion. Returns its bit, or 0 if it shares one.
   Claims add(const Occasion& occasion);
+  /// Whether the next claim would share its bit, and so be checked after every event.
+  bool full() const { return claims_ >= kLast; }
   /// The claims to check after an event at this node. `told`: it told observers something.
   Claims after(const Sight& changed, Time now, bool told = false);
   /// The same with the values that it told. A claim that waits for other types is left out.

@@ -89,7 +89,9 @@ void Run::watch_group(std::uint32_t group) {
   if (protocol == nullptr && !members.empty() && scenario_->registry != nullptr)
     protocol = scenario_->registry->system_of(world_.node(members.front()));
   protocols_.push_back(protocol);
-  const auto ask = [&](Asked& asked, std::uint32_t claim, const check::Occasion& when) {
+  const auto ask = [&](std::vector<Asked>& of_group, std::uint32_t claim, const check::Occasion& when) {
+    if (of_group.empty() || of_group.back().attention.full()) of_group.emplace_back();
+    Asked& asked = of_group.back();
     asked.claims.push_back(claim);
     const check::Attention::Claims bit = asked.attention.add(options_.asks_all && !when.only_timed() ? check::Occasion() : when);
     const Watched& watched = watched_[claim];
@@ -97,9 +99,9 @@ void Run::watch_group(std::uint32_t group) {
   };
   // Nodes of other systems have other fields, and the time of a claim is kept for each group. But each node has a type, and can
   // tell something.
-  const auto ask_everywhere = [&](Asked& asked, std::uint32_t claim) {
+  const auto ask_everywhere = [&](std::vector<Asked>& of_group, std::uint32_t claim) {
     const check::Occasion& when = watched_[claim].info->when;
-    ask(asked, claim, when.fields.empty() && when.every == Duration{} ? when : check::Occasion());
+    ask(of_group, claim, when.fields.empty() && when.every == Duration{} ? when : check::Occasion());
   };
   asked_.emplace_back();
   for (const std::uint32_t claim : everywhere_) ask_everywhere(asked_.back(), claim);
@@ -118,7 +120,7 @@ void Run::watch_group(std::uint32_t group) {
     watched_.emplace_back(group, claim, name, *scenario_).born = world_.now();
     if (claim.claim && protocol->watches_all) {
       everywhere_.push_back(number);
-      for (Asked& asked : asked_) ask_everywhere(asked, number);
+      for (std::vector<Asked>& of_group : asked_) ask_everywhere(of_group, number);
     } else if (claim.claim) {
       ask(asked_.back(), number, claim.when);
     }
@@ -129,7 +131,7 @@ void Run::forget_claims() {
   options_.claims = options_.history = false;
   watched_.clear();
   everywhere_.clear();
-  for (Asked& asked : asked_) asked = {};
+  for (std::vector<Asked>& of_group : asked_) of_group.clear();
   violated_ = over_ = false;
 }
 
@@ -195,8 +197,13 @@ void Run::check_claims(const Step& step) {
   const Sight changed = world_.sight(step.node);
   if (!changed.up) return;
   const std::uint32_t group = world_.directory().system_of[index(step.node)];
+  for (Asked& asked : asked_[group]) check_claims(asked, step, changed);
+  asking_ = nullptr;
+  for (const Unmet& unmet : check::Told<Unmet>(world_.told())) note_unmet(step, unmet);
+}
+
+[[gnu::always_inline]] inline void Run::check_claims(Asked& asked, const Step& step, const Sight& changed) {
   const bool quiet_now = quiet();
-  Asked& asked = asked_[group];
   check::Attention::Claims now = asked.attention.after(changed, world_.now(), world_.told());
   if (!quiet_now) now &= ~asked.in_quiet;
   // Several systems together have a hundred claims for each event. So this loop has only what happens when they all hold.
@@ -216,8 +223,6 @@ void Run::check_claims(const Step& step) {
     }
   };
   asked.attention.for_each(now, ask);
-  asking_ = nullptr;
-  for (const Unmet& unmet : check::Told<Unmet>(world_.told())) note_unmet(step, unmet);
 }
 
 // A conformance check of a node has failed. The claim is that of its own group. A client has none, and uses that of its servers.

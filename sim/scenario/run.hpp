@@ -209,6 +209,7 @@ class Run {
   void check_claims(const Step& step);
   void note_unmet(const Step& step, const Unmet& unmet);
   struct Asked;
+  void check_claims(Asked& asked, const Step& step, const Sight& changed);
   void decide(Asked& asked, std::size_t n, const Step& step, const check::Violation& found);
   void check_eventual(Watched& watched, const Step& step);
   void reach(Watched& watched, const Step& step, ClaimStatus status);
@@ -250,7 +251,7 @@ class Run {
     check::Attention attention;             // knows them in the same order
     check::Attention::Claims in_quiet = 0;  // those that only the quiet time can decide
   };
-  std::vector<Asked> asked_;  // by group
+  std::vector<std::vector<Asked>> asked_;  // by group; as many as its claims fill
   std::vector<Observing> observing_;
   std::vector<std::uint32_t> everywhere_;  // claims that are checked after events of all groups
   std::vector<FaultReport> faults_;

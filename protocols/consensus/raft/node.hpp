@@ -193,7 +193,8 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
 
   /// The log of the node that ctx belongs to.
   using Log = sim::DurableLog<Entry>;
-  static Log log(sim::Ctx& ctx) { return ctx.log<Entry>(kLog); }
+  // Inlined, the name of the log is compared as a constant.
+  [[gnu::flatten]] static Log log(sim::Ctx& ctx) { return ctx.log<Entry>(kLog); }
   static constexpr std::string_view kLog = "log";
 
  private:
