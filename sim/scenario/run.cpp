@@ -191,7 +191,7 @@ void Run::note_fault(const Step& step) {
   if (!text.empty()) faults_.push_back({world_.now(), std::move(text)});
 }
 
-void Run::check_claims(const Step& step) {
+[[gnu::flatten]] void Run::check_claims(const Step& step) {
   // A node that stopped in this event because of a full disk has sent nothing. Its disk has lost some of its writes, so its state
   // is not checked.
   const Sight changed = world_.sight(step.node);
@@ -202,7 +202,7 @@ void Run::check_claims(const Step& step) {
   for (const Unmet& unmet : check::Told<Unmet>(world_.told())) note_unmet(step, unmet);
 }
 
-[[gnu::always_inline]] inline void Run::check_claims(Asked& asked, const Step& step, const Sight& changed) {
+void Run::check_claims(Asked& asked, const Step& step, const Sight& changed) {
   const bool quiet_now = quiet();
   check::Attention::Claims now = asked.attention.after(changed, world_.now(), world_.told());
   if (!quiet_now) now &= ~asked.in_quiet;
@@ -259,7 +259,7 @@ void Run::check_claims(const Step& step) {
 
 // From the time when faults stop until the end, the claim must not be false for longer than its bound. While it is false, it is
 // checked after every event, so that no short success is missed. While it is true, it is checked only sometimes.
-void Run::check_eventual(Watched& watched, const Step& step) {
+[[gnu::noinline]] void Run::check_eventual(Watched& watched, const Step& step) {
   constexpr std::int64_t looks = 4;  // number of checks in each bound
   if (!quiet() || quiet_from_ >= scenario_->duration || world_.now() < watched.next_look) return;
   const Duration within = watched.within;

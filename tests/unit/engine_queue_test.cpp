@@ -104,6 +104,28 @@ TEST_CASE("hundreds of events at a few instants keep their order, whatever is as
   }
 }
 
+TEST_CASE("thousands of events keep their order, whether their times are spread out, equal or in clusters", "[engine]") {
+  for (std::uint64_t seed = 0; seed < 40; ++seed) {
+    CAPTURE(seed);
+    Rng rng(seed, "many", 0);
+    EventQueue queue;
+    Reference reference;
+    std::int64_t now = 0;
+    const std::uint64_t pending = 200 + rng.below(6000);
+    const Duration mean{std::int64_t{1} << (4 + rng.below(28))};
+    const std::int64_t grid = seed % 2 == 0 ? 1 : 1 + mean.ns / 64;
+    for (std::uint64_t i = 0; i < 3 * pending; ++i) {
+      const std::int64_t cluster = exponential(rng, mean).ns / grid * grid;
+      const std::int64_t time = now + cluster + static_cast<std::int64_t>(rng.below(3));
+      queue.push(Time{time}, numbered(i));
+      reference.emplace(std::pair{time, i}, i);
+      if (i >= pending) pop_both(queue, reference, rng.below(50) == 0 ? Time{now} : Time::max(), now);
+    }
+    while (!reference.empty()) pop_both(queue, reference, Time::max(), now);
+    REQUIRE(queue.empty());
+  }
+}
+
 TEST_CASE("a limit that is not reached leaves the queue as it was", "[engine]") {
   EventQueue queue;
   queue.push(Time{100}, numbered(1));

@@ -14,6 +14,7 @@ namespace {
 
 using namespace sim::literals;  // NOLINT(google-build-using-namespace)
 using sim::check::after;
+using sim::check::at_nodes;
 using sim::check::Attention;
 using sim::check::every;
 using sim::check::Occasion;
@@ -32,6 +33,18 @@ struct Server {
 };
 std::uint64_t votes_of(const Server& server) { return server.votes.size(); }
 
+struct Client {
+  SIM_DESCRIBE(Client)
+  using Inbox = sim::Accepts<>;
+  void start(sim::Ctx&) {}
+};
+struct Voted {
+  SIM_DESCRIBE(Voted)
+};
+struct Applied {
+  SIM_DESCRIBE(Applied)
+};
+
 /// A server whose state the test changes between events.
 struct Watched {
   explicit Watched(std::vector<Occasion> occasions) {
@@ -43,6 +56,17 @@ struct Watched {
     const sim::Sight sight{sim::NodeId{3}, &*box, &disk, life, true};
     std::vector<std::size_t> out;
     attention.for_each(attention.after(sight, now, told), [&](std::size_t n) { out.push_back(n); });
+    return out;
+  }
+  /// The same after an event at this node, which told these values.
+  template <class N, class... T>
+  std::vector<std::size_t> asked_at(const N& node, const T&... told) {
+    const sim::NodeBox box(node);
+    const sim::PoolRef pool;
+    const std::vector<sim::Payload> values{sim::Payload::of(*pool, told)...};
+    std::vector<std::size_t> out;
+    attention.for_each(attention.after({sim::NodeId{3}, &*box, &disk, life, true}, {}, values),
+                       [&](std::size_t n) { out.push_back(n); });
     return out;
   }
   Attention attention;
@@ -90,6 +114,27 @@ TEST_CASE("a claim is asked when the node tells observers something") {
   CHECK(w.asked({}, true) == Numbers{0, 1});
   w.attention.drop(0);
   CHECK(w.asked({}, true) == Numbers{1});
+}
+
+TEST_CASE("a claim is asked when a value of its types is told") {
+  Watched w({when_told<Voted>(), when_told<Voted, Applied>(), when_told<Voted>() | when_told(),
+             when_told<Voted>() | when_told<Applied>()});
+  CHECK(w.asked_at(Server{}).empty());
+  CHECK(w.asked_at(Server{}, Applied{}) == Numbers{1, 2, 3});
+  CHECK(w.asked_at(Server{}, Applied{}, Voted{}) == Numbers{0, 1, 2, 3});
+  CHECK(w.asked_at(Server{}, Client{}) == Numbers{2});
+  w.attention.drop(1);
+  w.attention.drop(2);
+  CHECK(w.asked_at(Server{}, Applied{}) == Numbers{3});
+}
+
+TEST_CASE("a claim is asked at nodes of its types") {
+  Watched w({at_nodes<Server>(), at_nodes<Server, Client>(), at_nodes<Client>() | when_told<Voted>()});
+  CHECK(w.asked_at(Server{}) == Numbers{0, 1});
+  CHECK(w.asked_at(Client{}) == Numbers{1, 2});
+  CHECK(w.asked_at(Server{}, Voted{}) == Numbers{0, 1, 2});
+  w.attention.drop(1);
+  CHECK(w.asked_at(Server{}) == Numbers{0});
 }
 
 TEST_CASE("a claim is asked from time to time") {
@@ -156,11 +201,11 @@ TEST_CASE("asked on their occasions, claims find the same as when they are asked
   CHECK(found > 30);
 }
 
-TEST_CASE("claims that watch all systems find the same if they are asked only when a node tells something") {
+TEST_CASE("claims that watch all systems find the same if they are asked only at some nodes, or when a node tells something") {
   std::size_t found = 0;
   for (const sim::check::SystemInfo* listed : catalog_support::registry().all()) {
     const sim::check::SystemInfo& protocol = *listed;
-    const auto rests = [](const sim::check::ClaimInfo& claim) { return claim.when.told; };
+    const auto rests = [](const sim::check::ClaimInfo& claim) { return claim.when.told || !claim.when.node_types.empty(); };
     if (!protocol.watches_all || std::none_of(protocol.claims.begin(), protocol.claims.end(), rests)) continue;
     for (const sim::check::MutantInfo& mutant : protocol.mutants)
       found +=
