@@ -44,6 +44,20 @@ if(FAULTLINE_SANITIZE)
   add_link_options(-fsanitize=${FAULTLINE_SANITIZE})
 endif()
 
+# For the deterministic code, if it is optimised by a profile. `./faultline tune` makes one.
+set(profile_options "")
+if(FAULTLINE_PROFILE AND NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  message(FATAL_ERROR "FAULTLINE_PROFILE needs g++")
+elseif(FAULTLINE_PROFILE STREQUAL "generate")
+  set(profile_options -O2 -fno-plt -Wno-error -fprofile-generate)
+  add_link_options(-fprofile-generate)
+elseif(FAULTLINE_PROFILE STREQUAL "use")
+  # What the training has not reached, or what was edited since, is optimised as without a profile.
+  set(profile_options -O2 -fno-plt -Wno-error -fprofile-use -fprofile-partial-training -Wno-missing-profile -Wno-coverage-mismatch)
+elseif(FAULTLINE_PROFILE)
+  message(FATAL_ERROR "FAULTLINE_PROFILE is \"${FAULTLINE_PROFILE}\", expected generate, use or nothing")
+endif()
+
 function(faultline_warnings target)
   target_compile_options(${target} PRIVATE -Wall -Wextra -Wconversion -Wshadow $<$<BOOL:${FAULTLINE_WERROR}>:-Werror>)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)

@@ -18,7 +18,11 @@ for argument; do
     -o*) output=$argument ;;
   esac
   before=''
-  case $argument in -x | -o) before=$argument ;; esac
+  case $argument in
+    -x | -o) before=$argument ;;
+    # A profile knows a local function by the path of its file. ccache would make that relative in only one of the two builds.
+    -fprofile-generate | -fprofile-use) export CCACHE_DISABLE=1 ;;
+  esac
 done
 if [ "$header" ]; then
   rm -f "$output"

@@ -12,7 +12,7 @@ function(faultline_common target)
   # A fused multiply-add rounds once where two instructions round twice: the same seed would differ between processors.
   target_compile_options(${target} PUBLIC -ffp-contract=off)
   if(NOT EXCEPTIONS IN_LIST ARGN)
-    target_compile_options(${target} PRIVATE -fno-exceptions -fno-rtti)
+    target_compile_options(${target} PRIVATE -fno-exceptions -fno-rtti ${profile_options})
   endif()
   # A clang++ that writes no times of files into precompiled headers lets ccache keep them for the next checkout.
   target_compile_options(${target} PRIVATE "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
