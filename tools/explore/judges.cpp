@@ -72,6 +72,14 @@ void Judges::watch(const SystemPlan& system, const check::HistoryInfo& history) 
   uses_.push_back({name, How::every_path});
 }
 
+bool Judges::has_unhashed_memory() const {
+  return std::any_of(watched_.begin(), watched_.end(), [](const Watched& it) { return it.place && !it.hashed && !it.done; });
+}
+
+void Judges::settle(const std::set<std::string>& reached) {
+  for (Watched& watched : watched_) watched.done = watched.info->kind != ClaimKind::always && reached.contains(watched.name);
+}
+
 // ---- claims ---------------------------------------------------------------------------------------------------------
 
 Sight Judges::sight(Number local) const {
@@ -164,7 +172,6 @@ const std::string* Judges::ask(std::span<const Number> nodes, Number before, Nod
     if (always && found) return &watched.name;  // its sentence may name the time
     if (read_time_) notes_->lessons.unchecked.emplace(watched.name, kDurations);
     if (!always && !found) notes_->reached.insert(watched.name);
-    watched.done = !always && !found && !read_time_;
     if (!copy) continue;
     const std::uint64_t digest = watched.hashed ? memory_digest(*copy, *watched.place, locals_->namesakes()) : 0;
     if (read_cause_ && !watched.causal && keeps_causes(watched, *recall, changed, digest)) {

@@ -40,6 +40,11 @@ class Judges final : private View {
   /// Empty if no claim has memory.
   const SharedRecall& fresh() const { return fresh_; }
 
+  /// Whether some claim has memory that cannot be compared, so that no two states share it.
+  bool has_unhashed_memory() const;
+  /// These `sometimes` claims are not asked any more. All workers hear of them at the same time, so that they ask the same.
+  void settle(const std::set<std::string>& reached);
+
   /// Asks the claims after a step from the state `before` of one node. `nodes` are the states after it. Returns the full name of
   /// the first claim that is violated, or nullptr.
   const std::string* ask(std::span<const Number> nodes, Number before, NodeId from, const Outcome& outcome, SharedRecall& recall);

@@ -1,7 +1,9 @@
 #include "tools/explore/levels.hpp"
 
 #include <algorithm>
-#include <deque>
+#include <atomic>
+#include <cassert>
+#include <limits>
 #include <utility>
 
 #include "tools/sweep/crew.hpp"
@@ -10,222 +12,205 @@ namespace sim::states {
 
 namespace {
 
-constexpr std::size_t kStatesToShare = 256;  // for each worker
-// The limits are looked at by the work that was done, because one state may have a million steps of a megabyte each.
-constexpr std::size_t kWordsBetweenLooks = std::size_t{1} << 18U;
-constexpr std::size_t kWordsOfMove = 64;  // what a move costs apart from the copy of its state
-constexpr std::size_t kWordsOfChunk = std::size_t{1} << 16U;
+constexpr std::size_t kLargestPiece = 128;      // states
+constexpr std::size_t kPiecesOfRound = 32;      // for each worker. The more there are, the less workers wait for the last one
+constexpr std::uint64_t kMostRetakenSteps = 3;  // for each new one
 
-/// Takes the first step that ends as wanted: in the state with that print or, for print 0, in a violation of that claim.
-class Follower final : public Space::Visitor {
- public:
-  Follower(const Space& space, std::uint64_t print, const std::string* claim) : space_(&space), print_(print), claim_(claim) {}
-
-  void reach(std::uint64_t print, Words words, const SharedRecall& later) override {
-    if (print != print_ || moves) return;
-    moves = space_->made();
-    state.assign(words.begin(), words.end());
-    recall = later;
-  }
-  void violate(const std::string& claim) override {
-    if (print_ == 0 && claim == *claim_ && !moves) moves = space_->made();
-  }
-  bool wants_more(std::size_t) override { return !moves; }
-
-  std::optional<std::vector<Made>> moves;
-  std::vector<Number> state;
-  SharedRecall recall;
-
- private:
-  const Space* space_;
-  std::uint64_t print_;
-  const std::string* claim_;
-};
+/// Calls `work` with each number below `count`, in so many threads.
+template <class Work>
+void in_parallel(std::size_t count, const Work& work) {
+  if (count == 1) return work(0);
+  std::atomic<std::size_t> next = 0;
+  cli::run_crew(static_cast<unsigned>(count), [&](bool /*main*/) {
+    for (std::size_t number = next++; number < count; number = next++) work(number);
+  });
+}
 
 }  // namespace
 
-/// The states of one level. It grows in pieces: a vector that doubles would leap over the limit of memory.
-struct Frontier {
-  struct Entry {
-    std::uint64_t print = 0;
-    std::uint64_t parent = 0;
-    Words state;  // in `chunks`
-    SharedRecall recall;
-  };
-  std::deque<Entry> entries;
-  std::vector<std::vector<Number>> chunks;
-
-  Words keep(Words state) {
-    if (chunks.empty() || chunks.back().capacity() - chunks.back().size() < state.size())
-      chunks.emplace_back().reserve(std::max(kWordsOfChunk, state.size()));
-    std::vector<Number>& chunk = chunks.back();
-    chunk.insert(chunk.end(), state.begin(), state.end());
-    return Words(chunk).last(state.size());
-  }
-};
-
-class Levels::Worker final : public Space::Visitor {
- public:
-  explicit Worker(Levels& levels) : space(*levels.plan_), levels_(&levels) {}
-
-  /// Fills `next`.
-  void expand(bool first) {
-    steps = 0;
-    words_ = kWordsBetweenLooks;
-    if (first) space.begin(*this);
-    for (const Frontier::Entry& entry : frontier.entries) {
-      if (!wants_more(entry.state.size())) break;
-      parent_ = entry.print;
-      space.expand(entry.state, entry.recall, *this);
-    }
-    places_ = {};
-    frontier = {};
-  }
-  /// The run up to the handler or the claim that is running.
-  std::vector<Made> under_way() const {
-    std::vector<Made> out = levels_->made_until(parent_, nullptr);
-    for (Made& made : space.made()) out.push_back(std::move(made));
-    return out;
-  }
-
-  bool wants_more(std::size_t words) override {
-    words_ += words + kWordsOfMove;
-    if (words_ < kWordsBetweenLooks) return !levels_->stopped_.load(std::memory_order_relaxed);
-    words_ = 0;
-    return levels_->goes_on(0);
-  }
-  void reach(std::uint64_t print, Words state, const SharedRecall& recall) override {
-    ++steps;
-    if (print == parent_ || levels_->parents_.find(print) != nullptr) return;
-    if (places_.growth() > 0 && !levels_->goes_on(places_.growth())) return;
-    const auto [place, fresh] = places_.add(print, next.entries.size());
-    if (fresh) {
-      next.entries.push_back({print, parent_, next.keep(state), recall});
-    } else if (Frontier::Entry& known = next.entries[place]; parent_ < known.parent) {
-      known.parent = parent_;
-      known.recall = recall;
-    }
-  }
-  void violate(const std::string& claim) override {
-    if (!breach || parent_ < breach->parent) breach = {parent_, claim};
-  }
-
-  Space space;
-  Frontier frontier;
-  Frontier next;
-  std::optional<Breach> breach;
-  std::uint64_t steps = 0;
-
- private:
-  Levels* levels_;
-  std::size_t words_ = 0;  // since the last look at the limits
-  PrintTable places_;      // in `next`
-  std::uint64_t parent_ = 0;
-};
-
-Levels::Levels(const Plan& plan, const Effort& effort) : plan_(&plan), effort_(&effort) {
-  for (unsigned i = 0; i < std::max(effort.jobs, 1U); ++i) workers_.push_back(std::make_unique<Worker>(*this));
+Levels::Levels(const Plan& plan, const Effort& effort)
+    : plan_(&plan), effort_(&effort), budget_(effort, tally_), workers_(std::max(effort.jobs, 1U)) {
+  workers_.front() = std::make_unique<Worker>(plan, tree_, budget_);
 }
 
 Levels::~Levels() = default;
 
-// Any worker asks, because the first one may be done with its share long before the others.
-bool Levels::goes_on(std::size_t allocates) {
-  const std::scoped_lock lock(asking_);
-  if (stopped_ || !effort_->go_on) return !stopped_;
-  Tally tally = tally_;
-  tally.allocates = allocates;
-  stopped_ = !effort_->go_on(tally);
-  return !stopped_;
-}
-
 bool Levels::advance() {
-  std::atomic<std::size_t> taken = 0;
-  const auto work = [&](bool /*main*/) {
-    for (std::size_t i = taken++; i < workers_.size(); i = taken++) {
-      Worker& worker = *workers_[i];
-      const auto expand = [&] { worker.expand(!begun_); };
-      if (effort_->supervise) {
-        effort_->supervise([&] { return run_of(*plan_, worker.under_way()); }, expand);
-      } else {
-        expand();
-      }
-    }
-  };
-  if (shared_out_) {
-    cli::run_crew(static_cast<unsigned>(workers_.size()), work);
-  } else {
-    work(true);
+  if (!budget_.ask()) return false;
+  // The start of all nodes is one piece, without states.
+  std::vector<Piece> pieces = tree_.empty() ? std::vector<Piece>(1) : cut(shares_);
+  tree_.emplace_back();
+  shares_.clear();
+  level_steps_ = 0;
+  for (std::span<Piece> rest = pieces; !rest.empty();) {
+    const std::span<Piece> round = rest.first(std::min(rest.size(), kPiecesOfRound * workers_.size()));
+    rest = rest.subspan(round.size());
+    expand(round);
+    look_up(round);
+    if (budget_.is_spent()) return false;
+    for (Piece& piece : round) append(piece);
   }
-  return !stopped_ && merge();
-}
-
-bool Levels::merge() {
-  const std::size_t before = parents_.size();
-  for (const auto& worker : workers_) {
-    if (shared_out_ || worker == workers_.front()) tally_.steps += worker->steps;
-    for (const Frontier::Entry& entry : worker->next.entries) {
-      if (parents_.growth() > 0 && !goes_on(parents_.growth())) return false;
-      std::uint64_t& parent = parents_.add(entry.print, entry.parent).first;
-      parent = std::min(parent, entry.parent);
-    }
-  }
-  const bool shares_now = !shared_out_ && workers_.size() > 1 && parents_.size() - before >= kStatesToShare * workers_.size();
-  for (std::size_t i = 0; i < workers_.size(); ++i) {
-    Frontier& own = workers_[i]->frontier = std::exchange(workers_[i]->next, {});
-    if (shared_out_) std::erase_if(own.entries, [&](const Frontier::Entry& it) { return *parents_.find(it.print) != it.parent; });
-    if (shares_now) std::erase_if(own.entries, [&](const Frontier::Entry& it) { return (it.print >> 32U) % workers_.size() != i; });
-  }
-  shared_out_ = shared_out_ || shares_now;
-  tally_.states = parents_.size();
-  if (std::exchange(begun_, true) && (parents_.size() > before || breach())) ++tally_.depth;
+  end_level();
   return true;
 }
 
-bool Levels::exhausted() const {
-  return begun_ &&
-         std::all_of(workers_.begin(), workers_.end(), [](const auto& worker) { return worker->frontier.entries.empty(); });
+// A narrow level has small pieces, so that all workers get some.
+std::vector<Piece> Levels::cut(std::span<const Share> shares) const {
+  const std::size_t even = tree_.back().size() / (kPiecesOfRound * workers_.size());
+  const auto size = static_cast<Number>(std::clamp<std::size_t>(even, 1, kLargestPiece));
+  std::vector<Piece> out;
+  Number begin = 0;
+  for (const Share& share : shares) {
+    while (begin < share.end) {
+      const Number end = begin + std::min(size, share.end - begin);
+      out.push_back({.begin = begin, .end = end, .worker = share.worker});
+      begin = end;
+    }
+  }
+  return out;
+}
+
+// A worker takes its own pieces first, because it has their parents at hand. Then it helps the others, from the far end.
+void Levels::expand(std::span<Piece> round) {
+  constexpr std::size_t kTaken = std::numeric_limits<std::size_t>::max();
+  std::vector<std::atomic<std::size_t>> owners(round.size());
+  for (std::size_t i = 0; i < round.size(); ++i) owners[i] = round[i].worker;
+  in_parallel(std::min(workers_.size(), round.size()), [&](std::size_t number) {
+    const auto take = [&](std::size_t i) {
+      if (owners[i].exchange(kTaken) != kTaken) work_on(round[i], number);
+    };
+    for (std::size_t i = 0; i < round.size(); ++i) {
+      if (owners[i] == number) take(i);
+    }
+    for (std::size_t i = round.size(); i > 0; --i) {
+      if (owners[i - 1] != kTaken) take(i - 1);
+    }
+  });
+}
+
+void Levels::work_on(Piece& piece, std::size_t number) {
+  if (budget_.is_spent()) return;
+  if (!workers_[number]) {
+    workers_[number] = std::make_unique<Worker>(*plan_, tree_, budget_);
+    workers_[number]->space().settle(reached_);
+  }
+  Worker& worker = *workers_[number];
+  piece.worker = number;
+  const auto work = [&] {
+    if (tree_.size() == 1) {
+      worker.begin(piece);
+    } else {
+      worker.expand(tree_.size() - 2, piece, keeps_level_);
+    }
+  };
+  if (effort_->supervise) {
+    effort_->supervise([&] { return run_of(*plan_, under_way(worker)); }, work);
+  } else {
+    work();
+  }
+}
+
+void Levels::look_up(std::span<Piece> round) {
+  constexpr std::size_t kWorthAThread = 2048;  // successors
+  std::size_t successors = 0;
+  for (const Piece& piece : round) successors += piece.successors.size();
+  const std::size_t most = std::min({workers_.size(), round.size(), Visited::kShards});
+  const std::size_t threads = successors < kWorthAThread ? 1 : most;
+  in_parallel(threads, [&](std::size_t number) {
+    Meter meter(budget_);
+    for (Piece& piece : round) {
+      if (!meter.may_run()) return;
+      look_up(piece, number * Visited::kShards / threads, (number + 1) * Visited::kShards / threads, meter);
+    }
+  });
+}
+
+void Levels::look_up(Piece& piece, std::size_t first_shard, std::size_t end_shard, Meter& meter) {
+  const auto is_mine = [&](const Successor& it) {
+    const std::size_t shard = Visited::shard_number(it.print);
+    return shard >= first_shard && shard < end_shard;
+  };
+  constexpr std::size_t kAhead = 16;  // so many slots are on their way from memory
+  const std::span<Successor> all = piece.successors;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (i + kAhead < all.size() && is_mine(all[i + kAhead]))
+      visited_.shard_of(all[i + kAhead].print).prefetch(all[i + kAhead].print);
+    if (!is_mine(all[i])) continue;
+    Visited::Shard& shard = visited_.shard_of(all[i].print);
+    // Shards fill evenly, so they all grow at about the same time.
+    if (shard.growth() > 0 && !(meter.may_run() && meter.may_allocate(shard.growth()))) return;
+    all[i].is_new = shard.insert(all[i].print);
+  }
+}
+
+void Levels::append(Piece& piece) {
+  std::deque<Edge>& level = tree_.back();
+  for (const Successor& successor : piece.successors) {
+    if (successor.is_new) level.push_back(successor.edge);
+  }
+  assert(level.size() <= std::numeric_limits<Number>::max());
+  if (shares_.empty() || shares_.back().worker != piece.worker) shares_.push_back({.worker = piece.worker});
+  shares_.back().end = static_cast<Number>(level.size());
+  level_steps_ += piece.successors.size();
+  piece.successors = std::vector<Successor>();
+  if (piece.violation && !breach_) breach_ = {.parent = piece.violation->parent, .claim = piece.violation->claim};
+}
+
+void Levels::end_level() {
+  const bool is_first = tree_.size() == 1;
+  tally_.states += tree_.back().size();
+  tally_.steps += level_steps_;
+  if (!is_first && (!tree_.back().empty() || breach_)) ++tally_.depth;
+
+  reached_ = notes().reached;
+  std::uint64_t retaken = 0;
+  for (const auto& worker : workers_) {
+    if (!worker) continue;
+    if (keeps_level_ && !is_first) worker->tracer().end_kept_level(tree_.size() - 2);
+    worker->space().settle(reached_);
+    retaken += worker->tracer().steps();
+  }
+  // A kept level saves steps, and costs what its states weigh. They are light unless a claim has memory without a hash: that is
+  // copied at every step. Heavy ones are kept only when the way from the last kept level has become long.
+  const std::uint64_t retaken_now = retaken - std::exchange(retaken_steps_, retaken);
+  const bool is_far = retaken_now > kMostRetakenSteps * level_steps_ && !keeps_level_;
+  keeps_level_ = !workers_.front()->space().has_unhashed_memory() || is_far;
 }
 
 Notes Levels::notes() const {
   Notes out;
-  for (const auto& worker : workers_) out.add(worker->space.notes());
-  return out;
-}
-
-const std::vector<ClaimUse>& Levels::uses() const { return workers_.front()->space.uses(); }
-
-std::optional<Levels::Breach> Levels::breach() const {
-  std::optional<Breach> out;
   for (const auto& worker : workers_) {
-    if (worker->breach && (!out || worker->breach->parent < out->parent)) out = worker->breach;
+    if (worker) out.add(worker->space().notes());
   }
   return out;
 }
 
-std::vector<Made> Levels::made_until(const Breach& breach) const { return made_until(breach.parent, &breach.claim); }
+const std::vector<ClaimUse>& Levels::uses() const { return workers_.front()->space().uses(); }
 
-// The moves to the state with that print, and then those of a step that violates the claim, if there is one.
-std::vector<Made> Levels::made_until(std::uint64_t last, const std::string* claim) const {
-  std::vector<std::uint64_t> path;
-  if (claim != nullptr) path.push_back(0);
-  for (std::uint64_t print = last; print != 0; print = *parents_.find(print)) path.push_back(print);
-  Space space(*plan_);
-  std::vector<Made> out;
-  std::vector<Number> state;
-  SharedRecall recall;
-  for (auto print = path.rbegin(); print != path.rend(); ++print) {
-    Follower step(space, *print, claim);
-    if (print == path.rbegin()) {
-      space.begin(step);
-    } else {
-      space.expand(state, recall, step);
-    }
-    if (!step.moves) return {};  // the code is not a function of the described state
-    out.insert(out.end(), step.moves->begin(), step.moves->end());
-    state = std::move(step.state);
-    recall = std::move(step.recall);
+// The edges to the state at that place in the last of so many levels.
+std::vector<Edge> Levels::path_to(std::size_t levels, Number place) const {
+  std::vector<Edge> out(levels);
+  for (std::size_t depth = levels; depth > 0; --depth) {
+    out[depth - 1] = tree_[depth - 1][place];
+    place = out[depth - 1].parent;
   }
+  return out;
+}
+
+std::vector<Made> Levels::made_until(const Breach& breach) const {
+  return made_along(*plan_, path_to(tree_.size() - 1, static_cast<Number>(breach.parent)), &breach.claim);
+}
+
+// The run up to the handler or the claim that is running.
+std::vector<Made> Levels::under_way(Worker& worker) const {
+  std::size_t levels = tree_.size() - 1;
+  Number parent = worker.parent();
+  if (const auto retracing = worker.tracer().under_way()) {
+    levels = retracing->first;
+    parent = tree_[levels][retracing->second].parent;
+  }
+  std::vector<Made> out = made_along(*plan_, path_to(levels, parent), nullptr);
+  for (Made& made : worker.space().made()) out.push_back(std::move(made));
   return out;
 }
 

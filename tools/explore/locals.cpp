@@ -204,7 +204,7 @@ const std::vector<Wreck>& Locals::wrecks(Number local) {
     down.disk.crash(CrashDraws(draws));
     const Number number = intern(down);
     if (seen.insert(number).second) known.wrecks.push_back({.down = number, .draws = draws.outcomes});
-  } while (next_sequence(draws.outcomes, draws.options));
+  } while (may_run() && next_sequence(draws.outcomes, draws.options));
   return known.wrecks;
 }
 
@@ -290,7 +290,7 @@ const Outcomes& Locals::handle(const Local& before, NodeId from, const Payload& 
     const bool may_stall = wrote && !before.stalled && plan_->bounds.crashes > 0 && choices.of_server;
     if (may_stall) add(after, false);
     add(std::move(after), may_stall || before.stalled);
-  } while (choices.turn());
+  } while (may_run() && choices.turn());
   return out;
 }
 

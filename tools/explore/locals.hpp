@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <optional>
 #include <span>
 #include <unordered_map>
@@ -113,6 +114,9 @@ class Locals {
   const Outcomes& fire(Number local, std::size_t timer);
   /// What its clock shows while that timer is handled.
   Duration clock_at(Number local, std::size_t timer) const;
+
+  /// Asked after each call of a handler, and each outcome of a crash. False: the other outcomes are left out.
+  std::function<bool()> may_run = [] { return true; };
 
  private:
   struct Known {

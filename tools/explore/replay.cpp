@@ -1,6 +1,7 @@
 #include "tools/explore/replay.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 namespace sim::states {
@@ -39,7 +40,59 @@ bool may_be_mistaken(std::span<const Made> all, const Made& one) {
   });
 }
 
+/// Takes one step: to that branch of an action or, if there is a claim, the first one that violates it.
+class Follower final : public Space::Visitor {
+ public:
+  Follower(const Space& space, Number branch, const std::string* claim) : space_(&space), branch_(branch), claim_(claim) {}
+
+  void reach(std::uint64_t /*print*/, Words words, const SharedRecall& later) override {
+    const Number branch = reached_++;
+    if (claim_ != nullptr || branch != branch_) return;
+    moves = space_->made();
+    state.assign(words.begin(), words.end());
+    recall = later;
+  }
+  void violate(const std::string& claim) override {
+    if (claim_ != nullptr && claim == *claim_ && !moves) moves = space_->made();
+  }
+  bool wants_more(std::size_t /*words*/) override { return !moves; }
+
+  std::optional<std::vector<Made>> moves;
+  std::vector<Number> state;
+  SharedRecall recall;
+
+ private:
+  const Space* space_;
+  Number branch_;
+  const std::string* claim_;
+  Number reached_ = 0;
+};
+
 }  // namespace
+
+std::vector<Made> made_along(const Plan& plan, std::span<const Edge> path, const std::string* claim) {
+  Space space(plan);
+  std::vector<Made> out;
+  std::vector<Number> state;
+  SharedRecall recall;
+  const std::size_t steps = path.size() + (claim == nullptr ? 0 : 1);
+  for (std::size_t i = 0; i < steps; ++i) {
+    const bool violates = i == path.size();
+    Follower step = violates ? Follower(space, 0, claim) : Follower(space, path[i].branch, nullptr);
+    if (i == 0) {
+      space.begin(step);
+    } else if (violates) {
+      space.expand(state, recall, step);
+    } else {
+      space.take(state, recall, path[i].action, step);
+    }
+    if (!step.moves) return {};
+    out.insert(out.end(), step.moves->begin(), step.moves->end());
+    state = std::move(step.state);
+    recall = std::move(step.recall);
+  }
+  return out;
+}
 
 std::vector<search::Move> moves_of(const Plan& plan, std::span<const Made> made) {
   std::vector<search::Move> out;

@@ -35,7 +35,9 @@ Space::Space(const Plan& plan)
       locals_(plan, notes_),
       judges_(plan, locals_, notes_),
       first_message_(kNodes + plan.scenario->node_names.size() + plan.bounds.changes),
-      stays_down_(plan.lessons.sees_down || has_fifo_link(*plan.scenario)) {}
+      stays_down_(plan.lessons.sees_down || has_fifo_link(*plan.scenario)) {
+  locals_.may_run = [this] { return visitor_->may_run_handler(); };
+}
 
 // A copy that lives until `depth_` is restored.
 Space::State& Space::scratch(Words from) {
@@ -56,23 +58,39 @@ void Space::begin(Visitor& visitor) {
 }
 
 void Space::expand(Words state, const SharedRecall& recall, Visitor& visitor) {
-  visitor_ = &visitor;
-  for (std::size_t place = first_message_; place < state.size(); ++place) {
-    const bool is_first = place == first_message_ || locals_.message(state[place - 1]).order != locals_.message(state[place]).order;
-    if (!is_first) continue;
-    if (!visitor.wants_more(state.size())) return;
-    carry(state, recall, place);
-  }
+  for (Number action = 0; action < actions(state); ++action) take(state, recall, action, visitor);
+}
+
+Number Space::actions(Words state) const {
+  const std::size_t messages = state.size() - first_message_;
   const std::size_t nodes = nodes_in(state);
-  for (std::uint32_t i = 0; i < nodes; ++i) fire_timers(state, recall, NodeId{i});
-  for (std::uint32_t i = 0; i < nodes && plan_->bounds.crashes > 0; ++i) {
-    if (locals_[state[kNodes + i]].down) {
-      restart(state, recall, NodeId{i});
-    } else {
-      crash(state, recall, NodeId{i});
-    }
+  const std::size_t crashes = plan_->bounds.crashes > 0 ? nodes : 0;
+  const std::size_t changes = state[kChanges] < plan_->bounds.changes ? 1 : 0;
+  return static_cast<Number>(messages + nodes + crashes + changes);
+}
+
+void Space::take(Words state, const SharedRecall& recall, Number action, Visitor& visitor) {
+  visitor_ = &visitor;
+  const std::size_t place = first_message_ + action;
+  if (place < state.size()) {
+    const bool is_first = action == 0 || locals_.message(state[place - 1]).order != locals_.message(state[place]).order;
+    if (is_first && visitor.wants_more(state.size())) carry(state, recall, place);
+    return;
   }
-  if (state[kChanges] < plan_->bounds.changes) change_members(state, recall);
+  const auto nodes = static_cast<Number>(nodes_in(state));
+  const auto rest = static_cast<Number>(place - state.size());
+  if (rest < nodes) {
+    fire_timers(state, recall, NodeId{rest});
+  } else if (rest < 2 * nodes && plan_->bounds.crashes > 0) {
+    const NodeId id{rest - nodes};
+    if (locals_[state[kNodes + index(id)]].down) {
+      restart(state, recall, id);
+    } else {
+      crash(state, recall, id);
+    }
+  } else if (state[kChanges] < plan_->bounds.changes) {
+    change_members(state, recall);
+  }
 }
 
 std::vector<Made> Space::made() const {

@@ -37,6 +37,9 @@ class Space {
     virtual void violate(const std::string& claim) = 0;
     /// Asked before each move from a state with so many words. False: the rest of the steps is left out.
     virtual bool wants_more(std::size_t /*words*/) { return true; }
+    /// Asked before a handler runs again with other choices. False leaves its outcomes incomplete: the Space is then of no more
+    /// use.
+    virtual bool may_run_handler() { return true; }
   };
 
   explicit Space(const Plan& plan);
@@ -47,11 +50,17 @@ class Space {
   void begin(Visitor& visitor);
   /// All steps from a state, in an order that depends on its content alone.
   void expand(Words state, const SharedRecall& recall, Visitor& visitor);
+  /// The same in parts. An action is the fate of one message, the timers of one node, its crash, or a change of members.
+  Number actions(Words state) const;
+  /// The steps of one action. It may have none.
+  void take(Words state, const SharedRecall& recall, Number action, Visitor& visitor);
   /// The moves of the step that a visitor is told about. If a handler or a claim has not returned, those up to that one.
   std::vector<Made> made() const;
 
   Notes& notes() { return notes_; }
   const std::vector<ClaimUse>& uses() const { return judges_.uses(); }
+  bool has_unhashed_memory() const { return judges_.has_unhashed_memory(); }
+  void settle(const std::set<std::string>& reached) { judges_.settle(reached); }
 
  private:
   enum Word : std::size_t { kPast, kLosses, kDuplicates, kCrashes, kTimers, kChanges, kRoster, kNodes };

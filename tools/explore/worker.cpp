@@ -1,0 +1,38 @@
+#include "tools/explore/worker.hpp"
+
+namespace sim::states {
+
+void Worker::begin(Piece& piece) {
+  piece_ = &piece;
+  edge_ = {};
+  space_.begin(*this);
+}
+
+void Worker::expand(std::size_t depth, Piece& piece, bool keeps) {
+  piece_ = &piece;
+  for (Number place = piece.begin; place < piece.end; ++place) {
+    const std::optional<StateView> state = tracer_.find(depth, place);
+    if (budget_->is_spent()) return;
+    if (!state) {
+      space_.notes().refused.insert("a handler or a claim depends on more than the described state");
+      return;
+    }
+    if (keeps) tracer_.keep(place, *state);
+    const Number actions = space_.actions(state->words);
+    for (Number action = 0; action < actions && !budget_->is_spent(); ++action) {
+      edge_ = {.parent = place, .action = action};
+      space_.take(state->words, *state->recall, action, *this);
+    }
+  }
+}
+
+void Worker::reach(std::uint64_t print, Words /*state*/, const SharedRecall& /*recall*/) {
+  if (meter_.may_allocate(growth_of(piece_->successors, 1))) piece_->successors.push_back({.print = print, .edge = edge_});
+  ++edge_.branch;
+}
+
+void Worker::violate(const std::string& claim) {
+  if (!piece_->violation) piece_->violation = {.parent = edge_.parent, .claim = claim};
+}
+
+}  // namespace sim::states

@@ -1,0 +1,66 @@
+// Worker: expands pieces of a level. It has its own Space, because the values of a world belong to one thread.
+#pragma once
+
+#include <atomic>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/explore/budget.hpp"
+#include "tools/explore/space.hpp"
+#include "tools/explore/tracer.hpp"
+
+namespace sim::states {
+
+/// The end of a step, before it is compared with the states that are known.
+struct Successor {
+  std::uint64_t print = 0;
+  Edge edge;
+  bool is_new = false;
+};
+
+/// Neighbours in a level, and what their steps have led to.
+struct alignas(64) Piece {  // different threads write neighbouring pieces
+  Number begin = 0;
+  Number end = 0;
+  std::size_t worker = 0;  ///< who has found these states, and so has their parents at hand. Then: who has expanded them
+  std::vector<Successor> successors{};
+
+  /// A step that violates a claim.
+  struct Violation {
+    Number parent = 0;
+    std::string claim;
+  };
+  std::optional<Violation> violation{};  ///< the first one
+};
+
+class Worker final : private Space::Visitor {
+ public:
+  Worker(const Plan& plan, const Tree& tree, Budget& budget)
+      : budget_(&budget), meter_(budget), space_(plan), tracer_(tree, space_, meter_) {}
+
+  /// Fills a piece with the states in which all nodes have started.
+  void begin(Piece& piece);
+  /// Fills a piece of that level. `keeps`: its states stay at hand for later levels.
+  void expand(std::size_t depth, Piece& piece, bool keeps);
+
+  /// The place of the state that it is expanding.
+  Number parent() const { return edge_.parent; }
+  Space& space() { return space_; }
+  Tracer& tracer() { return tracer_; }
+
+ private:
+  void reach(std::uint64_t print, Words state, const SharedRecall& recall) override;
+  void violate(const std::string& claim) override;
+  bool wants_more(std::size_t words) override { return meter_.may_move(words); }
+  bool may_run_handler() override { return meter_.may_run(); }
+
+  Budget* budget_;
+  Meter meter_;
+  Space space_;
+  Tracer tracer_;
+  Piece* piece_ = nullptr;
+  Edge edge_;  // of the next successor
+};
+
+}  // namespace sim::states
