@@ -35,6 +35,7 @@ Judges::Judges(const Plan& plan, const Locals& locals, Notes& notes) : plan_(&pl
   if (!scenario.clients.empty() && scenario.looks_at("clients.progress"))
     uses_.push_back({"clients.progress", How::unchecked, std::string(kDurations)});
   if (!fresh.claims.empty()) fresh_ = std::make_shared<const Recall>(std::move(fresh));
+  settle({});
 }
 
 void Judges::watch(const SystemPlan& system, std::uint32_t group, const check::ClaimInfo& claim, Recall& fresh) {
@@ -72,12 +73,12 @@ void Judges::watch(const SystemPlan& system, const check::HistoryInfo& history) 
   uses_.push_back({name, How::every_path});
 }
 
-bool Judges::has_unhashed_memory() const {
-  return std::any_of(watched_.begin(), watched_.end(), [](const Watched& it) { return it.place && !it.hashed && !it.done; });
-}
-
 void Judges::settle(const std::set<std::string>& reached) {
-  for (Watched& watched : watched_) watched.done = watched.info->kind != ClaimKind::always && reached.contains(watched.name);
+  has_unhashed_memory_ = false;
+  for (Watched& watched : watched_) {
+    watched.done = watched.info->kind != ClaimKind::always && reached.contains(watched.name);
+    if (watched.has_unhashed_memory() && !watched.done) has_unhashed_memory_ = true;
+  }
 }
 
 // ---- claims ---------------------------------------------------------------------------------------------------------
@@ -111,6 +112,7 @@ std::vector<std::uint32_t> Judges::claims_after(Number before, const Outcome& ou
 }
 
 const std::string* Judges::unmet(NodeId node, const Outcome& outcome) {
+  if (outcome.told.empty()) return nullptr;
   const Scenario& scenario = locals_->run().scenario();
   const std::uint32_t group = directory().system_of[index(node)];
   for (const Unmet& failed : check::Told<Unmet>(outcome.told)) {
@@ -159,31 +161,52 @@ const std::string* Judges::ask(std::span<const Number> nodes, Number before, Nod
   told_ = outcome.told;
   from_ = from;
   const Sight changed = sight(outcome.next);
+  changed_ = changed.id;
+  const std::uint64_t memory = digest_of_memory(recall);
+  const bool was_quiet = outcome.quiet_with.contains(memory);
+  bool is_local = true;  // the claims that `quiet_with` covers have looked at no other node
   std::shared_ptr<Recall> own;
   for (const std::uint32_t number : *outcome.asks) {
     Watched& watched = watched_[number];
-    if (watched.done) continue;
-    std::unique_ptr<check::AnyClaim> copy = watched.place ? recall->claims[*watched.place]->clone() : nullptr;
-    read_time_ = false;
-    read_cause_ = false;
-    const check::Violation found =
-        (copy ? copy : watched.stateless)->check(*this, directory().systems[watched.group].members, changed);
-    const bool always = watched.info->kind == ClaimKind::always;
-    if (always && found) return &watched.name;  // its sentence may name the time
-    if (read_time_) notes_->lessons.unchecked.emplace(watched.name, kDurations);
-    if (!always && !found) notes_->reached.insert(watched.name);
-    if (!copy) continue;
-    const std::uint64_t digest = watched.hashed ? memory_digest(*copy, *watched.place, locals_->namesakes()) : 0;
-    if (read_cause_ && !watched.causal && keeps_causes(watched, *recall, changed, digest)) {
-      watched.causal = true;
-      notes_->doubted.emplace(watched.name, "may need the causes of events");
-    }
-    if (watched.hashed && digest == recall->digests[*watched.place]) continue;
-    if (!own) recall = own = std::make_shared<Recall>(*recall);
-    own->digest += digest - std::exchange(own->digests[*watched.place], digest);
-    own->claims[*watched.place] = std::move(copy);
+    const bool is_covered = !watched.has_unhashed_memory();
+    if (watched.done || (was_quiet && is_covered)) continue;
+    read_others_ = false;
+    if (!holds(watched, changed, recall, own)) return &watched.name;
+    if (is_covered && read_others_) is_local = false;
   }
-  return outcome.told.empty() ? nullptr : unmet(changed.id, outcome);
+  if (was_quiet) return nullptr;
+  if (const std::string* failed = unmet(changed.id, outcome)) return failed;
+  if (is_local && digest_of_memory(recall) == memory) outcome.quiet_with.add(memory);
+  return nullptr;
+}
+
+// Asks one claim. If it remembers something new, `recall` becomes `own`, a copy that no other state shares.
+bool Judges::holds(Watched& watched, const Sight& changed, SharedRecall& recall, std::shared_ptr<Recall>& own) {
+  std::unique_ptr<check::AnyClaim> copy = watched.place ? recall->claims[*watched.place]->clone() : nullptr;
+  read_time_ = false;
+  read_cause_ = false;
+  const check::Violation found =
+      (copy ? copy : watched.stateless)->check(*this, directory().systems[watched.group].members, changed);
+  const bool always = watched.info->kind == ClaimKind::always;
+  if (always && found) return false;  // its sentence may name the time
+  if (read_time_) notes_->lessons.unchecked.emplace(watched.name, kDurations);
+  if (!always && !found) notes_->reached.insert(watched.name);
+  if (!copy) return true;
+  const std::size_t place = *watched.place;
+  const std::uint64_t digest = watched.hashed ? memory_digest(*copy, place, locals_->namesakes()) : 0;
+  if (read_cause_ && !watched.causal && keeps_causes(watched, *recall, changed, digest)) {
+    watched.causal = true;
+    notes_->doubted.emplace(watched.name, "may need the causes of events");
+  }
+  if (watched.hashed && digest == recall->digests[place]) return true;
+  if (!own) {
+    own = std::make_shared<Recall>(*recall);
+    recall = own;
+  }
+  own->digest += digest - own->digests[place];
+  own->digests[place] = digest;
+  own->claims[place] = std::move(copy);
+  return true;
 }
 
 void Judges::ask_at_sync(std::span<const Number> nodes, const SharedRecall& recall) {

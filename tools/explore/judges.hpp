@@ -24,6 +24,8 @@ struct Recall {
 };
 using SharedRecall = std::shared_ptr<const Recall>;
 
+inline std::uint64_t digest_of_memory(const SharedRecall& recall) { return recall ? recall->digest : 0; }
+
 /// How a search treats a claim.
 struct ClaimUse {
   enum class How : std::uint8_t { every_path, one_path, sometimes, unchecked };
@@ -41,13 +43,17 @@ class Judges final : private View {
   const SharedRecall& fresh() const { return fresh_; }
 
   /// Whether some claim has memory that cannot be compared, so that no two states share it.
-  bool has_unhashed_memory() const;
+  bool has_unhashed_memory() const { return has_unhashed_memory_; }
   /// These `sometimes` claims are not asked any more. All workers hear of them at the same time, so that they ask the same.
   void settle(const std::set<std::string>& reached);
 
   /// Asks the claims after a step from the state `before` of one node. `nodes` are the states after it. Returns the full name of
   /// the first claim that is violated, or nullptr.
   const std::string* ask(std::span<const Number> nodes, Number before, NodeId from, const Outcome& outcome, SharedRecall& recall);
+  /// Whether ask() is known to find nothing, and to leave `recall` as it is.
+  bool is_quiet(const Outcome& outcome, const SharedRecall& recall) const {
+    return !has_unhashed_memory_ && outcome.quiet_with.contains(digest_of_memory(recall));
+  }
 
   /// After a fault, a run asks the claims at the next event. That may be the end of a sync, which is no step here and cannot be
   /// repeated. So a claim that would fail then is noted as not checked.
@@ -75,6 +81,8 @@ class Judges final : private View {
     bool hashed = false;
     bool done = false;  // it is reached
     bool causal = false;
+
+    bool has_unhashed_memory() const { return place && !hashed; }
   };
   struct Model {
     std::string name;
@@ -87,12 +95,16 @@ class Judges final : private View {
   void watch(const SystemPlan& system, const check::HistoryInfo& history);
   Sight sight(Number local) const;
   std::vector<std::uint32_t> claims_after(Number before, const Outcome& outcome);
+  bool holds(Watched& watched, const Sight& changed, SharedRecall& recall, std::shared_ptr<Recall>& own);
   const std::string* unmet(NodeId node, const Outcome& outcome);
   bool keeps_causes(const Watched& watched, const Recall& before, const Sight& changed, std::uint64_t digest);
   const std::string* judge(Number past);
 
   // The view of claims. All that is about time sets `read_time_`.
-  const Local& local(NodeId id) const { return (*locals_)[nodes_[index(id)]]; }
+  const Local& local(NodeId id) const {
+    read_others_ = read_others_ || id != changed_;
+    return (*locals_)[nodes_[index(id)]];
+  }
   const Local& life_of(NodeId id) const;
   Time now() const override {
     read_time_ = true;
@@ -136,9 +148,12 @@ class Judges final : private View {
   std::span<const Number> nodes_;
   std::span<const Payload> told_;
   NodeId from_{};
+  NodeId changed_{};
   Number roster_ = 0;
   mutable bool read_time_ = false;
   mutable bool read_cause_ = false;
+  mutable bool read_others_ = false;  // than `changed_`
+  bool has_unhashed_memory_ = false;
   bool other_events_ = false;  // for keeps_causes()
 };
 

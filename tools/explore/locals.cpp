@@ -390,6 +390,7 @@ Outcome Locals::apply(Local local, std::span<const Effect> effects) {
       case EffectKind::use_memory: break;
     }
   }
+  out.observes = !out.observed.empty();
   if (local.exited) local.timers.clear();
   std::sort(local.timers.begin(), local.timers.end(), [](const auto& a, const auto& b) { return a.digest < b.digest; });
   out.next = intern(std::move(local));

@@ -4,6 +4,7 @@
 // and a handler runs once for each state, input and outcome of its choices.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -36,16 +37,37 @@ struct TimerChange {
   std::optional<Duration> most{};  ///< empty: it is drawn, and its limit is not known
 };
 
-/// One way in which a handler ends.
+/// The last few digests that were added.
+class RecentDigests {
+ public:
+  bool contains(std::uint64_t digest) const {
+    return is_used_ && (digests_[0] == digest || digests_[1] == digest || digests_[2] == digest);
+  }
+  void add(std::uint64_t digest) {
+    if (!is_used_) digests_.fill(digest);
+    is_used_ = true;
+    digests_ = {digest, digests_[0], digests_[1]};
+  }
+
+ private:
+  std::array<std::uint64_t, 3> digests_{};
+  bool is_used_ = false;
+};
+
+/// One way in which a handler ends. What every step reads comes first.
 struct Outcome {
   Number next = 0;
+  bool wrote = false;
+  bool unsynced = false;  ///< the node will crash before these writes are durable
+  bool observes = false;  ///< `observed` is not empty
+  /// For Judges: with these memories, the claims hold after this outcome, remember nothing new, and look at no other node. So they
+  /// need not be asked again. That does not cover those whose memory has no hash.
+  mutable RecentDigests quiet_with{};
   std::vector<Number> sent{};
   std::vector<Payload> told{};
   std::vector<Payload> observed{};
   std::vector<std::string> marks{};
   std::vector<std::uint64_t> choices{};
-  bool wrote = false;
-  bool unsynced = false;  ///< the node will crash before these writes are durable
   std::vector<TimerChange> timers{};
   /// For Judges: the claims to ask. Empty: not known yet.
   mutable std::optional<std::vector<std::uint32_t>> asks{};

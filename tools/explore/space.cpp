@@ -180,8 +180,6 @@ void Space::lose(Words state, const SharedRecall& recall, std::size_t place, boo
 // The move is the last one of the trail.
 void Space::handle(Words state, const SharedRecall& recall, const Outcomes& outcomes) {
   const NodeId node = trail_.back().node;
-  const NodeId from = trail_.back().from;
-  const bool starts = trail_.back().kind == Kind::start;
   const std::size_t word = kNodes + index(node);
   for (const Outcome& outcome : outcomes) {
     if (!visitor_->wants_more(state.size())) return;
@@ -191,22 +189,35 @@ void Space::handle(Words state, const SharedRecall& recall, const Outcomes& outc
     trail_.back().outcome = &outcome;
     next[word] = outcome.next;
     for (const Number message : outcome.sent) send(next, message);
-    for (const Payload& what : outcome.observed) next[kPast] = judges_.observe(next[kPast], node, what);
-    if (judges_.past(next[kPast]).operations > plan_->bounds.operations) continue;
-    SharedRecall later = recall;
-    const std::string* violated = judges_.ask(Words(next).subspan(kNodes, nodes_in(next)), state[word], from, outcome, later);
-    if (violated == nullptr) violated = judges_.past(next[kPast]).violated;
-    if (violated != nullptr) {
-      visitor_->violate(*violated);
+    if (outcome.observes) {
+      for (const Payload& what : outcome.observed) next[kPast] = judges_.observe(next[kPast], node, what);
+      if (judges_.past(next[kPast]).operations > plan_->bounds.operations) continue;
+    }
+    if (judges_.is_quiet(outcome, recall)) {
+      end_move(next, recall, outcome);
       continue;
     }
-    if (starts || plan_->bounds.instant_self) {
-      go_on(next, later);
+    SharedRecall later = recall;
+    const Words nodes = Words(next).subspan(kNodes, nodes_in(next));
+    if (const std::string* violated = judges_.ask(nodes, state[word], trail_.back().from, outcome, later)) {
+      visitor_->violate(*violated);
     } else {
-      visitor_->reach(print_of(next, later), next, later);
+      end_move(next, later, outcome);
     }
-    if (outcome.unsynced && !starts) crash(next, later, node);  // in the middle of the write
   }
+}
+
+// After a handler, if the claims about nodes hold.
+void Space::end_move(Words state, const SharedRecall& recall, const Outcome& outcome) {
+  if (const std::string* violated = judges_.past(state[kPast]).violated) return visitor_->violate(*violated);
+  const NodeId node = trail_.back().node;
+  const bool starts = trail_.back().kind == Kind::start;
+  if (starts || plan_->bounds.instant_self) {
+    go_on(state, recall);
+  } else {
+    visitor_->reach(print_of(state, recall), state, recall);
+  }
+  if (outcome.unsynced && !starts) crash(state, recall, node);  // in the middle of the write
 }
 
 void Space::crash(Words state, const SharedRecall& recall, NodeId id) {
@@ -289,7 +300,7 @@ void Space::send(State& state, Number message) const {
 // Numbers differ between workers, and digests do not.
 std::uint64_t Space::print_of(Words state, const SharedRecall& recall) const {
   Digest d;
-  d.add(judges_.past(state[kPast]).digest, recall ? recall->digest : 0);
+  d.add(judges_.past(state[kPast]).digest, digest_of_memory(recall));
   d.add(std::uint64_t{state[kLosses]} << 32U | state[kDuplicates], std::uint64_t{state[kCrashes]} << 32U | state[kTimers]);
   if (state[kChanges] > 0) d.add(state[kChanges]);
   for (const Number local : state.subspan(kNodes, nodes_in(state))) d.add(locals_[local].digest);

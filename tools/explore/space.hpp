@@ -85,6 +85,7 @@ class Space {
   void carry(Words state, const SharedRecall& recall, std::size_t place);
   void lose(Words state, const SharedRecall& recall, std::size_t place, bool counts);
   void handle(Words state, const SharedRecall& recall, const Outcomes& outcomes);
+  void end_move(Words state, const SharedRecall& recall, const Outcome& outcome);
   void crash(Words state, const SharedRecall& recall, NodeId id);
   void restart(Words state, const SharedRecall& recall, NodeId id);
   void change_members(Words state, const SharedRecall& recall);
