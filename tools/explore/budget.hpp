@@ -39,7 +39,7 @@ class Meter {
     words_ += words + kWordsOfMove;
     return words_ < kWordsBetweenLooks ? !budget_->is_spent() : may_run();
   }
-  /// Before work of unknown size, such as a handler.
+  /// Around work of unknown size, such as a handler.
   bool may_run();
   bool may_allocate(std::size_t bytes) { return bytes < kSmallBytes || budget_->ask(bytes); }
 
@@ -52,12 +52,5 @@ class Meter {
   std::size_t words_ = 0;  // since the last look at the clock
   double asked_at_ = 0;
 };
-
-/// The bytes that a vector allocates if it gets so many more elements.
-template <class T>
-std::size_t growth_of(const std::vector<T>& list, std::size_t more) {
-  const std::size_t size = list.size() + more;
-  return size <= list.capacity() ? 0 : 2 * size * sizeof(T);
-}
 
 }  // namespace sim::states

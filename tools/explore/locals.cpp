@@ -52,6 +52,10 @@ bool next_sequence(std::vector<std::uint64_t>& taken, std::vector<std::uint64_t>
   return !taken.empty();
 }
 
+/// The print of a state is a sum of such terms. So they are scrambled once more: the digests of similar values must not add up to
+/// the same. No term is 0.
+std::uint64_t term_of(const Digest& d) { return std::max<std::uint64_t>(Rng(d.value()).next(), 1); }
+
 bool is_message(const Effect& effect) { return effect.kind == EffectKind::send || effect.kind == EffectKind::send_at_once; }
 
 /// `longest` are the effects of the same handler with the longest jitter. `drawn`: a duration may be any.
@@ -164,10 +168,16 @@ Number Locals::intern(Local state) {
   state.disk.hash(d);
   for (const Local::Armed& timer : state.timers) d.add(timer.digest, static_cast<std::uint64_t>(timer.due.ns));
   d.add(state.timers.size());
-  state.digest = d.value();
-  const auto [at, fresh] = local_numbers_.try_emplace(state.digest, static_cast<Number>(locals_.size()));
-  if (fresh) locals_.push_back({.state = std::move(state)});
-  return at->second;
+  state.digest = term_of(d);
+  const auto [number, fresh] = local_numbers_.add(state.digest, static_cast<Number>(locals_.size()));
+  if (!fresh) return number;
+  briefs_.push_back({.digest = state.digest,
+                     .timers = static_cast<std::uint32_t>(state.timers.size()),
+                     .started = state.started,
+                     .exited = state.exited,
+                     .down = state.down});
+  locals_.push_back({.state = std::move(state)});
+  return number;
 }
 
 Number Locals::intern(const Local& sender, NodeId to, const Payload& what) {
@@ -176,11 +186,20 @@ Number Locals::intern(const Local& sender, NodeId to, const Payload& what) {
   d.add(index(from), index(to));
   const std::uint64_t link = d.value();
   d.add(what.digest(&types_));
-  const auto [at, fresh] = message_numbers_.try_emplace(d.value(), static_cast<Number>(messages_.size()));
-  if (!fresh) return at->second;
+  const std::uint64_t digest = term_of(d);
+  const auto [number, fresh] = message_numbers_.add(digest, static_cast<Number>(messages_.size()));
+  if (!fresh) return number;
+  assert(number < kStart);
   const bool ordered = rosters_.keeps_order(sender.roster, from, to);
-  messages_.push_back({from, to, what, ordered, d.value(), ordered ? link : d.value()});
-  return at->second;
+  messages_.push_back({from, to, what, ordered, digest, ordered ? link : digest});
+  return number;
+}
+
+// What the tables take at once if one outcome makes them grow.
+std::size_t Locals::growth() const {
+  constexpr std::size_t kMore = 64;  // a handler seldom sends more
+  return by_input_.growth(kMore) + local_numbers_.growth(kMore) + message_numbers_.growth(kMore) + growth_of(briefs_, kMore) +
+         growth_of(messages_, kMore);
 }
 
 const std::vector<Wreck>& Locals::wrecks(Number local) {
@@ -199,12 +218,13 @@ const std::vector<Wreck>& Locals::wrecks(Number local) {
       refuse(down, "has so many unsynced writes that a crash has more than " + std::to_string(kMostOutcomes) + " outcomes");
       break;
     }
+    if (!may_store(growth())) break;
     draws.options.clear();
     down.disk = known.state.disk;
     down.disk.crash(CrashDraws(draws));
     const Number number = intern(down);
     if (seen.insert(number).second) known.wrecks.push_back({.down = number, .draws = draws.outcomes});
-  } while (may_run() && next_sequence(draws.outcomes, draws.options));
+  } while (next_sequence(draws.outcomes, draws.options));
   return known.wrecks;
 }
 
@@ -232,36 +252,32 @@ Number Locals::with_roster(Number local, Number roster) {
   return known->second;
 }
 
-const Outcomes& Locals::start(Number local) {
-  Known& known = locals_[local];
-  if (known.start == nullptr) known.start = &handle(known.state, known.state.id, {});
-  return *known.start;
-}
-
-const Outcomes& Locals::deliver_first(Number local, Number message) {
-  Known& known = locals_[local];
-  const Message input = messages_[message];
-  known.by_message.resize(std::max<std::size_t>(known.by_message.size(), message + 1));
-  return *(known.by_message[message] = &handle(known.state, input.from, input.what));
-}
-
 Duration Locals::clock_at(Number local, std::size_t timer) const {
   return std::max((*this)[local].clock, (*this)[local].timers[timer].due);
 }
 
-const Outcomes& Locals::fire(Number local, std::size_t timer) {
-  Known& known = locals_[local];
-  known.by_timer.resize(known.state.timers.size());
-  if (known.by_timer[timer] != nullptr) return *known.by_timer[timer];
-  Local before = known.state;
-  before.clock = clock_at(local, timer);
-  before.timers.erase(before.timers.begin() + static_cast<std::ptrdiff_t>(timer));
-  return *(known.by_timer[timer] = &handle(before, before.id, known.state.timers[timer].what));
+Outcomes Locals::first_outcomes(Number local, Number input) {
+  const Local& state = (*this)[local];
+  Outcomes out;
+  if (input == kStart) {
+    out = handle(state, state.id, {});
+  } else if (input < kStart) {
+    const Message message = messages_[input];  // a copy, because the handler adds others
+    out = handle(state, message.from, message.what);
+  } else {
+    const std::size_t timer = input - kFirstTimer;
+    Local before = state;
+    before.clock = clock_at(local, timer);
+    before.timers.erase(before.timers.begin() + static_cast<std::ptrdiff_t>(timer));
+    out = handle(before, state.id, state.timers[timer].what);
+  }
+  if (!out.empty()) by_input_.add(print_of(local, input), out);
+  return out;
 }
 
 // An empty `what` is the start.
-const Outcomes& Locals::handle(const Local& before, NodeId from, const Payload& what) {
-  Outcomes& out = outcomes_.emplace_back();
+Outcomes Locals::handle(const Local& before, NodeId from, const Payload& what) {
+  std::vector<Outcome>& out = outcomes_.emplace_back();
   choices_.clear();
   Odometer choices(plan_->bounds.choices, Rng::derive(plan_->seed, index(before.id), before.incarnation), *notes_, choices_);
   choices.of_server = is_server(before);
@@ -272,6 +288,7 @@ const Outcomes& Locals::handle(const Local& before, NodeId from, const Payload& 
       refuse(before, "makes too many choices in one handler");
       break;
     }
+    if (!may_store(growth())) break;
     const bool wrote = after.disk.written() > before.disk.written();
     if (wrote) notes_->writers.insert(before.id);
     note_links(before, effects);
@@ -290,7 +307,7 @@ const Outcomes& Locals::handle(const Local& before, NodeId from, const Payload& 
     const bool may_stall = wrote && !before.stalled && plan_->bounds.crashes > 0 && choices.of_server;
     if (may_stall) add(after, false);
     add(std::move(after), may_stall || before.stalled);
-  } while (may_run() && choices.turn());
+  } while (choices.turn());
   return out;
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <array>
+#include <bit>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -15,6 +16,7 @@
 
 #include "sim/scenario/run.hpp"
 #include "tools/explore/plan.hpp"
+#include "tools/explore/print_table.hpp"
 #include "tools/explore/rosters.hpp"
 #include "tools/explore/type_numbers.hpp"
 
@@ -72,7 +74,7 @@ struct Outcome {
   /// For Judges: the claims to ask. Empty: not known yet.
   mutable std::optional<std::vector<std::uint32_t>> asks{};
 };
-using Outcomes = std::vector<Outcome>;
+using Outcomes = std::span<const Outcome>;
 
 /// The state of one node.
 struct Local {
@@ -97,6 +99,15 @@ struct Local {
   std::uint64_t digest = 0;
 };
 
+/// What every step needs to know of a Local. These lie side by side, so that they fit into the processor's cache.
+struct Brief {
+  std::uint64_t digest = 0;
+  std::uint32_t timers = 0;
+  bool started = false;
+  bool exited = false;
+  bool down = false;
+};
+
 /// One way in which a crash leaves a disk.
 struct Wreck {
   Number down = 0;
@@ -110,6 +121,7 @@ class Locals {
   /// The run that has not begun: it has the names, the groups, and the scenario with the seed's settings.
   const Run& run() const { return run_; }
   const Local& operator[](Number local) const { return locals_[local].state; }
+  const Brief& brief(Number local) const { return briefs_[local]; }
   const Message& message(Number number) const { return messages_[number]; }
 
   Rosters& rosters() { return rosters_; }
@@ -128,24 +140,24 @@ class Locals {
   /// The choices that the last handler has made. They are complete only if it has returned.
   const std::vector<std::uint64_t>& last_choices() const { return choices_; }
 
-  const Outcomes& start(Number local);
-  const Outcomes& deliver(Number local, Number message) {
-    const std::vector<const Outcomes*>& known = locals_[local].by_message;
-    return message < known.size() && known[message] != nullptr ? *known[message] : deliver_first(local, message);
-  }
-  const Outcomes& fire(Number local, std::size_t timer);
+  /// The outcomes stay where they are.
+  Outcomes start(Number local) { return outcomes(local, kStart); }
+  Outcomes deliver(Number local, Number message) { return outcomes(local, message); }
+  Outcomes fire(Number local, std::size_t timer) { return outcomes(local, kFirstTimer + static_cast<Number>(timer)); }
   /// What its clock shows while that timer is handled.
   Duration clock_at(Number local, std::size_t timer) const;
 
-  /// Asked after each call of a handler, and each outcome of a crash. False: the other outcomes are left out.
-  std::function<bool()> may_run = [] { return true; };
+  /// Asked before an outcome of a handler or a crash is stored, with the bytes that tables may take at once. False: it is left
+  /// out, and so are the rest.
+  std::function<bool(std::size_t)> may_store = [](std::size_t /*bytes*/) { return true; };
 
  private:
+  // An input is the number of a message, or one of these.
+  static constexpr Number kStart = Number{1} << 31U;
+  static constexpr Number kFirstTimer = kStart + 1;
+
   struct Known {
     Local state;
-    std::vector<const Outcomes*> by_message{};
-    std::vector<const Outcomes*> by_timer{};
-    const Outcomes* start = nullptr;
     std::vector<Wreck> wrecks{};
     std::optional<Number> restarted{};
   };
@@ -155,8 +167,19 @@ class Locals {
   const NodeBox& pristine(NodeId id, Number roster) const;
   Number intern(Local state);
   Number intern(const Local& sender, NodeId to, const Payload& what);
-  const Outcomes& deliver_first(Number local, Number message);
-  const Outcomes& handle(const Local& before, NodeId from, const Payload& what);
+  std::size_t growth() const;
+  /// A print for the pair, which no other pair has: each of these operations can be undone.
+  static std::uint64_t print_of(Number local, Number input) {
+    constexpr std::uint64_t kOdd = 0x9E3779B97F4A7C15U;
+    const std::uint64_t both = (std::uint64_t{local} + 1) << 32U | input;
+    return std::rotl(both * kOdd, 32);
+  }
+  Outcomes outcomes(Number local, Number input) {
+    const Outcomes* known = by_input_.find(print_of(local, input));
+    return known != nullptr ? *known : first_outcomes(local, input);
+  }
+  Outcomes first_outcomes(Number local, Number input);
+  Outcomes handle(const Local& before, NodeId from, const Payload& what);
   std::vector<Effect> call(Local& local, NodeId from, const Payload& what, Odometer& choices);
   std::vector<Effect> call_with_longest(const Local& before, NodeId from, const Payload& what, const Odometer& choices,
                                         std::uint64_t shortest);
@@ -175,10 +198,12 @@ class Locals {
   std::vector<NodeBox> pristine_;
   std::vector<std::uint64_t> choices_;
   std::deque<Known> locals_;
+  std::vector<Brief> briefs_;
   std::vector<Message> messages_;
-  std::deque<Outcomes> outcomes_;
-  std::unordered_map<std::uint64_t, Number> local_numbers_;  // by digest
-  std::unordered_map<std::uint64_t, Number> message_numbers_;
+  std::deque<std::vector<Outcome>> outcomes_;
+  PrintMap<Outcomes> by_input_;
+  PrintMap<Number> local_numbers_;  // by digest
+  PrintMap<Number> message_numbers_;
   std::unordered_map<std::uint64_t, Number> with_roster_;  // by both numbers
 };
 

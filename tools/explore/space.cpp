@@ -36,13 +36,14 @@ Space::Space(const Plan& plan)
       judges_(plan, locals_, notes_),
       first_message_(kNodes + plan.scenario->node_names.size() + plan.bounds.changes),
       stays_down_(plan.lessons.sees_down || has_fifo_link(*plan.scenario)) {
-  locals_.may_run = [this] { return visitor_->may_run_handler(); };
+  locals_.may_store = [this](std::size_t bytes) { return visitor_->may_store(bytes); };
 }
 
 // A copy that lives until `depth_` is restored.
 Space::State& Space::scratch(Words from) {
-  if (depth_ == scratch_.size()) scratch_.emplace_back();
-  State& out = scratch_[depth_++];
+  if (depth_ == scratch_.size()) scratch_.push_back(std::make_unique<State>());
+  State& out = *scratch_[depth_];
+  ++depth_;
   out.assign(from.begin(), from.end());
   return out;
 }
@@ -83,7 +84,7 @@ void Space::take(Words state, const SharedRecall& recall, Number action, Visitor
     fire_timers(state, recall, NodeId{rest});
   } else if (rest < 2 * nodes && plan_->bounds.crashes > 0) {
     const NodeId id{rest - nodes};
-    if (locals_[state[kNodes + index(id)]].down) {
+    if (locals_.brief(state[kNodes + index(id)]).down) {
       restart(state, recall, id);
     } else {
       crash(state, recall, id);
@@ -95,33 +96,43 @@ void Space::take(Words state, const SharedRecall& recall, Number action, Visitor
 
 std::vector<Made> Space::made() const {
   std::vector<Made> out;
-  for (const Trace& trace : trail_) {
-    Made& it = out.emplace_back();
-    it.move = {.kind = trace.kind, .node = trace.node, .from = trace.from, .what = trace.what.digest(), .clock = trace.clock};
-    it.what = trace.what;
-    if (trace.wreck != nullptr) it.move.choices = trace.wreck->draws;
-    const bool has_handler = trace.kind == Kind::start || (trace.what && trace.kind != Kind::lose);
-    if (trace.outcome == nullptr) {
-      if (has_handler) it.move.choices = locals_.last_choices();
-      continue;
-    }
-    it.move.choices = trace.outcome->choices;
-    it.move.unsynced = trace.outcome->unsynced;
-    it.timers = trace.outcome->timers;
-    for (const Number message : trace.outcome->sent) it.sent.push_back(locals_.message(message));
+  out.reserve(trail_.size());
+  for (const Trace& trace : trail_) out.push_back(made_of(trace));
+  return out;
+}
+
+Made Space::made_of(const Trace& trace) const {
+  const bool delivers = trace.kind == Kind::deliver || trace.kind == Kind::duplicate;
+  const bool has_handler = delivers || trace.kind == Kind::timer || trace.kind == Kind::start;
+  Made out{.move = {.kind = trace.kind, .node = trace.node, .from = trace.from}, .what = {}};
+  if (delivers || trace.kind == Kind::lose) out.what = locals_.message(trace.input).what;
+  if (has_handler) out.move.clock = locals_[trace.local].clock;
+  if (trace.kind == Kind::timer) {
+    out.what = locals_[trace.local].timers[trace.input].what;
+    out.move.clock = locals_.clock_at(trace.local, trace.input);
   }
+  out.move.what = out.what.digest();
+  if (trace.wreck != nullptr) out.move.choices = trace.wreck->draws;
+  if (trace.outcome == nullptr) {
+    if (has_handler) out.move.choices = locals_.last_choices();
+    return out;
+  }
+  out.move.choices = trace.outcome->choices;
+  out.move.unsynced = trace.outcome->unsynced;
+  out.timers = trace.outcome->timers;
+  for (const Number message : trace.outcome->sent) out.sent.push_back(locals_.message(message));
   return out;
 }
 
 void Space::fire_timers(Words state, const SharedRecall& recall, NodeId id) {
   const Number local = state[kNodes + index(id)];
-  const std::vector<Local::Armed>& timers = locals_[local].timers;
-  if (timers.empty() || !visitor_->wants_more(state.size())) return;
+  const std::uint32_t timers = locals_.brief(local).timers;
+  if (timers == 0 || !visitor_->wants_more(state.size())) return;
   const Restore restore(depth_);
   State& next = scratch(state);
   if (!spend(next, kTimers, plan_->bounds.timers)) return;
-  for (std::size_t i = 0; i < timers.size() && visitor_->wants_more(timers.size()); ++i) {
-    trail_.push_back({.kind = Kind::timer, .node = id, .from = id, .clock = locals_.clock_at(local, i), .what = timers[i].what});
+  for (Number i = 0; i < timers && visitor_->wants_more(timers); ++i) {
+    trail_.push_back({.kind = Kind::timer, .node = id, .from = id, .local = local, .input = i});
     handle(next, recall, locals_.fire(local, i));
     trail_.pop_back();
   }
@@ -131,7 +142,7 @@ void Space::fire_timers(Words state, const SharedRecall& recall, NodeId id) {
 void Space::carry(Words state, const SharedRecall& recall, std::size_t place) {
   const Message& message = locals_.message(state[place]);  // until a handler adds another one
   const Number local = state[kNodes + index(message.to)];
-  const Local& receiver = locals_[local];
+  const Brief receiver = locals_.brief(local);
   if (receiver.exited) return;
   if (receiver.down) {
     if (message.ordered) lose(state, recall, place, false);  // that lets the next one pass
@@ -141,25 +152,23 @@ void Space::carry(Words state, const SharedRecall& recall, std::size_t place) {
   const bool travels = message.from != message.to;
   const bool stays = travels && !message.ordered && bounds.duplicates == kAny;
   const bool may_wait = stays || (bounds.skip_idle && !message.ordered);
-  trail_.push_back(
-      {.kind = Kind::duplicate, .node = message.to, .from = message.from, .clock = receiver.clock, .what = message.what});
-  if (!stays) trail_.back().kind = Kind::deliver;
-  const Outcomes& outcomes = locals_.deliver(local, state[place]);
+  const Kind kind = stays ? Kind::duplicate : Kind::deliver;
+  trail_.push_back({.kind = kind, .node = message.to, .from = message.from, .local = local, .input = state[place]});
+  const Outcomes outcomes = locals_.deliver(local, state[place]);
   const auto changes_nothing = [&](const Outcome& it) {
     return it.next == local && it.sent.empty() && it.told.empty() && it.observed.empty() && it.marks.empty();
   };
   const bool idle = may_wait && std::all_of(outcomes.begin(), outcomes.end(), changes_nothing);
   if (stays && !idle) handle(state, recall, outcomes);
   if (!stays && !idle) {
-    const Restore restore(depth_);
     if (travels && bounds.duplicates > 0) {
+      const Restore restore(depth_);
+      State& again = scratch(state);
       trail_.back().kind = Kind::duplicate;
-      if (State& again = scratch(state); spend(again, kDuplicates, bounds.duplicates)) handle(again, recall, outcomes);
+      if (spend(again, kDuplicates, bounds.duplicates)) handle(again, recall, outcomes);
       trail_.back().kind = Kind::deliver;
     }
-    State& without = scratch(state);
-    without.erase(without.begin() + static_cast<std::ptrdiff_t>(place));
-    handle(without, recall, outcomes);
+    handle(state, recall, outcomes, place);
   }
   trail_.pop_back();
   if (travels && bounds.losses > 0) lose(state, recall, place, true);
@@ -172,13 +181,13 @@ void Space::lose(Words state, const SharedRecall& recall, std::size_t place, boo
   if (counts && !spend(without, kLosses, plan_->bounds.losses)) return;
   without.erase(without.begin() + static_cast<std::ptrdiff_t>(place));
   const Message& message = locals_.message(state[place]);
-  trail_.push_back({.kind = Kind::lose, .node = message.to, .from = message.from, .what = message.what});
+  trail_.push_back({.kind = Kind::lose, .node = message.to, .from = message.from, .input = state[place]});
   go_on(without, recall);
   trail_.pop_back();
 }
 
-// The move is the last one of the trail.
-void Space::handle(Words state, const SharedRecall& recall, const Outcomes& outcomes) {
+// The move is the last one of the trail. `used_up` is the place of the message that it takes from the state.
+void Space::handle(Words state, const SharedRecall& recall, Outcomes outcomes, std::size_t used_up) {
   const NodeId node = trail_.back().node;
   const std::size_t word = kNodes + index(node);
   for (const Outcome& outcome : outcomes) {
@@ -188,6 +197,7 @@ void Space::handle(Words state, const SharedRecall& recall, const Outcomes& outc
     if (outcome.unsynced && !spend(next, kCrashes, plan_->bounds.crashes)) continue;
     trail_.back().outcome = &outcome;
     next[word] = outcome.next;
+    if (used_up != kNoPlace) next.erase(next.begin() + static_cast<std::ptrdiff_t>(used_up));
     for (const Number message : outcome.sent) send(next, message);
     if (outcome.observes) {
       for (const Payload& what : outcome.observed) next[kPast] = judges_.observe(next[kPast], node, what);
@@ -270,9 +280,9 @@ void Space::change_members(Words state, const SharedRecall& recall) {
 // Makes the moves that belong to the same step: starts, and instant messages.
 void Space::go_on(Words state, const SharedRecall& recall) {
   for (const Number number : state.subspan(kNodes, nodes_in(state))) {
-    const Local& local = locals_[number];
-    if (local.started) continue;
-    trail_.push_back({.kind = Kind::start, .node = local.id, .from = local.id, .clock = local.clock});
+    if (locals_.brief(number).started) continue;
+    const NodeId id = locals_[number].id;
+    trail_.push_back({.kind = Kind::start, .node = id, .from = id, .local = number});
     handle(state, recall, locals_.start(number));
     trail_.pop_back();
     return;
@@ -280,7 +290,7 @@ void Space::go_on(Words state, const SharedRecall& recall) {
   constexpr std::size_t kMostMoves = 1000;
   for (std::size_t place = first_message_; place < state.size() && plan_->bounds.instant_self; ++place) {
     const Message& message = locals_.message(state[place]);
-    if (message.from != message.to || locals_[state[kNodes + index(message.to)]].exited) continue;
+    if (message.from != message.to || locals_.brief(state[kNodes + index(message.to)]).exited) continue;
     if (depth_ < kMostMoves + first_message_) return carry(state, recall, place);
     notes_.refused.insert(locals_.world(state[kRoster]).directory().node_names[index(message.to)] + " sends to itself without end");
     return;
@@ -297,14 +307,24 @@ void Space::send(State& state, Number message) const {
   if (!is_there) state.insert(at, message);
 }
 
-// Numbers differ between workers, and digests do not.
+// Numbers differ between workers, and digests do not. The digest of a node has its id, and that of a message its link. So their
+// order matters only within a link, where each place has its own factor.
 std::uint64_t Space::print_of(Words state, const SharedRecall& recall) const {
+  std::uint64_t sum = 0;
+  for (const Number local : state.subspan(kNodes, nodes_in(state))) sum += locals_.brief(local).digest;
+  std::uint64_t order = 0;
+  std::uint64_t factor = 1;  // odd, so that no bit is lost
+  for (const Number number : state.subspan(first_message_)) {
+    const Message& message = locals_.message(number);
+    factor = message.order == order ? factor + 2 : 1;
+    order = message.order;
+    sum += factor * message.digest;
+  }
   Digest d;
   d.add(judges_.past(state[kPast]).digest, digest_of_memory(recall));
   d.add(std::uint64_t{state[kLosses]} << 32U | state[kDuplicates], std::uint64_t{state[kCrashes]} << 32U | state[kTimers]);
-  if (state[kChanges] > 0) d.add(state[kChanges]);
-  for (const Number local : state.subspan(kNodes, nodes_in(state))) d.add(locals_[local].digest);
-  for (std::size_t word = first_message_; word < state.size(); ++word) d.add(locals_.message(state[word]).digest);
+  d.add(state[kChanges]);
+  d.add(sum);
   return std::max<std::uint64_t>(d.value(), 1);
 }
 

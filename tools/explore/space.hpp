@@ -6,7 +6,7 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
+#include <memory>
 #include <span>
 #include <string>
 #include <vector>
@@ -37,9 +37,9 @@ class Space {
     virtual void violate(const std::string& claim) = 0;
     /// Asked before each move from a state with so many words. False: the rest of the steps is left out.
     virtual bool wants_more(std::size_t /*words*/) { return true; }
-    /// Asked before a handler runs again with other choices. False leaves its outcomes incomplete: the Space is then of no more
-    /// use.
-    virtual bool may_run_handler() { return true; }
+    /// Asked before a new outcome of a handler is stored, which may allocate so many bytes at once. False leaves outcomes out: the
+    /// Space is then of no more use.
+    virtual bool may_store(std::size_t /*bytes*/) { return true; }
   };
 
   explicit Space(const Plan& plan);
@@ -65,13 +65,14 @@ class Space {
  private:
   enum Word : std::size_t { kPast, kLosses, kDuplicates, kCrashes, kTimers, kChanges, kRoster, kNodes };
   using State = std::vector<Number>;
-  /// A move of the current step. Every step has some, so it owns little.
+  static constexpr std::size_t kNoPlace = 0;  // of a message: word 0 is a counter
+  /// A move of the current step. Every step has some, so it only points to its details.
   struct Trace {
     search::Move::Kind kind{};
     NodeId node{};
     NodeId from{};
-    Duration clock{};
-    Payload what{};
+    Number local = 0;                  // of the node before a handler
+    Number input = 0;                  // the number of the message, or the place of the timer
     const Outcome* outcome = nullptr;  // nullptr: it has no handler, or that is running
     const Wreck* wreck = nullptr;
   };
@@ -80,11 +81,12 @@ class Space {
     return plan_->bounds.changes == 0 ? first_message_ - kNodes : locals_.world(state[kRoster]).size();
   }
   State& scratch(Words from);
+  Made made_of(const Trace& trace) const;
   bool spend(State& state, Word counter, std::uint32_t most) const;
   void fire_timers(Words state, const SharedRecall& recall, NodeId id);
   void carry(Words state, const SharedRecall& recall, std::size_t place);
   void lose(Words state, const SharedRecall& recall, std::size_t place, bool counts);
-  void handle(Words state, const SharedRecall& recall, const Outcomes& outcomes);
+  void handle(Words state, const SharedRecall& recall, Outcomes outcomes, std::size_t used_up = kNoPlace);
   void end_move(Words state, const SharedRecall& recall, const Outcome& outcome);
   void crash(Words state, const SharedRecall& recall, NodeId id);
   void restart(Words state, const SharedRecall& recall, NodeId id);
@@ -100,7 +102,7 @@ class Space {
   std::size_t first_message_;  // there is a word for each server that a change may add
   bool stays_down_;            // a crash and its restart can be two steps
   Visitor* visitor_ = nullptr;
-  std::deque<State> scratch_;  // a stack: one for each move of the step
+  std::vector<std::unique_ptr<State>> scratch_;  // a stack: one for each move of the step
   std::size_t depth_ = 0;
   std::vector<Trace> trail_;  // not popped by an exception, whose report needs it
 };

@@ -94,7 +94,7 @@ class Tracer final : private Space::Visitor {
   void reach(std::uint64_t print, Words state, const SharedRecall& recall) override;
   void violate(const std::string& /*claim*/) override {}  // the step has no state, so it is in no path
   bool wants_more(std::size_t words) override { return meter_->may_move(words); }
-  bool may_run_handler() override { return meter_->may_run(); }
+  bool may_store(std::size_t bytes) override { return meter_->may_run() && meter_->may_allocate(bytes); }
 
   const Tree* tree_;
   Space* space_;

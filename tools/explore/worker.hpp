@@ -53,7 +53,7 @@ class Worker final : private Space::Visitor {
   void reach(std::uint64_t print, Words state, const SharedRecall& recall) override;
   void violate(const std::string& claim) override;
   bool wants_more(std::size_t words) override { return meter_.may_move(words); }
-  bool may_run_handler() override { return meter_.may_run(); }
+  bool may_store(std::size_t bytes) override { return meter_.may_run() && meter_.may_allocate(bytes); }
 
   Budget* budget_;
   Meter meter_;
