@@ -169,7 +169,10 @@ Number Locals::intern(Local state) {
   for (const Local::Armed& timer : state.timers) d.add(timer.digest, static_cast<std::uint64_t>(timer.due.ns));
   d.add(state.timers.size());
   state.digest = term_of(d);
-  const auto [number, fresh] = local_numbers_.add(state.digest, static_cast<Number>(locals_.size()));
+  // The numbers of writes are no part of a state, but claims compare them along a path. So they must be those of that path, and not
+  // of the first one that this worker has met.
+  d.add(state.disk.written());
+  const auto [number, fresh] = local_numbers_.add(term_of(d), static_cast<Number>(locals_.size()));
   if (!fresh) return number;
   briefs_.push_back({.digest = state.digest,
                      .timers = static_cast<std::uint32_t>(state.timers.size()),

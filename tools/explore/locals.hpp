@@ -202,8 +202,8 @@ class Locals {
   std::vector<Message> messages_;
   std::deque<std::vector<Outcome>> outcomes_;
   PrintMap<Outcomes> by_input_;
-  PrintMap<Number> local_numbers_;  // by digest
-  PrintMap<Number> message_numbers_;
+  PrintMap<Number> local_numbers_;                         // by digest and number of writes
+  PrintMap<Number> message_numbers_;                       // by digest
   std::unordered_map<std::uint64_t, Number> with_roster_;  // by both numbers
 };
 

@@ -156,7 +156,8 @@ void Space::carry(Words state, const SharedRecall& recall, std::size_t place) {
   trail_.push_back({.kind = kind, .node = message.to, .from = message.from, .local = local, .input = state[place]});
   const Outcomes outcomes = locals_.deliver(local, state[place]);
   const auto changes_nothing = [&](const Outcome& it) {
-    return it.next == local && it.sent.empty() && it.told.empty() && it.observed.empty() && it.marks.empty();
+    const bool is_same = locals_.brief(it.next).digest == receiver.digest;
+    return is_same && it.sent.empty() && it.told.empty() && it.observed.empty() && it.marks.empty();
   };
   const bool idle = may_wait && std::all_of(outcomes.begin(), outcomes.end(), changes_nothing);
   if (stays && !idle) handle(state, recall, outcomes);
