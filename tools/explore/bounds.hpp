@@ -32,6 +32,8 @@ struct Bounds {
   std::uint32_t changes = 0;  ///< of members: the operator adds a server, or retires one. At most kMostChanges
   /// The user's word that no claim depends on what a clock shows. Without it, no claim counts as checked once a node reads one.
   bool ignore_clocks = false;
+  /// A reduction: states that differ only by a renaming of equal servers count as one.
+  bool symmetry = false;
 
   struct Field {
     std::string_view name;
@@ -51,9 +53,11 @@ struct Bounds {
     std::string_view name;
     bool Bounds::*member;
   };
-  static constexpr std::array<Flag, 3> flags() {
-    return {
-        {{"skip_idle", &Bounds::skip_idle}, {"instant_self", &Bounds::instant_self}, {"ignore_clocks", &Bounds::ignore_clocks}}};
+  static constexpr std::array<Flag, 4> flags() {
+    return {{{"skip_idle", &Bounds::skip_idle},
+             {"instant_self", &Bounds::instant_self},
+             {"ignore_clocks", &Bounds::ignore_clocks},
+             {"symmetry", &Bounds::symmetry}}};
   }
 };
 

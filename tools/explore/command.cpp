@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <memory>
 #include <thread>
 
 #include "sim/scenario/blind_spots.hpp"
@@ -53,6 +54,18 @@ std::uint64_t most_memory_used() {
   rusage usage{};
   getrusage(RUSAGE_SELF, &usage);
   return static_cast<std::uint64_t>(usage.ru_maxrss) * 1024;
+}
+
+/// What a search may take between two looks at its memory, and for its report: a thread touches about a megabyte in that time.
+std::uint64_t reserve_of(std::uint64_t limit, unsigned jobs) {
+  constexpr std::uint64_t kOfThread = std::uint64_t{2} << 20U;
+  return limit / 64 + kOfThread * std::min(jobs, default_jobs());
+}
+
+/// The end of the process frees the memory of a search much sooner than its destructors do.
+void leave_to_exit(std::shared_ptr<const void> memory) {
+  static auto* const left = new std::vector<std::shared_ptr<const void>>();
+  left->push_back(std::move(memory));
 }
 
 /// A finished search, with all that its report needs.
@@ -104,7 +117,8 @@ std::string scope_text(const Exploration& it) {
     if (name == "duplicates" && it.bounds.duplicates == states::kAny) bounds.emplace_back("any duplicates");
     if (most == Value(true)) bounds.push_back(name);
   }
-  return names_line("bounds", bounds);
+  const std::string renamings = ": states are counted up to " + grouped(it.searched.renamings) + " permutations of these";
+  return names_line("bounds", bounds) + names_line("equal", it.searched.renamed, renamings);
 }
 
 std::string claim_uses_text(const Exploration& it) {
@@ -160,6 +174,8 @@ std::string exploration_json(const Exploration& it, const Value& message, const 
                      {"one_path", list(it.claims(How::one_path))},
                      {"reached", list(it.claims(How::sometimes, true))},
                      {"not_reached", list(it.claims(How::sometimes, false))},
+                     {"equal_nodes", list(searched.renamed)},
+                     {"permutations", count(searched.renamings)},
                      {"wide_choices", Value(std::move(wide))},
                      {"drawn", list(searched.notes.drawn)},
                      {"wall_seconds", Value(it.seconds)}};
@@ -196,6 +212,7 @@ Exit explore_states(const ExploreOptions& options, const Registry& registry) {
   const auto bounds = scenario ? bounds_of(options, *scenario) : std::nullopt;
   if (!bounds) return Exit::usage;
 
+  const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
   const double begun = wall_seconds();
   std::string stopped_by;
   auto searched = [&] {
@@ -208,7 +225,7 @@ Exit explore_states(const ExploreOptions& options, const Registry& registry) {
         progress.say(fmt::format("{:.0f} s, depth {}, {} states, {} MB", wall_seconds() - begun, tally.depth, grouped(tally.states),
                                  grouped(memory >> 20U)));
       if (wall_seconds() - begun > *limit) stopped_by = "the time limit";
-      if (memory + tally.allocates > options.memory) stopped_by = "the limit of memory";
+      if (memory + tally.allocates + reserve_of(options.memory, jobs) > options.memory) stopped_by = "the limit of memory";
       if (Interrupt::requested()) stopped_by = "an interrupt";
       return stopped_by.empty();
     };
@@ -220,8 +237,12 @@ Exit explore_states(const ExploreOptions& options, const Registry& registry) {
       supervise_search(run, work);
     };
     return states::search_all(*scenario, options.seed, *bounds,
-                              {.jobs = options.jobs == 0 ? default_jobs() : options.jobs, .go_on = go_on, .supervise = supervise});
+                              {.jobs = jobs, .go_on = go_on, .supervise = supervise, .leave = leave_to_exit});
   }();
+  if (!searched && searched.error().where == "symmetry") {
+    complain(options.path + ": --symmetry: " + searched.error().what + "; search with --no-symmetry");
+    return Exit::usage;
+  }
   if (!searched) {
     complain(options.path + ": " + searched.error().what + "; `simulate sweep` tries many runs of any scenario");
     return Exit::usage;

@@ -58,7 +58,9 @@ void Judges::watch(const SystemPlan& system, std::uint32_t group, const check::C
     fresh.digest += fresh.digests.back();
   }
   const bool exact = !watched.place || watched.hashed;
-  uses_.push_back({name, claim.kind == ClaimKind::sometimes ? How::sometimes : exact ? How::every_path : How::one_path});
+  How how = exact ? How::every_path : How::one_path;
+  if (claim.kind == ClaimKind::sometimes) how = How::sometimes;
+  uses_.push_back({.name = name, .how = how, .has_unhashed_memory = !exact});
 }
 
 void Judges::watch(const SystemPlan& system, const check::HistoryInfo& history) {
@@ -154,7 +156,10 @@ const Local& Judges::life_of(NodeId id) const {
 }
 
 const std::string* Judges::ask(std::span<const Number> nodes, Number before, NodeId from, const Outcome& outcome,
-                               SharedRecall& recall) {
+                               SharedRecall& recall, Asked asked) {
+  const std::uint64_t memory = digest_of_memory(recall);
+  const bool was_quiet = outcome.quiet_with.contains(memory);
+  if (was_quiet && asked == Asked::without_unhashed) return nullptr;
   nodes_ = nodes;
   roster_ = (*locals_)[before].roster;
   if (!outcome.asks) outcome.asks = claims_after(before, outcome);
@@ -162,14 +167,13 @@ const std::string* Judges::ask(std::span<const Number> nodes, Number before, Nod
   from_ = from;
   const Sight changed = sight(outcome.next);
   changed_ = changed.id;
-  const std::uint64_t memory = digest_of_memory(recall);
-  const bool was_quiet = outcome.quiet_with.contains(memory);
   bool is_local = true;  // the claims that `quiet_with` covers have looked at no other node
   std::shared_ptr<Recall> own;
   for (const std::uint32_t number : *outcome.asks) {
     Watched& watched = watched_[number];
     const bool is_covered = !watched.has_unhashed_memory();
-    if (watched.done || (was_quiet && is_covered)) continue;
+    const bool is_left_out = is_covered ? was_quiet : asked == Asked::without_unhashed;
+    if (watched.done || is_left_out) continue;
     read_others_ = false;
     if (!holds(watched, changed, recall, own)) return &watched.name;
     if (is_covered && read_others_) is_local = false;
@@ -209,7 +213,7 @@ bool Judges::holds(Watched& watched, const Sight& changed, SharedRecall& recall,
   return true;
 }
 
-void Judges::ask_at_sync(std::span<const Number> nodes, const SharedRecall& recall) {
+void Judges::ask_at_sync(std::span<const Number> nodes, const SharedRecall& recall, Asked asked) {
   nodes_ = nodes;
   told_ = {};
   roster_ = (*locals_)[nodes.front()].roster;
@@ -221,6 +225,7 @@ void Judges::ask_at_sync(std::span<const Number> nodes, const SharedRecall& reca
       const check::ClaimInfo& info = *watched.info;
       const bool sees = watched.everywhere || watched.group == directory().system_of[index(it.id)];
       if (!sees || !info.claim || info.kind != ClaimKind::always || !info.when.always()) continue;
+      if (watched.has_unhashed_memory() && asked == Asked::without_unhashed) continue;
       const std::unique_ptr<check::AnyClaim> copy = watched.place ? recall->claims[*watched.place]->clone() : nullptr;
       if ((copy ? copy : watched.stateless)->check(*this, directory().systems[watched.group].members, sight(number)))
         notes_->doubted.emplace(watched.name, "fails if a sync ends right after a fault");

@@ -30,7 +30,7 @@ void in_parallel(std::size_t count, const Work& work) {
 
 Levels::Levels(const Plan& plan, const Effort& effort)
     : plan_(&plan), effort_(&effort), budget_(effort, tally_), workers_(std::max(effort.jobs, 1U)) {
-  workers_.front() = std::make_unique<Worker>(plan, tree_, budget_);
+  workers_.front() = std::make_unique<Worker>(plan, tree_, budget_, images_);
 }
 
 Levels::~Levels() = default;
@@ -91,7 +91,7 @@ void Levels::expand(std::span<Piece> round) {
 void Levels::work_on(Piece& piece, std::size_t number) {
   if (budget_.is_spent()) return;
   if (!workers_[number]) {
-    workers_[number] = std::make_unique<Worker>(*plan_, tree_, budget_);
+    workers_[number] = std::make_unique<Worker>(*plan_, tree_, budget_, images_);
     workers_[number]->space().settle(reached_);
   }
   Worker& worker = *workers_[number];

@@ -69,6 +69,7 @@ class Levels {
   Budget budget_;
   Tree tree_;
   Visited visited_;
+  KnownImages images_;
   std::vector<std::unique_ptr<Worker>> workers_;  // each is made when it first has work
   std::vector<Share> shares_;                     // of the last level
   std::optional<Breach> breach_;

@@ -26,6 +26,8 @@ void add_explore(CLI::App& app, const std::string& program, const Registry& regi
   bound("choices", "Try all outcomes of a ctx.choose() with at most so many. A\nwider one is drawn. Default: 8");
   command->add_flag("--skip-idle{true},--no-skip-idle{false}", options->bounds["skip_idle"],
                     "A reduction: do not deliver a message while that changes nothing");
+  command->add_flag("--symmetry{true},--no-symmetry{false}", options->bounds["symmetry"],
+                    "A reduction: states that differ only by a renaming of equal\nservers count as one");
   command->add_flag("--instant-self{true},--no-instant-self{false}", options->bounds["instant_self"],
                     "What a node sends to itself arrives in the same step");
   command->add_flag("--ignore-clocks{true},--no-ignore-clocks{false}", options->bounds["ignore_clocks"],

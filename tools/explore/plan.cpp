@@ -20,6 +20,7 @@ void Notes::add(const Notes& other) {
   unite(after_sync, other.after_sync);
   unite(after_work, other.after_work);
   unite(writers, other.writers);
+  unite(asymmetries, other.asymmetries);
 
   // Two workers may have met one namesake each.
   unite(types, other.types);

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/scenario/scenario.hpp"
 #include "tools/explore/bounds.hpp"
@@ -22,11 +23,15 @@ struct Lessons {
   friend bool operator==(const Lessons&, const Lessons&) = default;
 };
 
+/// The new id of each node.
+using Renaming = std::vector<NodeId>;
+
 struct Plan {
   const Scenario* scenario = nullptr;
   std::uint64_t seed = 1;
   Bounds bounds{};
   Lessons lessons{};
+  std::vector<Renaming> renamings{};  ///< with `symmetry`: those that nothing has spoken against, without the identity
 };
 
 /// What one worker has noticed.
@@ -46,6 +51,7 @@ struct Notes {
   Links after_sync;
   Links after_work;
   std::set<NodeId> writers;
+  std::map<std::size_t, std::string> asymmetries;  ///< by their places in the plan: renamings that are no symmetry, with the reason
 
   /// Adds those of another worker.
   void add(const Notes& other);

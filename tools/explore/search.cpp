@@ -1,11 +1,13 @@
 #include "tools/explore/search.hpp"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "tools/explore/blind_spots.hpp"
 #include "tools/explore/durations.hpp"
 #include "tools/explore/levels.hpp"
+#include "tools/explore/renamings.hpp"
 
 namespace sim::states {
 
@@ -44,14 +46,28 @@ bool learn(Plan& plan, Lessons found) {
   return plan.lessons != before;
 }
 
-/// One pass. Nothing: it has learnt something, and must begin again.
-std::optional<Searched> pass(Plan& plan, const Effort& effort) {
-  const Plan fixed = plan;
-  Levels levels(fixed, effort);
+/// Takes the renamings out of the plan that are no symmetry. Error: none is left.
+std::optional<Error> drop(Plan& plan, const std::map<std::size_t, std::string>& asymmetries) {
+  if (asymmetries.size() == plan.renamings.size()) {
+    const auto& [number, why] = *asymmetries.begin();
+    return Error{"symmetry", "no two servers are equal: with " + text_of(*plan.scenario, plan.renamings[number]) + ", " + why};
+  }
+  for (auto it = asymmetries.rbegin(); it != asymmetries.rend(); ++it)
+    plan.renamings.erase(plan.renamings.begin() + static_cast<std::ptrdiff_t>(it->first));
+  return std::nullopt;
+}
+
+/// One pass by the plan `fixed`. Nothing: it has learnt something, and must begin again.
+std::optional<Result<Searched>> pass(Plan& plan, const Plan& fixed, Levels& levels) {
   const auto ended = [&](Searched::End end) { return Searched{end, levels.tally(), {}, levels.uses(), levels.notes()}; };
   while (levels.advance()) {
     const Notes notes = levels.notes();
-    if (!notes.refused.empty()) break;
+    // This comes first: how far a mirror has run before it broke, and so what it has noted, depends on the order of the work.
+    if (!notes.asymmetries.empty()) {
+      if (auto error = drop(plan, notes.asymmetries)) return *std::move(error);
+      return std::nullopt;
+    }
+    if (!notes.refused.empty()) return ended(Searched::End::stopped);
     if (learn(plan, notes.lessons)) return std::nullopt;
     if (const auto breach = levels.breach()) {
       Searched out = ended(Searched::End::violation);
@@ -78,11 +94,26 @@ Result<Searched> search_all(const Scenario& scenario, std::uint64_t seed, const 
   if (bounds.changes > 0 && std::none_of(scenario.systems.begin(), scenario.systems.end(), can_change))
     return Error{"changes", "no change of members can be tried, because those of each system are fixed"};
   Plan plan{.scenario = &scenario, .seed = seed, .bounds = bounds};
-  std::optional<Searched> out;
-  while (!out) out = pass(plan, effort);
-  if (!out->notes.refused.empty()) return Error{"", *out->notes.refused.begin() + ", and a search cannot follow that"};
-  if (!out->counterexample) add_blind_spots(plan, *out);
-  return *std::move(out);
+  if (bounds.symmetry) {
+    if (bounds.changes > 0) return Error{"symmetry", "servers cannot be renamed while their members change"};
+    Result<std::vector<Renaming>> renamings = all_renamings(scenario);
+    if (!renamings) return renamings.error();
+    plan.renamings = *std::move(renamings);
+  }
+  std::optional<Result<Searched>> result;
+  while (!result) {
+    const Plan fixed = plan;
+    auto levels = std::make_unique<Levels>(fixed, effort);
+    result = pass(plan, fixed, *levels);
+    if (result && effort.leave) effort.leave(std::move(levels));
+  }
+  if (!*result) return *std::move(result);
+  Searched out = **std::move(result);
+  if (!out.notes.refused.empty()) return Error{"", *out.notes.refused.begin() + ", and a search cannot follow that"};
+  out.renamings = plan.renamings.size() + 1;
+  out.renamed = renamed_nodes(scenario, plan.renamings);
+  if (!out.counterexample) add_blind_spots(plan, out);
+  return out;
 }
 
 }  // namespace sim::states

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -42,6 +43,9 @@ struct Searched {
   Notes notes{};
   /// Without a counterexample: what the search has left out, apart from `claims`. With one: what its run needs.
   check::Caveats caveats{};
+  /// With `symmetry`: the number of renamings that hold, with the identity, and the nodes that they move.
+  std::size_t renamings = 1;
+  std::vector<std::string> renamed{};
 };
 
 struct Effort {
@@ -50,6 +54,8 @@ struct Effort {
   std::function<bool(const Tally&)> go_on{};
   /// Must call `work`, which runs handlers and claims. If that does not return, `so_far` gives the run up to the one that failed.
   std::function<void(const std::function<Counterexample()>& so_far, const std::function<void()>& work)> supervise{};
+  /// Gets the memory of the search at its end, in place of its release: for gigabytes of small objects, that takes seconds.
+  std::function<void(std::shared_ptr<const void>)> leave{};
 };
 
 /// Error: the scenario has something that a search cannot follow.

@@ -22,6 +22,12 @@ class Restore {
   std::size_t before_;
 };
 
+/// In the place of a Mirror.
+struct Unrenamed {
+  static Number local(Number number) { return number; }
+  static Number message(Number number) { return number; }
+};
+
 bool has_fifo_link(const Scenario& scenario) {
   const auto is_fifo = [](const auto& plan) { return plan.link.fifo; };
   return scenario.network.fifo || std::any_of(scenario.links.begin(), scenario.links.end(), is_fifo) ||
@@ -30,13 +36,14 @@ bool has_fifo_link(const Scenario& scenario) {
 
 }  // namespace
 
-Space::Space(const Plan& plan)
+Space::Space(const Plan& plan, KnownImages* images)
     : plan_(&plan),
       locals_(plan, notes_),
       judges_(plan, locals_, notes_),
       first_message_(kNodes + plan.scenario->node_names.size() + plan.bounds.changes),
       stays_down_(plan.lessons.sees_down || has_fifo_link(*plan.scenario)) {
   locals_.may_store = [this](std::size_t bytes) { return visitor_->may_store(bytes); };
+  if (images != nullptr && !plan.renamings.empty()) symmetry_ = std::make_unique<Symmetry>(plan, locals_, judges_, notes_, *images);
 }
 
 // A copy that lives until `depth_` is restored.
@@ -54,8 +61,11 @@ bool Space::spend(State& state, Word counter, std::uint32_t most) const { return
 void Space::begin(Visitor& visitor) {
   visitor_ = &visitor;
   State state(first_message_);
-  for (std::uint32_t i = 0; i < nodes_in(state); ++i) state[kNodes + i] = locals_.first(NodeId{i});
-  go_on(state, judges_.fresh());
+  for (std::uint32_t i = 0; i < nodes_in(state); ++i) {
+    state[kNodes + i] = locals_.first(NodeId{i});
+    if (symmetry_) symmetry_->pair(&Mirror::pair_first, state[kNodes + i]);
+  }
+  go_on(state, symmetry_ ? symmetry_->fresh() : judges_.fresh());
 }
 
 void Space::expand(Words state, const SharedRecall& recall, Visitor& visitor) {
@@ -133,7 +143,9 @@ void Space::fire_timers(Words state, const SharedRecall& recall, NodeId id) {
   if (!spend(next, kTimers, plan_->bounds.timers)) return;
   for (Number i = 0; i < timers && visitor_->wants_more(timers); ++i) {
     trail_.push_back({.kind = Kind::timer, .node = id, .from = id, .local = local, .input = i});
-    handle(next, recall, locals_.fire(local, i));
+    const Outcomes outcomes = locals_.fire(local, i);
+    if (symmetry_ && symmetry_->are_new(outcomes)) symmetry_->pair(&Mirror::pair_timer, local, i);
+    handle(next, recall, outcomes);
     trail_.pop_back();
   }
 }
@@ -155,6 +167,7 @@ void Space::carry(Words state, const SharedRecall& recall, std::size_t place) {
   const Kind kind = stays ? Kind::duplicate : Kind::deliver;
   trail_.push_back({.kind = kind, .node = message.to, .from = message.from, .local = local, .input = state[place]});
   const Outcomes outcomes = locals_.deliver(local, state[place]);
+  if (symmetry_ && symmetry_->are_new(outcomes)) symmetry_->pair(&Mirror::pair_delivery, local, state[place]);
   const auto changes_nothing = [&](const Outcome& it) {
     const bool is_same = locals_.brief(it.next).digest == receiver.digest;
     return is_same && it.sent.empty() && it.told.empty() && it.observed.empty() && it.marks.empty();
@@ -204,7 +217,7 @@ void Space::handle(Words state, const SharedRecall& recall, Outcomes outcomes, s
       for (const Payload& what : outcome.observed) next[kPast] = judges_.observe(next[kPast], node, what);
       if (judges_.past(next[kPast]).operations > plan_->bounds.operations) continue;
     }
-    if (judges_.is_quiet(outcome, recall)) {
+    if (!symmetry_ && judges_.is_quiet(outcome, recall)) {
       end_move(next, recall, outcome);
       continue;
     }
@@ -212,9 +225,10 @@ void Space::handle(Words state, const SharedRecall& recall, Outcomes outcomes, s
     const Words nodes = Words(next).subspan(kNodes, nodes_in(next));
     if (const std::string* violated = judges_.ask(nodes, state[word], trail_.back().from, outcome, later)) {
       visitor_->violate(*violated);
-    } else {
-      end_move(next, later, outcome);
+      continue;
     }
+    if (symmetry_) symmetry_->ask(nodes, state[word], trail_.back().from, outcome, later);
+    end_move(next, later, outcome);
   }
 }
 
@@ -231,6 +245,12 @@ void Space::end_move(Words state, const SharedRecall& recall, const Outcome& out
   if (outcome.unsynced && !starts) crash(state, recall, node);  // in the middle of the write
 }
 
+void Space::ask_at_sync(Words state, const SharedRecall& recall) {
+  const Words nodes = state.subspan(kNodes, nodes_in(state));
+  judges_.ask_at_sync(nodes, recall);
+  if (symmetry_) symmetry_->ask_at_sync(nodes, recall);
+}
+
 void Space::crash(Words state, const SharedRecall& recall, NodeId id) {
   const std::size_t word = kNodes + index(id);
   const Local& local = locals_[state[word]];
@@ -240,12 +260,13 @@ void Space::crash(Words state, const SharedRecall& recall, NodeId id) {
   if (!local.stalled && !spend(next, kCrashes, plan_->bounds.crashes)) return;  // the stall has paid for it
   const auto is_own = [&](Number message) { return locals_.message(message).from == id && locals_.message(message).to == id; };
   next.erase(std::remove_if(next.begin() + static_cast<std::ptrdiff_t>(first_message_), next.end(), is_own), next.end());
+  if (symmetry_) symmetry_->pair(&Mirror::pair_crash, state[word]);
   for (const Wreck& wreck : locals_.wrecks(state[word])) {
     if (!visitor_->wants_more(state.size())) return;
     next[word] = wreck.down;
     trail_.push_back({.kind = Kind::crash, .node = id, .wreck = &wreck});
     restart(next, recall, id);
-    if (plan_->lessons.sees_down) judges_.ask_at_sync(Words(next).subspan(kNodes, nodes_in(next)), recall);
+    if (plan_->lessons.sees_down) ask_at_sync(next, recall);
     if (stays_down_) go_on(next, recall);
     trail_.pop_back();
   }
@@ -255,6 +276,7 @@ void Space::restart(Words state, const SharedRecall& recall, NodeId id) {
   const Restore restore(depth_);
   State& next = scratch(state);
   Number& local = next[kNodes + index(id)];
+  if (symmetry_) symmetry_->pair(&Mirror::pair_restart, local);
   local = locals_.restarted(local);
   trail_.push_back({.kind = Kind::restart, .node = id});
   go_on(next, recall);
@@ -272,7 +294,7 @@ void Space::change_members(Words state, const SharedRecall& recall) {
     for (std::uint32_t i = 0; i < nodes_in(next); ++i)
       next[kNodes + i] = i < before ? locals_.with_roster(state[kNodes + i], change.next) : locals_.first(NodeId{i}, change.next);
     trail_.push_back({.kind = change.kind, .node = change.node});
-    if (change.kind == Kind::retire) judges_.ask_at_sync(Words(next).subspan(kNodes, nodes_in(next)), recall);
+    if (change.kind == Kind::retire) ask_at_sync(next, recall);
     go_on(next, recall);
     trail_.pop_back();
   }
@@ -284,7 +306,9 @@ void Space::go_on(Words state, const SharedRecall& recall) {
     if (locals_.brief(number).started) continue;
     const NodeId id = locals_[number].id;
     trail_.push_back({.kind = Kind::start, .node = id, .from = id, .local = number});
-    handle(state, recall, locals_.start(number));
+    const Outcomes outcomes = locals_.start(number);
+    if (symmetry_ && symmetry_->are_new(outcomes)) symmetry_->pair(&Mirror::pair_start, number);
+    handle(state, recall, outcomes);
     trail_.pop_back();
     return;
   }
@@ -310,23 +334,38 @@ void Space::send(State& state, Number message) const {
 
 // Numbers differ between workers, and digests do not. The digest of a node has its id, and that of a message its link. So their
 // order matters only within a link, where each place has its own factor.
-std::uint64_t Space::print_of(Words state, const SharedRecall& recall) const {
+template <class Images>
+std::uint64_t Space::print_of_image(Words state, const SharedRecall& recall, const Images& images) const {
   std::uint64_t sum = 0;
-  for (const Number local : state.subspan(kNodes, nodes_in(state))) sum += locals_.brief(local).digest;
+  for (const Number local : state.subspan(kNodes, nodes_in(state))) sum += locals_.brief(images.local(local)).digest;
   std::uint64_t order = 0;
   std::uint64_t factor = 1;  // odd, so that no bit is lost
   for (const Number number : state.subspan(first_message_)) {
     const Message& message = locals_.message(number);
     factor = message.order == order ? factor + 2 : 1;
     order = message.order;
-    sum += factor * message.digest;
+    sum += factor * locals_.message(images.message(number)).digest;
   }
   Digest d;
   d.add(judges_.past(state[kPast]).digest, digest_of_memory(recall));
   d.add(std::uint64_t{state[kLosses]} << 32U | state[kDuplicates], std::uint64_t{state[kCrashes]} << 32U | state[kTimers]);
   d.add(state[kChanges]);
   d.add(sum);
-  return std::max<std::uint64_t>(d.value(), 1);
+  return d.value();
+}
+
+// With symmetry it is a sum over the state and its images, so that each of these has the same.
+std::uint64_t Space::print_of(Words state, const SharedRecall& recall) const {
+  std::uint64_t print = print_of_image(state, recall, Unrenamed{});
+  if (symmetry_) {
+    print = Rng(print).next();
+    const std::vector<Mirror>& mirrors = symmetry_->mirrors();
+    for (std::size_t i = 0; i < mirrors.size(); ++i) {
+      if (mirrors[i].is_broken()) continue;  // the search will begin again without it
+      print += Rng(print_of_image(state, recall ? recall->images[i] : nullptr, mirrors[i])).next();
+    }
+  }
+  return std::max<std::uint64_t>(print, 1);
 }
 
 }  // namespace sim::states

@@ -13,6 +13,7 @@
 
 #include "tools/explore/judges.hpp"
 #include "tools/explore/locals.hpp"
+#include "tools/explore/symmetry.hpp"
 
 namespace sim::states {
 
@@ -42,7 +43,8 @@ class Space {
     virtual bool may_store(std::size_t /*bytes*/) { return true; }
   };
 
-  explicit Space(const Plan& plan);
+  /// Without `images` it uses no symmetry. That changes only the prints.
+  explicit Space(const Plan& plan, KnownImages* images = nullptr);
   Space(const Space&) = delete;
   Space& operator=(const Space&) = delete;
 
@@ -88,19 +90,23 @@ class Space {
   void lose(Words state, const SharedRecall& recall, std::size_t place, bool counts);
   void handle(Words state, const SharedRecall& recall, Outcomes outcomes, std::size_t used_up = kNoPlace);
   void end_move(Words state, const SharedRecall& recall, const Outcome& outcome);
+  void ask_at_sync(Words state, const SharedRecall& recall);
   void crash(Words state, const SharedRecall& recall, NodeId id);
   void restart(Words state, const SharedRecall& recall, NodeId id);
   void change_members(Words state, const SharedRecall& recall);
   void go_on(Words state, const SharedRecall& recall);
   void send(State& state, Number message) const;
   std::uint64_t print_of(Words state, const SharedRecall& recall) const;
+  template <class Images>
+  std::uint64_t print_of_image(Words state, const SharedRecall& recall, const Images& images) const;
 
   const Plan* plan_;
   Notes notes_;
   Locals locals_;
   Judges judges_;
-  std::size_t first_message_;  // there is a word for each server that a change may add
-  bool stays_down_;            // a crash and its restart can be two steps
+  std::unique_ptr<Symmetry> symmetry_;  // nullptr: none
+  std::size_t first_message_;           // there is a word for each server that a change may add
+  bool stays_down_;                     // a crash and its restart can be two steps
   Visitor* visitor_ = nullptr;
   std::vector<std::unique_ptr<State>> scratch_;  // a stack: one for each move of the step
   std::size_t depth_ = 0;

@@ -36,8 +36,8 @@ struct alignas(64) Piece {  // different threads write neighbouring pieces
 
 class Worker final : private Space::Visitor {
  public:
-  Worker(const Plan& plan, const Tree& tree, Budget& budget)
-      : budget_(&budget), meter_(budget), space_(plan), tracer_(tree, space_, meter_) {}
+  Worker(const Plan& plan, const Tree& tree, Budget& budget, KnownImages& images)
+      : budget_(&budget), meter_(budget), space_(plan, &images), tracer_(tree, space_, meter_) {}
 
   /// Fills a piece with the states in which all nodes have started.
   void begin(Piece& piece);
