@@ -1,10 +1,14 @@
 // The search of all states: published counts, a slow reference, and counterexamples that the engine repeats.
 #include <algorithm>
+#include <atomic>
+#include <chrono>
 
 #include "sim/scenario/json.hpp"
 #include "tests/support/models.hpp"
 #include "tests/unit/catch.hpp"
+#include "tests/unit/states_bench.hpp"
 #include "tools/explore/search.hpp"
+#include "tools/sweep/crew.hpp"
 
 namespace {
 
@@ -195,6 +199,35 @@ TEST_CASE("any number of workers finds the same shortest counterexample", "[stat
     CHECK(together.tally.states == alone.tally.states);
     CHECK(together.tally.steps == alone.tally.steps);
   }
+}
+
+TEST_CASE("workers share the first levels: two are in a claim at once", "[states]") {
+  std::atomic<unsigned> threads = 0;
+  sim::cli::run_crew(2, [&](bool /*main*/) { ++threads; });
+  if (threads < 2) return;  // a build without OpenMP
+
+  // Level 1 has a few states, and each step from one of them waits here until another thread comes.
+  std::atomic<int> waiting = 0;
+  std::atomic<bool> met = false;
+  std::atomic<bool> given_up = false;
+  std::atomic<std::uint32_t> depth = 0;
+  sim::check::Spec<models::Election> spec("case", "elections");
+  spec.always("good", "it only waits", [&](const sim::check::Cluster<models::Election>&, NodeId) {
+    if (depth != 1) return sim::check::Violation();
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);
+    if (++waiting == 2) met = true;
+    while (!met && !given_up) given_up = std::chrono::steady_clock::now() > deadline;
+    --waiting;
+    return sim::check::Violation();
+  });
+  const auto note_depth = [&](const sim::states::Tally& tally) {
+    depth = tally.depth;
+    return true;
+  };
+  const states_tests::Trial trial(spec, 3);
+  const auto searched = search_all(trial.scenario, 1, {.depth = 2}, {.jobs = 2, .go_on = note_depth});
+  CHECK(searched->tally.depth == 2);
+  CHECK(met);
 }
 
 TEST_CASE("a search that is stopped, or bounded in depth, says how far it is complete", "[states]") {
