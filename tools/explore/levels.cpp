@@ -12,9 +12,13 @@ namespace sim::states {
 
 namespace {
 
-constexpr std::size_t kLargestPiece = 128;      // states
-constexpr std::size_t kPiecesOfRound = 32;      // for each worker. The more there are, the less workers wait for the last one
-constexpr std::uint64_t kMostRetakenSteps = 3;  // for each new one
+constexpr std::size_t kLargestPiece = 128;  // states
+constexpr std::size_t kFewestPieces = 32;   // of a level, for each worker
+constexpr std::uint64_t kWordsOfLightState = 256;
+constexpr std::uint64_t kMostRetakenSteps = 4;  // for each new one
+
+/// Workers wait for each other twice in a round, so theirs are long. That of a single one fits into the processor's cache.
+std::size_t pieces_of_round(std::size_t workers) { return workers == 1 ? 4 : 64 * workers; }
 
 /// Calls `work` with each number below `count`, in so many threads.
 template <class Work>
@@ -38,39 +42,51 @@ Levels::~Levels() = default;
 bool Levels::advance() {
   if (!budget_.ask()) return false;
   // The start of all nodes is one piece, without states.
-  std::vector<Piece> pieces = tree_.empty() ? std::vector<Piece>(1) : cut(shares_);
+  const std::vector<Share> todo = tree_.empty() ? std::vector<Share>(1) : cut(shares_);
   tree_.emplace_back();
   shares_.clear();
   level_steps_ = 0;
-  for (std::span<Piece> rest = pieces; !rest.empty();) {
-    const std::span<Piece> round = rest.first(std::min(rest.size(), kPiecesOfRound * workers_.size()));
+  level_words_ = 0;
+  for (std::span<const Share> rest = todo; !rest.empty();) {
+    const std::span<Piece> round = begin_round(rest);
     rest = rest.subspan(round.size());
     expand(round);
     look_up(round);
+    for (Piece& piece : round) {
+      if (!budget_.is_spent()) append(piece);
+    }
     if (budget_.is_spent()) return false;
-    for (Piece& piece : round) append(piece);
+    if (keeps_level_) forget_before(round.back().end);
   }
   end_level();
   return true;
 }
 
 // A narrow level has small pieces, so that all workers get some.
-std::vector<Piece> Levels::cut(std::span<const Share> shares) const {
-  const std::size_t even = tree_.back().size() / (kPiecesOfRound * workers_.size());
+std::vector<Levels::Share> Levels::cut(std::span<const Share> shares) const {
+  const std::size_t even = tree_.back().size() / (kFewestPieces * workers_.size());
   const auto size = static_cast<Number>(std::clamp<std::size_t>(even, 1, kLargestPiece));
-  std::vector<Piece> out;
-  Number begin = 0;
+  std::vector<Share> out;
   for (const Share& share : shares) {
-    while (begin < share.end) {
-      const Number end = begin + std::min(size, share.end - begin);
-      out.push_back({.begin = begin, .end = end, .worker = share.worker});
-      begin = end;
-    }
+    for (Number begin = share.begin; begin < share.end; begin = out.back().end)
+      out.push_back({.begin = begin, .end = begin + std::min(size, share.end - begin), .worker = share.worker});
   }
   return out;
 }
 
-// A worker takes its own pieces first, because it has their parents at hand. Then it helps the others, from the far end.
+// Empty pieces for the first of these shares.
+std::span<Piece> Levels::begin_round(std::span<const Share> shares) {
+  const std::size_t count = std::min(shares.size(), pieces_of_round(workers_.size()));
+  if (pieces_.size() < count) pieces_.resize(count);
+  for (std::size_t i = 0; i < count; ++i) {
+    pieces_[i].begin = shares[i].begin;
+    pieces_[i].end = shares[i].end;
+    pieces_[i].worker = shares[i].worker;
+  }
+  return std::span(pieces_).first(count);
+}
+
+// A worker takes its own pieces first, because it may have their states at hand. Then it helps the others, from the far end.
 void Levels::expand(std::span<Piece> round) {
   constexpr std::size_t kTaken = std::numeric_limits<std::size_t>::max();
   std::vector<std::atomic<std::size_t>> owners(round.size());
@@ -132,9 +148,12 @@ void Levels::look_up(Piece& piece, std::size_t first_shard, std::size_t end_shar
   };
   constexpr std::size_t kAhead = 16;  // so many slots are on their way from memory
   const std::span<Successor> all = piece.successors;
+  const auto prefetch = [&](std::size_t i) {
+    if (i < all.size() && is_mine(all[i])) visited_.shard_of(all[i].print).prefetch(all[i].print);
+  };
+  for (std::size_t i = 0; i < kAhead; ++i) prefetch(i);
   for (std::size_t i = 0; i < all.size(); ++i) {
-    if (i + kAhead < all.size() && is_mine(all[i + kAhead]))
-      visited_.shard_of(all[i + kAhead].print).prefetch(all[i + kAhead].print);
+    prefetch(i + kAhead);
     if (!is_mine(all[i])) continue;
     Visited::Shard& shard = visited_.shard_of(all[i].print);
     // Shards fill evenly, so they all grow at about the same time.
@@ -143,17 +162,34 @@ void Levels::look_up(Piece& piece, std::size_t first_shard, std::size_t end_shar
   }
 }
 
+// It leaves the piece empty.
 void Levels::append(Piece& piece) {
   std::deque<Edge>& level = tree_.back();
-  for (const Successor& successor : piece.successors) {
-    if (successor.is_new) level.push_back(successor.edge);
+  Tracer& finder = workers_[piece.worker]->tracer();
+  assert(level.size() + piece.successors.size() <= std::numeric_limits<Number>::max());
+  auto place = static_cast<Number>(level.size());
+  if (shares_.empty() || shares_.back().worker != piece.worker) shares_.push_back({.begin = place, .worker = piece.worker});
+  for (std::size_t i = 0; i < piece.successors.size(); ++i) {
+    if (!piece.successors[i].is_new) continue;
+    level.push_back(piece.successors[i].edge);
+    if (keeps_level_) finder.keep(place, piece.states[i]);
+    ++place;
   }
-  assert(level.size() <= std::numeric_limits<Number>::max());
-  if (shares_.empty() || shares_.back().worker != piece.worker) shares_.push_back({.worker = piece.worker});
-  shares_.back().end = static_cast<Number>(level.size());
+  shares_.back().end = place;
   level_steps_ += piece.successors.size();
-  piece.successors = std::vector<Successor>();
+  level_words_ += piece.words;
   if (piece.violation && !breach_) breach_ = {.parent = piece.violation->parent, .claim = piece.violation->claim};
+  piece.successors.clear();
+  piece.states.clear();
+  piece.words = 0;
+  piece.violation.reset();
+}
+
+// While the next level is kept, no path needs the states that have been expanded.
+void Levels::forget_before(Number place) {
+  for (const auto& worker : workers_) {
+    if (worker) worker->tracer().forget(tree_.size() - 2, place);
+  }
 }
 
 void Levels::end_level() {
@@ -166,15 +202,16 @@ void Levels::end_level() {
   std::uint64_t retaken = 0;
   for (const auto& worker : workers_) {
     if (!worker) continue;
-    if (keeps_level_ && !is_first) worker->tracer().end_kept_level(tree_.size() - 2);
+    if (keeps_level_) worker->tracer().end_kept_level(tree_.size() - 1);
     worker->space().settle(reached_);
     retaken += worker->tracer().steps();
   }
-  // A kept level saves steps, and costs what its states weigh. They are light unless a claim has memory without a hash: that is
-  // copied at every step. Heavy ones are kept only when the way from the last kept level has become long.
-  const std::uint64_t retaken_now = retaken - std::exchange(retaken_steps_, retaken);
-  const bool is_far = retaken_now > kMostRetakenSteps * level_steps_ && !keeps_level_;
-  keeps_level_ = !workers_.front()->space().has_unhashed_memory() || is_far;
+  // A kept level saves steps, and costs what its states weigh. They are heavy if they are long, or if a claim has memory without a
+  // hash, which no two states share. Heavy ones are kept only when the way from the last kept level has become long.
+  const bool is_light = level_words_ <= kWordsOfLightState * level_steps_ && !workers_.front()->space().has_unhashed_memory();
+  const bool is_far = !keeps_level_ && retaken - retaken_steps_ > kMostRetakenSteps * level_steps_;
+  keeps_level_ = is_light || is_far;
+  retaken_steps_ = retaken;
 }
 
 Notes Levels::notes() const {

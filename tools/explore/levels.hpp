@@ -49,16 +49,19 @@ class Levels {
  private:
   /// Neighbours in a level that one worker has found.
   struct Share {
+    Number begin = 0;
     Number end = 0;
     std::size_t worker = 0;
   };
 
-  std::vector<Piece> cut(std::span<const Share> shares) const;
+  std::vector<Share> cut(std::span<const Share> shares) const;
+  std::span<Piece> begin_round(std::span<const Share> shares);
   void expand(std::span<Piece> round);
   void work_on(Piece& piece, std::size_t number);
   void look_up(std::span<Piece> round);
   void look_up(Piece& piece, std::size_t first_shard, std::size_t end_shard, Meter& meter);
   void append(Piece& piece);
+  void forget_before(Number place);
   void end_level();
   std::vector<Edge> path_to(std::size_t levels, Number place) const;
   std::vector<Made> under_way(Worker& worker) const;
@@ -72,11 +75,13 @@ class Levels {
   KnownImages images_;
   std::vector<std::unique_ptr<Worker>> workers_;  // each is made when it first has work
   std::vector<Share> shares_;                     // of the last level
+  std::vector<Piece> pieces_;                     // each round uses their memory again
   std::optional<Breach> breach_;
   std::set<std::string> reached_;  // up to the last level
   std::uint64_t level_steps_ = 0;
+  std::uint64_t level_words_ = 0;    // of the ends of those steps
   std::uint64_t retaken_steps_ = 0;  // up to the last level
-  bool keeps_level_ = true;
+  bool keeps_level_ = false;         // the one that is being found
 };
 
 }  // namespace sim::states

@@ -23,13 +23,21 @@ std::optional<StateView> Tracer::find(std::size_t depth, Number place) {
   return state;
 }
 
-std::optional<StateView> Tracer::at_hand(std::size_t depth, Number place) const {
-  if (depth == kept_depth_) {
+std::optional<StateView> Tracer::find_kept(Number place) {
+  const auto is_in_last_run = [&] {
+    return last_run_ != nullptr && place >= last_run_->first && place - last_run_->first < last_run_->second.size();
+  };
+  if (!is_in_last_run()) {
     const auto after = kept_.upper_bound(place);
-    if (after != kept_.begin()) {
-      const auto& [first, run] = *std::prev(after);
-      if (place - first < run.size()) return run[place - first];
-    }
+    last_run_ = after == kept_.begin() ? nullptr : &*std::prev(after);
+    if (!is_in_last_run()) return std::nullopt;
+  }
+  return last_run_->second[place - last_run_->first];
+}
+
+std::optional<StateView> Tracer::at_hand(std::size_t depth, Number place) {
+  if (depth == kept_depth_) {
+    if (const std::optional<StateView> kept = find_kept(place)) return kept;
   }
   const Edge& edge = (*tree_)[depth][place];
   const Siblings& siblings = last_[depth];
@@ -72,7 +80,14 @@ void Tracer::keep(Number place, StateView state) {
   constexpr std::size_t kLongestRun = 256;  // a list doubles as it grows, so it stays short
   if (run_ == nullptr || place != run_end_ || run_->size() == kLongestRun) run_ = &keeping_[place];
   run_end_ = place + 1;
-  if (meter_->may_allocate(run_->growth(state.words))) run_->add(state.words, *state.recall);
+  if (meter_->may_move(state.words.size()) && meter_->may_allocate(run_->growth(state.words)))
+    run_->add(state.words, *state.recall);
+}
+
+void Tracer::forget(std::size_t depth, Number place) {
+  if (depth != kept_depth_) return;
+  last_run_ = nullptr;
+  while (!kept_.empty() && kept_.begin()->first + kept_.begin()->second.size() <= place) kept_.erase(kept_.begin());
 }
 
 void Tracer::end_kept_level(std::size_t depth) {
@@ -80,6 +95,7 @@ void Tracer::end_kept_level(std::size_t depth) {
   kept_ = std::exchange(keeping_, {});
   kept_depth_ = depth;
   run_ = nullptr;
+  last_run_ = nullptr;
 }
 
 }  // namespace sim::states

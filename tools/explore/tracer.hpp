@@ -1,8 +1,8 @@
 // Tracer: makes a state again from the path that leads to it.
 //
-// A search stores no states, only the step by which it first came to each. So a state costs the same few bytes whatever its nodes
+// A search stores for each state the step by which it first came there. So a state need cost only a few bytes, whatever its nodes
 // and claims remember, and any worker can take it on, although the values of a Space belong to one thread. A level is in the order
-// of its paths: neighbours share most of theirs, and only the rest is taken again.
+// of its paths: neighbours share most of theirs, and only the rest is taken again. A worker may also keep its states of one level.
 #pragma once
 
 #include <deque>
@@ -67,8 +67,10 @@ class Tracer final : private Space::Visitor {
   /// did before.
   std::optional<StateView> find(std::size_t depth, Number place);
 
-  /// Keeps a state of the level that is being expanded. After end_kept_level(), paths through it begin there.
+  /// Keeps a state of the level that is being found. After end_kept_level(), paths through it begin there.
   void keep(Number place, StateView state);
+  /// Lets go of the kept states of that level before this place.
+  void forget(std::size_t depth, Number place);
   /// Lets go of the level that was kept before.
   void end_kept_level(std::size_t depth);
 
@@ -88,7 +90,8 @@ class Tracer final : private Space::Visitor {
   /// Runs of neighbours, by the place of the first one.
   using Kept = std::map<Number, StateList>;
 
-  std::optional<StateView> at_hand(std::size_t depth, Number place) const;
+  std::optional<StateView> at_hand(std::size_t depth, Number place);
+  std::optional<StateView> find_kept(Number place);
   std::optional<StateView> retake(std::size_t depth, Number place, StateView parent);
 
   void reach(std::uint64_t print, Words state, const SharedRecall& recall) override;
@@ -105,6 +108,7 @@ class Tracer final : private Space::Visitor {
   std::size_t filling_depth_ = 0;
   Kept kept_;
   std::size_t kept_depth_ = 0;
+  const Kept::value_type* last_run_ = nullptr;  // in `kept_`: the next state is mostly in it too
   Kept keeping_;
   StateList* run_ = nullptr;  // the newest one in `keeping_`
   Number run_end_ = 0;

@@ -4,12 +4,14 @@ namespace sim::states {
 
 void Worker::begin(Piece& piece) {
   piece_ = &piece;
+  keeps_ = false;
   edge_ = {};
   space_.begin(*this);
 }
 
 void Worker::expand(std::size_t depth, Piece& piece, bool keeps) {
   piece_ = &piece;
+  keeps_ = keeps;
   for (Number place = piece.begin; place < piece.end; ++place) {
     const std::optional<StateView> state = tracer_.find(depth, place);
     if (budget_->is_spent()) return;
@@ -17,7 +19,6 @@ void Worker::expand(std::size_t depth, Piece& piece, bool keeps) {
       space_.notes().refused.insert("a handler or a claim depends on more than the described state");
       return;
     }
-    if (keeps) tracer_.keep(place, *state);
     const Number actions = space_.actions(state->words);
     for (Number action = 0; action < actions && !budget_->is_spent(); ++action) {
       edge_ = {.parent = place, .action = action};
@@ -26,9 +27,15 @@ void Worker::expand(std::size_t depth, Piece& piece, bool keeps) {
   }
 }
 
-void Worker::reach(std::uint64_t print, Words /*state*/, const SharedRecall& /*recall*/) {
-  if (meter_.may_allocate(growth_of(piece_->successors, 1))) piece_->successors.push_back({.print = print, .edge = edge_});
+void Worker::reach(std::uint64_t print, Words state, const SharedRecall& recall) {
+  const std::size_t bytes = growth_of(piece_->successors, 1) + (keeps_ ? piece_->states.growth(state) : 0);
+  if (!meter_.may_allocate(bytes)) return;
+  Successor& successor = piece_->successors.emplace_back();
+  successor.print = print;
+  successor.edge = edge_;
   ++edge_.branch;
+  piece_->words += state.size();
+  if (keeps_) piece_->states.add(state, recall);
 }
 
 void Worker::violate(const std::string& claim) {

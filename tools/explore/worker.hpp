@@ -23,8 +23,10 @@ struct Successor {
 struct alignas(64) Piece {  // different threads write neighbouring pieces
   Number begin = 0;
   Number end = 0;
-  std::size_t worker = 0;  ///< who has found these states, and so has their parents at hand. Then: who has expanded them
+  std::size_t worker = 0;  ///< who has found these states, and so may have them at hand. Then: who has expanded them
   std::vector<Successor> successors{};
+  StateList states{};     ///< those of the successors, if the next level is kept
+  std::size_t words = 0;  ///< of the states of all successors
 
   /// A step that violates a claim.
   struct Violation {
@@ -41,7 +43,7 @@ class Worker final : private Space::Visitor {
 
   /// Fills a piece with the states in which all nodes have started.
   void begin(Piece& piece);
-  /// Fills a piece of that level. `keeps`: its states stay at hand for later levels.
+  /// Fills a piece of that level. `keeps`: also with the states of the successors.
   void expand(std::size_t depth, Piece& piece, bool keeps);
 
   /// The place of the state that it is expanding.
@@ -60,6 +62,7 @@ class Worker final : private Space::Visitor {
   Space space_;
   Tracer tracer_;
   Piece* piece_ = nullptr;
+  bool keeps_ = false;
   Edge edge_;  // of the next successor
 };
 
