@@ -99,14 +99,15 @@ std::vector<std::uint32_t> Judges::claims_after(Number before, const Outcome& ou
   std::vector<std::uint32_t> out;
   for (std::uint32_t i = 0; i < watched_.size(); ++i) {
     const Watched& watched = watched_[i];
-    const bool marked = std::find(outcome.marks.begin(), outcome.marks.end(), watched.info->mark) != outcome.marks.end();
+    const bool marked =
+        std::find(outcome.details->marks.begin(), outcome.details->marks.end(), watched.info->mark) != outcome.details->marks.end();
     if (marked && (watched.group == group || of_client)) notes_->reached.insert(watched.name);
     if (!watched.info->claim || (watched.group != group && !watched.everywhere)) continue;
     const check::Occasion& when = watched.info->when;
     // The numbers of a disk's writes differ between the paths to one state.
     const auto changed = [&](const check::Occasion::Field& field) { return field.value(was) != field.value(is); };
     const bool plain = when.always() || (watched.everywhere && !when.fields.empty()) || !(*locals_)[before].started;
-    if (plain || (when.told && !outcome.told.empty()) || outcome.wrote ||
+    if (plain || (when.told && !outcome.details->told.empty()) || outcome.wrote ||
         std::any_of(when.fields.begin(), when.fields.end(), changed))
       out.push_back(i);
   }
@@ -114,10 +115,10 @@ std::vector<std::uint32_t> Judges::claims_after(Number before, const Outcome& ou
 }
 
 const std::string* Judges::unmet(NodeId node, const Outcome& outcome) {
-  if (outcome.told.empty()) return nullptr;
+  if (outcome.details->told.empty()) return nullptr;
   const Scenario& scenario = locals_->run().scenario();
   const std::uint32_t group = directory().system_of[index(node)];
-  for (const Unmet& failed : check::Told<Unmet>(outcome.told)) {
+  for (const Unmet& failed : check::Told<Unmet>(outcome.details->told)) {
     const auto is_named = [&](const check::ClaimInfo& claim) { return claim.name == failed.name; };
     const bool of_client = group >= scenario.systems.size();
     for (const Watched& watched : watched_) {
@@ -162,14 +163,14 @@ const std::string* Judges::ask(std::span<const Number> nodes, Number before, Nod
   if (was_quiet && asked == Asked::without_unhashed) return nullptr;
   nodes_ = nodes;
   roster_ = (*locals_)[before].roster;
-  if (!outcome.asks) outcome.asks = claims_after(before, outcome);
-  told_ = outcome.told;
+  if (!outcome.details->asks) outcome.details->asks = claims_after(before, outcome);
+  told_ = outcome.details->told;
   from_ = from;
   const Sight changed = sight(outcome.next);
   changed_ = changed.id;
   bool is_local = true;  // the claims that `quiet_with` covers have looked at no other node
   std::shared_ptr<Recall> own;
-  for (const std::uint32_t number : *outcome.asks) {
+  for (const std::uint32_t number : *outcome.details->asks) {
     Watched& watched = watched_[number];
     const bool is_covered = !watched.has_unhashed_memory();
     const bool is_left_out = is_covered ? was_quiet : asked == Asked::without_unhashed;

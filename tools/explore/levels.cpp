@@ -148,12 +148,11 @@ void Levels::look_up(Piece& piece, std::size_t first_shard, std::size_t end_shar
   };
   constexpr std::size_t kAhead = 16;  // so many slots are on their way from memory
   const std::span<Successor> all = piece.successors;
-  const auto prefetch = [&](std::size_t i) {
-    if (i < all.size() && is_mine(all[i])) visited_.shard_of(all[i].print).prefetch(all[i].print);
-  };
-  for (std::size_t i = 0; i < kAhead; ++i) prefetch(i);
+  std::size_t ahead = 0;
   for (std::size_t i = 0; i < all.size(); ++i) {
-    prefetch(i + kAhead);
+    for (; ahead < std::min(i + kAhead, all.size()); ++ahead) {
+      if (is_mine(all[ahead])) visited_.shard_of(all[ahead].print).prefetch(all[ahead].print);
+    }
     if (!is_mine(all[i])) continue;
     Visited::Shard& shard = visited_.shard_of(all[i].print);
     // Shards fill evenly, so they all grow at about the same time.

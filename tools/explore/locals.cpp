@@ -280,7 +280,7 @@ Outcomes Locals::first_outcomes(Number local, Number input) {
 
 // An empty `what` is the start.
 Outcomes Locals::handle(const Local& before, NodeId from, const Payload& what) {
-  std::vector<Outcome>& out = outcomes_.emplace_back();
+  std::vector<Outcome> out;
   choices_.clear();
   Odometer choices(plan_->bounds.choices, Rng::derive(plan_->seed, index(before.id), before.incarnation), *notes_, choices_);
   choices.of_server = is_server(before);
@@ -302,16 +302,16 @@ Outcomes Locals::handle(const Local& before, NodeId from, const Payload& what) {
       local.stalled = stalled;
       if (!stalled) local.disk.sync(local.disk.written());
       Outcome& outcome = out.emplace_back(apply(std::move(local), effects));
-      outcome.choices = choices_;
+      outcome.details->choices = choices_;
       outcome.wrote = wrote;
       outcome.unsynced = stalled && !before.stalled;
-      outcome.timers = timers;
+      outcome.details->timers = timers;
     };
     const bool may_stall = wrote && !before.stalled && plan_->bounds.crashes > 0 && choices.of_server;
     if (may_stall) add(after, false);
     add(std::move(after), may_stall || before.stalled);
   } while (choices.turn());
-  return out;
+  return outcomes_.keep(std::move(out));
 }
 
 // Only the shortest jitter is searched. That is enough if it does nothing but set timers, because these fire in any order.
@@ -383,6 +383,7 @@ std::vector<Effect> Locals::call(Local& local, NodeId from, const Payload& what,
 
 Outcome Locals::apply(Local local, std::span<const Effect> effects) {
   Outcome out;
+  std::vector<Number> sent;
   const bool clocked = plan_->lessons.clocked.contains(local.id);
   for (const Effect& effect : effects) {
     const Payload& what = effect.what;
@@ -394,23 +395,25 @@ Outcome Locals::apply(Local local, std::span<const Effect> effects) {
           refuse(local, "uses connections or forwards");
         if (local.stalled && effect.kind == EffectKind::send) break;  // it waits for the disk until the crash
         if (what.as<ExitNow>() != nullptr) local.exited = true;
-        if (what.as<ExitNow>() == nullptr) out.sent.push_back(intern(local, effect.to, what));
+        if (what.as<ExitNow>() == nullptr) sent.push_back(intern(local, effect.to, what));
         break;
       case EffectKind::set_timer:
         std::erase_if(local.timers, is_it);
         local.timers.push_back({what, clocked ? local.clock + effect.after : Duration{}, what.digest(&types_)});
         break;
       case EffectKind::cancel_timer: std::erase_if(local.timers, is_it); break;
-      case EffectKind::observe: out.observed.push_back(what); break;
-      case EffectKind::tell: out.told.push_back(what); break;
-      case EffectKind::mark: out.marks.push_back(what.as<Text>()->text); break;
+      case EffectKind::observe: out.details->observed.push_back(what); break;
+      case EffectKind::tell: out.details->told.push_back(what); break;
+      case EffectKind::mark: out.details->marks.push_back(what.as<Text>()->text); break;
       case EffectKind::stop: refuse(local, "stops other nodes"); break;
       case EffectKind::note:
       case EffectKind::work:
       case EffectKind::use_memory: break;
     }
   }
-  out.observes = !out.observed.empty();
+  out.observes = !out.details->observed.empty();
+  out.is_silent = sent.empty() && !out.observes && out.details->told.empty() && out.details->marks.empty();
+  out.sent = sent_.keep(std::move(sent));
   if (local.exited) local.timers.clear();
   std::sort(local.timers.begin(), local.timers.end(), [](const auto& a, const auto& b) { return a.digest < b.digest; });
   out.next = intern(std::move(local));

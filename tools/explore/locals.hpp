@@ -9,12 +9,14 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <unordered_map>
 #include <vector>
 
 #include "sim/scenario/run.hpp"
+#include "tools/explore/arena.hpp"
 #include "tools/explore/plan.hpp"
 #include "tools/explore/print_table.hpp"
 #include "tools/explore/rosters.hpp"
@@ -56,24 +58,30 @@ class RecentDigests {
   bool is_used_ = false;
 };
 
-/// One way in which a handler ends. What every step reads comes first.
-struct Outcome {
+/// One way in which a handler ends. What every step reads of it is one cache line.
+struct alignas(64) Outcome {
+  struct Details {
+    std::vector<Payload> told{};
+    std::vector<Payload> observed{};
+    std::vector<std::string> marks{};
+    std::vector<std::uint64_t> choices{};
+    std::vector<TimerChange> timers{};
+    /// For Judges: the claims to ask. Empty: not known yet.
+    std::optional<std::vector<std::uint32_t>> asks{};
+  };
+
   Number next = 0;
   bool wrote = false;
-  bool unsynced = false;  ///< the node will crash before these writes are durable
-  bool observes = false;  ///< `observed` is not empty
+  bool unsynced = false;   ///< the node will crash before these writes are durable
+  bool observes = false;   ///< `observed` is not empty
+  bool is_silent = false;  ///< it sends, tells, observes and marks nothing
   /// For Judges: with these memories, the claims hold after this outcome, remember nothing new, and look at no other node. So they
   /// need not be asked again. That does not cover those whose memory has no hash.
   mutable RecentDigests quiet_with{};
-  std::vector<Number> sent{};
-  std::vector<Payload> told{};
-  std::vector<Payload> observed{};
-  std::vector<std::string> marks{};
-  std::vector<std::uint64_t> choices{};
-  std::vector<TimerChange> timers{};
-  /// For Judges: the claims to ask. Empty: not known yet.
-  mutable std::optional<std::vector<std::uint32_t>> asks{};
+  std::span<const Number> sent{};
+  std::unique_ptr<Details> details = std::make_unique<Details>();
 };
+static_assert(sizeof(Outcome) == 64);
 using Outcomes = std::span<const Outcome>;
 
 /// The state of one node.
@@ -200,7 +208,8 @@ class Locals {
   std::deque<Known> locals_;
   std::vector<Brief> briefs_;
   std::vector<Message> messages_;
-  std::deque<std::vector<Outcome>> outcomes_;
+  Arena<Outcome> outcomes_;
+  Arena<Number> sent_;
   PrintMap<Outcomes> by_input_;
   PrintMap<Number> local_numbers_;                         // by digest and number of writes
   PrintMap<Number> message_numbers_;                       // by digest

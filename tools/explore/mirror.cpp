@@ -18,7 +18,7 @@ std::string json_with(const Payload& what, std::span<const std::string> names) {
 
 /// The beginnings and ends of clients' operations.
 std::vector<Payload> operations_in(const Outcome& outcome) {
-  std::vector<Payload> out = outcome.observed;
+  std::vector<Payload> out = outcome.details->observed;
   std::erase_if(out, [](const Payload& what) { return !end_of(what); });
   return out;
 }
@@ -114,9 +114,7 @@ void Mirror::pair_outcomes(Number local, Outcomes outcomes, Outcomes twins, cons
 
 // Whether the search treats the two alike. The history of the clients is not renamed, so it must be the same.
 bool Mirror::have_one_shape(NodeId id, const Outcome& outcome, const Outcome& twin) const {
-  const auto shape = [](const Outcome& it) {
-    return std::tuple(it.wrote, it.unsynced, it.told.empty(), it.observed.empty(), it.marks.empty());
-  };
+  const auto shape = [](const Outcome& it) { return std::tuple(it.wrote, it.unsynced, it.is_silent); };
   if (shape(outcome) != shape(twin)) return false;
   if (shape_of((*locals_)[outcome.next]) != shape_of((*locals_)[twin.next])) return false;
   const std::vector<Payload> operations = operations_in(outcome);
@@ -127,7 +125,7 @@ bool Mirror::have_one_shape(NodeId id, const Outcome& outcome, const Outcome& tw
 // A broadcast goes out in the order of the ids. So only the order of the messages to one receiver counts.
 std::optional<std::vector<Number>> Mirror::twins_of_sent(const Outcome& outcome, const Outcome& twin) const {
   if (outcome.sent.size() != twin.sent.size()) return std::nullopt;
-  std::vector<Number> left = twin.sent;
+  std::vector<Number> left(twin.sent.begin(), twin.sent.end());
   std::vector<Number> out;
   for (const Number number : outcome.sent) {
     const Message& sent = locals_->message(number);

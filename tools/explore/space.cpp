@@ -127,9 +127,9 @@ Made Space::made_of(const Trace& trace) const {
     if (has_handler) out.move.choices = locals_.last_choices();
     return out;
   }
-  out.move.choices = trace.outcome->choices;
+  out.move.choices = trace.outcome->details->choices;
   out.move.unsynced = trace.outcome->unsynced;
-  out.timers = trace.outcome->timers;
+  out.timers = trace.outcome->details->timers;
   for (const Number message : trace.outcome->sent) out.sent.push_back(locals_.message(message));
   return out;
 }
@@ -168,10 +168,7 @@ void Space::carry(Words state, const SharedRecall& recall, std::size_t place) {
   trail_.push_back({.kind = kind, .node = message.to, .from = message.from, .local = local, .input = state[place]});
   const Outcomes outcomes = locals_.deliver(local, state[place]);
   if (symmetry_ && symmetry_->are_new(outcomes)) symmetry_->pair(&Mirror::pair_delivery, local, state[place]);
-  const auto changes_nothing = [&](const Outcome& it) {
-    const bool is_same = locals_.brief(it.next).digest == receiver.digest;
-    return is_same && it.sent.empty() && it.told.empty() && it.observed.empty() && it.marks.empty();
-  };
+  const auto changes_nothing = [&](const Outcome& it) { return it.is_silent && locals_.brief(it.next).digest == receiver.digest; };
   const bool idle = may_wait && std::all_of(outcomes.begin(), outcomes.end(), changes_nothing);
   if (stays && !idle) handle(state, recall, outcomes);
   if (!stays && !idle) {
@@ -214,7 +211,7 @@ void Space::handle(Words state, const SharedRecall& recall, Outcomes outcomes, s
     if (used_up != kNoPlace) next.erase(next.begin() + static_cast<std::ptrdiff_t>(used_up));
     for (const Number message : outcome.sent) send(next, message);
     if (outcome.observes) {
-      for (const Payload& what : outcome.observed) next[kPast] = judges_.observe(next[kPast], node, what);
+      for (const Payload& what : outcome.details->observed) next[kPast] = judges_.observe(next[kPast], node, what);
       if (judges_.past(next[kPast]).operations > plan_->bounds.operations) continue;
     }
     if (!symmetry_ && judges_.is_quiet(outcome, recall)) {

@@ -19,8 +19,9 @@ class Visited {
    public:
     /// The bytes that the next insert() allocates.
     std::size_t growth() const { return is_full() ? 2 * slots_.size() * sizeof(std::uint64_t) : 0; }
-    /// Begins to load the slot of a print. Most of a large set is in no cache.
-    void prefetch(std::uint64_t print) const { __builtin_prefetch(&slots_[print & (slots_.size() - 1)]); }
+    /// Begins to load the slot of a print. Most of a large set is in no cache. Unless it is inlined early, g++ takes the call for
+    /// one without effect, and drops it.
+    [[gnu::always_inline]] void prefetch(std::uint64_t print) const { __builtin_prefetch(&slots_[print & (slots_.size() - 1)]); }
     /// False: it was there.
     bool insert(std::uint64_t print) {
       assert(print != kFree);
