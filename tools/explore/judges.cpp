@@ -179,10 +179,23 @@ const std::string* Judges::ask(std::span<const Number> nodes, Number before, Nod
     if (!holds(watched, changed, recall, own)) return &watched.name;
     if (is_covered && read_others_) is_local = false;
   }
+  if (own) share(recall);
   if (was_quiet) return nullptr;
   if (const std::string* failed = unmet(changed.id, outcome)) return failed;
   if (is_local && digest_of_memory(recall) == memory) outcome.quiet_with.add(memory);
   return nullptr;
+}
+
+// Many states have one of a few memories. If they all point to one copy of each, that stays in the processor's cache. The digest
+// must say all that there is: it leaves out the numbers of a disk's writes, and the images of a symmetry.
+void Judges::share(SharedRecall& recall) {
+  if (has_unhashed_memory_ || !notes_->writers.empty() || !recall->images.empty()) return;
+  SharedRecall& recent = recent_[recall->digest % recent_.size()];
+  if (recent && recent->digest == recall->digest) {
+    recall = recent;
+  } else {
+    recent = recall;
+  }
 }
 
 // Asks one claim. If it remembers something new, `recall` becomes `own`, a copy that no other state shares.

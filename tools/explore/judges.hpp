@@ -4,6 +4,7 @@
 // every step with the memory of one shortest path to the state before, and other paths to that state are not told apart.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -100,6 +101,7 @@ class Judges final : private View {
   Sight sight(Number local) const;
   std::vector<std::uint32_t> claims_after(Number before, const Outcome& outcome);
   bool holds(Watched& watched, const Sight& changed, SharedRecall& recall, std::shared_ptr<Recall>& own);
+  void share(SharedRecall& recall);
   const std::string* unmet(NodeId node, const Outcome& outcome);
   bool keeps_causes(const Watched& watched, const Recall& before, const Sight& changed, std::uint64_t digest);
   const std::string* judge(Number past);
@@ -146,6 +148,7 @@ class Judges final : private View {
   std::vector<Model> models_;
   std::vector<ClaimUse> uses_;
   SharedRecall fresh_;
+  std::array<SharedRecall, 256> recent_;  // by digest
   std::set<std::string> undeclared_;
   std::vector<Past> pasts_{Past{}};
   std::unordered_map<std::uint64_t, Number> past_numbers_;

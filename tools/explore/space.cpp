@@ -104,6 +104,16 @@ void Space::take(Words state, const SharedRecall& recall, Number action, Visitor
   }
 }
 
+// For the moves of nearly every step. It writes in place: a copy of fields that were just written makes the processor wait.
+void Space::add_move(Kind kind, NodeId node, NodeId from, Number local, Number input) {
+  Trace& trace = trail_.emplace_back();
+  trace.kind = kind;
+  trace.node = node;
+  trace.from = from;
+  trace.local = local;
+  trace.input = input;
+}
+
 std::vector<Made> Space::made() const {
   std::vector<Made> out;
   out.reserve(trail_.size());
@@ -142,7 +152,7 @@ void Space::fire_timers(Words state, const SharedRecall& recall, NodeId id) {
   State& next = scratch(state);
   if (!spend(next, kTimers, plan_->bounds.timers)) return;
   for (Number i = 0; i < timers && visitor_->wants_more(timers); ++i) {
-    trail_.push_back({.kind = Kind::timer, .node = id, .from = id, .local = local, .input = i});
+    add_move(Kind::timer, id, id, local, i);
     const Outcomes outcomes = locals_.fire(local, i);
     if (symmetry_ && symmetry_->are_new(outcomes)) symmetry_->pair(&Mirror::pair_timer, local, i);
     handle(next, recall, outcomes);
@@ -165,7 +175,7 @@ void Space::carry(Words state, const SharedRecall& recall, std::size_t place) {
   const bool stays = travels && !message.ordered && bounds.duplicates == kAny;
   const bool may_wait = stays || (bounds.skip_idle && !message.ordered);
   const Kind kind = stays ? Kind::duplicate : Kind::deliver;
-  trail_.push_back({.kind = kind, .node = message.to, .from = message.from, .local = local, .input = state[place]});
+  add_move(kind, message.to, message.from, local, state[place]);
   const Outcomes outcomes = locals_.deliver(local, state[place]);
   if (symmetry_ && symmetry_->are_new(outcomes)) symmetry_->pair(&Mirror::pair_delivery, local, state[place]);
   const auto changes_nothing = [&](const Outcome& it) { return it.is_silent && locals_.brief(it.next).digest == receiver.digest; };

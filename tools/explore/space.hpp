@@ -83,6 +83,7 @@ class Space {
     return plan_->bounds.changes == 0 ? first_message_ - kNodes : locals_.world(state[kRoster]).size();
   }
   State& scratch(Words from);
+  void add_move(search::Move::Kind kind, NodeId node, NodeId from, Number local, Number input);
   Made made_of(const Trace& trace) const;
   bool spend(State& state, Word counter, std::uint32_t most) const;
   void fire_timers(Words state, const SharedRecall& recall, NodeId id);

@@ -41,7 +41,10 @@ class StateList {
   /// The bytes that add() allocates for that state.
   std::size_t growth(Words state) const { return growth_of(words_, state.size()) + growth_of(entries_, 1); }
   void add(Words state, const SharedRecall& recall) {
-    entries_.push_back({.begin = words_.size(), .size = state.size(), .recall = recall});
+    Entry& entry = entries_.emplace_back();
+    entry.begin = words_.size();
+    entry.size = state.size();
+    entry.recall = recall;
     words_.insert(words_.end(), state.begin(), state.end());
   }
   void clear() {
