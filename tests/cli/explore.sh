@@ -44,10 +44,57 @@ END
 exits 1 "$SIMULATE" explore stale.json
 says out 'violation of quorum.linearizable-kv'
 
-exits 0 "$SIMULATE" explore explore/two-phase-commit --json -j 1
-sed 's/"wall_seconds.*//' out >one
-exits 0 "$SIMULATE" explore explore/two-phase-commit --json -j 3
-sed 's/"wall_seconds.*//' out | cmp -s - one || fail "one thread and three give different answers"
+# same_for_all_jobs CODE ARGUMENT...
+same_for_all_jobs() {
+  code=$1
+  shift
+  for jobs in 1 3; do
+    : >counterexample.json
+    exits "$code" "$SIMULATE" explore "$@" --json -j "$jobs"
+    sed 's/"wall_seconds":[^,]*//' out counterexample.json >"jobs-$jobs"
+  done
+  cmp -s jobs-1 jobs-3 || fail "one thread and three give different answers: $*"
+}
+same_for_all_jobs 0 explore/two-phase-commit
+# These claims compare the numbers of a disk's writes, which differ between the paths to one state.
+same_for_all_jobs 0 explore/synod --timers 1 --crashes 1 --duplicates 1
+same_for_all_jobs 0 explore/raft-election --timers 1 --crashes 1 --symmetry
+same_for_all_jobs 1 explore/two-phase-commit --set systems.0.mutant=decision-in-memory --symmetry
+
+# Symmetry changes no verdict. Its counterexamples are ordinary runs, and as short.
+# agrees CODE ARGUMENT...
+agrees() {
+  code=$1
+  shift
+  for reduction in no-symmetry symmetry; do
+    exits "$code" "$SIMULATE" explore "$@" "--$reduction" --json
+    grep -o '"\(checked\|reached\)":[^]]*' out >"$reduction"
+    [ "$code" = 0 ] || grep -o '"violation":"[^"]*"\|"steps":[0-9]*,"depth":[0-9]*' out | sed 's/"steps":[0-9]*//' >>"$reduction"
+  done
+  cmp -s no-symmetry symmetry || fail "--symmetry changes the answer: $*"
+  [ "$code" = 0 ] && return
+  exits 1 "$SIMULATE" replay counterexample.json
+  says out "confirmed: the digest is the bundle's"
+}
+agrees 0 explore/raft-election
+says out '"states":7773,.*"equal_nodes":\["n1","n2","n3"\],"permutations":6'
+says out 'memory without a hash() treat equal servers alike'
+agrees 0 explore/two-phase-commit
+says out '"equal_nodes":\["n2","n3"\],"permutations":2'
+agrees 0 explore/synod --set systems.0.config.proposers=1 --crashes 1
+agrees 1 explore/synod --set systems.0.config.proposers=1 --crashes 1 --set systems.0.mutant=promise-forgotten
+agrees 1 explore/raft-election --set systems.0.mutant=seen-is-granted
+agrees 1 explore/raft-election --set systems.0.mutant=vote-before-fsync --crashes 1
+agrees 1 explore/two-phase-commit --set systems.0.mutant=abort-alone
+agrees 1 explore/two-phase-commit --set systems.0.mutant=votes-not-voters --duplicates 1
+exits 2 "$SIMULATE" explore explore/mutex --symmetry
+says err 'symmetry: no two servers are equal: .* acts differently at Request'
+exits 2 "$SIMULATE" explore explore/raft-members --symmetry
+says err 'cannot be renamed while their members change'
+exits 2 "$SIMULATE" explore explore/raft-election --symmetry --set systems.0.nodes=7
+says err 'more than 720 permutations'
+exits 2 "$SIMULATE" explore explore/raft-election --set explore.symmetry=true --set systems.0.nodes=1
+says err 'no system has two servers'
 
 exits 3 "$SIMULATE" explore explore/synod --timers any --memory 1MB
 says out 'undecided: stopped by the limit of memory; no violation up to depth'
@@ -75,10 +122,21 @@ says err 'those of each system are fixed'
 exits 2 "$SIMULATE" explore explore/raft-members --changes any
 says err 'expected a number from 0 to 16'
 
-# The limits hold also where one state has thousands of steps, and each is large.
-exits 3 "$SIMULATE" explore explore/mutex --set systems.0.nodes=100 --memory 100MB -j 1
-megabytes=$(sed -n 's/.*wall clock, \([0-9]*\) MB/\1/p' out)
-[ "$megabytes" -le 115 ] || fail "--memory 100MB has let it take $megabytes MB"
+# keeps_to MEGABYTES ARGUMENT...
+keeps_to() {
+  most=$1
+  shift
+  for jobs in 1 3; do
+    exits 3 "$SIMULATE" explore "$@" --memory "${most}MB" -j "$jobs"
+    says out 'stopped by the limit of memory'
+    megabytes=$(sed -n 's/.*wall clock, \([0-9]*\) MB/\1/p' out)
+    [ "$megabytes" -lt "$most" ] || fail "--memory ${most}MB has let it take $megabytes MB: $*"
+  done
+}
+# The memory is in many small states, in the states of nodes, and in states with thousands of large steps.
+keeps_to 60 explore/mutex --set systems.0.nodes=5
+keeps_to 60 explore/mutex --set systems.0.nodes=2 --set systems.0.config.entries=1000
+keeps_to 60 explore/mutex --set systems.0.nodes=100
 exits 3 "$SIMULATE" explore explore/mutex --set systems.0.nodes=300 --time-limit 300ms --memory 1GB -j 1
 says out 'stopped by the time limit'
 seconds=$(sed -n 's/^ *\([0-9]*\)\.[0-9]* seconds of wall clock.*/\1/p' out)
