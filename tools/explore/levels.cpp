@@ -175,11 +175,12 @@ void Levels::append(Piece& piece) {
     ++place;
   }
   shares_.back().end = place;
-  level_steps_ += piece.successors.size();
+  level_steps_ += piece.steps;
   level_words_ += piece.words;
   if (piece.violation && !breach_) breach_ = {.parent = piece.violation->parent, .claim = piece.violation->claim};
   piece.successors.clear();
   piece.states.clear();
+  piece.steps = 0;
   piece.words = 0;
   piece.violation.reset();
 }

@@ -1,9 +1,10 @@
 // Worker: expands pieces of a level. It has its own Space, because the values of a world belong to one thread.
 #pragma once
 
-#include <atomic>
+#include <array>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tools/explore/budget.hpp"
@@ -25,8 +26,9 @@ struct alignas(64) Piece {  // different threads write neighbouring pieces
   Number end = 0;
   std::size_t worker = 0;  ///< who has found these states, and so may have them at hand. Then: who has expanded them
   std::vector<Successor> successors{};
-  StateList states{};     ///< those of the successors, if the next level is kept
-  std::size_t words = 0;  ///< of the states of all successors
+  StateList states{};       ///< those of the successors, if the next level is kept
+  std::uint64_t steps = 0;  ///< also those whose end the worker has known to be no new state
+  std::size_t words = 0;    ///< of the ends of these steps
 
   /// A step that violates a claim.
   struct Violation {
@@ -61,6 +63,10 @@ class Worker final : private Space::Visitor {
   Meter meter_;
   Space space_;
   Tracer tracer_;
+  /// Prints that it has met earlier in the order of the search, by their low bits. Steps that commute end in the same state, and
+  /// begin in neighbours. So this saves most look-ups in the large set.
+  std::array<std::uint64_t, 4096> recent_{};
+  std::pair<std::size_t, Number> last_piece_{};  // its depth and its place
   Piece* piece_ = nullptr;
   bool keeps_ = false;
   Edge edge_;  // of the next successor
