@@ -1,6 +1,7 @@
 #include "tools/explore/space.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 namespace sim::states {
@@ -60,6 +61,7 @@ bool Space::spend(State& state, Word counter, std::uint32_t most) const { return
 
 void Space::begin(Visitor& visitor) {
   visitor_ = &visitor;
+  action_ = 0;
   State state(first_message_);
   for (std::uint32_t i = 0; i < nodes_in(state); ++i) {
     state[kNodes + i] = locals_.first(NodeId{i});
@@ -69,7 +71,17 @@ void Space::begin(Visitor& visitor) {
 }
 
 void Space::expand(Words state, const SharedRecall& recall, Visitor& visitor) {
-  for (Number action = 0; action < actions(state); ++action) take(state, recall, action, visitor);
+  visitor_ = &visitor;
+  sum_ = sum_of(state, Unrenamed{});
+  const Number count = actions(state);
+  for (action_ = 0; action_ < count; ++action_) act(state, recall);
+}
+
+void Space::take(Words state, const SharedRecall& recall, Number action, Visitor& visitor) {
+  visitor_ = &visitor;
+  sum_ = sum_of(state, Unrenamed{});
+  action_ = action;
+  act(state, recall);
 }
 
 Number Space::actions(Words state) const {
@@ -80,12 +92,11 @@ Number Space::actions(Words state) const {
   return static_cast<Number>(messages + nodes + crashes + changes);
 }
 
-void Space::take(Words state, const SharedRecall& recall, Number action, Visitor& visitor) {
-  visitor_ = &visitor;
-  const std::size_t place = first_message_ + action;
+void Space::act(Words state, const SharedRecall& recall) {
+  const std::size_t place = first_message_ + action_;
   if (place < state.size()) {
-    const bool is_first = action == 0 || locals_.message(state[place - 1]).order != locals_.message(state[place]).order;
-    if (is_first && visitor.wants_more(state.size())) carry(state, recall, place);
+    const bool is_first = action_ == 0 || locals_.message(state[place - 1]).order != locals_.message(state[place]).order;
+    if (is_first && visitor_->wants_more(state.size())) carry(state, recall, place);
     return;
   }
   const auto nodes = static_cast<Number>(nodes_in(state));
@@ -200,7 +211,7 @@ void Space::lose(Words state, const SharedRecall& recall, std::size_t place, boo
   const Restore restore(depth_);
   State& without = scratch(state);
   if (counts && !spend(without, kLosses, plan_->bounds.losses)) return;
-  without.erase(without.begin() + static_cast<std::ptrdiff_t>(place));
+  remove(without, place);
   const Message& message = locals_.message(state[place]);
   trail_.push_back({.kind = Kind::lose, .node = message.to, .from = message.from, .input = state[place]});
   go_on(without, recall);
@@ -218,14 +229,15 @@ void Space::handle(Words state, const SharedRecall& recall, Outcomes outcomes, s
     if (outcome.unsynced && !spend(next, kCrashes, plan_->bounds.crashes)) continue;
     trail_.back().outcome = &outcome;
     next[word] = outcome.next;
-    if (used_up != kNoPlace) next.erase(next.begin() + static_cast<std::ptrdiff_t>(used_up));
-    for (const Number message : outcome.sent) send(next, message);
+    std::uint64_t change = locals_.brief(outcome.next).digest - locals_.brief(state[word]).digest;
+    if (used_up != kNoPlace) change += remove(next, used_up);
+    for (const Number message : outcome.sent) change += send(next, message);
     if (outcome.observes) {
       for (const Payload& what : outcome.details->observed) next[kPast] = judges_.observe(next[kPast], node, what);
       if (judges_.past(next[kPast]).operations > plan_->bounds.operations) continue;
     }
     if (!symmetry_ && judges_.is_quiet(outcome, recall)) {
-      end_move(next, recall, outcome);
+      end_move(next, recall, outcome, change);
       continue;
     }
     SharedRecall later = recall;
@@ -235,19 +247,20 @@ void Space::handle(Words state, const SharedRecall& recall, Outcomes outcomes, s
       continue;
     }
     if (symmetry_) symmetry_->ask(nodes, state[word], trail_.back().from, outcome, later);
-    end_move(next, later, outcome);
+    end_move(next, later, outcome, change);
   }
 }
 
-// After a handler, if the claims about nodes hold.
-void Space::end_move(Words state, const SharedRecall& recall, const Outcome& outcome) {
+// After a handler, if the claims about nodes hold. `change`: what the move has added to sum_of() the state.
+void Space::end_move(Words state, const SharedRecall& recall, const Outcome& outcome, std::uint64_t change) {
   if (const std::string* violated = judges_.past(state[kPast]).violated) return visitor_->violate(*violated);
   const NodeId node = trail_.back().node;
   const bool starts = trail_.back().kind == Kind::start;
-  if (starts || plan_->bounds.instant_self) {
+  if (starts || plan_->bounds.instant_self || symmetry_) {
     go_on(state, recall);
   } else {
-    visitor_->reach(print_of(state, recall), state, recall);
+    assert(trail_.size() == 1);  // so the step is this move alone
+    visitor_->reach(print_with(sum_ + change, state, recall), state, recall);
   }
   if (outcome.unsynced && !starts) crash(state, recall, node);  // in the middle of the write
 }
@@ -330,19 +343,36 @@ void Space::go_on(Words state, const SharedRecall& recall) {
   visitor_->reach(print_of(state, recall), state, recall);
 }
 
-void Space::send(State& state, Number message) const {
+std::uint64_t Space::send(State& state, Number message) const {
   const Message& it = locals_.message(message);
   const auto first = state.begin() + static_cast<std::ptrdiff_t>(first_message_);
   const auto at = std::upper_bound(first, state.end(), it.order,
                                    [&](std::uint64_t order, Number other) { return order < locals_.message(other).order; });
-  const bool is_there = !it.ordered && plan_->bounds.duplicates == kAny && at != first && at[-1] == message;
-  if (!is_there) state.insert(at, message);
+  std::uint64_t factor = 1;
+  for (auto ahead = at; ahead != first && locals_.message(ahead[-1]).order == it.order; --ahead) factor += 2;
+  const bool is_there = !it.ordered && plan_->bounds.duplicates == kAny && factor > 1;
+  if (is_there) return 0;
+  state.insert(at, message);
+  return factor * it.digest;
+}
+
+// The message is the first of its link, and those behind it move up.
+std::uint64_t Space::remove(State& state, std::size_t place) const {
+  const Message& it = locals_.message(state[place]);
+  std::uint64_t change = -it.digest;
+  for (std::size_t behind = place + 1; behind < state.size(); ++behind) {
+    const Message& other = locals_.message(state[behind]);
+    if (other.order != it.order) break;
+    change -= 2 * other.digest;
+  }
+  state.erase(state.begin() + static_cast<std::ptrdiff_t>(place));
+  return change;
 }
 
 // Numbers differ between workers, and digests do not. The digest of a node has its id, and that of a message its link. So their
-// order matters only within a link, where each place has its own factor.
+// order matters only within a link, where the places have the factors 1, 3, 5 and so on. A move changes few terms of this sum.
 template <class Images>
-std::uint64_t Space::print_of_image(Words state, const SharedRecall& recall, const Images& images) const {
+std::uint64_t Space::sum_of(Words state, const Images& images) const {
   std::uint64_t sum = 0;
   for (const Number local : state.subspan(kNodes, nodes_in(state))) sum += locals_.brief(images.local(local)).digest;
   std::uint64_t order = 0;
@@ -353,23 +383,27 @@ std::uint64_t Space::print_of_image(Words state, const SharedRecall& recall, con
     order = message.order;
     sum += factor * locals_.message(images.message(number)).digest;
   }
+  return sum;
+}
+
+std::uint64_t Space::print_with(std::uint64_t sum, Words state, const SharedRecall& recall) const {
   Digest d;
   d.add(judges_.past(state[kPast]).digest, digest_of_memory(recall));
   d.add(std::uint64_t{state[kLosses]} << 32U | state[kDuplicates], std::uint64_t{state[kCrashes]} << 32U | state[kTimers]);
   d.add(state[kChanges]);
   d.add(sum);
-  return d.value();
+  return std::max<std::uint64_t>(d.value(), 1);
 }
 
 // With symmetry it is a sum over the state and its images, so that each of these has the same.
 std::uint64_t Space::print_of(Words state, const SharedRecall& recall) const {
-  std::uint64_t print = print_of_image(state, recall, Unrenamed{});
+  std::uint64_t print = print_with(sum_of(state, Unrenamed{}), state, recall);
   if (symmetry_) {
     print = Rng(print).next();
     const std::vector<Mirror>& mirrors = symmetry_->mirrors();
     for (std::size_t i = 0; i < mirrors.size(); ++i) {
       if (mirrors[i].is_broken()) continue;  // the search will begin again without it
-      print += Rng(print_of_image(state, recall ? recall->images[i] : nullptr, mirrors[i])).next();
+      print += Rng(print_with(sum_of(state, mirrors[i]), state, recall ? recall->images[i] : nullptr)).next();
     }
   }
   return std::max<std::uint64_t>(print, 1);

@@ -52,10 +52,10 @@ class Space {
   void begin(Visitor& visitor);
   /// All steps from a state, in an order that depends on its content alone.
   void expand(Words state, const SharedRecall& recall, Visitor& visitor);
-  /// The same in parts. An action is the fate of one message, the timers of one node, its crash, or a change of members.
-  Number actions(Words state) const;
-  /// The steps of one action. It may have none.
+  /// Those of one action: the fates of one message, the timers of one node, its crash, or a change of members. It may have none.
   void take(Words state, const SharedRecall& recall, Number action, Visitor& visitor);
+  /// That of the step that a visitor is told about.
+  Number action() const { return action_; }
   /// The moves of the step that a visitor is told about. If a handler or a claim has not returned, those up to that one.
   std::vector<Made> made() const;
 
@@ -82,6 +82,8 @@ class Space {
   std::size_t nodes_in(Words state) const {
     return plan_->bounds.changes == 0 ? first_message_ - kNodes : locals_.world(state[kRoster]).size();
   }
+  Number actions(Words state) const;
+  void act(Words state, const SharedRecall& recall);
   State& scratch(Words from);
   void add_move(search::Move::Kind kind, NodeId node, NodeId from, Number local, Number input);
   Made made_of(const Trace& trace) const;
@@ -90,16 +92,19 @@ class Space {
   void carry(Words state, const SharedRecall& recall, std::size_t place);
   void lose(Words state, const SharedRecall& recall, std::size_t place, bool counts);
   void handle(Words state, const SharedRecall& recall, Outcomes outcomes, std::size_t used_up = kNoPlace);
-  void end_move(Words state, const SharedRecall& recall, const Outcome& outcome);
+  void end_move(Words state, const SharedRecall& recall, const Outcome& outcome, std::uint64_t change);
   void ask_at_sync(Words state, const SharedRecall& recall);
   void crash(Words state, const SharedRecall& recall, NodeId id);
   void restart(Words state, const SharedRecall& recall, NodeId id);
   void change_members(Words state, const SharedRecall& recall);
   void go_on(Words state, const SharedRecall& recall);
-  void send(State& state, Number message) const;
+  // Both return what they add to sum_of() the state.
+  std::uint64_t send(State& state, Number message) const;
+  std::uint64_t remove(State& state, std::size_t place) const;
   std::uint64_t print_of(Words state, const SharedRecall& recall) const;
   template <class Images>
-  std::uint64_t print_of_image(Words state, const SharedRecall& recall, const Images& images) const;
+  std::uint64_t sum_of(Words state, const Images& images) const;
+  std::uint64_t print_with(std::uint64_t sum, Words state, const SharedRecall& recall) const;
 
   const Plan* plan_;
   Notes notes_;
@@ -109,6 +114,8 @@ class Space {
   std::size_t first_message_;           // there is a word for each server that a change may add
   bool stays_down_;                     // a crash and its restart can be two steps
   Visitor* visitor_ = nullptr;
+  Number action_ = 0;
+  std::uint64_t sum_ = 0;                        // of the state in which the step begins
   std::vector<std::unique_ptr<State>> scratch_;  // a stack: one for each move of the step
   std::size_t depth_ = 0;
   std::vector<Trace> trail_;  // not popped by an exception, whose report needs it

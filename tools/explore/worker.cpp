@@ -22,15 +22,13 @@ void Worker::expand(std::size_t depth, Piece& piece, bool keeps) {
       space_.notes().refused.insert("a handler or a claim depends on more than the described state");
       return;
     }
-    const Number actions = space_.actions(state->words);
-    for (Number action = 0; action < actions && !budget_->is_spent(); ++action) {
-      edge_ = {.parent = place, .action = action};
-      space_.take(state->words, *state->recall, action, *this);
-    }
+    edge_ = {.parent = place};
+    space_.expand(state->words, *state->recall, *this);
   }
 }
 
 void Worker::reach(std::uint64_t print, Words state, const SharedRecall& recall) {
+  if (space_.action() != edge_.action) edge_ = {.parent = edge_.parent, .action = space_.action()};
   const Edge edge = edge_;
   ++edge_.branch;
   ++piece_->steps;
