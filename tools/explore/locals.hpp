@@ -152,6 +152,8 @@ class Locals {
   Outcomes start(Number local) { return outcomes(local, kStart); }
   Outcomes deliver(Number local, Number message) { return outcomes(local, message); }
   Outcomes fire(Number local, std::size_t timer) { return outcomes(local, kFirstTimer + static_cast<Number>(timer)); }
+  /// Announces a call of deliver().
+  [[gnu::always_inline]] void prefetch(Number local, Number message) const { by_input_.prefetch(print_of(local, message)); }
   /// What its clock shows while that timer is handled.
   Duration clock_at(Number local, std::size_t timer) const;
 

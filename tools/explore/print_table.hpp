@@ -20,6 +20,8 @@ class PrintMap {
     const Slot& slot = slots_[place_of(print)];
     return slot.print == 0 ? nullptr : &slot.value;
   }
+  /// Begins to load the slot of a print. For `always_inline`, see Visited.
+  [[gnu::always_inline]] void prefetch(std::uint64_t print) const { __builtin_prefetch(&slots_[print & mask_]); }
   /// Adds a print with this value unless it is there. Returns its value, and whether it is new.
   std::pair<Value&, bool> add(std::uint64_t print, Value value) {
     assert(print != 0);

@@ -72,6 +72,9 @@ void Space::begin(Visitor& visitor) {
 
 void Space::expand(Words state, const SharedRecall& recall, Visitor& visitor) {
   visitor_ = &visitor;
+  // The deliveries wait for memory together, and not one after the other.
+  for (const Number message : state.subspan(first_message_))
+    locals_.prefetch(state[kNodes + index(locals_.message(message).to)], message);
   sum_ = sum_of(state, Unrenamed{});
   const Number count = actions(state);
   for (action_ = 0; action_ < count; ++action_) act(state, recall);
@@ -160,13 +163,16 @@ void Space::fire_timers(Words state, const SharedRecall& recall, NodeId id) {
   const std::uint32_t timers = locals_.brief(local).timers;
   if (timers == 0 || !visitor_->wants_more(state.size())) return;
   const Restore restore(depth_);
-  State& next = scratch(state);
-  if (!spend(next, kTimers, plan_->bounds.timers)) return;
+  if (plan_->bounds.timers != kAny) {
+    State& counted = scratch(state);
+    if (!spend(counted, kTimers, plan_->bounds.timers)) return;
+    state = counted;
+  }
   for (Number i = 0; i < timers && visitor_->wants_more(timers); ++i) {
     add_move(Kind::timer, id, id, local, i);
     const Outcomes outcomes = locals_.fire(local, i);
     if (symmetry_ && symmetry_->are_new(outcomes)) symmetry_->pair(&Mirror::pair_timer, local, i);
-    handle(next, recall, outcomes);
+    handle(state, recall, outcomes);
     trail_.pop_back();
   }
 }
