@@ -44,7 +44,10 @@ Space::Space(const Plan& plan, KnownImages* images)
       first_message_(kNodes + plan.scenario->node_names.size() + plan.bounds.changes),
       stays_down_(plan.lessons.sees_down || has_fifo_link(*plan.scenario)) {
   locals_.may_store = [this](std::size_t bytes) { return visitor_->may_store(bytes); };
-  if (images != nullptr && !plan.renamings.empty()) symmetry_ = std::make_unique<Symmetry>(plan, locals_, judges_, notes_, *images);
+  if (images == nullptr || plan.renamings.empty()) return;
+  constexpr std::size_t kWordsOfImage = 256;
+  symmetry_ = std::make_unique<Symmetry>(plan, locals_, judges_, notes_, *images);
+  words_of_images_ = kWordsOfImage * plan.renamings.size();
 }
 
 // A copy that lives until `depth_` is restored.
@@ -229,7 +232,7 @@ void Space::handle(Words state, const SharedRecall& recall, Outcomes outcomes, s
   const NodeId node = trail_.back().node;
   const std::size_t word = kNodes + index(node);
   for (const Outcome& outcome : outcomes) {
-    if (!visitor_->wants_more(state.size())) return;
+    if (!visitor_->wants_more(state.size() + words_of_images_)) return;
     const Restore restore(depth_);
     State& next = scratch(state);
     if (outcome.unsynced && !spend(next, kCrashes, plan_->bounds.crashes)) continue;

@@ -113,6 +113,7 @@ class Space {
   std::unique_ptr<Symmetry> symmetry_;  // nullptr: none
   std::size_t first_message_;           // there is a word for each server that a change may add
   bool stays_down_;                     // a crash and its restart can be two steps
+  std::size_t words_of_images_ = 0;     // what the images of a move cost, for wants_more()
   Visitor* visitor_ = nullptr;
   Number action_ = 0;
   std::uint64_t sum_ = 0;                        // of the state in which the step begins
