@@ -18,7 +18,7 @@ constexpr std::uint64_t kWordsOfLightState = 256;
 constexpr std::uint64_t kMostRetakenSteps = 4;  // for each new one
 
 /// Workers wait for each other twice in a round, so theirs are long. That of a single one fits into the processor's cache.
-std::size_t pieces_of_round(std::size_t workers) { return workers == 1 ? 4 : 64 * workers; }
+std::size_t pieces_of_round(std::size_t workers) { return workers == 1 ? 4 : 256 * workers; }
 
 /// Calls `work` with each number below `count`, in so many threads.
 template <class Work>
