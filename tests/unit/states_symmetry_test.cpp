@@ -34,7 +34,7 @@ struct Kept {
 };
 
 /// What makes the three nodes of a Gossiper unequal.
-enum class Bias : std::uint8_t { none, first_node, tie_break };
+enum class Bias : std::uint8_t { none, first_node, tie_break, hidden_order };
 
 /// A random protocol that has ids in messages, in timers and as the bits of a mask. `table` decides what each input makes of each
 /// value. A node acts at most twice in one life.
@@ -66,6 +66,10 @@ struct Gossiper {
   }
   void on(Ctx& ctx, const Remind& remind) { ctx.send(remind.whom, Note{.kind = 1, .about = remind.whom}); }
   void on(Ctx& ctx, NodeId from, const Note& note) {
+    if (has(Bias::hidden_order)) {
+      value = from < ctx.self() ? 3 : 5;
+      return;
+    }
     if (acts == 2) return;
     ++acts;
     const std::uint32_t bit = 1U << index(note.about);
@@ -212,6 +216,16 @@ TEST_CASE("symmetry is refused if ids break ties", "[states]") {
     REQUIRE_FALSE(reduced);
     CHECK(reduced.error().where == "symmetry");
     CHECK(reduced.error().what.starts_with("no two servers are equal"));
+  }
+}
+
+// No message shows the order of the ids. But n1 and n3 come to one state whoever sends, and n2 does not.
+TEST_CASE("a state with two images is no symmetry", "[states]") {
+  const auto holds = [](const Cluster&, NodeId) { return Violation(); };
+  for (const unsigned jobs : {1U, 3U}) {
+    const sim::Result<Searched> reduced = with_symmetry(gossip(1, Bias::hidden_order, holds).scenario, {.timers = 3}, jobs);
+    REQUIRE(reduced);
+    CHECK(reduced->renamed == std::vector<std::string>{"n1", "n3"});
   }
 }
 
