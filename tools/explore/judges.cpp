@@ -10,6 +10,11 @@ namespace sim::states {
 
 namespace {
 
+/// Whether a claim is asked after every event at this node.
+bool is_always_asked(const check::Occasion& when, const AnyNode& node) {
+  return when.always() || std::ranges::find(when.node_types, node.type()) != when.node_types.end();
+}
+
 using check::ClaimKind;
 using How = ClaimUse::How;
 
@@ -44,8 +49,8 @@ void Judges::watch(const SystemPlan& system, std::uint32_t group, const check::C
   if (!scenario.looks_at(name)) return;
   const auto known = plan_->lessons.unchecked.find(name);
   if (known != plan_->lessons.unchecked.end()) return uses_.push_back({name, How::unchecked, known->second});
-  const bool by_time = claim.when.every > Duration{} && claim.when.fields.empty() && !claim.when.told;
-  if (claim.kind == ClaimKind::eventually || by_time) return uses_.push_back({name, How::unchecked, std::string(kDurations)});
+  if (claim.kind == ClaimKind::eventually || claim.when.only_timed())
+    return uses_.push_back({name, How::unchecked, std::string(kDurations)});
   Watched& watched = watched_.emplace_back(Watched{name, &claim, group, system.protocol->watches_all});
   if (claim.claim && claim.claim->stateless()) {
     watched.stateless = claim.claim->clone();
@@ -106,7 +111,8 @@ std::vector<std::uint32_t> Judges::claims_after(Number before, const Outcome& ou
     const check::Occasion& when = watched.info->when;
     // The numbers of a disk's writes differ between the paths to one state.
     const auto changed = [&](const check::Occasion::Field& field) { return field.value(was) != field.value(is); };
-    const bool plain = when.always() || (watched.everywhere && !when.fields.empty()) || !(*locals_)[before].started;
+    const bool plain =
+        is_always_asked(when, *is.node) || (watched.everywhere && !when.fields.empty()) || !(*locals_)[before].started;
     if (plain || (when.told && !outcome.details->told.empty()) || outcome.wrote ||
         std::any_of(when.fields.begin(), when.fields.end(), changed))
       out.push_back(i);
@@ -238,7 +244,7 @@ void Judges::ask_at_sync(std::span<const Number> nodes, const SharedRecall& reca
     for (const Watched& watched : watched_) {
       const check::ClaimInfo& info = *watched.info;
       const bool sees = watched.everywhere || watched.group == directory().system_of[index(it.id)];
-      if (!sees || !info.claim || info.kind != ClaimKind::always || !info.when.always()) continue;
+      if (!sees || !info.claim || info.kind != ClaimKind::always || !is_always_asked(info.when, *it.node)) continue;
       if (watched.has_unhashed_memory() && asked == Asked::without_unhashed) continue;
       const std::unique_ptr<check::AnyClaim> copy = watched.place ? recall->claims[*watched.place]->clone() : nullptr;
       if ((copy ? copy : watched.stateless)->check(*this, directory().systems[watched.group].members, sight(number)))

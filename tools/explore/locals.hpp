@@ -81,7 +81,7 @@ struct alignas(64) Outcome {
   std::span<const Number> sent{};
   std::unique_ptr<Details> details = std::make_unique<Details>();
 };
-static_assert(sizeof(Outcome) == 64);
+static_assert(sizeof(Outcome) <= 64);
 using Outcomes = std::span<const Outcome>;
 
 /// The state of one node.
