@@ -67,6 +67,7 @@ class Builder {
     Value::List list;
   };
   static constexpr std::size_t kDeepest = 200;
+  static constexpr std::size_t kShortList = 4;  // most lists of a history, which would otherwise move their values twice
 
   /// A key that occurs twice, or nullptr. It must be fast, because objects may have a million members.
   static const std::string* repeated(const Value::Map& map) {
@@ -99,7 +100,9 @@ class Builder {
     } else if (open_.back().is_map) {
       open_.back().map.back().second = std::move(value);
     } else {
-      open_.back().list.push_back(std::move(value));
+      Value::List& list = open_.back().list;
+      if (list.empty()) list.reserve(kShortList);
+      list.push_back(std::move(value));
     }
     return true;
   }
