@@ -8,6 +8,7 @@
 // row has seen, but does not have any more, was replaced by a writer that knew it. All other versions stay side by side.
 #pragma once
 
+#include <algorithm>
 #include <compare>
 #include <cstdint>
 #include <limits>
@@ -68,7 +69,7 @@ struct Row {
   /// The value for a client that wants only one: the version that wins among those that are not deleted, or nullptr.
   const Version* value() const;
   /// Whether it was written, and is now deleted.
-  bool deleted() const { return !versions.empty() && value() == nullptr; }
+  bool deleted() const { return !versions.empty() && std::ranges::all_of(versions, &Version::deleted); }
   /// Its size in a message.
   std::uint64_t bytes() const;
 
