@@ -64,13 +64,14 @@ struct Automaton {
     ctx.send_at_once(to, letter);
   }
 
-  static sim::check::Spec<Automaton> spec() {
-    sim::check::Spec<Automaton> s("automaton", "a random protocol");
+  static sim::check::Spec<Automaton> spec(std::string_view name = "automaton", const sim::check::Occasion& when = {}) {
+    sim::check::Spec<Automaton> s(name, "a random protocol");
     s.config<Config>({{"table", "its rules"}});
-    s.always("small", "the values add up to less than 13", [](const sim::check::Cluster<Automaton>& c, NodeId) {
+    const auto small = [](const sim::check::Cluster<Automaton>& c, NodeId) {
       const bool both_run = c.up(NodeId{0}) && c.up(NodeId{1});
       return both_run && c.node(NodeId{0}).value + c.node(NodeId{1}).value >= 13 ? sim::check::Violation("too much") : std::nullopt;
-    });
+    };
+    s.always("small", "the values add up to less than 13", small, when);
     return s;
   }
 };
@@ -267,4 +268,18 @@ TEST_CASE("random protocols: the search agrees with all paths on the engine, wit
   CHECK(violations > 10);
   CHECK(violations < 110);
   CHECK(reduced > 10);
+}
+
+TEST_CASE("a claim that names the type of its nodes is asked at each of their steps", "[states]") {
+  int violations = 0;
+  for (std::uint32_t table = 1; table <= 40; ++table) {
+    CAPTURE(table);
+    const std::string config = R"(, "config": {"table": )" + std::to_string(table) + "}";
+    const Searched always = states_tests::Trial(Automaton::spec("case"), 2, config).search();
+    const Searched by_type = states_tests::Trial(Automaton::spec("case", sim::check::at_nodes<Automaton>()), 2, config).search();
+    CHECK(by_type.end == always.end);
+    CHECK(by_type.tally.depth == always.tally.depth);
+    violations += always.counterexample ? 1 : 0;
+  }
+  CHECK(violations > 3);
 }
