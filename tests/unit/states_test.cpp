@@ -76,6 +76,20 @@ struct Automaton {
   }
 };
 
+/// The first node sends any word of four letters at once, and forgets it. So only the order on the link tells the words apart.
+struct Speller {
+  static constexpr std::uint32_t kLetters = 4;
+  std::uint32_t heard = 1;  // a leading 1, and a bit for each letter
+  SIM_DESCRIBE(Speller, heard)
+
+  using Inbox = sim::Accepts<Letter>;
+  void start(Ctx& ctx) {
+    if (ctx.self() != NodeId{0}) return;
+    for (std::uint32_t i = 0; i < kLetters; ++i) ctx.send(NodeId{1}, Letter{static_cast<std::uint32_t>(ctx.choose("letter", 2))});
+  }
+  void on(Ctx&, NodeId, const Letter& letter) { heard = 2 * heard + letter.kind; }
+};
+
 struct Bench {
   Bench(const std::string& protocol, int nodes, const std::string& config = "{}") {
     registry.add(models::TwoPhase::spec());
@@ -282,4 +296,16 @@ TEST_CASE("a claim that names the type of its nodes is asked at each of their st
     violations += always.counterexample ? 1 : 0;
   }
   CHECK(violations > 3);
+}
+
+TEST_CASE("states differ by the order of the messages on a fifo link", "[states]") {
+  constexpr std::uint32_t kWords = 1U << Speller::kLetters;
+  for (std::uint32_t word = kWords; word < 2 * kWords; ++word) {
+    CAPTURE(word);
+    sim::check::Spec<Speller> spec("case", "spells a word");
+    spec.always("good", "one word is never heard", [word](const sim::check::Cluster<Speller>& c, NodeId id) {
+      return c.node(id).heard == word ? sim::check::Violation("heard") : std::nullopt;
+    });
+    CHECK(states_tests::Trial(spec, 2, "", R"(, "network": {"fifo": true})").search().counterexample.has_value());
+  }
 }

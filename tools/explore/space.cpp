@@ -29,6 +29,10 @@ struct Unrenamed {
   static Number message(Number number) { return number; }
 };
 
+/// What a message adds to the sum of a state, with so many ahead of it on its link. A multiple of its digest would not do: then the
+/// orders ABBA and BAAB could have one sum.
+std::uint64_t term_at(std::uint64_t digest, std::uint64_t ahead) { return ahead == 0 ? digest : Rng(digest, ahead).next(); }
+
 bool has_fifo_link(const Scenario& scenario) {
   const auto is_fifo = [](const auto& plan) { return plan.link.fifo; };
   return scenario.network.fifo || std::any_of(scenario.links.begin(), scenario.links.end(), is_fifo) ||
@@ -357,40 +361,41 @@ std::uint64_t Space::send(State& state, Number message) const {
   const auto first = state.begin() + static_cast<std::ptrdiff_t>(first_message_);
   const auto at = std::upper_bound(first, state.end(), it.order,
                                    [&](std::uint64_t order, Number other) { return order < locals_.message(other).order; });
-  std::uint64_t factor = 1;
-  for (auto ahead = at; ahead != first && locals_.message(ahead[-1]).order == it.order; --ahead) factor += 2;
-  const bool is_there = !it.ordered && plan_->bounds.duplicates == kAny && factor > 1;
+  std::uint64_t ahead = 0;
+  for (auto before = at; before != first && locals_.message(before[-1]).order == it.order; --before) ++ahead;
+  const bool is_there = !it.ordered && plan_->bounds.duplicates == kAny && ahead > 0;
   if (is_there) return 0;
   state.insert(at, message);
-  return factor * it.digest;
+  return term_at(it.digest, ahead);
 }
 
 // The message is the first of its link, and those behind it move up.
 std::uint64_t Space::remove(State& state, std::size_t place) const {
   const Message& it = locals_.message(state[place]);
-  std::uint64_t change = -it.digest;
+  std::uint64_t change = -term_at(it.digest, 0);
   for (std::size_t behind = place + 1; behind < state.size(); ++behind) {
     const Message& other = locals_.message(state[behind]);
     if (other.order != it.order) break;
-    change -= 2 * other.digest;
+    const std::size_t ahead = behind - place;
+    change += term_at(other.digest, ahead - 1) - term_at(other.digest, ahead);
   }
   state.erase(state.begin() + static_cast<std::ptrdiff_t>(place));
   return change;
 }
 
 // Numbers differ between workers, and digests do not. The digest of a node has its id, and that of a message its link. So their
-// order matters only within a link, where the places have the factors 1, 3, 5 and so on. A move changes few terms of this sum.
+// order matters only within a link. A move changes few terms of this sum.
 template <class Images>
 std::uint64_t Space::sum_of(Words state, const Images& images) const {
   std::uint64_t sum = 0;
   for (const Number local : state.subspan(kNodes, nodes_in(state))) sum += locals_.brief(images.local(local)).digest;
   std::uint64_t order = 0;
-  std::uint64_t factor = 1;  // odd, so that no bit is lost
+  std::uint64_t ahead = 0;
   for (const Number number : state.subspan(first_message_)) {
     const Message& message = locals_.message(number);
-    factor = message.order == order ? factor + 2 : 1;
+    ahead = message.order == order ? ahead + 1 : 0;
     order = message.order;
-    sum += factor * locals_.message(images.message(number)).digest;
+    sum += term_at(locals_.message(images.message(number)).digest, ahead);
   }
   return sum;
 }
