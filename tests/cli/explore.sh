@@ -78,7 +78,6 @@ agrees() {
 }
 agrees 0 explore/raft-election
 says out '"states":7773,.*"equal_nodes":\["n1","n2","n3"\],"permutations":6'
-says out 'memory without a hash() treat equal servers alike'
 agrees 0 explore/two-phase-commit
 says out '"equal_nodes":\["n2","n3"\],"permutations":2'
 agrees 0 explore/synod --set systems.0.config.proposers=1 --crashes 1

@@ -109,6 +109,20 @@ class OneReachesTheTop {
   std::optional<NodeId> first_;
 };
 
+/// It names a node, and its memory has no hash.
+class NeverTwoNotes {
+ public:
+  explicit NeverTwoNotes(NodeId at) : at_(at) {}
+  Violation operator()(const Cluster& cluster, NodeId changed) {
+    if (changed == at_) most_ = std::max(most_, cluster.node(changed).acts);
+    return most_ == 2 ? Violation("two notes") : Violation();
+  }
+
+ private:
+  NodeId at_;
+  std::uint32_t most_ = 0;
+};
+
 template <class Claim>
 Trial gossip(std::uint64_t table, Bias bias, Claim claim, const std::string& rest = {}) {
   sim::check::Spec<Gossiper> spec("case", "a random protocol");
@@ -235,4 +249,16 @@ TEST_CASE("a link that keeps order tells its ends from other servers", "[states]
   const sim::Result<Searched> reduced = with_symmetry(trial.scenario, {.timers = 2});
   REQUIRE(reduced);
   CHECK(reduced->renamed == std::vector<std::string>{"n1", "n2"});
+}
+
+TEST_CASE("a claim about one node is not lost by symmetry, also if its memory has no hash", "[states]") {
+  for (std::uint32_t node = 0; node < 3; ++node) {
+    CAPTURE(node);
+    const Trial trial = gossip(1, Bias::none, NeverTwoNotes(NodeId{node}));
+    const Bounds bounds{.timers = 2};
+    REQUIRE(trial.search(bounds).counterexample);
+    const sim::Result<Searched> reduced = with_symmetry(trial.scenario, bounds);
+    REQUIRE(reduced);
+    CHECK(reduced->counterexample);
+  }
 }

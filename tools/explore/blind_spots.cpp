@@ -203,16 +203,6 @@ void add_draws(const Notes& notes, Caveats& out) {
     out.add_not_checked({.what = name, .why = why, .asked_for = notes.drawn_by_servers.contains(name)});
 }
 
-// Only claims whose memory is part of the state follow the renamed runs.
-void add_symmetry(Searched& searched) {
-  const auto is_left_out = [&](const ClaimUse& use) {
-    return use.has_unhashed_memory && !searched.notes.reached.contains(use.name);
-  };
-  if (searched.renamed.empty() || std::none_of(searched.claims.begin(), searched.claims.end(), is_left_out)) return;
-  searched.caveats.add_assumed({.what = "the claims that have memory without a hash() treat equal servers alike",
-                                .why = "they are not asked about the renamed runs"});
-}
-
 }  // namespace
 
 void add_blind_spots(const Plan& plan, Searched& searched) {
@@ -226,7 +216,6 @@ void add_blind_spots(const Plan& plan, Searched& searched) {
   add_machines(scenario, out);
   add_other_fields(scenario, out);
   add_draws(searched.notes, out);
-  add_symmetry(searched);
 
   const check::Caveat* gap = out.undecided();
   for (ClaimUse& use : searched.claims) {

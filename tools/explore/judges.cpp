@@ -65,7 +65,7 @@ void Judges::watch(const SystemPlan& system, std::uint32_t group, const check::C
   const bool exact = !watched.place || watched.hashed;
   How how = exact ? How::every_path : How::one_path;
   if (claim.kind == ClaimKind::sometimes) how = How::sometimes;
-  uses_.push_back({.name = name, .how = how, .has_unhashed_memory = !exact});
+  uses_.push_back({name, how});
 }
 
 void Judges::watch(const SystemPlan& system, const check::HistoryInfo& history) {
@@ -163,10 +163,10 @@ const Local& Judges::life_of(NodeId id) const {
 }
 
 const std::string* Judges::ask(std::span<const Number> nodes, Number before, NodeId from, const Outcome& outcome,
-                               SharedRecall& recall, Asked asked) {
+                               SharedRecall& recall) {
   const std::uint64_t memory = digest_of_memory(recall);
   const bool was_quiet = outcome.quiet_with.contains(memory);
-  if (was_quiet && asked == Asked::without_unhashed) return nullptr;
+  if (was_quiet && !has_unhashed_memory_) return nullptr;
   nodes_ = nodes;
   roster_ = (*locals_)[before].roster;
   if (!outcome.details->asks) outcome.details->asks = claims_after(before, outcome);
@@ -179,8 +179,7 @@ const std::string* Judges::ask(std::span<const Number> nodes, Number before, Nod
   for (const std::uint32_t number : *outcome.details->asks) {
     Watched& watched = watched_[number];
     const bool is_covered = !watched.has_unhashed_memory();
-    const bool is_left_out = is_covered ? was_quiet : asked == Asked::without_unhashed;
-    if (watched.done || is_left_out) continue;
+    if (watched.done || (is_covered && was_quiet)) continue;
     read_others_ = false;
     if (!holds(watched, changed, recall, own)) return &watched.name;
     if (is_covered && read_others_) is_local = false;
@@ -233,7 +232,7 @@ bool Judges::holds(Watched& watched, const Sight& changed, SharedRecall& recall,
   return true;
 }
 
-void Judges::ask_at_sync(std::span<const Number> nodes, const SharedRecall& recall, Asked asked) {
+void Judges::ask_at_sync(std::span<const Number> nodes, const SharedRecall& recall) {
   nodes_ = nodes;
   told_ = {};
   roster_ = (*locals_)[nodes.front()].roster;
@@ -245,7 +244,6 @@ void Judges::ask_at_sync(std::span<const Number> nodes, const SharedRecall& reca
       const check::ClaimInfo& info = *watched.info;
       const bool sees = watched.everywhere || watched.group == directory().system_of[index(it.id)];
       if (!sees || !info.claim || info.kind != ClaimKind::always || !is_always_asked(info.when, *it.node)) continue;
-      if (watched.has_unhashed_memory() && asked == Asked::without_unhashed) continue;
       const std::unique_ptr<check::AnyClaim> copy = watched.place ? recall->claims[*watched.place]->clone() : nullptr;
       if ((copy ? copy : watched.stateless)->check(*this, directory().systems[watched.group].members, sight(number)))
         notes_->doubted.emplace(watched.name, "fails if a sync ends right after a fault");

@@ -34,7 +34,6 @@ struct ClaimUse {
   std::string name;
   How how{};
   std::string why{};  ///< unchecked
-  bool has_unhashed_memory = false;
 };
 
 class Judges final : private View {
@@ -50,11 +49,9 @@ class Judges final : private View {
   /// These `sometimes` claims are not asked any more. All workers hear of them at the same time, so that they ask the same.
   void settle(const std::set<std::string>& reached);
 
-  enum class Asked : std::uint8_t { all, without_unhashed };
   /// Asks the claims after a step from the state `before` of one node. `nodes` are the states after it. Returns the full name of
   /// the first claim that is violated, or nullptr.
-  const std::string* ask(std::span<const Number> nodes, Number before, NodeId from, const Outcome& outcome, SharedRecall& recall,
-                         Asked asked = Asked::all);
+  const std::string* ask(std::span<const Number> nodes, Number before, NodeId from, const Outcome& outcome, SharedRecall& recall);
   /// Whether ask() is known to find nothing, and to leave `recall` as it is.
   bool is_quiet(const Outcome& outcome, const SharedRecall& recall) const {
     return !has_unhashed_memory_ && outcome.quiet_with.contains(digest_of_memory(recall));
@@ -62,7 +59,7 @@ class Judges final : private View {
 
   /// After a fault, a run asks the claims at the next event. That may be the end of a sync, which is no step here and cannot be
   /// repeated. So a claim that would fail then is noted as not checked.
-  void ask_at_sync(std::span<const Number> nodes, const SharedRecall& recall, Asked asked = Asked::all);
+  void ask_at_sync(std::span<const Number> nodes, const SharedRecall& recall);
 
   /// The clients' observations up to some step. Number 0 has none.
   struct Past {

@@ -51,6 +51,11 @@ void Mirror::break_because(const std::string& why) {
   notes_->asymmetries.emplace(number_, why);
 }
 
+bool Mirror::may_run() {
+  if (!is_broken_ && !locals_->may_store(0)) break_because("the search has stopped");
+  return !is_broken_;
+}
+
 void Mirror::break_at(Number local, const std::string& event) {
   const NodeId id = (*locals_)[local].id;
   break_because(locals_->run().scenario().name_of(id) + " acts differently at " + event);

@@ -40,6 +40,8 @@ class Mirror {
 
   /// Once it is broken, nothing else may be called.
   bool is_broken() const { return is_broken_; }
+  /// Whether it may run a handler: it is not broken, and the search has not reached a limit. That breaks it.
+  bool may_run();
   void break_because(const std::string& why);
 
   // Each finds the twin of a move whose beginning has an image, and so the images of its ends.

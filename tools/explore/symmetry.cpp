@@ -29,9 +29,9 @@ void Symmetry::ask(std::span<const Number> nodes, Number before, NodeId from, co
     Mirror& mirror = mirrors_[i];
     if (mirror.is_broken()) continue;
     SharedRecall memory = recall ? recall->images[i] : nullptr;
-    const std::string* violated = judges_->ask(image_of(nodes, mirror), mirror.local(before), mirror.node(from),
-                                               mirror.outcome(outcome), memory, Judges::Asked::without_unhashed);
-    if (violated != nullptr) mirror.break_because(*violated + " fails where it has held");
+    const std::string* violated =
+        judges_->ask(image_of(nodes, mirror), mirror.local(before), mirror.node(from), mirror.outcome(outcome), memory);
+    if (violated != nullptr) mirror.break_because(*violated + " is violated, which a search without symmetry will probably show");
     if (!recall || memory == recall->images[i]) continue;
     if (!own) {
       own = std::make_shared<Recall>(*recall);
@@ -44,7 +44,7 @@ void Symmetry::ask(std::span<const Number> nodes, Number before, NodeId from, co
 void Symmetry::ask_at_sync(std::span<const Number> nodes, const SharedRecall& recall) {
   for (std::size_t i = 0; i < mirrors_.size(); ++i) {
     if (mirrors_[i].is_broken()) continue;
-    judges_->ask_at_sync(image_of(nodes, mirrors_[i]), recall ? recall->images[i] : nullptr, Judges::Asked::without_unhashed);
+    judges_->ask_at_sync(image_of(nodes, mirrors_[i]), recall ? recall->images[i] : nullptr);
   }
 }
 

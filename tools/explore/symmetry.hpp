@@ -25,7 +25,7 @@ class Symmetry {
   template <class... Arguments>
   void pair(void (Mirror::*move)(Arguments...), std::type_identity_t<Arguments>... arguments) {
     for (Mirror& mirror : mirrors_) {
-      if (!mirror.is_broken()) (mirror.*move)(arguments...);
+      if (mirror.may_run()) (mirror.*move)(arguments...);
     }
   }
   /// True the first time: the mirrors must pair these outcomes.
