@@ -19,6 +19,7 @@ struct Arguments {
   std::string stage;        ///< check, hint, answer: its number or name; empty: the first one that is not solved
   std::uint64_t event = 0;  ///< answer
   std::uint64_t rule = 0;   ///< answer
+  std::string from{};       ///< start: the folder with the work that the lab continues; empty: it is looked for
 };
 
 /// The arguments of `lab grade`.

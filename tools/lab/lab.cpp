@@ -11,6 +11,7 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/home.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/lab/lesson.hpp"
 
 namespace sim::cli::lab {
 
@@ -46,30 +47,13 @@ void read_list(std::vector<T>& into, const Value& object, std::string_view name,
   }
 }
 
-/// A lesson without links to files that a student does not have. A link to another lab becomes the command that begins it.
-std::string without_far_links(std::string text) {
-  constexpr std::string_view middle = "](../";
-  constexpr std::string_view lesson = "/lesson.md";
-  for (std::size_t at = 0; (at = text.find(middle, at)) != std::string::npos;) {
-    const std::size_t begin = text.rfind('[', at);
-    const std::size_t end = text.find(')', at);
-    if (begin == std::string::npos || end == std::string::npos) break;
-    const std::string words = text.substr(begin + 1, at - begin - 1);
-    const std::string target = text.substr(at + middle.size(), end - at - middle.size());
-    const bool lab = target.ends_with(lesson) && !target.starts_with("..");
-    const std::string name = lab ? target.substr(0, target.size() - lesson.size()) : "";
-    text.replace(begin, end + 1 - begin, lab ? fmt::format("{} (`simulate lab start {}`)", words, name) : words);
-    at = begin;
-  }
-  return text;
-}
-
 void check_files(const Lab& lab, std::vector<Error>& errors) {
   std::vector<std::string> wanted = lab.edit;
   wanted.emplace_back("lesson.md");
   for (const Language& language : lab.languages) {
     if (language.name.empty() || language.edit.empty() || language.program.empty() || lab.kind != Kind::build)
       errors.push_back({"/languages", "a language belongs to a build, and needs a name, files to edit and a program"});
+    if (!lab.continues.empty()) continue;  // the skeletons are those of another lab
     for (const std::string& file : language.edit) wanted.push_back(language.name + "/" + file);
   }
   for (const FullStage& stage : lab.stages) {
@@ -83,6 +67,49 @@ void check_files(const Lab& lab, std::vector<Error>& errors) {
   for (const std::string& file : wanted) {
     if (!fs::is_regular_file(lab.folder / file)) errors.push_back({file, "this file is missing"});
   }
+}
+
+/// Reads `lab.json` alone.
+Result<Lab> read_own_part(const fs::path& folder) {
+  const std::string file = (folder / "lab.json").string();
+  const auto text = read_file(file);
+  if (!text) return Error{file, "cannot read it: " + text.error().what};
+  const auto document = parse_json(*text);
+  if (!document) return Error{file + ": " + document.error().where, document.error().what};
+  Lab lab;
+  lab.folder = folder;
+  lab.skeletons = folder;
+  std::vector<Error> errors = check::read_config(static_cast<Facts&>(lab), without(*document, {"stages", "languages"}), "");
+  read_list(lab.languages, *document, "languages", "", errors);
+  const Value::List& stages = list_in(*document, "stages");
+  if (stages.empty()) errors.push_back({"/stages", "expected a list with at least one stage"});
+  for (std::size_t i = 0; i < stages.size(); ++i) {
+    const std::string path = fmt::format("/stages/{}", i);
+    FullStage& stage = lab.stages.emplace_back();
+    const auto found = check::read_config(static_cast<Stage&>(stage), without(stages[i], {"trials", "goals"}), path);
+    errors.insert(errors.end(), found.begin(), found.end());
+    read_list(stage.trials, stages[i], "trials", path, errors);
+    read_list(stage.goals, stages[i], "goals", path, errors);
+  }
+  if (!errors.empty()) return Error{file + ": " + errors.front().where, errors.front().what};
+  return lab;
+}
+
+/// Gives a lab the languages of the first one in its chain of labs.
+void inherit_languages(Lab& lab, std::vector<Error>& errors) {
+  if (!lab.languages.empty() || !lab.edit.empty())
+    return errors.push_back({"/continues", "a lab that continues another has no \"languages\" and no \"edit\" of its own"});
+  Lab first = lab;
+  while (!first.continues.empty()) {
+    auto earlier = read_own_part(lab.folder.parent_path() / first.continues);
+    if (!earlier) return errors.push_back({"/continues", earlier.error().where + ": " + earlier.error().what});
+    if (earlier->number >= first.number) return errors.push_back({"/continues", first.continues + " needs a lower number"});
+    first = *std::move(earlier);
+  }
+  if (first.languages.empty() || !first.edit.empty())
+    return errors.push_back({"/continues", first.name() + " needs \"languages\", and no \"edit\" of its own"});
+  lab.languages = first.languages;
+  lab.skeletons = first.folder;
 }
 
 }  // namespace
@@ -132,7 +159,7 @@ std::vector<std::string> Lab::files() const {
   }
   if (language) {
     for (const std::string& file : left_out) std::erase(out, file);
-    for (const fs::directory_entry& entry : fs::directory_iterator(folder / language->name)) {
+    for (const fs::directory_entry& entry : fs::directory_iterator(skeletons / language->name)) {
       if (entry.is_regular_file()) out.push_back(entry.path().filename().string());
     }
   } else if (kind == Kind::build) {
@@ -143,9 +170,10 @@ std::vector<std::string> Lab::files() const {
 }
 
 Result<std::string> Lab::content(const std::string& file) const {
-  if (language && fs::is_regular_file(folder / language->name / file)) return read_file((folder / language->name / file).string());
+  if (language && fs::is_regular_file(skeletons / language->name / file))
+    return read_file((skeletons / language->name / file).string());
   auto text = read_file(((file == kBuildFile ? folder.parent_path() : folder) / file).string());  // all builds have the same one
-  if (text && file == "lesson.md") return without_far_links(*std::move(text));
+  if (text && file == "lesson.md") return lesson_for(*this, *std::move(text));
   if (!text || !file.ends_with(".json")) return text;
   std::string hidden = hide_mutants(*text);
   const auto document = hidden == *text ? Result<Value>(Value()) : parse_json(hidden);
@@ -155,27 +183,13 @@ Result<std::string> Lab::content(const std::string& file) const {
 }
 
 Result<Lab> read_lab(const fs::path& folder) {
-  const std::string file = (folder / "lab.json").string();
-  const auto text = read_file(file);
-  if (!text) return Error{file, "cannot read it: " + text.error().what};
-  const auto document = parse_json(*text);
-  if (!document) return Error{file + ": " + document.error().where, document.error().what};
-  Lab lab;
-  lab.folder = folder;
-  std::vector<Error> errors = check::read_config(static_cast<Facts&>(lab), without(*document, {"stages", "languages"}), "");
-  read_list(lab.languages, *document, "languages", "", errors);
-  const Value::List& stages = list_in(*document, "stages");
-  if (stages.empty()) errors.push_back({"/stages", "expected a list with at least one stage"});
-  for (std::size_t i = 0; i < stages.size(); ++i) {
-    const std::string path = fmt::format("/stages/{}", i);
-    FullStage& stage = lab.stages.emplace_back();
-    const auto found = check::read_config(static_cast<Stage&>(stage), without(stages[i], {"trials", "goals"}), path);
-    errors.insert(errors.end(), found.begin(), found.end());
-    read_list(stage.trials, stages[i], "trials", path, errors);
-    read_list(stage.goals, stages[i], "goals", path, errors);
-  }
+  auto read = read_own_part(folder);
+  if (!read) return read;
+  Lab lab = *std::move(read);
+  std::vector<Error> errors;
+  if (!lab.continues.empty()) inherit_languages(lab, errors);
   if (errors.empty()) check_files(lab, errors);
-  if (!errors.empty()) return Error{file + ": " + errors.front().where, errors.front().what};
+  if (!errors.empty()) return Error{(folder / "lab.json").string() + ": " + errors.front().where, errors.front().what};
   return lab;
 }
 

@@ -89,8 +89,9 @@ struct Facts {
   std::string teaches{};                  ///< what a student can do after it, as the end of "you can ..."
   std::vector<std::string> edit{};        ///< the files that the student changes
   std::vector<std::string> may_change{};  ///< the same for all stages that have no such list
-  std::string module{};  ///< for its languages: the module that has the protocols of lab.cpp; empty: they are stock ones
-  SIM_DESCRIBE(Facts, number, title, kind, teaches, edit, may_change, module)
+  std::string module{};     ///< for its languages: the module that has the protocols of lab.cpp; empty: they are stock ones
+  std::string continues{};  ///< the lab whose program it begins with, and whose languages it has; empty: none
+  SIM_DESCRIBE(Facts, number, title, kind, teaches, edit, may_change, module, continues)
 };
 
 struct Lab : Facts {
@@ -99,6 +100,7 @@ struct Lab : Facts {
   std::vector<Language> languages;
   std::optional<Language> language;   ///< that of this student; empty: C++, or none
   std::vector<std::string> left_out;  ///< the files of C++ that a student with a language does not get
+  std::filesystem::path skeletons{};  ///< has a folder for each language: `folder`, or that of the first lab that it continues
 
   std::string name() const { return folder.filename().string(); }
   /// The stages before the first optional one. Only they count for minutes() and points().

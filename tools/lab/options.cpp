@@ -24,8 +24,17 @@ void add_start(CLI::App& lab, const Shared& arguments, Action& chosen) {
   CLI::App* command = add(lab, "start", "Write the files of a lab into a new folder", arguments);
   command->add_option("NAME", arguments->name, "The lab: a name or a number from `simulate lab`")->required();
   command->add_option("FOLDER", arguments->folder, "The new folder. Default: the name of the lab");
-  command->add_option("--language", arguments->language, "For some labs: python, go or any. Default: c++")->type_name("NAME");
-  command->footer("\nExamples:\n  simulate lab start ask-twice\n  simulate lab start rumours --language python");
+  CLI::Option* language =
+      command->add_option("--language", arguments->language, "For some labs: c++, python, go or any. Default: the lab's first one")
+          ->type_name("NAME");
+  command
+      ->add_option("--from", arguments->from,
+                   "For a later part of a project: your folder of the part before. Default: the one here")
+      ->type_name("FOLDER")
+      ->excludes(language);
+  command->footer(
+      "\nExamples:\n  simulate lab start ask-twice\n  simulate lab start rumours --language python\n"
+      "  simulate lab start project-log --from project-election");
   command->callback([&chosen, arguments] { chosen = [arguments] { return lab_start(*arguments); }; });
 }
 

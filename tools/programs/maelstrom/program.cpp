@@ -16,23 +16,18 @@ constexpr std::string_view kSetupClient = "c0";
 constexpr Duration kLongestHoldBack = 2_ms;
 constexpr std::size_t kLogLines = 12;
 
-/// What a program has sent to "disk".
-struct Saved {
-  std::string value;  ///< JSON
-  SIM_DESCRIBE(Saved, value)
-};
-
 std::string names_of(const Ctx& ctx, const std::vector<std::size_t>& peers) {
   std::string out = "[]";
   for (const std::size_t i : peers) json::append(out, json::quoted(ctx.name_of(ctx.peers()[i])));
   return out;
 }
 
-std::vector<Message> setup_of(const Ctx& ctx, Topology topology) {
+std::vector<Message> setup_of(const Ctx& ctx, Topology topology, std::string_view more) {
   const std::size_t count = ctx.peers().size();
   std::vector<std::size_t> all(count);
   for (std::size_t i = 0; i < count; ++i) all[i] = i;
   std::string init = fmt::format(R"("node_id":{},"node_ids":{},"msg_id":1)", json::quoted(ctx.name()), names_of(ctx, all));
+  if (!more.empty()) init += fmt::format(",{}", more);
   if (const Saved saved = ctx.saved<Saved>(); !saved.value.empty()) init += ",\"saved\":" + saved.value;
   std::vector<Message> out{message_of(std::string(kSetupClient), "init", init)};
   if (topology == Topology::none) return out;
@@ -95,9 +90,11 @@ guest::Command Config::command() const {
           .diagnostics = diagnostics};
 }
 
-std::vector<Local> Program::start(Ctx& ctx) {
+std::vector<Local> Program::start(Ctx& ctx) { return start_with(ctx, {}); }
+
+std::vector<Local> Program::start_with(Ctx& ctx, std::string_view members) {
   journal_ = Journal(config_.command(), ctx.choose("process", std::uint64_t{1} << 62U), ctx.name());
-  setup_ = setup_of(ctx, config_.topology);
+  setup_ = setup_of(ctx, config_.topology, members);
   setup_due_ = ctx.steady_now() + kSetupTime;
   if (config_.stagger == Duration{}) return deliver(ctx, setup_.front());
   const Duration delay = start_delay(ctx, config_.stagger);
@@ -117,6 +114,11 @@ std::vector<Local> Program::deliver(Ctx& ctx, const Message& message) {
   if (!input.empty()) return feed(ctx, std::move(input));
   set_wake(ctx);
   return {};
+}
+
+std::vector<Local> Program::deliver_both(Ctx& ctx, const Message& first, const Message& second) {
+  unsent_ += line_of(ctx, first);
+  return deliver(ctx, second);
 }
 
 // A pipe keeps no boundaries. Returns how many bytes at the end of a line wait for a moment, or for the next message.

@@ -61,6 +61,12 @@ struct Wake {
   SIM_DESCRIBE(Wake)
 };
 
+/// What a program has sent to "disk".
+struct Saved {
+  std::string value;  ///< JSON
+  SIM_DESCRIBE(Saved, value)
+};
+
 /// A message to a name that the owner of the program answers itself.
 struct Local {
   std::string dest;
@@ -74,7 +80,11 @@ class Program {
   explicit Program(Config config, std::vector<std::string> locals = {}) : config_(std::move(config)), locals_(std::move(locals)) {}
 
   std::vector<Local> start(Ctx& ctx);
+  /// The same, and `init` has these further members: `"limit":3`.
+  std::vector<Local> start_with(Ctx& ctx, std::string_view members);
   std::vector<Local> deliver(Ctx& ctx, const Message& message);
+  /// Two messages in one step, which costs little more than one.
+  std::vector<Local> deliver_both(Ctx& ctx, const Message& first, const Message& second);
   std::vector<Local> wake(Ctx& ctx);
   /// The same as deliver(), but a request waits until the program has answered `init` and `topology`.
   std::vector<Local> request(Ctx& ctx, const Message& message);

@@ -1,0 +1,98 @@
+#include "tools/lab/here.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/core/words.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/words.hpp"
+#include "tools/lab/language.hpp"
+
+namespace sim::cli::lab {
+
+namespace fs = std::filesystem;
+
+std::vector<std::pair<std::string, Standing>> begun_labs() {
+  std::vector<std::pair<std::string, Standing>> out;
+  if (const auto here = read_progress(".")) out.emplace_back(".", *here);
+  std::error_code none;
+  for (const fs::directory_entry& entry : fs::directory_iterator(".", none)) {
+    if (!entry.is_directory(none)) continue;
+    if (const auto progress = read_progress(entry.path())) out.emplace_back(entry.path().filename().string(), *progress);
+  }
+  std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
+  return out;
+}
+
+std::optional<Lab> find_lab(const std::string& name, const std::string& language, const Home& home) {
+  const auto labs = all_labs(home);
+  if (!labs) return std::nullopt;
+  std::vector<std::string> names;
+  for (const Lab& lab : *labs) {
+    names.push_back(lab.name());
+    if (lab.name() != name && std::to_string(lab.number) != name) continue;
+    auto own = in_language(lab, language);
+    if (!own) complain(own.error().what);
+    return own ? std::optional(*std::move(own)) : std::nullopt;
+  }
+  complain(fmt::format("unknown lab \"{}\", {}", name, expected_one_of(name, names)));
+  return std::nullopt;
+}
+
+bool Here::save() const {
+  const std::string why = write_progress(folder, progress);
+  if (!why.empty()) complain("progress.json: cannot write it: " + why);
+  return why.empty();
+}
+
+std::string labs_option(const Arguments& arguments) {
+  return arguments.labs.empty() ? "" : " --labs " + shell_path(fs::absolute(arguments.labs).lexically_normal().string());
+}
+
+std::optional<Here> lab_here(const Arguments& arguments) {
+  if (!has_progress(".")) {
+    const auto begun = begun_labs();
+    complain(begun.empty()
+                 ? "there is no lab in this folder: begin one with `simulate lab start NAME`"
+                 : "there is no lab in this folder, but in " + begun.front().first + ": cd " + shell_path(begun.front().first));
+    return std::nullopt;
+  }
+  auto lock = std::make_unique<FolderLock>(".");
+  auto progress = read_progress(".");
+  if (!progress) {
+    complain(progress.error().what);
+    return std::nullopt;
+  }
+  auto home = find_home(arguments.labs);
+  if (!home) return std::nullopt;
+  auto lab = find_lab(progress->lab, progress->language, *home);
+  if (!lab) return std::nullopt;
+  return Here{*std::move(home), *std::move(lab), *std::move(progress), fs::current_path(), labs_option(arguments), std::move(lock)};
+}
+
+std::optional<std::size_t> find_stage(const Here& here, const std::string& wanted) {
+  const std::vector<FullStage>& stages = here.lab.stages;
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < stages.size(); ++i) {
+    names.push_back(stages[i].name);
+    if (wanted.empty() ? !here.progress.has_solved(stages[i].name) : wanted == stages[i].name || wanted == std::to_string(i + 1))
+      return i;
+  }
+  if (wanted.empty()) return stages.size() - 1;
+  complain(fmt::format("unknown stage \"{}\", expected a number from 1 to {}, or {}", wanted, stages.size(),
+                       expected_one_of(wanted, names).substr(9)));
+  return std::nullopt;
+}
+
+std::string stage_line(std::size_t number, const FullStage& stage, const std::string& state) {
+  return fmt::format("  {}  {:<44} {}\n", number + 1, stage.title, state);
+}
+
+std::string labelled(std::string_view label, std::string_view text) {
+  return fmt::format("     {:<11}{}\n", label, wrapped(text, 80, 16, 16));
+}
+
+std::string suggested(std::string_view label, std::string_view command) { return fmt::format("     {:<11}{}\n", label, command); }
+
+}  // namespace sim::cli::lab
