@@ -115,3 +115,8 @@ endforeach()
 add_library(lab_entry OBJECT EXCLUDE_FROM_ALL labs/bridges/entry.cpp)
 faultline_common(lab_entry EXCEPTIONS)
 add_dependencies(lab_entry faultline_stamp)
+
+# The course project: its nodes, clients and claims.
+faultline_room(programs/project FILES *.cpp SEES ${host} tools/host/modules tools/programs/maelstrom)
+faultline_module(lab_project OBJECTS tools_programs_project USES maelstrom)
+set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES module_lab_project)

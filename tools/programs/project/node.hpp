@@ -1,0 +1,96 @@
+// The course project: a student's program, which grows from an election to a sharded store. docs/labs/project.md has its messages.
+//
+// Nothing here looks into the program, or at what the messages between its nodes mean. It is judged by what it answers, by how much
+// it sends and by how much it saves. Beside each node sits a monitor: a client that asks `status` after each message of a peer.
+// That is when a leader is elected and an entry is committed, so the monitor misses nothing, and it adds no event to a run.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/node/node.hpp"
+#include "tools/programs/maelstrom/program.hpp"
+
+namespace sim::project {
+
+using maelstrom::Message;
+
+struct Config {
+  std::uint32_t messages_per_second = 150;
+  std::uint32_t messages_per_request = 10;
+  std::uint32_t bytes_per_message = 10'000;
+  std::uint32_t disk_bytes = 1'000'000;
+  std::vector<std::string> groups{};
+  SIM_DESCRIBE(Config, messages_per_second, messages_per_request, bytes_per_message, disk_bytes, groups)
+
+  std::string wrong(std::size_t nodes) const;
+  std::vector<std::string> dependencies() const;
+};
+
+/// The same for a group whose monitors also ask for the committed entries.
+struct LogConfig : Config {};
+
+/// Told: a node has named the leader of a term.
+struct Named {
+  std::uint64_t term = 0;
+  std::string leader;
+  SIM_DESCRIBE(Named, term, leader)
+};
+
+/// Told: a node has shown a committed entry, or a client was told its index.
+struct Committed {
+  std::uint64_t index = 0;
+  std::string value;  ///< JSON
+  SIM_DESCRIBE(Committed, index, value)
+};
+
+/// Told: a node has got a request of a client.
+struct Requested {
+  SIM_DESCRIBE(Requested)
+};
+
+inline constexpr std::string_view kElectedByMajority = "elected-by-majority";
+inline constexpr std::string_view kSmallDisk = "small-disk";
+
+class Node {
+ public:
+  explicit Node(const Config& given);
+  explicit Node(const LogConfig& given);
+
+  using Inbox = Accepts<Message, maelstrom::Wake>;
+  void start(Ctx& ctx);
+  void on(Ctx& ctx, NodeId from, const Message& message);
+  void on(Ctx& ctx, const maelstrom::Wake&);
+
+  // What it has last told its monitor.
+  std::uint64_t term = 0;
+  std::string leader;  ///< empty: it knows none
+  bool leads = false;
+  std::uint64_t committed = 0;
+
+  /// A `status` that is not answered yet.
+  struct Question {
+    std::string after;       ///< the peer whose message it followed
+    std::uint64_t from = 0;  ///< the first index that it asks for
+    SIM_DESCRIBE(Question, after, from)
+  };
+  std::uint64_t asked = 0;
+  std::map<std::uint64_t, Question> questions;  ///< by msg_id
+  std::map<std::string, std::uint64_t> heard;   ///< by peer: this node's highest term after one of its messages
+
+  maelstrom::Program program;
+  Config config;
+  bool shows_log = false;
+  SIM_DESCRIBE(Node, term, leader, leads, committed, asked, questions, heard, program, config, shows_log)
+
+ private:
+  Message next_question(const std::string& after);
+  void after_step(Ctx& ctx, const std::vector<maelstrom::Local>& answers);
+  void take_status(Ctx& ctx, const Message& answer);
+  void take_entries(Ctx& ctx, std::uint64_t from, std::string_view list);
+  void expect_majority(Ctx& ctx) const;
+};
+
+}  // namespace sim::project
