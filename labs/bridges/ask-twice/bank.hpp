@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "tools/host/os/programs.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
 #include "tools/programs/maelstrom/program.hpp"
-#include "tools/host/os/programs.hpp"
 
 using namespace sim::literals;
 namespace ms = sim::maelstrom;
@@ -16,7 +16,7 @@ using Receipt = ms::Message;
 using Impatient = ms::Wake;
 
 struct Teller {
-  ms::Program program{{.bin = sim::cli::first_allowed_program(), .talks_to = {"bank"}}, {"customer"}};
+  ms::Program program{{.bin = sim::cli::first_allowed_program(), .talks_to = {"bank"}, .own_files = true}, {"customer"}};
   SIM_DESCRIBE(Teller, program)
 
   void start(sim::Ctx& ctx) { confirm_later(ctx, program.start(ctx)); }
@@ -46,7 +46,7 @@ struct Bank {
   };
   std::uint64_t balance = 0;
   std::uint64_t shown = 0;
-  ms::Program program{{.bin = sim::cli::first_allowed_program(), .talks_to = {"customers"}}, {"board"}};
+  ms::Program program{{.bin = sim::cli::first_allowed_program(), .talks_to = {"customers"}, .own_files = true}, {"board"}};
   SIM_DESCRIBE(Bank, balance, shown, program)
   using Inbox = sim::Accepts<ms::Message, ms::Wake>;
 

@@ -7,11 +7,11 @@
 #include <set>
 #include <string>
 
-#include "tools/programs/maelstrom/json_text.hpp"
-#include "tools/programs/maelstrom/program.hpp"
+#include "sim/scenario/json.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
-#include "sim/scenario/json.hpp"
+#include "tools/programs/maelstrom/json_text.hpp"
+#include "tools/programs/maelstrom/program.hpp"
 
 namespace ms = sim::maelstrom;
 
@@ -44,7 +44,7 @@ class Shared {
  private:
   void begin(const std::string& name, std::uint64_t seed) {
     name_ = name;
-    journal_ = ms::Journal({.program = sim::cli::first_allowed_program()}, seed, name);
+    journal_ = ms::Journal({.program = sim::cli::first_allowed_program(), .own_files = true}, seed, name);
     ask("init", "\"node_id\":" + ms::json::quoted(name) + ",\"node_ids\":[" + ms::json::quoted(name) + "]");
   }
   std::string call(const std::string& type, const std::string& more) {

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "tools/host/os/programs.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
 #include "tools/programs/maelstrom/program.hpp"
-#include "tools/host/os/programs.hpp"
 
 using namespace sim::literals;
 namespace ms = sim::maelstrom;
@@ -20,7 +20,7 @@ struct Rumour {
 
 struct Villager {
   std::set<std::string> board;
-  ms::Program program{{.bin = sim::cli::first_allowed_program(), .topology = ms::Topology::grid}, {"board"}};
+  ms::Program program{{.bin = sim::cli::first_allowed_program(), .topology = ms::Topology::grid, .own_files = true}, {"board"}};
   SIM_DESCRIBE(Villager, board, program)
   using Inbox = sim::Accepts<Rumour, ms::Message, ms::Wake>;
 

@@ -45,6 +45,7 @@ struct MaelstromOptions {
   bool json = false;
   std::vector<std::string> without{};
   std::string initial{};  ///< JSON; empty: null
+  bool own_files = false;
 };
 
 extern "C" Exit maelstrom_test(const MaelstromOptions& options);

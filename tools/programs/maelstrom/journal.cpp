@@ -96,6 +96,10 @@ std::unique_ptr<guest::Guest> Journal::take_process() const {
     cli::add_remark_of_program(fmt::format(
         "{} runs in real time, because {}. The seed repeats nothing, and the program notices no pause and no wrong clock",
         origin_->command.program, why));
+    if (origin_->command.own_files) {
+      cli::add_remark_of_program(origin_->command.program +
+                                 " has no files of its own in real time: all nodes share the machine's, and can talk through them");
+    }
   }
   std::vector<const Entry*> past;
   for (const Entry* entry = last_.get(); entry != nullptr; entry = entry->before.get()) past.push_back(entry);
@@ -123,7 +127,8 @@ guest::Step Journal::step(guest::Moment now, std::string input) {
   }
   d.add(static_cast<std::uint64_t>(now.steady), static_cast<std::uint64_t>(now.wall));
   d.add(std::string_view(input));
-  const std::uint64_t key = d.value();
+  // Only the memo must tell the two kinds of files apart. The journal's digest has the results, and stays if they do.
+  const std::uint64_t key = origin_->command.own_files ? ~d.value() : d.value();
   auto entry = std::make_shared<Entry>();
   guest::Step out;
   thread_local Memo memo;

@@ -70,6 +70,7 @@ void add_own_flags(CLI::App& test, MaelstromOptions& o) {
       ->allow_extra_args(false);
   test.add_option("--initial", o.initial, "For txn-rw-register: what an unwritten key may read besides null, as JSON")
       ->type_name("VALUE");
+  test.add_flag("--own-files", o.own_files, "Give each node its own files, which a crash deletes. In Maelstrom all share them");
   test.add_flag("--real-time", o.real_time, "Run the nodes through pipes in real time, as where ptrace is missing");
   test.add_option("--out", o.out, "The folder for the results. Default: store/WORKLOAD/NUMBER")->type_name("DIR");
   test.add_flag("--json", o.json, "Print the report as one JSON object");

@@ -87,7 +87,8 @@ guest::Command Config::command() const {
           .real_time = real_time,
           .call_takes = call_takes.ns,
           .preemption = static_cast<std::uint32_t>(preemption.billionths),
-          .diagnostics = diagnostics};
+          .diagnostics = diagnostics,
+          .own_files = own_files};
 }
 
 std::vector<Local> Program::start(Ctx& ctx) { return start_with(ctx, {}); }

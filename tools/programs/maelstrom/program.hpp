@@ -47,9 +47,10 @@ struct Config {
   bool each_function_succeeds = false;
   bool exact_elements = true;
   Duration topology_within{};
+  bool own_files = false;
   SIM_DESCRIBE(Config, bin, args, env, topology, talks_to, availability, cpu_seconds, most_messages, real_time, exact_messages,
                stagger, call_takes, diagnostics, preemption, split_reads, joined_reads, complete_final_reads, initial,
-               each_function_succeeds, exact_elements, topology_within)
+               each_function_succeeds, exact_elements, topology_within, own_files)
 
   std::string wrong() const;
   std::vector<std::string> programs() const { return {bin}; }

@@ -133,6 +133,7 @@ class ScenarioWriter {
     if (without.contains("complete-final-reads")) config.emplace_back("complete_final_reads", false);
     if (without.contains("exact-elements")) config.emplace_back("exact_elements", false);
     if (load_ == Load::broadcast) config.emplace_back("topology_within", time_text(maelstrom::kTopologyTime));
+    if (o_.own_files) config.emplace_back("own_files", true);
   }
 
   static Value services() {

@@ -129,7 +129,9 @@ check::SystemInfo programs() {
        {"initial", "JSON that a transaction may read from an unwritten register, besides null"},
        {"each_function_succeeds", "as in Maelstrom, a function without a success is a violation after one attempt; false: after 8"},
        {"exact_elements", "a read of a set has no element that was not added, and in g-set none twice; false: as in Maelstrom"},
-       {"topology_within", "the time for the answer to topology; 0s: what init has left of its 10s"}});
+       {"topology_within", "the time for the answer to topology; 0s: what init has left of its 10s"},
+       {"own_files",
+        "what a node writes to files is seen by nobody else, and is gone after a crash; false: all share the machine's"}});
   spec.costs(kCosts).watches_all();
   spec.conformance(kKeepsRunning, "no node exits, loops, or floods its output or the network");
   spec.conformance(kSpeaksTheProtocol, "each line on stdout is a message, and each answer has the form of its workload");

@@ -236,7 +236,7 @@ Traced::Next Traced::on_open(Thread& t) {
   }
   if (std::find(changing.begin(), changing.end(), path) != changing.end())
     remark("reads " + path + ", which does not follow the seed");
-  if (writes && !path.starts_with("/dev/") && !path.starts_with("/proc/"))
+  if (writes && !files_ && !path.starts_with("/dev/") && !path.starts_with("/proc/"))
     remark("opens " + path + " for writing. Files are not simulated: all nodes share them, and they outlive crashes and runs");
   return Next::go;
 }

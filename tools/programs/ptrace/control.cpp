@@ -92,7 +92,8 @@ Thread& Traced::add_thread(pid_t tid, Process* process, const Process* parent) {
                                                .parent = parent == nullptr ? 1 : parent->id,
                                                .group = parent == nullptr ? id : parent->group,
                                                .handle = std::move(handle),
-                                               .root = parent == nullptr ? id : parent->root});
+                                               .root = parent == nullptr ? id : parent->root,
+                                               .own_folder = parent == nullptr ? "" : parent->own_folder});
   }
   return threads_.emplace_back(Thread{.tid = tid, .id = id, .process = process});
 }

@@ -17,10 +17,12 @@ namespace sim::guest {
 
 class Filter {
  public:
-  Filter() {
+  Filter() : Filter(SECCOMP_RET_TRACE) {}
+  /// `foreign` is the verdict on calls of 32 bits.
+  explicit Filter(std::uint32_t foreign) {
     load(offsetof(seccomp_data, arch));
     code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, 1, 0, AUDIT_ARCH_X86_64});
-    give(SECCOMP_RET_TRACE);
+    give(foreign);
     load(offsetof(seccomp_data, nr));
   }
   void stop_at(long call) {
@@ -45,6 +47,11 @@ class Filter {
   void let_pass(long call) {
     code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 1, static_cast<std::uint32_t>(call)});
     give(SECCOMP_RET_ALLOW);
+  }
+  /// The verdict on this call and on all with a higher number.
+  void give_from(std::uint32_t call, std::uint32_t verdict) {
+    code_.push_back({BPF_JMP | BPF_JGE | BPF_K, 0, 1, call});
+    give(verdict);
   }
   /// Stops only if that argument has one of these bits.
   void stop_at_flags(long call, std::size_t argument, std::uint32_t bits) {

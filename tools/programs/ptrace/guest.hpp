@@ -27,6 +27,8 @@ struct Command {
   bool diagnostics = true;               ///< false: runtimes are told not to wait for a debugger
   /// Starts another kind of guest, whose input and output are not lines of text. nullptr: start() does.
   std::unique_ptr<Guest> (*starter)(const Command& command, std::uint64_t seed) = nullptr;
+  /// What it writes to files stays with it and ends with it, and it reaches no other process (rulings.hpp). Only under ptrace.
+  bool own_files = false;
 };
 
 /// The clocks of its host, in nanoseconds since the run began.

@@ -96,6 +96,7 @@ bool names_random_device(const Thread& t) {
 }  // namespace
 
 std::string Traced::launch(const Command& command) {
+  if (command.own_files) files_.emplace([this](long id) { return real_id(id) != 0; });
   Filter filter;
   if (stops_at_all_calls()) {
     for (const long call : kUnseenCalls) filter.let_pass(call);
@@ -193,6 +194,7 @@ void Traced::prepare_image(Thread& t) {
   t.put(below_stack, unused);
   const long vdso = inject(t, SYS_mmap, {0, ClockPage::kBytes, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED, file, 0});
   inject(t, SYS_close, {file});
+  if (files_ && !std::exchange(is_isolated_, true)) add_isolating_filter(t);
   if (inject(t, SYS_arch_prctl, {ARCH_SET_CPUID, 0}) != 0 && names_random_device(t))
     remark("uses std::random_device, and this processor cannot hide its own random numbers: use getrandom() or /dev/urandom");
   ptrace(PTRACE_POKETEXT, t.tid, t.regs.rip, original);

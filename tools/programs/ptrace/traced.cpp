@@ -106,6 +106,7 @@ Step Traced::step(Moment now, std::string_view input) {
   if (!end_.empty()) {
     err_lines_.close(step_.log);
     kill_all();
+    files_.reset();
   } else if (wake_ != kNever) {
     step_.wake = wake_;
   }
@@ -206,14 +207,25 @@ Traced::Next Traced::end_wait(Thread& t) {
 void Traced::run(Thread& t) {
   Next next = t.wait ? end_wait(t) : Next::first;
   for (int slice = kSlice; end_.empty() && !t.dead && (next == Next::first || (next == Next::go && slice > 0)); --slice) {
-    const int status = resume(t, t.result ? PTRACE_SYSCALL : PTRACE_CONT);
+    const int status = run_to_stop(t);
     if (t.dead) return;
-    t.load_registers();
     next = stopped(t, status);
     if (++stops_ > kMostStops) {
       const bool floods = lines_ + step_.out.size() + step_.log.size() > kMostStops / 8;
       end(std::string(floods ? "floods its output" : "loops") + ": it made 200,000 system calls without waiting for input or time");
     }
+  }
+}
+
+// A stop that only own files need takes no time and ends no slice. So a program that writes no file has the same run without them.
+int Traced::run_to_stop(Thread& t) {
+  while (true) {  // look_at_running_thread() ends a loop of such calls
+    const int status = resume(t, t.result ? PTRACE_SYSCALL : PTRACE_CONT);
+    if (t.dead) return status;
+    t.load_registers();
+    if (!stops_only_for_isolation(t, status)) return status;
+    isolate(t);
+    if (t.dead) return status;
   }
 }
 
@@ -263,8 +275,9 @@ Traced::Next Traced::handle_call(Thread& t) {
     end("is a program of 32 bits, which cannot be simulated", true);
     return Next::other;
   }
+  if (call != all.end() && call->handle != &Traced::on_clock) clock_->readings = 0;
+  if (files_ && isolate(t)) return Next::go;
   if (call == all.end()) return Next::go;
-  if (call->handle != &Traced::on_clock) clock_->readings = 0;
   return (this->*call->handle)(t);
 }
 

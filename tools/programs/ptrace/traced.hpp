@@ -20,6 +20,7 @@
 #include "sim/core/random.hpp"
 #include "tools/programs/ptrace/clock_page.hpp"
 #include "tools/programs/ptrace/one_core.hpp"
+#include "tools/programs/ptrace/own_files.hpp"
 #include "tools/programs/ptrace/tracee.hpp"
 
 struct sock_fprog;
@@ -75,6 +76,7 @@ class Traced : public Guest {
   bool can_continue(Thread& t);
   Next end_wait(Thread& t);
   void run(Thread& t);
+  int run_to_stop(Thread& t);
   Next stopped(Thread& t, int status);
   bool preempt(Thread& t);
   virtual Next handle_call(Thread& t);
@@ -106,6 +108,12 @@ class Traced : public Guest {
   void set_auxiliary_vector(Thread& t, long vdso);
   bool emulate_instruction(Thread& t);
   void weigh_start(const Process& node);
+
+  // isolation.cpp: only with Command::own_files
+  void add_isolating_filter(Thread& t);
+  bool stops_only_for_isolation(const Thread& t, int status) const;
+  /// Whether it has dealt with the thread's call.
+  bool isolate(Thread& t);
 
   // calls_files.cpp
   static std::span<const Call> calls();
@@ -166,6 +174,8 @@ class Traced : public Guest {
   std::array<ino_t, 3> inodes_{};  // of the three pipes
   Lines out_lines_;
   Lines err_lines_;
+  std::optional<OwnFiles> files_;
+  bool is_isolated_ = false;  // the first process has the filter for them
 
   // The first process; all others stay in its process group. For process 1 it is 1, and -1 means all its processes.
   pid_t group_ = 0;

@@ -41,6 +41,7 @@ struct Process {
   bool reaped = false;          ///< by its parent
   std::int64_t cpu_before = 0;  ///< its processor time before it executed its program
   long root = 0;                ///< the id of its first ancestor, which the tracer has started
+  std::string own_folder{};     ///< its current folder, if that is one of OwnFiles, which the kernel does not know
 
   /// The same open file in this process.
   Fd copy_of(long fd) const;
