@@ -10,7 +10,7 @@ root=${FAULTLINE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
 has told '   18   0.1650s  cleo  from anna: RequestVote term 1'
 ! grep -E '^.{81}' told || fail "a line has more than 80 columns"
 
-# A lab shortens its stories to 20 lines. Here the violation needs more.
+# `lab grade` shortens its stories to 20 lines. Here the violation needs more.
 mkdir labs
 cp -R "$root/tests/labs/own/echo" labs
 sed -i 's/"seeds": 40/"seeds": 1/; s/"seeds": 20/"seeds": 2000/' labs/echo/lab.json
@@ -19,19 +19,21 @@ expect 0 Echo start echo --labs labs
 shortened() {
   sed 's/.*"scenario":\({.*}\)}$/\1/' "$1" | tee labs/echo/vote.json >echo/vote.json
   (cd echo && expect 1 'A short run' check --labs ../labs)
+  expect 0 echo grade echo --labs labs --junit marks.xml
+  sed 's/.*<failure [^>]*>//' marks.xml >graded
   "$SIMULATE" export echo/failures/2.json --to story | grep -E '^ *[0-9]+ +[0-9.]+s ' >whole
-  grep -E '^ *[0-9]+ +[0-9.]+s ' echo/out >short
-  [ "$(wc -l <short)" -gt 20 ] || fail "the story has not grown: $(cat echo/out)"
-  [ "$(wc -l <short)" -lt "$(wc -l <whole)" ] || fail "nothing is folded: $(cat echo/out)"
+  grep -E '^ *[0-9]+ +[0-9.]+s ' graded >short
+  [ "$(wc -l <short)" -gt 20 ] || fail "the story has not grown: $(cat graded)"
+  [ "$(wc -l <short)" -lt "$(wc -l <whole)" ] || fail "nothing is folded: $(cat graded)"
   "$SIMULATE" replay echo/failures/2.json --follow violation --hops 100 | awk '/^ +[0-9]+ +[0-9.]+s / && $2 != "0.000000s" { print $1 }' >causes
   [ -s causes ] || fail "the violation has no causes"
   while read -r event; do
     grep -q "^ *$event .*\(from \|begins\)" whole || continue
-    grep -q "^ *$event " short || fail "event $event leads to the violation, and is folded: $(cat echo/out)"
+    grep -q "^ *$event " short || fail "event $event leads to the violation, and is folded: $(cat graded)"
   done <causes
 }
 shortened "$root/labs/two-leaders/3-run.json"
-has echo/out 'more: start-up'
+has graded 'more: start-up'
 
 cat >links.json <<'END'
 {"name": "links", "systems": [{"protocol": "raft", "nodes": 3}], "duration": "4s", "faults": [

@@ -12,6 +12,8 @@ key=${2:-a key}
 here=$(cd "$(dirname "$0")" && pwd)
 root=${FAULTLINE_SOURCE_DIR:-$(cd "$here/../.." && pwd)}
 simulate=${SIMULATE:-$root/build/release/bin/simulate}
+# shellcheck source=tests/labs/screen.sh
+. "$here/screen.sh"
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 cd "$scratch"
@@ -33,6 +35,14 @@ for run in "$root/labs/$lab"/*-run.json; do
     ! grep -q -e "$bug" seen "$given" given-out/lesson.md || { echo "$look: it names the bug, $bug" && exit 1; }
   done
 done
+
+# The first failure fits a screen. With a ccache, `grade` below need not compile this program again.
+if command -v ccache >/dev/null || ! grep -q '"kind": "build"' "$root/labs/$lab/lab.json"; then
+  cp -R given-out checked
+  (cd checked && "$simulate" lab check --labs "$root/labs") >screen || [ $? -eq 1 ]
+  sed -i 's/ --labs .*//' screen # a student needs no such option
+  fits_screen screen
+fi
 
 first=$(sed -n 's/.*"edit": \["\([^"]*\)".*/\1/p' "$root/labs/$lab/lab.json" | head -n 1)
 cp -R given-out solution

@@ -4,6 +4,8 @@
 set -eu
 # shellcheck source=tests/maelstrom/common.sh
 . "$FAULTLINE_SOURCE_DIR/tests/maelstrom/common.sh"
+# shellcheck source=tests/labs/screen.sh
+. "$FAULTLINE_SOURCE_DIR/tests/labs/screen.sh"
 lab=$1 language=$2 stage=$3
 if [ "$language" = go ]; then needs go; else needs python3; fi
 needs_ptrace
@@ -24,6 +26,7 @@ sed -i -E -e 's/if (.*; )?[^ ].*(:| \{)( +(#|\/\/) repairs)$/if \1 0 > 1\2/' -e 
 cd given-out
 exits 1 "$SIMULATE" lab check
 says out 'not yet'
+fits_screen ../out
 if [ "$language" != any ]; then
   says out 'build/lab view failures/1.json'
   exits 1 build/lab replay failures/1.json

@@ -62,7 +62,19 @@ struct StoryLine {
   bool start_up = false;
   EventId event{};
   Time at{};
+  std::string content{};  ///< of a message or a timer: the same for all that say the same between the same nodes
+  bool mute = false;      ///< it tells only that a program's own time has come
 };
+
+/// The fields of a message without the numbers that Maelstrom's protocol gives to each one.
+std::string without_message_ids(const Value& fields) {
+  if (fields.map() == nullptr) return fields.to_json();
+  Value::Map others;
+  for (const auto& [key, member] : *fields.map()) {
+    if (key != "msg_id" && key != "in_reply_to") others.emplace_back(key, member);
+  }
+  return Value(std::move(others)).to_json();
+}
 
 /// The lines of an operation.
 struct Spoken {
@@ -141,8 +153,12 @@ class Teller final : public Sink {
     Untold untold{.line = lines_.size() - 1, .column = column, .type = std::string(record.what->name()), .json = {}};
     record.what->json(untold.json);
     name_nodes(untold.json, run_->world().directory().node_names);
-    if (const auto fields = parse_json(untold.json)) payloads_.see(untold.type, *fields);
-    if (record.kind == RecordKind::timer) lines_.back().what = fmt::format("{} {} {}", name(record.node), untold.type, untold.json);
+    const auto fields = parse_json(untold.json);
+    if (fields) payloads_.see(untold.type, *fields);
+    StoryLine& line = lines_.back();
+    if (line.timer) line.what = fmt::format("{} {} {}", name(record.node), untold.type, untold.json);
+    line.content = line.what + (fields ? without_message_ids(*fields) : untold.json);
+    line.mute = line.timer && untold.type == "Wake" && untold.json == "{}";
     untold_.push_back(std::move(untold));
   }
 
@@ -299,18 +315,52 @@ class Ranking {
   /// Whether the violation depends on this line.
   bool leads_to_it(std::size_t line) const { return ranks_[line] <= kNeeded; }
 
-  /// The best lines. Of lines with equal ranks, the newest of each kind comes first, then the second newest of each kind, and so
-  /// on. Timers that fire again and again come last.
+  /// The best lines, as many as the violation needs and `most` allows.
   std::vector<bool> best(std::size_t most) const {
-    constexpr std::size_t often = 3;
-    struct Rank {
-      std::size_t rank;
-      bool dull;
-      std::size_t newer;    // number of newer lines of the same kind
-      std::size_t strange;  // number of named nodes that have nothing to do with it
-      std::size_t from_end;
-      auto operator<=>(const Rank&) const = default;
-    };
+    const std::vector<Rank> all = ranked();
+    std::vector<bool> out(lines_.size(), false);
+    const std::size_t shown = std::min(room(most), all.size());
+    for (std::size_t i = 0; i < shown; ++i) out[lines_.size() - all[i].from_end] = true;
+    return out;
+  }
+
+  /// The numbers of the lines, in the order in which they deserve a place where there are only a few. There, faults must not crowd
+  /// out all that happened, and what is said again and again is worth least, even if the violation depends on it.
+  std::vector<std::size_t> by_worth() const {
+    constexpr std::size_t most_faults = 3;
+    std::map<std::string_view, std::size_t> times;
+    for (const StoryLine& line : lines_) ++times[line.content];
+    std::vector<Rank> all = ranked();
+    std::size_t faults = 0;
+    for (Rank& it : all) {
+      const StoryLine& line = lines_[lines_.size() - it.from_end];
+      if (it.rank == kFault) ++faults;
+      if (it.rank == kFault && faults > most_faults) it.rank = kSeen;
+      const bool heartbeat = line.routine && times[line.content] > kOften && line.event != violation_.event;
+      if (heartbeat) it.rank = kHeartbeat;
+    }
+    std::sort(all.begin(), all.end());
+    std::vector<std::size_t> out;
+    for (const Rank& it : all) {
+      const std::size_t line = lines_.size() - it.from_end;
+      if (!lines_[line].mute) out.push_back(line);
+    }
+    return out;
+  }
+
+ private:
+  struct Rank {
+    std::size_t rank;
+    bool dull;
+    std::size_t newer;    // number of newer lines of the same kind
+    std::size_t strange;  // number of named nodes that have nothing to do with it
+    std::size_t from_end;
+    auto operator<=>(const Rank&) const = default;
+  };
+
+  /// All lines but the start-up, the best first. Of lines with equal ranks, the newest of each kind comes first, then the second
+  /// newest of each kind, and so on. Timers that fire again and again come last.
+  std::vector<Rank> ranked() const {
     std::map<std::string_view, std::size_t> times;
     for (const StoryLine& line : lines_) ++times[line.what];
     std::map<std::string_view, std::size_t> seen;
@@ -322,17 +372,15 @@ class Ranking {
       const auto known = static_cast<std::size_t>(std::count_if(about_.begin(), about_.end(), concerned));
       const std::size_t newer = seen[line.what]++;
       const bool by_kind = ranks_[i] >= kNeeded;
-      const bool dull = by_kind && line.timer && times[line.what] > often;
+      const bool dull = by_kind && line.timer && times[line.what] > kOften;
       all.push_back({ranks_[i], dull, by_kind ? newer : 0, by_kind ? about_.size() - known : 0, lines_.size() - i});
     }
     std::sort(all.begin(), all.end());
-    std::vector<bool> out(lines_.size(), false);
-    const std::size_t shown = std::min(room(most), all.size());
-    for (std::size_t i = 0; i < shown; ++i) out[lines_.size() - all[i].from_end] = true;
-    return out;
+    return all;
   }
 
- private:
+  static constexpr std::size_t kOften = 3;
+
   static constexpr std::size_t kNamed = 0;  // the violation, a kept event, or the begin or the end of an operation that it names
   static constexpr std::size_t kFault = 1;  // or the new role of a node
   static constexpr std::size_t kWay = 2;    // between the begin and the end of such an operation
@@ -341,6 +389,7 @@ class Ranking {
   static constexpr std::size_t kIdle = 5;  // see Bearing. Only the newest of each kind
   static constexpr std::size_t kOther = 6;
   static constexpr std::size_t kStartUp = 7;
+  static constexpr std::size_t kHeartbeat = 8;  // only in by_worth()
 
   std::size_t room(std::size_t most) const {
     const auto wanted =
@@ -404,9 +453,9 @@ class Both final : public Sink {
   Sink* b_;
 };
 
-}  // namespace
-
-std::string story_text(Run& run, std::size_t most, std::size_t columns, const std::vector<EventId>& kept) {
+/// Runs to the end, and returns what `use` makes of the lines and their ranking. That is nullptr if there is no violation.
+template <class Use>
+auto with_story(Run& run, std::size_t columns, const std::vector<EventId>& kept, const Use& use) {
   Teller teller(run, columns);
   Causality causality(run.world());
   Dependence dependence;
@@ -422,11 +471,46 @@ std::string story_text(Run& run, std::size_t most, std::size_t columns, const st
   if (report.violation() != nullptr) decisive.push_back(report.violation()->event);
   teller.tell_payloads(report.violation() == nullptr ? "" : report.violation()->message, decisive);
   std::vector<StoryLine>& lines = teller.lines();
-  if (report.violation() == nullptr) return shown_lines(lines, chosen(lines, most), nullptr);
+  if (report.violation() == nullptr) return use(lines, nullptr);
   Ranking ranking(lines, causality, *report.violation(), kept);
   ranking.find_named(teller.operations());
   ranking.weigh(dependence, run.world().directory().node_names);
-  return shown_lines(lines, lines.size() <= most ? std::vector<bool>(lines.size(), true) : ranking.best(most), &ranking);
+  return use(lines, &ranking);
+}
+
+/// The same text, with no row of more than `columns`.
+std::string rows_cut_to(std::string_view text, std::size_t columns) {
+  std::string out;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find('\n'), text.size());
+    out += cut_to(std::string(text.substr(0, end)), columns) + "\n";
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string story_text(Run& run, std::size_t most, std::size_t columns, const std::vector<EventId>& kept) {
+  return with_story(run, columns, kept, [&](const std::vector<StoryLine>& lines, const Ranking* ranking) {
+    if (ranking == nullptr) return shown_lines(lines, chosen(lines, most), nullptr);
+    return shown_lines(lines, lines.size() <= most ? std::vector<bool>(lines.size(), true) : ranking->best(most), ranking);
+  });
+}
+
+StoryExcerpts story_excerpts(Run& run, std::size_t most, std::size_t columns) {
+  return with_story(run, columns, {}, [&](const std::vector<StoryLine>& lines, const Ranking* ranking) {
+    StoryExcerpts out{.texts = {}, .lines = lines.size()};
+    if (ranking == nullptr) return out;
+    std::set<std::size_t> shown;
+    for (const std::size_t next : ranking->by_worth()) {
+      if (shown.size() == most) break;
+      shown.insert(next);
+      std::string& text = out.texts.emplace_back();
+      for (const std::size_t line : shown) text += rows_cut_to(lines[line].text, columns);
+    }
+    return out;
+  });
 }
 
 std::string story_line(EventId event, Time at, const std::string& node, const std::string& words) {

@@ -16,6 +16,15 @@ namespace sim::cli {
 /// lines that explain it best stay: `kept` and the operations that the violation names, then faults, then the newest of each kind.
 std::string story_text(Run& run, std::size_t most, std::size_t columns = 80, const std::vector<EventId>& kept = {});
 
+/// A story for a place that has room for only a few of its lines.
+struct StoryExcerpts {
+  std::vector<std::string> texts;  ///< the best line, the best two lines, and so on; each in the order of the run
+  std::size_t lines = 0;           ///< of the whole story
+};
+/// Runs to the end, as story_text does. No excerpt has more than `most` lines, or a line of more than `columns`. The violation and
+/// the operations that it names come first, then the newest faults, then what it depends on. Heartbeats come last.
+StoryExcerpts story_excerpts(Run& run, std::size_t most, std::size_t columns);
+
 /// One line of a story: "   18   0.1650s  cleo  from anna: RequestVote term 1".
 std::string story_line(EventId event, Time at, const std::string& node, const std::string& words);
 /// The line that stands for `hidden` others. `about` says more about them.

@@ -1,12 +1,9 @@
 // simulate lab check.
 #include <fmt/format.h>
 
-#include <algorithm>
-
-#include "sim/core/words.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
-#include "tools/host/report/words.hpp"
+#include "tools/lab/failure_screen.hpp"
 #include "tools/lab/here.hpp"
 #include "tools/lab/language.hpp"
 #include "tools/lab/program.hpp"
@@ -17,36 +14,6 @@ namespace sim::cli::lab {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::string failure_text(const Here& here, std::size_t number, const Verdict& verdict, const std::string& kept) {
-  const Failure& failure = verdict.failure;
-  std::string where = failure.node.empty() ? "" : "at " + failure.node;
-  if (!failure.at.empty()) where += (where.empty() ? "at " : ", ") + failure.at;
-  std::string out =
-      "\n" + labelled("expected", failure.promise) + labelled("but", failure.happened + (where.empty() ? "" : " (" + where + ")"));
-  if (!failure.story.empty()) out += "\n     A short run with this mistake:\n\n" + failure.story + "\n";
-  const std::string program = here.lab.kind == Kind::build ? "build/lab" : "simulate";
-  if (failure.kept && failure.crashed) {
-    out += suggested("repeat", fmt::format("{} replay {}", program, kept));
-  } else if (failure.kept) {
-    out += suggested("look", fmt::format("{} view {} --at violation", program, kept));
-    // If something never happens, no event leads to it. Then the state of the nodes says more.
-    const std::string why = failure.missing ? "replay {} --until violation" : "replay {} --follow violation";
-    out += suggested("why", program + " " + fmt::format(fmt::runtime(why), kept));
-  }
-  if (failure.seed != 0)
-    out += suggested(failure.kept ? "long run" : "repeat",
-                     fmt::format("{} run {} --seed {}", program, shell_path(failure.file), failure.seed));
-  const std::size_t about = here.lab.stage_of(failure.claim, number);
-  const FullStage& stage = here.lab.stages[about];
-  const std::string older =
-      about == number ? "" : fmt::format("This mistake belongs to stage {}, \"{}\". ", about + 1, stage.title);
-  out += labelled("task", older + stage.task);
-  const auto shown = std::count(here.progress.hints.begin(), here.progress.hints.end(), stage.name);
-  if (static_cast<std::size_t>(shown) < stage.hints.size())
-    out += suggested("stuck?", fmt::format("simulate lab hint {}{}", about + 1, here.options));
-  return out;
-}
 
 /// Builds the student's program, if the lab has one. False: it cannot be built (reported).
 bool prepare(const Here& here) {
@@ -90,6 +57,7 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
   const bool builds = here->lab.kind == Kind::build;
   const Work work{here->lab, here->folder, builds ? program_in(here->folder).string() : own_program(), registry};
   print(bold(here->lab.title) + "\n\n");
+  std::size_t solved_rows = 0;
   bool solved = true;
   bool saved = true;
   for (std::size_t i = 0; i <= last && solved; ++i) {
@@ -97,10 +65,7 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
     const std::string keep = fmt::format("failures/{}.json", i + 1);
     std::error_code none;
     fs::remove(here->folder / keep, none);  // a run of an older program
-    const Verdict verdict = [&] {
-      const Waiting waiting("testing: " + stage.title);
-      return try_stage(work, stage, "", true, keep, {});
-    }();
+    const Verdict verdict = check_stage(work, stage, keep);
     solved = verdict.solved;
     here->progress.solve(stage.name, solved);
     saved = saved && here->save();  // at once, because Ctrl-C may come in the next stage
@@ -110,7 +75,10 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
                      : verdict.runs == 0
                          ? green("solved")
                          : green(fmt::format("solved: {} run{}", grouped(verdict.runs), verdict.runs == 1 ? "" : "s"))));
-    print(solved ? caveats_text(verdict.caveats) : failure_text(*here, i, verdict, keep));
+    const std::string details =
+        solved ? caveats_text(verdict.caveats) : failure_screen(*here, i, verdict.failure, keep, solved_rows);
+    print(details);
+    solved_rows += 1 + screen_rows(details);
   }
   if (solved && last + 1 >= here->lab.required().size())
     print(fmt::format("\nThis lab is solved. Now you can {}.\n", here->lab.teaches));

@@ -1,6 +1,7 @@
 #include "tools/lab/judge.hpp"
 
 #include <fmt/format.h>
+#include <sys/resource.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -19,7 +20,9 @@
 #include "tools/host/files/crash_report.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
+#include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/screen.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/lab/commands.hpp"
 #include "tools/lab/static_watch.hpp"
@@ -32,6 +35,8 @@ constexpr std::uint64_t kEvents = 4'000'000;  // most events of one run
 constexpr std::uint64_t kStates = 4'000'000;  // most states of one search
 constexpr std::size_t kStoryLines = 20;
 constexpr std::size_t kStoryColumns = 100;
+constexpr std::size_t kExcerptLines = 12;  // more never fit a screen
+constexpr double kShrinkSeconds = 14;      // of processor time, if the nodes are programs
 constexpr const char* kRunsToItsEnd = "the program runs to its end";
 
 // ---- the question and the verdict as text -----------------------------------------------------------------------------
@@ -55,13 +60,19 @@ Value to_value(const Question& question, const std::string& token) {
   for (const Goal& goal : question.goals) goals.push_back(value_of(goal));
   Value::List statics;
   for (const Static& it : question.statics) statics.push_back(value_of(it));
-  return Value::Map{
-      {"token", token},          {"statics", std::move(statics)}, {"cases", std::move(cases)}, {"goals", std::move(goals)},
-      {"story", question.story}, {"keep", question.keep}};
+  return Value::Map{{"token", token},
+                    {"statics", std::move(statics)},
+                    {"cases", std::move(cases)},
+                    {"goals", std::move(goals)},
+                    {"story", question.story},
+                    {"keep", question.keep},
+                    {"excerpts", question.excerpts},
+                    {"some_seeds", question.some_seeds}};
 }
 
 Value to_value(const Verdict& verdict) {
   return verdict.caveats.added_to({{"solved", verdict.solved},
+                                   {"unreached", Value::List(verdict.unreached.begin(), verdict.unreached.end())},
                                    {"runs", count(verdict.runs)},
                                    {"states", count(verdict.states)},
                                    {"failure", value_of(verdict.failure)}});
@@ -76,6 +87,7 @@ Verdict verdict_from(std::string_view text) {
   out.solved = *value->find("solved")->boolean();
   out.runs = static_cast<std::uint64_t>(*runs->integer());
   if (const Value* states = value->find("states")) check::detail::read(out.states, *states);
+  if (const Value* unreached = value->find("unreached")) check::detail::read(out.unreached, *unreached);
   check::read_config(out.failure, *value->find("failure"), "");
   out.caveats = check::Caveats::from(*value);
   return out;
@@ -90,6 +102,8 @@ Question question_from(const Value& value) {
   Question out;
   out.keep = text_in(value, "keep");
   out.story = *value.find("story")->boolean();
+  if (const Value* excerpts = value.find("excerpts")) check::detail::read(out.excerpts, *excerpts);
+  if (const Value* some_seeds = value.find("some_seeds")) check::detail::read(out.some_seeds, *some_seeds);
   const Value* cases = value.find("cases");
   const Value* goals = value.find("goals");
   for (const Value& it : cases == nullptr ? Value::List() : *cases->list()) {
@@ -190,24 +204,65 @@ bool keep_run(const std::string& path, const std::string& bundle) {
 }
 
 /// Tells a failing run, and returns its violation.
-ClaimReport tell_run(Failure& failure, const ShrinkCase& it, const std::string& keep) {
+ClaimReport tell_run(Failure& failure, const ShrinkCase& it, const Question& question) {
   Run run(it.scenario, it.seed, {.decisions = it.decisions});
-  failure.story = story_text(run, kStoryLines, kStoryColumns);
+  if (question.excerpts) {
+    StoryExcerpts excerpts = story_excerpts(run, kExcerptLines, kScreenColumns);
+    failure.excerpts = std::move(excerpts.texts);
+    failure.story_lines = excerpts.lines;
+  } else {
+    failure.story = story_text(run, kStoryLines, kStoryColumns);
+  }
   const Report report = run.report();
   const ClaimReport& violation = *report.violation();
   failure.happened = violation.message;
   failure.node = violation.node;
   failure.at = to_text(violation.at);
   failure.missing = violation.kind == "eventually";
-  failure.kept = !keep.empty() && keep_run(keep, bundle_of(it.scenario, report, it.decisions));
+  failure.kept = !question.keep.empty() && keep_run(question.keep, bundle_of(it.scenario, report, it.decisions));
   return violation;
 }
 
+/// The processor time of this thread, and of the programs that have ended.
+double seconds_with_programs() {
+  rusage used{};
+  getrusage(RUSAGE_CHILDREN, &used);  // it fails only for wrong arguments
+  const auto seconds = [](const timeval& time) {
+    return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
+  };
+  return processor_seconds() + seconds(used.ru_utime) + seconds(used.ru_stime);
+}
+
+/// The budget of work gives the same short run everywhere, but it only guesses what a program costs. This stops a slower one.
+class ShrinkDeadline final : public ShrinkWatcher {
+ public:
+  bool go_on(std::string_view /*stage*/, const RunSize& /*best*/, std::uint64_t /*runs*/) override {
+    return seconds_with_programs() < until_;
+  }
+
+ private:
+  double until_ = seconds_with_programs() + kShrinkSeconds;
+};
+
 /// Tells the smallest run that fails in the same way.
-void add_story(Failure& failure, const Scenario& scenario, const Registry& registry, const std::string& keep) {
+void add_story(Failure& failure, const Scenario& scenario, const Registry& registry, const Question& question) {
   const std::uint64_t work = explore::is_dear(scenario) ? 12'000'000 : 4'000'000;
-  const auto shrunk = shrink({scenario, failure.seed, {}}, registry, {.seeds = 300, .work = work, .fair = true});
-  if (shrunk) tell_run(failure, shrunk->smallest, keep);
+  ShrinkDeadline deadline;
+  ShrinkWatcher* const watcher = first_allowed_program().empty() ? nullptr : &deadline;
+  const auto shrunk =
+      shrink({scenario, failure.seed, {}}, registry, {.seeds = 300, .work = work, .watcher = watcher, .fair = true});
+  if (shrunk) tell_run(failure, shrunk->smallest, question);
+}
+
+/// Tells the steps of a search that led to a crash. The last ones say most.
+void tell_steps(Failure& failure, const std::vector<std::string>& steps, const Question& question) {
+  std::string last;
+  for (std::size_t i = steps.size(); i-- > 0;) {
+    last.insert(0, fmt::format("{:>7}  {}\n", i + 1, steps[i]));
+    if (question.excerpts && failure.excerpts.size() < kExcerptLines) failure.excerpts.push_back(last);
+  }
+  failure.story_lines = steps.size();
+  if (!question.excerpts) failure.story = std::move(last);
 }
 
 class Judge {
@@ -241,19 +296,20 @@ class Judge {
     return verdict_;
   }
   Failure crash_in(const Scenario& scenario, const CrashedRun& crashed) const {
-    Failure out{.seed = crashed.run.world().seed(),
+    Failure out{.seed = seed_,
                 .promise = kRunsToItsEnd,
                 .happened = fmt::format("it crashed: {}; {}", crashed.text, crashed.place),
                 .crashed = true};
-    for (std::size_t i = 0; i < crashed.steps.size(); ++i) out.story += fmt::format("{:>7}  {}\n", i + 1, crashed.steps[i]);
+    tell_steps(out, crashed.steps, *question_);
     // A search has an order of its own, and the look for a short run changes the scenario.
-    const bool plain = crashed.run.options().decisions.empty() && crashed.run.scenario().source == scenario.source;
+    const bool plain = crashed.run.options().decisions.empty() && crashed.run.scenario().source == scenario.source &&
+                       crashed.run.world().seed() == seed_;
     if (!plain) out.kept = !question_->keep.empty() && keep_run(question_->keep, crashed.bundle());
-    if (!plain) out.seed = 0;
     return out;
   }
   void begin(const Case& it, std::uint64_t seed) {
     ++verdict_.runs;
+    seed_ = seed;
     Verdict here = verdict_;  // if the program crashes in this run, the parent knows where
     here.failure = {.file = it.file, .seed = seed};
     say(here);
@@ -269,16 +325,15 @@ class Judge {
       if (!failure) continue;
       failure->seed = seed;
       if (!it.about.empty()) failure->promise = it.about;
-      if (question_->story) add_story(*failure, scenario, *registry_, question_->keep);
+      if (question_->story) add_story(*failure, scenario, *registry_, *question_);
       return failure;
     }
     for (const std::string& name : scenario.required) {
       if (std::find(reached.begin(), reached.end(), name) != reached.end()) continue;
       ClaimReport claim;
       claim.name = name;
-      return Failure{.seed = it.seeds.front(),
-                     .promise = promise_of(scenario, claim),
-                     .happened = fmt::format("it did not happen in any of {} runs", it.seeds.size())};
+      if (!question_->some_seeds) return never_reached(it, promise_of(scenario, claim));
+      verdict_.unreached.push_back(name + "\n" + promise_of(scenario, claim));
     }
     return std::nullopt;
   }
@@ -313,7 +368,7 @@ class Judge {
     if (!searched->counterexample) return std::nullopt;
     const states::Counterexample& found = *searched->counterexample;
     Failure failure{.seed = 1, .claim = found.claim};
-    failure.promise = promise_of(scenario, tell_run(failure, {found.scenario, 1, found.decisions}, question_->keep));
+    failure.promise = promise_of(scenario, tell_run(failure, {found.scenario, 1, found.decisions}, *question_));
     return failure;
   }
 
@@ -336,6 +391,7 @@ class Judge {
   const Registry* registry_;
   StaticWatch watch_;
   Verdict verdict_;
+  std::uint64_t seed_ = 0;  // that is being run, or whose failure is being shrunk
 };
 
 /// The last lines of an output.
@@ -350,6 +406,13 @@ std::string last_lines(std::string text, std::size_t most) {
 
 Verdict wrong(const std::string& file, std::string promise, std::string happened) {
   return {.failure = {.file = file, .promise = std::move(promise), .happened = std::move(happened)}};
+}
+
+Failure never_reached(const Case& it, std::string promise) {
+  return {.file = it.file,
+          .seed = it.seeds.front(),
+          .promise = std::move(promise),
+          .happened = fmt::format("it did not happen in any of {} runs", it.seeds.size())};
 }
 
 Failure shared_state(const Static& variable) {

@@ -31,22 +31,26 @@ struct Question {
   std::vector<Static> statics{};  ///< none of them may change
   bool story = true;              ///< whether to look for the smallest failing run, which takes some seconds
   std::string keep{};             ///< file for it, as a bundle; empty: none
+  bool excerpts = false;          ///< tell that run in Failure::excerpts, in place of Failure::story
+  bool some_seeds = false;        ///< other seeds of the cases run elsewhere: a required claim that is not reached is no failure
 };
 
 /// The reason why a stage is not solved yet.
 struct Failure {
   std::string file{};  ///< the scenario
   std::uint64_t seed = 0;
-  std::string promise{};   ///< what should be true
-  std::string happened{};  ///< what is true instead
-  std::string claim{};     ///< the claim that is violated; empty: none
-  std::string node{};      ///< where; empty: not at a single node
-  std::string at{};        ///< when; empty: at no single time
-  std::string story{};     ///< the smallest run that shows it, in about 20 lines; empty: there is none
-  bool kept = false;       ///< whether that run was kept in a file
-  bool missing = false;    ///< something that should happen has not happened
-  bool crashed = false;    ///< the program has crashed. If a run was kept, only that one repeats it
-  SIM_DESCRIBE(Failure, file, seed, promise, happened, claim, node, at, story, kept, missing, crashed)
+  std::string promise{};                ///< what should be true
+  std::string happened{};               ///< what is true instead
+  std::string claim{};                  ///< the claim that is violated; empty: none
+  std::string node{};                   ///< where; empty: not at a single node
+  std::string at{};                     ///< when; empty: at no single time
+  std::string story{};                  ///< the smallest run that shows it, in about 20 lines; empty: there is none
+  bool kept = false;                    ///< whether that run was kept in a file
+  bool missing = false;                 ///< something that should happen has not happened
+  bool crashed = false;                 ///< the program has crashed. If a run was kept, only that one repeats it
+  std::vector<std::string> excerpts{};  ///< the best line of the story, its best two lines, and so on
+  std::uint64_t story_lines = 0;        ///< the number of lines that they are chosen from
+  SIM_DESCRIBE(Failure, file, seed, promise, happened, claim, node, at, story, kept, missing, crashed, excerpts, story_lines)
 };
 
 struct Verdict {
@@ -55,10 +59,14 @@ struct Verdict {
   Failure failure;           ///< if it is not solved
   std::uint64_t states = 0;  ///< that searches have seen
   check::Caveats caveats{};  ///< what these could not follow, such as a clock
+  std::vector<std::string>
+      unreached{};  ///< with Question::some_seeds: the required claims that are not reached, as "NAME\nPROMISE"
 };
 
 /// A stage is not solved.
 Verdict wrong(const std::string& file, std::string promise, std::string happened);
+/// No seed of a case has reached the required claim with that promise.
+Failure never_reached(const Case& it, std::string promise);
 /// Nodes have state outside of their structs, in this variable.
 Failure shared_state(const Static& variable);
 

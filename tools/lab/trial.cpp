@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 
 #include "sim/core/random.hpp"
 #include "sim/scenario/json.hpp"
@@ -10,6 +11,7 @@
 #include "tools/host/os/terminal.hpp"
 #include "tools/lab/hunt.hpp"
 #include "tools/lab/language.hpp"
+#include "tools/lab/seed_by_seed.hpp"
 
 namespace sim::cli::lab {
 
@@ -73,22 +75,11 @@ Result<Value> document_of(const Result<std::string>& text) {
   return parse_json(hide_mutants(*text));
 }
 
-}  // namespace
-
-std::vector<std::uint64_t> seeds_of(const Lab& lab, const FullStage& stage, const Trial& trial, const std::string& key) {
-  std::vector<std::uint64_t> out;
-  for (std::uint64_t i = 1; i <= trial.seeds; ++i) out.push_back(i);
-  if (key.empty()) return out;
-  Digest purpose;
-  for (const std::string& part : {key, lab.name(), stage.name, trial.scenario}) purpose.add(std::string_view(part));
-  for (std::uint64_t i = 1; i <= trial.seeds; ++i) out.push_back(Rng::derive(purpose.value(), i, 0) >> (64 - kSeedBits));
-  return out;
-}
-
-Verdict try_stage(const Work& work, const FullStage& stage, const std::string& key, bool story, const std::string& keep,
-                  const Limits& limits) {
+/// Completes `question` with the trials of the stage, and has `judge` answer it.
+Verdict judged(const Work& work, const FullStage& stage, const std::string& key, Question question,
+               const std::function<Verdict(const Question&)>& judge) {
   if (!stage.run.empty()) return try_stored_answer(work.lab, stage, work.folder, work.registry);
-  Question question{.cases = {}, .goals = stage.goals, .story = story, .keep = keep};
+  question.goals = stage.goals;
   if (work.lab.kind == Kind::build && !work.lab.language) {
     auto statics = statics_of(work.lab, work.folder);
     if (!statics)
@@ -115,13 +106,45 @@ Verdict try_stage(const Work& work, const FullStage& stage, const std::string& k
     }
     question.cases.push_back({trial.scenario, *present, seeds_of(work.lab, stage, trial, key), trial.fails, trial.about});
   }
-  Verdict out = ask(work.program, work.folder.string(), question, work.lab.language ? with_room_for_runtimes(limits) : limits);
+  Verdict out = judge(question);
   if (!out.solved || stage.accepts.empty()) return out;
   const std::string other = other_value(question.cases.front().document, may_change.front(), stage.accepts);
   if (other.empty()) return out;
   out.solved = false;
   out.failure = {.file = question.cases.front().file, .promise = "the value is the one that the task asks for", .happened = other};
   return out;
+}
+
+}  // namespace
+
+std::vector<std::uint64_t> seeds_of(const Lab& lab, const FullStage& stage, const Trial& trial, const std::string& key) {
+  std::vector<std::uint64_t> out;
+  for (std::uint64_t i = 1; i <= trial.seeds; ++i) out.push_back(i);
+  if (key.empty()) return out;
+  Digest purpose;
+  for (const std::string& part : {key, lab.name(), stage.name, trial.scenario}) purpose.add(std::string_view(part));
+  for (std::uint64_t i = 1; i <= trial.seeds; ++i) out.push_back(Rng::derive(purpose.value(), i, 0) >> (64 - kSeedBits));
+  return out;
+}
+
+Verdict try_stage(const Work& work, const FullStage& stage, const std::string& key, bool story, const std::string& keep,
+                  const Limits& limits) {
+  return judged(work, stage, key, {.cases = {}, .goals = {}, .story = story, .keep = keep}, [&](const Question& question) {
+    return ask(work.program, work.folder.string(), question, work.lab.language ? with_room_for_runtimes(limits) : limits);
+  });
+}
+
+Verdict check_stage(const Work& work, const FullStage& stage, const std::string& keep) {
+  const Question wanted{.cases = {}, .goals = {}, .keep = keep, .excerpts = true};
+  const std::string task = "testing: " + stage.title;
+  if (work.lab.language) {
+    return judged(work, stage, "", wanted, [&](const Question& question) {
+      return ask_seed_by_seed(work.program, work.folder.string(), question, with_room_for_runtimes({}), task);
+    });
+  }
+  const Waiting waiting(task);
+  return judged(work, stage, "", wanted,
+                [&](const Question& question) { return ask(work.program, work.folder.string(), question, {}); });
 }
 
 }  // namespace sim::cli::lab

@@ -24,4 +24,8 @@ std::vector<std::uint64_t> seeds_of(const Lab& lab, const FullStage& stage, cons
 Verdict try_stage(const Work& work, const FullStage& stage, const std::string& key, bool story, const std::string& keep,
                   const Limits& limits);
 
+/// The same for a student who waits for it: with the fixed seeds, the progress on the terminal, and Failure::excerpts in place of
+/// a story. If the nodes are programs, it uses all processors.
+Verdict check_stage(const Work& work, const FullStage& stage, const std::string& keep);
+
 }  // namespace sim::cli::lab
