@@ -61,6 +61,15 @@ class Filter {
     give(SECCOMP_RET_ALLOW);
     give(SECCOMP_RET_TRACE);
   }
+  /// Stops unless the bits `mask` of that argument have this value.
+  void stop_unless(long call, std::size_t argument, std::uint32_t mask, std::uint32_t value) {
+    code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 5, static_cast<std::uint32_t>(call)});
+    load(offsetof(seccomp_data, args) + argument * sizeof(std::uint64_t));
+    code_.push_back({BPF_ALU | BPF_AND | BPF_K, 0, 0, mask});
+    code_.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 1, value});
+    give(SECCOMP_RET_ALLOW);
+    give(SECCOMP_RET_TRACE);
+  }
   /// `others` is the verdict on all calls that were not named.
   sock_fprog finish(std::uint32_t others) {
     give(others);

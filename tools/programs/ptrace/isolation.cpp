@@ -1,6 +1,7 @@
 // Stops a guest that has its own files at the calls that need a ruling (rulings.hpp), and carries the rulings out.
 #ifdef __x86_64__
 
+#include <sys/ioctl.h>
 #include <sys/syscall.h>
 
 #include <algorithm>
@@ -41,6 +42,8 @@ void Traced::add_isolating_filter(Thread& t) {
   constexpr std::uint32_t absent = SECCOMP_RET_ERRNO | ENOSYS;
   Filter filter(absent);
   filter.give_from(kFirstUnknownCall, absent);
+  // Runtimes ask of each file whether it is a terminal. Such requests need no ruling.
+  filter.stop_unless(SYS_ioctl, 1, _IOC_TYPEMASK << _IOC_TYPESHIFT, 'T' << _IOC_TYPESHIFT);
   for (const long call : path_calls()) filter.stop_at(call);
   for (const long call : channel_calls()) filter.stop_at(call);
   sock_fprog program = filter.finish(SECCOMP_RET_ALLOW);

@@ -198,7 +198,8 @@ int OwnFiles::copy_from_machine(Place& place, bool with_content) {
     if (!original) return errno;
   }
   const std::string target = place.target;
-  if (const int error = create(place, info.st_mode, info.st_mtime * kSecond); error != 0) return error;
+  const std::int64_t modified = std::clamp<std::int64_t>(info.st_mtime, 0, kNever / kSecond) * kSecond;
+  if (const int error = create(place, info.st_mode, modified); error != 0) return error;
   place.own->target = target;
   while (original) {
     const ssize_t copied = sendfile(place.own->content.get(), original.get(), nullptr, kLargestCopy);

@@ -332,7 +332,7 @@ class PathCall {
     return Ruling::failure(place.error, place.hidden ? "looked for other processes in /proc, but a node sees only its own" : "");
   }
 
-  Ruling refusal() const {
+  static Ruling refusal() {
     return Ruling::failure(EPERM, "tried to change a device, a folder, an owner or an open file of the machine, which was refused");
   }
 
@@ -365,7 +365,7 @@ class PathCall {
   std::int64_t asked_time(std::int64_t unchanged) const {
     const long times = rest(0);
     if (times == 0) return now_;
-    constexpr std::int64_t latest = kNever / kSecond - kSecond;
+    constexpr std::int64_t latest = kNever / kSecond;
     if (t_.call() == SYS_utime) return std::clamp<std::int64_t>(t_.get<std::array<long, 2>>(times)[1], 0, latest) * kSecond;
     const long second = times + long{sizeof(timespec)};
     if (t_.call() != SYS_utimensat) return t_.span(second, kMicrosecond);
