@@ -123,6 +123,7 @@ channels = {
     "maybe-keyring": (nothing, lambda: checked(libc.syscall(248, b"user", b"news", b"1", 1, -2))),
     "maybe-flags": (lambda: fcntl.ioctl(reader("xattr"), SET_FLAGS, struct.pack("i", flags_of("xattr") | NO_DUMP)),
                     lambda: flags_of("xattr") & NO_DUMP),
+    "maybe-terminal": (nothing, lambda: reader("/dev/ptmx")),
     "maybe-inotify": (nothing, lambda: checked(libc.inotify_add_watch(libc.inotify_init(), b"sub", 0x20))),
     "maybe-memory": (nothing, lambda: libc.process_vm_readv(listener, struct.pack("PN", 8, 1), 1, struct.pack("PN", 8, 1), 1, 0) < 0
                      and ctypes.get_errno() == 14),  # EFAULT: it has looked into the process

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 
 #include "tools/programs/ptrace/rulings.hpp"
 
@@ -115,7 +116,7 @@ Ruling rule_on_destination(const Thread& t, long address) {
 }
 
 Ruling rule_on_messages(const Thread& t, std::uint32_t count) {
-  for (std::uint32_t i = 0; i < std::min<std::uint32_t>(count, UIO_MAXIOV); ++i) {
+  for (std::uint32_t i = 0; i < std::min<std::uint32_t>(count, IOV_MAX); ++i) {
     msghdr message{};
     if (!t.read(t.argument(1) + i * long{sizeof(mmsghdr)}, &message, sizeof message)) return Ruling::failure(EFAULT);
     const long address = message.msg_namelen == 0 ? 0 : reinterpret_cast<long>(message.msg_name);

@@ -94,14 +94,18 @@ class PathCall {
     if (place_.type == 0) {
       if ((flags & O_CREAT) == 0) return Ruling::failure(ENOENT);
       const long mode = rest(t_.call() == SYS_creat ? 0 : 1);
-      if (const Ruling made = create(S_IFREG, mode); made.result != 0) return made;
+      if (Ruling made = create(S_IFREG, mode); made.result != 0) return made;
     } else {
       if ((flags & O_CREAT) != 0 && (flags & O_EXCL) != 0) return Ruling::failure(EEXIST);
       if (place_.type == S_IFLNK && (flags & O_PATH) == 0) return Ruling::failure(ELOOP);
       if (place_.type == S_IFDIR && writes) return Ruling::failure(EISDIR);
       if (place_.type != S_IFDIR && (flags & O_DIRECTORY) != 0) return Ruling::failure(ENOTDIR);
+      // A terminal can be changed through a descriptor that is only for reading.
+      const bool device = place_.type == S_IFCHR || place_.type == S_IFBLK;
+      if (device && !is_harmless_to_write(place_))
+        return Ruling::failure(EPERM, "tried to open " + place_.path + ", which was refused: nodes share no device");
       if (writes && !is_harmless_to_write(place_)) {
-        if (const Ruling copied = make_own((flags & O_TRUNC) == 0); copied.result != 0) return copied;
+        if (Ruling copied = make_own((flags & O_TRUNC) == 0); copied.result != 0) return copied;
       }
     }
     Ruling ruling = by_kernel();
@@ -232,7 +236,7 @@ class PathCall {
     if (to.type != 0) return Ruling::failure(EEXIST);
     if (place_.type == S_IFDIR) return Ruling::failure(EPERM);
     if (is_of_kernel(to) || (by_descriptor_ && place_.own == nullptr)) return refusal();
-    if (const Ruling copied = make_own(true); copied.result != 0) return copied;
+    if (Ruling copied = make_own(true); copied.result != 0) return copied;
     if (place_.own->names == 0) return Ruling::failure(ENOENT);
     files_.link(place_, to);
     return {.result = 0};
@@ -250,7 +254,7 @@ class PathCall {
       return Ruling::failure(to.type == S_IFDIR ? EISDIR : ENOTDIR);
     if (is_of_kernel(to) || is_of_kernel(place_)) return refusal();
     if (place_.type == S_IFDIR && place_.own == nullptr) return Ruling::failure(EXDEV);  // as in overlayfs: mv then copies it
-    if (const Ruling copied = make_own(true); copied.result != 0) return copied;
+    if (Ruling copied = make_own(true); copied.result != 0) return copied;
     if (const int error = to.type == 0 ? 0 : files_.remove(to); error != 0) return Ruling::failure(error);
     files_.move(place_, to);
     return {.result = 0};
@@ -267,7 +271,7 @@ class PathCall {
 
   Ruling truncate_file() {
     if (place_.type == S_IFDIR) return Ruling::failure(EISDIR);
-    if (const Ruling copied = make_own(true); copied.result != 0) return copied;
+    if (Ruling copied = make_own(true); copied.result != 0) return copied;
     place_.own->modified = now_;
     return by_kernel();
   }
