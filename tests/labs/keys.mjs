@@ -156,7 +156,8 @@ async function main() {
     else if (word.startsWith('--')) options[word] = true;
     else labs.push(word);
   }
-  const all = readdirSync(join(root, 'labs')).filter((name) => existsSync(join(root, 'labs', name, 'lab.json'))).flatMap(rowsOf)
+  const all = readdirSync(join(root, 'labs')).filter((name) => existsSync(join(root, 'labs', name, 'lab.json')))
+    .filter((name) => !name.startsWith('project-')).flatMap(rowsOf) // a seed of the project takes a second: project/fresh-seeds.sh
     .sort((a, b) => a.number - b.number);
   recall(all);
   const rows = all.filter((row) => labs.length === 0 || labs.includes(row.name));

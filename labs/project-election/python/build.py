@@ -13,6 +13,7 @@ for source in sorted(glob.glob("**/*.py", recursive=True)):
         sys.exit(error.msg)
 
 # The interpreter's real path, because the shim of a version manager takes longer than Python itself.
+os.makedirs("build", exist_ok=True)
 with open("build/node", "w", encoding="utf-8") as script:
     script.write(f"""#!{os.path.realpath(sys.executable)} -S
 import sys

@@ -23,6 +23,7 @@ maelstrom::Config program_for(const Config& config) {
   out.stagger = 4_ms;
   out.call_takes = Duration{100};
   out.diagnostics = false;
+  out.own_files = true;
   return out;
 }
 
