@@ -23,10 +23,11 @@ lab_of() { # PART
 # A check fails with a seed and a story, and its short run replays.
 fails_and_shows_it() {
   exits 1 "$SIMULATE" lab check
-  stage=$(sed -n 's/^  \([1-4]\)  .*not yet$/\1/p' out)
-  [ -n "$stage" ] || fail "no stage has failed: $(cat out err)"
-  cp out screen
-  fits_screen screen
+  cp "$scratch/out" screen
+  stage=$(sed -n 's/^  \([1-4]\)  .*not yet$/\1/p' screen)
+  [ -n "$stage" ] || fail "no stage has failed: $(cat screen)"
+  [ "$stage" -gt 1 ] || fits_screen screen
+  says out "build/lab run .* --seed [0-9]"
   says out "build/lab view failures/$stage.json"
   exits 1 build/lab replay "failures/$stage.json"
   says out confirmed

@@ -39,20 +39,20 @@ bool is_followed(const Group& group, NodeId leader) {
 
 std::string opinion_of(const Group& group, NodeId id) {
   const Node& node = group.node(id);
-  if (!group.up(id)) return "is down";
-  if (node.asked == 0) return "has got no message of a peer";
-  if (node.asked == node.questions.size()) return "does not answer status";
-  return fmt::format("names {} in term {}", node.leader.empty() ? "nobody" : node.leader, node.term);
+  if (!group.up(id)) return "down";
+  if (node.asked == 0) return "no message of a peer has come";
+  if (node.asked == node.questions.size()) return "no answer to status";
+  return fmt::format("{} leads term {}", node.leader.empty() ? "nobody" : node.leader, node.term);
 }
 
-/// "n3 is down; n1/n2 names n1 in term 3".
+/// "at n3: down; at n1, n2: n1 leads term 3".
 std::string opinions(const Group& group) {
   std::map<std::string, std::vector<std::string>> holders;
   for (const NodeId id : group.members()) holders[opinion_of(group, id)].push_back(group.name(id));
-  if (holders.size() == 1) return "each node " + holders.begin()->first;
+  if (holders.size() == 1) return "at each node: " + holders.begin()->first;
   std::vector<std::string> parts;
   parts.reserve(holders.size());
-  for (const auto& [opinion, names] : holders) parts.push_back(fmt::format("{} {}", fmt::join(names, "/"), opinion));
+  for (const auto& [opinion, names] : holders) parts.push_back(fmt::format("at {}: {}", fmt::join(names, ", "), opinion));
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
@@ -89,7 +89,7 @@ check::Violation LeaderInTime::operator()(const Group& group, NodeId changed) {
   const check::Violation lack = lacks_leader(group, changed);
   if (!lack || before != reach || std::none_of(reach.begin(), reach.end(), works_alone)) excused_until = group.now() + kRecovery;
   if (group.now() <= excused_until) return {};
-  return fmt::format("there has been no leader for {}: {}", to_text(kRecovery), lack.value_or(""));
+  return fmt::format("there has been no leader for {}; {}", to_text(kRecovery), lack.value_or(""));
 }
 
 check::Violation KeepsLeader::operator()(const Group& group, NodeId changed) {
@@ -158,11 +158,11 @@ check::Violation Traffic::operator()(const Group& group, NodeId changed) {
   if (!too_many && !too_long) return {};
   const std::string basis = fmt::format("{} s{}", seconds, requests == 0 ? "" : fmt::format(" and {} requests", requests));
   if (!too_many)
-    return fmt::format("the nodes have sent {} bytes, and {} allow {}", bytes, basis, allowed * config.bytes_per_message);
+    return fmt::format("the nodes have sent {} bytes. The budget for {} is {}", bytes, basis, allowed * config.bytes_per_message);
   const auto most =
       std::max_element(by_type.begin(), by_type.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
-  return fmt::format("the nodes have sent {} messages, and {} allow {}. {} of them have the type {}", messages, basis, allowed,
-                     most->second, most->first);
+  return fmt::format("the nodes have sent {} messages, {} of them {}. The budget for {} is {}", messages, most->second, most->first,
+                     basis, allowed);
 }
 
 }  // namespace sim::project
