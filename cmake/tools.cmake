@@ -73,8 +73,8 @@ faultline_command(check SEES sim/history)
 faultline_tool(check OBJECTS sim_history tools_check USES host)
 faultline_command(export SEES ${search} sim/export)
 faultline_tool(export OBJECTS sim_export tools_export USES tool_search)
-faultline_command(lab SEES ${search} tools/explore tools/host/symbols)
-faultline_tool(lab OBJECTS tools_lab USES tool_search tool_symbols)
+faultline_command(lab EXCEPT without_compiler.cpp LIBRARIES ${CMAKE_DL_LIBS} SEES ${search} tools/explore tools/host/symbols)
+faultline_tool(lab OBJECTS tools_lab USES tool_search tool_symbols LIBRARIES ${CMAKE_DL_LIBS})
 
 # ---- Users' traces and manifests. These tools link no system, only the readers of Kubernetes' objects and images.
 faultline_room(traces SEES ${host})

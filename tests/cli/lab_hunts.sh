@@ -43,7 +43,32 @@ expect 0 'One vote too many' hint
 expect 0 ' 2 of 8 points' grade .
 expect 0 'solved' check 1
 expect 0 ' 2 of 8 points' grade .
+has both 'Note: stage 1: the event was accepted earlier'
+expect 0 ' 0 of 8 points' grade . --strict
 cd ..
+expect 0 ' 5 of 8 points' grade two-leaders --strict
+
+# Receipts for wrong answers, from a lab that has been changed to accept them.
+mkdir forgery
+cp -R "$root/labs/two-leaders" forgery
+sed -i 's/"missing": [0-9]/"withheld": true/' forgery/two-leaders/lab.json
+expect 0 'Two leaders' start two-leaders receipts
+cd receipts
+expect 0 recorded answer 18 1 --labs ../forgery
+expect 0 recorded answer "$(awk '/kill cleo/ { print $1; exit }' ../two-leaders/told)" 5 --labs ../forgery
+grep -q '"receipts":\["[0-9a-f]*","[0-9a-f]*"\]' progress.json || fail "there are no receipts: $(cat progress.json)"
+expect 0 ' 0 of 8 points' grade .
+cd ..
+
+# No stock run counts as replaced, which would let any event pass.
+for lab in two-leaders fresh-reads lost-write one-at-a-time; do
+  mkdir "any-event-$lab"
+  sed -e 's/"solved": *\[\]/"solved": ["two-winners", "one-vote-too-many", "lost-value", "old-value", "old-leader", "new-leader", "no-leader", "two-majorities"]/' \
+    -e 's/ [0-9]* \([0-9]\)"/ 0 \1"/g' "$root/tests/labs/$lab/progress.json" >"any-event-$lab/progress.json"
+  find "$root/tests/labs/$lab" -maxdepth 1 -name '[0-9]*.json' -exec sh -c 'cp "$1/${2##*/}" "$3"' sh "$root/labs/$lab" {} "any-event-$lab" \;
+  expect 0 ' 0 of ' grade "any-event-$lab"
+  ! grep -q 'is missing' both || fail "$lab was not judged: $(cat both)"
+done
 
 # A bundle that holds its events does not tell its bug either.
 mkdir -p own/new

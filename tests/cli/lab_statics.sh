@@ -8,7 +8,7 @@ root=${FAULTLINE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
 
 mkdir labs
 cp -R "$root/tests/labs/own/memory" "$root/labs/CMakeLists.txt" labs
-ways="global inline_global anonymous in_engine_namespace of_template member mutable_member sized_vector const_pointer deep local reference
+ways="global inline_global anonymous in_namespace of_template member mutable_member sized_vector const_pointer deep local reference
   from_calloc closure cast_away long_text comes_back"
 stages=
 for way in tables $ways; do

@@ -92,6 +92,7 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) { return IN
 Exit lab_hint(const Arguments& arguments) { return IN_TOOL("lab", lab_hint)(arguments); }
 Exit lab_answer(const Arguments& arguments, const Registry& registry) { return IN_TOOL("lab", lab_answer)(arguments, registry); }
 Exit lab_grade(const GradeArguments& arguments, const Registry& registry) { return IN_TOOL("lab", lab_grade)(arguments, registry); }
+Exit lab_hand_out(const HandOutArguments& arguments) { return IN_TOOL("lab", lab_hand_out)(arguments); }
 Exit lab_judge(const Registry& registry) { return IN_TOOL("lab", lab_judge)(registry); }
 
 }  // namespace lab

@@ -16,7 +16,7 @@ Exit lab_hint(const Arguments& arguments) {
   const auto at = here ? find_stage(*here, arguments.stage) : std::nullopt;
   if (!at) return Exit::usage;
   const FullStage& stage = here->lab.stages[*at];
-  if (here->progress.has_solved(stage.name)) {
+  if (here->progress.has_solved(stage.name) && !stage.withheld) {
     const std::string answered =
         stage.explained.empty() ? "" : " The answer to its question:\n\n  " + wrapped(stage.explained, 77, 2);
     print(fmt::format("{}\n\nYou have solved this stage.{}\n", stage.title, answered));
@@ -57,7 +57,17 @@ Exit lab_answer(const Arguments& arguments, const Registry& registry) {
   if (verdict.solved || !here->progress.has_solved(stage.name)) {  // a right answer stays, whatever is tried after it
     here->progress.set_answer(stage.name, {arguments.event, arguments.rule});
     here->progress.solve(stage.name, verdict.solved);
-    here->save();
+    if (!here->save()) return Exit::usage;
+  }
+  if (verdict.solved && stage.withheld) {
+    print(
+        stage_line(*at, stage, "recorded") +
+        labelled("answer",
+                 fmt::format(
+                     "event {}, rule {}. This lab does not have the right answer: your teacher judges yours. Hand in progress.json",
+                     grouped(arguments.event), arguments.rule)) +
+        suggested("change it", fmt::format("simulate lab answer EVENT RULE --stage {}{}", *at + 1, here->options)));
+    return Exit::ok;
   }
   print(stage_line(*at, stage, verdict.solved ? green("solved") : yellow("not yet")) + "\n" +
         (verdict.solved ? labelled("right", verdict.failure.happened)

@@ -35,6 +35,17 @@ struct GradeArguments {
   std::string time_limit = "60s";   ///< for each stage
   std::uint64_t memory_mib = 2048;  ///< for each program
   unsigned jobs = 0;                ///< number of submissions at the same time; 0: one per processor
+  std::string key_file{};           ///< has the key; "-": standard input; empty: none
+  bool scale_time_limit = false;    ///< `time_limit` is that of `check`, and grows with a key and for programs
+  bool strict = false;              ///< hunts: what an earlier release has accepted is judged as a new answer
+};
+
+/// The arguments of `lab hand-out`.
+struct HandOutArguments {
+  std::string labs;
+  std::string folder;
+  std::vector<std::string> names;  ///< of the labs; empty: all
+  std::uint64_t hints = 1;         ///< each stage keeps at most this many
 };
 
 extern "C" Exit lab_list(const Arguments& arguments);
@@ -43,6 +54,7 @@ extern "C" Exit lab_check(const Arguments& arguments, const Registry& registry);
 extern "C" Exit lab_hint(const Arguments& arguments);
 extern "C" Exit lab_answer(const Arguments& arguments, const Registry& registry);
 extern "C" Exit lab_grade(const GradeArguments& arguments, const Registry& registry);
+extern "C" Exit lab_hand_out(const HandOutArguments& arguments);
 /// Runs the trials of a stage, in the child process of the other commands (judge.hpp).
 extern "C" Exit lab_judge(const Registry& registry);
 

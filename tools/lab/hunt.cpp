@@ -85,16 +85,19 @@ std::vector<std::uint64_t> preparing_faults(const OpenedBundle& opened, const ex
   return out;
 }
 
-/// `own_event`: the event of the violation itself counts, as it did for answers that have no receipt.
+Verdict is_the_violation(const FullStage& stage, const Answer& answer) {
+  return wrong(stage.run, "the event is a cause of the violation",
+               fmt::format("event {} is the violation itself: the decisive event is earlier", grouped(answer.event)));
+}
+
+/// `own_event`: the event of the violation itself counts, as it did in the first releases.
 Verdict judge_answer(const OpenedBundle& opened, const FullStage& stage, const Answer& answer, bool own_event) {
   constexpr std::uint64_t work = 20'000'000;
   const ShrinkCase run{opened.scenario, opened.bundle.seed, opened.decisions};
   const auto reasons = explore::why(run, explore::fates_of(run), work);
   if (!reasons || (reasons->turns.empty() && !reasons->fault))
     return wrong(stage.run, "this run has a decisive event", "none was found");
-  if (!own_event && answer.event != 0 && answer.event == index(reasons->violation.event))
-    return wrong(stage.run, "the event is a cause of the violation",
-                 fmt::format("event {} is the violation itself: the decisive event is earlier", grouped(answer.event)));
+  if (!own_event && answer.event != 0 && answer.event == index(reasons->violation.event)) return is_the_violation(stage, answer);
   const auto& turns = reasons->turns;
   const auto turn = std::find_if(turns.begin(), turns.end(), [&](const auto& t) { return index(t.event) == answer.event; });
   const std::uint64_t decisive = index(turns.empty() ? reasons->fault->event : turns.front().event);
@@ -120,19 +123,45 @@ Verdict judge_answer(const OpenedBundle& opened, const FullStage& stage, const A
   return {.solved = true, .failure = {.file = stage.run, .happened = std::move(happened)}};
 }
 
-/// Whether the lab has another run than the one that answers without a receipt were given for.
+/// A hand-out refuses only what the lesson rules out, and tells nothing else about the answer.
+Verdict record_answer(const OpenedBundle& opened, const FullStage& stage, const Answer& answer) {
+  Run run = opened.run();
+  run.finish();
+  const Report report = run.report();
+  if (const ClaimReport* violation = report.violation(); violation != nullptr && answer.event == index(violation->event))
+    return is_the_violation(stage, answer);
+  if (const auto decisions = without_event(opened, answer.event); !decisions)
+    return wrong(stage.run, "the run can be repeated without the event", decisions.error().what);
+  Verdict out{.solved = true, .failure = {}};
+  out.caveats.add_not_checked({.what = "your answer", .why = "it is only recorded, and your teacher judges it"});
+  return out;
+}
+
+/// Whether the lab has another run than the one that answers were first given for.
 bool has_new_run(const OpenedBundle& opened, const FullStage& stage) {
-  if (stage.first_digest.empty()) return false;
   Run run = opened.run();
   run.finish();
   return hex(run.world().trace_digest()) != stage.first_digest;
+}
+
+/// What else counts for an answer that progress.json calls accepted. Anybody can edit that file, so the rule must be right in any
+/// case, and the verdict says what it has assumed.
+std::optional<Verdict> accepted_earlier(const OpenedBundle& opened, const FullStage& stage, const Answer& answer) {
+  if (stage.first_digest.empty() || answer.rule != stage.missing) return std::nullopt;
+  const bool new_run = has_new_run(opened, stage);
+  if (!new_run && !judge_answer(opened, stage, answer, true).solved) return std::nullopt;
+  Verdict out{.solved = true, .failure = {}};
+  out.caveats.add_assumed({.what = "the event was accepted earlier, as progress.json says",
+                           .why = new_run ? "the lab had another run then" : "it is the violation itself, which no longer counts"});
+  return out;
 }
 
 }  // namespace
 
 Verdict try_answer(const Lab& lab, const FullStage& stage, const Answer& answer, const Registry& registry) {
   const auto opened = open_bundle((lab.folder / stage.run).string(), registry);
-  return opened ? judge_answer(*opened, stage, answer, false) : wrong(stage.run, stage.run + " is a bundle", "it is damaged");
+  if (!opened) return wrong(stage.run, stage.run + " is a bundle", "it is damaged");
+  return stage.withheld ? record_answer(*opened, stage, answer) : judge_answer(*opened, stage, answer, false);
 }
 
 Verdict try_stored_answer(const Lab& lab, const FullStage& stage, const std::filesystem::path& folder, const Registry& registry) {
@@ -140,13 +169,10 @@ Verdict try_stored_answer(const Lab& lab, const FullStage& stage, const std::fil
   if (!progress) return wrong(stage.run, "progress.json has the answers", progress.error().what);
   const auto answer = progress->answer_to(stage.name);
   if (!answer) return wrong(stage.run, "the decisive event is found", "there is no answer yet: simulate lab answer EVENT RULE");
-  if (progress->has_receipt(stage.name)) return {.solved = true, .failure = {}};
-  if (!progress->has_solved(stage.name)) return try_answer(lab, stage, *answer, registry);
-  // Solved without a receipt: a release that wrote none has accepted it, or somebody has edited the file.
+  Verdict today = try_answer(lab, stage, *answer, registry);
+  if (today.solved || !progress->has_solved(stage.name)) return today;
   const auto opened = open_bundle((lab.folder / stage.run).string(), registry);
-  if (!opened) return wrong(stage.run, stage.run + " is a bundle", "it is damaged");
-  if (answer->rule == stage.missing && has_new_run(*opened, stage)) return {.solved = true, .failure = {}};
-  return judge_answer(*opened, stage, *answer, true);
+  return opened ? accepted_earlier(*opened, stage, *answer).value_or(today) : today;
 }
 
 }  // namespace sim::cli::lab

@@ -55,13 +55,14 @@ struct Stage {
   std::string run{};                      ///< a hunt: the bundle with the failing run
   std::vector<std::string> rules{};       ///< a hunt: rules of which one is missing in the run, one sentence each
   std::uint64_t missing = 0;              ///< a hunt: the number of that rule, from 1
-  std::string first_digest{};             ///< a hunt: the digest of the run that answers without a receipt were given for
+  std::string first_digest{};             ///< a hunt: the digest of the run that answers were first given for
   std::vector<std::string> may_change{};  ///< an experiment: the only paths that may change, such as "systems.0.config"
   std::uint64_t most_changes = 0;         ///< maximum number of paths that change; 0: no limit
   std::vector<std::string> accepts{};     ///< an experiment: the right values of the first path in may_change; empty: any
   bool optional = false;                  ///< it comes after the others, is checked only on request, and is not graded
+  bool withheld = false;                  ///< a hand-out lacks its `missing` or `accepts`, so only the teacher can judge it
   SIM_DESCRIBE(Stage, name, title, task, minutes, points, hints, explained, claims, run, rules, missing, first_digest, may_change,
-               most_changes, accepts, optional)
+               most_changes, accepts, optional, withheld)
 };
 
 /// A stage with its trials and the goals of its runs.

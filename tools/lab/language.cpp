@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
+#include <sstream>
 
 #include "sim/core/words.hpp"
 #include "tools/host/os/files.hpp"
@@ -33,6 +35,21 @@ Result<Lab> in_language(Lab lab, const std::string& name) {
   return Error{"", fmt::format("the lab {} has no language \"{}\", {}", lab.name(), name, expected_one_of(name, names))};
 }
 
+std::string missing_tool(const Lab& lab) {
+  constexpr std::string_view shebang = "#!/usr/bin/env ";
+  const Language& language = *lab.language;
+  std::string tool = language.build.empty() ? "" : language.build.front();
+  if (const auto script = lab.content(language.program); tool.empty() && script && script->starts_with(shebang))
+    std::istringstream(script->substr(shebang.size())) >> tool;
+  if (tool.empty() || tool == "simulate" || tool.starts_with('-') || tool.find('/') != std::string::npos) return {};
+  const char* path = std::getenv("PATH");
+  std::istringstream folders(path == nullptr ? "/usr/bin:/bin" : path);
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    if (std::error_code none; std::filesystem::is_regular_file(std::filesystem::path(folder) / tool, none)) return {};
+  }
+  return tool;
+}
+
 Limits with_room_for_runtimes(Limits limits) {
   limits.memory += std::uint64_t{64} << 30U;
   return limits;
@@ -45,7 +62,9 @@ std::string build_in_language(const Lab& lab, const std::filesystem::path& folde
   std::filesystem::create_directories(folder / "build", none);
   if (std::vector<std::string> command = language.build; !command.empty()) {
     if (command.front() == "simulate") command.front() = simulate;
-    const Ended ended = run_child(command, folder.string(), "", with_room_for_runtimes(limits));
+    Limits for_build = with_room_for_runtimes(limits);
+    for_build.variables.push_back("SIMULATE=" + simulate);
+    const Ended ended = run_child(command, folder.string(), "", for_build);
     const std::string output = ended.errors + ended.out;
     if (!ended.ok()) return fmt::format("{}{} {}\n", output.substr(0, 4000), language.build.front(), ended.words());
   }

@@ -17,6 +17,9 @@ Result<Lab> in_language(Lab lab, const std::string& name);
 /// that program. Returns the reason why it cannot be built, or an empty text.
 std::string build_in_language(const Lab& lab, const std::filesystem::path& folder, const Limits& limits);
 
+/// The compiler or interpreter of the lab's language, if it is not in PATH. Empty: nothing is missing.
+std::string missing_tool(const Lab& lab);
+
 /// Runtimes reserve far more addresses than they use.
 Limits with_room_for_runtimes(Limits limits);
 

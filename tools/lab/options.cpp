@@ -76,16 +76,23 @@ void add_grade(CLI::App& lab, const Shared& common, const Registry& registry, Ac
   add_labs_option(*command, common->labs);
   command->add_option("FOLDER", arguments->submissions, "The folders of the students")->required();
   command->add_option("--lab", arguments->lab, "The lab. Default: the one that a folder was started with")->type_name("NAME");
-  command->add_option("--key", arguments->key, "A secret word. It adds seeds that the students do not know")->type_name("SECRET");
+  CLI::Option* key = command->add_option("--key", arguments->key, "A secret word. It adds seeds that the students do not know")
+                         ->type_name("SECRET");
+  command->add_option("--key-file", arguments->key_file, "Read that word from a file. With -, from standard input")
+      ->type_name("FILE")
+      ->excludes(key);
+  command->add_flag("--strict", arguments->strict, "Judge each answer to a hunt as a new one, whatever has accepted it before");
   command->add_flag("--allow-programs", arguments->allow_programs,
                     "Also run solutions in other languages than C++. They have all your rights");
   command->add_option("--json", arguments->json, "Write the results as JSON")->type_name("FILE");
   command->add_option("--junit", arguments->junit, "Write the results as JUnit XML")->type_name("FILE");
   command->add_option("--gradescope", arguments->gradescope, "Write the results of one folder as Gradescope's results.json")
       ->type_name("FILE");
-  command->add_option("--time-limit", arguments->time_limit, "Maximum time for each stage")
-      ->type_name("TIME")
-      ->capture_default_str();
+  const CLI::Option* time_limit =
+      command
+          ->add_option("--time-limit", arguments->time_limit,
+                       "Maximum time for each stage. Default: 60s, or 5min for a program, and twice that with a key")
+          ->type_name("TIME");
   command->add_option("--memory", arguments->memory_mib, "Maximum memory of each program")
       ->check(CLI::Range(64U, 1U << 20U))
       ->type_name("MIB")
@@ -95,11 +102,31 @@ void add_grade(CLI::App& lab, const Shared& common, const Registry& registry, Ac
       ->type_name("N");
   command->footer(
       "\nOnly the files that students may change are taken from their folders. Each stage runs in a process\nof its own.\n\n"
-      "Exit codes:\n  0  every folder was marked, with any result\n  2  bad input, or a folder without a lab\n\n"
+      "Exit codes:\n  0  every folder was marked, with any result\n  2  bad input, or a folder that could not be graded\n\n"
       "Example:\n  simulate lab grade submissions/* --key autumn --json marks.json");
-  command->callback([&chosen, &registry, common, arguments] {
+  command->callback([&chosen, &registry, common, arguments, time_limit] {
+    arguments->scale_time_limit = time_limit->count() == 0;
     arguments->labs = common->labs;
     chosen = [&registry, arguments] { return lab_grade(*arguments, registry); };
+  });
+}
+
+void add_hand_out(CLI::App& lab, const Shared& common, Action& chosen) {
+  auto arguments = std::make_shared<HandOutArguments>();
+  CLI::App* command =
+      lab.add_subcommand("hand-out", "For teachers: write a Faultline for students, with labs that have no answers");
+  add_labs_option(*command, common->labs);
+  command->add_option("FOLDER", arguments->folder, "The new folder")->required();
+  command->add_option("LAB", arguments->names, "Names or numbers of labs. Default: all");
+  command->add_option("--hints", arguments->hints, "Number of hints that each stage keeps. The last ones tell the answer")
+      ->check(CLI::Range(0U, 100U))
+      ->type_name("N")
+      ->capture_default_str();
+  command->footer(
+      "\nGrade with your own Faultline, which has the answers.\n\nExample:\n  simulate lab hand-out course ask-twice two-leaders");
+  command->callback([&chosen, common, arguments] {
+    arguments->labs = common->labs;
+    chosen = [arguments] { return lab_hand_out(*arguments); };
   });
 }
 
@@ -119,6 +146,7 @@ void add_options(CLI::App& app, const Registry& registry, Action& chosen) {
   add_hint(*lab, arguments, chosen);
   add_answer(*lab, arguments, registry, chosen);
   add_grade(*lab, arguments, registry, chosen);
+  add_hand_out(*lab, arguments, chosen);
   CLI::App* child = lab->add_subcommand("judge", "Run the trials of a stage, for the other commands")->group("");
   child->callback([&chosen, &registry] { chosen = [&registry] { return lab_judge(registry); }; });
 }

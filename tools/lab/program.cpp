@@ -12,6 +12,7 @@
 #include "tools/host/os/home.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/lab/progress.hpp"
+#include "tools/lab/rules.hpp"
 #include "tools/lab/static_watch.hpp"
 
 namespace sim::cli::lab {
@@ -56,6 +57,7 @@ bool configured(const fs::path& folder, const Home& home) {
   const auto cache = read_file((folder / "build/CMakeCache.txt").string());
   std::error_code none;  // an interrupted cmake leaves a cache without these files
   if (!fs::exists(folder / "build/build.ninja", none) && !fs::exists(folder / "build/Makefile", none)) return false;
+  if (!fs::exists(folder / "build/compile_commands.json", none)) return false;
   return cache && cache->find(kWatchLinkOptions) != std::string::npos &&
          cache->find("CMAKE_PREFIX_PATH:UNINITIALIZED=" + home.package.string() + "\n") != std::string::npos &&
          cache->find("CMAKE_HOME_DIRECTORY:INTERNAL=" + folder.string() + "\n") != std::string::npos;
@@ -69,11 +71,8 @@ std::string free_name(const fs::path& folder, const std::string& file) {
   return out;
 }
 
-}  // namespace
-
-fs::path program_in(const fs::path& folder) { return folder / "build/lab"; }
-
-std::string build(const fs::path& folder, const Home& home, const Limits& limits) {
+/// Returns the reason why it cannot be configured, or an empty text.
+std::string configure(const fs::path& folder, const Home& home, const Limits& limits) {
   if (home.package.empty()) return "the libraries of Faultline are not here: install Faultline with `cmake --install`";
   std::string missing = provide(home.package / "include/faultline/sim/stamp.hpp", "libraries", "the engine's libraries");
   if (!missing.empty()) return missing;
@@ -86,13 +85,42 @@ std::string build(const fs::path& folder, const Home& home, const Limits& limits
     std::vector<std::string> command{
         "cmake", "-S", ".", "-B", "build", "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_PREFIX_PATH=" + home.package.string()};
     command.push_back(fmt::format("-DCMAKE_CXX_STANDARD_LIBRARIES={}", kWatchLinkOptions));  // LDFLAGS stay as they are
+    command.emplace_back("-DCMAKE_EXPORT_COMPILE_COMMANDS=ON");
     if (ninja.ok()) command.emplace_back("-GNinja");
     const Ended ended = run_child(command, folder.string(), "", limits);
     if (!ended.ok()) return "cmake " + ended.words() + "\n" + first_errors(ended.errors, folder);
   }
+  return {};
+}
+
+/// Returns the first errors, or an empty text.
+std::string compile(const fs::path& folder, const Limits& limits) {
   const Ended ended = run_child({"cmake", "--build", "build"}, folder.string(), "", limits);
   if (ended.too_long) return "the compiler " + ended.words() + "\n";
   return ended.ok() ? "" : first_errors(ended.out + ended.errors, folder);
+}
+
+}  // namespace
+
+fs::path program_in(const fs::path& folder) { return folder / "build/lab"; }
+
+Built build(const Lab& lab, const fs::path& folder, const Home& home, const Limits& limits) {
+  if (std::string why = configure(folder, home, limits); !why.empty()) return {.errors = std::move(why)};
+  // The compiler comes first: the rules would misread code that has mistakes.
+  if (std::string why = compile(folder, limits); !why.empty()) return {.errors = std::move(why)};
+  if (std::string why = broken_source_rule(lab, folder, home, limits); !why.empty()) return {.broken_rule = std::move(why)};
+  return {.broken_rule = broken_object_rule(folder)};
+}
+
+std::string build(const fs::path& folder, const Home& home, const Limits& limits) {
+  const auto progress = read_progress(folder);
+  const Result<Lab> lab = progress ? read_lab(home.labs / progress->lab) : progress.error();
+  if (!lab) {
+    const std::string why = configure(folder, home, limits);
+    return why.empty() ? compile(folder, limits) : why;
+  }
+  const Built built = build(*lab, folder, home, limits);
+  return built.broken_rule.empty() ? built.errors : wrapped(built.broken_rule + ".", 80, 0) + "\n";
 }
 
 void warn_if_old() {

@@ -12,7 +12,16 @@ namespace sim::cli::lab {
 /// The program in a folder with the files of a lab.
 std::filesystem::path program_in(const std::filesystem::path& folder);
 
-/// Builds it with CMake. Returns the reason why it cannot be built, or an empty text: the first errors of the compiler.
+/// At most one of these is not empty. If both are, the program may run.
+struct Built {
+  std::string errors{};       ///< why it cannot be built: the first errors of the compiler
+  std::string broken_rule{};  ///< one sentence: see rules.hpp
+};
+
+/// Builds it with CMake, and holds the student's files to the rules.
+Built build(const Lab& lab, const std::filesystem::path& folder, const Home& home, const Limits& limits);
+/// The same for the lab that the folder's progress.json names; without one, there are no rules. Returns the reason why the program
+/// may not run, or an empty text.
 std::string build(const std::filesystem::path& folder, const Home& home, const Limits& limits);
 
 /// If this program is a student's, and a file has changed since it was built, says so on stderr.

@@ -36,7 +36,7 @@ struct Standing {
   void solve(const std::string& stage, bool solved_now);
   std::optional<Answer> answer_to(const std::string& stage) const;
   void set_answer(const std::string& stage, const Answer& answer);
-  /// Whether the stage's answer was accepted when it was given. Then it counts, even if the lab has another run today.
+  /// Whether the file says that the stage's answer was accepted when it was given. Anybody can write that.
   bool has_receipt(const std::string& stage) const;
 };
 

@@ -19,8 +19,8 @@ inline std::uint64_t inline_global = 0;
 namespace {
 std::uint64_t anonymous = 0;
 }
-namespace sim {
-inline std::uint64_t in_engine_namespace = 0;
+namespace mine {
+inline std::uint64_t in_namespace = 0;
 }
 template <class T>
 T of_template{};
@@ -71,7 +71,7 @@ inline std::uint64_t remember(const std::string& way) {
   if (way == "global") return ++global;
   if (way == "inline_global") return ++inline_global;
   if (way == "anonymous") return ++anonymous;
-  if (way == "in_engine_namespace") return ++sim::in_engine_namespace;
+  if (way == "in_namespace") return ++mine::in_namespace;
   if (way == "of_template") return ++of_template<std::uint64_t>;
   if (way == "member") return (Box::member += "x").size();
   if (way == "mutable_member") return ++mutable_member.inside;

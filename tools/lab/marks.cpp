@@ -1,0 +1,115 @@
+#include "tools/lab/marks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/core/xml.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/table.hpp"
+#include "tools/host/report/words.hpp"
+#include "tools/lab/progress.hpp"
+
+namespace sim::cli::lab {
+
+namespace {
+
+/// Why a submission has not all points.
+std::string first_reason(const Marks& marks) {
+  if (!marks.trouble.empty()) return marks.trouble;
+  const auto first = std::find_if(marks.stages.begin(), marks.stages.end(), [](const Mark& m) { return !m.solved; });
+  return first == marks.stages.end() ? "" : fmt::format("stage {}: {}", first - marks.stages.begin() + 1, first->why);
+}
+
+std::string with_notes(std::string text, const Marks& marks) {
+  for (const std::string& note : marks.notes) text += fmt::format("{}Note: {}", text.empty() ? "" : ". ", note);
+  return text;
+}
+
+Value language_json(const Marks& marks) {
+  if (!marks.lab || marks.lab->kind != Kind::build) return {};
+  return marks.lab->language ? Value(marks.lab->language->name) : Value("c++");
+}
+
+Value marks_json(const Marks& marks) {
+  Value::List stages;
+  for (const Mark& mark : marks.stages) {
+    stages.emplace_back(mark.caveats.added_to({{"name", mark.stage->name},
+                                               {"solved", mark.solved},
+                                               {"points", count(mark.points())},
+                                               {"of", count(mark.stage->points)},
+                                               {"why", mark.why}}));
+  }
+  return Value::Map{{"submission", marks.name},         {"lab", marks.lab ? Value(marks.lab->name()) : Value()},
+                    {"points", count(marks.points())},  {"of", count(marks.lab ? marks.lab->points() : 0)},
+                    {"trouble", marks.trouble},         {"stages", std::move(stages)},
+                    {"language", language_json(marks)}, {"notes", Value::List(marks.notes.begin(), marks.notes.end())},
+                    {"format", Value(kLabFormat)}};
+}
+
+std::string junit_suite(const Marks& marks) {
+  const auto failed = std::count_if(marks.stages.begin(), marks.stages.end(), [](const Mark& m) { return !m.solved; });
+  const std::size_t errors = marks.lab ? 0 : 1;  // without a test, a CI system would show the suite as passed
+  std::string out = fmt::format("  <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\" time=\"{:.1f}\">\n",
+                                xml_escaped(marks.name), marks.stages.size() + errors, failed, errors, marks.seconds);
+  if (!marks.lab)
+    out += fmt::format("    <testcase classname=\"{0}\" name=\"submission\"><error message=\"{1}\">{1}</error></testcase>\n",
+                       xml_escaped(marks.name), xml_escaped(marks.trouble));
+  for (const Mark& mark : marks.stages) {
+    out += fmt::format("    <testcase classname=\"{}\" name=\"{}\"", xml_escaped(marks.lab->name()), xml_escaped(mark.stage->name));
+    out += mark.solved
+               ? "/>\n"
+               : fmt::format("><failure message=\"{}\">{}</failure></testcase>\n", xml_escaped(mark.why), xml_escaped(mark.story));
+  }
+  return out + "  </testsuite>\n";
+}
+
+}  // namespace
+
+std::string table_text(const std::vector<Marks>& all) {
+  Table table{.columns = {{.least = 10}, {}, {}}};
+  for (const Marks& marks : all) {
+    std::string stages;
+    for (const Mark& mark : marks.stages) {
+      if (!stages.empty()) stages += "  ";
+      stages += mark.solved ? green("ok") : yellow("- ");
+    }
+    const std::string points = marks.lab ? fmt::format("{} of {} points", marks.points(), marks.lab->points()) : "";
+    table.rows.push_back({.cells = {bold(marks.name), stages, points}, .note = with_notes(first_reason(marks), marks)});
+  }
+  return table.text();
+}
+
+std::string json_text(const std::vector<Marks>& all) {
+  Value::List out;
+  for (const Marks& marks : all) out.push_back(marks_json(marks));
+  return Value(std::move(out)).to_json() + "\n";
+}
+
+std::string junit_text(const std::vector<Marks>& all) {
+  std::string out = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n";
+  for (const Marks& marks : all) out += junit_suite(marks);
+  return out + "</testsuites>\n";
+}
+
+// Without "output_format", Gradescope takes a compiler's <...> for HTML.
+std::string gradescope_text(const Marks& marks) {
+  Value::List tests;
+  for (const Mark& mark : marks.stages) {
+    tests.emplace_back(Value::Map{{"name", mark.stage->title},
+                                  {"score", count(mark.points())},
+                                  {"max_score", count(mark.stage->points)},
+                                  {"status", mark.solved ? "passed" : "failed"},
+                                  {"output", mark.solved ? "" : mark.why + (mark.story.empty() ? "" : "\n\n" + mark.story)},
+                                  {"output_format", "text"},
+                                  {"visibility", "visible"}});
+  }
+  return Value(Value::Map{{"score", count(marks.points())},
+                          {"output", with_notes(marks.trouble, marks)},
+                          {"output_format", "text"},
+                          {"tests", std::move(tests)}})
+             .to_json() +
+         "\n";
+}
+
+}  // namespace sim::cli::lab

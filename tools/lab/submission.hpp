@@ -1,0 +1,25 @@
+// Submission: what a student has handed in. An upload often has no progress.json, and may lie within another folder, so the files
+// tell where the work is and which language it has.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "tools/lab/lab.hpp"
+
+namespace sim::cli::lab {
+
+struct Submission {
+  std::filesystem::path folder;    ///< with the student's files
+  Lab lab;                         ///< in the student's language
+  std::vector<std::string> notes;  ///< what was assumed about it
+};
+
+/// `lab` is the name of one of `labs`; empty: progress.json tells it. Error: one sentence on why it cannot be graded.
+Result<Submission> open_submission(const std::filesystem::path& handed_in, const std::vector<Lab>& labs, const std::string& lab);
+
+/// Puts the lab's files and the student's into a folder. Returns what is wrong with the student's ones, or an empty text.
+std::string gather(const Submission& submission, const std::filesystem::path& into);
+
+}  // namespace sim::cli::lab
