@@ -186,15 +186,27 @@ std::string forbidden_token(const Tokens& program) {
   return {};
 }
 
+/// Whether a text begins with `(<header>)` or `("file")` for a file that no build makes or removes.
+bool names_fixed_file(std::string_view text, const Lab& lab) {
+  const std::string_view argument = text.substr(0, text.find(')'));
+  if (argument.starts_with("(<"))
+    return argument.ends_with('>') && !argument.starts_with("(</") && argument.find("..") == std::string_view::npos;
+  const std::vector<std::string> files = lab.files();
+  return std::any_of(files.begin(), files.end(), [&](const std::string& file) { return argument == fmt::format("(\"{}\"", file); });
+}
+
 /// With __has_include, a file could tell this look at it from the build, by the files that exist.
 std::string look_at_files(const Lab& lab, const fs::path& folder) {
   for (const std::string& file : lab.edit) {
     const auto text = read_file((folder / file).string());
     if (!text) continue;
     std::string joined = *text;
-    std::erase_if(joined, [](char c) { return c == '\\' || c == '\n' || c == '\r'; });
-    if (joined.find("__has_include") != std::string::npos)
-      return file + ": with __has_include, your code could differ from one build to the next. Remove it";
+    std::erase_if(joined, [](char c) { return c == '\\' || c == ' ' || c == '\n' || c == '\r'; });
+    constexpr std::string_view word = "__has_include";
+    for (std::size_t at = joined.find(word); at != std::string::npos; at = joined.find(word, at + 1)) {
+      if (!names_fixed_file(std::string_view(joined).substr(at + word.size()), lab))
+        return file + ": with __has_include, your code could differ from one build to the next. Ask it only for a <header>";
+    }
   }
   return {};
 }
