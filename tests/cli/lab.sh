@@ -22,7 +22,7 @@ expect 2 'this folder is not empty' start ask-twice other/full
 cd ask-twice
 expect 2 'unknown stage "9"' check 9
 expect 0 'What can wake it up?' hint
-expect 0 'ctx.set_timer' hint
+expect 0 'Set a timer of 50 ms' hint
 expect 2 'is not a hunt' answer 1 1
 expect 1 'simulate lab hint 1' check
 grep -q 'replay failures/1.json --until violation' out || fail "check does not say how to find the reason"

@@ -8,6 +8,7 @@
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/lab/language.hpp"
+#include "tools/lab/lesson.hpp"
 
 namespace sim::cli::lab {
 
@@ -68,6 +69,11 @@ std::optional<Here> lab_here(const Arguments& arguments) {
   if (!home) return std::nullopt;
   auto lab = find_lab(progress->lab, progress->language, *home);
   if (!lab) return std::nullopt;
+  for (FullStage& stage : lab->stages) {
+    stage.task = with_own_file(*lab, stage.task);
+    stage.explained = with_own_file(*lab, stage.explained);
+    for (std::string& hint : stage.hints) hint = with_own_file(*lab, hint);
+  }
   return Here{*std::move(home), *std::move(lab), *std::move(progress), fs::current_path(), labs_option(arguments), std::move(lock)};
 }
 
