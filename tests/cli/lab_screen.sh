@@ -33,10 +33,10 @@ sed 's/self.balance += body\["coins"\]/json.loads("coins")/' skeleton >bank.py
 exits 1 "$SIMULATE" lab check
 fits_screen ../out
 says out 'JSONDecodeError: Expecting value'
-sed 's/body\["coins"\]/body["cions"]/' skeleton >bank.py
+sed 's/+= body\["coins"\]/+= body["cions"]/' skeleton >bank.py
 exits 1 "$SIMULATE" lab check
 fits_screen ../out
-says out "File \"bank.py\", line $(grep -n cions bank.py | cut -d: -f1), in on_message .*KeyError: 'cions'"
+says out "File \"bank.py\", line $(grep -n cions bank.py | cut -d: -f1), in on_message self.balance += .*KeyError: 'cions'"
 says out 'bank from [a-z]*: deposit'
 
 # A teller that sends heartbeats. They are the newest lines of the run, and yet the deposits get the room.

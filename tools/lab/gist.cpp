@@ -40,7 +40,7 @@ Rows line_rows(std::string line, const std::string& ending, std::size_t most, st
   Rows out = split_rows(wrapped(line + ending, width, 0));
   for (std::size_t length = std::min(line.size(), most * width); out.size() > most && length > 0; --length)
     out = split_rows(wrapped(cut_to(line, length) + ending, width, 0));
-  for (std::string& row : out) row = indent + cut_to(row, width);
+  for (std::string& row : out) row = cut_to(row, width).insert(0, indent);
   return out;
 }
 
@@ -76,7 +76,10 @@ std::vector<std::size_t> key_lines(const Rows& lines, const std::vector<std::str
   const auto error = error_line(lines);
   if (!error) return {};
   const auto own = own_line(lines, *error, files);
-  return own ? std::vector{*error, *own} : std::vector{*error};
+  if (!own) return {*error};
+  const std::size_t source = *own + 1;  // Python quotes the code of a call below it
+  if (source < *error) return {*error, *own, source};
+  return {*error, *own};
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <atomic>
 #include <functional>
+#include <optional>
 #include <vector>
 
 #include "tools/host/os/terminal.hpp"
@@ -52,7 +53,12 @@ void answer_shares(std::vector<Share>& shares, const std::function<Verdict(const
     while (!failed.load()) {
       const std::size_t i = next.fetch_add(1);
       if (i >= shares.size()) return;
-      if (main) progress.say(fmt::format("{}, seed {} of {}", task, i + 1, shares.size()));
+      std::optional<Waiting> waiting;  // for a seed that takes long by itself
+      if (main) {
+        const std::string doing = fmt::format("{}, seed {} of {}", task, i + 1, shares.size());
+        progress.say(doing);
+        waiting.emplace(doing);
+      }
       shares[i].verdict = judge(shares[i].question);
       if (!shares[i].verdict.solved) failed.store(true);
     }
