@@ -6,7 +6,8 @@ export CI=${CI:-true}
 
 # Each test of a lab builds many programs. These cover the grader in C++ and in another language, its refusals, a lesson,
 # and the course project.
-lab_sample=(lab.ask-twice lab.ask-twice.python cli.lab page.labs/ask-twice/lesson.md lab.project.2.go lab.project.5.python)
+lab_sample=(lab.ask-twice lab.ask-twice.python cli.lab cli.lab_rules cli.lab_hand_out page.labs/ask-twice/lesson.md
+  lab.project.2.go lab.project.5.python)
 
 # exactly NAME...: a pattern for ctest that matches these tests.
 exactly() {

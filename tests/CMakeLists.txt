@@ -131,8 +131,10 @@ if(TARGET simulate)
     faultline_script_test(lab.${name} ${CMAKE_CURRENT_SOURCE_DIR}/labs/language.sh ${case})
     set_tests_properties(lab.${name} PROPERTIES LABELS labs TIMEOUT 900)
   endforeach()
+  faultline_script_test(labs.guesses ${CMAKE_CURRENT_SOURCE_DIR}/labs/guesses.sh)
   faultline_script_test(labs.keys ${CMAKE_CURRENT_SOURCE_DIR}/labs/keys.sh)
-  set_tests_properties(cli.lab cli.lab_crashes cli.lab_hunts cli.lab_statics PROPERTIES LABELS labs TIMEOUT 900)
+  set_tests_properties(cli.lab cli.lab_crashes cli.lab_hand_out cli.lab_hunts cli.lab_rules cli.lab_screen cli.lab_statics labs.guesses
+                       PROPERTIES LABELS labs TIMEOUT 900)
 endif()
 
 # The pages: a test for the commands of each, and one for what they must not leave out.

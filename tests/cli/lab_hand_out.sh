@@ -53,7 +53,7 @@ cd ..
 expect 0 'What can go wrong' start what-can-go-wrong
 cp "$root"/tests/labs/what-can-go-wrong/*.json what-can-go-wrong
 sed -i 's/"1%"/"2%"/' what-can-go-wrong/1-loss.json
-(cd what-can-go-wrong && expect 0 '(your teacher judges the value) solved' check 1)
+(cd what-can-go-wrong && expect 0 '(your teacher judges the value) recorded' check 1)
 
 expect 0 'You change only bank.hpp' start ask-twice
 cp "$root/tests/labs/ask-twice/bank.hpp" ask-twice

@@ -1,6 +1,8 @@
 // simulate lab check.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/lab/failure_screen.hpp"
@@ -36,6 +38,24 @@ std::string next_part_text(const Here& here) {
   return {};
 }
 
+std::string state_of(const FullStage& stage, const Verdict& verdict) {
+  if (!verdict.solved) return yellow("not yet");
+  if (stage.withheld) return "recorded";
+  if (verdict.states > 0) return green(fmt::format("solved: {} states", grouped(verdict.states)));
+  if (verdict.runs == 0) return green("solved");
+  return green(fmt::format("solved: {} run{}", grouped(verdict.runs), verdict.runs == 1 ? "" : "s"));
+}
+
+/// What follows when all stages up to `last` have passed, and no required one is left.
+std::string closing_text(const Here& here, std::size_t last) {
+  const std::span<const FullStage> required = here.lab.required();
+  if (std::any_of(required.begin(), required.end(), [](const FullStage& stage) { return stage.withheld; }))
+    return "\nYou can hand in this folder. Your teacher judges what is only recorded.\n";
+  std::string out = fmt::format("\nThis lab is solved. Now you can {}.\n", here.lab.teaches) + next_part_text(here);
+  if (last + 1 < here.lab.stages.size()) out += fmt::format("One more stage is optional: simulate lab check {}\n", last + 2);
+  return out;
+}
+
 std::string own_program() {
   std::error_code none;
   return fs::read_symlink("/proc/self/exe", none).string();
@@ -69,22 +89,13 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
     solved = verdict.solved;
     here->progress.solve(stage.name, solved);
     saved = saved && here->save();  // at once, because Ctrl-C may come in the next stage
-    print(stage_line(i, stage,
-                     !solved              ? yellow("not yet")
-                     : verdict.states > 0 ? green(fmt::format("solved: {} states", grouped(verdict.states)))
-                     : verdict.runs == 0
-                         ? green("solved")
-                         : green(fmt::format("solved: {} run{}", grouped(verdict.runs), verdict.runs == 1 ? "" : "s"))));
+    print(stage_line(i, stage, state_of(stage, verdict)));
     const std::string details =
         solved ? caveats_text(verdict.caveats) : failure_screen(*here, i, verdict.failure, keep, solved_rows);
     print(details);
     solved_rows += 1 + screen_rows(details);
   }
-  if (solved && last + 1 >= here->lab.required().size())
-    print(fmt::format("\nThis lab is solved. Now you can {}.\n", here->lab.teaches));
-  if (solved && last + 1 >= here->lab.required().size()) print(next_part_text(*here));
-  if (solved && last + 1 >= here->lab.required().size() && last + 1 < here->lab.stages.size())
-    print(fmt::format("One more stage is optional: simulate lab check {}\n", last + 2));
+  if (solved && last + 1 >= here->lab.required().size()) print(closing_text(*here, last));
   return solved ? Exit::ok : Exit::violated;
 }
 

@@ -284,6 +284,8 @@ class Judge {
         return failed(it, *std::move(failure));
     }
     verdict_.solved = true;
+    // Without ptrace, nodes can share files and seeds repeat nothing. Student and teacher must know that.
+    for (const std::string& remark : remarks_of_programs()) verdict_.caveats.add_assumed({.what = remark});
     return verdict_;
   }
   /// Writes something for the parent. It knows the token, and ignores all other output.
