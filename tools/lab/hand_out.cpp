@@ -37,7 +37,7 @@ Value stage_for_students(const Value& stage, std::uint64_t hints) {
       kept.resize(std::min<std::size_t>(kept.size(), hints));
       out.emplace_back(key, std::move(kept));
     } else if (key == "title" && has_values && member.text() != nullptr) {
-      out.emplace_back(key, *member.text() + " (your teacher judges the value)");  // `check` prints the title beside "solved"
+      out.emplace_back(key, *member.text() + " (your teacher judges the value)");  // `check` prints the title beside "recorded"
     } else {
       out.emplace_back(key, member);
     }
@@ -216,13 +216,16 @@ std::optional<std::vector<Lab>> chosen_labs(std::vector<Lab> labs, std::vector<s
 }
 
 /// A build tree installs its engine only on demand, and with the modules that it has so far. Returns the error, or an empty text.
-std::string complete_engine(const Home& home) {
+std::string complete_engine(const Home& home, const std::vector<Lab>& labs) {
   if (home.package.empty()) return "the libraries of Faultline are not here: install Faultline with `cmake --install`";
   std::vector<fs::path> files{"lib/faultline/host.so", "lib/faultline/tool_lab.so"};
   const auto index = read_file((home_folder() / "lib/faultline/index.tsv").string());
   if (!index) return "the list of modules cannot be read: " + index.error().what;
   std::istringstream lines(*index);
   for (std::string line; std::getline(lines, line);) files.emplace_back("lib/faultline/" + line.substr(0, line.find('\t')) + ".so");
+  for (const Lab& lab : labs) {
+    if (!lab.module.empty()) files.emplace_back("lib/faultline/" + lab.module + ".so");
+  }
   for (const fs::path& file : files) {
     if (std::string why = provide(home.package / file, "kit", "the engine with all its modules"); !why.empty()) return why;
   }
@@ -242,7 +245,7 @@ Exit lab_hand_out(const HandOutArguments& arguments) {
     complain(fmt::format("{}: this is not an empty folder: name another one", arguments.folder));
     return Exit::usage;
   }
-  if (const std::string why = complete_engine(*home); !why.empty()) {
+  if (const std::string why = complete_engine(*home, *labs); !why.empty()) {
     complain(why);
     return Exit::usage;
   }
