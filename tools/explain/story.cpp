@@ -63,7 +63,7 @@ struct StoryLine {
   EventId event{};
   Time at{};
   std::string content{};  ///< of a message or a timer: the same for all that say the same between the same nodes
-  bool mute = false;      ///< it tells only that a program's own time has come
+  bool mute = false;      ///< it tells only that a program's own time has come, or that a fault found no target
 };
 
 /// The fields of a message without the numbers that Maelstrom's protocol gives to each one.
@@ -94,6 +94,7 @@ class Teller final : public Sink {
     add(record.event, record.at, record.kind == RecordKind::fault ? "" : name(record.node), text);
     StoryLine& line = lines_.back();
     line.fault = record.kind == RecordKind::fault;
+    line.mute = line.fault && text.ends_with(" to hit");
     line.start_up = is_start_up(record);
     line.what = text;
     if (record.kind == RecordKind::deliver)
@@ -334,7 +335,7 @@ class Ranking {
     std::size_t faults = 0;
     for (Rank& it : all) {
       const StoryLine& line = lines_[lines_.size() - it.from_end];
-      if (it.rank == kFault) ++faults;
+      if (it.rank == kFault && !line.mute) ++faults;
       if (it.rank == kFault && faults > most_faults) it.rank = kSeen;
       const bool heartbeat = line.routine && times[line.content] > kOften && line.event != violation_.event;
       if (heartbeat) it.rank = kHeartbeat;
