@@ -42,6 +42,16 @@ Move together(std::vector<Move> moves) {
   return out;
 }
 
+/// Ends a run where its history has become wrong. Where only a few runs can be afforded, a bisection would use them all up.
+bool ends_at_violation(ShrinkSearch& search) {
+  const ShrinkCase& it = search.current();
+  Run run(it.scenario, it.seed, {.decisions = it.decisions});
+  run.finish();
+  const Report report = run.report();
+  if (report.violation() == nullptr) return false;
+  return search.attempt_same(lasting(it.scenario.source, report.violation()->at - Time{} + 1_ns), search.size().events);
+}
+
 /// One descent from the current case.
 class Descent {
  public:
@@ -226,6 +236,7 @@ void shrink_duration(ShrinkSearch& search) {
     return;
   }
   const bool liveness = !search.claim().at_end();
+  if (!liveness && search.fair() && explore::is_dear(search.current().scenario) && ends_at_violation(search)) return;
   const Duration quiet = liveness ? time_to_come_true(search.current().scenario, search.claim()) : Duration{};
   Duration holds{};
   Duration fails = liveness ? search.current().scenario.faults_stop - Time{} : search.size().virtual_time;

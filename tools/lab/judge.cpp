@@ -246,7 +246,7 @@ class ShrinkDeadline final : public ShrinkWatcher {
 
 /// Tells the smallest run that fails in the same way.
 void add_story(Failure& failure, const Scenario& scenario, const Registry& registry, const Question& question) {
-  const std::uint64_t work = explore::is_dear(scenario) ? 12'000'000 : 4'000'000;
+  const std::uint64_t work = explore::is_dear(scenario) ? 20'000'000 : 4'000'000;
   ShrinkDeadline deadline;
   ShrinkWatcher* const watcher = first_allowed_program().empty() ? nullptr : &deadline;
   const auto shrunk =
