@@ -15,6 +15,21 @@ namespace sim::cli::lab {
 
 namespace {
 
+/// The files that the student writes. A program may have some of the student's choice, which end as its first one does.
+std::vector<std::string> own_files(const Here& here) {
+  std::vector<std::string> out = here.lab.edit;
+  if (!here.lab.language || !here.lab.language->whole_folder) return out;
+  const std::vector<std::string> given = here.lab.files();
+  const std::filesystem::path ending = std::filesystem::path(out.front()).extension();
+  std::error_code none;
+  for (const std::filesystem::directory_entry& entry : std::filesystem::directory_iterator(here.folder, none)) {
+    const std::string name = entry.path().filename().string();
+    const bool is_source = entry.is_regular_file(none) && (ending.empty() || entry.path().extension() == ending);
+    if (is_source && std::find(given.begin(), given.end(), name) == given.end()) out.push_back(name);
+  }
+  return out;
+}
+
 constexpr std::size_t kFailureRows = 20;    // of 24: the title takes two, the line of the stage one, and the next prompt one
 constexpr std::size_t kLabelWidth = 16;     // as in labelled()
 constexpr std::size_t kMessageRows = 6;     // if a story needs room too
@@ -67,7 +82,7 @@ std::string happened_text(const Here& here, const Failure& failure, std::size_t 
   const GistWish wish{.rows = rows,
                       .columns = kScreenColumns - kLabelWidth,
                       .place = place_of(failure),
-                      .files = here.lab.edit,
+                      .files = own_files(here),
                       .folder = here.folder.string()};
   std::string out;
   for (const std::string& row : gist_of(failure.happened, wish)) out += suggested(out.empty() ? "but" : "", row);
