@@ -58,6 +58,21 @@ sed -i 's/\["value"\] for index/["value"] + "!" for index/' node.py
 violates logs-agree 1-calm.json
 says out 'no client has proposed'
 
+# The election is only for the monitor, and one node keeps all data.
+cd ..
+exits 0 "$SIMULATE" lab start project-store --language python
+cd project-store
+sh "$solution" python 3 .
+cat >>node.py <<'END'
+class Node(Node):
+    def on_request(self, client, body):
+        answer = {"type": "error", "code": 11, "leader": "n1"}
+        if self.raft.name == "n1":
+            answer = self.apply({"client": client, **body}) or answer
+        runtime.send(client, {**answer, "in_reply_to": body["msg_id"]})
+END
+violates answers-in-time 3-one-away.json
+
 # Group g2 passes all requests to g1, so no shard ever moves.
 cd ..
 exits 0 "$SIMULATE" lab start project-shards --language python

@@ -40,7 +40,7 @@ bool is_followed(const Group& group, NodeId leader) {
 std::string opinion_of(const Group& group, NodeId id) {
   const Node& node = group.node(id);
   if (!group.up(id)) return "down";
-  if (node.asked == 0) return "no message of a peer has come";
+  if (node.asked == 0) return "no other node has sent it anything";
   if (node.asked == node.questions.size()) return "no answer to status";
   return fmt::format("{} leads term {}", node.leader.empty() ? "nobody" : node.leader, node.term);
 }
@@ -87,7 +87,13 @@ check::Violation LeaderInTime::operator()(const Group& group, NodeId changed) {
     return side.size() > group.members().size() / 2 && std::all_of(side.begin(), side.end(), reaches_the_same);
   };
   const check::Violation lack = lacks_leader(group, changed);
-  if (!lack || before != reach || std::none_of(reach.begin(), reach.end(), works_alone)) excused_until = group.now() + kRecovery;
+  bool excused = !lack || before != reach || std::none_of(reach.begin(), reach.end(), works_alone);
+  // A node that a fault affects is in touch with nobody, but may still lead or disturb the others.
+  for (const Received& received : group.told<Received>()) {
+    const bool between_members = is_member(group, changed) && is_member(group, received.from);
+    if (between_members && !reach.at(changed).contains(received.from)) excused = true;
+  }
+  if (excused) excused_until = group.now() + kRecovery;
   if (group.now() <= excused_until) return {};
   return fmt::format("there has been no leader for {}; {}", to_text(kRecovery), lack.value_or(""));
 }
@@ -141,7 +147,9 @@ check::Violation AllCatchUp::operator()(const Group& group, NodeId) {
 
 check::Violation Traffic::operator()(const Group& group, NodeId changed) {
   if (!is_member(group, changed)) return {};
-  if (!group.told<Requested>().empty()) ++requests;
+  for (const Received& received : group.told<Received>()) {
+    if (is_among(group.members("clients"), received.from)) ++requests;
+  }
   for (const maelstrom::Posted& posted : group.told<maelstrom::Posted>()) {
     if (is_among(group.members("clients"), posted.to)) continue;
     const Message& message = *posted.message.as<Message>();

@@ -63,7 +63,7 @@ Node::Node(const LogConfig& given) : Node(static_cast<const Config&>(given)) { s
 void Node::start(Ctx& ctx) { after_step(ctx, program.start_with(ctx, settings_for(ctx, config))); }
 
 void Node::on(Ctx& ctx, NodeId from, const Message& message) {
-  if (ctx.group_of(from) == "clients") ctx.tell(Requested{});
+  ctx.tell(Received{from});
   if (ctx.group_of(from) != ctx.group() || !program.ready()) return after_step(ctx, program.request(ctx, message));
   after_step(ctx, program.deliver_both(ctx, message, next_question(ctx.name_of(from))));
 }

@@ -46,9 +46,10 @@ struct Committed {
   SIM_DESCRIBE(Committed, index, value)
 };
 
-/// Told: a node has got a request of a client.
-struct Requested {
-  SIM_DESCRIBE(Requested)
+/// Told: a node has got a message.
+struct Received {
+  NodeId from{};
+  SIM_DESCRIBE(Received, from)
 };
 
 inline constexpr std::string_view kElectedByMajority = "elected-by-majority";

@@ -53,7 +53,7 @@ check::Spec<Node> group_spec(std::string_view name, std::string_view summary) {
   spec.always("one-leader", "each term has at most one leader", OneLeader{}, when_told<Named>());
   spec.always("keeps-leader", "as long as nothing fails, the leader stays", KeepsLeader{});
   spec.always("leader-in-time", "a majority that works soon has a leader", LeaderInTime{});
-  spec.always("few-messages", "the nodes keep to their budget of messages", Traffic{}, when_told<Requested, maelstrom::Posted>());
+  spec.always("few-messages", "the nodes keep to their budget of messages", Traffic{}, when_told<Received, maelstrom::Posted>());
   spec.eventually("has-leader", "when nothing fails, all nodes soon name the same leader", &lacks_leader, kRecovery);
   spec.observe("messages", "that the nodes have sent, except to clients", Traffic{});
   spec.observe("disk-bytes", "the longest value that a node has saved", LargestDisk{});
