@@ -109,7 +109,11 @@ class Raft:
     def heartbeat(self):
         runtime.set_timer("heartbeat", HEARTBEAT)
         for peer in self.peers:
+            # from part 1 to 1
+            runtime.send(peer, {"type": "entries", "term": self.term})
+            # from part 2
             self.replicate(peer)
+            # from part 1
 
     def accepts_leader(self, sender, body):
         if body["term"] < self.term:
@@ -123,12 +127,6 @@ class Raft:
     def on_refused(self, sender, body):
         """Its term has done the work."""
 
-    # from part 1 to 1
-    def replicate(self, peer):
-        runtime.send(peer, {"type": "entries", "term": self.term})
-
-    def on_entries(self, sender, body):
-        self.accepts_leader(sender, body)
     # from part 2
     # The log (section 5.3). Its first index is 1.
 
@@ -158,9 +156,11 @@ class Raft:
         runtime.send(peer, {"type": "entries", "term": self.term, "before": [self.term_at(before), before],
                             "log": self.log[before - self.base:], "commit": self.commit})
 
+    # from part 1
     def on_entries(self, sender, body):
         if not self.accepts_leader(sender, body):
             return
+        # from part 2
         term, before = body["before"]
         entries = body["log"]
         end = before + len(entries)
