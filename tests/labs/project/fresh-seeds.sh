@@ -13,7 +13,7 @@ cd "$lab"
 sh "$here/solution.sh" "$language" "$part" .
 "$simulate" lab check 1 >/dev/null # builds it
 set -- [1-4]-*.json
-each=$((500 / $#))
+each=$(((500 + $# - 1) / $#))
 status=0
 for scenario in "$@"; do
   build/lab sweep "$scenario" --seeds "$first..$((first + each - 1))" >report || { status=1 && cat report; }
