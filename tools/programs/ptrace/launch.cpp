@@ -194,7 +194,10 @@ void Traced::prepare_image(Thread& t) {
   t.put(below_stack, unused);
   const long vdso = inject(t, SYS_mmap, {0, ClockPage::kBytes, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED, file, 0});
   inject(t, SYS_close, {file});
-  if (files_ && !std::exchange(is_isolated_, true)) add_isolating_filter(t);
+  if (files_ && !is_isolated_) {
+    add_isolating_filter(t);
+    is_isolated_ = true;
+  }
   if (inject(t, SYS_arch_prctl, {ARCH_SET_CPUID, 0}) != 0 && names_random_device(t))
     remark("uses std::random_device, and this processor cannot hide its own random numbers: use getrandom() or /dev/urandom");
   ptrace(PTRACE_POKETEXT, t.tid, t.regs.rip, original);

@@ -153,7 +153,8 @@ OwnFiles::Place OwnFiles::find(const Thread& t, int folder, std::string_view pat
     } else if (is_magic(next)) {
       place = behind(next.path, next.target);
     } else {
-      if (++links > kMostLinks) return {.error = ELOOP};
+      ++links;
+      if (links > kMostLinks) return {.error = ELOOP};
       push_names(names, next.target);
       if (next.target.starts_with('/')) place = at("");
     }
