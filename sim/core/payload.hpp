@@ -18,6 +18,19 @@ namespace sim {
 
 class Payload;
 
+/// The function that hashes the values of one type. Its second argument may be left out.
+class DigestFunction {
+ public:
+  using Pointer = std::uint64_t (*)(const void* value, Namesakes* namesakes);
+
+  constexpr DigestFunction(Pointer pointer = nullptr) : pointer_(pointer) {}  // NOLINT(google-explicit-constructor)
+  constexpr operator Pointer() const { return pointer_; }                     // NOLINT(google-explicit-constructor)
+  std::uint64_t operator()(const void* value, Namesakes* namesakes = nullptr) const { return pointer_(value, namesakes); }
+
+ private:
+  Pointer pointer_;
+};
+
 /// The engine's facts about a payload type. There is one constant per type, and its address identifies the type within one
 /// program.
 struct PayloadType {
@@ -25,7 +38,7 @@ struct PayloadType {
   std::uint64_t name_digest;
   std::size_t block_size;              ///< bytes of header and value
   void (*destroy)(const void* value);  ///< nullptr: the value needs no destructor
-  std::uint64_t (*digest)(const void* value, Namesakes* namesakes);
+  DigestFunction digest;
   bool (*equal)(const void* a, const void* b);
   void (*json)(std::string& out, const void* value);
   Payload (*corrupted)(Corruption& c, const void* value);     ///< a copy in which `c` may flip a bit; nullptr: there is no text

@@ -26,6 +26,7 @@ struct DrillReport {
 
   bool fails(const Occurrence& occurrence) const { return strict || occurrence.is_error(); }
   bool fails() const;
+  std::size_t findings() const { return result.findings.size(); }
   std::size_t errors() const;
   std::size_t warnings() const { return result.findings.size() - errors(); }
 
@@ -47,7 +48,7 @@ std::string and_list(const std::vector<std::string>& words);
 /// What it rests on, and its fix or its question, as sentences.
 std::string advice_text(const Occurrence& occurrence);
 
-std::string drill_text(const DrillReport& report, std::size_t columns);
+std::string drill_text(const DrillReport& report, std::size_t columns = 120);
 std::string drill_json(const DrillReport& report);
 std::string drill_junit(const DrillReport& report);
 std::string drill_sarif(const DrillReport& report);

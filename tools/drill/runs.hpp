@@ -103,9 +103,12 @@ struct Runner {
   unsigned jobs = 1;
   std::function<void(std::size_t done, std::size_t all)> progress;
   cli::Ranks* ranks = nullptr;
+  std::uint64_t runs = 0;  ///< the least number of runs of a trial that is given by its name
 
   /// An outcome for each order. Error: a scenario has a mistake.
   Result<std::vector<Outcome>> run(const std::vector<RunOrder>& orders) const;
+  /// The variants of the trial take turns, with the seeds from 1 on.
+  Result<std::vector<Outcome>> run(const Value& scenario, std::string_view trial) const;
 };
 
 }  // namespace sim::drill

@@ -143,6 +143,8 @@ class Locals {
   const std::vector<Wreck>& wrecks(Number local);
   /// A node that is down, before its next start.
   Number restarted(Number local);
+  /// The same after a crash of this state that loses all unsynced writes.
+  Number crashed(Number local) { return restarted(wrecks(local).at(0).down); }
   /// The same state after a change of members.
   Number with_roster(Number local, Number roster);
   /// The choices that the last handler has made. They are complete only if it has returned.

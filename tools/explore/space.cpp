@@ -142,6 +142,13 @@ std::vector<Made> Space::made() const {
   return out;
 }
 
+std::vector<search::Move> Space::moves() const {
+  std::vector<search::Move> out;
+  out.reserve(trail_.size());
+  for (const Trace& trace : trail_) out.push_back(made_of(trace).move);
+  return out;
+}
+
 Made Space::made_of(const Trace& trace) const {
   const bool delivers = trace.kind == Kind::deliver || trace.kind == Kind::duplicate;
   const bool has_handler = delivers || trace.kind == Kind::timer || trace.kind == Kind::start;

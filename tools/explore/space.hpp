@@ -58,6 +58,10 @@ class Space {
   Number action() const { return action_; }
   /// The moves of the step that a visitor is told about. If a handler or a claim has not returned, those up to that one.
   std::vector<Made> made() const;
+  /// The same without what they have done.
+  std::vector<search::Move> moves() const;
+  /// It need not be called: the moves are always kept.
+  void keep_moves() {}
 
   Notes& notes() { return notes_; }
   const std::vector<ClaimUse>& uses() const { return judges_.uses(); }

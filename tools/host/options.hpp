@@ -20,6 +20,7 @@ void add_mutants(CLI::App& app, const std::string& program, const Registry& regi
 void add_import(CLI::App& app, const Registry& registry, Action& chosen);
 void add_drill(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen);
 void add_soak(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen);
+inline void add_soak(CLI::App& app, const Registry& registry, Action& chosen) { add_soak(app, "simulate", registry, chosen); }
 void add_explore(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen);
 void add_replay(CLI::App& app, const Registry& registry, Action& chosen);
 void add_shrink(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen);

@@ -111,6 +111,8 @@ struct Draft {
 
 /// Reads the settings of a service from its definitions.
 void read_service(Draft& draft);
+/// Lays one more definition over a service, and reads its settings again.
+void apply_definition(Draft& draft, const Field& definition);
 
 // What Compose refuses. The first four hold for each file and each service.
 void check_variables(const Field& root);
@@ -184,6 +186,8 @@ std::string with_commas(const Texts& texts) {
 
 /// One host that runs these services, and a registry.
 Output host_scenario(const Input& input, Value::List services, Findings findings);
+/// The same without a scenario that names the files. Nil if there are errors.
+Value host_scenario(const std::string& name, Value::List services, Findings findings);
 /// "1 service", "2 services".
 std::string counted(std::size_t n, const std::string& noun);
 

@@ -197,9 +197,13 @@ void state_overruled(const std::vector<RawSpan>& raw, std::vector<std::string>& 
 
 Result<Forest> assemble(Recording& recording) {
   name_services(recording);
-  std::vector<RawSpan> raw = std::move(recording.spans);
+  Result<Forest> out = assemble(std::move(recording.spans));
+  if (out) out->notes.insert(out->notes.begin(), recording.notes.begin(), recording.notes.end());
+  return out;
+}
+
+Result<Forest> assemble(std::vector<RawSpan> raw) {
   Forest out;
-  out.notes.assign(recording.notes.begin(), recording.notes.end());
   Repairs repairs;
   merge_repeated(raw, repairs);
   out.spans = raw.size();

@@ -86,9 +86,13 @@ bool is_prefixed(std::string_view head) {
   return cli::is_compressed(message) || (is_protobuf(message) && first_field_fits(message, length_in(head)));
 }
 
-std::optional<Error> add_json(Recording& into, std::string_view text) {
+TakeDocument adding_to(Recording& into) {
+  return [&into](const Value& document) { return add_document(into, document); };
+}
+
+std::optional<Error> add_json(const TakeDocument& take, std::string_view text) {
   const auto value = parse_json(text);
-  return value ? add_document(into, *value) : value.error();
+  return value ? take(*value) : value.error();
 }
 
 Error within(const std::string& place, const Error& error) {
@@ -96,8 +100,8 @@ Error within(const std::string& place, const Error& error) {
 }
 
 /// `line` is that of the text's beginning.
-std::optional<Error> add_json_at(Recording& into, std::string_view text, std::size_t line) {
-  std::optional<Error> error = add_json(into, text);
+std::optional<Error> add_json_at(const TakeDocument& take, std::string_view text, std::size_t line) {
+  std::optional<Error> error = add_json(take, text);
   if (!error || line == 1) return error;
   std::string& where = error->where;
   if (!where.starts_with("line ")) return within(fmt::format("line {}", line), *error);
@@ -107,7 +111,7 @@ std::optional<Error> add_json_at(Recording& into, std::string_view text, std::si
   return error;
 }
 
-std::optional<Error> read_json(Bytes& in, Recording& into, std::size_t line) {
+std::optional<Error> read_json(Bytes& in, const TakeDocument& take, std::size_t line) {
   std::string text;
   Brackets brackets;
   for (std::string_view piece = in.peek(kPiece); !piece.empty(); piece = in.peek(kPiece)) {
@@ -122,14 +126,14 @@ std::optional<Error> read_json(Bytes& in, Recording& into, std::size_t line) {
       }
       text += c;
       if (!brackets.ends(c)) continue;
-      if (auto error = add_json_at(into, text, line)) return error;
+      if (auto error = add_json_at(take, text, line)) return error;
       line += static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n'));
       text.clear();
     }
     if (text.size() > kLargestDocument)
       return Error{fmt::format("line {}", line), "one JSON value has more than 256 MiB: split it, or write one request a line"};
   }
-  return text.empty() ? std::nullopt : add_json_at(into, text, line);
+  return text.empty() ? std::nullopt : add_json_at(take, text, line);
 }
 
 std::optional<Error> read_utf16(Bytes& in, Recording& into) {
@@ -142,7 +146,7 @@ std::optional<Error> read_utf16(Bytes& in, Recording& into) {
 std::optional<Error> add_message(Recording& into, std::string_view message) {
   const auto plain = cli::is_compressed(message) ? cli::decompressed(message, kLargestDocument) : std::string(message);
   if (!plain) return plain.error();
-  return plain->starts_with('{') ? add_json(into, *plain) : add_protobuf(into, *plain);
+  return plain->starts_with('{') ? add_json(adding_to(into), *plain) : add_protobuf(into, *plain);
 }
 
 std::optional<Error> read_prefixed(Bytes& in, Recording& into) {
@@ -195,7 +199,7 @@ std::optional<Error> read_plain(Bytes& in, Recording& into) {
   if (head.starts_with("\xEF\xBB\xBF")) in.skip(3);
   const bool torn = hole && skip_torn_line(in);
   if (torn) into.notes.insert("the rest of a line after those NUL bytes is skipped");
-  return read_json(in, into, torn ? 2 : 1);
+  return read_json(in, adding_to(into), torn ? 2 : 1);
 }
 
 std::optional<Error> read_compressed(Bytes& in, Recording& into) {
@@ -228,6 +232,14 @@ std::optional<Error> read_documents(cli::InputFile& file, Recording& into, std::
   std::optional<Error> error = cli::is_compressed(in.peek(kPiece)) ? read_compressed(in, into) : read_plain(in, into);
   if (!file.error().empty()) return Error{"", "cannot read it: " + file.error()};
   ++into.file;
+  return error;
+}
+
+std::optional<Error> read_documents(cli::InputFile& file, const TakeDocument& take, std::string_view head) {
+  Bytes in(file, head);
+  if (in.peek(kPiece).starts_with("\xEF\xBB\xBF")) in.skip(3);
+  std::optional<Error> error = read_json(in, take, 1);
+  if (!file.error().empty()) return Error{"", "cannot read it: " + file.error()};
   return error;
 }
 

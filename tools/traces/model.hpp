@@ -84,6 +84,11 @@ std::vector<std::string> all_assumptions(const Model& model);
 /// `sampled` is the share of all requests that the traces have. It marks waits for workers in the forest. Error: no span is a
 /// request.
 Result<Model> model_of(Forest& forest, const spans::Names& names, double sampled);
+/// The same with a copy of the forest.
+inline Result<Model> model_of(const Forest& forest, const spans::Names& names, double sampled) {
+  Forest marked = forest;
+  return model_of(marked, names, sampled);
+}
 /// From Jaeger's dependencies, which have counts and no times.
 Model model_of(const std::vector<CountedEdge>& edges, const spans::Names& names);
 

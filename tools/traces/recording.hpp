@@ -84,6 +84,8 @@ struct Forest {
 /// clock skew, and adds a server's span under each call to a peer that reports none. Error: spans are their own ancestors; `where`
 /// is the number of the file.
 Result<Forest> assemble(Recording& recording);
+/// The same for spans whose peers name_services() has named. A call without a named peer gets no server's span.
+Result<Forest> assemble(std::vector<RawSpan> raw);
 
 /// Sets the forest's window, with notes on gaps and on a load that changes. `files` has the file of each trace (window.cpp).
 void find_window(Forest& forest, const std::vector<std::uint32_t>& files);

@@ -16,6 +16,8 @@ inline constexpr std::uint64_t kReportFormat = 1;
 Exit exit_of(const Report& report);
 /// The report on one screen, which it shares with `last_lines`.
 std::string summary_text(const Scenario& scenario, const Report& report, double wall, const std::string& last_lines = {});
+/// The scenario's remarks, as a list.
+std::string remarks_text(const Scenario& scenario);
 /// The report's caveats, with those that its measures name.
 check::Caveats caveats_in(const Scenario& scenario, const Report& report);
 /// Those that are known before any seed has run.

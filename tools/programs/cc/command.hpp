@@ -43,5 +43,9 @@ inline constexpr std::array<Wrapper, 14> kDropInWrappers{{
 
 /// Calls the system's compiler with these words, and with what a program needs to run under a seed. Returns its exit code.
 extern "C" int compile_program(const Wrapper& wrapper, const std::vector<std::string>& words);
+/// As `simulate c++`, or as `simulate cc`.
+inline int compile_program(bool cxx, const std::vector<std::string>& words) {
+  return compile_program(cxx ? kSimulateCxx : kSimulateCc, words);
+}
 
 }  // namespace sim::cli

@@ -116,6 +116,13 @@ cli::Spawn plan_of(const Command& command) {
   return out;
 }
 
+Words::Words(const Command& command) : plan_(plan_of(command)) {
+  for (std::string& argument : plan_.arguments) arguments_.push_back(argument.data());
+  arguments_.push_back(nullptr);
+  for (std::string& variable : *plan_.environment) environment_.push_back(variable.data());
+  environment_.push_back(nullptr);
+}
+
 std::string end_by_status(int wait_status) {
   if (WIFEXITED(wait_status)) return "exited with code " + std::to_string(WEXITSTATUS(wait_status));
   return "was ended by signal " + std::to_string(WTERMSIG(wait_status)) + " (" + strsignal(WTERMSIG(wait_status)) + ")";

@@ -11,12 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "tools/host/os/spawn.hpp"
 #include "tools/programs/ptrace/guest.hpp"
-
-namespace sim::cli {
-struct Spawn;
-struct Spawned;
-}  // namespace sim::cli
 
 namespace sim::guest {
 
@@ -84,6 +80,21 @@ class Lines {
 /// The arguments and the environment of a guest. The environment has only what runtimes need: with the variables of a terminal
 /// session, a replay would have other addresses.
 cli::Spawn plan_of(const Command& command);
+
+/// The same as the two lists of execve.
+class Words {
+ public:
+  explicit Words(const Command& command);
+  Words(const Words&) = delete;
+  Words& operator=(const Words&) = delete;
+  char* const* arguments() const { return arguments_.data(); }
+  char* const* environment() const { return environment_.data(); }
+
+ private:
+  cli::Spawn plan_;
+  std::vector<char*> arguments_;
+  std::vector<char*> environment_;
+};
 
 /// Ends of a guest, as in Step::end.
 std::string end_by_status(int wait_status);
