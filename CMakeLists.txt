@@ -2,10 +2,11 @@ cmake_minimum_required(VERSION 3.25)
 project(faultline VERSION 0.3.0 LANGUAGES CXX
         DESCRIPTION "A deterministic distributed-systems simulator")
 
-# Clang 14 and g++ 12 are what CI builds with. Only there do warnings stop the build by default: a newer compiler's new
-# warnings must not keep anyone from trying the simulator, nor break a project that uses it.
+option(FAULTLINE_QUICK "Compile quickly, as the presets do: Release is -O1 and the engine -O2, whatever the flags of the build type" OFF)
+# The presets with Clang 14 and g++ 12 are what CI builds. Only there do warnings stop the build by default: those of a newer
+# compiler, or of other flags, must not keep anyone from trying the simulator, nor break a package or a project that uses it.
 set(werror_default OFF)
-if(PROJECT_IS_TOP_LEVEL AND (
+if(FAULTLINE_QUICK AND (
    (CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13) OR
    (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)))
   set(werror_default ON)
@@ -16,10 +17,19 @@ option(FAULTLINE_UNITY "Compile the files of a library together" ON)
 option(FAULTLINE_VIEWER "Build the viewer's window where its libraries are" ON)
 option(FAULTLINE_COMMAND "Build the command `simulate`; the libraries without it need only the headers of nlohmann-json" ON)
 option(FAULTLINE_TESTS "Build the tests, which need the command" ${PROJECT_IS_TOP_LEVEL})
+if(PROJECT_IS_TOP_LEVEL)
+  option(BUILD_TESTING "OFF: no tests are built, and Catch2 is not needed" ON)
+endif()
+if(DEFINED BUILD_TESTING AND NOT BUILD_TESTING)
+  set(FAULTLINE_TESTS OFF)
+endif()
 set(FAULTLINE_SANITIZE "" CACHE STRING "Sanitizers for the libraries, e.g. address,undefined")
 set(FAULTLINE_PROFILE "" CACHE STRING "Profile-guided optimisation of the engine and the systems with g++: generate, then use")
 if(NOT DEFINED FAULTLINE_SYSTEMS)
   set(FAULTLINE_SYSTEMS "" CACHE STRING "The systems to build, e.g. raft;dynamo, with those that they use. Empty: all")
+endif()
+if(NOT DEFINED FAULTLINE_TOOLS)
+  set(FAULTLINE_TOOLS all CACHE STRING "The tools that faultline::engine links, e.g. search;check, with those that they use; or none")
 endif()
 
 include(GNUInstallDirs)
@@ -43,7 +53,13 @@ faultline_library(sim_node FOLDER sim/node FAST SEES sim/core sim/disk)
 faultline_library(sim_script FOLDER sim/script SEES sim/core sim/disk sim/node)
 # `check` is for authors: settings, claims, workloads. `consistency` has the checkers of histories; authors never wait for it.
 faultline_library(sim_check FOLDER sim/check SEES sim/core sim/node)
-faultline_library(sim_consistency FOLDER sim/consistency HEADERS judge SEES sim/core sim/check)
+# Its first half judges registers and key-value stores, and is all that the demo needs. The halves call one another.
+set(of_stores consistency elle format history judge linearizability_problem models models_values processes question recorded
+              objects/log objects/unique transactions/log)
+list(TRANSFORM of_stores APPEND .cpp)
+faultline_library(sim_consistency FOLDER sim/consistency FILES ${of_stores} TOGETHER SEES sim/core sim/check)
+faultline_library(sim_consistency_other FOLDER sim/consistency EXCEPT ${of_stores} HEADERS judge SEES sim/consistency)
+target_link_libraries(sim_consistency INTERFACE sim_consistency_other)
 faultline_library(sim_engine FOLDER sim/engine FAST SEES sim/core sim/node sim/net sim/disk sim/trace)
 # In a larger unit, g++ reaches its limit of growth before it has inlined the path of an event.
 set_source_files_properties(sim/engine/world_step.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -68,6 +84,7 @@ if(FAULTLINE_COMMAND)
 endif()
 include(protocols/systems.cmake)
 faultline_catalog()
+include(cmake/linked.cmake)
 include(cmake/install.cmake)
 
 if(FAULTLINE_TESTS AND FAULTLINE_COMMAND)

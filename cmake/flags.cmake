@@ -24,14 +24,18 @@ if(PROJECT_IS_TOP_LEVEL)
   if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release CACHE STRING "" FORCE)
   endif()
-  # The engine gets -O2 (FAST in faultline_library). No -g: it doubles the build.
-  set(CMAKE_CXX_FLAGS_RELEASE "-O1")
-  set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O1 -g1 -fno-omit-frame-pointer")
   find_program(CCACHE ccache)
   if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
     set(CMAKE_CXX_COMPILER_LAUNCHER sh ${PROJECT_SOURCE_DIR}/cmake/launch.sh ${PROJECT_SOURCE_DIR})
   endif()
 endif()
+if(FAULTLINE_QUICK)
+  # No -g: it doubles the build.
+  set(CMAKE_CXX_FLAGS_RELEASE "-O1")
+  set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O1 -g1 -fno-omit-frame-pointer")
+endif()
+# g++ collects its garbage from 128 MiB on, which a precompiled header fills at once. This changes no code.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=786432>)
 # No binary names the folder in which it was built: `assert` would write it into each.
 add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}=.)
 if(FAULTLINE_SANITIZE)
@@ -57,6 +61,13 @@ elseif(FAULTLINE_PROFILE STREQUAL "use")
 elseif(FAULTLINE_PROFILE)
   message(FATAL_ERROR "FAULTLINE_PROFILE is \"${FAULTLINE_PROFILE}\", expected generate, use or nothing")
 endif()
+
+# faultline_optimise(TARGET FLAG): for hot code, which FAULTLINE_QUICK would leave at -O1.
+function(faultline_optimise target flag)
+  if(FAULTLINE_QUICK)
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:${flag}>)
+  endif()
+endfunction()
 
 function(faultline_warnings target)
   target_compile_options(${target} PRIVATE -Wall -Wextra -Wconversion -Wshadow $<$<BOOL:${FAULTLINE_WERROR}>:-Werror>)

@@ -62,13 +62,13 @@ function(faultline_arrows)
 endfunction()
 
 # faultline_library(NAME FOLDER path [FILES pattern... | EXCEPT pattern...] [EXTRA file...] [SEES folder...] [LIBRARIES lib...]
-#                   [HEADERS name] [EXCEPTIONS] [FAST])
+#                   [HEADERS name] [EXCEPTIONS] [FAST] [TOGETHER])
 #
 # The .cpp files of a folder, without its tests. SEES is the whole truth about arrows: it is what the library links, and what the
 # test `arrows` lets its files include. LIBRARIES are never seen in our headers. Without EXCEPTIONS it is deterministic code. FAST:
-# every event passes through it.
+# every event passes through it. TOGETHER: its files are compiled as one.
 function(faultline_library name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "EXCEPTIONS;FAST" "FOLDER;HEADERS" "SEES;LIBRARIES;FILES;EXCEPT;EXTRA")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "EXCEPTIONS;FAST;TOGETHER" "FOLDER;HEADERS" "SEES;LIBRARIES;FILES;EXCEPT;EXTRA")
   set(folder ${PROJECT_SOURCE_DIR}/${arg_FOLDER})
   if(arg_FILES)
     list(TRANSFORM arg_FILES PREPEND ${folder}/)
@@ -81,6 +81,9 @@ function(faultline_library name)
     list(TRANSFORM sources PREPEND ${folder}/)
   endif()
   faultline_group(${sources})
+  if(arg_TOGETHER)
+    set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${name})
+  endif()
   if(NOT sources)
     set(sources ${PROJECT_BINARY_DIR}/generated/empty.cpp)
   endif()
@@ -98,7 +101,7 @@ function(faultline_library name)
     target_precompile_headers(${name} REUSE_FROM faultline_headers_${arg_HEADERS})
   endif()
   if(arg_FAST)
-    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O2>)
+    faultline_optimise(${name} -O2)
   endif()
   faultline_arrows(${arg_FOLDER} ${arg_SEES})
   list(TRANSFORM arg_SEES REPLACE "/" "_")

@@ -5,6 +5,8 @@ set_property(GLOBAL PROPERTY FAULTLINE_MODULES "")
 # faultline_module(NAME OBJECTS library... [USES module...] [LIBRARIES lib...]): the target module_NAME, the file NAME.so.
 function(faultline_module name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "OBJECTS;USES;LIBRARIES")
+  set_property(GLOBAL PROPERTY FAULTLINE_OBJECTS_OF_MODULE_${name} ${arg_OBJECTS})
+  set_property(GLOBAL PROPERTY FAULTLINE_USES_OF_MODULE_${name} ${arg_USES})
   list(TRANSFORM arg_OBJECTS REPLACE "(.+)" "$<TARGET_OBJECTS:\\1>")
   list(TRANSFORM arg_USES PREPEND module_)
   add_library(module_${name} SHARED EXCLUDE_FROM_ALL ${arg_OBJECTS} $<TARGET_OBJECTS:faultline_stamped>)

@@ -31,7 +31,8 @@ endforeach()
 # ---- MPI. The runtime has the ints of MPI's C interface, and sums of the program's integers may wrap.
 faultline_runtime(faultline_mpi_runtime faultline-mpi tools/programs/mpi/runtime)
 faultline_arrows(tools/programs/mpi/runtime protocols/compute/mpi tools/programs/openmp/runtime)
-target_compile_options(faultline_mpi_runtime PRIVATE -fwrapv $<$<CONFIG:Release>:-O2> -Wno-sign-conversion -U_FORTIFY_SOURCE)
+target_compile_options(faultline_mpi_runtime PRIVATE -fwrapv -Wno-sign-conversion -U_FORTIFY_SOURCE)
+faultline_optimise(faultline_mpi_runtime -O2)
 target_link_options(faultline_mpi_runtime PRIVATE LINKER:-Bsymbolic-functions)
 foreach(header IN ITEMS mpi.h faultline_mpi_absent.h faultline_mpi_functions.h)
   configure_file(tools/programs/mpi/runtime/include/${header} lib/faultline/include/${header} COPYONLY)
@@ -46,7 +47,8 @@ faultline_tool(mpirun OBJECTS tools_programs_mpi tools_programs_mpi_mpirun USES 
 # ---- OpenMP. Programs link the runtime in place of libgomp and libtsan.
 faultline_runtime(faultline_omp_runtime faultline-omp tools/programs/openmp/runtime)
 faultline_arrows(tools/programs/openmp/runtime sim/core protocols/compute/openmp)
-target_compile_options(faultline_omp_runtime PRIVATE $<$<CONFIG:Release>:-O3> -fvisibility=hidden)
+target_compile_options(faultline_omp_runtime PRIVATE -fvisibility=hidden)
+faultline_optimise(faultline_omp_runtime -O3)
 # A program has its own, instrumented copies of the standard templates. The runtime must not call those.
 target_link_options(faultline_omp_runtime PRIVATE LINKER:-Bsymbolic LINKER:--no-undefined)
 target_link_libraries(faultline_omp_runtime PRIVATE ${CMAKE_DL_LIBS})

@@ -23,6 +23,12 @@ faultline_room(host/os LIBRARIES ${zstd} EXTRA ${generated}/version.cpp SEES sim
 add_dependencies(tools_host_os faultline_stamp)
 set_source_files_properties(${generated}/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 faultline_room(host/modules LIBRARIES ${CMAKE_DL_LIBS} SEES sim/core sim/check sim/scenario tools/host/os)
+# Only in the host's module. The static libraries have the functions themselves.
+add_library(faultline_deferred OBJECT EXCLUDE_FROM_ALL tools/host/deferred.cpp)
+faultline_common(faultline_deferred EXCEPTIONS)
+target_link_libraries(faultline_deferred PRIVATE fmt::fmt)
+target_precompile_headers(faultline_deferred REUSE_FROM faultline_headers_command)
+faultline_arrows(tools/host sim/consistency sim/scenario tools/host/os tools/host/files tools/host/modules)
 faultline_arrows(tools/host/modules protocols/compute/mpi)  # its hook
 faultline_room(host/report SEES ${engine} tools/host/os)
 faultline_room(host/files LIBRARIES ${zstd} ${zlib} SEES ${engine} tools/host/os tools/host/report)
@@ -30,7 +36,9 @@ target_include_directories(tools_host_files SYSTEM PRIVATE ${FAULTLINE_ZLIB_HEAD
 faultline_arrows(tools/host/options sim/scenario tools/host/os)
 set(host ${engine} sim/script tools/host/os tools/host/report tools/host/files)
 list(TRANSFORM host REPLACE "/" "_" OUTPUT_VARIABLE host_libraries)
-faultline_module(host OBJECTS ${host_libraries} tools_host_modules LIBRARIES fmt::fmt ${zstd} ${zlib} ${CMAKE_DL_LIBS})
+faultline_module(host OBJECTS ${host_libraries} tools_host_modules faultline_deferred
+                 LIBRARIES fmt::fmt ${zstd} ${zlib} ${CMAKE_DL_LIBS})
+faultline_tool(checkers OBJECTS sim_consistency_other USES host)
 
 # A module of its own, so that only the commands that read binaries load libdw.
 faultline_room(host/symbols LIBRARIES ${elfutils} SEES sim/core)
@@ -70,7 +78,7 @@ if(MPI_CXX_FOUND)
 endif()
 
 faultline_command(check SEES sim/history)
-faultline_tool(check OBJECTS sim_history tools_check USES host)
+faultline_tool(check OBJECTS sim_history tools_check USES tool_checkers)
 faultline_command(export SEES ${search} sim/export)
 faultline_tool(export OBJECTS sim_export tools_export USES tool_search)
 faultline_command(lab EXCEPT without_compiler.cpp LIBRARIES ${CMAKE_DL_LIBS} SEES ${search} tools/explore tools/host/symbols)
@@ -136,8 +144,9 @@ faultline_arrows(tools/cli ${commands} tools/host/options tools/host/modules)
 set_source_files_properties(${resident} PROPERTIES UNITY_GROUP commands)
 # CLI11 takes ten seconds in each group that includes it.
 set_source_files_properties(${options} tools/cli/arguments.cpp tools/completion/command.cpp PROPERTIES UNITY_GROUP options)
-# sim::cli::run, for programs that link everything.
-faultline_library(tools_cli_linked FOLDER tools/cli FILES cli.cpp ${room} SEES ${host} tools/lab tools/manifests tools/programs/mpi)
+# sim::cli::run, for programs that link their tools. linked.cmake chooses these.
+faultline_library(tools_cli_linked FOLDER tools/cli FILES cli.cpp ${room} SEES ${host})
+faultline_arrows(tools/cli tools/manifests tools/programs/mpi)
 
 # faultline_hosted(TARGET MODULE...): a program that loads modules, and is linked with these.
 function(faultline_hosted target)
@@ -146,8 +155,9 @@ function(faultline_hosted target)
   set_target_properties(${target} PROPERTIES INSTALL_RPATH $ORIGIN/../lib/faultline BUILD_WITH_INSTALL_RPATH ON)
 endfunction()
 
-add_executable(simulate EXCLUDE_FROM_ALL tools/cli/main.cpp $<TARGET_OBJECTS:tools_cli>)
+add_executable(simulate EXCLUDE_FROM_ALL tools/cli/main.cpp tools/cli/entries.cpp $<TARGET_OBJECTS:tools_cli>)
 faultline_common(simulate EXCEPTIONS)
+set_target_properties(simulate PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY})
 faultline_hosted(simulate)
 
 # What an installation has in share/, and the script with which `simulate` builds a module that is missing.

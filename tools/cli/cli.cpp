@@ -13,7 +13,9 @@ namespace {
 
 int run_linked(int argc, char** argv, Registry& registry, const std::function<void()>& fill) {
   convert_manifests_with(convert_manifests);
+#ifdef FAULTLINE_LINKS_MPIRUN
   protocols::mpi::find_launcher = faultline_mpi_launcher;
+#endif
   const auto prepare = [&](const std::vector<std::string>& modules) {
     if (!modules.empty()) {
       complain("--load: this program is linked with its protocols. Only `simulate` itself loads modules");
@@ -21,7 +23,9 @@ int run_linked(int argc, char** argv, Registry& registry, const std::function<vo
     }
     fill();
     report_crashes(registry, argc, argv);  // after fill(), which may assign a whole registry
+#ifdef FAULTLINE_LINKS_LAB
     lab::warn_if_old();
+#endif
     return true;
   };
   return run_arguments(argc, argv, registry, {.prepare = prepare, .prepare_completion = fill});

@@ -146,7 +146,7 @@ StockShelf& the_shelf() {
   return *shelf;
 }
 
-/// Opens a user's module. It is not linked with the parts and systems that it uses, so they are loaded if it needs them.
+/// Opens a user's module. It is not linked with the checkers, parts and systems that it uses, so they are loaded if it needs them.
 void* open_own(const fs::path& file, std::string& error) {
   const auto tried = [&] {
     void* const handle = dlopen(file.c_str(), kBinding);
@@ -154,6 +154,10 @@ void* open_own(const fs::path& file, std::string& error) {
     return handle;
   };
   void* handle = tried();
+  if (handle == nullptr) {
+    open_stock("tool_checkers", "the tool checkers");
+    handle = tried();
+  }
   for (const bool parts : {true, false}) {
     if (handle != nullptr || error.find("9protocols") == std::string::npos) break;  // the namespace, in a mangled name
     the_shelf().open_all(parts);
