@@ -1,10 +1,11 @@
-"""Which sources differ from the last release. It compares contents, so it needs no history and does not count a file that moved.
+"""Which sources have changed since they last passed a check. It compares contents, so it needs no history and does not count a
+file that moved.
 
-  changes.py list     the sources that differ
-  changes.py lint     those of them that are not outside the linters
-  changes.py renew    makes the sources as they are now the last release
+  changes.py list CHECK      "FINGERPRINT PATH" for each source that has not passed the check as it is now
+  changes.py record CHECK    notes on this machine that the sources of such lines, on standard input, have passed
+  changes.py share           writes the sources that have passed every check into .ci/passed.txt, for other machines
 
-It works on the current folder.
+It works on the current folder. The records of this machine are in $XDG_CACHE_HOME/faultline/passed.
 """
 import hashlib
 import os
@@ -12,21 +13,35 @@ import re
 import sys
 from pathlib import Path
 
-RELEASE = Path(".ci/release.txt")
+SHARED = Path(".ci/passed.txt")
 UNLINTED = Path(".ci/unlinted.txt")
 CPP = (".cpp", ".hpp", ".c", ".h")
-SCRIPTS = (".sh", ".sh.in", ".py", ".js", ".mjs")
+# The paths that each check is about.
+CHECKS = {
+    "shellcheck": r".*\.sh(\.in)?|faultline|\.ci/run",
+    "python": r".*\.py",
+    "javascript": r".*\.m?js",
+    "tidy": r"(sim|protocols|tools|viz|tests|labs|examples)/.*\.[ch]pp",
+    "commands": r"(sim|protocols|tools|viz)/.*\.[ch](pp)?",
+    "scenarios": r"(sim|protocols)/.*\.[ch]pp",
+    "fuzzers": r"(sim|protocols|tools|tests/fuzz)/.*\.[ch]pp",
+}
+LINTERS = {"shellcheck", "python", "javascript", "tidy"}
+# shellcheck has read these since before there was a list of files outside the linters.
+ALWAYS_LINTED = re.compile(r"(\.ci|cmake|playground|tests/[^/]+)/[^/]+\.sh|faultline|\.ci/run")
 # What builds write, and the stored input of tests, which is no code of ours.
 NO_SOURCES = re.compile(r"build|\.git|(.*/)?node_modules|tests/(released/[^/]+|reported|limits)")
 INCLUDE = re.compile(rb"^[ \t]*#[ \t]*include\b.*$", re.MULTILINE)
 
 
-def sources() -> list[str]:
+def sources(check: str) -> list[str]:
     found: list[str] = []
     for folder, folders, files in os.walk("."):
         folders[:] = [name for name in folders if not NO_SOURCES.fullmatch(str(Path(folder, name)))]
-        found += [str(Path(folder, name)) for name in files if name.endswith(CPP + SCRIPTS)]
-    return sorted(found)
+        found += [str(Path(folder, name)) for name in files]
+    outside = entries(UNLINTED) if check in LINTERS else set()
+    checked = [path for path in found if re.fullmatch(CHECKS[check], path)]
+    return sorted(path for path in checked if path not in outside or ALWAYS_LINTED.fullmatch(path))
 
 
 def fingerprint(path: str) -> str:
@@ -39,32 +54,48 @@ def fingerprint(path: str) -> str:
 
 
 def entries(path: Path) -> set[str]:
+    if not path.exists():
+        return set()
     return {line for line in path.read_text().splitlines() if not line.startswith("#")}
 
 
-def differing() -> list[str]:
-    released = entries(RELEASE)
-    return [path for path in sources() if fingerprint(path) not in released]
+def record_file(check: str) -> Path:
+    cache = os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache"
+    return Path(cache, "faultline", "passed", check)
 
 
-def renew() -> None:
-    heading = "# The fingerprints of the last release's sources. `python3 .ci/changes.py renew` writes this file."
-    fingerprints = sorted({fingerprint(path) for path in sources()})
-    RELEASE.write_text("\n".join([heading, *fingerprints]) + "\n")
+def changed(check: str) -> list[str]:
+    passed = entries(SHARED) | entries(record_file(check))
+    return [path for path in sources(check) if fingerprint(path) not in passed]
+
+
+def record(check: str, lines: list[str]) -> None:
+    file = record_file(check)
+    file.parent.mkdir(parents=True, exist_ok=True)
+    with file.open("a") as out:
+        out.write("".join(line.split()[0] + "\n" for line in lines))
+
+
+def share() -> None:
+    heading = "# The fingerprints of sources that have passed every check. `python3 .ci/changes.py share` writes this file."
+    present = {fingerprint(path) for check in CHECKS for path in sources(check)}
+    waiting = {fingerprint(path) for check in CHECKS for path in changed(check)}
+    SHARED.write_text("\n".join([heading, *sorted(present - waiting)]) + "\n")
+    print(f"{len(present - waiting)} sources have passed every check, and {len(waiting)} have not")
 
 
 def main() -> int:
-    command = sys.argv[1:]
-    if command == ["renew"]:
-        renew()
-        return 0
-    if command not in (["list"], ["lint"]):
-        print(__doc__, file=sys.stderr)
-        return 2
-    outside = entries(UNLINTED) if command == ["lint"] else set()
-    for path in differing():
-        if path not in outside:
-            print(path)
+    match sys.argv[1:]:
+        case ["list", check] if check in CHECKS:
+            for path in changed(check):
+                print(fingerprint(path), path)
+        case ["record", check] if check in CHECKS:
+            record(check, sys.stdin.read().splitlines())
+        case ["share"]:
+            share()
+        case _:
+            print(__doc__, "The checks: " + ", ".join(CHECKS), sep="\n", file=sys.stderr)
+            return 2
     return 0
 
 

@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # Runs gates and counts their results. A gate is a function that exits 0, or 77 if it cannot run here, or anything else if it failed.
+# Whatever is skipped counts as failed, unless .ci/allowed-skips.txt allows it.
 logs=$PWD/build/logs
+allowed_skips=$(realpath -m "${BASH_SOURCE[0]%/*}/allowed-skips.txt")
 words=()
 background=''
 # Folders that go when the script ends.
@@ -30,7 +32,7 @@ wanted() { # NAME
 
 # skip REASON: ends a gate that cannot run here.
 skip() {
-  echo "SKIPPED: $*"
+  echo "skipped: $gate_name: $*"
   exit 77
 }
 
@@ -40,9 +42,14 @@ needs() {
   for program in "$@"; do command -v "$program" >/dev/null || skip "no $program here"; done
 }
 
+# allowed_in LOG: how many of its lines "skipped: NAME: REASON" are allowed.
+allowed_in() {
+  { grep -a '^skipped: ' "$1" || true; } | { grep -c -E -f <(sed -n 's/^\([^#].*\) # .*/^skipped: (\1)$/p' "$allowed_skips") || true; }
+}
+
 # count STATUS LOG: prints how many passed, failed and were skipped. A gate that runs tests closes with its own counts. Any other is one.
 count() {
-  local status=$1 passed=0 failed=0 skipped=0
+  local status=$1 passed=0 failed=0 skipped=0 allowed
   local closing='^([0-9]+) passed, ([0-9]+) failed(, ([0-9]+) skipped)?$'
   if [[ $(grep -a -E "$closing" "$2" | tail -n 1) =~ $closing ]]; then
     passed=${BASH_REMATCH[1]}
@@ -54,6 +61,12 @@ count() {
     77) skipped=$((skipped + 1)) ;;
     *) [[ $failed -gt 0 ]] || failed=1 ;;
   esac
+  allowed=$(allowed_in "$2")
+  if [[ $skipped -gt $allowed ]]; then
+    echo "skipped without a line in .ci/allowed-skips.txt, and so failed: $((skipped - allowed))" >>"$2"
+    failed=$((failed + skipped - allowed))
+    skipped=$allowed
+  fi
   echo "$passed $failed $skipped"
 }
 
@@ -75,6 +88,7 @@ gate() {
   (
     set -e
     shopt -s inherit_errexit
+    gate_name=$name
     "$@"
   ) >"$log" 2>&1 </dev/null
   status=$?

@@ -1,10 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # gates.sh sets the variables
-# The gates that read the sources. clang-format and shellcheck are quick, so they also read what has not changed.
-
-# to_lint PATTERN: the files with such a path that differ from the last release, and are not outside the linters.
-to_lint() {
-  python3 .ci/changes.py lint | awk -v pattern="$1" '$0 ~ pattern'
-}
+# The gates that read the sources. clang-format is quick, and a fingerprint ignores white space, so it reads all of them.
 
 formatted() {
   needs clang-format-14
@@ -15,27 +10,26 @@ formatted() {
 
 shell_clean() {
   needs shellcheck python3
-  printf '%s\n' faultline .ci/run .ci/*.sh cmake/*.sh playground/*.sh tests/*/*.sh >"$logs/shell-files"
-  to_lint '[.]sh([.]in)?$' >>"$logs/shell-files"
-  sort -u "$logs/shell-files" | xargs shellcheck -x -S warning
+  changed shellcheck | xargs -r shellcheck -x -S warning
+  record_passed shellcheck
 }
 
 python_clean() {
   local files file
   needs python3
-  files=$(to_lint '[.]py$')
+  files=$(changed python)
   [[ -z $files ]] || needs flake8 mypy
   for file in $files; do
     flake8 --max-line-length 132 "$file"
     [[ $file == tests/* ]] || mypy --strict --cache-dir build/mypy "$file"
   done
-  echo "$(wc -w <<<"$files") files of Python differ from the release, and are clean"
+  record_passed python
 }
 
 javascript_clean() {
   local files file
   needs python3
-  files=$(to_lint '[.]m?js$')
+  files=$(changed javascript)
   if [[ -n $files ]]; then
     needs_npm
     mkdir -p build/lint
@@ -51,20 +45,21 @@ javascript_clean() {
       --typeRoots build/lint/node_modules/@types --types node "$file" >"$logs/tsc" || true
     if grep -A 3 -E "^(error|$file\()" "$logs/tsc"; then return 1; fi
   done
-  echo "$(wc -w <<<"$files") files of JavaScript differ from the release, and are clean"
+  record_passed javascript
 }
 
 tidy() {
   needs clang++ clang-tidy-14 python3
-  to_lint '^(sim|protocols|tools|viz|tests|labs|examples)/.*[.][ch]pp$' >"$logs/tidy-files"
+  changed tidy >"$logs/tidy-files"
   if [[ -s $logs/tidy-files ]]; then
     # Only configured, for its commands. With a fuzzer among the sanitizers, the fuzzers have commands too.
-    cmake -S . -B build/tidy -G Ninja -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DFAULTLINE_SANITIZE=fuzzer-no-link
+    cmake -S . -B build/tidy -G Ninja -DFAULTLINE_QUICK=ON -DCMAKE_CXX_COMPILER=clang++ \
+      -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DFAULTLINE_SANITIZE=fuzzer-no-link
     cmake --build build/tidy --target faultline_stamp
     python3 .ci/tidy_units.py build/tidy <"$logs/tidy-files" >"$logs/tidy-units"
-    # The filter has the files that differ. Findings in the others are not this change's.
+    # The filter has the files that have changed. Findings in the others are not this change's.
     xargs -P "$(nproc)" -n 1 clang-tidy-14 --quiet -p build/tidy/units --config-file=.clang-tidy --extra-arg="-I$PWD" \
       --header-filter='.*' --line-filter="$(cat build/tidy/units/filter.json)" <"$logs/tidy-units" 2>&1 | sed '/warnings\? generated/d'
   fi
-  echo "$(wc -l <"$logs/tidy-files") files of C++ differ from the release, and are clean"
+  record_passed tidy
 }

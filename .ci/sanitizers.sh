@@ -2,7 +2,7 @@
 # The gates with sanitizers. They build in this checkout, with clang++.
 
 # Sets $sanitized, the build with AddressSanitizer and UndefinedBehaviorSanitizer. The first tier runs little, so it saves half of the
-# compiler's time by not optimising. The full tier has one optimised build of everything, which also serves the fuzzers.
+# compiler's time by not optimising. The full tier has one optimised build of everything. Both also serve the fuzzers.
 use_sanitized_build() {
   needs clang++ python3
   preset=asan-quick
@@ -13,17 +13,9 @@ use_sanitized_build() {
   export UBSAN_OPTIONS=exitcode=99:print_stacktrace=1
 }
 
-# from_table COLUMN: the words in that column of the rows of sanitized.txt that apply. In the full tier all rows do.
+# from_table COLUMN: the words in that column of the rows of sanitized.txt that apply.
 from_table() {
-  local changed
-  changed=$(python3 .ci/changes.py list)
-  CHANGED=$changed awk -F ' *: *' -v column="$1" -v full="$full" '
-    function applies(folders,    count, folder, i) {
-      count = split(folders, folder, " ")
-      for (i = 1; i <= count; ++i) if (folder[i] == "always" || index("\n" ENVIRON["CHANGED"], "\n" folder[i] "/")) return 1
-      return 0
-    }
-    /^[a-z]/ && (full || applies($1)) { print $column }' .ci/sanitized.txt | xargs -r -n 1 | sort -u
+  rows_of .ci/sanitized.txt commands | column "$1"
 }
 
 # A line of systems.cmake is "faultline_system(FAMILY/SYSTEM USES FOLDER...)".
@@ -34,10 +26,10 @@ first_user_of() { # FOLDER
     }' protocols/systems.cmake
 }
 
-# The systems whose code differs from the release. A part stands for the first system that uses it.
+# The systems whose code has changed. A part stands for the first system that uses it.
 changed_systems() {
   local folders folder
-  folders=$(python3 .ci/changes.py list | awk -F / '$1 == "protocols" && NF > 3 && $4 != "tests" { print $2 "/" $3 }' | sort -u)
+  folders=$(changed scenarios | awk -F / '$1 == "protocols" && NF > 3 && $4 != "tests" { print $2 "/" $3 }' | sort -u)
   for folder in $folders; do
     case $folder in
       parts/*) first_user_of "$folder" ;;
@@ -64,14 +56,14 @@ build_sanitized() {
   configure_sanitized "$systems"
   # The index also has the systems that these use. Parts and nodes that are programs come with whoever needs them.
   modules=$(awk -F '\t' 'NF > 1 && $2 != "programs" { print "module_" $1 }' "$sanitized/lib/faultline/index.tsv")
-  # shellcheck disable=SC2086 # names of targets have no spaces
-  cmake --build "$sanitized" -j "$(nproc)" --target demo $modules $tools
+  # shellcheck disable=SC2086,SC2046 # names of targets have no spaces
+  cmake --build "$sanitized" -j "$(nproc)" --target demo module_tool_checkers $modules $tools $(chosen_fuzzers | sed 's/^/fuzz_/')
 }
 
 sanitized_ctest() { # ARGUMENT...
   local status=0 log=$sanitized/ctest.log
   ctest --test-dir "$sanitized" -j "$(nproc)" --output-on-failure --no-tests=error "$@" | tee "$log" || status=$?
-  sh tests/support/tally.sh "$log"
+  sh tests/support/tally.sh "$log" "$sanitized"
   return "$status"
 }
 
@@ -82,9 +74,10 @@ sanitized_commands() {
   mapfile -t tests <<<"$names"
   have_tests "$sanitized" "${tests[@]}"
   sanitized_ctest -R "$(exactly "${tests[@]}")"
+  record_passed commands
 }
 
-# Of the scenarios that the build can run, those of Raft and those that name a protocol of a system that differs; in the full tier all.
+# Of the scenarios that the build can run, those of Raft and those that name a protocol of a changed system; in the full tier all.
 chosen_scenarios() {
   local index=$sanitized/lib/faultline/index.tsv systems protocols scenarios scenario
   systems=$(changed_systems)
@@ -100,7 +93,7 @@ chosen_scenarios() {
 }
 
 # One seed of each. Whether a claim holds is the question of other tests, so every verdict will do: exit 0, 1 or 3.
-# When most systems differ from the release, all their scenarios would take a quarter of an hour. The first tier then takes the first
+# When most systems have changed, all their scenarios would take a quarter of an hour. The first tier then takes the first
 # two of each folder.
 within_first_tier() {
   awk -F / -v full="$full" '
@@ -119,6 +112,7 @@ sanitized_scenarios() {
     echo "$0 run $1 --seed 7: exit $status"
     exit 1' "$sanitized/bin/simulate" <"$logs/sanitized-scenarios"
   echo "$(wc -l <"$logs/sanitized-scenarios") scenarios ran"
+  record_passed scenarios
 }
 
 # build_whole TARGET...: for a gate of the full tier, which may be the only one that runs.
@@ -132,37 +126,6 @@ build_whole() {
 sanitized_unit_tests() {
   build_whole modules catch_tests
   sanitized_ctest -L '^test_|_tests$'
-}
-
-fuzzed_by() { # NAME OPTION...
-  local name=$1
-  shift
-  # What an earlier run has found would be other inputs.
-  rm -rf "build/fuzz/$name"
-  mkdir -p "build/fuzz/$name"
-  "$sanitized/bin/fuzz_$name" "build/fuzz/$name" "tests/fuzz/$name" -seed=1 -timeout=30 -rss_limit_mb=2048 \
-    -artifact_prefix=build/fuzz/ -print_final_stats=1 "$@" 2>&1 | grep -a -v -E '^#[0-9]+\s|NEW_FUNC|# Uses: '
-}
-
-# The readers meet what nobody wrote; what breaks them is left in build/fuzz. The seed is fixed, so that a change is judged by what it
-# changed.
-fuzzed() {
-  local job failed=0
-  build_whole fuzz_histories fuzz_traces fuzz_manifests fuzz_runs fuzz_binaries fuzz_baselines fuzz_arrivals fuzz_spans fuzz_compiler_words
-  mkdir -p build/fuzz/compiled
-  gcc -g -x c - -o build/fuzz/compiled/program <<<'static int count; int main(void) { return ++count; }'
-  fuzzed_by histories -runs=40000 -max_len=2048 &
-  fuzzed_by traces -runs=12000 -max_len=8192 &
-  fuzzed_by manifests -runs=3000 -max_len=4096 scenarios/manifests &
-  # shellcheck disable=SC2046 # names of folders have no spaces
-  fuzzed_by runs -runs=1000 -max_len=4096 $(printf '%s\n' scenarios/*/ | grep -v mutants) tests/hostile &
-  fuzzed_by binaries -runs=20000 -max_len=32768 build/fuzz/compiled &
-  fuzzed_by baselines -runs=20000 -max_len=1024 &
-  fuzzed_by arrivals -runs=10000 -max_len=1024 &
-  fuzzed_by spans -runs=5000 -max_len=4096 &
-  fuzzed_by compiler_words -runs=10000 -max_len=512 &
-  for job in $(jobs -p); do wait "$job" || failed=1; done
-  return "$failed"
 }
 
 sweep_without_races() {

@@ -2,7 +2,7 @@
 # What the gates need: packages, a cache, a checkout and data.
 packages=(g++ cmake ninja-build make ccache catch2 libfmt-dev nlohmann-json3-dev libcli11-dev libzstd-dev libyaml-dev libdw-dev
           zlib1g-dev libprotozero-dev
-          clang clang-format-14 clang-tidy-14 libclang-rt-dev libomp-dev openmpi-bin libopenmpi-dev
+          clang clang-format-14 clang-tidy-14 libclang-rt-dev libomp-dev openmpi-bin libopenmpi-dev gfortran python3-clang
           pkg-config libimgui-dev libglfw3-dev libgl-dev libgl1-mesa-dri libstb-dev fonts-dejavu-core xvfb xdotool imagemagick
           libxml2-utils shellcheck nodejs npm python3 flake8 mypy golang-go jq zstd zsh fish procps git dpkg-dev file lintian
           etcd-server python3-etcd3 redis-server python3-redis valgrind)

@@ -27,20 +27,23 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/cache@v4
         with:
-          path: ${{ runner.temp }}/ccache
-          key: ccache-${{ github.sha }}
-          restore-keys: ccache-
+          path: ${{ runner.temp }}/cache
+          key: cache-${{ github.sha }}
+          restore-keys: cache-
       # The sanitizers of clang 14 crash with more random bits in an address.
       - run: sudo sysctl vm.mmap_rnd_bits=28
+      # Real servers need user namespaces.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: docker build --tag faultline .
-      # The tests trace programs and switch address randomisation off, which Docker forbids by default.
+      # The tests trace programs, switch address randomisation off, and mount in namespaces. Docker forbids that by default.
       - name: Run the gates
         env:
           FAULTLINE_CI: ${{ inputs.full && 'full' || '' }}
         run: >
           docker run --rm --init --cap-add SYS_PTRACE --security-opt seccomp=unconfined
+          --security-opt apparmor=unconfined --security-opt systempaths=unconfined
           --env FAULTLINE_CI --env CCACHE_MAXSIZE=5G
-          --volume "$RUNNER_TEMP/ccache:/root/.cache/ccache" --volume "$RUNNER_TEMP/logs:/faultline/build/logs" faultline
+          --volume "$RUNNER_TEMP/cache:/root/.cache" --volume "$RUNNER_TEMP/logs:/faultline/build/logs" faultline
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

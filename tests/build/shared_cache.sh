@@ -2,7 +2,7 @@
 # Two checkouts share what ccache keeps, unless a precompiled header differs: even in a comment, because g++ knows a header that it has
 # read by its whole text, and would read one with another comment again.
 set -eu
-command -v ccache >/dev/null && command -v g++ >/dev/null || { echo "SKIPPED: no ccache or no g++"; exit 77; }
+command -v ccache >/dev/null && command -v g++ >/dev/null || { echo "SKIPPED: no ccache here, or no g++ here"; exit 77; }
 launch=$PWD/cmake/launch.sh
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT

@@ -1,10 +1,11 @@
 #!/bin/sh
-# What CI takes for a difference from the last release, in a clone without history; and through which sources clang-tidy reads it.
+# What CI takes for a change since a check last passed, in a clone without history; and through which sources clang-tidy reads it.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 needs python3 git
 
+export XDG_CACHE_HOME="$scratch/cache"
 changes() { python3 "$FAULTLINE_SOURCE_DIR/.ci/changes.py" "$@"; }
 commit() {
   git add .
@@ -12,6 +13,15 @@ commit() {
 }
 prints() { # LINE...
   printf '%s\n' "$@" | diff - "$scratch/out" || fail "< is expected, > was printed"
+}
+
+waits() { # CHECK PATH...
+  changes list "$1" | cut -d ' ' -f 2 >"$scratch/out"
+  shift
+  if [ $# -eq 0 ]; then [ ! -s "$scratch/out" ] || fail "these have passed, and wait: $(cat "$scratch/out")"; else prints "$@"; fi
+}
+passes() { # CHECK...
+  for check; do changes list "$check" | changes record "$check"; done
 }
 
 mkdir "$scratch/origin"
@@ -25,10 +35,11 @@ printf '#include "sim/header.hpp"\nint includer;\n' >sim/includer.cpp
 echo 'int old_test = 1;' >tests/old.cpp
 echo 'a=1' >tools/script.sh
 echo tests/old.cpp >.ci/unlinted.txt
-changes renew
-commit release
-exits 0 changes list
-[ ! -s "$scratch/out" ] || fail "the release differs from itself: $(cat "$scratch/out")"
+passes shellcheck tidy commands scenarios fuzzers
+exits 0 changes share
+commit first
+rm -r "$XDG_CACHE_HOME"
+waits tidy
 
 rm sim/moved.cpp
 printf '#include "tools/a.hpp"\n#include "tools/b.hpp"\n\nint moved(int a,\n          int b);\n' >tools/moved.cpp
@@ -40,10 +51,23 @@ echo 'a =1' >tools/script.sh
 commit change
 git clone -q --depth 1 "file://$PWD" "$scratch/shallow"
 cd "$scratch/shallow"
-exits 0 changes list
-prints sim/added.cpp sim/edited.cpp sim/header.hpp tests/old.cpp tools/script.sh
-exits 0 changes lint
-prints sim/added.cpp sim/edited.cpp sim/header.hpp tools/script.sh
+waits tidy sim/added.cpp sim/edited.cpp sim/header.hpp
+waits shellcheck tools/script.sh
+
+# A pass holds for one check, in every checkout of the machine, and for the text that was checked.
+changes list tidy >"$scratch/checked"
+echo 'int added = 1;' >sim/added.cpp
+changes record tidy <"$scratch/checked"
+waits tidy sim/added.cpp
+waits commands sim/added.cpp sim/edited.cpp sim/header.hpp
+(cd ../origin && waits tidy)
+
+# Other machines learn only of what has passed every check.
+passes commands scenarios fuzzers
+exits 0 changes share
+rm -r "$XDG_CACHE_HOME"
+waits tidy sim/added.cpp
+waits shellcheck tools/script.sh
 
 # The build compiles four sources together. The one that neither differs nor includes the header is not read.
 here=$(pwd -P)

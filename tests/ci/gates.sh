@@ -1,5 +1,5 @@
 #!/bin/sh
-# How CI counts: a gate that cannot run is skipped, and no failure is lost, in the background or in the middle of a gate.
+# How CI counts: a skip fails unless it is allowed, and no failure is lost, in the background or in the middle of a gate.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
@@ -13,8 +13,13 @@ closes() {
 }
 
 closes 0 '1 passed, 0 failed' 'gate a true'
-closes 0 '1 passed, 0 failed, 1 skipped' 'gate a needs no-such-program; gate b true'
-closes 0 '5 passed, 0 failed, 2 skipped' 'gate a echo "5 passed, 0 failed, 2 skipped"'
+closes 1 '1 passed, 1 failed' 'gate a needs no-such-program; gate b true'
+closes 1 '5 passed, 2 failed' 'gate a echo "5 passed, 0 failed, 2 skipped"'
+closes 0 '0 passed, 0 failed, 1 skipped' 'gate instructions skip "the counts are recorded for g++ 12 on x86-64"'
+closes 1 '0 passed, 1 failed' 'gate instructions needs no-such-program'
+allowed='skipped: cli.maelstrom_dotnet: no dotnet here'
+closes 0 '5 passed, 0 failed, 1 skipped' "gate a printf '%s\\n' '$allowed' '5 passed, 0 failed, 1 skipped'"
+closes 1 '5 passed, 1 failed, 1 skipped' "gate a printf '%s\\n' '$allowed' 'skipped: cli.test: no dotnet here' '5 passed, 0 failed, 2 skipped'"
 closes 1 '1 passed, 1 failed' 'early() { false; true; }; gate a early; gate b true'
 closes 1 '5 passed, 1 failed' 'late() { echo "5 passed, 0 failed"; false; }; gate a late'
 closes 1 '1 passed, 1 failed' 'lane() { gate a false; }; start_in_background lane; gate b true; wait_for_background'

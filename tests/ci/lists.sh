@@ -1,5 +1,5 @@
 #!/bin/sh
-# The lists of CI name only what exists, and no tool escapes the sanitizers.
+# The lists of CI name only what exists, no tool escapes the sanitizers, and no fuzzer is left out.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
@@ -13,4 +13,11 @@ done <"$scratch/paths"
 for folder in tools/*/ tools/programs/*/; do
   [ "$folder" != tools/programs/ ] || continue
   grep -q -x -F "${folder%/}" "$scratch/folders" || fail ".ci/sanitized.txt has no row for $folder"
+done
+
+for fuzzer in tests/fuzz/*.cpp; do
+  grep -q "^${fuzzer%.cpp} .*: $(basename "$fuzzer" .cpp) :" .ci/fuzzers.txt || fail ".ci/fuzzers.txt has no row for $fuzzer"
+done
+for beginning in $(grep '^[a-z]' .ci/fuzzers.txt | cut -d : -f 1); do
+  ls -d "$beginning"* >/dev/null || fail ".ci/fuzzers.txt names $beginning, with which no path begins"
 done

@@ -2,7 +2,7 @@
 # Work that takes long says so on a terminal, and only there.
 set -eu
 
-command -v script >/dev/null 2>&1 || exit 77
+command -v script >/dev/null 2>&1 || { echo "SKIPPED: no script here"; exit 77; }
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 

@@ -21,17 +21,17 @@ status=0
 PMI_SIZE=3 "$SIMULATE" sweep "$mutant" --seeds 1 >"$scratch/out" 2>"$scratch/err" || status=$?
 if [ "$status" -ne 2 ] || [ -s "$scratch/out" ]; then fail "a launcher that does not fit: exit $status: $(cat "$scratch/err")"; fi
 if grep -q "built without MPI" "$scratch/err"; then
-  echo "built without MPI"
+  echo "SKIPPED: built without MPI"
   exit 77
 fi
 grep -q "this launcher does not fit: it started 3 processes" "$scratch/err" || fail "a launcher that does not fit: $(cat "$scratch/err")"
 
-command -v mpirun >/dev/null 2>&1 || { echo "no mpirun here"; exit 77; }
+command -v mpirun >/dev/null 2>&1 || { echo "SKIPPED: no mpirun here"; exit 77; }
 # Open MPI's options; another mpirun may know none of them, and a container may forbid what it needs.
 ranks() {
   mpirun --allow-run-as-root --oversubscribe -n 3 "$SIMULATE" "$@"
 }
-mpirun --allow-run-as-root --oversubscribe -n 3 true >/dev/null 2>&1 || { echo "mpirun does not run here"; exit 77; }
+mpirun --allow-run-as-root --oversubscribe -n 3 true >/dev/null 2>&1 || { echo "SKIPPED: mpirun does not run here"; exit 77; }
 
 timeless() {
   sed -E 's/ in [0-9.]+ of wall clock.*//; s/"(wall_seconds|seeds_per_second)":[^,]*,//g' "$1"

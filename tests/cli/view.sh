@@ -17,7 +17,7 @@ viewed() {
   status=0
   "$SIMULATE" view "$@" >"$scratch/out" 2>"$scratch/err" || status=$?
   if grep -q libimgui-dev "$scratch/err"; then
-    echo "view: skipped: this program was built without the viewer"
+    echo "SKIPPED: no viewer here"
     exit 77
   fi
   [ "$status" -eq "$wanted" ] || fail "view $*: exit $status, should be $wanted: $(cat "$scratch/err")"

@@ -61,7 +61,7 @@ for binary in "$@"; do
     done
   done
 done
-[ -n "$fixed" ] || echo "(setarch -R is not allowed here: address randomisation was not switched off)"
+[ -n "$fixed" ] || echo "SKIPPED: address randomisation cannot be switched off here"
 echo "$runs runs, $wrong wrong: $scenario, seed $seed"
 [ "$wrong" -eq 0 ] || exit 1
 [ -n "$fixed" ] || exit 77

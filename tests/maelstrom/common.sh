@@ -18,8 +18,9 @@ tested() {
 }
 
 needs_ptrace() {
+  needs_tracing
   tested 0 -w unique-ids --bin "$nodes/shell_node.sh" --node-count 1 --time-limit 0.1 --rate 100
-  ! grep -q -e 'runs in real time' -e 'other addresses' out || { echo "SKIPPED: programs cannot be traced here" && exit 77; }
+  ! grep -q -e 'runs in real time' -e 'other addresses' out || fail "the system allows tracing, but: $(cat out)"
 }
 
 # repeats FLAG...: two tests give the same files, another seed gives others, and a replay agrees.

@@ -13,7 +13,7 @@ draws() {
   rm -f run.png
   "$SIMULATE" view "$@" --size 320x320 --screenshot run.png 2>err || true
   if grep -q 'without the viewer' err; then
-    echo "SKIPPED: this program was built without the viewer"
+    echo "SKIPPED: no viewer here"
     exit 77
   fi
   [ -s run.png ] || fail "view $* drew nothing: $(cat err)"

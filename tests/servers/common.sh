@@ -33,9 +33,3 @@ needs_modules() {
     PATH=/usr/local/bin:/usr/bin:/bin python3 -c "import $module" 2>/dev/null || skip "no module $module of Python here"
   done
 }
-
-needs_namespaces() {
-  scenario 1 '"command": "sleep 9"'
-  "$SIMULATE" run s.json --allow /bin/sh >out 2>&1 || true
-  ! tr -s ' \n' ' ' <out | grep -q -i 'real servers need' || skip "$(grep -A 6 '^verdict' out)"
-}

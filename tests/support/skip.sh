@@ -10,7 +10,26 @@ skip() {
 
 # needs PROGRAM...: skips the test if one is missing.
 needs() {
-  for needed; do command -v "$needed" >/dev/null || skip "no $needed here"; done
+  lacking=''
+  for needed; do command -v "$needed" >/dev/null || lacking="${lacking:+$lacking; }no $needed here"; done
+  [ -z "$lacking" ] || skip "$lacking"
+}
+
+# The next two ask the system, and not Faultline. So no fault of Faultline can pass for a limit of the machine.
+needs_tracing() {
+  [ "$(uname -m)" = x86_64 ] || skip "programs are traced only on x86-64"
+  needs perl
+  # ptrace(PTRACE_TRACEME)
+  perl -e 'exit(syscall(101, 0, 0, 0, 0) != 0)' || skip "ptrace is forbidden here"
+  setarch -R true 2>/dev/null || skip "address randomisation cannot be switched off here"
+}
+
+needs_namespaces() {
+  needs_tracing
+  needs unshare
+  printf '5.12\n%s\n' "$(uname -r)" | sort -C -V || skip "real servers need Linux 5.12"
+  unshare --user --map-root-user --mount --net --pid --fork --mount-proc true 2>/dev/null ||
+    skip "user namespaces are forbidden here (docs/project/ci.md has the options of Docker)"
 }
 
 # needs_data PATH...: skips the test if one is missing in the folder of real data, and sets $real_data to that folder.

@@ -110,7 +110,7 @@ bool control() {
 int main() {
   const viz::Door door = viz::test_door();
   if (!door.read(door.fonts.front())) {
-    std::printf("%s is not there: pictures cannot be compared\n", door.fonts.front().c_str());
+    std::printf("SKIPPED: no font here, so pictures cannot be compared: %s\n", door.fonts.front().c_str());
     return 77;
   }
   const bool rewrite = std::getenv("FAULTLINE_REWRITE_GOLDEN") != nullptr;

@@ -7,7 +7,7 @@
 set -eu
 
 for tool in Xvfb xdotool import convert compare; do
-  command -v "$tool" >/dev/null || { echo "no $tool here"; exit 77; }
+  command -v "$tool" >/dev/null || { echo "SKIPPED: no $tool here"; exit 77; }
 done
 work=$(mktemp -d)
 server=''
@@ -40,7 +40,7 @@ until_true() {
 # Xvfb finds a free display by itself and writes its number.
 Xvfb -displayfd 3 -screen 0 1280x800x24 +extension GLX -noreset 3>"$work/display" >"$work/xvfb.log" 2>&1 &
 server=$!
-until_true 100 test -s "$work/display" || { echo "Xvfb does not start here"; exit 77; }
+until_true 100 test -s "$work/display" || { echo "SKIPPED: Xvfb does not start here"; exit 77; }
 DISPLAY=:$(cat "$work/display")
 export DISPLAY
 XDG_CONFIG_HOME=$work/config
@@ -54,7 +54,7 @@ viewer=$!
 seen() { xdotool search --name '^Faultline$' >"$work/id"; }
 if ! until_true 300 seen; then
   if grep -q 'built without the viewer\|OpenGL' "$work/log"; then
-    cat "$work/log"
+    echo "SKIPPED: no window opens: $(cat "$work/log")"
     exit 77
   fi
   fail "no window opens"
