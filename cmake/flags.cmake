@@ -12,7 +12,9 @@ set(CMAKE_OPTIMIZE_DEPENDENCIES ON)
 set(CMAKE_LINK_DEPENDS_NO_SHARED ON)
 
 # The same objects go into the static libraries and into the modules.
-set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+if(FAULTLINE_COMMAND OR NOT DEFINED CMAKE_POSITION_INDEPENDENT_CODE)
+  set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+endif()
 include(CheckPIESupported)
 check_pie_supported()
 add_compile_options(-fno-semantic-interposition -fvisibility-inlines-hidden)

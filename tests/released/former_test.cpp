@@ -6,6 +6,7 @@
 #include "tests/unit/catch.hpp"
 #include "tools/drill/drill.hpp"
 #include "tools/drill/report.hpp"
+#include "tools/drill/survey.hpp"
 #include "tools/explore/print_table.hpp"
 #include "tools/explore/space.hpp"
 #include "tools/host/modules/loader.hpp"
@@ -113,14 +114,15 @@ TEST_CASE("released: one trial of a drill") {
     {"app": "web"}}, "spec": {"containers": [{"name": "web", "image": "web", "ports": [{"containerPort": 80}]}]}}}})"};
   sim::cli::convert_manifests({.files = {file}, .name = "web", .given = {}, .folder = {}, .path = {}}, registry, converted);
   REQUIRE(converted.errors.empty());
-  const sim::manifests::App app(sim::tree::items(converted.scenario, "systems/0/config/objects"));
+  const sim::manifests::App app(sim::tree::items(converted.scenario, sim::drill::objects_path(converted.scenario)));
   const sim::drill::Runner runner{.registry = registry, .progress = [](std::size_t, std::size_t) {}, .runs = 1};
 
   const auto outcomes = runner.run(converted.scenario, "drain");
   REQUIRE(outcomes.ok());
   const std::vector<sim::drill::Cause> causes = sim::drill::causes_of("drain", app, app.workloads.at(0), *outcomes);
-  REQUIRE_FALSE(causes.empty());
-  const sim::drill::Cure& cure = causes.front().fixes.at(0);
+  const auto curable = std::ranges::find_if(causes, [](const sim::drill::Cause& cause) { return !cause.fixes.empty(); });
+  REQUIRE(curable != causes.end());
+  const sim::drill::Cure& cure = curable->fixes.front();
   CHECK_FALSE(cure.text.empty());
   CHECK_FALSE(cure.changes.empty());
 

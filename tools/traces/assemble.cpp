@@ -193,17 +193,10 @@ void state_overruled(const std::vector<RawSpan>& raw, std::vector<std::string>& 
   state(Overruled::to_success, "calls that were answered with 4xx, or its like in gRPC, count as successful");
 }
 
-}  // namespace
-
-Result<Forest> assemble(Recording& recording) {
-  name_services(recording);
-  Result<Forest> out = assemble(std::move(recording.spans));
-  if (out) out->notes.insert(out->notes.begin(), recording.notes.begin(), recording.notes.end());
-  return out;
-}
-
-Result<Forest> assemble(std::vector<RawSpan> raw) {
+Result<Forest> join_spans(Recording& recording) {
+  std::vector<RawSpan> raw = std::move(recording.spans);
   Forest out;
+  out.notes.assign(recording.notes.begin(), recording.notes.end());
   Repairs repairs;
   merge_repeated(raw, repairs);
   out.spans = raw.size();
@@ -239,6 +232,19 @@ Result<Forest> assemble(std::vector<RawSpan> raw) {
   note(repairs.unanswered, "calls and messages that no span receives count as their sender's own time");
   note(recording.linking, "links between spans are not followed");
   return out;
+}
+
+}  // namespace
+
+Result<Forest> assemble(Recording& recording) {
+  name_services(recording);
+  return join_spans(recording);
+}
+
+Result<Forest> assemble(std::vector<RawSpan> raw) {
+  Recording recording;
+  recording.spans = std::move(raw);
+  return join_spans(recording);
 }
 
 }  // namespace sim::imports
