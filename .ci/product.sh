@@ -119,8 +119,9 @@ two_compilers() {
   sh tests/determinism/gate.sh "g++=$checkout/build/release/bin/simulate" "clang++-pattern=$sanitized/bin/simulate"
 }
 
-eight_builds() {
-  sh tests/determinism/matrix.sh --full build/gate "g++=$checkout/build/release/bin/simulate"
+four_builds() { # COMPILER
+  sh tests/determinism/matrix.sh --only "$1:-O0:zero $1:-O0:pattern $1:-O2:zero $1:-O2:pattern" build/gate \
+    "g++=$checkout/build/release/bin/simulate"
 }
 
 on_processor() { # PROCESSOR

@@ -258,6 +258,7 @@ if(FAULTLINE_SANITIZE STREQUAL "thread")
 endif()
 
 faultline_script_test(build.shared-cache ${CMAKE_CURRENT_SOURCE_DIR}/build/shared_cache.sh)
+faultline_script_test(build.plain ${CMAKE_CURRENT_SOURCE_DIR}/build/plain.sh ${CMAKE_COMMAND} ${CMAKE_CXX_COMPILER})
 faultline_script_test(build.errors ${CMAKE_CURRENT_SOURCE_DIR}/build/errors.sh ${CMAKE_CXX_COMPILER})
 set_tests_properties(build.errors PROPERTIES LABELS long)
 faultline_script_test(build.bug-macros ${CMAKE_CURRENT_SOURCE_DIR}/build/bug_macros.sh ${CMAKE_CXX_COMPILER})

@@ -1,11 +1,11 @@
 #!/bin/sh
 # Builds `simulate` in the ways that a digest must not depend on, then runs the gate over all of them.
 #
-#   matrix.sh [--full | --only BUILD] SCRATCH [LABEL=SIMULATE...]     further binaries, already built, join the gate
+#   matrix.sh [--full | --only BUILDS] SCRATCH [LABEL=SIMULATE...]     further binaries, already built, join the gate
 #
 # Three choices of two make eight builds: {g++, clang++} x {-O0, -O2} x {zero, pattern} for variables that nobody
-# initialised. Four of them (the default) already hold every pair of choices. --full builds all eight, --only builds one,
-# named as in the list below.
+# initialised. Four of them (the default) already hold every pair of choices. --full builds all eight, --only builds those
+# that it names, as the list below does.
 set -eu
 
 builds='g++:-O0:pattern g++:-O2:zero clang++:-O0:zero clang++:-O2:pattern'
@@ -19,7 +19,7 @@ case ${1:-} in
     shift 2
     ;;
 esac
-[ $# -gt 0 ] || { echo "usage: matrix.sh [--full | --only BUILD] SCRATCH [LABEL=SIMULATE...]" >&2; exit 2; }
+[ $# -gt 0 ] || { echo "usage: matrix.sh [--full | --only BUILDS] SCRATCH [LABEL=SIMULATE...]" >&2; exit 2; }
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 scratch=$1

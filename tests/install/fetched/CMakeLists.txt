@@ -1,4 +1,4 @@
-# A project that takes Faultline by FetchContent, with one system.
+# A project that takes Faultline by FetchContent, with one system. fetched.sh chooses its tools.
 cmake_minimum_required(VERSION 3.25)
 project(fetched LANGUAGES CXX)
 
