@@ -79,6 +79,40 @@ TEST_CASE("symbols: code that is inlined from a header of the system has the lin
   CHECK(sim::cli::source_places(built / "bare", middle).front().text().starts_with("bare+0x"));
 }
 
+TEST_CASE("symbols: a string section without its last NUL gives a place without lines") {
+  const std::string section = GENERATE(".debug_str", ".debug_line_str");
+  const std::string compression = GENERATE("none", "zlib", "zlib-gnu");
+  INFO(section << ", " << compression);
+  // The long run of one letter makes compression worth it, or objcopy would leave the section as it is.
+  const Built built("section=" + section + "; compression=" + compression + R"(
+    echo 'int main(void) { return 0; }' | cc -gdwarf-5 -x c - -o whole
+    objcopy --dump-section $section=strings whole
+    printf %01000d 0 >>strings
+    objcopy --update-section $section=strings whole unterminated
+    objcopy --compress-debug-sections=$compression unterminated damaged
+    objcopy --compress-debug-sections=$compression whole)");
+  const auto symbols = sim::cli::read_symbols(built / "damaged");
+  REQUIRE(symbols);
+  const std::vector<std::uint64_t> start{symbol_named(*symbols, "main").value};
+  CHECK(sim::cli::source_places(built / "whole", start).front().line == 1);
+  CHECK(sim::cli::source_places(built / "damaged", start).front().text().starts_with("damaged+0x"));
+}
+
+TEST_CASE("symbols: damaged strings in a .dwo file cost the function's name, and not its line") {
+  const Built built(R"(
+    echo 'int main(void) { return 0; }' >split.c
+    cc -g -gsplit-dwarf -c split.c
+    cc split.o -o split
+    objcopy --dump-section .debug_str.dwo=strings split.dwo
+    printf cut >>strings
+    objcopy --update-section .debug_str.dwo=strings split.dwo)");
+  const auto symbols = sim::cli::read_symbols(built / "split");
+  REQUIRE(symbols);
+  const sim::cli::SourcePlace place = sim::cli::source_places(built / "split", {symbol_named(*symbols, "main").value}).front();
+  CHECK(place.text() == "split.c:1");
+  CHECK(place.function.empty());
+}
+
 TEST_CASE("symbols: what is no binary is refused with a reason") {
   const Built built("mkfifo pipe; head -c 5000 /bin/sh >cut");
   CHECK(sim::cli::read_symbols(built / "cut").error().what == "it is a truncated or damaged ELF file");

@@ -2,13 +2,12 @@
 
 #include <dwarf.h>
 #include <elfutils/libdw.h>
-#include <elfutils/libdwelf.h>
 #include <fmt/format.h>
 
 #include <filesystem>
 #include <optional>
 
-#include "tools/host/symbols/elf_file.hpp"
+#include "tools/host/symbols/debug_info.hpp"
 #include "tools/host/symbols/functions.hpp"
 #include "tools/host/symbols/symbols.hpp"
 
@@ -19,10 +18,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr int kDeepestScope = 256;
-
-struct EndDwarf {
-  void operator()(Dwarf* dwarf) const { dwarf_end(dwarf); }
-};
 
 /// A compilation unit.
 struct Unit {
@@ -36,7 +31,9 @@ std::optional<Unit> unit_of(Dwarf* dwarf, Dwarf_Addr address) {
   std::uint8_t type = 0;
   for (Dwarf_CU* at = nullptr; dwarf_get_units(dwarf, at, &at, nullptr, &type, &unit.lines, &unit.scopes) == 0;) {
     if (dwarf_haspc(&unit.lines, address) != 1) continue;
-    if (type != DW_UT_skeleton || unit.scopes.addr == nullptr) unit.scopes = unit.lines;
+    const bool split = type == DW_UT_skeleton && unit.scopes.addr != nullptr;
+    // libdw has opened the other half by itself, from a .dwo file.
+    if (!split || !strings_are_terminated(dwarf_cu_getdwarf(unit.scopes.cu))) unit.scopes = unit.lines;
     return unit;
   }
   return std::nullopt;
@@ -132,29 +129,6 @@ void add_inlined_callers(Dwarf* dwarf, Dwarf_Addr address, const SourcePlace& in
   }
 }
 
-std::string_view build_id(const ElfFile& file) {
-  const void* bytes = nullptr;
-  const ssize_t size = dwelf_elf_gnu_build_id(file.get(), &bytes);
-  if (size <= 0) return {};
-  return {static_cast<const char*>(bytes), static_cast<std::size_t>(size)};
-}
-
-/// The file beside a binary that `objcopy --add-gnu-debuglink` has named, or else the binary.
-Result<ElfFile> file_with_lines(const std::string& binary) {
-  Result<ElfFile> file = ElfFile::open(binary);
-  if (!file) return file;
-  GElf_Word checksum = 0;
-  const char* const link = dwelf_elf_gnu_debuglink(file->get(), &checksum);
-  if (link == nullptr) return file;
-  std::error_code none;
-  const fs::path beside = fs::canonical(binary, none).parent_path();
-  for (const char* folder : {".", ".debug"}) {
-    Result<ElfFile> other = ElfFile::open((beside / folder / link).string());
-    if (other && build_id(*other) == build_id(*file)) return other;
-  }
-  return file;
-}
-
 }  // namespace
 
 std::string SourcePlace::text() const { return line == 0 ? file : fmt::format("{}:{}", file, line); }
@@ -166,10 +140,9 @@ bool SourcePlace::is_users() const {
 }
 
 void with_function_at(const std::string& binary, std::uint64_t address, const std::function<void(Dwarf_Die&)>& use) {
-  const Result<ElfFile> file = file_with_lines(binary);
-  if (!file) return;
-  const std::unique_ptr<Dwarf, EndDwarf> dwarf(dwarf_begin_elf(file->get(), DWARF_C_READ, nullptr));
-  std::optional<Unit> unit = dwarf == nullptr ? std::nullopt : unit_of(dwarf.get(), address);
+  const std::optional<DebugInfo> dwarf = DebugInfo::open(binary);
+  if (!dwarf) return;
+  std::optional<Unit> unit = unit_of(dwarf->get(), address);
   if (!unit) return;
   std::vector<Dwarf_Die> functions;
   add_functions(&unit->scopes, address, 0, functions);
@@ -184,23 +157,20 @@ std::vector<SourcePlace> source_places(const std::string& binary, const std::vec
   for (const std::uint64_t address : addresses)
     out.push_back({.function = {}, .file = fmt::format("{}+{:#x}", fs::path(binary).filename().string(), address)});
   if (out.empty()) return out;
-  const Result<ElfFile> file = file_with_lines(binary);
-  if (!file) return out;
-  const std::unique_ptr<Dwarf, EndDwarf> dwarf(dwarf_begin_elf(file->get(), DWARF_C_READ, nullptr));
-  if (dwarf == nullptr) return out;
-  for (std::size_t i = 0; i < out.size(); ++i) find_place(dwarf.get(), addresses[i], out[i]);
+  const std::optional<DebugInfo> dwarf = DebugInfo::open(binary);
+  if (!dwarf) return out;
+  for (std::size_t i = 0; i < out.size(); ++i) find_place(dwarf->get(), addresses[i], out[i]);
   return out;
 }
 
 std::vector<SourcePlace> source_stack(const std::string& binary, const std::vector<std::uint64_t>& addresses) {
   const std::vector<SourcePlace> places = source_places(binary, addresses);
-  const Result<ElfFile> file = file_with_lines(binary);
-  const std::unique_ptr<Dwarf, EndDwarf> dwarf(file ? dwarf_begin_elf(file->get(), DWARF_C_READ, nullptr) : nullptr);
+  const std::optional<DebugInfo> dwarf = DebugInfo::open(binary);
   std::vector<SourcePlace> out;
   for (std::size_t i = 0; i < places.size(); ++i) {
     if (i > 0 && !places[i].is_users()) continue;
     out.push_back(places[i]);
-    if (dwarf != nullptr) add_inlined_callers(dwarf.get(), addresses[i], places[i], out);
+    if (dwarf) add_inlined_callers(dwarf->get(), addresses[i], places[i], out);
   }
   return out;
 }
