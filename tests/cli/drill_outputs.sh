@@ -165,6 +165,17 @@ is '.accepted | map(.reason) == ["it retries", null]' known.json
 drill 0 mended.yaml --baseline known.json --write-baseline known.json
 is '.accepted | all(.object == "Deployment one") and any(.reason == "it retries")' known.json
 
+# It keeps its comments too, each with its entry. If an entry goes, its comment is printed.
+is '.format == 1' known.json
+commented=$FAULTLINE_SOURCE_DIR/tests/fuzz/baselines/comments.json
+sed 's/$/\r/' "$commented" >commented.json
+drill 0 known.yaml --trial rollout --baseline commented.json --write-baseline commented.json
+diff "$commented" commented.json || fail "a renewed baseline is another one"
+drill 0 mended.yaml --baseline commented.json --write-baseline commented.json
+says err 'dropped service-without-pods of Service lost, with its comment: // It moves to another cluster.*# until May'
+has commented.json '"no-pre-stop", .* // agreed$'
+lacks commented.json 'It moves'
+
 refused() { # TEXT PATTERN
   printf '%s\n' "$1" >bad.json
   drill 2 mended.yaml --baseline bad.json
@@ -174,6 +185,7 @@ refused '{"accepted": [{"rule": "no-prestop", "object": "Deployment one"}]}' 'ba
 refused '{"accepted": [{"rule": "no-pre-stop"}]}' '/accepted/0: expected an entry'
 refused '{"accepted": [{"rule": "no-pre-stop", "object": "x", "line": 3}]}' 'found the member "line"'
 refused '{"accepted": [' 'bad.json: line '
+refused '{"format": 2, "entries": []}' 'this baseline has format 2, and this Faultline reads format 1'
 refused '[]' 'expected a baseline'
 head -c 16777217 /dev/zero | tr '\0' ' ' >bad.json
 drill 2 mended.yaml --baseline bad.json

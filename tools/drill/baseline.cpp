@@ -2,12 +2,13 @@
 
 #include <algorithm>
 #include <optional>
-#include <tuple>
 #include <utility>
 
 #include "sim/core/tree.hpp"
 #include "sim/core/words.hpp"
 #include "sim/scenario/lenient_json.hpp"
+#include "sim/trace/format.hpp"
+#include "tools/drill/baseline_file.hpp"
 
 namespace sim::drill {
 
@@ -40,23 +41,16 @@ Result<BaselineEntry> read_baseline_entry(const Value& entry, const std::string&
                        .reason = tree::text(entry, "reason")};
 }
 
-std::string baseline_line(const BaselineEntry& entry) {
-  std::string out = R"({"rule": )" + Value(info_of(entry.rule).id).to_json();
-  out += R"(, "object": )" + Value(entry.object).to_json();
-  if (entry.only_warning) out += R"(, "level": "warning")";
-  if (!entry.reason.empty()) out += R"(, "reason": )" + Value(entry.reason).to_json();
-  return out + "}";
-}
-
 }  // namespace
 
 Result<std::vector<BaselineEntry>> read_baseline(std::string_view text) {
   if (text.size() > kMostBaselineBytes) return Error{"", "a baseline may have at most 16 MiB"};
   const auto document = parse_lenient_json(text);
   if (!document) return document.error();
+  if (auto error = unknown_format(*document, "baseline")) return *std::move(error);
   const Value::List* entries = tree::at(*document, "accepted").list();
   if (entries == nullptr) return Error{"", R"(expected a baseline, {"accepted": [...]}, as --write-baseline writes it)"};
-  if (auto error = unknown_member(*document, "", {"accepted"})) return *std::move(error);
+  if (auto error = unknown_member(*document, "", {"format", "accepted"})) return *std::move(error);
   if (entries->size() > kMostBaselineEntries) return Error{"/accepted", "a baseline may have at most 100,000 entries"};
   std::vector<BaselineEntry> out;
   for (const Value& it : *entries) {
@@ -67,18 +61,7 @@ Result<std::vector<BaselineEntry>> read_baseline(std::string_view text) {
   return out;
 }
 
-std::string baseline_text(std::vector<BaselineEntry> entries) {
-  // Of two entries for one finding the first stays: the one that accepts more, and then the one that has a reason.
-  const auto order = [](const BaselineEntry& it) {
-    return std::tuple(std::string_view(it.object), info_of(it.rule).id, it.only_warning, it.reason.empty());
-  };
-  std::stable_sort(entries.begin(), entries.end(), [&](const auto& a, const auto& b) { return order(a) < order(b); });
-  const auto same_finding = [](const auto& a, const auto& b) { return a.rule == b.rule && a.object == b.object; };
-  entries.erase(std::unique(entries.begin(), entries.end(), same_finding), entries.end());
-  std::string lines;
-  for (const BaselineEntry& it : entries) lines += (lines.empty() ? "\n  " : ",\n  ") + baseline_line(it);
-  return R"({"accepted": [)" + lines + "\n]}\n";
-}
+std::string baseline_text(std::vector<BaselineEntry> entries) { return baseline_file_text({.entries = std::move(entries)}); }
 
 std::string expected_rule(std::string_view found) {
   std::vector<std::string> ids;

@@ -150,7 +150,7 @@ Exit lead_drill(const DrillOptions& options, const Registry& registry, Ranks& ra
   complain_of_files(whole.errors);
   if (!whole.errors.empty()) return Exit::usage;
   const std::vector<yaml::Document> documents = drill::written_documents(whole, {options.path, *text});
-  const drill::Acceptances acceptances = acceptances_of(documents, *baseline);
+  const drill::Acceptances acceptances = acceptances_of(documents, baseline->entries);
   const auto result = run_trials(options, whole.scenario, registry, acceptances, ranks);
   if (!result) return Exit::usage;
   if (result->workloads.empty()) {

@@ -48,8 +48,8 @@ std::string patch_note(const Patch& patch, const std::string& path) {
 
 }  // namespace
 
-std::optional<std::vector<BaselineEntry>> open_baseline(const cli::DrillOptions& options) {
-  if (options.baseline.empty()) return std::vector<BaselineEntry>();
+std::optional<BaselineFile> open_baseline(const cli::DrillOptions& options) {
+  if (options.baseline.empty()) return BaselineFile();
   const std::vector<std::string> manifests = cli::taken_with(options.path);
   if (options.baseline == "-" && std::find(manifests.begin(), manifests.end(), "-") != manifests.end()) {
     cli::complain("the manifests and --baseline - both read standard input");
@@ -60,9 +60,9 @@ std::optional<std::vector<BaselineEntry>> open_baseline(const cli::DrillOptions&
     cli::complain(fmt::format("{}: cannot read it: {}", options.baseline, text.error().what));
     return std::nullopt;
   }
-  auto entries = read_baseline(*text);
-  if (entries) return *std::move(entries);
-  const Error& error = entries.error();
+  auto baseline = read_baseline_file(*text);
+  if (baseline) return *std::move(baseline);
+  const Error& error = baseline.error();
   cli::complain(fmt::format("{}: {}{}{}", options.baseline, error.where, error.where.empty() ? "" : ": ", error.what));
   return std::nullopt;
 }
@@ -85,12 +85,13 @@ bool plan_outputs(const cli::DrillOptions& options) {
 bool prints_a_file(const cli::DrillOptions& options) { return !options.json && !printing_options(options).empty(); }
 
 std::optional<std::vector<BaselineEntry>> write_baseline(const cli::DrillOptions& options, const DrillReport& report,
-                                                         const std::vector<BaselineEntry>& before) {
+                                                         const BaselineFile& before) {
+  BaselineFile renewed = before;
   // The trials that did not run may still have the findings of the old entries.
-  std::vector<BaselineEntry> entries = report.all_trials ? std::vector<BaselineEntry>() : before;
+  if (report.all_trials) renewed.entries.clear();
   const auto add = [&](Rule rule, const Occurrence& it, const std::string& reason) {
     const std::string object = object_name(report.result.objects[it.object]);
-    entries.push_back({.rule = rule, .object = object, .only_warning = !it.is_error(), .reason = reason});
+    renewed.entries.push_back({.rule = rule, .object = object, .only_warning = !it.is_error(), .reason = reason});
   };
   for (const Finding& finding : report.result.findings) {
     for (const Occurrence& it : finding.occurrences) add(finding.rule, it, "");
@@ -98,8 +99,10 @@ std::optional<std::vector<BaselineEntry>> write_baseline(const cli::DrillOptions
   for (const AcceptedFinding& it : report.accepted) {
     if (it.by == AcceptedBy::baseline) add(it.rule, it.occurrence, it.reason);
   }
-  if (!write_output(options.write_baseline, baseline_text(entries))) return std::nullopt;
-  return entries;
+  if (!write_output(options.write_baseline, baseline_file_text(renewed))) return std::nullopt;
+  for (const std::string& sentence : dropped_comments(renewed))
+    cli::complain(fmt::format("{}: {}", options.write_baseline, sentence));
+  return std::move(renewed.entries);
 }
 
 bool write_patch(const cli::DrillOptions& options, const std::vector<yaml::Document>& documents, DrillReport& report) {

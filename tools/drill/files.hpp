@@ -4,14 +4,15 @@
 #include <optional>
 #include <vector>
 
+#include "tools/drill/baseline_file.hpp"
 #include "tools/drill/command.hpp"
 #include "tools/drill/report.hpp"
 #include "tools/manifests/yaml/yaml.hpp"
 
 namespace sim::drill {
 
-/// The entries of `--baseline`. Nothing after a mistake.
-std::optional<std::vector<BaselineEntry>> open_baseline(const cli::DrillOptions& options);
+/// The content of `--baseline`. Nothing after a mistake.
+std::optional<BaselineFile> open_baseline(const cli::DrillOptions& options);
 
 /// Whether all outputs can be written. Ask before the trials, and after the baseline was read.
 bool plan_outputs(const cli::DrillOptions& options);
@@ -21,7 +22,7 @@ bool prints_a_file(const cli::DrillOptions& options);
 /// Writes `--write-baseline`, with all findings that no annotation accepts, and returns its entries. `report` has been sorted out
 /// with the entries `before`, whose reasons stay.
 std::optional<std::vector<BaselineEntry>> write_baseline(const cli::DrillOptions& options, const DrillReport& report,
-                                                         const std::vector<BaselineEntry>& before);
+                                                         const BaselineFile& before);
 
 /// Writes `--patch`, and tells in the report how to use it.
 bool write_patch(const cli::DrillOptions& options, const std::vector<yaml::Document>& documents, DrillReport& report);

@@ -1,0 +1,36 @@
+// The comments of a baseline's text, by the entry that each is about. The JSON parser drops them.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace sim::drill {
+
+/// Each with its marks: "// why", "# why" or "/* why */".
+using Comments = std::vector<std::string>;
+
+struct EntryComments {
+  Comments above;      ///< also those inside the entry
+  std::string beside;  ///< it follows the entry on the same line; empty: none
+
+  /// There is room for one. Others go above.
+  void put_beside(std::string comment);
+};
+
+/// The comments that are about no entry.
+struct FileComments {
+  Comments head;         ///< before the list
+  Comments end_of_list;  ///< after its last entry
+  Comments tail;         ///< after the list
+};
+
+struct ScannedComments {
+  FileComments of_file;
+  std::vector<EntryComments> of_entries;  ///< in the order of the entries
+};
+
+/// `text` is in UTF-8, and is lenient JSON: an object with one list, whose items are objects.
+ScannedComments scan_comments(std::string_view text);
+
+}  // namespace sim::drill

@@ -1,0 +1,95 @@
+#include "tools/drill/baseline_file.hpp"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "sim/core/value.hpp"
+#include "sim/scenario/lenient_json.hpp"
+#include "sim/trace/format.hpp"
+
+namespace sim::drill {
+
+namespace {
+
+std::string baseline_line(const BaselineEntry& entry) {
+  std::string out = R"({"rule": )" + Value(info_of(entry.rule).id).to_json();
+  out += R"(, "object": )" + Value(entry.object).to_json();
+  if (entry.only_warning) out += R"(, "level": "warning")";
+  if (!entry.reason.empty()) out += R"(, "reason": )" + Value(entry.reason).to_json();
+  return out + "}";
+}
+
+BaselineKey key_of(const BaselineEntry& entry) { return {.rule = entry.rule, .object = entry.object}; }
+
+void keep_comments(ScannedComments scanned, BaselineFile& into) {
+  into.file_comments = std::move(scanned.of_file);
+  for (std::size_t i = 0; i < std::min(scanned.of_entries.size(), into.entries.size()); ++i) {
+    const EntryComments& found = scanned.of_entries[i];
+    EntryComments& kept = into.entry_comments[key_of(into.entries[i])];  // two entries may name one finding
+    kept.above.insert(kept.above.end(), found.above.begin(), found.above.end());
+    if (!found.beside.empty()) kept.put_beside(found.beside);
+  }
+}
+
+std::string comment_lines(const Comments& comments, std::string_view indent) {
+  std::string out;
+  for (const std::string& comment : comments) out += std::string(indent) + comment + "\n";
+  return out;
+}
+
+/// Of two entries for one finding the first stays: the one that accepts more, and then the one that has a reason.
+std::vector<BaselineEntry> sorted_and_distinct(std::vector<BaselineEntry> entries) {
+  const auto order = [](const BaselineEntry& it) {
+    return std::tuple(std::string_view(it.object), info_of(it.rule).id, it.only_warning, it.reason.empty());
+  };
+  std::stable_sort(entries.begin(), entries.end(), [&](const auto& a, const auto& b) { return order(a) < order(b); });
+  const auto same_finding = [](const auto& a, const auto& b) { return a.rule == b.rule && a.object == b.object; };
+  entries.erase(std::unique(entries.begin(), entries.end(), same_finding), entries.end());
+  return entries;
+}
+
+}  // namespace
+
+Result<BaselineFile> read_baseline_file(std::string_view text) {
+  auto entries = read_baseline(text);
+  if (!entries) return entries.error();
+  const auto utf8 = as_utf8(text);
+  if (!utf8) return utf8.error();
+  BaselineFile out{.entries = *std::move(entries)};
+  keep_comments(scan_comments(*utf8), out);
+  return out;
+}
+
+std::string baseline_file_text(const BaselineFile& baseline) {
+  const std::vector<BaselineEntry> entries = sorted_and_distinct(baseline.entries);
+  std::string out = comment_lines(baseline.file_comments.head, "");
+  out += R"({"format": )" + std::to_string(kRunFormat) + ", \"accepted\": [\n";
+  for (const BaselineEntry& entry : entries) {
+    const auto found = baseline.entry_comments.find(key_of(entry));
+    const EntryComments comments = found == baseline.entry_comments.end() ? EntryComments() : found->second;
+    out += comment_lines(comments.above, "  ");
+    out += "  " + baseline_line(entry);
+    if (&entry != &entries.back()) out += ",";
+    if (!comments.beside.empty()) out += " " + comments.beside;
+    out += "\n";
+  }
+  out += comment_lines(baseline.file_comments.end_of_list, "  ");
+  return out + "]}\n" + comment_lines(baseline.file_comments.tail, "");
+}
+
+std::vector<std::string> dropped_comments(const BaselineFile& baseline) {
+  std::set<BaselineKey> listed;
+  for (const BaselineEntry& entry : baseline.entries) listed.insert(key_of(entry));
+  std::vector<std::string> out;
+  for (const auto& [key, comments] : baseline.entry_comments) {
+    if (listed.contains(key)) continue;
+    const std::string lead = "dropped " + std::string(info_of(key.rule).id) + " of " + key.object + ", with its comment: ";
+    for (const std::string& comment : comments.above) out.push_back(lead + comment);
+    if (!comments.beside.empty()) out.push_back(lead + comments.beside);
+  }
+  return out;
+}
+
+}  // namespace sim::drill
