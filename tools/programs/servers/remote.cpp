@@ -6,11 +6,15 @@
 
 #include <cerrno>
 #include <filesystem>
+#include <mutex>
 #include <system_error>
 #include <thread>
 
+#include "tools/host/os/ending.hpp"
+#include "tools/host/os/exit.hpp"
 #include "tools/host/os/home.hpp"
 #include "tools/host/os/spawn.hpp"
+#include "tools/host/os/terminal.hpp"
 #include "tools/programs/ptrace/one_core.hpp"
 #include "tools/programs/ptrace/plumbing.hpp"
 #include "tools/programs/servers/wire/event.hpp"
@@ -23,6 +27,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// Its path. If it is missing, this process ends as for a missing module: a failed start would be the verdict of a run.
+std::string machine_program() {
+  const fs::path program = cli::home_folder() / "lib/faultline/faultline-machine";
+  if (std::error_code none; fs::exists(program, none)) return program;
+  static std::mutex ending;  // each thread of a sweep gets here, and one message is enough
+  const std::lock_guard lock(ending);
+  cli::complain("there is no " + program.string() +
+                ", which runs each real server: use the `simulate` of an installation, or put this program into its folder bin");
+  cli::exit_now(static_cast<int>(cli::Exit::usage));
+}
+
 class RemoteMachine final : public guest::Guest {
  public:
   RemoteMachine(const guest::Command& command, std::uint64_t seed) {
@@ -33,7 +48,7 @@ class RemoteMachine final : public guest::Guest {
     }
     socket_ = guest::Fd(ends[0]);
     const guest::Fd theirs(ends[1]);
-    const std::string program = cli::home_folder() / "lib/faultline/faultline-machine";
+    const std::string program = machine_program();
     const cli::Spawned started = cli::spawn({.arguments = {program, std::to_string(seed), std::to_string(command.cpu_seconds)},
                                              .environment = std::vector<std::string>{},
                                              .descriptors = {theirs.get(), cli::Spawn::kNull, STDERR_FILENO},
