@@ -20,6 +20,13 @@ has() { # FILTER VALUE
   [ "$found" = "$2" ] || fail "$1 is $found, should be $2: $(jq .scenario.clients[0].arrivals.read_as b.json)"
 }
 noted() { has ".read_as | test(\"$1\")" true; }
+# assumes COLUMN FILE COUNT [OPTIONS]: it is read, and the report lists the unit of that column as assumed.
+assumes() {
+  column=$1
+  shift
+  reads "$@"
+  says out "assumed: \"$column\" of $1 is in seconds"
+}
 # asks FILE PATTERN [OPTIONS]
 asks() {
   exits 2 "$SIMULATE" run s.json --set "clients.0.arrivals={\"file\": \"$1\"${3:+, $3}}"
@@ -46,14 +53,14 @@ sed 's/^/shop.example:443 /; s/$/ 0.250/' access.log >timed.log
 reads timed.log 3
 has .durations null
 asks timed.log 'nginx logs the end' '"duration": "field 5"'
-asks timed.log 'unit of "field 5" is ambiguous' '"duration": "field 5", "time": "time"'
+assumes 'field 5' timed.log 3 '"duration": "field 5", "time": "time"'
 reads timed.log 3 '"duration": "field 5", "end": "time", "duration_unit": "s"'
 has '.durations | unique' '["250ms"]'
 sed '2s/ 200 / 404 /' access.log >status.log
 reads status.log 2 '"where": "status=200"'
 
 # ---- JSON
-asks lines.jsonl 'unit of "duration" is ambiguous'
+assumes duration lines.jsonl 2
 reads lines.jsonl 2 '"duration_unit": "ms"'
 has '[.times, .durations]' '[["0s","1.25s"],["12ms","7ms"]]'
 echo '{"ts":1770000002,"msg":"cache flushed"}' >>lines.jsonl
@@ -125,6 +132,24 @@ asks k6.csv 'several metrics'
 asks load-test.csv 'which of "elapsed", "Latency" is the time'
 reads load-test.csv 2 '"duration": "elapsed", "duration_unit": "ms"'
 has .durations '["900ms","800ms"]'
-asks milliseconds.csv 'unit of "@duration" is ambiguous, as the times are dates'
+assumes @duration milliseconds.csv 3
 reads milliseconds.csv 3 '"duration_unit": "ms"'
 has '.durations[0]' '"250.4ms"'
+! grep -q 'is in seconds' out || fail "a unit that is stated is listed as assumed"
+
+# ---- durations beside dates are seconds, also in the report of a bundle
+assumes duration dated-calls.csv 3
+has .durations '["120ms","80ms","300ms"]'
+exits 0 "$SIMULATE" replay b.json --json
+[ "$(jq '[.assumed[] | select(contains("is in seconds"))] | length' out)" -eq 1 ] || fail "replay assumes: $(jq .assumed out)"
+printf 'time_ms,duration\n0,12\n40,7\n' >two-units.csv
+asks two-units.csv 'unit of "duration" is ambiguous, as the times are in ms'
+
+# ---- long recordings
+{ echo time && seq 0 999; } >long.csv
+reads long.csv 200
+exits 0 "$SIMULATE" export b.json --stored --to jsonl
+[ "$(head -n 1 out | jq '.scenario.clients[0].arrivals.times | length')" -eq 200 ] || fail "the stored run has rows of no run"
+truncate -s 65M huge.log
+zstd -q -1 huge.log -o huge-packed
+for file in huge.log huge-packed; do asks "$file" 'more than 64 MiB, the limit for arrivals: .*head -n'; done

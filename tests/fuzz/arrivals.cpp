@@ -8,7 +8,8 @@
 #include "tools/host/files/arrivals.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  const sim::Value options = sim::Value::Map{{"file", "a"}, {"duration_unit", "ms"}};
+  sim::Value options = sim::Value::Map{{"file", "a"}};
+  if (size % 2 == 1) sim::tree::put(options, "duration_unit", "ms");  // without it, a unit is assumed or asked for
   const auto read = sim::cli::arrivals_of_csv(std::string(data, data + size), options);
   if (!read) {
     if (read.error().what.empty()) std::abort();

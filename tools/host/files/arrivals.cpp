@@ -35,14 +35,20 @@ struct Needed {
   std::optional<Duration> until{};
 };
 
+/// A file of arrivals, as it goes into a scenario.
+struct Inlined {
+  Value arrivals;
+  std::string assumed;  ///< for the scenario's "remarks"; empty: nothing
+};
+
 /// Reads the cells of a sheet.
 class Reader {
  public:
   Reader(Sheet sheet, Needed needed) : sheet_(std::move(sheet)), needed_(needed) {}
 
-  Result<Value> read() {
+  Result<Inlined> read() {
     if (std::optional<Error> wrong = read_rows()) return *std::move(wrong);
-    return document();
+    return Inlined{.arrivals = document(), .assumed = assumed_};
   }
 
  private:
@@ -133,15 +139,23 @@ class Reader {
     const auto first = std::find_if(sheet_.rows.begin(), sheet_.rows.end(), has_duration);
     const std::string_view cell = first == sheet_.rows.end() ? "" : (*first)[*sheet_.duration];
     const auto duration = Number::of(cell);
-    // Dates say nothing about the unit of durations.
     const bool as_given = stated != kDay && !sheet_.option("unit").empty();
-    const bool follows = (unit_ == kSecond && !dated_) || as_given || !duration || duration->unit != 0;
-    if (duration_unit_ == 0 && !follows) {
-      return at_row(row, fmt::format(R"(the unit of {} is ambiguous, as the times are {}: add "duration_unit": "s" or "ms")",
-                                     sheet_.title(*sheet_.duration), dated_ ? "dates" : "in " + unit_text(unit_)));
+    const bool unstated = duration_unit_ == 0 && !as_given && duration && duration->unit == 0;
+    if (unstated && unit_ != kSecond) {
+      return at_row(row, fmt::format(R"(the unit of {} is ambiguous, as the times are in {}: add "duration_unit": "s" or "ms")",
+                                     sheet_.title(*sheet_.duration), unit_text(unit_)));
+    }
+    // Dates say nothing about the unit of durations, so the default may be wrong.
+    if (unstated && dated_) {
+      assumed_ = fmt::format(R"({} of {} is in seconds; if not, set "duration_unit")", sheet_.title(*sheet_.duration), file_name());
     }
     if (duration_unit_ == 0) duration_unit_ = unit_;
     return {};
+  }
+
+  std::string file_name() const {
+    const std::string file = sheet_.option("file");
+    return file.substr(file.rfind('/') + 1);
   }
 
   static std::string unit_text(std::int64_t unit) {
@@ -299,8 +313,7 @@ class Reader {
       calls.emplace_back(place->second);
     }
     Value::Map out = *sheet_.options->map();
-    const std::string file = sheet_.option("file");
-    out.emplace_back("read_as", fmt::format("{}: {}", file.substr(file.rfind('/') + 1), fmt::join(sheet_.notes, "; ")));
+    out.emplace_back("read_as", fmt::format("{}: {}", file_name(), fmt::join(sheet_.notes, "; ")));
     for (const auto& [key, list] :
          {std::pair{"times", &times}, {"durations", &durations}, {"functions", &names}, {"calls", &calls}}) {
       if (!list->empty()) out.emplace_back(key, std::move(*list));
@@ -313,6 +326,7 @@ class Reader {
   Reading decimal_{}, dates_{};
   std::int64_t unit_ = 0, duration_unit_ = 0;
   bool dated_ = false;  // the times are dates, clocks, or times since 1970
+  std::string assumed_;
   std::vector<Request> requests_;
   Nanos origin_ = 0;  // the time of the file at which the run begins
 };
@@ -332,7 +346,7 @@ cells::Needed needed_part(const Value& options, std::optional<Duration> run) {
   return {.from = *skip, .until = Duration{static_cast<std::int64_t>(std::min<cells::Nanos>(until, Duration::longest().ns))}};
 }
 
-Result<Value> read_recording(std::string_view bytes, const Value& options, std::optional<Duration> run) {
+Result<cells::Inlined> read_recording(std::string_view bytes, const Value& options, std::optional<Duration> run) {
   for (const char* key : {"durations", "functions", "calls", "read_as"}) {
     if (options.find(key) != nullptr) return Error{"", fmt::format(R"("{}" goes with "times", and not with a "file")", key)};
   }
@@ -349,9 +363,30 @@ Result<Value> read_recording(std::string_view bytes, const Value& options, std::
   return cells::Reader(*std::move(sheet), needed_part(options, run)).read();
 }
 
+/// The readers of plain and of compressed files both name their limit, but neither knows what to do about it.
+std::string with_advice(const std::string& mistake) {
+  const std::string too_long = fmt::format("more than {} MiB", kMostText >> 20U);
+  if (mistake.find(too_long) == std::string::npos) return mistake;
+  return fmt::format(
+      "its text has {}, the limit for arrivals: keep the header and the lines that the run replays, such as the first ones with "
+      "`head -n 100000`, or one hour with `grep`",
+      too_long);
+}
+
+void add_remark(Value& scenario, const std::string& remark) {
+  const Value& remarks = tree::at(scenario, "remarks");
+  if (!remarks.is_nil() && remarks.list() == nullptr) return;  // the scenario will be refused for that
+  const Value::List& known = tree::items(remarks);
+  if (std::ranges::find(known, Value(remark)) == known.end()) tree::append(scenario, "remarks", remark);
+}
+
 }  // namespace
 
-Result<Value> arrivals_of_csv(std::string_view bytes, const Value& options) { return read_recording(bytes, options, std::nullopt); }
+Result<Value> arrivals_of_csv(std::string_view bytes, const Value& options) {
+  auto read = read_recording(bytes, options, std::nullopt);
+  if (!read) return read.error();
+  return std::move(read->arrivals);
+}
 
 void inline_arrivals(Value& scenario, const NamedFiles& files, std::vector<Error>& errors) {
   for (std::size_t i = 0; i < tree::items(scenario, "clients").size(); ++i) {
@@ -363,11 +398,13 @@ void inline_arrivals(Value& scenario, const NamedFiles& files, std::vector<Error
     const auto bytes = files.read(file);
     const Result<Duration> run = parse_duration(tree::text(scenario, "duration"));
     auto read = bytes ? read_recording(*bytes, options, run ? std::optional(*run) : std::nullopt) : Error{"", bytes.error().what};
-    if (read) {
-      tree::put(scenario, path, *std::move(read));
-    } else {
-      errors.push_back({files.path_of(file) + (read.error().where.empty() ? "" : ": ") + read.error().where, read.error().what});
+    if (!read) {
+      const Error& error = read.error();
+      errors.push_back({files.path_of(file) + (error.where.empty() ? "" : ": ") + error.where, with_advice(error.what)});
+      continue;
     }
+    tree::put(scenario, path, std::move(read->arrivals));
+    if (!read->assumed.empty()) add_remark(scenario, read->assumed);
   }
 }
 

@@ -14,7 +14,7 @@ namespace sim::cli {
 /// of an error is a line of the file, or empty.
 Result<Value> arrivals_of_csv(std::string_view bytes, const Value& options);
 
-/// Does so for each group of clients that names a file.
+/// Does so for each group of clients that names a file. A unit that it had to assume is added to the scenario's "remarks".
 void inline_arrivals(Value& scenario, const NamedFiles& files, std::vector<Error>& errors);
 
 }  // namespace sim::cli
