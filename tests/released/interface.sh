@@ -3,12 +3,13 @@
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+# shellcheck source=tests/released/previous.sh
+. "$FAULTLINE_SOURCE_DIR/tests/released/previous.sh"
 
-needs jq zstd
-release=$FAULTLINE_SOURCE_DIR/tests/released/$1
+needs jq zstd sha256sum
 cd "$scratch"
 ln -s "$release" stored
-zstd -dc stored/scenarios.tar.zst | tar -xf -
+unpack_scenarios
 
 # offers WORD: the help has it, and not only as a part of another: --node-count is not --node.
 offers() { grep -q -E -e "(^|[^-[:alnum:]])$1(\$|[^-[:alnum:]])" out; }
@@ -37,7 +38,8 @@ lost=$(jq -r '.scenario[] | splits("[/=]") | select(. != "" and . != "*")' store
 exits 0 "$SIMULATE" check --help
 for word in $(jq -r '.check[]' stored/words.json); do offers "$word" || fail "check --help has lost $word"; done
 
-exits 0 "$SIMULATE" validate scenarios/*/*
+# shellcheck disable=SC2046 # names of scenarios have no spaces
+[ ! -s changed-scenarios ] || exits 0 "$SIMULATE" validate $(cat changed-scenarios)
 
 # Where no folder `scenarios` is, a name can only mean a stock scenario.
 rm -r scenarios

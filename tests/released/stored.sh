@@ -3,9 +3,10 @@
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+# shellcheck source=tests/released/previous.sh
+. "$FAULTLINE_SOURCE_DIR/tests/released/previous.sh"
 
 needs jq zstd
-release=$FAULTLINE_SOURCE_DIR/tests/released/$1
 cd "$scratch"
 ln -s "$release" stored
 
@@ -62,6 +63,7 @@ for trace in stored/traces/*; do
 done
 
 for history in stored/histories/*; do
+  if same_file "${history#stored/}" && same_entry stored.json "$history"; then continue; fi
   found=$("$SIMULATE" check "$history" --json | jq -c '{verdict, model, consistency, operations}')
   [ "$found" = "$(jq -c ".[\"$history\"] | {verdict, model, consistency, operations}" stored/stored.json)" ] || fail "$history: $found"
 done
