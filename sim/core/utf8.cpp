@@ -56,8 +56,12 @@ void append_code(std::string& out, char32_t code) {
 }
 
 std::string valid(std::string_view text) {
+  // Every line of a trace comes through here, and nearly all are ASCII.
+  const std::string_view::const_iterator beyond = std::ranges::find_if(text, [](unsigned char c) { return c >= 0x80U; });
   std::string out;
   out.reserve(text.size());
+  out.append(text.begin(), beyond);
+  text.remove_prefix(out.size());
   while (!text.empty()) append_code(out, take_code(text));
   return out;
 }

@@ -151,6 +151,7 @@ void read_arrivals(const Value& clients, const std::string& group_path, Time end
 }
 
 Value with_needed_arrivals(const Scenario& scenario) {
+  if (scenario.source.map() == nullptr) return scenario.source;  // a program has made the scenario, without a document
   Value::Map document = *scenario.source.map();
   for (auto& [key, member] : document) {
     if (key != "clients") continue;

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "sim/check/workload.hpp"
+#include "sim/core/utf8.hpp"
 #include "sim/core/words.hpp"
+#include "sim/scenario/arrivals.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/trace_line.hpp"
 #include "sim/trace/format.hpp"
@@ -138,7 +140,7 @@ std::string trace_header(const Scenario& scenario, std::uint64_t seed, std::stri
   Value::Map out{{"faultline", Value(version)},
                  {"kind", "trace"},
                  {"seed", number(seed)},
-                 {"scenario", scenario.source},
+                 {"scenario", with_needed_arrivals(scenario)},
                  {"nodes", Value(std::move(nodes))},
                  {"format", Value(kRunFormat)}};
   if (part != nullptr)
@@ -190,7 +192,7 @@ Timeline TimelineRecorder::finish(const Run& run, const Report& report) && {
 // ---- of a trace -----------------------------------------------------------------------------------------------------
 
 Result<TraceReader> TraceReader::begin(std::string_view header, TimelineBuilder::Options options) {
-  const auto parsed = parse_json(header);
+  const auto parsed = parse_json(exports::valid(header));
   if (!parsed || text_of(*parsed, "kind") != "trace")
     return Error{"", "expected the first line of a trace, as `simulate run --trace` writes it"};
   if (auto error = unknown_format(*parsed, "trace")) return *std::move(error);
@@ -266,7 +268,7 @@ std::optional<Error> TraceReader::line(std::string_view text) {
   end_ = record.at;
   if (kind == "end") {
     ended_ = true;
-    if (const auto end = parse_json(text)) caveats_ = check::Caveats::from(*end);
+    if (const auto end = parse_json(exports::valid(text))) caveats_ = check::Caveats::from(*end);
     return std::nullopt;
   }
   const std::vector<std::string>& kinds = kinds_;
@@ -293,7 +295,8 @@ std::optional<Error> TraceReader::line(std::string_view text) {
   const std::string words = line.text("text");
   record.text = words;
   const std::string type = line.text("type");
-  builder_.write({record, type, line.raw("value")});
+  const std::string value = exports::valid(line.raw("value"));
+  builder_.write({record, type, value});
   if (record.kind == RecordKind::observe) observe(line, record);
   if (record.kind != RecordKind::role) return std::nullopt;
   std::vector<NodeId> waits_for;

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "sim/core/utf8.hpp"
 #include "sim/scenario/json.hpp"
 
 namespace sim {
@@ -105,15 +106,17 @@ std::uint64_t TraceLine::number(std::string_view key) const {
 std::string TraceLine::text(std::string_view key) const {
   const std::string_view found = raw(key);
   if (found.size() < 2 || found.front() != '"') return {};
-  if (found.find('\\') == std::string_view::npos) return std::string(found.substr(1, found.size() - 2));
-  const auto parsed = parse_json(found);
-  return parsed.ok() && parsed->text() != nullptr ? *parsed->text() : std::string();
+  const std::string_view inner = found.substr(1, found.size() - 2);
+  if (inner.find('\\') == std::string_view::npos) return exports::valid(inner);
+  const Value parsed = value(key);
+  // With an escape that JSON lacks, the string as it is written says more than none.
+  return parsed.text() != nullptr ? *parsed.text() : exports::valid(inner);
 }
 
 Value TraceLine::value(std::string_view key) const {
   const std::string_view found = raw(key);
   if (found.empty()) return {};
-  auto parsed = parse_json(found);
+  auto parsed = parse_json(exports::valid(found));
   return parsed.ok() ? *std::move(parsed) : Value();
 }
 

@@ -302,3 +302,22 @@ TEST_CASE("lines of a trace that are wrong are refused", "[trace][timeline]") {
   CHECK_FALSE(sim::TraceReader::begin("not json", {}).ok());
   CHECK_FALSE(sim::TraceReader::begin(R"({"kind":"trace","seed":1})", {}).ok());
 }
+
+TEST_CASE("timeline: a trace loses only the bytes that are not UTF-8") {
+  // @ stands for the Latin-1 letter 0xE9.
+  std::string trace = R"({"kind":"trace","seed":1,"scenario":{"name":"caf@"},"nodes":[{"name":"n@","system":"s"}]}
+{"event":1,"t":0,"kind":"start","node":"n@"}
+{"event":2,"t":1,"kind":"timer","node":"n@","type":"Open","value":{"file":"caf@"}}
+{"event":2,"t":1,"kind":"claim","claim":"s.runs","of":"always","status":"violated","text":"no \"caf@\""}
+{"event":2,"t":1,"kind":"claim","claim":"s.ends","of":"always","status":"violated","text":"an \x escape"}
+{"event":2,"t":1,"kind":"end","assumed":["caf@ is open"]}
+)";
+  std::ranges::replace(trace, '@', '\xE9');
+  const Timeline timeline = timeline_support::read(trace, {.values = true});
+  CHECK(timeline.scenario == "caf\uFFFD");
+  CHECK(timeline.value_of(2) == "{\"file\":\"caf\uFFFD\"}");
+  REQUIRE(timeline.claims.size() == 2);
+  CHECK(timeline.claims[0].message == "no \"caf\uFFFD\"");
+  CHECK(timeline.claims[1].message == "an \\x escape");
+  CHECK(timeline.assumed == std::vector<std::string>{"caf\uFFFD is open"});
+}

@@ -5,6 +5,7 @@
 #include <array>
 #include <deque>
 
+#include "sim/core/utf8.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/trace_line.hpp"
@@ -71,7 +72,7 @@ std::optional<Side> open_side(const std::string& path, const Registry& registry)
   Side side{path, {}, {}, {}, {}, 0};
   std::string first;
   file->line(first);
-  auto header = parse_json(first);
+  auto header = parse_json(exports::valid(first));
   if (header && has_kind(*header, "trace")) {
     if (const auto error = unknown_format(*header, "trace")) {
       complain_all(path, {*error});
@@ -200,6 +201,7 @@ bool next_record(InputFile& trace, std::string& line) {
     if (!trace.line(line)) return false;
     line.erase(line.find_last_not_of(" \t\r") + 1);
   } while (line.empty());
+  line = exports::valid(line);
   const auto cut = TraceLine::cut(line);
   if (!cut) return true;
   const std::string kind = cut->text("kind");

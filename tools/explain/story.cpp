@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/check/workload.hpp"
+#include "sim/core/utf8.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/shrink/causality.hpp"
 #include "sim/shrink/look.hpp"
@@ -153,6 +154,7 @@ class Teller final : public Sink {
     const std::size_t column = kStoryNode + std::max<std::size_t>(3, name(record.node).size()) + 2 + lead.size();
     Untold untold{.line = lines_.size() - 1, .column = column, .type = std::string(record.what->name()), .json = {}};
     record.what->json(untold.json);
+    untold.json = exports::valid(untold.json);
     name_nodes(untold.json, run_->world().directory().node_names);
     const auto fields = parse_json(untold.json);
     if (fields) payloads_.see(untold.type, *fields);

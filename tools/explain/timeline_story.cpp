@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/core/utf8.hpp"
 #include "sim/scenario/json.hpp"
 #include "tools/explain/look_text.hpp"
 #include "tools/explain/story.hpp"
@@ -30,7 +31,7 @@ std::string words_of_event(const Timeline& timeline, std::uint32_t number) {
     out = "from " + (from == event.node ? "itself" : timeline.nodes[from].name) + ": ";
   }
   out += timeline.text(event.type);
-  const auto value = parse_json(timeline.value_of(number));
+  const auto value = parse_json(exports::valid(timeline.value_of(number)));
   if (!value || value->map() == nullptr || value->map()->empty() || out.size() + 8 > width) return out;
   std::string fields = short_text(*value, width - out.size());
   if (fields.starts_with('{')) fields.erase(0, 1);

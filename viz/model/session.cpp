@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/consistency/question.hpp"
+#include "sim/core/utf8.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
 #include "sim/shrink/look.hpp"
@@ -257,7 +258,8 @@ Value Branch::line_of(std::uint32_t event) {
     out.emplace_back("from", Value(timeline_.nodes[timeline_.messages[it.message].from].name));
   if (it.kind == sim::RecordKind::fault) out.emplace_back("text", Value(timeline_.fault_events[it.message].text));
   if (it.type != 0) out.emplace_back("type", Value(timeline_.text(it.type)));
-  if (const auto value = sim::parse_json(timeline_.value_of(event)); value.ok()) out.emplace_back("value", *value);
+  const auto value = sim::parse_json(sim::exports::valid(timeline_.value_of(event)));
+  if (value.ok()) out.emplace_back("value", *value);
   return Value(std::move(out));
 }
 

@@ -7,6 +7,7 @@
 #include <sstream>
 #include <vector>
 
+#include "sim/core/utf8.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/trace/jsonl.hpp"
 
@@ -42,6 +43,7 @@ class Comparer final : public Sink {
     std::string line;
     append_line(line, record, world_->directory().node_names);
     if (!shows_a_deed(line) || static_cast<std::int64_t>(index(record.event)) < first_) return;
+    line = exports::valid(line);  // as the stored lines are
     if (next_ < stored_.size() && line == stored_[next_]) {
       ++next_;
       return;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/core/utf8.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/lenient_json.hpp"
 #include "tools/host/files/scenario_document.hpp"
@@ -134,7 +135,7 @@ std::optional<RunSource> open_source(const std::string& path, std::optional<std:
   }
   const std::string fixed = seed ? "--seed" : sets.empty() ? "" : "--set";
   file->line(out.header);
-  if (const auto header = parse_json(out.header); header && has_kind(*header, "trace")) {
+  if (const auto header = parse_json(exports::valid(out.header)); header && has_kind(*header, "trace")) {
     if (!fixed.empty()) {
       complain(fmt::format("{}: {} is a trace, which already has a seed and settings; expected a scenario", fixed, path));
       return std::nullopt;

@@ -2,6 +2,7 @@
 
 #include <deque>
 
+#include "sim/core/utf8.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
 #include "sim/trace/jsonl.hpp"
 #include "tools/host/os/packed.hpp"
@@ -95,7 +96,7 @@ Result<StoredRun> StoredRun::record(const Scenario& scenario, const Report& repo
   run.world().watch(nullptr);
   if (run.world().trace_digest() != report.digest) return Error{"", "a second run of the seed is another one"};
   while (excerpt.useful()) {
-    const std::string text = excerpt.text(run.scenario(), report);
+    const std::string text = exports::valid(excerpt.text(run.scenario(), report));  // as --trace writes it
     std::string packed = packed_text(text);
     if (packed.size() <= kMostPacked && text.size() <= 2 * kMostStoredText) return StoredRun{hex(report.digest), std::move(packed)};
     if (excerpt.bytes() == 0) break;
@@ -119,7 +120,7 @@ Value StoredRun::to_value() const {
 Result<std::string> StoredRun::trace() const {
   auto text = unpacked_text(packed, 2 * kMostStoredText);
   if (!text) return Error{"/run/trace", text.error().what};
-  return text;
+  return exports::valid(*text);  // releases up to 0.3.0 stored the bytes of a program's output as they were
 }
 
 }  // namespace sim::cli

@@ -21,7 +21,7 @@ struct StoredRun {
   static Result<StoredRun> record(const Scenario& scenario, const Report& report, const Decisions& decisions);
   static Result<StoredRun> read(const Value& member);
   Value to_value() const;
-  /// The lines of the trace. Error: they are damaged.
+  /// The lines of the trace, with U+FFFD for each byte that is not UTF-8. Error: they are damaged.
   Result<std::string> trace() const;
 };
 
