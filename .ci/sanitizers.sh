@@ -57,7 +57,8 @@ build_sanitized() {
   # The index also has the systems that these use. Parts and nodes that are programs come with whoever needs them.
   modules=$(awk -F '\t' 'NF > 1 && $2 != "programs" { print "module_" $1 }' "$sanitized/lib/faultline/index.tsv")
   # shellcheck disable=SC2086,SC2046 # names of targets have no spaces
-  cmake --build "$sanitized" -j "$(nproc)" --target demo module_tool_checkers $modules $tools $(chosen_fuzzers | sed 's/^/fuzz_/')
+  cmake --build "$sanitized" -j "$(nproc)" --target demo module_tool_checkers module_tool_arrivals $modules $tools \
+    $(chosen_fuzzers | sed 's/^/fuzz_/')
 }
 
 sanitized_ctest() { # ARGUMENT...

@@ -30,8 +30,10 @@ target_link_libraries(faultline_deferred PRIVATE fmt::fmt)
 target_precompile_headers(faultline_deferred REUSE_FROM faultline_headers_command)
 faultline_arrows(tools/host sim/consistency sim/scenario tools/host/os tools/host/files tools/host/modules)
 faultline_arrows(tools/host/modules protocols/compute/mpi)  # its hook
-faultline_room(host/report SEES ${engine} tools/host/os)
-faultline_room(host/files LIBRARIES ${zstd} ${zlib} SEES ${engine} tools/host/os tools/host/report)
+faultline_room(host/report TOGETHER SEES ${engine} tools/host/os)
+faultline_room(host/files EXCEPT arrivals TOGETHER LIBRARIES ${zstd} ${zlib} SEES ${engine} tools/host/os tools/host/report)
+faultline_library(tools_host_files_arrivals FOLDER tools/host/files FILES arrivals*.cpp ${room} SEES tools/host/files)
+target_link_libraries(tools_host_files INTERFACE tools_host_files_arrivals)
 target_include_directories(tools_host_files SYSTEM PRIVATE ${FAULTLINE_ZLIB_HEADERS})
 faultline_arrows(tools/host/options sim/scenario tools/host/os)
 set(host ${engine} sim/script tools/host/os tools/host/report tools/host/files)
@@ -39,6 +41,7 @@ list(TRANSFORM host REPLACE "/" "_" OUTPUT_VARIABLE host_libraries)
 faultline_module(host OBJECTS ${host_libraries} tools_host_modules faultline_deferred
                  LIBRARIES fmt::fmt ${zstd} ${zlib} ${CMAKE_DL_LIBS})
 faultline_tool(checkers OBJECTS sim_consistency_other USES host)
+faultline_tool(arrivals OBJECTS tools_host_files_arrivals USES host)
 
 # A module of its own, so that only the commands that read binaries load libdw.
 faultline_room(host/symbols LIBRARIES ${elfutils} SEES sim/core)

@@ -388,24 +388,19 @@ Result<Value> arrivals_of_csv(std::string_view bytes, const Value& options) {
   return std::move(read->arrivals);
 }
 
-void inline_arrivals(Value& scenario, const NamedFiles& files, std::vector<Error>& errors) {
-  for (std::size_t i = 0; i < tree::items(scenario, "clients").size(); ++i) {
-    const std::string path = fmt::format("clients/{}/arrivals", i);
-    const Value& given = tree::at(scenario, path);
-    const Value options = given.text() != nullptr ? Value(Value::Map{{"file", given}}) : given;
-    const std::string file = tree::text(options, "file");
-    if (file.empty() || tree::has(options, "times")) continue;
-    const auto bytes = files.read(file);
-    const Result<Duration> run = parse_duration(tree::text(scenario, "duration"));
-    auto read = bytes ? read_recording(*bytes, options, run ? std::optional(*run) : std::nullopt) : Error{"", bytes.error().what};
-    if (!read) {
-      const Error& error = read.error();
-      errors.push_back({files.path_of(file) + (error.where.empty() ? "" : ": ") + error.where, with_advice(error.what)});
-      continue;
-    }
-    tree::put(scenario, path, std::move(read->arrivals));
-    if (!read->assumed.empty()) add_remark(scenario, read->assumed);
+void faultline_inline_arrivals(Value& scenario, const std::string& path, const Value& options, const NamedFiles& files,
+                               std::vector<Error>& errors) {
+  const std::string file = tree::text(options, "file");
+  const auto bytes = files.read(file);
+  const Result<Duration> run = parse_duration(tree::text(scenario, "duration"));
+  auto read = bytes ? read_recording(*bytes, options, run ? std::optional(*run) : std::nullopt) : Error{"", bytes.error().what};
+  if (!read) {
+    const Error& error = read.error();
+    errors.push_back({files.path_of(file) + (error.where.empty() ? "" : ": ") + error.where, with_advice(error.what)});
+    return;
   }
+  tree::put(scenario, path, std::move(read->arrivals));
+  if (!read->assumed.empty()) add_remark(scenario, read->assumed);
 }
 
 }  // namespace sim::cli

@@ -16,5 +16,8 @@ Result<Value> arrivals_of_csv(std::string_view bytes, const Value& options);
 
 /// Does so for each group of clients that names a file. A unit that it had to assume is added to the scenario's "remarks".
 void inline_arrivals(Value& scenario, const NamedFiles& files, std::vector<Error>& errors);
+/// The same for the one group whose arrivals are at `path`. `simulate` has the readers in a module, and finds this function there.
+extern "C" void faultline_inline_arrivals(Value& scenario, const std::string& path, const Value& options, const NamedFiles& files,
+                                          std::vector<Error>& errors);
 
 }  // namespace sim::cli

@@ -44,6 +44,16 @@ void anchor_server_files(Value& scenario, const NamedFiles& files, std::vector<E
 
 }  // namespace
 
+void inline_arrivals(Value& scenario, const NamedFiles& files, std::vector<Error>& errors) {
+  for (std::size_t i = 0; i < tree::items(scenario, "clients").size(); ++i) {
+    const std::string path = "clients/" + std::to_string(i) + "/arrivals";
+    const Value& given = tree::at(scenario, path);
+    const Value options = given.text() != nullptr ? Value(Value::Map{{"file", given}}) : given;
+    if (tree::text(options, "file").empty() || tree::has(options, "times")) continue;
+    faultline_inline_arrivals(scenario, path, options, files, errors);
+  }
+}
+
 std::vector<Error> inline_named_files(Value& scenario, const NamedFiles& files) {
   std::vector<Error> errors;
   inline_arrivals(scenario, files, errors);

@@ -154,8 +154,9 @@ void* open_own(const fs::path& file, std::string& error) {
     return handle;
   };
   void* handle = tried();
-  if (handle == nullptr) {
-    open_stock("tool_checkers", "the tool checkers");
+  for (const std::string tool : {"checkers", "arrivals"}) {  // the host's own parts (deferred.cpp)
+    if (handle != nullptr || error.find("undefined symbol") == std::string::npos) break;
+    open_stock("tool_" + tool, "the tool " + tool);
     handle = tried();
   }
   for (const bool parts : {true, false}) {
