@@ -15,7 +15,8 @@ expect 2 'this is not an empty folder' hand-out course
 
 # Each answer as a text: explanations, last hints, names of the hunts' bugs, and the long lines that only a solution has.
 {
-  jq -r '.stages[] | .explained // empty, (.hints // [] | .[1:] | last // empty)' "$root"/labs/*/lab.json | sed 's/["\\]/\\&/g'
+  jq -r '.stages[] | .explained // empty, (.hints // [] | .[1:] | last // empty)' \
+    "$root"/labs/*/lab.json "$root"/labs/*/editions/*/lab.json | sed 's/["\\]/\\&/g'
   jq -r '.scenario.systems[].mutant // empty' "$root"/labs/*/*-run.json
   printf '%s\n' '"missing"' '"accepts"' '"explained"' 'The first two were in akka-raft'
 } >answers
@@ -59,6 +60,12 @@ expect 0 'You change only bank.hpp' start ask-twice
 cp "$root/tests/labs/ask-twice/bank.hpp" ask-twice
 (cd ask-twice && expect 0 'solved: 50 runs' check 1)
 expect 0 'You change only bank.py' start ask-twice in-python --language python
+
+# A folder of an earlier edition goes on.
+mkdir the-tail
+cp "$root"/labs/the-tail/editions/1/[1-4]-*.json the-tail
+echo '{"lab": "the-tail", "edition": 1}' >the-tail/progress.json
+(cd the-tail && expect 0 'at most 70 ms' hint)
 
 SIMULATE=$teacher
 expect 0 ' 2 of 8 points' grade two-leaders

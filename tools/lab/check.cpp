@@ -5,10 +5,12 @@
 
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
+#include "tools/lab/edition.hpp"
 #include "tools/lab/failure_screen.hpp"
 #include "tools/lab/here.hpp"
 #include "tools/lab/language.hpp"
 #include "tools/lab/program.hpp"
+#include "tools/lab/submission.hpp"
 #include "tools/lab/trial.hpp"
 
 namespace sim::cli::lab {
@@ -17,16 +19,71 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// Returns why the student's program cannot be built in that folder, or an empty text.
+std::string build_program(const Lab& lab, const fs::path& folder, const Home& home) {
+  const Waiting waiting("building your program");
+  const Limits limits{.seconds = 300};
+  return lab.language ? build_in_language(lab, folder, limits) : build(lab, folder, home, limits).text();
+}
+
 /// Builds the student's program, if the lab has one. False: it cannot be built (reported).
 bool prepare(const Here& here) {
   if (here.lab.kind != Kind::build) return true;
-  const Waiting waiting("building your program");
-  const Limits limits{.seconds = 300};
-  const std::string why =
-      here.lab.language ? build_in_language(here.lab, here.folder, limits) : build(here.folder, here.home, limits);
+  const std::string why = build_program(here.lab, here.folder, here.home);
   if (why.empty()) return true;
   print("Your program cannot be built yet:\n\n" + why);
   return false;
+}
+
+Work work_in(const fs::path& folder, const Lab& lab, const Registry& registry) {
+  std::error_code none;
+  const fs::path program = lab.kind == Kind::build ? program_in(folder) : fs::read_symlink("/proc/self/exe", none);
+  return {lab, folder, program.string(), registry};
+}
+
+Merit merit_of(const Work& work, const Standing& progress) {
+  const Waiting waiting(fmt::format("testing: edition {}", work.lab.edition));
+  Merit out;
+  for (const FullStage& stage : work.lab.required()) {
+    if (try_stage(work, stage, "", false, "", {}).solved) out.add_passed(stage, progress);
+  }
+  return out;
+}
+
+/// A build is tried in a copy: an edition's files in the student's folder would pass for those with which it began.
+Merit merit_in(const Lab& edition, const Here& here, const Registry& registry) {
+  if (edition.kind != Kind::build) return merit_of(work_in(here.folder, edition, registry), here.progress);
+  const TemporaryFolder copy;
+  if (copy.path().empty()) return {};
+  if (!gather({.folder = here.folder, .lab = edition}, copy.path()).empty()) return {};
+  if (!build_program(edition, copy.path(), here.home).empty()) return {};
+  return merit_of(work_in(copy.path(), edition, registry), here.progress);
+}
+
+/// Makes `here.lab` the best of the editions that the folder fits, and records it. A tie is not recorded: a program that does not
+/// compile, for example, fails in all editions, and says nothing about which one is its own.
+void choose_edition(Here& here, const Registry& registry) {
+  if (here.rivals.empty()) {
+    here.progress.edition = here.lab.edition;
+    return;
+  }
+  Merit best = merit_in(here.lab, here, registry);
+  bool tied = false;
+  for (const Lab& rival : here.rivals) {
+    const Merit merit = merit_in(rival, here, registry);
+    if (merit < best) continue;
+    tied = merit == best;
+    if (tied) continue;
+    best = merit;
+    here.lab = rival;
+  }
+  if (!tied) here.progress.edition = here.lab.edition;
+  const std::string_view reason = tied ? "is the newest of those in which it does best" : "is the one in which it does best";
+  complain(fmt::format("this folder fits several editions of its lab: edition {} {}", here.lab.edition, reason));
+}
+
+std::string heading(const Lab& lab) {
+  return bold(lab.title) + (lab.is_earlier_edition() ? fmt::format(" (edition {})", lab.edition) : "") + "\n\n";
 }
 
 /// The command that begins the lab which continues this one. Empty: there is none.
@@ -56,30 +113,25 @@ std::string closing_text(const Here& here, std::size_t last) {
   return out;
 }
 
-std::string own_program() {
-  std::error_code none;
-  return fs::read_symlink("/proc/self/exe", none).string();
-}
-
 }  // namespace
 
 Exit lab_check(const Arguments& arguments, const Registry& registry) {
   auto here = lab_here(arguments);
   if (!here) return Exit::usage;
+  choose_edition(*here, registry);
   std::size_t last = here->lab.required().size() - 1;
   if (!arguments.stage.empty()) {
     const auto found = find_stage(*here, arguments.stage);
     if (!found) return Exit::usage;
     last = *found;
   }
-  if (!restore_files(here->lab, here->folder)) return Exit::usage;
+  if (!restore_files(here->lab, here->folder, here->progress)) return Exit::usage;
+  bool saved = here->save();
   if (!prepare(*here)) return Exit::violated;
-  const bool builds = here->lab.kind == Kind::build;
-  const Work work{here->lab, here->folder, builds ? program_in(here->folder).string() : own_program(), registry};
-  print(bold(here->lab.title) + "\n\n");
+  const Work work = work_in(here->folder, here->lab, registry);
+  print(heading(here->lab));
   std::size_t solved_rows = 0;
   bool solved = true;
-  bool saved = true;
   for (std::size_t i = 0; i <= last && solved; ++i) {
     const FullStage& stage = here->lab.stages[i];
     const std::string keep = fmt::format("failures/{}.json", i + 1);

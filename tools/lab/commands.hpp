@@ -38,6 +38,7 @@ struct GradeArguments {
   std::string key_file{};           ///< has the key; "-": standard input; empty: none
   bool scale_time_limit = false;    ///< `time_limit` is that of `check`, and grows with a key and for programs
   bool strict = false;              ///< hunts: what an earlier release has accepted is judged as a new answer
+  std::uint64_t edition = 0;        ///< of the lab, for all folders; 0: that with which each began
 };
 
 /// The arguments of `lab hand-out`.

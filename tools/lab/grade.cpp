@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <span>
 
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
@@ -20,6 +21,7 @@
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/lab/commands.hpp"
+#include "tools/lab/edition.hpp"
 #include "tools/lab/key.hpp"
 #include "tools/lab/language.hpp"
 #include "tools/lab/marks.hpp"
@@ -90,6 +92,14 @@ std::string forget_acceptance(const fs::path& folder) {
   return write_progress(folder, *progress);
 }
 
+Merit merit_of(const Marks& marks, const Standing& progress) {
+  Merit out;
+  for (const Mark& mark : marks.stages) {
+    if (mark.solved) out.add_passed(*mark.stage, progress);
+  }
+  return out;
+}
+
 struct Grader {
   const GradeArguments& arguments;
   Home home;
@@ -101,15 +111,37 @@ struct Grader {
 
   Marks grade(const std::string& handed_in, const std::string& name) const {
     const double begun = wall_seconds();
+    const auto editions = open_submission(handed_in, labs, {.lab = arguments.lab, .edition = arguments.edition});
     Marks out;
+    if (editions) {
+      out = best_marks(*editions);
+    } else {
+      out.trouble = editions.error().what;
+    }
     out.name = name;
-    const auto submission = open_submission(handed_in, labs, arguments.lab);
-    out.trouble = submission ? why_not_graded(submission->lab) : submission.error().what;
+    out.seconds = wall_seconds() - begun;
+    return out;
+  }
+
+ private:
+  Marks best_marks(const std::vector<Submission>& editions) const {
+    const Standing& progress = editions.front().progress;
+    Marks best = marks_of(editions.front());
+    for (const Submission& earlier : std::span(editions).subspan(1)) {
+      Marks marks = marks_of(earlier);
+      if (merit_of(marks, progress) > merit_of(best, progress)) best = std::move(marks);
+    }
+    return best;
+  }
+
+  Marks marks_of(const Submission& submission) const {
+    Marks out;
+    out.trouble = why_not_graded(submission.lab);
     if (!out.trouble.empty()) return out;
-    out.lab = std::make_shared<const Lab>(submission->lab);
-    out.notes = submission->notes;
+    out.lab = std::make_shared<const Lab>(submission.lab);
+    out.notes = submission.notes;
     const TemporaryFolder workshop;
-    out.trouble = prepare(*submission, workshop.path());
+    out.trouble = prepare(submission, workshop.path());
     bool story = true;  // one is enough: for the first stage that fails
     for (const FullStage& stage : out.lab->required()) {
       out.stages.push_back(out.trouble.empty() ? mark(*out.lab, stage, workshop.path(), story)
@@ -118,11 +150,9 @@ struct Grader {
       for (const check::Caveat& it : out.stages.back().caveats.assumed)
         out.notes.push_back(fmt::format("stage {}: {}", out.stages.size(), it.text()));
     }
-    out.seconds = wall_seconds() - begun;
     return out;
   }
 
- private:
   /// A reason that lies with the teacher, and must not look like a result of no points.
   std::string why_not_graded(const Lab& lab) const {
     if (std::any_of(lab.stages.begin(), lab.stages.end(), [](const FullStage& stage) { return stage.withheld; }))

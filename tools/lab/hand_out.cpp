@@ -15,6 +15,7 @@
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/lab/commands.hpp"
+#include "tools/lab/edition.hpp"
 #include "tools/lab/lab.hpp"
 #include "tools/lab/language.hpp"
 
@@ -122,14 +123,23 @@ class HandOut {
     if (std::error_code none; fs::exists(package / "share/faultline/LICENSE", none)) copy(package, "share/faultline/LICENSE");
   }
 
-  void add_lab(const Lab& lab, std::uint64_t hints) {
-    const fs::path place = fs::path("share/faultline/labs") / lab.name();
+  /// With its earlier editions, because students may have begun with one.
+  void add_lab(const Lab& newest, std::uint64_t hints) {
+    const auto editions = editions_of(newest);
+    if (!editions) return fail(newest.name(), editions.error().what);
+    for (const Lab& edition : *editions) add_edition(edition, hints);
+  }
+
+ private:
+  void add_edition(const Lab& lab, std::uint64_t hints) {
+    const fs::path labs = "share/faultline/labs";
+    const fs::path place = labs / lab.folder.lexically_relative(lab.root().parent_path());
     write(place / "lab.json", file_for_students(lab, "lab.json", hints));
     for (const std::string& file : files_and_scenarios(lab)) {
       if (file != "CMakeLists.txt") {
         write(place / file, file_for_students(lab, file, hints));
       } else if (!lab.edit.empty() && !has_build_file_) {
-        write(place.parent_path() / file, lab.content(file));
+        write(labs / file, lab.content(file));
         has_build_file_ = true;
       }
     }
@@ -144,7 +154,6 @@ class HandOut {
     }
   }
 
- private:
   /// The CMake package, and the libraries that its component `engine` names. Their folder depends on the system.
   void add_libraries(const fs::path& package) {
     std::vector<fs::path> places{"lib", "lib64"};

@@ -7,12 +7,38 @@
 #include "sim/core/words.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/lab/edition.hpp"
 #include "tools/lab/language.hpp"
 #include "tools/lab/lesson.hpp"
 
 namespace sim::cli::lab {
 
 namespace fs = std::filesystem;
+
+namespace {
+
+/// Returns nothing if there is no lab of that name or number (reported on stderr).
+std::optional<Lab> find_newest(const std::string& name, const Home& home) {
+  const auto labs = all_labs(home);
+  if (!labs) return std::nullopt;
+  std::vector<std::string> names;
+  for (const Lab& lab : *labs) {
+    if (lab.name() == name || std::to_string(lab.number) == name) return lab;
+    names.push_back(lab.name());
+  }
+  complain(fmt::format("unknown lab \"{}\", {}", name, expected_one_of(name, names)));
+  return std::nullopt;
+}
+
+void name_own_file(Lab& lab) {
+  for (FullStage& stage : lab.stages) {
+    stage.task = with_own_file(lab, stage.task);
+    stage.explained = with_own_file(lab, stage.explained);
+    for (std::string& hint : stage.hints) hint = with_own_file(lab, hint);
+  }
+}
+
+}  // namespace
 
 std::vector<std::pair<std::string, Standing>> begun_labs() {
   std::vector<std::pair<std::string, Standing>> out;
@@ -27,18 +53,28 @@ std::vector<std::pair<std::string, Standing>> begun_labs() {
 }
 
 std::optional<Lab> find_lab(const std::string& name, const std::string& language, const Home& home) {
-  const auto labs = all_labs(home);
-  if (!labs) return std::nullopt;
-  std::vector<std::string> names;
-  for (const Lab& lab : *labs) {
-    names.push_back(lab.name());
-    if (lab.name() != name && std::to_string(lab.number) != name) continue;
-    auto own = in_language(lab, language);
-    if (!own) complain(own.error().what);
-    return own ? std::optional(*std::move(own)) : std::nullopt;
-  }
-  complain(fmt::format("unknown lab \"{}\", {}", name, expected_one_of(name, names)));
+  const auto lab = find_newest(name, home);
+  if (!lab) return std::nullopt;
+  auto own = in_language(*lab, language);
+  if (own) return *std::move(own);
+  complain(own.error().what);
   return std::nullopt;
+}
+
+std::vector<Lab> find_editions(const fs::path& folder, const Standing& progress, const Home& home) {
+  const auto newest = find_newest(progress.lab, home);
+  if (!newest) return {};
+  const auto editions = possible_editions(*newest, progress.edition);
+  if (!editions) {
+    complain(editions.error().what);
+    return {};
+  }
+  std::vector<Lab> out;
+  for (const Lab& edition : *editions) {
+    if (auto own = in_language(edition, progress.language)) out.push_back(*std::move(own));
+  }
+  if (out.empty()) complain(in_language(editions->front(), progress.language).error().what);
+  return best_fitting(std::move(out), folder, progress);
 }
 
 bool Here::save() const {
@@ -67,14 +103,17 @@ std::optional<Here> lab_here(const Arguments& arguments) {
   }
   auto home = find_home(arguments.labs);
   if (!home) return std::nullopt;
-  auto lab = find_lab(progress->lab, progress->language, *home);
-  if (!lab) return std::nullopt;
-  for (FullStage& stage : lab->stages) {
-    stage.task = with_own_file(*lab, stage.task);
-    stage.explained = with_own_file(*lab, stage.explained);
-    for (std::string& hint : stage.hints) hint = with_own_file(*lab, hint);
-  }
-  return Here{*std::move(home), *std::move(lab), *std::move(progress), fs::current_path(), labs_option(arguments), std::move(lock)};
+  const fs::path folder = fs::current_path();
+  std::vector<Lab> editions = find_editions(folder, *progress, *home);
+  if (editions.empty()) return std::nullopt;
+  for (Lab& edition : editions) name_own_file(edition);
+  return Here{.home = *std::move(home),
+              .lab = editions.front(),
+              .progress = *std::move(progress),
+              .folder = folder,
+              .options = labs_option(arguments),
+              .lock = std::move(lock),
+              .rivals = {editions.begin() + 1, editions.end()}};
 }
 
 std::optional<std::size_t> find_stage(const Here& here, const std::string& wanted) {

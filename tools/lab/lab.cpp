@@ -80,6 +80,8 @@ Result<Lab> read_own_part(const fs::path& folder) {
   lab.folder = folder;
   lab.skeletons = folder;
   std::vector<Error> errors = check::read_config(static_cast<Facts&>(lab), without(*document, {"stages", "languages"}), "");
+  if (lab.edition < 1 || lab.edition > kMaxEdition)
+    errors.push_back({"/edition", fmt::format("expected an integer from 1 to {}", kMaxEdition)});
   read_list(lab.languages, *document, "languages", "", errors);
   const Value::List& stages = list_in(*document, "stages");
   if (stages.empty()) errors.push_back({"/stages", "expected a list with at least one stage"});
@@ -95,21 +97,37 @@ Result<Lab> read_own_part(const fs::path& folder) {
   return lab;
 }
 
-/// Gives a lab the languages of the first one in its chain of labs.
+/// Gives a lab the languages of the first one in its chain of labs: of the edition with the lab's own number, or else the newest.
 void inherit_languages(Lab& lab, std::vector<Error>& errors) {
   if (!lab.languages.empty() || !lab.edit.empty())
     return errors.push_back({"/continues", "a lab that continues another has no \"languages\" and no \"edit\" of its own"});
   Lab first = lab;
   while (!first.continues.empty()) {
-    auto earlier = read_own_part(lab.folder.parent_path() / first.continues);
+    auto earlier = read_own_part(lab.root().parent_path() / first.continues);
     if (!earlier) return errors.push_back({"/continues", earlier.error().where + ": " + earlier.error().what});
     if (earlier->number >= first.number) return errors.push_back({"/continues", first.continues + " needs a lower number"});
     first = *std::move(earlier);
   }
+  const std::string name = first.name();
+  const fs::path same_edition = first.folder / kEditionsFolder / std::to_string(lab.edition);
+  if (std::error_code none; fs::exists(same_edition, none)) {
+    auto kept = read_own_part(same_edition);
+    if (!kept) return errors.push_back({"/continues", kept.error().where + ": " + kept.error().what});
+    first = *std::move(kept);
+  }
   if (first.languages.empty() || !first.edit.empty())
-    return errors.push_back({"/continues", first.name() + " needs \"languages\", and no \"edit\" of its own"});
+    return errors.push_back({"/continues", name + " needs \"languages\", and no \"edit\" of its own"});
   lab.languages = first.languages;
   lab.skeletons = first.folder;
+}
+
+/// Adds what `lab.json` alone does not say, and checks the files that it names.
+Result<Lab> completed(Lab lab) {
+  std::vector<Error> errors;
+  if (!lab.continues.empty()) inherit_languages(lab, errors);
+  if (errors.empty()) check_files(lab, errors);
+  if (!errors.empty()) return Error{(lab.folder / "lab.json").string() + ": " + errors.front().where, errors.front().what};
+  return lab;
 }
 
 }  // namespace
@@ -172,7 +190,7 @@ std::vector<std::string> Lab::files() const {
 Result<std::string> Lab::content(const std::string& file) const {
   if (language && fs::is_regular_file(skeletons / language->name / file))
     return read_file((skeletons / language->name / file).string());
-  auto text = read_file(((file == kBuildFile ? folder.parent_path() : folder) / file).string());  // all builds have the same one
+  auto text = read_file(((file == kBuildFile ? root().parent_path() : folder) / file).string());  // all builds have the same one
   if (text && file == "lesson.md") return lesson_for(*this, *std::move(text));
   if (!text || !file.ends_with(".json")) return text;
   std::string hidden = hide_mutants(*text);
@@ -185,12 +203,17 @@ Result<std::string> Lab::content(const std::string& file) const {
 Result<Lab> read_lab(const fs::path& folder) {
   auto read = read_own_part(folder);
   if (!read) return read;
-  Lab lab = *std::move(read);
-  std::vector<Error> errors;
-  if (!lab.continues.empty()) inherit_languages(lab, errors);
-  if (errors.empty()) check_files(lab, errors);
-  if (!errors.empty()) return Error{(folder / "lab.json").string() + ": " + errors.front().where, errors.front().what};
-  return lab;
+  return completed(*std::move(read));
+}
+
+Result<Lab> read_earlier_edition(const Lab& newest, const fs::path& folder) {
+  auto read = read_own_part(folder);
+  if (!read) return read;
+  if (folder.filename() != std::to_string(read->edition) || read->edition >= newest.edition)
+    return Error{(folder / "lab.json").string() + ": /edition",
+                 fmt::format("expected the name of its folder, and less than the lab's own edition, {}", newest.edition)};
+  read->newest = newest.folder;
+  return completed(*std::move(read));
 }
 
 Home own_home() {

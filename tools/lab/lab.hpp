@@ -2,7 +2,7 @@
 //
 // A lab is a folder with a file `lab.json`. There are three kinds. In an experiment, the student changes settings of a scenario.
 // In a hunt, the student finds the decisive event of a failing run. In a build, the student writes C++ code, or a program in
-// one of the lab's languages (language.hpp).
+// one of the lab's languages (language.hpp). It keeps its earlier editions (edition.hpp).
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/core/describe.hpp"
@@ -18,6 +19,10 @@
 #include "sim/core/value.hpp"
 
 namespace sim::cli::lab {
+
+/// In a lab's folder. It has a folder for each earlier edition, named by its number.
+inline constexpr std::string_view kEditionsFolder = "editions";
+inline constexpr std::uint64_t kMaxEdition = 100;
 
 enum class Kind : std::uint8_t { experiment, hunt, build };
 SIM_DESCRIBE_ENUM(Kind, experiment, hunt, build)
@@ -90,9 +95,10 @@ struct Facts {
   std::string teaches{};                  ///< what a student can do after it, as the end of "you can ..."
   std::vector<std::string> edit{};        ///< the files that the student changes
   std::vector<std::string> may_change{};  ///< the same for all stages that have no such list
-  std::string module{};     ///< for its languages: the module that has the protocols of lab.cpp; empty: they are stock ones
-  std::string continues{};  ///< the lab whose program it begins with, and whose languages it has; empty: none
-  SIM_DESCRIBE(Facts, number, title, kind, teaches, edit, may_change, module, continues)
+  std::string module{};       ///< for its languages: the module that has the protocols of lab.cpp; empty: they are stock ones
+  std::string continues{};    ///< the lab whose program it begins with, and whose languages it has; empty: none
+  std::uint64_t edition = 1;  ///< it rises when the lab judges differently
+  SIM_DESCRIBE(Facts, number, title, kind, teaches, edit, may_change, module, continues, edition)
 };
 
 struct Lab : Facts {
@@ -102,8 +108,12 @@ struct Lab : Facts {
   std::optional<Language> language;   ///< that of this student; empty: C++, or none
   std::vector<std::string> left_out;  ///< the files of C++ that a student with a language does not get
   std::filesystem::path skeletons{};  ///< has a folder for each language: `folder`, or that of the first lab that it continues
+  std::filesystem::path newest{};     ///< in an earlier edition: the folder of the newest one
 
-  std::string name() const { return folder.filename().string(); }
+  bool is_earlier_edition() const { return !newest.empty(); }
+  /// The lab's folder among those of the other labs.
+  const std::filesystem::path& root() const { return is_earlier_edition() ? newest : folder; }
+  std::string name() const { return root().filename().string(); }
   /// The stages before the first optional one. Only they count for minutes() and points().
   std::span<const FullStage> required() const;
   std::uint64_t minutes() const;
@@ -123,6 +133,8 @@ std::string hide_mutants(std::string document);
 
 /// Reads a lab. Error: `where` is a file with a JSON path in it.
 Result<Lab> read_lab(const std::filesystem::path& folder);
+/// The same for a folder in kEditionsFolder of `newest`.
+Result<Lab> read_earlier_edition(const Lab& newest, const std::filesystem::path& folder);
 
 /// The place of the labs, and of the package that a student's program is built with.
 struct Home {

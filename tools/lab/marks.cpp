@@ -40,10 +40,15 @@ Value marks_json(const Marks& marks) {
                                                {"of", count(mark.stage->points)},
                                                {"why", mark.why}}));
   }
-  return Value::Map{{"submission", marks.name},         {"lab", marks.lab ? Value(marks.lab->name()) : Value()},
-                    {"points", count(marks.points())},  {"of", count(marks.lab ? marks.lab->points() : 0)},
-                    {"trouble", marks.trouble},         {"stages", std::move(stages)},
-                    {"language", language_json(marks)}, {"notes", Value::List(marks.notes.begin(), marks.notes.end())},
+  return Value::Map{{"submission", marks.name},
+                    {"lab", marks.lab ? Value(marks.lab->name()) : Value()},
+                    {"points", count(marks.points())},
+                    {"of", count(marks.lab ? marks.lab->points() : 0)},
+                    {"trouble", marks.trouble},
+                    {"stages", std::move(stages)},
+                    {"language", language_json(marks)},
+                    {"notes", Value::List(marks.notes.begin(), marks.notes.end())},
+                    {"edition", marks.lab ? Value(count(marks.lab->edition)) : Value()},
                     {"format", Value(kLabFormat)}};
 }
 
@@ -52,6 +57,7 @@ std::string junit_suite(const Marks& marks) {
   const std::size_t errors = marks.lab ? 0 : 1;  // without a test, a CI system would show the suite as passed
   std::string out = fmt::format("  <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\" time=\"{:.1f}\">\n",
                                 xml_escaped(marks.name), marks.stages.size() + errors, failed, errors, marks.seconds);
+  if (marks.lab) out += fmt::format("    <properties><property name=\"edition\" value=\"{}\"/></properties>\n", marks.lab->edition);
   if (!marks.lab)
     out += fmt::format("    <testcase classname=\"{0}\" name=\"submission\"><error message=\"{1}\">{1}</error></testcase>\n",
                        xml_escaped(marks.name), xml_escaped(marks.trouble));

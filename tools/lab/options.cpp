@@ -3,6 +3,7 @@
 
 #include "tools/host/options.hpp"
 #include "tools/lab/commands.hpp"
+#include "tools/lab/lab.hpp"
 
 namespace sim::cli::lab {
 
@@ -76,6 +77,9 @@ void add_grade(CLI::App& lab, const Shared& common, const Registry& registry, Ac
   add_labs_option(*command, common->labs);
   command->add_option("FOLDER", arguments->submissions, "The folders of the students")->required();
   command->add_option("--lab", arguments->lab, "The lab. Default: the one that a folder was started with")->type_name("NAME");
+  command->add_option("--edition", arguments->edition, "The edition of the lab. Default: the one that a folder was started with")
+      ->check(CLI::Range(std::uint64_t{1}, kMaxEdition))
+      ->type_name("N");
   CLI::Option* key = command->add_option("--key", arguments->key, "A secret word. It adds seeds that the students do not know")
                          ->type_name("SECRET");
   command->add_option("--key-file", arguments->key_file, "Read that word from a file. With -, from standard input")

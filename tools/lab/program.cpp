@@ -11,7 +11,7 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/home.hpp"
 #include "tools/host/os/terminal.hpp"
-#include "tools/lab/progress.hpp"
+#include "tools/lab/edition.hpp"
 #include "tools/lab/rules.hpp"
 #include "tools/lab/static_watch.hpp"
 
@@ -100,7 +100,37 @@ std::string compile(const fs::path& folder, const Limits& limits) {
   return ended.ok() ? "" : first_errors(ended.out + ended.errors, folder);
 }
 
+/// Makes room for the lab's version of a file, and loses nothing that a student has written. Returns the error, or an empty text.
+std::string set_aside(const fs::path& folder, const std::string& file, const Result<std::string>& present,
+                      const Standing& progress) {
+  std::error_code error;
+  if (!fs::exists(fs::symlink_status(folder / file, error))) return {};
+  if (present && progress.was_given(file, *present)) {
+    fs::remove(folder / file, error);
+    if (error) return error.message();
+    complain(fmt::format("the lab has another version of {}, which is now in this folder", file));
+    return {};
+  }
+  const std::string kept = free_name(folder, file);
+  fs::rename(folder / file, folder / kept, error);
+  if (error) return error.message();
+  complain(progress.knows_given(file) ? fmt::format("{} belongs to the lab, so your changes moved to {}", file, kept)
+                                      : fmt::format("the lab has another version of {}, so this folder's moved to {}", file, kept));
+  return {};
+}
+
+/// The lab that the folder's progress.json names, in that edition.
+Result<Lab> lab_of(const fs::path& folder, const Home& home) {
+  const auto progress = read_progress(folder);
+  if (!progress) return progress.error();
+  const auto newest = read_lab(home.labs / progress->lab);
+  if (!newest) return newest.error();
+  return in_edition(*newest, progress->edition);
+}
+
 }  // namespace
+
+std::string Built::text() const { return broken_rule.empty() ? errors : wrapped(broken_rule + ".", 80, 0) + "\n"; }
 
 fs::path program_in(const fs::path& folder) { return folder / "build/lab"; }
 
@@ -113,14 +143,12 @@ Built build(const Lab& lab, const fs::path& folder, const Home& home, const Limi
 }
 
 std::string build(const fs::path& folder, const Home& home, const Limits& limits) {
-  const auto progress = read_progress(folder);
-  const Result<Lab> lab = progress ? read_lab(home.labs / progress->lab) : progress.error();
+  const Result<Lab> lab = lab_of(folder, home);
   if (!lab) {
     const std::string why = configure(folder, home, limits);
     return why.empty() ? compile(folder, limits) : why;
   }
-  const Built built = build(*lab, folder, home, limits);
-  return built.broken_rule.empty() ? built.errors : wrapped(built.broken_rule + ".", 80, 0) + "\n";
+  return build(*lab, folder, home, limits).text();
 }
 
 void warn_if_old() {
@@ -138,27 +166,28 @@ void warn_if_old() {
   }
 }
 
-bool restore_files(const Lab& lab, const fs::path& folder) {
+bool restore_files(const Lab& lab, const fs::path& folder, Standing& progress) {
   for (const std::string& file : lab.files()) {
-    const fs::path place = folder / file;
     if (lab.edits(file)) continue;
     const auto original = lab.content(file);
-    const auto present = read_file(place.string());
-    if (!original || (present && *present == *original)) continue;
-    std::error_code error;
-    std::string why;
-    if (fs::exists(fs::symlink_status(place, error))) {
-      const std::string kept = free_name(folder, file);
-      fs::rename(place, folder / kept, error);
-      if (error) why = error.message();
-      if (!error) complain(fmt::format("{} belongs to the lab, so your changes moved to {}", file, kept));
+    if (!original) continue;
+    const auto present = read_file((folder / file).string());
+    if (!present || *present != *original) {
+      std::string why = set_aside(folder, file, present, progress);
+      if (why.empty()) why = write_bytes((folder / file).string(), *original);
+      if (!why.empty()) {
+        complain(fmt::format("{}: cannot put the lab's file back: {}", file, why));
+        return false;
+      }
     }
-    if (why.empty()) why = write_bytes(place.string(), *original);
-    if (why.empty()) continue;
-    complain(fmt::format("{}: cannot put the lab's file back: {}", file, why));
-    return false;
+    progress.record_given(file, *original);
   }
   return true;
+}
+
+bool restore_files(const Lab& lab, const fs::path& folder) {
+  Standing without_record;
+  return restore_files(lab, folder, without_record);
 }
 
 }  // namespace sim::cli::lab

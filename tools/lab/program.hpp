@@ -6,6 +6,7 @@
 
 #include "tools/host/os/child.hpp"
 #include "tools/lab/lab.hpp"
+#include "tools/lab/progress.hpp"
 
 namespace sim::cli::lab {
 
@@ -16,6 +17,9 @@ std::filesystem::path program_in(const std::filesystem::path& folder);
 struct Built {
   std::string errors{};       ///< why it cannot be built: the first errors of the compiler
   std::string broken_rule{};  ///< one sentence: see rules.hpp
+
+  /// Either of them, for the student. Empty: the program may run.
+  std::string text() const;
 };
 
 /// Builds it with CMake, and holds the student's files to the rules.
@@ -27,8 +31,11 @@ std::string build(const std::filesystem::path& folder, const Home& home, const L
 /// If this program is a student's, and a file has changed since it was built, says so on stderr.
 void warn_if_old();
 
-/// Puts the lab's files into a folder, except those that the student changes. If the student has changed one of the others, that
-/// one is kept as NAME.changed, NAME.changed.2 and so on, and stderr says so. False: a file could not be put back (reported).
+/// Puts the lab's files into a folder, except those that the student changes. Another version of one of the others is kept as
+/// NAME.changed, NAME.changed.2 and so on, unless `progress` knows that it was given out like that; stderr says so. `progress` then
+/// records the files. False: a file could not be put back (reported).
+bool restore_files(const Lab& lab, const std::filesystem::path& folder, Standing& progress);
+/// The same without a record of what was given out.
 bool restore_files(const Lab& lab, const std::filesystem::path& folder);
 
 }  // namespace sim::cli::lab

@@ -28,6 +28,10 @@ std::string receipt_of(const Standing& progress, const std::string& stage) {
   return answer ? hex(digest_of_text(fmt::format("{} {} {} {}", progress.lab, stage, answer->event, answer->rule))) : "";
 }
 
+std::string given_entry(const std::string& file, const std::string& text) { return file + " " + hex(digest_of_text(text)); }
+
+bool is_entry_of(const std::string& entry, const std::string& file) { return entry.substr(0, entry.rfind(' ')) == file; }
+
 }  // namespace
 
 bool Standing::has_solved(const std::string& stage) const { return std::find(solved.begin(), solved.end(), stage) != solved.end(); }
@@ -57,6 +61,19 @@ bool Standing::has_receipt(const std::string& stage) const {
   return answer_to(stage) && std::find(receipts.begin(), receipts.end(), receipt_of(*this, stage)) != receipts.end();
 }
 
+void Standing::record_given(const std::string& file, const std::string& text) {
+  std::erase_if(given, [&](const std::string& entry) { return is_entry_of(entry, file); });
+  given.push_back(given_entry(file, text));
+}
+
+bool Standing::knows_given(const std::string& file) const {
+  return std::any_of(given.begin(), given.end(), [&](const std::string& entry) { return is_entry_of(entry, file); });
+}
+
+bool Standing::was_given(const std::string& file, const std::string& text) const {
+  return std::find(given.begin(), given.end(), given_entry(file, text)) != given.end();
+}
+
 bool has_progress(const std::filesystem::path& folder) {
   std::error_code none;
   return std::filesystem::is_regular_file(folder / kProgressFile, none);
@@ -84,7 +101,10 @@ Result<Standing> read_progress(const std::filesystem::path& folder) {
 std::string write_progress(const std::filesystem::path& folder, const Standing& progress) {
   std::string text;
   json_into(text, progress);
-  if (progress.language.empty()) text.replace(text.rfind(",\"language\""), std::string::npos, "}");  // older releases refuse it
+  // Older releases refuse members that they do not know.
+  for (const std::string_view unset : {R"(,"language":"")", R"(,"edition":0)", R"(,"given":[])"}) {
+    if (const std::size_t at = text.rfind(unset); at != std::string::npos) text.erase(at, unset.size());
+  }
   return write_file((folder / kProgressFile).string(), text + "\n");
 }
 

@@ -28,8 +28,10 @@ struct Standing {
   std::vector<std::string> found{};     ///< hunts: "STAGE EVENT RULE" for each answered stage
   std::vector<std::string> receipts{};  ///< hunts: a checksum of each answer that was accepted. It is no secret and no signature
   std::int64_t format = kLabFormat;
-  std::string language{};  ///< empty: C++, or none
-  SIM_DESCRIBE(Standing, lab, solved, hints, found, receipts, format, language)
+  std::string language{};            ///< empty: C++, or none
+  std::uint64_t edition = 0;         ///< of the lab, when the folder began; 0: it was not recorded
+  std::vector<std::string> given{};  ///< "FILE DIGEST" for each file that belongs to the lab, as it was written into the folder
+  SIM_DESCRIBE(Standing, lab, solved, hints, found, receipts, format, language, edition, given)
 
   bool has_solved(const std::string& stage) const;
   /// For a hunt, it also gives the stage's answer its receipt.
@@ -38,6 +40,11 @@ struct Standing {
   void set_answer(const std::string& stage, const Answer& answer);
   /// Whether the file says that the stage's answer was accepted when it was given. Anybody can write that.
   bool has_receipt(const std::string& stage) const;
+
+  void record_given(const std::string& file, const std::string& text);
+  bool knows_given(const std::string& file) const;
+  /// Whether the file was given with this content, so that nothing in it is the student's.
+  bool was_given(const std::string& file, const std::string& text) const;
 };
 
 /// Whether the folder has that file, in any state.

@@ -7,6 +7,7 @@
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/lab/edition.hpp"
 #include "tools/lab/here.hpp"
 #include "tools/lab/language.hpp"
 
@@ -19,10 +20,13 @@ namespace fs = std::filesystem;
 std::string solved_text(const Lab& lab, const std::vector<std::pair<std::string, Standing>>& begun) {
   const auto at = std::find_if(begun.begin(), begun.end(), [&](const auto& it) { return it.second.lab == lab.name(); });
   if (at == begun.end()) return faint("not begun");
-  const auto solved = std::count_if(lab.required().begin(), lab.required().end(),
-                                    [&](const FullStage& s) { return at->second.has_solved(s.name); });
-  const std::string text = fmt::format("{} of {} solved", solved, lab.required().size());
-  return static_cast<std::size_t>(solved) == lab.required().size() ? green(text) : yellow(text);
+  const auto edition = in_edition(lab, at->second.edition);
+  if (!edition) return yellow(fmt::format("no edition {}", at->second.edition));
+  const std::span<const FullStage> stages = edition->required();
+  const auto solved =
+      std::count_if(stages.begin(), stages.end(), [&](const FullStage& s) { return at->second.has_solved(s.name); });
+  const std::string text = fmt::format("{} of {} solved", solved, stages.size());
+  return static_cast<std::size_t>(solved) == stages.size() ? green(text) : yellow(text);
 }
 
 /// A student's work on the lab that another one continues.
@@ -47,6 +51,12 @@ std::vector<fs::path> folders_with(const std::string& lab) {
   return out;
 }
 
+/// The folder of the first lab in its chain of labs, whichever edition gives the skeletons.
+fs::path first_part_of(const Lab& lab) {
+  const bool is_edition = lab.skeletons.parent_path() != lab.root().parent_path();
+  return is_edition ? lab.skeletons.parent_path().parent_path() : lab.skeletons;
+}
+
 /// Returns nothing if there is not exactly one such folder (reported on stderr).
 std::optional<EarlierWork> find_earlier_work(const Lab& lab, const std::string& from, const Home& home) {
   const std::vector<fs::path> folders = from.empty() ? folders_with(lab.continues) : std::vector<fs::path>{from};
@@ -64,14 +74,14 @@ std::optional<EarlierWork> find_earlier_work(const Lab& lab, const std::string& 
     complain(fmt::format("--from {}: {}", from, progress.error().what));
     return std::nullopt;
   }
-  auto earlier = find_lab(progress->lab, progress->language, home);
-  if (!earlier) return std::nullopt;
-  if (earlier->skeletons != lab.skeletons) {
+  const std::vector<Lab> editions = find_editions(folders.front(), *progress, home);
+  if (editions.empty()) return std::nullopt;
+  if (first_part_of(editions.front()) != first_part_of(lab)) {
     complain(
         fmt::format("--from {}: this folder has the lab {}, and {} continues {}", from, progress->lab, lab.name(), lab.continues));
     return std::nullopt;
   }
-  return EarlierWork{folders.front(), *std::move(earlier)};
+  return EarlierWork{folders.front(), editions.front()};
 }
 
 /// Writes the files of a lab, with the student's own ones of `earlier` in place of the skeleton. Returns the error, or an empty
@@ -80,13 +90,15 @@ std::string write_lab(const Lab& lab, const std::optional<EarlierWork>& earlier,
   std::error_code error;
   fs::create_directories(folder, error);
   if (error) return error.message();
+  Standing progress{.lab = lab.name(), .language = lab.language ? lab.language->name : "", .edition = lab.edition};
   for (const std::string& file : lab.files()) {
     if (earlier && lab.edits(file) && fs::is_regular_file(fs::symlink_status(earlier->folder / file, error))) continue;
     const auto text = lab.content(file);
     std::string why = text ? write_lab_file(folder / file, *text) : text.error().what;
     if (!why.empty()) return why;
+    if (!lab.edits(file)) progress.record_given(file, *text);
   }
-  std::string why = write_progress(folder, {.lab = lab.name(), .language = lab.language ? lab.language->name : ""});
+  std::string why = write_progress(folder, progress);
   if (!why.empty() || !earlier) return why;
   why = copy_other_files(earlier->folder, folder);
   const std::vector<std::string> wanted = lab.files();

@@ -3,25 +3,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 
 #include "tools/host/os/files.hpp"
+#include "tools/lab/edition.hpp"
 #include "tools/lab/language.hpp"
-#include "tools/lab/progress.hpp"
+#include "tools/lab/student_file.hpp"
 
 namespace sim::cli::lab {
 
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr std::uintmax_t kMostFileBytes = 1'000'000;
-
-/// A link is none: it could point at a file of the teacher.
-bool is_plain_file(const fs::path& path) {
-  std::error_code none;
-  return fs::is_regular_file(fs::symlink_status(path, none));
-}
 
 /// The lab once for each language. The first is the one that `lab start` gives by default.
 std::vector<Lab> versions_of(const Lab& lab) {
@@ -85,14 +79,6 @@ Result<fs::path> folder_with_work(const fs::path& handed_in, const std::vector<L
 }
 
 // ---- the language --------------------------------------------------------------------------------------------------------
-
-/// Empty: it is missing or too long.
-std::string text_of_student(const fs::path& file) {
-  std::error_code none;
-  if (!is_plain_file(file) || fs::file_size(file, none) > kMostFileBytes) return {};
-  const auto text = read_bytes(file.string());
-  return text ? *text : "";
-}
 
 bool is_complete(const fs::path& folder, const Lab& version) {
   return std::all_of(version.edit.begin(), version.edit.end(),
@@ -168,31 +154,72 @@ std::vector<std::string> notes_on(const fs::path& folder, const Lab& version, co
   return out;
 }
 
+// ---- the edition ---------------------------------------------------------------------------------------------------------
+
+/// The editions that the folder fits, each in the student's language. `number` is that of the only possible one, or 0.
+Result<std::vector<Lab>> editions_in(const fs::path& folder, const Lab& newest, std::uint64_t number, const std::string& language,
+                                     const Standing& progress) {
+  const auto editions = possible_editions(newest, number);
+  if (!editions) return editions.error();
+  std::vector<Lab> out;
+  for (const Lab& edition : *editions) {
+    if (auto version = version_in(folder, versions_of(edition), language)) out.push_back(*std::move(version));
+  }
+  if (out.empty()) return version_in(folder, versions_of(editions->front()), language).error();
+  // An edition that lacks the student's language has fallen back on another one, whose file is missing.
+  const auto has_work = [&](const Lab& version) { return has_main_file(folder, version); };
+  if (std::any_of(out.begin(), out.end(), has_work)) std::erase_if(out, std::not_fn(has_work));
+  return best_fitting(std::move(out), folder, progress);
+}
+
+/// A student can write any edition into progress.json, so the teacher must see each that is not the newest, and each guess.
+/// `named` is the one in progress.json, or 0. Empty: there is nothing to say.
+std::string edition_note(const Lab& judging, const Lab& newest, std::uint64_t named, const Assignment& assignment) {
+  if (assignment.edition != 0) {
+    if (named == 0 || named == assignment.edition) return {};
+    return fmt::format("progress.json names edition {}, and edition {} judged it", named, assignment.edition);
+  }
+  if (named == newest.edition || newest.edition == 1) return {};
+  const std::string_view source = named == 0 ? "it names no edition" : "progress.json names an earlier edition";
+  return fmt::format("{}, and edition {} of {} judged it (--edition chooses one)", source, judging.edition, newest.edition);
+}
+
 }  // namespace
 
-Result<Submission> open_submission(const fs::path& handed_in, const std::vector<Lab>& labs, const std::string& lab) {
+Result<std::vector<Submission>> open_submission(const fs::path& handed_in, const std::vector<Lab>& labs,
+                                                const Assignment& assignment) {
   if (std::error_code none; !fs::is_directory(handed_in, none)) return Error{"", "there is no such folder"};
-  const auto versions_named = [&](const std::string& name) {
-    const auto at = std::find_if(labs.begin(), labs.end(), [&](const Lab& it) { return it.name() == name; });
-    return at == labs.end() ? std::vector<Lab>() : versions_of(*at);
+  const auto lab_named = [&](const std::string& name) {
+    return std::find_if(labs.begin(), labs.end(), [&](const Lab& it) { return it.name() == name; });
   };
-  const auto folder = folder_with_work(handed_in, versions_named(lab));
+  const auto assigned = lab_named(assignment.lab);
+  const auto folder = folder_with_work(handed_in, assigned == labs.end() ? std::vector<Lab>() : versions_of(*assigned));
   if (!folder) return folder.error();
-  if (lab.empty() && !has_progress(*folder)) return Error{"", "this is no folder of a lab: use --lab NAME"};
+  if (assignment.lab.empty() && !has_progress(*folder)) return Error{"", "this is no folder of a lab: use --lab NAME"};
   const auto progress = read_progress(*folder);
-  if (lab.empty() && !progress) return progress.error();
-  const std::string& name = lab.empty() ? progress->lab : lab;
-  const std::vector<Lab> versions = versions_named(name);
-  if (versions.empty()) return Error{"", fmt::format("its lab \"{}\" is unknown: use --labs FOLDER", name)};
-  if (versions.front().kind == Kind::hunt && has_progress(*folder)) {  // it has the answers
+  if (assignment.lab.empty() && !progress) return progress.error();
+  const std::string& name = assignment.lab.empty() ? progress->lab : assignment.lab;
+  const auto newest = lab_named(name);
+  if (newest == labs.end()) return Error{"", fmt::format("its lab \"{}\" is unknown: use --labs FOLDER", name)};
+  if (newest->kind == Kind::hunt && has_progress(*folder)) {  // it has the answers
     if (!progress) return progress.error();
     if (progress->lab != name)
       return Error{"", fmt::format("its progress.json has the answers to {}, not to {}", progress->lab, name)};
   }
-  const auto version = version_in(*folder, versions, stated_language(progress));
-  if (!version) return version.error();
-  Submission out{.folder = *folder, .lab = *version, .notes = notes_on(*folder, *version, progress)};
-  if (*folder != handed_in) out.notes.push_back("the work is in the folder " + folder->lexically_relative(handed_in).string());
+  const bool has_own_progress = progress && progress->lab == name;
+  const Standing own = has_own_progress ? *progress : Standing();
+  auto editions =
+      editions_in(*folder, *newest, assignment.edition != 0 ? assignment.edition : own.edition, stated_language(progress), own);
+  if (!editions) return editions.error();
+  // Only a progress.json without an edition shows that a folder is old. Bare files of a new class must not get the easiest one.
+  if (!has_own_progress) editions->resize(1);
+  std::vector<Submission> out;
+  for (const Lab& edition : *editions) {
+    std::vector<std::string> notes = notes_on(*folder, edition, progress);
+    if (std::string note = edition_note(edition, *newest, own.edition, assignment); !note.empty()) notes.push_back(std::move(note));
+    if (*folder != handed_in) notes.push_back("the work is in the folder " + folder->lexically_relative(handed_in).string());
+    out.push_back({.folder = *folder, .lab = edition, .notes = std::move(notes), .progress = own});
+  }
   return out;
 }
 

@@ -6,9 +6,9 @@
 #include <functional>
 
 #include "sim/core/random.hpp"
-#include "sim/scenario/json.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/lab/changes.hpp"
 #include "tools/lab/hunt.hpp"
 #include "tools/lab/language.hpp"
 #include "tools/lab/seed_by_seed.hpp"
@@ -18,42 +18,6 @@ namespace sim::cli::lab {
 namespace {
 
 constexpr std::uint64_t kSeedBits = 62;  // JSON numbers have a sign
-
-/// The paths at which two documents differ.
-void find_changes(const Value& before, const Value& after, const std::string& path, std::vector<std::string>& out) {
-  if (before == after) return;
-  const auto inner = [&](const std::string& key) { return path.empty() ? key : path + "." + key; };
-  const Value nothing;
-  const Value empty{Value::Map()};
-  // A new object is compared part by part, because only some parts of it may be allowed.
-  const Value& old = before.is_nil() && after.map() != nullptr ? empty : before;
-  if (old.map() != nullptr && after.map() != nullptr) {
-    for (const auto& [key, member] : *old.map()) {
-      const Value* now = after.find(key);
-      find_changes(member, now == nullptr ? nothing : *now, inner(key), out);
-    }
-    for (const auto& [key, member] : *after.map()) {
-      if (old.find(key) == nullptr) find_changes(nothing, member, inner(key), out);
-    }
-  } else if (old.list() != nullptr && after.list() != nullptr && old.list()->size() == after.list()->size()) {
-    for (std::size_t i = 0; i < old.list()->size(); ++i)
-      find_changes((*old.list())[i], (*after.list())[i], inner(std::to_string(i)), out);
-  } else {
-    out.push_back(path);
-  }
-}
-
-/// A sentence about a change that the stage does not allow. Empty: all changes are allowed.
-std::string forbidden_change(const Value& before, const Value& after, const std::vector<std::string>& may_change,
-                             std::uint64_t most) {
-  std::vector<std::string> changes;
-  find_changes(before, after, "", changes);
-  for (const std::string& path : changes) {
-    const auto covers = [&](const std::string& prefix) { return path == prefix || path.starts_with(prefix + "."); };
-    if (std::none_of(may_change.begin(), may_change.end(), covers)) return path + " has changed too";
-  }
-  return most == 0 || changes.size() <= most ? "" : fmt::format("{} settings have changed", changes.size());
-}
 
 /// A sentence about a value that is not one of `accepts`. Empty: it is one of them.
 std::string other_value(const Value& document, const std::string& path, const std::vector<std::string>& accepts) {
@@ -70,11 +34,6 @@ std::string other_value(const Value& document, const std::string& path, const st
   return std::find(accepts.begin(), accepts.end(), value) != accepts.end() ? "" : fmt::format("{} is {}", path, value);
 }
 
-Result<Value> document_of(const Result<std::string>& text) {
-  if (!text) return text.error();
-  return parse_json(hide_mutants(*text));
-}
-
 /// Completes `question` with the trials of the stage, and has `judge` answer it.
 Verdict judged(const Work& work, const FullStage& stage, const std::string& key, Question question,
                const std::function<Verdict(const Question&)>& judge) {
@@ -89,7 +48,7 @@ Verdict judged(const Work& work, const FullStage& stage, const std::string& key,
     }
     question.statics = *std::move(statics);
   }
-  const std::vector<std::string>& may_change = stage.may_change.empty() ? work.lab.may_change : stage.may_change;
+  const std::vector<std::string>& may_change = changeable_paths(work.lab, stage);
   for (const Trial& trial : stage.trials) {
     const auto original = document_of(work.lab.content(trial.scenario));
     const auto present =
