@@ -83,7 +83,7 @@ playground_library(tools/run)
 playground_library(tools/shrink)
 playground_library(tools/check)
 playground_library(tools/lab EXCEPT declarations grade hand_out key marks name_rules object_rules source_rules statics static_watch
-                   submission tokens)
+                   tokens)
 playground_library(playground/tools)
 playground_module(tool_commands tools_explain tools_sweep tools_explore tools_run tools_shrink tools_check tools_lab
                   sim_history playground_tools)

@@ -60,7 +60,7 @@ function copyLabs() {
   const names = readdirSync(path.join(root, 'labs')).filter(name => existsSync(path.join(root, 'labs', name, 'lab.json')));
   const labs = names.map(name => ({...JSON.parse(read(`labs/${name}/lab.json`)), name})).filter(lab => lab.kind !== 'build');
   return labs.sort((a, b) => a.number - b.number).map(({name, number, title}) => {
-    const files = readdirSync(path.join(root, 'labs', name)).filter(file => /[.](json|md)$/.test(file));
+    const files = readdirSync(path.join(root, 'labs', name), {recursive: true, encoding: 'utf8'}).filter(file => /[.](json|md)$/.test(file));
     for (const file of files) copy(`labs/${name}/${file}`, `files/labs/${name}/${file}`);
     return {name, number, title, files};
   });

@@ -29,6 +29,10 @@ Ended run_child(const std::vector<std::string>& command, const std::string& /*fo
 
 std::string Ended::words() const { return code < 0 ? "could not be started" : "stopped with exit code " + std::to_string(code); }
 
+// Only a build is tried in a copy, so none is ever made here.
+TemporaryFolder::TemporaryFolder() = default;
+TemporaryFolder::~TemporaryFolder() = default;
+
 Result<std::vector<Static>> statics_of(const Lab& lab, const std::filesystem::path& /*folder*/) {
   return Error{lab.name(), "this lab needs a compiler, which a browser does not have"};
 }

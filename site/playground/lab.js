@@ -26,11 +26,12 @@ export class Lab {
     if (!listed) throw new Error(`The playground has no lab "${this.name}". Labs in which you write a program need \`simulate lab\`.`);
     const contents = await Promise.all(listed.files.map(file => download(`files/labs/${this.name}/${file}`)));
     this.#originals = listed.files.map((file, i) => [`${LABS}/${this.name}/${file}`, contents[i]]);
-    this.#facts = JSON.parse(textOf(contents[listed.files.indexOf('lab.json')]));
     const {code, files} = await this.bench.command('Starting the lab', {command: 'lab start', lab: this.name}, this.#originals);
     if (code !== 0) return;
     showOutput('');
     this.#folder = new Map([...files.map(([path, content]) => /** @type {[string, string]} */ ([path, textOf(content)])), ...this.#kept()]);
+    this.#folder.delete('lesson.md');  // it is the newest edition's, and kept work may have begun with another
+    this.#readFacts();
     $('lesson').href = `../labs/${this.name}.html`;
     $('lab-panel').hidden = false;
     $('stage').onchange = () => this.#showStage();
@@ -40,6 +41,14 @@ export class Lab {
     this.#listStages();
     $('stage').selectedIndex = Math.max(this.#facts.stages.findIndex(stage => !this.#solved(stage)), 0);
     this.#showStage();
+  }
+
+  /** Those of the edition that the work began with. */
+  #readFacts() {
+    const {edition} = JSON.parse(this.#folder.get(PROGRESS));
+    const originals = new Map(this.#originals);
+    const folder = `${LABS}/${this.name}`;
+    this.#facts = JSON.parse(textOf(originals.get(`${folder}/editions/${edition}/lab.json`) ?? originals.get(`${folder}/lab.json`)));
   }
 
   /** @returns {Stage} */
@@ -89,7 +98,10 @@ export class Lab {
     if (!progress) return;
     this.#folder.set(PROGRESS, textOf(progress[1]));
     this.#keep();
-    if ($('lab').value === this.name) this.#listStages();
+    this.#readFacts();
+    if ($('lab').value !== this.name) return;
+    this.#listStages();
+    $('task').textContent = this.#stage().task;
   }
 
   // A browser may refuse storage. Then the work lasts as long as the page.
