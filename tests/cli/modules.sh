@@ -49,3 +49,17 @@ says err 'building the module raft on demand'
 exits 0 "$scratch/copy/bin/simulate" describe raft
 [ ! -s "$scratch/err" ] || fail "it is built twice"
 says out 'promises.*raft.election-safety.*conformance checks.*raft.messages-are-small'
+
+# A lab's judge has limits that no compiler could work in. So what it lacks is built outside of them.
+cd "$scratch"
+cp "$FAULTLINE_BUILD_DIR"/lib/faultline/tool_lab.so "$FAULTLINE_BUILD_DIR"/lib/faultline/tool_s*.so copy/lib/faultline
+ln -s "$FAULTLINE_BUILD_DIR/share" copy/share
+cat >copy/build-on-demand.sh <<END
+[ "\$(ulimit -f)" = "$(ulimit -f)" ] && cp "$FAULTLINE_BUILD_DIR/lib/faultline/\${1#module_}.so" "$scratch/copy/lib/faultline"
+END
+exits 0 copy/bin/simulate lab start the-storm
+cd the-storm
+rm -f ../copy/lib/faultline/service.so
+exits 1 ../copy/bin/simulate lab check
+says out 'not yet'
+says err 'service on demand'

@@ -426,7 +426,9 @@ Failure shared_state(const Static& variable) {
 
 Verdict ask(const std::string& program, const std::string& folder, const Question& question, const Limits& limits) {
   const std::string token = new_token();
-  const Ended ended = run_child({program, "lab", "judge"}, folder, to_value(question, token).to_json(), limits);
+  Limits of_judge = limits;
+  of_judge.loads_modules = true;
+  const Ended ended = run_child({program, "lab", "judge"}, folder, to_value(question, token).to_json(), of_judge);
   Verdict out;
   const std::size_t at = ended.out.rfind("\n" + token);
   if (at != std::string::npos) {

@@ -63,6 +63,7 @@ std::string build_in_language(const Lab& lab, const std::filesystem::path& folde
   if (std::vector<std::string> command = language.build; !command.empty()) {
     if (command.front() == "simulate") command.front() = simulate;
     Limits for_build = with_room_for_runtimes(limits);
+    for_build.loads_modules = true;
     for_build.variables.push_back("SIMULATE=" + simulate);
     const Ended ended = run_child(command, folder.string(), "", for_build);
     const std::string output = ended.errors + ended.out;

@@ -18,9 +18,11 @@
 #include <fstream>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <thread>
 
 #include "tools/host/os/ending.hpp"
+#include "tools/host/os/home.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/launcher.hpp"
 #include "tools/host/os/spawn.hpp"
@@ -198,8 +200,9 @@ std::string Ended::words() const {
   return fmt::format("stopped with exit code {}", code);
 }
 
-Ended run_child(const std::vector<std::string>& command, const std::string& folder, const std::string& input,
-                const Limits& limits) {
+namespace {
+
+Ended run_once(const std::vector<std::string>& command, const std::string& folder, const std::string& input, const Limits& limits) {
   const std::array<Scratch, 3> files{scratch(input), scratch(), scratch()};
   Ended out;
   if (files[0] == nullptr || files[1] == nullptr || files[2] == nullptr) {
@@ -232,6 +235,21 @@ Ended run_child(const std::vector<std::string>& command, const std::string& fold
   out.out = content_of(files[1]);
   out.errors = content_of(files[2]);
   return out;
+}
+
+}  // namespace
+
+Ended run_child(const std::vector<std::string>& command, const std::string& folder, const std::string& input,
+                const Limits& limits) {
+  if (!limits.loads_modules || !home_is_build_tree()) return run_once(command, folder, input, limits);
+  Limits asking = limits;
+  asking.variables.push_back(std::string(kParentBuilds) + "=1");
+  std::set<std::string> built;
+  while (true) {
+    Ended ended = run_once(command, folder, input, asking);
+    const std::string target = wanted_target(ended.errors);
+    if (ended.ok() || target.empty() || !built.insert(target).second || !build_for_child(target)) return ended;
+  }
 }
 
 TemporaryFolder::TemporaryFolder() {

@@ -16,6 +16,7 @@ struct Limits {
   std::uint64_t file_size = 64'000'000;  ///< bytes of each file that it writes, also of its output
   bool environment = true;               ///< false: it gets only PATH
   std::vector<std::string> variables{};  ///< "NAME=value": it gets these too
+  bool loads_modules = false;            ///< it may be `simulate`. What it lacks is built outside these limits, and it starts again
 };
 
 /// How a child has ended.

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 
 #include "tools/host/os/spawn.hpp"
@@ -18,6 +19,8 @@
 namespace sim::cli {
 
 namespace {
+
+constexpr std::string_view kWanted = "not-yet-built:";
 
 std::filesystem::path build_script() { return home_folder() / "build-on-demand.sh"; }
 
@@ -81,6 +84,7 @@ std::string provide(const std::filesystem::path& file, const std::string& target
   if (!buildable && stamp_of(file) == Stamp::same) return {};
   if (buildable) {
     if (const BuildLock reading(LOCK_SH); stamp_of(file) == Stamp::same) return {};
+    if (std::getenv(kParentBuilds) != nullptr) return std::string(kWanted) + target;
     const BuildLock writing(LOCK_EX);
     if (stamp_of(file) == Stamp::same) return {};  // another process was faster
     complain(fmt::format("building {} on demand (`./faultline build` builds everything)", what));
@@ -90,6 +94,21 @@ std::string provide(const std::filesystem::path& file, const std::string& target
   if (stamp_of(file) == Stamp::none) return fmt::format("{} is missing: {} is not there, or is damaged", what, file.string());
   return fmt::format("{} is stale: it was built from other headers than this program. {}", file.string(),
                      buildable ? "Run the command again, or `./faultline build`" : "Install Faultline again");
+}
+
+std::string wanted_target(std::string_view errors) {
+  const std::size_t at = errors.rfind(kWanted);
+  if (at == std::string_view::npos) return {};
+  const std::string_view rest = errors.substr(at + kWanted.size());
+  return std::string(rest.substr(0, rest.find_first_not_of("abcdefghijklmnopqrstuvwxyz_")));
+}
+
+bool build_for_child(const std::string& target) {
+  // A student's program can write anything on stderr.
+  if (!target.starts_with("module_") && !target.ends_with("_runtime")) return false;
+  const BuildLock writing(LOCK_EX);
+  complain(fmt::format("building {} on demand (`./faultline build` builds everything)", target));
+  return build_target(target);
 }
 
 }  // namespace sim::cli

@@ -20,4 +20,10 @@ Stamp stamp_of(const std::filesystem::path& file);
 /// `what`. Returns the reason why the file is still missing or stale, or an empty text.
 std::string provide(const std::filesystem::path& file, const std::string& target, std::string_view what);
 
+/// A process with this variable has limits that are too tight for a compiler. Its provide() only names the target, in its reason.
+inline constexpr const char* kParentBuilds = "FAULTLINE_PARENT_BUILDS";
+/// The target that such a child has named on its stderr. Empty: none.
+std::string wanted_target(std::string_view errors);
+bool build_for_child(const std::string& target);
+
 }  // namespace sim::cli
