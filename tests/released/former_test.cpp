@@ -112,7 +112,10 @@ TEST_CASE("released: one trial of a drill") {
   const sim::cli::TextFile file{.path = "web.yaml", .text = R"({"apiVersion": "apps/v1", "kind": "Deployment",
     "metadata": {"name": "web"}, "spec": {"selector": {"matchLabels": {"app": "web"}}, "template": {"metadata": {"labels":
     {"app": "web"}}, "spec": {"containers": [{"name": "web", "image": "web", "ports": [{"containerPort": 80}]}]}}}})"};
-  sim::cli::convert_manifests({.files = {file}, .name = "web", .given = {}, .folder = {}, .path = {}}, registry, converted);
+  const sim::cli::TextFile service{.path = "service.yaml", .text = R"({"apiVersion": "v1", "kind": "Service",
+    "metadata": {"name": "web"}, "spec": {"selector": {"app": "web"}, "ports": [{"port": 80}]}})"};
+  sim::cli::convert_manifests({.files = {file, service}, .name = "web", .given = {}, .folder = {}, .path = {}}, registry,
+                              converted);
   REQUIRE(converted.errors.empty());
   const sim::manifests::App app(sim::tree::items(converted.scenario, sim::drill::objects_path(converted.scenario)));
   const sim::drill::Runner runner{.registry = registry, .progress = [](std::size_t, std::size_t) {}, .runs = 1};

@@ -22,10 +22,12 @@ for table in "$FAULTLINE_SOURCE_DIR"/tests/released/*/runs.tsv; do
   awk -v release="$release" 'NR == FNR { hash[$2] = $1; next }
     !/^#/ { print release, $1, $2, $3, $4, hash[$1], (NF < 6 ? "-" : $6) }' hashes "$table" >>rows
 done
-# A run whose result was wrong has the row of corrected.tsv instead, which names it by its released digest.
-awk 'NR == FNR { if (!/^#/) today[$1, $2] = $3 " " $4 " " $5; next }
-     ($2, $3) in today { print $1, $2, today[$2, $3], $6, "-"; next }
-     { print }' "$FAULTLINE_SOURCE_DIR/tests/released/corrected.tsv" rows >corrected
+# A run whose result was wrong has the row of corrected.tsv instead, which names it by its released digest. In a later release, another
+# scenario may rightly have that digest.
+awk 'FILENAME == ARGV[1] { age[$1] = FNR; next }
+     FILENAME == ARGV[2] { if (!/^#/) { last[$2, $3] = age[$1]; today[$2, $3] = $4 " " $5 " " $6 }; next }
+     ($2, $3) in today && age[$1] <= last[$2, $3] { print $1, $2, today[$2, $3], $6, "-"; next }
+     { print }' "$FAULTLINE_SOURCE_DIR/tests/released/releases.txt" "$FAULTLINE_SOURCE_DIR/tests/released/corrected.tsv" rows >corrected
 mv corrected rows
 # None of these scenarios reads another file. So one run answers for all releases that have the same bytes and the same row.
 awk 'NR == FNR { if ($7 != "-") code[$2, $3, $4, $5, $6] = $7; next }
