@@ -1,5 +1,5 @@
 #!/bin/sh
-# commands.sh CTEST: the tests that `./faultline test` runs have each command in a script, and cases for each system.
+# commands.sh CTEST: the tests that `./faultline test` runs have each command in a script, and cases, a script or mutants for each system.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
@@ -15,5 +15,8 @@ for command in $("$SIMULATE" completion --words ''); do
 done
 for index in protocols/*/*/index.tsv; do
   system=$(basename "$(dirname "$index")")
-  grep -q "/test_$system\$" "$scratch/words" || fail "no quick test is about the system $system"
+  grep -q -E "/test_$system\$|/cli/$system.sh\$" "$scratch/words" && continue
+  # Every mutant has a quick test, which also runs the correct system.
+  grep -q -F "\"protocol\": \"$(head -n 1 "$index" | cut -f 1)\"" scenarios/mutants/*.json ||
+    fail "no quick test is about the system $system"
 done
