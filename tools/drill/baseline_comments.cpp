@@ -55,15 +55,15 @@ class CommentScanner {
 
   void follow(char c) {
     const bool in_list = place_ == Place::between_entries || place_ == Place::beside_entry;
-    if (c == '[' && place_ == Place::head) {
+    const bool opens_list = c == '[' && place_ == Place::head;
+    const bool ends_line_in_list = (c == '\n' || c == '\r') && in_list;
+    if (opens_list || ends_line_in_list) {
       place_ = Place::between_entries;
     } else if (c == '{' && in_list) {
       out_.of_entries.push_back({.above = std::exchange(waiting_, {}), .beside = {}});
       place_ = Place::in_entry;
     } else if (c == '}' && place_ == Place::in_entry) {
       place_ = Place::beside_entry;
-    } else if ((c == '\n' || c == '\r') && in_list) {
-      place_ = Place::between_entries;
     } else if (c == ']' && in_list) {
       out_.of_file.end_of_list = std::exchange(waiting_, {});
       place_ = Place::tail;

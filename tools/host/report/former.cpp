@@ -1,9 +1,9 @@
 // Functions that release 0.2.0 offered, in terms of the present ones. Faultline itself calls none of them.
 #include <algorithm>
 
+#include "tools/host/os/terminal.hpp"
 #include "tools/host/report/pieces.hpp"
 #include "tools/host/report/report.hpp"
-#include "tools/host/report/words.hpp"
 
 namespace sim::cli {
 
