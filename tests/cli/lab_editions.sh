@@ -83,8 +83,17 @@ lab 2 'has no edition 3 here' later check
 # It names none: the files tell it, also if another edition would give more points.
 unrecorded anna old ''
 lab 0 '2 of 2 points Note: it names no edition, and edition 1 of 2 judged it' . grade old
-unrecorded ben new '"a"'
+unrecorded ben new '"b"'
 lab 0 '5 of 6 points' . grade new
+# A student's notes and line ends do not hide a lesson.
+unrecorded anna noted ''
+printf 'Pick a small latency.\r\nMy notes\r\n' >noted/lesson.md
+lab 0 '2 of 2 points' . grade noted
+# But no file costs a stage.
+unrecorded ben misled '"a"'
+lab 0 'its points in edition 2 would be 5' . grade misled
+lab 0 'Pick (edition 1)' misled check
+has misled/progress.json '"solved":["a","b"]'
 
 # The files fit both: the solved stages stay, and else the most points count.
 unrecorded anna solved '"a", "b"'
@@ -115,7 +124,13 @@ lab 0 '2 of 2 points' . grade bare --lab pick --edition 1
 sed -i 's/"2s"/"3s"/' labs/pick/b.json
 lab 0 'edition 1 of 2 judged it' . grade bare --lab pick
 
-# An earlier edition in the wrong folder is reported.
+# An earlier edition that is missing, that has the lab's own number, or that is in the wrong folder is reported.
+mv labs/pick/editions away
+lab 2 'has no edition 1 here' noted check
+mv away labs/pick/editions
+sed -i 's/"edition": 2/"edition": 1/' labs/pick/lab.json
+lab 2 'editions/1/lab.json: /edition' anna check
+sed -i 's/"edition": 1/"edition": 2/' labs/pick/lab.json
 mv labs/pick/editions/1 labs/pick/editions/2
 lab 2 'editions/2/lab.json: /edition: expected the name of its folder' anna check
 

@@ -43,7 +43,7 @@ Work work_in(const fs::path& folder, const Lab& lab, const Registry& registry) {
 
 Merit merit_of(const Work& work, const Standing& progress) {
   const Waiting waiting(fmt::format("testing: edition {}", work.lab.edition));
-  Merit out;
+  Merit out{.fits_folder = work.lab.fits_folder};
   for (const FullStage& stage : work.lab.required()) {
     if (try_stage(work, stage, "", false, "", {}).solved) out.add_passed(stage, progress);
   }
@@ -68,6 +68,8 @@ void choose_edition(Here& here, const Registry& registry) {
     return;
   }
   Merit best = merit_in(here.lab, here, registry);
+  if (best.kept_stages >= here.progress.solved.size())
+    std::erase_if(here.rivals, [](const Lab& rival) { return !rival.fits_folder; });
   bool tied = false;
   for (const Lab& rival : here.rivals) {
     const Merit merit = merit_in(rival, here, registry);
@@ -78,8 +80,9 @@ void choose_edition(Here& here, const Registry& registry) {
     here.lab = rival;
   }
   if (!tied) here.progress.edition = here.lab.edition;
+  if (here.rivals.empty()) return;
   const std::string_view reason = tied ? "is the newest of those in which it does best" : "is the one in which it does best";
-  complain(fmt::format("this folder fits several editions of its lab: edition {} {}", here.lab.edition, reason));
+  complain(fmt::format("this folder may be of several editions of its lab: edition {} {}", here.lab.edition, reason));
 }
 
 std::string heading(const Lab& lab) {

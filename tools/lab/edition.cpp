@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <set>
+#include <sstream>
 #include <string>
 
 #include "tools/lab/changes.hpp"
@@ -28,17 +30,43 @@ bool is_edited_scenario(const Lab& edition, const std::string& file, const std::
   });
 }
 
-/// The files of the edition that the folder has in the edition's form.
-std::set<std::string> fitting_files(const Lab& edition, const fs::path& folder, const Standing& progress) {
+std::set<std::string> lines_of(const std::string& text) {
   std::set<std::string> out;
+  std::istringstream in(text);
+  for (std::string line; std::getline(in, line);) out.insert(line.substr(0, line.find_last_not_of(" \r") + 1));
+  return out;
+}
+
+/// How far the folder's `file` is from the edition's, in lines that only one of them has. Nothing: it is not that file.
+std::optional<std::size_t> distance_of(const Lab& edition, const std::string& file, const fs::path& folder) {
+  // `check` moves the file that it replaces there.
+  const fs::path replaced = folder / (file + ".changed");
+  const std::string text = text_of_student(is_plain_file(replaced) ? replaced : folder / file);
+  const auto original = edition.content(file);
+  if (text.empty() || !original) return std::nullopt;
+  if (text == *original || is_edited_scenario(edition, file, text)) return 0;
+  if (edition.edits(file)) return std::nullopt;
+  const std::set<std::string> given = lines_of(*original);
+  const std::set<std::string> present = lines_of(text);
+  const auto is_given = [&](const std::string& line) { return given.contains(line); };
+  const auto common = static_cast<std::size_t>(std::count_if(present.begin(), present.end(), is_given));
+  if (2 * common < given.size()) return std::nullopt;
+  return given.size() + present.size() - 2 * common;
+}
+
+/// The number of the edition's files for which another edition has a form that is nearer to the folder's.
+std::size_t contradictions_of(const Lab& edition, const std::vector<Lab>& editions, const fs::path& folder,
+                              const Standing& progress) {
+  std::size_t out = 0;
   for (const std::string& file : edition.files()) {
     // A file that `check` has put there says nothing about how the folder began.
     if (progress.knows_given(file)) continue;
-    if (is_plain_file(folder / (file + ".changed"))) continue;
-    const std::string text = text_of_student(folder / file);
-    const auto original = edition.content(file);
-    if (text.empty() || !original) continue;
-    if (text == *original || is_edited_scenario(edition, file, text)) out.insert(file);
+    const std::optional<std::size_t> own = distance_of(edition, file, folder);
+    const auto is_nearer = [&](const Lab& other) {
+      const std::optional<std::size_t> distance = distance_of(other, file, folder);
+      return distance && (!own || *distance < *own);
+    };
+    if (std::any_of(editions.begin(), editions.end(), is_nearer)) ++out;
   }
   return out;
 }
@@ -59,9 +87,9 @@ Result<std::vector<Lab>> editions_of(const Lab& newest) {
 }
 
 Result<Lab> in_edition(const Lab& newest, std::uint64_t number) {
-  if (number == 0 || number == newest.edition) return newest;
   const auto editions = editions_of(newest);
   if (!editions) return editions.error();
+  if (number == 0) return newest;
   std::vector<std::uint64_t> numbers;
   for (const Lab& edition : *editions) {
     if (edition.edition == number) return edition;
@@ -71,34 +99,29 @@ Result<Lab> in_edition(const Lab& newest, std::uint64_t number) {
 }
 
 Result<std::vector<Lab>> possible_editions(const Lab& newest, std::uint64_t number) {
-  if (number == 0) return editions_of(newest);
+  if (number == 0) {
+    // Without one of them, a folder that began with it would be judged by another.
+    for (std::uint64_t earlier = 1; earlier < newest.edition; ++earlier) {
+      if (const auto kept = in_edition(newest, earlier); !kept) return kept.error();
+    }
+    return editions_of(newest);
+  }
   auto named = in_edition(newest, number);
   if (!named) return named.error();
   return std::vector<Lab>{*std::move(named)};
 }
 
-// A file contradicts an edition if it fits another one instead. A file that fits none, such as a lesson with a student's notes,
-// says nothing.
 std::vector<Lab> best_fitting(std::vector<Lab> editions, const fs::path& folder, const Standing& progress) {
   if (editions.size() < 2) return editions;
-  std::vector<std::set<std::string>> fitting;
-  std::set<std::string> fitting_any;
-  for (const Lab& edition : editions) {
-    fitting.push_back(fitting_files(edition, folder, progress));
-    fitting_any.insert(fitting.back().begin(), fitting.back().end());
-  }
-  std::vector<std::size_t> contradictions(editions.size());
-  for (std::size_t i = 0; i < editions.size(); ++i) {
-    for (const std::string& file : editions[i].files()) {
-      if (fitting_any.contains(file) && !fitting[i].contains(file)) ++contradictions[i];
-    }
-  }
+  std::vector<std::size_t> contradictions;
+  contradictions.reserve(editions.size());
+  for (const Lab& edition : editions) contradictions.push_back(contradictions_of(edition, editions, folder, progress));
   const std::size_t fewest = *std::min_element(contradictions.begin(), contradictions.end());
-  std::vector<Lab> out;
-  for (std::size_t i = 0; i < editions.size(); ++i) {
-    if (contradictions[i] == fewest) out.push_back(std::move(editions[i]));
-  }
-  return out;
+  for (std::size_t i = 0; i < editions.size(); ++i) editions[i].fits_folder = contradictions[i] == fewest;
+  const auto others =
+      std::stable_partition(editions.begin(), editions.end(), [](const Lab& edition) { return edition.fits_folder; });
+  if (progress.solved.empty()) editions.erase(others, editions.end());
+  return editions;
 }
 
 void Merit::add_passed(const Stage& stage, const Standing& progress) {

@@ -93,7 +93,7 @@ std::string forget_acceptance(const fs::path& folder) {
 }
 
 Merit merit_of(const Marks& marks, const Standing& progress) {
-  Merit out;
+  Merit out{.fits_folder = marks.lab != nullptr && marks.lab->fits_folder};
   for (const Mark& mark : marks.stages) {
     if (mark.solved) out.add_passed(*mark.stage, progress);
   }
@@ -127,9 +127,12 @@ struct Grader {
   Marks best_marks(const std::vector<Submission>& editions) const {
     const Standing& progress = editions.front().progress;
     Marks best = marks_of(editions.front());
-    for (const Submission& earlier : std::span(editions).subspan(1)) {
-      Marks marks = marks_of(earlier);
-      if (merit_of(marks, progress) > merit_of(best, progress)) best = std::move(marks);
+    const Merit of_first = merit_of(best, progress);
+    for (const Submission& other : std::span(editions).subspan(1)) {
+      Marks marks = marks_of(other);
+      if (merit_of(marks, progress) <= merit_of(best, progress)) continue;
+      best = std::move(marks);
+      best.notes.push_back(fmt::format("its points in edition {} would be {}", editions.front().lab.edition, of_first.points));
     }
     return best;
   }

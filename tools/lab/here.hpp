@@ -33,7 +33,7 @@ struct Here {
   std::filesystem::path folder;
   std::string options;               ///< for the commands that are suggested
   std::unique_ptr<FolderLock> lock;  ///< held since before the progress was read
-  std::vector<Lab> rivals;           ///< earlier editions that the folder fits as well as `lab`. `check` decides among them
+  std::vector<Lab> rivals;           ///< the other editions with which it may have begun. `check` decides among them
 
   /// False: it cannot be written (reported).
   bool save() const;
