@@ -92,6 +92,8 @@ if command -v kustomize >/dev/null || command -v kubectl >/dev/null; then
   [ "$(grep -o 'example.com/[a-z]*' patched.yaml | tr '\n' ' ')" = 'example.com/logs example.com/till ' ] || fail "$(cat patched.yaml)"
   has patched.yaml 'warm-up'
   drill 0 patched.yaml --set "$slow" --trial start --strict
+else
+  leave_out "no kustomize here"
 fi
 
 # A scenario has lost the path of the probe, so no patch may be made of it.
@@ -211,3 +213,9 @@ lacks out 'roll-out\|cure\|machine'
 awk '/^   see /{ sub(/^   see/, ""); on = 1 } on { print } on && !/\\$/ { exit }' out >see.sh
 has see.sh '\\$'
 exits 0 sh see.sh
+
+# Comments in a baseline that is replaced unread are not lost in silence.
+printf '// mine\n{"accepted": []}' >unread.json
+exits 0 "$SIMULATE" drill web.yaml --trial start --write-baseline unread.json
+says err 'its comments are replaced too'
+finish

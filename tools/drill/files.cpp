@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 #include "tools/drill/patch.hpp"
 #include "tools/drill/written.hpp"
@@ -44,6 +45,19 @@ std::string patch_note(const Patch& patch, const std::string& path) {
   }
   if (patch.added > 0) out += fmt::format(" List {}, with the new objects, under `resources`.", resources_path(path));
   return out;
+}
+
+/// Whether --write-baseline replaces a baseline with comments that was not read.
+bool loses_comments(const cli::DrillOptions& options) {
+  std::error_code none;
+  if (!std::filesystem::is_regular_file(options.write_baseline, none)) return false;
+  if (std::filesystem::equivalent(options.write_baseline, options.baseline, none)) return false;
+  // Not by read_file(), which would note an input that may not be replaced.
+  std::ifstream in(options.write_baseline);
+  std::string text(std::min<std::uintmax_t>(std::filesystem::file_size(options.write_baseline, none), kMostBaselineBytes), '\0');
+  in.read(text.data(), static_cast<std::streamsize>(text.size()));
+  const auto old = read_baseline_file(text);
+  return old && baseline_file_text(*old) != baseline_text(old->entries);
 }
 
 }  // namespace
@@ -99,6 +113,8 @@ std::optional<std::vector<BaselineEntry>> write_baseline(const cli::DrillOptions
   for (const AcceptedFinding& it : report.accepted) {
     if (it.by == AcceptedBy::baseline) add(it.rule, it.occurrence, it.reason);
   }
+  if (loses_comments(options))
+    cli::complain(fmt::format("{0}: its comments are replaced too. With --baseline {0} they stay", options.write_baseline));
   if (!write_output(options.write_baseline, baseline_file_text(renewed))) return std::nullopt;
   for (const std::string& sentence : dropped_comments(renewed))
     cli::complain(fmt::format("{}: {}", options.write_baseline, sentence));
