@@ -29,16 +29,17 @@ CHECKS = {
 LINTERS = {"shellcheck", "python", "javascript", "tidy"}
 # shellcheck has read these since before there was a list of files outside the linters.
 ALWAYS_LINTED = re.compile(r"(\.ci|cmake|playground|tests/[^/]+)/[^/]+\.sh|faultline|\.ci/run")
-# What builds write, and the stored input of tests, which is no code of ours.
-NO_SOURCES = re.compile(r"build|\.git|(.*/)?node_modules|tests/(released/[^/]+|reported|limits)")
+# What builds and other programs write, and the stored input of tests, which is no code of ours.
+NO_SOURCES = re.compile(r"build|\.(?!ci$).*|(.*/)?node_modules|tests/(released/[^/]+|reported|limits)")
 INCLUDE = re.compile(rb"^[ \t]*#[ \t]*include\b.*$", re.MULTILINE)
+LITERAL_OR_SPACE = re.compile(rb"""("(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])')|\s+""")
 
 
 def sources(check: str) -> list[str]:
     found: list[str] = []
     for folder, folders, files in os.walk("."):
         folders[:] = [name for name in folders if not NO_SOURCES.fullmatch(str(Path(folder, name)))]
-        found += [str(Path(folder, name)) for name in files]
+        found += [str(Path(folder, name)) for name in files if Path(folder, name).is_file()]
     outside = entries(UNLINTED) if check in LINTERS else set()
     checked = [path for path in found if re.fullmatch(CHECKS[check], path)]
     return sorted(path for path in checked if path not in outside or ALWAYS_LINTED.fullmatch(path))
@@ -49,7 +50,10 @@ def fingerprint(path: str) -> str:
     # A move rewrites the includes of C++, and clang-format may then break lines elsewhere. In a script, white space has a meaning.
     if path.endswith(CPP):
         text = INCLUDE.sub(b"", text)
-        text = b"".join(text.split())
+        text = LITERAL_OR_SPACE.sub(rb"\1", text)
+    # The type checkers leave tests out, so a script that leaves them has not passed.
+    elif path.startswith("tests/"):
+        text += b"\0a test"
     return hashlib.sha256(text).hexdigest()[:16]
 
 

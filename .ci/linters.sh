@@ -10,7 +10,7 @@ formatted() {
 
 shell_clean() {
   needs shellcheck python3
-  changed shellcheck | xargs -r shellcheck -x -S warning
+  changed shellcheck | xargs -d '\n' -r shellcheck -x -S warning
   record_passed shellcheck
 }
 
@@ -19,6 +19,7 @@ python_clean() {
   needs python3
   files=$(changed python)
   [[ -z $files ]] || needs flake8 mypy
+  local IFS=$'\n'
   for file in $files; do
     flake8 --max-line-length 132 "$file"
     [[ $file == tests/* ]] || mypy --strict --cache-dir build/mypy "$file"
@@ -36,6 +37,7 @@ javascript_clean() {
     cp .ci/lint/* build/lint
     npm install --prefix build/lint --no-audit --no-fund --no-package-lock
   fi
+  local IFS=$'\n'
   # Each by itself, since scripts of different pages share no names.
   for file in $files; do
     build/lint/node_modules/.bin/eslint --config build/lint/eslint.config.mjs "$file"

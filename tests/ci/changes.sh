@@ -62,6 +62,16 @@ waits tidy sim/added.cpp
 waits commands sim/added.cpp sim/edited.cpp sim/header.hpp
 (cd ../origin && waits tidy)
 
+echo 'char space = '"' '"';' >sim/literal.cpp
+cp tools/script.sh tests/script.sh
+passes tidy
+changes list shellcheck | grep tests/script.sh | changes record shellcheck
+sed -i "s/' '/'\t'/" sim/literal.cpp
+waits tidy sim/literal.cpp
+waits shellcheck tools/script.sh
+rm sim/literal.cpp tests/script.sh
+echo 'int added = 2;' >sim/added.cpp
+
 # Other machines learn only of what has passed every check.
 passes commands scenarios fuzzers
 exits 0 changes share

@@ -62,7 +62,7 @@ expect 0 'You change only bank.hpp' start ask-twice
 expect 0 '10 of 10 points' grade ask-twice
 
 # In C, the student's file is compiled by itself.
-command -v cc >/dev/null || exit 0
+command -v cc >/dev/null || { echo "SKIPPED: a part of the test: no cc here" && exit 77; }
 cheat() { # NAME LINE...
   name=$1
   shift

@@ -86,7 +86,7 @@ sed -i 's/"seeds": 1/"seeds": 1, "fails": true/' labs/second/lab.json
 expect 0 'every claim holds in 2 runs' grade plain --lab second --labs labs --allow-programs --key-file key
 
 # Go needs a home folder for its cache, and an autograder may have none.
-command -v go >/dev/null || exit 0
+command -v go >/dev/null || { echo "SKIPPED: a part of the test: no go here" && exit 77; }
 upload broken/party.go 'package main; func main() { nothing() }'
 (
   unset HOME GOCACHE XDG_CACHE_HOME

@@ -132,7 +132,7 @@ says err 'no rank has called MPI_Init'
 exits 1 mpirun -n 2 ./error_in_status : -n 1 ./plain
 says err 'rank 2 ends without MPI_Init'
 
-if command -v script >/dev/null; then
+if available script; then
   build prompt
   # The terminal stays open after one Ctrl-D.
   mkfifo keys
@@ -141,3 +141,4 @@ if command -v script >/dev/null; then
   timeout 20 script -qec "'$SIMULATE' mpirun -n 1 ./prompt" /dev/null <keys >out || fail "one Ctrl-D should end the input"
   says out 'How many? 7'
 fi
+finish

@@ -14,7 +14,7 @@ exits 2 "$SIMULATE" run s.json
 says err '"/bin/sh".* --allow'
 
 # In a user namespace that allows no further one.
-if command -v unshare >/dev/null; then
+if available unshare; then
   # shellcheck disable=SC2016
   unshare --map-root-user sh -c 'echo 0 >/proc/sys/user/max_user_namespaces && "$SIMULATE" run s.json --allow /bin/sh' >out 2>&1 || true
   says out 'can-be-simulated .* user namespaces'
@@ -106,3 +106,4 @@ for _ in $(seq 100); do
   sleep 0.1
 done
 fail "a server has outlived simulate"
+finish

@@ -4,4 +4,4 @@
 set -eu
 
 missing=$(cut -f 1 protocols/*/*/index.tsv | grep -v -x -F -e "$(cut -s -f 3 "$1")" | paste -s -d '|' -)
-grep -L -E ": *\"(${missing:-no protocol})\"" scenarios/*/*.json
+grep -L -E ": *\"(${missing:-no protocol})\"" scenarios/*/*.json || [ $? -eq 1 ] # 1: no file has such a name
