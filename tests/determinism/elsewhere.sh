@@ -4,7 +4,8 @@
 #
 #   elsewhere.sh PROCESSOR SCRATCH SIMULATE      PROCESSOR: aarch64, or s390x, which stores the high byte first
 #
-# The build has -O0, and patterns in variables that nobody initialised. It needs g++-PROCESSOR-linux-gnu and qemu-user-static.
+# The build has patterns in variables that nobody initialised, and -O1: without it, the runs under qemu take five times as long as the
+# build. It needs g++-PROCESSOR-linux-gnu and qemu-user-static.
 # It has the systems SYSTEMS (default: raft), separated by semicolons. Every scenario of these runs, except the mutants, if it has at
 # most EVENTS events (default: 50,000), with seed SEED (default: 7). MOST keeps only so many of them, chosen by their digests.
 set -eu
@@ -34,7 +35,7 @@ if command -v ccache >/dev/null; then
   launcher="-DCMAKE_CXX_COMPILER_LAUNCHER=sh;$root/cmake/launch.sh;$root"
 fi
 if ! { cmake -S "$here/elsewhere" -B "$scratch/build" -G Ninja -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR="$processor" \
-         -DCMAKE_CXX_COMPILER="$cxx" -DCMAKE_BUILD_TYPE=Gate -DCMAKE_CXX_FLAGS="-O0 -ftrivial-auto-var-init=pattern" -DCMAKE_EXE_LINKER_FLAGS=-static \
+         -DCMAKE_CXX_COMPILER="$cxx" -DCMAKE_BUILD_TYPE=Gate -DCMAKE_CXX_FLAGS="-O1 -ftrivial-auto-var-init=pattern" -DCMAKE_EXE_LINKER_FLAGS=-static \
          -DFAULTLINE_SYSTEMS="${SYSTEMS:-raft}" -DCMAKE_PREFIX_PATH="$scratch/prefix" -DCMAKE_FIND_USE_CMAKE_SYSTEM_PATH=OFF ${launcher:+"$launcher"} &&
        cmake --build "$scratch/build" --target digests; } >"$scratch/build.log" 2>&1; then
   tail -n 30 "$scratch/build.log" >&2
