@@ -68,7 +68,7 @@ void Node::on(sim::Ctx& ctx, const Deliver&) {
   ctx.set_timer(Deliver{}, 1_s / kDeliveries);
   const auto others = static_cast<std::int64_t>(std::max<std::size_t>(ctx.peers().size(), 2) - 1);
   const std::int64_t share = static_cast<std::int64_t>(config.hinted_handoff_throttle) / kDeliveries / others;
-  credit = std::min(credit + share, share * kDeliveries);
+  credit = std::min(credit, share * (kDeliveries - 1)) + share;  // in this order, no credit overflows
   BUG(throttle_ignored) credit = std::numeric_limits<std::int64_t>::max();
   for (auto at = hints.begin(); at != hints.end();) {
     const sim::NodeId owner = at->first.owner;
