@@ -93,15 +93,16 @@ chosen_scenarios() {
   done
 }
 
-# One seed of each. Whether a claim holds is the question of other tests, so every verdict will do: exit 0, 1 or 3.
-# When most systems have changed, all their scenarios would take a quarter of an hour. The first tier then takes the first
-# two of each folder.
+# Without optimisation, a long run takes minutes. So the first tier leaves those to the full tier that had more than 10,000 events in a
+# release. Of more than 150 others, it takes the first two of each folder.
 within_first_tier() {
-  awk -F / -v full="$full" '
-    { all[NR] = $0; rank[NR] = ++seen[$2] }
-    END { for (i = 1; i <= NR; ++i) if (full || NR <= 150 || rank[i] <= 2) print all[i] }'
+  awk -v full="$full" '
+    FILENAME != "-" { if (!/^#/ && $3 > 10000) long[$1]; next }
+    full || !($0 in long) { split($0, part, "/"); all[++count] = $0; rank[count] = ++seen[part[2]] }
+    END { for (i = 1; i <= count; ++i) if (full || count <= 150 || rank[i] <= 2) print all[i] }' tests/released/*/runs.tsv -
 }
 
+# One seed of each. Whether a claim holds is the question of other tests, so every verdict will do: exit 0, 1 or 3.
 sanitized_scenarios() {
   use_sanitized_build
   chosen_scenarios | within_first_tier >"$logs/sanitized-scenarios"
