@@ -41,8 +41,8 @@ std::string comment_lines(const Comments& comments, std::string_view indent) {
 
 /// Of two entries for one finding the first stays: the one that accepts more, and then the one that has a reason.
 std::vector<BaselineEntry> sorted_and_distinct(std::vector<BaselineEntry> entries) {
-  const auto order = [](const BaselineEntry& it) {
-    return std::tuple(std::string_view(it.object), info_of(it.rule).id, it.only_warning, it.reason.empty());
+  const auto order = [](const BaselineEntry& entry) {
+    return std::tuple(std::string_view(entry.object), info_of(entry.rule).id, entry.only_warning, entry.reason.empty());
   };
   std::stable_sort(entries.begin(), entries.end(), [&](const auto& a, const auto& b) { return order(a) < order(b); });
   const auto same_finding = [](const auto& a, const auto& b) { return a.rule == b.rule && a.object == b.object; };

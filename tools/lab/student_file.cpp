@@ -11,7 +11,7 @@ bool is_plain_file(const std::filesystem::path& path) {
 
 std::string text_of_student(const std::filesystem::path& file) {
   std::error_code none;
-  if (!is_plain_file(file) || std::filesystem::file_size(file, none) > kMostFileBytes) return {};
+  if (!is_plain_file(file) || std::filesystem::file_size(file, none) > kMaxFileBytes) return {};
   const auto text = read_bytes(file.string());
   return text ? *text : "";
 }

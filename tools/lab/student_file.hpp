@@ -7,7 +7,7 @@
 
 namespace sim::cli::lab {
 
-inline constexpr std::uintmax_t kMostFileBytes = 1'000'000;
+inline constexpr std::uintmax_t kMaxFileBytes = 1'000'000;
 
 /// A link is none: it could point at a file of the teacher.
 bool is_plain_file(const std::filesystem::path& path);

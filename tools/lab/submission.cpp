@@ -190,7 +190,7 @@ Result<std::vector<Submission>> open_submission(const fs::path& handed_in, const
                                                 const Assignment& assignment) {
   if (std::error_code none; !fs::is_directory(handed_in, none)) return Error{"", "there is no such folder"};
   const auto lab_named = [&](const std::string& name) {
-    return std::find_if(labs.begin(), labs.end(), [&](const Lab& it) { return it.name() == name; });
+    return std::find_if(labs.begin(), labs.end(), [&](const Lab& lab) { return lab.name() == name; });
   };
   const auto assigned = lab_named(assignment.lab);
   const auto folder = folder_with_work(handed_in, assigned == labs.end() ? std::vector<Lab>() : versions_of(*assigned));
@@ -232,7 +232,7 @@ std::string gather(const Submission& submission, const fs::path& into) {
     const fs::path from = submission.folder / file;
     std::error_code error;
     if (own && !is_plain_file(from)) return file + " is missing";
-    if (own && fs::file_size(from, error) > kMostFileBytes) return file + " is longer than 1 MB";
+    if (own && fs::file_size(from, error) > kMaxFileBytes) return file + " is longer than 1 MB";
     const auto text = own ? read_file(from.string()) : lab.content(file);
     const std::string why = text ? write_lab_file(into / file, *text) : text.error().what;
     if (!why.empty()) return fmt::format("{}: {}", file, why);

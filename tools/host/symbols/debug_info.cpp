@@ -40,11 +40,11 @@ std::string_view bytes_of(const Elf_Data* data) {
   return {static_cast<const char*>(data->d_buf), data->d_size};
 }
 
-bool is_unterminated(const DebugSection& it) {
-  const bool has_strings = it.name.ends_with("_str") || it.name.ends_with("_str.dwo");
+bool is_unterminated(const DebugSection& debug) {
+  const bool has_strings = debug.name.ends_with("_str") || debug.name.ends_with("_str.dwo");
   // libdw has decompressed each section that it uses.
-  if (!has_strings || it.compressed) return false;
-  const std::string_view bytes = bytes_of(elf_getdata(it.section, nullptr));
+  if (!has_strings || debug.compressed) return false;
+  const std::string_view bytes = bytes_of(elf_getdata(debug.section, nullptr));
   return !bytes.empty() && bytes.back() != '\0';
 }
 
@@ -78,11 +78,11 @@ bool strings_are_terminated(Dwarf* dwarf) { return std::ranges::none_of(debug_se
 // libdw 0.188 checks where a string or a LEB128 begins, and not where it ends (dwarf_formstring, __libdw_get_uleb128). Strings
 // also stand inline in .debug_info. Zeros behind each section end them all.
 void DebugInfo::pad_sections() {
-  for (const DebugSection& it : debug_sections(file_.get())) {
+  for (const DebugSection& debug : debug_sections(file_.get())) {
     // libdw would do this itself, into a buffer without padding. It skips a section that cannot be decompressed.
-    if (it.name.starts_with(".zdebug")) elf_compress_gnu(it.section, 0, 0);
-    if (it.compressed && elf_compress(it.section, 0, 0) < 0) continue;
-    Elf_Data* const data = elf_getdata(it.section, nullptr);
+    if (debug.name.starts_with(".zdebug")) elf_compress_gnu(debug.section, 0, 0);
+    if (debug.compressed && elf_compress(debug.section, 0, 0) < 0) continue;
+    Elf_Data* const data = elf_getdata(debug.section, nullptr);
     const std::string_view bytes = bytes_of(data);
     if (bytes.empty()) continue;
     std::vector<char>& copy = padded_.emplace_back(bytes.size() + kSectionPadding, '\0');
