@@ -218,4 +218,8 @@ exits 0 sh see.sh
 printf '// mine\n{"accepted": []}' >unread.json
 exits 0 "$SIMULATE" drill web.yaml --trial start --write-baseline unread.json
 says err 'its comments are replaced too'
+echo '{"format": 2, "accepted": []}' >newer.json
+exits 2 "$SIMULATE" drill web.yaml --trial start --write-baseline newer.json
+says err 'newer.json: not replaced: this baseline has format 2'
+has newer.json '"format": 2'
 finish

@@ -47,16 +47,20 @@ std::string patch_note(const Patch& patch, const std::string& path) {
   return out;
 }
 
-/// Whether --write-baseline replaces a baseline with comments that was not read.
-bool loses_comments(const cli::DrillOptions& options) {
+/// The baseline that --write-baseline replaces, unless --baseline has read it. An empty one if there is none.
+Result<BaselineFile> replaced_unread(const cli::DrillOptions& options) {
   std::error_code none;
-  if (!std::filesystem::is_regular_file(options.write_baseline, none)) return false;
-  if (std::filesystem::equivalent(options.write_baseline, options.baseline, none)) return false;
+  if (!std::filesystem::is_regular_file(options.write_baseline, none)) return BaselineFile();
+  if (std::filesystem::equivalent(options.write_baseline, options.baseline, none)) return BaselineFile();
   // Not by read_file(), which would note an input that may not be replaced.
   std::ifstream in(options.write_baseline);
   std::string text(std::min<std::uintmax_t>(std::filesystem::file_size(options.write_baseline, none), kMostBaselineBytes), '\0');
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
-  const auto old = read_baseline_file(text);
+  return read_baseline_file(text);
+}
+
+bool loses_comments(const cli::DrillOptions& options) {
+  const auto old = replaced_unread(options);
   return old && baseline_file_text(*old) != baseline_text(old->entries);
 }
 
@@ -88,6 +92,10 @@ bool plan_outputs(const cli::DrillOptions& options) {
   }
   if (options.patch == "-") {
     cli::complain("--patch needs the name of a file, since new objects go into a second file beside it");
+    return false;
+  }
+  if (const auto old = replaced_unread(options); !old && old.error().where == "/format") {
+    cli::complain(fmt::format("{}: not replaced: {}", options.write_baseline, old.error().what));
     return false;
   }
   std::error_code none;

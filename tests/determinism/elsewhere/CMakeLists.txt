@@ -3,6 +3,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(digests LANGUAGES CXX)
 set(FAULTLINE_COMMAND OFF)
+set(FAULTLINE_TOOLS none)
 # The static C library of aarch64 reaches only 32 KiB of the global offset table, which position-independent code would fill.
 set(CMAKE_POSITION_INDEPENDENT_CODE OFF)
 add_compile_options(-fno-pie)
