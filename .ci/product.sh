@@ -8,6 +8,7 @@ export CI=${CI:-true}
 # and the course project.
 lab_sample=(lab.ask-twice lab.ask-twice.python cli.lab cli.lab_rules cli.lab_hand_out page.labs/ask-twice/lesson.md
   lab.project.2.go lab.project.5.python)
+of_project='[./]project[.-]'
 
 # exactly NAME...: a pattern for ctest that matches these tests.
 exactly() {
@@ -54,7 +55,12 @@ sample_of_labs() {
 
 other_labs() {
   cd "$checkout" || return
-  ./faultline test -L labs -E "$(exactly "${lab_sample[@]}")"
+  ./faultline test -L labs -E "$(exactly "${lab_sample[@]}")|$of_project"
+}
+
+course_project() {
+  cd "$checkout" || return
+  ./faultline test -L labs -R "$of_project" -E "$(exactly "${lab_sample[@]}")"
 }
 
 # The traces and bundles of the long stock scenarios take a quarter of an hour of processor time.
