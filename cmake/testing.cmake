@@ -38,6 +38,17 @@ function(faultline_catch_program name)
   target_precompile_headers(${name} REUSE_FROM faultline_headers_tests)
 endfunction()
 
+# faultline_has_long_case(OUT SOURCE...)
+function(faultline_has_long_case out)
+  set(${out} FALSE PARENT_SCOPE)
+  foreach(source IN LISTS ARGN)
+    file(STRINGS ${source} tagged REGEX "\\[long\\]" LIMIT_COUNT 1)
+    if(tagged)
+      set(${out} TRUE PARENT_SCOPE)
+    endif()
+  endforeach()
+endfunction()
+
 # faultline_catch_tests(NAME FILES pattern... [USES module...] [PREFIX text] [TOGETHER])
 #
 # One Catch2 program of all files that match. Each case is a test of its own, so that `ctest -j` can balance them. The program loads
@@ -60,10 +71,15 @@ function(faultline_catch_tests name)
     set(strict EXTRA_ARGS --warn NoTests)
   endif()
   set(properties TIMEOUT ${faultline_timeout} SKIP_REGULAR_EXPRESSION ${faultline_skipped_case})
-  catch_discover_tests(${name} ${strict} TEST_SPEC "~[long]" TEST_PREFIX "${arg_PREFIX}" WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-                       PROPERTIES ${properties} LABELS ${name})
-  catch_discover_tests(${name} ${strict} TEST_SPEC "[long]" TEST_PREFIX "${arg_PREFIX}" WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-                       PROPERTIES ${properties} LABELS long)
+  set(alike ${strict} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} TEST_PREFIX "${arg_PREFIX}")
+  # Catch2 warns of a list without cases. A program's first long case runs with the others until CMake configures again.
+  faultline_has_long_case(has_long_case ${sources})
+  if(has_long_case)
+    catch_discover_tests(${name} ${alike} TEST_SPEC "~[long]" PROPERTIES ${properties} LABELS ${name})
+    catch_discover_tests(${name} ${alike} TEST_SPEC "[long]" PROPERTIES ${properties} LABELS long)
+  else()
+    catch_discover_tests(${name} ${alike} PROPERTIES ${properties} LABELS ${name})
+  endif()
 endfunction()
 
 # A script of POSIX sh, run in the source folder so that it can name scenarios as a reader would.

@@ -61,7 +61,7 @@ TEST_CASE("seeds that failed once") {
   // protocols/consensus/raft/README.md: a limit that heartbeats lifted.
   holds("raft/nemesis.json", {}, 4260);
   // protocols/messaging/queue/README.md has the rules about time.
-  for (const std::uint64_t seed : {500004463, 610007015, 610007561}) holds("queue/nemesis-fifo.json", {}, seed);
+  for (const std::uint64_t seed : {500004463U, 610007015U, 610007561U}) holds("queue/nemesis-fifo.json", {}, seed);
   // A store won an election by itself while the leader was handing the shard over to it, so the old lease was still there.
   holds("ranges/clocks-nemesis.json", {}, 620000017);
   const std::string dormant = "systems.0.config.certificate_dormant=60s";  // as it was then
