@@ -10,6 +10,7 @@ use_sanitized_build() {
   sanitized=build/$preset
   # The leak checker of clang 14 misreads the thread-local storage of a loaded module, and crashes.
   export ASAN_OPTIONS=exitcode=99:intercept_tls_get_addr=0
+  export LSAN_OPTIONS=suppressions=$PWD/.ci/foreign-leaks.txt:print_suppressions=0
   export UBSAN_OPTIONS=exitcode=99:print_stacktrace=1
 }
 

@@ -16,6 +16,8 @@ using List = Value::List;
 using State = std::map<std::string, List>;  // every object is a list; a register is its last element
 
 Value number(std::int64_t n) { return {n}; }
+// For clang++, List{List{...}} is a copy of the inner list.
+List one_step(List step) { return {Value(std::move(step))}; }
 
 class Dice {
  public:
@@ -128,7 +130,7 @@ Op draw(const std::string& model, Dice& dice, std::size_t nth) {
   if (model == "unique-ids") return {"generate"};
   if (model == "echo") return {"echo", "Please echo " + value.to_json()};
   if (model != "long-fork") return of({{"add", value}, {"read"}});
-  if (nth == 1 || nth == 4) return {"write", List{List{Value("w"), number(nth == 1 ? 0 : 1), number(1)}}};
+  if (nth == 1 || nth == 4) return {"write", one_step({Value("w"), number(nth == 1 ? 0 : 1), number(1)})};
   return {"read", List{List{Value("r"), number(0), Value()}, List{Value("r"), number(1), Value()}}};
 }
 
@@ -137,12 +139,12 @@ Ops log_of_messages(Dice& dice) {
   List messages;
   for (std::int64_t offset = 0, n = 2 + dice.below(3); offset < n; ++offset) {
     messages.emplace_back(List{number(offset), number(10 + offset)});
-    out.push_back({"send", List{List{Value("send"), Value("7"), number(10 + offset)}},
-                   List{List{Value("send"), Value("7"), messages.back()}}});
+    out.push_back({"send", one_step({Value("send"), Value("7"), number(10 + offset)}),
+                   one_step({Value("send"), Value("7"), messages.back()})});
   }
   out.push_back({.f = "crash", .end = "info"});
   out.push_back({.f = "assign", .in = List{Value("7")}, .out = List{Value("7")}, .mark = "seek-to-beginning?"});
-  out.push_back({"poll", List{Value(List{Value("poll")})}, List{List{Value("poll"), Value::Map{{"7", messages}}}}});
+  out.push_back({"poll", one_step({Value("poll")}), one_step({Value("poll"), Value::Map{{"7", messages}}})});
   return out;
 }
 
@@ -285,7 +287,7 @@ bool accepted(const std::string& model, const Ops& ops) {
     const Value sent = op.in.list()->front().list()->back();
     const Value message = List{number(*sent.integer() - 10), sent};
     if (!op.ok()) return polled.find(message.to_json()) == std::string::npos;
-    return op.out != Value(List{List{Value("send"), Value("7"), message}}) ||
+    return op.out != Value(one_step({Value("send"), Value("7"), message})) ||
            polled.find("," + sent.to_json() + "]") != std::string::npos;
   });
 }
