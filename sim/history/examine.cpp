@@ -8,6 +8,7 @@
 #include "sim/history/guess.hpp"
 #include "sim/history/maelstrom.hpp"
 #include "sim/history/remarks.hpp"
+#include "sim/history/successes.hpp"
 #include "sim/history/trial.hpp"
 
 namespace sim::check {
@@ -175,6 +176,7 @@ class Examiner {
   Result<Judgement> explained(const Trial& trial, Recorded& recorded, const std::vector<bool>& closing) const {
     auto judged = hold(trial, recorded, closing);
     if (!judged.ok()) return judged;
+    heed_successes(recorded, *judged);
     // kv compares texts, and the numbers of kafka are keys and offsets too.
     const bool typed = trial.subject.model != ModelName::kv && trial.subject.model != ModelName::kafka;
     std::string mistake = typed ? mistaken_type(recorded, *judged) : "";

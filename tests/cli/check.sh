@@ -131,6 +131,24 @@ says "^undecided.*empty.edn  (linearizable-register, 0 operations)"
 says "the history has no operations: there is nothing to judge"
 printf '{:process 0 :type :invoke :f :read} {:process 0 :type :info :f :read}' | judged 3 -
 says "no operation of the history succeeded"
+edn() { # F VALUE TYPE [RESULT]
+  printf '{:process %s :type :invoke :f :%s :value %s}\n' "$((process += 1))" "$1" "$2"
+  printf '{:process %s :type :%s :f :%s :value %s}\n' "$process" "$3" "$1" "${4:-$2}"
+}
+process=0
+{ edn write 1 fail; edn read nil ok; } | judged 3 -
+says "no write of the history succeeded"
+{ edn write 1 ok; edn read nil fail; } | judged 3 -
+says "no read of the history succeeded"
+{ edn txn '[[:append 1 1]]' fail; edn txn '[[:r 1 nil]]' ok; } | judged 3 -
+says "no append of the history succeeded"
+{ edn txn '[[:append 1 1]]' ok; edn txn '[[:r 1 nil]]' fail; } | judged 3 -
+says "no read of the history succeeded"
+{ edn write 1 info; edn read nil ok; } | judged 3 -
+{ edn write 1 info; edn read nil ok 1; } | judged 0 -
+{ edn txn '[[:append 1 1]]' info; edn txn '[[:r 1 nil]]' ok '[[:r 1 [1]]]'; } | judged 0 -
+{ edn write 1 ok; edn cas '[2 3]' fail; edn read nil ok 1; } | judged 0 -
+says "no cas is known to have succeeded (1 tried)"
 judged 3 "$scratch/stale.jsonl" --model unique-ids
 says 'the model unique-ids has no functions "read" and "write"'
 judged 3 "$scratch/empty" --json

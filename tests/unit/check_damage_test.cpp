@@ -382,6 +382,7 @@ TEST_CASE("a damaged history is never valid, and has one verdict in all formats"
       const std::string first = verdict_of(Format::jsonl, *text_in(Format::jsonl, model, ops));
       if (right) REQUIRE(first == "valid");
       if (wrong) REQUIRE(first != "valid");
+      const bool failures_decide = !wrong && first == "undecided" && std::ranges::count(ops, "fail", &Op::end) > 0;
       for (const Format format : sim::check::all_formats()) {
         const auto text = text_in(format, model, ops);
         // history.txt cannot mark a read as final, so all its reads are judged.
@@ -390,6 +391,8 @@ TEST_CASE("a damaged history is never valid, and has one verdict in all formats"
         const std::string verdict = verdict_of(format, *text);
         if (format == Format::txt && model.ends_with("-counter") && wrong) {
           REQUIRE(verdict != "valid");
+        } else if (failures_decide && text->find("fail") == std::string::npos) {
+          REQUIRE(verdict != "invalid");  // the format leaves failed operations out
         } else {
           REQUIRE(verdict == first);
         }

@@ -1,0 +1,13 @@
+// A history tests an object only if something was changed and something was read.
+#pragma once
+
+#include "sim/consistency/question.hpp"
+#include "sim/consistency/recorded.hpp"
+
+namespace sim::check {
+
+/// Makes a valid history undecided if it tried to read, or to update, and that never worked. Any other function without a success
+/// gets a note.
+void heed_successes(const Recorded& recorded, Judgement& judged);
+
+}  // namespace sim::check
