@@ -31,6 +31,18 @@ struct Stored {
   SIM_DESCRIBE(Stored, value)
 };
 
+/// Its library gives each object a new handle.
+struct Wrapper {
+  std::uint64_t handle = 0;
+  SIM_DESCRIBE(Wrapper, handle)
+  using Inbox = sim::Accepts<Bell>;
+  void start(Ctx&) {
+    static std::atomic<std::uint64_t> opened = 0;
+    handle = ++opened;
+  }
+  void on(Ctx&, const Bell&) {}
+};
+
 /// A random protocol: `table` decides what each input makes of each value. A node sends at most twice in one life.
 struct Automaton {
   struct Config {
@@ -200,6 +212,13 @@ TEST_CASE("two-phase commit has the published numbers of states", "[states]") {
 
 TEST_CASE("the election model has as many states as a search of its packed bits", "[states]") {
   CHECK(Bench("elect", 3).search({.duplicates = kAny}, 3).tally.states == 38'263);
+}
+
+TEST_CASE("a node with state behind a handle is refused", "[states]") {
+  const states_tests::Trial trial(sim::check::Spec<Wrapper>("case", "wraps a library"), 1);
+  const auto searched = search_all(trial.scenario, 1, {}, {});
+  REQUIRE(!searched);
+  CHECK_THAT(searched.error().what, Catch::Contains("n1 does something else when a step is repeated"));
 }
 
 TEST_CASE("any number of workers finds the same shortest counterexample", "[states]") {

@@ -114,12 +114,17 @@ class Locals::Odometer final : public search::Chooser {
     drew = false;
     return next_sequence(*taken_, options_);
   }
-  /// For another call with the outcomes of the last one, and the longest jitter. It keeps them in `taken`.
-  Odometer longest(std::vector<std::uint64_t>& taken) const {
+  /// For another call with the outcomes of the last one. It keeps them in `taken`.
+  Odometer again(std::vector<std::uint64_t>& taken) const {
     taken = *taken_;
     Odometer out = *this;
     out.taken_ = &taken;
     out.at_ = 0;
+    return out;
+  }
+  /// The same with the longest jitter.
+  Odometer longest(std::vector<std::uint64_t>& taken) const {
+    Odometer out = again(taken);
     out.longest_ = true;
     return out;
   }
@@ -291,6 +296,10 @@ Outcomes Locals::handle(const Local& before, NodeId from, const Payload& what) {
       refuse(before, "makes too many choices in one handler");
       break;
     }
+    if (out.empty() && !repeats(before, from, what, choices, timeless_digest(after, effects))) {
+      refuse(before, "does something else when a step is repeated: it keeps state behind an address, a handle or a static");
+      break;
+    }
     if (!may_store(growth())) break;
     const bool wrote = after.disk.written() > before.disk.written();
     if (wrote) notes_->writers.insert(before.id);
@@ -312,6 +321,15 @@ Outcomes Locals::handle(const Local& before, NodeId from, const Payload& what) {
     add(std::move(after), may_stall || before.stalled);
   } while (choices.turn());
   return outcomes_.keep(std::move(out));
+}
+
+// A handler runs once for each described state. If it reads any other, the search would take different states for one.
+bool Locals::repeats(const Local& before, NodeId from, const Payload& what, const Odometer& choices, std::uint64_t first) {
+  std::vector<std::uint64_t> taken;
+  Odometer again = choices.again(taken);
+  Local after = before;
+  const std::vector<Effect> effects = call(after, from, what, again);
+  return timeless_digest(after, effects) == first;
 }
 
 // Only the shortest jitter is searched. That is enough if it does nothing but set timers, because these fire in any order.

@@ -195,6 +195,7 @@ class Locals {
   std::vector<Effect> call(Local& local, NodeId from, const Payload& what, Odometer& choices);
   std::vector<Effect> call_with_longest(const Local& before, NodeId from, const Payload& what, const Odometer& choices,
                                         std::uint64_t shortest);
+  bool repeats(const Local& before, NodeId from, const Payload& what, const Odometer& choices, std::uint64_t first);
   std::uint64_t timeless_digest(const Local& local, std::span<const Effect> effects) const;
   Outcome apply(Local local, std::span<const Effect> effects);
   void note_links(const Local& local, std::span<const Effect> effects);
