@@ -35,7 +35,9 @@ constexpr auto kFunctions = std::to_array<Function>(
      {"drain", Use::reads},      {"push", Use::updates},   {"pop", Use::reads},         {"peek", Use::reads},
      {"send", Use::updates},     {"poll", Use::reads},     {"broadcast", Use::updates}, {"transfer", Use::updates}});
 
+/// What an object that nobody has changed may answer. A counter begins at 0.
 bool is_blank(const Value& value) {
+  if (const std::int64_t* number = value.integer()) return *number == 0;
   return value.is_nil() || value == Value(Value::List()) || value == Value(std::string()) || value == Value(false);
 }
 

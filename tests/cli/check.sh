@@ -145,6 +145,7 @@ says "no append of the history succeeded"
 { edn txn '[[:append 1 1]]' ok; edn txn '[[:r 1 nil]]' fail; } | judged 3 -
 says "no read of the history succeeded"
 { edn write 1 info; edn read nil ok; } | judged 3 -
+{ edn add 1 info; edn read nil ok 0; } | judged 3 - --model counter
 { edn write 1 info; edn read nil ok 1; } | judged 0 -
 { edn txn '[[:append 1 1]]' info; edn txn '[[:r 1 nil]]' ok '[[:r 1 [1]]]'; } | judged 0 -
 { edn write 1 ok; edn cas '[2 3]' fail; edn read nil ok 1; } | judged 0 -
