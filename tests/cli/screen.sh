@@ -28,7 +28,7 @@ fits() {
 }
 
 fits 24 run raft/partition --seed 7
-grep -q '^run        digest 09ac266481145bdd, 47,163 events$' "$scratch/short" || fail "the line run"
+grep -q '^run        digest 202cff4315316a8f, 48,551 events$' "$scratch/short" || fail "the line run"
 grep -q '^verdict    every claim holds$' "$scratch/short" || fail "the line verdict"
 fits 24 run raft/nemesis
 fits 24 run mutants/raft-votes-not-voters

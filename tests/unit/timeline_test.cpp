@@ -175,9 +175,9 @@ TEST_CASE("in a trace a process may take the name of an earlier one", "[trace][t
 
 TEST_CASE("a timeline says what became of every message, and why", "[trace][timeline]") {
   const sim::Scenario scenario = timeline_support::scenario("raft/partition.json");
-  const Timeline t = record(scenario, 820).timeline;
+  const Timeline t = record(scenario, 361).timeline;
   check_order(t);
-  sim::Run run(scenario, 820);
+  sim::Run run(scenario, 361);
   run.finish();
   const sim::Counters& counters = run.world().counters();
   CHECK(t.events.size() == counters.events);
@@ -210,7 +210,7 @@ TEST_CASE("a timeline says what became of every message, and why", "[trace][time
 
 TEST_CASE("a timeline has faults from beginning to end and whom they ailed", "[trace][timeline]") {
   const sim::Scenario scenario = timeline_support::scenario("raft/partition.json");
-  const Timeline t = record(scenario, 820).timeline;
+  const Timeline t = record(scenario, 361).timeline;
   REQUIRE(t.faults.size() == 6);
   CHECK(t.faults[0].text == "cut off n2 (leader)");
   CHECK(t.faults[0].begin == sim::Time{3'000'000'000});

@@ -101,6 +101,9 @@ SIM_BUGS(
      "eBay/HomeStore#764"),
     (transfer_never_ends, shipped,
      "never gives a transfer of the leadership up: while the successor is down, a healthy leader refuses all writes",
-     "databendlabs/openraft#1747, databendlabs/openraft#2088"))
+     "databendlabs/openraft#1747, databendlabs/openraft#2088"),
+    (probe_with_each_read, ours,
+     "sends the entries of an open probe again with each round of reads: a follower behind a thin link never catches up",
+     "etcd raft, StateProbe: at most one replication message per heartbeat interval"))
 
 }  // namespace protocols::raft

@@ -265,7 +265,9 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
   // The leader's side of replication.
   void propose(sim::Ctx& ctx, sim::Payload command);
   void replicate(sim::Ctx& ctx, bool heartbeat);
-  bool send_next(sim::Ctx& ctx, std::size_t peer, bool heartbeat, Batch& batch);
+  enum class Reason : std::uint8_t { entries, heartbeat, reads };
+  void send_to_all(sim::Ctx& ctx, Reason reason);
+  bool send_next(sim::Ctx& ctx, std::size_t peer, Reason reason, Batch& batch);
   void accepted(sim::Ctx& ctx, std::size_t peer, std::uint64_t index);
   void refused(sim::Ctx& ctx, std::size_t peer, const AppendReply& reply);
   void advance_commit(sim::Ctx& ctx);

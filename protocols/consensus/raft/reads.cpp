@@ -49,7 +49,7 @@ void Node::begin_reads(sim::Ctx& ctx) {
       r.index = commit_index;
     }
   }
-  replicate(ctx, true);
+  send_to_all(ctx, Reason::reads);
   finish_reads(ctx);
 }
 

@@ -6,22 +6,31 @@
 
 namespace protocols::raft {
 
+namespace {
+
+constexpr std::uint64_t kLongProbe = 64;  // entries that the follower lacks
+
+}  // namespace
+
 void Node::propose(sim::Ctx& ctx, sim::Payload command) {
   Log mine = log(ctx);
   mine.append({term, std::move(command)});
   ctx.send(ctx.self(), Persisted{.term = term, .index = mine.last(), .round = read_round});
 }
 
-void Node::replicate(sim::Ctx& ctx, bool heartbeat) {
+void Node::replicate(sim::Ctx& ctx, bool heartbeat) { send_to_all(ctx, heartbeat ? Reason::heartbeat : Reason::entries); }
+
+void Node::send_to_all(sim::Ctx& ctx, Reason reason) {
   Batch batch;
   for (std::size_t i = 0; i < progress.size(); ++i) {
-    if (progress[i].node != ctx.self()) send_next(ctx, i, heartbeat, batch);
+    if (progress[i].node != ctx.self()) send_next(ctx, i, reason, batch);
   }
 }
 
 // Sends one message to a peer if there are entries to send and room for them. A heartbeat is always sent. The message does not
 // wait for the disk, because it says nothing about this server's own log (§10.2.1).
-bool Node::send_next(sim::Ctx& ctx, std::size_t peer, bool heartbeat, Batch& batch) {
+bool Node::send_next(sim::Ctx& ctx, std::size_t peer, Reason reason, Batch& batch) {
+  const bool heartbeat = reason != Reason::entries;
   Progress& p = progress[peer];
   const Log mine = log(ctx);
   if (p.next <= base_index && p.feed != Feed::snapshot) {
@@ -31,7 +40,12 @@ bool Node::send_next(sim::Ctx& ctx, std::size_t peer, bool heartbeat, Batch& bat
   if (p.feed == Feed::snapshot && heartbeat) resend_snapshot(ctx, peer);
   // While a snapshot is on its way, heartbeats ask about its end. Their answer may come before the snapshot's own.
   const std::uint64_t next = p.feed == Feed::snapshot ? base_index + 1 : p.next;
-  const bool full = p.feed == Feed::probe       ? p.waiting && !heartbeat
+  // A probe may be lost, so each heartbeat interval repeats it (etcd's StateProbe). Rounds of reads come as often as clients ask.
+  // If they repeated a long probe, they would fill the link, and the follower would fall ever further behind.
+  const bool is_short = mine.last() + 1 - next < kLongProbe;
+  bool repeats_probe = reason == Reason::heartbeat || (reason == Reason::reads && is_short);
+  BUG(probe_with_each_read) repeats_probe = heartbeat;
+  const bool full = p.feed == Feed::probe       ? p.waiting && !repeats_probe
                     : p.feed == Feed::replicate ? p.in_flight >= config.max_in_flight
                                                 : true;
   std::uint64_t most = config.max_entries_per_append;
@@ -125,7 +139,7 @@ void Node::accepted(sim::Ctx& ctx, std::size_t peer, std::uint64_t index) {
   if (news) advance_commit(ctx);
   if (news && successor == p.node) invite(ctx);
   Batch batch;
-  while (send_next(ctx, peer, false, batch)) {
+  while (send_next(ctx, peer, Reason::entries, batch)) {
   }
 }
 
@@ -152,7 +166,7 @@ void Node::refused(sim::Ctx& ctx, std::size_t peer, const AppendReply& reply) {
   p.waiting = false;
   p.in_flight = 0;
   Batch batch;
-  send_next(ctx, peer, false, batch);
+  send_next(ctx, peer, Reason::entries, batch);
 }
 
 // §3.6.2: an entry of this term is committed when a majority holds it. For an entry of an earlier term, a majority is not enough
