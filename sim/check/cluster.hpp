@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/check/referee.hpp"
 #include "sim/node/node.hpp"
 #include "sim/node/view.hpp"
 
@@ -65,7 +66,11 @@ class Cluster {
   /// When a node last started or went down: since then it has been up, or down.
   Time since(NodeId id) const { return view_->since(id); }
   /// Whether two nodes can work together: both run, no fault affects either, and messages pass between them both ways.
-  bool in_touch(NodeId a, NodeId b) const { return view_->in_touch(a, b); }
+  bool in_touch(NodeId a, NodeId b) const {
+    if (view_->in_touch(a, b)) return true;
+    if (changed_->referee != nullptr) changed_->referee->note_apart();
+    return false;
+  }
   /// The state of a member. If the member is down, its state when it crashed. Of processes that have ended for good, only the
   /// last thousand keep theirs.
   [[gnu::always_inline]] const N& node(NodeId id) const {
@@ -105,6 +110,15 @@ class Cluster {
     return to_json(value, view_->directory().node_names);
   }
   Time now() const { return view_->now(); }
+  /// For Spec::in_time(): whether something that the system owes for `waited` by now is too late. `usual` is the bound for the
+  /// default settings on a fast network. If this is true, the claim must return a violation.
+  bool overdue(Duration waited, Duration usual) const {
+    return changed_->referee == nullptr ? waited > usual : changed_->referee->overdue(*view_, waited, usual);
+  }
+  /// For Spec::converges(): whether the run is over and the clients have stopped. Then every update must be everywhere.
+  bool at_rest() const { return changed_->referee != nullptr && changed_->referee->at_rest(); }
+  /// What the network and the disks have held back in the last `span` of time. A timeout that was shorter has had a reason.
+  HeldBack held_back(Duration span) const { return view_->held_back(now() - span, now()); }
   /// What the clock of a member's host shows now; now() is the true time.
   Time clock(NodeId id) const { return view_->clock(id); }
   /// The same as if nobody had ever set this clock (Ctx::steady_now).

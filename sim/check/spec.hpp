@@ -1,6 +1,7 @@
 // Spec: describes a protocol to the tools: its settings, claims, mutants, clients and histories.
 #pragma once
 
+#include <cassert>
 #include <concepts>
 #include <cstdint>
 #include <functional>
@@ -88,6 +89,7 @@ class Spec : public detail::SpecBase {
   /// - `std::vector<std::string> programs() const`: the paths of programs that N runs. The command line must allow each.
   /// - `std::vector<Launched> launches() const`: the processes that N starts with settings from its own. They are checked too.
   /// - `std::string wrong_references(const Surroundings&) const`: a sentence about a name that the scenario lacks, or "".
+  /// - `Pause longest_pause() const`: how long these settings make N wait on purpose before it tries again.
   template <Described C>
   requires std::constructible_from<N, const C&> Spec& config(const std::vector<FieldDoc>& docs) {
     describe<C>(docs, {});
@@ -129,6 +131,13 @@ class Spec : public detail::SpecBase {
     add_claim(name, ClaimKind::always, doc, {}, new Model<Claim>(claim), when);
     return *this;
   }
+  /// The last always() or conformance() says that something happens in time, also while faults go on. It counts how long the
+  /// system has owed it, and asks Cluster::overdue().
+  Spec& in_time() {
+    assert(!info_.claims.empty() && info_.claims.back().kind == ClaimKind::always && info_.claims.back().claim);
+    info_.claims.back().usual = true;
+    return *this;
+  }
   /// Declares a conformance check that the node makes itself, with ctx.expect(name, ...). Reports treat it as an `always` claim.
   Spec& conformance(std::string_view name, std::string_view doc) {
     add_claim(name, ClaimKind::always, doc, {}, nullptr, {});
@@ -154,13 +163,29 @@ class Spec : public detail::SpecBase {
     add_mark(name, doc);
     return *this;
   }
-  /// Liveness: after faults stop, the claim must become true `within` that time. It is a callable as for always(), or one that
-  /// returns bool. It is not called after every event. If it has a member see(const Cluster<N>&, NodeId changed), that is called
-  /// after each.
+  /// Liveness: after faults stop, the claim must become true `within` exactly that time. It is a callable as for always(), or one
+  /// that returns bool. It is not called after every event. If it has a member see(const Cluster<N>&, NodeId changed), that is
+  /// called after each.
   template <class Claim>
   Spec& eventually(std::string_view name, std::string_view doc, Claim claim, Duration within) {
     constexpr bool sees = requires(const Cluster<N>& cluster, NodeId id) { claim.see(cluster, id); };
     add_claim(name, ClaimKind::eventually, doc, within, new std::conditional_t<sees, SeeingModel<Claim>, Model<Claim>>(claim), {});
+    return *this;
+  }
+  /// The same with a bound that follows the scenario's settings, its size and the delays of the run: usually(5_s).
+  template <class Claim>
+  Spec& eventually(std::string_view name, std::string_view doc, Claim claim, Usual within) {
+    eventually(name, doc, std::move(claim), within.bound);
+    info_.claims.back().usual = true;
+    info_.claims.back().usual_nodes = within.nodes;
+    return *this;
+  }
+  /// Convergence: an `eventually` claim that must also come true once writes stop. For that, a copy of the finished run goes on
+  /// without its clients, and Cluster::at_rest() is true.
+  template <class Claim>
+  Spec& converges(std::string_view name, std::string_view doc, Claim claim, Usual within) {
+    eventually(name, doc, std::move(claim), within);
+    info_.claims.back().at_rest = true;
     return *this;
   }
   /// The clients' history must satisfy this model, for example "linearizable-kv", "strict-serializable-list-append" or "bank". If
@@ -386,6 +411,10 @@ class Spec : public detail::SpecBase {
                     { config.launches() } -> std::same_as<std::vector<Launched>>;
                   })
       info_.launches = [](const Value& value) { return config_of<C>(value).launches(); };
+    if constexpr (requires(const C& config) {
+                    { config.longest_pause() } -> std::same_as<Pause>;
+                  })
+      info_.longest_pause = [](const Value& value) { return config_of<C>(value).longest_pause(); };
     if constexpr (requires(const C& config, const Surroundings& around) { config.wrong_references(around); })
       info_.wrong_references = [](const Value& value, const Surroundings& around) {
         return config_of<C>(value).wrong_references(around);
@@ -419,6 +448,7 @@ class Spec : public detail::SpecBase {
   Spec& add_workload(std::string_view name, std::string_view doc, WorkloadKind kind) {
     SpecBase::add_workload(name, doc, kind, [](const Workload& workload) { return NodeBox(Client(workload)); });
     info_.workloads.back().replays = Replaying<Client>;
+    info_.workloads.back().repeats = !SendsOnce<Client>;
     return *this;
   }
 };

@@ -70,6 +70,9 @@ struct ClaimInfo {
   std::shared_ptr<const AnyClaim> claim;  ///< a fresh copy of the claim; nullptr for a mark, and for Ctx::expect
   Occasion when{};                        ///< always, sometimes: when it is checked
   bool conformance = false;               ///< it says that the code obeys a setting; otherwise it is a promise of the protocol
+  bool usual = false;    ///< its bound is a Usual one. Of an `always` claim: it asks Cluster::overdue(), and so is about time
+  bool at_rest = false;  ///< eventually: it is also judged after the end of the run, when the clients have stopped
+  std::uint32_t usual_nodes = Usual::kNodes;  ///< see Usual::nodes
 };
 
 /// Where a mutant comes from.
@@ -103,6 +106,7 @@ struct WorkloadInfo {
   WorkloadKind kind{};
   NodeBox (*make)(const Workload&) = nullptr;
   bool replays = false;  ///< its clients replay Workload::arrivals
+  bool repeats = true;   ///< they send a request again after Workload::retry_after. See SendsOnce
 };
 
 /// The model that the clients' history must satisfy at the end of a run.
@@ -180,6 +184,8 @@ struct SystemInfo {
   bool opaque = false;         ///< its nodes are real servers: shrinking keeps them all, and leaves out no message or timer
   /// What a viewer draws of the state of these members. nullptr: only their roles and messages.
   void (*sketch)(const View& view, std::span<const NodeId> members, Sketch& out) = nullptr;
+  /// The longest Pause of nodes with these settings. nullptr: they have none.
+  Pause (*longest_pause)(const Value& config) = nullptr;
 };
 
 }  // namespace sim::check

@@ -75,6 +75,10 @@ struct Replay {
 template <class Client>
 concept Replaying = Client::kReplays || std::remove_cvref_t<decltype(std::declval<const Client&>().program())>::kReplays;
 
+/// A client that ignores `Workload::retry_after` says so: `static constexpr bool kSendsOnce = true`.
+template <class Client>
+concept SendsOnce = Client::kSendsOnce;
+
 /// The behaviour of one group of clients.
 struct Workload {
   std::string target = "store";  ///< the system that serves them

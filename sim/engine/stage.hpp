@@ -8,6 +8,7 @@
 #include "sim/core/pool.hpp"
 #include "sim/engine/edits.hpp"
 #include "sim/engine/event_queue.hpp"
+#include "sim/engine/hold_log.hpp"
 #include "sim/engine/observers.hpp"
 #include "sim/engine/sockets.hpp"
 #include "sim/engine/topology.hpp"
@@ -62,6 +63,7 @@ struct Stage {
   Edits edits{};
   tcp::Sockets sockets{};
   PoolRef pool{};
+  HoldLog holds{};
 
   void record(RecordKind kind, NodeId node, NodeId peer, const Payload* what, std::string_view text = {}, EventId cause = {},
               Time sent = {}, std::uint64_t number = 0) {

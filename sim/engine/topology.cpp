@@ -61,6 +61,7 @@ void Topology::settle(NodeId id, HostId host) {
 void Topology::put_into_process(NodeId id, NodeId process) {
   change(id).process = directory_.write().process_of[index(id)] = process;
   has_members_ = true;
+  network_.put_into_process(id, process);
 }
 
 void Topology::unsettle(NodeId id) {

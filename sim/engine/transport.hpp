@@ -34,13 +34,15 @@ class Transport {
     const std::uint64_t number = sender.sent++;
     if (!stage.topology.network().plain() || !stage.edits.none())
       return send_troubled(stage, from, to, number, std::move(what), cause);
-    stage.queue.push(stage.now + stage.topology.network().flight(from, to, number),
-                     {.what = std::move(what),
-                      .cause = cause,
-                      .detail = EventDetail::Message{stage.now, static_cast<std::uint32_t>(number)},
-                      .to = to,
-                      .from = from,
-                      .kind = EventKind::message});
+    const Duration flight = stage.topology.network().flight(from, to, number);
+    if (flight > kPrompt) [[unlikely]]
+      stage.holds.add(stage.now, flight);
+    stage.queue.push(stage.now + flight, {.what = std::move(what),
+                                          .cause = cause,
+                                          .detail = EventDetail::Message{stage.now, static_cast<std::uint32_t>(number)},
+                                          .to = to,
+                                          .from = from,
+                                          .kind = EventKind::message});
   }
   /// The same for a message that is wrapped, or may have to pass a proxy.
   void send_around(Stage& stage, NodeId from, NodeId to, Payload&& what, EventId cause);

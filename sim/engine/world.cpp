@@ -250,6 +250,20 @@ bool World::linked(NodeId a, NodeId b) const {
   return network.greatest_loss() < kTooMuch || (network.link(a, b).loss < kTooMuch && network.link(b, a).loss < kTooMuch);
 }
 
+std::vector<std::pair<NodeId, NodeId>> World::in_flight() const {
+  std::vector<std::pair<NodeId, NodeId>> out;
+  const auto add = [&](const Event& event) {
+    if (event.kind == EventKind::message && !event.detail.message.within) out.emplace_back(event.from, event.to);
+  };
+  stage_.queue.for_each([&](Time, const Event& event) { add(event); });
+  for (std::uint32_t i = 0; i < size(); ++i) {
+    if (!slot(NodeId{i}).line) continue;
+    for (const Event& event : slot(NodeId{i}).line->waiting()) add(event);
+  }
+  for (const Transport::Held& held : transport_.held()) out.emplace_back(held.from, held.to);
+  return out;
+}
+
 CpuUse World::cpu_use(NodeId id) const {
   const Host& host = stage_.topology.host_of(id);
   return host.cores ? host.cores->use(process_of(id)) : CpuUse{};

@@ -26,6 +26,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/core/digest.hpp"
@@ -108,6 +109,8 @@ class World final : public View, private Starter {
   std::uint32_t schedule(Time at, Fault fault, Rc<Version> version = {});
   /// Plans the end of a fault, which undoes its effects.
   void schedule_end(Time at, std::uint32_t fault);
+  /// From now on, no planned fault begins or ends.
+  void freeze_faults() { frozen_ = true; }
   /// The hosts, places, clocks and links of the nodes that faults will add.
   void place_added(Rc<Placements> placements) { faults_.place_added(std::move(placements)); }
   /// From now on, all random choices come from another seed.
@@ -140,6 +143,7 @@ class World final : public View, private Starter {
   Time since(NodeId id) const override { return slot(id).since; }
   bool in_touch(NodeId a, NodeId b) const override;
   Passage passage(NodeId from, NodeId to) const override;
+  HeldBack held_back(Time from, Time until) const override { return stage_.holds.between(from, until); }
   std::uint32_t incarnation(NodeId id) const override { return slot(id).incarnation; }
   /// The last five values for one node, in one call.
   Sight sight(NodeId id) const {
@@ -184,6 +188,8 @@ class World final : public View, private Starter {
   /// Whether a node has ever lost its disk.
   bool wiped(NodeId id) const { return slot(id).wiped; }
   std::size_t pending() const { return stage_.queue.size(); }
+  /// The sender and the receiver of each message that is on its way over the network, or waits at its receiver or in a clog.
+  std::vector<std::pair<NodeId, NodeId>> in_flight() const;
   /// The counters of a node that Omission refers to.
   std::uint64_t messages_sent(NodeId id) const { return slot(id).sent; }
   std::uint64_t timers_fired(NodeId id) const { return slot(id).fired; }
@@ -289,6 +295,7 @@ class World final : public View, private Starter {
   EventId watched_event_{};              // ...in this event
   std::uint64_t works_ = 0;              // number of pieces of work so far
   bool serving_ = false;                 // the current event has already waited in line
+  bool frozen_ = false;                  // see freeze_faults()
 };
 
 }  // namespace sim

@@ -273,6 +273,7 @@ bool World::on_sync(Event& event) {
 }
 
 bool World::on_fault(const Event& event) {
+  if (frozen_) return false;
   const auto [number, phase] = event.detail.fault;
   FaultInjector injector(stage_, faults_);
   if (phase == FaultPhase::strikes && !injector.still_strikes(event)) return false;

@@ -283,8 +283,9 @@ class Expander {
 
   void add(const PlannedFault& planned, Fault fault, Time at, Time ends) {
     std::optional<Time> end;
-    if (has_end(fault) && (plan_.cores.empty() || ends <= stop_)) end = std::min(ends, stop_);
-    out_.occurrences.push_back({std::move(fault), at, end, planned.version});
+    const bool outlasts_stop = ends > stop_ && (planned.forever || !plan_.cores.empty());
+    if (has_end(fault) && !outlasts_stop) end = std::min(ends, stop_);
+    out_.occurrences.push_back({std::move(fault), at, end, planned.version, planned.before_start && at == Time{}});
   }
 
   static constexpr std::string_view kTooLate = "its turn comes after faults stop";
@@ -302,6 +303,11 @@ class Expander {
 };
 
 }  // namespace
+
+bool FaultPlan::heals_all() const {
+  return cores.empty() && std::ranges::none_of(faults, &PlannedFault::forever) &&
+         std::ranges::none_of(nemesis.mix, &PlannedFault::forever);
+}
 
 std::string family(const Fault& fault) {
   if (fault.kind == FaultKind::disk) return "disk " + enum_name(fault.effect);

@@ -50,6 +50,8 @@ struct PlannedFault {
   std::optional<Latency> lasts;  ///< duration of each occurrence; empty: until faults stop
   std::uint32_t version = 0;     ///< upgrade: index into the scenario's list of versions
   std::uint32_t weight = 1;      ///< in a nemesis: how often it comes, relative to the others
+  bool before_start = false;     ///< it begins at time 0, before the nodes start
+  bool forever = false;          ///< it does not end when faults stop
 };
 
 /// A mix of faults. At random times, one of them is chosen by weight.
@@ -73,6 +75,9 @@ struct FaultPlan {
   std::vector<std::vector<NodeId>> cores{};
   std::vector<NodeId> beside_core{};   ///< the clients; they are healed with the core
   std::vector<std::string> systems{};  ///< the names of the scenario's systems, for those of added nodes
+
+  /// Whether every fault has ended when faults stop.
+  bool heals_all() const;
 };
 
 /// One fault with the decisions of a seed.
@@ -81,6 +86,7 @@ struct Occurrence {
   Time at{};
   std::optional<Time> ends;   ///< empty: it has no end, or never ends
   std::uint32_t version = 0;  ///< as in PlannedFault
+  bool before_start = false;  ///< likewise
 };
 
 /// The expansion of a plan for one seed.
@@ -91,8 +97,8 @@ struct Expansion {
 };
 
 /// Decides everything about the faults of a run that does not depend on the run itself. Each entry of the plan has its own random
-/// stream. No fault begins at `stop` or later. All faults end at `stop` or earlier, unless there is a core. `names` are the names
-/// of the nodes.
+/// stream. No fault begins at `stop` or later. All faults end at `stop` or earlier, unless they last forever or there is a core.
+/// `names` are the names of the nodes.
 Expansion expand(const FaultPlan& plan, std::uint64_t seed, Time stop, std::span<const std::string> names);
 
 /// The family of a fault, for swarms and reports: "crash", "disk rot".

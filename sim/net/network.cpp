@@ -80,6 +80,11 @@ void Network::put_node(NodeId node, HostId host) {
   all_alike_ = plain_ = false;
 }
 
+void Network::put_into_process(NodeId node, NodeId process) {
+  while (processes_.size() <= index(node)) processes_.push_back(NodeId{static_cast<std::uint32_t>(processes_.size())});
+  processes_[index(node)] = process;
+}
+
 void Network::put_host(HostId host, Place place) {
   if (place == Place{} && index(host) >= places_.size()) return;
   if (places_.size() <= index(host)) places_.resize(index(host) + 1);
@@ -109,6 +114,8 @@ const Link& Network::link(NodeId from, NodeId to) const {
   if (all_alike_) return links_[static_cast<std::size_t>(Distance::zone)];
   if (!exceptions_.empty()) {
     if (const Link* own = exceptions_.find(index(from), index(to)); own != nullptr) return *own;
+    const Link* of_processes = processes_.empty() ? nullptr : exceptions_.find(index(process_of(from)), index(process_of(to)));
+    if (of_processes != nullptr && of_processes->loss >= Ratio::one()) return *of_processes;
     const auto like = [&](NodeId id) { return site_of(host_of(id)) == nullptr ? id : site_of(host_of(id))->like; };
     const Link* of_sites = like(from) == like(to) ? nullptr : exceptions_.find(index(like(from)), index(like(to)));
     if (of_sites != nullptr) return *of_sites;
@@ -203,6 +210,11 @@ bool Network::blocked(NodeId from, NodeId to) const {
   return now.cut || now.clog;
 }
 
+bool Network::dead(NodeId from, NodeId to) const {
+  const Trouble now = trouble(link(from, to), from, to, {});
+  return now.cut || now.clog || now.loss >= Ratio::kOne;
+}
+
 [[gnu::flatten]] Route Network::route(NodeId from, NodeId to, std::uint64_t n, Time now, MessageSize& size) {
   const Link& link = this->link(from, to);
   const Trouble trouble = this->trouble(link, from, to, now);
@@ -221,7 +233,8 @@ bool Network::blocked(NodeId from, NodeId to) const {
     }
     return arrival(link, trouble.bytes_per_second, from, to, now, delay, size);
   };
-  Route route{.arrives = arrives(kLatencyDraw, kJitterDraw)};
+  const Duration queued = trouble.bytes_per_second > 0 ? backlog(from, to, now) : Duration{};
+  Route route{.arrives = arrives(kLatencyDraw, kJitterDraw), .queued = queued};
   route.corrupt = happens(key, kCorruptDraw, trouble.corrupt);
   if (happens(key, kDuplicateDraw, trouble.duplicate)) route.again = arrives(kCopyLatencyDraw, kCopyJitterDraw);
   return route;

@@ -126,6 +126,7 @@ struct Route {
   Time arrives{};               ///< if it is delivered
   bool corrupt = false;         ///< it arrives with a flipped bit
   std::optional<Time> again{};  ///< arrival time of the duplicate, if there is one
+  Duration queued{};            ///< how long it waits for the wire, behind earlier messages
 };
 
 /// The size of a message: what it states (wire_bytes), or the length of its text. Only a link with a bandwidth asks for it, so most
@@ -188,6 +189,8 @@ class Network {
 
   /// Sets the host of a node. By default, each node has its own host with the same number.
   void put_node(NodeId node, HostId host);
+  /// A node that has joined a process has the dead links of that process.
+  void put_into_process(NodeId node, NodeId process);
   /// Sets the place of a host.
   void put_host(HostId host, Place place);
   /// The host stands at the site of another. It has that host's disturbances, and the links of its node `like`.
@@ -215,6 +218,9 @@ class Network {
   /// Whether it would be held, or lost to a partition.
   bool blocked(NodeId from, NodeId to) const;
 
+  /// Whether it would be held, or lost for certain.
+  bool dead(NodeId from, NodeId to) const;
+
   /// Whether every message arrives exactly once, unchanged, after the latency of its link. Then the caller needs only flight().
   bool plain() const { return plain_; }
   /// The latency of the n-th message of `from`, while the network is plain.
@@ -239,6 +245,7 @@ class Network {
     return Rng::derive(key_, std::uint64_t{index(from)} << 32U | index(to), n);
   }
   void see_if_plain();
+  NodeId process_of(NodeId node) const { return index(node) < processes_.size() ? processes_[index(node)] : node; }
 
   struct Wire {  // state of the link between two hosts, if it needs one
     Time last_arrival{};
@@ -280,6 +287,7 @@ class Network {
   bool has_wires_ = false;
   Ratio greatest_loss_{};
   std::vector<HostId> hosts_;               // by node; nodes beyond the end have a host with their own number
+  std::vector<NodeId> processes_;           // by node; nodes beyond the end are their own
   std::vector<Place> places_;               // by host; hosts beyond the end are in zone 0
   std::vector<std::optional<Site>> sites_;  // by host
   PairTable<Link> exceptions_;

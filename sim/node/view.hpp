@@ -1,9 +1,14 @@
 // View: read-only access to all nodes at once. Only claims and reports have it; nodes never do.
 #pragma once
 
+#include "sim/node/held_back.hpp"
 #include "sim/node/node.hpp"
 
 namespace sim {
+
+namespace check {
+class Referee;
+}
 
 /// An event and what caused it, as the simulator itself keeps them: for claims about causes that need not trust any node's word.
 struct Happening {
@@ -58,6 +63,8 @@ class View {
   virtual Time steady_clock(NodeId) const { return now(); }
   /// The way from the first node to the second.
   virtual Passage passage(NodeId, NodeId) const { return {}; }
+  /// What the network and the disks have held back between two times.
+  virtual HeldBack held_back(Time, Time) const { return {}; }
 
  protected:
   View(const View&) = default;
@@ -71,6 +78,7 @@ struct Sight {
   const Disk* disk;
   std::uint32_t incarnation;
   bool up;
+  check::Referee* referee = nullptr;  ///< of the claim about time that is asked; nullptr: its usual bounds are exact
 };
 
 }  // namespace sim

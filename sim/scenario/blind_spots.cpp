@@ -46,11 +46,45 @@ std::size_t claims_left_out(const Scenario& scenario) {
         names.push_back(scenario.claim_name(system, history.model));
     }
   }
-  std::erase_if(names, [&](const std::string& name) { return scenario.looks_at(name); });
+  std::erase_if(names,
+                [&](const std::string& name) { return scenario.looks_at(name) || std::ranges::count(scenario.skipped, name) > 0; });
   return names.size();
 }
 
+/// A link is that of two nodes. The nodes that they run inside themselves share it only if it is dead: released seeds depend on
+/// that.
+void add_links_of_inner_nodes(const Scenario& scenario, check::Caveats& caveats) {
+  for (const SystemPlan& system : scenario.systems) {
+    const auto is_own = [&](const LinkPlan& plan) {
+      const bool among =
+          std::ranges::binary_search(system.members, plan.from) && std::ranges::binary_search(system.members, plan.to);
+      return among && plan.link.loss < Ratio::one();
+    };
+    if (system.protocol->starts == nullptr || std::ranges::none_of(scenario.links, is_own)) continue;
+    for (const std::string& inner : system.protocol->starts(system.config))
+      caveats.add_assumed({.what = "the " + inner + " inside " + system.name + R"( has the standard links, not those of "links")"});
+  }
+}
+
+/// The faults that would outlast the end of all faults, even from their earliest beginning.
+void add_faults_cut_short(const Scenario& scenario, check::Caveats& caveats) {
+  if (scenario.faults_stop >= scenario.duration || !scenario.plan.cores.empty()) return;
+  const auto add = [&](const PlannedFault& planned, Time begins) {
+    if (!planned.lasts || planned.forever || planned.lasts->usual() <= scenario.faults_stop - begins) return;
+    caveats.add_not_checked(
+        {.what = "the rest of a " + family(planned.fault) + " for " + to_text(planned.lasts->usual()),
+         .why = "it ends at " + to_text(scenario.faults_stop) + R"(, when faults stop; "for": "forever" does not)"});
+  };
+  for (const PlannedFault& planned : scenario.plan.faults) add(planned, planned.at);
+  for (const PlannedFault& planned : scenario.plan.nemesis.mix) add(planned, scenario.plan.nemesis.from);
+}
+
 }  // namespace
+
+check::Caveat spared_messages() {
+  return {.what = "the messages that nodes send when they start",
+          .why = R"(a fault at 0s spares them; "at": "before-start" does not)"};
+}
 
 check::Caveats caveats_of(const Scenario& scenario) {
   check::Caveats out;
@@ -63,6 +97,9 @@ check::Caveats caveats_of(const Scenario& scenario) {
   }
   if (const std::size_t count = claims_left_out(scenario); count > 0)
     out.add_not_checked({.what = counted(count, "claim"), .why = std::string(kNotInChecks)});
+  for (const std::string& claim : scenario.skipped) out.add_not_checked({.what = claim, .why = R"(in the scenario's "skip")"});
+  add_faults_cut_short(scenario, out);
+  add_links_of_inner_nodes(scenario, out);
   add_clients_behind_proxies(scenario, out);
   // A scenario without clients has no claims about them, but it may name them.
   if (scenario.clients.empty() && scenario.asks_for("clients.progress"))
@@ -80,20 +117,20 @@ check::Caveats caveats_of(const Scenario& scenario, const Report& report) {
   for (const ClaimReport& claim : report.claims) {
     if (claim.status == ClaimStatus::undecided) out.add_not_checked({claim.name, claim.message, true});
     if (claim.status != ClaimStatus::not_judged) continue;
-    const std::string usual = violated ? "the run ended at the violation" : "the run or its quiet end was too short";
+    const std::string usual = violated ? "the run ended at the violation" : "there was nothing to judge";
     const bool asked_for = scenario.asks_for(claim.name) || (starved(scenario, report) && asks_for_progress(scenario, claim.name));
     out.add_not_checked({claim.name, claim.message.empty() ? usual : claim.message, !violated && asked_for});
   }
   if (!report.judged()) out.add_not_checked({.what = "everything", .why = "no claim was judged", .asked_for = true});
   const std::size_t faults = left_out(scenario.plan, report.seed, scenario.faults_stop, scenario.node_names).size();
+  if (report.spared) out.add_not_checked(spared_messages());
   if (faults > 0) out.add_not_checked({.what = counted(faults, "fault"), .why = "left out"});
   return out;
 }
 
-std::optional<std::string> cannot_fail(Duration bound, Duration quiet) {
-  if (bound <= quiet) return std::nullopt;
-  if (quiet <= Duration{}) return "the run has no quiet time";
-  return "its bound is " + to_text(bound) + ", the quiet time only " + to_text(quiet);
+std::optional<std::string> cannot_fail(Duration /*bound*/, Duration quiet) {
+  if (quiet > Duration{}) return std::nullopt;
+  return "the run has no quiet time";
 }
 
 std::vector<std::string> claims_that_cannot_fail(const Scenario& scenario) {
@@ -124,7 +161,7 @@ bool starved(const Scenario& scenario, const Report& report) {
       return (w.until > Duration{} ? std::min(until, Time{} + w.until) : until) - std::max(from, Time{} + w.from) >= enough;
     });
   };
-  const bool healed = scenario.plan.cores.empty();
+  const bool healed = scenario.plan.heals_all();
   return asks(Time{}, report.faults.front().at) || (healed && asks(std::max(scenario.faults_stop, report.faults.back().at), end));
 }
 

@@ -9,9 +9,10 @@
 
 namespace sim {
 
-/// Why a liveness claim with this bound cannot fail in that much quiet time. Empty: it can.
+/// Why a liveness claim cannot fail in that much quiet time. Empty: it can. Its bound does not matter, because a copy of the
+/// run goes on after the end.
 std::optional<std::string> cannot_fail(Duration bound, Duration quiet);
-/// The same for clients.progress, if the quiet time lasts from `begin` to `end`. Only the time in which clients ask counts.
+/// The same for clients.progress, if the quiet time lasts from `begin` to `end`.
 std::optional<std::string> progress_cannot_fail(const Scenario& scenario, Time begin, Time end);
 
 /// A sentence for each claim that cannot fail in any seed. Two kinds of scenario do not ask for liveness, except for the claims
@@ -20,6 +21,9 @@ std::optional<std::string> progress_cannot_fail(const Scenario& scenario, Time b
 std::vector<std::string> claims_that_cannot_fail(const Scenario& scenario);
 
 inline constexpr std::string_view kNotInChecks = R"(not in the scenario's "checks")";
+
+/// The caveat of a run with Report::spared.
+check::Caveat spared_messages();
 
 /// What holds for every run of a scenario: its remarks, and the claims that "checks" leaves out.
 check::Caveats caveats_of(const Scenario& scenario);

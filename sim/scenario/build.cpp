@@ -1,6 +1,7 @@
 // Builds a run: the world of a scenario and a seed, with its decisions.
 #include <algorithm>
 #include <cassert>
+#include <iterator>
 #include <map>
 
 #include "sim/scenario/briefing.hpp"
@@ -106,6 +107,13 @@ void put_link(const LinkPlan& plan, World& world) {
   if (from != plan.from || to != plan.to) world.network().set_link(from, to, plan.link);
 }
 
+Expansion take_before_start(Expansion& all) {
+  Expansion out;
+  std::ranges::copy_if(all.occurrences, std::back_inserter(out.occurrences), &Occurrence::before_start);
+  std::erase_if(all.occurrences, [](const Occurrence& occurrence) { return occurrence.before_start; });
+  return out;
+}
+
 }  // namespace
 
 void Run::build() {
@@ -170,13 +178,6 @@ void Run::build() {
   for (const Zone& zone : scenario.zones) zones.push_back(zone.name);
   if (!zones.empty()) world_.name_places(std::move(zones), scenario.regions);
   world_.set_images(scenario.registry);
-  world_.start(scenario.network);
-  for (const DistancePlan& plan : scenario.distances) world_.network().set_link(plan.distance, plan.link);
-  if (scenario.draws == Draws::by_time) world_.draw_by_time();
-  world_.set_checksums(scenario.checksums);
-  if (scenario.maybe_on.billionths > 0) world_.set_rarities(scenario.maybe_on, scenario.maybe_fires);
-  for (const LinkPlan& plan : scenario.links) put_link(plan, world_);
-  world_.place_added(placements_of(scenario));
 
   Expansion expansion = expand(scenario.plan, world_.seed(), scenario.faults_stop, scenario.node_names);
   planned_faults_ = expansion.occurrences.size();
@@ -186,7 +187,18 @@ void Run::build() {
     if (without[i] < expansion.occurrences.size())
       expansion.occurrences.erase(expansion.occurrences.begin() + static_cast<std::ptrdiff_t>(without[i]));
   }
-  schedule(world_, expansion, scenario.faults_stop, make_versions(scenario));
+  const std::vector<Rc<Version>> versions = make_versions(scenario);
+  // Events of one time come in the order in which they were planned.
+  schedule(world_, take_before_start(expansion), scenario.faults_stop, versions);
+  world_.start(scenario.network);
+  for (const DistancePlan& plan : scenario.distances) world_.network().set_link(plan.distance, plan.link);
+  if (scenario.draws == Draws::by_time) world_.draw_by_time();
+  world_.set_checksums(scenario.checksums);
+  if (scenario.maybe_on.billionths > 0) world_.set_rarities(scenario.maybe_on, scenario.maybe_fires);
+  for (const LinkPlan& plan : scenario.links) put_link(plan, world_);
+  world_.place_added(placements_of(scenario));
+
+  schedule(world_, expansion, scenario.faults_stop, versions);
   world_.omit(options_.decisions.omissions);
   world_.delay(options_.decisions.delays);
   quiet_from_ = scenario.faults_stop;

@@ -4,7 +4,6 @@
 #include <map>
 #include <utility>
 
-#include "sim/node/span_event.hpp"
 #include "sim/scenario/client_end.hpp"
 #include "sim/scenario/run.hpp"
 
@@ -68,17 +67,6 @@ std::uint64_t requests_in_flight(const World& world) {
   return static_cast<std::uint64_t>(std::count_if(requests.begin(), requests.end(), waits));
 }
 
-std::optional<Duration> time_to_finish(const std::vector<ClientRequest>& requests, const ClientPlan& group) {
-  const std::vector<Duration> times = success_times(requests, group);
-  if (times.empty()) return std::nullopt;
-  // Of exponential service times, 99 % are below either figure. The first is the tighter one if the times are alike. The second
-  // is if faults or queues have delayed many requests: these must not set the standard.
-  constexpr std::int64_t kTimesNinthDecile = 3;
-  constexpr std::int64_t kTimesLowerQuartile = 16;
-  const auto capped = [](Duration time) { return std::min(time, Duration::longest() / kTimesLowerQuartile); };
-  return std::min(capped(times[times.size() * 9 / 10]) * kTimesNinthDecile, capped(times[times.size() / 4]) * kTimesLowerQuartile);
-}
-
 std::optional<Duration> time_if_clients_wait(const Scenario& scenario, std::uint64_t seed, std::size_t group) {
   // A real program would run twice, with all its effects.
   if (std::any_of(scenario.systems.begin(), scenario.systems.end(), runs_real_programs)) return std::nullopt;
@@ -99,29 +87,6 @@ std::optional<Duration> time_if_clients_wait(const Scenario& scenario, std::uint
   constexpr std::size_t kEnough = 3;
   if (times.size() < kEnough || times.front() < patience) return std::nullopt;
   return times.front();
-}
-
-std::set<EventId> refusals_in(const Run& run) {
-  if (std::ranges::any_of(run.scenario().systems, runs_real_programs)) return {};
-  Scenario same = run.scenario();
-  same.swarm.operations = false;  // these choices are made
-  same.swarm.settings.clear();
-  Run again(same, run.world().seed(), {.claims = false, .history = false, .decisions = run.options().decisions});
-  std::set<EventId> out;
-  bool servers_refuse = false;  // otherwise a proxy does, which may be the very mistake
-  while (again.step()) {
-    const Step& step = again.world().last();
-    bool passes_on = false;
-    for (const SpanEvent& event : check::Told<SpanEvent>(again.world().told())) {
-      if (event.status != "limited" && event.status != "rejected") continue;
-      const bool heard = event.phase == SpanEvent::Phase::heard;
-      if (heard && same.is_client(step.node)) out.insert(step.event);
-      if (heard) passes_on = true;
-      if (!passes_on) servers_refuse = true;
-    }
-  }
-  if (!servers_refuse || again.world().trace_digest() != run.world().trace_digest()) return {};
-  return out;
 }
 
 }  // namespace sim

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "sim/check/outcome.hpp"
@@ -11,8 +10,6 @@
 #include "sim/scenario/scenario.hpp"
 
 namespace sim {
-
-class Run;
 
 struct ClientRequest {
   NodeId client{};
@@ -29,15 +26,8 @@ std::vector<ClientRequest> client_requests(const World& world);
 /// How many of them have not ended, and their clients still wait for.
 std::uint64_t requests_in_flight(const World& world);
 
-/// The time that a request of this group may take without being late, as its successes show. Empty: it had none.
-std::optional<Duration> time_to_finish(const std::vector<ClientRequest>& requests, const ClientPlan& group);
-
-/// The same for a group that never waits long enough. It repeats the seed without faults and with clients that wait, and returns
+/// For a group that never waits long enough. It repeats the seed without faults and with clients that wait, and returns
 /// the time of the fastest answer. Empty: they get none then either, or they get one within the time for which they do wait.
 std::optional<Duration> time_if_clients_wait(const Scenario& scenario, std::uint64_t seed, std::size_t group);
-
-/// The events in which a client heard that a service refuses its request on purpose, by a rate limit or a business rule. A run
-/// keeps no statuses, so this repeats it. Empty if it cannot be repeated.
-std::set<EventId> refusals_in(const Run& run);
 
 }  // namespace sim

@@ -48,10 +48,12 @@ inline constexpr std::array kScenario{
     Field{"quiet", "duration",
           "The last part of the run, which has no faults. Liveness is judged there. \"0s\": not judged. Default: \"5s\", at most "
           "half of the duration."},
-    Field{"within", "bounds",
-          "The time that liveness claims have after the end of faults, by full name. Default: what the protocol gives them."},
+    Field{
+        "within", "bounds",
+        "Exact bounds for claims about time, by full name. Default: they follow the settings, the size and the delays of the run."},
     Field{"promises", "promises", "Your own claims, by name: each is a bound on a measure, such as errors below 0.1%."},
     Field{"checks", "checks", "Full names of the claims to check, for example \"raft.election-safety\". Default: all."},
+    Field{"skip", "checks", "Full names of claims that are not checked. The report lists them. Default: none."},
     Field{"requires", "checks",
           "Full names of `sometimes` claims. A sweep fails if none of its seeds reaches one of them. Default: none."},
     Field{"explore", "config", "Bounds for `simulate explore`, by the names of its options. Other commands do not use them."},
@@ -166,7 +168,8 @@ inline constexpr std::array kFaultVerbs{
 
 /// The time of a fault in `faults`.
 inline constexpr std::array kFaultTimes{
-    Field{"at", "duration", "The fault begins at this time. With `every`: none begins before this time."},
+    Field{"at", "beginning",
+          "The fault begins at this time, or \"before-start\" of the nodes. With `every`: none begins before this time."},
     Field{"every", "duration", "The fault repeats at random times. This is the mean time between two of them."},
     Field{"until", "duration", "With `every`: no fault begins at or after this time. Default: when faults stop."},
 };
@@ -175,8 +178,9 @@ inline constexpr std::array kFaultTimes{
 inline constexpr std::array kFault{
     Field{"to", "target", "transfer: the node that is to take the role over. Default: the asked node chooses."},
     Field{"keep", "count", "retire: the system keeps at least this many members. Default: 1."},
-    Field{"for", "latency",
-          "How long the fault lasts. Default: until faults stop. upgrade: how long each node is down. Default: 1s."},
+    Field{"for", "lasting",
+          "How long the fault lasts; \"forever\": also in the quiet time. Default: until faults stop. upgrade: how long each node "
+          "is down. Default: 1s."},
     Field{"flap", "duration", "The fault is on for this time, then off for this time, and so on. Default: always on."},
     Field{"shape", "shape",
           "How several nodes are hit. together: all at once. rolling: one after the other, `step` apart. swizzle: one by one in a "

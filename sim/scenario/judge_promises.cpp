@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "sim/core/percentile.hpp"
 #include "sim/core/tree.hpp"
 
 namespace sim {
@@ -47,9 +48,7 @@ std::optional<Measured> latency_of(Requests requests, const Promise& promise) {
   }
   if (took.empty()) return std::nullopt;
   std::stable_sort(took.begin(), took.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
-  const std::uint64_t rank = (took.size() * promise.quantile.billionths + Ratio::kOne - 1) / Ratio::kOne;
-  assert(rank >= 1 && rank <= took.size());
-  const auto [time, request] = took[rank - 1];
+  const auto [time, request] = percentile(took, promise.quantile);
   if (time != never) return Measured{time, Quantity{Quantity::Unit::time, time}.text(), *request};
   const auto unanswered = std::count_if(took.begin(), took.end(), [](const auto& it) { return it.first == never; });
   return Measured{time, "unbounded (" + std::to_string(unanswered) + " of " + std::to_string(took.size()) + " got no answer)",

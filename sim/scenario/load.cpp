@@ -279,6 +279,9 @@ void read_plan(const Object& object, Scenario& scenario) {
   const Value* named = object.find("core");
   if (named != nullptr && named->text() != nullptr && core != "majority")
     object.wrong("core", "found \"" + core + R"(", expected "majority")");
+  if (core == "majority" && !scenario.plan.heals_all())
+    object.wrong("core",
+                 R"(it heals a random majority, also of the nodes that a fault "for": "forever" names. Use one of the two)");
   for (const SystemPlan& system : scenario.systems) {
     if (atlas) scenario.plan.atlas.push_back(system.members);
     if (core == "majority") scenario.plan.cores.push_back(system.members);
@@ -350,11 +353,11 @@ std::vector<std::string> read_claim_list(const Object& object, std::string_view 
   return out;
 }
 
-/// The names of the liveness claims.
+/// The names of the claims about time.
 std::vector<std::string> liveness_names(const Scenario& scenario) {
   std::set<std::string> names{"clients.progress"};
   for (const auto& [name, claim] : scenario.claims()) {
-    if (claim->kind == check::ClaimKind::eventually) names.insert(name);
+    if (claim->kind == check::ClaimKind::eventually || claim->usual) names.insert(name);
   }
   return {names.begin(), names.end()};
 }
@@ -385,6 +388,7 @@ void read_claims(const Object& object, Scenario& scenario) {
   read_bounds(object, scenario);
   scenario.checks = read_claim_list(object, "checks", "claim", known);
   scenario.required = read_claim_list(object, "requires", "`sometimes` claim", sometimes_names(scenario), &scenario);
+  scenario.skipped = read_claim_list(object, "skip", "claim", known);
   std::string expect = "no violation";
   object.read("expect", expect);
   constexpr std::string_view prefix = "violation of ";
@@ -394,6 +398,13 @@ void read_claims(const Object& object, Scenario& scenario) {
       object.wrong("expect", "unknown claim \"" + *scenario.expect + "\", " + expected_one_of(*scenario.expect, known));
   } else if (expect != "no violation") {
     object.wrong("expect", "found \"" + expect + R"(", expected "no violation" or "violation of CLAIM")");
+  }
+  for (const std::string& claim : scenario.skipped) {
+    const bool wanted =
+        std::ranges::count(scenario.checks, claim) > 0 || scenario.requires_claim(claim) || scenario.expect == claim;
+    if (wanted) object.wrong("skip", '"' + claim + R"(" is also in "checks", "requires" or "expect")");
+    if (std::ranges::count(scenario.promises, claim, &Promise::name) > 0)
+      object.wrong("skip", '"' + claim + R"(" is a promise of this scenario: take it out of "promises")");
   }
 }
 

@@ -1,21 +1,22 @@
 // clients.progress: the liveness of the whole system, proxies included, as each client sees it.
 //
-// Between two successes a client may wait in vain only for the bound. It waits in vain while it has a request open that can reach a
-// server and has had time to finish. Any other request that does not succeed is one attempt, which may just have had bad luck: it
-// counts as a share of the bound. A pause after an attempt counts for no more than that share either.
+// Between two successes a client may wait only for the bound. Any single attempt may have bad luck. So an attempt, and the pause
+// after a request without success, each count for no more than a share of the bound, however rarely the client asks.
 #include "sim/scenario/progress.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
 #include <span>
-#include <string_view>
+#include <utility>
+#include <vector>
 
 #include "sim/scenario/ailments.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/client_requests.hpp"
+#include "sim/scenario/hopeless_clients.hpp"
+#include "sim/scenario/overtime.hpp"
 #include "sim/scenario/run.hpp"
 
 namespace sim {
@@ -26,330 +27,223 @@ namespace {
 constexpr Duration kPatience = 300_ms;
 // So many attempts in a row do not all fail by chance.
 constexpr std::int64_t kAttempts = 8;
-// Of so many copies of one request, one gets through.
-constexpr std::int64_t kRepeats = 4;
-// With this mark, a server says that the scenario makes its clients ask for something that does not exist.
-constexpr std::string_view kUnservable = "request-cannot-be-served";
+// A client that has not asked for so many of its mean pauses has left.
+constexpr std::int64_t kMaxPauses = 20;
 
-/// Clients that replay ask from their first to their last arrival in that time: a recording may be silent for long.
-Duration asking(const std::vector<check::Arrival>& arrivals, Time begin, Time end) {
-  const auto before = [](const check::Arrival& arrival, Time time) { return arrival.at < time; };
-  const auto first = std::lower_bound(arrivals.begin(), arrivals.end(), begin, before);
-  const auto last = std::lower_bound(first, arrivals.end(), end, before);
-  return first == last ? Duration{} : std::prev(last)->at - first->at;
-}
-
-/// The part of that time in which clients send requests. Before they come and after they leave, they need no answers.
-Duration asking(const check::Workload& workload, Time begin, Time end) {
-  if (workload.steady()) return end - begin;
-  Duration out{};
-  begin = std::max(begin, Time{} + workload.from);
-  if (workload.until > Duration{}) end = std::min(end, Time{} + workload.until);
-  if (workload.arrivals) return asking(workload.arrivals.recording->arrivals, begin, end);
-  while (begin < end) {
-    const auto next = workload.rate.upper_bound(begin - Time{});
-    const Time stop = next == workload.rate.end() ? end : std::min(end, Time{} + next->first);
-    const bool silent = next != workload.rate.begin() && std::prev(next)->second == Ratio{};
-    if (!silent) out = out + (stop - begin);
-    begin = stop;
-  }
-  return out;
-}
-
-/// Whether the core or the atlas has left a system without a majority of voters. Both count all its members, but the last ones, as
-/// many as its setting "learners" says, do not vote.
-bool lacks_voters(const Scenario& scenario, const World& world, const SystemPlan& system) {
-  const Value* setting = system.config.find("learners");
-  const std::int64_t* learners = setting == nullptr ? nullptr : setting->integer();
-  const std::span<const NodeId> members = world.directory().members(system.name);
-  if (learners == nullptr || *learners <= 0 || members.empty()) return false;
-  const auto voters = members.first(members.size() - std::min(static_cast<std::size_t>(*learners), members.size() - 1));
-  std::set<NodeId> core;
-  std::set<NodeId> damaged;
-  for (std::uint32_t number = 0; number < world.faults(); ++number) {
-    const Fault& fault = world.fault(number);
-    const std::span<const NodeId> hit = world.fault_hit(number);
-    const bool destructive = fault.wipe || (fault.kind == FaultKind::disk && destroys(fault.effect));
-    if (fault.kind == FaultKind::core) core.insert(hit.begin(), hit.end());
-    if (destructive && !scenario.plan.atlas.empty()) damaged.insert(hit.begin(), hit.end());
-  }
-  std::vector<NodeId> healed;
-  std::ranges::copy_if(members, std::back_inserter(healed), [&](NodeId id) { return core.contains(id); });
-  const auto works = [&](NodeId id) {
-    const auto in_touch = [&](NodeId other) { return world.in_touch(id, other); };
-    return !damaged.contains(id) && (core.contains(id) || std::ranges::all_of(healed, in_touch));
-  };
-  return static_cast<std::size_t>(std::ranges::count_if(voters, works)) <= voters.size() / 2;
-}
-
-/// One client, and what the claim may expect for it.
-struct Asker {
-  const ClientPlan* group = nullptr;
-  bool retries = false;                          ///< it sends a request again so often that a lost message does not matter
-  bool patient = false;                          ///< it also waits long enough for an answer to be expected
-  bool cut_off = false;                          ///< the scenario gives it no working link to its servers
-  Time lossless_from{};                          ///< from then on, no message of a new request is lost
-  Duration needs{};                              ///< the time that a request may take without being late
-  bool awaits_work = false;                      ///< it calls a service, whose single requests may take far longer than most
-  std::vector<const ClientRequest*> requests{};  ///< those that were open in the quiet time
-};
-
-/// A time in which a client waits in vain. It is empty for a request that counts as one attempt.
+/// The time of one client, or of all together, from a request until the next success.
 struct Wait {
-  Time from{};
-  Time to{};
-};
-
-/// A client that waited for too long.
-struct Stall {
-  std::optional<NodeId> client;  // empty: all clients together
+  std::optional<NodeId> client{};  ///< empty: all clients together
   Time since{};
-  Time until{};  // when it had waited for the bound
+  Time last_asked{};  ///< when its last request ended; of an open one, now
+  Time until{};       ///< the end of what `waited` counts
+  Duration waited{};
+  std::optional<Time> bound_at{};  ///< when it had lasted for the bound
+  bool open = false;               ///< no success has ended it
+  bool first = false;              ///< no success of the quiet time came before it
 };
 
-/// Looks for the first stall in the requests of a run.
-class Askers {
+/// Finds the waits of the quiet time that matter: those that are open, and those that were longer than the bound.
+class Waits {
  public:
-  /// `last_fault`: when a fault last began or ended.
-  Askers(const Scenario& scenario, const World& world, Time quiet, std::optional<Time> last_fault)
+  Waits(const Scenario& scenario, const World& world, Time quiet, Duration bound, const std::set<NodeId>& hopeless)
       : scenario_(&scenario),
         quiet_(quiet),
         now_(world.now()),
-        within_(scenario.bound_of("clients.progress", kProgressWithin)),
-        healed_(scenario.plan.cores.empty()),
-        requests_(client_requests(world)) {
-    const bool lossy = world.network().greatest_loss() > Ratio{} || scenario.network.corrupt > Ratio{} || !healed_;
-    const Time after_faults = last_fault ? *last_fault + 1_ns : Time{};
-    for (const ClientPlan& group : scenario.clients) {
-      for (const NodeId client : group.members) {
-        Asker& asker = all_[client];
-        asker.group = &group;
-        asker.retries = group.workload.retry_after <= within_ / kAttempts;
-        asker.patient = asker.retries && group.workload.give_up_after >= kPatience;
-        asker.cut_off = is_cut_off(world, client, group);
-        asker.lossless_from = lossy ? now_ : std::min(after_faults, quiet);
-      }
+        bound_(bound),
+        exact_(scenario.stated_bound("clients.progress").has_value()) {
+    Requests together;
+    std::map<NodeId, Requests> by_client;
+    const std::vector<ClientRequest> requests = client_requests(world);
+    for (const ClientRequest& request : requests) {
+      if (request.ended < quiet || hopeless.contains(request.client)) continue;
+      together.push_back(&request);
+      by_client[request.client].push_back(&request);
     }
-    for (const ClientRequest& request : requests_) {
-      if (request.ended < quiet) continue;
-      Asker& asker = asker_of(request.client);
-      if (asker.cut_off) continue;
-      asker.requests.push_back(&request);
-      together_.push_back(&request);
+    asked_ = !together.empty();
+    add(together, std::nullopt, true);
+    // If some nodes stay broken, a half-isolated node may depose one leader after another. Then one client may wait longer. But
+    // each client must get one answer, and all clients together must get answers regularly.
+    for (const auto& [client, own] : by_client) {
+      if (is_patient(client)) add(own, client, scenario.plan.heals_all());
     }
-  }
-  Askers(const Askers&) = delete;
-  Askers& operator=(const Askers&) = delete;
-
-  /// Finds out how long requests take. Until then, each is late at once. Returns the longest such time.
-  Duration allow_time_to_finish(const World& world) {
-    Duration longest{};
-    for (std::size_t i = 0; i < scenario_->clients.size(); ++i) {
-      const ClientPlan& group = scenario_->clients[i];
-      const Duration needs = time_to_finish(requests_, group).value_or(Duration{});
-      for (const NodeId client : group.members) all_[client].needs = needs;
-      longest = std::max(longest, needs);
-      if (needs > Duration{} || !gave_up(group)) continue;
-      const Duration patience = group.workload.give_up_after;
-      Duration takes = round_trip(world, group);
-      if (takes < patience) takes = time_if_clients_wait(*scenario_, world.seed(), i).value_or(Duration{});
-      if (takes == Duration{}) continue;
-      const std::string fastest = ", and the fastest answer takes " + to_text(takes);
-      if (takes >= patience) {
-        excuse(group, "gives up after " + to_text(patience) + fastest + R"(: raise its "give_up_after")");
-      } else {
-        excuse(group, "drops an attempt after " + to_text(group.workload.retry_after) + fastest + R"(: raise its "retry_after")");
-      }
-    }
-    return longest;
-  }
-  /// A service works on a request for as long as its settings say, and refuses what they forbid. Neither is a stall. `services`
-  /// are the systems to which calls were told as spans. Returns why this may hide a stall, or "" if no client calls one.
-  std::string allow_for_services(const Run& run, const std::vector<std::string>& services) {
-    bool any = false;
-    for (auto& [client, asker] : all_) {
-      const bool has_succeeded = asker.needs > Duration{};
-      asker.awaits_work = has_succeeded && std::ranges::count(services, asker.group->workload.target) > 0;
-      any = any || asker.awaits_work;
-    }
-    if (!any) return {};
-    if (!first_stall()) return "single requests take longer than its bound of " + to_text(within_);
-    const auto failed = [](const ClientRequest* request) { return request->outcome == check::Outcome::fail; };
-    const std::set<EventId> refusals = std::ranges::any_of(together_, failed) ? refusals_in(run) : std::set<EventId>();
-    const auto refused = [&](const ClientRequest* request) {
-      return failed(request) && all_.at(request->client).awaits_work && refusals.contains(request->event);
-    };
-    std::erase_if(together_, refused);
-    for (auto& [client, asker] : all_) std::erase_if(asker.requests, refused);
-    return "rate limits or business rules refuse all requests for longer than its bound of " + to_text(within_);
-  }
-  void excuse_unservable(const World& world) {
-    for (const Mark& mark : world.marks()) {
-      if (mark.name != kUnservable) continue;
-      const std::string& system = world.directory().systems[mark.system].name;
-      for (const ClientPlan& group : scenario_->clients) {
-        if (group.workload.target == system)
-          excuse(group, "calls " + system + ", which is asked for something that does not exist");
-      }
-    }
-  }
-  void excuse_without_voters(const World& world) {
-    for (const SystemPlan& system : scenario_->systems) {
-      if (!lacks_voters(*scenario_, world, system)) continue;
-      for (const ClientPlan& group : scenario_->clients) {
-        if (group.workload.target == system.name)
-          excuse(group, "calls " + system.name + ", whose working majority has learners, and too few voters");
-      }
-    }
+    std::ranges::stable_sort(all_, {}, &Wait::since);
   }
 
-  std::optional<Stall> first_stall() const {
-    std::optional<Stall> out = stall_in(together_, std::nullopt);
-    for (const auto& [client, asker] : all_) {
-      const std::optional<Stall> own = asker.patient ? stall_in(asker.requests, client) : std::nullopt;
-      if (own && (!out || own->since < out->since)) out = own;
-    }
-    return out;
-  }
-  /// Whether a client got an answer in the quiet time, and so did every patient client that asked in it and has not left.
-  bool all_answered() const {
-    return answered(together_) && std::all_of(all_.begin(), all_.end(), [&](const auto& entry) {
-             const Asker& asker = entry.second;
-             const bool here = asker.group == nullptr || asking(asker.group->workload, now_ - 1_ns, now_) > Duration{};
-             return answered(asker.requests) || asker.requests.empty() || !asker.patient || !here;
-           });
-  }
-  /// Why a group of clients is not judged; empty: all are.
-  const std::string& excuse() const { return excuse_; }
+  /// By their beginnings.
+  const std::vector<Wait>& all() const { return all_; }
+  /// Whether any client had a request in the quiet time.
+  bool asked() const { return asked_; }
 
  private:
   using Requests = std::vector<const ClientRequest*>;
 
-  static bool answered(const Requests& requests) {
-    return std::any_of(requests.begin(), requests.end(), [](const ClientRequest* request) { return request->succeeded(); });
-  }
-  /// The nodes to which a group's requests go first.
-  static std::span<const NodeId> first_hops(const World& world, const ClientPlan& group) {
-    return world.directory().members(group.through.empty() ? group.workload.target : group.through.front());
-  }
-  /// The usual time to the nearest of them and back.
-  static Duration round_trip(const World& world, const ClientPlan& group) {
-    const Network& network = world.network();
-    const NodeId client = group.members.front();
-    std::optional<Duration> least;
-    for (const NodeId server : first_hops(world, group)) {
-      const Duration both = network.link(client, server).latency.usual() + network.link(server, client).latency.usual();
-      least = std::min(both, least.value_or(both));
+  /// nullptr for a node that makes requests without being a client of the scenario.
+  const ClientPlan* group_of(NodeId client) const {
+    for (const ClientPlan& group : scenario_->clients) {
+      if (group.members.front() <= client && client <= group.members.back()) return &group;
     }
-    return least.value_or(Duration{});
+    return nullptr;
   }
-  static bool is_cut_off(const World& world, NodeId client, const ClientPlan& group) {
-    if (world.network().greatest_loss() < Ratio::one()) return false;
-    const auto servers = first_hops(world, group);
-    const auto dead = [&](NodeId server) {
-      return std::max(world.network().link(client, server).loss, world.network().link(server, client).loss) >= Ratio::one();
-    };
-    return !servers.empty() && std::all_of(servers.begin(), servers.end(), dead);
+  static Duration attempt_of(const ClientPlan& group) {
+    return group.kind->repeats ? group.workload.retry_after : group.workload.give_up_after;
   }
-
-  /// A node that makes requests without being a client of the scenario has no settings that excuse it.
-  Asker& asker_of(NodeId client) { return all_.try_emplace(client, Asker{.retries = true, .patient = true}).first->second; }
-  bool gave_up(const ClientPlan& group) const {
-    return std::any_of(together_.begin(), together_.end(), [&](const ClientRequest* request) {
-      // A transaction that is given up before its commit has failed for certain.
-      const bool timed_out = request->ended - request->began >= group.workload.give_up_after;
-      return (timed_out || request->outcome == check::Outcome::info) && all_.at(request->client).group == &group;
-    });
+  /// Whether it repeats a request so often, and waits so long, that it must get an answer by itself.
+  bool is_patient(NodeId client) const {
+    const ClientPlan* group = group_of(client);
+    return group == nullptr || (attempt_of(*group) <= bound_ / kAttempts && group->workload.give_up_after >= kPatience);
   }
-  void excuse(const ClientPlan& group, const std::string& why) {
-    std::erase_if(together_, [&](const ClientRequest* request) { return all_.at(request->client).group == &group; });
-    for (const NodeId client : group.members) all_[client].requests.clear();
-    excuse_ = scenario_->name_of(group.members.front()) + " " + why;
+  /// How much counts of the time for which a request was open.
+  Duration counted(NodeId client, Duration open) const {
+    const Duration share = bound_ / kAttempts;
+    if (exact_ || open <= share) return open;
+    const ClientPlan* group = group_of(client);
+    if (group == nullptr || attempt_of(*group) <= share) return open;
+    const std::int64_t attempts = open.ns / attempt_of(*group).ns;
+    return share * attempts + std::min(open - attempt_of(*group) * attempts, share);
   }
 
-  /// Empty: the request is no evidence of a stall.
-  std::optional<Wait> wait_of(const ClientRequest& request) const {
-    const Asker& asker = all_.at(request.client);
-    const Time from = std::max(request.began, quiet_);
-    const bool late = request.ended - request.began > asker.needs;
-    const bool repeated = asker.group != nullptr && (request.ended - from) / kRepeats >= asker.group->workload.retry_after;
-    const bool arrives = asker.retries || repeated || request.began >= asker.lossless_from;
-    if (request.succeeded()) {
-      const Time overdue_until = request.ended - asker.needs;
-      return arrives && overdue_until > from ? std::optional(Wait{.from = from, .to = overdue_until}) : std::nullopt;
-    }
-    if (!late && !request.outcome) return std::nullopt;
-    return Wait{.from = from, .to = late && arrives ? request.ended : from};
-  }
-
-  /// Whether a service may just have had long work with it.
-  bool may_be_work(const ClientRequest& request) const {
-    const Asker& asker = all_.at(request.client);
-    return asker.awaits_work && request.began >= asker.lossless_from && (request.succeeded() || !request.outcome);
-  }
-
-  /// The first stall of one client, or of all together.
-  std::optional<Stall> stall_in(const Requests& requests, std::optional<NodeId> client) const {
+  void add(const Requests& requests, std::optional<NodeId> client, bool after_successes) {
     std::vector<Time> successes;
     for (const ClientRequest* request : requests) {
       if (request->succeeded()) successes.push_back(request->ended);
     }
     std::sort(successes.begin(), successes.end());
-    // If some nodes stay broken, a half-isolated node may depose one leader after another. Then one client may wait longer. But
-    // each client must get one answer, and all clients together must get answers regularly.
-    const std::size_t judged = client && !healed_ ? 1 : successes.size() + 1;
+    const std::size_t judged = after_successes ? successes.size() + 1 : 1;
     auto next = requests.begin();
-    std::vector<Wait> waits;
     for (std::size_t i = 0; i < judged; ++i) {
-      const bool last = i == successes.size();
-      const Time end = last ? now_ : successes[i];
-      waits.clear();
-      const auto after = std::find_if(next, requests.end(), [&](const ClientRequest* request) { return request->began >= end; });
-      const auto is_long_work = [&](const ClientRequest* request) { return may_be_work(*request) && wait_of(*request); };
-      const bool by_chance = std::count_if(next, after, is_long_work) < kAttempts;
-      for (; next != after; ++next) {
-        if (by_chance && may_be_work(**next)) continue;
-        if (const auto wait = wait_of(**next)) waits.push_back({.from = wait->from, .to = std::min(wait->to, end)});
-      }
-      const std::optional<Time> until = bound_reached(waits, last);
-      if (until && asked_for(client, waits.front().from, end) >= within_)
-        return Stall{.client = client, .since = waits.front().from, .until = *until};
+      const bool open = i == successes.size();
+      const Time end = open ? now_ : successes[i];
+      const auto begins_later = [&](const ClientRequest* request) { return !open && request->began >= end; };
+      const auto after = std::find_if(next, requests.end(), begins_later);
+      if (next == after) continue;
+      Wait wait = sum_of({next, after}, end, open);
+      wait.client = client;
+      wait.first = i == 0;
+      if (wait.open || wait.bound_at) all_.push_back(wait);
+      next = after;
     }
-    return std::nullopt;
   }
 
-  /// When these waits add up to the bound. The pause after the last one counts only if no success ends it.
-  std::optional<Time> bound_reached(const std::vector<Wait>& waits, bool without_end) const {
-    Duration left = within_;
-    Time counted{};  // the time up to here is in the sum
-    for (std::size_t i = 0; i < waits.size(); ++i) {
-      const Time pause_ends = i + 1 < waits.size() ? waits[i + 1].from : without_end ? now_ : waits[i].to;
-      const Time to = std::max(counted, waits[i].to);
-      const Time from = std::max(counted, waits[i].from);
-      counted = std::clamp(pause_ends, to, to + within_ / kAttempts);
-      if (counted - from >= left) return from + left;
-      left = left - (counted - from);
+  /// The pause after the last request counts only if no success ends it.
+  Wait sum_of(std::span<const ClientRequest* const> requests, Time end, bool open) const {
+    Wait out{.since = std::max(requests.front()->began, quiet_), .open = open};
+    for (std::size_t i = 0; i < requests.size(); ++i) {
+      const Time from = std::max({out.until, requests[i]->began, quiet_});
+      const Time to = std::max(from, std::min(requests[i]->ended, end));
+      const Time pause_ends = i + 1 < requests.size() ? requests[i + 1]->began : open ? now_ : to;
+      out.last_asked = std::max(out.last_asked, requests[i]->ended);
+      out.until = std::clamp(pause_ends, to, to + bound_ / kAttempts);
+      const Duration more = counted(requests[i]->client, to - from) + (out.until - to);
+      if (!out.bound_at && out.waited + more >= bound_) out.bound_at = out.until - (out.waited + more - bound_);
+      out.waited = out.waited + more;
     }
-    return std::nullopt;
-  }
-
-  /// The part of that time in which the scenario lets the client send requests; or the most of any client.
-  Duration asked_for(std::optional<NodeId> client, Time begin, Time end) const {
-    if (client && all_.at(*client).group != nullptr) return asking(all_.at(*client).group->workload, begin, end);
-    Duration longest{};
-    for (const ClientPlan& group : scenario_->clients) longest = std::max(longest, asking(group.workload, begin, end));
-    return longest;
+    return out;
   }
 
   const Scenario* scenario_;
   Time quiet_;
   Time now_;
-  Duration within_;
-  bool healed_;  // all nodes are healed, not only a core
-  std::vector<ClientRequest> requests_;
-  std::map<NodeId, Asker> all_;
-  Requests together_;  // those of all askers
-  std::string excuse_;
+  Duration bound_;
+  bool exact_;  // the scenario states the bound
+  bool asked_ = false;
+  std::vector<Wait> all_;
+};
+
+/// Judges the waits of a finished run. Those that it leaves open go on in a copy of it.
+class ProgressJudge {
+ public:
+  ProgressJudge(const Scenario& scenario, const World& world, Time quiet)
+      : scenario_(scenario),
+        world_(world),
+        quiet_(quiet),
+        usual_(scenario.usual_progress()),
+        deadline_(scenario, scenario.stated_bound(out_.name)),
+        bound_(deadline_.bound(usual_)) {}
+
+  ClaimReport report() && {
+    Waits waits = waits_in(world_);
+    if (std::ranges::any_of(waits.all(), [&](const Wait& wait) { return wait.bound_at || is_undecided(wait); })) {
+      hopeless_ = hopeless_clients(scenario_, world_, quiet_);
+      waits = waits_in(world_);
+    }
+    std::optional<Overtime> copy;
+    const auto seen = [&]() -> const World& { return copy ? copy->world() : world_; };
+    while (true) {
+      for (const Wait& wait : waits.all()) {
+        if (timing_of(wait, seen()) == Timing::missed) return violated_by(wait, seen());
+      }
+      if (std::ranges::none_of(waits.all(), [&](const Wait& wait) { return goes_on(wait, seen()); })) break;
+      if (!copy) copy.emplace(world_);
+      const Time limit = seen().now() + std::max({bound_ / kAttempts, (seen().now() - world_.now()) / 2, 1_ms});
+      while (copy->step(limit)) {
+      }
+      if (copy->spent()) return with(ClaimStatus::undecided, copy->spent_text());
+      waits = waits_in(seen());
+    }
+    return without_violation(waits, seen());
+  }
+
+ private:
+  Waits waits_in(const World& world) const { return {scenario_, world, quiet_, bound_, hopeless_.clients}; }
+
+  /// Waits that begin in the copy are no part of the run.
+  Timing timing_of(const Wait& wait, const World& world) const {
+    if (wait.since > world_.now() || !wait.bound_at) return Timing::in_time;
+    const Duration usual = *wait.bound_at > world_.now() ? usual_ * kAfterTheEnd : usual_;
+    return std::max(Timing::late, deadline_.judge(world, wait.until, wait.waited, usual));
+  }
+  /// Most clients have a request open at the end. That is no reason for doubt.
+  bool is_undecided(const Wait& wait) const {
+    return wait.open && wait.since <= world_.now() && (wait.first || wait.until - wait.since >= bound_ / 4);
+  }
+  bool goes_on(const Wait& wait, const World& world) const {
+    Duration pause{};
+    for (const ClientPlan& group : scenario_.clients) pause = std::max({pause, group.workload.think, group.workload.interval});
+    const Duration silent = world.now() - wait.last_asked;
+    return is_undecided(wait) && (silent <= bound_ || silent / kMaxPauses <= pause);
+  }
+
+  ClaimReport with(ClaimStatus status, std::string message) {
+    out_.status = status;
+    out_.message = std::move(message);
+    return out_;
+  }
+
+  ClaimReport violated_by(const Wait& wait, const World& seen) {
+    out_.at = std::min(*wait.bound_at, world_.now());
+    const CowLog<Observation>& told = world_.observations();
+    for (std::uint64_t i = told.first(); i <= told.last() && told.at(i).at <= out_.at; ++i) out_.event = told.at(i).event;
+    if (wait.client) out_.node = scenario_.name_of(*wait.client);
+    const bool in_copy = seen.now() > world_.now();
+    const std::string copy = "; the run ended at " + to_text(world_.now()) + ", and a copy of it went on without further faults";
+    return with(ClaimStatus::violated, "quiet time began at " + to_text(quiet_) + ", but no request of " +
+                                           (wait.client ? out_.node : "any client") + " succeeded from " + to_text(wait.since) +
+                                           " to " + to_text(in_copy ? wait.until : *wait.bound_at) + (in_copy ? copy : "") + "; " +
+                                           ailments_text(world_, scenario_));
+  }
+
+  ClaimReport without_violation(const Waits& waits, const World& seen) {
+    if (!hopeless_.why.empty()) return with(ClaimStatus::not_judged, hopeless_.why);
+    if (!waits.asked()) return with(ClaimStatus::not_judged, "no client asks in the quiet time");
+    for (const Wait& wait : waits.all()) {
+      if (is_undecided(wait) && (wait.bound_at || !wait.client))
+        return with(ClaimStatus::not_judged, "clients have stopped asking before a success");
+      if (timing_of(wait, seen) == Timing::late)
+        deadline_.note(seen, {.waited = wait.waited, .usual = usual_, .until = wait.until});
+    }
+    if (!deadline_.longest()) return with(ClaimStatus::holds, "");
+    out_.took = deadline_.longest()->waited;
+    return with(ClaimStatus::holds, deadline_.slow_text());
+  }
+
+  const Scenario& scenario_;
+  const World& world_;
+  Time quiet_;
+  ClaimReport out_{"clients.progress", "eventually", ClaimStatus::not_judged, {}, {}, {}, {}};
+  Duration usual_;
+  Deadline deadline_;
+  Duration bound_;
+  HopelessClients hopeless_;
 };
 
 /// The system of proxies between a group of clients and its servers. Empty: there is none.
@@ -383,48 +277,19 @@ void add_clients_behind_proxies(const Scenario& scenario, check::Caveats& caveat
 }
 
 std::optional<std::string> progress_cannot_fail(const Scenario& scenario, Time begin, Time end) {
-  const Duration bound = scenario.bound_of("clients.progress", kProgressWithin);
-  if (auto why = cannot_fail(bound, end - begin)) return why;
-  Duration longest{};
-  for (const ClientPlan& group : scenario.clients) longest = std::max(longest, asking(group.workload, begin, end));
-  if (longest >= bound) return std::nullopt;
-  return "its bound is " + to_text(bound) + ", and clients ask for only " + to_text(longest) + " of the quiet time";
+  if (auto why = cannot_fail(scenario.usual_progress(), end - begin)) return why;
+  const auto stays = [&](const ClientPlan& group) {
+    return group.workload.until == Duration{} || Time{} + group.workload.until > begin;
+  };
+  if (std::ranges::any_of(scenario.clients, stays)) return std::nullopt;
+  return "no client asks in the quiet time";
 }
 
 ClaimReport Run::progress() const {
-  ClaimReport out{"clients.progress", "eventually", ClaimStatus::not_judged, {}, {}, {}, {}};
-  if (auto why = progress_cannot_fail(*scenario_, quiet_from_, world_.now())) {
-    out.message = *std::move(why);
-    return out;
-  }
-  const std::optional<Time> last_fault = faults_.empty() ? std::nullopt : std::optional(faults_.back().at);
-  Askers askers(*scenario_, world_, quiet_from_, last_fault);
-  std::optional<Stall> stall = askers.first_stall();
-  if (!stall) {
-    if (askers.all_answered()) out.status = ClaimStatus::holds;
-    return out;
-  }
-  // Most runs have no stall even if requests are allowed no time, and need not pay for finding out how much they need.
-  askers.excuse_unservable(world_);
-  askers.excuse_without_voters(world_);
-  const Duration needs = askers.allow_time_to_finish(world_);
-  const std::string of_services = askers.first_stall() ? askers.allow_for_services(*this, requests_.callees()) : "";
-  stall = askers.first_stall();
-  if (!stall) {
-    const Duration bound = scenario_->bound_of("clients.progress", kProgressWithin);
-    out.message = of_services.empty() ? askers.excuse() : of_services;
-    if (out.message.empty())
-      out.message = "its bound is " + to_text(bound) + ", and a request may take " + to_text(needs) + " without any stall";
-    return out;
-  }
-  out.status = ClaimStatus::violated;
-  out.at = stall->until;
-  const CowLog<Observation>& seen = world_.observations();
-  for (std::uint64_t i = seen.first(); i <= seen.last() && seen.at(i).at <= out.at; ++i) out.event = seen.at(i).event;
-  if (stall->client) out.node = scenario_->name_of(*stall->client);
-  out.message = "quiet time began at " + to_text(quiet_from_) + ", but no request of " + (stall->client ? out.node : "any client") +
-                " succeeded from " + to_text(stall->since) + " to " + to_text(out.at) + "; " + ailments_text(world_, *scenario_);
-  return out;
+  if (auto why = cannot_fail(kProgressWithin, world_.now() - quiet_from_))
+    return {"clients.progress", "eventually", ClaimStatus::not_judged, *std::move(why), {}, {}, {}};
+  if (!over_) return {"clients.progress", "eventually", ClaimStatus::not_judged, {}, {}, {}, {}};
+  return ProgressJudge(*scenario_, world_, quiet_from_).report();
 }
 
 }  // namespace sim

@@ -134,11 +134,18 @@ void read_choice(const Value& value, const std::string& path, const Scenario& sc
   }
 }
 
+bool says(const Object& object, std::string_view key, std::string_view word) {
+  const Value* value = object.find(key);
+  return value != nullptr && value->text() != nullptr && *value->text() == word;
+}
+
 void read_times(const Object& object, const Scenario& scenario, PlannedFault& planned) {
   Duration at{};
-  object.read("at", at);
+  planned.before_start = says(object, "at", "before-start");
+  if (!planned.before_start) object.read("at", at);
   object.read("every", planned.every);
   planned.at = Time{} + at;
+  if (planned.before_start && object.find("every") != nullptr) object.wrong("at", R"(a fault with "every" comes at random times)");
   if (object.lacks("at") && object.lacks("every")) {
     object.errors().push_back({object.path(), R"(expected "at" (a time) or "every" (a mean distance))"});
   }
@@ -378,7 +385,11 @@ bool read_body(const Object& object, Scenario& scenario, PlannedFault& planned) 
     read_version(object, scenario, planned);
     planned.lasts = Latency::fixed(1_s);
   }
-  if (object.find("for") != nullptr) {
+  if (says(object, "for", "forever")) {
+    planned.forever = true;
+    planned.lasts.reset();
+    if (planned.flap > Duration{}) object.wrong("for", R"(a fault with "flap" ends when faults stop)");
+  } else if (object.find("for") != nullptr) {
     planned.lasts = Latency{};
     object.read("for", *planned.lasts);
   }

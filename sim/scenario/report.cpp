@@ -3,6 +3,7 @@
 #include <map>
 
 #include "sim/consistency/question.hpp"
+#include "sim/core/percentile.hpp"
 #include "sim/engine/added.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/client_end.hpp"
@@ -29,13 +30,6 @@ void add_faults_without_target(const World& world, check::Caveats& caveats) {
     }
   }
 }
-
-struct Latencies {
-  std::vector<Duration> sorted;
-  Duration quantile(std::uint64_t percent) const {
-    return sorted.empty() ? Duration{} : sorted[std::min<std::uint64_t>(sorted.size() - 1, sorted.size() * percent / 100)];
-  }
-};
 
 Value input_of(const check::Invoked& invoked) {
   switch (invoked.function) {
@@ -122,6 +116,11 @@ const ClaimReport* Report::violation() const {
     if (claim.status == ClaimStatus::violated) return &claim;
   }
   return nullptr;
+}
+
+const ClaimReport* Report::slowest() const {
+  const auto slowest = std::ranges::max_element(claims, {}, &ClaimReport::took);
+  return slowest == claims.end() || slowest->took == Duration{} ? nullptr : &*slowest;
 }
 
 bool Report::judged() const {
@@ -298,7 +297,8 @@ void Run::report_marks(std::vector<ClaimReport>& claims) const {
 void Run::merge_groups(std::vector<ClaimReport>& claims) const {
   const auto weight = [](ClaimStatus status) {
     switch (status) {
-      case ClaimStatus::violated: return 3;
+      case ClaimStatus::violated: return 4;
+      case ClaimStatus::undecided: return 3;
       case ClaimStatus::reached: return 2;
       case ClaimStatus::holds: return 1;
       default: return 0;
@@ -310,7 +310,8 @@ void Run::merge_groups(std::vector<ClaimReport>& claims) const {
     const auto [at, fresh] = places.emplace(claim.name, merged.size());
     if (fresh) {
       merged.push_back(std::move(claim));
-    } else if (weight(claim.status) > weight(merged[at->second].status)) {
+    } else if (std::pair(weight(claim.status), claim.took) >
+               std::pair(weight(merged[at->second].status), merged[at->second].took)) {
       merged[at->second] = std::move(claim);
     }
   }
@@ -352,16 +353,11 @@ Report Run::report() const {
 Report Run::make_report() const {
   Report out;
   out.seed = world_.seed();
-  for (const Watched& watched : watched_) {
-    ClaimReport& claim = out.claims.emplace_back(watched.report);
-    if (watched.kind != check::ClaimKind::eventually || claim.status == ClaimStatus::violated) continue;
-    if (auto why = cannot_fail(watched.within, world_.now() - judged_from(watched)))
-      claim = {claim.name, claim.kind, ClaimStatus::not_judged, violated_ ? "" : *std::move(why), {}, {}, {}};
-  }
+  for (const Watched& watched : watched_) out.claims.push_back(report_of(watched));
   report_marks(out.claims);
   if (protocols_.size() > scenario_->systems.size() + 1) merge_groups(out.claims);
 
-  Latencies latencies;
+  std::vector<Duration> latencies;
   std::map<std::uint64_t, Time> begun;
   out.clients.over_time.resize(ClientReport::kParts);
   const auto part_of = [length = world_.now().ns](Time at) {
@@ -379,16 +375,18 @@ Report Run::make_report() const {
     } else if (end->outcome == check::Outcome::ok) {
       ++out.clients.ok;
       ++out.clients.over_time[part_of(o.at)];
-      latencies.sorted.push_back(o.at - begun[end->process]);
+      latencies.push_back(o.at - begun[end->process]);
     } else {
       out.clients.failed += end->outcome == check::Outcome::fail ? 1 : 0;
     }
   }
   out.clients.unknown = out.clients.invoked - out.clients.ok - out.clients.failed;
-  std::sort(latencies.sorted.begin(), latencies.sorted.end());
-  out.clients.p50 = latencies.quantile(50);
-  out.clients.p99 = latencies.quantile(99);
-  out.clients.max = latencies.sorted.empty() ? Duration{} : latencies.sorted.back();
+  if (!latencies.empty()) {
+    std::sort(latencies.begin(), latencies.end());
+    out.clients.p50 = percentile(latencies, Ratio::percent(50));
+    out.clients.p99 = percentile(latencies, Ratio::percent(99));
+    out.clients.max = latencies.back();
+  }
   const std::int64_t microseconds = std::max<std::int64_t>(1, world_.now().ns / 1000);
   out.clients.per_second = out.clients.ok * 1'000'000 / static_cast<std::uint64_t>(microseconds);
 
@@ -405,6 +403,8 @@ Report Run::make_report() const {
     for (ClaimReport& promise : promises()) out.claims.push_back(std::move(promise));
   }
   out.counters = world_.counters();
+  out.spared = spared_;
+  out.in_flight = world_.in_flight().size();
   out.choices = choices_;
   for (const Rarities::Site& site : world_.rarities()) {
     out.choices.push_back(

@@ -1,12 +1,7 @@
 #include "sim/scenario/run.hpp"
 
 #include <algorithm>
-#include <optional>
-#include <string_view>
 #include <utility>
-
-#include "sim/check/no_evidence.hpp"
-#include "sim/scenario/ailments.hpp"
 
 namespace sim {
 
@@ -17,29 +12,16 @@ bool is_promised(const Scenario& scenario, const std::string& measure) {
                      [&](const Promise& it) { return std::find(it.parts.begin(), it.parts.end(), measure) != it.parts.end(); });
 }
 
-/// The first place of this name as a word of its own, or npos: "db-1" is not in "db-10".
-std::size_t place_of_name(std::string_view text, std::string_view name) {
-  const auto ends_word = [&](std::size_t at) {
-    return at >= text.size() || std::string_view(" ,;:.'\"()[]").find(text[at]) != std::string_view::npos;
-  };
-  std::size_t at = text.find(name);
-  while (at != std::string_view::npos && !((at == 0 || ends_word(at - 1)) && ends_word(at + name.size())))
-    at = text.find(name, at + 1);
-  return at;
-}
-
-/// Liveness fails when time is up, at whichever node has the next event. The violation is at the first member that its sentence
-/// names.
-NodeId node_to_blame(const World& world, std::span<const NodeId> members, std::string_view sentence, NodeId of_event) {
-  NodeId out = of_event;
-  std::size_t first = std::string_view::npos;
-  for (const NodeId id : members) {
-    const std::size_t at = place_of_name(sentence, world.directory().node_names[index(id)]);
-    if (at >= first) continue;
-    first = at;
-    out = id;
-  }
-  return out;
+/// Whether a fault that begins now would have hit one of the messages that are already on their way.
+bool has_spared_messages(const World& world, const Step& step) {
+  const auto number = static_cast<std::uint32_t>(step.fault);
+  const bool of_links = hits_links(world.fault(number).kind);
+  const std::span<const NodeId> hit = world.fault_hit(number);
+  return std::ranges::any_of(world.in_flight(), [&](const auto& message) {
+    const auto [from, to] = message;
+    if (of_links) return world.network().disturbed(from, to);
+    return std::ranges::count(hit, from) > 0 && (!world.up(from) || world.paused(from));
+  });
 }
 
 }  // namespace
@@ -49,8 +31,10 @@ Run::Watched::Watched(std::uint32_t g, const check::ClaimInfo& i, std::string fu
       group(g),
       kind(i.kind),
       sees(claim && claim->sees()),
+      timed(i.kind == check::ClaimKind::eventually || i.usual),
       info(&i),
-      within(scenario.bound_of(full_name, i.within)) {
+      within(scenario.bound_of(full_name, i.within)),
+      deadline(scenario, i.usual ? scenario.stated_bound(full_name) : within, i.usual_nodes) {
   report.name = std::move(full_name);
   report.kind = enum_name(i.kind);
   report.status = i.kind == check::ClaimKind::always      ? ClaimStatus::holds
@@ -189,6 +173,7 @@ void Run::see_role(NodeId node) {
 void Run::note_fault(const Step& step) {
   std::string text = fault_text(world_, step);
   if (!text.empty()) faults_.push_back({world_.now(), std::move(text)});
+  if (world_.now() == Time{} && !step.fault_ends) spared_ = spared_ || has_spared_messages(world_, step);
 }
 
 [[gnu::flatten]] void Run::check_claims(const Step& step) {
@@ -213,7 +198,8 @@ void Run::check_claims(Asked& asked, const Step& step, const Sight& changed) {
   const auto ask = [&](std::size_t n) __attribute__((always_inline)) {
     Watched& watched = all[numbers[n]];
     asking_ = watched.report.name.c_str();
-    if (watched.kind == check::ClaimKind::eventually) {
+    if (watched.timed) {
+      if (watched.kind == check::ClaimKind::always) return check_timely(watched, step, changed);
       if (watched.sees) watched.claim->see(world_, groups[watched.group].members, changed);
       if (quiet_now && world_.now() >= watched.next_look) check_eventual(watched, step);
     } else if (!watched.reached) {
@@ -257,52 +243,6 @@ void Run::check_claims(Asked& asked, const Step& step, const Sight& changed) {
   asked.attention.drop(n);
 }
 
-// From the time when faults stop until the end, the claim must not be false for longer than its bound. While it is false, it is
-// checked after every event, so that no short success is missed. While it is true, it is checked only sometimes.
-[[gnu::noinline]] void Run::check_eventual(Watched& watched, const Step& step) {
-  constexpr std::int64_t looks = 4;  // number of checks in each bound
-  if (!quiet() || quiet_from_ >= scenario_->duration || world_.now() < watched.next_look) return;
-  const Duration within = watched.within;
-  const check::Violation found = watched.claim->check(world_, members_of(watched), world_.sight(step.node));
-  if (const auto why = check::why_no_evidence(found)) {
-    watched.report.status = ClaimStatus::not_judged;
-    watched.report.message = *why;
-    return;
-  }
-  if (!found) {
-    if (watched.report.status != ClaimStatus::holds) reach(watched, step, ClaimStatus::holds);
-    watched.report.message.clear();
-    watched.false_since.reset();
-    watched.next_look = world_.now() + within / looks;
-    return;
-  }
-  const bool before = !watched.report.node.empty();  // it has been true
-  // Evidence that comes after the first bound says nothing about that bound.
-  const bool late_evidence = !watched.report.message.empty() && world_.now() > judged_from(watched) + within;
-  if (!watched.false_since) watched.false_since = before || late_evidence ? world_.now() : quiet_from_;
-  watched.false_since = std::max(*watched.false_since, judged_from(watched));  // an intervention may have delayed the quiet time
-  const Time due = *watched.false_since + within;
-  if (world_.now() < due || (world_.now() == due && !over_)) {
-    if (!watched.report.message.empty()) watched.report.message = "the run ended within its bound, while " + *found;
-    return;
-  }
-  const std::string it = found->empty() ? '"' + watched.info->doc + '"' : "it";
-  std::string message;
-  if (before) {
-    message = it + " was true at " + to_text(watched.report.at) + ", but since " + to_text(*watched.false_since) +
-              " it has been false for more than " + to_text(within) + (found->empty() ? "" : ": " + *found);
-  } else if (*watched.false_since > judged_from(watched)) {
-    message = "since " + to_text(*watched.false_since) + " it has been false for more than " + to_text(within) + ": " + *found;
-  } else {
-    const Time rounded{judged_from(watched).ns / 1'000'000 * 1'000'000};  // a shrunk run may have quite odd times
-    message = (watched.born > quiet_from_ ? "the group began at " : "quiet time began at ") + to_text(rounded) + ", but " +
-              to_text(within) + " later " + (found->empty() ? "this is still not true: " + it : *found);
-  }
-  Step blamed = step;
-  blamed.node = node_to_blame(world_, members_of(watched), *found, step.node);
-  violate(watched, blamed, message + "; " + ailments_text(world_, *scenario_));
-}
-
 void Run::reach(Watched& watched, const Step& step, ClaimStatus status) {
   watched.report.status = status;
   watched.report.at = world_.now();
@@ -320,32 +260,6 @@ void Run::violate(Watched& watched, const Step& step, const std::string& message
       watched.report.message.append("; ").append(name).append(" runs ").append(world_.version(id));
   }
   violated_ = true;
-}
-
-// A group that began during the run is over if no process takes part in it any more.
-bool Run::ended(const Watched& watched) const {
-  const std::span<const NodeId> members = members_of(watched);
-  if (watched.group < scenario_->systems.size()) return members.empty();
-  return std::none_of(members.begin(), members.end(), [&](NodeId id) { return world_.up(id); });
-}
-
-// If a system has no more events, no event can reveal that the claim is too late.
-void Run::close_eventual(Time last_event) {
-  for (Watched& watched : watched_) {
-    if (watched.info->kind != check::ClaimKind::eventually || quiet_from_ >= scenario_->duration) continue;
-    if (ended(watched)) continue;
-    const bool lacked_evidence = watched.report.status == ClaimStatus::not_judged && !watched.report.message.empty();
-    if (!lacked_evidence) {
-      if (!watched.false_since)
-        watched.false_since = watched.report.status == ClaimStatus::holds ? last_event : judged_from(watched);
-      if (world_.now() < *watched.false_since + watched.within) continue;
-    }
-    const NodeId first = members_of(watched).front();
-    watched.next_look = {};
-    asking_ = watched.report.name.c_str();
-    check_eventual(watched, {EventKind::timer, world_.last().event, first, first, 0, false});
-    asking_ = nullptr;
-  }
 }
 
 }  // namespace sim

@@ -12,14 +12,18 @@
 #include "sim/check/caveats.hpp"
 #include "sim/consistency/question.hpp"
 #include "sim/engine/world.hpp"
+#include "sim/scenario/deadline.hpp"
 #include "sim/scenario/decisions.hpp"
 #include "sim/scenario/requests.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace sim {
 
-/// clients.progress: after faults stop, each client that sends requests must get answers, with no longer gap than this, until the
-/// end. A scenario can set another bound.
+class ClaimInOvertime;
+struct Recovery;
+
+/// The usual bound of clients.progress: after faults stop, each client that sends requests must get answers, with no longer gap
+/// than this.
 inline constexpr Duration kProgressWithin = 5_s;
 
 /// The state of a claim.
@@ -28,8 +32,8 @@ enum class ClaimStatus : std::uint8_t {
   violated,
   reached,      ///< sometimes
   not_reached,  ///< sometimes: not in this run; a sweep asks for at least one run
-  not_judged,   ///< eventually: no quiet time, or too little; history: no operation succeeded; or the run ended early
-  undecided,    ///< history: the checker ran out of its budget
+  not_judged,   ///< eventually: no quiet time, or no evidence; history: no operation succeeded; or the run ended early
+  undecided,    ///< a checker, or the copy of the run that judges a claim about time, ran out of its budget
 };
 SIM_DESCRIBE_ENUM(ClaimStatus, holds, violated, reached, not_reached, not_judged, undecided)
 
@@ -38,10 +42,11 @@ struct ClaimReport {
   std::string name;  ///< full name: "raft.election-safety"
   std::string kind;  ///< always, sometimes, eventually, history or promise
   ClaimStatus status{};
-  std::string message;  ///< violated or undecided: one sentence with the values
+  std::string message;  ///< violated, undecided or slow: one sentence with the values
   Time at{};            ///< when it was violated or reached
   EventId event{};
   std::string node;  ///< the node where it happened; empty if it is not a single one
+  Duration took{};   ///< of a claim that holds, but was slow: its longest wait. Otherwise 0
 };
 
 /// The clients' figures. They count completed operations, unless a comment says otherwise.
@@ -85,7 +90,11 @@ struct Report {
   Duration virtual_time{};
   check::Caveats caveats{};
   Unpromised unpromised{};
+  bool spared = false;          ///< a fault at time 0 has not hit messages that nodes sent when they started
+  std::uint64_t in_flight = 0;  ///< messages that had not arrived when the run ended
 
+  /// The slow claim that took longest, or nullptr.
+  const ClaimReport* slowest() const;
   /// The first violated claim, or nullptr.
   const ClaimReport* violation() const;
   /// Whether the run judged any claim: one held, was violated or reached, or was undecided.
@@ -172,6 +181,7 @@ class Run {
     ~Cloned() = default;
     explicit operator bool() const { return held_ != nullptr; }
     T* operator->() const { return held_.get(); }
+    T& operator*() const { return *held_; }
 
    private:
     std::unique_ptr<T> held_;
@@ -182,14 +192,18 @@ class Run {
     std::uint32_t group;            // the group that the claim belongs to
     check::ClaimKind kind;
     bool sees;             // see() needs every event, although the claim is judged later
+    bool timed;            // it is about time
     bool reached = false;  // it need not be checked again
     const check::ClaimInfo* info;
     ClaimReport report{};
     // For an eventual claim: the time since which it has been false without a break, and the time of its next check.
     std::optional<Time> false_since{};
     Time next_look{};
-    Time born{};  // when the group began
-    Duration within;
+    Time born{};                                                               // when the group began
+    enum class Answer : std::uint8_t { none, yes, no, no_evidence } answer{};  // its last one
+    Duration within;                                                           // the stated bound, or else the usual one
+    Deadline deadline;
+    std::string gave_up{};  // why it is undecided
     Watched(std::uint32_t g, const check::ClaimInfo& i, std::string full_name, const Scenario& scenario);
   };
 
@@ -211,11 +225,9 @@ class Run {
   struct Asked;
   void check_claims(Asked& asked, const Step& step, const Sight& changed);
   void decide(Asked& asked, std::size_t n, const Step& step, const check::Violation& found);
-  void check_eventual(Watched& watched, const Step& step);
   void reach(Watched& watched, const Step& step, ClaimStatus status);
   void violate(Watched& watched, const Step& step, const std::string& message);
   void note_fault(const Step& step);
-  void close_eventual(Time last_event);
   void report_marks(std::vector<ClaimReport>& claims) const;
   void merge_groups(std::vector<ClaimReport>& claims) const;
   ClaimReport progress() const;
@@ -233,9 +245,21 @@ class Run {
   bool quiet() const { return world_.now() >= quiet_from_; }
   /// The time from which an eventual claim has its bound. A group may begin in the quiet time.
   Time judged_from(const Watched& watched) const { return std::max(quiet_from_, watched.born); }
-  bool ended(const Watched& watched) const;
   void intervene();
   void see_role(NodeId node);
+
+  // liveness.cpp: claims about time.
+  enum class Clients : std::uint8_t { go_on, stop };
+  void check_timely(Watched& watched, const Step& step, Sight changed);
+  void check_eventual(Watched& watched, const Step& step);
+  void close_eventual(Time last_event);
+  void decide_in_overtime(Watched& watched, const Step& step, Clients clients);
+  ClaimInOvertime overtime_of(const Watched& watched) const;
+  static void heed(Watched& watched, const ClaimInOvertime& copy, const Recovery& recovery);
+  std::string overdue_text(const Watched& watched, const std::string& found) const;
+  void violate_eventual(Watched& watched, Step step, const std::string& found, const std::string& message);
+  bool ended(const Watched& watched) const;
+  ClaimReport report_of(const Watched& watched) const;
 
   const Scenario* scenario_;
   std::shared_ptr<const Scenario> instance_;  // the scenario with this seed's choices, if they change it
@@ -266,6 +290,7 @@ class Run {
   std::vector<Playing> playing_;  // by node: the role and epoch that were last reported to the sink
   const Supervisor* supervisor_ = nullptr;
   const char* asking_ = nullptr;
+  bool spared_ = false;  // see Report::spared
   bool violated_ = false;
   bool over_ = false;
 };

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sim/scenario/run.hpp"
+
 namespace sim {
 
 Scenario::Scenario() = default;
@@ -61,6 +63,7 @@ bool names_claim(const Scenario& scenario, const std::string& claim) {
 }  // namespace
 
 bool Scenario::looks_at(const std::string& claim) const {
+  if (std::ranges::count(skipped, claim) > 0) return false;
   return checks.empty() || requires_claim(claim) || names_claim(*this, claim);
 }
 
@@ -69,11 +72,18 @@ bool Scenario::asks_for(const std::string& claim) const {
 }
 
 Duration Scenario::bound_of(const std::string& claim, Duration usual) const {
+  return stated_bound(claim).value_or(claim == "clients.progress" ? usual_progress() : usual);
+}
+
+std::optional<Duration> Scenario::stated_bound(const std::string& claim) const {
   const auto found = within.find(claim);
-  if (found != within.end()) return found->second;
-  // Real programs take seconds to start, and TCP backs off.
+  return found == within.end() ? std::nullopt : std::optional(found->second);
+}
+
+// Real programs take seconds to start, and TCP backs off.
+Duration Scenario::usual_progress() const {
   const bool real = std::ranges::any_of(systems, [](const SystemPlan& system) { return system.protocol->opaque; });
-  return real && claim == "clients.progress" ? 20_s : usual;
+  return real ? 20_s : kProgressWithin;
 }
 
 std::string Scenario::claim_name(const SystemPlan& system, std::string_view claim) const {

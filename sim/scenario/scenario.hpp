@@ -140,6 +140,7 @@ struct Scenario {
   std::optional<std::string> expect;       ///< the full name of the claim that is expected to be violated
   Value source;                            ///< the document itself, for bundles
   const Registry* registry = nullptr;
+  std::vector<std::string> skipped;  ///< full names of claims that are not checked
 
   /// Gives the next id to a node of that name, and adds it to `members`. False: the name is in use.
   bool add_node(std::string fresh_name, std::vector<NodeId>& members);
@@ -160,12 +161,17 @@ struct Scenario {
   std::optional<Place> find_place(std::string_view wanted) const;
   /// Whether a sweep must reach the claim with that full name.
   bool requires_claim(const std::string& claim) const;
-  /// Whether a run checks the claim with that full name: `checks` contains it or is empty, or the claim is required.
+  /// Whether a run checks the claim with that full name: `checks` contains it or is empty, or the claim is required; and `skip`
+  /// does not name it.
   bool looks_at(const std::string& claim) const;
   /// Whether the scenario names that claim itself. A run that cannot judge such a claim is undecided.
   bool asks_for(const std::string& claim) const;
   /// The time that the liveness claim with that full name has after the end of faults. `usual`: its own bound.
   Duration bound_of(const std::string& claim, Duration usual) const;
+  /// The exact bound that `within` gives to that claim.
+  std::optional<Duration> stated_bound(const std::string& claim) const;
+  /// The usual bound of clients.progress.
+  Duration usual_progress() const;
   /// Whether the history claim applies here. A claim for one workload needs clients of the system with that workload.
   bool has_clients_for(const SystemPlan& system, const check::HistoryInfo& history) const;
 };

@@ -54,6 +54,8 @@ Value type_of(std::string_view type) {
   if (type == "format") return Map{{"const", format::kNumber}};
   if (type == "heal") return Map{{"const", "all"}};
   if (type == "core") return Map{{"const", "majority"}};
+  if (type == "beginning") return Map{{"oneOf", List{ref("duration"), Map{{"const", "before-start"}}}}};
+  if (type == "lasting") return Map{{"oneOf", List{ref("latency"), Map{{"const", "forever"}}}}};
   if (type == "shape") return Map{{"enum", names_of<Shape>()}};
   if (type == "effect") return Map{{"enum", names_of<DiskEffect>()}};
   if (type == "config") return Map{{"type", "object"}};

@@ -29,8 +29,8 @@ bool is_a_claim(const Mark& mark, const std::vector<ClaimName>& claims) {
 Value count(std::uint64_t n) { return Value(static_cast<std::int64_t>(n)); }
 
 /// In plain data, these letters follow the digits of the statuses.
-constexpr std::array<std::pair<char, bool Outcome::*>, 3> kFlags{
-    {{'u', &Outcome::unhandled}, {'s', &Outcome::starved}, {'l', &Outcome::left_out}}};
+constexpr std::array<std::pair<char, bool Outcome::*>, 4> kFlags{
+    {{'u', &Outcome::unhandled}, {'s', &Outcome::starved}, {'l', &Outcome::left_out}, {'p', &Outcome::spared}}};
 
 }  // namespace
 
@@ -57,7 +57,12 @@ Outcome outcome_of(const Run& run, const std::vector<ClaimName>& claims) {
               .unhandled = report.counters.unhandled > 0,
               .starved = starved(scenario, report),
               .left_out = !left_out(scenario.plan, report.seed, scenario.faults_stop, scenario.node_names).empty(),
-              .unpromised = report.unpromised};
+              .unpromised = report.unpromised,
+              .spared = report.spared};
+  if (const ClaimReport* slowest = report.slowest(); slowest != nullptr) {
+    out.slow = slowest->name;
+    out.took = slowest->took;
+  }
   if (const ClaimReport* violation = report.violation(); violation != nullptr) {
     out.claim = violation->name;
     out.message = violation->message;
@@ -82,6 +87,7 @@ Value to_value(const Outcome& outcome) {
   const auto& [requests, attempts] = outcome.unpromised;
   if (outcome.unpromised != Unpromised{})
     out.emplace_back(Value::List{count(requests.ended), count(requests.failed), count(attempts.ended), count(attempts.failed)});
+  if (!outcome.slow.empty()) out.emplace_back(Value::Map{{"slow", Value(outcome.slow)}, {"took", Value(outcome.took.ns)}});
   return Value(std::move(out));
 }
 
@@ -89,12 +95,18 @@ Result<Outcome> outcome_from(const Value& value) {
   const Error none{"", "this is no outcome: " + value.to_json().substr(0, 80)};
   const Value::List* list = value.list();
   if (list == nullptr) return none;
-  const bool has_requests = list->size() == 7 || list->size() == 10;
-  const std::size_t size = list->size() - (has_requests ? 1 : 0);
-  if (size != 6 && size != 9) return none;
   Outcome out;
+  std::size_t size = list->size();
+  if (size > 0 && list->back().map() != nullptr) {
+    out.slow = tree::text(list->back(), "slow");
+    out.took = {tree::integer(list->back(), "took")};
+    --size;
+  }
+  const bool has_requests = size == 7 || size == 10;
+  if (has_requests) --size;
+  if (size != 6 && size != 9) return none;
   if (has_requests) {
-    const auto number = [&](const char* at) { return static_cast<std::uint64_t>(tree::integer(list->back(), at)); };
+    const auto number = [&](const char* at) { return static_cast<std::uint64_t>(tree::integer((*list)[size], at)); };
     out.unpromised = {.requests = {number("0"), number("1")}, .attempts = {number("2"), number("3")}};
   }
   std::array<std::int64_t, 4> numbers{};

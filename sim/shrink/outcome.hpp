@@ -27,6 +27,9 @@ struct Outcome {
   bool starved = false;               ///< see sim::starved()
   bool left_out = false;              ///< a fault of the scenario was left out
   Unpromised unpromised{};
+  bool spared = false;  ///< see Report::spared
+  std::string slow{};   ///< full name of the slow claim that took longest; empty: none
+  Duration took{};      ///< by that claim
 
   bool violated() const { return !claim.empty(); }
   /// Whether there is no violation, but a checker's budget ran out or no claim was judged.

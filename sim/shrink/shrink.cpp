@@ -140,7 +140,9 @@ bool fails_for_good(const ShrinkCase& it, const WantedClaim& claim, std::uint64_
   const Duration bound = time_to_come_true(it.scenario, claim);
   if (!claim.of_liveness() || bound >= claim.bound) return true;
   Scenario patient = it.scenario;
-  patient.within[claim.name] = claim.bound;
+  patient.within.erase(claim.name);
+  // A usual bound follows the settings, which shrinking may have made slower.
+  if (time_to_come_true(patient, claim) != claim.bound) patient.within[claim.name] = claim.bound;
   patient.duration = patient.duration + (claim.bound - bound);
   Run run(patient, it.seed, {.claims = true, .history = false, .decisions = it.decisions, .only = claim.name});
   run.finish();

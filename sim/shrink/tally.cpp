@@ -40,6 +40,9 @@ void Tally::add(Outcome outcome) {
   note(outcome.unhandled, unhandled_);
   note(outcome.starved, starved_);
   note(outcome.left_out, left_out_);
+  note(outcome.spared, spared_);
+  note(!outcome.slow.empty(), slow_.count);
+  if (outcome.took > slow_.took) slow_ = {.count = slow_.count, .claim = outcome.slow, .took = outcome.took, .seed = outcome.seed};
   unpromised_.add(outcome.unpromised);
   if (outcome.undecided()) {
     ++undecided_;

@@ -35,6 +35,14 @@ struct SeedCount {
   std::uint64_t first = 0;  ///< the lowest of them
 };
 
+/// The seeds in which a claim was slow, and the longest time that one took.
+struct SlowSeeds {
+  SeedCount count{};
+  std::string claim{};
+  Duration took{};
+  std::uint64_t seed = 0;
+};
+
 /// Seeds that violate one claim with the same cause.
 struct Group {
   std::string claim;
@@ -79,6 +87,8 @@ class Tally {
   SeedCount unhandled() const { return unhandled_; }
   SeedCount starved() const { return starved_; }
   SeedCount left_out() const { return left_out_; }
+  SeedCount spared() const { return spared_; }
+  const SlowSeeds& slow() const { return slow_; }
   const Unpromised& unpromised() const { return unpromised_; }
   /// By name.
   std::vector<MarkTally> marks() const;
@@ -90,7 +100,7 @@ class Tally {
   const std::vector<std::uint64_t>& undecided_seeds() const { return undecided_list_; }  ///< only the first ones
   /// Full names of the `sometimes` claims that no seed reached.
   std::vector<std::string> not_reached() const;
-  /// Full names of the other claims that no seed could judge (its quiet time was too short).
+  /// Full names of the other claims that no seed could judge.
   std::vector<std::string> not_judged() const;
 
  private:
@@ -105,6 +115,8 @@ class Tally {
   SeedCount unhandled_;
   SeedCount starved_;
   SeedCount left_out_;
+  SeedCount spared_;
+  SlowSeeds slow_;
   Unpromised unpromised_;
   Digest digest_;
   std::vector<ClaimTally> claims_;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "sim/core/percentile.hpp"
+
 namespace sim::spans {
 
 void Summary::add(const Trace& trace) {
@@ -40,8 +42,8 @@ std::vector<ServiceRow> Summary::rows(const Names& names) {
     row.name = names[name];
     std::sort(service.took.begin(), service.took.end());
     if (service.took.empty()) continue;
-    row.p50 = service.took[service.took.size() / 2];
-    row.p99 = service.took[service.took.size() * 99 / 100];
+    row.p50 = percentile(service.took, Ratio::percent(50));
+    row.p99 = percentile(service.took, Ratio::percent(99));
   }
   return out;
 }

@@ -44,7 +44,7 @@ after 0 0
 says out 'seeds 9223372036854775508..9223372036854775807'
 
 # A seed that cannot judge the claim shows nothing.
-echo '{"name": "short", "systems": [{"protocol": "raft", "nodes": 3}], "duration": "100ms"}' >short.json
+echo '{"name": "short", "systems": [{"protocol": "raft", "nodes": 3}], "duration": "100ms", "quiet": "0s"}' >short.json
 sed 's/"claim":"flaky.good"/"claim":"raft.leader-exists"/' bugs/flaky.good-1.json >election.json
 exits 3 "$SIMULATE" sweep short.json --after election.json
 says out 'verdict undecided.* excluded no failure rate: no seed has judged the claim'

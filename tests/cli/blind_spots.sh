@@ -52,19 +52,20 @@ says 'left out: kill, because this seed draws no time.*left out: the nemesis, be
 exits 0 sweep "$wipe" --set "$only" --seeds 1..12
 says 'not checked.* some faults: left out in 7 seeds, first 1'
 
-# A claim holds only if the quiet time is at least its bound.
-calm 0 run --set quiet=5s --json
-says '"raft.leader-exists","kind":"eventually","status":"holds".*"clients.progress","kind":"eventually","status":"holds"'
-says '"warnings":\[\]'
-calm 0 run --set quiet=4999ms --json
-for claim in raft.leader-exists clients.progress; do
-  says "\"$claim\",\"kind\":\"eventually\",\"status\":\"not-judged\",\"message\":\"its bound is 5s, the quiet time only 4.999s\""
+# Only a run without a quiet time leaves liveness open.
+for quiet in 5s 100ms; do
+  calm 0 run --set quiet=$quiet --json
+  says '"raft.leader-exists","kind":"eventually","status":"holds".*"clients.progress","kind":"eventually","status":"holds"'
+  says '"warnings":\[\]'
 done
-calm 0 run --set clients.0.until=7s
-says 'not checked.* clients.progress: its bound is 5s, and clients ask for only 2s'
-calm 3 run --set quiet=4s --set 'checks=["raft.leader-exists"]'
-calm 0 run --set quiet=4s --set 'checks=["raft.leader-exists"]' --set 'within={"raft.leader-exists": "4s"}'
-calm 0 sweep --set quiet=4s --seeds 1..3
+calm 0 run --set quiet=0s --json
+for claim in raft.leader-exists clients.progress; do
+  says "\"$claim\",\"kind\":\"eventually\",\"status\":\"not-judged\",\"message\":\"the run has no quiet time\""
+done
+calm 0 run --set clients.0.until=4s
+says 'not checked.* clients.progress: no client asks in the quiet time'
+calm 3 run --set quiet=0s --set 'checks=["raft.leader-exists"]'
+calm 0 sweep --set quiet=0s --seeds 1..3
 says 'not checked.* raft.leader-exists, clients.progress: not judged in 3 seeds'
 # The first leader comes after 150 to 300 ms, so only some of these runs have a history.
 calm 0 sweep --set duration=230ms --seeds 1..20 --verbose
@@ -73,9 +74,9 @@ says 'not judged raft.linearizable-kv history: in [0-9]* seeds*, holds in [0-9]'
 calm 0 run --set 'within={"paxos.leader-exists": "1s"}'
 calm 2 run --set 'within={"paxos.leader-exits": "1s"}'
 
-sed 's/"duration": "10s"/"duration": "10s", "quiet": "4s"/' "$wipe" >"$scratch/short.json"
+sed 's/"duration": "10s"/"duration": "10s", "quiet": "0s", "checks": ["raft.leader-exists", "clients.progress"]/' "$wipe" >"$scratch/short.json"
 exits 0 validate "$scratch/short.json"
-says 'warning: raft.leader-exists cannot fail: its bound is 5s, the quiet time only 4s.*warning: clients.progress cannot fail'
+says 'warning: raft.leader-exists cannot fail: the run has no quiet time.*warning: clients.progress cannot fail'
 exits 0 validate scenarios/*/*.json
 # The seeds of three released mutants depend on clients that give up early, and `validate` says so.
 grep -v '^scenarios/mutants/service-.*keeps the default "retry_after"' "$scratch/out" | grep warning && fail "a stock scenario has a warning"
@@ -94,7 +95,7 @@ lacks 'no operation of any client succeeded'
 
 # Messages stay unhandled: the clients' requests go to servers of another protocol.
 cat >"$scratch/deaf.json" <<'END'
-{"name": "deaf", "duration": "2s", "clients": [{"think": "50ms"}],
+{"name": "deaf", "duration": "2s", "quiet": "0s", "clients": [{"think": "50ms"}],
  "systems": [{"name": "front", "protocol": "service", "nodes": 1, "config": {"calls": "store"}},
              {"name": "store", "protocol": "raft", "nodes": 3}]}
 END

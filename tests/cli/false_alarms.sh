@@ -88,7 +88,7 @@ cat >learner.json <<'END'
  "duration": "24s", "quiet": "20s"}
 END
 violates raft.leader-exists learner.json --set systems.0.config.election_timeout_min=1min \
-  --set systems.0.config.election_timeout_max=2min --set 'checks=["raft.leader-exists"]'
+  --set systems.0.config.election_timeout_max=2min --set 'checks=["raft.leader-exists"]' --set 'within={"raft.leader-exists": "5s"}'
 violates clients.progress learner.json --set systems.0.mutant=noop-missing --set 'checks=["clients.progress"]' --set clients.0.think=3s
 
 # ---- Election timeouts without chance. The claims are right that nobody leads, but that is no bug of the protocol.

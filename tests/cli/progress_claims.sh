@@ -94,7 +94,7 @@ cat >slow.json <<'END'
  "systems": [{"name": "fn", "protocol": "serverless", "nodes": 3, "config": {"duration": "10s", "timeout": "30s"}}],
  "clients": [{"count": 3, "retry_after": "60s", "give_up_after": "60s"}], "duration": "120s"}
 END
-not_judged "a request may take" slow.json
+holds 1..3 slow.json
 cat >web.json <<'END'
 {"name": "web",
  "systems": [{"protocol": "service", "nodes": 1, "config": {"workers": 100, "service_time": "3s", "service_distribution": "fixed"}}],

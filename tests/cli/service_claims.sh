@@ -60,11 +60,11 @@ healthy "$@" --set systems.1.nodes=2 \
 
 # ---- Progress: long work and refusals are no stall. A service that hangs or fails is one.
 set -- few-requests.json --set quiet=50s --set 'checks=["clients.progress", "service.jobs-bounded"]' --set $web.service_time=10ms
-reports 3 'claim("progress").message | contains("single requests")' "$@" --set $web.slow_share=2% --set $web.slow_time=8s \
+reports 0 'claim("progress").status == "holds"' "$@" --set $web.slow_share=2% --set $web.slow_time=8s \
   --set clients.0.interval=0s --set clients.0.think=100ms
 reports 1 '.violation == "clients.progress"' "$@" --set $web.brownout_at=20s --set $web.brownout_for=1h --set $web.brownout_factor=100000 \
   --set clients.0.interval=200ms
-reports 3 'claim("progress").message | contains("rate limits")' "$@" --set $web.limiter=fixed-window --set $web.limit_per=30s \
+reports 0 'claim("progress").message | contains("limit_per is 30s")' "$@" --set $web.limiter=fixed-window --set $web.limit_per=30s \
   --set clients.0.interval=100ms
 reports 1 '.violation == "clients.progress"' "$@" --set 'faults=[{"at": "5s", "upgrade": "n1", "config": {"failures": "100%"}}]' \
   --set clients.0.interval=100ms

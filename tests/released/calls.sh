@@ -71,6 +71,8 @@ while read -r name code call; do
   case $1:$name in bf226ca6:replay-*) continue ;; esac
   lost=$(members "stored/json/$name.json" | grep -v -E '\.(state|disk|what|timers\[\]\.[a-z]*)[.[]|^\.not_checked\.raft\.(steady|knows)-leader ' |
     grep -v '\.cure\.changes\[\]\.value[. ]' | LC_ALL=C comm -23 - now)
+  # The releases left the liveness of this run unjudged, and said why.
+  [ "$name" != run-manifests-in-scenario ] || lost=$(echo "$lost" | sed -E '/^\.not_checked\.(kubernetes|machines-.)\.|^\.claims\[\]\.message /d')
   [ -z "$lost" ] || fail "simulate $call has lost: $lost"
 done <calls
 

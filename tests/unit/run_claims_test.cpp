@@ -218,9 +218,10 @@ TEST_CASE("without a quiet end liveness is not judged", "[run]") {
   CHECK(r.report.verdict() == "ok");
 }
 
-TEST_CASE("a quiet end that is shorter than the claim's time judges nothing against it", "[run]") {
+TEST_CASE("a quiet end that is shorter than the claim's time does not hide a system that is stuck", "[run]") {
   const Ran r = ran({kStuck, kCrash, "quiet=1s"});
-  CHECK(claim(r.report, "toy.all-ticking").status == ClaimStatus::not_judged);
+  CHECK(claim(r.report, "toy.all-ticking").status == ClaimStatus::violated);
+  CHECK(r.report.virtual_time == 20_s);
 }
 
 TEST_CASE("the history of a store that reads stale values is judged invalid", "[run]") {

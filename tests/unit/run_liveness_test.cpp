@@ -39,8 +39,18 @@ TEST_CASE("what came true after faults had stopped and is false again for too lo
 TEST_CASE("what is false again for a shorter time than its bound holds", "[run]") {
   CHECK(stands(kTicking, {"systems.0.mutant=naps"}).status == ClaimStatus::holds);
   CHECK(stands(kTicking, {}).status == ClaimStatus::holds);
-  // Too late to be judged: it is false from 20 s on, and the run ends at 21 s.
-  CHECK(stands(kTicking, {"systems.0.mutant=tires", "duration=21s", "quiet=6s"}).status == ClaimStatus::holds);
+}
+
+TEST_CASE("a copy after the end of a run judges as a longer run does", "[run]") {
+  for (const std::string mutant : {"systems.0.mutant=tires", "systems.0.mutant=naps"}) {
+    for (const std::string bound : {"300ms", "2s", "6s"}) {
+      // They stop ticking at 20 s.
+      const std::string within = R"(within={"toy.all-ticking": ")" + bound + "\"}";
+      const ClaimReport cut = stands(kTicking, {mutant, within, "duration=20500ms", "quiet=5500ms"});
+      INFO(mutant << " " << bound << ": " << cut.message);
+      CHECK(cut.status == stands(kTicking, {mutant, within}).status);
+    }
+  }
 }
 
 TEST_CASE("a system that falls silent for good is found out when the run ends", "[run]") {

@@ -85,7 +85,7 @@ TEST_CASE("a client that has left, or is silent, is owed no progress", "[scenari
   CHECK(progress({deaf}) == ClaimStatus::violated);
   CHECK(progress({deaf, "clients.0.until=16s"}) == ClaimStatus::not_judged);
   CHECK(progress({deaf, "clients.0.until=10s"}) == ClaimStatus::not_judged);
-  CHECK(progress({deaf, "clients.0.from=16s"}) == ClaimStatus::not_judged);
+  CHECK(progress({deaf, "clients.0.from=16s"}) == ClaimStatus::violated);  // after the end of the run
   CHECK(progress({deaf, R"(clients.0.rate={"16s": 0})"}) == ClaimStatus::not_judged);
   // The client that stays gets answers, so it does not matter that the other never did.
   CHECK(progress({"systems.0.mutant=deaf-to-one", R"(clients=[{"think":"10ms"},{"think":"10ms","until":"16s"}])"}) ==

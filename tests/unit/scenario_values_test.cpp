@@ -79,7 +79,7 @@ TEST_CASE("a scenario can give a liveness claim another bound", "[scenario]") {
   CHECK((usual >= 7_s && usual < 7200_ms));
   const Duration sooner = ends(R"({"toy.all-ticking":"500ms"})");
   CHECK((sooner >= 5500_ms && sooner < 5700_ms));
-  CHECK(ends(R"({"toy.all-ticking":"6s"})") == Duration{});  // longer than the quiet time: it is not judged
+  CHECK(ends(R"({"toy.all-ticking":"6s"})") == 10_s);  // longer than the quiet time: a copy decides, at the end
   CHECK(scenario({R"(within={"clients.progress":"1s"})"}).bound_of("clients.progress", 5_s) == 1_s);
 }
 

@@ -32,8 +32,10 @@ std::string claims_of(const check::SystemInfo& system, std::string_view wanted, 
   std::string out;
   for (const check::ClaimInfo& claim : system.claims) {
     if (class_of(claim) != wanted) continue;
-    const std::string note =
-        enum_name(claim.kind) + (claim.kind == check::ClaimKind::eventually ? ", within " + to_text(claim.within) : "");
+    std::string note = enum_name(claim.kind);
+    if (claim.kind == check::ClaimKind::eventually)
+      note += (claim.usual ? ", usually within " : ", within ") + to_text(claim.within);
+    if (claim.kind == check::ClaimKind::always && claim.usual) note += ", in time";
     out += entry(system.name + "." + claim.name, note, claim.doc);
   }
   return out.empty() && (wanted != "promise" || system.histories.empty()) ? "" : fmt::format("\n{}\n{}", title, out);

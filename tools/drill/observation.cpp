@@ -17,14 +17,14 @@ Error in_trial(const std::string& variant, const Error& error) {
 
 Value claims_value(const std::vector<ClaimReport>& claims) {
   Value::List out;
-  for (const auto& [name, kind, status, message, at, event, node] : claims) {
-    out.emplace_back(Value::Map{{"name", name},
-                                {"kind", kind},
-                                {"status", static_cast<std::int64_t>(status)},
-                                {"message", message},
-                                {"at", at.ns},
-                                {"event", static_cast<std::int64_t>(event)},
-                                {"node", node}});
+  for (const ClaimReport& claim : claims) {
+    out.emplace_back(Value::Map{{"name", claim.name},
+                                {"kind", claim.kind},
+                                {"status", static_cast<std::int64_t>(claim.status)},
+                                {"message", claim.message},
+                                {"at", claim.at.ns},
+                                {"event", static_cast<std::int64_t>(claim.event)},
+                                {"node", claim.node}});
   }
   return out;
 }

@@ -69,7 +69,7 @@ std::string tallied_text(const explore::ClaimTally& tally, std::uint64_t seeds, 
   if (const std::uint64_t n = in(ClaimStatus::undecided); n > 0) return line(yellow("undecided  "), ": " + plural(n, "seed"));
   const std::uint64_t not_judged = in(ClaimStatus::not_judged);
   if (not_judged == seeds)
-    return line(yellow("NOT JUDGED "), tally.claim.kind == "eventually" ? ": too little quiet time" : ": no seed");
+    return line(yellow("NOT JUDGED "), tally.claim.kind == "eventually" ? ": nothing to judge" : ": no seed");
   if (not_judged > 0)
     return line(yellow("not judged "), ": in " + plural(not_judged, "seed") + ", holds in " + grouped(seeds - not_judged));
   return line(green("holds      "), "");
@@ -113,7 +113,7 @@ std::string claims_summary(const Scenario& scenario, const explore::Tally& tally
 std::string group_text(const explore::Group& group, const std::string& bundle, const Decisive& decisive) {
   const explore::Outcome& best = group.cheapest;
   std::string out = fmt::format("  {}  {}, first {}\n", bold(group.claim), plural(group.seeds, "seed"), group.first);
-  out += "           " + wrapped(group.cause, 80, 11, 11) + "\n";
+  out += "           " + wrapped(best.message, 80, 11, 11) + "\n";
   out += fmt::format("           cheapest: seed {}, {}{}\n", best.seed, plural(best.events, "event"),
                      bundle.empty() ? "" : ", kept in");
   if (!bundle.empty()) out += "           " + bundle + "\n";
@@ -149,7 +149,7 @@ check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& t
   check::Caveats out;
   for (const explore::ClaimTally& it : tally.claims()) {
     if (const std::uint64_t n = it.in(ClaimStatus::undecided); n > 0)
-      out.add_not_checked({it.claim.name, "the checker gave up in " + plural(n, "seed"), true});
+      out.add_not_checked({it.claim.name, "undecided in " + plural(n, "seed"), true});
     // A seed that ends at a violation leaves the other claims open.
     const std::uint64_t unjudged = it.in(ClaimStatus::not_judged);
     if (unjudged <= tally.failed() || it.claim.kind == "sometimes") continue;
@@ -169,6 +169,7 @@ check::Caveats sweep_caveats(const SweepReport& report) {
                          .why = fmt::format("left out in {}, first {}; the report of its run says why",
                                             plural(left_out.seeds, "seed"), left_out.first)});
   }
+  if (tally.spared().seeds > 0) out.add_not_checked(spared_messages());
   if (report.swept.ended != Ended::all_run && tally.failed() == 0) {
     // A time limit asks for as many seeds as fit.
     const bool wanted = report.swept.ended == Ended::interrupted || tally.seeds() == 0;
@@ -193,10 +194,14 @@ struct SweepWarning {
 };
 std::vector<SweepWarning> warnings_in(const explore::Tally& tally) {
   std::vector<SweepWarning> out{{"unhandled", "messages were unhandled", tally.unhandled()},
-                                {"no-success", "no operation of any client succeeded", tally.starved()}};
+                                {"no-success", "no operation of any client succeeded", tally.starved()},
+                                {"slow", "slow", tally.slow().count}};
   std::erase_if(out, [](const SweepWarning& warning) { return warning.count.seeds == 0; });
   for (SweepWarning& warning : out)
     warning.sentence += fmt::format(" in {}, first {}", plural(warning.count.seeds, "seed"), warning.count.first);
+  if (const explore::SlowSeeds& slow = tally.slow(); slow.count.seeds > 0)
+    out.back().sentence =
+        fmt::format("slow in {}: {} took {} in seed {}", plural(slow.count.seeds, "seed"), slow.claim, brief(slow.took), slow.seed);
   return out;
 }
 

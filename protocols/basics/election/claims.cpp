@@ -167,7 +167,10 @@ Violation LeaderExists::operator()(const Cluster& cluster, sim::NodeId) {
 
 void LeaderStays::see(const Cluster& cluster, sim::NodeId changed) {
   for ([[maybe_unused]] const Won& won : cluster.told<Won>()) {
-    if (cluster.in_touch(changed, changed)) last_ = {changed, cluster.now()};
+    // A message that took longer than `delay` is a reason for an election.
+    const Config& config = cluster.node(changed).config;
+    const bool needed = cluster.held_back(config.heartbeat_interval + config.answer_time() * 2).longest > config.delay;
+    if (!needed && cluster.in_touch(changed, changed)) last_ = {changed, cluster.now()};
   }
 }
 

@@ -39,7 +39,7 @@ void add_claims(Spec<Node>& s) {
   s.always("found-in-time", "token ring: if one token is lost, it is replaced within n + 1 hops of the other token", FoundInTime{});
   s.always("token-moves-on", "token ring: a process that does not want to enter passes the token on", token_moves_on);
   s.always("lost-is-lost", "token ring: a token is replaced only if it is lost", LostIsLost{});
-  s.eventually("everybody-enters", "every process that waits enters in the end", EverybodyEnters{}, 5_s);
+  s.eventually("everybody-enters", "every process that waits enters in the end", EverybodyEnters{}, sim::check::usually(5_s));
 
   s.sometimes("same-time", "two processes request at the same logical time, and their ids decide");
   s.sometimes("permission-reused", "Carvalho-Roucairol: a process need not ask some others, because it still has their permission");

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/check/no_evidence.hpp"
+
 namespace protocols::crdt {
 
 Violation StrongConvergence::operator()(const Cluster& cluster, sim::NodeId changed) {
@@ -66,12 +68,17 @@ Violation UniqueIds::operator()(const Cluster& cluster, sim::NodeId changed) {
 }
 
 Violation ReplicasAgree::operator()(const Cluster& cluster, sim::NodeId /*changed*/) {
-  if (!begun_) {
-    begun_ = true;
+  bool& has_target = cluster.at_rest() ? has_last_edits_ : begun_;
+  if (!has_target) {
+    has_target = true;
     // If a replica is down, it is unknown which of its edits its disk has.
     for (const sim::NodeId id : cluster.members()) {
       if (cluster.up(id)) target_.join(cluster.node(id).known);
     }
+  }
+  if (cluster.at_rest() && target_.counts.empty()) {
+    has_target = false;
+    return sim::check::no_evidence("nobody has made an edit");
   }
   for (const sim::NodeId id : cluster.members()) {
     if (cluster.up(id) && !target_.within(cluster.node(id).known)) return cluster.name(id) + " lacks edits that others know";

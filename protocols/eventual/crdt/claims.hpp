@@ -105,6 +105,7 @@ class ReplicasAgree {
 
  private:
   bool begun_ = false;
+  bool has_last_edits_ = false;  // the target has those until the end of the run
   VersionVector target_;
 };
 

@@ -78,10 +78,10 @@ void add_claims(TypeSpec& s, const Model& model = {}) {
   s.sometimes("state-transferred", "op, delta: a replica gets the whole state, because nobody has the old single edits any more");
   s.sometimes("reborn", "a replica that lost its disk returns with a new id", Reborn{});
   s.sometimes("own-edits-lost", "a replica hears of own edits that it does not know, and takes a new id");
-  s.eventually("replicas-agree", "all replicas know every edit that any replica knew when the faults stopped", ReplicasAgree{},
-               5_s);
+  s.converges("replicas-agree", "all replicas get every edit that any of them knew when the faults stopped, or the run ended",
+              ReplicasAgree{}, sim::check::usually(5_s));
   s.eventually("forgotten", "op, delta: edits that all replicas have are not kept as single edits any more", EveryoneForgets{},
-               15_s);
+               sim::check::usually(15_s));
 }
 
 /// The text, or its beginning if it is long.

@@ -54,10 +54,31 @@ Violation ReplicasAgree::lacks(const Cluster& cluster, const Open& open) {
   }
   if (!has || !lacks || !cluster.in_touch(*has, *lacks)) return {};
   return cluster.name(*lacks) + " lacks " + shown(*open.row) + " of " + key_text(open.key) + ", which " + cluster.name(*has) +
-         " has had for more than a second";
+         (cluster.at_rest() ? " has" : " has had for more than a second");
+}
+
+// The key that lacked at the last look comes first, because most events change nothing about it.
+Violation ReplicasAgree::lacks_any(const Cluster& cluster) {
+  const auto lacks_of = [&](std::uint32_t key) -> Violation {
+    for (const sim::NodeId id : replicas_of(cluster, key)) {
+      const SharedRow* row = cluster.up(id) ? row_of(cluster, id, key) : nullptr;
+      if (row == nullptr) continue;
+      if (auto wrong = lacks(cluster, {.key = key, .row = *row})) return wrong;
+    }
+    return {};
+  };
+  if (auto wrong = lacks_of(lacking_)) return wrong;
+  for (const sim::NodeId id : cluster.members()) {
+    for (const auto& [key, record] : cluster.node(id).rows) {
+      lacking_ = key;
+      if (auto wrong = lacks_of(key)) return wrong;
+    }
+  }
+  return {};
 }
 
 Violation ReplicasAgree::operator()(const Cluster& cluster, sim::NodeId) {
+  if (cluster.at_rest()) return lacks_any(cluster);
   while (!open_.empty() && cluster.now() - open_.front().since >= kSoon) {
     if (auto wrong = lacks(cluster, open_.front())) return wrong;
     const Open done = open_.front();
@@ -130,7 +151,7 @@ bool NothingLost::there(const Cluster& cluster, std::uint32_t number, Key& key) 
 
 // A write that was there may be lost later, for example by a compaction. So all keys are looked at again now and then.
 Violation NothingLost::operator()(const Cluster& cluster, sim::NodeId) {
-  if (open_.empty() && cluster.now() - looked_ >= 1_s) {
+  if (open_.empty() && (cluster.at_rest() || cluster.now() - looked_ >= 1_s)) {
     looked_ = cluster.now();
     keys_.for_each([&](std::uint32_t, std::uint32_t number, const Key& key) {
       if (!key.done.empty()) open_.insert(number);

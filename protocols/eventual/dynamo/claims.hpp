@@ -55,9 +55,11 @@ class ReplicasAgree {
     SharedRow row;
   };
   static Violation lacks(const Cluster& cluster, const Open& open);
+  Violation lacks_any(const Cluster& cluster);
 
   sim::PairTable<bool> waits_;  // by 0 and key: whether it is in open_
   std::deque<Open> open_;       // the oldest first
+  std::uint32_t lacking_ = 0;   // a key
 };
 
 /// A write that a client knows to be done stays, until it is replaced. With last-writer-wins, a later time stamp replaces it. With

@@ -103,12 +103,15 @@ bool Horizon::explains(const Cluster& cluster, sim::NodeId a, sim::NodeId b, std
   return older >= newest->second && newer > newest->second;
 }
 
+// A certificate that expires before it has reached the site mends nothing: the item is then back for good.
 bool DeletionsWin::still(const Cluster& cluster, const Wrong& wrong) const {
   if (!cluster.up(wrong.site) || !cluster.up(wrong.witness)) return false;
   const Entry* held = cluster.node(wrong.site).find(wrong.key);
+  if (held == nullptr || held->item().deleted) return false;
   const Entry* certificate = cluster.node(wrong.witness).find(wrong.key);
-  return held != nullptr && certificate != nullptr && !held->item().deleted && certificate->item().deleted &&
-         held->item().stamp < certificate->item().stamp && !horizon_.explains(cluster, wrong.site, wrong.witness, wrong.key);
+  if (certificate == nullptr || certificate->item().stamp < wrong.deleted) return held->item().stamp < wrong.deleted;
+  return certificate->item().deleted && held->item().stamp < certificate->item().stamp &&
+         !horizon_.explains(cluster, wrong.site, wrong.witness, wrong.key);
 }
 
 std::optional<DeletionsWin::Wrong> DeletionsWin::search(const Cluster& cluster) const {
@@ -128,7 +131,7 @@ std::optional<DeletionsWin::Wrong> DeletionsWin::search(const Cluster& cluster) 
     for (const Entry& entry : cluster.node(id).entries) {
       const auto at = deleted.find(entry.item().key);
       if (at == deleted.end()) continue;
-      const Wrong wrong{id, at->second.second, entry.item().key};
+      const Wrong wrong{id, at->second.second, entry.item().key, at->second.first};
       if (still(cluster, wrong)) return wrong;
     }
   }
@@ -141,8 +144,7 @@ Violation DeletionsWin::operator()(const Cluster& cluster, sim::NodeId) {
   if (!wrong_) return {};
   return cluster.name(wrong_->site) + " holds key " + std::to_string(wrong_->key) + " (" +
          text(cluster, cluster.node(wrong_->site).find(wrong_->key)->item().stamp) + "), which was deleted later (" +
-         text(cluster, cluster.node(wrong_->witness).find(wrong_->key)->item().stamp) + "), as " + cluster.name(wrong_->witness) +
-         " knows";
+         text(cluster, wrong_->deleted) + "), as " + cluster.name(wrong_->witness) + " knows";
 }
 
 namespace {
@@ -155,11 +157,22 @@ const std::string* answer(const Node& node, std::uint32_t key) {
 
 bool alike(const std::string* a, const std::string* b) { return a == nullptr || b == nullptr ? a == b : *a == *b; }
 
+/// Whether a site has an older version of a key than another site passes on. Two deletions give alike answers by chance.
+bool is_behind(const Node& site, const Node& other, std::uint32_t key) {
+  const Entry* own = site.find(key);
+  const Entry* newer = other.find(key);
+  return own != nullptr && newer != nullptr && !newer->dormant && own->item().stamp < newer->item().stamp;
+}
+
 }  // namespace
 
 bool Convergence::still(const Cluster& cluster, const Difference& d) const {
-  return cluster.up(d.a) && cluster.up(d.b) && !alike(answer(cluster.node(d.a), d.key), answer(cluster.node(d.b), d.key)) &&
-         !horizon_.explains(cluster, d.a, d.b, d.key);
+  if (!cluster.up(d.a) || !cluster.up(d.b)) return false;
+  const Node& a = cluster.node(d.a);
+  const Node& b = cluster.node(d.b);
+  const bool differ = !alike(answer(a, d.key), answer(b, d.key));
+  if (cluster.at_rest()) return differ || is_behind(a, b, d.key) || is_behind(b, a, d.key);
+  return differ && !horizon_.explains(cluster, d.a, d.b, d.key);
 }
 
 std::optional<Convergence::Difference> Convergence::search(const Cluster& cluster) const {
@@ -182,8 +195,10 @@ Violation Convergence::operator()(const Cluster& cluster, sim::NodeId) {
   if (!difference_ || !still(cluster, *difference_)) difference_ = search(cluster);
   if (!difference_) return {};
   const auto shown = [&](sim::NodeId id) {
-    const std::string* value = answer(cluster.node(id), difference_->key);
-    return cluster.name(id) + (value == nullptr ? " has no value" : " has \"" + *value + "\"");
+    const Entry* entry = cluster.node(id).find(difference_->key);
+    if (entry == nullptr) return cluster.name(id) + " has no value";
+    if (entry->item().deleted) return cluster.name(id) + " has a deletion (" + text(cluster, entry->item().stamp) + ")";
+    return cluster.name(id) + " has \"" + entry->item().value + "\"";
   };
   return "of key " + std::to_string(difference_->key) + " " + shown(difference_->a) + " and " + shown(difference_->b);
 }

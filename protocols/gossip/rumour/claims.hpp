@@ -91,6 +91,7 @@ class DeletionsWin {
     sim::NodeId site{};
     sim::NodeId witness{};  // the site that holds the certificate
     std::uint32_t key = 0;
+    Stamp deleted{};
   };
   bool still(const Cluster& cluster, const Wrong& wrong) const;
   std::optional<Wrong> search(const Cluster& cluster) const;
@@ -99,7 +100,8 @@ class DeletionsWin {
 };
 
 /// In the end all live sites answer alike (§1). Certificates are not compared. Sites may hold different activations of one
-/// certificate, and forget it at different times, and no reader sees a difference.
+/// certificate, and forget it at different times, and no reader sees a difference. Once writes have stopped, no site has an older
+/// version than another.
 class Convergence {
  public:
   Violation operator()(const Cluster& cluster, sim::NodeId changed);

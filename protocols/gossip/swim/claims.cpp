@@ -99,13 +99,20 @@ bool EveryoneHolds::wrong(const Cluster& cluster, std::size_t pair) const {
   if (!cluster.up(observer) || cluster.up(observed) != up_) return false;
   const Node& node = cluster.node(observer);
   if (node.members.empty()) return true;  // restarted in this instant: start() comes next
-  return (node.members[pair % members.size()].status == Status::dead) == up_;
+  const Status held = node.members[pair % members.size()].status;
+  if (up_ && cluster.at_rest()) return held != Status::alive;
+  return (held == Status::dead) == up_;
 }
 
 Violation EveryoneHolds::operator()(const Cluster& cluster, sim::NodeId) {
   const std::size_t pairs = cluster.members().size() * cluster.members().size();
-  for (std::size_t looked = 0; looked < pairs && !wrong(cluster, pair_); ++looked) pair_ = (pair_ + 1) % pairs;
-  if (!wrong(cluster, pair_)) return {};
+  // In a large group somebody is always suspected. So after the end of the run, each pair must only be right once.
+  if (!cluster.at_rest()) right_ = 0;
+  for (; right_ < pairs && !wrong(cluster, pair_); ++right_) pair_ = (pair_ + 1) % pairs;
+  if (right_ == pairs) {
+    right_ = 0;
+    return {};
+  }
   const sim::NodeId observer = cluster.members()[pair_ / cluster.members().size()];
   const std::size_t place = pair_ % cluster.members().size();
   if (cluster.node(observer).members.empty()) return cluster.name(observer) + " has not started again";

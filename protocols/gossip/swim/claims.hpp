@@ -105,7 +105,8 @@ class EveryoneHolds {
  private:
   bool wrong(const Cluster& cluster, std::size_t pair) const;
   bool up_;
-  std::size_t pair_ = 0;  // observer * members + observed: the pair that was wrong at the last look
+  std::size_t pair_ = 0;   // observer * members + observed: the pair that was wrong at the last look
+  std::size_t right_ = 0;  // pairs before it that were right
 };
 
 }  // namespace protocols::swim

@@ -11,6 +11,9 @@ namespace protocols::swim {
 
 namespace {
 
+// News reach all members in a time that grows only with the logarithm of their number (§4.1).
+constexpr std::uint32_t kUsualMembers = 100;
+
 using namespace sim::literals;  // NOLINT(google-build-using-namespace)
 using sim::check::Spec;
 
@@ -74,12 +77,14 @@ void add_claims(Spec<Node>& s) {
     return false;
   });
 
-  s.eventually("completeness", "every live member knows of every crashed member that it is dead", EveryoneHolds(false), 60_s);
-  s.eventually("accuracy", "no live member is held dead by another live member", EveryoneHolds(true), 60_s);
+  s.eventually("completeness", "every live member knows of every crashed member that it is dead", EveryoneHolds(false),
+               sim::check::usually(60_s).up_to(kUsualMembers));
+  s.converges("accuracy", "no live member is held dead by another live member, and no suspicion of one lasts", EveryoneHolds(true),
+              sim::check::usually(60_s).up_to(kUsualMembers));
   s.eventually("false-positives", "probes of live members fail only as often as lost messages explain: (1 - q^2) (1 - q^4)^k",
-               FalsePositivesAreRare{}, 60_s);
+               FalsePositivesAreRare{}, sim::check::usually(60_s).up_to(kUsualMembers));
   s.eventually("everyone-probes", "every live member probes in every period, has good health, and gets answers to its syncs",
-               EveryoneProbes{}, 60_s);
+               EveryoneProbes{}, sim::check::usually(60_s).up_to(kUsualMembers));
 }
 
 /// Adds up one figure from the members' tallies, or keeps its greatest value.

@@ -10,6 +10,7 @@
 #include "protocols/messaging/broker/bugs.hpp"
 #include "protocols/parts/log/handle.hpp"
 #include "protocols/replication/isr/config.hpp"
+#include "sim/check/referee.hpp"
 #include "sim/check/surroundings.hpp"
 #include "sim/core/describe.hpp"
 
@@ -68,6 +69,8 @@ struct Config {
 
   /// The first problem with this combination of settings in a system of `nodes` nodes, or "".
   std::string wrong(std::size_t nodes) const;
+  /// A broker that is down leads its partitions for so long.
+  sim::check::Pause longest_pause() const { return {"broker_session_timeout", broker_session_timeout}; }
   std::vector<std::string> starts() const { return {sim::enum_name(log)}; }
   /// The settings of the copies.
   isr::Config replication() const;
@@ -121,6 +124,11 @@ struct ConsumerConfig {
 
   std::string wrong() const;
   std::vector<std::string> dependencies() const { return {brokers + ":broker"}; }
+  /// A group waits so long for a member that is gone, and a member about as long for a coordinator that is.
+  sim::check::Pause longest_pause() const {
+    if (request_timeout > session_timeout) return {"request_timeout", request_timeout};
+    return {"session_timeout", session_timeout};
+  }
   std::string wrong_references(const sim::check::Surroundings& around) const;
 };
 

@@ -16,7 +16,7 @@ void Effects::add(const Consumers& cluster, const Node& broker, std::uint32_t pa
   for (const Record& r : batch.records.as<Records>()->all) {
     if (!r.value) continue;
     Count& count = counts_[*r.value];
-    count.input = count.input || input;
+    if (input) count = {.input = true, .results = count.results, .partition = partition, .offset = batch.base_offset + r.delta};
     if (!result || ++count.results != 2) continue;
     ++twice_;
     again_ = r.value;
@@ -25,6 +25,10 @@ void Effects::add(const Consumers& cluster, const Node& broker, std::uint32_t pa
 
 std::optional<std::int64_t> Effects::look(const Consumers& cluster, sim::NodeId changed) {
   again_.reset();
+  for (const Received& told : cluster.told<Received>()) {
+    if (std::ranges::count(cluster.members(), changed) == 0) continue;
+    begins_.try_emplace(told.partition, told.asked == Consume::kLatest ? told.result.next : 0);
+  }
   ledger_.look(cluster, changed,
                [&](std::uint32_t partition, const Batch& batch) { add(cluster, *cluster.other<Node>(changed), partition, batch); });
   return again_;
@@ -46,6 +50,12 @@ std::vector<std::int64_t> Effects::missing() const {
   return out;
 }
 
+bool Effects::before_the_group(std::int64_t input) const {
+  const Count& count = counts_.at(input);
+  const auto begin = begins_.find(count.partition);
+  return begin != begins_.end() && count.offset < begin->second;
+}
+
 sim::check::Violation NoEffectTwice::operator()(const Consumers& cluster, sim::NodeId changed) {
   const auto value = effects_.look(cluster, changed);
   if (!value) return {};
@@ -54,7 +64,7 @@ sim::check::Violation NoEffectTwice::operator()(const Consumers& cluster, sim::N
 
 sim::check::Violation NothingLost::operator()(const Consumers&, sim::NodeId) {
   if (!goal_) goal_ = effects_.missing();
-  std::erase_if(*goal_, [&](std::int64_t value) { return effects_.has_result(value); });
+  std::erase_if(*goal_, [&](std::int64_t value) { return effects_.has_result(value) || effects_.before_the_group(value); });
   if (goal_->empty()) return {};
   return std::to_string(goal_->size()) + " records have no result, the first has the value " + std::to_string(goal_->front());
 }

@@ -28,18 +28,23 @@ class Effects {
   /// Inputs without a result.
   std::vector<std::int64_t> missing() const;
   bool has_result(std::int64_t input) const { return counts_.at(input).results != 0; }
+  /// Whether an input was there before the group began to read at the end of its partition (auto_offset_reset).
+  bool before_the_group(std::int64_t input) const;
   std::int64_t twice() const { return twice_; }
 
  private:
   struct Count {
     bool input = false;
     std::uint32_t results = 0;
+    std::uint32_t partition = 0;  // of an input
+    std::uint64_t offset = 0;
   };
   /// The records of a batch count from now on.
   void add(const Consumers& cluster, const Node& broker, std::uint32_t partition, const Batch& batch);
 
   Ledger ledger_;
-  std::map<std::int64_t, Count> counts_;  // by value
+  std::map<std::int64_t, Count> counts_;           // by value
+  std::map<std::uint32_t, std::uint64_t> begins_;  // by partition: the first offset that a member was to read
   std::int64_t twice_ = 0;
   std::optional<std::int64_t> again_;  // the last value that got a second result
 };

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "sim/core/percentile.hpp"
+
 namespace protocols::queue {
 
 namespace {
@@ -89,8 +91,8 @@ sim::Value Work::value() const {
   if (took_.empty()) return {};
   std::vector<sim::Duration> sorted = took_;
   std::sort(sorted.begin(), sorted.end());
-  return sim::Value("p50 " + milliseconds(sorted[sorted.size() / 2]) + ", p99 " + milliseconds(sorted[sorted.size() * 99 / 100]) +
-                    ", max " + milliseconds(sorted.back()));
+  return sim::Value("p50 " + milliseconds(percentile(sorted, sim::Ratio::percent(50))) + ", p99 " +
+                    milliseconds(percentile(sorted, sim::Ratio::percent(99))) + ", max " + milliseconds(sorted.back()));
 }
 
 }  // namespace protocols::queue

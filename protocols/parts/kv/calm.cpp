@@ -9,6 +9,8 @@ namespace {
 using Servers = std::span<const sim::NodeId>;
 
 constexpr sim::Duration kBetweenLooks{100'000'000};  // at the clients
+// A few delays of this length in a row look like a failure.
+constexpr sim::Duration kLongDelay{100'000'000};
 // On a link that loses messages, fewer attempts may all be lost.
 constexpr std::int64_t kLeastAttempts = 8;
 // Besides one for each server, as in a chain: to a server that does not lead and back, then to the leader and back.
@@ -27,6 +29,12 @@ void add_passages(sim::Passage& worst, const sim::View& view, sim::NodeId node, 
     add_passage(worst, view.passage(node, server));
     add_passage(worst, view.passage(server, node));
   }
+}
+
+sim::Passage slowest_among(const sim::View& view, Servers servers) {
+  sim::Passage worst;
+  for (std::size_t i = 1; i < servers.size(); ++i) add_passages(worst, view, servers[i], servers.first(i));
+  return worst;
 }
 
 /// Whether the servers owe this client an answer to a request that it makes now. `worst`: of the passages among them.
@@ -57,10 +65,14 @@ bool has_given_up(const kv::Client& client, std::vector<std::uint64_t>& known) {
 }  // namespace
 
 void CalmServers::look(const sim::View& view, Servers servers) {
+  // A queue that matters lasts, so it need not be asked for at each look.
+  const bool asks_queues = servers.size() <= kMost && view.now().ns / kLongDelay.ns != looked_.ns / kLongDelay.ns;
+  const bool held_up = view.held_back(looked_, view.now()).longest >= kLongDelay ||
+                       (asks_queues && slowest_among(view, servers).takes >= kLongDelay);
   looked_ = view.now();
   if (servers.size() > kMost) return;
   for (std::size_t i = 0; i < servers.size(); ++i) {
-    if (!view.up(servers[i])) troubled_[servers[i]] = looked_;
+    if (held_up || !view.up(servers[i])) troubled_[servers[i]] = looked_;
     for (std::size_t j = 0; j < i; ++j) {
       if (!view.up(servers[i]) || !view.up(servers[j]) || view.in_touch(servers[i], servers[j])) continue;
       troubled_[servers[i]] = looked_;  // one after the other: the first may make room for a new node, and move all of them
@@ -82,10 +94,7 @@ sim::check::Violation WaitingClients::look(const sim::View& view, Servers server
   if (view.now() - looked_ < kBetweenLooks) return {};
   looked_ = view.now();
   const bool calm = calm_.everywhere(view, servers);
-  sim::Passage among_servers;
-  if (calm) {
-    for (std::size_t i = 1; i < servers.size(); ++i) add_passages(among_servers, view, servers[i], servers.first(i));
-  }
+  const sim::Passage among_servers = calm ? slowest_among(view, servers) : sim::Passage();
   for (const sim::NodeId id : view.directory().members("clients")) {
     const auto* client = view.node(id).as<kv::Client>();
     if (client == nullptr) continue;

@@ -111,7 +111,7 @@ class LeaderInTime {
     // well() looks at each pair. In a large system that is worth it only when the usual election is long overdue.
     const bool too_early = servers.size() > kManyServers && looked_ - led_ < kLeast;
     waited_ = led || too_early || !well(cluster, servers) ? sim::Duration{} : waited_ + std::min(passed, kStep * 5);
-    if (waited_ <= std::max(kLeast, cluster.node(changed).config.election_timeout_max * kTimeouts)) return {};
+    if (!cluster.overdue(waited_, std::max(kLeast, cluster.node(changed).config.election_timeout_max * kTimeouts))) return {};
     return "nobody has led for " + to_text(waited_) + ", though all servers that run can work with each other";
   }
 
@@ -143,7 +143,7 @@ class LeaderInTime {
   sim::Duration waited_{};  // without a leader, though there could be one
 };
 
-/// A server that can work with its leader applies committed entries within kKeepsUpWithin. The time counts while there is a
+/// A server that can work with its leader usually applies committed entries within kKeepsUpWithin. The time counts while there is a
 /// leader that can commit. It starts again with every new leader, which must first find out what each server has. It also starts
 /// again after every fault that affects the server or its link to the leader. `standing_of` is a function of a server's state and
 /// of the number of servers.
@@ -197,9 +197,9 @@ class KeepsUp {
     const bool disturbed = std::exchange(debt.restarted, false) || !fed || debt.led != leader_.epoch();
     debt.waited = disturbed ? sim::Duration{} : debt.waited + passed;
     debt.led = leader_.epoch();
-    if (debt.waited <= kKeepsUpWithin) return {};
+    if (!cluster.overdue(debt.waited, kKeepsUpWithin)) return {};
     return cluster.name(id) + " has applied entries up to " + std::to_string(applied) + " only, though " +
-           std::to_string(debt.up_to) + " was committed more than " + to_text(kKeepsUpWithin) +
+           std::to_string(debt.up_to) + " was committed " + to_text(sim::check::in_whole_ms(debt.waited)) +
            " ago and nothing kept it from its leader " + cluster.name(*leader);
   }
 
@@ -235,9 +235,9 @@ class KnowsLeader {
       const bool same = !slept && since.epoch == leader_.epoch() && !restarted;
       const bool ignorant = same && leader && !rests && cluster.node(id).leader != leader;
       if (ignorant && cluster.in_touch(id, *leader) && Electorate::feeds(cluster, *leader, id)) {
-        if (looked_ - since.time <= kWithin) continue;
-        return cluster.name(id) + " has not known its leader " + cluster.name(*leader) + " for more than " + to_text(kWithin) +
-               ", though nothing keeps them apart";
+        if (!cluster.overdue(looked_ - since.time, kWithin)) continue;
+        return cluster.name(id) + " has not known its leader " + cluster.name(*leader) + " for " +
+               to_text(sim::check::in_whole_ms(looked_ - since.time)) + ", though no fault keeps them apart";
       }
       since = {looked_, leader_.epoch()};
     }
@@ -345,9 +345,9 @@ class LogIsCut {
       since = {.time = looked_, .grew = looked_, .log = log};
     if (log.applied > since.log.applied) since.grew = looked_;
     since.log = log;
-    if (looked_ - since.time <= kWithin) return {};
-    return cluster.name(id) + " has kept " + std::to_string(log.applied) + " applied entries in its log for more than " +
-           to_text(kWithin) + ", but should take a snapshot after " + std::to_string(wanted);
+    if (!cluster.overdue(looked_ - since.time, kWithin)) return {};
+    return cluster.name(id) + " has kept " + std::to_string(log.applied) + " applied entries in its log for " +
+           to_text(sim::check::in_whole_ms(looked_ - since.time)) + ", but should take a snapshot after " + std::to_string(wanted);
   }
 
   sim::Time looked_{};
@@ -388,7 +388,8 @@ class SteadyLeader {
     if (!s.leads || s.epoch <= led_) return {};
     led_ = s.epoch;
     const bool troubled = cluster.now() - troubled_ < kElection;
-    if (troubled || s.invited || !served(cluster)) changes_.clear();
+    const bool held_up = cluster.held_back(kElection).longest * 2 >= cluster.node(changed).config.election_timeout_min;
+    if (troubled || held_up || s.invited || !served(cluster)) changes_.clear();
     leader_ = changed;
     elected_.of(cluster, changed) = true;
     std::erase_if(changes_, [&](sim::Time at) { return cluster.now() - at > kKeepsUpWithin; });

@@ -195,6 +195,7 @@ Violation size_missed(const Cloud& cloud, std::uint32_t number) {
   const Node& control = control_of(cloud);
   const Group& group = control.config.groups[number];
   const std::uint32_t image = *control.config.image(group.image);
+  if (control.fleet.racks.empty() && control.fleet.sizes.at(number).desired > 0) return "the control plane has heard from no rack";
   const Survey survey(cloud, number);
   std::uint32_t size = 0;
   for (const auto& [zone, instances] : survey.working) size += instances;

@@ -31,6 +31,7 @@ struct Popularity {
 
 struct Client {
   static constexpr bool kReplays = true;
+  static constexpr bool kSendsOnce = true;
   Client(const sim::check::Workload& w, Calls how);
 
   sim::check::Workload workload;

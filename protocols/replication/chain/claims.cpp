@@ -186,7 +186,12 @@ Violation MembersStay::operator()(const Cluster& cluster, sim::NodeId changed) {
   };
   if (static_cast<std::size_t>(std::ranges::count_if(cluster.members(), was_down)) * 2 >= cluster.members().size()) return {};
   std::size_t healthy = 0;
-  for (const sim::NodeId id : before) healthy += !newest_.chain().has(id) && calm_.at(cluster, id) ? 1 : 0;
+  // A master that had to be elected first acts on old complaints.
+  const sim::Time elections_since = cluster.now() - cluster.node(changed).config.election_timeout_max * 3;
+  for (const sim::NodeId id : before) {
+    const bool returned_since = cluster.incarnation(id) > 0 && cluster.since(id) > elections_since;
+    if (!newest_.chain().has(id) && !returned_since && calm_.at(cluster, id)) ++healthy;
+  }
   if (healthy == 0) return {};
   return "the master has removed " + text(healthy) + " members that could work with all others for " + to_text(Calm<Node>::kLong);
 }

@@ -15,7 +15,7 @@ sim::check::Spec<Node> spec() {
       {"scatter_width", "on how many other hosts the data of one host may be; 0: on all of them, only for random"},
       {"chunks_per_host", "how many copies of chunks a host has"},
   });
-  s.eventually("data-survives", "every chunk still has a copy", DataSurvives{}, 500_ms);
+  s.eventually("data-survives", "every chunk still has a copy", DataSurvives{}, 500_ms);  // waiting brings none back
   s.always("copies-apart", "the copies of a chunk are on different hosts", PlacedWell(PlacedWell::Rule::apart));
   s.conformance("scatter-width", "a host shares its chunks with no more hosts than the scatter width needs",
                 PlacedWell(PlacedWell::Rule::partners));

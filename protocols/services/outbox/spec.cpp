@@ -79,11 +79,15 @@ class CommittedIsPublished {
   Violation operator()(const Cluster& cluster, sim::NodeId) {
     for (const sim::NodeId member : cluster.members()) {
       const auto& rows = cluster.log<Row>(member, kRows);
-      const std::uint64_t next = seen_[member].rows + 1;
+      Seen& seen = seen_[member];
+      const std::uint64_t next = seen.rows + 1;
       if (!cluster.up(member) || next > rows.last() || cluster.steady_clock(member) - rows.at(next).at < 1_s) continue;
+      if (!seen.owed) seen.owed = rows.last();
+      if (next > *seen.owed) continue;
       return cluster.name(member) + " committed row " + std::to_string(next) + " at " + to_text(rows.at(next).at) +
              ", and its event is not in the queue";
     }
+    for (auto& [member, seen] : seen_) seen.owed.reset();
     return {};
   }
 
@@ -91,6 +95,8 @@ class CommittedIsPublished {
   struct Seen {
     std::uint64_t rows = 0;        // all up to this one are published
     std::set<std::int64_t> ahead;  // later events that are
+    // A relay that works may always be behind. So the claim waits for the rows up to here, and then for later ones.
+    std::optional<std::uint64_t> owed;
   };
   std::map<sim::NodeId, Seen> seen_;
 };
@@ -122,7 +128,7 @@ sim::check::Spec<Node> spec() {
   s.always("published-is-committed", "each event in the queue has its change in the database, also after every crash",
            PublishedIsCommitted{});
   s.eventually("committed-is-published", "each committed change has its event in the queue, at least once", CommittedIsPublished{},
-               5_s);
+               sim::check::usually(5_s));
   s.sometimes("published-twice", "the queue stores an event a second time", PublishedTwice{}, sim::check::when_told());
   s.sometimes("sent-again", "the relay has no confirmation, and sends a row again");
   s.watches_all();

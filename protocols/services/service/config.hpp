@@ -12,6 +12,7 @@
 #include "protocols/parts/resilience/rate_limiter.hpp"
 #include "protocols/parts/resilience/retry_budget.hpp"
 #include "protocols/services/service/endpoints.hpp"
+#include "sim/check/referee.hpp"
 #include "sim/check/surroundings.hpp"
 #include "sim/core/describe.hpp"
 
@@ -114,6 +115,7 @@ struct Config {
   std::string wrong() const;
 
   resilience::BreakerConfig breaker_config() const;
+  sim::check::Pause longest_pause() const { return {"breaker_open_for", breaker ? breaker_open_for : sim::Duration{}}; }
   resilience::RetryConfig retry_config() const;
   resilience::BudgetConfig budget_config() const;
   resilience::Quota quota() const { return {limit_burst, limit_count, limit_per}; }

@@ -24,6 +24,19 @@ Goodput::Answer answer_of(const sim::SpanEvent& served) {
   return served.error && served.status != sim::enum_name(Status::limited) ? Goodput::Answer::error : Goodput::Answer::left_out;
 }
 
+/// For a message: the breakers that keep a server from calling.
+std::string open_breakers(const Cluster& cluster, sim::NodeId server) {
+  std::string out;
+  const Node& node = cluster.node(server);
+  for (const Dependency& to : node.dependencies) {
+    if (to.breaker.state != BreakerState::open) continue;
+    const sim::Time opened = cluster.now() - (cluster.steady_clock(server) - to.breaker.since);
+    out += "; its breaker for " + to.name + " is open since " + to_text(sim::check::in_whole_ms(opened - sim::Time{})) +
+           ", and breaker_open_for is " + to_text(node.config.breaker_open_for);
+  }
+  return out;
+}
+
 Violation in_words(const Cluster& cluster, const Goodput::Verdict& verdict) {
   switch (verdict.finding) {
     case Goodput::Finding::good: return {};
@@ -32,7 +45,8 @@ Violation in_words(const Cluster& cluster, const Goodput::Verdict& verdict) {
     case Goodput::Finding::failing: break;
   }
   return std::to_string(verdict.count.failed) + " of the last " + std::to_string(verdict.count.good + verdict.count.failed) +
-         " requests at " + cluster.name(verdict.server) + " have failed or missed their deadline";
+         " requests at " + cluster.name(verdict.server) + " have failed or missed their deadline" +
+         open_breakers(cluster, verdict.server);
 }
 
 }  // namespace

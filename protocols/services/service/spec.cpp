@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/parts/resilience/breaker_log.hpp"
 #include "protocols/services/service/breaker_claims.hpp"
 #include "protocols/services/service/claims.hpp"
 #include "protocols/services/service/client.hpp"
@@ -106,6 +107,12 @@ void add_settings(Spec<Node>& s) {
   });
 }
 
+struct BreakerStates : resilience::BreakerLog {
+  void operator()(const Cluster& cluster, sim::NodeId changed) {
+    for (const Dependency& to : cluster.node(changed).dependencies) see(cluster.name(changed), to.name, to.breaker, cluster.now());
+  }
+};
+
 void add_breaker_claims(Spec<Node>& s) {
   s.always("open-means-no-calls", "while a breaker is open no call is sent, and it stays open for breaker_open_for",
            OpenMeansNoCalls{});
@@ -182,8 +189,9 @@ void add_other_claims(Spec<Node>& s) {
   s.eventually(
       "goodput-recovers",
       "each server answers at least 80 % of its requests successfully and in time; refusals by rules or limiters do not count",
-      GoodputRecovers{}, 5_s);
-  s.eventually("half-open-ends", "no breaker stays half-open because calls that ended keep all its places", half_open_ends, 5_s);
+      GoodputRecovers{}, sim::check::usually(5_s));
+  s.eventually("half-open-ends", "no breaker stays half-open because calls that ended keep all its places", half_open_ends,
+               sim::check::usually(5_s));
 }
 
 void add_tail_claims(Spec<Node>& s) {
@@ -219,6 +227,7 @@ Spec<Node> spec() {
   s.observe("calls", "calls to other services, with retries, for each second", EachSecond<&Traffic::calls>{});
   s.observe("shed", "requests that the full queue has shed, by priority", ShedByPriority{});
   s.observe("extra-calls", "with hedging: retries and hedges, in percent of the first attempts", ExtraCalls{});
+  s.observe("breakers", "when each circuit breaker opened, probed (half-open) and closed", BreakerStates{});
   s.sketch<&draw_state>();
   return s;
 }

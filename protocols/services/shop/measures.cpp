@@ -7,6 +7,7 @@
 
 #include "protocols/parts/kv/measures.hpp"
 #include "protocols/services/shop/records.hpp"
+#include "sim/core/percentile.hpp"
 
 namespace protocols::shop {
 
@@ -94,8 +95,8 @@ sim::Value time_to_outcome(const Cluster& cluster) {
   });
   if (took.empty()) return {};
   std::sort(took.begin(), took.end());
-  return sim::Value("p50 " + milliseconds(took[took.size() / 2]) + ", p99 " + milliseconds(took[took.size() * 99 / 100]) +
-                    ", max " + milliseconds(took.back()));
+  return sim::Value("p50 " + milliseconds(percentile(took, sim::Ratio::percent(50))) + ", p99 " +
+                    milliseconds(percentile(took, sim::Ratio::percent(99))) + ", max " + milliseconds(took.back()));
 }
 
 }  // namespace protocols::shop

@@ -1,6 +1,7 @@
 #include "protocols/services/storefront/spec.hpp"
 
 #include "protocols/parts/clients/answered.hpp"
+#include "protocols/parts/resilience/breaker_log.hpp"
 #include "protocols/services/storefront/claims.hpp"
 #include "protocols/transactions/saga/client.hpp"
 
@@ -12,6 +13,13 @@ bool opened(const Cluster& cluster, sim::NodeId changed) {
   const Node* node = cluster.other<Node>(changed);
   return node != nullptr && node->breaker.state == resilience::BreakerState::open;
 }
+
+struct BreakerStates : resilience::BreakerLog {
+  void operator()(const sim::check::Cluster<Node>& cluster, sim::NodeId changed) {
+    const Node& node = cluster.node(changed);
+    see(cluster.name(changed), node.config.orders, node.breaker, cluster.now());
+  }
+};
 
 }  // namespace
 
@@ -42,10 +50,11 @@ sim::check::Spec<Node> spec() {
   s.conformance("opens-on-silence", "the breaker opens when the sagas do not answer half of the last calls, and only then",
                 OpensOnSilence{});
   s.eventually("approved-is-recorded", "if a customer heard that an order is approved, the order is in the store",
-               ApprovedIsRecorded{}, sim::Duration{5'000'000'000});
+               ApprovedIsRecorded{}, sim::check::usually(sim::Duration{5'000'000'000}));
   using Answered = clients::EveryoneIsAnswered<saga::Client>;
   s.eventually("clients-are-answered", "after the faults have stopped, a patient client gets an answer to every request",
-               Answered{}, Answered::kWithin);
+               Answered{}, sim::check::usually(Answered::kWithin));
+  s.observe("breakers", "when each circuit breaker opened, probed (half-open) and closed", BreakerStates{});
   s.sometimes("breaker-opened", "the breaker opens", opened);
   s.sometimes("shop-closed", "a customer is turned away because the breaker is open");
   s.sometimes("store-asked-again", "a server of the store is not the leader, or does not answer, so another one is asked");

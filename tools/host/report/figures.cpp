@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 
+#include "sim/core/percentile.hpp"
 #include "sim/scenario/client_requests.hpp"
 #include "sim/scenario/watched_claims.hpp"
 #include "tools/host/report/partitions.hpp"
@@ -57,7 +58,7 @@ void add_latencies(Values& out, const Run& run) {
   }
   for (auto& [name, all] : took) {
     std::sort(all.begin(), all.end());
-    const auto at = [&all = all](std::size_t part) { return milliseconds(all[std::min(all.size() - 1, all.size() * part / 100)]); };
+    const auto at = [&all = all](std::uint64_t percent) { return milliseconds(percentile(all, Ratio::percent(percent))); };
     out.emplace_back(name + ".p50-ms", at(50));
     out.emplace_back(name + ".p99-ms", at(99));
   }

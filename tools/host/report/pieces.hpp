@@ -22,6 +22,7 @@ std::string system_line(const Scenario& scenario, const SystemPlan& system);
 std::string clients_line(const ClientPlan& group);
 std::string network_lines(const Scenario& scenario);
 std::string operations_line(const Scenario& scenario, const Report& report);
+std::string latency_line(const ClientReport& clients);
 std::string claim_line(const Scenario& scenario, const ClaimReport& claim);
 /// The lines `run` and `verdict`.
 std::string closing_lines(const Scenario& scenario, const Report& report, double wall);

@@ -92,6 +92,9 @@ std::uint64_t in_flight(const Report& report) {
   return open == nullptr ? 0 : static_cast<std::uint64_t>(*open->integer());
 }
 
+/// Rates and latencies count successes. If these are not nearly all, the figures must say so, or they contradict the others.
+bool many_failed(const ClientReport& clients) { return (clients.invoked - clients.ok) * 10 > clients.invoked; }
+
 std::string traffic_text(const Scenario& scenario, const Report& report) {
   const ClientReport& c = report.clients;
   const Counters& n = report.counters;
@@ -100,7 +103,7 @@ std::string traffic_text(const Scenario& scenario, const Report& report) {
     out += operations_line(scenario, report);
     out += fmt::format("           {} in {}\n", series_text(c.over_time),
                        brief(report.virtual_time / static_cast<std::int64_t>(ClientReport::kParts)));
-    out += fmt::format("latency    p50 {}, p99 {}, max {}\n", brief(c.p50), brief(c.p99), brief(c.max));
+    out += latency_line(c);
   }
   out += fmt::format(
       "messages   {} sent, {} delivered, {} duplicated\n           lost: {} by chance, {} cut off, {} at nodes that were down\n",
@@ -109,6 +112,10 @@ std::string traffic_text(const Scenario& scenario, const Report& report) {
   if (n.clogged > 0) more += ", " + grouped(n.clogged) + " held by clogs";
   if (n.corrupt > 0) more += ", " + grouped(n.corrupt) + " corrupt";
   if (n.omitted > 0) more += ", " + grouped(n.omitted) + " messages and timers left out";
+  if (report.in_flight > 0) more += ", " + grouped(report.in_flight) + " still on their way";
+  const std::uint64_t dropped = n.lost + n.cut + n.to_down + n.omitted + (scenario.checksums ? n.corrupt : 0);
+  const std::uint64_t known = n.delivered - n.within + dropped + report.in_flight;
+  if (n.sent + n.duplicated > known) more += ", " + grouped(n.sent + n.duplicated - known) + " unread at a crash, or TCP's own";
   if (!more.empty()) out += fmt::format("           {}\n", more.substr(2));
   if (n.unhandled > 0) out += fmt::format("           {} {}\n", yellow("unhandled:"), grouped(n.unhandled));
   return out;
@@ -189,6 +196,8 @@ std::vector<std::pair<std::string, std::string>> warnings_of(const Scenario& sce
   if (const std::uint64_t n = report.counters.unhandled; n > 0)
     out.emplace_back("unhandled", grouped(n) + (n == 1 ? " message was unhandled" : " messages were unhandled"));
   if (starved(scenario, report)) out.emplace_back("no-success", "no operation of any client succeeded");
+  if (const ClaimReport* slowest = report.slowest(); slowest != nullptr)
+    out.emplace_back("slow", "slow: " + slowest->name + " took " + brief(slowest->took));
   return out;
 }
 
@@ -219,6 +228,7 @@ Value claim_json(const Scenario& scenario, const ClaimReport& claim) {
   Value::Map out{{"name", Value(claim.name)}, {"kind", Value(claim.kind)}, {"status", Value(enum_name(claim.status))}};
   if (scenario.requires_claim(claim.name)) out.emplace_back("required", Value(true));
   if (!claim.message.empty()) out.emplace_back("message", Value(claim.message));
+  if (claim.took > Duration{}) out.emplace_back("slow_seconds", time_value(Time{} + claim.took));
   if (claim.status == ClaimStatus::violated || claim.status == ClaimStatus::reached) {
     out.emplace_back("at_seconds", time_value(claim.at));
     out.emplace_back("event", count(index(claim.event)));
@@ -285,8 +295,13 @@ std::string operations_line(const Scenario& scenario, const Report& report) {
   const std::uint64_t open = in_flight(report);
   const std::string rest = matters && open > 0 ? fmt::format("{} given up, {} in flight", grouped(c.unknown - open), grouped(open))
                                                : grouped(c.unknown) + " unknown";
-  return fmt::format("operations {} ok, {} failed, {}; {} a second\n", grouped(c.ok), grouped(c.failed), rest,
-                     grouped(c.per_second));
+  return fmt::format("operations {} ok, {} failed, {}; {} {}a second\n", grouped(c.ok), grouped(c.failed), rest,
+                     grouped(c.per_second), many_failed(c) ? "ok " : "");
+}
+
+std::string latency_line(const ClientReport& clients) {
+  return fmt::format("latency    p50 {}, p99 {}, max {}{}\n", brief(clients.p50), brief(clients.p99), brief(clients.max),
+                     many_failed(clients) ? ", of those that were ok" : "");
 }
 
 // A list of integers as one line of bars, and other values unchanged.
@@ -302,6 +317,9 @@ std::string claim_line(const Scenario& scenario, const ClaimReport& claim) {
   const auto line = [&](const std::string& mark, const std::string& note) {
     return fmt::format("  {}  {:<30} {}\n", mark, claim.name, faint(note));
   };
+  if (claim.took > Duration{})
+    return line(yellow("slow       "), claim.kind) +
+           fmt::format("{:11}{}\n", "", wrapped(claim.message.substr(claim.message.find(' ') + 1), 69, 11));
   switch (claim.status) {
     case ClaimStatus::holds: return line(green("holds      "), claim.kind == "promise" ? claim.message : claim.kind);
     case ClaimStatus::violated: return line(red("VIOLATED   "), claim.kind);
@@ -310,8 +328,7 @@ std::string claim_line(const Scenario& scenario, const ClaimReport& claim) {
     case ClaimStatus::not_reached:
       return line(faint("not reached"), scenario.requires_claim(claim.name) ? "sometimes, required" : "sometimes");
     case ClaimStatus::not_judged:
-      return line(faint("not judged "),
-                  claim.kind + ": " + (claim.message.empty() ? "the run or its quiet end was too short" : claim.message));
+      return line(faint("not judged "), claim.kind + ": " + (claim.message.empty() ? "the run ended before it" : claim.message));
     case ClaimStatus::undecided: return line(yellow("undecided  "), claim.message);
   }
   return {};
@@ -440,7 +457,8 @@ std::string report_json(const Scenario& scenario, const Report& report, double w
                               {"omitted", count(n.omitted)},
                               {"to_down", count(n.to_down)},
                               {"duplicated", count(n.duplicated)},
-                              {"unhandled", count(n.unhandled)}}},
+                              {"unhandled", count(n.unhandled)},
+                              {"in_flight", count(report.in_flight)}}},
       {"timers", count(n.timers)},
       {"syncs", count(n.syncs)},
       {"choices", Value(std::move(choices))},

@@ -91,10 +91,11 @@ std::string traffic_summary(const Scenario& scenario, const Report& report, bool
   const Counters& n = report.counters;
   std::string out;
   if (c.invoked > 0) out += operations_line(scenario, report);
-  if (c.ok > 0) out += labelled("latency", fmt::format("p50 {}, p99 {}, max {}", brief(c.p50), brief(c.p99), brief(c.max)));
+  if (c.ok > 0) out += latency_line(c);
   if (terse) return out;
   return out + labelled("messages", fmt::format("{} sent, {} dropped, {} duplicated", grouped(n.sent),
-                                                grouped(n.lost + n.cut + n.to_down), grouped(n.duplicated)));
+                                                grouped(n.lost + n.cut + n.to_down + (scenario.checksums ? n.corrupt : 0)),
+                                                grouped(n.duplicated)));
 }
 
 /// The measures that fit a line. A system declares its main measure first, so the first of each system comes before any second.
@@ -121,6 +122,17 @@ ScreenPart tables_part(const Scenario& scenario, const Report& report) {
   for (const MeasureReport& measure : report.measures) {
     if (!measure.name.ends_with(".table") || measure.name == kServiceTable || measure.value.list() == nullptr) continue;
     for (const Value& line : *measure.value.list()) out.items.push_back(clipped(measure_text(line), kScreenColumns) + "\n");
+  }
+  return out;
+}
+
+/// An open breaker is often the cause of all other figures.
+ScreenPart breakers_part(const Report& report) {
+  ScreenPart out{.items = {}, .least = 1, .counted = true};
+  for (const MeasureReport& measure : report.measures) {
+    if (!measure.name.ends_with(".breakers") || measure.value.list() == nullptr) continue;
+    for (const Value& line : *measure.value.list())
+      out.items.push_back(labelled(out.items.empty() ? "breakers" : "", clipped(measure_text(line), kAfterLabel)));
   }
   return out;
 }
@@ -173,7 +185,7 @@ std::string claims_summary(const Scenario& scenario, const Report& report) {
     counts.add(one_row ? "all." : claim.name, counted_as(claim.status));
     const bool kept_promise = claim.kind == "promise" && claim.status == ClaimStatus::holds;
     if (kept_promise) in_full += labelled("promise", wrapped(claim.message, kScreenColumns, kLabelColumns, kLabelColumns));
-    if (claim.status == ClaimStatus::violated) in_full += claim_line(scenario, claim);
+    if (claim.status == ClaimStatus::violated || &claim == report.slowest()) in_full += claim_line(scenario, claim);
     if (claim.status == ClaimStatus::violated && &claim != report.violation())  // the verdict has the message of the first
       in_full += labelled("", wrapped(claim.message, kScreenColumns, kLabelColumns, kLabelColumns));
   }
@@ -201,6 +213,7 @@ std::string summary_text(const Scenario& scenario, const Report& report, double 
                                 choices_part(report)};
   for (ScreenPart& part : fault_parts(scenario, report)) parts.push_back(std::move(part));
   parts.push_back({{traffic_summary(scenario, report, terse)}});
+  if (ScreenPart breakers = breakers_part(report); !breakers.items.empty()) parts.push_back(std::move(breakers));
   if (ScreenPart tables = tables_part(scenario, report); !tables.items.empty()) parts.push_back(std::move(tables));
   parts.push_back({{claims_summary(scenario, report) + labelled("", faint("--verbose lists every fault, measure and claim")) +
                     caveats_summary(scenario, report) + closing_lines(scenario, report, wall) + last_lines}});

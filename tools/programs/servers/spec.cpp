@@ -57,8 +57,30 @@ check::Violation service_returns(const Servers& servers, NodeId) {
     const Client& client = *servers.other<Client>(id);
     if (const std::string lacks = client.why_not_served(); servers.up(id) && !lacks.empty()) return servers.name(id) + " " + lacks;
   }
-  return evidence ? check::Violation() : check::no_evidence("the system has no port, no healthcheck and no clients");
+  return evidence ? check::Violation()
+                  : check::no_evidence("no running server has a port or a healthcheck, and there are no clients");
 }
+
+/// At the end of a run, it is also asked for less: that each server has been ready once.
+class ServiceReturns {
+ public:
+  void see(const Servers& servers, NodeId changed) {
+    if (ready_once_.contains(changed) || std::ranges::count(servers.members(), changed) == 0) return;
+    if (servers.node(changed).why_not_ready({}).empty()) ready_once_.insert(changed);
+  }
+  check::Violation operator()(const Servers& servers, NodeId changed) const {
+    if (!servers.at_rest()) return service_returns(servers, changed);
+    for (const NodeId id : servers.members()) {
+      const Server& server = servers.node(id);
+      if (!ready_once_.contains(id))
+        return servers.name(id) + " has never been ready: it " + server.why_not_ready({}) + server.last_words();
+    }
+    return {};
+  }
+
+ private:
+  std::set<NodeId> ready_once_;
+};
 
 Value remarks_of(const Servers& servers) {
   std::vector<std::pair<std::string, std::vector<std::string>>> names;  // by remark
@@ -131,7 +153,7 @@ check::SystemInfo servers() {
   spec.conformance(kSpeaksTheProtocol, "each client program answers each operation with one line of the right form");
   spec.conformance(kTestPasses, "each test script and each job exits with 0");
   spec.sometimes("restarted", "a server has ended by itself, and was started again");
-  spec.eventually("service-returns", "all servers are ready, and each client has had a success", service_returns, kRecovery);
+  spec.eventually("service-returns", "all servers are ready, and each client has had a success", ServiceReturns{}, kRecovery);
   spec.measure(check::kRemarks, "what the programs have done that is not simulated", remarks_of);
   spec.show(cli::kNodeFiles, "saves the log and the files of each node", save_files);
 

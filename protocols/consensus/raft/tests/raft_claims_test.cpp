@@ -309,8 +309,7 @@ TEST_CASE("raft claim: a server that nothing keeps from its leader keeps up with
   };
   CHECK(pass(30).empty());
   SECTION("it never catches up") {
-    CHECK(pass(5) ==
-          "n3 has applied entries up to 0 only, though 5 was committed more than 3s ago and nothing kept it from its leader n1");
+    CHECK(pass(5) == "n3 has applied entries up to 0 only, though 5 was committed 3.1s ago and nothing kept it from its leader n1");
   }
   SECTION("it catches up, and lags by a little all the time") {
     for (std::uint64_t i = 5; i < 50; ++i) {

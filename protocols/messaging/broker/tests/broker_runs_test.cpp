@@ -182,6 +182,6 @@ TEST_CASE("broker: leader-exists holds with either log, and is violated if no el
   }
   const sim::Scenario slow = catalog_support::scenario(
       "broker/partitions.json", {only, "duration=20s", "quiet=10s", "systems.0.config.election_timeout_min=1min",
-                                 "systems.0.config.election_timeout_max=2min"});
+                                 "systems.0.config.election_timeout_max=2min", R"(within={"broker.leader-exists": "5s"})"});
   CHECK(tests::violated(slow, 1) == "broker.leader-exists");
 }

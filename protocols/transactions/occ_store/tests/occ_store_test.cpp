@@ -435,6 +435,6 @@ TEST_CASE("leader-exists holds with either log, and is violated if no election e
   };
   CHECK(leader_exists({"systems.0.config.log=raft"}) == sim::ClaimStatus::holds);
   CHECK(leader_exists({"systems.0.config.log=paxos"}) == sim::ClaimStatus::holds);
-  CHECK(leader_exists({"systems.0.config.election_timeout_min=1min", "systems.0.config.election_timeout_max=2min"}) ==
-        sim::ClaimStatus::violated);
+  CHECK(leader_exists({"systems.0.config.election_timeout_min=1min", "systems.0.config.election_timeout_max=2min",
+                       R"(within={"occ-store.leader-exists": "5s"})"}) == sim::ClaimStatus::violated);
 }
