@@ -10,6 +10,7 @@
 #include <random>
 
 #include "sim/check/config.hpp"
+#include "sim/core/tree.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/shrink/price.hpp"
@@ -265,6 +266,19 @@ void tell_steps(Failure& failure, const std::vector<std::string>& steps, const Q
   if (!question.excerpts) failure.story = std::move(last);
 }
 
+/// A student's settings are the answer, so they excuse nothing: each usual bound that fits into the quiet time is exact.
+Loaded load_with_exact_bounds(Value document, const Registry& registry) {
+  Loaded loaded = load_scenario(document, registry);
+  if (!loaded.scenario || document.find("explore") != nullptr) return loaded;
+  const Scenario& scenario = *loaded.scenario;
+  for (const auto& [name, claim] : scenario.claims()) {
+    if (claim->kind != check::ClaimKind::eventually || !claim->usual || !scenario.looks_at(name)) continue;
+    if (scenario.stated_bound(name) || claim->within > scenario.duration - scenario.faults_stop) continue;
+    tree::slot(tree::slot(document, "within"), name) = to_text(claim->within);
+  }
+  return document == scenario.source ? std::move(loaded) : load_scenario(document, registry);
+}
+
 class Judge {
  public:
   Judge(const Question& question, std::string token, const Registry& registry)
@@ -272,7 +286,7 @@ class Judge {
 
   Verdict verdict() {
     for (const Case& it : question_->cases) {
-      const Loaded loaded = load_scenario(it.document, *registry_);
+      const Loaded loaded = load_with_exact_bounds(it.document, *registry_);
       if (!loaded.scenario) {
         const Error& first = loaded.errors.front();
         return failed(it, {.promise = it.file + " is a scenario", .happened = first.where + ": " + first.what});
