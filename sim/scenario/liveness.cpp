@@ -64,9 +64,7 @@ std::string dead_link_among(const World& world, std::span<const NodeId> members)
 
 std::string rounded(Time time) { return to_text(check::in_whole_ms(time - Time{})); }
 
-std::string copy_text(const Recovery& recovery) {
-  return "; a copy of the run, without further faults, had not recovered at " + rounded(recovery.at);
-}
+std::string copy_text(const Recovery& recovery) { return "; a copy of the run had not recovered at " + rounded(recovery.at); }
 
 }  // namespace
 

@@ -80,9 +80,9 @@ done
 exits 3 "$SIMULATE" sweep "$rolling" --seeds 1 --set "$unasked" --set 'expect=no violation' --set clients.web.until=5s \
   --find systems.web.nodes=1..4
 says err 'undecided, not checked: promises.p'
-exits 0 "$SIMULATE" run raft/partition --set quiet=1s --json
+exits 0 "$SIMULATE" run raft/partition --set quiet=0s --json
 is '.verdict == "ok" and .undecided_by == [] and (.not_checked | has("clients.progress"))'
-exits 3 "$SIMULATE" run raft/partition --set quiet=1s --set 'checks=["raft.election-safety", "clients.progress"]'
+exits 3 "$SIMULATE" run raft/partition --set quiet=0s --set 'checks=["raft.election-safety", "clients.progress"]'
 
 # Mistakes.
 promised 2 "$rolling" '{"measure": "wab.errors", "below": "1%"}'

@@ -20,9 +20,11 @@ for bundle in stored/bundles/*.json; do
   else
     # In the run of raft-grows, two new servers changed Raft's majority without any agreement. That was a wrong result.
     # mesh-pays-twice pushed Envoy's timeout and circuit breakers to its sidecars, where Istio has none.
+    # In raft-fork and raft-partition, Raft's rounds of reads repeated a long probe.
     # A seed keeps its run only from 5d909112 on.
     case $1:$bundle in
-      5d909112:*/raft-grows.json | 47324dfe:*/mesh-pays-twice.json | bf226ca6:*) ;;
+      5d909112:*/raft-grows.json | 5d909112:*/raft-fork.json | 5d909112:*/raft-partition.json) ;;
+      47324dfe:*/mesh-pays-twice.json | bf226ca6:*) ;;
       *) fail "$bundle gives another run: $(cat err)" ;;
     esac
     [ "$status" -eq 4 ] || fail "$bundle gives another run, and replay ends with $status: $(cat err)"
