@@ -43,6 +43,12 @@ const sim::Registry& registry() {
 bool make_small(sim::Scenario& scenario) {
   scenario.duration = std::min(scenario.duration, sim::Time{} + sim::Duration{400'000'000});
   scenario.faults_stop = std::min(scenario.faults_stop, scenario.duration);
+  // A copy of the run goes on until these bounds.
+  constexpr sim::Duration kBound{200'000'000};
+  scenario.within["clients.progress"] = kBound;
+  for (const auto& [name, claim] : scenario.claims()) {
+    if (claim->kind == sim::check::ClaimKind::eventually) scenario.within[name] = kBound;
+  }
   for (sim::PlannedFault& planned : scenario.plan.faults) {
     if (planned.every != sim::Duration{}) planned.every = std::max(planned.every, sim::Duration{10'000'000});
     if (planned.flap != sim::Duration{}) planned.flap = std::max(planned.flap, sim::Duration{10'000'000});
