@@ -107,7 +107,9 @@ Recovery ClaimInOvertime::until_true(std::optional<Time> false_since, Time evide
       continue;
     }
     if (!false_since) false_since = now;
-    if (timing(usual * factor) == Timing::missed) return {.kind = Recovery::Kind::stuck, .at = now, .why = *found};
+    // Settings stretch a longer bound less, so neither limit is always the later one.
+    if (timing(usual) == Timing::missed && timing(usual * factor) == Timing::missed)
+      return {.kind = Recovery::Kind::stuck, .at = now, .why = *found};
   }
   return without_answer();
 }

@@ -56,7 +56,7 @@ class ClaimInOvertime {
   /// The clients stop and every message arrives, as convergence assumes. The claim is told so.
   void come_to_rest(const Scenario& scenario);
   /// For an `eventually` claim. `false_since` is empty if it has only lacked evidence; it may then do so until `evidence_by`.
-  /// It is stuck at the limit of `factor` times its usual bound.
+  /// It is stuck at the limit of its usual bound, but not before that of `factor` times this bound.
   Recovery until_true(std::optional<Time> false_since, Time evidence_by, Duration usual, std::int64_t factor = 1);
   /// For an `always` claim that found this wait too long.
   Recovery until_in_time(const Deadline::Lateness& suspicion);

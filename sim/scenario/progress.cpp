@@ -189,8 +189,9 @@ class ProgressJudge {
   /// Waits that begin in the copy are no part of the run.
   Timing timing_of(const Wait& wait, const World& world) const {
     if (wait.since > world_.now() || !wait.bound_at) return Timing::in_time;
-    const Duration usual = *wait.bound_at > world_.now() ? usual_ * kAfterTheEnd : usual_;
-    return std::max(Timing::late, deadline_.judge(world, wait.until, wait.waited, usual));
+    const auto missed = [&](Duration usual) { return deadline_.judge(world, wait.until, wait.waited, usual) == Timing::missed; };
+    const bool in_run = *wait.bound_at <= world_.now();
+    return missed(usual_) && (in_run || missed(usual_ * kAfterTheEnd)) ? Timing::missed : Timing::late;
   }
   /// Most clients have a request open at the end. That is no reason for doubt.
   bool is_undecided(const Wait& wait) const {
