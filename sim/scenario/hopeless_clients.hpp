@@ -14,7 +14,7 @@ struct HopelessClients {
   std::string why{};  ///< about one of them. Empty if there are none, or if the scenario only cuts some off on purpose
 };
 
-/// It may repeat the run, so ask only if a client has waited in vain.
+/// It may repeat the run, so ask only if a client has waited without success.
 HopelessClients hopeless_clients(const Scenario& scenario, const World& world, Time quiet);
 
 }  // namespace sim

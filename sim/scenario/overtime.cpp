@@ -37,15 +37,15 @@ void Overtime::stop_clients() {
 }
 
 void Overtime::stop_random_loss(const Scenario& scenario) {
-  const auto mend = [&](Link link, auto... where) {
+  const auto set_lossless = [&](Link link, auto... where) {
     if (link.loss < Ratio::one()) link.loss = {};
     world_.network().set_link(where..., link);
   };
   if (world_.network().greatest_loss() == Ratio{}) return;
-  for (const Distance distance : {Distance::zone, Distance::region, Distance::world}) mend(scenario.network, distance);
-  for (const DistancePlan& plan : scenario.distances) mend(plan.link, plan.distance);
+  for (const Distance distance : {Distance::zone, Distance::region, Distance::world}) set_lossless(scenario.network, distance);
+  for (const DistancePlan& plan : scenario.distances) set_lossless(plan.link, plan.distance);
   for (const LinkPlan& plan : scenario.links) {
-    if (index(plan.from) < world_.size() && index(plan.to) < world_.size()) mend(plan.link, plan.from, plan.to);
+    if (index(plan.from) < world_.size() && index(plan.to) < world_.size()) set_lossless(plan.link, plan.from, plan.to);
   }
 }
 
@@ -102,8 +102,8 @@ Recovery ClaimInOvertime::until_true(std::optional<Time> false_since, Time evide
       return {.kind = Recovery::Kind::recovered, .at = now};
     }
     if (const auto why = check::why_no_evidence(found)) {
-      const bool in_vain = false_since ? timing(usual) == Timing::missed : now >= evidence_by;
-      if (in_vain) return {.kind = Recovery::Kind::no_evidence, .at = now, .why = std::string(*why)};
+      const bool time_is_up = false_since ? timing(usual) == Timing::missed : now >= evidence_by;
+      if (time_is_up) return {.kind = Recovery::Kind::no_evidence, .at = now, .why = std::string(*why)};
       continue;
     }
     if (!false_since) false_since = now;

@@ -103,7 +103,7 @@ bool Horizon::explains(const Cluster& cluster, sim::NodeId a, sim::NodeId b, std
   return older >= newest->second && newer > newest->second;
 }
 
-// A certificate that expires before it has reached the site mends nothing: the item is then back for good.
+// A certificate that expires before it has reached the site fixes nothing: the item is then back for good.
 bool DeletionsWin::still(const Cluster& cluster, const Wrong& wrong) const {
   if (!cluster.up(wrong.site) || !cluster.up(wrong.witness)) return false;
   const Entry* held = cluster.node(wrong.site).find(wrong.key);
