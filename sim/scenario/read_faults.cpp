@@ -134,9 +134,14 @@ void read_choice(const Value& value, const std::string& path, const Scenario& sc
   }
 }
 
+/// Whether a time is given as a word. Any other word is an error that names the right one.
 bool says(const Object& object, std::string_view key, std::string_view word) {
   const Value* value = object.find(key);
-  return value != nullptr && value->text() != nullptr && *value->text() == word;
+  if (value == nullptr || value->text() == nullptr) return false;
+  const std::string& text = *value->text();
+  const bool is_word = !text.empty() && text.front() >= 'A' && text.find_first_of("0123456789") == std::string::npos;
+  if (is_word && text != word) object.wrong(key, "expected a duration or \"" + std::string(word) + "\", found \"" + text + '"');
+  return is_word;
 }
 
 void read_times(const Object& object, const Scenario& scenario, PlannedFault& planned) {

@@ -271,11 +271,20 @@ Loaded load_with_exact_bounds(Value document, const Registry& registry) {
   Loaded loaded = load_scenario(document, registry);
   if (!loaded.scenario || document.find("explore") != nullptr) return loaded;
   const Scenario& scenario = *loaded.scenario;
+  const auto make_exact = [&](const std::string& name, Duration usual) {
+    if (!scenario.looks_at(name) || scenario.stated_bound(name) || usual > scenario.duration - scenario.faults_stop) return;
+    tree::slot(tree::slot(document, "within"), name) = to_text(usual);
+  };
   for (const auto& [name, claim] : scenario.claims()) {
-    if (claim->kind != check::ClaimKind::eventually || !claim->usual || !scenario.looks_at(name)) continue;
-    if (scenario.stated_bound(name) || claim->within > scenario.duration - scenario.faults_stop) continue;
-    tree::slot(tree::slot(document, "within"), name) = to_text(claim->within);
+    if (claim->kind == check::ClaimKind::eventually && claim->usual) make_exact(name, claim->within);
   }
+  // An exact bound is fair to clients that get several attempts within it.
+  constexpr std::int64_t kAttempts = 8;
+  const auto retries = [&](const ClientPlan& group) {
+    return group.kind->repeats && group.workload.retry_after * kAttempts <= scenario.usual_progress();
+  };
+  if (!scenario.clients.empty() && std::ranges::all_of(scenario.clients, retries))
+    make_exact("clients.progress", scenario.usual_progress());
   return document == scenario.source ? std::move(loaded) : load_scenario(document, registry);
 }
 
