@@ -119,6 +119,17 @@ real_servers() {
     sh "$checkout/tests/servers/examples.sh" 5 redis etcd nats postgres zookeeper own
 }
 
+other_servers() {
+  install_conda_packages
+  CONDA=$conda_prefix FAULTLINE_SOURCE_DIR=$checkout SIMULATE=$checkout/build/release/bin/simulate sh "$checkout/tests/servers/others.sh"
+}
+
+other_test_suites() {
+  needs go python3
+  mkdir "$logs/suites"
+  (cd "$logs/suites" && /usr/bin/python3 "$checkout/tests/linux/suites/compare.py" "$checkout/build/release/bin/simulate")
+}
+
 # One digest from both. The build of clang++ fills the variables that nobody initialised with patterns.
 two_compilers() {
   use_sanitized_build

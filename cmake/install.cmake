@@ -57,9 +57,9 @@ install(TARGETS simulate DESTINATION bin COMPONENT engine)
 install(TARGETS module_host DESTINATION lib/faultline COMPONENT engine)
 install(TARGETS ${modules} DESTINATION lib/faultline COMPONENT engine OPTIONAL)  # the target `libraries` does not wait for them
 install(DIRECTORY ${PROJECT_BINARY_DIR}/lib/faultline/bin DESTINATION lib/faultline COMPONENT engine)
-install(DIRECTORY tools/programs/servers/compose/images DESTINATION lib/faultline COMPONENT engine)
-install(DIRECTORY tools/programs/mpi/runtime/include DESTINATION lib/faultline COMPONENT engine)
-install(DIRECTORY tools/programs/openmp/runtime/include DESTINATION lib/faultline/openmp COMPONENT engine)
+install(DIRECTORY tools/programs/compose/images DESTINATION lib/faultline COMPONENT engine)
+install(DIRECTORY tools/parallel/mpi/runtime/include DESTINATION lib/faultline COMPONENT engine)
+install(DIRECTORY tools/parallel/openmp/runtime/include DESTINATION lib/faultline/openmp COMPONENT engine)
 install(FILES ${PROJECT_BINARY_DIR}/lib/faultline/index.tsv DESTINATION lib/faultline COMPONENT engine)
 # Scripts are named, because the permissions of a checkout depend on its owner's umask.
 install(DIRECTORY examples labs scenarios DESTINATION share/faultline COMPONENT engine PATTERN "__pycache__" EXCLUDE

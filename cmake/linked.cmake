@@ -112,5 +112,6 @@ if(FAULTLINE_COMMAND)
   faultline_former_names(engine cli_check cli_drill cli_explore cli_export cli_import cli_linked cli_maelstrom cli_mpirun cli_omp
                          cli_replay cli_sweep cli_view cli_view_absent sim_cli sim_drill sim_guest sim_import sim_lab sim_maelstrom
                          sim_manifests sim_modules sim_mpi sim_os sim_programs_mpi sim_programs_openmp sim_report sim_states
-                         sim_store sim_story sim_sweep sim_yaml)
+                         sim_store sim_story sim_sweep sim_yaml tools_programs_cc tools_programs_mpi tools_programs_mpi_mpirun
+                         tools_programs_openmp_omp tools_programs_servers_compose tools_programs_servers_wire)
 endif()

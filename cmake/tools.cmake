@@ -112,6 +112,7 @@ faultline_command(drill SEES ${search} tools/manifests tools/manifests/yaml prot
 faultline_arrows(tools/drill protocols/platform/kubernetes)
 faultline_tool(drill OBJECTS tools_drill USES tool_manifests tool_search)
 
+include(cmake/parallel.cmake)
 include(cmake/programs.cmake)
 
 # ---- The viewer: its panels, without files; and the window.
@@ -141,7 +142,7 @@ get_property(commands GLOBAL PROPERTY FAULTLINE_COMMANDS)
 list(APPEND commands ${resident})
 list(TRANSFORM commands APPEND /options.cpp OUTPUT_VARIABLE options)
 list(TRANSFORM resident APPEND /command.cpp)
-list(APPEND resident tools/run/command.cpp tools/programs/mpi/mpirun/launchers.cpp)
+list(APPEND resident tools/run/command.cpp tools/parallel/mpi/mpirun/launchers.cpp)
 faultline_room(cli FILES arguments.cpp drop_in.cpp EXTRA ${options} ${resident} LIBRARIES CLI11::CLI11 SEES ${host})
 faultline_arrows(tools/cli ${commands} tools/host/options tools/host/modules)
 set_source_files_properties(${resident} PROPERTIES UNITY_GROUP commands)
@@ -149,7 +150,7 @@ set_source_files_properties(${resident} PROPERTIES UNITY_GROUP commands)
 set_source_files_properties(${options} tools/cli/arguments.cpp tools/completion/command.cpp PROPERTIES UNITY_GROUP options)
 # sim::cli::run, for programs that link their tools. linked.cmake chooses these.
 faultline_library(tools_cli_linked FOLDER tools/cli FILES cli.cpp ${room} SEES ${host})
-faultline_arrows(tools/cli tools/manifests tools/programs/mpi)
+faultline_arrows(tools/cli tools/manifests tools/parallel/mpi)
 
 # faultline_hosted(TARGET MODULE...): a program that loads modules, and is linked with these.
 function(faultline_hosted target)

@@ -236,7 +236,7 @@ int control(const std::vector<Part>& parts) {
       {"sim/shrink/why.cpp", "#include \"tools/host/os/files.hpp\"", false},
       {"sim/shrink/why.cpp", "#include \"viz/model/scene.hpp\"", false},
       {"sim/check/spec.hpp", "#include \"protocols/parts/kv/client.hpp\"", false},
-      {"protocols/compute/mpi/node.cpp", "#include \"tools/programs/mpi/binary.hpp\"", false},
+      {"protocols/compute/mpi/node.cpp", "#include \"tools/parallel/mpi/binary.hpp\"", false},
       {"tools/host/os/files.cpp", "#include \"tools/sweep/crew.hpp\"", false},
       {"tools/sweep/sweep.cpp", "#include \"tools/host/os/files.hpp\"", true},
       {"tools/sweep/sweep.cpp", "#include \"sim/os/files.hpp\"", false},
@@ -253,7 +253,7 @@ int control(const std::vector<Part>& parts) {
   }
   const std::vector<Part> kWrongLists[] = {
       {{"sim/core", {"protocols/parts/kv"}}},
-      {{"protocols/compute/mpi", {"tools/programs/mpi"}}},
+      {{"protocols/compute/mpi", {"tools/parallel/mpi"}}},
       {{"viz/app", {"tools/host/os"}}},
       {{"tools/host/files", {"tools/sweep"}}},
       {{"tools/lab", {"tools/cli"}}},

@@ -228,8 +228,10 @@ ClaimReport Run::report_of(const Watched& watched) const {
   };
   if (!watched.gave_up.empty()) return without_result(ClaimStatus::undecided, watched.gave_up);
   if (watched.kind == check::ClaimKind::eventually) {
-    // A violation has ended the run before this claim had its time.
-    if (violated_ && world_.now() - judged_from(watched) < watched.within) return without_result(ClaimStatus::not_judged, "");
+    // Another claim has ended the run before this one had its time.
+    const auto has_given_up = [](const Watched& other) { return other.report.status == ClaimStatus::undecided; };
+    const bool is_cut_short = violated_ || std::ranges::any_of(watched_, has_given_up);
+    if (is_cut_short && world_.now() - judged_from(watched) < watched.within) return without_result(ClaimStatus::not_judged, "");
     if (quiet_from_ >= scenario_->duration) return without_result(ClaimStatus::not_judged, "the run has no quiet time");
   }
   if (out.status == ClaimStatus::holds && watched.deadline.longest()) {

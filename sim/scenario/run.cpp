@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/check/no_evidence.hpp"
+
 namespace sim {
 
 namespace {
@@ -212,6 +214,7 @@ void Run::check_claims(Asked& asked, const Step& step, const Sight& changed) {
 }
 
 // A conformance check of a node has failed. The claim is that of its own group. A client has none, and uses that of its servers.
+// With check::no_evidence() as its detail, the node cannot go on for a reason that is not its own: the run ends undecided.
 [[gnu::noinline]] void Run::note_unmet(const Step& step, const Unmet& unmet) {
   const std::uint32_t group = world_.directory().system_of[index(step.node)];
   const check::SystemInfo* protocol = protocols_[group];
@@ -222,14 +225,22 @@ void Run::check_claims(Asked& asked, const Step& step, const Sight& changed) {
   const bool own = declares(protocol);
   auto watched = std::find_if(watched_.begin(), watched_.end(),
                               [&](const Watched& it) { return is_named(*it.info) && (!own || it.group == group); });
+  const check::Violation answer = unmet.detail;
+  const std::optional<std::string_view> cannot_go_on = check::why_no_evidence(answer);
   if (watched == watched_.end()) {
     // A claim that is declared, and not watched, is left out by the scenario or by the options.
-    if (std::any_of(protocols_.begin(), protocols_.end(), declares)) return;
+    if (!cannot_go_on && std::any_of(protocols_.begin(), protocols_.end(), declares)) return;
     static const check::ClaimInfo undeclared{"", check::ClaimKind::always, "no spec declares this check", {}, "", nullptr};
     const std::string name = (protocol == nullptr ? "clients" : protocol->name) + "." + unmet.name;
     watched = watched_.emplace(watched_.end(), group, undeclared, name, *scenario_);
   }
   if (watched->report.status == ClaimStatus::violated) return;
+  if (cannot_go_on) {
+    reach(*watched, step, ClaimStatus::undecided);
+    watched->report.message = *cannot_go_on;
+    over_ = true;
+    return;
+  }
   const std::string& node = world_.directory().node_names[index(step.node)];
   violate(*watched, step, unmet.detail.empty() ? "not true at " + node + ": \"" + watched->info->doc + '"' : unmet.detail);
 }

@@ -69,11 +69,12 @@ const sidebar = [
     ...by(facts.mutants, one => one.protocol).map(([protocol, all]) => group(protocol, all.map(one => page(one.name, `/museum/${one.name}`)))),
   ]),
   group('Reference', [
-    group('Commands', ['index', 'run', 'sweep', 'mutants', 'soak', 'explore', 'replay', 'shrink', 'why', 'diff', 'drill', 'import', 'export', 'view', 'check', 'cc', 'mpirun', 'omp', 'maelstrom', 'lab', 'list', 'describe', 'validate',
+    group('Commands', ['index', 'run', 'sweep', 'mutants', 'soak', 'explore', 'replay', 'shrink', 'why', 'diff', 'drill', 'import', 'export', 'view', 'check', 'cc', 'mpirun', 'omp', 'maelstrom', 'test', 'lab', 'list', 'describe', 'validate',
                        'schema', 'completion'].map(name => page(name === 'index' ? 'All commands' : name, `/reference/commands/${name === 'index' ? '' : name}`))),
     page('Scenario file', '/reference/scenario-file'),
     page('Manifests', '/reference/manifests'),
     page('Faults', '/reference/faults'),
+    page('System calls', '/reference/system-calls'),
     page('Report', '/reference/report'),
     page('Histories', '/reference/history'),
     page('Bundle', '/reference/bundle'),

@@ -10,8 +10,8 @@ while read -r path; do
   [ -e "$path" ] || fail "a list in .ci names $path, which is not there"
 done <"$scratch/paths"
 
-for folder in tools/*/ tools/programs/*/; do
-  [ "$folder" != tools/programs/ ] || continue
+for folder in tools/*/ tools/programs/*/ tools/parallel/*/; do
+  [ "$folder" != tools/programs/ ] && [ "$folder" != tools/parallel/ ] || continue
   grep -q -x -F "${folder%/}" "$scratch/folders" || fail ".ci/sanitized.txt has no row for $folder"
 done
 

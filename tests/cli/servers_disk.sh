@@ -20,8 +20,9 @@ probed 1 files '{"at": "2s", "for": "1s", "crash": "n1", "wipe": true}' 4s
 probed 1 full_disk '{"at": "1s", "for": "2s", "disk": "n1", "effect": "full"}, {"at": "3500ms", "for": "2s", "disk": "n1", "effect": "slow", "delay": "400ms"}'
 [ "$(tr '\n' ';' <log)" = 'write: ENOSPC slow: False;write: None slow: True;write: None slow: False;' ] || fail "$(cat log)"
 
-probed 1 mapped '' 1s
-says out 'not checked:.*n1 maps /node/mapped for writing'
+probed 12 mapped '{"at": "2s", "for": "1s", "crash": "s"}' 4s
+[ "$(grep -c 'found: synced=n' log)" -eq 12 ] || fail "a write was lost after msync: $(cat log)"
+logged 'unsynced=o'
 probed 1 unknown_call '' 1s
 logged 'io_uring: -1 ENOSYS'
 says out 'refused the system call io_uring_setup'
@@ -29,6 +30,11 @@ says out 'refused the system call io_uring_setup'
 probed 1 clocks '{"at": "1500ms", "clock": "n1", "offset": "60s"}, {"at": "3500ms", "for": "4500ms", "pause": "n1"}' 12s
 logged 'took 61 by the wall and 1$'
 logged 'took 5 by the wall and 5$'
+probed 1 wall_deadline '{"at": "2s", "clock": "n1", "offset": "2h"}' 4s
+logged 'an hour took 2$'
+scenario 1 '"command": "date -u +%F; sleep 9", "date": "2031-02-03"'
+ran 0
+logged '^2031-02-03$'
 # A server has its grace period of a second, and no more, although its shell dies at once.
 probed 1 'terminated 0.5' '{"at": "1s", "for": "2s", "stop": "n1"}' 4s
 logged 'asked to stop'

@@ -24,6 +24,8 @@ logged 'silence: timeout'
 logged 'after a write: ECONNRESET'
 probed 2 keep_alive '{"at": "5s", "partition": "n1"}'
 logged 'n2 read: ETIMEDOUT late: True'
+probed 2 user_timeout '{"at": "1s", "partition": "n1"}'
+logged 'n2 read: ETIMEDOUT after 3$'
 probed 2 stream '{"at": "0s", "link": "n1", "loss": "5%", "duplicate": "5%", "jitter": "20ms"}, {"at": "4s", "for": "2s", "partition": "n1"}' 60s
 logged 'the writer waited: True'
 logged 'whole: True'

@@ -17,15 +17,28 @@ says err '"/bin/sh".* --allow'
 if available unshare; then
   # shellcheck disable=SC2016
   unshare --map-root-user sh -c 'echo 0 >/proc/sys/user/max_user_namespaces && "$SIMULATE" run s.json --allow /bin/sh' >out 2>&1 || true
-  says out 'can-be-simulated .* user namespaces'
+  says out 'can-be-simulated: .* user namespaces'
+  says out 'verdict  *undecided'
 fi
 
 scenario 1 '"command": "echo last words; exit 3"'
 ran 1
 says out 'servers.keeps-running .* n1 exited with code 3; .* last words'
 scenario 1 '"command": "while :; do :; done", "cpu_seconds": 1'
-ran 1
+ran 3
 says out 'at the address 0x'
+scenario 1 '"command": "python3 -S -c \"while True: pass\"", "cpu_seconds": 1'
+ran 1
+says out 'keeps-running .* spins at the address 0x'
+scenario 1 '"command": "python3 -S probe.py spins_until_alarm", "cpu_seconds": 1' '"duration": "4s"'
+ran 0
+logged 'the alarm has come'
+scenario 1 '"command": "python3 -S probe.py low_water_mark"'
+ran 1
+says out 'refused or hidden from it: .*SO_RCVLOWAT'
+scenario 1 '"command": "python3 -S probe.py unknown_call & sleep 1; exit 3"'
+ran 1
+says out 'refused or hidden from it: .*io_uring_setup'
 scenario 1 '"command": "sleep 1e6", "port": 80' "$quiet"
 ran 1
 says out 'service-returns .* does not listen on port 80'
@@ -89,6 +102,14 @@ says err 'not empty'
 sed -i '1i sleep 0.01' server.sh
 exits 4 "$SIMULATE" replay small.json --allow /bin/sh
 says err 'n1'
+says err 'the code has changed'
+sed 's/"kernel":"[^"]*"/"kernel":"2.6.32"/' small.json >elsewhere.json
+exits 4 "$SIMULATE" replay elsewhere.json --allow /bin/sh
+says err 'the kernel differs: "2.6.32" then'
+sed 's/,"host":{[^}]*}//' small.json >older.json
+exits 4 "$SIMULATE" replay older.json --allow /bin/sh
+says err 'system calls were corrected'
+! grep -q 'not deterministic' err || fail "the program is blamed: $(cat err)"
 rm server.sh
 exits 0 "$SIMULATE" export small.json --to html --out small.html
 grep -q 'state is lost' small.html || fail "the export lacks the log"

@@ -54,6 +54,13 @@ exits 1 "$SIMULATE" test --seeds 1..2 --exit-code-from check
 says err 'fails without any fault'
 says out 'check.test-passes .*AssertionError'
 
+# The scenario has today's date, and replaces that of another day.
+grep -q "\"date\": \"$(date -u +%Y)-" faultline-test/scenario.json || fail "the scenario has no date"
+exits 0 "$SIMULATE" test --dry-run --exit-code-from check --date 2031-02-03
+grep -q '"date": "2031-02-03"' faultline-test/scenario.json || fail "--date is not in the scenario"
+exits 2 "$SIMULATE" test --dry-run --date tomorrow --out wrong
+says err 'is a day or a time'
+
 # An edited scenario stays.
 echo ' ' >>faultline-test/scenario.json
 cp faultline-test/scenario.json edited

@@ -7,7 +7,7 @@
 #include "tools/manifests/compose_trials.hpp"
 #include "tools/manifests/knative_trials.hpp"
 #include "tools/manifests/trials.hpp"
-#include "tools/programs/servers/compose/plan.hpp"
+#include "tools/programs/compose/plan.hpp"
 
 namespace {
 

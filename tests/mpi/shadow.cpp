@@ -1,5 +1,5 @@
 // The race detector of windows and files, and the index of ranges, against plain lists on random input.
-#include "tools/programs/mpi/runtime/shadow.hpp"
+#include "tools/parallel/mpi/runtime/shadow.hpp"
 
 #include <array>
 #include <cstdio>

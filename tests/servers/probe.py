@@ -107,6 +107,20 @@ def keep_alive():
     print(NODE, "read:", outcome(lambda: connection.recv(1)), "late:", time.monotonic() - begun > 4)
 
 
+def user_timeout():
+    connection = accepted() if NODE == "n1" else connected()
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 3000)
+    time.sleep(2)
+    begun = time.monotonic()
+    connection.send(b"x")
+    print(NODE, "read:", outcome(lambda: connection.recv(1)), "after", round(time.monotonic() - begun))
+
+
+def low_water_mark():
+    socket.socket().setsockopt(socket.SOL_SOCKET, socket.SO_RCVLOWAT, 4)
+    sys.exit(1)
+
+
 def stream():
     """More than the buffers hold, to a reader that begins late. It must arrive whole."""
     data = bytes(range(251)) * 8000
@@ -186,9 +200,16 @@ def full_disk():
 
 
 def mapped():
-    write("mapped", "x" * 4096, True)
-    with open("mapped", "r+b") as file:
-        mmap.mmap(file.fileno(), 0)[0] = 1
+    """Two files get a write through a mapping, and one of them an msync."""
+    if os.path.exists("synced"):
+        print("found:", *(f"{name}={open(name).read(1)}" for name in ("synced", "unsynced")))
+        return
+    for name in "unsynced", "synced":
+        write(name, "o" * 4096, True)
+        with open(name, "r+b") as file:
+            mapping = mmap.mmap(file.fileno(), 0)
+        mapping[0] = ord("n")
+    mapping.flush()
 
 
 def unknown_call():
@@ -202,6 +223,23 @@ def clocks():
         wall, steady = time.time(), time.monotonic()
         time.sleep(1)
         print("a second took", round(time.time() - wall), "by the wall and", round(time.monotonic() - steady))
+
+
+def wall_deadline():
+    library = ctypes.CDLL(None)
+    begun = time.monotonic()
+    library.clock_nanosleep(time.CLOCK_REALTIME, 1, struct.pack("qq", int(time.time()) + 3600, 0), None)  # TIMER_ABSTIME
+    print("an hour took", round(time.monotonic() - begun))
+
+
+def spins_until_alarm():
+    signal.signal(signal.SIGALRM, signal.default_int_handler)
+    signal.alarm(3)
+    try:
+        while True:
+            pass
+    except KeyboardInterrupt:
+        print("the alarm has come")
 
 
 def terminated():

@@ -1,5 +1,5 @@
 // Volume against a model that keeps every state of a folder since the last one that is surely durable.
-#include "tools/programs/servers/machine/volume.hpp"
+#include "tools/programs/linux/volume.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -15,7 +15,7 @@ namespace {
 
 namespace fs = std::filesystem;
 using sim::guest::Fd;
-using sim::servers::Volume;
+using sim::kernel::Volume;
 using Kind = Volume::Entry::Kind;
 
 constexpr std::size_t kSector = 512;
@@ -59,13 +59,13 @@ class Folder {
   }
   void write(const std::string& name, std::size_t at, const std::string& bytes) {
     File& it = file(name);
-    volume_.before_write(it.fd.get(), facts(it), static_cast<off_t>(at), static_cast<off_t>(at + bytes.size()));
+    volume_.before_write(it.fd, facts(it), {static_cast<off_t>(at), static_cast<off_t>(at + bytes.size())});
     REQUIRE(pwrite(it.fd.get(), bytes.data(), bytes.size(), static_cast<off_t>(at)) == std::ssize(bytes));
     it.versions.push_back(content(name));
   }
   void resize(const std::string& name, std::size_t size) {
     File& it = file(name);
-    volume_.before_resize(it.fd.get(), facts(it), static_cast<off_t>(size));
+    volume_.before_resize(it.fd, facts(it), static_cast<off_t>(size));
     fs::resize_file(path(name), size);
     it.versions.push_back(content(name));
   }
@@ -95,7 +95,7 @@ class Folder {
   };
   /// The names are those of some moment since the last durable one. Each sector is that of some version since its file's last sync.
   void lose_power(sim::Rng& luck, Losses& losses) {
-    volume_.lose_power(luck);
+    copies_ = volume_.lose_power(luck);
     Listing left;
     for (const fs::directory_entry& entry : fs::directory_iterator(root_ / "data"))
       left[entry.path().filename()] = number_of(entry);
@@ -137,7 +137,10 @@ class Folder {
   std::size_t number_of(const fs::path& entry) const {
     struct stat found {};
     REQUIRE(stat(entry.c_str(), &found) == 0);
-    const auto is_it = [&](const File& it) { return facts(it).st_ino == found.st_ino; };
+    const auto is_it = [&](const File& it) {
+      const auto copy = copies_.find(facts(it).st_ino);
+      return (copy == copies_.end() ? facts(it).st_ino : copy->second) == found.st_ino;
+    };
     return static_cast<std::size_t>(std::ranges::find_if(files_, is_it) - files_.begin());
   }
   std::string path(const std::string& name) const { return root_ / "data" / name; }
@@ -151,6 +154,7 @@ class Folder {
 
   fs::path root_;
   Volume volume_;
+  Volume::Copies copies_;
   bool posix_;
   std::int64_t now_ = 0;
   std::vector<File> files_;

@@ -1,5 +1,5 @@
 // The race detector of the runtime, against a search of all pairs of accesses in the graph of happened-before.
-#include "tools/programs/openmp/runtime/races.hpp"
+#include "tools/parallel/openmp/runtime/races.hpp"
 
 #include <bitset>
 #include <set>

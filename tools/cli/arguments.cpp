@@ -22,7 +22,7 @@
 #include "tools/host/os/version.hpp"
 #include "tools/host/report/together.hpp"
 #include "tools/host/report/words.hpp"
-#include "tools/programs/cc/command.hpp"
+#include "tools/parallel/cc/command.hpp"
 
 namespace sim::cli {
 

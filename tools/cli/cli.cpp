@@ -5,7 +5,7 @@
 #include "tools/host/files/manifest_files.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/lab/program.hpp"
-#include "tools/programs/mpi/process.hpp"
+#include "tools/parallel/mpi/process.hpp"
 
 namespace sim::cli {
 

@@ -7,8 +7,8 @@
 #include <sstream>
 
 #include "tools/host/os/home.hpp"
-#include "tools/programs/cc/command.hpp"
-#include "tools/programs/mpi/mpirun/launchers.hpp"
+#include "tools/parallel/cc/command.hpp"
+#include "tools/parallel/mpi/mpirun/launchers.hpp"
 
 namespace sim::cli {
 

@@ -43,7 +43,7 @@ class Process {
   virtual const Source* source() const { return nullptr; }
 };
 
-/// What needs the operating system. tools/programs/mpi has the implementation, and launcher.hpp the hook.
+/// What needs the operating system. tools/parallel/mpi has the implementation, and launcher.hpp the hook.
 struct Launcher {
   std::unique_ptr<Process> (*start)(const Config& config, std::uint32_t rank);
   void (*give_up)(const std::string& why, bool differs);  ///< does not return

@@ -1,6 +1,6 @@
 // What a rank's program and its node say to each other: batches of frames. The program's last frame of a batch blocks it, and the
 // node's last frame lets it go on. Both sides run on one machine, so numbers keep their bytes. The runtime
-// (tools/programs/mpi/runtime) includes this file and links nothing of Faultline.
+// (tools/parallel/mpi/runtime) includes this file and links nothing of Faultline.
 #pragma once
 
 #include <algorithm>

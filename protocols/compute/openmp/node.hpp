@@ -8,7 +8,7 @@
 // threads. So the sum is complete when the master passes.
 //
 // Left out: contention for the counter, caches, `nowait`, tasks and locks. Real programs have the last three
-// (tools/programs/openmp/runtime). Memory loses and repeats nothing, so the network must not either. A thread that dies stays dead,
+// (tools/parallel/openmp/runtime). Memory loses and repeats nothing, so the network must not either. A thread that dies stays dead,
 // and the barrier never opens.
 #pragma once
 

@@ -8,6 +8,7 @@
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/lenient_json.hpp"
 #include "sim/trace/format.hpp"
+#include "tools/host/files/host_facts.hpp"
 #include "tools/host/files/parting.hpp"
 #include "tools/host/files/program_files.hpp"
 #include "tools/host/files/scenario_file.hpp"
@@ -33,6 +34,10 @@ bool read_frequency(const Value& from, std::optional<explore::Frequency>& into) 
 std::string version_named(std::string_view version, std::string_view commit) {
   if (version.empty()) return "an unknown version";
   return fmt::format("version {}{}", version, commit.empty() ? "" : fmt::format(" (commit {})", commit));
+}
+
+bool runs_programs(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.systems, [](const SystemPlan& system) { return system.protocol->programs != nullptr; });
 }
 
 /// What the user can still do with a bundle whose run cannot be repeated.
@@ -69,6 +74,7 @@ std::string bundle_of(const Scenario& scenario, const Report& report, const Deci
   out.emplace_back("scenario", with_needed_arrivals(scenario));
   out.emplace_back("format", Value(kRunFormat));
   if (!built_commit().empty()) out.emplace_back("commit", Value(built_commit()));
+  if (runs_programs(scenario)) out.emplace_back("host", this_host());
   if (const auto run = StoredRun::record(scenario, report, decisions)) {
     out.emplace_back("run", run->to_value());
   } else {
@@ -104,6 +110,7 @@ Result<Bundle> read_bundle(const Value& document) {
   if (const Value* version = document.find("faultline"); version != nullptr && version->text() != nullptr)
     out.version = *version->text();
   if (const Value* commit = document.find("commit"); commit != nullptr && commit->text() != nullptr) out.commit = *commit->text();
+  if (const Value* host = document.find("host")) out.host = *host;
   if (const Value* events = document.find("events"); events != nullptr && events->integer() != nullptr && *events->integer() >= 0)
     out.events = static_cast<std::uint64_t>(*events->integer());
   if (const Value* member = document.find("run")) {
@@ -157,12 +164,14 @@ bool confirmed(const OpenedBundle& opened, const World& today) {
   const Bundle& bundle = opened.bundle;
   if (bundle.same_events(today)) return true;
   const bool insists = !bundle.digest.empty();
+  const bool has_programs = runs_programs(opened.scenario);
+  const std::vector<std::string> changes = has_programs ? changes_of_host(bundle.host, this_host()) : std::vector<std::string>{};
   if (insists) {
-    complain(fmt::format("{}: the run's digest is {}, the bundle's {}: the code has changed, or is not deterministic", opened.path,
-                         hex(today.trace_digest()), bundle.digest));
+    complain(fmt::format("{}: the run's digest is {}, the bundle's {}{}", opened.path, hex(today.trace_digest()), bundle.digest,
+                         changes.empty() ? ": the code has changed, or is not deterministic" : ""));
   }
-  const auto runs_programs = [](const SystemPlan& system) { return system.protocol->programs != nullptr; };
-  if (std::any_of(opened.scenario.systems.begin(), opened.scenario.systems.end(), runs_programs)) {
+  for (const std::string& change : changes) complain(opened.path + ": " + change);
+  if (has_programs) {
     if (const std::string where = first_difference(opened); !where.empty()) complain(opened.path + ": " + where);
   }
   complain(fmt::format("{}: today's run is not the stored one: the bundle was made by {}, this is {}{}", opened.path,

@@ -27,6 +27,7 @@ struct Bundle {
   std::string commit{};                           ///< of the program that wrote it; empty: not known
   std::optional<std::uint64_t> events{};          ///< number of events in its run; empty: not stated
   std::optional<StoredRun> run{};                 ///< empty: it holds no events
+  Value host{};                                   ///< this_host() of the run, if it has real programs; nil: not stated
 
   /// "version 0.2.0 (commit 5d909112)".
   std::string written_by() const;

@@ -64,12 +64,12 @@ std::vector<std::string> remarks_of_nodes() {
 }
 
 void add_remark_of_program(const std::string& sentence) {
-  constexpr std::size_t most = 12;
+  constexpr std::size_t kMaxRemarks = 50;
   const std::lock_guard lock(allowed_programs().remarks_mutex);
   std::vector<std::string>& all = allowed_programs().program_remarks;
-  if (all.size() == most || std::find(all.begin(), all.end(), sentence) != all.end()) return;
-  all.push_back(sentence);
-  if (!allowed_programs().quiet) complain(sentence);
+  if (all.size() > kMaxRemarks || std::find(all.begin(), all.end(), sentence) != all.end()) return;
+  all.push_back(all.size() < kMaxRemarks ? sentence : "there are more remarks on programs, which are not shown");
+  if (!allowed_programs().quiet) complain(all.back());
 }
 
 std::vector<std::string> remarks_of_programs() {

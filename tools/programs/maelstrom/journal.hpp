@@ -1,44 +1,23 @@
-// Journal: a running program as a value. The value is a seed and the list of its inputs; the process is a cache.
-//
-// Copies share the process. The first copy that makes a step keeps it. Another one starts a new process and repeats its steps.
-// A command can have all steps remembered (tools/host/os/programs.hpp). Then a process starts only for a step that is new.
+// The journal of a program (guest/journal.hpp), under the name that the nodes of Maelstrom and of labs know.
 #pragma once
 
-#include <cstdint>
-#include <memory>
 #include <string>
 #include <vector>
 
-#include "tools/programs/ptrace/guest.hpp"
+#include "tools/host/os/programs.hpp"
+#include "tools/programs/guest/journal.hpp"
 
 namespace sim::maelstrom {
 
-class Journal {
- public:
+struct Journal : guest::Journal {
   Journal() = default;
-  /// Nothing starts before the first step, and only if the command line has allowed the program. `name` is for messages.
-  Journal(guest::Command command, std::uint64_t seed, std::string name);
-
-  /// If a repeated step differs from the journal, this says so on stderr and ends the whole program with exit code 4.
-  guest::Step step(guest::Moment now, std::string input);
-  bool begun() const { return origin_ != nullptr; }
-  /// Of the seed and all steps.
-  std::uint64_t digest() const;
-
-  friend bool operator==(const Journal& a, const Journal& b) { return a.digest() == b.digest(); }
-
- private:
-  struct Origin;
-  struct Entry;
-  std::unique_ptr<guest::Guest> take_process() const;
-
-  std::shared_ptr<const Origin> origin_;
-  std::shared_ptr<Entry> last_;
+  Journal(guest::Command command, std::uint64_t seed, std::string name)
+      : guest::Journal(std::move(command), seed, std::move(name)) {}
 };
 
 /// What programs have done outside of the seed's control so far, as sentences. Each was printed on stderr once.
-std::vector<std::string> remarks_on_programs();
+inline std::vector<std::string> remarks_on_programs() { return cli::remarks_of_programs(); }
 /// Whether one has run in real time.
-bool ran_in_real_time();
+inline bool ran_in_real_time() { return cli::programs_ran_in_real_time(); }
 
 }  // namespace sim::maelstrom

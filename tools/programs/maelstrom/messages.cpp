@@ -4,6 +4,7 @@
 #include <array>
 
 #include "sim/scenario/json.hpp"
+#include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
 
 namespace sim::maelstrom {
@@ -59,10 +60,6 @@ bool is_definite(std::int64_t code) {
   return name != "timeout" && name != "crash" && name != "unknown";
 }
 
-std::string clipped(std::string_view text, std::size_t most) {
-  if (text.size() <= most) return std::string(text);
-  while (most > 0 && (static_cast<unsigned char>(text[most]) & 0xC0U) == 0x80U) --most;  // not within a character
-  return std::string(text.substr(0, most)) + "...";
-}
+std::string clipped(std::string_view text, std::size_t most) { return guest::clipped(text, most); }
 
 }  // namespace sim::maelstrom

@@ -41,6 +41,12 @@ struct Logged {
   SIM_DESCRIBE(Logged, lines)
 };
 
+/// Told: the program has done something that is not simulated.
+struct Remarked {
+  std::string predicate;  ///< "writes files"
+  SIM_DESCRIBE(Remarked, predicate)
+};
+
 /// Told: a program gets a message of this sender in two parts.
 struct Split {
   std::string src;

@@ -171,6 +171,7 @@ std::vector<Local> Program::feed(Ctx& ctx, std::string input) {
     if (!input.empty()) amid_line_ = !input.ends_with('\n');
     guest::Step step = journal_.step({.steady = now.ns, .wall = ctx.now().ns}, std::exchange(input, {}));
     keep_log(ctx, std::move(step.log));
+    for (std::string& remark : step.remarks) ctx.tell(Remarked{std::move(remark)});
     for (std::size_t i = 0; i < step.out.size() && !failed_; ++i) take_line(ctx, step.out[i], locals, input);
     if (!step.end.empty()) fail(ctx, step.unsupported ? kCanBeSimulated : kKeepsRunning, step.end);
     wake_ = step.wake ? std::optional(Time{*step.wake}) : std::nullopt;

@@ -1,7 +1,11 @@
 #include "tools/programs/maelstrom/spec.hpp"
 
-#include <algorithm>
+#include <fmt/format.h>
 
+#include <algorithm>
+#include <set>
+
+#include "sim/check/measure_names.hpp"
 #include "sim/check/spec.hpp"
 #include "sim/check/surroundings.hpp"
 #include "sim/consistency/elle.hpp"
@@ -100,6 +104,20 @@ struct Converges {
   }
 };
 
+/// It outlasts the crash of a node.
+struct Remarks {
+  std::map<std::string, std::set<std::string>> nodes_by_remark;
+
+  void operator()(const Nodes& nodes, NodeId changed) {
+    for (const Remarked& remarked : nodes.told<Remarked>()) nodes_by_remark[remarked.predicate].insert(nodes.name(changed));
+  }
+  Value value() const {
+    Value::List out;
+    for (const auto& [remark, names] : nodes_by_remark) out.emplace_back(fmt::format("{} {}", fmt::join(names, ", "), remark));
+    return out;
+  }
+};
+
 template <Load L>
 check::WorkloadInfo workload(std::string doc) {
   return {enum_name(L), std::move(doc), check::WorkloadKind::own,
@@ -140,6 +158,7 @@ check::SystemInfo programs() {
   spec.always("available", "when the clients have finished, enough operations have succeeded, and some of each function",
               Available{}, check::when_told());
   spec.eventually("converges", "the final reads have all elements, the right sum, or all messages", Converges{}, kConvergence);
+  spec.observe(check::kRemarks, "what the programs have done that is not simulated", Remarks{});
   spec.history("linearizable-kv", "lin-kv").history("unique-ids", "unique-ids").history("kafka", "kafka");
   for (const auto& [model, load] :
        {std::pair(check::ModelName::list_append, Load::txn_list_append), {check::ModelName::rw_register, Load::txn_rw_register}}) {

@@ -7,6 +7,7 @@
 
 #include "tools/programs/maelstrom/client.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
+#include "tools/programs/workloads/generator.hpp"
 
 namespace sim::maelstrom {
 
@@ -15,28 +16,101 @@ namespace {
 constexpr std::uint64_t kOperationsOnRegister = 32;
 constexpr std::uint64_t kRarestSlot = 16;
 
+using workloads::Function;
+using workloads::Operation;
+
+constexpr workloads::Streams kStreams{.is_read = "read", .change = "write"};
+constexpr std::int64_t kFewValues = 5;
+
+Value draw_small_value(Ctx& ctx, std::int64_t least = 0) {
+  return least + static_cast<std::int64_t>(ctx.choose("value", static_cast<std::uint64_t>(kFewValues - least)));
+}
+
+class Registers final : public workloads::Supply {
+ public:
+  explicit Registers(const Client& client) : client_(client) {}
+
+  std::uint64_t draw_key(Ctx& ctx) override { return client_.key_in(ctx, ctx.choose("slot", client_.workload.keys)); }
+  std::vector<Function> changes_of(std::uint64_t) const override {
+    return client_.workload.cas ? std::vector{Function::write, Function::cas, Function::cas} : std::vector{Function::write};
+  }
+  bool draw_values(Ctx& ctx, Operation& change) override {
+    change.expected = draw_small_value(ctx);
+    change.value = draw_small_value(ctx);
+    return true;
+  }
+
+ private:
+  const Client& client_;
+};
+
+/// Keys that get each value at most once.
+class Slots final : public workloads::Supply {
+ public:
+  explicit Slots(Client& client) : client_(client) {}
+
+  std::uint64_t draw_key(Ctx& ctx) override {
+    slot_ = client_.draw_slot(ctx);
+    return client_.key_in(ctx, slot_);
+  }
+  std::vector<Function> changes_of(std::uint64_t) const override {
+    return {client_.load == Load::txn_list_append ? Function::append : Function::write};
+  }
+  bool draw_values(Ctx& ctx, Operation& change) override {
+    const std::optional<std::uint64_t> value = client_.fresh_value(ctx, slot_);
+    if (value) change.value = static_cast<std::int64_t>(*value);
+    return value.has_value();
+  }
+
+ private:
+  Client& client_;
+  std::uint64_t slot_ = 0;
+};
+
+/// A set or a counter.
+class Collection final : public workloads::Supply {
+ public:
+  explicit Collection(Value addend) : addend_(std::move(addend)) {}
+
+  std::uint64_t draw_key(Ctx&) override { return 0; }
+  std::vector<Function> changes_of(std::uint64_t) const override { return {Function::call}; }
+  bool draw_values(Ctx&, Operation& change) override {
+    change.value = addend_;
+    return true;
+  }
+
+ private:
+  Value addend_;
+};
+
 void begin_on_register(Client& client, Ctx& ctx) {
-  const std::uint64_t key = client.key_in(ctx, ctx.choose("slot", client.workload.keys));
-  if (ctx.stream("read").chance(client.workload.reads))
+  Registers registers(client);
+  const Operation operation = workloads::Generator(ctx, registers, client.workload.reads, kStreams).draw_operation();
+  const std::uint64_t key = operation.key;
+  const std::string from = operation.expected.to_json();
+  const std::string to = operation.value.to_json();
+  if (operation.function == Function::read)
     return client.invoke(ctx, "read", fmt::format("[{},null]", key), {"read", fmt::format("\"key\":{}", key)});
-  const std::uint64_t from = ctx.choose("value", 5);
-  const std::uint64_t to = ctx.choose("value", 5);
-  if (!client.workload.cas || ctx.choose("write", 3) == 0)
+  if (operation.function == Function::write)
     return client.invoke(ctx, "write", fmt::format("[{},{}]", key, to), {"write", fmt::format(R"("key":{},"value":{})", key, to)});
   client.invoke(ctx, "cas", fmt::format("[{},[{},{}]]", key, from, to),
                 {"cas", fmt::format(R"("key":{},"from":{},"to":{})", key, from, to)});
 }
 
 void begin_transaction(Client& client, Ctx& ctx) {
-  std::string steps = "[]";
-  for (std::uint64_t left = 1 + ctx.choose("length", client.workload.in_flight); left > 0; --left) {
-    const std::uint64_t slot = client.draw_slot(ctx);
-    const auto value = ctx.stream("read").chance(client.workload.reads) ? std::nullopt : client.fresh_value(ctx, slot);
-    const char* const write = client.load == Load::txn_list_append ? "append" : "w";
-    json::append(steps, fmt::format("[\"{}\",{},{}]", value ? write : "r", client.key_in(ctx, slot),
-                                    value ? std::to_string(*value) : "null"));
-  }
+  Slots slots(client);
+  workloads::Generator generator(ctx, slots, client.workload.reads, kStreams);
+  const std::string steps = workloads::micro_operations(generator.draw_transaction(client.workload.in_flight)).to_json();
   client.invoke(ctx, "txn", steps, {"txn", "\"txn\":" + steps});
+}
+
+/// `member` is the name of the addend in a request of that `type`.
+void begin_on_collection(Client& client, Ctx& ctx, const char* type, const char* member, Value addend) {
+  Collection collection(std::move(addend));
+  const Operation operation = workloads::Generator(ctx, collection, client.workload.reads, kStreams).draw_operation();
+  if (operation.function == Function::read) return client.invoke(ctx, "read", "null", {"read"});
+  const std::string value = operation.value.to_json();
+  client.invoke(ctx, type, value, {type, fmt::format("\"{}\":{}", member, value)});
 }
 
 /// Whether the answer has the steps of the request, with values only for its reads.
@@ -100,21 +174,17 @@ std::optional<std::uint64_t> Client::fresh_value(const Ctx& ctx, std::uint64_t s
 }
 
 void Client::begin_operation(Ctx& ctx) {
-  const auto add = [&](const char* type, const char* name, const std::string& value) {
-    if (ctx.stream("read").chance(workload.reads)) return invoke(ctx, "read", "null", {"read"});
-    invoke(ctx, type, value, {type, fmt::format("\"{}\":{}", name, value)});
-  };
-  const std::string unique = std::to_string(msg_id * count_of_clients(ctx) + index_of_client(ctx));
+  const auto unique = static_cast<std::int64_t>(msg_id * count_of_clients(ctx) + index_of_client(ctx));
   switch (load) {
     case Load::echo: {
       const std::string text = fmt::format("\"Please echo {}\"", ctx.choose("value", 128));
       return invoke(ctx, "echo", text, {"echo", "\"echo\":" + text});
     }
     case Load::unique_ids: return invoke(ctx, "generate", "null", {"generate"});
-    case Load::broadcast: return add("broadcast", "message", unique);
-    case Load::g_set: return add("add", "element", unique);
-    case Load::g_counter: return add("add", "delta", std::to_string(ctx.choose("value", 5)));
-    case Load::pn_counter: return add("add", "delta", std::to_string(static_cast<int>(ctx.choose("value", 10)) - 5));
+    case Load::broadcast: return begin_on_collection(*this, ctx, "broadcast", "message", unique);
+    case Load::g_set: return begin_on_collection(*this, ctx, "add", "element", unique);
+    case Load::g_counter: return begin_on_collection(*this, ctx, "add", "delta", draw_small_value(ctx));
+    case Load::pn_counter: return begin_on_collection(*this, ctx, "add", "delta", draw_small_value(ctx, -kFewValues));
     case Load::lin_kv: return begin_on_register(*this, ctx);
     case Load::kafka: return begin_log_operation(ctx);
     case Load::txn_list_append:

@@ -3,10 +3,12 @@
 
 #include <algorithm>
 
+#include "sim/core/tree.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
 #include "tools/programs/project/broadcaster.hpp"
 #include "tools/programs/project/client.hpp"
 #include "tools/programs/project/node.hpp"
+#include "tools/programs/workloads/generator.hpp"
 
 namespace sim::project {
 
@@ -21,15 +23,28 @@ std::string value_of(const Ctx& ctx, std::uint64_t msg_id) {
   return fmt::format("{}{}", static_cast<char>('a' + place % letters), msg_id);
 }
 
-// Half of the changes are appends: an append that is done twice shows in the next read, and a write only if another came between.
-Function draw_function(Ctx& ctx, const check::Workload& workload, bool knows_value) {
-  if (ctx.stream("read").chance(workload.reads)) return Function::read;
-  std::vector<Function> changes;
-  if (workload.appends) changes = {Function::append, Function::append};
-  if (workload.puts) changes.push_back(Function::write);
-  if (workload.cas && knows_value) changes.push_back(Function::cas);
-  return changes.empty() ? Function::read : changes[ctx.choose("change", changes.size())];
-}
+class Store final : public workloads::Supply {
+ public:
+  explicit Store(const Client& client) : client_(client) {}
+
+  std::uint64_t draw_key(Ctx& ctx) override { return client_.workload.key_offset + ctx.choose("key", client_.workload.keys); }
+  // Half are appends: an append that is done twice shows in the next read, and a write only if another came between.
+  std::vector<Function> changes_of(std::uint64_t key) const override {
+    std::vector<Function> changes;
+    if (client_.workload.appends) changes = {Function::append, Function::append};
+    if (client_.workload.puts) changes.push_back(Function::write);
+    if (client_.workload.cas && client_.seen.contains(static_cast<std::uint32_t>(key))) changes.push_back(Function::cas);
+    return changes;
+  }
+  bool draw_values(Ctx& ctx, workloads::Operation& change) override {
+    change.value = value_of(ctx, client_.msg_id);
+    if (change.function == Function::cas) change.expected = client_.seen.at(static_cast<std::uint32_t>(change.key));
+    return true;
+  }
+
+ private:
+  const Client& client_;
+};
 
 Message proposal(Ctx& ctx, const std::string& value, std::uint64_t msg_id) {
   ctx.tell(Proposed{value});
@@ -75,10 +90,13 @@ std::string Client::end_proposal(Ctx& ctx, const maelstrom::Message& answer) con
 
 Client::Request Client::begin_on_key(Ctx& ctx) const {
   namespace json = maelstrom::json;
-  const auto key = static_cast<std::uint32_t>(workload.key_offset + ctx.choose("key", workload.keys));
-  const Function function = draw_function(ctx, workload, seen.contains(key));
-  const std::string value = function == Function::read ? "" : value_of(ctx, msg_id);
-  const std::string expected = function == Function::cas ? seen.at(key) : "";
+  Store store(*this);
+  const workloads::Operation operation =
+      workloads::Generator(ctx, store, workload.reads, {.is_read = "read", .change = "change"}).draw_operation();
+  const auto key = static_cast<std::uint32_t>(operation.key);
+  const Function function = operation.function;
+  const std::string value = tree::text(operation.value, "");
+  const std::string expected = tree::text(operation.expected, "");
   ctx.observe(check::Invoked{.process = index(ctx.self()), .function = function, .key = key, .value = value, .expected = expected});
   std::string members = fmt::format("\"key\":{}", key);
   if (function == Function::cas) members += fmt::format(R"(,"from":{},"to":{})", json::quoted(expected), json::quoted(value));

@@ -12,7 +12,7 @@
 #include <new>
 
 // The code stands at 0x400 of the first page, and the data at the beginning of the second. 0x921 has a bit for each clock that
-// shows the wall time: 0, 5, 8 and 11.
+// shows the wall time: 0, 5, 8 and 11. The clocks 2 and 3, and those below 0, show CPU time.
 asm(R"(
   .pushsection .rodata
 faultline_vdso_clock_gettime:
@@ -20,13 +20,20 @@ faultline_vdso_clock_gettime:
   incq 24(%rcx)
   cmpq $256, 24(%rcx)
   jge 2f
+  cmp $11, %edi
+  jg 2f
   mov $100, %eax
   cmpq $16, 24(%rcx)
   cmovg 32(%rcx), %rax
   add %rax, (%rcx)
+  mov 40(%rcx), %rax
+  cmp $2, %edi
+  je 1f
+  test %edi, %edi
+  js 1f
   mov 8(%rcx), %rax
-  cmp $11, %edi
-  ja 1f
+  cmp $3, %edi
+  cmove 48(%rcx), %rax
   mov $0x921, %edx
   bt %edi, %edx
   cmovc 16(%rcx), %rax

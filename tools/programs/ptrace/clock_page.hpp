@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-#include "tools/programs/ptrace/plumbing.hpp"
+#include "tools/programs/ptrace/fd.hpp"
 
 namespace sim::guest {
 
@@ -25,6 +25,8 @@ class ClockPage {
     std::int64_t wall_origin = 0;
     std::int64_t readings = 0;
     std::int64_t later_reading = kReading;  ///< the time of each reading after 16 in a row
+    std::int64_t process_cpu_origin = 0;    ///< these two are of the thread that runs
+    std::int64_t thread_cpu_origin = 0;
   };
 
   ClockPage() : ClockPage(std::string()) {}

@@ -6,8 +6,7 @@
 
 #include "sim/core/tree.hpp"
 #include "sim/scenario/json.hpp"
-#include "tools/programs/maelstrom/messages.hpp"
-#include "tools/programs/ptrace/plumbing.hpp"
+#include "tools/programs/guest/plumbing.hpp"
 
 namespace sim::servers {
 
@@ -27,8 +26,8 @@ void Client::on(Ctx& ctx, const check::Roster& roster) {
 
 void Client::start(Ctx& ctx) {
   if (is_script() ? config_.test.empty() : config_.client.empty()) {
-    return fail(ctx, kCanBeSimulated,
-                fmt::format("has no program: the system {} needs the setting \"{}\"", target(), is_script() ? "test" : "client"));
+    return give_up(
+        ctx, fmt::format("has no program: the system {} needs the setting \"{}\"", target(), is_script() ? "test" : "client"));
   }
   operations_.start(ctx);
   Host::start(ctx);
@@ -75,7 +74,7 @@ void Client::on(Ctx& ctx, const Next&) {
   last_begun_ = ctx.steady_now();
   unserved_ = !served_ && last_begun_ >= schedule().quiet;
   const bool is_last = last_read() && last_begun_ >= *last_read();
-  order({.kind = Event::Kind::input, .task = Task::client, .text = operations_.begin(ctx, is_last)});
+  order(guest::order::Input{.task = Task::client, .line = operations_.begin(ctx, is_last)});
   ctx.set_timer(GiveUp{}, operations_.workload().give_up_after);
   step(ctx);
 }
@@ -87,19 +86,21 @@ void Client::on(Ctx& ctx, const GiveUp&) {
                 started_ ? "has not finished its test when the run ends" : "never began its test: not all servers got ready");
   last_answer_ = fmt::format("nothing within {}", to_text(operations_.workload().give_up_after));
   program_ = Program::is_killed;
-  order({.kind = Event::Kind::signal, .task = Task::client, .number = SIGKILL});
+  order(guest::order::Signal{.task = Task::client, .signal = SIGKILL});
   complete(ctx, Outcome::info, {});
   step(ctx);
 }
 
-void Client::hear(Ctx& ctx, const Event& news) {
-  if (news.kind == Event::Kind::output && program_ == Program::runs) take_answer(ctx, news.text);
-  if (news.kind != Event::Kind::exited) return;
-  const std::string end = guest::end_by_status(static_cast<int>(news.number));
+void Client::hear(Ctx& ctx, const guest::event::Output& output) {
+  if (program_ == Program::runs) take_answer(ctx, output.line);
+}
+
+void Client::hear(Ctx& ctx, const guest::event::Exited& exited) {
+  const std::string end = guest::end_by_status(exited.wait_status);
   if (is_script()) {
     finished_ = true;
     ctx.cancel_timer(GiveUp{});
-    if (news.number != 0) fail(ctx, kTestPasses, "ran the test, which " + end);
+    if (exited.wait_status != 0) fail(ctx, kTestPasses, "ran the test, which " + end);
   } else if (std::exchange(program_, Program::absent) != Program::is_killed) {
     fail(ctx, kSpeaksTheProtocol,
          "has a client program that " + end + ". It must go on reading lines, and answer an error with info");
@@ -107,7 +108,7 @@ void Client::hear(Ctx& ctx, const Event& news) {
 }
 
 void Client::take_answer(Ctx& ctx, const std::string& line) {
-  last_answer_ = maelstrom::clipped(line);
+  last_answer_ = guest::clipped(line);
   if (!operations_.open())
     return fail(ctx, kSpeaksTheProtocol, "wrote a line that answers no operation (logs belong on stderr): " + last_answer_);
   const auto answer = parse_json(line);

@@ -44,7 +44,9 @@ class Client : public Host {
   std::vector<std::string> awaited(const Ctx&) const override { return {target()}; }
   const std::string& cluster(const Ctx&) const override { return target(); }
   void begin(Ctx& ctx) override;
-  void hear(Ctx& ctx, const Event& news) override;
+  void hear(Ctx& ctx, const guest::event::Output& output) override;
+  void hear(Ctx& ctx, const guest::event::Exited& exited) override;
+  using Host::hear;
 
   bool is_script() const { return operations_.load() == Load::script; }
   /// When a workload that is judged by a last read stops adding.

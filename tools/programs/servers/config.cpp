@@ -1,14 +1,16 @@
 #include "tools/programs/servers/config.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <charconv>
+#include <ctime>
 #include <filesystem>
 #include <set>
 
 #include "sim/check/config.hpp"
 #include "sim/scenario/json.hpp"
-#include "tools/programs/servers/wire/event.hpp"
+#include "tools/programs/ptrace/time.hpp"
 
 namespace sim::servers {
 
@@ -40,15 +42,30 @@ bool waits_for(const check::Surroundings& around, const std::string& from, const
 
 }  // namespace
 
-Copy copy_in(const std::string& entry) {
+rootfs::Copy copy_in(const std::string& entry) {
   const std::size_t colon = entry.rfind(':');
   const std::string source = entry.substr(0, colon);
   const std::string own_name = std::filesystem::path(source.substr(0, source.find_last_not_of('/') + 1)).filename();
   return {source, on_node(colon == std::string::npos ? own_name : entry.substr(colon + 1))};
 }
 
+// A day alone means its last minute, so that a certificate from that day is valid.
+std::optional<std::int64_t> epoch_of(const std::string& date) {
+  constexpr const char* kForm = "%Y-%m-%dT%H:%M:%SZ";
+  constexpr int kFirstYear = 1971 - 1900;
+  constexpr int kLastYear = 2099 - 1900;
+  const std::string whole = date.find('T') == std::string::npos ? date + "T23:59:00Z" : date;
+  std::tm parts{};
+  if (strptime(whole.c_str(), kForm, &parts) == nullptr || parts.tm_year < kFirstYear || parts.tm_year > kLastYear)
+    return std::nullopt;
+  const std::time_t seconds = timegm(&parts);
+  std::array<char, 32> again{};  // timegm has turned February 30 into another day
+  std::strftime(again.data(), again.size(), kForm, &parts);
+  return whole == again.data() ? std::optional(seconds * guest::kSecond) : std::nullopt;
+}
+
 std::string on_node(const std::string& path) {
-  const std::string whole = (std::filesystem::path(kHome) / path).lexically_normal();
+  const std::string whole = (std::filesystem::path(rootfs::kHome) / path).lexically_normal();
   return whole.substr(0, std::max<std::size_t>(1, whole.find_last_not_of('/') + 1));
 }
 
@@ -71,6 +88,8 @@ std::string Config::wrong() const {
   if (!std::ranges::all_of(published, is_port)) return R"(each entry of "published" is a port, as "8000")";
   if (!published.empty() && !listens) return R"("published" needs "listens")";
   if (cpu_seconds == 0) return "\"cpu_seconds\" is at least 1";
+  if (!date.empty() && !epoch_of(date))
+    return R"("date" is a day or a time of 1971 to 2099, as "2026-12-29" or "2026-12-29T08:00:00Z")";
   for (const std::string& folder : visible) {
     if (!folder.starts_with('/') || std::filesystem::path(folder).lexically_normal() == "/")
       return "each entry of \"visible\" is the absolute path of a folder below /";
@@ -82,6 +101,11 @@ std::string Config::wrong_references(const check::Surroundings& around) const {
   for (const std::string& name : depends_on) {
     const check::Neighbour* other = around.find(name);
     if (other == nullptr || other->protocol != "servers") return "\"depends_on\": there is no system \"" + name + "\" of servers";
+  }
+  for (const check::Neighbour& other : around.systems) {
+    const std::string its_date = other.protocol == "servers" ? other.settings<Config>().front().date : "";
+    if (!date.empty() && !its_date.empty() && epoch_of(its_date) != epoch_of(date))
+      return "\"date\": all systems have one, and " + other.name + " gives another. A fault `clock` sets one node's clock";
   }
   std::set<std::string> seen;
   if (waits_for(around, around.self().name, around.self().name, seen)) return "\"depends_on\": this system would wait for itself";

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/check/surroundings.hpp"
 #include "sim/core/describe.hpp"
+#include "tools/programs/rootfs/layout.hpp"
 
 namespace sim::servers {
 
@@ -43,9 +45,10 @@ struct Config {
   std::string test{};
   FileSystem file_system = FileSystem::ext4;
   std::uint32_t cpu_seconds = 10;
+  std::string date{};
   SIM_DESCRIBE(Config, command, setup, env, files, folders, visible, aliases, port, listens, published, healthcheck, role,
                role_lines, probe_every, probe_timeout, depends_on, start_at, on_exit, may_finish, client, test, file_system,
-               cpu_seconds)
+               cpu_seconds, date)
 
   bool says_when_ready() const { return port != 0 || listens || !healthcheck.empty(); }
   std::string wrong() const;
@@ -53,12 +56,10 @@ struct Config {
   static std::vector<std::string> programs() { return {kShell}; }
 };
 
-/// An entry of Config::files.
-struct Copy {
-  std::string source;
-  std::string target;
-};
-Copy copy_in(const std::string& entry);
+/// Of an entry of Config::files.
+rootfs::Copy copy_in(const std::string& entry);
+/// Of Config::date, in nanoseconds since 1970. Nothing: it is no date.
+std::optional<std::int64_t> epoch_of(const std::string& date);
 /// A path of the settings as an absolute one, on a node.
 std::string on_node(const std::string& path);
 /// Of the "config" of a system as JSON. What is wrong in it keeps its default: the loader reports that.

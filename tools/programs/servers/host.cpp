@@ -4,15 +4,18 @@
 
 #include <algorithm>
 
+#include "sim/check/no_evidence.hpp"
 #include "tools/host/os/programs.hpp"
-#include "tools/programs/maelstrom/messages.hpp"
+#include "tools/programs/guest/plumbing.hpp"
+#include "tools/programs/guest/wire.hpp"
 #include "tools/programs/servers/remote.hpp"
 
 namespace sim::servers {
 
 namespace {
 
-using Kind = Event::Kind;
+namespace event = guest::event;
+namespace wire = guest::wire;
 
 constexpr std::uint32_t kFirstAddress = 0x0a000001;  // 10.0.0.1
 constexpr Duration kLatestStart = 50_ms;
@@ -39,13 +42,13 @@ std::vector<std::pair<NodeId, std::string>> named_nodes(const Ctx& ctx, const ch
 /// How the last life has ended, and what has happened to the disk since the machine was last told.
 std::string disk_orders(const DiskCondition& known, const DiskCondition& disk, bool restarted) {
   std::string out;
+  const auto add = [&](const guest::Order& order) { wire::put(out, order); };
   if (disk.power_losses != known.power_losses) {
-    append(out, {.kind = Kind::power_loss, .number = disk.last_power_loss.ns});
+    add(guest::order::LosePower{.at = disk.last_power_loss.ns});
   } else if (restarted) {
-    append(out, {.kind = Kind::kill_all});
+    add(guest::order::KillAll{});
   }
-  if (disk.full != known.full) append(out, {.kind = Kind::disk_full, .number = disk.full ? 1 : 0});
-  if (disk.lying != known.lying) append(out, {.kind = Kind::disk_lies, .number = disk.lying ? 1 : 0});
+  if (disk.full != known.full || disk.lying != known.lying) add(guest::order::SetDisk{.is_full = disk.full, .lies = disk.lying});
   return out;
 }
 
@@ -64,7 +67,8 @@ void Host::on(Ctx&, const check::Roster& roster) { roster_ = roster; }
 void Host::start(Ctx& ctx) {
   if (!ctx.disk().saved(kPayloadType<DiskCondition>)) ctx.save(DiskCondition{});
   // Half an installation is none.
-  if (const auto remains = ctx.saved<Remains>(); remains.journal.begun() && !remains.installed) keep(ctx, {});
+  if (const auto state = ctx.saved<PersistentState>(); state.journal.begun() && !state.installed) keep(ctx, {});
+  missing_ = ctx.saved<PersistentState>().missing;
   ctx.set_timer(Begin{}, std::max(earliest_start(), ctx.steady_now()) - ctx.steady_now() + ctx.jitter({}, kLatestStart));
 }
 
@@ -84,23 +88,19 @@ void Host::on(Ctx& ctx, const Begin&) {
 
 void Host::on(Ctx&, NodeId from, const Ready&) { ready_.insert(from); }
 
-std::string Host::boot_orders(Ctx& ctx) const {
-  std::string hosts = "127.0.0.1 localhost\n";
+guest::order::Boot Host::boot_order(Ctx& ctx) const {
+  guest::order::Boot boot{
+      .layout = {.name = ctx.name(), .hosts = "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n", .shown = config_.visible},
+      .address = {address_of(ctx.self())},
+      .follows_posix = config_.file_system == FileSystem::posix};
   for (const auto& [id, system] : named_nodes(ctx, roster_)) {
     const Config config = system.empty() ? Config() : config_in(roster_.settings.at(system));
-    hosts += fmt::format("{} {} {} {}\n", address_text(id), ctx.name_of(id), system, fmt::join(config.aliases, " "));
+    boot.layout.hosts += fmt::format("{} {} {} {}\n", address_text(id), ctx.name_of(id), system, fmt::join(config.aliases, " "));
+    boot.epoch = epoch_of(config.date).value_or(boot.epoch);
   }
-  std::string out;
-  append(out, {.kind = Kind::name, .address = address_of(ctx.self()), .text = ctx.name()});
-  append(out, {.kind = Kind::hosts, .text = hosts});
-  for (const std::string& folder : config_.visible) append(out, {.kind = Kind::show, .text = folder});
-  for (const std::string& folder : config_.folders) append(out, {.kind = Kind::folder, .text = on_node(folder)});
-  for (const std::string& entry : config_.files) {
-    const Copy copy = copy_in(entry);
-    append(out, {.kind = Kind::copy, .text = copy.source + '\0' + copy.target});
-  }
-  if (config_.file_system == FileSystem::posix) append(out, {.kind = Kind::posix});
-  return out;
+  for (const std::string& folder : config_.folders) boot.layout.folders.push_back(on_node(folder));
+  for (const std::string& entry : config_.files) boot.layout.copies.push_back(copy_in(entry));
+  return boot;
 }
 
 // The environment is an input of the run, so nothing of the user's is passed on.
@@ -110,8 +110,8 @@ void Host::start_task(const Ctx& ctx, Task task, const std::string& line) {
   names.reserve(nodes.size());
   for (const NodeId id : nodes) names.emplace_back(ctx.name_of(id));
   const auto place = static_cast<std::size_t>(std::ranges::find(ctx.peers(), ctx.self()) - ctx.peers().begin());
-  std::map<std::string, std::string> variables{{"PATH", fmt::format("{}", fmt::join(kProgramFolders, ":"))},
-                                               {"HOME", std::string(kHome)},
+  std::map<std::string, std::string> variables{{"PATH", fmt::format("{}", fmt::join(rootfs::kProgramFolders, ":"))},
+                                               {"HOME", std::string(rootfs::kHome)},
                                                {"USER", "user"},
                                                {"LANG", "C.UTF-8"},
                                                {"TZ", "UTC"},
@@ -123,63 +123,70 @@ void Host::start_task(const Ctx& ctx, Task task, const std::string& line) {
                                                {"NODES", fmt::format("{}", fmt::join(names, " "))}};
   if (!names.empty()) variables["SERVER"] = names[place % names.size()];
   for (const std::string& entry : config_.env) variables[entry.substr(0, entry.find('='))] = entry.substr(entry.find('=') + 1);
-  for (const auto& [name, value] : variables) order({.kind = Kind::variable, .text = std::string(name).append("=").append(value)});
-  order({.kind = Kind::start, .task = task, .text = line});
+  guest::order::Start start{.task = task, .line = line};
+  for (const auto& [name, value] : variables) start.environment.push_back(fmt::format("{}={}", name, value));
+  order(start);
 }
 
 // ---- steps ----------------------------------------------------------------------------------------------------------
 
-void Host::keep(Ctx& ctx, Remains remains) {
-  ctx.save(std::move(remains));
+void Host::order(const guest::Order& order) { wire::put(orders_, order); }
+
+void Host::keep(Ctx& ctx, PersistentState state) {
+  ctx.save(std::move(state));
   ctx.disk().sync(ctx.disk().written());
 }
 
 void Host::remark(Ctx& ctx, const std::string& predicate) {
-  auto remains = ctx.saved<Remains>();
-  if (std::ranges::count(remains.remarks, predicate) > 0) return;
-  remains.remarks.push_back(predicate);
-  keep(ctx, std::move(remains));
+  auto state = ctx.saved<PersistentState>();
+  if (std::ranges::count(state.remarks, predicate) > 0) return;
+  state.remarks.push_back(predicate);
+  keep(ctx, std::move(state));
   cli::add_remark_of_node(ctx.name(), predicate);
 }
 
 void Host::step(Ctx& ctx) {
   for (bool first = true; !failed_ && (first || !orders_.empty()); first = false) {
-    auto remains = ctx.saved<Remains>();
+    auto state = ctx.saved<PersistentState>();
     const auto disk = ctx.saved<DiskCondition>();
-    const bool fresh = !remains.journal.begun();
-    std::string input = fresh ? boot_orders(ctx) : "";
+    const bool fresh = !state.journal.begun();
+    std::string input = fresh ? wire::encode(guest::Order(boot_order(ctx))) : "";
     if (fresh) {
       const guest::Command command{.program = kShell, .cpu_seconds = config_.cpu_seconds, .starter = start_machine};
-      remains.journal = maelstrom::Journal(command, ctx.choose("machine", std::uint64_t{1} << 62U), ctx.name());
+      state.journal = guest::Journal(command, ctx.choose("machine", std::uint64_t{1} << 62U), ctx.name());
     }
-    input += disk_orders(remains.known, disk, !fresh && !awake_) + std::exchange(orders_, {});
-    remains.known = disk;
+    input += disk_orders(state.known, disk, !fresh && !awake_) + std::exchange(orders_, {});
+    state.known = disk;
     awake_ = true;
 
     const Time now = ctx.steady_now();
-    const guest::Step done = remains.journal.step({.steady = now.ns, .wall = ctx.now().ns}, std::move(input));
-    keep(ctx, std::move(remains));
+    const guest::Step done = state.journal.step({.steady = now.ns, .wall = ctx.now().ns}, std::move(input));
+    keep(ctx, std::move(state));
     for (const std::string& text : done.remarks) remark(ctx, text);
     if (disk.damaged) remark(ctx, "was hit by a fault that damages a disk, which is not carried out for real servers");
 
     keep_log(ctx, done.log);
-    for (const std::string& bytes : done.out) {
-      Event news = std::move(events_in(bytes).front());
-      if (news.kind == Kind::packet) {
-        send_packet(ctx, std::move(news));
-      } else if (news.kind == Kind::flush) {
-        ctx.set_timer(Flush{}, {});
-      } else {
-        hear(ctx, news);
-      }
-    }
-    if (!done.end.empty()) fail(ctx, done.unsupported ? kCanBeSimulated : kKeepsRunning, done.end);
+    for (const std::string& bytes : done.out) take(ctx, wire::decode<guest::Event>(bytes));
+    if (done.unsupported) give_up(ctx, done.end);
+    if (!done.end.empty()) fail(ctx, kKeepsRunning, done.end);
     if (done.wake) {
       ctx.set_timer(Wake{}, std::max(Time{*done.wake}, now) - now);
     } else {
       ctx.cancel_timer(Wake{});
     }
   }
+}
+
+void Host::take(Ctx& ctx, guest::Event event) {
+  if (auto* segment = std::get_if<kernel::Segment>(&event)) return send_packet(ctx, std::move(*segment));
+  if (const auto* output = std::get_if<event::Output>(&event)) return hear(ctx, *output);
+  if (const auto* exited = std::get_if<event::Exited>(&event)) return hear(ctx, *exited);
+  if (const auto* listening = std::get_if<event::Listening>(&event)) return hear(ctx, *listening);
+  if (std::holds_alternative<event::Flush>(event)) return ctx.set_timer(Flush{}, {});
+  auto state = ctx.saved<PersistentState>();
+  state.missing.push_back(std::get<event::Missing>(event).what);
+  missing_ = state.missing;
+  keep(ctx, std::move(state));
 }
 
 // In an event of its own, because all messages of a handler that writes wait for the disk.
@@ -189,41 +196,45 @@ void Host::on(Ctx& ctx, const Flush&) {
 }
 
 void Host::on(Ctx& ctx, NodeId, const Flushed&) {
-  order({.kind = Kind::flushed});
+  order(guest::order::Flushed{});
   step(ctx);
 }
 
-std::string Host::save_files(Remains remains, const DiskCondition& disk, bool up, guest::Moment now, const std::string& folder) {
-  if (!remains.journal.begun()) return "has not started";
-  std::string input = disk_orders(remains.known, disk, !up);
-  append(input, {.kind = Kind::save_files, .text = folder});
-  return remains.journal.step(now, std::move(input)).end;
+std::string Host::save_files(PersistentState state, const DiskCondition& disk, bool up, guest::Moment now,
+                             const std::string& folder) {
+  if (!state.journal.begun()) return "has not started";
+  std::string input = disk_orders(state.known, disk, !up);
+  wire::put(input, guest::Order(guest::order::SaveFiles{folder}));
+  return state.journal.step(now, std::move(input)).end;
 }
 
 // ---- the network ----------------------------------------------------------------------------------------------------
 
-void Host::send_packet(Ctx& ctx, Event packet) {
-  Bytes bytes{.packet = packet.packet,
-              .from_port = packet.from_port,
-              .to_port = packet.to_port,
-              .window = packet.number,
-              .data = std::move(packet.text)};
-  if (packet.packet == Packet::open || packet.packet == Packet::datagram) {
-    const NodeId to{packet.address - kFirstAddress};
-    const auto nodes = named_nodes(ctx, roster_);
-    const bool exists = std::ranges::any_of(nodes, [&](const auto& it) { return it.first == to; });
-    if (packet.packet == Packet::datagram) return exists ? ctx.send_at_once(to, std::move(bytes)) : void();
-    if (!exists) return order({.packet = Packet::timed_out, .stream = packet.stream, .number = 1});
+void Host::send_packet(Ctx& ctx, kernel::Segment segment) {
+  const Packet kind = segment.kind;
+  Bytes bytes{.packet = kind,
+              .from_port = segment.from.port,
+              .to_port = segment.to.port,
+              .window = segment.number,
+              .data = std::move(segment.data)};
+  if (kind == Packet::open || kind == Packet::datagram) {
+    const NodeId to{segment.to.address.value - kFirstAddress};
+    const bool exists = std::ranges::any_of(named_nodes(ctx, roster_), [&](const auto& node) { return node.first == to; });
+    if (kind == Packet::datagram) {
+      if (exists) ctx.send_at_once(to, std::move(bytes));
+      return;
+    }
+    if (!exists) return order(kernel::Segment{.kind = Packet::timed_out, .stream = segment.stream, .number = 1});
     const tcp::Connection connection = ctx.connect(to);
-    links_[connection.number] = {connection, packet.stream};
-    connections_[packet.stream] = connection.number;
+    links_[connection.number] = {connection, segment.stream};
+    connections_[segment.stream] = connection.number;
   }
-  const auto found = connections_.find(packet.stream);
+  const auto found = connections_.find(segment.stream);
   if (found == connections_.end()) return;
   const tcp::Connection connection = links_.at(found->second).connection;
   bytes.connection = connection.number;
-  if (packet.packet != Packet::close) ctx.send_on(connection, std::move(bytes));
-  if (packet.packet != Packet::close && packet.packet != Packet::reset && packet.packet != Packet::refuse) return;
+  if (kind != Packet::close) ctx.send_on(connection, std::move(bytes));
+  if (kind != Packet::close && kind != Packet::reset && kind != Packet::refuse) return;
   ctx.close(connection);
   links_.erase(connection.number);
   connections_.erase(found);
@@ -239,13 +250,12 @@ void Host::on(Ctx& ctx, NodeId, const tcp::Connected& news) {
 void Host::on(Ctx& ctx, NodeId from, const Bytes& bytes) {
   const auto link = links_.find(bytes.connection);
   if (bytes.packet != Packet::datagram && link == links_.end()) return;
-  order({.packet = bytes.packet,
-         .from_port = bytes.from_port,
-         .to_port = bytes.to_port,
-         .address = address_of(from),
-         .stream = bytes.packet == Packet::datagram ? 0 : link->second.stream,
-         .number = bytes.window,
-         .text = bytes.data});
+  order(kernel::Segment{.kind = bytes.packet,
+                        .from = {{address_of(from)}, bytes.from_port},
+                        .to = {{address_of(ctx.self())}, bytes.to_port},
+                        .stream = bytes.packet == Packet::datagram ? 0 : link->second.stream,
+                        .number = bytes.window,
+                        .data = bytes.data});
   step(ctx);
 }
 
@@ -257,7 +267,7 @@ void Host::on(Ctx& ctx, NodeId, const tcp::Disconnected& news) {
   const Packet packet = news.why == tcp::Why::closed      ? Packet::close
                         : news.why == tcp::Why::timed_out ? Packet::timed_out
                                                           : Packet::reset;
-  order({.packet = packet, .stream = stream});
+  order(kernel::Segment{.kind = packet, .stream = stream});
   step(ctx);
 }
 
@@ -266,7 +276,7 @@ void Host::on(Ctx& ctx, NodeId, const tcp::Disconnected& news) {
 void Host::keep_log(Ctx& ctx, const std::vector<std::string>& lines) {
   for (const std::string& line : lines) {
     read_log(line);
-    log_.push_back(maelstrom::clipped(after_last_return(line), 300));
+    log_.push_back(guest::clipped(after_last_return(line), 300));
     ctx.note(log_.back());
   }
   log_.erase(log_.begin(), log_.end() - static_cast<std::ptrdiff_t>(std::min(log_.size(), kLogLines)));
@@ -274,7 +284,15 @@ void Host::keep_log(Ctx& ctx, const std::vector<std::string>& lines) {
 
 // What follows a semicolon is no part of a violation's cause, by which a sweep counts them.
 std::string Host::last_words() const {
-  return log_.empty() ? "" : fmt::format("; the last lines of its log: [\n  {}\n  ]", fmt::join(log_, "\n  "));
+  std::string words;
+  if (!missing_.empty()) words = fmt::format("; Faultline has refused or hidden from it: {}", fmt::join(missing_, ", "));
+  if (!log_.empty()) words += fmt::format("; the last lines of its log: [\n  {}\n  ]", fmt::join(log_, "\n  "));
+  return words;
+}
+
+void Host::give_up(Ctx& ctx, const std::string& predicate) {
+  if (std::exchange(failed_, true)) return;
+  ctx.expect(kCanBeSimulated, false, [&] { return *check::no_evidence(ctx.name() + " " + predicate + last_words()); });
 }
 
 void Host::fail(Ctx& ctx, std::string_view claim, const std::string& predicate) {

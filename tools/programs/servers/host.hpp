@@ -13,18 +13,19 @@
 #include "sim/check/roster.hpp"
 #include "sim/node/disk_condition.hpp"
 #include "sim/node/node.hpp"
-#include "tools/programs/maelstrom/journal.hpp"
+#include "tools/programs/guest/journal.hpp"
 #include "tools/programs/servers/config.hpp"
 #include "tools/programs/servers/messages.hpp"
 
 namespace sim::servers {
 
 /// What a node keeps on its disk.
-struct Remains {
-  maelstrom::Journal journal{};
+struct PersistentState {
+  guest::Journal journal{};
   DiskCondition known{};  ///< what the machine has been told
   bool installed = false;
   std::vector<std::string> remarks{};  ///< what it has done that is not simulated
+  std::vector<std::string> missing{};  ///< what its programs were told is not there
 
   static constexpr std::string_view type_name() { return "Remains"; }
   static constexpr std::string_view field_list() { return "installed"; }
@@ -32,8 +33,8 @@ struct Remains {
   void fields(Visitor&& visitor) const {
     visitor(installed);
   }
-  friend bool operator==(const Remains&, const Remains&) = default;
-  friend void hash_into(Digest& d, const Remains& remains) { d.add(remains.journal.digest()); }
+  friend bool operator==(const PersistentState&, const PersistentState&) = default;
+  friend void hash_into(Digest& d, const PersistentState& state) { d.add(state.journal.digest()); }
 };
 
 /// Timers, and the message of a node to itself that waits for its disk.
@@ -68,10 +69,11 @@ class Host {
 
   const Config& config() const { return config_; }
   const check::Schedule& schedule() const { return roster_.schedule; }
-  /// Its last lines, for the end of a sentence about it.
+  /// What it has missed, and its last lines, for the end of a sentence about it.
   std::string last_words() const;
   /// Copies its log and its files into a new folder. Returns why it could not, or nothing.
-  static std::string save_files(Remains remains, const DiskCondition& disk, bool up, guest::Moment now, const std::string& folder);
+  static std::string save_files(PersistentState state, const DiskCondition& disk, bool up, guest::Moment now,
+                                const std::string& folder);
 
  protected:
   Host() = default;
@@ -86,20 +88,24 @@ class Host {
   /// The system whose nodes are $NODES.
   virtual const std::string& cluster(const Ctx& ctx) const = 0;
   virtual void begin(Ctx& ctx) = 0;
-  /// An event of the kind output, exited or listening. Orders that it gives are carried out in the same event.
-  virtual void hear(Ctx& ctx, const Event& news) = 0;
+  /// Orders that these give are carried out in the same event.
+  virtual void hear(Ctx& ctx, const guest::event::Output& output) = 0;
+  virtual void hear(Ctx& ctx, const guest::event::Exited& exited) = 0;
+  virtual void hear(Ctx&, const guest::event::Listening&) {}
   virtual void read_log(const std::string&) {}
 
-  void order(const Event& event) { append(orders_, event); }
+  void order(const guest::Order& order);
   void start_task(const Ctx& ctx, Task task, const std::string& line);
   /// Gives the machine the orders so far, and lets it run.
   void step(Ctx& ctx);
   /// Ends the run with a sentence about this node.
   void fail(Ctx& ctx, std::string_view claim, const std::string& predicate);
+  /// The same for a limit of Faultline: the run is undecided.
+  void give_up(Ctx& ctx, const std::string& predicate);
   /// Lists a sentence about this node as not checked.
   static void remark(Ctx& ctx, const std::string& predicate);
   /// Saves them at no cost: they are no write of the program.
-  static void keep(Ctx& ctx, Remains remains);
+  static void keep(Ctx& ctx, PersistentState state);
 
   Config config_;
   check::Roster roster_;
@@ -111,11 +117,13 @@ class Host {
     std::int64_t stream = 0;
   };
 
-  std::string boot_orders(Ctx& ctx) const;
-  void send_packet(Ctx& ctx, Event packet);
+  guest::order::Boot boot_order(Ctx& ctx) const;
+  void take(Ctx& ctx, guest::Event event);
+  void send_packet(Ctx& ctx, kernel::Segment segment);
   void keep_log(Ctx& ctx, const std::vector<std::string>& lines);
 
-  std::string orders_;
+  std::string orders_;  // as guest/wire.hpp writes them
+  std::vector<std::string> missing_;
   bool awake_ = false;  // the machine has made a step in this life
   bool failed_ = false;
   std::set<NodeId> ready_;

@@ -5,9 +5,12 @@
 #include <string>
 
 #include "sim/node/ctx.hpp"
-#include "tools/programs/servers/wire/event.hpp"
+#include "tools/programs/guest/orders.hpp"
 
 namespace sim::servers {
+
+using guest::Task;
+using kernel::Packet;
 
 /// A datagram, or a packet on a connection of the engine.
 struct Bytes {

@@ -13,8 +13,10 @@ namespace {
 
 using check::Function;
 using check::Outcome;
+using workloads::Operation;
 
 constexpr std::uint64_t kLongestTransaction = 4;
+constexpr std::uint64_t kFewValues = 5;
 
 bool is_integers(const Value& value) {
   return value.list() != nullptr && std::ranges::all_of(*value.list(), [](const Value& it) { return it.integer() != nullptr; });
@@ -37,52 +39,80 @@ std::uint64_t place_of(const Ctx& ctx) {
 
 }  // namespace
 
-std::uint32_t Operations::draw_key(Ctx& ctx, bool writes) {
-  const std::uint32_t slot = Zipf(workload_.keys, workload_.skew).draw(ctx.stream("key"));
-  const std::uint64_t generation = workload_.writes_per_key == 0 ? 0 : writes_[slot] / workload_.writes_per_key;
-  if (writes) ++writes_[slot];
-  return static_cast<std::uint32_t>(workload_.key_offset + slot + generation * workload_.keys);
-}
+class Operations::Supply final : public workloads::Supply {
+ public:
+  explicit Supply(Operations& client) : client_(client), workload_(client.workload_) {}
+
+  std::uint64_t draw_key(Ctx& ctx) override {
+    if (client_.load_ != Load::keyed && client_.load_ != Load::list_append) return 0;
+    slot_ = Zipf(workload_.keys, workload_.skew).draw(ctx.stream("key"));
+    const std::uint64_t generation = workload_.writes_per_key == 0 ? 0 : client_.writes_[slot_] / workload_.writes_per_key;
+    return static_cast<std::uint32_t>(workload_.key_offset + slot_ + generation * workload_.keys);
+  }
+
+  std::vector<Function> changes_of(std::uint64_t) const override {
+    if (client_.load_ != Load::keyed) return {client_.load_ == Load::list_append ? Function::append : Function::call};
+    const bool kv = workload_.kind == check::WorkloadKind::kv;
+    std::vector<Function> changes;
+    if (workload_.puts) changes.push_back(Function::write);
+    if (workload_.cas && workload_.kind != check::WorkloadKind::reg) changes.push_back(Function::cas);
+    if (workload_.appends && kv) changes.push_back(Function::append);
+    if (workload_.deletes && kv) changes.push_back(Function::erase);
+    return changes;
+  }
+
+  bool draw_values(Ctx& ctx, Operation& change) override {
+    ++client_.writes_[slot_];
+    if (client_.load_ == Load::keyed) return draw_texts(ctx, change);
+    change.value = client_.load_ == Load::counter ? 1 + draw_small_number(ctx) : client_.fresh_number(ctx);
+    return true;
+  }
+
+ private:
+  static std::int64_t draw_small_number(Ctx& ctx) { return static_cast<std::int64_t>(ctx.choose("value", kFewValues)); }
+
+  bool draw_texts(Ctx& ctx, Operation& change) {
+    if (change.function == Function::erase) return true;
+    if (change.function == Function::cas) {
+      const auto seen = client_.seen_.find(static_cast<std::uint32_t>(change.key));
+      if (seen == client_.seen_.end()) return false;
+      change.expected = seen->second;
+    }
+    const std::int64_t number = workload_.unique_values ? client_.fresh_number(ctx) : draw_small_number(ctx);
+    change.value = fmt::format("{}{}", change.function == Function::append ? "+" : "v", number);
+    return true;
+  }
+
+  Operations& client_;
+  const check::Workload& workload_;
+  std::uint32_t slot_ = 0;
+};
 
 // No other client has it, and no earlier life of this one.
 std::int64_t Operations::fresh_number(const Ctx& ctx) {
   return values_++ * std::ssize(ctx.peers()) + static_cast<std::int64_t>(place_of(ctx));
 }
 
-void Operations::begin_keyed(Ctx& ctx, bool reads) {
-  const bool kv = workload_.kind == check::WorkloadKind::kv;
-  std::vector<Function> changes;
-  if (workload_.puts) changes.push_back(Function::write);
-  if (workload_.cas && workload_.kind != check::WorkloadKind::reg) changes.push_back(Function::cas);
-  if (workload_.appends && kv) changes.push_back(Function::append);
-  if (workload_.deletes && kv) changes.push_back(Function::erase);
-  Function function = reads || changes.empty() ? Function::read : changes[ctx.choose("function", changes.size())];
-  const std::uint32_t key = draw_key(ctx, function != Function::read);
-  if (function == Function::cas && !seen_.contains(key)) function = Function::read;
-
-  invoked_ = {.process = process_, .function = function, .key = key, .value = {}, .expected = {}};
+void Operations::begin_keyed(Ctx& ctx, const Operation& operation) {
   constexpr std::array<const char*, 5> names{"get", "put", "cas", "append", "delete"};
-  Value::Map members{{"f", names.at(static_cast<std::size_t>(function))}, {"key", std::to_string(key)}};
-  if (function != Function::read && function != Function::erase) {
-    constexpr std::uint64_t few = 5;
-    const auto number = workload_.unique_values ? fresh_number(ctx) : static_cast<std::int64_t>(ctx.choose("value", few));
-    invoked_.value = fmt::format("{}{}", function == Function::append ? "+" : "v", number);
-    if (function == Function::cas) invoked_.expected = seen_.at(key);
-    members.emplace_back("value",
-                         function == Function::cas ? Value(Value::List{invoked_.expected, invoked_.value}) : invoked_.value);
+  invoked_ = {.process = process_,
+              .function = operation.function,
+              .key = static_cast<std::uint32_t>(operation.key),
+              .value = tree::text(operation.value, ""),
+              .expected = tree::text(operation.expected, "")};
+  request_ = Value::Map{{"f", names.at(static_cast<std::size_t>(operation.function))}, {"key", std::to_string(operation.key)}};
+  if (operation.function == Function::cas) {
+    tree::put(request_, "value", Value::List{operation.expected, operation.value});
+  } else if (!operation.value.is_nil()) {
+    tree::put(request_, "value", operation.value);
   }
-  request_ = std::move(members);
   ctx.observe(invoked_);
 }
 
-Value Operations::transaction(Ctx& ctx) {
-  Value::List accesses;
-  for (std::uint64_t left = 1 + ctx.choose("length", kLongestTransaction); left > 0; --left) {
-    const bool reads = ctx.stream("reads").chance(workload_.reads);
-    const std::int64_t key = draw_key(ctx, !reads);
-    accesses.emplace_back(Value::List{reads ? "r" : "append", key, reads ? Value() : Value(fresh_number(ctx))});
-  }
-  return accesses;
+void Operations::begin_call(Ctx& ctx, const std::string& function, const Value& input) {
+  request_ = Value::Map{{"f", function}};
+  if (!input.is_nil()) tree::put(request_, "value", input);
+  ctx.observe(check::Called{.process = process_, .function = function, .input = input.to_json()});
 }
 
 // An operation takes more than a microsecond, so the numbers of an earlier life are below these.
@@ -93,24 +123,18 @@ void Operations::start(const Ctx& ctx) {
 
 std::string Operations::begin(Ctx& ctx, bool must_read) {
   assert(!open() && load_ != Load::script);
-  const bool reads = must_read || ctx.stream("reads").chance(workload_.reads);
-  if (load_ == Load::keyed) {
-    begin_keyed(ctx, reads);
-    return request_.to_json();
-  }
-  std::string function = reads ? "read" : "add";
-  Value input;
+  Supply supply(*this);
+  workloads::Generator generator(ctx, supply, workload_.reads, {.is_read = "reads", .change = "function"});
   if (load_ == Load::unique_ids) {
-    function = "generate";
+    begin_call(ctx, "generate", {});
   } else if (load_ == Load::list_append) {
-    function = "txn";
-    input = transaction(ctx);
-  } else if (!reads) {
-    input = load_ == Load::set ? fresh_number(ctx) : 1 + static_cast<std::int64_t>(ctx.choose("value", 5));
+    if (!must_read) generator.draw_is_read();  // stored runs have this draw
+    begin_call(ctx, "txn", workloads::micro_operations(generator.draw_transaction(kLongestTransaction)));
+  } else {
+    const Operation operation = must_read ? generator.draw_read() : generator.draw_operation();
+    if (load_ == Load::keyed) begin_keyed(ctx, operation);
+    if (load_ != Load::keyed) begin_call(ctx, operation.function == Function::read ? "read" : "add", operation.value);
   }
-  request_ = Value::Map{{"f", function}};
-  if (!input.is_nil()) tree::put(request_, "value", input);
-  ctx.observe(check::Called{.process = process_, .function = function, .input = input.to_json()});
   return request_.to_json();
 }
 

@@ -7,6 +7,7 @@
 
 #include "sim/check/workload.hpp"
 #include "sim/node/ctx.hpp"
+#include "tools/programs/workloads/generator.hpp"
 
 namespace sim::servers {
 
@@ -31,10 +32,11 @@ class Operations {
   void end(Ctx& ctx, check::Outcome outcome, const Value& value);
 
  private:
-  std::uint32_t draw_key(Ctx& ctx, bool writes);
+  class Supply;
+
   std::int64_t fresh_number(const Ctx& ctx);
-  void begin_keyed(Ctx& ctx, bool reads);
-  Value transaction(Ctx& ctx);
+  void begin_keyed(Ctx& ctx, const workloads::Operation& operation);
+  void begin_call(Ctx& ctx, const std::string& function, const Value& input);
   void end_keyed(Ctx& ctx, check::Outcome outcome, const Value& value);
 
   Load load_;

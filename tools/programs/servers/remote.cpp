@@ -15,9 +15,10 @@
 #include "tools/host/os/home.hpp"
 #include "tools/host/os/spawn.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/programs/guest/orders.hpp"
+#include "tools/programs/guest/plumbing.hpp"
+#include "tools/programs/guest/wire.hpp"
 #include "tools/programs/ptrace/one_core.hpp"
-#include "tools/programs/ptrace/plumbing.hpp"
-#include "tools/programs/servers/wire/event.hpp"
 
 namespace sim::servers {
 
@@ -26,6 +27,7 @@ namespace {
 #ifdef __x86_64__
 
 namespace fs = std::filesystem;
+namespace wire = guest::wire;
 
 /// Its path. If it is missing, this process ends as for a missing module: a failed start would be the verdict of a run.
 std::string machine_program() {
@@ -40,7 +42,7 @@ std::string machine_program() {
 
 class RemoteMachine final : public guest::Guest {
  public:
-  RemoteMachine(const guest::Command& command, std::uint64_t seed) {
+  RemoteMachine(const guest::Command& command, std::uint64_t seed) : spins_(command.spins) {
     int ends[2] = {-1, -1};
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
       failure_ = guest::end_by_lost_track(errno);
@@ -69,39 +71,30 @@ class RemoteMachine final : public guest::Guest {
 
   guest::Step step(guest::Moment now, std::string_view input) override {
     if (!failure_.empty()) return {.end = failure_, .unsupported = true};
-    std::string request;
-    const auto core = static_cast<std::uint32_t>(core_.settle() + 1);
-    append(request, {.kind = Event::Kind::step, .address = core, .stream = now.wall, .number = now.steady});
-    request += input;
-    const std::optional<std::string> answer = send_frame(socket_.get(), request) ? receive_frame(socket_.get()) : std::nullopt;
+    const std::string request = wire::encode(guest::StepRequest{.steady = now.steady,
+                                                                .wall = now.wall,
+                                                                .core = core_.settle(),
+                                                                .spins = std::exchange(spins_, {}),
+                                                                .orders = std::string(input)});
+    const std::optional<std::string> answer =
+        wire::send_frame(socket_.get(), request) ? wire::receive_frame(socket_.get()) : std::nullopt;
     if (!answer) failure_ = "cannot be simulated any further: its machine has ended. Was it killed, or out of memory?";
     if (!answer) return {.end = failure_, .unsupported = true};
-    guest::Step out;
-    for (Event& event : events_in(*answer)) take(std::move(event), out);
+    auto out = wire::decode<guest::Step>(*answer);
+    while (!input.empty()) {
+      const auto order = wire::take<guest::Order>(input);
+      if (const auto* save = std::get_if<guest::order::SaveFiles>(&order)) save_files(save->folder, out);
+    }
     return out;
   }
 
  private:
-  void take(Event event, guest::Step& out) const {
-    switch (event.kind) {
-      case Event::Kind::log: return out.log.push_back(std::move(event.text));
-      case Event::Kind::remark: return out.remarks.push_back(std::move(event.text));
-      case Event::Kind::wake: out.wake = event.number; return;
-      case Event::Kind::failed:
-        out.end = std::move(event.text);
-        out.unsupported = event.number != 0;
-        return;
-      case Event::Kind::save_files: return save_files(event.text, out);
-      default: append(out.out.emplace_back(), event);
-    }
-  }
-
   /// The machine cannot reach the real host's folders, but this process can reach the machine's.
   void save_files(const fs::path& folder, guest::Step& out) const {
     const fs::path root = fs::path("/proc") / std::to_string(pid_) / "root";
     try {
       fs::create_directories(folder / "files");
-      fs::copy_file(root / kLogFile.substr(1), folder / "log");
+      fs::copy_file(root / rootfs::kLogFile.substr(1), folder / "log");
       for (const fs::directory_entry& entry : fs::directory_iterator(root)) {
         if (!entry.is_symlink() && entry.path().filename() != "etc" && entry.path().filename() != "sys")
           copy_own(entry.path(), folder / "files" / entry.path().filename(), device_of(root));
@@ -129,6 +122,7 @@ class RemoteMachine final : public guest::Guest {
       copy_own(entry.path(), target / entry.path().filename(), disk);
   }
 
+  std::vector<kernel::SpinHint> spins_;  // until the first step
   guest::OneCore core_;
   std::thread::id owner_ = std::this_thread::get_id();
   guest::Fd socket_;

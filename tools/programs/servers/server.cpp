@@ -5,8 +5,7 @@
 #include <algorithm>
 #include <csignal>
 
-#include "tools/programs/maelstrom/messages.hpp"
-#include "tools/programs/ptrace/plumbing.hpp"
+#include "tools/programs/guest/plumbing.hpp"
 
 namespace sim::servers {
 
@@ -15,27 +14,27 @@ namespace {
 constexpr Duration kRestartAfter = 1_s;
 constexpr Duration kSettles = 5_s;
 
-bool makes_ready(const Config& config, const Event& listening) {
-  if (config.port != 0) return listening.to_port == config.port;
-  const bool on_loopback = listening.address >> 24U == 127;
-  return !on_loopback && (config.published.empty() || std::ranges::count(config.published, std::to_string(listening.to_port)) > 0);
+bool makes_ready(const Config& config, kernel::Endpoint listener) {
+  if (config.port != 0) return listener.port == config.port;
+  const bool is_published = config.published.empty() || std::ranges::count(config.published, std::to_string(listener.port)) > 0;
+  return !listener.address.is_loopback() && is_published;
 }
 
 }  // namespace
 
 std::vector<std::string> Server::awaited(const Ctx& ctx) const {
-  return ctx.saved<Remains>().installed ? std::vector<std::string>() : config_.depends_on;
+  return ctx.saved<PersistentState>().installed ? std::vector<std::string>() : config_.depends_on;
 }
 
 void Server::begin(Ctx& ctx) {
-  if (config_.setup.empty() || ctx.saved<Remains>().installed) return installed(ctx);
+  if (config_.setup.empty() || ctx.saved<PersistentState>().installed) return installed(ctx);
   launch(ctx, Task::setup);
 }
 
 void Server::installed(Ctx& ctx) {
-  auto remains = ctx.saved<Remains>();
-  remains.installed = true;
-  keep(ctx, std::move(remains));
+  auto state = ctx.saved<PersistentState>();
+  state.installed = true;
+  keep(ctx, std::move(state));
   launch(ctx, Task::server);
   if (!config_.healthcheck.empty()) ctx.set_timer(Start{Task::healthcheck}, config_.probe_every);
   if (!config_.role.empty()) ctx.set_timer(Start{Task::role}, config_.probe_every);
@@ -53,7 +52,7 @@ void Server::launch(Ctx& ctx, Task task) {
 
 void Server::on(Ctx& ctx, const Overdue&) {
   ctx.note("the health check is killed after " + to_text(config_.probe_timeout));
-  order({.kind = Event::Kind::signal, .task = Task::healthcheck, .number = SIGKILL});
+  order(guest::order::Signal{.task = Task::healthcheck, .signal = SIGKILL});
   step(ctx);
 }
 
@@ -73,7 +72,7 @@ void Server::on(Ctx& ctx, NodeId from, const AreYouReady&) const {
 void Server::on(Ctx& ctx, NodeId, const Stopping&) {
   stopping_ = true;
   if (!running_.contains(Task::server)) return ctx.exit();
-  order({.kind = Event::Kind::signal, .task = Task::server, .number = SIGTERM});
+  order(guest::order::Signal{.task = Task::server, .signal = SIGTERM});
   step(ctx);
 }
 
@@ -98,19 +97,20 @@ void Server::read_log(const std::string& line) {
   }
 }
 
-void Server::hear(Ctx& ctx, const Event& news) {
-  if (news.kind == Event::Kind::listening) listens_ = listens_ || makes_ready(config_, news);
-  if (news.kind == Event::Kind::output) role_ = maelstrom::clipped(news.text, 40);
-  if (news.kind != Event::Kind::exited) return;
-  running_.erase(news.task);
-  const bool succeeded = news.number == 0;
+void Server::hear(Ctx&, const guest::event::Listening& listening) { listens_ = listens_ || makes_ready(config_, listening.at); }
+
+void Server::hear(Ctx&, const guest::event::Output& output) { role_ = guest::clipped(output.line, 40); }
+
+void Server::hear(Ctx& ctx, const guest::event::Exited& exited) {
+  running_.erase(exited.task);
+  const bool succeeded = exited.wait_status == 0;
   const Time now = ctx.steady_now();
-  switch (news.task) {
+  switch (exited.task) {
     case Task::setup:
-      if (!succeeded) return fail(ctx, kKeepsRunning, "has a setup that " + guest::end_by_status(static_cast<int>(news.number)));
-      order({.kind = Event::Kind::sync_all});
+      if (!succeeded) return fail(ctx, kKeepsRunning, "has a setup that " + guest::end_by_status(exited.wait_status));
+      order(guest::order::SyncAll{});
       return installed(ctx);
-    case Task::server: return server_ended(ctx, news);
+    case Task::server: return server_ended(ctx, exited);
     case Task::healthcheck:
       ctx.cancel_timer(Overdue{});
       // It is asked until it passes: after each start, and when the faults have stopped.
@@ -118,12 +118,12 @@ void Server::hear(Ctx& ctx, const Event& news) {
       healthy_at_ = now;
       if (now < schedule().quiet) ctx.set_timer(Start{Task::healthcheck}, schedule().quiet - now);
       return;
-    default: return ctx.set_timer(Start{news.task}, config_.probe_every);
+    default: return ctx.set_timer(Start{exited.task}, config_.probe_every);
   }
 }
 
-void Server::server_ended(Ctx& ctx, const Event& news) {
-  const int status = static_cast<int>(news.number);
+void Server::server_ended(Ctx& ctx, const guest::event::Exited& exited) {
+  const int status = exited.wait_status;
   listens_ = false;
   healthy_at_.reset();
   role_.clear();
@@ -131,14 +131,14 @@ void Server::server_ended(Ctx& ctx, const Event& news) {
   done_ = (config_.on_exit == OnExit::done || config_.may_finish) && status == 0;
   if (done_) return;
   // To stop is a fair answer to a full disk.
-  if (config_.on_exit == OnExit::restart || news.address != 0) {
+  if (config_.on_exit == OnExit::restart || exited.saw_enospc) {
     ctx.note("the server " + guest::end_by_status(status) + ", and is restarted");
     ctx.mark("restarted");
     const bool is_periodic_job = status == 0 && !config_.says_when_ready();
     if (!is_periodic_job) {
       last_end_ = guest::end_by_status(status);
       ctx.set_timer(Settled{}, kSettles);
-      if (news.address == 0) remark(ctx, last_end_ + " by itself, and was restarted, which its settings allow");
+      if (!exited.saw_enospc) remark(ctx, last_end_ + " by itself, and was restarted, which its settings allow");
     }
     return ctx.set_timer(Start{Task::server}, kRestartAfter);
   }

@@ -54,12 +54,14 @@ class Server : public Host {
   std::vector<std::string> awaited(const Ctx& ctx) const override;
   const std::string& cluster(const Ctx& ctx) const override { return ctx.group(); }
   void begin(Ctx& ctx) override;
-  void hear(Ctx& ctx, const Event& news) override;
+  void hear(Ctx&, const guest::event::Output& output) override;
+  void hear(Ctx& ctx, const guest::event::Exited& exited) override;
+  void hear(Ctx&, const guest::event::Listening& listening) override;
   void read_log(const std::string& line) override;
 
   void launch(Ctx& ctx, Task task);
   void installed(Ctx& ctx);
-  void server_ended(Ctx& ctx, const Event& news);
+  void server_ended(Ctx& ctx, const guest::event::Exited& exited);
 
   std::set<Task> running_;
   std::string role_;

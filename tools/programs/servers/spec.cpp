@@ -85,7 +85,7 @@ class ServiceReturns {
 Value remarks_of(const Servers& servers) {
   std::vector<std::pair<std::string, std::vector<std::string>>> names;  // by remark
   for (const NodeId id : hosts_of(servers)) {
-    for (const std::string& remark : servers.saved<Remains>(id).remarks) {
+    for (const std::string& remark : servers.saved<PersistentState>(id).remarks) {
       auto known = std::ranges::find_if(names, [&](const auto& it) { return it.first == remark; });
       if (known == names.end()) known = names.insert(known, {remark, {}});
       known->second.push_back(servers.name(id));
@@ -102,7 +102,7 @@ std::string save_files(const Servers& servers) {
     const std::string folder = cli::folder_for_nodes() + "/" + servers.name(id);
     const guest::Moment now{.steady = servers.steady_clock(id).ns, .wall = servers.clock(id).ns};
     const std::string failure =
-        Host::save_files(servers.saved<Remains>(id), servers.saved<DiskCondition>(id), servers.up(id), now, folder);
+        Host::save_files(servers.saved<PersistentState>(id), servers.saved<DiskCondition>(id), servers.up(id), now, folder);
     if (!failure.empty()) out += fmt::format("{}: {}\n", servers.name(id), failure);
   }
   return out;
@@ -146,10 +146,13 @@ check::SystemInfo servers() {
        {"client", "the shell line of the clients' program, which reads a line for each operation and writes one for its outcome"},
        {"test", "the shell line that the workload script runs. Its exit code is the verdict"},
        {"file_system", "ext4: the sync of a file makes its name durable too; posix: only that of its directory does"},
-       {"cpu_seconds", "after this processor time without a system call, a program counts as looping"}});
+       {"cpu_seconds", "a program that computes for this CPU time without waiting makes the run undecided"},
+       {"date",
+        "the wall time of all nodes when the run begins: 2026-12-29T08:00:00Z, or a day for its last minute; empty: 2023-11-14"}});
   spec.costs(kCosts).watches_all().role<role_of>();
   spec.conformance(kKeepsRunning, "no server ends by itself, loops, or floods its log");
-  spec.conformance(kCanBeSimulated, "the programs can be started, and wait in no system call that is not simulated");
+  spec.conformance(kCanBeSimulated,
+                   "the programs can be started, and need nothing that is not simulated. Otherwise it is undecided");
   spec.conformance(kSpeaksTheProtocol, "each client program answers each operation with one line of the right form");
   spec.conformance(kTestPasses, "each test script and each job exits with 0");
   spec.sometimes("restarted", "a server has ended by itself, and was started again");

@@ -1,6 +1,6 @@
 // faultline-machine SEED CPU_SECONDS: one machine. `simulate` starts it, with a socket as its stdin (../remote.cpp).
+// faultline-machine --system-calls: the tables of docs/reference/system-calls.md.
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -8,50 +8,46 @@
 #include <exception>
 #include <optional>
 
+#include "tools/programs/guest/wire.hpp"
+#include "tools/programs/rootfs/root.hpp"
 #include "tools/programs/servers/machine/machine.hpp"
-#include "tools/programs/servers/machine/root.hpp"
 
 namespace sim::servers {
 
 namespace {
 
-Layout layout_in(const std::vector<Event>& request) {
-  Layout layout;
-  for (const Event& event : request) {
-    if (event.kind == Event::Kind::name) {
-      layout.name = event.text;
-      layout.address = event.address;
-    }
-    if (event.kind == Event::Kind::hosts) layout.hosts = event.text;
-    if (event.kind == Event::Kind::show) layout.shown.push_back(event.text);
-    if (event.kind == Event::Kind::folder) layout.folders.push_back(event.text);
-    if (event.kind == Event::Kind::copy) {
-      const std::size_t zero = event.text.find('\0');
-      layout.copies.emplace_back(event.text.substr(0, zero), event.text.substr(zero + 1));
-    }
-  }
-  return layout;
+namespace wire = guest::wire;
+
+/// A program that polls lets time pass, and a long start is many steps.
+constexpr std::int64_t kCallTakes = guest::kMicrosecond;
+
+std::optional<guest::StepRequest> next_request() {
+  const std::optional<std::string> frame = wire::receive_frame(STDIN_FILENO);
+  return frame ? std::optional(wire::decode<guest::StepRequest>(*frame)) : std::nullopt;
 }
 
-bool reply(const std::vector<Event>& news) {
-  std::string bytes;
-  for (const Event& event : news) append(bytes, event);
-  return send_frame(STDIN_FILENO, bytes);
-}
+bool reply(const guest::Step& step) { return wire::send_frame(STDIN_FILENO, wire::encode(step)); }
 
 void serve(std::uint64_t seed, std::uint32_t cpu_seconds) {
-  std::optional<std::string> request = receive_frame(STDIN_FILENO);
+  std::optional<guest::StepRequest> request = next_request();
   if (!request) return;
-  const Layout layout = layout_in(events_in(*request));
-  become_init();
-  build_root(layout);
-  Machine machine(seed, cpu_seconds, layout.address);
+  const auto boot = std::get<guest::order::Boot>(wire::decode<guest::Order>(request->orders));
+  rootfs::become_init();
+  rootfs::build_root(boot.layout);
+  Machine machine({.mode = kernel::Mode::host,
+                   .seed = seed,
+                   .cpu_seconds = cpu_seconds,
+                   .call_takes = kCallTakes,
+                   .epoch = boot.epoch,
+                   .clock_file = rootfs::kClockFile,
+                   .spins = request->spins},
+                  boot);
 #ifndef FAULTLINE_SANITIZED  // a sanitizer reads the clock
   // Guests may not read the processor's counter. If this process may, each switch writes a control register, which is slow in a
   // virtual machine. It reads no clock of the vDSO.
   prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
 #endif
-  while (request && reply(machine.advance(events_in(*request)))) request = receive_frame(STDIN_FILENO);
+  while (request && reply(machine.step(*request))) request = next_request();
 }
 
 }  // namespace
@@ -59,7 +55,8 @@ void serve(std::uint64_t seed, std::uint32_t cpu_seconds) {
 }  // namespace sim::servers
 
 int main(int argc, char** argv) {
-  using sim::servers::Event;
+  if (argc == 2 && std::string_view(argv[1]) == "--system-calls")
+    return std::fputs(sim::kernel::syscalls_page().c_str(), stdout) < 0 ? 1 : 0;
   if (argc != 3) {
     std::fputs("This program is a part of `simulate`, which starts it for each real server.\n", stderr);
     return 2;
@@ -67,7 +64,7 @@ int main(int argc, char** argv) {
   try {
     sim::servers::serve(std::stoull(argv[1]), static_cast<std::uint32_t>(std::stoul(argv[2])));
   } catch (const std::exception& error) {
-    sim::servers::reply({{.kind = Event::Kind::failed, .number = 1, .text = std::string("cannot be simulated: ") + error.what()}});
+    sim::servers::reply({.end = std::string("cannot be simulated: ") + error.what(), .unsupported = true});
   }
   _exit(0);  // a leak checker would need ptrace
 }

@@ -1,0 +1,92 @@
+#include "tools/parallel/mpi/mpirun/trial.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "protocols/compute/mpi/node.hpp"
+
+namespace sim::cli::mpi {
+
+namespace {
+
+using protocols::mpi::Chose;
+
+std::size_t differing_rank(const Trial& a, const Trial& b) {
+  return static_cast<std::size_t>(std::mismatch(a.output.begin(), a.output.end(), b.output.begin()).first - a.output.begin());
+}
+
+/// All ranks have ended well, so one that has not called MPI_Finalize has not called MPI_Init either.
+void judge_use_of_mpi(const Run& run, Trial& trial) {
+  const std::vector<NodeId>& members = run.scenario().systems.front().members;
+  const auto used_mpi = [&](NodeId id) { return run.world().node(id).as<protocols::mpi::Node>()->finalized(); };
+  const auto outsider = std::find_if_not(members.begin(), members.end(), used_mpi);
+  if (outsider == members.end()) return;
+  const bool some_do = std::any_of(members.begin(), members.end(), used_mpi);
+  trial.claim = "mpi.ranks-succeed";
+  trial.message = some_do ? fmt::format("rank {} ends without MPI_Init, which other ranks call", outsider - members.begin())
+                          : "no rank has called MPI_Init, so there was nothing to check";
+  trial.exit = some_do ? Exit::violated : Exit::undecided;
+}
+
+}  // namespace
+
+void judge(const Run& run, Trial& trial) {
+  if (const ClaimReport* violation = trial.report.violation(); violation != nullptr) {
+    trial.claim = violation->name;
+    trial.message = violation->message;
+    const bool refused = trial.claim.ends_with(".calls-supported") || trial.claim.ends_with(".ranks-start");
+    trial.exit = refused ? Exit::usage : Exit::violated;
+    return;
+  }
+  const std::vector<NodeId>& members = run.scenario().systems.front().members;
+  for (std::size_t rank = 0; rank < members.size() && trial.exit != Exit::violated; ++rank) {
+    if (run.world().node(members[rank]).as<protocols::mpi::Node>()->state == protocols::mpi::State::finished) continue;
+    const bool down = !run.world().up(members[rank]);
+    trial.claim = "mpi.finishes";
+    trial.message = fmt::format("rank {} {}", rank,
+                                down ? "is down, and MPI cannot go on without it" : "has not ended within the scenario's duration");
+    trial.exit = down ? Exit::violated : Exit::undecided;
+  }
+  if (trial.exit == Exit::ok) judge_use_of_mpi(run, trial);
+  if (const check::Caveat* open = trial.report.caveats.undecided(); open != nullptr && trial.exit == Exit::ok) {
+    trial.claim = open->what;
+    trial.message = open->why;
+    trial.exit = Exit::undecided;
+  }
+}
+
+std::string difference(const Trial& a, const Trial& b) {
+  const std::size_t rank = differing_rank(a, b);
+  const std::string& text = a.output[rank];
+  const auto at = std::mismatch(text.begin(), text.end(), b.output[rank].begin(), b.output[rank].end()).first - text.begin();
+  const std::size_t begin = at == 0 ? 0 : text.rfind('\n', static_cast<std::size_t>(at) - 1) + 1;
+  const auto line = [&](const Trial& it) {
+    const std::string rest = it.output[rank].substr(begin, 200);
+    return fmt::format("{} with seed {}", rest.empty() ? "nothing more" : '"' + rest.substr(0, rest.find('\n')) + '"',
+                       it.report.seed);
+  };
+  return fmt::format("rank {} prints {}, and {}", rank, line(a), line(b));
+}
+
+// The rank whose output differs comes first.
+std::string cause(const Trial& a, const Trial& b) {
+  std::string suspect;
+  for (std::size_t i = 0; i < a.choices.size(); ++i) {
+    const std::size_t rank = (differing_rank(a, b) + i) % a.choices.size();
+    for (std::size_t n = 0; n < std::min(a.choices[rank].size(), b.choices[rank].size()); ++n) {
+      const Chose& x = a.choices[rank][n];
+      const Chose& y = b.choices[rank][n];
+      if (x.source == protocols::mpi::kAny || y.source == protocols::mpi::kAny) {
+        if (suspect.empty())
+          suspect = fmt::format("; the result of {} in rank {} depends on when messages arrive", x.call.text(), rank);
+      } else if (x.source != y.source) {
+        return fmt::format("; in rank {}, {} matches rank {} with seed {}, and rank {} with seed {}", rank, x.call.text(), x.source,
+                           a.report.seed, y.source, b.report.seed);
+      }
+    }
+  }
+  return suspect;
+}
+
+}  // namespace sim::cli::mpi

@@ -1,0 +1,28 @@
+// simulate test.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/scenario/registry.hpp"
+#include "tools/host/os/exit.hpp"
+#include "tools/sweep/options.hpp"
+
+namespace sim::cli {
+
+/// The arguments of `test`.
+struct TestOptions {
+  std::vector<std::string> files{};    ///< empty: those that Compose would take in this folder
+  std::vector<std::string> run{};      ///< SERVICE=LINE
+  std::vector<std::string> without{};  ///< services
+  std::string exit_code_from{};        ///< a service; empty: none
+  std::string test_at{};               ///< when that starts; empty: after the faults
+  bool dry_run = false;
+  SweepOptions sweep{
+      .program = {}, .path = {}, .seeds = "1..20", .sets = {}, .time_limit = {}, .out = "faultline-test", .after = {}};
+  std::string date{};  ///< of the nodes' clocks; empty: today
+};
+
+extern "C" Exit test_compose(const TestOptions& options, const Registry& registry);
+
+}  // namespace sim::cli

@@ -1,0 +1,52 @@
+// The options of `simulate test`.
+#include <memory>
+
+#include "tools/host/options.hpp"
+#include "tools/programs/compose/command.hpp"
+
+namespace sim::cli {
+
+void add_test(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen) {
+  auto options = std::make_shared<TestOptions>();
+  SweepOptions& sweep = options->sweep;
+  sweep.program = program;
+  CLI::App* command = app.add_subcommand("test", "Run a compose file's real servers under faults");
+  command->add_option("FILES", options->files, "A compose file, and its overrides. Default: compose.yaml");
+  command
+      ->add_option("--run", options->run, "Run this shell line for a service, in place of its image.\nYou can repeat this option")
+      ->type_name("SERVICE=LINE")
+      ->allow_extra_args(false);
+  command->add_option("--without", options->without, "Leave this service out. You can repeat this option")
+      ->type_name("SERVICE")
+      ->allow_extra_args(false);
+  command->add_option("--exit-code-from", options->exit_code_from, "This service is a test: it must exit with 0")
+      ->type_name("SERVICE");
+  command->add_option("--test-at", options->test_at, "When the test starts. Default: 20s after the faults have stopped")
+      ->type_name("TIME")
+      ->needs("--exit-code-from");
+  command->add_option("--date", options->date, "The day on the clocks of the nodes, for example 2026-12-29. Default: today")
+      ->type_name("DAY");
+  command->add_option("--seeds", sweep.seeds, "The seeds from A to B, both included; or one seed")
+      ->type_name("A..B")
+      ->capture_default_str();
+  command->add_option("--jobs,-j", sweep.jobs, "Number of threads. Default: one for each processor")
+      ->check(CLI::Range(1U, 4096U))
+      ->type_name("N");
+  command->add_option("--set", sweep.sets, "Change a field of the scenario, for example duration=120s")
+      ->type_name("PATH=VALUE")
+      ->allow_extra_args(false);
+  command->add_option("--time-limit", sweep.time_limit, "Stop after this time by the wall clock, for example 10min")
+      ->type_name("DURATION");
+  command->add_option("--out", sweep.out, "The folder for the scenario, and for a bundle of each failure")
+      ->type_name("DIR")
+      ->capture_default_str();
+  command->add_option("--junit", sweep.junit, "Also write the report as JUnit XML")->type_name("FILE");
+  command->add_flag("--json", sweep.json, "Print the report as one JSON object");
+  command->add_flag("--dry-run", options->dry_run, "Write the scenario and show the commands, but start nothing");
+  command->footer(
+      "\nIt runs the file's commands with your rights, and is no sandbox. Programs of this\nmachine take the place of images.\n\n"
+      "Example:\n  simulate test compose.yaml\n  simulate test compose.yaml --run web='python3 app.py' --exit-code-from tests");
+  command->callback([&registry, &chosen, options] { chosen = [&registry, options] { return test_compose(*options, registry); }; });
+}
+
+}  // namespace sim::cli

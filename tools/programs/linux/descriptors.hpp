@@ -1,0 +1,126 @@
+// Descriptors: what the descriptors of a guest's processes are. The kernel keeps them, and this process looks at copies.
+#pragma once
+
+#include <sys/stat.h>
+
+#include <compare>
+#include <map>
+#include <optional>
+#include <span>
+
+#include "tools/programs/linux/console.hpp"
+
+namespace sim::kernel {
+
+struct FileId {
+  dev_t device = 0;
+  ino_t inode = 0;
+
+  static FileId of(const struct stat& status) { return {status.st_dev, status.st_ino}; }
+  static FileId of(int fd);
+  friend auto operator<=>(const FileId&, const FileId&) = default;
+};
+
+enum class FileKind : std::uint8_t {
+  closed,
+  plain,   ///< a file, a folder or a device like /dev/null: no call waits, and the kernel's answer repeats
+  stream,  ///< a pipe, a Unix socket, an event counter or a terminal: the kernel's, but a call may wait
+  random,
+  input,  ///< these three are the Console
+  output,
+  errors,
+  timer,  ///< these two really are pipes, which hold a byte while they are readable
+  signals,
+  socket,  ///< of a host's network. It really is a Unix socket
+  volume,  ///< a regular file on a host's disk
+  proc,    ///< a regular file in a host's /proc
+};
+
+struct OpenFile {
+  FileKind kind = FileKind::closed;
+  int fd = -1;  ///< the same open file in this process
+  Fd copy{};    ///< owns `fd`, unless the Console does
+  struct stat status {};
+
+  FileId id() const { return FileId::of(status); }
+  /// As F_GETFL gives them.
+  int flags() const;
+};
+
+/// While it exists, calls on that open file do not wait. Nobody else runs meanwhile, so nobody notices.
+class Nonblocking {
+ public:
+  explicit Nonblocking(const OpenFile& file);
+  Nonblocking(const Nonblocking&) = delete;
+  Nonblocking& operator=(const Nonblocking&) = delete;
+  ~Nonblocking();
+
+ private:
+  int fd_;
+  int flags_;
+};
+
+/// The writing end of a pipe that stands for a timerfd or a signalfd.
+class Doorbell {
+ public:
+  Doorbell() = default;
+  explicit Doorbell(Fd writer) : writer_(std::move(writer)) {}
+
+  void ring();
+  /// `reader` is a copy of the program's end.
+  void silence(int reader);
+  bool is_ringing() const { return is_ringing_; }
+  /// Whether the programs have closed their end.
+  bool is_abandoned() const;
+
+ private:
+  Fd writer_;
+  bool is_ringing_ = false;
+};
+
+class Descriptors {
+ public:
+  /// `console` is null for a host.
+  explicit Descriptors(Console* console);
+
+  /// Empty if the process has no such descriptor.
+  static Fd copy_of(const Process& process, int fd);
+  OpenFile find(const Process& process, int fd);
+  /// The same, but it fails with EBADF.
+  OpenFile get(const Process& process, int fd);
+  FileKind kind_of(const struct stat& status) const;
+  /// The descriptors 0 to 2 of that process may have changed.
+  void forget_standard_streams(const Process& process) { standard_streams_.erase(process.id); }
+
+  /// Regular files of this device have that kind.
+  void set_kind_of_device(dev_t device, FileKind kind) { devices_[device] = kind; }
+  void set_kind(FileId file, FileKind kind) { stand_ins_[file] = kind; }
+  void forget(FileId file) { stand_ins_.erase(file); }
+
+  struct Made {
+    int fd = -1;  ///< in the thread's process
+    FileId file{};
+    Doorbell doorbell{};
+  };
+  /// Gives the thread the reading end of a new pipe. `flags` are O_CLOEXEC and O_NONBLOCK.
+  Made make_stand_in(Thread& thread, FileKind kind, int flags);
+
+  /// The kernel knows whether a call would wait: it is asked about the copy. That works for epoll too.
+  void watch(Wait& wait, const Process& process, int fd, short events);
+  static void watch(Wait& wait, OpenFile file, short events);
+  /// Sets `revents`, and returns whether there are any.
+  bool poll(std::span<pollfd> files);
+
+ private:
+  std::optional<FileKind>* known_kind(const Process& process, int fd);
+
+  Console* console_;
+  std::map<dev_t, FileKind> devices_;
+  std::map<FileId, FileKind> stand_ins_;
+  std::map<long, std::array<std::optional<FileKind>, 3>> standard_streams_;  // by process: most calls of a program are on these
+};
+
+/// The events that one descriptor of this process has now.
+short poll_now(int fd, short events);
+
+}  // namespace sim::kernel

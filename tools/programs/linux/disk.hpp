@@ -1,0 +1,66 @@
+// Disk: a host's Volume with its room, and the syncs that wait for the engine's disk.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <vector>
+
+#include "tools/programs/linux/inodes.hpp"
+#include "tools/programs/linux/volume.hpp"
+
+namespace sim::kernel {
+
+class Disk {
+ public:
+  Disk(std::uint64_t seed, std::string undo_dir, Inodes& inodes, Findings& findings);
+
+  Volume volume;
+  bool is_full = false;
+  bool lies = false;            ///< syncs return, and make nothing durable
+  bool was_found_full = false;  ///< by a program
+
+  /// These fail with ENOSPC if the disk is full.
+  void need_room();
+  /// Of a file of the kind `volume`.
+  void before_write(const OpenFile& file, ByteRange range);
+  void reserve(const OpenFile& file, ByteRange range);
+
+  void before_resize(const Fd& file, const struct stat& status, off_t size);
+  void before_hole(const OpenFile& file, ByteRange range);
+  /// What fallocate has taken of the disk. That is not really taken: it would be memory.
+  off_t reserved_bytes(ino_t file) const;
+  void forget_reserved(ino_t file) { reserved_.erase(file); }
+  off_t free_bytes() const;
+
+  /// `done` is called when the engine's disk has answered.
+  void start_sync(const Volume::Flush& flush, std::function<void()> done);
+  /// The call returns `result` then.
+  Outcome sync(Call& call, const Volume::Flush& flush, long result);
+  /// Between steps. True: the engine's disk must now work, and finish_syncs() follows.
+  bool begin_syncs();
+  void finish_syncs();
+
+  /// When no process is left.
+  void forget_processes();
+  void lose_power(std::int64_t when);
+
+ private:
+  struct Sync {
+    Volume::Flush flush;
+    std::function<void()> done;
+  };
+  /// The ends of ranges that do not touch, by their beginnings.
+  using Ranges = std::map<off_t, off_t>;
+
+  bool has_room(const OpenFile& file, ByteRange range) const;
+  void release(ino_t file, ByteRange range);
+
+  Rng rng_;
+  Inodes& inodes_;
+  Findings& findings_;
+  std::map<ino_t, Ranges> reserved_;
+  std::vector<Sync> running_;
+  std::vector<Sync> waiting_;
+};
+
+}  // namespace sim::kernel

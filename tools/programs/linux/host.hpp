@@ -1,0 +1,50 @@
+// Host: what a Kernel has besides threads and time when it is a whole host. This process is process 1 of the host's namespaces,
+// and its root is built (rootfs/root.hpp).
+#pragma once
+
+#include "tools/programs/linux/async_io.hpp"
+#include "tools/programs/linux/host_files.hpp"
+#include "tools/programs/linux/network.hpp"
+
+namespace sim::kernel {
+
+class Host {
+ public:
+  /// `undo_dir` is as for Volume.
+  Host(Kernel& kernel, IpAddress address, std::string undo_dir)
+      : inodes(kernel.clock),
+        disk(kernel.settings.seed, std::move(undo_dir), inodes, kernel.findings),
+        async_io(disk),
+        network(address, kernel.clock, kernel.processes, kernel.descriptors),
+        procfs(kernel, inodes, network.sockets),
+        files(inodes, disk, procfs),
+        kernel_(kernel) {
+    kernel.host = this;
+    kernel.files = &files;
+    kernel.descriptors.set_kind_of_device(inodes.real_device(Device::disk), FileKind::volume);
+    kernel.descriptors.set_kind_of_device(inodes.real_device(Device::proc), FileKind::proc);
+  }
+  Host(const Host&) = delete;
+  Host& operator=(const Host&) = delete;
+  ~Host() { kernel_.host = nullptr; }
+
+  /// What they have written stays.
+  void kill_all() {
+    kernel_.kill_all();
+    async_io.clear();
+    network.clear();
+    disk.forget_processes();
+  }
+
+  Inodes inodes;
+  Disk disk;
+  AsyncIo async_io;
+  Network network;
+  Procfs procfs;
+  HostFiles files;
+
+ private:
+  Kernel& kernel_;
+};
+
+}  // namespace sim::kernel

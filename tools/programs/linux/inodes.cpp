@@ -1,0 +1,118 @@
+#ifdef __x86_64__
+
+#include "tools/programs/linux/inodes.hpp"
+
+#include <sys/eventfd.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <sys/sysmacros.h>
+
+#include <algorithm>
+#include <tuple>
+
+#include "tools/programs/linux/hardware.hpp"
+
+namespace sim::kernel {
+
+namespace {
+
+bool is_before(const timespec& a, const timespec& b) { return std::tie(a.tv_sec, a.tv_nsec) < std::tie(b.tv_sec, b.tv_nsec); }
+
+}  // namespace
+
+Inodes::Inodes(const Clock& clock) : clock_(clock), installed_(now()) {
+  using Mount = std::pair<const char*, Device>;
+  for (const auto& [path, device] :
+       {Mount{"/", Device::disk}, Mount{"/proc", Device::proc}, Mount{"/dev", Device::dev}, Mount{"/dev/shm", Device::shm},
+        Mount{"/run", Device::run}, Mount{"/dev/pts", Device::terminals}}) {
+    if (struct stat status{}; stat(path, &status) == 0) devices_.emplace(status.st_dev, device);
+  }
+  const auto add = [&](const Fd& example, Device device) { devices_.emplace(FileId::of(example.get()).device, device); };
+  add(Fd(memfd_create("example", MFD_CLOEXEC)), Device::memory);
+  add(Pipe().reader, Device::pipes);
+  add(Fd(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)), Device::sockets);
+  add(Fd(eventfd(0, EFD_CLOEXEC)), Device::anonymous);
+}
+
+Device Inodes::device_of(dev_t real) const {
+  const auto found = devices_.find(real);
+  return found == devices_.end() ? Device::user_files : found->second;
+}
+
+dev_t Inodes::real_device(Device device) const {
+  return std::ranges::find_if(devices_, [&](const auto& entry) { return entry.second == device; })->first;
+}
+
+Inodes::Inode& Inodes::inode(FileId file) {
+  const auto [entry, is_new] = inodes_.try_emplace(file);
+  if (!is_new) return entry->second;
+  const Device device = device_of(file.device);
+  const bool was_there = device == Device::disk || device == Device::user_files || device == Device::dev;
+  const timespec time = was_there ? installed_ : now();
+  entry->second = {.number = ++last_number_, .accessed = time, .modified = time, .changed = time, .born = time};
+  return entry->second;
+}
+
+FileId Inodes::shown(FileId file) { return {makedev(0, static_cast<unsigned>(device_of(file.device))), number_of(file)}; }
+
+struct stat Inodes::shown(struct stat status) {
+  const FileId file = FileId::of(status);
+  const Device device = device_of(file.device);
+  const Inode& known = inode(file);
+  status.st_dev = shown(file).device;
+  status.st_ino = known.number;
+  status.st_blksize = kPageBytes;
+  const bool is_stored = S_ISREG(status.st_mode) || S_ISDIR(status.st_mode) || S_ISLNK(status.st_mode);
+  // Caches, as those of Python, are valid by the time of their source.
+  const bool keeps_its_time = device == Device::user_files && (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode));
+  if (!keeps_its_time) status.st_mtim = known.modified;
+  status.st_atim = keeps_its_time ? status.st_mtim : known.accessed;
+  status.st_ctim = keeps_its_time ? status.st_mtim : known.changed;
+  if (S_ISDIR(status.st_mode)) status.st_size = kPageBytes;
+  if (device == Device::proc && !S_ISLNK(status.st_mode)) status.st_size = 0;
+  if (device == Device::user_files || S_ISDIR(status.st_mode))
+    status.st_blocks = is_stored ? (status.st_size + kPageBytes - 1) / kPageBytes * (kPageBytes / S_BLKSIZE) : 0;
+  if (device == Device::proc && S_ISDIR(status.st_mode)) status.st_nlink = std::min<nlink_t>(status.st_nlink, 2);
+  // Who owns them outside depends on who runs Faultline.
+  const bool is_roots = device == Device::user_files || (device != Device::proc && status.st_uid != kUserId);
+  status.st_uid = is_roots ? 0 : kUserId;
+  status.st_gid = status.st_uid;
+  return status;
+}
+
+void Inodes::note_creation(FileId file) {
+  Inode& created = inode(file);
+  created = {.number = created.number, .accessed = now(), .modified = now(), .changed = now(), .born = now()};
+}
+
+void Inodes::note_read(FileId file) {
+  constexpr time_t kDay = 86'400;
+  Inode& read = inode(file);
+  const bool is_stale = !is_before(read.modified, read.accessed) || !is_before(read.changed, read.accessed);
+  if (is_stale || read.accessed.tv_sec + kDay <= now().tv_sec) read.accessed = now();
+}
+
+void Inodes::note_write(FileId file) {
+  Inode& written = inode(file);
+  written.modified = now();
+  written.changed = now();
+}
+
+void Inodes::set_times(FileId file, const FileTimes& times) {
+  Inode& changed = inode(file);
+  const auto set = [&](timespec& time, const timespec& given) {
+    if (given.tv_nsec == UTIME_OMIT) return;
+    time = given.tv_nsec == UTIME_NOW ? now() : given;
+    changed.changed = now();
+  };
+  set(changed.accessed, times[0]);
+  set(changed.modified, times[1]);
+}
+
+void Inodes::replace(FileId old_file, FileId copy) {
+  if (auto entry = inodes_.extract(old_file)) inodes_[copy] = entry.mapped();
+}
+
+}  // namespace sim::kernel
+
+#endif

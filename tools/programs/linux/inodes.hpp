@@ -1,0 +1,55 @@
+// Inodes: what stat says on a host. The kernel's would show the real time, and numbers that differ between runs and machines.
+#pragma once
+
+#include <map>
+
+#include "tools/programs/linux/descriptors.hpp"
+#include "tools/programs/linux/file_system.hpp"
+
+namespace sim::kernel {
+
+/// The file systems of a host. The numbers are the minors that programs see.
+enum class Device : std::uint8_t { disk = 1, user_files, proc, dev, shm, run, terminals, memory, pipes, sockets, anonymous };
+
+class Inodes {
+ public:
+  /// The root of the host is built.
+  explicit Inodes(const Clock& clock);
+
+  Device device_of(dev_t real) const;
+  dev_t real_device(Device device) const;
+  /// Files are numbered in the order in which programs first see them.
+  ino_t number_of(FileId file) { return inode(file).number; }
+  FileId shown(FileId file);
+  struct stat shown(struct stat status);
+  timespec birth_of(FileId file) { return inode(file).born; }
+
+  void note_creation(FileId file);
+  /// As with the mount option relatime.
+  void note_read(FileId file);
+  void note_write(FileId file);
+  void note_change(FileId file) { inode(file).changed = now(); }
+  void set_times(FileId file, const FileTimes& times);
+  /// A copy has taken the place of a file.
+  void replace(FileId old_file, FileId copy);
+
+ private:
+  struct Inode {
+    ino_t number = 0;
+    timespec accessed{};
+    timespec modified{};
+    timespec changed{};
+    timespec born{};
+  };
+
+  Inode& inode(FileId file);
+  timespec now() const { return timespec_of(clock_.read(ClockKind::realtime)); }
+
+  const Clock& clock_;
+  timespec installed_;  // the time of the files that were there at first
+  std::map<dev_t, Device> devices_;
+  std::map<FileId, Inode> inodes_;
+  ino_t last_number_ = 1;
+};
+
+}  // namespace sim::kernel

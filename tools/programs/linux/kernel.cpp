@@ -1,0 +1,147 @@
+#ifdef __x86_64__
+
+#include "tools/programs/linux/kernel.hpp"
+
+#include <csignal>
+#include <cstring>
+#include <system_error>
+
+#include "tools/programs/linux/host.hpp"
+#include "tools/programs/linux/syscalls.hpp"
+#include "tools/programs/ptrace/image.hpp"
+
+namespace sim::kernel {
+
+namespace {
+
+/// Clocks differ by up to this time, or all nodes that seed a generator with the time would draw the same numbers.
+constexpr std::uint64_t kMaxSkew = 20 * kMicrosecond;
+/// Linux has no ids from here on, so an id is either real or virtual.
+constexpr std::uint64_t kFirstVirtualId = 1U << 22U;
+
+}  // namespace
+
+Kernel::Kernel(Settings chosen, Console* standard_streams)
+    : settings(std::move(chosen)),
+      console(standard_streams),
+      entropy(settings.seed, "chance", 0),
+      clock(settings, static_cast<std::int64_t>(entropy.below(kMaxSkew))),
+      processes(settings, static_cast<long>(kFirstVirtualId + entropy.below(kFirstVirtualId)), clock, findings, *this),
+      descriptors(console),
+      signals(processes, descriptors),
+      timers(clock, processes, descriptors, signals),
+      scheduler(*this) {}
+
+void Kernel::guard(const std::function<void()>& work) {
+  try {
+    work();
+  } catch (const Unsupported& unsupported) {
+    findings.give_up(unsupported.why);
+  } catch (const std::system_error& error) {
+    findings.give_up(std::string("cannot be simulated: ") + error.what());
+  } catch (const SyscallError& error) {
+    findings.give_up(guest::end_by_lost_track(error.number));
+  } catch (const ThreadEnded&) {
+    findings.give_up("cannot be traced any further: something outside has killed it");
+  }
+}
+
+std::string Kernel::random_bytes(std::size_t size) {
+  std::string bytes;
+  while (bytes.size() <= size) bytes += bytes_of(entropy.next());
+  bytes.resize(size);
+  return bytes;
+}
+
+// ---- births ---------------------------------------------------------------------------------------------------------
+
+Process* Kernel::start(cli::Spawn plan, cli::Spawned& spawned) {
+  plan.limits.insert(plan.limits.begin(), {{.resource = RLIMIT_CORE, .soft = 0},
+                                           {.resource = RLIMIT_NOFILE, .soft = 4096},
+                                           {.resource = RLIMIT_DATA, .soft = RLIM_INFINITY}});
+  spawned = processes.tracer().spawn(std::move(plan), filter_for(settings));
+  if (!spawned) return nullptr;
+  if (!spawned.fixed_addresses) findings.remark("has other addresses in each run, because personality() is refused here");
+  Thread& thread = processes.adopt(spawned.pid);
+  // Nobody answers a stop before the first exec. So a filter that stops at exec comes second.
+  guard([&] { prepare_program(thread, settings.mode == Mode::isolated_program ? &exec_filter() : nullptr); });
+  return thread.process;
+}
+
+void Kernel::prepare_program(Thread& thread, const Filter* filter) {
+  constexpr std::size_t kAuxiliaryRandomBytes = 16;
+  if (on_exec) on_exec(*thread.process);
+  const std::string random = random_bytes(kAuxiliaryRandomBytes);
+  const bool cpuid_traps = prepare_image(thread, {.clock = clock.page(), .random_bytes = random, .filter = filter});
+  if (!cpuid_traps && names_random_device(thread))
+    findings.remark(
+        "uses std::random_device, and this processor cannot hide its own random numbers: use getrandom() or /dev/urandom");
+}
+
+Thread& Kernel::add_child_of(Thread& parent) {
+  Thread& child = processes.add_child_of(parent);
+  if (child.is_main()) parent.fork_result = child.id;
+  return child;
+}
+
+void Kernel::add_vfork_child_of(Thread& parent) {
+  const long child = add_child_of(parent).id;
+  vfork_children_.insert(child);
+  parent.wait = Wait{.condition = [this, child] { return !vfork_children_.contains(child); },
+                     .on_signal = Wait::OnSignal::ignore,
+                     .then = [](Call&, WaitEnd) { return passes_at_once(); }};
+}
+
+void Kernel::finish_exec(Thread& thread) {
+  const Process& process = *thread.process;
+  processes.end_siblings_of(thread);
+  vfork_children_.erase(process.id);
+  descriptors.forget_standard_streams(process);
+  timers.process_executed(process);
+  scheduler.spins().forget(process);
+  if (host != nullptr) host->async_io.forget(process);
+  while (thread.run(TracedThread::Until::syscall_exit).kind != Stop::Kind::syscall_exit) {
+  }
+  prepare_program(thread, nullptr);
+}
+
+// ---- signals and ends -----------------------------------------------------------------------------------------------
+
+// A signal that would stop the process has had its effect when it was sent, unless it is caught.
+void Kernel::deliver(Thread& thread, int signal) {
+  if (signal == SIGSEGV && emulate_instruction(thread, clock.page(), processes.tracer().core())) return;
+  if (signal == SIGCHLD) hide_times_of_child(thread);
+  if (signal >= SIGSTOP && signal <= SIGTTOU && !Signals::is_caught(thread, signal)) return;
+  thread.deliver(signal);
+}
+
+void Kernel::settle_loopback() const {
+  if (host != nullptr) host->network.settle_loopback();
+}
+
+void Kernel::thread_ended(const Thread& thread) {
+  futexes.thread_ended(thread);
+  scheduler.spins().leave(thread);
+}
+
+void Kernel::process_ended(const Process& process, int wait_status) {
+  vfork_children_.erase(process.id);
+  descriptors.forget_standard_streams(process);
+  scheduler.spins().forget(process);
+  signals.forget(process);
+  signals.note_all();
+  if (host != nullptr) host->async_io.forget(process);
+  if (on_end) on_end(process, wait_status);
+}
+
+void Kernel::kill_all() {
+  processes.kill_all();
+  vfork_children_.clear();
+  futexes.clear();
+  timers.clear();
+  signals.clear();
+}
+
+}  // namespace sim::kernel
+
+#endif

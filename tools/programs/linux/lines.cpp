@@ -1,0 +1,45 @@
+#include "tools/programs/linux/lines.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "tools/programs/ptrace/time.hpp"
+
+namespace sim::guest {
+
+namespace {
+
+constexpr std::size_t kMostBytes = std::size_t{64} << 20U;
+constexpr std::size_t kLeastLine = 128;  // a shorter line counts as this, so that a flood of them ends soon
+
+}  // namespace
+
+Input::Input() { fcntl(pipe_.writer.get(), F_SETFL, O_NONBLOCK); }
+
+bool Input::flush() {
+  if (backlog_.empty()) return false;
+  const ssize_t written = write(pipe_.writer.get(), backlog_.data(), backlog_.size());
+  if (written > 0) backlog_.erase(0, static_cast<std::size_t>(written));
+  return true;
+}
+
+bool Lines::add(std::string_view bytes, std::int64_t now, std::vector<std::string>& lines) {
+  if (std::exchange(second_, now / kSecond) != now / kSecond) bytes_ = partial_.size();
+  bytes_ += bytes.size();
+  for (std::size_t end = 0; (end = bytes.find('\n')) != std::string_view::npos; bytes.remove_prefix(end + 1)) {
+    bytes_ += kLeastLine - std::min(end, kLeastLine);
+    if (bytes_ > kMostBytes) return false;
+    partial_ += bytes.substr(0, end);
+    lines.push_back(std::exchange(partial_, {}));
+  }
+  partial_ += bytes;
+  return bytes_ <= kMostBytes;
+}
+
+void Lines::close(std::vector<std::string>& lines) {
+  if (!partial_.empty()) lines.push_back(std::exchange(partial_, {}));
+}
+
+}  // namespace sim::guest

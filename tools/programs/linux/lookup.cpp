@@ -1,0 +1,121 @@
+#ifdef __x86_64__
+
+#include "tools/programs/linux/lookup.hpp"
+
+#include <linux/magic.h>
+#include <linux/openat2.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <array>
+#include <climits>
+
+namespace sim::kernel {
+
+namespace {
+
+constexpr int kMaxLinks = 40;  // as in Linux
+
+std::optional<Found> found_as(Fd file) {
+  Found found{.file = std::move(file)};
+  if (fstat(found.file.get(), &found.status) != 0) return std::nullopt;
+  return found;
+}
+
+Fd open_path(int folder, const std::string& path, int flags) {
+  return Fd(openat(folder, path.c_str(), O_PATH | O_CLOEXEC | flags));
+}
+
+Fd folder_of(const Call& call, int folder) {
+  if (folder != AT_FDCWD) return Descriptors::copy_of(call.process, folder);
+  return open_path(AT_FDCWD, "/proc/" + std::to_string(call.thread.tid()) + "/cwd", 0);
+}
+
+bool is_in_proc(const Fd& file) {
+  struct statfs status {};
+  return fstatfs(file.get(), &status) == 0 && status.f_type == PROC_SUPER_MAGIC;
+}
+
+std::string target_of(const Fd& link) {
+  std::array<char, PATH_MAX> target{};
+  return readlinkat(link.get(), "", target.data(), target.size() - 1) < 0 ? "" : target.data();
+}
+
+/// One name after the other, as the kernel would for that thread.
+Fd walk(const Call& call, Fd place, std::string path, bool follows) {
+  const std::string process = std::to_string(call.process.pid);
+  for (int links = 0; place && links <= kMaxLinks;) {
+    if (path.starts_with('/')) place = open_path(AT_FDCWD, "/", 0);
+    path.erase(0, path.find_first_not_of('/'));
+    if (path.empty()) return place;
+    const std::string name = path.substr(0, path.find('/'));
+    const std::string rest = path.substr(name.size());
+    Fd next = open_path(place.get(), name, O_NOFOLLOW);
+    std::string target = rest.empty() && !follows ? "" : target_of(next);
+    if (!target.empty() && is_in_proc(place)) {
+      if (name == "self") {
+        target = process;
+      } else if (name == "thread-self") {
+        target = process + "/task/" + std::to_string(call.thread.tid());
+      } else if (!target.starts_with("self/")) {  // it stands for an open file, to which its text need not lead
+        next = open_path(place.get(), name, 0);
+        target.clear();
+      }
+    }
+    if (target.empty()) {
+      place = std::move(next);
+      path = rest.substr(std::min(rest.find_first_not_of('/'), rest.size()));
+    } else {
+      ++links;
+      path = target + rest;
+    }
+  }
+  return {};
+}
+
+std::optional<Found> look_up_path(const Call& call, int folder, const std::string& path, bool follows) {
+  if (path.empty()) return std::nullopt;
+  Fd start = path.starts_with('/') ? Fd() : folder_of(call, folder);
+  open_how how{};
+  how.flags = O_PATH | O_CLOEXEC | (follows ? 0 : O_NOFOLLOW);
+  how.resolve = RESOLVE_NO_MAGICLINKS;
+  Fd file(syscall(SYS_openat2, start ? start.get() : -1, path.c_str(), &how, sizeof how));
+  // That is right unless the way leads through /proc/self, as from /dev/fd or /dev/stdout.
+  const bool may_be_wrong =
+      file ? is_in_proc(file) : errno == ELOOP || path.find("self") != std::string::npos || path.find("fd/") != std::string::npos;
+  if (may_be_wrong) file = walk(call, start ? std::move(start) : open_path(AT_FDCWD, "/", 0), path, follows);
+  return found_as(std::move(file));
+}
+
+}  // namespace
+
+std::optional<Found> look_up(const Call& call, const FileName& name) {
+  const std::optional<std::string> path = name.read_path(call.memory);
+  return path ? look_up_path(call, name.folder, *path, name.follows) : found_as(folder_of(call, name.folder));
+}
+
+std::string FolderAndName::path() const {
+  const std::string above = folder.path();
+  return (above == "/" ? "" : above) + "/" + name;
+}
+
+std::optional<struct stat> FolderAndName::status() const {
+  struct stat status {};
+  if (fstatat(folder.file.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) return std::nullopt;
+  return status;
+}
+
+std::optional<FolderAndName> look_up_entry(const Call& call, const FileName& name) {
+  std::string path = name.read_path(call.memory).value_or("");
+  path.erase(path.find_last_not_of('/') + 1);
+  const std::size_t start = path.rfind('/') + 1;
+  std::string last = path.substr(start);
+  if (last.empty() || last == "." || last == "..") return std::nullopt;
+  std::optional<Found> folder = look_up_path(call, name.folder, start == 0 ? "." : path.substr(0, start), true);
+  if (!folder || !S_ISDIR(folder->status.st_mode)) return std::nullopt;
+  return FolderAndName{*std::move(folder), std::move(last)};
+}
+
+}  // namespace sim::kernel
+
+#endif

@@ -1,0 +1,28 @@
+// The address space of a process, from /proc/PID/maps.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/programs/linux/descriptors.hpp"
+
+namespace sim::kernel {
+
+struct Mapping {
+  std::uint64_t start = 0;
+  std::uint64_t end = 0;
+  std::string permissions;  ///< as "rw-s"
+  std::uint64_t offset = 0;
+  FileId file{};
+  std::string path;
+
+  bool is_shared() const { return permissions.ends_with('s'); }
+};
+
+std::vector<Mapping> parse_mappings(const std::string& maps);
+std::optional<Mapping> mapping_at(const TracedThread& thread, std::uint64_t address);
+/// For messages: "the address 0x7f12 (/usr/bin/x+0x12)".
+std::string describe_address(const TracedThread& thread, std::uint64_t address);
+
+}  // namespace sim::kernel

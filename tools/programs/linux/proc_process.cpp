@@ -1,0 +1,179 @@
+// The files of /proc/PID. Of the real ones only that is kept which repeats.
+#ifdef __x86_64__
+
+#include <fmt/format.h>
+#include <sys/sysmacros.h>
+
+#include <sstream>
+
+#include "tools/programs/linux/hardware.hpp"
+#include "tools/programs/linux/mappings.hpp"
+#include "tools/programs/linux/procfs.hpp"
+
+namespace sim::kernel {
+
+namespace {
+
+using Source = Procfs::Source;
+
+/// A thread or a zombie, or process 1.
+struct Subject {
+  explicit Subject(const Source& source) : id(source.thread) {
+    Processes& processes = source.kernel.processes;
+    thread = processes.find_thread(id);
+    process = thread != nullptr ? thread->process : processes.find(id);
+    if (process == nullptr && id != kInit) fail_with(ESRCH);
+    if (process == nullptr) return;
+    threads = std::max<std::size_t>(1, processes.count_threads(*process));
+    status = real("status");
+  }
+
+  std::string real(const std::string& name) const { return read_text(fmt::format("/proc/{}/{}", id, name)); }
+  std::string name() const {
+    const std::string line = process == nullptr ? "init\n" : real("comm");
+    return line.substr(0, line.find('\n'));
+  }
+  std::string_view state() const {
+    if (process == nullptr) return "S (sleeping)";
+    if (thread == nullptr) return "Z (zombie)";
+    if (process->state == Process::State::stopped) return "T (stopped)";
+    return thread->wait && thread->wait->purpose == Wait::Purpose::call ? "S (sleeping)" : "R (running)";
+  }
+  std::int64_t virtual_pages() const { return static_cast<std::int64_t>(status_field(status, "VmSize")) * 1024 / kPageBytes; }
+  /// What really is in memory depends on the machine's caches. This is made up.
+  std::int64_t resident_pages() const { return std::min(virtual_pages() / 4, (32 << 20U) / kPageBytes); }
+
+  long id;
+  const Thread* thread = nullptr;
+  const Process* process = nullptr;
+  std::size_t threads = 1;
+  std::string status;
+};
+
+/// The fields of the real stat from the third on.
+std::vector<std::string> real_stat_fields(const Subject& subject) {
+  const std::string line = subject.real("stat");
+  std::istringstream words(line.substr(line.rfind(')') + 1));
+  return {std::istream_iterator<std::string>(words), {}};
+}
+
+std::string limit_text(rlim_t limit) { return limit == RLIM_INFINITY ? "unlimited" : std::to_string(limit); }
+
+}  // namespace
+
+// proc_pid_stat(5) numbers the fields.
+std::string proc_stat(const Source& source) {
+  constexpr std::size_t kFields = 52;
+  constexpr std::size_t kFirstAfterName = 3;
+  constexpr std::int64_t kUsualPriority = 20;
+  const Subject subject(source);
+  std::vector<std::string> fields(kFields + 1, "0");
+  const auto set = [&](std::size_t field, auto value) { fields[field] = fmt::format("{}", value); };
+  set(1, subject.id);
+  set(2, "(" + subject.name() + ")");
+  set(3, subject.state().front());
+  set(8, -1);
+  set(18, kUsualPriority);
+  set(20, subject.threads);
+  if (const Process* process = subject.process) {
+    const std::vector<std::string> real = real_stat_fields(subject);
+    // Ids, and addresses of the program, its stack and its arguments.
+    for (const std::size_t field : {4U, 5U, 6U, 26U, 27U, 28U, 38U, 45U, 46U, 47U, 48U, 49U, 50U, 51U}) {
+      if (field - kFirstAfterName < real.size()) fields[field] = real[field - kFirstAfterName];
+    }
+    set(14, (subject.id == process->id ? process->cpu_time : subject.thread->cpu_time) / kClockTick);
+    set(16, process->cpu_time_of_children / kClockTick);
+    set(18, kUsualPriority + process->nice);
+    set(19, process->nice);
+    set(22, process->born_at / kClockTick);
+    set(23, subject.virtual_pages() * kPageBytes);
+    set(24, subject.resident_pages());
+    set(25, RLIM_INFINITY);
+  }
+  return fmt::format("{}\n", fmt::join(fields.begin() + 1, fields.end(), " "));
+}
+
+std::string proc_statm(const Source& source) {
+  const Subject subject(source);
+  return fmt::format("{0} {1} 0 1 0 {1} 0\n", subject.virtual_pages(), subject.resident_pages());
+}
+
+std::string proc_status(const Source& source) {
+  const Subject subject(source);
+  const long process = subject.process == nullptr ? kInit : subject.process->id;
+  std::string text = fmt::format("Name:\t{}\nUmask:\t{:04o}\nState:\t{}\nTgid:\t{}\nNgid:\t0\nPid:\t{}\nPPid:\t{}\nTracerPid:\t0\n",
+                                 subject.name(), status_field(subject.status, "Umask", 8), subject.state(), process, subject.id,
+                                 subject.process == nullptr ? 0 : subject.process->parent);
+  text += fmt::format("Uid:\t{0}\t{0}\t{0}\t{0}\nGid:\t{0}\t{0}\t{0}\t{0}\nFDSize:\t256\nGroups:\t{0}\n", kUserId);
+  const auto add_size = [&](const char* name, std::int64_t pages) {
+    text += fmt::format("{}:\t{:>8} kB\n", name, pages * kPageBytes / 1024);
+  };
+  for (const char* name : {"VmPeak", "VmSize"}) add_size(name, subject.virtual_pages());
+  for (const char* name : {"VmHWM", "VmRSS", "RssAnon", "VmData"}) add_size(name, subject.resident_pages());
+  for (const char* name : {"VmLck", "RssFile", "RssShmem", "VmStk", "VmExe", "VmLib", "VmSwap"}) add_size(name, 0);
+  text += fmt::format("Threads:\t{}\n", subject.threads);
+  for (const char* name : {"SigPnd", "ShdPnd", "SigBlk", "SigIgn", "SigCgt", "CapInh", "CapPrm", "CapEff"})
+    text += fmt::format("{}:\t{:016x}\n", name, status_field(subject.status, name, 16));
+  return text +
+         "NoNewPrivs:\t1\nSeccomp:\t2\nCpus_allowed:\t1\nCpus_allowed_list:\t0\nMems_allowed:\t1\nMems_allowed_list:\t0\n"
+         "voluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n";
+}
+
+std::string proc_limits(const Source& source) {
+  using Row = std::pair<std::string_view, std::string_view>;
+  constexpr auto kRows = std::to_array<Row>({{"cpu time", "seconds"},
+                                             {"file size", "bytes"},
+                                             {"data size", "bytes"},
+                                             {"stack size", "bytes"},
+                                             {"core file size", "bytes"},
+                                             {"resident set", "bytes"},
+                                             {"processes", "processes"},
+                                             {"open files", "files"},
+                                             {"locked memory", "bytes"},
+                                             {"address space", "bytes"},
+                                             {"file locks", "locks"},
+                                             {"pending signals", "signals"},
+                                             {"msgqueue size", "bytes"},
+                                             {"nice priority", ""},
+                                             {"realtime priority", ""},
+                                             {"realtime timeout", "us"}});
+  const Subject subject(source);
+  const auto limits = subject.process == nullptr ? default_limits() : subject.process->limits;
+  std::string text = fmt::format("{:<26}{:<21}{:<21}{:<10}\n", "Limit", "Soft Limit", "Hard Limit", "Units");
+  for (std::size_t i = 0; i < kRows.size(); ++i) {
+    text += fmt::format("Max {:<22}{:<21}{:<21}{:<10}\n", kRows[i].first, limit_text(limits.at(i).rlim_cur),
+                        limit_text(limits.at(i).rlim_max), kRows[i].second);
+  }
+  return text;
+}
+
+std::string proc_maps(const Source& source) {
+  const Subject subject(source);
+  std::string text;
+  for (const Mapping& mapping : parse_mappings(subject.process == nullptr ? "" : subject.real("maps"))) {
+    const FileId file = mapping.file.inode == 0 ? FileId{} : source.inodes.shown(mapping.file);
+    const std::string line = fmt::format("{:08x}-{:08x} {} {:08x} {:02x}:{:02x} {} ", mapping.start, mapping.end,
+                                         mapping.permissions, mapping.offset, major(file.device), minor(file.device), file.inode);
+    text += mapping.path.empty() ? line + "\n" : fmt::format("{:<72} {}\n", line, mapping.path);
+  }
+  return text;
+}
+
+std::string proc_fdinfo(const Source& source) {
+  const std::string real = "\n" + Subject(source).real("fdinfo/" + source.name);
+  std::string text =
+      fmt::format("pos:\t{}\nflags:\t0{:o}\nmnt_id:\t1\n", status_field(real, "pos"), status_field(real, "flags", 8));
+  if (real.find("\nPid:") != std::string::npos) text += fmt::format("Pid:\t{}\n", static_cast<long>(status_field(real, "Pid")));
+  return text;
+}
+
+std::string proc_cmdline(const Source& source) {
+  const Subject subject(source);
+  return subject.process == nullptr ? subject.name() + '\0' : subject.real("cmdline");
+}
+
+std::string proc_comm(const Source& source) { return Subject(source).name() + "\n"; }
+
+}  // namespace sim::kernel
+
+#endif

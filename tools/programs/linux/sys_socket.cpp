@@ -1,0 +1,302 @@
+// The calls on sockets besides transfers. sockets.hpp has the model. Unix sockets are the kernel's own.
+#ifdef __x86_64__
+
+#include <linux/netlink.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/syscall.h>
+#include <sys/un.h>
+
+#include <algorithm>
+
+#include "tools/programs/linux/handlers.hpp"
+#include "tools/programs/linux/host.hpp"
+#include "tools/programs/linux/socket_calls.hpp"
+
+namespace sim::kernel {
+
+namespace {
+
+using State = Socket::State;
+
+constexpr int kTypeBits = 0xf;
+
+/// It fails for any other.
+Protocol protocol_of(Call& call, int domain, int type, int protocol) {
+  const bool is_internet = domain == AF_INET || domain == AF_INET6;
+  if (is_internet && type == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP)) return Protocol::tcp;
+  if (is_internet && type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP)) return Protocol::udp;
+  if (domain == AF_NETLINK && (type == SOCK_RAW || type == SOCK_DGRAM) && protocol == NETLINK_ROUTE) return Protocol::netlink;
+  if (domain == AF_PACKET || (is_internet && type == SOCK_RAW)) fail_with(EPERM);  // as for any user but root
+  call.kernel.findings.note_missing("a socket of the family " + std::to_string(domain) + " with the protocol " +
+                                    std::to_string(protocol));
+  if (is_internet && type != SOCK_STREAM && type != SOCK_DGRAM) fail_with(type > SOCK_PACKET ? EINVAL : ESOCKTNOSUPPORT);
+  fail_with(is_internet || domain == AF_NETLINK ? EPROTONOSUPPORT : EAFNOSUPPORT);
+}
+
+/// Puts a new Unix socket in the place of one that is used up. Copies of the descriptor and epolls keep the old one.
+OpenFile renew(Call& call, int fd, OpenFile file, Socket& socket) {
+  if (!std::exchange(socket.is_used_up, false)) return file;
+  const int closes_on_exec = call.execute(Request::of(SYS_fcntl, fd, F_GETFD)) == FD_CLOEXEC ? O_CLOEXEC : 0;
+  const long fresh = call.execute(Request::of(SYS_socket, AF_UNIX, SOCK_STREAM | (file.flags() & O_NONBLOCK), 0));
+  if (fresh < 0) fail_with(static_cast<int>(-fresh));
+  call.execute(Request::of(SYS_dup3, fresh, fd, closes_on_exec));
+  call.execute(Request::of(SYS_close, fresh));
+  const Fd copy = Descriptors::copy_of(call.process, fd);
+  call.host().network.sockets.attach(socket.shared_from_this(), copy.get());
+  return call.file(fd);
+}
+
+// ---- connect
+
+Outcome connect_unix(Call& call, const OpenFile& file, Ptr<sockaddr> address, socklen_t size) {
+  sockaddr_un to{};
+  call.memory.try_read(address.as<char>(), &to, std::min<size_t>(size, sizeof to));
+  // A folder of the user's machine may have the socket of a real server.
+  if (to.sun_family == AF_UNIX && to.sun_path[0] != 0) {
+    const StackScratch path(call.thread, std::string(to.sun_path, strnlen(to.sun_path, sizeof to.sun_path)) + '\0');
+    const std::optional<Found> target = look_up(call, FileName::of({.text = path.pointer()}));
+    if (target && call.host().inodes.device_of(target->status.st_dev) == Device::user_files) {
+      call.kernel.findings.remark("was refused a Unix socket of the real host");
+      return fails(ECONNREFUSED);
+    }
+  }
+  const long result = execute_without_waiting(call, file, call.request);
+  const bool finds_backlog_full = result == -EAGAIN && patience_with(call, file, Direction::write) != 0;
+  return finds_backlog_full ? call.retry_later() : returns(result);
+}
+
+/// After a failure has been reported, the socket can try again.
+Outcome report_connect(Call& call, OpenFile file, Socket& socket, bool has_just_begun) {
+  if (socket.state == State::connecting) {
+    const std::int64_t patience = patience_with(call, file, Direction::write);
+    if (patience == 0) return fails(has_just_begun ? EINPROGRESS : EALREADY);
+    Wait wait = wait_for_file(call, std::move(file), Direction::write, patience);
+    wait.timeout_result = -EINPROGRESS;
+    return call.block(std::move(wait));
+  }
+  if (!std::exchange(socket.is_connect_pending, false)) return fails(EISCONN);
+  if (socket.state == State::connected) return returns(0);
+  const int error = take_error(socket, file);
+  socket.state = State::fresh;
+  socket.peer = {};
+  call.host().network.sockets.unbind(socket);
+  return fails(error == 0 ? ECONNABORTED : error);
+}
+
+Outcome connect_tcp(Call& call, int fd, OpenFile file, Socket& socket, AddressBuffer address) {
+  if (socket.state != State::fresh) return report_connect(call, std::move(file), socket, false);
+  Network& network = call.host().network;
+  const Endpoint to = read_destination(call, socket, address);
+  if (to.address.is_group() || (!network.sockets.is_local(to.address) && !network.sockets.is_in_cluster(to.address))) {
+    call.kernel.findings.remark("tried to connect to an address outside of the cluster, which is unreachable");
+    return fails(ENETUNREACH);
+  }
+  file = renew(call, fd, std::move(file), socket);
+  network.tcp.connect(socket, file.fd, to);
+  return report_connect(call, std::move(file), socket, true);
+}
+
+Outcome connect_datagrams(Call& call, Socket& socket, AddressBuffer address) {
+  Sockets& sockets = call.host().network.sockets;
+  if (call.memory.read(address.address.as<sa_family_t>()) != AF_UNSPEC) {
+    connect_udp(sockets, socket, read_destination(call, socket, address));
+    return returns(0);
+  }
+  socket.state = State::fresh;
+  socket.peer = {};
+  sockets.unbind(socket);
+  return returns(0);
+}
+
+// ---- options
+
+std::string tcp_info_of(const Socket& socket) {
+  constexpr size_t kBytesOfLinux = 232;
+  constexpr uint32_t kSegmentBytes = 1448;
+  tcp_info info{};
+  info.tcpi_state = static_cast<std::uint8_t>(tcp_state_of(socket));
+  info.tcpi_rto = 200'000;
+  info.tcpi_snd_mss = kSegmentBytes;
+  info.tcpi_rcv_mss = kSegmentBytes;
+  info.tcpi_pmtu = 1500;
+  info.tcpi_snd_cwnd = 10;
+  std::string bytes(bytes_of(info));
+  bytes.resize(kBytesOfLinux);
+  return bytes;
+}
+
+/// Of an option that follows from the socket's state. Nothing: it is none of those.
+std::optional<std::string> state_option(Socket& socket, const OpenFile& file, int level, int name) {
+  const auto number = [](int value) { return std::string(bytes_of(value)); };
+  const bool is_tcp = socket.protocol == Protocol::tcp;
+  if (level == IPPROTO_TCP && name == TCP_INFO && is_tcp) return tcp_info_of(socket);
+  if (level == IPPROTO_TCP && name == TCP_MAXSEG && is_tcp && socket.state == State::connected) return number(1448);
+  if (level != SOL_SOCKET) return std::nullopt;
+  switch (name) {
+    case SO_ERROR: return number(take_error(socket, file));
+    case SO_TYPE: return number(is_tcp ? SOCK_STREAM : socket.protocol == Protocol::udp ? SOCK_DGRAM : SOCK_RAW);
+    case SO_DOMAIN: return number(socket.family);
+    case SO_PROTOCOL: return number(is_tcp ? IPPROTO_TCP : socket.protocol == Protocol::udp ? IPPROTO_UDP : 0);
+    case SO_ACCEPTCONN: return number(socket.state == State::listening ? 1 : 0);
+    case SO_SNDLOWAT: return number(1);
+    case SO_PEERCRED: return std::string(bytes_of(ucred{0, ~uid_t{0}, ~gid_t{0}}));
+    default: return std::nullopt;
+  }
+}
+
+bool is_about_groups(int level, int name) {
+  constexpr std::array kOfV4{IP_ADD_MEMBERSHIP,         IP_DROP_MEMBERSHIP, IP_ADD_SOURCE_MEMBERSHIP,
+                             IP_DROP_SOURCE_MEMBERSHIP, MCAST_JOIN_GROUP,   MCAST_LEAVE_GROUP};
+  constexpr std::array kOfV6{IPV6_JOIN_GROUP, IPV6_LEAVE_GROUP, MCAST_JOIN_GROUP, MCAST_LEAVE_GROUP};
+  return (level == IPPROTO_IP && std::ranges::count(kOfV4, name) > 0) ||
+         (level == IPPROTO_IPV6 && std::ranges::count(kOfV6, name) > 0);
+}
+
+Outcome unknown_option(Call& call, int level, int name, int error) {
+  call.kernel.findings.note_missing("the socket option " + std::to_string(name) + " of the level " + std::to_string(level));
+  return fails(error);
+}
+
+}  // namespace
+
+Outcome sys_socket(Call& call, int domain, int type, int protocol) {
+  if (domain == AF_UNIX) return passes();
+  const auto socket = std::make_shared<Socket>(protocol_of(call, domain, type & kTypeBits, protocol), domain);
+  const int real_type = socket->protocol == Protocol::tcp ? SOCK_STREAM : SOCK_DGRAM;
+  const long fd = call.execute(Request::of(SYS_socket, AF_UNIX, real_type | (type & ~kTypeBits), 0));
+  if (fd < 0) return returns(fd);
+  socket->own.address.is_v6 = domain == AF_INET6;
+  if (domain == AF_NETLINK) socket->own.address.value = static_cast<uint32_t>(call.process.id);  // its port
+  socket->bound = socket->own;
+  call.host().network.sockets.attach(socket, Descriptors::copy_of(call.process, static_cast<int>(fd)).get());
+  return returns(fd);
+}
+
+Outcome sys_bind(Call& call, int fd, Ptr<sockaddr> address, socklen_t size) {
+  const OpenFile file = call.file(fd);
+  if (file.kind != FileKind::socket) return passes();
+  Socket& socket = socket_of(call, fd, file);
+  if (socket.protocol == Protocol::netlink) return returns(0);
+  const Endpoint to = read_endpoint(call.memory, socket, {.address = address, .size = size});
+  if (!to.address.is_v6 && socket.options.is_on(IPPROTO_IPV6, IPV6_V6ONLY)) return fails(EINVAL);
+  call.host().network.collect();  // a connection that was closed in this turn may hold the port
+  call.host().network.sockets.bind(socket, to);
+  return returns(0);
+}
+
+Outcome sys_listen(Call& call, int fd, int backlog) {
+  OpenFile file = call.file(fd);
+  if (file.kind != FileKind::socket) return passes();
+  Socket& socket = socket_of(call, fd, file);
+  if (socket.protocol != Protocol::tcp) return fails(EOPNOTSUPP);
+  if (socket.state == State::fresh) file = renew(call, fd, std::move(file), socket);
+  call.host().network.tcp.listen(socket, file.fd, backlog);
+  return returns(0);
+}
+
+Outcome sys_connect(Call& call, int fd, Ptr<sockaddr> address, socklen_t size) {
+  OpenFile file = call.file(fd);
+  if (file.kind != FileKind::socket) return connect_unix(call, file, address, size);
+  Socket& socket = socket_of(call, fd, file);
+  if (socket.protocol == Protocol::netlink) return returns(0);
+  if (socket.protocol == Protocol::udp) return connect_datagrams(call, socket, {.address = address, .size = size});
+  return connect_tcp(call, fd, std::move(file), socket, {.address = address, .size = size});
+}
+
+Outcome sys_accept(Call& call, int fd, Ptr<sockaddr> address, Ptr<socklen_t> size) {
+  OpenFile file = call.file(fd);
+  if (!S_ISSOCK(file.status.st_mode)) return fails(ENOTSOCK);
+  if (file.kind != FileKind::socket) {
+    int listens = 0;
+    socklen_t room = sizeof listens;
+    getsockopt(file.fd, SOL_SOCKET, SO_ACCEPTCONN, &listens, &room);
+    return listens == 0 ? passes() : pass_when_ready(call, std::move(file), Direction::read);
+  }
+  const Socket& listener = socket_of(call, fd, file);
+  if (listener.protocol != Protocol::tcp) return fails(EOPNOTSUPP);
+  if (listener.state != State::listening) return fails(EINVAL);
+  if (pass_when_ready(call, std::move(file), Direction::read).turn == Turn::ends) return {.turn = Turn::ends};
+
+  const long accepted = call.execute(call.request.with(1, 0).with(2, 0));
+  if (accepted < 0) return returns(accepted);
+  Socket& socket = call.host().network.tcp.accepted(Descriptors::copy_of(call.process, static_cast<int>(accepted)).get());
+  socket.holder = {.process = call.process.id, .fd = static_cast<int>(accepted)};
+  write_endpoint(call.memory, socket, socket.peer, {.address = address, .size_field = size});
+  return returns(accepted);
+}
+
+Outcome sys_shutdown(Call& call, int fd, int how) {
+  const OpenFile file = call.file(fd);
+  if (file.kind != FileKind::socket || how < SHUT_RD || how > SHUT_RDWR) return passes();
+  Socket& socket = socket_of(call, fd, file);
+  Tcp& tcp = call.host().network.tcp;
+  if (socket.state == State::listening) {
+    if (how == SHUT_WR) return returns(0);
+    tcp.stop_listening(socket, file.fd);
+    return returns(call.execute(call.request.with(1, int{SHUT_RDWR})));  // wakes those who wait in accept
+  }
+  if (how != SHUT_RD && socket.state != State::fresh) socket.is_shut_down = true;
+  if (socket.protocol != Protocol::tcp) {
+    call.execute();  // it takes effect even if it fails
+    return socket.state == State::connected ? returns(0) : fails(ENOTCONN);
+  }
+  if (socket.state == State::fresh || socket.state == State::ended) return fails(ENOTCONN);
+  if (how != SHUT_RD) return passes();
+  tcp.shut_down_reading(socket);
+  return returns(0);
+}
+
+Outcome sys_getsockname(Call& call, int fd, Ptr<sockaddr> address, Ptr<socklen_t> size) {
+  const OpenFile file = call.file(fd);
+  if (file.kind != FileKind::socket) return passes();
+  const Socket& socket = socket_of(call, fd, file);
+  write_endpoint(call.memory, socket, socket.own, {.address = address, .size_field = size});
+  return returns(0);
+}
+
+Outcome sys_getpeername(Call& call, int fd, Ptr<sockaddr> address, Ptr<socklen_t> size) {
+  const OpenFile file = call.file(fd);
+  if (file.kind != FileKind::socket) return passes();
+  const Socket& socket = socket_of(call, fd, file);
+  if (socket.state != State::connected) return fails(ENOTCONN);
+  write_endpoint(call.memory, socket, socket.peer, {.address = address, .size_field = size});
+  return returns(0);
+}
+
+Outcome sys_getsockopt(Call& call, int fd, int level, int name, Ptr<char> value, Ptr<socklen_t> size) {
+  const OpenFile file = call.file(fd);
+  if (file.kind != FileKind::socket) return passes();
+  Socket& socket = socket_of(call, fd, file);
+  const auto room = static_cast<int>(call.memory.read(size));
+  if (room < 0) return fails(EINVAL);
+  std::optional<std::string> bytes = state_option(socket, file, level, name);
+  if (!bytes && socket.options.knows(level, name)) bytes = socket.options.get(level, name);
+  if (!bytes) return unknown_option(call, level, name, socket.options.has_level(level) ? ENOPROTOOPT : EOPNOTSUPP);
+  bytes->resize(std::min(bytes->size(), static_cast<size_t>(room)));
+  call.memory.write_bytes(value, *bytes);
+  call.memory.write(size, static_cast<socklen_t>(bytes->size()));
+  return returns(0);
+}
+
+Outcome sys_setsockopt(Call& call, int fd, int level, int name, Ptr<char> value, socklen_t size) {
+  constexpr socklen_t kMaxValueBytes = 256;
+  const OpenFile file = call.file(fd);
+  if (file.kind != FileKind::socket) return passes();
+  Socket& socket = socket_of(call, fd, file);
+  if (level == SOL_NETLINK && socket.protocol == Protocol::netlink) return returns(0);
+  if (is_about_groups(level, name)) {
+    call.kernel.findings.remark("joins a multicast group, which is not simulated");
+    return returns(0);
+  }
+  if (!socket.options.knows(level, name)) return unknown_option(call, level, name, ENOPROTOOPT);
+  if (level == IPPROTO_IPV6 && name == IPV6_V6ONLY && socket.own.port != 0) return fails(EINVAL);
+  if (const auto inert = name_of_inert_option(level, name))
+    call.kernel.findings.note_missing(std::string("the effect of ").append(*inert));
+  socket.options.set(level, name, call.memory.read_bytes(value, std::min(size, kMaxValueBytes)));
+  return returns(0);
+}
+
+}  // namespace sim::kernel
+
+#endif

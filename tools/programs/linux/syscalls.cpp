@@ -1,0 +1,105 @@
+#ifdef __x86_64__
+
+#include "tools/programs/linux/syscalls.hpp"
+
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <cstring>
+#include <map>
+#include <mutex>
+
+#include "tools/host/os/spawn.hpp"
+
+namespace sim::kernel {
+
+namespace {
+
+bool is_exec(long number) { return number == SYS_execve || number == SYS_execveat; }
+
+Filter make_filter(Mode mode, bool stops_at_all_calls) {
+  // Before exec nobody answers a stop, and the child must be able to end.
+  static constexpr std::array kFailedExec{ArgumentTest{.argument = 0, .value = cli::Spawn::kExecFailed}};
+  std::vector<Filter::Exception> passing{{SYS_exit, kFailedExec}};
+  for (const Syscall& syscall : all_syscalls()) {
+    const Treatment& treatment = syscall.treatment(mode);
+    const bool is_needed = treatment.handler != nullptr && !is_exec(syscall.number);
+    if (stops_at_all_calls ? syscall.is_never_preempted : !is_needed) {
+      passing.push_back({syscall.number});
+    } else if (!stops_at_all_calls && !treatment.passes_if.empty()) {
+      passing.push_back({syscall.number, treatment.passes_if});
+    }
+  }
+  return {Filter::Action::stop, passing};
+}
+
+std::string code(std::string_view name) { return std::string("`").append(name).append("`"); }
+
+/// A table with one row for each note.
+std::string table_of(Support support) {
+  std::vector<std::pair<std::string, std::string>> rows;  // the rest of the row, and its calls
+  for (const Syscall& syscall : all_syscalls()) {
+    if (syscall.support != support) continue;
+    std::string rest(syscall.note);
+    if (syscall.error != 0) rest.insert(0, code(strerrorname_np(syscall.error)) + " | ");
+    auto row = std::ranges::find(rows, rest, &std::pair<std::string, std::string>::first);
+    if (row == rows.end()) row = rows.insert(row, {rest, ""});
+    row->second.append(row->second.empty() ? "" : ", ").append(code(syscall.name));
+  }
+  const bool fails = support == Support::refused || support == Support::absent;
+  std::string table = fails ? "| calls | error | note |\n| --- | --- | --- |\n" : "| calls | note |\n| --- | --- |\n";
+  for (const auto& [rest, calls] : rows) table.append("| ").append(calls).append(" | ").append(rest).append(" |\n");
+  return table;
+}
+
+}  // namespace
+
+const Treatment& Syscall::treatment(Mode mode) const {
+  if (mode == Mode::host) return host;
+  return mode == Mode::isolated_program && isolated_program.handler != nullptr ? isolated_program : program;
+}
+
+const Syscall* find_syscall(long number) {
+  const std::span<const Syscall> all = all_syscalls();
+  // The numbers have no gap at first.
+  if (number >= 0 && number < std::ssize(all) && all[static_cast<std::size_t>(number)].number == number)
+    return &all[static_cast<std::size_t>(number)];
+  const auto found = std::ranges::lower_bound(all, number, {}, &Syscall::number);
+  return found != all.end() && found->number == number ? &*found : nullptr;
+}
+
+std::string name_of_syscall(long number) {
+  const Syscall* const syscall = find_syscall(number);
+  return syscall == nullptr ? "number " + std::to_string(number) : std::string(syscall->name);
+}
+
+bool is_free(const Settings& settings, long number) {
+  const Syscall* const syscall = find_syscall(number);
+  if (syscall == nullptr) return !settings.is_host() && !settings.stops_at_all_calls();
+  if (settings.stops_at_all_calls()) return syscall->is_never_preempted;
+  return syscall->treatment(settings.mode).cost == Cost::free;
+}
+
+const Filter& filter_for(const Settings& settings) {
+  static std::mutex mutex;
+  static std::map<std::pair<Mode, bool>, Filter> filters;
+  const std::lock_guard lock(mutex);
+  const std::pair key(settings.mode, settings.stops_at_all_calls());
+  if (!filters.contains(key)) filters.emplace(key, make_filter(key.first, key.second));
+  return filters.at(key);
+}
+
+const Filter& exec_filter() {
+  static const Filter filter(Filter::Action::pass, {{SYS_execve}, {SYS_execveat}});
+  return filter;
+}
+
+std::string syscalls_page() {
+  return "## Partly simulated\n\n" + table_of(Support::partial) + "\n## Refused\n\n" + table_of(Support::refused) +
+         "\n## Absent\n\n" + table_of(Support::absent) + "\n## Simulated\n\n" + table_of(Support::simulated) + "\n## Passed\n\n" +
+         table_of(Support::passes);
+}
+
+}  // namespace sim::kernel
+
+#endif

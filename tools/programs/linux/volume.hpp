@@ -1,0 +1,128 @@
+// Volume: what a power loss does to files that really are in memory. It is told of each change, and keeps what undoes it until the
+// change is durable. Programs see nothing of that: it holds no file open for writing, and gives none a further name.
+//
+// The content of a file follows the rules of sim/disk/file.hpp: a sector that was overwritten has its old or its new content. What
+// was appended survives up to some sector. Changes of directories form one journal, of which a beginning survives, as in ext4 and
+// XFS. Whatever is older than 30 s has been written back.
+#pragma once
+
+#include <sys/stat.h>
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/core/random.hpp"
+#include "tools/programs/ptrace/fd.hpp"
+#include "tools/programs/ptrace/time.hpp"
+
+namespace sim::kernel {
+
+struct ByteRange {
+  off_t from = 0;
+  off_t to = 0;
+};
+
+class Volume {
+ public:
+  static constexpr std::int64_t kWriteBack = 30 * kSecond;  // Linux: dirty_expire_centisecs
+
+  /// A change of a directory. Its paths are absolute, and have no links in their folders.
+  struct Entry {
+    enum class Kind : std::uint8_t { created, removed, renamed, exchanged };
+    Kind kind{};
+    std::string path{};
+    std::string from{};               ///< renamed, exchanged: the other name
+    Fd kept{};                        ///< what the name had before, if that was no directory
+    ino_t inode = 0;                  ///< of that file. `kept` may be a copy
+    std::optional<mode_t> folder{};   ///< what the name had before: an empty directory with this mode
+    std::vector<ino_t> durable_by{};  ///< a sync of any of these makes it durable, with all earlier ones
+    std::int64_t at = 0;
+    std::uint64_t number = 0;
+  };
+  /// What one sync covers: no change after its beginning.
+  struct Flush {
+    std::optional<ino_t> file{};  ///< empty: all
+    std::optional<ByteRange> range{};
+    std::uint64_t up_to = 0;
+  };
+  /// The files that a power loss has brought back as copies: the new inode, by the old one.
+  using Copies = std::map<ino_t, ino_t>;
+
+  /// `undo_dir` is an empty folder of the same file system.
+  explicit Volume(std::string undo_dir) : undo_dir_(std::move(undo_dir)) {}
+
+  /// From now on the sync of a file does not make its own name durable. POSIX allows that; ext4, XFS and Btrfs are kinder.
+  void follow_posix() { posix_ = true; }
+  /// The time never decreases. Call it before any change.
+  void advance(std::int64_t now);
+
+  /// `file` is any descriptor of it, and `status` is current.
+  void before_write(const Fd& file, const struct stat& status, ByteRange range);
+  void before_resize(const Fd& file, const struct stat& status, off_t size);
+  /// From now on it may change without a call. Such changes are found by comparing.
+  void before_mapping(const Fd& file, const struct stat& status);
+  /// inotify reports the deletion of a file only when nobody holds it any more. So a copy is kept of this one.
+  void note_watch(ino_t file) { watched_.insert(file); }
+  /// No process is left.
+  void end_mappings();
+  /// Around a change of a directory: prepare(), the change, and then record() if it has succeeded.
+  Entry prepare(Entry::Kind kind, std::string path, std::string from = {});
+  void record(Entry entry);
+
+  Flush begin_flush(std::optional<ino_t> file, std::optional<ByteRange> range = {});
+  void finish(const Flush& flush);
+  Copies lose_power(Rng& rng);
+
+  /// Whether a sync has made changes durable that POSIX would leave open, although follow_posix() was asked for.
+  bool was_kinder_than_posix() const { return was_kinder_than_posix_; }
+  /// The room of deleted files that only this object keeps.
+  off_t hidden_bytes() const;
+
+ private:
+  /// By offset, without zeros at their ends.
+  using Pages = std::map<off_t, std::string>;
+  /// Undoes the writes between the beginnings of two syncs.
+  struct Undo {
+    std::uint64_t number = 0;
+    std::int64_t since = 0;
+    off_t size = 0;        // before them
+    off_t least_size = 0;  // less than that if the file was cut
+    Pages pages{};         // the content before them
+    bool sealed = false;
+  };
+  struct Tracked {
+    Fd file;                      // for reading
+    std::deque<Undo> undos;       // the oldest first
+    std::optional<Pages> mapped;  // the content at `compared_at`
+    std::int64_t compared_at = 0;
+  };
+
+  Tracked& track(const Fd& file, ino_t inode);
+  Undo& open_undo(Tracked& tracked, off_t size, std::int64_t since);
+  Undo& save_pages(const Fd& file, const struct stat& status, ByteRange range);
+  void compare_mapped(Tracked& tracked);
+  void write_back();
+  Fd keep_unnamed(const std::string& path, const struct stat& status) const;
+  void commit_entries(std::size_t count);
+  void finish_entries(const Flush& flush);
+  static void finish_content(Tracked& tracked, const Flush& flush);
+  static void damage(Tracked& tracked, Rng& rng);
+  static void undo(const Entry& entry, std::map<ino_t, Fd>& copies);
+
+  std::string undo_dir_;
+  bool posix_ = false;
+  bool was_kinder_than_posix_ = false;
+  std::int64_t now_ = 0;
+  std::int64_t next_write_back_ = 0;  // no file is due before
+  std::uint64_t changes_ = 0;
+  std::map<ino_t, Tracked> tracked_;
+  std::set<ino_t> watched_;
+  std::deque<Entry> journal_;
+};
+
+}  // namespace sim::kernel

@@ -1,0 +1,41 @@
+#ifdef __x86_64__
+
+#include "tools/programs/linux/watchdog.hpp"
+
+#include <cstdlib>
+
+#include "tools/programs/linux/mappings.hpp"
+#include "tools/programs/linux/syscalls.hpp"
+
+namespace sim::kernel {
+
+void Watchdog::renew_budget() {
+  process_ = 0;
+  spent_ = 0;
+}
+
+void Watchdog::look_at(Thread& thread) {
+  constexpr std::int64_t kMaxTicksAsleep = 5 * kSecond / Tracer::kTick;
+  const std::int64_t before = std::exchange(cpu_time_, guest::cpu_time_of(thread.process->pid));
+  if (std::exchange(process_, thread.process->pid) == thread.process->pid) spent_ += cpu_time_ - before;
+
+  const bool is_asleep = ticks_asleep_ >= 0 && thread.proc_file("status").find("\nState:\tS") != std::string::npos;
+  ticks_asleep_ = is_asleep ? ticks_asleep_ + 1 : 0;
+  if (ticks_asleep_ > kMaxTicksAsleep) {
+    const long number = std::strtol(thread.proc_file("syscall").c_str(), nullptr, 10);
+    return findings_.give_up("waits in the system call " + name_of_syscall(number) + " for something that is not simulated");
+  }
+
+  if (spent_ <= cpu_seconds_ * kSecond) return;
+  if (!is_host_) return findings_.fail(guest::end_by_loop(cpu_seconds_));
+  // It may be a long computation, or a loop that waits for another thread.
+  thread.interrupt();
+  findings_.give_up("has computed for " + std::to_string(cpu_seconds_) + " s of CPU time without waiting, last at " +
+                    describe_address(thread, thread.registers().rip) +
+                    ". If it only needs longer, raise cpu_seconds. If it waits for another thread or a signal, that loop needs a "
+                    "sleep or a yield");
+}
+
+}  // namespace sim::kernel
+
+#endif

@@ -1,0 +1,155 @@
+#include "tools/programs/servers/machine/tasks.hpp"
+
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+
+#include "tools/programs/guest/plumbing.hpp"
+#include "tools/programs/linux/hardware.hpp"
+
+namespace sim::servers {
+
+using guest::Task;
+using kernel::Process;
+
+namespace {
+
+constexpr const char* kShellOfTasks = "/bin/sh";
+
+bool speaks_to_node(Task task) { return task == Task::role || task == Task::client; }
+
+/// Those that the kernel enforces. linux/sys_machine.cpp answers for all.
+std::vector<cli::ResourceLimit> real_limits() {
+  std::vector<cli::ResourceLimit> limits;
+  for (const int resource : {RLIMIT_NOFILE, RLIMIT_STACK, RLIMIT_FSIZE, RLIMIT_AS, RLIMIT_CPU, RLIMIT_NPROC})
+    limits.push_back({.resource = resource, .soft = kernel::default_limits().at(static_cast<std::size_t>(resource)).rlim_cur});
+  return limits;
+}
+
+}  // namespace
+
+Tasks::Tasks(kernel::Kernel& kernel, kernel::Host& host, Outputs outputs)
+    : kernel_(kernel),
+      host_(host),
+      outputs_(std::move(outputs)),
+      log_file_(open(std::string(rootfs::kLogFile).c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600)) {
+  kernel.on_end = [this](const Process& process, int wait_status) {
+    for (auto& [task, running] : running_) {
+      if (running.root == process.id) running.wait_status = wait_status;
+    }
+  };
+}
+
+std::int64_t Tasks::key_of(Task task, Stream stream) {
+  return -1 - (static_cast<std::int64_t>(task) * 2 + static_cast<std::int64_t>(stream));
+}
+
+void Tasks::start(const guest::order::Start& order) {
+  assert(!running_.contains(order.task));
+  Running& running = running_[order.task];
+  running.input = std::make_unique<guest::Input>();
+  std::array<guest::Pipe, 2> pipes;
+  const auto writer = [&](Stream stream) { return pipes.at(static_cast<std::size_t>(stream)).writer.get(); };
+  const cli::Spawn plan{
+      .arguments = {kShellOfTasks, "-c", order.line},
+      .environment = order.environment,
+      .folder = std::string(rootfs::kHome),
+      .descriptors = {order.task == Task::client ? running.input->reader() : cli::Spawn::kNull,
+                      writer(speaks_to_node(order.task) ? Stream::to_node : Stream::to_log), writer(Stream::to_log)},
+      .limits = real_limits()};
+  for (const Stream stream : {Stream::to_node, Stream::to_log}) {
+    guest::Fd& pipe = running.outputs.at(static_cast<std::size_t>(stream)).pipe;
+    pipe = std::move(pipes.at(static_cast<std::size_t>(stream)).reader);
+    fcntl(pipe.get(), F_SETFL, O_NONBLOCK);
+    host_.network.watcher.control(EPOLL_CTL_ADD, pipe, key_of(order.task, stream), EPOLLIN);
+  }
+  if (order.task == Task::server) host_.disk.was_found_full = false;
+
+  try {
+    cli::Spawned spawned;
+    Process* const process = kernel_.start(plan, spawned);
+    if (process == nullptr) return kernel_.findings.give_up(guest::end_by_failed_start({.program = kShellOfTasks}, spawned));
+    process->limits = kernel::default_limits();
+    running.root = process->id;
+  } catch (const kernel::TracingRefused& refusal) {
+    kernel_.findings.give_up(
+        "cannot be traced: " + refusal.why +
+        ". Real servers need ptrace: kernel.yama.ptrace_scope at most 1, and in Docker --security-opt seccomp=unconfined");
+  }
+}
+
+void Tasks::add_input(const guest::order::Input& order) {
+  if (const auto found = running_.find(order.task); found != running_.end()) found->second.input->add(order.line + "\n");
+}
+
+void Tasks::signal(const guest::order::Signal& order) {
+  const auto found = running_.find(order.task);
+  if (found == running_.end()) return;
+  if (order.signal == SIGTERM) found->second.is_asked_to_stop = true;
+  const long root = found->second.root;
+  for (Process& process : kernel_.processes.all()) {
+    if (process.task == root && (order.signal == SIGKILL || process.group == root)) kernel_.signals.send(process, order.signal);
+  }
+}
+
+void Tasks::read_output(std::int64_t key) { read_output(static_cast<Task>((-1 - key) / 2), static_cast<Stream>((-1 - key) % 2)); }
+
+void Tasks::read_output(Task task, Stream stream) {
+  Running& running = running_.at(task);
+  Output& output = running.outputs.at(static_cast<std::size_t>(stream));
+  std::vector<std::string> lines;
+  std::array<char, 65536> buffer;  // read fills it, and takes all that a pipe holds
+  const ssize_t size = output.pipe ? read(output.pipe.get(), buffer.data(), buffer.size()) : -1;
+  if (size == 0) output.pipe = guest::Fd();
+  if (size > 0 && !output.lines.add({buffer.data(), static_cast<std::size_t>(size)}, kernel_.clock.now(), lines))
+    kernel_.findings.fail(guest::end_by_flood("output"));
+  if (has_ended(running)) output.lines.close(lines);
+  for (std::string& line : lines) {
+    if (stream == Stream::to_log) {
+      log(task, std::move(line));
+    } else {
+      outputs_.event(guest::event::Output{task, std::move(line)});
+    }
+  }
+}
+
+void Tasks::log(Task task, std::string line) {
+  if (task != Task::server && task != Task::client && task != Task::test) line.insert(0, enum_name(task) + ": ");
+  const std::int64_t microseconds = kernel_.clock.now() / guest::kMicrosecond;
+  // With a disk that is really full, only the copy for `replay --until` lacks the line.
+  dprintf(log_file_.get(), "%ld.%06ld %s\n", microseconds / 1'000'000, microseconds % 1'000'000, line.c_str());
+  outputs_.log(std::move(line));
+}
+
+// As in a container, a task ends with its first process. But a shell dies of SIGTERM at once, and the server that it has started
+// must still get its grace period.
+bool Tasks::has_ended(const Running& running) {
+  if (!running.wait_status) return false;
+  const bool was_terminated =
+      running.is_asked_to_stop && WIFSIGNALED(*running.wait_status) && WTERMSIG(*running.wait_status) == SIGTERM;
+  const auto shuts_down = [&](const Process& process) {
+    return process.is_alive() && process.task == running.root && process.group == running.root;
+  };
+  return !was_terminated || std::ranges::none_of(kernel_.processes.all(), shuts_down);
+}
+
+void Tasks::between_turns() {
+  for (auto entry = running_.begin(); entry != running_.end();) {
+    auto& [task, running] = *entry;
+    if (!has_ended(running)) {
+      running.input->flush();
+      ++entry;
+      continue;
+    }
+    signal({task, SIGKILL});
+    read_output(task, Stream::to_node);
+    read_output(task, Stream::to_log);
+    outputs_.event(
+        guest::event::Exited{.task = task, .wait_status = *running.wait_status, .saw_enospc = host_.disk.was_found_full});
+    entry = running_.erase(entry);
+  }
+}
+
+}  // namespace sim::servers

@@ -1,0 +1,60 @@
+// Tasks: the commands that a node runs on its host, with their input, their output and their log.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "tools/programs/guest/orders.hpp"
+#include "tools/programs/linux/host.hpp"
+
+namespace sim::servers {
+
+class Tasks {
+ public:
+  struct Outputs {
+    std::function<void(const guest::Event&)> event;
+    std::function<void(std::string line)> log;
+  };
+
+  Tasks(kernel::Kernel& kernel, kernel::Host& host, Outputs outputs);
+
+  void start(const guest::order::Start& order);
+  void add_input(const guest::order::Input& order);
+  void signal(const guest::order::Signal& order);
+  /// Reports those that have ended, and passes on their input.
+  void between_turns();
+  /// For a key of the host's Watcher.
+  void read_output(std::int64_t key);
+  /// Their processes are gone.
+  void clear() { running_.clear(); }
+
+ private:
+  enum class Stream : std::uint8_t { to_node, to_log };
+  struct Output {
+    guest::Fd pipe{};
+    guest::Lines lines{};
+  };
+  struct Running {
+    long root = 0;  // its first process
+    std::unique_ptr<guest::Input> input{};
+    std::array<Output, 2> outputs{};  // by Stream
+    std::optional<int> wait_status{};
+    bool is_asked_to_stop = false;
+  };
+
+  static std::int64_t key_of(guest::Task task, Stream stream);
+  void read_output(guest::Task task, Stream stream);
+  void log(guest::Task task, std::string line);
+  bool has_ended(const Running& running);
+
+  kernel::Kernel& kernel_;
+  kernel::Host& host_;
+  Outputs outputs_;
+  guest::Fd log_file_;
+  std::map<guest::Task, Running> running_;
+};
+
+}  // namespace sim::servers
