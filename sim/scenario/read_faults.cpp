@@ -140,7 +140,8 @@ bool says(const Object& object, std::string_view key, std::string_view word) {
   if (value == nullptr || value->text() == nullptr) return false;
   const std::string& text = *value->text();
   const bool is_word = !text.empty() && text.front() >= 'A' && text.find_first_of("0123456789") == std::string::npos;
-  if (is_word && text != word) object.wrong(key, "expected a duration or \"" + std::string(word) + "\", found \"" + text + '"');
+  if (is_word && text != word)
+    object.wrong(key, "expected a duration such as \"150ms\", or \"" + std::string(word) + "\", found \"" + text + '"');
   return is_word;
 }
 

@@ -77,7 +77,7 @@ reports 1 'claim("raft.leader-exists").message | contains("n1 (down), n2 (down)"
 reports 0 '.not_checked == {} and (.faults | length) == 1' down.json --set faults.0.for=forever --set faults.0.crash=n1
 exits 2 "$SIMULATE" run down.json --set faults.0.for=forever --set core=majority
 exits 2 "$SIMULATE" run down.json --set faults.0.for=always
-says err 'a duration or "forever"'
+says err 'a duration .* or "forever"'
 
 # ---- The report names the cause, and its counts add up.
 cat >breaker.json <<'END'
