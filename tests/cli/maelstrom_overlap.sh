@@ -43,8 +43,8 @@ says out 'came in two parts'
 tested 0 -w echo --bin "$nodes/cases/measures-getcpu.py" --node-count 1 --time-limit 1
 
 # A start script that costs much more than its node.
-! grep -q 'dearer' out || fail "a remark without a script: $(cat out)"
+! grep -q 'as expensive' out || fail "a remark without a script: $(cat out)"
 printf '#!/bin/sh\npython3 -c "sum(range(5000000))"\nexec %s\n' "$nodes/shell_node.sh" >dear.sh
 chmod +x dear.sh
 tested 0 -w unique-ids --bin ./dear.sh --node-count 1 --time-limit 1
-says out 'remark .*makes each start at least five times dearer'
+says out 'remark .*makes each start at least five times as expensive'

@@ -137,11 +137,11 @@ class Folder {
   std::size_t number_of(const fs::path& entry) const {
     struct stat found {};
     REQUIRE(stat(entry.c_str(), &found) == 0);
-    const auto is_it = [&](const File& it) {
-      const auto copy = copies_.find(facts(it).st_ino);
-      return (copy == copies_.end() ? facts(it).st_ino : copy->second) == found.st_ino;
+    const auto is_found = [&](const File& known) {
+      const auto copy = copies_.find(facts(known).st_ino);
+      return (copy == copies_.end() ? facts(known).st_ino : copy->second) == found.st_ino;
     };
-    return static_cast<std::size_t>(std::ranges::find_if(files_, is_it) - files_.begin());
+    return static_cast<std::size_t>(std::ranges::find_if(files_, is_found) - files_.begin());
   }
   std::string path(const std::string& name) const { return root_ / "data" / name; }
   File& file(const std::string& name) { return files_[listings_.back().at(name)]; }

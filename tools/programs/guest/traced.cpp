@@ -98,7 +98,8 @@ class Traced::Program {
     kernel_.on_exit = nullptr;
     if (!start_cost_.is_wasteful(kernel_.processes.all(), node)) return;
     kernel_.findings.remark(
-        "starts its node through a script or a launcher, which makes each start at least five times dearer. Build first, and name "
+        "starts its node through a script or a launcher, which makes each start at least five times as expensive. Build first, and "
+        "name "
         "the program itself; for an interpreter, its real path and not the shim of a version manager");
   }
 

@@ -23,7 +23,7 @@ std::string end_by_flood(std::string_view stream) {
 }
 
 std::string end_by_loop(std::uint32_t cpu_seconds) {
-  return "loops: it computed for " + std::to_string(cpu_seconds) + " s of processor time without waiting for input or time";
+  return "loops: it computed for " + std::to_string(cpu_seconds) + " s of CPU time without waiting for input or time";
 }
 
 }  // namespace sim::guest

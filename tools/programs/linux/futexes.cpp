@@ -8,7 +8,8 @@
 namespace sim::kernel {
 
 const std::optional<Futexes::SharedKey>& Futexes::LazyKey::of(const Thread& thread, Ptr<std::uint32_t> word) {
-  if (std::exchange(is_known_, true)) return key_;
+  if (is_known_) return key_;
+  is_known_ = true;
   const std::optional<Mapping> mapping = mapping_at(thread, word.address);
   if (mapping && mapping->is_shared()) key_ = {.file = mapping->file, .offset = mapping->offset + word.address - mapping->start};
   return key_;

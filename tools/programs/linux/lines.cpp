@@ -11,8 +11,8 @@ namespace sim::guest {
 
 namespace {
 
-constexpr std::size_t kMostBytes = std::size_t{64} << 20U;
-constexpr std::size_t kLeastLine = 128;  // a shorter line counts as this, so that a flood of them ends soon
+constexpr std::size_t kMaxBytesPerSecond = std::size_t{64} << 20U;
+constexpr std::size_t kMinLineBytes = 128;  // a shorter line counts as this, so that a flood of them ends soon
 
 }  // namespace
 
@@ -26,20 +26,22 @@ bool Input::flush() {
 }
 
 bool Lines::add(std::string_view bytes, std::int64_t now, std::vector<std::string>& lines) {
-  if (std::exchange(second_, now / kSecond) != now / kSecond) bytes_ = partial_.size();
+  if (second_ != now / kSecond) bytes_ = partial_.size();
+  second_ = now / kSecond;
   bytes_ += bytes.size();
   for (std::size_t end = 0; (end = bytes.find('\n')) != std::string_view::npos; bytes.remove_prefix(end + 1)) {
-    bytes_ += kLeastLine - std::min(end, kLeastLine);
-    if (bytes_ > kMostBytes) return false;
+    bytes_ += kMinLineBytes - std::min(end, kMinLineBytes);
+    if (bytes_ > kMaxBytesPerSecond) return false;
     partial_ += bytes.substr(0, end);
     lines.push_back(std::exchange(partial_, {}));
   }
   partial_ += bytes;
-  return bytes_ <= kMostBytes;
+  return bytes_ <= kMaxBytesPerSecond;
 }
 
 void Lines::close(std::vector<std::string>& lines) {
-  if (!partial_.empty()) lines.push_back(std::exchange(partial_, {}));
+  if (!partial_.empty()) lines.push_back(partial_);
+  partial_.clear();
 }
 
 }  // namespace sim::guest

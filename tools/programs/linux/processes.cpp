@@ -176,7 +176,8 @@ void Processes::kill(Process& process) {
 
 // The death of a parent may send SIGKILL, which takes a thread out of its stop.
 void Processes::settle() {
-  while (std::exchange(has_unsettled_ends_, false)) {
+  while (has_unsettled_ends_) {
+    has_unsettled_ends_ = false;
     for (Thread& thread : threads_) {
       if (thread.has_ended() || !thread.is_main()) continue;
       if (thread.process->state != Process::State::exiting && thread.is_stopped()) continue;

@@ -36,7 +36,8 @@ Protocol protocol_of(Call& call, int domain, int type, int protocol) {
 
 /// Puts a new Unix socket in the place of one that is used up. Copies of the descriptor and epolls keep the old one.
 OpenFile renew(Call& call, int fd, OpenFile file, Socket& socket) {
-  if (!std::exchange(socket.is_used_up, false)) return file;
+  if (!socket.is_used_up) return file;
+  socket.is_used_up = false;
   const int closes_on_exec = call.execute(Request::of(SYS_fcntl, fd, F_GETFD)) == FD_CLOEXEC ? O_CLOEXEC : 0;
   const long fresh = call.execute(Request::of(SYS_socket, AF_UNIX, SOCK_STREAM | (file.flags() & O_NONBLOCK), 0));
   if (fresh < 0) fail_with(static_cast<int>(-fresh));
@@ -75,7 +76,8 @@ Outcome report_connect(Call& call, OpenFile file, Socket& socket, bool has_just_
     wait.timeout_result = -EINPROGRESS;
     return call.block(std::move(wait));
   }
-  if (!std::exchange(socket.is_connect_pending, false)) return fails(EISCONN);
+  if (!socket.is_connect_pending) return fails(EISCONN);
+  socket.is_connect_pending = false;
   if (socket.state == State::connected) return returns(0);
   const int error = take_error(socket, file);
   socket.state = State::fresh;

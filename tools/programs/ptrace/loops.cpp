@@ -51,8 +51,8 @@ class TrapsUnblocked {
 };
 
 std::string code_at(const TracedThread& thread, std::uint64_t address) {
-  constexpr std::size_t kLongestPrefix = 4;
-  std::string code(kLongestPrefix, '\0');
+  constexpr std::size_t kMaxPrefixBytes = 4;
+  std::string code(kMaxPrefixBytes, '\0');
   thread.memory().try_read({address}, code.data(), code.size());
   return code;
 }
