@@ -80,7 +80,7 @@ def install_conda(packages, root):
     needs = f"needs conda-forge's {' '.join(packages)}"
     if not shutil.which("micromamba"):
         raise MissingPackage(f"{needs}, and micromamba to install it")
-    create = ["micromamba", "create", "--yes", "--quiet", "--prefix", prefix, "--override-channels", "-c", "conda-forge"]
+    create = ["micromamba", "create", "--yes", "--prefix", prefix, "--override-channels", "-c", "conda-forge"]
     result = subprocess.run(create + packages, capture_output=True, text=True)
     if result.returncode != 0:
         raise MissingPackage(f"{needs}: {' '.join(result.stderr.split())[-200:]}")
