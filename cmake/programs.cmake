@@ -42,8 +42,9 @@ foreach(image IN LISTS images)
   configure_file(tools/programs/compose/${image} lib/faultline/${image} COPYONLY)
 endforeach()
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-  faultline_library(tools_programs_servers_machine FOLDER tools/programs/servers/machine EXCEPTIONS EXCEPT main.cpp
-                    SEES sim/core tools/host/os ${guest})
+  faultline_library(tools_programs_servers_machine FOLDER tools/programs/servers/machine EXCEPTIONS EXCEPT main.cpp voidstar.cpp
+                    LIBRARIES ${elfutils} SEES sim/core tools/host/os tools/host/symbols ${guest})
+  target_include_directories(tools_programs_servers_machine SYSTEM PRIVATE ${FAULTLINE_DW_HEADERS})
   add_executable(faultline-machine EXCLUDE_FROM_ALL tools/programs/servers/machine/main.cpp)
   faultline_common(faultline-machine EXCEPTIONS)
   target_link_libraries(faultline-machine PRIVATE tools_programs_servers_machine)
@@ -53,6 +54,14 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   set_target_properties(faultline-machine PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib/faultline)
   add_dependencies(module_servers faultline-machine)
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES faultline-machine)
+  # Users' programs load it, so it depends on no other library.
+  add_library(voidstar MODULE EXCLUDE_FROM_ALL tools/programs/servers/machine/voidstar.cpp)
+  faultline_common(voidstar EXCEPTIONS)
+  target_compile_options(voidstar PRIVATE -fno-sanitize=all -fno-stack-protector -fno-exceptions)
+  target_link_options(voidstar PRIVATE -fno-sanitize=all -nostdlib)
+  set_target_properties(voidstar PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib/faultline)
+  add_dependencies(faultline-machine voidstar)
+  set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES voidstar)
 endif()
 
 # The module lab_NAME has the lab's own lab.cpp, and so its claims. In place of the student's header stands one that asks a program.

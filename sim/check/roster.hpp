@@ -12,7 +12,10 @@ namespace sim::check {
 struct Roster {
   std::map<std::string, std::string> settings;  ///< by the name of each system: its "config" as JSON
   Schedule schedule;
-  SIM_DESCRIBE(Roster, settings, schedule)
+  bool shared_keys = false;       ///< as in the nemesis
+  bool crashes_at_calls = false;  ///< these two: whether the scenario has such faults, in any seed
+  bool preempts = false;
+  SIM_DESCRIBE(Roster, settings, schedule, shared_keys, crashes_at_calls, preempts)
 };
 
 }  // namespace sim::check

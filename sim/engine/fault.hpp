@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,7 +11,7 @@
 namespace sim {
 
 /// The kinds of faults. A crash and faults of disks, clocks and messages affect hosts, with everything on them. The others affect
-/// processes. `stop`, `spawn`, `upgrade` and the kinds after it are actions of an operator. `restart`, `resume`, `heal` and `core`
+/// processes. `stop`, `spawn`, and `upgrade` to `transfer` are actions of an operator. `restart`, `resume`, `heal` and `core`
 /// repair: they end the effects of other faults. Add new kinds at the end, because digests contain the numbers of kinds.
 enum class FaultKind : std::uint8_t {
   crash,
@@ -31,10 +32,13 @@ enum class FaultKind : std::uint8_t {
   upgrade,
   retire,
   replace,
-  transfer
+  transfer,
+  preempt,
+  reset,
+  segment
 };
 SIM_DESCRIBE_ENUM(FaultKind, crash, kill, pause, slow, partition, clog, link, disk, clock, stop, spawn, restart, resume, heal, core,
-                  upgrade, retire, replace, transfer)
+                  upgrade, retire, replace, transfer, preempt, reset, segment)
 
 /// The kinds of disk faults.
 enum class DiskEffect : std::uint8_t {
@@ -46,11 +50,12 @@ enum class DiskEffect : std::uint8_t {
   sector,             ///< durable data becomes unreadable
   misdirected_write,  ///< the next page is written to the place of another page
   misdirected_read,   ///< reads of one page return another page, until it is written again
+  eio,                ///< a sync fails, and what it had to write is never written
 };
-SIM_DESCRIBE_ENUM(DiskEffect, slow, stall, full, lie, rot, sector, misdirected_write, misdirected_read)
+SIM_DESCRIBE_ENUM(DiskEffect, slow, stall, full, lie, rot, sector, misdirected_write, misdirected_read, eio)
 
 /// Whether the effect destroys durable data, so that only a copy on another node can restore it.
-constexpr bool destroys(DiskEffect effect) { return effect >= DiskEffect::rot; }
+constexpr bool destroys(DiskEffect effect) { return effect >= DiskEffect::rot && effect <= DiskEffect::misdirected_read; }
 
 /// The nodes that a fault affects. They are named by their ids, by forward references (added.hpp), or by a role in a system when
 /// the fault begins ("leader" of "store").
@@ -70,6 +75,17 @@ struct Target {
 
 /// One fault. If it has an end, the end undoes exactly the effects of its beginning.
 struct Fault {
+  /// A fault with a trap has no effect when it begins. It strikes when a program of its target reaches a certain place.
+  struct Trap {
+    std::string call{};              ///< it takes the first call whose description has this string. Empty: `turn` decides
+    std::uint64_t turn = 0;          ///< which of the distinct places it takes
+    std::uint32_t instructions = 0;  ///< preempt: it strikes up to so many instructions after the call; 0: before the call
+    Duration lasts{};                ///< from the strike on
+    Time until{};                    ///< when faults stop
+    bool is_expected = false;        ///< if it never strikes, the report says so
+    SIM_DESCRIBE(Trap, call, turn, instructions, lasts, until, is_expected)
+  };
+
   FaultKind kind{};
   Target target;          ///< partition, clog, link: the first side; other faults: the affected nodes
   Target others;          ///< links: the second side; empty: the rest of the first side's systems. transfer: the successor
@@ -89,8 +105,16 @@ struct Fault {
   std::uint32_t count = 1;             ///< disk: records or pages to destroy; spawn: processes to start; retire: members to keep
   Duration clock_offset{};             ///< clock: the node's clock jumps by this; may be negative
   std::int64_t drift_per_billion = 0;  ///< clock: it gains this many more nanoseconds per second; negative: it loses them
+  std::optional<Trap> trap{};
   SIM_DESCRIBE(Fault, kind, target, others, both_ways, ring, wipe, in_save, timers_first, loss, duplicate, corrupt, delay, jitter,
-               burst, bandwidth, effect, count, clock_offset, drift_per_billion)
+               burst, bandwidth, effect, count, clock_offset, drift_per_billion, trap)
+
+  bool halts_at_call() const { return trap && (kind == FaultKind::crash || kind == FaultKind::kill); }
+  /// Whether its nodes carry it out themselves (delegated.hpp). Only real servers can.
+  bool is_delegated() const { return trap || kind == FaultKind::segment || (kind == FaultKind::disk && effect == DiskEffect::eio); }
 };
+
+/// A fault without a trap has the digest of its other fields, which released runs contain.
+void hash_into(Digest& d, const Fault& fault);
 
 }  // namespace sim

@@ -5,6 +5,16 @@
 
 namespace sim {
 
+void hash_into(Digest& d, const Fault& fault) {
+  constexpr std::uint64_t kName = digest_of_text(Fault::type_name());
+  d.add(kName);
+  const auto add = [&](const auto&... field) { (detail::hash_field(d, field), ...); };
+  add(fault.kind, fault.target, fault.others, fault.both_ways, fault.ring, fault.wipe, fault.in_save, fault.timers_first,
+      fault.loss, fault.duplicate, fault.corrupt, fault.delay, fault.jitter, fault.burst, fault.bandwidth, fault.effect,
+      fault.count, fault.clock_offset, fault.drift_per_billion);
+  if (fault.trap) add(*fault.trap);
+}
+
 std::uint32_t FaultBook::plan(Fault fault, Rc<Version> version) {
   planned_.push_back({.fault = std::move(fault), .version = std::move(version)});
   return static_cast<std::uint32_t>(planned_.size() - 1);
@@ -28,6 +38,7 @@ std::vector<NodeId> FaultBook::ailed_by(std::uint32_t number, const Topology& to
     case FaultKind::clog:
     case FaultKind::link: return topology.network().disturbed_by(number) ? out : std::vector<NodeId>{};
     case FaultKind::disk: return destroys(planned.fault.effect) ? std::vector<NodeId>{} : out;
+    case FaultKind::segment:
     case FaultKind::slow:
     case FaultKind::clock: return out;
     case FaultKind::stop:
@@ -36,6 +47,8 @@ std::vector<NodeId> FaultBook::ailed_by(std::uint32_t number, const Topology& to
     case FaultKind::retire:
     case FaultKind::replace:
     case FaultKind::transfer:
+    case FaultKind::preempt:
+    case FaultKind::reset:
     case FaultKind::restart:
     case FaultKind::resume:
     case FaultKind::heal:

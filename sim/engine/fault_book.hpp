@@ -35,6 +35,8 @@ struct InjectedFault {
   bool active = false;           ///< it has begun and has not ended
   std::vector<NodeId> others{};  ///< `fault.others` when it began. `fault` is hashed, so it never changes
   std::vector<NodeId> absent{};  ///< the nodes that it names, and that did not exist when it began
+  std::string struck_at{};       ///< of a trap that has struck: delegated::Strike::where
+  std::optional<NodeId> struck_in{};
 };
 
 /// Faults are numbered from 0 in the order in which they were planned. None is ever deleted.
@@ -46,6 +48,7 @@ class FaultBook {
   InjectedFault& change(std::uint32_t number);
   /// The fault begins or ends.
   void set_active(std::uint32_t number, bool active);
+  const std::vector<std::uint32_t>& active() const { return active_; }
   /// What the scenario says about the nodes that faults add. Null: nothing.
   const Rc<Placements>& placements() const { return placements_; }
   void place_added(Rc<Placements> placements) { placements_ = std::move(placements); }
@@ -62,6 +65,13 @@ class FaultBook {
   std::vector<FaultRecord::Ailing> changes(const Topology& topology);
   /// The next call of changes() returns all active faults.
   void forget_changes() { known_.clear(); }
+
+  /// See delegated::Preparing.
+  struct Postponement {
+    std::vector<NodeId> preparing;
+    std::vector<std::uint32_t> faults;
+  };
+  Postponement postponement;
 
  private:
   CowTable<InjectedFault> planned_;

@@ -106,6 +106,10 @@ void FaultInjector::begin(std::uint32_t number) {
   planned.hit.clear();
   planned.hosts.clear();
   book_->set_active(number, true);
+  if (fault.is_delegated()) {
+    planned.hit = aimed;
+    return delegate(aimed);
+  }
   const auto each = [&](auto&& act) { begin_on_processes(number, aimed, act); };
   switch (fault.kind) {
     case FaultKind::crash:
@@ -141,6 +145,9 @@ void FaultInjector::begin(std::uint32_t number) {
     case FaultKind::transfer: return transfer(number, aimed);
     case FaultKind::heal: return topology_->network().calm_all();
     case FaultKind::core: planned.hit = aimed; return heal_core(aimed);
+    case FaultKind::preempt:
+    case FaultKind::reset:
+    case FaultKind::segment: return;
   }
 }
 
@@ -180,10 +187,12 @@ bool FaultInjector::set_trap(NodeId id, std::uint32_t number) {
 
 bool FaultInjector::still_strikes(const Event& event) const {
   const InjectedFault& planned = (*book_)[event.detail.fault.number];
+  if (planned.struck_in) return false;
   return event.incarnation == (*topology_)[event.to].incarnation && planned.active && contains<NodeId>(planned.hit, event.to);
 }
 
 void FaultInjector::strike(std::uint32_t number, NodeId id) {
+  if ((*book_)[number].fault.trap) return strike_trap(number, id);
   std::vector<NodeId>& hit = book_->change(number).hit;
   power_off(*stage_, (*topology_)[id].host, number, (*book_)[number].fault.wipe, hit);
   std::sort(hit.begin(), hit.end());
@@ -300,6 +309,7 @@ bool FaultInjector::resume(NodeId id) {
 void FaultInjector::end(std::uint32_t number) {
   InjectedFault& planned = book_->change(number);
   book_->set_active(number, false);
+  if (planned.fault.is_delegated()) delegate(planned.hit);
   for (const NodeId id : planned.hit) mend_node(number, id);
   for (const HostId id : planned.hosts) mend_host(number, id);
   topology_->network().calm(number);
@@ -371,6 +381,7 @@ void FaultInjector::heal_core(std::span<const NodeId> core) {
     std::erase_if(planned.hosts, of_core);
     if (!hits_links(planned.fault.kind)) std::erase_if(planned.hit, in_core);
   }
+  delegate(core);
   for (const NodeId id : core) restart_node(*stage_, id);
   std::vector<std::uint8_t> spared(topology_->hosts());
   for (const HostId id : hosts) spared[index(id)] = 1;

@@ -17,7 +17,11 @@ class FaultInjector {
 
   void begin(std::uint32_t number);
   void end(std::uint32_t number);
-  /// A crash that waited for a save happens now.
+  /// What a node has told, if it is about faults (delegated.hpp).
+  void hear(NodeId id, const Payload& told);
+  /// Whether this event of a fault does not happen now: the fault must wait, or its trap has struck and ended early.
+  bool puts_off(std::uint32_t number, FaultPhase phase);
+  /// A crash that waited for a save happens now, or a trap strikes.
   void strike(std::uint32_t number, NodeId id);
   /// Whether a crash during a save must still happen. False if the node is down for another reason. Also false if the fault has
   /// ended or the node was healed during the save, because then no event would restart the node.
@@ -37,6 +41,9 @@ class FaultInjector {
   template <class Act>
   void begin_on_processes(std::uint32_t number, const std::vector<NodeId>& aimed, Act&& act);
   void begin_on_hosts(std::uint32_t number, const std::vector<NodeId>& aimed);
+  void delegate(std::span<const NodeId> nodes);
+  void spring(NodeId id, std::uint32_t number, const std::string& where);
+  void strike_trap(std::uint32_t number, NodeId id);
   bool set_trap(NodeId id, std::uint32_t number);
   bool kill(NodeId id, std::uint32_t number);
   bool destroy_data(const Fault& fault, NodeId id);

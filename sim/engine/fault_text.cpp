@@ -36,6 +36,7 @@ std::string disk_text(const Fault& fault, const std::string& who, bool ends) {
     case DiskEffect::sector: return "disk of " + who + " loses a sector";
     case DiskEffect::misdirected_write: return "disk of " + who + " misdirects a write";
     case DiskEffect::misdirected_read: return "disk of " + who + " misdirects reads";
+    case DiskEffect::eio: return "disk of " + who + (ends ? " works again" : " fails syncs with EIO");
   }
   return {};
 }
@@ -119,6 +120,16 @@ std::string transfer_text(const InjectedFault& planned, const std::string& who, 
   return planned.others.empty() ? out : out + " to " + names_text(planned.others, directory);
 }
 
+// A trap shows only when it strikes, and when its nodes come back.
+std::string trap_text(const InjectedFault& planned, const std::string& who, const Directory& directory, const Step& step) {
+  if (!planned.struck_in) return {};
+  const Fault& fault = planned.fault;
+  if (step.fault_ends) return fault.halts_at_call() ? "restart " + who : "";
+  std::string out = enum_name(fault.kind) + " " + who;
+  if (planned.hit.size() > 1) out += ", with " + name_for(directory, *planned.struck_in);
+  return out + " " + planned.struck_at + (fault.wipe ? ", disk lost" : "");
+}
+
 std::string effect_text(const InjectedFault& planned, const Directory& directory, const Step& step) {
   const Fault& fault = planned.fault;
   const bool ends = step.fault_ends;
@@ -130,6 +141,7 @@ std::string effect_text(const InjectedFault& planned, const Directory& directory
     return ends ? "" : enum_name(fault.kind) + ": " + whom + " to hit";
   }
   if (!fault.target.role.empty()) who += " (" + fault.target.role + ")";
+  if (fault.trap) return trap_text(planned, who, directory, step);
   switch (fault.kind) {
     case FaultKind::crash: return crash_text(fault, who, step);
     case FaultKind::kill: return (ends ? "restart " : "kill ") + who;
@@ -152,6 +164,9 @@ std::string effect_text(const InjectedFault& planned, const Directory& directory
     case FaultKind::resume: return "resume " + who;
     case FaultKind::heal: return "heal all";
     case FaultKind::core: return "all is well again at and between " + who;
+    case FaultKind::segment: return who + (ends ? " reads whole writes again" : " reads one TCP segment at a time");
+    case FaultKind::preempt:
+    case FaultKind::reset: break;
   }
   return {};
 }

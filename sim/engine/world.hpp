@@ -177,6 +177,8 @@ class World final : public View, private Starter {
   /// A planned fault. Its targets are resolved when it begins.
   const Fault& fault(std::uint32_t number) const { return faults_[number].fault; }
   std::span<const NodeId> fault_hit(std::uint32_t number) const { return faults_[number].hit; }
+  /// Whether the trap of that fault has struck.
+  bool fault_has_struck(std::uint32_t number) const { return faults_[number].struck_in.has_value(); }
   std::size_t faults() const { return faults_.size(); }
   /// The nodes that a fault still affects. Empty if it has not begun, has ended, was repaired by another, or has only an
   /// immediate effect.

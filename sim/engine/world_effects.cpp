@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/engine/delegated.hpp"
+#include "sim/engine/fault_injector.hpp"
 #include "sim/engine/life_cycle.hpp"
 #include "sim/engine/own_file_system.hpp"
 #include "sim/engine/world.hpp"
@@ -31,7 +33,11 @@ void World::apply_rare(NodeId id, const Effect& effect) {
       stage_.observers.reach(name, slot(id).system, last().event, now());
       break;
     }
-    case EffectKind::tell: stage_.observers.tell(effect.what); break;
+    case EffectKind::tell:
+      if (effect.what.as<delegated::Strike>() != nullptr || effect.what.as<delegated::Preparing>() != nullptr) [[unlikely]]
+        FaultInjector(stage_, faults_).hear(id, effect.what);
+      stage_.observers.tell(effect.what);
+      break;
     case EffectKind::stop: ask_to_stop(stage_, id, effect.to, effect.after); break;
     case EffectKind::use_memory: use_memory(stage_, id, effect.what.as<Memory>()->bytes); break;
     default: break;

@@ -277,6 +277,7 @@ bool World::on_fault(const Event& event) {
   const auto [number, phase] = event.detail.fault;
   FaultInjector injector(stage_, faults_);
   if (phase == FaultPhase::strikes && !injector.still_strikes(event)) return false;
+  if (injector.puts_off(number, phase)) return false;
   begin_event(EventKind::fault, {}, {}, {},
               mix(std::uint64_t{number} + 1, digest_of(faults_[number].fault)) + static_cast<std::uint64_t>(phase));
   stage_.last.fault = number;

@@ -1,6 +1,7 @@
 #include "sim/fault/plan.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "sim/fault/left_out.hpp"
@@ -53,6 +54,24 @@ bool has_end(const Fault& fault) {
 
 bool destructive(const Fault& fault) { return fault.wipe || (fault.kind == FaultKind::disk && destroys(fault.effect)); }
 
+/// The swarm of a nemesis keeps or leaves out all entries of one name.
+std::string name_in_swarm(const PlannedFault& planned) {
+  const bool comes_once = planned.has_own_times && planned.every == Duration{};
+  return family(planned.fault) + (comes_once ? " from " + to_text(planned.at) : "");
+}
+
+bool swarm_has(std::uint64_t seed, const std::string& name) { return Rng(seed, "swarm", digest_of_text(name)).below(2) != 0; }
+
+std::string swarm_text(std::uint64_t seed, const std::vector<std::string>& names) {
+  std::string kept;
+  std::string dropped;
+  for (const std::string& name : names) {
+    std::string& list = swarm_has(seed, name) ? kept : dropped;
+    list.append(list.empty() ? "" : ", ").append(name);
+  }
+  return "swarm: " + (kept.empty() ? "no faults" : kept) + (dropped.empty() ? "" : "; not " + dropped);
+}
+
 /// Collects the decisions of one seed.
 class Expander {
  public:
@@ -62,7 +81,7 @@ class Expander {
 
   Expansion take() {
     draw_atlas();
-    if (plan_.swarm) draw_swarm();
+    note_swarm();
     for (std::size_t i = 0; i < plan_.faults.size(); ++i) add_entry(plan_.faults[i], i);
     add_nemesis();
     draw_core();
@@ -109,30 +128,21 @@ class Expander {
   }
 
   // Swarm testing (Groce et al. 2012): some features can hide the bugs of others, so each seed leaves some out.
-  void draw_swarm() {
-    std::vector<std::string> families;
-    const auto note = [&](const PlannedFault& p) {
-      if (std::string f = family(p.fault); std::find(families.begin(), families.end(), f) == families.end())
-        families.push_back(std::move(f));
-    };
-    for (const PlannedFault& p : plan_.faults) note(p);
-    for (const PlannedFault& p : plan_.nemesis.mix) note(p);
-    std::string on;
-    for (const std::string& f : families) {
-      if (Rng(seed_, "swarm", digest_of_text(f)).below(2) == 0) {
-        off_.push_back(f);
-      } else {
-        on += on.empty() ? "" : ", ";
-        on += f;
+  bool is_in_swarm(const PlannedFault& planned) const { return plan_.swarm || (plan_.nemesis.swarm && is_of_nemesis(planned)); }
+
+  bool is_off(const PlannedFault& planned, std::uint64_t seed) const {
+    return is_in_swarm(planned) && !swarm_has(seed, name_in_swarm(planned));
+  }
+
+  void note_swarm() {
+    std::vector<std::string> names;
+    for (const std::vector<PlannedFault>* entries : {&plan_.faults, &plan_.nemesis.mix}) {
+      for (const PlannedFault& planned : *entries) {
+        if (!is_in_swarm(planned)) continue;
+        if (std::string name = name_in_swarm(planned); std::ranges::count(names, name) == 0) names.push_back(std::move(name));
       }
     }
-    if (families.empty()) return;
-    std::string line = "swarm: " + (on.empty() ? "no faults" : on);
-    for (std::size_t i = 0; i < off_.size(); ++i) {
-      line += i == 0 ? "; not " : ", ";
-      line += off_[i];
-    }
-    out_.choices.push_back(std::move(line));
+    if (!names.empty()) out_.choices.push_back(swarm_text(seed_, names));
   }
 
   void draw_core() {
@@ -150,10 +160,31 @@ class Expander {
     out_.core.insert(out_.core.end(), plan_.beside_core.begin(), plan_.beside_core.end());
   }
 
-  bool off(const Fault& fault) const { return !off_.empty() && std::find(off_.begin(), off_.end(), family(fault)) != off_.end(); }
+  bool is_of_nemesis(const PlannedFault& planned) const {
+    const std::vector<PlannedFault>& mix = plan_.nemesis.mix;
+    return !mix.empty() && &planned >= mix.data() && &planned <= &mix.back();
+  }
+
+  /// The seeds that have this entry count up from 0, so that they take the places in turn although none knows of another's run.
+  /// The count begins again now and then, because a crash at one place has many outcomes.
+  std::uint64_t turn_of_seed(const PlannedFault& planned) const {
+    constexpr std::uint64_t kRound = 256;
+    std::uint64_t turn = 0;
+    for (std::uint64_t back = (seed_ - 1) % kRound; back > 0; --back) turn += is_off(planned, seed_ - back) ? 0 : 1;
+    return turn;
+  }
+
+  /// The further occurrences of an entry have no counterparts in other seeds, so they draw their places.
+  void aim_trap(const PlannedFault& planned, Fault::Trap& trap, Duration lasts, Rng& rng) {
+    const bool is_first = aimed_.insert(&planned).second;
+    trap.turn = is_first ? turn_of_seed(planned) : rng.next();
+    trap.lasts = lasts;
+    trap.until = stop_;
+    trap.is_expected = !is_of_nemesis(planned) && planned.every == Duration{};
+  }
 
   void add_entry(const PlannedFault& planned, std::size_t i) {
-    if (off(planned.fault)) return leave_out(planned.fault, {}, planned.at, "the swarm of this seed lacks that kind");
+    if (is_off(planned, seed_)) return leave_out(planned.fault, {}, planned.at, "the swarm of this seed lacks that kind");
     Rng rng(seed_, "fault", i);
     if (planned.every == Duration{}) {
       if (planned.at >= stop_) return leave_out(planned.fault, {}, planned.at, kTooLate);
@@ -163,12 +194,26 @@ class Expander {
       leave_out(planned.fault, {}, planned.at, kNoTime);
   }
 
+  void add_with_own_times(const PlannedFault& planned, std::size_t i) {
+    const Time end = std::min({stop_, plan_.nemesis.until.value_or(stop_), planned.until.value_or(stop_)});
+    Rng rng(seed_, "nemesis", i + 1);
+    if (planned.every > Duration{}) {
+      at_random(planned.at, planned.every, end, rng, [&](Time at, Rng& own) { add_one(planned, at, own); });
+    } else if (planned.at < end) {
+      add_one(planned, planned.at, rng);
+    }
+  }
+
   void add_nemesis() {
     const Nemesis& nemesis = plan_.nemesis;
     std::vector<const PlannedFault*> mix;
     std::uint64_t weights = 0;
     for (const PlannedFault& p : nemesis.mix) {
-      if (off(p.fault)) continue;
+      if (is_off(p, seed_)) continue;
+      if (p.has_own_times) {
+        add_with_own_times(p, static_cast<std::size_t>(&p - nemesis.mix.data()));
+        continue;
+      }
       mix.push_back(&p);
       weights += p.weight;
     }
@@ -219,6 +264,11 @@ class Expander {
     if (destructive(fault) && !passes_atlas(fault, at)) return;
     const Duration lasts = planned.lasts ? planned.lasts->sample(rng) : Duration::longest();
     if (drawn_ != nullptr) note(planned, fault, at, lasts);
+    if (planned.delay) fault.delay = planned.delay->sample(rng);
+    if (fault.trap) {
+      aim_trap(planned, *fault.trap, lasts, rng);
+      return add_span(planned, std::move(fault), at, stop_);
+    }
     switch (planned.shape) {
       case Shape::together: add_span(planned, std::move(fault), at, at + lasts); return;
       case Shape::rolling:
@@ -242,7 +292,7 @@ class Expander {
 
   void note(const PlannedFault& planned, const Fault& fault, Time at, Duration lasts) {
     const std::vector<PlannedFault>& mix = plan_.nemesis.mix;
-    const bool of_nemesis = !mix.empty() && &planned >= mix.data() && &planned <= &mix.back();
+    const bool of_nemesis = is_of_nemesis(planned);
     const std::vector<PlannedFault>& entries = of_nemesis ? mix : plan_.faults;
     drawn_->push_back({of_nemesis, static_cast<std::size_t>(&planned - entries.data()), at,
                        planned.lasts ? std::optional(lasts) : std::nullopt, fault.target, fault.others});
@@ -285,6 +335,8 @@ class Expander {
     std::optional<Time> end;
     const bool outlasts_stop = ends > stop_ && (planned.forever || !plan_.cores.empty());
     if (has_end(fault) && !outlasts_stop) end = std::min(ends, stop_);
+    if (planned.grace)
+      fault.delay = (std::min(ends, stop_) - at) / 1000 * static_cast<std::int64_t>(planned.grace->billionths / 1'000'000);
     out_.occurrences.push_back({std::move(fault), at, end, planned.version, planned.before_start && at == Time{}});
   }
 
@@ -295,10 +347,10 @@ class Expander {
   std::uint64_t seed_;
   Time stop_;
   std::span<const std::string> names_;
-  std::vector<NodeId> spared_;  // in order
-  std::vector<std::string> off_;
-  std::vector<Drawn>* drawn_;       // or nullptr
-  std::vector<LeftOut>* left_out_;  // or nullptr
+  std::vector<NodeId> spared_;           // in order
+  std::set<const PlannedFault*> aimed_;  // the entries with a trap that have had an occurrence
+  std::vector<Drawn>* drawn_;            // or nullptr
+  std::vector<LeftOut>* left_out_;       // or nullptr
   Expansion out_;
 };
 
@@ -311,6 +363,7 @@ bool FaultPlan::heals_all() const {
 
 std::string family(const Fault& fault) {
   if (fault.kind == FaultKind::disk) return "disk " + enum_name(fault.effect);
+  if (fault.halts_at_call()) return enum_name(fault.kind) + " at a call";
   return enum_name(fault.kind);
 }
 

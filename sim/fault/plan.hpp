@@ -42,16 +42,19 @@ struct PlannedFault {
   Pick target;
   Pick others;
   Shape shape = Shape::together;
-  Duration step{};               ///< for the shapes rolling and swizzle
-  Duration flap{};               ///< the fault switches on and off, each for this long; 0: it stays on
-  Time at{};                     ///< the start time, or the first possible time of a repeated fault
-  Duration every{};              ///< mean time between two occurrences (exponential); 0: it happens once
-  std::optional<Time> until;     ///< repeated: no occurrence begins from here on; empty: until faults stop
-  std::optional<Latency> lasts;  ///< duration of each occurrence; empty: until faults stop
-  std::uint32_t version = 0;     ///< upgrade: index into the scenario's list of versions
-  std::uint32_t weight = 1;      ///< in a nemesis: how often it comes, relative to the others
-  bool before_start = false;     ///< it begins at time 0, before the nodes start
-  bool forever = false;          ///< it does not end when faults stop
+  Duration step{};                 ///< for the shapes rolling and swizzle
+  Duration flap{};                 ///< the fault switches on and off, each for this long; 0: it stays on
+  Time at{};                       ///< the start time, or the first possible time of a repeated fault
+  Duration every{};                ///< mean time between two occurrences (exponential); 0: it happens once
+  std::optional<Time> until;       ///< repeated: no occurrence begins from here on; empty: until faults stop
+  std::optional<Latency> lasts;    ///< duration of each occurrence; empty: until faults stop
+  std::uint32_t version = 0;       ///< upgrade: index into the scenario's list of versions
+  std::uint32_t weight = 1;        ///< in a nemesis: how often it comes, relative to the others
+  bool before_start = false;       ///< it begins at time 0, before the nodes start
+  bool forever = false;            ///< it does not end when faults stop
+  bool has_own_times = false;      ///< in a nemesis: `at` and `every` say when it comes, and it is not chosen by weight
+  std::optional<Latency> delay{};  ///< each occurrence draws Fault::delay from this
+  std::optional<Ratio> grace{};    ///< the grace of each occurrence is this share of the time that it lasts
 };
 
 /// A mix of faults. At random times, one of them is chosen by weight.
@@ -60,6 +63,8 @@ struct Nemesis {
   Duration every{};  ///< mean time between two faults; 0: there is no nemesis
   std::optional<Time> until{};
   std::vector<PlannedFault> mix{};
+  bool swarm = false;        ///< each family of the mix is left out in half of the seeds
+  bool shared_keys = false;  ///< the clients of real servers move on to fresh keys together
 };
 
 /// All faults of a scenario.

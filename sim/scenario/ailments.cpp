@@ -23,6 +23,7 @@ std::string_view ailment(const Fault& fault) {
     case FaultKind::clog: return fault.both_ways ? "clogged" : "clogged, outgoing";
     case FaultKind::link: return "bad links";
     case FaultKind::clock: return "clock wrong";
+    case FaultKind::segment: return "short reads";
     case FaultKind::disk: break;
     default: return "";
   }
@@ -31,6 +32,7 @@ std::string_view ailment(const Fault& fault) {
     case DiskEffect::stall: return "disk stalled";
     case DiskEffect::full: return "disk full";
     case DiskEffect::lie: return "disk lies";
+    case DiskEffect::eio: return "syncs fail";
     default: return "";
   }
 }

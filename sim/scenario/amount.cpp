@@ -79,11 +79,13 @@ void check_amount(const Scenario& scenario, Errors& errors) {
   const Nemesis& nemesis = scenario.plan.nemesis;
   if (nemesis.every == Duration{}) return;
   double weights = 0;
-  for (const PlannedFault& planned : nemesis.mix) weights += planned.weight;
+  for (const PlannedFault& planned : nemesis.mix) weights += planned.has_own_times ? 0 : planned.weight;
   const Duration span = span_of(scenario, nemesis.from, nemesis.until);
   for (std::size_t i = 0; i < nemesis.mix.size(); ++i) {
-    const double share = nemesis.mix[i].weight / weights;
-    amount.add(nemesis.mix[i], share * times_of(nemesis.every, span), span, "/nemesis/mix/" + std::to_string(i));
+    const PlannedFault& planned = nemesis.mix[i];
+    const double times = planned.has_own_times ? times_of(planned.every, span_of(scenario, planned.at, planned.until))
+                                               : planned.weight / weights * times_of(nemesis.every, span);
+    amount.add(planned, times, span, "/nemesis/mix/" + std::to_string(i));
   }
 }
 

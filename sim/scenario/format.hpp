@@ -34,7 +34,7 @@ inline constexpr std::array kScenario{
     Field{"zones", "zones", "Data centres: lists of nodes, by the name of the zone. A fault can hit a whole zone."},
     Field{"regions", "regions", "Parts of the world: lists of zones or nodes, by the name of the region."},
     Field{"faults", "faults", "What goes wrong, and when."},
-    Field{"nemesis", "nemesis", "Random faults at random times."},
+    Field{"nemesis", "nemesis", "Random faults at random times. \"default\": a strong mix for real servers."},
     Field{"swarm", "swarm", "Each seed leaves out some faults and operations."},
     Field{"draws", "by-order|by-time",
           "What random choices depend on, besides the seed: their order, or the time. \"by-time\": if an event is left out, later "
@@ -164,6 +164,9 @@ inline constexpr std::array kFaultVerbs{
     Field{"restart", "target", "Nodes that are down start again."},
     Field{"resume", "target", "Paused nodes continue."},
     Field{"heal", "heal", "\"all\": all partitions, clogs and bad links end."},
+    Field{"preempt", "target", "Real servers: one thread is held at a system call, as long as `for` says. The others run on."},
+    Field{"reset", "target", "Real servers: one TCP connection is reset while data is in flight on it."},
+    Field{"segment", "target", "Real servers: TCP data arrives one segment at a time, so reads are short."},
 };
 
 /// The time of a fault in `faults`.
@@ -192,21 +195,29 @@ inline constexpr std::array kFault{
     Field{"one_way", "boolean", "partition, clog, link: true: only messages from the target to the other side. Default: false."},
     Field{"config", "config", "upgrade: the settings that differ in the new version. Default: none."},
     Field{"mutant", "text", "upgrade: a known bug of the new version. \"\": none. Default: like the system."},
-    Field{"grace", "duration", "stop, upgrade: the time to end by itself. Default: 10s, at most half of `for`."},
+    Field{"grace", "grace",
+          "stop, upgrade: the time to end by itself, or a share of the time that the fault lasts. Default: 10s, at most half of "
+          "`for`."},
     Field{"wipe", "boolean", "crash: true: the disk is lost too. Default: false."},
     Field{"in_save", "boolean",
           "crash: true: wait for the node's next write to its disk, and crash before it is durable. Default: false."},
+    Field{"at_call", "call",
+          "crash, kill of real servers: true: wait for a system call that changes a file; seeds take the places in turn. A string, "
+          "also for preempt: the first call whose description has it. `for` counts from then."},
+    Field{"instructions", "count",
+          "preempt: the thread is held up to this many instructions after a call. Default: 0, before the call."},
     Field{"timers_first", "boolean",
           "pause: true: afterwards, late timers fire before the waiting messages are handled. Default: false."},
     Field{"loss", "ratio", "link: the share of messages that are lost in addition."},
     Field{"burst", "duration", "link: losses come in bursts of this length. `loss` is then the share of time that bursts take."},
     Field{"duplicate", "ratio", "link: the share of messages that arrive twice, in addition."},
     Field{"corrupt", "ratio", "link: the share of messages that arrive with one wrong bit, in addition."},
-    Field{"delay", "duration",
+    Field{"delay", "latency",
           "link: each message takes this much longer. disk slow: each fsync does. slow: the time that each event takes."},
     Field{"jitter", "duration", "link: each message takes a random time longer, at most this. So messages overtake each other."},
     Field{"bandwidth", "count", "link: bytes per second, at most. Messages wait in a queue."},
-    Field{"effect", "effect", "disk: how it fails: slow, stall, full, lie, rot, sector, misdirected-write or misdirected-read."},
+    Field{"effect", "effect",
+          "disk: how it fails: slow, stall, full, lie, eio, rot, sector, misdirected-write or misdirected-read."},
     Field{"count", "count", "disk: how many records or places are damaged. spawn: the number of new nodes. Default: 1."},
     Field{"offset", "duration", "clock: how far the clock jumps. It may be negative."},
     Field{"drift", "drift", "clock: how much faster the clock runs, for example \"200ppm\". It may be negative."},
@@ -216,7 +227,9 @@ inline constexpr std::array kNemesis{
     Field{"every", "duration", "Mean time between two faults.", true},
     Field{"at", "duration", "No fault begins before this time. Default: 0s."},
     Field{"until", "duration", "No fault begins at or after this time. Default: when faults stop."},
-    Field{"mix", "mix", "The faults, each as in `faults` without times; with `weight`.", true},
+    Field{"mix", "mix", "The faults, each as in `faults`. Those without `at` and `every` are chosen by `weight`.", true},
+    Field{"swarm", "boolean", "true: each kind of fault in `mix` is left out in half of the seeds. Default: false."},
+    Field{"shared_keys", "boolean", "true: the clients of real servers move on to fresh keys together. Default: false."},
 };
 
 inline constexpr std::array kMixOnly{

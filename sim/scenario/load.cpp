@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/check/assertion.hpp"
+#include "sim/core/tree.hpp"
 #include "sim/scenario/arrivals.hpp"
 #include "sim/scenario/dependencies.hpp"
 #include "sim/scenario/fixed_members.hpp"
@@ -20,6 +22,7 @@ using reading::Object;
 namespace {
 
 constexpr std::uint32_t kMostClients = 10'000;
+constexpr std::string_view kViolationOf = "violation of ";
 
 /// Whether the scenario has room for this many more nodes.
 bool has_room(const Scenario& scenario, std::size_t count, const std::string& path, Errors& errors) {
@@ -325,6 +328,20 @@ bool of_other_protocol(const std::string& name, check::ClaimKind kind, const Sce
   });
 }
 
+/// Which assertions real programs have shows only in a run. So all that the scenario names count as known.
+std::vector<std::string> with_assertions(std::vector<std::string> known, const Scenario& scenario) {
+  if (std::ranges::none_of(scenario.systems, [](const SystemPlan& system) { return system.protocol->opaque; })) return known;
+  const auto add = [&](const std::string& name) {
+    if (name.starts_with(check::programs::kAssertionPrefix)) known.push_back(name);
+  };
+  for (const char* list : {"checks", "requires", "skip"}) {
+    for (const Value& name : tree::items(scenario.source, list)) add(tree::text(name, ""));
+  }
+  if (const std::string expect = tree::text(scenario.source, "expect"); expect.starts_with(kViolationOf))
+    add(expect.substr(kViolationOf.size()));
+  return known;
+}
+
 /// Reads a list of claims. Each must be in `known`. `what` is the word for such a claim in error messages. With `required_by`, the
 /// `sometimes` claims of protocols that this scenario does not run are dropped from the list.
 std::vector<std::string> read_claim_list(const Object& object, std::string_view key, std::string_view what,
@@ -384,16 +401,16 @@ void read_bounds(const Object& object, Scenario& scenario) {
 }
 
 void read_claims(const Object& object, Scenario& scenario) {
-  const std::vector<std::string> known = claim_names(scenario);
+  const std::vector<std::string> known = with_assertions(claim_names(scenario), scenario);
   read_bounds(object, scenario);
   scenario.checks = read_claim_list(object, "checks", "claim", known);
-  scenario.required = read_claim_list(object, "requires", "`sometimes` claim", sometimes_names(scenario), &scenario);
+  scenario.required =
+      read_claim_list(object, "requires", "`sometimes` claim", with_assertions(sometimes_names(scenario), scenario), &scenario);
   scenario.skipped = read_claim_list(object, "skip", "claim", known);
   std::string expect = "no violation";
   object.read("expect", expect);
-  constexpr std::string_view prefix = "violation of ";
-  if (expect.starts_with(prefix)) {
-    scenario.expect = expect.substr(prefix.size());
+  if (expect.starts_with(kViolationOf)) {
+    scenario.expect = expect.substr(kViolationOf.size());
     if (std::find(known.begin(), known.end(), *scenario.expect) == known.end())
       object.wrong("expect", "unknown claim \"" + *scenario.expect + "\", " + expected_one_of(*scenario.expect, known));
   } else if (expect != "no violation") {

@@ -1,8 +1,11 @@
 // Reads targets and faults.
 #include <algorithm>
 
+#include "sim/core/tree.hpp"
 #include "sim/scenario/added_names.hpp"
+#include "sim/scenario/default_nemesis.hpp"
 #include "sim/scenario/fixed_members.hpp"
+#include "sim/scenario/read_delegated.hpp"
 #include "sim/scenario/reading.hpp"
 
 namespace sim::reading {
@@ -156,7 +159,7 @@ void read_times(const Object& object, const Scenario& scenario, PlannedFault& pl
     object.errors().push_back({object.path(), R"(expected "at" (a time) or "every" (a mean distance))"});
   }
   if (object.find("every") != nullptr && planned.every < 1_us) object.wrong("every", "expected at least 1us");
-  if (planned.at >= scenario.faults_stop && scenario.duration > Time{}) {
+  if (planned.at >= scenario.faults_stop && (planned.at > Time{} || !planned.has_own_times) && scenario.duration > Time{}) {
     object.wrong("at", to_text(at) + " is not before faults stop, at " + to_text(scenario.faults_stop) +
                            " (duration less quiet): make the run longer, or `quiet` shorter");
   }
@@ -194,13 +197,15 @@ void check_members(const Object& object, const Fault& fault) {
   for (const std::string_view key : {"loss", "burst", "duplicate", "corrupt", "jitter", "bandwidth"}) belongs(key, {link});
   for (const std::string_view key : {"wipe", "in_save"}) belongs(key, {crash});
   belongs("timers_first", {pause});
+  belongs("at_call", {crash, kill, preempt});
+  belongs("instructions", {preempt});
   for (const std::string_view key : {"offset", "drift"}) belongs(key, {clock});
   belongs("effect", {disk});
   belongs("count", {disk, spawn});
   belongs("keep", {retire});
   belongs("to", {transfer});
   belongs("delay", {link, slow, disk});
-  belongs("for", {crash, kill, pause, slow, partition, clog, link, disk, clock, stop, upgrade});
+  belongs("for", {crash, kill, pause, slow, partition, clog, link, disk, clock, stop, upgrade, preempt, segment});
   belongs("flap", {crash, kill, pause, slow, partition, clog, link, disk, clock, stop});
   belongs("grace", {stop, upgrade});
   for (const std::string_view key : {"config", "mutant"}) belongs(key, {upgrade});
@@ -219,7 +224,19 @@ void check_members(const Object& object, const Fault& fault) {
 /// Whether the process stops and starts again by an operator's action.
 bool stops(FaultKind kind) { return kind == FaultKind::stop || kind == FaultKind::upgrade; }
 
-void read_effect(const Object& object, Fault& fault) {
+/// The member "delay" or "grace".
+void read_delay(const Object& object, PlannedFault& planned) {
+  const std::string_view key = stops(planned.fault.kind) ? "grace" : "delay";
+  const Value* value = object.find(key);
+  if (value == nullptr) return;
+  if (key == "delay" && value->map() != nullptr) return object.read(key, planned.delay.emplace());
+  if (key == "delay" || !tree::text(*value, "").ends_with('%')) return object.read(key, planned.fault.delay);
+  object.read(key, planned.grace.emplace());
+  if (*planned.grace >= Ratio::one()) object.wrong(key, "expected less than 100%");
+}
+
+void read_effect(const Object& object, PlannedFault& planned) {
+  Fault& fault = planned.fault;
   bool one_way = false;
   object.read("one_way", one_way);
   fault.both_ways = !one_way;
@@ -231,7 +248,7 @@ void read_effect(const Object& object, Fault& fault) {
   object.read("duplicate", fault.duplicate);
   object.read("corrupt", fault.corrupt);
   if (stops(fault.kind)) fault.delay = 10_s;
-  object.read(stops(fault.kind) ? "grace" : "delay", fault.delay);
+  read_delay(object, planned);
   object.read("jitter", fault.jitter);
   object.read("bandwidth", fault.bandwidth);
   object.read("effect", fault.effect);
@@ -353,7 +370,7 @@ bool read_verb(const Object& object, const Scenario& scenario, PlannedFault& pla
 
 /// The grace must end before the process starts again. Otherwise the process would be killed later, and stay down.
 void check_grace(const Object& object, PlannedFault& planned) {
-  if (!stops(planned.fault.kind) || !planned.lasts || planned.lasts->kind != LatencyKind::fixed) return;
+  if (!stops(planned.fault.kind) || planned.grace || !planned.lasts || planned.lasts->kind != LatencyKind::fixed) return;
   const Duration lasts = planned.lasts->least;
   if (object.find("grace") == nullptr) {
     planned.fault.delay = std::min(planned.fault.delay, lasts / 2);
@@ -385,7 +402,7 @@ void read_successor(const Object& object, const Value& to, const Scenario& scena
 /// The common part of a fault in `faults` and a fault in a nemesis.
 bool read_body(const Object& object, Scenario& scenario, PlannedFault& planned) {
   if (!object.valid() || !read_verb(object, scenario, planned)) return false;
-  read_effect(object, planned.fault);
+  read_effect(object, planned);
   read_shape(object, planned);
   if (planned.fault.kind == FaultKind::upgrade) {
     read_version(object, scenario, planned);
@@ -400,6 +417,7 @@ bool read_body(const Object& object, Scenario& scenario, PlannedFault& planned) 
     object.read("for", *planned.lasts);
   }
   check_grace(object, planned);
+  read_delegated(object, scenario, planned);
   if (const Value* against = object.find("against"); against != nullptr) {
     read_pick(*against, object.path("against"), scenario, planned.others, object.errors());
   }
@@ -469,6 +487,12 @@ void read_faults(const Value& value, const std::string& path, Scenario& scenario
 }
 
 void read_nemesis(const Value& value, Scenario& scenario, Errors& errors) {
+  if (value.text() != nullptr) {
+    const std::optional<Value> named = named_nemesis(*value.text(), scenario, errors);
+    if (!named) return;
+    tree::put(scenario.source, "nemesis", *named);  // so a bundle has the faults themselves
+    return read_nemesis(*named, scenario, errors);
+  }
   const Object object(value, "/nemesis", {format::kNemesis}, errors);
   if (!object.valid()) return;
   scenario.plan.systems = system_names(scenario);
@@ -483,6 +507,10 @@ void read_nemesis(const Value& value, Scenario& scenario, Errors& errors) {
     object.read("until", until);
     nemesis.until = Time{} + until;
   }
+  object.read("swarm", nemesis.swarm);
+  object.read("shared_keys", nemesis.shared_keys);
+  if (nemesis.shared_keys && std::ranges::none_of(scenario.systems, [](const SystemPlan& it) { return it.protocol->opaque; }))
+    object.wrong("shared_keys", "it is for the clients of real servers");
   const Value* mix = object.find("mix");
   if (mix == nullptr) return;
   if (mix->list() == nullptr || mix->list()->empty()) {
@@ -491,9 +519,15 @@ void read_nemesis(const Value& value, Scenario& scenario, Errors& errors) {
   }
   for (std::size_t i = 0; i < mix->list()->size(); ++i) {
     const Object entry((*mix->list())[i], "/nemesis/mix/" + std::to_string(i),
-                       {format::kMixOnly, format::kFault, format::kFaultVerbs}, errors);
+                       {format::kMixOnly, format::kFaultTimes, format::kFault, format::kFaultVerbs}, errors);
     PlannedFault planned;
     if (!read_body(entry, scenario, planned)) continue;
+    planned.has_own_times =
+        std::ranges::any_of(format::kFaultTimes, [&](const format::Field& it) { return entry.find(it.name) != nullptr; });
+    if (planned.has_own_times) read_times(entry, scenario, planned);
+    if (planned.has_own_times && entry.lacks("at")) planned.at = nemesis.from;
+    if (planned.has_own_times && !entry.lacks("weight"))
+      entry.wrong("weight", R"(a fault with "at" or "every" is not chosen by weight)");
     entry.read("weight", planned.weight);
     if (planned.weight == 0 || planned.weight > 1'000'000) entry.wrong("weight", "expected from 1 to 1000000");
     nemesis.mix.push_back(std::move(planned));

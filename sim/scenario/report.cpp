@@ -20,6 +20,10 @@ namespace {
 void add_faults_without_target(const World& world, check::Caveats& caveats) {
   for (std::uint32_t number = 0; number < world.faults(); ++number) {
     const Fault& fault = world.fault(number);
+    if (fault.trap && fault.trap->is_expected && !world.fault_has_struck(number)) {
+      const std::string place = fault.trap->call.empty() ? "the place of this seed" : "a call with \"" + fault.trap->call + '"';
+      caveats.add_not_checked({.what = "a " + family(fault), .why = "no program has reached " + place});
+    }
     if (!world.fault_hit(number).empty()) continue;
     for (const Target* side : {&fault.target, &fault.others}) {
       for (const NodeId id : side->nodes) {

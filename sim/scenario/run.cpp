@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/check/assertion.hpp"
 #include "sim/check/no_evidence.hpp"
+#include "sim/engine/delegated.hpp"
 
 namespace sim {
 
@@ -56,6 +58,7 @@ void Run::set_up() {
     scenario_ = instance_.get();
   }
   build();
+  has_real_servers_ = std::ranges::any_of(scenario_->systems, [](const SystemPlan& system) { return system.protocol->opaque; });
   for (std::uint32_t group = 0; group < world_.directory().systems.size(); ++group) watch_group(group);
 }
 
@@ -152,7 +155,10 @@ bool Run::step() {
     check_claims(step);
     if (options_.history && world_.observations().last() >= next_look_) follow_histories();
   }
-  if (step.kind != EventKind::fault && !world_.told().empty()) requests_.see(world_);
+  if (step.kind != EventKind::fault && !world_.told().empty()) {
+    requests_.see(world_);
+    if (has_real_servers_) hear_programs(step);
+  }
   if (step.kind != EventKind::fault && world_.watched()) see_role(step.node);
   if (next_intervention_ < options_.decisions.interventions.size()) intervene();
   if (violated_) over_ = true;
@@ -174,7 +180,8 @@ void Run::see_role(NodeId node) {
 
 void Run::note_fault(const Step& step) {
   std::string text = fault_text(world_, step);
-  if (!text.empty()) faults_.push_back({world_.now(), std::move(text)});
+  const bool names_files = step.fault_strikes && world_.fault(static_cast<std::uint32_t>(step.fault)).halts_at_call();
+  if (!text.empty()) faults_.push_back({world_.now(), std::move(text), names_files});
   if (world_.now() == Time{} && !step.fault_ends) spared_ = spared_ || has_spared_messages(world_, step);
 }
 
@@ -243,6 +250,31 @@ void Run::check_claims(Asked& asked, const Step& step, const Sight& changed) {
   }
   const std::string& node = world_.directory().node_names[index(step.node)];
   violate(*watched, step, unmet.detail.empty() ? "not true at " + node + ": \"" + watched->info->doc + '"' : unmet.detail);
+}
+
+[[gnu::noinline]] void Run::hear_programs(const Step& step) {
+  using check::programs::Assertion;
+  static const check::ClaimInfo always{"", check::ClaimKind::always, "an assertion of a program", {}, "", nullptr};
+  static const check::ClaimInfo sometimes{"", check::ClaimKind::sometimes, "an assertion of a program", {}, "", nullptr};
+  for (const auto& consequence : check::Told<delegated::Consequence>(world_.told()))
+    faults_.push_back({world_.now(), consequence.text, true});
+  for (const Assertion& assertion : check::Told<Assertion>(world_.told())) {
+    const std::string name = std::string(check::programs::kAssertionPrefix) + assertion.name;
+    if (!options_.claims || !wanted(name)) continue;
+    const check::ClaimInfo& info = assertion.is_sometimes ? sometimes : always;
+    auto watched = std::ranges::find_if(watched_, [&](const Watched& it) { return it.info == &info && it.report.name == name; });
+    if (watched == watched_.end()) {
+      watched = watched_.emplace(watched_.end(), 0, info, name, *scenario_);
+      watched->report.status = assertion.is_sometimes ? ClaimStatus::not_reached : ClaimStatus::not_judged;
+    }
+    const ClaimStatus status = watched->report.status;
+    if (!assertion.is_evaluated || status == ClaimStatus::violated || status == ClaimStatus::reached) continue;
+    if (assertion.condition) {
+      reach(*watched, step, assertion.is_sometimes ? ClaimStatus::reached : ClaimStatus::holds);
+    } else if (!assertion.is_sometimes) {
+      violate(*watched, step, assertion.message);
+    }
+  }
 }
 
 // The n-th claim of `asked` is violated, or reached.

@@ -74,6 +74,7 @@ struct MeasureReport {
 struct FaultReport {
   Time at{};
   std::string text;
+  bool names_files = false;  ///< it says at which call a crash fell, or what a disk has lost
 };
 
 /// Everything that `simulate run` prints, except wall-clock time.
@@ -222,6 +223,7 @@ class Run {
   void watch_group(std::uint32_t group);
   void check_claims(const Step& step);
   void note_unmet(const Step& step, const Unmet& unmet);
+  void hear_programs(const Step& step);
   struct Asked;
   void check_claims(Asked& asked, const Step& step, const Sight& changed);
   void decide(Asked& asked, std::size_t n, const Step& step, const check::Violation& found);
@@ -291,6 +293,7 @@ class Run {
   const Supervisor* supervisor_ = nullptr;
   const char* asking_ = nullptr;
   bool spared_ = false;  // see Report::spared
+  bool has_real_servers_ = false;
   bool violated_ = false;
   bool over_ = false;
 };

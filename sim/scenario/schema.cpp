@@ -56,6 +56,9 @@ Value type_of(std::string_view type) {
   if (type == "core") return Map{{"const", "majority"}};
   if (type == "beginning") return Map{{"oneOf", List{ref("duration"), Map{{"const", "before-start"}}}}};
   if (type == "lasting") return Map{{"oneOf", List{ref("latency"), Map{{"const", "forever"}}}}};
+  if (type == "call") return Map{{"oneOf", List{type_of("boolean"), type_of("text")}}};
+  if (type == "grace") return Map{{"oneOf", List{ref("duration"), Map{{"type", "string"}, {"pattern", "^[0-9.]+%$"}}}}};
+  if (type == "nemesis") return Map{{"oneOf", List{ref("nemesis"), Map{{"const", "default"}}}}};
   if (type == "shape") return Map{{"enum", names_of<Shape>()}};
   if (type == "effect") return Map{{"enum", names_of<DiskEffect>()}};
   if (type == "config") return Map{{"type", "object"}};
@@ -224,7 +227,7 @@ std::string scenario_schema(const Registry& registry) {
       {"zones", Map{{"type", "object"}, {"additionalProperties", list_of(Map{{"type", "string"}})}}},
       {"faults", list_of(object({format::kFaultTimes, format::kFault, format::kFaultVerbs}))},
       {"nemesis", object({format::kNemesis})},
-      {"mix", list_of(object({format::kMixOnly, format::kFault, format::kFaultVerbs}))},
+      {"mix", list_of(object({format::kMixOnly, format::kFaultTimes, format::kFault, format::kFaultVerbs}))},
       {"swarm", object({format::kSwarm})},
       {"swarm_config", Map{{"type", "object"}, {"additionalProperties", Map{{"type", "object"}}}}},
       {"maybe", object({format::kMaybe})},

@@ -1,5 +1,7 @@
 #include "sim/scenario/watched_claims.hpp"
+#include "sim/check/assertion.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace sim::explore {
@@ -11,6 +13,11 @@ std::vector<ClaimName> claims_of(const Scenario& scenario) {
   };
   for (const auto& [name, claim] : scenario.claims()) add(name, enum_name(claim->kind));
   for (const Promise& promise : scenario.promises) add(promise.name, "promise");
+  // An assertion that no program even declares is not reached either.
+  for (const std::string& name : scenario.required) {
+    const bool is_listed = std::ranges::count(out, name, &ClaimName::name) > 0;
+    if (name.starts_with(check::programs::kAssertionPrefix) && !is_listed) add(name, "sometimes");
+  }
   if (scenario.clients.empty()) return out;
   add("clients.progress", "eventually");
   for (const SystemPlan& system : scenario.systems) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/check/assertion.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/fault/left_out.hpp"
 #include "sim/scenario/blind_spots.hpp"
@@ -68,6 +69,10 @@ Outcome outcome_of(const Run& run, const std::vector<ClaimName>& claims) {
     out.message = violation->message;
     out.cause = cause_of(violation->message, scenario.node_names);
   }
+  for (const ClaimReport& claim : report.claims) {
+    if (claim.name.starts_with(check::programs::kAssertionPrefix) && std::ranges::count(claims, claim.name, &ClaimName::name) == 0)
+      out.assertions.push_back({claim.name, claim.status});
+  }
   for (const Mark& mark : report.marks) {
     if (!is_a_claim(mark, claims)) out.marks.push_back(mark.name);
   }
@@ -87,7 +92,11 @@ Value to_value(const Outcome& outcome) {
   const auto& [requests, attempts] = outcome.unpromised;
   if (outcome.unpromised != Unpromised{})
     out.emplace_back(Value::List{count(requests.ended), count(requests.failed), count(attempts.ended), count(attempts.failed)});
-  if (!outcome.slow.empty()) out.emplace_back(Value::Map{{"slow", Value(outcome.slow)}, {"took", Value(outcome.took.ns)}});
+  Value rest;
+  if (!outcome.slow.empty()) rest = Value::Map{{"slow", Value(outcome.slow)}, {"took", Value(outcome.took.ns)}};
+  for (const auto& [name, status] : outcome.assertions)
+    tree::append(rest, "assertions", Value::List{name, static_cast<std::int64_t>(status)});
+  if (!rest.is_nil()) out.push_back(std::move(rest));
   return Value(std::move(out));
 }
 
@@ -100,6 +109,11 @@ Result<Outcome> outcome_from(const Value& value) {
   if (size > 0 && list->back().map() != nullptr) {
     out.slow = tree::text(list->back(), "slow");
     out.took = {tree::integer(list->back(), "took")};
+    for (const Value& assertion : tree::items(list->back(), "assertions")) {
+      const std::int64_t status = tree::integer(assertion, "1");
+      if (status < 0 || status > static_cast<std::int64_t>(ClaimStatus::undecided)) return none;
+      out.assertions.push_back({tree::text(assertion, "0"), static_cast<ClaimStatus>(status)});
+    }
     --size;
   }
   const bool has_requests = size == 7 || size == 10;

@@ -14,6 +14,13 @@ namespace sim::explore {
 
 /// The result of one seed's run.
 struct Outcome {
+  /// A claim that only the run has known of (check/assertion.hpp). Its status tells its kind.
+  struct Assertion {
+    std::string name;
+    ClaimStatus status{};
+    friend bool operator==(const Assertion&, const Assertion&) = default;
+  };
+
   std::uint64_t seed = 0;
   std::uint64_t digest = 0;
   std::uint64_t events = 0;
@@ -30,6 +37,7 @@ struct Outcome {
   bool spared = false;  ///< see Report::spared
   std::string slow{};   ///< full name of the slow claim that took longest; empty: none
   Duration took{};      ///< by that claim
+  std::vector<Assertion> assertions{};
 
   bool violated() const { return !claim.empty(); }
   /// Whether there is no violation, but a checker's budget ran out or no claim was judged.

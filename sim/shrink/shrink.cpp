@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "sim/shrink/cause.hpp"
 #include "sim/shrink/document.hpp"
 #include "sim/shrink/infection.hpp"
 #include "sim/shrink/price.hpp"
@@ -23,6 +24,11 @@ RunSize size_of(const Run& run, const Report& report) {
   out.faults = report.faults.size();
   out.virtual_time = report.virtual_time;
   return out;
+}
+
+/// What a smaller run of real servers must repeat. The message of a checker changes with each operation, so its claim is enough.
+std::string failure_in(const ClaimReport& violation, const Scenario& scenario) {
+  return violation.kind == "history" ? "" : explore::cause_of(violation.message, scenario.node_names);
 }
 
 /// Shrinks one run. Of its scenario, only the length may change. Ends when `until` thousandths of the budget are used.
@@ -232,6 +238,7 @@ std::optional<RunSize> size_if_failing(const ShrinkCase& it, const WantedClaim& 
   const Report report = whole.report();
   const ClaimReport* violation = report.violation();
   if (violation == nullptr || violation->name != claim.name || silenced(whole, claim)) return std::nullopt;
+  if (!claim.cause.empty() && failure_in(*violation, it.scenario) != claim.cause) return std::nullopt;
   if (claim.by_mutant && fails_without_mutants(it, claim, whole.world().now(), work)) return std::nullopt;
   if (claim.by_faults && fails_without_faults(it, claim, work)) return std::nullopt;
   if (!fails_for_good(it, claim, work)) return std::nullopt;
@@ -348,6 +355,7 @@ Result<Shrunk> shrink(ShrinkCase failing, const Registry& registry, const Shrink
   out.claim = violation->name;
   out.before = size_of(run, report);
   WantedClaim claim{violation->name, violation->kind};
+  if (explore::is_opaque(failing.scenario)) claim.cause = failure_in(*violation, failing.scenario);
   std::uint64_t work = 0;
   out.also_without_mutants =
       explore::has_mutants(failing.scenario) && fails_without_mutants(failing, claim, run.world().now(), work);

@@ -1,4 +1,5 @@
 #include "sim/shrink/tally.hpp"
+#include "sim/engine/delegated.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -15,7 +16,26 @@ Tally::Tally(const std::vector<ClaimName>& claims, TallyLimits limits) : limits_
   for (const ClaimName& claim : claims) claims_.push_back({.claim = claim});
 }
 
+// Gives the outcome a status for each assertion that any seed has met so far.
+void Tally::add_assertions(Outcome& outcome) {
+  const std::size_t first = outcome.statuses.size();
+  outcome.statuses.resize(claims_.size(), ClaimStatus::not_judged);
+  for (const Outcome::Assertion& assertion : outcome.assertions) {
+    const bool is_sometimes = assertion.status == ClaimStatus::reached || assertion.status == ClaimStatus::not_reached;
+    const ClaimName claim{.name = assertion.name, .kind = is_sometimes ? "sometimes" : "always"};
+    std::size_t i = first;
+    while (i < claims_.size() && (claims_[i].claim.name != claim.name || claims_[i].claim.kind != claim.kind)) ++i;
+    if (i == claims_.size()) {
+      claims_.push_back({.claim = claim});
+      claims_.back().seeds[static_cast<std::size_t>(ClaimStatus::not_judged)] = seeds_;
+      outcome.statuses.emplace_back();
+    }
+    outcome.statuses[i] = assertion.status;
+  }
+}
+
 void Tally::add(Outcome outcome) {
+  add_assertions(outcome);
   ++seeds_;
   events_ += outcome.events;
   virtual_ns_ += static_cast<std::uint64_t>(outcome.virtual_time.ns);
@@ -29,7 +49,7 @@ void Tally::add(Outcome outcome) {
   for (const std::string& mark : outcome.marks) {
     auto held = marks_.find(mark);
     if (held == marks_.end()) {
-      if (marks_.size() >= limits_.marks) continue;
+      if (marks_.size() >= limits_.marks && !delegated::names_place(mark)) continue;  // a node limits its places itself
       held = marks_.emplace(mark, MarkTally{mark, 0, outcome.seed}).first;
     }
     ++held->second.seeds;

@@ -105,6 +105,7 @@ class Tally {
 
  private:
   void add_failure(Outcome outcome);
+  void add_assertions(Outcome& outcome);
 
   TallyLimits limits_;
   std::uint64_t seeds_ = 0;

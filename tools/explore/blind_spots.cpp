@@ -86,6 +86,9 @@ std::string untried_fault(const Plan& plan, const PlannedFault& planned, bool fi
     case FaultKind::spawn:
     case FaultKind::retire:
     case FaultKind::replace: return plan.bounds.changes == 0 ? "no member changes without --changes" : "";
+    case FaultKind::preempt:
+    case FaultKind::reset:
+    case FaultKind::segment:
     case FaultKind::stop:
     case FaultKind::upgrade:
     case FaultKind::transfer: return "a search has no fault \"" + family(fault) + '"';

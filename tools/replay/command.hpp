@@ -23,6 +23,9 @@ struct ReplayOptions {
   std::optional<std::uint64_t> seed;  ///< these two are for a scenario or manifests
   std::vector<std::string> sets;
   std::string files{};  ///< the folder for the files of real servers; empty: one that is named after the event
+  std::string exec{};   ///< a shell command to run in real servers at that moment
+  std::string node{};   ///< the node for `exec` and `core`; empty: each server
+  bool core = false;
 };
 
 extern "C" Exit replay_bundle(const ReplayOptions& options, const Registry& registry);

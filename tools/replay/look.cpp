@@ -18,6 +18,7 @@
 #include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/replay/command.hpp"
+#include "tools/replay/inspection.hpp"
 #include "tools/replay/look.hpp"
 #include "tools/sweep/reasons.hpp"
 
@@ -236,6 +237,7 @@ std::string step_text(const Survey& survey, const Look& look) {
 }
 
 Exit show_nodes(const OpenedBundle& opened, const ReplayOptions& options) {
+  if (!ask_for_inspection(opened.scenario, options)) return Exit::usage;
   const auto whole = survey(opened);
   if (!whole) return Exit::nondeterministic;
   std::optional<Moment> moment = Moment{whole->last(), whole->run.world().now()};
@@ -278,6 +280,7 @@ Exit show_nodes(const OpenedBundle& opened, const ReplayOptions& options) {
                        {"nodes", Value(std::move(seen))},
                        {"shown", Value(std::move(texts))}};
     if (!folder->empty()) members.emplace_back("files", *folder);
+    if (options.core || !options.exec.empty()) members.emplace_back("inspected", inspected_in(*folder));
     print(json_report(std::move(members)));
     return Exit::ok;
   }
@@ -290,7 +293,8 @@ Exit show_nodes(const OpenedBundle& opened, const ReplayOptions& options) {
     for (const auto& [name, shown] : texts) text += "\n" + *shown.text();
     for (const Seen& seen : all) text += node_text(*whole, seen, moment->at);
   }
-  if (!folder->empty()) text += fmt::format("\nfiles      {0}/NODE/log and {0}/NODE/files\n", *folder);
+  if (!folder->empty())
+    text += fmt::format("\nfiles      {0}/NODE/log and {0}/NODE/files\n", *folder) + inspected_text(inspected_in(*folder), options);
   print(text);
   return Exit::ok;
 }

@@ -37,6 +37,18 @@ void add_replay(CLI::App& app, const Registry& registry, Action& chosen) {
                    "With --until: a new folder for the files and logs of real servers.\nDefault: at-EVENT")
       ->type_name("DIR")
       ->needs("--until");
+  command
+      ->add_option("--exec", options->exec,
+                   "With --until: run this shell command in each real server at that\nmoment, and print its output")
+      ->type_name("COMMAND")
+      ->needs("--until");
+  command
+      ->add_flag("--core", options->core,
+                 "With --until: write a core file of each process of real servers,\nand of each that has crashed")
+      ->needs("--until");
+  command->add_option("--node", options->node, "With --exec or --core: only this server or client")
+      ->type_name("NODE")
+      ->needs("--until");
   command->add_option("--hops", options->hops, "With --follow: the maximum number of events to show")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{INT64_MAX}))
       ->type_name("N")

@@ -11,6 +11,7 @@
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/screen.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/sweep/places.hpp"
 
 namespace sim::cli {
 
@@ -79,7 +80,7 @@ std::string claims_text(const Scenario& scenario, const explore::Tally& tally) {
   std::string out = tally.claims().empty() ? "claims     none\n" : "claims\n";
   for (const explore::ClaimTally& claim : tally.claims())
     out += tallied_text(claim, tally.seeds(), scenario.requires_claim(claim.claim.name));
-  const std::vector<explore::MarkTally> marks = tally.marks();
+  const std::vector<explore::MarkTally> marks = plain_marks(tally);
   for (const explore::MarkTally& mark : marks) {
     out += fmt::format("  {}  {:<30} {}\n", green("reached    "), mark.name,
                        faint(fmt::format("mark: {}, {}", plural(mark.seeds, "seed"), share(mark.seeds, tally.seeds()))));
@@ -341,7 +342,7 @@ std::string verdict_of(const Scenario& scenario, const Swept& swept) {
 std::string sweep_text(const SweepReport& report) {
   const explore::Tally& tally = report.swept.tally;
   const double virtual_seconds = static_cast<double>(tally.virtual_ns()) / 1e9;
-  std::string out = undecided_text(tally) + caveats_text(sweep_caveats(report));
+  std::string out = places_text(tally, report.options.verbose) + undecided_text(tally) + caveats_text(sweep_caveats(report));
   out += fmt::format("run        digest {}, {}, {}\n", hex(tally.digest()), plural(tally.seeds(), "seed"),
                      plural(tally.events(), "event"));
   out += fmt::format("           {} virtual seconds in {:.3f} of wall clock: {} seeds a second\n",
@@ -364,7 +365,7 @@ std::string sweep_json(const SweepReport& report) {
   Value::List claims;
   for (const explore::ClaimTally& claim : tally.claims()) claims.push_back(tallied_json(claim));
   Value::List marks;
-  for (const explore::MarkTally& mark : tally.marks())
+  for (const explore::MarkTally& mark : plain_marks(tally))
     marks.emplace_back(Value::Map{{"name", Value(mark.name)}, {"seeds", count(mark.seeds)}, {"first", count(mark.first)}});
   Value::List undecided;
   for (const std::uint64_t seed : tally.undecided_seeds()) undecided.push_back(count(seed));
@@ -416,6 +417,7 @@ std::string sweep_json(const SweepReport& report) {
       {"untested", Value(names_json(tally.not_judged()))},
       {"unpromised", unpromised_json(tally.unpromised())},
   };
+  if (Value::List places = places_json(tally); !places.empty()) out.emplace_back("places", std::move(places));
   return json_report(sweep_caveats(report).added_to(std::move(out)));
 }
 

@@ -104,6 +104,11 @@ void import_remarks(const Value& remarks) {
 
 void set_folder_for_nodes(const std::string& folder) { allowed_programs().folder_for_nodes = folder; }
 
+NodeInspection& inspection_of_nodes() {
+  static NodeInspection inspection;
+  return inspection;
+}
+
 std::string folder_for_nodes() { return allowed_programs().folder_for_nodes; }
 
 bool program_allowed(const std::string& path) {

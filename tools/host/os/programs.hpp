@@ -43,5 +43,12 @@ void import_remarks(const Value& remarks);
 inline constexpr const char* kNodeFiles = "node-files";
 void set_folder_for_nodes(const std::string& folder);
 std::string folder_for_nodes();
+/// What else is done in the nodes then. It leaves the files `core.PID` and `output` in a node's folder.
+struct NodeInspection {
+  std::string node{};     ///< empty: each server
+  std::string command{};  ///< for the shell; empty: none
+  bool dumps_cores = false;
+};
+NodeInspection& inspection_of_nodes();
 
 }  // namespace sim::cli

@@ -62,6 +62,22 @@ ScreenPart choices_part(const Report& report) {
   return out;
 }
 
+/// A real server fails by what its last crashes have left on its disk. So those stand in full, wherever they are in the list.
+ScreenPart last_crashes_part(const Report& report) {
+  constexpr std::size_t kMaxShown = 4;
+  constexpr std::size_t kIndent = 23;
+  std::vector<FaultReport> crashes = report.faults;
+  std::erase_if(crashes, [&](const FaultReport& fault) {
+    return !fault.names_files || report.violation() == nullptr || fault.at > report.violation()->at;
+  });
+  std::string lines;
+  for (const FaultReport& fault : std::span(crashes).last(std::min(crashes.size(), kMaxShown))) {
+    lines += fmt::format("{:<{}}{:>9.3f}s  {}\n", lines.empty() ? "last hits" : "", kLabelColumns,
+                         static_cast<double>(fault.at.ns) / 1e9, wrapped(fault.text, kScreenColumns, kIndent, kIndent));
+  }
+  return {{lines}};
+}
+
 /// The faults that happened, and then those that were left out: one entry for each reason.
 std::vector<ScreenPart> fault_parts(const Scenario& scenario, const Report& report) {
   const std::vector<ListedFault> faults = listed_faults(scenario, report);
@@ -83,7 +99,7 @@ std::vector<ScreenPart> fault_parts(const Scenario& scenario, const Report& repo
       omitted.items.push_back(begin(report.faults.empty() && omitted.items.empty(), fault.at) + clipped_lines(text, 3, indent));
     }
   }
-  return {std::move(happened), std::move(omitted)};
+  return {std::move(happened), std::move(omitted), last_crashes_part(report)};
 }
 
 std::string traffic_summary(const Scenario& scenario, const Report& report, bool terse) {

@@ -9,7 +9,9 @@
 
 #include "sim/core/tree.hpp"
 #include "sim/core/words.hpp"
+#include "sim/scenario/default_nemesis.hpp"
 #include "tools/programs/compose/service.hpp"
+#include "tools/programs/rootfs/layout.hpp"
 
 namespace sim::servers::compose {
 
@@ -44,19 +46,15 @@ void read_project(Project& project, const std::vector<cli::TextFile>& files) {
   manifests::compose::link_services(project);
 }
 
-/// Power losses, kills, pauses, partitions, bad links and slow disks.
-Value nemesis_for(const Value::List& systems, bool has_network, Duration begin) {
-  const Value lasts = Value::Map{{"uniform", Value::List{"500ms", "6s"}}};
-  Value::List mix{Value::Map{{"crash", systems}, {"for", lasts}}};
-  for (const Value& system : systems) {
-    const Value one = Value::Map{{"random", std::int64_t{1}}, {"of", system}};
-    for (const char* kind : {"crash", "kill", "pause"}) mix.emplace_back(Value::Map{{kind, one}, {"for", lasts}});
-    mix.emplace_back(Value::Map{{"disk", one}, {"effect", "slow"}, {"delay", "100ms"}, {"for", lasts}});
-    if (!has_network) continue;
-    mix.emplace_back(Value::Map{{"partition", one}, {"for", lasts}, {"weight", std::int64_t{2}}});
-    mix.emplace_back(Value::Map{{"link", one}, {"loss", "20%"}, {"delay", "50ms"}, {"for", lasts}});
-  }
-  return Value::Map{{"at", to_text(begin)}, {"every", "2500ms"}, {"mix", std::move(mix)}};
+/// Whether a mount puts something into the folder of Antithesis's test commands.
+bool has_test_commands(const Value& config) {
+  return std::ranges::any_of(tree::items(config, "files"), [](const Value& file) {
+    const std::string entry = tree::text(file, "");
+    const std::string target = entry.substr(entry.rfind(':') + 1);
+    if (!rootfs::kTestTemplates.starts_with(target + "/")) return target.starts_with(rootfs::kTestTemplates);
+    std::error_code none;
+    return std::filesystem::exists(entry.substr(0, entry.rfind(':')).append(rootfs::kTestTemplates.substr(target.size())), none);
+  });
 }
 
 class Planner {
@@ -78,7 +76,7 @@ class Planner {
     if (targets_.empty()) errors().push_back({name, "no service is left that runs on, so faults would hit nothing"});
     if (nodes_ > kMostNodes) errors().push_back({name, fmt::format("at most {} containers can run as real servers", kMostNodes)});
     if (!errors().empty()) return {.errors = errors()};
-    tree::put(out_.scenario, "nemesis", nemesis_for(targets_, nodes_ > 1, kFaultsBegin + start_period_));
+    tree::put(out_.scenario, "nemesis", reading::nemesis_for_servers(targets_, kFaultsBegin + start_period_));
     add_times();
     add_caveats();
     return std::move(out_);
@@ -149,6 +147,8 @@ class Planner {
     if (draft.name == options_->exit_code_from) tree::put(service.config, "start_at", to_text(test_at()));
     const std::string name = group_name(draft.name);
     if (name != draft.name) tree::append(service.config, "aliases", draft.name);
+    if (has_test_commands(service.config))
+      tree::append(out_.scenario, "clients", Value::Map{{"workload", "test-commands"}, {"target", name}});
     if (!draft.job) targets_.emplace_back(name);
     if (tree::flag(service.config, "may_finish"))
       tree::append(out_.scenario, "remarks", draft.name + " may exit with 0, since it has no port and no health check");
@@ -184,7 +184,8 @@ class Planner {
     assume("programs of this machine stand for the images, whatever their tags; a container that a fault ends is started again");
     if (!project_->findings.unset.empty())
       assume("these variables have no value (only the file .env is read): " + with_commas(project_->findings.unset));
-    if (options_->exit_code_from.empty()) leave_out("the data: no test writes or reads any (--exit-code-from)");
+    if (options_->exit_code_from.empty() && !tree::has(out_.scenario, "clients"))
+      leave_out("the data: no test writes or reads any (--exit-code-from)");
     if (!left_out_.empty()) leave_out("services that do not run: " + with_commas(left_out_));
     for (const auto& [field, services] : unsimulated_) leave_out(fmt::format("{} of {}", field, with_commas(services)));
     for (const auto& [volume, writers] : writers_) {
@@ -196,9 +197,9 @@ class Planner {
   const cli::TestOptions* options_;
   std::map<std::string, std::string> lines_;  // by service
   std::optional<Duration> test_at_;
-  std::string date_;         // certificates of today are valid then
-  Duration start_period_{};  // the longest
-  Value::List targets_;      // the systems that faults hit
+  std::string date_;                  // certificates of today are valid then
+  Duration start_period_{};           // the longest
+  std::vector<std::string> targets_;  // the systems that faults hit
   std::int64_t nodes_ = 0;
   std::vector<std::string> left_out_;
   std::map<std::string, std::vector<std::string>> unsimulated_;  // the services, by field

@@ -8,13 +8,26 @@
 
 #include "tools/programs/linux/packet.hpp"
 #include "tools/programs/linux/settings.hpp"
+#include "tools/programs/linux/trap.hpp"
 #include "tools/programs/rootfs/layout.hpp"
 
 namespace sim::guest {
 
 /// A command of the node, with all processes that it starts.
-enum class Task : std::uint8_t { setup, server, healthcheck, role, client, test };
-SIM_DESCRIBE_ENUM(Task, setup, server, healthcheck, role, client, test)
+enum class Task : std::uint8_t {
+  setup,
+  server,
+  healthcheck,
+  role,
+  client,
+  test,
+  driver_1,
+  driver_2,
+  driver_3,
+  anytime,
+  inspection
+};
+SIM_DESCRIBE_ENUM(Task, setup, server, healthcheck, role, client, test, driver_1, driver_2, driver_3, anytime, inspection)
 
 namespace order {
 
@@ -23,8 +36,12 @@ struct Boot {
   rootfs::Layout layout{};
   kernel::IpAddress address{};
   std::int64_t epoch = kernel::kDefaultEpoch;
-  bool follows_posix = false;  ///< only the sync of a directory makes its entries durable
-  SIM_DESCRIBE(Boot, layout, address, epoch, follows_posix)
+  bool follows_posix = false;     ///< only the sync of a directory makes its entries durable
+  bool crashes_at_calls = false;  ///< these two as in kernel::Settings
+  bool preempts_at_calls = false;
+  bool has_sdk = false;      ///< the library and the output file of Antithesis's SDKs are there
+  bool keeps_cores = false;  ///< of processes that crash
+  SIM_DESCRIBE(Boot, layout, address, epoch, follows_posix, crashes_at_calls, preempts_at_calls, has_sdk, keeps_cores)
 };
 struct Start {
   Task task{};
@@ -57,6 +74,16 @@ struct SetDisk {
   bool lies = false;
   SIM_DESCRIBE(SetDisk, is_full, lies)
 };
+/// The delegated faults that are active from now on.
+struct SetFaults {
+  std::vector<kernel::Trap> traps{};
+  bool fails_syncs = false;
+  SIM_DESCRIBE(SetFaults, traps, fails_syncs)
+};
+/// Of all processes, into rootfs::kCoresFolder.
+struct DumpCores {
+  SIM_DESCRIBE(DumpCores)
+};
 /// The answer to event::Flush.
 struct Flushed {
   SIM_DESCRIBE(Flushed)
@@ -72,8 +99,9 @@ struct SaveFiles {
 
 }  // namespace order
 
-using Order = std::variant<kernel::Segment, order::Boot, order::Start, order::Input, order::Signal, order::KillAll,
-                           order::LosePower, order::SetDisk, order::Flushed, order::SyncAll, order::SaveFiles>;
+using Order =
+    std::variant<kernel::Segment, order::Boot, order::Start, order::Input, order::Signal, order::KillAll, order::LosePower,
+                 order::SetDisk, order::Flushed, order::SyncAll, order::SaveFiles, order::SetFaults, order::DumpCores>;
 
 namespace event {
 
@@ -86,8 +114,7 @@ struct Output {
 struct Exited {
   Task task{};
   int wait_status = 0;
-  bool saw_enospc = false;
-  SIM_DESCRIBE(Exited, task, wait_status, saw_enospc)
+  SIM_DESCRIBE(Exited, task, wait_status)
 };
 struct Listening {
   kernel::Endpoint at{};
@@ -102,10 +129,45 @@ struct Missing {
   std::string what;
   SIM_DESCRIBE(Missing, what)
 };
+/// A program has got ENOSPC, EIO or a short write, for the first time since the server was started.
+struct DiskError {
+  SIM_DESCRIBE(DiskError)
+};
+/// These two as in kernel::Traps.
+struct NewPlace {
+  std::string place;
+  SIM_DESCRIBE(NewPlace, place)
+};
+struct Struck {
+  std::uint32_t fault = 0;
+  std::string where{};
+  std::string place{};
+  SIM_DESCRIBE(Struck, fault, where, place)
+};
+/// As in Volume::take_losses.
+struct Lost {
+  bool by_power_loss = false;  ///< otherwise by a failed sync
+  std::vector<std::string> what{};
+  SIM_DESCRIBE(Lost, by_power_loss, what)
+};
+/// A process dies of a signal such as SIGSEGV or SIGABRT.
+struct Crashed {
+  Task task{};
+  std::string program{};
+  int signal = 0;
+  std::vector<std::string> stack{};  ///< the innermost frame first
+  SIM_DESCRIBE(Crashed, task, program, signal, stack)
+};
+/// A line in rootfs::kSdkOutput.
+struct Reported {
+  std::string line;
+  SIM_DESCRIBE(Reported, line)
+};
 
 }  // namespace event
 
-using Event = std::variant<kernel::Segment, event::Output, event::Exited, event::Listening, event::Flush, event::Missing>;
+using Event = std::variant<kernel::Segment, event::Output, event::Exited, event::Listening, event::Flush, event::Missing,
+                           event::DiskError, event::NewPlace, event::Struck, event::Lost, event::Crashed, event::Reported>;
 
 /// One step of a host.
 struct StepRequest {

@@ -1,6 +1,7 @@
 #ifdef __x86_64__
 
 #include "tools/programs/linux/async_io.hpp"
+#include "tools/programs/linux/host.hpp"
 
 #include <sys/eventfd.h>
 #include <sys/uio.h>
@@ -26,9 +27,10 @@ long AsyncIo::transfer(Call& call, const OpenFile& file, const iocb& request, bo
   if (request.aio_offset < 0) fail_with(EINVAL);
   return *catching_errors([&] {
             if (writes) {
-              const std::string bytes = buffers.gather(0, buffers.size());
+              std::string bytes = buffers.gather(0, buffers.size());
               if (file.kind == FileKind::volume)
-                disk_.before_write(file, {request.aio_offset, request.aio_offset + std::ssize(bytes)});
+                bytes.resize(static_cast<std::size_t>(
+                    disk_.before_write(file, {request.aio_offset, request.aio_offset + std::ssize(bytes)})));
               return returns(result_or_errno(pwrite(file.fd, bytes.data(), bytes.size(), request.aio_offset)));
             }
             std::string bytes(buffers.size(), '\0');
@@ -52,15 +54,17 @@ void AsyncIo::submit(Call& call, const std::shared_ptr<Context>& context, Ptr<io
     call.remark_on_limit();
     fail_with(EINVAL);
   }
+  if (file.kind == FileKind::volume && !reads) call.host().traps.before_change(call, file.copy);
   const long result = only_syncs ? 0 : transfer(call, file, request, writes);
-  const auto complete = [context, counter, event = io_event{request.aio_data, address.address, result, 0}] {
+  const auto complete = [context, counter, event = io_event{request.aio_data, address.address, result, 0}](int error) {
     context->events.push_back(event);
+    if (error != 0) context->events.back().res = -error;
     if (*counter) eventfd_write(counter->get(), 1);
   };
   const bool is_synchronous = (file.flags() & O_DSYNC) != 0 || (request.aio_rw_flags & (RWF_DSYNC | RWF_SYNC)) != 0;
   if (file.kind == FileKind::volume && (only_syncs || (writes && is_synchronous && result > 0)))
     return disk_.start_sync(disk_.volume.begin_flush(file.status.st_ino), complete);
-  complete();
+  complete(0);
 }
 
 }  // namespace sim::kernel

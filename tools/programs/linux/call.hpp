@@ -78,12 +78,17 @@ Outcome typed(Call& call) {
   return detail::call_typed(Function, call);
 }
 
+/// Thrown by a handler that has had no effect yet, and whose thread now waits.
+struct Held {};
+
 template <class Work>
 Outcome catching_errors(const Work& work) {
   try {
     return work();
   } catch (const SyscallError& error) {
     return fails(error.number);
+  } catch (const Held&) {
+    return {.turn = Turn::ends};
   }
 }
 

@@ -80,7 +80,9 @@ Fd Descriptors::copy_of(const Process& process, int fd) {
 FileKind Descriptors::kind_of(const struct stat& status) const {
   if (S_ISREG(status.st_mode)) {
     const auto device = devices_.find(status.st_dev);
-    return device == devices_.end() ? FileKind::plain : device->second;
+    if (device != devices_.end()) return device->second;
+    const auto stand_in = stand_ins_.find(FileId::of(status));
+    return stand_in == stand_ins_.end() ? FileKind::plain : stand_in->second;
   }
   if (S_ISDIR(status.st_mode) || S_ISLNK(status.st_mode) || S_ISBLK(status.st_mode)) return FileKind::plain;
   if (S_ISCHR(status.st_mode) && major(status.st_rdev) == kMemoryDevices)

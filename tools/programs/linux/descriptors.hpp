@@ -34,6 +34,7 @@ enum class FileKind : std::uint8_t {
   socket,  ///< of a host's network. It really is a Unix socket
   volume,  ///< a regular file on a host's disk
   proc,    ///< a regular file in a host's /proc
+  report,  ///< a regular file whose writes go to the owner of the host, and are not stored
 };
 
 struct OpenFile {

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <limits>
 #include <memory>
 
@@ -12,41 +13,46 @@
 
 namespace sim::kernel {
 
-Disk::Disk(std::uint64_t seed, std::string undo_dir, Inodes& inodes, Findings& findings)
-    : volume(std::move(undo_dir)), rng_(seed, "disk", 0), inodes_(inodes), findings_(findings) {}
+Disk::Disk(std::uint64_t seed, std::string undo_dir, Inodes& inodes, Processes& processes)
+    : volume(std::move(undo_dir)), rng_(seed, "disk", 0), inodes_(inodes), processes_(processes) {}
 
 // ---- room -----------------------------------------------------------------------------------------------------------
 
-void Disk::need_room() {
+void Disk::need_room() const {
   if (!is_full) return;
-  was_found_full = true;
+  on_error();
   fail_with(ENOSPC);
 }
 
-// Each byte must be data already, or reserved.
-bool Disk::has_room(const OpenFile& file, ByteRange range) const {
+// On a full disk, a byte has room if its block has data already, or is reserved.
+off_t Disk::end_of_room(const OpenFile& file, ByteRange range) const {
+  if (!is_full) return range.to;
   const Fd own(open(file.copy.proc_path().c_str(), O_RDONLY | O_CLOEXEC));  // with a position of its own
   const auto reserved = reserved_.find(file.status.st_ino);
   for (off_t place = range.from; place < range.to;) {
-    off_t next = std::max(place, lseek(own.get(), place, SEEK_HOLE));
+    const off_t hole = lseek(own.get(), place / kPageBytes * kPageBytes, SEEK_HOLE);
+    off_t next = std::max(place, (hole + kPageBytes - 1) / kPageBytes * kPageBytes);
     if (reserved != reserved_.end()) {
       const auto after = reserved->second.upper_bound(next);
       if (after != reserved->second.begin()) next = std::max(next, std::prev(after)->second);
     }
-    if (next == place) return false;
+    if (next == place) return place;
     place = next;
   }
-  return true;
+  return range.to;
 }
 
-void Disk::before_write(const OpenFile& file, ByteRange range) {
-  if (is_full && !has_room(file, range)) need_room();
-  volume.before_write(file.copy, file.status, range);
+off_t Disk::before_write(const OpenFile& file, ByteRange range) {
+  const off_t end = end_of_room(file, range);
+  if (end == range.from) need_room();
+  if (end < range.to) on_error();
+  volume.before_write(file.copy, file.status, {range.from, end});
   inodes_.note_write(file.id());
+  return end - range.from;
 }
 
 void Disk::reserve(const OpenFile& file, ByteRange range) {
-  if (is_full && !has_room(file, range)) need_room();
+  if (end_of_room(file, range) < range.to) need_room();
   Ranges& ranges = reserved_[file.status.st_ino];
   for (auto other = ranges.begin(); other != ranges.end();) {
     if (other->second < range.from || other->first > range.to) {
@@ -96,14 +102,35 @@ off_t Disk::free_bytes() const {
 
 // ---- syncs ----------------------------------------------------------------------------------------------------------
 
-void Disk::start_sync(const Volume::Flush& flush, std::function<void()> done) { waiting_.push_back({flush, std::move(done)}); }
+void Disk::start_sync(const Volume::Flush& flush, std::function<void(int)> done) { waiting_.push_back({flush, std::move(done)}); }
 
-Outcome Disk::sync(Call& call, const Volume::Flush& flush, long result) {
-  const auto is_done = std::make_shared<bool>(false);
-  start_sync(flush, [is_done] { *is_done = true; });
-  return call.block({.condition = [is_done] { return *is_done; },
-                     .on_signal = Wait::OnSignal::ignore,
-                     .then = [result](Call&, WaitEnd) { return returns(result); }});
+// Syncs that start together end together.
+Outcome Disk::sync(Call& call, const std::vector<Volume::Flush>& flushes, long result, int fd) {
+  assert(!flushes.empty());
+  const auto error = std::make_shared<std::optional<int>>();
+  for (const Volume::Flush& flush : flushes) start_sync(flush, [error](int own) { *error = std::max(error->value_or(0), own); });
+  const Holder holder{.process = call.process.id, .fd = fd, .file = flushes.front().file.value_or(0)};
+  const auto answer = [this, error, holder, result](Call&, WaitEnd) {
+    const bool has_earlier_error = unreported_errors_.erase(holder) > 0;
+    return has_earlier_error || **error != 0 ? fails(EIO) : returns(result);
+  };
+  return call.block({.condition = [error] { return error->has_value(); }, .on_signal = Wait::OnSignal::ignore, .then = answer});
+}
+
+// Since Linux 4.13, each descriptor that is open when a write fails gets the error from its next sync, once.
+void Disk::spread_error(ino_t file) {
+  on_error();
+  for (std::vector<Sync>* syncs : {&running_, &waiting_}) {
+    for (Sync& sync : *syncs) sync.has_failed = sync.has_failed || sync.flush.file == file;
+  }
+  const FileId id{inodes_.real_device(Device::disk), file};
+  for (const Process& process : processes_.all()) {
+    std::error_code has_ended;
+    for (const auto& link : std::filesystem::directory_iterator("/proc/" + std::to_string(process.pid) + "/fd", has_ended)) {
+      if (struct stat status{}; stat(link.path().c_str(), &status) == 0 && FileId::of(status) == id)
+        unreported_errors_.insert({.process = process.id, .fd = std::stoi(link.path().filename()), .file = file});
+    }
+  }
 }
 
 bool Disk::begin_syncs() {
@@ -113,18 +140,18 @@ bool Disk::begin_syncs() {
 }
 
 void Disk::finish_syncs() {
-  for (const Sync& sync : std::exchange(running_, {})) {
-    if (!lies) volume.finish(sync.flush);
-    sync.done();
+  for (const Sync& sync : running_) {
+    if (fails_syncs && sync.flush.file && volume.fail_writes(*sync.flush.file)) spread_error(*sync.flush.file);
+    if (!lies && !sync.has_failed) volume.finish(sync.flush);
+    sync.done(sync.has_failed ? EIO : 0);
   }
-  if (volume.was_kinder_than_posix())
-    findings_.remark(
-        "has synced a folder, which here also makes earlier changes of other folders durable. POSIX does not promise that");
+  running_.clear();
 }
 
 void Disk::forget_processes() {
   running_.clear();
   waiting_.clear();
+  unreported_errors_.clear();
   volume.end_mappings();
 }
 

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "tools/programs/linux/inodes.hpp"
@@ -12,17 +13,18 @@ namespace sim::kernel {
 
 class Disk {
  public:
-  Disk(std::uint64_t seed, std::string undo_dir, Inodes& inodes, Findings& findings);
+  Disk(std::uint64_t seed, std::string undo_dir, Inodes& inodes, Processes& processes);
 
   Volume volume;
   bool is_full = false;
-  bool lies = false;            ///< syncs return, and make nothing durable
-  bool was_found_full = false;  ///< by a program
+  bool lies = false;  ///< syncs return, and make nothing durable
+  bool fails_syncs = false;
+  std::function<void()> on_error;  ///< a program has got ENOSPC, EIO or a short write
 
   /// These fail with ENOSPC if the disk is full.
-  void need_room();
-  /// Of a file of the kind `volume`.
-  void before_write(const OpenFile& file, ByteRange range);
+  void need_room() const;
+  /// Of a file of the kind `volume`. Returns how many of the bytes have room.
+  off_t before_write(const OpenFile& file, ByteRange range);
   void reserve(const OpenFile& file, ByteRange range);
 
   void before_resize(const Fd& file, const struct stat& status, off_t size);
@@ -32,10 +34,10 @@ class Disk {
   void forget_reserved(ino_t file) { reserved_.erase(file); }
   off_t free_bytes() const;
 
-  /// `done` is called when the engine's disk has answered.
-  void start_sync(const Volume::Flush& flush, std::function<void()> done);
-  /// The call returns `result` then.
-  Outcome sync(Call& call, const Volume::Flush& flush, long result);
+  /// `done` is called when the engine's disk has answered, with EIO or 0.
+  void start_sync(const Volume::Flush& flush, std::function<void(int error)> done);
+  /// The call returns `result` then, or the error. `fd` is the descriptor that it syncs, if there is one.
+  Outcome sync(Call& call, const std::vector<Volume::Flush>& flushes, long result, int fd = -1);
   /// Between steps. True: the engine's disk must now work, and finish_syncs() follows.
   bool begin_syncs();
   void finish_syncs();
@@ -47,20 +49,29 @@ class Disk {
  private:
   struct Sync {
     Volume::Flush flush;
-    std::function<void()> done;
+    std::function<void(int error)> done;
+    bool has_failed = false;
+  };
+  struct Holder {
+    long process = 0;
+    int fd = 0;
+    ino_t file = 0;
+    friend auto operator<=>(const Holder&, const Holder&) = default;
   };
   /// The ends of ranges that do not touch, by their beginnings.
   using Ranges = std::map<off_t, off_t>;
 
-  bool has_room(const OpenFile& file, ByteRange range) const;
+  off_t end_of_room(const OpenFile& file, ByteRange range) const;
+  void spread_error(ino_t file);
   void release(ino_t file, ByteRange range);
 
   Rng rng_;
   Inodes& inodes_;
-  Findings& findings_;
+  Processes& processes_;
   std::map<ino_t, Ranges> reserved_;
   std::vector<Sync> running_;
   std::vector<Sync> waiting_;
+  std::set<Holder> unreported_errors_;
 };
 
 }  // namespace sim::kernel

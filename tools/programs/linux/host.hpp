@@ -5,6 +5,7 @@
 #include "tools/programs/linux/async_io.hpp"
 #include "tools/programs/linux/host_files.hpp"
 #include "tools/programs/linux/network.hpp"
+#include "tools/programs/linux/traps.hpp"
 
 namespace sim::kernel {
 
@@ -13,11 +14,12 @@ class Host {
   /// `undo_dir` is as for Volume.
   Host(Kernel& kernel, IpAddress address, std::string undo_dir)
       : inodes(kernel.clock),
-        disk(kernel.settings.seed, std::move(undo_dir), inodes, kernel.findings),
+        disk(kernel.settings.seed, std::move(undo_dir), inodes, kernel.processes),
         async_io(disk),
         network(address, kernel.clock, kernel.processes, kernel.descriptors),
         procfs(kernel, inodes, network.sockets),
         files(inodes, disk, procfs),
+        traps(kernel),
         kernel_(kernel) {
     kernel.host = this;
     kernel.files = &files;
@@ -34,6 +36,7 @@ class Host {
     async_io.clear();
     network.clear();
     disk.forget_processes();
+    traps.forget_processes();
   }
 
   Inodes inodes;
@@ -42,6 +45,9 @@ class Host {
   Network network;
   Procfs procfs;
   HostFiles files;
+  Traps traps;
+  /// What a process writes to a file of the kind `report`.
+  std::function<void(const Process&, std::string_view bytes)> on_report;
 
  private:
   Kernel& kernel_;

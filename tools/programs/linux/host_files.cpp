@@ -15,6 +15,7 @@
 #include "sim/core/digest.hpp"
 #include "tools/programs/linux/fifo.hpp"
 #include "tools/programs/linux/hardware.hpp"
+#include "tools/programs/linux/host.hpp"
 
 namespace sim::kernel {
 
@@ -51,11 +52,22 @@ void HostFiles::vet(Call& call, const Found& found) {
   fail_with(ENOENT);
 }
 
+// Nothing: the call names no such path.
+std::optional<long> HostFiles::execute_on_provided(Call& call, FileName name, const Request& request) const {
+  const auto provided = provided_.find(name.read_path(call.memory).value_or(""));
+  if (provided == provided_.end()) return std::nullopt;
+  const StackScratch file(call.thread, provided->second + '\0');
+  return call.execute(request.with(name.path.index, file.pointer()));
+}
+
+Outcome HostFiles::access(Call& call, FileName name, int) { return {.result = execute_on_provided(call, name, call.request)}; }
+
 Outcome HostFiles::open(Call& call, FileName name, OpenHow how) {
   const std::optional<Found> found = look_up(call, name);
   const bool is_unnamed = (how.flags & O_TMPFILE) == O_TMPFILE;
   if (found && !is_unnamed) return open_existing(call, *found, how);
   if ((how.flags & O_CREAT) != 0 || is_unnamed) return create_file(call, name, how);
+  if (const std::optional<long> fd = execute_on_provided(call, name, call.request)) return returns(*fd);
   if (const std::string path = *name.read_path(call.memory); path.starts_with("/sys/") || path.starts_with("/dev/"))
     call.kernel.findings.note_missing("the file " + path);
   return (how.flags & O_TRUNC) == 0 ? passes() : passes_at_once();
@@ -70,7 +82,10 @@ Outcome HostFiles::open_existing(Call& call, const Found& found, OpenHow how) {
 
   const bool is_exclusive = (how.flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL);
   if ((how.flags & O_TRUNC) != 0 && !is_exclusive && S_ISREG(found.status.st_mode)) {
-    if (is_on_disk(found)) disk_.before_resize(found.file, found.status, 0);
+    if (is_on_disk(found)) {
+      call.host().traps.before_change(call, found.file);
+      disk_.before_resize(found.file, found.status, 0);
+    }
     if ((found.status.st_mode & S_IWUSR) != 0) inodes_.note_write(found.id());
   }
   if ((how.flags & O_DIRECT) != 0) return returns(call.execute(without_direct(call, how)));
@@ -79,8 +94,9 @@ Outcome HostFiles::open_existing(Call& call, const Found& found, OpenHow how) {
 
 // The name may be a link to a file that is yet to be made. So the new file says where it is.
 Outcome HostFiles::create_file(Call& call, FileName name, OpenHow how) {
-  if (disk_.is_full) {
-    if (const auto entry = look_up_entry(call, name); entry && is_on_disk(entry->folder)) disk_.need_room();
+  if (const auto entry = look_up_entry(call, name); entry && is_on_disk(entry->folder)) {
+    call.host().traps.before_change(call, [&] { return entry->path(); });
+    disk_.need_room();
   }
   const long fd = call.execute(without_direct(call, how));
   if (fd < 0) return returns(fd);
@@ -102,7 +118,9 @@ Outcome HostFiles::stat(Call& call, FileName name, StatBuffer buffer) {
   const int flags = (name.follows ? 0 : AT_SYMLINK_NOFOLLOW) | (name.may_be_empty ? AT_EMPTY_PATH : 0);
   const bool is_plain = std::holds_alternative<Ptr<struct stat>>(buffer);
   if (!is_plain && !name.has_path) return fails(EFAULT);  // as before Linux 6.11. Rust tries that, to see whether there is statx
-  const long result = call.execute(is_plain ? call.request : Request::of(SYS_newfstatat, name.folder, name.path.text, room, flags));
+  const Request request = is_plain ? call.request : Request::of(SYS_newfstatat, name.folder, name.path.text, room, flags);
+  long result = call.execute(request);
+  if (result == -ENOENT) result = execute_on_provided(call, name, request).value_or(result);
   if (result != 0) return returns(result);
 
   const struct stat real = call.memory.read(room);
@@ -214,6 +232,9 @@ Outcome HostFiles::getdents(Call& call, int fd, Ptr<char> buffer, unsigned size)
 // ---- changing folders -----------------------------------------------------------------------------------------------
 
 long HostFiles::change_entry(Call& call, EntryKind kind, const FolderAndName& entry, const FolderAndName* from) {
+  const bool must_fail = entry.status() ? kind == EntryKind::created : kind == EntryKind::removed;
+  if (is_on_disk(entry.folder) && !must_fail)
+    call.host().traps.before_change(call, [&] { return (from == nullptr ? "" : from->path() + " to ") + entry.path(); });
   std::optional<Volume::Entry> undo;
   if (is_on_disk(entry.folder)) undo = disk_.volume.prepare(kind, entry.path(), from == nullptr ? "" : from->path());
   const long result = call.execute();
@@ -280,6 +301,7 @@ Outcome HostFiles::truncate(Call& call, FileName name, off_t size) {
   const bool may_write =
       name.has_path ? (found->status.st_mode & S_IWUSR) != 0 : (fcntl(found->file.get(), F_GETFL) & O_ACCMODE) != O_RDONLY;
   if (!may_write) return passes();
+  if (is_on_disk(*found)) call.host().traps.before_change(call, found->file);
   inodes_.note_write(found->id());
   if (!is_on_disk(*found)) return passes();
   disk_.before_resize(found->file, found->status, size);
@@ -287,8 +309,10 @@ Outcome HostFiles::truncate(Call& call, FileName name, off_t size) {
 }
 
 Outcome HostFiles::change_status(Call& call, FileName name) {
+  const std::optional<Found> found = look_up(call, name);
+  if (found && is_on_disk(*found)) call.host().traps.before_change(call, found->file);
   const long result = call.execute();
-  if (const std::optional<Found> found = result == 0 ? look_up(call, name) : std::nullopt) inodes_.note_change(found->id());
+  if (found && result == 0) inodes_.note_change(found->id());
   return returns(result);
 }
 

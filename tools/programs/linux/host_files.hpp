@@ -12,9 +12,13 @@ class HostFiles final : public FileSystem {
  public:
   HostFiles(Inodes& inodes, Disk& disk, Procfs& procfs) : inodes_(inodes), disk_(disk), procfs_(procfs) {}
 
+  /// If `path` does not exist, a program that asks for it gets `file`. Its folder may be read-only, and does not list it.
+  void provide(std::string path, std::string file) { provided_[std::move(path)] = std::move(file); }
+
   Outcome open(Call& call, FileName name, OpenHow how) override;
   Outcome stat(Call& call, FileName name, StatBuffer buffer) override;
   Outcome statfs(Call& call, FileName name, Ptr<struct statfs> buffer) override;
+  Outcome access(Call& call, FileName name, int mode) override;
   Outcome readlink(Call& call, FileName name, Ptr<char> buffer, int size) override;
   Outcome getdents(Call& call, int fd, Ptr<char> buffer, unsigned size) override;
 
@@ -34,6 +38,7 @@ class HostFiles final : public FileSystem {
   bool is_on_disk(const Found& found) const { return inodes_.device_of(found.status.st_dev) == Device::disk; }
   /// It fails with ENOENT for a file that Procfs hides.
   void vet(Call& call, const Found& found);
+  std::optional<long> execute_on_provided(Call& call, FileName name, const Request& request) const;
   Outcome open_existing(Call& call, const Found& found, OpenHow how);
   Outcome create_file(Call& call, FileName name, OpenHow how);
   Outcome create_entry(Call& call, FileName name);
@@ -45,6 +50,7 @@ class HostFiles final : public FileSystem {
   Inodes& inodes_;
   Disk& disk_;
   Procfs& procfs_;
+  std::map<std::string, std::string> provided_;
 };
 
 }  // namespace sim::kernel

@@ -112,6 +112,7 @@ void Kernel::deliver(Thread& thread, int signal) {
   if (signal == SIGSEGV && emulate_instruction(thread, clock.page(), processes.tracer().core())) return;
   if (signal == SIGCHLD) hide_times_of_child(thread);
   if (signal >= SIGSTOP && signal <= SIGTTOU && !Signals::is_caught(thread, signal)) return;
+  if (on_signal) on_signal(thread, signal);
   thread.deliver(signal);
 }
 
@@ -131,6 +132,7 @@ void Kernel::process_ended(const Process& process, int wait_status) {
   signals.forget(process);
   signals.note_all();
   if (host != nullptr) host->async_io.forget(process);
+  if (host != nullptr) host->traps.forget(process);
   if (on_end) on_end(process, wait_status);
 }
 

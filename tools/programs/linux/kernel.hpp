@@ -53,7 +53,8 @@ class Kernel final : Processes::Observer {
   FileSystem* files = nullptr;
   Host* host = nullptr;
   std::function<void(const Process&)> on_exec;
-  std::function<void(const Process&)> on_exit;  ///< while it still exists
+  std::function<void(const Process&)> on_exit;         ///< while it still exists
+  std::function<void(Thread&, int signal)> on_signal;  ///< before it is delivered
   std::function<void(const Process&, int wait_status)> on_end;
 
  private:

@@ -47,6 +47,12 @@ struct Process : Inheritance {
 struct Thread : TracedThread {
   using TracedThread::TracedThread;
 
+  /// A trap has chosen this thread (traps.hpp).
+  struct Preemption {
+    std::uint32_t fault = 0;
+    std::uint64_t instructions = 0;  ///< that it runs after its call, before it is held
+  };
+
   long id = 0;               ///< the thread id that the guest sees
   std::uint64_t number = 0;  ///< counts the threads of a guest, and is never used again
   Process* process = nullptr;
@@ -55,6 +61,8 @@ struct Thread : TracedThread {
   int polls = 0;                      ///< calls in a row that found nothing to do
   bool may_have_signal = false;
   std::int64_t cpu_time = 0;
+  std::uint64_t last_calls = 0;
+  std::optional<Preemption> preemption{};
 
   bool is_main() const { return tid() == process->pid; }
 };

@@ -9,8 +9,10 @@
 #include <csignal>
 
 #include "tools/programs/linux/call.hpp"
+#include "tools/programs/linux/host.hpp"
 #include "tools/programs/linux/mappings.hpp"
 #include "tools/programs/ptrace/image.hpp"
+#include "tools/programs/ptrace/loops.hpp"
 
 namespace sim::kernel {
 
@@ -143,10 +145,16 @@ void Scheduler::run_slice(Thread& thread) {
   int free_calls = 0;
   while (turn == Turn::goes_on || (turn == Turn::may_end && stops < kSlice)) {
     if (kernel_.findings.ending() || thread.has_ended()) return;
+    if (thread.preemption && thread.preemption->instructions > 0) {
+      turn = preempt_between_calls(thread);
+      continue;
+    }
     const Stop stop = next_stop(thread);
     if (kernel_.findings.ending()) return;
     const bool is_call = stop.kind == Stop::Kind::syscall;
-    if (is_call && kernel_.settings.is_host() && stops + free_calls >= kMaxCallsInTurn) {
+    if (is_call && is_preempted_at_call(thread)) {
+      turn = preempt(thread, kernel_.host->traps.begin_preemption(thread));
+    } else if (is_call && kernel_.settings.is_host() && stops + free_calls >= kMaxCallsInTurn) {
       kernel_.clock.advance((free_calls + 1) * kernel_.settings.call_takes);
       turn = preempt(thread, 0);
     } else if (is_call && is_free(kernel_.settings, thread.request().number)) {
@@ -234,6 +242,24 @@ Turn Scheduler::preempt(Thread& thread, std::int64_t stall) {
   thread.wait = Wait{.deadline = kernel_.clock.after(stall),
                      .on_signal = Wait::OnSignal::ignore,
                      .then = [](Call& call, WaitEnd) { return dispatch(call.kernel, call.thread); },
+                     .purpose = Wait::Purpose::preemption};
+  return Turn::ends;
+}
+
+bool Scheduler::is_preempted_at_call(Thread& thread) {
+  if (!kernel_.settings.preempts_at_calls) return false;
+  kernel_.host->traps.before_call(thread);
+  return thread.preemption && thread.preemption->instructions == 0;
+}
+
+// If it stops for a reason of its own first, it is held at its next call.
+Turn Scheduler::preempt_between_calls(Thread& thread) {
+  ++progress_;
+  const std::uint64_t instructions = std::exchange(thread.preemption->instructions, 0);
+  if (const std::optional<Stop> stop = run_instructions(thread, instructions)) return on_stop(thread, *stop);
+  thread.wait = Wait{.deadline = kernel_.clock.after(kernel_.host->traps.begin_preemption(thread)),
+                     .on_signal = Wait::OnSignal::ignore,
+                     .then = [](Call&, WaitEnd) { return Outcome{.turn = Turn::ends}; },
                      .purpose = Wait::Purpose::preemption};
   return Turn::ends;
 }

@@ -1,7 +1,7 @@
 // Scheduler: which thread runs, and when virtual time passes.
 //
-// One thread runs at a time, and the seed picks it. Its turn ends at a system call or in a spin, so a race between two plain
-// accesses to memory stays hidden. Computation takes no virtual time.
+// One thread runs at a time, and the seed picks it. Its turn ends at a system call, in a spin, or where a trap
+// preempts it (traps.hpp). Computation takes no virtual time.
 #pragma once
 
 #include <functional>
@@ -57,6 +57,8 @@ class Scheduler {
   Turn on_syscall(Thread& thread);
   bool is_on_its_own(const Process& process) const;
   Turn on_spin(Thread& thread);
+  bool is_preempted_at_call(Thread& thread);
+  Turn preempt_between_calls(Thread& thread);
   Turn preempt(Thread& thread, std::int64_t stall);
   std::optional<std::int64_t> draw_stall(const Thread& thread);
   std::int64_t pause_after(int polls) const;

@@ -36,6 +36,8 @@ struct Settings {
   std::int64_t epoch = kDefaultEpoch;  ///< the wall time when the run begins
   std::string clock_file{};            ///< as for ClockPage
   std::vector<SpinHint> spins{};
+  bool crashes_at_calls = false;  ///< these two: whether a host can get such traps, and so must know its places
+  bool preempts_at_calls = false;
 
   bool is_host() const { return mode == Mode::host; }
   /// Whether each call of a program, even one that passes, may be the end of its thread's turn.

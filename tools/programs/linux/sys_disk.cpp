@@ -33,12 +33,14 @@ Outcome sys_fsync(Call& call, int fd) {
   const bool is_stored = S_ISREG(file.status.st_mode) || S_ISDIR(file.status.st_mode);
   if (!is_stored || !is_on_disk(call, file.id()) || (file.flags() & O_PATH) != 0) return passes();
   Disk& disk = call.host().disk;
-  return disk.sync(call, disk.volume.begin_flush(file.status.st_ino), 0);
+  call.host().traps.before_change(call, file.copy);
+  return disk.sync(call, {disk.volume.begin_flush(file.status.st_ino)}, 0, fd);
 }
 
 Outcome sys_sync(Call& call) {
   Disk& disk = call.host().disk;
-  return disk.sync(call, disk.volume.begin_flush(std::nullopt), 0);
+  call.host().traps.before_change(call, [] { return "all files"; });
+  return disk.sync(call, {disk.volume.begin_flush(std::nullopt)}, 0);
 }
 
 Outcome sys_fallocate(Call& call, int fd, int mode, off_t offset, off_t length) {
@@ -48,6 +50,7 @@ Outcome sys_fallocate(Call& call, int fd, int mode, off_t offset, off_t length) 
   if ((file.flags() & O_ACCMODE) == O_RDONLY) return fails(EBADF);
   if (length > kDiskBytes - offset) return fails(ENOSPC);
   Host& host = call.host();
+  host.traps.before_change(call, file.copy);
   const ByteRange range{offset, offset + length};
   if (mode == (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE)) {
     host.disk.before_hole(file, range);
@@ -81,12 +84,12 @@ Outcome sys_msync(Call& call, uint64_t address, size_t length, int flags) {
     const uint64_t from = std::max(address, mapping.start);
     const uint64_t to = std::min(address + length, mapping.end);
     if (from >= to || !mapping.is_shared() || !is_on_disk(call, mapping.file)) continue;
+    if (flushes.empty()) call.host().traps.before_change(call, [&] { return mapping.path; });
     const auto offset = static_cast<off_t>(mapping.offset + from - mapping.start);
     flushes.push_back(disk.volume.begin_flush(mapping.file.inode, ByteRange{offset, offset + static_cast<off_t>(to - from)}));
   }
   if (flushes.empty()) return returns(0);
-  for (const Volume::Flush& flush : std::span(flushes).first(flushes.size() - 1)) disk.start_sync(flush, [] {});
-  return disk.sync(call, flushes.back(), 0);
+  return disk.sync(call, flushes, 0);
 }
 
 Outcome sys_inotify_add_watch(Call& call, int, PathArgument path, uint32_t mask) {
@@ -120,6 +123,9 @@ Outcome sys_io_submit(Call& call, aio_context_t context, long count, Ptr<Ptr<ioc
       async_io.submit(call, found, call.memory.read(requests + static_cast<size_t>(done)));
     } catch (const SyscallError& error) {
       return done > 0 ? returns(done) : fails(error.number);
+    } catch (const Held&) {
+      if (done > 0) call.thread.wait->then = [done](Call&, WaitEnd) { return returns(done); };
+      throw;
     }
   }
   return returns(count);

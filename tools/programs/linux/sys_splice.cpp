@@ -2,6 +2,7 @@
 #ifdef __x86_64__
 
 #include <sys/sendfile.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -45,12 +46,17 @@ off_t available_in(const Call& call, const End& in, size_t count) {
   return std::clamp<off_t>(held, 0, static_cast<off_t>(std::min<size_t>(count, INT_MAX)));
 }
 
-void note_transfer(Call& call, const End& in, const End& out, size_t count) {
+/// Returns the call as it is to be made: with a smaller count, if the disk has room for only a part.
+Request prepare_transfer(Call& call, const End& in, const End& out, size_t count) {
   if (in.file.kind == FileKind::volume) call.host().inodes.note_read(in.file.id());
-  if (out.file.kind != FileKind::volume || (out.file.flags() & O_ACCMODE) == O_RDONLY) return;
+  if (out.file.kind != FileKind::volume || (out.file.flags() & O_ACCMODE) == O_RDONLY) return call.request;
   const off_t from = position_of(call, out);
   const off_t length = available_in(call, in, count);
-  if (from >= 0 && length > 0) call.host().disk.before_write(out.file, {from, from + std::min(length, LONG_MAX - from)});
+  if (from < 0 || length == 0) return call.request;
+  call.host().traps.before_change(call, out.file.copy);
+  const off_t fits = call.host().disk.before_write(out.file, {from, from + std::min(length, LONG_MAX - from)});
+  const size_t count_index = call.request.number == SYS_sendfile ? 3 : 4;
+  return fits == length ? call.request : call.request.with(count_index, fits);
 }
 
 /// Makes the call once neither end has to wait. `out` stays for the caller.
@@ -59,14 +65,14 @@ Outcome move_between(Call& call, End& in, End& out, size_t count, bool pipes_wai
   out.file = call.file(out.fd);
   if (const std::optional<Outcome> outcome = check_end(call, in, Direction::read)) return *outcome;
   if (const std::optional<Outcome> outcome = check_end(call, out, Direction::write)) return *outcome;
-  note_transfer(call, in, out, count);
+  const Request request = prepare_transfer(call, in, out, count);
   long result = 0;
   {
     const Nonblocking source(in.file);
-    result = execute_without_waiting(call, out.file, call.request);
+    result = execute_without_waiting(call, out.file, request);
   }
   if (result > 0 && out.file.kind == FileKind::volume && (out.file.flags() & O_DSYNC) != 0)
-    return call.host().disk.sync(call, call.host().disk.volume.begin_flush(out.file.status.st_ino), result);
+    return call.host().disk.sync(call, {call.host().disk.volume.begin_flush(out.file.status.st_ino)}, result, out.fd);
   if (result != -EAGAIN) return returns(result);
 
   const Direction direction = may_wait(in.file) && poll_now(in.file.fd, POLLIN) == 0 ? Direction::read : Direction::write;

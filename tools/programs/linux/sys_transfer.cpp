@@ -96,6 +96,14 @@ Outcome write_console(Call& call, FileKind kind, const Transfer& transfer) {
   return {.result = bytes.size(), .turn = call.kernel.scheduler.rng().below(kOneSwitchIn) == 0 ? Turn::ends : Turn::may_end};
 }
 
+/// A short write: only `range` has room.
+long write_part(const Call& call, const OpenFile& file, const Transfer& transfer, ByteRange range) {
+  const std::string bytes = transfer.buffers(call.memory).gather(0, static_cast<size_t>(range.to - range.from));
+  const long written = result_or_errno(pwrite(file.fd, bytes.data(), bytes.size(), range.from));
+  if (written > 0 && !transfer.offset) lseek(file.fd, range.from + written, SEEK_SET);
+  return written;
+}
+
 Outcome write_volume(Call& call, const OpenFile& file, const Transfer& transfer) {
   const int flags = file.flags();
   const auto length = static_cast<off_t>(transfer.buffers(call.memory).size());
@@ -103,10 +111,18 @@ Outcome write_volume(Call& call, const OpenFile& file, const Transfer& transfer)
   const off_t from = appends ? file.status.st_size : transfer.offset ? *transfer.offset : lseek(file.fd, 0, SEEK_CUR);
   if (length == 0 || from < 0 || transfer.offset.value_or(0) < 0 || (flags & O_ACCMODE) == O_RDONLY) return passes();
   Disk& disk = call.host().disk;
-  disk.before_write(file, {from, from + std::min(length, LONG_MAX - from)});
-  if ((flags & O_DSYNC) == 0 && (transfer.file_flags & (RWF_DSYNC | RWF_SYNC)) == 0) return passes_at_once();
-  const long result = call.execute();
-  return disk.sync(call, disk.volume.begin_flush(file.status.st_ino), result);
+  call.host().traps.before_change(call, file.copy);
+  const off_t fits = disk.before_write(file, {from, from + std::min(length, LONG_MAX - from)});
+  const bool syncs = (flags & O_DSYNC) != 0 || (transfer.file_flags & (RWF_DSYNC | RWF_SYNC)) != 0;
+  if (fits == length && !syncs) return passes_at_once();
+  const long result = fits == length ? call.execute() : write_part(call, file, transfer, {from, from + fits});
+  return syncs ? disk.sync(call, {disk.volume.begin_flush(file.status.st_ino)}, result, transfer.fd) : returns(result);
+}
+
+Outcome write_report(Call& call, const Transfer& transfer) {
+  const std::string bytes = transfer.buffers(call.memory).gather(0, kMaxBytesAtOnce);
+  call.host().on_report(call.process, bytes);
+  return returns_size(bytes.size());
 }
 
 Outcome write_file(Call& call, const Transfer& transfer) {
@@ -116,6 +132,7 @@ Outcome write_file(Call& call, const Transfer& transfer) {
     case FileKind::output:
     case FileKind::errors: return write_console(call, file.kind, transfer);
     case FileKind::volume: return write_volume(call, file, transfer);
+    case FileKind::report: return write_report(call, transfer);
     case FileKind::socket: return write_socket(call, std::move(file), transfer);
     case FileKind::stream: return write_stream(call, std::move(file), transfer);
     case FileKind::timer:

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <map>
 #include <mutex>
+#include <tuple>
 
 #include "tools/host/os/spawn.hpp"
 
@@ -17,12 +18,14 @@ namespace {
 
 bool is_exec(long number) { return number == SYS_execve || number == SYS_execveat; }
 
-Filter make_filter(Mode mode, bool stops_at_all_calls) {
+Filter make_filter(const Settings& settings) {
+  const bool stops_at_all_calls = settings.stops_at_all_calls();
   // Before exec nobody answers a stop, and the child must be able to end.
   static constexpr std::array kFailedExec{ArgumentTest{.argument = 0, .value = cli::Spawn::kExecFailed}};
   std::vector<Filter::Exception> passing{{SYS_exit, kFailedExec}};
   for (const Syscall& syscall : all_syscalls()) {
-    const Treatment& treatment = syscall.treatment(mode);
+    if (settings.preempts_at_calls && syscall.is_preemption_point) continue;
+    const Treatment& treatment = syscall.treatment(settings.mode);
     const bool is_needed = treatment.handler != nullptr && !is_exec(syscall.number);
     if (stops_at_all_calls ? syscall.is_never_preempted : !is_needed) {
       passing.push_back({syscall.number});
@@ -82,10 +85,10 @@ bool is_free(const Settings& settings, long number) {
 
 const Filter& filter_for(const Settings& settings) {
   static std::mutex mutex;
-  static std::map<std::pair<Mode, bool>, Filter> filters;
+  static std::map<std::tuple<Mode, bool, bool>, Filter> filters;
   const std::lock_guard lock(mutex);
-  const std::pair key(settings.mode, settings.stops_at_all_calls());
-  if (!filters.contains(key)) filters.emplace(key, make_filter(key.first, key.second));
+  const std::tuple key(settings.mode, settings.stops_at_all_calls(), settings.preempts_at_calls);
+  if (!filters.contains(key)) filters.emplace(key, make_filter(settings));
   return filters.at(key);
 }
 

@@ -52,6 +52,7 @@ struct Syscall {
   Channel channel{};
   bool is_never_preempted = false;  ///< it manages memory, or is an event of ptrace
   bool reads_clock = false;
+  bool is_preemption_point = false;  ///< it passes, but a host that can be preempted stops at it: races often lie around it
 
   const Treatment& treatment(Mode mode) const;
 };

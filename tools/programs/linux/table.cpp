@@ -70,6 +70,10 @@ struct Row : Syscall {
     is_never_preempted = true;
     return *this;
   }
+  constexpr Row preemption_point() {
+    is_preemption_point = true;
+    return free();
+  }
   constexpr Row reading_clock() {
     reads_clock = true;
     return *this;
@@ -117,15 +121,15 @@ constexpr auto kTable = std::to_array<Syscall>({
     ROW(read).simulated(typed<sys_read>).in_programs(),
     ROW(write).simulated(typed<sys_write>).in_programs(),
     ROW(open).partial(typed<sys_open>, kDirect).in_programs(),
-    ROW(close).in_programs(typed<sys_close>, kFirstIsNotStandard),
+    ROW(close).preemption_point().in_programs(typed<sys_close>, kFirstIsNotStandard),
     ROW(stat).simulated(typed<sys_stat>).in_isolated(),
     ROW(fstat).simulated(typed<sys_fstat>).in_isolated(),
     ROW(lstat).simulated(typed<sys_lstat>).in_isolated(),
     ROW(poll).simulated(typed<sys_poll>).in_programs(),
-    ROW(lseek),
+    ROW(lseek).preemption_point(),
     ROW(mmap).partial(typed<sys_mmap>, "writes through a mapping change no mtime and meet no full disk; if mprotect has allowed them, no power loss takes them").passes_if(kPrivateMapping).never_preempted(),
     ROW(mprotect).never_preempted(),
-    ROW(munmap).never_preempted(),
+    ROW(munmap).preemption_point().never_preempted(),
     ROW(brk).never_preempted(),
     ROW(rt_sigaction),
     ROW(rt_sigprocmask),
@@ -135,7 +139,7 @@ constexpr auto kTable = std::to_array<Syscall>({
     ROW(pwrite64).simulated(typed<sys_pwrite>),
     ROW(readv).simulated(typed<sys_readv>).in_programs(),
     ROW(writev).simulated(typed<sys_writev>).in_programs(),
-    ROW(access).in_isolated(typed<sys_access>),
+    ROW(access).simulated(typed<sys_access>).free().in_isolated(),
     ROW(pipe),
     ROW(select).simulated(typed<sys_select>).in_programs(),
     ROW(sched_yield).simulated(typed<sys_sched_yield>).in_programs(),
@@ -186,7 +190,7 @@ constexpr auto kTable = std::to_array<Syscall>({
     ROW(msgsnd).simulated(typed<sys_msgsnd>).isolated_from(kSystemV),
     ROW(msgrcv).simulated(typed<sys_msgrcv>).isolated_from(kSystemV),
     ROW(msgctl).simulated(typed<sys_msgctl>).isolated_from(kSystemV),
-    ROW(fcntl).partial(typed<sys_fcntl>, "leases and F_NOTIFY fail, and waits for locks find no deadlock").free().passes_if(kPlainFcntl).in_isolated(typed<isolated_fcntl>),
+    ROW(fcntl).preemption_point().partial(typed<sys_fcntl>, "leases and F_NOTIFY fail, and waits for locks find no deadlock").free().passes_if(kPlainFcntl).in_isolated(typed<isolated_fcntl>),
     ROW(flock).simulated(typed<sys_flock>).in_isolated(typed<isolated_flock>),
     ROW(fsync).simulated(typed<sys_fsync>),
     ROW(fdatasync).simulated(typed<sys_fsync>),
@@ -383,7 +387,7 @@ constexpr auto kTable = std::to_array<Syscall>({
     ROW(symlinkat).simulated(typed<sys_symlinkat>).in_isolated(),
     ROW(readlinkat).simulated(typed<sys_readlinkat>).free().in_isolated(),
     ROW(fchmodat).partial(typed<sys_fchmodat>, kKeptByPowerLoss).free().in_isolated(),
-    ROW(faccessat).in_isolated(typed<sys_faccessat>),
+    ROW(faccessat).simulated(typed<sys_faccessat>).free().in_isolated(),
     ROW(pselect6).simulated(typed<sys_pselect>).in_programs(),
     ROW(ppoll).simulated(typed<sys_ppoll>).in_programs(),
     ROW(unshare).absent(EPERM, kContainer).isolated_from(kMounts),
@@ -466,7 +470,7 @@ constexpr auto kTable = std::to_array<Syscall>({
     ROW(close_range).in_programs(typed<sys_close>),
     ROW(openat2).absent(ENOSYS, kOldKernel).in_programs(as_on_old_kernel),
     ROW(pidfd_getfd).absent(EPERM, kContainer).isolated_from(kDebugger),
-    ROW(faccessat2).in_isolated(typed<sys_faccessat2>),
+    ROW(faccessat2).simulated(typed<sys_faccessat2>).free().in_isolated(),
     ROW(process_madvise).absent(ENOSYS, kOldKernel),
     ROW(epoll_pwait2).simulated(typed<sys_epoll_pwait2>).in_programs(),
     ROW(mount_setattr).absent(EPERM, kContainer).isolated_from(kMounts),

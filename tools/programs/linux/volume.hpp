@@ -3,7 +3,8 @@
 //
 // The content of a file follows the rules of sim/disk/file.hpp: a sector that was overwritten has its old or its new content. What
 // was appended survives up to some sector. Changes of directories form one journal, of which a beginning survives, as in ext4 and
-// XFS. Whatever is older than 30 s has been written back.
+// XFS; with follow_posix(), a sync takes only the changes of its own directory out of it. Whatever is older than 30 s has been
+// written back.
 #pragma once
 
 #include <sys/stat.h>
@@ -36,11 +37,13 @@ class Volume {
     enum class Kind : std::uint8_t { created, removed, renamed, exchanged };
     Kind kind{};
     std::string path{};
-    std::string from{};               ///< renamed, exchanged: the other name
-    Fd kept{};                        ///< what the name had before, if that was no directory
-    ino_t inode = 0;                  ///< of that file. `kept` may be a copy
-    std::optional<mode_t> folder{};   ///< what the name had before: an empty directory with this mode
-    std::vector<ino_t> durable_by{};  ///< a sync of any of these makes it durable, with all earlier ones
+    std::string from{};              ///< renamed, exchanged: the other name
+    Fd kept{};                       ///< what the name had before, if that was no directory
+    ino_t inode = 0;                 ///< of what the name had before. `kept` may be a copy
+    std::optional<mode_t> folder{};  ///< what the name had before: an empty directory with this mode
+    ino_t parent = 0;                ///< the folders of `path` and `from`. A sync of either makes it durable
+    ino_t parent_of_from = 0;
+    ino_t named = 0;  ///< what `path` has now. Unless POSIX is followed, so does a sync of this
     std::int64_t at = 0;
     std::uint64_t number = 0;
   };
@@ -76,10 +79,15 @@ class Volume {
 
   Flush begin_flush(std::optional<ino_t> file, std::optional<ByteRange> range = {});
   void finish(const Flush& flush);
+  /// The disk fails to write the dirty pages of that file. They count as clean, as on Linux: reads find them in the cache, and no
+  /// sync writes them unless they change again (Rebello et al., ATC 2020). False: it has none.
+  bool fail_writes(ino_t file);
+  /// Such pages leave the cache.
+  void evict_unwritten();
   Copies lose_power(Rng& rng);
+  /// What these two have taken since the last call, one phrase for each file or name.
+  std::vector<std::string> take_losses() { return std::exchange(losses_, {}); }
 
-  /// Whether a sync has made changes durable that POSIX would leave open, although follow_posix() was asked for.
-  bool was_kinder_than_posix() const { return was_kinder_than_posix_; }
   /// The room of deleted files that only this object keeps.
   off_t hidden_bytes() const;
 
@@ -100,6 +108,10 @@ class Volume {
     std::deque<Undo> undos;       // the oldest first
     std::optional<Pages> mapped;  // the content at `compared_at`
     std::int64_t compared_at = 0;
+    Pages unwritten;          // what the disk has of the pages whose writes have failed
+    ByteRange unwritten_end;  // what those writes have appended
+
+    bool is_durable() const { return undos.empty() && !mapped && unwritten.empty(); }
   };
 
   Tracked& track(const Fd& file, ino_t inode);
@@ -111,18 +123,24 @@ class Volume {
   void commit_entries(std::size_t count);
   void finish_entries(const Flush& flush);
   static void finish_content(Tracked& tracked, const Flush& flush);
-  static void damage(Tracked& tracked, Rng& rng);
-  static void undo(const Entry& entry, std::map<ino_t, Fd>& copies);
+  static Undo merge_undos(Tracked& tracked);
+  void damage(Tracked& tracked, Rng& rng);
+  void roll_back(const Tracked& tracked, const Pages& old_pages, const std::vector<ByteRange>& ranges, off_t size);
+  ino_t note_parent(const std::string& path);
+  bool relocate(std::string& path, ino_t parent) const;
+  void undo(Entry& entry, std::map<ino_t, Fd>& copies);
+  Copies lose_entries(Rng& rng);
 
   std::string undo_dir_;
   bool posix_ = false;
-  bool was_kinder_than_posix_ = false;
   std::int64_t now_ = 0;
   std::int64_t next_write_back_ = 0;  // no file is due before
   std::uint64_t changes_ = 0;
   std::map<ino_t, Tracked> tracked_;
   std::set<ino_t> watched_;
   std::deque<Entry> journal_;
+  std::map<ino_t, Fd> parents_;  // with POSIX: those of the journal, since a later rename may move one for good
+  std::vector<std::string> losses_;
 };
 
 }  // namespace sim::kernel

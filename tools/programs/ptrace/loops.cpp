@@ -204,6 +204,22 @@ LoopFinding find_counting_loop(TracedThread& thread) {
   return CountingLoop{.address = outermost->address};
 }
 
+std::optional<Stop> run_instructions(TracedThread& thread, std::uint64_t count) {
+  if (thread.is_before_syscall()) {
+    if (const Stop stop = thread.run(TracedThread::Until::syscall_exit); stop.kind != Stop::Kind::syscall_exit) return stop;
+  }
+  // To change the mask would undo what a call such as sigsuspend has yet to restore.
+  if ((thread.blocked_signals() & signal_bit(SIGTRAP)) != 0) return std::nullopt;
+  while (count > 0) {
+    const std::string code = code_at(thread, thread.registers().rip);
+    if (code.starts_with("\x0f\x05") || code.starts_with('\x9c')) break;  // SYSCALL and PUSHF would show the trap flag
+    const std::optional<Stop> stop = step(thread);
+    if (stop && stop->kind != Stop::Kind::breakpoint && stop->kind != Stop::Kind::interrupted) return stop;
+    if (!stop) --count;
+  }
+  return std::nullopt;
+}
+
 }  // namespace sim::kernel
 
 #endif

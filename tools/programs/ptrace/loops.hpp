@@ -41,4 +41,7 @@ std::variant<bool, Stop> comes_back(TracedThread& thread);
 LoopFinding find_exact_loop(TracedThread& thread);
 LoopFinding find_counting_loop(TracedThread& thread);
 
+/// Lets the thread finish its call and run so many instructions, but not into another call. The Stop is one of its own.
+std::optional<Stop> run_instructions(TracedThread& thread, std::uint64_t count);
+
 }  // namespace sim::kernel

@@ -33,6 +33,13 @@ inline constexpr std::string_view kHome = "/node";
 inline constexpr std::string_view kLogFile = "/.machine/log";
 /// A power loss empties /run, except for this folder.
 inline constexpr std::string_view kSecrets = "/run/secrets";
+/// Where the SDKs of Antithesis look for their library, where it is, and where they write. No fault of the disk reaches these.
+inline constexpr const char* kSdkLibraryName = "/usr/lib/libvoidstar.so";
+inline constexpr const char* kSdkFolder = "/dev/.sdk";
+inline constexpr const char* kSdkLibrary = "/dev/.sdk/libvoidstar.so";
+inline constexpr const char* kSdkOutput = "/dev/.sdk/sdk.jsonl";
+inline constexpr std::string_view kTestTemplates = "/opt/antithesis/test/v1";
+inline constexpr std::string_view kCoresFolder = "/dev/.cores";
 /// For Volume and ClockPage.
 inline constexpr const char* kUndoDir = "/.machine/undo";
 inline constexpr const char* kClockFile = "/dev/.clock";

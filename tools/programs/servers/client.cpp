@@ -29,7 +29,7 @@ void Client::start(Ctx& ctx) {
     return give_up(
         ctx, fmt::format("has no program: the system {} needs the setting \"{}\"", target(), is_script() ? "test" : "client"));
   }
-  operations_.start(ctx);
+  operations_.start(ctx, roster_.shared_keys);
   Host::start(ctx);
   const Time now = ctx.steady_now();
   if (is_script()) ctx.set_timer(GiveUp{}, std::max(schedule().end - 1_us, now) - now);

@@ -19,12 +19,13 @@ class Client : public Host {
  public:
   Client(Load load, const check::Workload& workload) : operations_(load, workload) {}
 
-  using Inbox = InboxWith<Next, GiveUp>;
+  using Inbox = InboxWith<Next, GiveUp, FreshKey>;
   using Host::on;
   void start(Ctx& ctx);
   void on(Ctx& ctx, const check::Roster& roster);
   void on(Ctx& ctx, const Next&);
   void on(Ctx& ctx, const GiveUp&);
+  void on(Ctx&, NodeId, const FreshKey& key) { operations_.follow(key); }
 
   const std::string& target() const { return operations_.workload().target; }
   /// What it still waits for, without a subject. Empty: it has been served since the faults stopped, or has asked for nothing.

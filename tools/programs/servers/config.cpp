@@ -87,6 +87,7 @@ std::string Config::wrong() const {
   if (std::min(probe_every, probe_timeout) < 10_ms) return R"("probe_every" and "probe_timeout" are at least 10ms)";
   if (!std::ranges::all_of(published, is_port)) return R"(each entry of "published" is a port, as "8000")";
   if (!published.empty() && !listens) return R"("published" needs "listens")";
+  if (setup_complete && !assertions) return R"("setup_complete" needs "assertions")";
   if (cpu_seconds == 0) return "\"cpu_seconds\" is at least 1";
   if (!date.empty() && !epoch_of(date))
     return R"("date" is a day or a time of 1971 to 2099, as "2026-12-29" or "2026-12-29T08:00:00Z")";

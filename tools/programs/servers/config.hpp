@@ -46,11 +46,13 @@ struct Config {
   FileSystem file_system = FileSystem::ext4;
   std::uint32_t cpu_seconds = 10;
   std::string date{};
+  bool assertions = true;
+  bool setup_complete = false;
   SIM_DESCRIBE(Config, command, setup, env, files, folders, visible, aliases, port, listens, published, healthcheck, role,
                role_lines, probe_every, probe_timeout, depends_on, start_at, on_exit, may_finish, client, test, file_system,
-               cpu_seconds, date)
+               cpu_seconds, date, assertions, setup_complete)
 
-  bool says_when_ready() const { return port != 0 || listens || !healthcheck.empty(); }
+  bool says_when_ready() const { return port != 0 || listens || !healthcheck.empty() || setup_complete; }
   std::string wrong() const;
   std::string wrong_references(const check::Surroundings& around) const;
   static std::vector<std::string> programs() { return {kShell}; }

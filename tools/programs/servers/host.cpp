@@ -4,9 +4,7 @@
 
 #include <algorithm>
 
-#include "sim/check/no_evidence.hpp"
 #include "tools/host/os/programs.hpp"
-#include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/servers/remote.hpp"
 
@@ -14,13 +12,12 @@ namespace sim::servers {
 
 namespace {
 
-namespace event = guest::event;
 namespace wire = guest::wire;
 
 constexpr std::uint32_t kFirstAddress = 0x0a000001;  // 10.0.0.1
 constexpr Duration kLatestStart = 50_ms;
 constexpr Duration kAskAgain = 200_ms;
-constexpr std::size_t kLogLines = 12;
+constexpr std::size_t kSegmentBytes = 1448;  // on Ethernet, with TCP timestamps
 
 std::uint32_t address_of(NodeId id) { return kFirstAddress + index(id); }
 
@@ -39,7 +36,8 @@ std::vector<std::pair<NodeId, std::string>> named_nodes(const Ctx& ctx, const ch
   return out;
 }
 
-/// How the last life has ended, and what has happened to the disk since the machine was last told.
+}  // namespace
+
 std::string disk_orders(const DiskCondition& known, const DiskCondition& disk, bool restarted) {
   std::string out;
   const auto add = [&](const guest::Order& order) { wire::put(out, order); };
@@ -52,14 +50,6 @@ std::string disk_orders(const DiskCondition& known, const DiskCondition& disk, b
   return out;
 }
 
-/// What a terminal would show of a line, such as that of a progress meter.
-std::string after_last_return(const std::string& line) {
-  const std::string text = line.substr(0, line.find_last_not_of('\r') + 1);
-  return text.substr(text.rfind('\r') + 1);
-}
-
-}  // namespace
-
 // ---- the start ------------------------------------------------------------------------------------------------------
 
 void Host::on(Ctx&, const check::Roster& roster) { roster_ = roster; }
@@ -67,8 +57,13 @@ void Host::on(Ctx&, const check::Roster& roster) { roster_ = roster; }
 void Host::start(Ctx& ctx) {
   if (!ctx.disk().saved(kPayloadType<DiskCondition>)) ctx.save(DiskCondition{});
   // Half an installation is none.
-  if (const auto state = ctx.saved<PersistentState>(); state.journal.begun() && !state.installed) keep(ctx, {});
-  missing_ = ctx.saved<PersistentState>().missing;
+  if (const auto left = ctx.saved<PersistentState>(); left.journal.begun() && !left.installed) keep(ctx, {});
+  auto state = ctx.saved<PersistentState>();
+  missing_ = state.missing;
+  last_crash_ = std::exchange(state.last_crash, {});
+  if (!last_crash_.empty()) keep(ctx, std::move(state));
+  environment_ = make_environment(ctx);
+  fail_if_crashed(ctx);
   ctx.set_timer(Begin{}, std::max(earliest_start(), ctx.steady_now()) - ctx.steady_now() + ctx.jitter({}, kLatestStart));
 }
 
@@ -92,7 +87,11 @@ guest::order::Boot Host::boot_order(Ctx& ctx) const {
   guest::order::Boot boot{
       .layout = {.name = ctx.name(), .hosts = "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n", .shown = config_.visible},
       .address = {address_of(ctx.self())},
-      .follows_posix = config_.file_system == FileSystem::posix};
+      .follows_posix = config_.file_system == FileSystem::posix,
+      .crashes_at_calls = roster_.crashes_at_calls,
+      .preempts_at_calls = roster_.preempts,
+      .has_sdk = config_.assertions,
+      .keeps_cores = cli::inspection_of_nodes().dumps_cores};
   for (const auto& [id, system] : named_nodes(ctx, roster_)) {
     const Config config = system.empty() ? Config() : config_in(roster_.settings.at(system));
     boot.layout.hosts += fmt::format("{} {} {} {}\n", address_text(id), ctx.name_of(id), system, fmt::join(config.aliases, " "));
@@ -104,7 +103,7 @@ guest::order::Boot Host::boot_order(Ctx& ctx) const {
 }
 
 // The environment is an input of the run, so nothing of the user's is passed on.
-void Host::start_task(const Ctx& ctx, Task task, const std::string& line) {
+std::vector<std::string> Host::make_environment(const Ctx& ctx) const {
   const std::span<const NodeId> nodes = ctx.members(cluster(ctx));
   std::vector<std::string_view> names;
   names.reserve(nodes.size());
@@ -122,10 +121,19 @@ void Host::start_task(const Ctx& ctx, Task task, const std::string& line) {
                                                {"ADDRESS", address_text(ctx.self())},
                                                {"NODES", fmt::format("{}", fmt::join(names, " "))}};
   if (!names.empty()) variables["SERVER"] = names[place % names.size()];
+  if (config_.assertions) {
+    variables["ANTITHESIS_OUTPUT_DIR"] = rootfs::kSdkFolder;
+    variables["ANTITHESIS_SDK_LOCAL_OUTPUT"] = rootfs::kSdkOutput;
+  }
   for (const std::string& entry : config_.env) variables[entry.substr(0, entry.find('='))] = entry.substr(entry.find('=') + 1);
-  guest::order::Start start{.task = task, .line = line};
-  for (const auto& [name, value] : variables) start.environment.push_back(fmt::format("{}={}", name, value));
-  order(start);
+  std::vector<std::string> environment;
+  environment.reserve(variables.size());
+  for (const auto& [name, value] : variables) environment.push_back(fmt::format("{}={}", name, value));
+  return environment;
+}
+
+void Host::start_task(const Ctx& ctx, Task task, const std::string& line) {
+  order(guest::order::Start{.task = task, .line = line, .environment = make_environment(ctx)});
 }
 
 // ---- steps ----------------------------------------------------------------------------------------------------------
@@ -148,14 +156,15 @@ void Host::remark(Ctx& ctx, const std::string& predicate) {
 void Host::step(Ctx& ctx) {
   for (bool first = true; !failed_ && (first || !orders_.empty()); first = false) {
     auto state = ctx.saved<PersistentState>();
-    const auto disk = ctx.saved<DiskCondition>();
+    auto disk = ctx.saved<DiskCondition>();
+    disk.full = disk.full && !is_in_setup();
     const bool fresh = !state.journal.begun();
     std::string input = fresh ? wire::encode(guest::Order(boot_order(ctx))) : "";
     if (fresh) {
       const guest::Command command{.program = kShell, .cpu_seconds = config_.cpu_seconds, .starter = start_machine};
       state.journal = guest::Journal(command, ctx.choose("machine", std::uint64_t{1} << 62U), ctx.name());
     }
-    input += disk_orders(state.known, disk, !fresh && !awake_) + std::exchange(orders_, {});
+    input += disk_orders(state.known, disk, !fresh && !awake_) + fault_orders(ctx) + std::exchange(orders_, {});
     state.known = disk;
     awake_ = true;
 
@@ -165,8 +174,7 @@ void Host::step(Ctx& ctx) {
     for (const std::string& text : done.remarks) remark(ctx, text);
     if (disk.damaged) remark(ctx, "was hit by a fault that damages a disk, which is not carried out for real servers");
 
-    keep_log(ctx, done.log);
-    for (const std::string& bytes : done.out) take(ctx, wire::decode<guest::Event>(bytes));
+    take_all(ctx, done);
     if (done.unsupported) give_up(ctx, done.end);
     if (!done.end.empty()) fail(ctx, kKeepsRunning, done.end);
     if (done.wake) {
@@ -177,16 +185,15 @@ void Host::step(Ctx& ctx) {
   }
 }
 
-void Host::take(Ctx& ctx, guest::Event event) {
-  if (auto* segment = std::get_if<kernel::Segment>(&event)) return send_packet(ctx, std::move(*segment));
-  if (const auto* output = std::get_if<event::Output>(&event)) return hear(ctx, *output);
-  if (const auto* exited = std::get_if<event::Exited>(&event)) return hear(ctx, *exited);
-  if (const auto* listening = std::get_if<event::Listening>(&event)) return hear(ctx, *listening);
-  if (std::holds_alternative<event::Flush>(event)) return ctx.set_timer(Flush{}, {});
-  auto state = ctx.saved<PersistentState>();
-  state.missing.push_back(std::get<event::Missing>(event).what);
-  missing_ = state.missing;
-  keep(ctx, std::move(state));
+// An error of the disk excuses a panic in the log, and the log explains the other events.
+void Host::take_all(Ctx& ctx, const guest::Step& done) {
+  std::vector<guest::Event> events;
+  for (const std::string& bytes : done.out) {
+    events.push_back(wire::decode<guest::Event>(bytes));
+    if (std::holds_alternative<guest::event::DiskError>(events.back())) has_had_disk_error_ = true;
+  }
+  keep_log(ctx, done.log);
+  for (guest::Event& event : events) std::visit([&](auto& it) { this->take(ctx, std::move(it)); }, event);
 }
 
 // In an event of its own, because all messages of a handler that writes wait for the disk.
@@ -200,15 +207,12 @@ void Host::on(Ctx& ctx, NodeId, const Flushed&) {
   step(ctx);
 }
 
-std::string Host::save_files(PersistentState state, const DiskCondition& disk, bool up, guest::Moment now,
-                             const std::string& folder) {
-  if (!state.journal.begun()) return "has not started";
-  std::string input = disk_orders(state.known, disk, !up);
-  wire::put(input, guest::Order(guest::order::SaveFiles{folder}));
-  return state.journal.step(now, std::move(input)).end;
-}
-
 // ---- the network ----------------------------------------------------------------------------------------------------
+
+void Host::take(Ctx& ctx, kernel::Segment segment) {
+  if (segment.kind == Packet::data && resets(ctx, segment.stream, "to", segment.data.size())) return;
+  send_packet(ctx, std::move(segment));
+}
 
 void Host::send_packet(Ctx& ctx, kernel::Segment segment) {
   const Packet kind = segment.kind;
@@ -250,13 +254,21 @@ void Host::on(Ctx& ctx, NodeId, const tcp::Connected& news) {
 void Host::on(Ctx& ctx, NodeId from, const Bytes& bytes) {
   const auto link = links_.find(bytes.connection);
   if (bytes.packet != Packet::datagram && link == links_.end()) return;
-  order(kernel::Segment{.kind = bytes.packet,
-                        .from = {{address_of(from)}, bytes.from_port},
-                        .to = {{address_of(ctx.self())}, bytes.to_port},
-                        .stream = bytes.packet == Packet::datagram ? 0 : link->second.stream,
-                        .number = bytes.window,
-                        .data = bytes.data});
-  step(ctx);
+  const std::int64_t stream = bytes.packet == Packet::datagram ? 0 : link->second.stream;
+  const bool is_data = bytes.packet == Packet::data;
+  if (is_data && resets(ctx, stream, "from", bytes.data.size())) return step(ctx);
+  const std::size_t piece = is_data && reads_segments(ctx) ? kSegmentBytes : bytes.data.size();
+  std::size_t offset = 0;
+  do {
+    order(kernel::Segment{.kind = bytes.packet,
+                          .from = {{address_of(from)}, bytes.from_port},
+                          .to = {{address_of(ctx.self())}, bytes.to_port},
+                          .stream = stream,
+                          .number = bytes.window,
+                          .data = bytes.data.substr(offset, piece)});
+    step(ctx);
+    offset += piece;
+  } while (offset < bytes.data.size());
 }
 
 void Host::on(Ctx& ctx, NodeId, const tcp::Disconnected& news) {
@@ -269,35 +281,6 @@ void Host::on(Ctx& ctx, NodeId, const tcp::Disconnected& news) {
                                                           : Packet::reset;
   order(kernel::Segment{.kind = packet, .stream = stream});
   step(ctx);
-}
-
-// ---- logs -----------------------------------------------------------------------------------------------------------
-
-void Host::keep_log(Ctx& ctx, const std::vector<std::string>& lines) {
-  for (const std::string& line : lines) {
-    read_log(line);
-    log_.push_back(guest::clipped(after_last_return(line), 300));
-    ctx.note(log_.back());
-  }
-  log_.erase(log_.begin(), log_.end() - static_cast<std::ptrdiff_t>(std::min(log_.size(), kLogLines)));
-}
-
-// What follows a semicolon is no part of a violation's cause, by which a sweep counts them.
-std::string Host::last_words() const {
-  std::string words;
-  if (!missing_.empty()) words = fmt::format("; Faultline has refused or hidden from it: {}", fmt::join(missing_, ", "));
-  if (!log_.empty()) words += fmt::format("; the last lines of its log: [\n  {}\n  ]", fmt::join(log_, "\n  "));
-  return words;
-}
-
-void Host::give_up(Ctx& ctx, const std::string& predicate) {
-  if (std::exchange(failed_, true)) return;
-  ctx.expect(kCanBeSimulated, false, [&] { return *check::no_evidence(ctx.name() + " " + predicate + last_words()); });
-}
-
-void Host::fail(Ctx& ctx, std::string_view claim, const std::string& predicate) {
-  if (std::exchange(failed_, true)) return;
-  ctx.expect(claim, false, [&] { return ctx.name() + " " + predicate + last_words(); });
 }
 
 }  // namespace sim::servers

@@ -11,10 +11,12 @@
 #include <vector>
 
 #include "sim/check/roster.hpp"
+#include "sim/engine/delegated.hpp"
 #include "sim/node/disk_condition.hpp"
 #include "sim/node/node.hpp"
 #include "tools/programs/guest/journal.hpp"
 #include "tools/programs/servers/config.hpp"
+#include "tools/programs/servers/log_excerpt.hpp"
 #include "tools/programs/servers/messages.hpp"
 
 namespace sim::servers {
@@ -26,6 +28,8 @@ struct PersistentState {
   bool installed = false;
   std::vector<std::string> remarks{};  ///< what it has done that is not simulated
   std::vector<std::string> missing{};  ///< what its programs were told is not there
+  std::string last_crash{};            ///< the call at which a trap has ended its last life
+  std::string crash_report{};          ///< what a runtime has begun to log. The run ends when the rest has had its time
 
   static constexpr std::string_view type_name() { return "Remains"; }
   static constexpr std::string_view field_list() { return "installed"; }
@@ -37,6 +41,9 @@ struct PersistentState {
   friend void hash_into(Digest& d, const PersistentState& state) { d.add(state.journal.digest()); }
 };
 
+/// How the last life has ended, and what has happened to the disk since the machine was last told.
+std::string disk_orders(const DiskCondition& known, const DiskCondition& disk, bool restarted);
+
 /// Timers, and the message of a node to itself that waits for its disk.
 struct Wake {
   SIM_DESCRIBE(Wake)
@@ -47,6 +54,9 @@ struct Flush {
 struct Flushed {
   SIM_DESCRIBE(Flushed)
 };
+struct CrashReported {
+  SIM_DESCRIBE(CrashReported)
+};
 struct Begin {
   SIM_DESCRIBE(Begin)
 };
@@ -54,7 +64,8 @@ struct Begin {
 class Host {
  public:
   template <class... More>
-  using InboxWith = Accepts<Bytes, Wake, Flush, Flushed, tcp::Connected, tcp::Disconnected, Begin, Ready, check::Roster, More...>;
+  using InboxWith =
+      Accepts<Bytes, Wake, Flush, Flushed, tcp::Connected, tcp::Disconnected, Begin, CrashReported, Ready, check::Roster, More...>;
 
   void start(Ctx& ctx);
   void on(Ctx&, const check::Roster& roster);
@@ -65,15 +76,17 @@ class Host {
   void on(Ctx& ctx, const Flush&);
   void on(Ctx& ctx, NodeId, const Flushed&);
   void on(Ctx& ctx, const Begin&);
+  void on(Ctx& ctx, const CrashReported&) { fail_if_crashed(ctx); }
   void on(Ctx& ctx, NodeId from, const Ready&);
 
   const Config& config() const { return config_; }
   const check::Schedule& schedule() const { return roster_.schedule; }
   /// What it has missed, and its last lines, for the end of a sentence about it.
   std::string last_words() const;
-  /// Copies its log and its files into a new folder. Returns why it could not, or nothing.
-  static std::string save_files(PersistentState state, const DiskCondition& disk, bool up, guest::Moment now,
-                                const std::string& folder);
+  /// Whether its machine has made a step in this life.
+  bool is_awake() const { return awake_; }
+  /// The environment of its commands.
+  const std::vector<std::string>& environment() const { return environment_; }
 
  protected:
   Host() = default;
@@ -93,6 +106,10 @@ class Host {
   virtual void hear(Ctx& ctx, const guest::event::Exited& exited) = 0;
   virtual void hear(Ctx&, const guest::event::Listening&) {}
   virtual void read_log(const std::string&) {}
+  /// An installation is not under test, so none of its calls fails.
+  virtual bool is_in_setup() const { return false; }
+  /// Whether a crash of any of its processes is a failure. Tests and jobs are judged by their exit codes.
+  virtual bool must_not_crash() const { return false; }
 
   void order(const guest::Order& order);
   void start_task(const Ctx& ctx, Task task, const std::string& line);
@@ -100,6 +117,8 @@ class Host {
   void step(Ctx& ctx);
   /// Ends the run with a sentence about this node.
   void fail(Ctx& ctx, std::string_view claim, const std::string& predicate);
+  /// Ends the run if its log has the report of a panic or of a sanitizer.
+  void fail_if_crashed(Ctx& ctx);
   /// The same for a limit of Faultline: the run is undecided.
   void give_up(Ctx& ctx, const std::string& predicate);
   /// Lists a sentence about this node as not checked.
@@ -109,7 +128,9 @@ class Host {
 
   Config config_;
   check::Roster roster_;
-  std::vector<std::string> log_;  // its last lines
+  LogExcerpt log_;
+  bool has_had_disk_error_ = false;  // since the server was started. To stop is a fair answer to that
+  bool has_completed_setup_ = false;
 
  private:
   struct Link {
@@ -118,13 +139,38 @@ class Host {
   };
 
   guest::order::Boot boot_order(Ctx& ctx) const;
-  void take(Ctx& ctx, guest::Event event);
+  std::vector<std::string> make_environment(const Ctx& ctx) const;
+  void take_all(Ctx& ctx, const guest::Step& done);
+  static void take(Ctx&, const guest::event::DiskError&) {}
+  void take(Ctx& ctx, kernel::Segment segment);
+  void take(Ctx& ctx, const guest::event::Output& output) { hear(ctx, output); }
+  void take(Ctx& ctx, const guest::event::Exited& exited) { hear(ctx, exited); }
+  void take(Ctx& ctx, const guest::event::Listening& listening) { hear(ctx, listening); }
+  static void take(Ctx& ctx, const guest::event::Flush&) { ctx.set_timer(Flush{}, {}); }
   void send_packet(Ctx& ctx, kernel::Segment segment);
+
+  // host_faults.cpp
+  std::string fault_orders(Ctx& ctx);
+  static bool reads_segments(Ctx& ctx);
+  bool resets(Ctx& ctx, std::int64_t stream, std::string_view direction, std::size_t size);
+  static void take(Ctx& ctx, const guest::event::NewPlace& reached);
+  static void take(Ctx& ctx, const guest::event::Struck& struck);
+  void take(Ctx& ctx, const guest::event::Lost& lost);
+
+  // host_failures.cpp
   void keep_log(Ctx& ctx, const std::vector<std::string>& lines);
+  void take(Ctx& ctx, const guest::event::Missing& missing);
+  void take(Ctx& ctx, const guest::event::Crashed& crashed);
+  void take(Ctx& ctx, const guest::event::Reported& reported);
 
   std::string orders_;  // as guest/wire.hpp writes them
   std::vector<std::string> missing_;
-  bool awake_ = false;  // the machine has made a step in this life
+  std::vector<std::string> environment_;
+  std::string last_crash_;                                 // before this life
+  std::string stack_;                                      // of the last process that has crashed, as a part of last_words()
+  std::optional<std::vector<std::uint32_t>> told_faults_;  // the delegated ones that the machine knows
+  std::map<std::uint32_t, std::uint64_t> packets_seen_;    // by the fault that will reset a connection
+  bool awake_ = false;                                     // the machine has made a step in this life
   bool failed_ = false;
   std::set<NodeId> ready_;
   std::map<std::uint64_t, Link> links_;                // by the number of the connection

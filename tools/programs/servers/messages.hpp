@@ -36,6 +36,13 @@ struct Ready {
   SIM_DESCRIBE(Ready)
 };
 
+/// From a client to the others: it has moved on to a fresh key.
+struct FreshKey {
+  std::uint32_t slot = 0;
+  std::uint64_t generation = 0;
+  SIM_DESCRIBE(FreshKey, slot, generation)
+};
+
 /// The claims that nodes and clients check themselves.
 inline constexpr std::string_view kKeepsRunning = "keeps-running";
 inline constexpr std::string_view kCanBeSimulated = "can-be-simulated";

@@ -62,7 +62,7 @@ class Operations::Supply final : public workloads::Supply {
   }
 
   bool draw_values(Ctx& ctx, Operation& change) override {
-    ++client_.writes_[slot_];
+    client_.count_write(ctx, slot_);
     if (client_.load_ == Load::keyed) return draw_texts(ctx, change);
     change.value = client_.load_ == Load::counter ? 1 + draw_small_number(ctx) : client_.fresh_number(ctx);
     return true;
@@ -87,6 +87,19 @@ class Operations::Supply final : public workloads::Supply {
   const check::Workload& workload_;
   std::uint32_t slot_ = 0;
 };
+
+// The first writes to a key take other paths than later ones, and they race only if all clients come to it at once.
+void Operations::count_write(Ctx& ctx, std::uint32_t slot) {
+  const std::uint64_t writes = ++writes_[slot];
+  if (!shares_keys_ || workload_.writes_per_key == 0 || writes % workload_.writes_per_key != 0) return;
+  for (const NodeId peer : ctx.peers()) {
+    if (peer != ctx.self()) ctx.send_at_once(peer, FreshKey{.slot = slot, .generation = writes / workload_.writes_per_key});
+  }
+}
+
+void Operations::follow(const FreshKey& key) {
+  writes_[key.slot] = std::max(writes_[key.slot], key.generation * workload_.writes_per_key);
+}
 
 // No other client has it, and no earlier life of this one.
 std::int64_t Operations::fresh_number(const Ctx& ctx) {
@@ -116,7 +129,8 @@ void Operations::begin_call(Ctx& ctx, const std::string& function, const Value& 
 }
 
 // An operation takes more than a microsecond, so the numbers of an earlier life are below these.
-void Operations::start(const Ctx& ctx) {
+void Operations::start(const Ctx& ctx, bool shares_keys) {
+  shares_keys_ = shares_keys;
   values_ = ctx.steady_now().ns / 1000;
   process_ = place_of(ctx) + static_cast<std::uint64_t>(values_) * ctx.peers().size();
 }

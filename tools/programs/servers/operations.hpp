@@ -7,6 +7,7 @@
 
 #include "sim/check/workload.hpp"
 #include "sim/node/ctx.hpp"
+#include "tools/programs/servers/messages.hpp"
 #include "tools/programs/workloads/generator.hpp"
 
 namespace sim::servers {
@@ -24,7 +25,9 @@ class Operations {
   const Value& request() const { return request_; }
 
   /// When the node starts.
-  void start(const Ctx& ctx);
+  void start(const Ctx& ctx, bool shares_keys);
+  /// Another client has moved on to a fresh key.
+  void follow(const FreshKey& key);
   /// Begins the next one, or a read, and returns the line for the program.
   std::string begin(Ctx& ctx, bool must_read);
   /// What is wrong with the value of an `ok`. Empty: nothing.
@@ -34,6 +37,7 @@ class Operations {
  private:
   class Supply;
 
+  void count_write(Ctx& ctx, std::uint32_t slot);
   std::int64_t fresh_number(const Ctx& ctx);
   void begin_keyed(Ctx& ctx, const workloads::Operation& operation);
   void begin_call(Ctx& ctx, const std::string& function, const Value& input);
@@ -42,6 +46,7 @@ class Operations {
   Load load_;
   check::Workload workload_;
   Value request_;
+  bool shares_keys_ = false;
   check::Invoked invoked_;  // of a keyed one
   std::uint64_t process_ = 0;
   std::int64_t values_ = 0;

@@ -99,8 +99,24 @@ class RemoteMachine final : public guest::Guest {
         if (!entry.is_symlink() && entry.path().filename() != "etc" && entry.path().filename() != "sys")
           copy_own(entry.path(), folder / "files" / entry.path().filename(), device_of(root));
       }
+      copy_cores(root / rootfs::kCoresFolder.substr(1), folder);
     } catch (const fs::filesystem_error& error) {
       out.end = error.what();
+    }
+  }
+
+  /// A program of the node's own disk is among the saved files.
+  static void copy_cores(const fs::path& cores, const fs::path& folder) {
+    if (!fs::exists(cores)) return;
+    for (const fs::directory_entry& entry : fs::directory_iterator(cores)) {
+      const fs::path target = folder / entry.path().filename();
+      if (!entry.is_symlink()) {
+        fs::copy_file(entry, target);
+        continue;
+      }
+      const fs::path program = fs::read_symlink(entry);
+      const fs::path saved = "files" / program.relative_path();
+      fs::create_symlink(fs::exists(folder / saved) ? saved : program, target);
     }
   }
 

@@ -35,6 +35,8 @@ void Server::installed(Ctx& ctx) {
   auto state = ctx.saved<PersistentState>();
   state.installed = true;
   keep(ctx, std::move(state));
+  log_.begin_life();
+  has_had_disk_error_ = false;
   launch(ctx, Task::server);
   if (!config_.healthcheck.empty()) ctx.set_timer(Start{Task::healthcheck}, config_.probe_every);
   if (!config_.role.empty()) ctx.set_timer(Start{Task::role}, config_.probe_every);
@@ -81,6 +83,7 @@ std::string Server::why_not_ready(Time since) const {
   if (running_.contains(Task::setup)) return "has not finished its setup";
   if (!running_.contains(Task::server)) return "does not run";
   if (config_.on_exit == OnExit::done) return "has not ended";
+  if (config_.setup_complete && !has_completed_setup_) return "has not reported that its setup is complete";
   if (config_.port != 0 && !listens_) return fmt::format("does not listen on port {}", config_.port);
   if (config_.listens && !listens_) {
     const std::string ports = config_.published.empty() ? "any port" : fmt::format("port {}", fmt::join(config_.published, " or "));
@@ -122,28 +125,36 @@ void Server::hear(Ctx& ctx, const guest::event::Exited& exited) {
   }
 }
 
+// By the reason, a sweep and `shrink` tell one failure from another.
+std::string Server::end_with_reason(int wait_status) const {
+  const std::string reason = log_.reason_of_end();
+  return guest::end_by_status(wait_status) + (reason.empty() ? "" : " after: " + reason);
+}
+
 void Server::server_ended(Ctx& ctx, const guest::event::Exited& exited) {
   const int status = exited.wait_status;
   listens_ = false;
   healthy_at_.reset();
   role_.clear();
+  fail_if_crashed(ctx);
   if (stopping_) return ctx.exit();
   done_ = (config_.on_exit == OnExit::done || config_.may_finish) && status == 0;
   if (done_) return;
-  // To stop is a fair answer to a full disk.
-  if (config_.on_exit == OnExit::restart || exited.saw_enospc) {
+  if (config_.on_exit == OnExit::restart || has_had_disk_error_) {
     ctx.note("the server " + guest::end_by_status(status) + ", and is restarted");
     ctx.mark("restarted");
     const bool is_periodic_job = status == 0 && !config_.says_when_ready();
     if (!is_periodic_job) {
-      last_end_ = guest::end_by_status(status);
+      last_end_ = end_with_reason(status);
       ctx.set_timer(Settled{}, kSettles);
-      if (!exited.saw_enospc) remark(ctx, last_end_ + " by itself, and was restarted, which its settings allow");
+      if (!has_had_disk_error_)
+        remark(ctx, guest::end_by_status(status) + " by itself, and was restarted, which its settings allow");
     }
     return ctx.set_timer(Start{Task::server}, kRestartAfter);
   }
   if (config_.on_exit == OnExit::done) return fail(ctx, kTestPasses, guest::end_by_status(status));
-  fail(ctx, kKeepsRunning, guest::end_by_status(status) + (status == 0 ? ". The command must stay in the foreground" : ""));
+  if (status == 0) return fail(ctx, kKeepsRunning, guest::end_by_status(status) + ". The command must stay in the foreground");
+  fail(ctx, kKeepsRunning, end_with_reason(status));
 }
 
 }  // namespace sim::servers

@@ -58,9 +58,12 @@ class Server : public Host {
   void hear(Ctx& ctx, const guest::event::Exited& exited) override;
   void hear(Ctx&, const guest::event::Listening& listening) override;
   void read_log(const std::string& line) override;
+  bool is_in_setup() const override { return running_.contains(Task::setup); }
+  bool must_not_crash() const override { return config_.on_exit != OnExit::done && !has_had_disk_error_; }
 
   void launch(Ctx& ctx, Task task);
   void installed(Ctx& ctx);
+  std::string end_with_reason(int wait_status) const;
   void server_ended(Ctx& ctx, const guest::event::Exited& exited);
 
   std::set<Task> running_;

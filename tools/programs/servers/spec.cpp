@@ -11,6 +11,8 @@
 #include "sim/check/spec.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/programs/servers/client.hpp"
+#include "tools/programs/servers/composer.hpp"
+#include "tools/programs/servers/inspection.hpp"
 #include "tools/programs/servers/server.hpp"
 
 namespace sim::servers {
@@ -24,10 +26,11 @@ constexpr check::Costs kCosts{.event = 300, .start = 1'000'000};
 /// TCP alone may need half as long as a partition has lasted.
 constexpr Duration kRecovery = 20_s;
 
+template <class Kind = Client>
 std::vector<NodeId> clients_of(const Servers& servers) {
   std::vector<NodeId> out;
   for (const NodeId id : servers.members("clients")) {
-    const Client* client = servers.other<Client>(id);
+    const Kind* client = servers.other<Kind>(id);
     if (client != nullptr && std::ranges::equal(servers.members(client->target()), servers.members())) out.push_back(id);
   }
   return out;
@@ -37,7 +40,14 @@ std::vector<NodeId> clients_of(const Servers& servers) {
 std::vector<NodeId> hosts_of(const Servers& servers) {
   std::vector<NodeId> out(servers.members().begin(), servers.members().end());
   std::ranges::copy(clients_of(servers), std::back_inserter(out));
+  std::ranges::copy(clients_of<Composer>(servers), std::back_inserter(out));
   return out;
+}
+
+const Host& host_of(const Servers& servers, NodeId id) {
+  if (const auto* client = servers.other<Client>(id)) return *client;
+  if (const auto* composer = servers.other<Composer>(id)) return *composer;
+  return servers.node(id);
 }
 
 check::Violation service_returns(const Servers& servers, NodeId) {
@@ -55,7 +65,13 @@ check::Violation service_returns(const Servers& servers, NodeId) {
   }
   for (const NodeId id : clients) {
     const Client& client = *servers.other<Client>(id);
-    if (const std::string lacks = client.why_not_served(); servers.up(id) && !lacks.empty()) return servers.name(id) + " " + lacks;
+    const std::string lacks = client.why_not_served();
+    if (!servers.up(id) || lacks.empty()) continue;
+    const std::span<const NodeId> all = servers.members("clients");
+    const NodeId server =
+        servers.members()[static_cast<std::size_t>(std::ranges::find(all, id) - all.begin()) % servers.members().size()];
+    return fmt::format("{} {}; its server is {}{}", servers.name(id), lacks, servers.name(server),
+                       servers.node(server).last_words());
   }
   return evidence ? check::Violation()
                   : check::no_evidence("no running server has a port or a healthcheck, and there are no clients");
@@ -101,8 +117,15 @@ std::string save_files(const Servers& servers) {
   for (const NodeId id : hosts_of(servers)) {
     const std::string folder = cli::folder_for_nodes() + "/" + servers.name(id);
     const guest::Moment now{.steady = servers.steady_clock(id).ns, .wall = servers.clock(id).ns};
-    const std::string failure =
-        Host::save_files(servers.saved<PersistentState>(id), servers.saved<DiskCondition>(id), servers.up(id), now, folder);
+    const Host& host = host_of(servers, id);
+    const cli::NodeInspection& wanted = cli::inspection_of_nodes();
+    const bool is_meant = wanted.node.empty() ? std::ranges::count(servers.members(), id) > 0 : wanted.node == servers.name(id);
+    const std::string failure = inspect({.state = servers.saved<PersistentState>(id),
+                                         .disk = servers.saved<DiskCondition>(id),
+                                         .is_up = servers.up(id) && host.is_awake(),
+                                         .now = now,
+                                         .environment = host.environment()},
+                                        is_meant ? wanted : cli::NodeInspection{}, folder);
     if (!failure.empty()) out += fmt::format("{}: {}\n", servers.name(id), failure);
   }
   return out;
@@ -148,9 +171,12 @@ check::SystemInfo servers() {
        {"file_system", "ext4: the sync of a file makes its name durable too; posix: only that of its directory does"},
        {"cpu_seconds", "a program that computes for this CPU time without waiting makes the run undecided"},
        {"date",
-        "the wall time of all nodes when the run begins: 2026-12-29T08:00:00Z, or a day for its last minute; empty: 2023-11-14"}});
+        "the wall time of all nodes when the run begins: 2026-12-29T08:00:00Z, or a day for its last minute; empty: 2023-11-14"},
+       {"assertions",
+        "what the SDKs of Antithesis report are claims, and an abort, a panic or a sanitizer's report is a violation"},
+       {"setup_complete", "it is ready when one of its programs has said so through an SDK of Antithesis"}});
   spec.costs(kCosts).watches_all().role<role_of>();
-  spec.conformance(kKeepsRunning, "no server ends by itself, loops, or floods its log");
+  spec.conformance(kKeepsRunning, "no server ends by itself, crashes, loops, or floods its log");
   spec.conformance(kCanBeSimulated,
                    "the programs can be started, and need nothing that is not simulated. Otherwise it is undecided");
   spec.conformance(kSpeaksTheProtocol, "each client program answers each operation with one line of the right form");
@@ -167,7 +193,9 @@ check::SystemInfo servers() {
       workload<Load::set>("set", "add an element, and read all; it ends with a read"),
       workload<Load::counter>("counter", "add to a counter, and read it; it ends with a read"),
       workload<Load::unique_ids>("unique-ids", "generate an id"),
-      workload<Load::script>("script", "runs the setting test once")};
+      workload<Load::script>("script", "runs the setting test once"),
+      {"test-commands", "runs the commands in /opt/antithesis/test/v1, each as its prefix says", check::WorkloadKind::own,
+       [](const check::Workload& given) { return NodeBox(Composer(given)); }}};
   spec.history("linearizable-kv", "kv")
       .history("set-full", "set")
       .history("counter", "counter")

@@ -1,7 +1,12 @@
 #include "tools/programs/servers/machine/machine.hpp"
 
+#include <algorithm>
+#include <csignal>
+
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/rootfs/root.hpp"
+#include "tools/programs/servers/machine/core_file.hpp"
+#include "tools/programs/servers/machine/stack.hpp"
 
 namespace sim::servers {
 
@@ -13,10 +18,48 @@ Machine::Machine(kernel::Settings settings, const order::Boot& boot)
       host_(kernel_, boot.address, rootfs::kUndoDir),
       tasks_(kernel_, host_,
              {.event = [this](const guest::Event& event) { report(event); },
-              .log = [this](std::string line) { step_.log.push_back(std::move(line)); }}) {
+              .log = [this](std::string line) { step_.log.push_back(std::move(line)); }}),
+      keeps_cores_(boot.keeps_cores) {
   if (boot.follows_posix) host_.disk.volume.follow_posix();
   host_.network.sockets.to_other_hosts = [this](kernel::Segment segment) { report(std::move(segment)); };
   host_.network.tcp.on_listening = [this](kernel::Endpoint at) { report(event::Listening{at}); };
+  host_.disk.on_error = [this] {
+    if (!std::exchange(has_had_disk_error_, true)) report(event::DiskError{});
+  };
+  host_.traps.on_new_place = [this](const std::string& place) { report(event::NewPlace{place}); };
+  host_.traps.on_strike = [this](std::uint32_t fault, const std::string& where, const std::string& place) {
+    report(event::Struck{.fault = fault, .where = where, .place = place});
+  };
+  kernel_.on_signal = [this](kernel::Thread& thread, int signal) { note_signal(thread, signal); };
+  if (boot.has_sdk) offer_sdk();
+}
+
+// Each process truncates the file and writes from its beginning, so the writes themselves are taken.
+void Machine::offer_sdk() {
+  const guest::Fd output(open(rootfs::kSdkOutput, O_WRONLY | O_CREAT | O_CLOEXEC, 0666));
+  kernel_.descriptors.set_kind(kernel::FileId::of(output.get()), kernel::FileKind::report);
+  host_.files.provide(rootfs::kSdkLibraryName, rootfs::kSdkLibrary);
+  host_.on_report = [this](const kernel::Process& process, std::string_view bytes) {
+    std::vector<std::string> lines;
+    if (!sdk_output_[process.id].add(bytes, kernel_.clock.now(), lines)) kernel_.findings.fail(guest::end_by_flood("assertions"));
+    for (std::string& line : lines) report(event::Reported{std::move(line)});
+  };
+}
+
+// Runtimes catch such signals in their normal work. A handler that gives up raises its signal again, and that one is not caught.
+void Machine::note_signal(kernel::Thread& thread, int signal) {
+  constexpr std::array kFatal{SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV};
+  if (std::ranges::count(kFatal, signal) == 0) return;
+  const kernel::SignalState state = kernel::SignalState::of(thread.tid());
+  const std::optional<guest::Task> task = tasks_.task_of(*thread.process);
+  if (((state.caught | state.ignored) & kernel::signal_bit(signal)) != 0 || !task) return;
+  if (keeps_cores_) write_core(kernel_.processes, thread, signal);
+  report(event::Crashed{.task = *task, .program = program_of(thread).filename(), .signal = signal, .stack = stack_of(thread)});
+}
+
+void Machine::report_losses(bool by_power_loss) {
+  std::vector<std::string> losses = host_.disk.volume.take_losses();
+  if (!losses.empty()) report(event::Lost{.by_power_loss = by_power_loss, .what = std::move(losses)});
 }
 
 void Machine::report(const guest::Event& event) { step_.out.push_back(guest::wire::encode(event)); }
@@ -63,15 +106,39 @@ std::int64_t Machine::run(const guest::StepRequest& request) {
 
 void Machine::apply(const kernel::Segment& segment) { host_.network.receive(segment); }
 
+// A server that has ended after a failed sync must not recover from a cache that has more than the disk. Linux may evict such pages
+// at any time, and here it does so now.
+void Machine::apply(const order::Start& order) {
+  if (order.task == guest::Task::server) {
+    has_had_disk_error_ = false;
+    host_.disk.volume.evict_unwritten();
+    report_losses(false);
+  }
+  tasks_.start(order);
+}
+
+void Machine::apply(const order::SetFaults& order) {
+  host_.traps.set(order.traps);
+  host_.disk.fails_syncs = order.fails_syncs;
+}
+
+void Machine::apply(const order::DumpCores&) {
+  for (const kernel::Process& process : kernel_.processes.all()) {
+    if (const kernel::Thread* main = kernel_.processes.main_thread(process)) write_core(kernel_.processes, *main, 0);
+  }
+}
+
 void Machine::apply(const order::KillAll&) {
   host_.kill_all();
   tasks_.clear();
+  sdk_output_.clear();
 }
 
 void Machine::apply(const order::LosePower& order) {
   apply(order::KillAll{});
   host_.network.sockets.lose_power();
   host_.disk.lose_power(order.at);
+  report_losses(true);
   rootfs::clear_volatile_files();
 }
 

@@ -20,7 +20,7 @@ class Machine {
  private:
   void apply(const kernel::Segment& segment);
   void apply(const guest::order::Boot&) {}
-  void apply(const guest::order::Start& order) { tasks_.start(order); }
+  void apply(const guest::order::Start& order);
   void apply(const guest::order::Input& order) { tasks_.add_input(order); }
   void apply(const guest::order::Signal& order) { tasks_.signal(order); }
   void apply(const guest::order::KillAll&);
@@ -29,6 +29,11 @@ class Machine {
   void apply(const guest::order::Flushed&) { host_.disk.finish_syncs(); }
   void apply(const guest::order::SyncAll&);
   void apply(const guest::order::SaveFiles&) {}
+  void apply(const guest::order::SetFaults& order);
+  void apply(const guest::order::DumpCores&);
+  void offer_sdk();
+  void note_signal(kernel::Thread& thread, int signal);
+  void report_losses(bool by_power_loss);
   std::int64_t run(const guest::StepRequest& request);
   void report(const guest::Event& event);
 
@@ -36,6 +41,9 @@ class Machine {
   kernel::Host host_;
   guest::Step step_;  // so far
   Tasks tasks_;
+  bool keeps_cores_;
+  bool has_had_disk_error_ = false;          // since the server was started
+  std::map<long, guest::Lines> sdk_output_;  // by process
 };
 
 }  // namespace sim::servers

@@ -6,6 +6,7 @@
 #include <csignal>
 #include <cstdio>
 #include <exception>
+#include <filesystem>
 #include <optional>
 
 #include "tools/programs/guest/wire.hpp"
@@ -31,7 +32,11 @@ bool reply(const guest::Step& step) { return wire::send_frame(STDIN_FILENO, wire
 void serve(std::uint64_t seed, std::uint32_t cpu_seconds) {
   std::optional<guest::StepRequest> request = next_request();
   if (!request) return;
-  const auto boot = std::get<guest::order::Boot>(wire::decode<guest::Order>(request->orders));
+  auto boot = std::get<guest::order::Boot>(wire::decode<guest::Order>(request->orders));
+  if (boot.has_sdk) {
+    const std::filesystem::path library = std::filesystem::read_symlink("/proc/self/exe").replace_filename("libvoidstar.so");
+    boot.layout.copies.push_back({.source = library, .target = rootfs::kSdkLibrary});
+  }
   rootfs::become_init();
   rootfs::build_root(boot.layout);
   Machine machine({.mode = kernel::Mode::host,
@@ -40,7 +45,9 @@ void serve(std::uint64_t seed, std::uint32_t cpu_seconds) {
                    .call_takes = kCallTakes,
                    .epoch = boot.epoch,
                    .clock_file = rootfs::kClockFile,
-                   .spins = request->spins},
+                   .spins = request->spins,
+                   .crashes_at_calls = boot.crashes_at_calls,
+                   .preempts_at_calls = boot.preempts_at_calls},
                   boot);
 #ifndef FAULTLINE_SANITIZED  // a sanitizer reads the clock
   // Guests may not read the processor's counter. If this process may, each switch writes a control register, which is slow in a

@@ -18,7 +18,11 @@ namespace {
 
 constexpr const char* kShellOfTasks = "/bin/sh";
 
-bool speaks_to_node(Task task) { return task == Task::role || task == Task::client; }
+bool speaks_to_node(Task task) { return task == Task::role || task == Task::client || task == Task::inspection; }
+
+bool is_under_test(Task task) {
+  return task != Task::setup && task != Task::healthcheck && task != Task::role && task != Task::inspection;
+}
 
 /// Those that the kernel enforces. linux/sys_machine.cpp answers for all.
 std::vector<cli::ResourceLimit> real_limits() {
@@ -65,7 +69,6 @@ void Tasks::start(const guest::order::Start& order) {
     fcntl(pipe.get(), F_SETFL, O_NONBLOCK);
     host_.network.watcher.control(EPOLL_CTL_ADD, pipe, key_of(order.task, stream), EPOLLIN);
   }
-  if (order.task == Task::server) host_.disk.was_found_full = false;
 
   try {
     cli::Spawned spawned;
@@ -73,11 +76,19 @@ void Tasks::start(const guest::order::Start& order) {
     if (process == nullptr) return kernel_.findings.give_up(guest::end_by_failed_start({.program = kShellOfTasks}, spawned));
     process->limits = kernel::default_limits();
     running.root = process->id;
+    if (is_under_test(order.task)) host_.traps.expose(process->id);
   } catch (const kernel::TracingRefused& refusal) {
     kernel_.findings.give_up(
         "cannot be traced: " + refusal.why +
         ". Real servers need ptrace: kernel.yama.ptrace_scope at most 1, and in Docker --security-opt seccomp=unconfined");
   }
+}
+
+std::optional<Task> Tasks::task_of(const Process& process) const {
+  for (const auto& [task, running] : running_) {
+    if (running.root == process.task) return task;
+  }
+  return std::nullopt;
 }
 
 void Tasks::add_input(const guest::order::Input& order) {
@@ -146,8 +157,7 @@ void Tasks::between_turns() {
     signal({task, SIGKILL});
     read_output(task, Stream::to_node);
     read_output(task, Stream::to_log);
-    outputs_.event(
-        guest::event::Exited{.task = task, .wait_status = *running.wait_status, .saw_enospc = host_.disk.was_found_full});
+    outputs_.event(guest::event::Exited{.task = task, .wait_status = *running.wait_status});
     entry = running_.erase(entry);
   }
 }

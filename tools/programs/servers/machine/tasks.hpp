@@ -28,6 +28,8 @@ class Tasks {
   void between_turns();
   /// For a key of the host's Watcher.
   void read_output(std::int64_t key);
+  /// Nothing: its task has ended.
+  std::optional<guest::Task> task_of(const kernel::Process& process) const;
   /// Their processes are gone.
   void clear() { running_.clear(); }
 

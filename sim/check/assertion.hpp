@@ -1,0 +1,25 @@
+// Assertion: a claim that a real program makes itself. No spec knows it, so a run learns of it from a node.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "sim/core/describe.hpp"
+
+namespace sim::check::programs {
+
+/// The full names of such claims begin with this.
+inline constexpr std::string_view kAssertionPrefix = "assert.";
+
+/// For Ctx::tell.
+struct Assertion {
+  std::string name{};         ///< without the prefix
+  bool is_sometimes = false;  ///< otherwise it is an `always` claim
+  bool is_evaluated = false;  ///< otherwise it is only declared
+  bool condition = false;
+  std::string message{};  ///< for a violation
+  SIM_DESCRIBE(Assertion, name, is_sometimes, is_evaluated, condition, message)
+};
+
+}  // namespace sim::check::programs

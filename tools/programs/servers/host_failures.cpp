@@ -1,0 +1,100 @@
+// The part of a Host that notices failures of its programs, and explains them.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/check/no_evidence.hpp"
+#include "tools/programs/guest/plumbing.hpp"
+#include "tools/programs/servers/host.hpp"
+#include "tools/programs/servers/sdk_lines.hpp"
+
+namespace sim::servers {
+
+namespace {
+
+constexpr std::size_t kMaxLogLine = 300;
+/// A runtime writes its report in many calls, and may go on running afterwards.
+constexpr Duration kReportTakes = 100_ms;
+
+/// What a terminal would show of a line, such as that of a progress meter.
+std::string after_last_return(const std::string& line) {
+  const std::string text = line.substr(0, line.find_last_not_of('\r') + 1);
+  return text.substr(text.rfind('\r') + 1);
+}
+
+/// The innermost frame outside of the C library tells one crash from another.
+std::string culprit_in(const std::vector<std::string>& stack) {
+  const auto frame = std::ranges::find_if(stack, [](const std::string& it) { return it.find(" in libc.so") == std::string::npos; });
+  return frame == stack.end() || frame->starts_with('?') ? "" : " in " + *frame;
+}
+
+}  // namespace
+
+void Host::keep_log(Ctx& ctx, const std::vector<std::string>& lines) {
+  for (const std::string& whole : lines) {
+    read_log(whole);
+    const std::string line = guest::clipped(after_last_return(whole), kMaxLogLine);
+    ctx.note(line);
+    const std::optional<LogExcerpt::CrashReport> report = log_.add(line);
+    if (!report || !config_.assertions || (!report->is_of_sanitizer && !must_not_crash())) continue;
+    auto state = ctx.saved<PersistentState>();
+    if (!state.crash_report.empty()) continue;
+    state.crash_report = (report->is_of_sanitizer ? "has a sanitizer's report: " : "has panicked: ") + report->headline;
+    keep(ctx, std::move(state));
+    ctx.set_timer(CrashReported{}, std::clamp((schedule().end - ctx.steady_now()) / 2, Duration{}, kReportTakes));
+  }
+}
+
+void Host::fail_if_crashed(Ctx& ctx) {
+  if (const std::string report = ctx.saved<PersistentState>().crash_report; !report.empty()) fail(ctx, kKeepsRunning, report);
+}
+
+void Host::take(Ctx& ctx, const guest::event::Missing& missing) {
+  auto state = ctx.saved<PersistentState>();
+  state.missing.push_back(missing.what);
+  missing_ = state.missing;
+  keep(ctx, std::move(state));
+}
+
+void Host::take(Ctx& ctx, const guest::event::Crashed& crashed) {
+  const std::string end = crashed.program + " " + guest::end_by_status(crashed.signal) + culprit_in(crashed.stack);
+  ctx.note(end);
+  for (const std::string& frame : crashed.stack) ctx.note("  " + frame);
+  if (!crashed.stack.empty())
+    stack_ = fmt::format("; the stack of {}: [\n  {}\n  ]", crashed.program, fmt::join(crashed.stack, "\n  "));
+  fail_if_crashed(ctx);
+  if (config_.assertions && crashed.task == Task::server && must_not_crash()) fail(ctx, kKeepsRunning, "has crashed: " + end);
+}
+
+void Host::take(Ctx& ctx, const guest::event::Reported& reported) {
+  sdk::Line line = sdk::read_line(reported.line);
+  const std::string shown = guest::clipped(reported.line, kMaxLogLine);
+  if (const auto* malformed = std::get_if<sdk::Malformed>(&line))
+    return give_up(ctx, fmt::format("has written {} to the output for assertions; it begins: {}", malformed->why, shown));
+  if (std::holds_alternative<sdk::SetupComplete>(line)) has_completed_setup_ = true;
+  auto* assertion = std::get_if<check::programs::Assertion>(&line);
+  if (assertion == nullptr) return ctx.note(shown);
+  if (!assertion->is_sometimes && !assertion->condition) assertion->message = ctx.name() + " " + assertion->message + last_words();
+  ctx.tell(std::move(*assertion));
+}
+
+// What follows a semicolon is no part of a violation's cause, by which a sweep counts them.
+std::string Host::last_words() const {
+  std::string words = last_crash_;
+  if (!missing_.empty()) words += fmt::format("; Faultline has refused or hidden from it: {}", fmt::join(missing_, ", "));
+  words += stack_;
+  if (const std::string log = log_.text(); !log.empty()) words += "; " + log;
+  return words;
+}
+
+void Host::give_up(Ctx& ctx, const std::string& predicate) {
+  if (std::exchange(failed_, true)) return;
+  ctx.expect(kCanBeSimulated, false, [&] { return *check::no_evidence(ctx.name() + " " + predicate + last_words()); });
+}
+
+void Host::fail(Ctx& ctx, std::string_view claim, const std::string& predicate) {
+  if (std::exchange(failed_, true)) return;
+  ctx.expect(claim, false, [&] { return ctx.name() + " " + predicate + last_words(); });
+}
+
+}  // namespace sim::servers
