@@ -29,6 +29,7 @@ DEFAULTS = {
     "clients": {"count": 3, "workload": "set", "think": "100ms", "until": "32s", "reads": "0%"},
     "scenario": {"nemesis": "default", "duration": "50s", "quiet": "20s"},
 }
+TIMED_OUT = 124  # the exit code of timeout(1)
 ROW = "{:<26} {:<8} {:>6} {:>8}   {}"
 
 
@@ -99,7 +100,8 @@ def prepare(name, case, folder, conda_root):
     for package in case.get("debian", []):
         require_debian(package)
     config = dict(case["config"])
-    flags = [f"-l{library}" for library in case.get("libraries", [])]
+    # An allocator must be linked although nothing names it: RocksDB 6 crashes if jemalloc comes after libc.
+    flags = ["-Wl,--no-as-needed", *(f"-l{library}" for library in case.get("libraries", []))]
     if "conda" in case:
         prefix = install_conda(case["conda"], conda_root)
         config["env"] = [f"PATH={prefix}/bin:/usr/sbin:/usr/bin:/bin", *config.get("env", [])]
@@ -118,22 +120,28 @@ def prepare(name, case, folder, conda_root):
     (folder / "scenario.json").write_text(json.dumps(scenario, indent=1) + "\n")
 
 
-def run_seed(simulate, folder, seed):
-    """Keeps the report and the bundle, unless every claim holds."""
-    report_file, bundle = folder / f"report-{seed}.json", folder / f"bundle-{seed}.json"
-    command = [simulate, "run", folder / "scenario.json", "--allow", "/bin/sh", "--seed", str(seed), "--json", "--bundle", bundle]
+def run_command(options, folder, seed):
+    limit = ["timeout", "--foreground", "--kill-after=10", str(options.seed_limit)]
+    return [*limit, options.simulate, "run", folder / "scenario.json", "--allow", "/bin/sh", "--seed", str(seed)]
+
+
+def run_seed(options, folder, seed):
+    """Keeps the report, unless every claim holds."""
+    report_file = folder / f"report-{seed}.json"
+    command = [*run_command(options, folder, seed), "--json"]
     with report_file.open("w") as output, subprocess.Popen(command, stdout=output, stderr=subprocess.PIPE) as process:
         errors = process.stderr.read().decode(errors="replace")
         _, status, usage = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
     cpu_seconds = usage.ru_utime + usage.ru_stime
+    if process.returncode == TIMED_OUT:
+        return Run(seed, cpu_seconds, "error", "--seed-limit", f"no verdict within {options.seed_limit}s; CPU time not counted")
     text = report_file.read_text(errors="replace")
     if process.returncode not in (0, 1, 3) or not text.startswith("{"):
         return Run(seed, cpu_seconds, "error", f"exit code {process.returncode}", " ".join((errors or text).split()))
     report = json.loads(text)
     if report["verdict"] == "ok":
         report_file.unlink()
-        bundle.unlink(missing_ok=True)
         return Run(seed, cpu_seconds, "ok")
     claims = {claim["name"]: claim for claim in report["claims"]}
     undecided = [name for name, claim in claims.items() if claim["status"] == "undecided"] + report.get("undecided_by", [])
@@ -150,20 +158,34 @@ def sweep(options, folder, seeds, stop_at):
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         while not (runs and runs[-1].shows(stop_at)):
             while len(running) < options.jobs and time.monotonic() < deadline and (seed := next(waiting, None)) is not None:
-                running.append(pool.submit(run_seed, options.simulate, folder, seed))
+                running.append(pool.submit(run_seed, options, folder, seed))
             if not running:
                 break
             runs.append(running.popleft().result())
     return runs
 
 
-def print_causes(role, runs, symptoms):
+def by_cause(runs, symptoms):
     causes = collections.defaultdict(list)
     for run in runs:
         if run.verdict != "ok":
             kind = "the bug" if run.shows(symptoms) else run.verdict
             causes[kind, run.claim, re.sub(r"\d[\d.]*(?:[mun]?s\b)?", "N", run.headline())].append(run)
-    for (kind, claim, _), alike in causes.items():
+    return causes
+
+
+def keep_bundles(options, folder, runs):
+    """Writing a bundle repeats the run, so this is not measured, and only the first seed of each cause gets one."""
+    for first, *_ in by_cause(runs, {}).values():
+        if first.verdict == "violation":
+            bundle = folder / f"bundle-{first.seed}.json"
+            result = subprocess.run([*run_command(options, folder, first.seed), "--bundle", bundle], stdout=subprocess.DEVNULL)
+            if result.returncode != 1:
+                print(f"{bundle}: the repeated run has exit code {result.returncode}, not 1")
+
+
+def print_causes(role, runs, symptoms):
+    for (kind, claim, _), alike in by_cause(runs, symptoms).items():
         print(f"    {role}, {kind}, seed {' '.join(str(run.seed) for run in alike)}: {claim}: {alike[0].headline()[:300]}")
 
 
@@ -178,6 +200,8 @@ def measure(name, case, options):
         try:
             prepare(name, merged(case, case.get(role, {})), folder, options.prefix)
             runs[role] = sweep(options, folder, seeds, stop_at)
+            if not symptoms:
+                keep_bundles(options, folder, runs[role])
         except MissingPackage as missing:
             skipped[role] = missing
 
@@ -235,6 +259,8 @@ def parse_options(cases):
         help="the seeds of each control, or `none` (default: %(default)s)")
     add("--time-limit", metavar="DURATION", type=duration, default=math.inf,
         help="the wall-clock time after which a sweep starts no further seed, such as 30s or 5min")
+    add("--seed-limit", metavar="DURATION", type=duration, default="5min",
+        help="the wall-clock time after which a run is ended and listed as an error (default: %(default)s)")
     add("--jobs", metavar="N", type=int, default=1, help="seeds that run at the same time (default: %(default)s)")
     add("--work", metavar="DIR", type=absolute, help="for scenarios, reports and bundles (default: a new temporary folder)")
     add("--prefix", metavar="DIR", type=absolute, default="/opt/faultline-bugs",
