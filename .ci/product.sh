@@ -116,7 +116,7 @@ real_proxies() {
 # All examples of real servers. The first tier has one seed of etcd and Redis.
 real_servers() {
   FAULTLINE_SOURCE_DIR=$checkout SIMULATE=$checkout/build/release/bin/simulate \
-    sh "$checkout/tests/servers/examples.sh" 5 redis etcd nats postgres zookeeper own
+    sh "$checkout/tests/servers/examples.sh" 5 redis etcd nats postgres zookeeper own counter
 }
 
 other_servers() {

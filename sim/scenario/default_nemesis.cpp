@@ -53,6 +53,10 @@ Value::List targets_for(const Value& word, const std::vector<std::string>& syste
 
 }  // namespace
 
+bool has_real_servers(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.systems, [](const SystemPlan& system) { return system.protocol->opaque; });
+}
+
 Value nemesis_for_servers(const std::vector<std::string>& systems, Duration begin) {
   const Value patterns = *parse_json(kDefaultMix);
   Value::List mix;

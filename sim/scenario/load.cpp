@@ -5,6 +5,7 @@
 #include "sim/check/assertion.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/scenario/arrivals.hpp"
+#include "sim/scenario/default_nemesis.hpp"
 #include "sim/scenario/dependencies.hpp"
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/programs.hpp"
@@ -330,7 +331,7 @@ bool of_other_protocol(const std::string& name, check::ClaimKind kind, const Sce
 
 /// Which assertions real programs have shows only in a run. So all that the scenario names count as known.
 std::vector<std::string> with_assertions(std::vector<std::string> known, const Scenario& scenario) {
-  if (std::ranges::none_of(scenario.systems, [](const SystemPlan& system) { return system.protocol->opaque; })) return known;
+  if (!reading::has_real_servers(scenario)) return known;
   const auto add = [&](const std::string& name) {
     if (name.starts_with(check::programs::kAssertionPrefix)) known.push_back(name);
   };

@@ -6,6 +6,7 @@
 #include "sim/check/assertion.hpp"
 #include "sim/check/no_evidence.hpp"
 #include "sim/engine/delegated.hpp"
+#include "sim/scenario/default_nemesis.hpp"
 
 namespace sim {
 
@@ -58,7 +59,7 @@ void Run::set_up() {
     scenario_ = instance_.get();
   }
   build();
-  has_real_servers_ = std::ranges::any_of(scenario_->systems, [](const SystemPlan& system) { return system.protocol->opaque; });
+  has_real_servers_ = reading::has_real_servers(*scenario_);
   for (std::uint32_t group = 0; group < world_.directory().systems.size(); ++group) watch_group(group);
 }
 

@@ -8,6 +8,7 @@
 #include <fstream>
 #include <iterator>
 #include <set>
+#include <utility>
 
 #include "tests/unit/catch.hpp"
 
@@ -75,6 +76,13 @@ class Folder {
     it.versions = {it.versions.back()};
     if (!posix_) durable_ = std::max(durable_, it.named_in);
   }
+  std::string content(const std::string& name) const {
+    std::string out(fs::file_size(path(name)), '\0');
+    std::ifstream(path(name)).read(out.data(), std::ssize(out));
+    return out;
+  }
+  bool fail_writes(const std::string& name) { return volume_.fail_writes(facts(file(name)).st_ino); }
+  void evict() { volume_.evict_unwritten(); }
   void sync_folder() {
     struct stat folder {};
     REQUIRE(stat(path(".").c_str(), &folder) == 0);
@@ -146,11 +154,6 @@ class Folder {
   std::string path(const std::string& name) const { return root_ / "data" / name; }
   File& file(const std::string& name) { return files_[listings_.back().at(name)]; }
   Listing& next_listing() { return listings_.emplace_back(Listing(listings_.back())); }
-  std::string content(const std::string& name) const {
-    std::string out(fs::file_size(path(name)), '\0');
-    std::ifstream(path(name)).read(out.data(), std::ssize(out));
-    return out;
-  }
 
   fs::path root_;
   Volume volume_;
@@ -198,4 +201,34 @@ TEST_CASE("a power loss leaves real servers what was durable, and nothing that w
   CHECK(losses.entries);
   CHECK(losses.content);
   CHECK(losses.torn);
+}
+
+// The model is a disk and a cache of single pages, with a dirty bit each.
+TEST_CASE("after failed syncs the disk has the pages that a later sync has found dirty, and no others") {
+  constexpr std::size_t kPage = 4096;
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    CAPTURE(seed);
+    sim::Rng rng(seed, "eio", 0);
+    Folder folder(false);
+    folder.create("a");
+    std::string disk;
+    std::set<std::size_t> dirty;
+    for (int step = 0; step < 12; ++step) {
+      const std::size_t at = rng.below(folder.content("a").size() + 1);
+      const std::size_t size = 1 + rng.below(2 * kPage);
+      folder.write("a", at, std::string(size, static_cast<char>('a' + step)));
+      for (std::size_t page = at / kPage; page * kPage < at + size; ++page) dirty.insert(page * kPage);
+      const std::string cache = folder.content("a");
+      if (rng.below(2) == 0) {
+        REQUIRE(folder.fail_writes("a"));
+        dirty.clear();
+      } else {
+        disk.resize(cache.size());
+      }
+      folder.sync("a");
+      for (const std::size_t page : std::exchange(dirty, {})) disk.replace(page, kPage, cache, page, kPage);
+    }
+    folder.evict();
+    REQUIRE((folder.content("a") == disk));
+  }
 }

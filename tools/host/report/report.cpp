@@ -8,6 +8,7 @@
 #include "sim/check/measure_names.hpp"
 #include "sim/fault/left_out.hpp"
 #include "sim/scenario/blind_spots.hpp"
+#include "sim/scenario/default_nemesis.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/junit.hpp"
@@ -73,7 +74,7 @@ std::string fault_line(const ListedFault& fault) {
 
 // Faults that were left out have their own limit, so that the others do not hide them.
 std::string faults_text(const Scenario& scenario, const Report& report) {
-  constexpr std::size_t most = 24;
+  const std::size_t most = 24 + (reading::has_real_servers(scenario) ? report.faults.size() : 0);
   std::string out;
   std::size_t happened = 0;
   std::size_t omitted = 0;

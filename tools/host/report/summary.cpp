@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "sim/scenario/default_nemesis.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/pieces.hpp"
@@ -62,16 +63,17 @@ ScreenPart choices_part(const Report& report) {
   return out;
 }
 
+constexpr std::size_t kMaxHitsShown = 4;
+
 /// A real server fails by what its last crashes have left on its disk. So those stand in full, wherever they are in the list.
 ScreenPart last_crashes_part(const Report& report) {
-  constexpr std::size_t kMaxShown = 4;
   constexpr std::size_t kIndent = 23;
   std::vector<FaultReport> crashes = report.faults;
   std::erase_if(crashes, [&](const FaultReport& fault) {
     return !fault.names_files || report.violation() == nullptr || fault.at > report.violation()->at;
   });
   std::string lines;
-  for (const FaultReport& fault : std::span(crashes).last(std::min(crashes.size(), kMaxShown))) {
+  for (const FaultReport& fault : std::span(crashes).last(std::min(crashes.size(), kMaxHitsShown))) {
     lines += fmt::format("{:<{}}{:>9.3f}s  {}\n", lines.empty() ? "last hits" : "", kLabelColumns,
                          static_cast<double>(fault.at.ns) / 1e9, wrapped(fault.text, kScreenColumns, kIndent, kIndent));
   }
@@ -82,7 +84,8 @@ ScreenPart last_crashes_part(const Report& report) {
 std::vector<ScreenPart> fault_parts(const Scenario& scenario, const Report& report) {
   const std::vector<ListedFault> faults = listed_faults(scenario, report);
   if (faults.empty()) return {{{labelled("faults", "none")}}};
-  ScreenPart happened{.items = {}, .least = 2, .counted = true};
+  const bool shows_all = reading::has_real_servers(scenario) && report.faults.size() <= 2 * kMaxHitsShown;  // as after `shrink`
+  ScreenPart happened{.items = {}, .least = shows_all ? report.faults.size() : 2, .counted = true};
   ScreenPart omitted{.items = {}, .least = 2, .counted = true};
   constexpr std::size_t indent = 23;
   const auto begin = [](bool first, Time at) {
@@ -92,14 +95,16 @@ std::vector<ScreenPart> fault_parts(const Scenario& scenario, const Report& repo
   for (const ListedFault& fault : faults) ++by_reason[fault.reason];
   for (const ListedFault& fault : faults) {
     if (fault.reason.empty()) {
-      happened.items.push_back(begin(happened.items.empty(), fault.at) + clipped(fault.text, kScreenColumns - indent) + "\n");
+      const std::string text =
+          shows_all ? wrapped(fault.text, kScreenColumns, indent, indent) : clipped(fault.text, kScreenColumns - indent);
+      happened.items.push_back(begin(happened.items.empty(), fault.at) + text + "\n");
     } else if (const std::size_t all = std::exchange(by_reason[fault.reason], 0); all > 0) {
       const std::string text = fmt::format("left out: {}{}, because {}", clipped(fault.text, 40),
                                            all > 1 ? " and " + grouped(all - 1) + " more" : "", fault.reason);
       omitted.items.push_back(begin(report.faults.empty() && omitted.items.empty(), fault.at) + clipped_lines(text, 3, indent));
     }
   }
-  return {std::move(happened), std::move(omitted), last_crashes_part(report)};
+  return {std::move(happened), std::move(omitted), shows_all ? ScreenPart() : last_crashes_part(report)};
 }
 
 std::string traffic_summary(const Scenario& scenario, const Report& report, bool terse) {
