@@ -100,8 +100,7 @@ def prepare(name, case, folder, conda_root):
     for package in case.get("debian", []):
         require_debian(package)
     config = dict(case["config"])
-    # An allocator must be linked although nothing names it: RocksDB 6 crashes if jemalloc comes after libc.
-    flags = ["-Wl,--no-as-needed", *(f"-l{library}" for library in case.get("libraries", []))]
+    flags = [f"-l{library}" for library in case.get("libraries", [])]
     if "conda" in case:
         prefix = install_conda(case["conda"], conda_root)
         config["env"] = [f"PATH={prefix}/bin:/usr/sbin:/usr/bin:/bin", *config.get("env", [])]
