@@ -38,6 +38,11 @@ ran 0 --set 'skip=["assert.sum"]'
 scenario 1 '"command": "sh probe.py 0"'
 ran 3
 says out 'without a boolean "condition"'
+scenario 1 '"command": "cat probe.py >$ANTITHESIS_SDK_LOCAL_OUTPUT; sleep 9"'
+printf '{"antithesis_assert": {"message": "no line break", "assert_type": "always", "hit": true, "condition": false}}' >probe.py
+ran 1
+echo '{"antithesis_assert": {"message": "NaN", "assert_type": "always", "hit": true, "condition": true, "details": [NaN]}}' >probe.py
+ran 0
 
 add_command() { # NAME LINES
   printf '#!/bin/sh\nset -e\n%s\necho did %s\n' "$2" "$1" >"commands/$1"

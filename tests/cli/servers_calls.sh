@@ -34,6 +34,10 @@ says out 'a failed sync took bytes 6 to 12 of /node/log'
 probed 1 short_write "{$disk, \"effect\": \"full\"}" 2s
 logged 'writes: 96 1000 ENOSPC at 4096'
 
+probed 6 synchronous_write '{"at": "1s", "for": "1s", "crash": "s"}' 3s
+[ "$(grep -c 'found: .n$' log)" -eq 6 ] || fail "a write with O_DSYNC was lost: $(cat log)"
+logged 'found: on'
+
 probed 6 folders '{"at": "1s", "for": "1s", "crash": "s"}' 3s
 [ "$(grep -c 'found: synced unsynced$' log)" -eq 6 ] || fail "ext4 has lost a name: $(cat log)"
 ran 0 --set systems.0.config.file_system=posix

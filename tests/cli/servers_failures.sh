@@ -35,6 +35,15 @@ says out "sanitizer's report: .*heap-buffer-overflow.*failing.c:29"
 scenario 1 '"command": "echo panic: no leader; echo goroutine 1; exit 2", "on_exit": "restart"'
 ran 1
 says out 'has panicked: panic: no leader'
+scenario 1 '"command": "echo 12:00 http: panic serving c1: nil map; echo goroutine 7; sleep 9"'
+ran 1
+# An error of the disk excuses only a crash that follows soon.
+full='"duration": "30s", "faults": [{"at": "0s", "for": "1s", "disk": "n1", "effect": "full"}]'
+scenario 1 '"command": "touch x; ./failing child"' "$full"
+ran 0 --set "$files"
+says out 'has crashed just after an error of its disk'
+scenario 1 '"command": "touch x; sleep 15; ./failing child"' "$full"
+ran 1 --set "$files"
 scenario 1 '"command": "echo panic: only a word; sleep 9"'
 ran 0
 

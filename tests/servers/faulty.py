@@ -59,6 +59,17 @@ def short_write():
     print("writes:", *(outcome(os.write, fd, bytes(size)) for size in (96, 3000, 1)), "at", os.lseek(fd, 0, os.SEEK_CUR))
 
 
+def synchronous_write():
+    if os.path.exists("data"):
+        print("found:", open("data").read()[100::4096])
+        return
+    fd = os.open("data", os.O_WRONLY | os.O_CREAT)
+    os.write(fd, b"o" * 8192)
+    os.fsync(fd)
+    os.pwrite(fd, b"n", 100)
+    os.pwrite(os.open("data", os.O_WRONLY | os.O_DSYNC), b"n", 4196)
+
+
 def folders():
     """Neither the sync of another folder nor a durable rename of its own makes a name durable."""
     if os.path.exists("b"):

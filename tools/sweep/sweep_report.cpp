@@ -114,7 +114,9 @@ std::string claims_summary(const Scenario& scenario, const explore::Tally& tally
 std::string group_text(const explore::Group& group, const std::string& bundle, const Decisive& decisive) {
   const explore::Outcome& best = group.cheapest;
   std::string out = fmt::format("  {}  {}, first {}\n", bold(group.claim), plural(group.seeds, "seed"), group.first);
-  out += "           " + wrapped(best.message, 80, 11, 11) + "\n";
+  const std::size_t quoted = std::min(best.message.find("\n  "), best.message.size());  // a stack or a log keeps its lines
+  out += "           " + wrapped(best.message.substr(0, quoted), 80, 11, 11) +
+         wrapped_message(best.message.substr(quoted), 80, 11) + "\n";
   out += fmt::format("           cheapest: seed {}, {}{}\n", best.seed, plural(best.events, "event"),
                      bundle.empty() ? "" : ", kept in");
   if (!bundle.empty()) out += "           " + bundle + "\n";

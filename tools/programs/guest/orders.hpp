@@ -129,7 +129,7 @@ struct Missing {
   std::string what;
   SIM_DESCRIBE(Missing, what)
 };
-/// A program has got ENOSPC, EIO or a short write, for the first time since the server was started.
+/// A program has got ENOSPC, EIO or a short write in this step.
 struct DiskError {
   SIM_DESCRIBE(DiskError)
 };

@@ -116,7 +116,8 @@ Outcome write_volume(Call& call, const OpenFile& file, const Transfer& transfer)
   const bool syncs = (flags & O_DSYNC) != 0 || (transfer.file_flags & (RWF_DSYNC | RWF_SYNC)) != 0;
   if (fits == length && !syncs) return passes_at_once();
   const long result = fits == length ? call.execute() : write_part(call, file, transfer, {from, from + fits});
-  return syncs ? disk.sync(call, {disk.volume.begin_flush(file.status.st_ino)}, result, transfer.fd) : returns(result);
+  return syncs ? disk.sync(call, {disk.volume.begin_flush(file.status.st_ino, ByteRange{from, from + fits})}, result, transfer.fd)
+               : returns(result);
 }
 
 Outcome write_report(Call& call, const Transfer& transfer) {

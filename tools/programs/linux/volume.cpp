@@ -145,7 +145,8 @@ void Volume::finish_content(Tracked& tracked, const Flush& flush) {
     return;
   }
   for (Undo& undo : undos) {
-    if (is_covered(undo)) undo.pages.erase(undo.pages.lower_bound(flush.range->from), undo.pages.lower_bound(flush.range->to));
+    if (is_covered(undo))
+      undo.pages.erase(undo.pages.lower_bound(flush.range->from / kPage * kPage), undo.pages.lower_bound(flush.range->to));
   }
   const off_t size = status_of(tracked.file).st_size;
   std::erase_if(undos, [&](const Undo& undo) { return undo.pages.empty() && undo.least_size == size && undo.size == size; });

@@ -190,7 +190,7 @@ void Host::take_all(Ctx& ctx, const guest::Step& done) {
   std::vector<guest::Event> events;
   for (const std::string& bytes : done.out) {
     events.push_back(wire::decode<guest::Event>(bytes));
-    if (std::holds_alternative<guest::event::DiskError>(events.back())) has_had_disk_error_ = true;
+    if (std::holds_alternative<guest::event::DiskError>(events.back())) last_disk_error_ = ctx.steady_now();
   }
   keep_log(ctx, done.log);
   for (guest::Event& event : events) std::visit([&](auto& it) { this->take(ctx, std::move(it)); }, event);

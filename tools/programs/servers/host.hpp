@@ -117,6 +117,8 @@ class Host {
   void step(Ctx& ctx);
   /// Ends the run with a sentence about this node.
   void fail(Ctx& ctx, std::string_view claim, const std::string& predicate);
+  /// Whether an error of the disk is so recent that to stop is a fair answer.
+  bool may_stop(const Ctx& ctx) const;
   /// Ends the run if its log has the report of a panic or of a sanitizer.
   void fail_if_crashed(Ctx& ctx);
   /// The same for a limit of Faultline: the run is undecided.
@@ -129,7 +131,7 @@ class Host {
   Config config_;
   check::Roster roster_;
   LogExcerpt log_;
-  bool has_had_disk_error_ = false;  // since the server was started. To stop is a fair answer to that
+  std::optional<Time> last_disk_error_;  // since the server was started
   bool has_completed_setup_ = false;
 
  private:

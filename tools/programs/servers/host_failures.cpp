@@ -15,6 +15,8 @@ namespace {
 constexpr std::size_t kMaxLogLine = 300;
 /// A runtime writes its report in many calls, and may go on running afterwards.
 constexpr Duration kReportTakes = 100_ms;
+/// From an error of the disk. It is longer than a pause of the default nemesis.
+constexpr Duration kStopTakes = 10_s;
 
 /// What a terminal would show of a line, such as that of a progress meter.
 std::string after_last_return(const std::string& line) {
@@ -36,7 +38,7 @@ void Host::keep_log(Ctx& ctx, const std::vector<std::string>& lines) {
     const std::string line = guest::clipped(after_last_return(whole), kMaxLogLine);
     ctx.note(line);
     const std::optional<LogExcerpt::CrashReport> report = log_.add(line);
-    if (!report || !config_.assertions || (!report->is_of_sanitizer && !must_not_crash())) continue;
+    if (!report || !config_.assertions || (!report->is_of_sanitizer && (!must_not_crash() || may_stop(ctx)))) continue;
     auto state = ctx.saved<PersistentState>();
     if (!state.crash_report.empty()) continue;
     state.crash_report = (report->is_of_sanitizer ? "has a sanitizer's report: " : "has panicked: ") + report->headline;
@@ -44,6 +46,8 @@ void Host::keep_log(Ctx& ctx, const std::vector<std::string>& lines) {
     ctx.set_timer(CrashReported{}, std::clamp((schedule().end - ctx.steady_now()) / 2, Duration{}, kReportTakes));
   }
 }
+
+bool Host::may_stop(const Ctx& ctx) const { return last_disk_error_ && ctx.steady_now() - *last_disk_error_ <= kStopTakes; }
 
 void Host::fail_if_crashed(Ctx& ctx) {
   if (const std::string report = ctx.saved<PersistentState>().crash_report; !report.empty()) fail(ctx, kKeepsRunning, report);
@@ -63,7 +67,9 @@ void Host::take(Ctx& ctx, const guest::event::Crashed& crashed) {
   if (!crashed.stack.empty())
     stack_ = fmt::format("; the stack of {}: [\n  {}\n  ]", crashed.program, fmt::join(crashed.stack, "\n  "));
   fail_if_crashed(ctx);
-  if (config_.assertions && crashed.task == Task::server && must_not_crash()) fail(ctx, kKeepsRunning, "has crashed: " + end);
+  if (!config_.assertions || crashed.task != Task::server || !must_not_crash()) return;
+  if (may_stop(ctx)) return remark(ctx, "has crashed just after an error of its disk, which may be on purpose: " + end);
+  fail(ctx, kKeepsRunning, "has crashed: " + end);
 }
 
 void Host::take(Ctx& ctx, const guest::event::Reported& reported) {

@@ -37,7 +37,7 @@ bool begins_sanitizer_report(std::string_view line) {
 std::optional<LogExcerpt::CrashReport> LogExcerpt::add(const std::string& line) {
   const bool is_of_sanitizer = begins_sanitizer_report(line);
   const bool is_of_rust = line.starts_with("thread '") && has_text(line, " panicked at ");
-  const bool is_of_go = line.starts_with("panic: ") || line.starts_with("fatal error: ");
+  const bool is_of_go = line.starts_with("panic: ") || line.starts_with("fatal error: ") || has_text(line, ": panic serving ");
   Anchor anchor = anchor_ == Anchor::none && tells_of_error(line) ? Anchor::error : Anchor::none;
   if (is_of_sanitizer || is_of_rust || is_of_go) anchor = Anchor::crash_report;
   if (anchor > anchor_) {

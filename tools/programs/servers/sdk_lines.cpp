@@ -1,6 +1,7 @@
 #include "tools/programs/servers/sdk_lines.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
@@ -18,6 +19,26 @@ std::string as_one_line(std::string text) {
   std::ranges::replace_if(
       text, [](unsigned char c) { return c < ' '; }, ' ');
   return exports::valid(text);
+}
+
+/// Python's `json` writes these floats, which JSON lacks.
+std::string with_quoted_specials(std::string_view json) {
+  constexpr std::array<std::string_view, 3> kSpecials{"NaN", "Infinity", "-Infinity"};
+  std::string out;
+  bool is_in_string = false;
+  while (!json.empty()) {
+    const auto* special = std::ranges::find_if(kSpecials, [&](std::string_view word) { return json.starts_with(word); });
+    if (!is_in_string && special != kSpecials.end()) {
+      out.append("\"").append(*special).append("\"");
+      json.remove_prefix(special->size());
+      continue;
+    }
+    const std::string_view next = json.substr(0, json.front() == '\\' ? 2 : 1);
+    if (next == "\"") is_in_string = !is_in_string;
+    out += next;
+    json.remove_prefix(next.size());
+  }
+  return out;
 }
 
 std::string message_of(const Value& assertion, const std::string& name) {
@@ -60,7 +81,7 @@ Line read_assertion(const Value& assertion) {
 Line read_line(std::string_view text) {
   if (text.size() > kMaxLineBytes) return Malformed{"a line of more than 1 MiB"};
   if (text.find_first_not_of(" \t\r") == std::string_view::npos) return Information{};
-  const auto line = parse_json(exports::valid(text));
+  const auto line = parse_json(with_quoted_specials(exports::valid(text)));
   if (!line || line->map() == nullptr) return Malformed{"a line that is no JSON object"};
   if (const Value* assertion = line->find("antithesis_assert")) return read_assertion(*assertion);
   if (tree::text(*line, "antithesis_setup/status") == "complete") return SetupComplete{};

@@ -36,7 +36,7 @@ void Server::installed(Ctx& ctx) {
   state.installed = true;
   keep(ctx, std::move(state));
   log_.begin_life();
-  has_had_disk_error_ = false;
+  last_disk_error_.reset();
   launch(ctx, Task::server);
   if (!config_.healthcheck.empty()) ctx.set_timer(Start{Task::healthcheck}, config_.probe_every);
   if (!config_.role.empty()) ctx.set_timer(Start{Task::role}, config_.probe_every);
@@ -140,15 +140,16 @@ void Server::server_ended(Ctx& ctx, const guest::event::Exited& exited) {
   if (stopping_) return ctx.exit();
   done_ = (config_.on_exit == OnExit::done || config_.may_finish) && status == 0;
   if (done_) return;
-  if (config_.on_exit == OnExit::restart || has_had_disk_error_) {
+  if (config_.on_exit == OnExit::restart || last_disk_error_) {
     ctx.note("the server " + guest::end_by_status(status) + ", and is restarted");
     ctx.mark("restarted");
     const bool is_periodic_job = status == 0 && !config_.says_when_ready();
     if (!is_periodic_job) {
       last_end_ = end_with_reason(status);
       ctx.set_timer(Settled{}, kSettles);
-      if (!has_had_disk_error_)
-        remark(ctx, guest::end_by_status(status) + " by itself, and was restarted, which its settings allow");
+      const char* const excuse =
+          config_.on_exit == OnExit::restart ? "which its settings allow" : "since its disk had failed earlier";
+      if (!may_stop(ctx)) remark(ctx, guest::end_by_status(status) + " by itself, and was restarted, " + excuse);
     }
     return ctx.set_timer(Start{Task::server}, kRestartAfter);
   }

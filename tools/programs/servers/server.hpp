@@ -59,7 +59,7 @@ class Server : public Host {
   void hear(Ctx&, const guest::event::Listening& listening) override;
   void read_log(const std::string& line) override;
   bool is_in_setup() const override { return running_.contains(Task::setup); }
-  bool must_not_crash() const override { return config_.on_exit != OnExit::done && !has_had_disk_error_; }
+  bool must_not_crash() const override { return config_.on_exit != OnExit::done; }
 
   void launch(Ctx& ctx, Task task);
   void installed(Ctx& ctx);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <nlohmann/json.hpp>
 
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/rootfs/root.hpp"
@@ -12,6 +13,17 @@ namespace sim::servers {
 
 namespace event = guest::event;
 namespace order = guest::order;
+
+namespace {
+
+/// A program may never write the line break after its last assertion.
+bool holds_whole_object(guest::Lines output) {
+  std::vector<std::string> rest;
+  output.close(rest);
+  return !rest.empty() && nlohmann::json::accept(rest.front());
+}
+
+}  // namespace
 
 Machine::Machine(kernel::Settings settings, const order::Boot& boot)
     : kernel_(std::move(settings), nullptr),
@@ -42,6 +54,7 @@ void Machine::offer_sdk() {
   host_.on_report = [this](const kernel::Process& process, std::string_view bytes) {
     std::vector<std::string> lines;
     if (!sdk_output_[process.id].add(bytes, kernel_.clock.now(), lines)) kernel_.findings.fail(guest::end_by_flood("assertions"));
+    if (bytes.ends_with('}') && holds_whole_object(sdk_output_[process.id])) sdk_output_[process.id].close(lines);
     for (std::string& line : lines) report(event::Reported{std::move(line)});
   };
 }
@@ -66,6 +79,7 @@ void Machine::report(const guest::Event& event) { step_.out.push_back(guest::wir
 
 guest::Step Machine::step(const guest::StepRequest& request) {
   std::int64_t wake = guest::kNever;
+  has_had_disk_error_ = false;
   kernel_.guard([&] { wake = run(request); });
   if (host_.disk.begin_syncs()) report(event::Flush{});
   // They come first, because another event may be a failure that lists them.
@@ -110,7 +124,6 @@ void Machine::apply(const kernel::Segment& segment) { host_.network.receive(segm
 // at any time, and here it does so now.
 void Machine::apply(const order::Start& order) {
   if (order.task == guest::Task::server) {
-    has_had_disk_error_ = false;
     host_.disk.volume.evict_unwritten();
     report_losses(false);
   }

@@ -42,7 +42,7 @@ class Machine {
   guest::Step step_;  // so far
   Tasks tasks_;
   bool keeps_cores_;
-  bool has_had_disk_error_ = false;          // since the server was started
+  bool has_had_disk_error_ = false;          // in this step
   std::map<long, guest::Lines> sdk_output_;  // by process
 };
 
