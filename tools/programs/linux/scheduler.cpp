@@ -105,7 +105,7 @@ void Scheduler::collect_ready_threads() {
 
 void Scheduler::renew_budget() {
   stops_ = 0;
-  watchdog_.renew_budget();
+  watchdog_.renew_budget(kernel_.clock.now());
   if (kernel_.console != nullptr) kernel_.console->lines_written = 0;
 }
 

@@ -9,7 +9,20 @@
 
 namespace sim::kernel {
 
-void Watchdog::renew_budget() {
+namespace {
+
+/// A loop with a rare system call lets virtual time creep, and so gets one budget after another.
+constexpr std::int64_t kBudgetWindow = 10 * kMillisecond;
+constexpr std::int64_t kBudgetsInWindow = 6;
+
+}  // namespace
+
+void Watchdog::renew_budget(std::int64_t now) {
+  spent_in_window_ += spent_;
+  if (now >= window_ends_) {
+    window_ends_ = now + kBudgetWindow;
+    spent_in_window_ = 0;
+  }
   process_ = 0;
   spent_ = 0;
 }
@@ -26,7 +39,8 @@ void Watchdog::look_at(Thread& thread) {
     return findings_.give_up("waits in the system call " + name_of_syscall(number) + " for something that is not simulated");
   }
 
-  if (spent_ <= cpu_seconds_ * kSecond) return;
+  const bool creeps = is_host_ && spent_in_window_ / kBudgetsInWindow > cpu_seconds_ * kSecond;
+  if (spent_ <= cpu_seconds_ * kSecond && !creeps) return;
   if (!is_host_) return findings_.fail(guest::end_by_loop(cpu_seconds_));
   // It may be a long computation, or a loop that waits for another thread.
   thread.interrupt();

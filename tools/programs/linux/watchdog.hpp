@@ -11,7 +11,7 @@ class Watchdog {
   Watchdog(const Settings& settings, Findings& findings)
       : cpu_seconds_(settings.cpu_seconds), is_host_(settings.is_host()), findings_(findings) {}
 
-  void renew_budget();
+  void renew_budget(std::int64_t now);
   void note_stop() { ticks_asleep_ = -1; }
   /// At a tick, for the thread that runs.
   void look_at(Thread& thread);
@@ -23,7 +23,9 @@ class Watchdog {
   pid_t process_ = 0;
   std::int64_t cpu_time_ = 0;  // of that process at the last look
   std::int64_t spent_ = 0;
-  std::int64_t ticks_asleep_ = -1;  // in a row
+  std::int64_t ticks_asleep_ = -1;    // in a row
+  std::int64_t spent_in_window_ = 0;  // by the earlier budgets of this window of virtual time
+  std::int64_t window_ends_ = 0;
 };
 
 }  // namespace sim::kernel
