@@ -21,7 +21,11 @@ RunSize size_of(const Run& run, const Report& report) {
   out.events = report.counters.events;
   out.delivered = report.counters.delivered;
   out.timers = report.counters.timers;
-  out.faults = report.faults.size();
+  // What a disk has lost stands among the faults, and is none.
+  out.faults = static_cast<std::size_t>(std::ranges::count(report.faults, false, &FaultReport::names_files));
+  for (std::uint32_t number = 0; number < run.world().faults(); ++number) {
+    if (run.world().fault(number).halts_at_call() && run.world().fault_has_struck(number)) ++out.faults;
+  }
   out.virtual_time = report.virtual_time;
   return out;
 }

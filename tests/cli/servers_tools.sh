@@ -23,7 +23,7 @@ fi
 
 scenario 1 '"command": "echo last words; exit 3"'
 ran 1
-says out 'servers.keeps-running .* n1 exited with code 3 after: last words; .* last words'
+says out 'servers.keeps-running .* n1 exited with code 3; .* last words'
 scenario 1 '"command": "while :; do :; done", "cpu_seconds": 1'
 ran 3
 says out 'at the address 0x'

@@ -70,8 +70,7 @@ std::string LogExcerpt::text() const {
 
 std::string LogExcerpt::reason_of_end() const {
   const auto error = std::find_if(tail_.rbegin(), tail_.rend(), tells_of_error);
-  if (error != tail_.rend()) return *error;
-  return tail_.empty() ? "" : tail_.back();
+  return error == tail_.rend() ? "" : *error;
 }
 
 }  // namespace sim::servers

@@ -23,7 +23,7 @@ class LogExcerpt {
 
   /// The lines from the first error on, and the last ones: "its log from the first error on: [...]". Empty if there are none.
   std::string text() const;
-  /// Of the last lines, the one that best says why a program has ended.
+  /// The last error among the last lines, if any. Other lines differ from seed to seed for one and the same failure.
   std::string reason_of_end() const;
 
  private:
