@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Counts in a file, ten times a second. With the argument `rename` it survives a crash at any call."""
 import os
 import sys
