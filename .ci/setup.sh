@@ -9,7 +9,8 @@ packages=(g++ cmake ninja-build make ccache catch2 libfmt-dev nlohmann-json3-dev
 packages_of_full_tier=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user-static nginx-light haproxy chromium
                        nats-server golang-github-nats-io-go-nats-dev postgresql python3-psycopg2 zookeeper python3-kazoo
                        libpython3.11-testsuite rabbitmq-server patroni mariadb-server galera-4 rsync go-dqlite mosquitto
-                       mosquitto-clients apache2 caddy prometheus influxdb beanstalkd unbound gunicorn memcached etcd-client)
+                       mosquitto-clients apache2 caddy prometheus influxdb beanstalkd unbound gunicorn memcached etcd-client
+                       python3-etcd)
 # Servers that Debian lacks. Nodes see what is below /opt.
 conda_packages=(mongodb temporalio-cli pymongo valkey-server)
 conda_prefix=/opt/faultline-servers
