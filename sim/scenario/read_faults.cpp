@@ -522,7 +522,7 @@ void read_nemesis(const Value& value, Scenario& scenario, Errors& errors) {
     PlannedFault planned;
     if (!read_body(entry, scenario, planned)) continue;
     planned.has_own_times =
-        std::ranges::any_of(format::kFaultTimes, [&](const format::Field& it) { return entry.find(it.name) != nullptr; });
+        std::ranges::any_of(format::kFaultTimes, [&](const format::Field& field) { return entry.find(field.name) != nullptr; });
     if (planned.has_own_times) read_times(entry, scenario, planned);
     if (planned.has_own_times && entry.lacks("at")) planned.at = nemesis.from;
     if (planned.has_own_times && !entry.lacks("weight"))

@@ -263,7 +263,8 @@ void Run::check_claims(Asked& asked, const Step& step, const Sight& changed) {
     const std::string name = std::string(check::programs::kAssertionPrefix) + assertion.name;
     if (!options_.claims || !wanted(name)) continue;
     const check::ClaimInfo& info = assertion.is_sometimes ? sometimes : always;
-    auto watched = std::ranges::find_if(watched_, [&](const Watched& it) { return it.info == &info && it.report.name == name; });
+    auto watched =
+        std::ranges::find_if(watched_, [&](const Watched& claim) { return claim.info == &info && claim.report.name == name; });
     if (watched == watched_.end()) {
       watched = watched_.emplace(watched_.end(), 0, info, name, *scenario_);
       watched->report.status = assertion.is_sometimes ? ClaimStatus::not_reached : ClaimStatus::not_judged;

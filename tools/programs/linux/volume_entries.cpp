@@ -73,8 +73,8 @@ void Volume::record(Entry entry) {
   if (entry.folder) parents_.erase(entry.inode);
   if (parents_.size() > 2 * (journal_.size() + 1)) {
     std::erase_if(parents_, [&](const auto& parent) {
-      return std::ranges::none_of(journal_,
-                                  [&](const Entry& it) { return it.parent == parent.first || it.parent_of_from == parent.first; });
+      return std::ranges::none_of(
+          journal_, [&](const Entry& pending) { return pending.parent == parent.first || pending.parent_of_from == parent.first; });
     });
   }
   entry.parent = note_parent(entry.path);

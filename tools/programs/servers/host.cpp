@@ -193,7 +193,7 @@ void Host::take_all(Ctx& ctx, const guest::Step& done) {
     if (std::holds_alternative<guest::event::DiskError>(events.back())) last_disk_error_ = ctx.steady_now();
   }
   keep_log(ctx, done.log);
-  for (guest::Event& event : events) std::visit([&](auto& it) { this->take(ctx, std::move(it)); }, event);
+  for (guest::Event& event : events) std::visit([&](auto& alternative) { this->take(ctx, std::move(alternative)); }, event);
 }
 
 // In an event of its own, because all messages of a handler that writes wait for the disk.

@@ -26,7 +26,8 @@ std::string after_last_return(const std::string& line) {
 
 /// The innermost frame outside of the C library tells one crash from another.
 std::string culprit_in(const std::vector<std::string>& stack) {
-  const auto frame = std::ranges::find_if(stack, [](const std::string& it) { return it.find(" in libc.so") == std::string::npos; });
+  const auto frame =
+      std::ranges::find_if(stack, [](const std::string& text) { return text.find(" in libc.so") == std::string::npos; });
   return frame == stack.end() || frame->starts_with('?') ? "" : " in " + *frame;
 }
 
@@ -94,12 +95,14 @@ std::string Host::last_words() const {
 }
 
 void Host::give_up(Ctx& ctx, const std::string& predicate) {
-  if (std::exchange(failed_, true)) return;
+  if (failed_) return;
+  failed_ = true;
   ctx.expect(kCanBeSimulated, false, [&] { return *check::no_evidence(ctx.name() + " " + predicate + last_words()); });
 }
 
 void Host::fail(Ctx& ctx, std::string_view claim, const std::string& predicate) {
-  if (std::exchange(failed_, true)) return;
+  if (failed_) return;
+  failed_ = true;
   ctx.expect(claim, false, [&] { return ctx.name() + " " + predicate + last_words(); });
 }
 

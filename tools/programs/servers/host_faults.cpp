@@ -51,7 +51,7 @@ std::string Host::fault_orders(Ctx& ctx) {
 }
 
 bool Host::reads_segments(Ctx& ctx) {
-  return std::ranges::any_of(active_faults(ctx), [](const auto& it) { return it.fault.kind == FaultKind::segment; });
+  return std::ranges::any_of(active_faults(ctx), [](const auto& active) { return active.fault.kind == FaultKind::segment; });
 }
 
 // For a packet with data. True: it is lost, and both ends get a reset, as from a middlebox that has forgotten the connection.

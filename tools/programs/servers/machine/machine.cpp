@@ -36,7 +36,8 @@ Machine::Machine(kernel::Settings settings, const order::Boot& boot)
   host_.network.sockets.to_other_hosts = [this](kernel::Segment segment) { report(std::move(segment)); };
   host_.network.tcp.on_listening = [this](kernel::Endpoint at) { report(event::Listening{at}); };
   host_.disk.on_error = [this] {
-    if (!std::exchange(has_had_disk_error_, true)) report(event::DiskError{});
+    if (!has_had_disk_error_) report(event::DiskError{});
+    has_had_disk_error_ = true;
   };
   host_.traps.on_new_place = [this](const std::string& place) { report(event::NewPlace{place}); };
   host_.traps.on_strike = [this](std::uint32_t fault, const std::string& where, const std::string& place) {
