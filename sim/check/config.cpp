@@ -40,7 +40,7 @@ std::string read(bool& into, const Value& from) {
 }
 
 std::string read(std::string& into, const Value& from) {
-  if (from.text() == nullptr) return found(from) + "expected a text";
+  if (from.text() == nullptr) return found(from) + "expected a string";
   into = *from.text();
   return {};
 }
@@ -75,7 +75,7 @@ std::string read(std::map<Duration, Ratio>& into, const Value& from) {
 std::string read_count(std::int64_t& into, const Value& from, std::int64_t least, std::uint64_t most) {
   const std::int64_t* number = from.integer();
   if (number == nullptr || *number < least || (*number > 0 && static_cast<std::uint64_t>(*number) > most)) {
-    return found(from) + "expected a whole number from " + std::to_string(least) + " to " + std::to_string(most);
+    return found(from) + "expected an integer from " + std::to_string(least) + " to " + std::to_string(most);
   }
   into = *number;
   return {};

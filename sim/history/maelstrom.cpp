@@ -168,7 +168,7 @@ Result<Judgement> judge_final_reads(const History& history, const std::vector<bo
     const Operation& op = history.operations[i];
     PossibleSums& sum = sums[op.key];
     if (!op.is("add") || op.outcome == Outcome::fail) continue;
-    if (op.input.integer() == nullptr) return at(history, i, "an add of a counter needs a whole number");
+    if (op.input.integer() == nullptr) return at(history, i, "an add of a counter needs an integer");
     if (!sum.add(*op.input.integer(), op.outcome == Outcome::ok)) return at(history, i, "the counter overflows");
   }
   Judgement undecided;
@@ -183,7 +183,7 @@ Result<Judgement> judge_final_reads(const History& history, const std::vector<bo
   Findings findings;
   for (const std::size_t i : reads) {
     const Operation& op = history.operations[i];
-    if (op.output.integer() == nullptr) return at(history, i, "a read of a counter should return a whole number");
+    if (op.output.integer() == nullptr) return at(history, i, "a read of a counter should return an integer");
     if (sums[op.key].contains(*op.output.integer())) continue;
     findings.add(
         "wrong-sum", {i},

@@ -32,7 +32,7 @@ bool read_numbers(const Value& value, std::vector<std::uint64_t>& into) {
   return true;
 }
 
-constexpr std::string_view kNumbers = "expected a list of whole numbers";
+constexpr std::string_view kNumbers = "expected a list of integers";
 
 std::optional<Error> read_omissions(const Value& value, const std::string& path, Omission::Kind kind, const Scenario& scenario,
                                     Decisions& into) {

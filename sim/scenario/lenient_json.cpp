@@ -76,7 +76,8 @@ std::optional<Error> blank_extras(std::string& text) {
       continue;
     }
     if (c == '\'' || rest.starts_with("\u201C") || rest.starts_with("\u201D") || rest.starts_with("\u2018"))
-      return Error{place_in(text, at), std::string(c == '\'' ? "single" : "typographic") + " quotes: JSON needs \" around a text"};
+      return Error{place_in(text, at),
+                   std::string(c == '\'' ? "single" : "typographic") + " quotes: JSON needs \" around a string"};
     if (c == '`') return Error{place_in(text, at), "this is a code fence of Markdown: remove its lines"};
     if (comma != none && (c == ']' || c == '}')) text[comma] = ' ';
     comma = c == ',' && last != '[' && last != '{' && last != ',' ? at : none;
@@ -94,7 +95,7 @@ Error with_cause(Error error) {
   } else if (says("object key - invalid literal")) {
     error.what = "the name of a field needs double quotes";
   } else if (says("value - invalid literal")) {
-    error.what = "it is not JSON here: a text needs double quotes, and true, false and null are in lower case";
+    error.what = "it is not JSON here: a string needs double quotes, and true, false and null are in lower case";
   }
   return error;
 }

@@ -1,4 +1,6 @@
 // The JSON Schema of scenario files, from the same tables that the reader uses.
+#include <algorithm>
+#include <cassert>
 #include <set>
 #include <string>
 
@@ -27,6 +29,42 @@ constexpr std::array kOfManifests{
                   "With manifests: requests a second to each Service that no other calls, or by Service. Default: 10."},
     format::Field{"actions", "objects", "With manifests: what an operator does during the run. `apply` may name files."},
     format::Field{"trial", "text", "A trial of `simulate drill`, in place of the actions, the faults and the duration."},
+};
+
+/// Of a field whose name and type come from a struct.
+struct Description {
+  std::string_view name;
+  std::string_view doc;
+};
+
+constexpr std::array kOfWorkload{
+    Description{"target", "The system that the clients call. Default: the first."},
+    Description{"keys", "The number of keys in use at the same time, up to 1,000,000. Default: 5, and 1 for registers."},
+    Description{"key_offset", "The number of the first key. Default: 0."},
+    Description{"skew", "The exponent of the keys' Zipf distribution; YCSB uses 0.99. Default: 0, uniform."},
+    Description{"writes_per_key", "After this many writes to a key, a client moves to a fresh one. Default: 0, never."},
+    Description{"reads", "The share of reads. The other operations share the rest equally. Default: 50%."},
+    Description{"puts", "false: no `put`."},
+    Description{"cas", "false: no compare-and-set in `kv` and `cas-register`."},
+    Description{"appends", "false: no `append` in `kv`."},
+    Description{"deletes", "false: no `delete` in `kv`."},
+    Description{"unique_values", "false: writes choose among five values. Default: each has its own."},
+    Description{"think", "Closed loop: the pause between a reply and the next request. Default: 0s."},
+    Description{"interval", "Open loop: the mean time between requests, a Poisson process. Default: 0s, closed loop."},
+    Description{"in_flight", "Open loop: requests beyond this many open ones are dropped. Default: 16."},
+    Description{"retry_after", "Without a reply, the request goes to another server after this time. Default: 200ms."},
+    Description{"give_up_after", "Without a reply, the outcome stays unknown after this time. Default: 2s."},
+    Description{"operations", "Each client stops after this many operations. Default: 0, no limit."},
+    Description{"from", "No request begins before this time. Default: 0s."},
+    Description{"until", "No request begins at or after this time. Default: the end of the run."},
+    Description{"rate", "Factors of the request rate, by the time from which each applies. Default: always 1."},
+};
+
+constexpr std::array kOfLimits{
+    Description{"cpu_weight", "Its share when all cores are busy, 1 to 10,000, as cpu.weight. Default: 100."},
+    Description{"cpu_quota", "CPU time in each period, over all cores, as cpu.max. Default: 0s, no quota."},
+    Description{"cpu_period", "The length of that period. Default: 100ms."},
+    Description{"memory", "Bytes, as memory.max. Default: 0, all memory of the host."},
 };
 
 Value ref(std::string_view name) { return Map{{"$ref", Value("#/$defs/" + std::string(name))}}; }
@@ -102,23 +140,28 @@ Value object(std::initializer_list<std::span<const format::Field>> parts) {
 
 Value list_of(Value items) { return Map{{"type", "array"}, {"items", std::move(items)}}; }
 
+template <class Struct>
+void add_members(std::span<const Description> descriptions, Map& properties) {
+  Struct defaults;
+  check::detail::for_each_field(defaults, [&]<class T>(std::string_view name, const T&) {
+    if (name == "kind") return;  // a scenario calls it "workload"
+    const auto description = std::ranges::find(descriptions, name, &Description::name);
+    assert(description != descriptions.end());
+    properties.emplace_back(name, documented(type_of(check::detail::type_name<T>()), description->doc));
+  });
+}
+
 Value clients() {
   Map properties;
   List required;
   add_fields(format::kClientsOnly, properties, required);
-  check::Workload workload;
-  check::detail::for_each_field(workload, [&]<class T>(std::string_view name, const T&) {
-    if (name != "kind") properties.emplace_back(name, type_of(check::detail::type_name<T>()));
-  });
+  add_members<check::Workload>(kOfWorkload, properties);
   return list_of(Map{{"type", "object"}, {"properties", std::move(properties)}, {"additionalProperties", false}});
 }
 
 Value limits() {
   Map properties;
-  Limits limits;
-  check::detail::for_each_field(limits, [&]<class T>(std::string_view name, const T&) {
-    properties.emplace_back(name, type_of(check::detail::type_name<T>()));
-  });
+  add_members<Limits>(kOfLimits, properties);
   return Map{{"type", "object"}, {"properties", std::move(properties)}, {"additionalProperties", false}};
 }
 

@@ -35,7 +35,7 @@ void read_setting(const Value& value, const std::string& path, Scenario& scenari
     setting.choices = {*from, *to};
     const bool same = (from->text() == nullptr) == (to->text() == nullptr);
     if (!is_length(*from) || !is_length(*to) || !same) {
-      errors.push_back({path, "found " + value.to_json() + ", expected two durations or two whole numbers"});
+      errors.push_back({path, "found " + value.to_json() + ", expected two durations or two integers"});
       return;
     }
   } else {

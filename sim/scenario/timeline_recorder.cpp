@@ -84,7 +84,7 @@ std::optional<Error> wrong_number(const TraceLine& line) {
     const std::string_view raw = line.raw(key);
     const std::uint64_t number = line.number(key);
     if (number == 0 && !raw.empty() && raw != "0")
-      return Error{"/" + std::string(key), "found " + std::string(raw) + ", expected a whole number from 0, in digits"};
+      return Error{"/" + std::string(key), "found " + std::string(raw) + ", expected an integer from 0, in digits"};
     if ((key == "t" || key == "sent") && number > static_cast<std::uint64_t>(Duration::longest().ns))
       return Error{"/" + std::string(key), "found " + std::to_string(number) + ", expected nanoseconds of less than 73 years"};
   }

@@ -18,8 +18,7 @@ inline std::optional<Error> unknown_format(const Value& document, const std::str
   const Value* format = document.find("format");
   if (format == nullptr) return std::nullopt;
   if (format->integer() == nullptr || *format->integer() < 1)
-    return Error{"/format",
-                 "found " + format->to_json() + ", expected the number of the " + kind + "'s format, a whole number from 1"};
+    return Error{"/format", "found " + format->to_json() + ", expected the number of the " + kind + "'s format, an integer from 1"};
   if (*format->integer() <= kRunFormat) return std::nullopt;
   return Error{"/format", "this " + kind + " has format " + format->to_json() + ", and this Faultline reads format " +
                               std::to_string(kRunFormat) + ": open it with a newer Faultline"};

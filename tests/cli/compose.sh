@@ -108,7 +108,7 @@ refused 'depends_on: [a]' 'depends_on.*cycle'
 refused 'extends: a' 'extends: .*circle'
 refused 'restart: hunter2' 'restart: unknown value'
 refused 'secrets: [hunter2]' 'secrets.0.: it is not declared'
-refused 'environment: {A: [hunter2]}' 'environment.A: expected a text'
+refused 'environment: {A: [hunter2]}' 'environment.A: expected a string'
 refused 'mem_limit: hunter2' 'mem_limit: expected a size'
 refused 'healthcheck: {interval: 30}' 'healthcheck.interval: expected a duration'
 # shellcheck disable=SC2016

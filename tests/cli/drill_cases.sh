@@ -164,7 +164,7 @@ found warning single-replica spec.replicas '?'
 sed 's|^      containers:|      nodeSelector: {topology.kubernetes.io/zone: a}\n&|' may-scale.yaml >one-zone.yaml
 drills 0 one-zone.yaml --trial drain --set machines=6
 found warning single-replica spec.replicas '?'
-is '.findings[0].question | test("Tried in vain")'
+is '.findings[0].question | test("Tried without success")'
 # The other containers of a pod sleep too.
 sed '/lifecycle:/,+2d' exporter-first.yaml >abrupt.yaml
 drills 1 abrupt.yaml --trial rollout

@@ -148,7 +148,7 @@ refused 2 "cut.jsonl: line [0-9]*: " "$scratch/cut.jsonl" --to jsonl
 head -c 20000 "$scratch/bug.jsonl.zst" >"$scratch/cut.jsonl.zst"
 refused 2 "the zstd data ends early" "$scratch/cut.jsonl.zst" --to csv
 sed '20s/"t":\([0-9]*\)/"t":\1.0/' "$scratch/bug.jsonl" >"$scratch/real.jsonl"
-refused 2 'line 20: /t: found [0-9]*\.0, expected a whole number' "$scratch/real.jsonl" --to csv
+refused 2 'line 20: /t: found [0-9]*\.0, expected an integer' "$scratch/real.jsonl" --to csv
 (echo '# a comment' && cat "$scratch/bug.jsonl") >"$scratch/late.jsonl"
 refused 2 'header alone on the first line' "$scratch/late.jsonl" --to csv
 printf '{"kind":"trace","seed":1}\n' >"$scratch/old.jsonl"

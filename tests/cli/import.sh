@@ -91,7 +91,7 @@ imports deep.jsonl
 head -c 5000 shop.json >cut.json
 refused 'cut.json: line ' cut.json
 { head -n 2 deep.jsonl && echo '{"traceId":"1","id":7}'; } >line.jsonl
-refused 'line.jsonl: line 3: /id: found 7, expected a text' line.jsonl
+refused 'line.jsonl: line 3: /id: found 7, expected a string' line.jsonl
 echo "[$(span 1 2 SERVER a x 5 5),$(span 2 1 SERVER b x 5 5)]" >cycle.json
 refused 'cycle.json: some spans of a trace are their own ancestors' shop.json cycle.json
 echo "[$(span 1 '' SERVER a x 5 -5)]" >negative.json

@@ -84,7 +84,7 @@ marks() { # NAME POINTS REASON
 }
 marks exits 5 'exit\(0\) was called'
 marks prints 5 'stopped with exit code 0'
-marks loops 5 '(did not end in time|too much processor time)'
+marks loops 5 '(did not end in time|too much CPU time)'
 marks eats 5 '(memory|bad_alloc|crashed)'
 marks crashes 5 'crashed: abort\(\) was called'
 marks key 0 'may not use: getenv'

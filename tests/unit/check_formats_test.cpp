@@ -139,8 +139,7 @@ TEST_CASE("an etcd log is read as Porcupine reads it", "[check]") {
 TEST_CASE("a bad etcd log is refused at its place", "[check]") {
   const std::string p = "INFO  jepsen.util - ";
   CHECK(refused(Format::etcd, "INFO jepsen.core - 0 :invoke :read nil") == "line 1, column 6: \"jepsen.util\" should stand here");
-  CHECK(refused(Format::etcd, p + "x :invoke :read nil") ==
-        "line 1, column 21: a whole number that fits 64 bits should stand here");
+  CHECK(refused(Format::etcd, p + "x :invoke :read nil") == "line 1, column 21: an integer that fits 64 bits should stand here");
   CHECK(begins(refused(Format::etcd, p + "99999999999999999999 :invoke :read nil"), "line 1, column 21"));
   CHECK(begins(refused(Format::etcd, p + "0 :invokes :read nil"), "line 1, column 23"));
   CHECK(begins(refused(Format::etcd, p + "0 :invoke :reads nil"), "line 1, column 31"));

@@ -95,7 +95,7 @@ TEST_CASE("banks: money moves, and never comes or goes", "[check][workloads]") {
                                                 "the total is that of the first read, 100", "wrong totals from 2 to 101",
                                                 "wrong-total: 2 times"});
   CHECK(error(bank, reads("[1 2]")) == "line 2: a read of a bank should return a map from accounts to balances");
-  CHECK(error(bank, reads("{0 1.5}")) == "line 2: the balance of account 0 should be a whole number");
+  CHECK(error(bank, reads("{0 1.5}")) == "line 2: the balance of account 0 should be an integer");
   CHECK(error(bank, reads("{0 9223372036854775807 1 1}")) == "line 2: the total of the balances overflows");
 }
 
@@ -113,7 +113,7 @@ TEST_CASE("counters: reads lie between what was added for sure and what may have
   CHECK(found(judge_counter, open + "{:process 1 :type :ok :f :read :value 7}") == "valid");
   CHECK(found(judge_counter, open + "{:process 1 :type :ok :f :read :value 0}") == "valid");
   CHECK(found(judge_counter, open + "{:process 1 :type :ok :f :read :value 8}") == "out-of-bounds");
-  CHECK(error(judge_counter, reads("nil")) == "line 2: a read of a counter should return a whole number");
+  CHECK(error(judge_counter, reads("nil")) == "line 2: a read of a counter should return an integer");
   CHECK(error(judge_counter, add("9223372036854775807") + add("1")) == "line 4: the counter overflows");
 }
 

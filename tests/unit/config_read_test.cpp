@@ -94,7 +94,7 @@ TEST_CASE("a whole number is refused where it does not fit, and nothing is set",
     const auto errors = check::read_config(small, parsed(R"({"byte":)" + std::string(text) + "}"), "/c");
     REQUIRE(errors.size() == 1);
     CHECK(errors[0].where == "/c/byte");
-    CHECK(errors[0].what.ends_with("expected a whole number from 0 to 255"));
+    CHECK(errors[0].what.ends_with("expected an integer from 0 to 255"));
     CHECK(small == Small{});
   }
   Small small;

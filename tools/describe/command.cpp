@@ -27,7 +27,7 @@ std::string class_of(const check::ClaimInfo& claim) {
   return claim.conformance ? "conformance" : "promise";
 }
 
-/// The claims of one class under a title. A history is a promise too, so it needs that title.
+/// The claims of one class under a title. Histories follow those of the first class, and need its title.
 std::string claims_of(const check::SystemInfo& system, std::string_view wanted, std::string_view title) {
   std::string out;
   for (const check::ClaimInfo& claim : system.claims) {
@@ -41,12 +41,21 @@ std::string claims_of(const check::SystemInfo& system, std::string_view wanted, 
   return out.empty() && (wanted != "promise" || system.histories.empty()) ? "" : fmt::format("\n{}\n{}", title, out);
 }
 
+/// The JSON keeps the released names of these types.
+std::string_view type_name_of(const check::ConfigField& field) {
+  if (field.type == "text") return "string";
+  if (field.type == "texts") return "strings";
+  if (field.type == "count") return "integer";
+  if (field.type == "counts") return "integers";
+  return field.type;
+}
+
 std::string description(const check::SystemInfo& system) {
   std::string out = fmt::format("{}\n  {}\n", bold(system.name), wrapped(system.summary, 78, 2));
   if (!system.config.empty()) out += "\nsettings (\"config\" in a scenario)\n";
   for (const check::ConfigField& field : system.config)
-    out += entry(field.name, fmt::format("{}, default {}", field.type, field.default_value), field.doc);
-  out += claims_of(system, "promise", "promises (what a client would notice, or an invariant of the protocol)");
+    out += entry(field.name, fmt::format("{}, default {}", type_name_of(field), field.default_value), field.doc);
+  out += claims_of(system, "promise", "claims (what a client would notice, or an invariant of the protocol)");
   for (const check::HistoryInfo& history : system.histories)
     out += entry(system.name + "." + history.model, "history", history_doc(history) + ".");
   out += claims_of(system, "conformance", "conformance checks (the code obeys its settings)");

@@ -27,7 +27,7 @@ Result<BaselineEntry> read_baseline_entry(const Value& entry, const std::string&
     return Error{where, R"(expected an entry such as {"rule": "no-pre-stop", "object": "Deployment web"})"};
   if (auto error = unknown_member(entry, where, {"rule", "object", "level", "reason"})) return *std::move(error);
   for (const auto& [key, member] : tree::members(entry)) {
-    if (member.text() == nullptr) return Error{path_to(where, key), "expected a text"};
+    if (member.text() == nullptr) return Error{path_to(where, key), "expected a string"};
   }
   const std::string id = tree::text(entry, "rule");
   const std::optional<Rule> rule = rule_named(id);

@@ -43,7 +43,7 @@ void add_trial_caveats(check::Caveats& into, const Survey& survey, Trial trial, 
   const std::string name(manifests::name_of(trial));
   if (runs.variants.empty()) {
     if (asked_for || !manifests::is_game_day(trial))
-      into.add_not_checked({"the trial " + name, "nothing in the manifests gives it a meaning", asked_for});
+      into.add_not_checked({"the trial " + name, "it does not apply to these manifests", asked_for});
     return;
   }
   const auto is_new = [&](const char* list, const Value& entry) {
@@ -162,7 +162,7 @@ class FindingLedger {
 
 void enter_fix(Occurrence& occurrence, const Treatment& treatment) {
   if (treatment.fix() == nullptr) {
-    if (treatment.tried > 0) occurrence.question += fmt::format(" Tried in vain: {}.", treatment.cause.fixes.front().text);
+    if (treatment.tried > 0) occurrence.question += fmt::format(" Tried without success: {}.", treatment.cause.fixes.front().text);
     return;
   }
   occurrence.fix = *treatment.fix();

@@ -24,7 +24,7 @@ void add_drill(CLI::App& app, const std::string& program, const Registry& regist
           ->type_name("N");
   command->add_option("--set", options->sets, "Change a field of the scenario, for example nodes=5 or load=50")
       ->type_name("PATH=VALUE");
-  command->add_option("--jobs,-j", options->jobs, "Number of threads. Default: one for each processor")
+  command->add_option("--jobs,-j", options->jobs, "Number of threads. Default: one for each core")
       ->check(CLI::Range(1U, 4096U))
       ->type_name("N");
   command->add_flag("--strict", options->strict, "Let warnings fail the drill too");

@@ -184,7 +184,7 @@ class Driller {
             {.what = promise.name + " in the trial " + trial, .why = promise.message, .asked_for = true});
     }
     if (out.runs == 0) {
-      result_.caveats.add_not_checked({"the trial " + trial, "nothing in the files gives it a meaning", plan_.asked_for});
+      result_.caveats.add_not_checked({"the trial " + trial, "it does not apply to these files", plan_.asked_for});
       return;
     }
     if (const std::string assumption = platform_.assumption_of(trial); !assumption.empty())

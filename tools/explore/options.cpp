@@ -15,14 +15,14 @@ void add_explore(CLI::App& app, const std::string& program, const Registry& regi
   const auto bound = [&](const std::string& name, const std::string& doc) {
     command->add_option("--" + name, options->bounds[name], doc)->type_name("N|any");
   };
-  bound("losses", "At most so many messages are lost. Default: 0. Any message may\nbe late for ever anyway");
-  bound("duplicates", "At most so many arrive twice. Default: 0. any: messages are a\nset that only grows, as in a TLA+ model");
-  bound("crashes", "At most so many crashes of servers, each with its restart.\nDefault: 0");
-  bound("changes", "At most so many changes of members: a server is added, or\nretired. Default: 0");
+  bound("losses", "At most this many messages are lost. Default: 0. Any message may\nbe late for ever anyway");
+  bound("duplicates", "At most this many arrive twice. Default: 0. any: messages are a\nset that only grows, as in a TLA+ model");
+  bound("crashes", "At most this many crashes of servers, each with its restart.\nDefault: 0");
+  bound("changes", "At most this many membership changes: a server is added, or\nretired. Default: 0");
   command->get_option("--changes")->type_name("N");
-  bound("timers", "At most so many timers fire. Default: any");
+  bound("timers", "At most this many timers fire. Default: any");
   bound("operations", "Clients begin at most so many operations. Default: any");
-  bound("depth", "At most so many steps. Default: any");
+  bound("depth", "At most this many steps. Default: any");
   bound("choices", "Try all outcomes of a ctx.choose() with at most so many. A\nwider one is drawn. Default: 8");
   command->add_flag("--skip-idle{true},--no-skip-idle{false}", options->bounds["skip_idle"],
                     "A reduction: do not deliver a message while that changes nothing");
@@ -38,13 +38,13 @@ void add_explore(CLI::App& app, const std::string& program, const Registry& regi
       ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX}))
       ->type_name("N")
       ->capture_default_str();
-  command->add_option("--time-limit", options->time_limit, "Stop after this time by the wall clock")
+  command->add_option("--time-limit", options->time_limit, "Stop after this wall-clock time")
       ->type_name("DURATION")
       ->capture_default_str();
   command->add_option("--memory", options->memory, "Stop at this much memory. Default: 4GB")
       ->transform(CLI::AsSizeValue(false).description(""))
       ->type_name("SIZE");
-  command->add_option("--jobs,-j", options->jobs, "Number of threads. Default: one for each processor")
+  command->add_option("--jobs,-j", options->jobs, "Number of threads. Default: one for each core")
       ->check(CLI::Range(1U, 4096U))
       ->type_name("N");
   command->add_option("--bundle", options->bundle, "Write a counterexample to this file")->type_name("FILE")->capture_default_str();

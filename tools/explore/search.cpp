@@ -92,7 +92,7 @@ Result<Searched> search_all(const Scenario& scenario, std::uint64_t seed, const 
   if (auto error = out_of_reach(scenario)) return *std::move(error);
   if (bounds.changes > kMostChanges) return Error{"changes", "at most " + std::to_string(kMostChanges) + " changes can be tried"};
   if (bounds.changes > 0 && std::none_of(scenario.systems.begin(), scenario.systems.end(), can_change))
-    return Error{"changes", "no change of members can be tried, because those of each system are fixed"};
+    return Error{"changes", "no membership change can be tried, because those of each system are fixed"};
   Plan plan{.scenario = &scenario, .seed = seed, .bounds = bounds};
   if (bounds.symmetry) {
     if (bounds.changes > 0) return Error{"symmetry", "servers cannot be renamed while their members change"};

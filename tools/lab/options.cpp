@@ -101,7 +101,7 @@ void add_grade(CLI::App& lab, const Shared& common, const Registry& registry, Ac
       ->check(CLI::Range(64U, 1U << 20U))
       ->type_name("MIB")
       ->capture_default_str();
-  command->add_option("--jobs,-j", arguments->jobs, "Number of folders at the same time. Default: one for each processor")
+  command->add_option("--jobs,-j", arguments->jobs, "Number of folders at the same time. Default: one for each core")
       ->check(CLI::Range(1U, 4096U))
       ->type_name("N");
   command->footer(

@@ -93,7 +93,7 @@ Result<Standing> read_progress(const std::filesystem::path& folder) {
                                  kProgressFile, *format->integer(), kLabFormat)};
   Standing out;
   if (const auto errors = check::read_config(out, *document, ""); !errors.empty()) return damaged(errors.front());
-  if (out.format < 1) return damaged({"/format", "expected a whole number from 1"});
+  if (out.format < 1) return damaged({"/format", "expected an integer from 1"});
   if (out.lab.empty()) return damaged({"", "it names no lab"});
   return out;
 }

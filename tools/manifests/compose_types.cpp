@@ -118,7 +118,7 @@ std::string_view types_of(const Field& field) {
 
 bool has_type(const Field& field, std::string_view types) {
   if (types.find_first_of(types_of(field)) != std::string_view::npos) return true;
-  static const std::map<char, std::string_view> kWords{{'s', "a text"},   {'d', "a duration with its unit, such as 30s or 1m30s"},
+  static const std::map<char, std::string_view> kWords{{'s', "a string"}, {'d', "a duration with its unit, such as 30s or 1m30s"},
                                                        {'n', "a number"}, {'b', "true or false"},
                                                        {'l', "a list"},   {'m', "a mapping"},
                                                        {'k', "a mapping"}};

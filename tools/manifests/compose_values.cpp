@@ -246,12 +246,12 @@ std::optional<bool> Field::flag() const {
 
 std::optional<std::int64_t> Field::integer(std::int64_t least, std::int64_t most) const {
   const auto word = value->integer() != nullptr ? std::to_string(*value->integer()) : text();
-  if (is_blank(*this)) wrong("it is empty, expected a whole number");
+  if (is_blank(*this)) wrong("it is empty, expected an integer");
   if (!word) return std::nullopt;
   std::int64_t n = 0;
   const auto [end, error] = std::from_chars(word->data(), word->data() + word->size(), n);
   if (error == std::errc{} && end == word->data() + word->size() && n >= least && n <= most) return n;
-  wrong("expected a whole number from " + std::to_string(least) + " to " + std::to_string(most));
+  wrong("expected an integer from " + std::to_string(least) + " to " + std::to_string(most));
   return std::nullopt;
 }
 

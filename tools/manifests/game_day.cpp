@@ -301,7 +301,7 @@ std::vector<std::string> game_day_targets(const Staging& staging, Trial trial, b
 
 std::string_view game_day_need(Trial trial) {
   switch (trial) {
-    case Trial::peak: return "a workload behind a Service, with an autoscaler that can add pods for their use of the processor";
+    case Trial::peak: return "a workload behind a Service, with an autoscaler that can add pods for their CPU usage";
     case Trial::apply: return "an autoscaler that can keep more pods than the manifest of its workload has";
     case Trial::rollouts_zone_loss: return "several zones, and a Deployment with a spread constraint over them";
     case Trial::drain_crashes: return "a workload with a PodDisruptionBudget";

@@ -84,7 +84,7 @@ Result<std::string> setting_text(Form form, const std::string& text) {
       text.find_first_not_of("-.0123456789") == std::string::npos ? parse_ratio(text.substr(negative ? 1 : 0)) : Error{};
   if (form == Form::count && number && number->billionths % Ratio::kOne == 0)
     return fmt::format("{}{}", negative ? "-" : "", number->billionths / Ratio::kOne);
-  if (form == Form::count) return Error{"", "expected a whole number"};
+  if (form == Form::count) return Error{"", "expected an integer"};
   if (form == Form::number || form == Form::percent) {
     if (!number || negative || *number == Ratio{}) return Error{"", "expected a number above 0"};
     return form == Form::percent ? text + "%" : text;
@@ -148,7 +148,8 @@ class Converter {
   void leave_out(const std::string& text) { add_once(not_simulated_, text); }
 
   void read_knob(const Document& d, const std::string& pointer, const Knob& knob, const Value& value, Settings& into) {
-    if (value.text() == nullptr) return errors_.push_back(d.mistake(pointer, "expected a text: put the value in quotation marks"));
+    if (value.text() == nullptr)
+      return errors_.push_back(d.mistake(pointer, "expected a string: put the value in quotation marks"));
     const auto text = setting_text(knob.form, *value.text());
     if (!text) return errors_.push_back(d.mistake(pointer, fmt::format("found {}, {}", value.to_json(), text.error().what)));
     into[std::string(knob.setting)] = *text;
@@ -254,7 +255,7 @@ class Converter {
     for (const auto& [field, setting] :
          {std::pair{"containerConcurrency", "container_concurrency"}, {"timeoutSeconds", "-timeout"}}) {
       if (tree::at(pod, field).is_nil()) continue;
-      if (tree::integer(pod, field, -1) < 0) errors_.push_back(d.mistake(path_to(place, field), "expected a whole number from 0"));
+      if (tree::integer(pod, field, -1) < 0) errors_.push_back(d.mistake(path_to(place, field), "expected an integer from 0"));
       into[setting] = std::to_string(tree::integer(pod, field));
     }
     for (const char* field : {"responseStartTimeoutSeconds", "idleTimeoutSeconds", "affinity", "initContainers", "nodeSelector",

@@ -21,9 +21,7 @@ void add_mutants(CLI::App& app, const std::string& program, const Registry& regi
       ->check(CLI::Range(1U, 1'000'000U))
       ->type_name("N")
       ->capture_default_str();
-  command
-      ->add_option("--jobs,-j", options->jobs,
-                   "Number of threads. Default: one for each processor.\nThe results do not depend on it")
+  command->add_option("--jobs,-j", options->jobs, "Number of threads. Default: one for each core.\nThe results do not depend on it")
       ->check(CLI::Range(1U, 4096U))
       ->type_name("N");
   command

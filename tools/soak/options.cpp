@@ -12,7 +12,7 @@ void add_soak(CLI::App& app, const std::string& program, const Registry& registr
   options->program = program;
   CLI::App* command = app.add_subcommand("soak", "Run fresh seeds of many scenarios in rotation, for a long time");
   command->add_option("SCENARIO", options->paths, "Scenarios, or folders of them. Default: all stock scenarios that\nmust hold");
-  command->add_option("--time-limit", options->time_limit, "Stop after this time by the wall clock")
+  command->add_option("--time-limit", options->time_limit, "Stop after this wall-clock time")
       ->type_name("DURATION")
       ->capture_default_str();
   command->add_option("--out", options->out, "The folder for bundles, and for the next seed of each scenario")
@@ -27,7 +27,7 @@ void add_soak(CLI::App& app, const std::string& program, const Registry& registr
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1'000'000'000}))
       ->type_name("N")
       ->needs(vary);
-  command->add_option("--jobs,-j", options->jobs, "Number of threads. Default: one for each processor")
+  command->add_option("--jobs,-j", options->jobs, "Number of threads. Default: one for each core")
       ->check(CLI::Range(1U, 4096U))
       ->type_name("N");
   command->footer(

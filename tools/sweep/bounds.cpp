@@ -24,8 +24,8 @@ std::optional<explore::SeedRange> seeds_in(std::string_view option, const std::s
   const auto first = seed_in(text.substr(0, dots));
   const auto last = dots == std::string::npos ? first : seed_in(text.substr(dots + 2));
   if (first && last && *first <= *last) return explore::SeedRange{*first, *last};
-  complain(fmt::format("{}: found \"{}\", expected A..B with A up to B, each a whole number from 0 to {}, for example 1..1000",
-                       option, text, INT64_MAX));
+  complain(fmt::format("{}: found \"{}\", expected A..B with A up to B, each an integer from 0 to {}, for example 1..1000", option,
+                       text, INT64_MAX));
   return std::nullopt;
 }
 

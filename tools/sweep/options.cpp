@@ -52,14 +52,12 @@ void add_comparison(CLI::App& command, CompareOptions& options) {
 void add_sweep(CLI::App& app, const std::string& program, const Registry& registry, Action& chosen) {
   auto options = std::make_shared<SweepOptions>();
   options->program = program;
-  CLI::App* command = app.add_subcommand("sweep", "Run many seeds of a scenario, on all processors");
+  CLI::App* command = app.add_subcommand("sweep", "Run many seeds of a scenario, on all cores");
   command->add_option("SCENARIO", options->path, "A scenario file, or - for standard input")->required();
   command->add_option("--seeds", options->seeds, "The seeds from A to B, both included; or one seed")
       ->type_name("A..B")
       ->capture_default_str();
-  command
-      ->add_option("--jobs,-j", options->jobs,
-                   "Number of threads. Default: one for each processor.\nThe results do not depend on it")
+  command->add_option("--jobs,-j", options->jobs, "Number of threads. Default: one for each core.\nThe results do not depend on it")
       ->check(CLI::Range(1U, 4096U))
       ->type_name("N");
   command->add_option("--set", options->sets, "Change a field of the scenario, for example systems.0.nodes=7")
@@ -67,7 +65,7 @@ void add_sweep(CLI::App& app, const std::string& program, const Registry& regist
   command->add_option("--stop-after", options->stop_after, "Stop at the K-th seed that violates a claim")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{INT64_MAX}))
       ->type_name("K");
-  command->add_option("--time-limit", options->time_limit, "Stop after this time by the wall clock, for example 30s")
+  command->add_option("--time-limit", options->time_limit, "Stop after this wall-clock time, for example 30s")
       ->type_name("DURATION");
   command->add_option("--out", options->out, "For each cause of failure, write the shortest run into this folder,\nas a bundle")
       ->type_name("DIR");

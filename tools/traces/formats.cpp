@@ -41,7 +41,7 @@ class At {
     for (std::size_t i = 0; i < value_->list()->size(); ++i) visit(At(&(*value_->list())[i], this, {}, i));
   }
   std::string text() const {
-    if (*this && value_->text() == nullptr) refuse("a text");
+    if (*this && value_->text() == nullptr) refuse("a string");
     return *this ? *value_->text() : std::string();
   }
   bool is_filled_list() const { return *this && value_->list() != nullptr && !value_->list()->empty(); }
@@ -100,7 +100,7 @@ class Tags {
     }
     tags.each([&](const At& entry) {
       const At key = entry["key"];
-      if (key && key.value().text() == nullptr) key.refuse("a text");
+      if (key && key.value().text() == nullptr) key.refuse("a string");
       if (key && entry["value"]) all_.emplace_back(*key.value().text(), &entry["value"].value());
     });
   }

@@ -167,7 +167,7 @@ std::string scenario_text(const Model& model, const std::string& name) {
   }
   std::vector<std::string> remarks(model.decisive.size());
   std::transform(model.decisive.begin(), model.decisive.end(), remarks.begin(), in_quotes);
-  std::string description = "Imported from traces. Assumed, beside the remarks:";
+  std::string description = "Imported from traces. Also assumed:";
   for (const std::string& assumed : model.assumptions)
     description += " " + assumed + (&assumed == &model.assumptions.back() ? "." : ";");
   // Long enough for 3,000 requests, and for the slowest of them.

@@ -17,8 +17,7 @@ void add_why(CLI::App& app, const Registry& registry, Action& chosen) {
       ->type_name("N")
       ->capture_default_str();
   command
-      ->add_option("-j,--jobs", options->jobs,
-                   "Number of threads. Default: one for each processor.\nThe result does not depend on it")
+      ->add_option("-j,--jobs", options->jobs, "Number of threads. Default: one for each core.\nThe result does not depend on it")
       ->check(CLI::Range(1U, 4096U))
       ->type_name("N");
   command->add_option("--time-limit", options->time_limit, "Stop after this time, for example 30s, with the results so far")

@@ -233,7 +233,7 @@ std::string make_fork(Ui& ui, const std::string& wanted) {
     change.by = *sim::parse_duration("2s");
   } else if (kind == "reseed") {
     const auto seed = words.size() > 1 ? number<std::uint64_t>(words[1]) : std::nullopt;
-    if (!seed) return "--fork reseed: expected a whole number after it";
+    if (!seed) return "--fork reseed: expected an integer after it";
     change.kind = Change::Kind::reseed;
     change.seed = *seed;
   } else {

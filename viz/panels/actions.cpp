@@ -373,7 +373,7 @@ void fork_with_luck(Ui& ui) {
   const std::string& words = ui.fork.seed;
   const auto parsed = std::from_chars(words.data(), words.data() + words.size(), seed);
   if (parsed.ec != std::errc() || parsed.ptr != words.data() + words.size())
-    return say(ui, "the seed is \"" + words + "\", expected a whole number", true);
+    return say(ui, "the seed is \"" + words + "\", expected an integer", true);
   if (fork(ui, {.kind = Change::Kind::reseed, .event = ui.focus.event(), .nodes = {}, .seed = seed}))
     ui.fork.seed = std::to_string(seed + 1);
 }
@@ -424,7 +424,7 @@ void run_chosen(Ui& ui) {
   std::uint64_t seed = 0;
   const auto parsed = std::from_chars(picker.seed.data(), picker.seed.data() + picker.seed.size(), seed);
   if (parsed.ec != std::errc() || parsed.ptr != picker.seed.data() + picker.seed.size()) {
-    picker.error = "the seed is \"" + picker.seed + "\", expected a whole number";
+    picker.error = "the seed is \"" + picker.seed + "\", expected an integer";
     return;
   }
   std::vector<std::string> sets;

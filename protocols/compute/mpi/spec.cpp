@@ -75,7 +75,7 @@ void add_settings(sim::check::Spec<Node>& s) {
       {"leaks", "a communicator, group, datatype or operator that is never freed violates handles-freed"},
       {"cpu_limit", "a rank that computes for this long by the real clock, and waits for no MPI call, is taken to loop"},
       {"call_limit", "a rank is taken to loop after this many sends, collectives, polls and pauses"},
-      {"poll_limit", "a rank that polls in vain so often in a row counts as waiting"},
+      {"poll_limit", "a rank that polls without success this often in a row counts as waiting"},
       {"arguments_base64", "in place of `arguments`, if one of them is not UTF-8: each in base64"},
       {"input_base64", "in place of `input`, for bytes that are no text in UTF-8: the input in base64"},
       {"compute_time", "what the program computes takes virtual time; it must be built with --instrument or -fopenmp"},

@@ -73,7 +73,7 @@ SIM_BUGS(
      "Ongaro's dissertation, 4.2.3: within the minimum election timeout"),
     (empty_is_missing, shipped, "tells a client that a key with an empty value does not exist",
      "cznic/kv#28, holepunchto/rocksdb-native#30"),
-    (repeated_unanswered, ours, "does not answer a repeated request: if the first answer was lost, the client waits in vain",
+    (repeated_unanswered, ours, "does not answer a repeated request: if the first answer was lost, the client never gets one",
      "Ongaro's dissertation, 6.3: the same answer again"),
     (heartbeat_makes_room, ours,
      "counts the answer to a heartbeat as an answer to entries: a slow follower gets far too many of them", ""),

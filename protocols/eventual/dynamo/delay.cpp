@@ -17,7 +17,7 @@ std::vector<std::string> words_of(const std::string& text) {
 }
 
 sim::Result<DelayPart> read_part(const std::string& text) {
-  const sim::Error wrong{"", '"' + text + R"(", expected a text like "91.22% pareto 235us 10" or "8.78% exponential 602us")"};
+  const sim::Error wrong{"", '"' + text + R"(", expected a string like "91.22% pareto 235us 10" or "8.78% exponential 602us")"};
   const std::vector<std::string> words = words_of(text);
   if (words.size() < 3) return wrong;
   DelayPart out;

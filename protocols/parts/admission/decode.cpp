@@ -60,7 +60,7 @@ Value wrong_type(const Field& field, std::string_view expected) {
 }
 
 Value decode_integer(const Field& field, std::string_view type) {
-  if (field.value.integer() == nullptr) return wrong_type(field, "a whole number");
+  if (field.value.integer() == nullptr) return wrong_type(field, "an integer");
   using Int = std::numeric_limits<std::int32_t>;
   const std::int64_t least = type == "i" || type == "x" ? Int::min() : type == "p" || type == "port" ? 1 : 0;
   const std::int64_t most = type == "port" ? 65'535 : Int::max();

@@ -108,7 +108,7 @@ sim::check::Violation WaitingClients::look(const sim::View& view, Servers server
     const bool gave_up = has_given_up(*client, seen.generations);
     if (gave_up && looked_ - seen.excused > workload.give_up_after) {
       return view.directory().node_names[index(id)] + " has waited " + to_text(workload.give_up_after) +
-             " for an answer in vain, though all servers could work with each other";
+             " without an answer, though all servers could work with each other";
     }
   }
   return {};

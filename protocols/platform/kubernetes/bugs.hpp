@@ -6,7 +6,7 @@
 namespace protocols::kubernetes {
 
 SIM_BUGS(Mutant,
-         (edge_triggered, ours, "a new leader acts only on later changes: what happened before it took over is never mended", ""),
+         (edge_triggered, ours, "a new leader acts only on later changes: what happened before it took over is never repaired", ""),
          (too_old_ignored, ours, "resumes a watch whose changes it no longer has: the watcher misses them for ever", ""),
          (bind_not_assumed, ours, "the scheduler counts a pod only when its binding is stored, and fills one gap twice", ""),
          (unavailable_rounded_up, ours, "rounds a percentage in maxUnavailable up, and takes one pod too many away", ""),

@@ -70,9 +70,9 @@ sim::check::Spec<Node> spec() {
       {"clock_drift", "with lease: how much faster or slower than true time a clock can run"},
       {"ping_interval", "how often a server reports to the master and to its neighbour"},
       {"dead_after", "the master removes a member that was silent for this time"},
-      {"query_cost", "processor time of a read"},
-      {"update_cost", "processor time of an update at the head"},
-      {"difference_cost", "processor time of an update at each other member"},
+      {"query_cost", "CPU time of a read"},
+      {"update_cost", "CPU time of an update at the head"},
+      {"difference_cost", "CPU time of an update at each other member"},
   }));
   s.clients<kv::Client>();
   s.role<&role_of>();  // not listed: a scenario written for another store may aim at its leader

@@ -43,7 +43,7 @@ sim::check::Spec<User> user_spec() {
       {"storage", "the system that has the files (protocol fenced-storage)"},
       {"files", "how many files there are; each has a lock of its own"},
       {"think", "the mean pause between two updates; it is random, up to twice as long"},
-      {"work", "the processor time between the last look at the lease and the write"},
+      {"work", "the CPU time between the last look at the lease and the write"},
       {"retry_after", "ask again after this time without an answer, or sooner if another user has the lock"},
   });
   s.role<&role_of_user>({"other", "reader", "writer"});

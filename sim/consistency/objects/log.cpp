@@ -71,7 +71,7 @@ Result<Row> row_of(Log& log, const Operation& op, std::size_t index, bool minus_
     return at(op, index, "an insertion that was refused did not happen: record it as fail");
   }
   if (log.kind() == Kind::priority_queue && about.integer() == nullptr) {
-    return at(op, index, "the values of a priority queue should be whole numbers, which are their priorities");
+    return at(op, index, "the values of a priority queue should be integers, which are their priorities");
   }
   auto number = log.number(about);
   if (!number.ok()) return at(op, index, number.error().what);

@@ -30,7 +30,7 @@ Result<Balances> balances_of(const History& history, std::size_t i, const std::v
       out.nil.push_back(account);
       continue;
     }
-    if (balance.integer() == nullptr) return at(history, i, "the balance of account " + account + " should be a whole number");
+    if (balance.integer() == nullptr) return at(history, i, "the balance of account " + account + " should be an integer");
     if (*balance.integer() < 0) out.negative.push_back(account + " (" + std::to_string(*balance.integer()) + ")");
     if (__builtin_add_overflow(out.total, *balance.integer(), &out.total))
       return at(history, i, "the total of the balances overflows");

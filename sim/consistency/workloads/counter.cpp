@@ -32,7 +32,7 @@ Result<Judgement> judge_counter(const History& history) {
     if (op.outcome == Outcome::fail) continue;
     if (op.f == "add") {
       const std::int64_t* n = op.input.integer();
-      if (n == nullptr) return at(history, i, "an add of a counter needs a whole number");
+      if (n == nullptr) return at(history, i, "an add of a counter needs an integer");
       if (!event.invocation && op.outcome != Outcome::ok) continue;
       std::int64_t& sum =
           *n < 0 ? (event.invocation ? sums.lowering : sums.lowered) : (event.invocation ? sums.raising : sums.raised);
@@ -43,7 +43,7 @@ Result<Judgement> judge_counter(const History& history) {
         continue;
       }
       const std::int64_t* n = op.output.integer();
-      if (n == nullptr) return at(history, i, "a read of a counter should return a whole number");
+      if (n == nullptr) return at(history, i, "a read of a counter should return an integer");
       const Sums start = at_start.at(i);
       at_start.erase(i);
       ++reads;

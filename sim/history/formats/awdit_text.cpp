@@ -77,7 +77,7 @@ Result<bool> AwditText::line(std::string_view text, std::uint32_t number) {
   for (Value* part : {&row.key, &row.value}) {
     if (!at.separated()) return at.error("a blank");
     const auto value = at.number();
-    if (!value) return at.error("a whole number");
+    if (!value) return at.error("an integer");
     *part = Value(*value);
   }
   if (!at.at_end()) return at.error("the end of the line");
@@ -122,7 +122,7 @@ Result<bool> PolysiText::line(std::string_view text, std::uint32_t number) {
     if (!first && !at.take(',')) return at.error("a comma");
     first = false;
     const auto value = at.number();
-    if (!value) return at.error("a whole number");
+    if (!value) return at.error("an integer");
     *part = *value;
   }
   if (!at.take(')')) return at.error("\")\"");

@@ -63,7 +63,7 @@ class EtcdEvents final : public EventReader {
     const std::string_view t = word();
     const auto [end, problem] = std::from_chars(t.data(), t.data() + t.size(), out);
     if (problem == std::errc() && end == t.data() + t.size()) return true;
-    return fail(start, "a whole number that fits 64 bits should stand here");
+    return fail(start, "an integer that fits 64 bits should stand here");
   }
 
   // A number, nil, [A B], or the reason for a missing value (:timed-out).

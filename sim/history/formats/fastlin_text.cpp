@@ -151,7 +151,7 @@ Result<bool> FastlinReader::row(std::string_view text, std::uint32_t number) {
   row.method = word->method;
   row.result = word->result;
   const bool takes = row.method == Method::take || row.method == Method::peek;
-  if (!whole_number(words.next(), row.value)) return bad("a whole number, the value,");
+  if (!whole_number(words.next(), row.value)) return bad("an integer, the value,");
   if (row.value == -1) {
     if (!takes) return bad("a value (-1 means that the collection was empty)");
     row.result = Result3::no;

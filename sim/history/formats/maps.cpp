@@ -63,7 +63,7 @@ class MapEvents final : public EventReader {
   bool readable(const Value* format) {
     if (format == nullptr) return true;
     const std::int64_t* number = format->integer();
-    if (number == nullptr || *number < 1) return fail("the format in the header should be a whole number from 1");
+    if (number == nullptr || *number < 1) return fail("the format in the header should be an integer from 1");
     return *number <= kHistoryFormat ||
            fail("this history has format " + std::to_string(*number) + ", and this Faultline reads up to format " +
                 std::to_string(kHistoryFormat) + "; check it with a newer release");
@@ -130,7 +130,7 @@ class MapEvents final : public EventReader {
     } else if (const std::string* name = process->text()) {
       if (!whole(*name, out.process)) named(*name, out);
     } else {
-      return fail("a " + quoted("process") + " should be a whole number, or a name such as nemesis");
+      return fail("a " + quoted("process") + " should be an integer, or a name such as nemesis");
     }
     return true;
   }
@@ -232,7 +232,7 @@ class MapEvents final : public EventReader {
   bool key(const Value* k, bool begins, std::optional<std::string>& out) {
     if (k == nullptr) return !begins || !notation_.keyed || fail("the operation has no " + quoted("key"));
     if (begins && notation_.strict && k->text() == nullptr && k->integer() == nullptr) {
-      return fail("a \"key\" should be text or a whole number");
+      return fail("a \"key\" should be a string or an integer");
     }
     out = k->text() != nullptr ? *k->text() : k->to_json();
     return true;

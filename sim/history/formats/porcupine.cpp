@@ -89,7 +89,7 @@ class PorcupineEvents final : public EventReader {
     const Value called = go_field(object, "call");
     const Value returned = go_field(object, "return");
     if (called.integer() == nullptr || (returned.integer() == nullptr && !returned.is_nil())) {
-      return R"(an operation of Porcupine should have whole numbers as "Call" and "Return")";
+      return R"(an operation of Porcupine should have integers as "Call" and "Return")";
     }
     if (!returned.is_nil() && *returned.integer() < *called.integer()) return R"(the "Return" is before the "Call")";
     const Value input = go_field(object, "input");

@@ -99,8 +99,8 @@ Result<Bundle> read_bundle(const Value& document) {
   }
   if (auto error = unknown_format(document, "bundle")) return *std::move(error);
   if (scenario == nullptr) return Error{"/scenario", "it is missing"};
-  if (seed == nullptr || seed->integer() == nullptr || *seed->integer() < 0) return Error{"/seed", "expected a whole number"};
-  if (digest != nullptr && digest->text() == nullptr) return Error{"/digest", "expected a text of 16 hexadecimal digits"};
+  if (seed == nullptr || seed->integer() == nullptr || *seed->integer() < 0) return Error{"/seed", "expected an integer"};
+  if (digest != nullptr && digest->text() == nullptr) return Error{"/digest", "expected a string of 16 hexadecimal digits"};
   if (const auto error = note_program_files(*scenario)) return Error{"/scenario", error->what};
   Bundle out{*scenario, {}, static_cast<std::uint64_t>(*seed->integer()), digest == nullptr ? "" : *digest->text(), {}, {}, {}};
   if (const Value* decisions = document.find("decisions"); decisions != nullptr) out.decisions = *decisions;

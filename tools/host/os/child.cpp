@@ -192,8 +192,8 @@ std::optional<int> wait_for(pid_t child, double seconds, bool& too_long) {
 }  // namespace
 
 std::string Ended::words() const {
-  if (too_long) return "did not end in time, and hardly used the processor. If the computer is busy, try again";
-  if (signal == SIGXCPU) return "used too much processor time";
+  if (too_long) return "did not end in time, and used hardly any CPU time. If the computer is busy, try again";
+  if (signal == SIGXCPU) return "used too much CPU time";
   if (signal == SIGXFSZ) return "wrote too much output";
   if (signal != 0) return fmt::format("crashed ({})", strsignal(signal));
   if (code == kNotStarted) return "could not be started";

@@ -68,7 +68,7 @@ void add_remark_of_program(const std::string& sentence) {
   const std::lock_guard lock(allowed_programs().remarks_mutex);
   std::vector<std::string>& all = allowed_programs().program_remarks;
   if (all.size() > kMaxRemarks || std::find(all.begin(), all.end(), sentence) != all.end()) return;
-  all.push_back(all.size() < kMaxRemarks ? sentence : "there are more remarks on programs, which are not shown");
+  all.push_back(all.size() < kMaxRemarks ? sentence : "more of what the programs did, which is not listed");
   if (!allowed_programs().quiet) complain(all.back());
 }
 

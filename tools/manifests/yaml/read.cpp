@@ -116,7 +116,7 @@ class Builder {
     const auto found = anchors_.find(event.anchor);
     if (found == anchors_.end())
       return Problem{event.line,
-                     "this alias has no complete anchor before it in its document; a text that begins with * needs quotes"};
+                     "this alias has no complete anchor before it in its document; a string that begins with * needs quotes"};
     if (open_.size() + found->second.depth > kDeepest) return too_deep(event.line);
     if (auto problem = count_copy(found->second, event.line)) return problem;
     Piece copy = found->second;
@@ -170,7 +170,7 @@ class Builder {
 
   static std::optional<Problem> take_key(Open& into, const Piece& key, bool merge_key) {
     into.key_line = key.place.line;
-    if (key.depth > 0) return Problem{into.key_line, "a key is a list or a map; expected a text"};
+    if (key.depth > 0) return Problem{into.key_line, "a key is a list or a map; expected a string"};
     into.key = tree::text(key.value, "", key.place.written);
     into.merges = merge_key;
     return std::nullopt;

@@ -13,7 +13,8 @@ void add_test(CLI::App& app, const std::string& program, const Registry& registr
   CLI::App* command = app.add_subcommand("test", "Run a compose file's real servers under faults");
   command->add_option("FILES", options->files, "A compose file, and its overrides. Default: compose.yaml");
   command
-      ->add_option("--run", options->run, "Run this shell line for a service, in place of its image.\nYou can repeat this option")
+      ->add_option("--run", options->run,
+                   "Run this shell command for a service, in place of its image.\nYou can repeat this option")
       ->type_name("SERVICE=LINE")
       ->allow_extra_args(false);
   command->add_option("--without", options->without, "Leave this service out. You can repeat this option")
@@ -29,13 +30,13 @@ void add_test(CLI::App& app, const std::string& program, const Registry& registr
   command->add_option("--seeds", sweep.seeds, "The seeds from A to B, both included; or one seed")
       ->type_name("A..B")
       ->capture_default_str();
-  command->add_option("--jobs,-j", sweep.jobs, "Number of threads. Default: one for each processor")
+  command->add_option("--jobs,-j", sweep.jobs, "Number of threads. Default: one for each core")
       ->check(CLI::Range(1U, 4096U))
       ->type_name("N");
   command->add_option("--set", sweep.sets, "Change a field of the scenario, for example duration=120s")
       ->type_name("PATH=VALUE")
       ->allow_extra_args(false);
-  command->add_option("--time-limit", sweep.time_limit, "Stop after this time by the wall clock, for example 10min")
+  command->add_option("--time-limit", sweep.time_limit, "Stop after this wall-clock time, for example 10min")
       ->type_name("DURATION");
   command->add_option("--out", sweep.out, "The folder for the scenario, and for a bundle of each failure")
       ->type_name("DIR")

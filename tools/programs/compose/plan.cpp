@@ -181,7 +181,7 @@ class Planner {
   void add_caveats() {
     const auto assume = [&](std::string text) { tree::append(out_.scenario, "remarks", std::move(text)); };
     const auto leave_out = [&](std::string text) { tree::append(out_.scenario, "not_simulated", std::move(text)); };
-    assume("programs of this machine stand for the images, whatever their tags; a container that a fault ends is started again");
+    assume("programs of this machine replace the images, whatever their tags; a container that a fault ends is started again");
     if (!project_->findings.unset.empty())
       assume("these variables have no value (only the file .env is read): " + with_commas(project_->findings.unset));
     if (options_->exit_code_from.empty() && !tree::has(out_.scenario, "clients"))

@@ -134,14 +134,14 @@ class Reader {
     if (words.empty() || (image_ == nullptr && words.front().starts_with('-'))) {
       return draft_->where.wrong("only the image knows its program, and no image is run. Give --run " + draft_->name +
                                  "=LINE or --without " + draft_->name +
-                                 ". Local programs stand for these images: " + known_image_names());
+                                 ". Local programs replace these images: " + known_image_names());
     }
     words = localized(std::move(words), field(own_entry ? "entrypoint" : "command"));
     out_.shown = line_of(words);
     tree::put(out_.config, "command", by_image(own_entry ? "exec" : "run", words));
     if (image_ == nullptr) return;
     if (!is_installed(image_->program))
-      field("image").wrong("a local program stands for it. Install that: sudo apt-get install " + std::string(image_->package));
+      field("image").wrong("a local program replaces it. Install that: sudo apt-get install " + std::string(image_->package));
     tree::append(out_.config, "files", image_->script() + ":/.image");
     if (!own_entry) tree::put(out_.config, "setup", by_image("setup", words));
     // `redis-cli` or a script of the user's may run in the same image.

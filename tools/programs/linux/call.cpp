@@ -25,7 +25,7 @@ Outcome refuse(Call& call) {
 }
 
 Outcome dispatch(Kernel& kernel, Thread& thread) {
-  if (!thread.is_64_bit()) throw Unsupported{"is a program of 32 bits, which cannot be simulated"};
+  if (!thread.is_64_bit()) throw Unsupported{"is a 32-bit program, which cannot be simulated"};
   Call call(kernel, thread);
   const Syscall* const syscall = find_syscall(call.request.number);
   if (syscall == nullptr) return refuse(call);

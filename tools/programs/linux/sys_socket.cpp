@@ -58,7 +58,7 @@ Outcome connect_unix(Call& call, const OpenFile& file, Ptr<sockaddr> address, so
     const StackScratch path(call.thread, std::string(to.sun_path, strnlen(to.sun_path, sizeof to.sun_path)) + '\0');
     const std::optional<Found> target = look_up(call, FileName::of({.text = path.pointer()}));
     if (target && call.host().inodes.device_of(target->status.st_dev) == Device::user_files) {
-      call.kernel.findings.remark("was refused a Unix socket of the real host");
+      call.kernel.findings.remark("was refused a Unix socket of the real machine");
       return fails(ECONNREFUSED);
     }
   }

@@ -123,7 +123,7 @@ void Client::take_log_answer(Ctx& ctx, const Message& reply) {
   if (asked == "commit_offsets") return complete(ctx, check::Outcome::ok, polled);
   if (asked == "send") {
     const auto offset = json::integer(json::member(reply.body, "offset"));
-    if (!offset) return malformed(ctx, reply, "a whole number as offset");
+    if (!offset) return malformed(ctx, reply, "an integer as offset");
     const std::vector<std::string_view> step = json::elements(json::elements(open->value)[0]);
     if (catches_up()) note_end(*this, std::string(step[1]), *offset);
     return complete(ctx, check::Outcome::ok, fmt::format(R"([["send",{},[{},{}]]])", step[1], *offset, step[2]));
@@ -133,7 +133,7 @@ void Client::take_log_answer(Ctx& ctx, const Message& reply) {
   std::map<std::string, std::int64_t> assigned;
   for (const std::string_view key : json::elements(open->value)) {
     const std::string_view offset = json::member(committed, *json::text(key));
-    if (!offset.empty() && !json::integer(offset)) return malformed(ctx, reply, "whole numbers as offsets");
+    if (!offset.empty() && !json::integer(offset)) return malformed(ctx, reply, "integers as offsets");
     const auto own = offsets.find(std::string(key));
     const std::int64_t first = catches_up() ? 0 : json::integer(offset).value_or(0);
     assigned[std::string(key)] = own != offsets.end() ? own->second : first;

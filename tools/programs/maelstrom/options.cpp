@@ -55,7 +55,7 @@ void add_own_flags(CLI::App& test, MaelstromOptions& o) {
       ->type_name("A..B")
       ->excludes(seed)
       ->excludes("--test-count");
-  test.add_option("--jobs,-j", o.jobs, "Number of threads for several seeds. Default: one for each processor")
+  test.add_option("--jobs,-j", o.jobs, "Number of threads for several seeds. Default: one for each core")
       ->check(CLI::Range(1U, 4096U).description(""))
       ->type_name("N");
   test.add_option("--set", o.sets, "Change a field of the scenario, for example network.loss=5%")

@@ -73,7 +73,7 @@ std::string Config::wrong() const {
   if (std::max({preemption, split_reads, joined_reads}) > Ratio::one())
     return "\"preemption\", \"split_reads\" and \"joined_reads\" are shares, at most 100%";
   if (call_takes > 10_us || stagger > 1_s) return "\"call_takes\" is at most 10us, and \"stagger\" at most 1s";
-  if (!initial.empty() && !json::compact(initial)) return "\"initial\" is a text with JSON, such as \"0\"";
+  if (!initial.empty() && !json::compact(initial)) return "\"initial\" is a string with JSON, such as \"0\"";
   if (cpu_seconds == 0 || most_messages == 0) return "\"cpu_seconds\" and \"most_messages\" are at least 1";
   const auto has_value = [](const std::string& name) { return name.find('=') != std::string::npos; };
   return std::any_of(env.begin(), env.end(), has_value) ? "\"env\" has only names: the values come from your environment" : "";

@@ -38,7 +38,7 @@ std::string_view without_quotes(std::string_view key) { return key.substr(1, key
 bool is_whole_number(std::string_view value) { return value.find_first_not_of("-0123456789") == std::string_view::npos; }
 
 std::string no_whole_number(std::string_view key, std::string_view value) {
-  return fmt::format("{} as {}, which is a whole number or absent", clipped(value, 40), key);
+  return fmt::format("{} as {}, which is an integer or absent", clipped(value, 40), key);
 }
 
 }  // namespace

@@ -213,8 +213,7 @@ void Client::take_answer(Ctx& ctx, const Message& reply) {
       if (value != "null" && !value.starts_with('[')) return malformed(ctx, reply, fmt::format("a list as {}", name));
       return done(std::string(value == "null" ? "[]" : value));
     case Load::g_counter:
-    case Load::pn_counter:
-      return json::integer(value) ? done(std::string(value)) : malformed(ctx, reply, "a whole number as value");
+    case Load::pn_counter: return json::integer(value) ? done(std::string(value)) : malformed(ctx, reply, "an integer as value");
     default:
       if (same_steps(open->value, value, load == Load::txn_list_append)) return done(std::string(value));
       malformed(ctx, reply, "the steps " + open->value + ", with the value of each read");

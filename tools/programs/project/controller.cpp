@@ -51,8 +51,8 @@ void Controller::on(Ctx& ctx, NodeId from, const maelstrom::Message& request) {
   const auto wanted = asked.empty() ? static_cast<std::int64_t>(latest) : json::integer(asked).value_or(-1);
   if (request.type != "config" || wanted < 0) {
     return ctx.expect(maelstrom::kSpeaksTheProtocol, false, [&] {
-      return fmt::format("{} has sent the controller {}. Expected: the type config, with a whole number as number",
-                         ctx.name_of(from), maelstrom::clipped(request.body));
+      return fmt::format("{} has sent the controller {}. Expected: the type config, with an integer as number", ctx.name_of(from),
+                         maelstrom::clipped(request.body));
     });
   }
   const std::uint64_t number = std::min(static_cast<std::uint64_t>(wanted), latest);

@@ -94,7 +94,7 @@ void Node::take_status(Ctx& ctx, const Message& answer) {
   const auto open = questions.find(static_cast<std::uint64_t>(id.value_or(0)));
   if (answer.type != "status_ok" || open == questions.end()) return malformed("one status_ok, with the msg_id as in_reply_to");
   const auto its_term = json::integer(json::member(answer.body, "term"));
-  if (!its_term || *its_term < 0) return malformed("a whole number as term");
+  if (!its_term || *its_term < 0) return malformed("an integer as term");
   const std::string_view named = json::member(answer.body, "leader");
   const std::optional<std::string> its_leader = named == "null" ? std::string() : json::text(named);
   if (!its_leader || (!its_leader->empty() && !is_peer(ctx, *its_leader)))

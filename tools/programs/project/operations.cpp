@@ -113,7 +113,7 @@ std::string Client::end_on_key(Ctx& ctx, const maelstrom::Message& answer, std::
   if (type == "read") {
     const auto value = maelstrom::json::text(maelstrom::json::member(answer.body, "value"));
     result.found = succeeded && value;
-    if (!result.found && code != maelstrom::kNoSuchKey) return "read_ok with a text as value, the error 20";
+    if (!result.found && code != maelstrom::kNoSuchKey) return "read_ok with a string as value, the error 20";
     if (result.found) result.value = *value;
     if (result.found) seen[open->key] = *value;
   } else if (type == "cas") {

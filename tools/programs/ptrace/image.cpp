@@ -100,7 +100,7 @@ void emulate_cpuid(user_regs_struct& registers, guest::OneCore& core) {
 }  // namespace
 
 bool prepare_image(TracedThread& thread, const ImageSetup& setup) {
-  if (!thread.is_64_bit()) throw Unsupported{"is a program of 32 bits, which cannot be simulated"};
+  if (!thread.is_64_bit()) throw Unsupported{"is a 32-bit program, which cannot be simulated"};
   BorrowedEntry entry(thread);
   const long vdso = map_clock_page(thread, entry, setup.clock);
   if (setup.filter != nullptr) add_filter(thread, entry, *setup.filter);

@@ -76,7 +76,7 @@ Config config_in(const std::string& json) {
 }
 
 std::string Config::wrong() const {
-  if (command.empty()) return "\"command\" is missing: the shell line that runs the server in the foreground";
+  if (command.empty()) return "\"command\" is missing: the shell command that runs the server in the foreground";
   if (!std::ranges::all_of(env, is_assignment)) return "each entry of \"env\" is NAME=value";
   if (!std::ranges::all_of(role_lines, is_assignment)) return "each entry of \"role_lines\" is ROLE=text of a line in the log";
   if (std::ranges::any_of(files, [](const std::string& entry) { return copy_in(entry).source.empty(); }))

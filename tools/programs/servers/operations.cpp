@@ -154,10 +154,10 @@ std::string Operations::begin(Ctx& ctx, bool must_read) {
 
 std::string Operations::wrong(const Value& value) const {
   const std::string function = tree::text(request_, "f");
-  if (function == "get" && !value.is_nil() && value.text() == nullptr) return "a text, or null";
+  if (function == "get" && !value.is_nil() && value.text() == nullptr) return "a string, or null";
   if (function == "cas" && value.boolean() == nullptr) return "true, or false if the key had another value";
   if (function == "read" && load_ == Load::set && !is_integers(value)) return "the list of all elements, which are numbers";
-  if (function == "read" && load_ == Load::counter && value.integer() == nullptr) return "a whole number";
+  if (function == "read" && load_ == Load::counter && value.integer() == nullptr) return "an integer";
   if (function == "generate" && value.is_nil()) return "the id";
   if (function == "txn" && !answers(value, tree::at(request_, "value"))) return "the same accesses, with a list for each \"r\"";
   return {};

@@ -96,7 +96,7 @@ Spec<Kubelet> kubelet_spec() {
   s.config<KubeletConfig>({
       {"control", "the system of the control plane"},
       {"zone", "its label topology.kubernetes.io/zone; empty: its zone in the scenario"},
-      {"millicores", "the processor time that pods may request, in thousandths of a core"},
+      {"millicores", "the CPU time that pods may request, in thousandths of a core"},
       {"memory_mib", "the memory that pods may request, in MiB"},
       {"pods", "the largest number of pods"},
       {"labels", "further labels of its Node, as in \"disk=ssd\""},

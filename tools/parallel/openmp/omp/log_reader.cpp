@@ -172,7 +172,7 @@ class LogReader {
     Finding it{.kind = endless ? "endless" : "crash", .text = fmt::format("the program crashed ({})", strsignal(number))};
     if (overflow) it.text += fmt::format(": a stack is full. {} gives more", thread == 0 ? "`ulimit -s`" : "OMP_STACKSIZE");
     if (endless)
-      it.text = fmt::format("the program did not end in {} of processor time. If it only needs more, raise --cpu-limit",
+      it.text = fmt::format("the program did not end in {} of CPU time. If it only needs more, raise --cpu-limit",
                             to_text(setup_.cpu_limit));
     it.parties.push_back({thread, endless ? "still runs" : "crashes", {}});
     found.push_back(std::move(it));

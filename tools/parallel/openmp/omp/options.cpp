@@ -38,7 +38,7 @@ void add_omp(CLI::App& app, const std::string& program, Action& chosen) {
   text("--access-cost", options->access_cost, "DURATION", "The time of a memory access of up to 8 bytes");
   text("--block-cost", options->block_cost, "DURATION", "The time of a basic block, which stands for work in registers");
   text("--chunk-cost", options->chunk_cost, "DURATION", "The time for getting a chunk, a section or a task");
-  text("--cpu-limit", options->cpu_limit, "DURATION", "End a run after this much real processor time");
+  text("--cpu-limit", options->cpu_limit, "DURATION", "End a run after this much real CPU time");
   text("--trace", options->trace, "FILE", "Write the run for `view` and `export`, with a lane for each thread")->excludes(seeds);
   command->add_flag("--chunks", options->chunks, "List the chunks of the loops that the runtime schedules")->excludes(seeds);
   CLI::Option* suppress =

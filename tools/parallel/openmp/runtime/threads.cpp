@@ -179,7 +179,7 @@ void on_signal(int signal, siginfo_t* info, void*) {
   };
   _Unwind_Backtrace(note, &frames);
   log("\n");
-  stop(signal == SIGXCPU ? "the program used too much processor time" : "the program crashed");
+  stop(signal == SIGXCPU ? "the program used too much CPU time" : "the program crashed");
 }
 
 void catch_signals() {
