@@ -1,4 +1,4 @@
-# Debian 12 with the sources and all that the first tier of CI needs. docs/project/ci.md says how to run it.
+# Debian 12 with the sources and all that the first tier of CI needs. docs/project/testing.md says how to run it.
 FROM debian:12
 ENV LANG=C.UTF-8
 WORKDIR /faultline

@@ -1,4 +1,4 @@
-# Both tiers of .ci/run, in the image of the Dockerfile. docs/project/ci.md describes them.
+# Both tiers of .ci/run, in the image of the Dockerfile. docs/project/testing.md describes them.
 name: CI
 
 on:

@@ -89,8 +89,8 @@ const sidebar = [
     page('Glossary', '/reference/glossary'),
   ]),
   group('Project', [
-    page('How it is tested', '/project/how-it-is-tested'),
-    page('Continuous integration', '/project/ci'),
+    page('Architecture', '/project/architecture'),
+    page('Testing', '/project/testing'),
     page('Test data', '/project/test-data'),
     page('Compared with other tools', '/project/compared-with'),
     group('Published figures', [
@@ -102,8 +102,6 @@ const sidebar = [
       page('Messaging', '/project/figures-messaging'),
     ]),
     page('Speed', '/project/figures-speed'),
-    page('Design records', '/design/'),
-    page('Seeds of the labs', '/project/figures-labs'),
     page('Work on Faultline', '/hacking'),
     page('Change log', '/project/changelog'),
   ]),

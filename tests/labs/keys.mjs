@@ -5,7 +5,7 @@
 //
 // It continues where the table ends: first the scenarios that need the least time. --minutes: stop after this time; default 10.
 // --measure: only find out how long a seed takes. --again: forget what the table says about these labs, for example because a solution
-// has changed. Exit 1: a seed fails a solution. The table is in docs/project/figures-labs.md, or in the file $FAULTLINE_KEYS.
+// has changed. Exit 1: a seed fails a solution. The table is in tests/labs/README.md, or in the file $FAULTLINE_KEYS.
 // $FAULTLINE_SOLUTIONS is another folder of solutions. Several processes can test different labs at the same time.
 import { execFileSync, spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -21,7 +21,7 @@ const LINE = '| ---: | --- | --- | ---: | ---: | ---: | ---: |';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '../..');
 const simulate = process.env.SIMULATE ?? join(root, 'build/release/bin/simulate');
-const page = process.env.FAULTLINE_KEYS ?? join(root, 'docs/project/figures-labs.md');
+const page = process.env.FAULTLINE_KEYS ?? join(root, 'tests/labs/README.md');
 const solved = process.env.FAULTLINE_SOLUTIONS ?? join(root, 'tests/labs');
 const workshop = process.env.FAULTLINE_SOLUTIONS ? join(solved, 'build') : join(root, 'build/keys');
 const grouped = (number) => String(number).replace(/\B(?=(\d{3})+$)/g, ',');

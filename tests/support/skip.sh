@@ -29,7 +29,7 @@ needs_namespaces() {
   needs unshare
   printf '5.12\n%s\n' "$(uname -r)" | sort -C -V || skip "real servers need Linux 5.12"
   unshare --user --map-root-user --mount --net --pid --fork --mount-proc true 2>/dev/null ||
-    skip "user namespaces are forbidden here (docs/project/ci.md has the options of Docker)"
+    skip "user namespaces are forbidden here (docs/project/testing.md has the options of Docker)"
 }
 
 # needs_data PATH...: skips the test if one is missing in the folder of real data, and sets $real_data to that folder.
