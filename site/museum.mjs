@@ -9,7 +9,7 @@ import {root, simulate} from './simulate.mjs';
 import {bugLines, folderOf, sourcePlace} from './source.mjs';
 
 const origins = {shipped: 'shipped', paper: 'from a paper', ours: 'ours'};
-const checks = {promise: 'the promise', conformance: 'the conformance check'};
+const checks = {promise: 'the claim', conformance: 'the conformance check'};
 
 /// The run as lines of text; nothing if the kept run no longer shows the bug.
 async function story(mutant) {

@@ -163,7 +163,8 @@ if(TARGET simulate)
   faultline_script_test(pages.control ${CMAKE_CURRENT_SOURCE_DIR}/pages/page.sh --control)
   faultline_script_test(pages.complete ${CMAKE_CURRENT_SOURCE_DIR}/pages/complete.sh)
   faultline_script_test(pages.museum ${CMAKE_CURRENT_SOURCE_DIR}/pages/museum.sh)
-  set_tests_properties(pages.control pages.museum pages.complete PROPERTIES LABELS pages)
+  faultline_script_test(pages.tables ${CMAKE_CURRENT_SOURCE_DIR}/pages/tables.sh)
+  set_tests_properties(pages.control pages.museum pages.tables pages.complete PROPERTIES LABELS pages)
 endif()
 
 # Plain language in the lessons of the labs.
@@ -249,7 +250,7 @@ if(NOT FAULTLINE_SANITIZE)
 endif()
 
 # CI's own scripts, and how tests are counted.
-foreach(stem IN ITEMS changes gates lists)
+foreach(stem IN ITEMS changes gates lists test_data)
   faultline_script_test(ci.${stem} ${CMAKE_CURRENT_SOURCE_DIR}/ci/${stem}.sh)
 endforeach()
 faultline_script_test(ci.commands ${CMAKE_CURRENT_SOURCE_DIR}/ci/commands.sh ${CMAKE_CTEST_COMMAND})

@@ -38,7 +38,8 @@ simulate schema | awk '
   }' | sort -u >"$scratch/fields"
 at_least 40 "$scratch/fields" "fields in the schema"
 while read -r field; do
-  grep -qF "\`$field\`" "$docs/reference/scenario-file.md" || fail "reference/scenario-file.md does not describe the field $field"
+  grep -qF "\`$field\`" "$docs/reference/scenario-file.md" "$docs/reference/faults.md" "$docs/reference/promises.md" ||
+    fail "the reference does not describe the field $field"
 done <"$scratch/fields"
 
 # Every command has a page that names all of its options.

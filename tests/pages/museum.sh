@@ -33,7 +33,7 @@ awk -F '\t' '
   !inside { print }
   /^<!-- counts: begin/ {
     inside = 1
-    print "| origin | found by a promise | by a conformance check | all |\n| --- | ---: | ---: | ---: |"
+    print "| origin | found by a claim of the protocol | by a conformance check | all |\n| --- | ---: | ---: | ---: |"
     row("shipped", "shipped"); row("from a paper", "paper"); row("ours", "ours"); row("all", "all")
   }' "$scratch/kinds" "$page" >"$scratch/page"
 
