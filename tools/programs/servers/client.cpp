@@ -59,6 +59,8 @@ void Client::plan(Ctx& ctx, Duration least) {
     const Duration left = std::max(*last, now + least) - now;
     wait = std::min(wait.value_or(left), left);
   }
+  // One failure while the server recovers does not show that it never serves again.
+  if (!wait && unserved_) wait = std::max(usual, least);
   if (wait && !finished_) ctx.set_timer(Next{}, *wait);
 }
 
