@@ -70,7 +70,7 @@ Value nemesis_for_servers(const std::vector<std::string>& systems, Duration begi
 
 std::optional<Value> named_nemesis(const std::string& name, const Scenario& scenario, std::vector<Error>& errors) {
   if (name != "default") {
-    errors.push_back({"/nemesis", "found \"" + name + R"(", expected "default" or an object)"});
+    errors.push_back({"/nemesis", "found \"" + name + R"(", expected "default", "none" or an object)"});
     return std::nullopt;
   }
   if (!errors.empty()) return std::nullopt;  // each entry would repeat a mistake in the systems

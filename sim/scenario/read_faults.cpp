@@ -487,6 +487,10 @@ void read_faults(const Value& value, const std::string& path, Scenario& scenario
 }
 
 void read_nemesis(const Value& value, Scenario& scenario, Errors& errors) {
+  if (value == Value("none")) {
+    tree::erase(scenario.source, "nemesis");
+    return;
+  }
   if (value.text() != nullptr) {
     const std::optional<Value> named = named_nemesis(*value.text(), scenario, errors);
     if (!named) return;

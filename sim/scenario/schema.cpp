@@ -96,7 +96,7 @@ Value type_of(std::string_view type) {
   if (type == "lasting") return Map{{"oneOf", List{ref("latency"), Map{{"const", "forever"}}}}};
   if (type == "call") return Map{{"oneOf", List{type_of("boolean"), type_of("text")}}};
   if (type == "grace") return Map{{"oneOf", List{ref("duration"), Map{{"type", "string"}, {"pattern", "^[0-9.]+%$"}}}}};
-  if (type == "nemesis") return Map{{"oneOf", List{ref("nemesis"), Map{{"const", "default"}}}}};
+  if (type == "nemesis") return Map{{"oneOf", List{ref("nemesis"), type_of("default|none")}}};
   if (type == "shape") return Map{{"enum", names_of<Shape>()}};
   if (type == "effect") return Map{{"enum", names_of<DiskEffect>()}};
   if (type == "config") return Map{{"type", "object"}};

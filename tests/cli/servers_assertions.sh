@@ -41,6 +41,8 @@ says out 'without a boolean "condition"'
 scenario 1 '"command": "cat probe.py >$ANTITHESIS_SDK_LOCAL_OUTPUT; sleep 9"'
 printf '{"antithesis_assert": {"message": "no line break", "assert_type": "always", "hit": true, "condition": false}}' >probe.py
 ran 1
+printf '{"antithesis_assert": {"message": "%s", "assert_type": "always", "hit": true, "condition": false}}\r' a b >probe.py
+ran 3
 echo '{"antithesis_assert": {"message": "NaN", "assert_type": "always", "hit": true, "condition": true, "details": [NaN]}}' >probe.py
 ran 0
 
@@ -61,6 +63,8 @@ scenario 1 '"command": "sleep 99"' \
 files='systems.0.config.files=["commands:/opt/antithesis/test/v1/main"]'
 ran 3
 says out 'has no test commands'
+ran 0 --set "$files" --set 'clients=[]'
+says out 'no client has the workload test-commands'
 ran 0 --set "$files"
 for line in '[23] at once' 'did serial_driver_b' 'did anytime_c' 'did finally_d'; do logged "$line"; done
 says out ' 2\.[0-9]*s kill n1.*has not run /opt/antithesis/test/v1/main/paralel_driver_f'

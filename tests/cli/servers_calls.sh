@@ -13,6 +13,10 @@ logged 'found: new=8$'
 says out 'kill n1 before rename of /node/new to /node/data'
 probed 1 save '{"at": "0s", "kill": "n1", "at_call": "unlink"}' 2s
 says out 'no program has reached a call with "unlink"'
+exits 0 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2
+says out 'a fault at "unlink".*no such call'
+exits 0 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2 --set faults.0.at_call=rename
+! grep -q 'a fault at' out || fail "a fault that has struck is listed: $(cat out)"
 # Six seeds take the six places, however they are spread.
 probed 1 save '{"at": "0s", "kill": "n1", "at_call": true}' 2s
 exits 0 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..6 --jobs 2 --json
@@ -59,6 +63,8 @@ says out 'preempt n1 at the address'
 
 scenario 2 '"command": "python3 -S probe.py abort_on_error"' '"nemesis": "default", "duration": "20s", "quiet": "10s"'
 exits 0 "$SIMULATE" run s.json --allow /bin/sh --seed 2 --verify
+ran 0 --set nemesis=none --json
+[ "$(jq '.faults | length' out)" -eq 0 ] || fail "$(jq .faults out)"
 exits 2 "$SIMULATE" run s.json --allow /bin/sh --set nemesis=strong
 says err 'expected "default"'
 exits 2 "$SIMULATE" run s.json --allow /bin/sh --set 'faults=[{"at": "1s", "kill": "n1", "at_call": 3}]'

@@ -33,7 +33,7 @@ void add_comparison(CLI::App& command, CompareOptions& options) {
           "With --vary: show this measure, for example clients.p99-ms.\nYou can repeat this option. Default: those that change")
       ->type_name("NAME")
       ->allow_extra_args(false);
-  command.add_option("--csv", options.csv, "With --vary: write all measures as a table")->type_name("FILE");
+  command.add_option("--csv", options.csv, "With --vary: write the measures as a table")->type_name("FILE");
   command.add_option("--svg", options.svg, "With --vary: draw the measures")->type_name("FILE");
   command.add_option("--against", options.against, "With --svg: draw each --measure against this one, for example cost")
       ->type_name("NAME")

@@ -2,7 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "sim/engine/delegated.hpp"
+#include "sim/engine/strike_mark.hpp"
 
 namespace sim::cli {
 
@@ -48,6 +51,19 @@ Value::List places_json(const explore::Tally& tally) {
   for (const auto& [name, seeds] : places_in(tally))
     places.emplace_back(Value::Map{{"name", name}, {"reached", seeds.reached}, {"hit", seeds.hit}});
   return places;
+}
+
+check::Caveats unreached_calls(const Scenario& scenario, const explore::Tally& tally) {
+  const std::vector<explore::MarkTally> marks = tally.marks();
+  check::Caveats out;
+  const auto add = [&](const PlannedFault& planned) {
+    const std::string call = planned.fault.trap ? planned.fault.trap->call : "";
+    if (call.empty() || std::ranges::count(marks, delegated::strike_mark(call), &explore::MarkTally::name) > 0) return;
+    out.add_not_checked({.what = fmt::format("a fault at \"{}\"", call), .why = "it has met no such call in any seed"});
+  };
+  std::ranges::for_each(scenario.plan.faults, add);
+  std::ranges::for_each(scenario.plan.nemesis.mix, add);
+  return out;
 }
 
 }  // namespace sim::cli

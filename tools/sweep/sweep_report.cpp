@@ -328,6 +328,7 @@ std::vector<std::string> missed(const Scenario& scenario, const explore::Tally& 
 check::Caveats caveats_of_seeds(const Scenario& scenario, const explore::Tally& tally) {
   check::Caveats out = caveats_in(scenario);
   out.add(unjudged_claims(scenario, tally));
+  out.add(unreached_calls(scenario, tally));
   return out;
 }
 

@@ -11,7 +11,7 @@
 #include "sim/core/words.hpp"
 #include "sim/scenario/default_nemesis.hpp"
 #include "tools/programs/compose/service.hpp"
-#include "tools/programs/rootfs/layout.hpp"
+#include "tools/programs/rootfs/test_commands.hpp"
 
 namespace sim::servers::compose {
 
@@ -50,10 +50,8 @@ void read_project(Project& project, const std::vector<cli::TextFile>& files) {
 bool has_test_commands(const Value& config) {
   return std::ranges::any_of(tree::items(config, "files"), [](const Value& file) {
     const std::string entry = tree::text(file, "");
-    const std::string target = entry.substr(entry.rfind(':') + 1);
-    if (!rootfs::kTestTemplates.starts_with(target + "/")) return target.starts_with(rootfs::kTestTemplates);
-    std::error_code none;
-    return std::filesystem::exists(entry.substr(0, entry.rfind(':')).append(rootfs::kTestTemplates.substr(target.size())), none);
+    const std::size_t colon = entry.rfind(':');
+    return rootfs::brings_test_commands({.source = entry.substr(0, colon), .target = entry.substr(colon + 1)});
   });
 }
 

@@ -87,10 +87,9 @@ void Host::take(Ctx& ctx, const guest::event::Reported& reported) {
 
 // What follows a semicolon is no part of a violation's cause, by which a sweep counts them.
 std::string Host::last_words() const {
-  std::string words = last_crash_;
-  if (!missing_.empty()) words += fmt::format("; Faultline has refused or hidden from it: {}", fmt::join(missing_, ", "));
-  words += stack_;
+  std::string words = last_crash_ + stack_;
   if (const std::string log = log_.text(); !log.empty()) words += "; " + log;
+  if (!missing_.empty()) words += fmt::format("; Faultline has refused or hidden from it: {}", fmt::join(missing_, ", "));
   return words;
 }
 

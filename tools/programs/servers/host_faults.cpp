@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/engine/strike_mark.hpp"
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/servers/host.hpp"
@@ -76,6 +77,9 @@ void Host::take(Ctx& ctx, const guest::event::NewPlace& reached) {
 
 void Host::take(Ctx& ctx, const guest::event::Struck& struck) {
   ctx.tell(delegated::Strike{struck.fault, printable_name(struck.where)});
+  for (const auto& [number, fault] : active_faults(ctx)) {
+    if (number == struck.fault && !fault.trap->call.empty()) ctx.mark(delegated::strike_mark(fault.trap->call));
+  }
   auto state = ctx.saved<PersistentState>();
   if (struck.place.empty() || !state.last_crash.empty()) return;
   ctx.mark(fmt::format("{}{}: {}", delegated::kPlaceHit, ctx.group(), printable_name(struck.place)));

@@ -10,6 +10,7 @@
 #include "sim/check/no_evidence.hpp"
 #include "sim/check/spec.hpp"
 #include "tools/host/os/programs.hpp"
+#include "tools/programs/rootfs/test_commands.hpp"
 #include "tools/programs/servers/client.hpp"
 #include "tools/programs/servers/composer.hpp"
 #include "tools/programs/servers/inspection.hpp"
@@ -98,6 +99,11 @@ class ServiceReturns {
   std::set<NodeId> ready_once_;
 };
 
+bool has_unused_test_commands(const Servers& servers) {
+  if (servers.members().empty() || !clients_of<Composer>(servers).empty()) return false;
+  return std::ranges::any_of(servers.node(servers.members().front()).config().files, rootfs::brings_test_commands, copy_in);
+}
+
 Value remarks_of(const Servers& servers) {
   std::vector<std::pair<std::string, std::vector<std::string>>> names;  // by remark
   for (const NodeId id : hosts_of(servers)) {
@@ -109,6 +115,7 @@ Value remarks_of(const Servers& servers) {
   }
   Value::List out;
   for (const auto& [remark, who] : names) out.emplace_back(fmt::format("{} {}", fmt::join(who, ", "), remark));
+  if (has_unused_test_commands(servers)) out.emplace_back("the test commands, since no client has the workload test-commands");
   return out;
 }
 
@@ -150,13 +157,13 @@ check::SystemInfo servers() {
       {{"command", "the shell command that runs the server, in the foreground. The command line must allow it: --allow /bin/sh"},
        {"setup", "a shell command that runs before it, once for each fresh disk. What it writes is durable"},
        {"env", "environment variables, as NAME=value"},
-       {"files", "files and folders that are copied into /node, or PATH:TARGET. A path counts from the folder of the scenario"},
+       {"files", "files and folders that are copied into /node, or PATH:TARGET. Paths are relative to the scenario's folder"},
        {"folders", "empty folders on its disk. They and the targets of files may also lie below /usr or /opt"},
-       {"visible", "folders of the real machine that it can read, besides /usr, /opt, /home and the like"},
+       {"visible", "folders of your machine that it can read, besides /usr, /opt, /home and the like"},
        {"aliases", "further host names of the system"},
        {"port", "it is ready when it listens on this TCP port; 0: none"},
        {"listens", "it is ready when it listens on any TCP port that other nodes can reach"},
-       {"published", "with listens: only one of these ports counts, each a number as a string"},
+       {"published", "with listens: only one of these ports counts, each written as a string"},
        {"healthcheck", "a shell command: it is ready when this exits with 0. It runs after each start, and after the faults"},
        {"role", "a shell command. Each line that it prints is the node's role from then on. It runs again when it has ended"},
        {"role_lines", "as ROLE=TEXT: the node has this role after a line of its log with this text"},
@@ -164,12 +171,13 @@ check::SystemInfo servers() {
        {"probe_timeout", "a health check that takes longer has failed"},
        {"depends_on", "systems whose nodes must be ready before its first start"},
        {"start_at", "it does not start before this time"},
-       {"on_exit", "if the command ends: a violation, a restart after 1s, or with the code 0 it is done and ready"},
-       {"may_finish", "the code 0 is a proper end, whatever on_exit says"},
+       {"on_exit",
+        "what an exit of the command means: a violation, a restart after 1s, or (done) that exit code 0 makes the node ready"},
+       {"may_finish", "exit code 0 is never a failure, whatever on_exit says"},
        {"client",
         "the shell command of the clients' program, which reads a line for each operation and writes one for its outcome"},
        {"test", "the shell command that the workload script runs. Its exit code is the verdict"},
-       {"file_system", "ext4: the sync of a file makes its name durable too; posix: only that of its directory does"},
+       {"file_system", "ext4: syncing a new file also makes its name durable; posix: only syncing its directory does"},
        {"cpu_seconds", "a program that computes for this CPU time without waiting makes the run undecided"},
        {"date",
         "the wall time of all nodes when the run begins: 2026-12-29T08:00:00Z, or a day for its last minute; empty: 2023-11-14"},

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <csignal>
 #include <nlohmann/json.hpp>
+#include <sstream>
 
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/rootfs/root.hpp"
@@ -16,11 +17,21 @@ namespace order = guest::order;
 
 namespace {
 
-/// A program may never write the line break after its last assertion.
+bool ends_like_object(std::string_view bytes) { return bytes.substr(0, bytes.find_last_not_of(" \t\r,") + 1).ends_with('}'); }
+
+/// A program may never write the line break after an assertion.
 bool holds_whole_object(guest::Lines output) {
   std::vector<std::string> rest;
   output.close(rest);
-  return !rest.empty() && nlohmann::json::accept(rest.front());
+  if (rest.empty()) return false;
+  try {
+    std::istringstream stream(rest.front());
+    nlohmann::json first;
+    stream >> first;
+    return true;
+  } catch (const nlohmann::json::exception&) {
+    return false;
+  }
 }
 
 }  // namespace
@@ -55,7 +66,7 @@ void Machine::offer_sdk() {
   host_.on_report = [this](const kernel::Process& process, std::string_view bytes) {
     std::vector<std::string> lines;
     if (!sdk_output_[process.id].add(bytes, kernel_.clock.now(), lines)) kernel_.findings.fail(guest::end_by_flood("assertions"));
-    if (bytes.ends_with('}') && holds_whole_object(sdk_output_[process.id])) sdk_output_[process.id].close(lines);
+    if (ends_like_object(bytes) && holds_whole_object(sdk_output_[process.id])) sdk_output_[process.id].close(lines);
     for (std::string& line : lines) report(event::Reported{std::move(line)});
   };
 }
