@@ -47,4 +47,4 @@ tested 0 -w echo --bin "$nodes/cases/measures-getcpu.py" --node-count 1 --time-l
 printf '#!/bin/sh\npython3 -c "sum(range(5000000))"\nexec %s\n' "$nodes/shell_node.sh" >dear.sh
 chmod +x dear.sh
 tested 0 -w unique-ids --bin ./dear.sh --node-count 1 --time-limit 1
-says out 'remark .*makes each start at least five times as expensive'
+says out 'assumed .*makes each start at least five times as expensive'

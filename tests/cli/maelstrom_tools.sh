@@ -20,7 +20,7 @@ starts_at_most() {
 : >starts
 exits 1 "$SIMULATE" maelstrom test -w unique-ids --bin ./node --node-count 2 --time-limit 3 --seeds 1..10
 says out 'seeds [1-9] of 10 are invalid'
-says out 'remark ./node opens .*/starts for writing'
+says out 'assumed ./node opens .*/starts for writing'
 says out 'shrink store/unique-ids/1/bundle.json --allow ./node'
 starts_at_most 22 "a test of ten seeds"
 grep -q 'request 1' store/latest/node-logs/n0.log || fail "the log is missing"

@@ -21,9 +21,9 @@ void add_explore(CLI::App& app, const std::string& program, const Registry& regi
   bound("changes", "At most this many membership changes: a server is added, or\nretired. Default: 0");
   command->get_option("--changes")->type_name("N");
   bound("timers", "At most this many timers fire. Default: any");
-  bound("operations", "Clients begin at most so many operations. Default: any");
+  bound("operations", "Clients begin at most N operations. Default: any");
   bound("depth", "At most this many steps. Default: any");
-  bound("choices", "Try all outcomes of a ctx.choose() with at most so many. A\nwider one is drawn. Default: 8");
+  bound("choices", "Try all outcomes of a ctx.choose() with at most N. A\nwider one is drawn. Default: 8");
   command->add_flag("--skip-idle{true},--no-skip-idle{false}", options->bounds["skip_idle"],
                     "A reduction: do not deliver a message while that changes nothing");
   command->add_flag("--symmetry{true},--no-symmetry{false}", options->bounds["symmetry"],

@@ -19,7 +19,7 @@ void add_import(CLI::App& app, const Registry& registry, Action& chosen) {
   command->add_option("--sampled", options->sampled, "The share of all requests that the traces have")
       ->type_name("SHARE")
       ->capture_default_str();
-  command->add_option("--set", options->sets, "For manifests: change a field of the scenario, for example machines=5")
+  command->add_option("--set", options->sets, "For manifests: change a field of the scenario, for example nodes=5")
       ->type_name("PATH=VALUE");
   command->add_flag("--no-check", options->no_check, "For traces: do not run the model to compare it with them");
   command->add_flag("--json", options->json, "Print the report as JSON, with every service and call");

@@ -37,13 +37,13 @@ void add_mutants(CLI::App& app, const std::string& program, const Registry& regi
       ->needs("--shrink");
   command
       ->add_option("--renew", options->renew,
-                   "With --keep: leave out each scenario whose kept run still shows its\nbug within so many events")
+                   "With --keep: leave out each scenario whose kept run still shows its\nbug within this many events")
       ->check(CLI::Range(1U, 1'000'000'000U))
       ->type_name("EVENTS")
       ->needs("--keep");
   command
       ->add_option("--time-limit", options->time_limit,
-                   "With --shrink: the longest time for each scenario, for example 30s.\nThen the smallest run so far counts")
+                   "With --shrink: the CPU time limit for each scenario, for example 30s.\nThen the smallest run so far counts")
       ->type_name("TIME")
       ->needs("--shrink");
   command->add_flag(

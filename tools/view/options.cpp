@@ -53,7 +53,7 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
       ->add_option("--lanes", options->lanes,
                    "One lane for each of: workloads, machines, systems, hosts, or all\nprocesses; or the name of a replicated log, "
                    "to see only its "
-                   "members.\nDefault: what has room")
+                   "members.\nDefault: what fits")
       ->type_name("LANES");
   command->add_option("--actor", options->actor, "Follow this actor: show its steps and its partners below the run")
       ->type_name("NAME");

@@ -56,7 +56,7 @@ std::unique_ptr<Process> start_program(const Config& config, std::uint32_t rank)
 
 std::unique_ptr<Process> start_pattern(const Config& config, std::uint32_t rank, std::uint32_t ranks);
 
-/// A process as a value (design 0013): its state is the journal of its replies. Copies share the process. The first copy that goes
+/// A process as a value: its state is the journal of its replies. Copies share the process. The first copy that goes
 /// on keeps it, and any other starts a new one and repeats the journal.
 class Guest {
  public:

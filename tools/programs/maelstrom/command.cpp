@@ -181,7 +181,7 @@ std::string test_text(const MaelstromOptions& options, const MaelstromResults& r
   if (!faults.empty()) out += maelstrom_line("faults", faults);
   out += maelstrom_figures_text(results);
   const check::Caveats caveats = test_caveats(results);
-  for (const check::Caveat& it : caveats.assumed) out += maelstrom_line("remark", it.text());
+  for (const check::Caveat& it : caveats.assumed) out += maelstrom_line("assumed", it.text());
   for (const check::Caveat& it : caveats.not_checked) {
     if (report.violation() == nullptr) out += maelstrom_line("not checked", it.text());
   }

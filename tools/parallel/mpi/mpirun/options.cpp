@@ -73,19 +73,21 @@ void add_job_options(CLI::App& command, const std::shared_ptr<MpirunOptions>& op
   const auto add_list = [&](const char* option, std::vector<std::string>& list, const char* type, const char* help) {
     command.add_option(option, list, help)->type_name(type)->allow_extra_args(false);
   };
-  command.add_option("--latency", options->latency, "Of every link. Default: 10us")->type_name("DURATION");
-  command.add_option("--bandwidth", options->bandwidth, "Of every link; 0: no limit. Default: 1GB/s")->type_name("RATE");
+  command.add_option("--latency", options->latency, "The latency of every link. Default: 10us")->type_name("DURATION");
+  command.add_option("--bandwidth", options->bandwidth, "The bandwidth of every link; 0 means no limit. Default: 1GB/s")
+      ->type_name("RATE");
   add_setting("--library", "library", "NAME", "Whose rules choose the algorithms. Default: mpich")
       ->check(CLI::IsMember({"mpich", "open-mpi"}));
   add_list("--algorithm", options->algorithms, "CALL=NAME", "The algorithm of a collective, for example allreduce=ring");
   add_setting("--buffering", "buffering", "WHEN", "Whether small sends are buffered. Default: by-seed")
       ->check(CLI::IsMember({"by-seed", "always", "never"}));
   add_setting("--eager-limit", "eager_limit", "BYTES", "A larger message is never buffered. Default: the library's");
-  add_setting("--cpu-limit", "cpu_limit", "DURATION", "A rank that computes this long in one piece loops. Default: 10s");
-  add_setting("--call-limit", "call_limit", "N", "A rank that makes more calls loops. Default: 1000000");
+  add_setting("--cpu-limit", "cpu_limit", "DURATION",
+              "Report an endless loop if a rank computes this long without waiting. Default: 10s");
+  add_setting("--call-limit", "call_limit", "N", "Report an endless loop if a rank makes more calls. Default: 1000000");
   command.add_flag_callback(
       "--leaks", [options] { options->settings.emplace_back("leaks", "true"); },
-      "Also demand that communicators, groups, types and operators are freed");
+      "Report MPI objects that are not freed, such as communicators");
   command.add_flag("--compute-time", options->compute_time,
                    "Computing takes virtual time, counted as `omp` counts it. Build with --instrument or -fopenmp");
   add_list("--ignore", options->ignored, "CLAIM", "Do not check this claim, for example output-repeats");
@@ -104,7 +106,7 @@ void add_mpirun(CLI::App& app, int& argc, char** argv, const Registry& registry,
   command->add_option("-n,--np", options->ranks, "The number of ranks. Default: 4")
       ->check(CLI::Range(1U, mpi::kMostRanks))
       ->type_name("N");
-  CLI::Option* seed = command->add_option("--seed", options->seed, "It decides the order of ranks, wildcards and buffering")
+  CLI::Option* seed = command->add_option("--seed", options->seed, "The seed decides the order of ranks, wildcards and buffering")
                           ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX}))
                           ->type_name("N")
                           ->capture_default_str();

@@ -44,7 +44,7 @@ void add_omp(CLI::App& app, const std::string& program, Action& chosen) {
   CLI::Option* suppress =
       command
           ->add_option("--suppress", options->suppress,
-                       "Pass over the races on this variable, or with an access at this line.\nYou can repeat this option")
+                       "Ignore the races on this variable, or with an access at this line.\nYou can repeat this option")
           ->type_name("VARIABLE|FILE:LINE")
           ->allow_extra_args(false);
   command->add_flag("--first-race", options->first_race, "End a run at its first race")->excludes(suppress);
