@@ -215,6 +215,13 @@ void TimelineBuilder::add_message(const Record& record, std::uint16_t type) {
 void TimelineBuilder::add_fault(const Record& record) {
   const FaultRecord& fault = *record.fault;
   const std::uint32_t event = narrow(record.event);
+  out_.events.back().message = static_cast<std::uint32_t>(out_.fault_events.size());
+  // A fault that waits for a program's call has no text until it strikes, and gets no row before that.
+  if (record.text.empty() && fault.changes.empty() && !fault_rows_.contains(fault.number)) {
+    const char* const state = fault.phase == FaultPhase::ends ? " ends without effect" : " waits for a call";
+    out_.fault_events.push_back({event, Timeline::kNone, fault.phase, "a " + std::string(fault.kind) + state});
+    return;
+  }
   const auto fresh = static_cast<std::uint32_t>(out_.faults.size());
   const auto [place, added] = fault_rows_.emplace(fault.number, fresh);
   if (added) {
@@ -231,7 +238,6 @@ void TimelineBuilder::add_fault(const Record& record) {
   Timeline::Fault& row = out_.faults[place->second];
   if (fault.phase == FaultPhase::ends) row.end_event = event;
   if (!added) row.end = record.at;
-  out_.events.back().message = static_cast<std::uint32_t>(out_.fault_events.size());
   out_.fault_events.push_back({event, place->second, fault.phase, std::string(record.text)});
   for (const FaultRecord::Ailing& change : fault.changes) add_ailing(change, record);
 }

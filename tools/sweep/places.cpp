@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "sim/engine/delegated.hpp"
-#include "sim/engine/strike_mark.hpp"
+#include "sim/engine/delegated_words.hpp"
 
 namespace sim::cli {
 

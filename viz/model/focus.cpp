@@ -21,7 +21,9 @@ bool listed(const std::vector<T>& list, T what) {
 
 /// Whether a fault event affects one of the selected nodes.
 bool hits(const sim::Timeline& timeline, const sim::Timeline::Event& event, const std::vector<std::uint32_t>& nodes) {
-  const sim::Timeline::Fault& fault = timeline.faults[timeline.fault_events[event.message].fault];
+  const std::uint32_t row = timeline.fault_events[event.message].fault;
+  if (row == sim::Timeline::kNone) return false;
+  const sim::Timeline::Fault& fault = timeline.faults[row];
   const auto among = [&](std::uint32_t node) { return std::find(nodes.begin(), nodes.end(), node) != nodes.end(); };
   return std::any_of(fault.nodes.begin(), fault.nodes.end(), among) || std::any_of(fault.others.begin(), fault.others.end(), among);
 }

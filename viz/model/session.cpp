@@ -215,6 +215,7 @@ std::uint32_t Branch::last_at(std::uint32_t node, std::uint32_t event) const {
   const auto after = std::upper_bound(own.begin(), own.end(), event - 1);
   std::uint32_t last = event == 0 || after == own.begin() ? 0 : *std::prev(after) + 1;
   for (const Timeline::FaultEvent& fault : timeline_.fault_events) {
+    if (fault.fault == Timeline::kNone) continue;
     if (fault.event <= event && timeline_.faults[fault.fault].hits(node)) last = std::max(last, fault.event);
   }
   return last;

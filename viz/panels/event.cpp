@@ -3,6 +3,7 @@
 #include <string>
 
 #include "viz/model/clocks.hpp"
+#include "viz/model/strikes.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
@@ -161,6 +162,22 @@ void draw_own_changes(Ui& ui, const sim::Timeline& timeline) {
 
 }  // namespace
 
+void draw_strikes(Ui& ui) {
+  constexpr std::size_t kMaxStrikes = 4;
+  const sim::Timeline& timeline = *ui.timeline();
+  const auto violation = std::ranges::find(timeline.claims, std::string_view("violated"), &sim::Timeline::Claim::status);
+  if (violation == timeline.claims.end()) return;
+  const std::size_t its_event = violation->event == 0 ? timeline.events.size() : violation->event;
+  if (ui.focus.event() != 0 && ui.focus.event() < its_event) return;
+  const std::vector<Strike> strikes = last_strikes(timeline, violation->at, kMaxStrikes);
+  if (!strikes.empty()) heading(ui, "Last hits");
+  for (const Strike& strike : strikes) {
+    const std::string name = "strike/" + std::to_string(strike.event);
+    if (link(ui, name.c_str(), sim::to_text(timeline.event(strike.event).at))) select(ui, ui.active, strike.event);
+    wrapped(ui.theme->text, strike.text);
+  }
+}
+
 void draw_changes(const Ui& ui, const Inspection& seen) {
   push_font(ui.fonts.mono);
   for (const sim::Difference& change : seen.changes) {
@@ -183,6 +200,7 @@ void draw_event(Ui& ui) {
   const float forks = ui.branch()->live() ? ui.em(kForks) : 0;
   ImGui::BeginChild("told", ImVec2(0, std::max(ImGui::GetContentRegionAvail().y - forks, ui.em(80))));
   draw_basics(ui, *timeline);
+  draw_strikes(ui);
   draw_waterfall(ui);
   draw_message(ui, *timeline);
   draw_content(ui, *timeline);

@@ -95,6 +95,7 @@ void draw_overview(Ui& ui) {
   wrapped(ui.theme->dim, size + " in " + sim::to_text(timeline.end) + " of virtual time.");
   if (!ui.log.empty()) draw_logs(ui);
   draw_outcome(ui, timeline);
+  draw_strikes(ui);
   draw_reasons(ui, timeline);
   draw_faults(ui, timeline);
   if (ui.log.empty()) draw_logs(ui);

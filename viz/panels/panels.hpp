@@ -40,6 +40,8 @@ void draw_status(Ui& ui);
 void draw_event(Ui& ui);
 /// The run as a whole. It is shown if no event is selected.
 void draw_overview(Ui& ui);
+/// The last crashes at calls and losses of data before the violation, unless an earlier event is selected.
+void draw_strikes(Ui& ui);
 /// The replicated logs of the run. One can be chosen, and then its leaders are listed.
 void draw_logs(Ui& ui);
 /// The actors of the run, to choose one.

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sim/engine/strike_mark.hpp"
+#include "sim/engine/delegated_words.hpp"
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/servers/host.hpp"
@@ -89,7 +89,7 @@ void Host::take(Ctx& ctx, const guest::event::Struck& struck) {
 
 // A machine learns of a power loss when it starts again.
 void Host::take(Ctx& ctx, const guest::event::Lost& lost) {
-  const std::string taken = lost.by_power_loss ? "the power loss took " : "a failed sync took ";
+  const std::string taken(lost.by_power_loss ? delegated::kLostByPower : delegated::kLostBySync);
   std::vector<std::string> shown;
   for (const std::string& what : lost.what) {
     ctx.note(taken + printable_name(what));

@@ -154,7 +154,7 @@ check::WorkloadInfo workload(std::string name, std::string doc, check::WorkloadK
 check::SystemInfo servers() {
   check::Spec<Server> spec("servers", "real servers, unchanged, on simulated sockets and disks");
   spec.config<Config>(
-      {{"command", "the shell command that runs the server, in the foreground. The command line must allow it: --allow /bin/sh"},
+      {{"command", "the shell command that runs the server, in the foreground. The command line must allow it: `--allow /bin/sh`"},
        {"setup", "a shell command that runs before it, once for each fresh disk. What it writes is durable"},
        {"env", "environment variables, as NAME=value"},
        {"files", "files and folders that are copied into /node, or PATH:TARGET. Paths are relative to the scenario's folder"},
@@ -180,7 +180,8 @@ check::SystemInfo servers() {
        {"file_system", "ext4: syncing a new file also makes its name durable; posix: only syncing its directory does"},
        {"cpu_seconds", "a program that computes for this CPU time without waiting makes the run undecided"},
        {"date",
-        "the wall time of all nodes when the run begins: 2026-12-29T08:00:00Z, or a day for its last minute; empty: 2023-11-14"},
+        "the wall-clock time of all nodes when the run begins: 2026-12-29T08:00:00Z, or a day for its last minute; empty: "
+        "2023-11-14"},
        {"assertions",
         "what the SDKs of Antithesis report are claims, and an abort, a panic or a sanitizer's report is a violation"},
        {"setup_complete", "it is ready when one of its programs has said so through an SDK of Antithesis"}});
