@@ -55,7 +55,7 @@ faultline_library(sim_script FOLDER sim/script SEES sim/core sim/disk sim/node)
 faultline_library(sim_check FOLDER sim/check SEES sim/core sim/node)
 # Its first half judges registers and key-value stores, and is all that the demo needs. The halves call one another.
 set(of_stores consistency elle format history judge linearizability_problem models models_values processes question recorded
-              objects/log objects/unique transactions/log)
+              successes objects/log objects/unique transactions/log)
 list(TRANSFORM of_stores APPEND .cpp)
 faultline_library(sim_consistency FOLDER sim/consistency FILES ${of_stores} TOGETHER SEES sim/core sim/check)
 faultline_library(sim_consistency_other FOLDER sim/consistency EXCEPT ${of_stores} HEADERS judge SEES sim/consistency)

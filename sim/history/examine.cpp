@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "sim/consistency/elle.hpp"
+#include "sim/consistency/successes.hpp"
 #include "sim/consistency/workloads/common.hpp"
 #include "sim/history/guess.hpp"
 #include "sim/history/maelstrom.hpp"
 #include "sim/history/remarks.hpp"
-#include "sim/history/successes.hpp"
 #include "sim/history/trial.hpp"
 
 namespace sim::check {

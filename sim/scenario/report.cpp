@@ -3,6 +3,7 @@
 #include <map>
 
 #include "sim/consistency/question.hpp"
+#include "sim/consistency/successes.hpp"
 #include "sim/core/percentile.hpp"
 #include "sim/engine/added.hpp"
 #include "sim/scenario/blind_spots.hpp"
@@ -218,10 +219,17 @@ ClaimReport Run::judge_history(const SystemPlan& system, const check::HistoryInf
     out.message = "the run ended before a client emptied the queue";
     return out;
   }
+  // Users write the clients of real servers, and a mistake there can fail every read or every update.
+  const std::optional<std::string> why_empty = system.protocol->opaque ? check::why_nothing_to_judge(seen) : std::nullopt;
   const auto judged = check::judge(*question, std::move(seen));
   if (!judged) {
     out.status = ClaimStatus::undecided;
     out.message = judged.error().what;
+    return out;
+  }
+  if (why_empty && judged->verdict == check::Verdict::valid) {
+    out.status = ClaimStatus::not_judged;
+    out.message = *why_empty;
     return out;
   }
   switch (judged->verdict) {

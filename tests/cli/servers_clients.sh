@@ -25,6 +25,18 @@ ran 0
 ran 1 --set 'systems.0.config.client=sh probe.py 999 1'
 says out 'has had no success since the faults stopped'
 
+# A server that refuses each put has a linearizable history.
+cat >reader.sh <<'END'
+while read -r line; do
+  case $line in *get*) echo '{"type": "ok", "value": null}' ;; *) echo '{"type": "info"}' ;; esac
+done
+END
+scenario 1 '"command": "sleep 99", "client": "sh reader.sh"' '"clients": [{"workload": "register", "think": "100ms"}], "duration": "4s"'
+sed -i 's/probe.py/reader.sh/' s.json
+ran 0
+says out 'no put of the history succeeded'
+exits 3 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2
+
 # With shared keys, a slow client follows a fast one to its fresh keys.
 scenario 1 '"command": "sleep 99", "client": "if [ $NODE = c1 ]; then sh probe.py 0 0.1; else sh probe.py 0 1.5; fi"' \
   "\"clients\": [{$puts, \"count\": 2, \"writes_per_key\": 4}], \"duration\": \"3s\", \"quiet\": \"0s\""

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/scenario/blind_spots.hpp"
+#include "sim/shrink/price.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/junit.hpp"
@@ -157,7 +158,9 @@ check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& t
     const std::uint64_t unjudged = it.in(ClaimStatus::not_judged);
     if (unjudged <= tally.failed() || it.claim.kind == "sometimes") continue;
     const std::string& name = it.claim.name;
-    const bool asked_for = scenario.asks_for(name) || (tally.starved().seeds == tally.seeds() && asks_for_progress(scenario, name));
+    const bool is_of_own_clients = it.claim.kind == "history" && explore::is_opaque(scenario);
+    const bool asked_for = scenario.asks_for(name) || is_of_own_clients ||
+                           (tally.starved().seeds == tally.seeds() && asks_for_progress(scenario, name));
     const bool too_few = unjudged == tally.seeds() || it.claim.kind == "promise";
     out.add_not_checked({name, "not judged in " + plural(unjudged, "seed"), asked_for && too_few});
   }

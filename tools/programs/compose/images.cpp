@@ -12,7 +12,7 @@ namespace sim::servers::compose {
 
 namespace {
 
-// Only the makers' own images. Others, such as Bitnami's, have other variables, which would be ignored.
+// Only official images. Others, such as Bitnami's, have other variables, which would be ignored.
 constexpr std::array<Image, 6> kImages{{
     {"redis", "redis", "redis-server", "/data", "redis-server", "redis-server"},
     {"postgres", "postgres", "postgres", "", "/usr/lib/postgresql", "postgresql"},

@@ -1,4 +1,4 @@
-#include "sim/history/successes.hpp"
+#include "sim/consistency/successes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -7,33 +7,35 @@
 #include <string>
 #include <string_view>
 
-#include "sim/history/values.hpp"
+#include "sim/core/tree.hpp"
 
 namespace sim::check {
 
 namespace {
 
-enum class Use : std::uint8_t {
+enum class Purpose : std::uint8_t {
   reads,
   updates,
   both,  ///< cas. It may fail every time by chance
 };
 
-struct Function {
+struct Attempts {
   std::string_view name;
-  Use use{};
+  Purpose use{};
   std::uint64_t tried = 0;
   std::uint64_t succeeded = 0;
   std::uint64_t unknown = 0;
 };
 
-constexpr auto kFunctions = std::to_array<Function>(
-    {{"read", Use::reads},       {"write", Use::updates},  {"append", Use::updates},    {"cas", Use::both},
-     {"get", Use::reads},        {"put", Use::updates},    {"delete", Use::updates},    {"add", Use::updates},
-     {"final-read", Use::reads}, {"contains", Use::reads}, {"insert", Use::updates},    {"remove", Use::updates},
-     {"enqueue", Use::updates},  {"enq", Use::updates},    {"dequeue", Use::reads},     {"deq", Use::reads},
-     {"drain", Use::reads},      {"push", Use::updates},   {"pop", Use::reads},         {"peek", Use::reads},
-     {"send", Use::updates},     {"poll", Use::reads},     {"broadcast", Use::updates}, {"transfer", Use::updates}});
+constexpr auto kNoAttempts =
+    std::to_array<Attempts>({{"read", Purpose::reads},      {"write", Purpose::updates},     {"append", Purpose::updates},
+                             {"cas", Purpose::both},        {"get", Purpose::reads},         {"put", Purpose::updates},
+                             {"delete", Purpose::updates},  {"add", Purpose::updates},       {"final-read", Purpose::reads},
+                             {"contains", Purpose::reads},  {"insert", Purpose::updates},    {"remove", Purpose::updates},
+                             {"enqueue", Purpose::updates}, {"enq", Purpose::updates},       {"dequeue", Purpose::reads},
+                             {"deq", Purpose::reads},       {"drain", Purpose::reads},       {"push", Purpose::updates},
+                             {"pop", Purpose::reads},       {"peek", Purpose::reads},        {"send", Purpose::updates},
+                             {"poll", Purpose::reads},      {"broadcast", Purpose::updates}, {"transfer", Purpose::updates}});
 
 /// What an object that nobody has changed may answer. A counter begins at 0.
 bool is_blank(const Value& value) {
@@ -42,7 +44,7 @@ bool is_blank(const Value& value) {
 }
 
 /// The steps of a transaction count as functions.
-class Tally {
+class SuccessTally {
  public:
   void add(const History& history) {
     for (const Operation& op : history.operations) {
@@ -52,7 +54,7 @@ class Tally {
         continue;
       }
       for (const Value& step : *value.list()) {
-        const std::string_view head = head_of(step);
+        const std::string head = step.list() == nullptr ? "" : tree::text(step, "0");
         if (head.empty()) continue;
         count(head == "r" ? "read" : head == "w" ? "write" : head, op.outcome, !is_blank(step.list()->back()));
       }
@@ -68,12 +70,12 @@ class Tally {
   }
 
   /// The functions of that use, as "write or append", if they were tried and none has worked.
-  std::optional<std::string> in_vain(Use use) const {
+  std::optional<std::string> without_success(Purpose use) const {
     std::string names;
-    for (const Function& function : functions_) {
-      if (function.tried == 0 || (function.use != use && function.use != Use::both)) continue;
+    for (const Attempts& function : functions_) {
+      if (function.tried == 0 || (function.use != use && function.use != Purpose::both)) continue;
       // An update whose answer was lost may be what a read has found.
-      const bool may_be_seen = use == Use::updates && function.unknown > 0 && has_found_content_;
+      const bool may_be_seen = use == Purpose::updates && function.unknown > 0 && has_found_content_;
       if (function.succeeded > 0 || may_be_seen) return std::nullopt;
       if (function.use != use) continue;
       if (!names.empty()) names += " or ";
@@ -83,8 +85,15 @@ class Tally {
     return names;
   }
 
+  std::optional<std::string> why_nothing_to_judge() const {
+    for (const Purpose use : {Purpose::updates, Purpose::reads}) {
+      if (const auto names = without_success(use)) return "no " + *names + " of the history succeeded: there is nothing to judge";
+    }
+    return std::nullopt;
+  }
+
   void note_failures(Judgement& judged) const {
-    for (const Function& function : functions_) {
+    for (const Attempts& function : functions_) {
       if (function.tried == 0 || function.succeeded > 0) continue;
       judged.notes.push_back("no " + std::string(function.name) + " is known to have succeeded (" + std::to_string(function.tried) +
                              " tried)");
@@ -93,16 +102,16 @@ class Tally {
 
  private:
   void count(std::string_view name, Outcome outcome, bool has_content) {
-    auto* const function = std::ranges::find(functions_, name, &Function::name);
+    auto* const function = std::ranges::find(functions_, name, &Attempts::name);
     if (function == functions_.end()) return;
     ++function->tried;
     if (outcome == Outcome::info) ++function->unknown;
     if (outcome != Outcome::ok) return;
     ++function->succeeded;
-    if (function->use == Use::reads && has_content) has_found_content_ = true;
+    if (function->use == Purpose::reads && has_content) has_found_content_ = true;
   }
 
-  std::array<Function, kFunctions.size()> functions_ = kFunctions;
+  std::array<Attempts, kNoAttempts.size()> functions_ = kNoAttempts;
   bool has_found_content_ = false;
 };
 
@@ -110,19 +119,21 @@ class Tally {
 
 void heed_successes(const Recorded& recorded, Judgement& judged) {
   if (judged.verdict != Verdict::valid) return;
-  Tally tally;
+  SuccessTally tally;
   // The log of a collection has no failed operations.
   if (const auto* history = std::get_if<History>(&recorded.form)) tally.add(*history);
   if (const auto* log = std::get_if<transactions::Log>(&recorded.form)) tally.add(*log);
-  for (const Use use : {Use::updates, Use::reads}) {
-    const std::optional<std::string> names = tally.in_vain(use);
-    if (!names) continue;
-    judged.verdict = Verdict::undecided;
-    judged.explanation = "no " + *names + " of the history succeeded: there is nothing to judge";
-    judged.satisfied.clear();
-    return;
-  }
-  tally.note_failures(judged);
+  const std::optional<std::string> why = tally.why_nothing_to_judge();
+  if (!why) return tally.note_failures(judged);
+  judged.verdict = Verdict::undecided;
+  judged.explanation = *why;
+  judged.satisfied.clear();
+}
+
+std::optional<std::string> why_nothing_to_judge(const History& history) {
+  SuccessTally tally;
+  tally.add(history);
+  return tally.why_nothing_to_judge();
 }
 
 }  // namespace sim::check
