@@ -49,7 +49,7 @@ SIM_BUGS(
     (coin_ignores_k, ours, "with coin, stops telling a rumour after the first contact that knew it, whatever k is",
      "Demers 1987 §1.4"),
     (exchanges_too_often, ours,
-     "begins ten times as many anti-entropy exchanges as anti_entropy_interval says: the network carries them in vain", ""),
+     "begins ten times as many anti-entropy exchanges as anti_entropy_interval says: the network carries them needlessly", ""),
     (equal_wanted, ours, "asks for all items that both sites have, also for equal ones: one difference moves the whole store",
      "Demers 1987 §1.3"),
     (cycles_too_often, ours, "tells its rumours ten times as often as rumour_interval says: the network is full of them", ""),

@@ -24,6 +24,6 @@ SIM_BUG_LIST(
      "akka/akka: max-sample-size"),
     (threshold_ignored, ours, "suspects a process at phi 1, whatever the threshold is: one of ten suspicions is wrong",
      "Hayashibara and others 2004"),
-    (beats_too_often, ours, "a restarted timer sends heartbeats ten times as often: the network carries them in vain", ""))
+    (beats_too_often, ours, "a restarted timer sends heartbeats ten times as often: the network carries them needlessly", ""))
 
 }  // namespace protocols::detector

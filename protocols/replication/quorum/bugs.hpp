@@ -22,7 +22,7 @@ SIM_BUGS(
     (claim_in_memory, ours, "a server notes in memory who coordinates a write: after a restart another server may do it too", ""),
     (acks_not_servers, shipped, "counts answers, not servers: an answer that arrives twice makes a quorum",
      "ktoso/akka-raft#45, in a Raft election"),
-    (answered_once, ours, "a repeated request gets no second answer: if the first one was lost, its client waits in vain",
+    (answered_once, ours, "a repeated request gets no second answer: if the first one was lost, its client never gets one",
      "Ongaro 2014, 6.3: a repeated request gets the same answer"),
     (silent_for_good, ours,
      "a coordinator that has repeated its messages often enough does not begin again when its client asks: the write never ends",
