@@ -26,7 +26,7 @@ trap 'rm -rf "$scratch"' EXIT
 # Readers install into ~/faultline.
 mkdir "$scratch/bin" "$scratch/home"
 ln -s "$cmake" "$scratch/bin/cmake"
-ln -s "$prefix" "$scratch/home/faultline"
+ln -s "$prefix" "$scratch/home/.local"
 HOME=$scratch/home PATH=$scratch/bin:$PATH CXX=$cxx CMAKE_GENERATOR=Ninja SIMULATE=$prefix/bin/simulate
 export HOME PATH CXX CMAKE_GENERATOR SIMULATE
 
