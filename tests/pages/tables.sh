@@ -4,10 +4,10 @@ set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 needs python3
-tables() { python3 -B "$FAULTLINE_SOURCE_DIR/tests/pages/tables.py" "$SIMULATE" "$@"; }
-tables
+tables=$FAULTLINE_SOURCE_DIR/tests/pages/tables.py
+python3 -B "$tables" "$SIMULATE"
 
 cd "$scratch"
 sed '/^| `--stop-after/d' "$FAULTLINE_SOURCE_DIR/docs/reference/commands/sweep.md" >page.md
-exits 1 tables page.md
+exits 1 python3 -B "$tables" "$SIMULATE" page.md
 says err '+| `--stop-after K'
