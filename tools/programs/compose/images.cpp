@@ -44,7 +44,10 @@ const Image* known_image(const std::string& reference) {
 
 std::string known_image_names() {
   std::string out;
-  for (const Image& image : kImages) out.append(out.empty() ? "" : ", ").append(image.name);
+  for (const Image& image : kImages) {
+    const std::string_view first_repository = image.repositories.substr(0, image.repositories.find(' '));
+    out.append(out.empty() ? "" : ", ").append(first_repository);
+  }
   return out;
 }
 
