@@ -1,5 +1,5 @@
 // A protocol as a module for `simulate --load`: a lock server and its members. It has a bug that needs a duplicated message.
-// docs/start/first-protocol.md explains this code, and fixes it.
+// docs/start/first-protocol.md explains this code.
 #include <string>
 
 #include "sim/check/spec.hpp"
