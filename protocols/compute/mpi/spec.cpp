@@ -72,7 +72,7 @@ void add_settings(sim::check::Spec<Node>& s) {
       {"reduce_bandwidth", "bytes per second that an operator folds; 0: it takes no time"},
       {"resend_after", "a packet without an acknowledgement is sent again after this time; 0s: the network loses nothing"},
       {"counted_clock", "the program's clocks show a millisecond for each reading, so its output cannot depend on the time"},
-      {"leaks", "a communicator, group, datatype or operator that is never freed violates handles-freed"},
+      {"leaks", "an MPI object that is never freed, such as a communicator, violates handles-freed"},
       {"cpu_limit", "a rank that computes for this long by the real clock, and waits for no MPI call, is taken to loop"},
       {"call_limit", "a rank is taken to loop after this many sends, collectives, polls and pauses"},
       {"poll_limit", "a rank that polls without success this often in a row counts as waiting"},
