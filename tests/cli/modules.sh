@@ -48,7 +48,7 @@ exits 0 "$scratch/copy/bin/simulate" describe raft
 says err 'building the module raft on demand'
 exits 0 "$scratch/copy/bin/simulate" describe raft
 [ ! -s "$scratch/err" ] || fail "it is built twice"
-says out 'promises.*raft.election-safety.*conformance checks.*raft.messages-are-small'
+says out 'claims (what a client.*raft.election-safety.*conformance checks.*raft.messages-are-small'
 
 # A lab's judge has limits that no compiler could work in. So what it lacks is built outside of them.
 cd "$scratch"
