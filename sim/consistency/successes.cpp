@@ -102,13 +102,14 @@ class SuccessTally {
 
  private:
   void count(std::string_view name, Outcome outcome, bool has_content) {
-    auto* const function = std::ranges::find(functions_, name, &Attempts::name);
-    if (function == functions_.end()) return;
-    ++function->tried;
-    if (outcome == Outcome::info) ++function->unknown;
-    if (outcome != Outcome::ok) return;
-    ++function->succeeded;
-    if (function->use == Purpose::reads && has_content) has_found_content_ = true;
+    for (Attempts& function : functions_) {
+      if (function.name != name) continue;
+      ++function.tried;
+      if (outcome == Outcome::info) ++function.unknown;
+      if (outcome == Outcome::ok) ++function.succeeded;
+      if (outcome == Outcome::ok && function.use == Purpose::reads && has_content) has_found_content_ = true;
+      return;
+    }
   }
 
   std::array<Attempts, kNoAttempts.size()> functions_ = kNoAttempts;
