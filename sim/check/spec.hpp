@@ -68,6 +68,7 @@ class Spec : public detail::SpecBase {
 
  public:
   Spec(std::string_view name, std::string_view summary) : SpecBase(name, summary) {
+    info_.inbox = detail::inbox_of<N>(typename N::Inbox{});
     info_.intercepts = sim::detail::lists<Intercepted>(typename N::Inbox{});
     info_.hands_over = sim::detail::lists<admin::HandOver>(typename N::Inbox{});
     info_.hands_over_to = sim::detail::lists<admin::HandOverTo>(typename N::Inbox{});
@@ -290,6 +291,12 @@ class Spec : public detail::SpecBase {
     return *this;
   }
 
+  /// A function that says which faults the protocol is meant to tolerate, for `"nemesis": "default"`. See tolerance.hpp.
+  Spec& tolerates(void (*adjust)(const Value& config, std::size_t nodes, FaultTolerance& tolerance)) {
+    info_.tolerates = adjust;
+    return *this;
+  }
+
   /// A function that says what the viewer draws of the system: curves, roles, logs, and lanes for things such as pods. See
   /// sketch.hpp.
   template <void (*Draw)(const Cluster<N>&, Sketch&)>
@@ -449,6 +456,12 @@ class Spec : public detail::SpecBase {
     SpecBase::add_workload(name, doc, kind, [](const Workload& workload) { return NodeBox(Client(workload)); });
     info_.workloads.back().replays = Replaying<Client>;
     info_.workloads.back().repeats = !SendsOnce<Client>;
+    info_.workloads.back().inbox = detail::inbox_of<Client>(typename Client::Inbox{});
+    if constexpr (requires { &Client::step_grammar; }) {
+      info_.workloads.back().step_grammar = &Client::step_grammar;
+    } else if constexpr (requires(const Client& script) { &std::remove_cvref_t<decltype(script.program())>::step_grammar; }) {
+      info_.workloads.back().step_grammar = &std::remove_cvref_t<decltype(std::declval<const Client&>().program())>::step_grammar;
+    }
     return *this;
   }
 };

@@ -11,6 +11,7 @@
 
 #include "sim/check/cluster.hpp"
 #include "sim/check/config.hpp"
+#include "sim/check/inbox_entry.hpp"
 #include "sim/check/occasion.hpp"
 #include "sim/check/workload.hpp"
 #include "sim/core/compiled_once.hpp"
@@ -105,8 +106,11 @@ struct WorkloadInfo {
   std::string doc;
   WorkloadKind kind{};
   NodeBox (*make)(const Workload&) = nullptr;
-  bool replays = false;  ///< its clients replay Workload::arrivals
-  bool repeats = true;   ///< they send a request again after Workload::retry_after. See SendsOnce
+  bool replays = false;                 ///< its clients replay Workload::arrivals
+  bool repeats = true;                  ///< they send a request again after Workload::retry_after. See SendsOnce
+  std::span<const InboxEntry> inbox{};  ///< of its clients
+  /// The operations that "steps" can choose, given the settings of the clients' target. nullptr: its clients take no steps.
+  void (*step_grammar)(const Workload& workload, const Value& config, StepGrammar& out) = nullptr;
 };
 
 /// The model that the clients' history must satisfy at the end of a run.
@@ -137,8 +141,9 @@ struct Launched {
   std::size_t nodes = 0;  ///< the size of its group; 0: only the run can tell
 };
 
-struct Sketch;        // sketch.hpp
-struct Surroundings;  // surroundings.hpp
+struct Sketch;          // sketch.hpp
+struct Surroundings;    // surroundings.hpp
+struct FaultTolerance;  // tolerance.hpp
 
 /// All facts about a protocol that the command `simulate` needs.
 struct SystemInfo {
@@ -186,6 +191,9 @@ struct SystemInfo {
   void (*sketch)(const View& view, std::span<const NodeId> members, Sketch& out) = nullptr;
   /// The longest Pause of nodes with these settings. nullptr: they have none.
   Pause (*longest_pause)(const Value& config) = nullptr;
+  std::span<const InboxEntry> inbox{};  ///< of its nodes
+  /// Adjusts the usual tolerance to so many nodes with these settings. nullptr: they have the usual one.
+  void (*tolerates)(const Value& config, std::size_t nodes, FaultTolerance& tolerance) = nullptr;
 };
 
 }  // namespace sim::check

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -36,12 +37,16 @@ struct Arrival {
   std::uint32_t function = 0;       ///< index in Recording::functions, if that has any
 };
 
+struct ClientSteps;  // steps.hpp
+struct StepGrammar;  // steps.hpp
+
 /// The recorded requests of a group of clients. A constant of a run.
 struct Recording {
-  std::vector<Arrival> arrivals;       ///< in the order of their times
-  std::vector<std::string> functions;  ///< empty: the requests name none
-  std::string source;                  ///< the file that they came from, for reports
-  std::uint64_t digest = 0;            ///< of arrivals and functions
+  std::vector<Arrival> arrivals;               ///< in the order of their times
+  std::vector<std::string> functions;          ///< empty: the requests name none
+  std::string source;                          ///< the file that they came from, for reports
+  std::uint64_t digest = 0;                    ///< of arrivals, functions and steps
+  std::shared_ptr<const ClientSteps> steps{};  ///< if the scenario has chosen the operations: one for each arrival
 };
 
 /// A client's place in a recording. The clients of a group take the arrivals in turns.
@@ -128,8 +133,10 @@ struct Workload {
   }
   /// Whether the request rate is the same from the beginning of the run to its end.
   bool steady() const { return from == Duration{} && until == Duration{} && rate.empty() && !arrivals; }
+  /// Whether the scenario has chosen each operation. They come one after the other.
+  bool has_steps() const { return arrivals && arrivals.recording->steps != nullptr; }
   /// Whether requests arrive independently of replies.
-  bool open_loop() const { return interval > Duration{} || static_cast<bool>(arrivals); }
+  bool open_loop() const { return interval > Duration{} || (arrivals && !has_steps()); }
 
  private:
   template <class Self, class Visitor>

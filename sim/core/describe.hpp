@@ -38,11 +38,12 @@
 #define SIM_SCAN_16(...) SIM_SCAN_4(SIM_SCAN_4(SIM_SCAN_4(SIM_SCAN_4(__VA_ARGS__))))
 #define SIM_SCAN_4(...) SIM_SCAN_1(SIM_SCAN_1(SIM_SCAN_1(SIM_SCAN_1(__VA_ARGS__))))
 #define SIM_SCAN_1(...) __VA_ARGS__
-#define SIM_CHECK_FIELD(Type, field)                                                                                     \
-  static_assert(::sim::detail::exact<std::remove_cvref_t<decltype(field)>>,                                              \
-                #Type "::" #field                                                                                        \
-                      " is a float, a double, a pointer or an unordered container, or holds one: those differ from one " \
-                      "machine to the next. Use an integer, sim::Ratio, sim::Duration, sim::NodeId, std::map or std::set");
+#define SIM_CHECK_FIELD(Type, field)                                                                                        \
+  static_assert(::sim::detail::exact<std::remove_cvref_t<decltype(field)>>,                                                 \
+                #Type "::" #field                                                                                           \
+                      " is a float, a double, a pointer or an unordered container, or holds one: those differ from one "    \
+                      "machine to the next. Use an integer, sim::Ratio, sim::Duration, sim::NodeId, std::map or std::set. " \
+                      "For a library's handle, use sim::Replayed (docs/guides/own-library.md)");
 
 /// Describes a struct by all its fields, in the order of declaration. `fields(f)` calls f(field, field, ...). The friend function
 /// never runs. Its structured binding compiles only if the list is complete.

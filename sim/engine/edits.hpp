@@ -58,6 +58,9 @@ class Edits {
   /// Sets the object that decides about further omissions; nullptr: none. A copy has none.
   void set_censor(Censor* censor) { censor_ = Watcher<Censor>(censor); }
 
+  /// From now on none() is false, so that no message takes the short way past a Director.
+  void inspect_all() { write(); }
+
   bool none() const { return !lists_ && censor_.who == nullptr; }
   bool omits(const Omission& it, Time at, NodeId to, const Payload& what);
   /// The time of the latest omission. Empty: there was none.

@@ -79,6 +79,9 @@ class EventQueue {
     for (const std::vector<Key>& bucket : lists_) all(bucket);
   }
 
+  /// Takes out an event that for_each() has shown. A void one stays in its place.
+  Event withdraw(const Event& pending);
+
  private:
   struct Key {
     std::uint64_t time;

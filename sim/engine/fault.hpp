@@ -12,7 +12,8 @@ namespace sim {
 
 /// The kinds of faults. A crash and faults of disks, clocks and messages affect hosts, with everything on them. The others affect
 /// processes. `stop`, `spawn`, and `upgrade` to `transfer` are actions of an operator. `restart`, `resume`, `heal` and `core`
-/// repair: they end the effects of other faults. Add new kinds at the end, because digests contain the numbers of kinds.
+/// repair: they end the effects of other faults. `fire`, `deliver` and `drop` decide about one pending event.
+/// Add new kinds at the end, because digests contain the numbers of kinds.
 enum class FaultKind : std::uint8_t {
   crash,
   kill,
@@ -35,10 +36,13 @@ enum class FaultKind : std::uint8_t {
   transfer,
   preempt,
   reset,
-  segment
+  segment,
+  fire,
+  deliver,
+  drop
 };
 SIM_DESCRIBE_ENUM(FaultKind, crash, kill, pause, slow, partition, clog, link, disk, clock, stop, spawn, restart, resume, heal, core,
-                  upgrade, retire, replace, transfer, preempt, reset, segment)
+                  upgrade, retire, replace, transfer, preempt, reset, segment, fire, deliver, drop)
 
 /// The kinds of disk faults.
 enum class DiskEffect : std::uint8_t {
@@ -71,6 +75,31 @@ struct Target {
   static constexpr std::string_view kAnyone = "random member";
 
   bool empty() const { return nodes.empty() && role.empty(); }
+};
+
+/// Some messages or timers, by their names and the values of their fields.
+struct PayloadPattern {
+  std::vector<std::string> names{};  ///< it has one of these; empty: any name
+  std::string values{};              ///< a JSON object from the paths of fields to their values; empty: any values
+  std::uint32_t skip = 0;            ///< so many of the first matches do not count
+  std::uint32_t count = 0;           ///< then so many do; 0: all
+  SIM_DESCRIBE(PayloadPattern, names, values, skip, count)
+};
+
+enum class CueKind : std::uint8_t { sends, gets, becomes };
+SIM_DESCRIBE_ENUM(CueKind, sends, gets, becomes)
+
+/// The event for which a fault waits: the "when" of a scenario.
+struct Cue {
+  CueKind kind{};
+  Target actors{};                  ///< who sends, gets or becomes; empty: the fault's target, or without one any node
+  Target peers{};                   ///< the other end of the message; empty: any node
+  PayloadPattern pattern{};         ///< becomes: its names are roles
+  bool hits_actor = false;          ///< the fault hits the node that gives the cue, in place of its target
+  Duration after{};                 ///< from the cue to the beginning of the fault
+  std::optional<Duration> lasts{};  ///< empty: the fault has no end of its own
+  Time until{};                     ///< when faults stop
+  SIM_DESCRIBE(Cue, kind, actors, peers, pattern, hits_actor, after, lasts, until)
 };
 
 /// One fault. If it has an end, the end undoes exactly the effects of its beginning.
@@ -106,15 +135,21 @@ struct Fault {
   Duration clock_offset{};             ///< clock: the node's clock jumps by this; may be negative
   std::int64_t drift_per_billion = 0;  ///< clock: it gains this many more nanoseconds per second; negative: it loses them
   std::optional<Trap> trap{};
+  std::optional<PayloadPattern>
+      only{};                ///< partition, clog, link: it hits only these messages. fire, deliver, drop: which one it takes
+  std::optional<Cue> cue{};  ///< from its planned time on, it waits for this
+  std::uint32_t entry = 0;   ///< its place in the scenario's "faults", from 1; 0: it has none. It is not hashed
   SIM_DESCRIBE(Fault, kind, target, others, both_ways, ring, wipe, in_save, timers_first, loss, duplicate, corrupt, delay, jitter,
-               burst, bandwidth, effect, count, clock_offset, drift_per_billion, trap)
+               burst, bandwidth, effect, count, clock_offset, drift_per_billion, trap, only, cue, entry)
 
+  /// Whether it needs a Director.
+  bool is_directed() const { return only || cue; }
   bool halts_at_call() const { return trap && (kind == FaultKind::crash || kind == FaultKind::kill); }
   /// Whether its nodes carry it out themselves (delegated.hpp). Only real servers can.
   bool is_delegated() const { return trap || kind == FaultKind::segment || (kind == FaultKind::disk && effect == DiskEffect::eio); }
 };
 
-/// A fault without a trap has the digest of its other fields, which released runs contain.
+/// A fault without a trap, a pattern and a cue has the digest of its other fields, which released runs contain.
 void hash_into(Digest& d, const Fault& fault);
 
 }  // namespace sim

@@ -13,6 +13,8 @@ void hash_into(Digest& d, const Fault& fault) {
       fault.loss, fault.duplicate, fault.corrupt, fault.delay, fault.jitter, fault.burst, fault.bandwidth, fault.effect,
       fault.count, fault.clock_offset, fault.drift_per_billion);
   if (fault.trap) add(*fault.trap);
+  if (fault.only) add(*fault.only);
+  if (fault.cue) add(*fault.cue);
 }
 
 std::uint32_t FaultBook::plan(Fault fault, Rc<Version> version) {
@@ -47,6 +49,9 @@ std::vector<NodeId> FaultBook::ailed_by(std::uint32_t number, const Topology& to
     case FaultKind::retire:
     case FaultKind::replace:
     case FaultKind::transfer:
+    case FaultKind::fire:
+    case FaultKind::deliver:
+    case FaultKind::drop:
     case FaultKind::preempt:
     case FaultKind::reset:
     case FaultKind::restart:

@@ -20,6 +20,11 @@ constexpr bool hits_links(FaultKind kind) {
   return kind == FaultKind::partition || kind == FaultKind::clog || kind == FaultKind::link;
 }
 
+/// Whether the fault decides about one timer that is set, or one message in flight.
+constexpr bool takes_event(FaultKind kind) {
+  return kind == FaultKind::fire || kind == FaultKind::deliver || kind == FaultKind::drop;
+}
+
 /// The program of nodes after an upgrade.
 struct Version {
   NodeBox node;      ///< each node begins as a copy of this
@@ -37,6 +42,8 @@ struct InjectedFault {
   std::vector<NodeId> absent{};  ///< the nodes that it names, and that did not exist when it began
   std::string struck_at{};       ///< of a trap that has struck: delegated::Strike::where
   std::optional<NodeId> struck_in{};
+  std::optional<NodeId> cued_by{};  ///< the node that gave its cue
+  std::string taken{};              ///< the name of the timer or message that it took
 };
 
 /// Faults are numbered from 0 in the order in which they were planned. None is ever deleted.

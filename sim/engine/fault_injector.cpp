@@ -145,6 +145,9 @@ void FaultInjector::begin(std::uint32_t number) {
     case FaultKind::transfer: return transfer(number, aimed);
     case FaultKind::heal: return topology_->network().calm_all();
     case FaultKind::core: planned.hit = aimed; return heal_core(aimed);
+    case FaultKind::fire:
+    case FaultKind::deliver:
+    case FaultKind::drop:
     case FaultKind::preempt:
     case FaultKind::reset:
     case FaultKind::segment: return;

@@ -165,6 +165,9 @@ std::string effect_text(const InjectedFault& planned, const Directory& directory
     case FaultKind::heal: return "heal all";
     case FaultKind::core: return "all is well again at and between " + who;
     case FaultKind::segment: return who + (ends ? " reads whole writes again" : " reads one TCP segment at a time");
+    case FaultKind::fire:
+    case FaultKind::deliver:
+    case FaultKind::drop:
     case FaultKind::preempt:
     case FaultKind::reset: break;
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string_view>
 #include <utility>
 
@@ -14,6 +15,8 @@
 #include "sim/engine/topology.hpp"
 
 namespace sim {
+
+class Director;  // director.hpp
 
 /// The counters of a run.
 struct Counters {
@@ -64,6 +67,7 @@ struct Stage {
   tcp::Sockets sockets{};
   PoolRef pool{};
   HoldLog holds{};
+  std::shared_ptr<Director> director{};  ///< null in most runs. Copies share it, so change it through Director::of()
 
   void record(RecordKind kind, NodeId node, NodeId peer, const Payload* what, std::string_view text = {}, EventId cause = {},
               Time sent = {}, std::uint64_t number = 0) {

@@ -19,6 +19,7 @@
 // - Sockets: the ends of connections
 // - FaultBook: the faults of the run, and the nodes that each affects
 // - FaultInjector: the effect of a fault when it begins, and its repair when it ends
+// - Director: faults that wait for a cue, or hit only some messages
 #pragma once
 
 #include <cstdint>
@@ -179,6 +180,8 @@ class World final : public View, private Starter {
   std::span<const NodeId> fault_hit(std::uint32_t number) const { return faults_[number].hit; }
   /// Whether the trap of that fault has struck.
   bool fault_has_struck(std::uint32_t number) const { return faults_[number].struck_in.has_value(); }
+  /// Null if no fault has a pattern or a cue.
+  const Director* director() const { return stage_.director.get(); }
   std::size_t faults() const { return faults_.size(); }
   /// The nodes that a fault still affects. Empty if it has not begun, has ended, was repaired by another, or has only an
   /// immediate effect.
@@ -192,6 +195,8 @@ class World final : public View, private Starter {
   std::size_t pending() const { return stage_.queue.size(); }
   /// The sender and the receiver of each message that is on its way over the network, or waits at its receiver or in a clog.
   std::vector<std::pair<NodeId, NodeId>> in_flight() const;
+  /// The pending events.
+  const EventQueue& queue() const { return stage_.queue; }
   /// The counters of a node that Omission refers to.
   std::uint64_t messages_sent(NodeId id) const { return slot(id).sent; }
   std::uint64_t timers_fired(NodeId id) const { return slot(id).fired; }
@@ -252,6 +257,10 @@ class World final : public View, private Starter {
   bool handle_move(const search::Move& move, Event event);
   void gather_pending();
 
+  // world_directed.cpp: a run with a Director.
+  bool step_directed(Time limit);
+  bool handle_directed(Event& event);
+
   // world_effects.cpp: requests of handlers. Messages and timers are in world_step.cpp.
   NodeId spawn(NodeBox node, Launch how) override { return births_.spawn(stage_, std::move(node), std::move(how)); }
   NodeId spawn(std::string_view protocol, std::string_view settings, Launch how) override {
@@ -297,6 +306,7 @@ class World final : public View, private Starter {
   EventId watched_event_{};              // ...in this event
   std::uint64_t works_ = 0;              // number of pieces of work so far
   bool serving_ = false;                 // the current event has already waited in line
+  bool steered_ = false;                 // it follows moves, or has a Director
   bool frozen_ = false;                  // see freeze_faults()
 };
 

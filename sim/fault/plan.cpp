@@ -45,6 +45,9 @@ bool has_end(const Fault& fault) {
     case FaultKind::transfer:
     case FaultKind::restart:
     case FaultKind::resume:
+    case FaultKind::fire:
+    case FaultKind::deliver:
+    case FaultKind::drop:
     case FaultKind::heal:
     case FaultKind::core: return false;
     case FaultKind::disk: return !destroys(fault.effect);

@@ -53,7 +53,7 @@ Network::Network(std::uint64_t seed, const Link& standard) : key_(Rng(seed, "net
 void Network::see_if_plain() {
   const Link& link = links_[static_cast<std::size_t>(Distance::zone)];
   const bool whole = link.loss == Ratio{} && link.duplicate == Ratio{} && link.corrupt == Ratio{};
-  plain_ = all_alike_ && whole && !has_wires_ && !by_time_ && disturbances_.empty();
+  plain_ = all_alike_ && whole && !has_wires_ && !by_time_ && !disturbed();
 }
 
 void Network::note_needs(const Link& link) {
@@ -131,15 +131,43 @@ void Network::disturb(std::uint32_t number, Disturbance disturbance) {
 
 void Network::calm(std::uint32_t number) {
   std::erase_if(disturbances_, [&](const auto& d) { return d.first == number; });
+  std::erase_if(selective_, [&](const auto& d) { return d.first == number; });
   see_if_plain();
 }
 
-bool Network::disturbed(NodeId from, NodeId to) const {
-  if (disturbances_.empty()) return false;
+void Network::calm_all() {
+  disturbances_.clear();
+  selective_.clear();
+  see_if_plain();
+}
+
+void Network::disturb_selected(std::uint32_t number, Disturbance disturbance) {
+  if (disturbance.bytes_per_second > 0) has_wires_ = true;
+  selective_.emplace_back(number, std::move(disturbance));
+  see_if_plain();
+}
+
+bool Network::can_select(std::uint32_t number, NodeId from, NodeId to) const {
   const HostId a = host_of(from);
   const HostId b = host_of(to);
-  return !spared(a, b) &&
-         std::any_of(disturbances_.begin(), disturbances_.end(), [&](const auto& d) { return hits(d.second, a, b); });
+  return !spared(a, b) && std::ranges::any_of(selective_, [&](const auto& d) { return d.first == number && hits(d.second, a, b); });
+}
+
+bool Network::clogged_by(std::span<const std::uint32_t> selected) const {
+  return std::ranges::any_of(selective_, [&](const auto& d) { return d.second.clog && std::ranges::count(selected, d.first) > 0; });
+}
+
+bool Network::disturbed_by(std::uint32_t number) const {
+  const auto has_number = [&](const auto& d) { return d.first == number; };
+  return std::ranges::any_of(disturbances_, has_number) || std::ranges::any_of(selective_, has_number);
+}
+
+bool Network::disturbed(NodeId from, NodeId to) const {
+  if (!disturbed()) return false;
+  const HostId a = host_of(from);
+  const HostId b = host_of(to);
+  const auto is_between = [&](const auto& d) { return hits(d.second, a, b); };
+  return !spared(a, b) && (std::ranges::any_of(disturbances_, is_between) || std::ranges::any_of(selective_, is_between));
 }
 
 [[gnu::noinline]] Time Network::arrival(const Link& link, std::uint64_t bytes_per_second, NodeId from, NodeId to, Time now,
@@ -240,6 +268,17 @@ bool Network::dead(NodeId from, NodeId to) const {
   return route;
 }
 
+Route Network::route(NodeId from, NodeId to, std::uint64_t n, Time now, MessageSize& size,
+                     std::span<const std::uint32_t> selected) {
+  const std::size_t general = disturbances_.size();
+  for (const auto& entry : selective_) {
+    if (std::ranges::count(selected, entry.first) > 0) disturbances_.push_back(entry);
+  }
+  const Route out = route(from, to, n, now, size);
+  disturbances_.resize(general);
+  return out;
+}
+
 void hash_into(Digest& d, const Network& network) {
   hash_into(d, network.links_);
   hash_into(d, network.hosts_);
@@ -252,6 +291,7 @@ void hash_into(Digest& d, const Network& network) {
     d.add(number);
     hash_into(d, disturbance);
   }
+  for (const auto& [number, disturbance] : network.selective_) d.add(number, digest_of(disturbance));
   hash_into(d, network.spared_);
 }
 

@@ -201,20 +201,21 @@ class Network {
   /// Adds a disturbance with a number that the caller chooses. The next functions remove one, or all.
   void disturb(std::uint32_t number, Disturbance disturbance);
   void calm(std::uint32_t number);
-  void calm_all() {
-    disturbances_.clear();
-    see_if_plain();
-  }
+  void calm_all();
+  /// Adds a disturbance that hits only the messages for which the caller of route() selects it.
+  void disturb_selected(std::uint32_t number, Disturbance disturbance);
+  /// Whether that one lies on the way between these nodes.
+  bool can_select(std::uint32_t number, NodeId from, NodeId to) const;
   /// From now on, no disturbance affects messages between two of these hosts. By host: 1 if it is one of them.
   void spare(std::vector<std::uint8_t> hosts) { spared_ = std::move(hosts); }
-  bool disturbed_by(std::uint32_t number) const {
-    return std::any_of(disturbances_.begin(), disturbances_.end(), [&](const auto& d) { return d.first == number; });
-  }
-  bool disturbed() const { return !disturbances_.empty(); }
+  bool disturbed_by(std::uint32_t number) const;
+  bool disturbed() const { return !disturbances_.empty() || !selective_.empty(); }
   /// Whether a disturbance affects messages in that direction.
   bool disturbed(NodeId from, NodeId to) const;
   /// Whether a message sent now would be held.
   bool clogged(NodeId from, NodeId to) const;
+  /// Whether one of these selected disturbances would hold it.
+  bool clogged_by(std::span<const std::uint32_t> selected) const;
   /// Whether it would be held, or lost to a partition.
   bool blocked(NodeId from, NodeId to) const;
 
@@ -232,6 +233,7 @@ class Network {
   }
   /// The fate of the n-th message of `from`.
   Route route(NodeId from, NodeId to, std::uint64_t n, Time now, MessageSize& size);
+  Route route(NodeId from, NodeId to, std::uint64_t n, Time now, MessageSize& size, std::span<const std::uint32_t> selected);
   Route route(NodeId from, NodeId to, std::uint64_t n, Time now, std::uint64_t bytes) {
     MessageSize size(bytes);
     return route(from, to, n, now, size);
@@ -292,8 +294,9 @@ class Network {
   std::vector<std::optional<Site>> sites_;  // by host
   PairTable<Link> exceptions_;
   std::vector<std::pair<std::uint32_t, Disturbance>> disturbances_;
-  std::vector<std::uint8_t> spared_;  // by host
-  PairTable<Wire> wires_;             // by host; only for links that are FIFO or have a bandwidth
+  std::vector<std::pair<std::uint32_t, Disturbance>> selective_;  // see disturb_selected()
+  std::vector<std::uint8_t> spared_;                              // by host
+  PairTable<Wire> wires_;                                         // by host; only for links that are FIFO or have a bandwidth
 };
 
 }  // namespace sim

@@ -74,7 +74,8 @@ struct OrNothing : N {
 template <class N>
 struct Sound {
   static_assert(Described<N>, "a node needs SIM_DESCRIBE(Type, field, ...) with its whole state");
-  static_assert(std::copyable<N>, "a node is a value: it must copy");
+  static_assert(std::copyable<N>,
+                "a node is a value: it must copy. For a library's object, use sim::Replayed (docs/guides/own-library.md)");
   static_assert(
       requires { typename N::Inbox; }, "a node needs `using Inbox = sim::Accepts<...>`: the messages and timers it handles");
   static_assert(

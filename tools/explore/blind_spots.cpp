@@ -88,6 +88,9 @@ std::string untried_fault(const Plan& plan, const PlannedFault& planned, bool fi
     case FaultKind::replace: return plan.bounds.changes == 0 ? "no member changes without --changes" : "";
     case FaultKind::preempt:
     case FaultKind::reset:
+    case FaultKind::fire:
+    case FaultKind::deliver:
+    case FaultKind::drop:
     case FaultKind::segment:
     case FaultKind::stop:
     case FaultKind::upgrade:
