@@ -10,6 +10,8 @@
 
 namespace sim::check {
 
+struct Tracking;  // tracker.hpp
+
 /// The function given to Spec::sketch() fills it in. It only reads, and is called only while a run is viewed. It also sees members
 /// that are down or have not started.
 struct Sketch {
@@ -72,6 +74,8 @@ struct Sketch {
   std::vector<Wait> waits{};
   std::vector<Item> items{};
   std::vector<Log> logs{};
+  /// A constant, if the system has rumours, orders or the like of which a user can follow one.
+  const Tracking* tracking = nullptr;
 
   template <class Number>
   void gauge(std::string chart, std::string line, Number value) {
