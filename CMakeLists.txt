@@ -44,7 +44,9 @@ if(FAULTLINE_TESTS AND FAULTLINE_COMMAND)
 endif()
 
 # ---- The engine. Arrows point down only: `core` sees the standard library and nothing else.
-faultline_library(sim_core FOLDER sim/core FAST)
+# The only one that includes nlohmann-json, which does not throw where exceptions are off.
+faultline_library(sim_core FOLDER sim/core FAST LIBRARIES nlohmann_json::nlohmann_json)
+set_source_files_properties(sim/core/parse_json.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 faultline_library(sim_disk FOLDER sim/disk FAST SEES sim/core)
 faultline_library(sim_net FOLDER sim/net FAST SEES sim/core)
 faultline_library(sim_trace FOLDER sim/trace SEES sim/core)
@@ -65,8 +67,7 @@ faultline_library(sim_engine FOLDER sim/engine FAST SEES sim/core sim/node sim/n
 set_source_files_properties(sim/engine/world_step.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 faultline_library(sim_fault FOLDER sim/fault SEES sim/core sim/node sim/net sim/disk sim/trace sim/engine)
 set(engine sim/core sim/node sim/net sim/disk sim/trace sim/check sim/consistency sim/engine sim/fault)
-# The only one that includes nlohmann-json, which does not throw where exceptions are off.
-faultline_library(sim_scenario FOLDER sim/scenario HEADERS run LIBRARIES nlohmann_json::nlohmann_json SEES ${engine})
+faultline_library(sim_scenario FOLDER sim/scenario HEADERS run SEES ${engine})
 # Requests as spans, for reports, exports and the viewer.
 faultline_library(sim_spans FOLDER sim/spans SEES sim/core sim/node)
 list(APPEND engine sim/scenario sim/spans)

@@ -55,12 +55,25 @@ Near near_to(std::string_view typed, std::span<const std::string> known) {
   return best;
 }
 
+/// The only known name whose last part begins as the typed one does: "raft.linearizable-kv" for "linearizability". Or "".
+std::string with_same_stem(std::string_view typed, std::span<const std::string> known) {
+  constexpr std::size_t kStem = 8;
+  const auto last_part = [](std::string_view name) { return lower_case(name.substr(name.rfind('.') + 1)); };
+  const std::string word = last_part(typed);
+  for (const std::size_t length : {std::string::npos, kStem}) {
+    const auto is_kin = [&](const std::string& name) { return last_part(name).substr(0, length) == word.substr(0, length); };
+    if (std::ranges::count_if(known, is_kin) == 1) return *std::ranges::find_if(known, is_kin);
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string nearest(std::string_view word, std::span<const std::string> known) { return near_to(word, known).word; }
 
 std::string expected_one_of(std::string_view found, std::span<const std::string> known) {
   if (const Near near = near_to(found, known); near.alone) return "did you mean \"" + near.word + "\"?";
+  if (const std::string kin = with_same_stem(found, known); !kin.empty()) return "did you mean \"" + kin + "\"?";
   constexpr std::size_t most = 100;
   std::string out = "expected ";
   if (known.size() > 1) out += "one of ";

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/engine/director.hpp"
 #include "sim/engine/fault_injector.hpp"
 #include "sim/engine/life_cycle.hpp"
 
@@ -36,7 +37,12 @@ void FaultInjector::hear(NodeId id, const Payload& told) {
 bool FaultInjector::puts_off(std::uint32_t number, FaultPhase phase) {
   auto& [preparing, postponed] = book_->postponement;
   const InjectedFault& planned = (*book_)[number];
-  if (phase == FaultPhase::ends) return std::erase(postponed, number) > 0 || (planned.struck_in && !planned.active);
+  const bool can_end_early = planned.struck_in || planned.fault.only;
+  if (phase == FaultPhase::ends) return std::erase(postponed, number) > 0 || (can_end_early && !planned.active);
+  if (planned.fault.cue && !planned.cued_by) {
+    Director::of(*stage_).await_cue(number, planned.fault);
+    return true;
+  }
   if (phase != FaultPhase::begins || preparing.empty()) return false;
   // The grace of these would outlast their end, so they stay out.
   const bool has_grace = planned.fault.kind == FaultKind::stop || planned.fault.kind == FaultKind::upgrade;

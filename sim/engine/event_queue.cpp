@@ -5,6 +5,12 @@
 
 namespace sim {
 
+Event EventQueue::withdraw(const Event& pending) {
+  const auto slot = static_cast<std::size_t>(&pending - slab_.data());
+  assert(slot < slab_.size());
+  return std::exchange(slab_[slot], Event{.to = pending.to, .incarnation = kNone, .kind = EventKind::wake});
+}
+
 // Many entries come before the one at `place`. So it moves to a bucket, with all entries from its time on.
 void EventQueue::insert_far(std::size_t place) {
   const Key key = front_[place];

@@ -4,9 +4,11 @@
 #include <string>
 #include <utility>
 
+#include "sim/engine/director.hpp"
 #include "sim/engine/fault_text.hpp"
 #include "sim/engine/life_cycle.hpp"
 #include "sim/engine/own_file_system.hpp"
+#include "sim/engine/take_event.hpp"
 
 namespace sim {
 
@@ -70,7 +72,9 @@ Disturbance FaultInjector::disturbance(const Fault& fault, std::span<const NodeI
   }
   for (const HostId id : hosts) d.from[index(id)] = 1;
   for (const HostId id : topology_->hosts_of(resolve(fault.others))) d.to[index(id)] = 1;
-  if (fault.others.empty()) {
+  if (fault.others.empty() && fault.only) {
+    std::ranges::fill(d.to, 1);
+  } else if (fault.others.empty()) {
     for (const NodeId id : side) {
       for (const HostId other : topology_->hosts_of(topology_->directory().systems[(*topology_)[id].system].members))
         d.to[index(other)] = d.from[index(other)] ^ 1U;
@@ -101,6 +105,7 @@ void FaultInjector::begin(std::uint32_t number) {
   const Fault& fault = planned.fault;
   // A ring keeps the given order of its nodes. For other faults the order does not matter.
   std::vector<NodeId> aimed = fault.ring ? present(fault.target.nodes) : resolve(fault.target, stage_->now);
+  if (fault.cue && fault.cue->hits_actor) aimed = present({&*planned.cued_by, 1});
   if (!fault.others.nodes.empty() && present(fault.others.nodes).empty()) aimed.clear();  // it has no other end
   planned.absent = absent_nodes(*topology_, fault);
   planned.hit.clear();
@@ -119,11 +124,10 @@ void FaultInjector::begin(std::uint32_t number) {
     case FaultKind::clock: return begin_on_hosts(number, aimed);
     case FaultKind::partition:
     case FaultKind::clog:
-    case FaultKind::link:
-      planned.hit = aimed;
-      planned.others = resolve(fault.others);
-      if (!aimed.empty()) topology_->network().disturb(number, disturbance(fault, aimed));
-      return;
+    case FaultKind::link: return begin_on_links(number, aimed);
+    case FaultKind::fire:
+    case FaultKind::deliver:
+    case FaultKind::drop: planned.others = resolve(fault.others); return take_events(*stage_, planned, aimed);
     case FaultKind::kill: return each([&](NodeId id) { return kill(id, number); });
     case FaultKind::restart: return each([&](NodeId id) { return restart_node(*stage_, id); });
     case FaultKind::pause: return each([&](NodeId id) { return pause_node(*stage_, id, number); });
@@ -145,13 +149,21 @@ void FaultInjector::begin(std::uint32_t number) {
     case FaultKind::transfer: return transfer(number, aimed);
     case FaultKind::heal: return topology_->network().calm_all();
     case FaultKind::core: planned.hit = aimed; return heal_core(aimed);
-    case FaultKind::fire:
-    case FaultKind::deliver:
-    case FaultKind::drop:
     case FaultKind::preempt:
     case FaultKind::reset:
     case FaultKind::segment: return;
   }
+}
+
+void FaultInjector::begin_on_links(std::uint32_t number, const std::vector<NodeId>& aimed) {
+  InjectedFault& planned = book_->change(number);
+  const Fault& fault = planned.fault;
+  planned.hit = aimed;
+  planned.others = resolve(fault.others);
+  if (aimed.empty()) return;
+  if (!fault.only) return topology_->network().disturb(number, disturbance(fault, aimed));
+  topology_->network().disturb_selected(number, disturbance(fault, aimed));
+  Director::of(*stage_).add_filter(number, fault);
 }
 
 void FaultInjector::begin_on_hosts(std::uint32_t number, const std::vector<NodeId>& aimed) {
@@ -405,7 +417,8 @@ void FaultInjector::record(std::uint32_t number) const {
       if (!node.gone && d.to[index(node.host)] != 0) others.push_back(NodeId{i});
     }
   }
-  const std::string kind = enum_name(fault.kind);
+  // To a reader of the trace, a link that passes some messages is degraded, and not cut.
+  const std::string kind = enum_name(hits_links(fault.kind) && fault.only ? FaultKind::link : fault.kind);
   const std::string text = fault_text(planned, topology_->directory(), step);
   const std::vector<FaultRecord::Ailing> changes = book_->changes(*topology_);
   const FaultRecord detail{.number = number,

@@ -19,7 +19,7 @@ class FaultInjector {
   void end(std::uint32_t number);
   /// What a node has told, if it is about faults (delegated.hpp).
   void hear(NodeId id, const Payload& told);
-  /// Whether this event of a fault does not happen now: the fault must wait, or its trap has struck and ended early.
+  /// Whether this event of a fault does not happen now: the fault must wait, or has ended early.
   bool puts_off(std::uint32_t number, FaultPhase phase);
   /// A crash that waited for a save happens now, or a trap strikes.
   void strike(std::uint32_t number, NodeId id);
@@ -41,6 +41,7 @@ class FaultInjector {
   template <class Act>
   void begin_on_processes(std::uint32_t number, const std::vector<NodeId>& aimed, Act&& act);
   void begin_on_hosts(std::uint32_t number, const std::vector<NodeId>& aimed);
+  void begin_on_links(std::uint32_t number, const std::vector<NodeId>& aimed);
   void delegate(std::span<const NodeId> nodes);
   void spring(NodeId id, std::uint32_t number, const std::string& where);
   void strike_trap(std::uint32_t number, NodeId id);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/engine/pattern.hpp"
+
 namespace sim {
 
 namespace {
@@ -100,9 +102,22 @@ std::string replace_text(const std::vector<NodeId>& hit, const Directory& direct
   return out;
 }
 
+// A fault of links that hits only some messages.
+std::string filter_text(const Fault& fault, const PayloadPattern& only, const std::string& links, bool ends) {
+  const std::string messages = pattern_text(only) + " " + links;
+  if (ends) return (fault.kind == FaultKind::clog ? "release each " : "pass each ") + messages;
+  const std::string counted = (only.count == 0 ? "each " : std::to_string(only.count) + " ") + messages;
+  if (fault.kind == FaultKind::link) return link_text(fault, "for " + counted);
+  return (fault.kind == FaultKind::clog ? "hold " : "lose ") + counted;
+}
+
 // A partition, a clog or bad links. `who` is the first side.
 std::string network_text(const Fault& fault, const std::string& who, const std::string& others, bool ends) {
   const std::string both = fault.both_ways ? "between " + who + " and " + others : "from " + who + " to " + others;
+  if (fault.only) {
+    const std::string one_side = (fault.both_ways ? "from or to " : "from ") + who;
+    return filter_text(fault, *fault.only, others.empty() ? one_side : both, ends);
+  }
   if (fault.kind == FaultKind::link) {
     const std::string links = others.empty() ? "at " + who : both;
     return ends ? "link faults end " + links : link_text(fault, links);
@@ -135,6 +150,8 @@ std::string effect_text(const InjectedFault& planned, const Directory& directory
   const bool ends = step.fault_ends;
   std::string who = names_text(planned.hit, directory);
   if (who.empty() && fault.kind != FaultKind::heal) {
+    if (takes_event(fault.kind) && fault.only)
+      return enum_name(fault.kind) + ": no " + pattern_text(*fault.only, "event") + " is pending";
     const bool lacks_successor = fault.kind == FaultKind::transfer && !fault.others.empty() && planned.others.empty();
     if (lacks_successor) return "transfer: nobody to hand over to";
     const std::string whom = fault.target.role.empty() || !planned.absent.empty() ? "nobody" : "no " + fault.target.role;
@@ -165,9 +182,12 @@ std::string effect_text(const InjectedFault& planned, const Directory& directory
     case FaultKind::heal: return "heal all";
     case FaultKind::core: return "all is well again at and between " + who;
     case FaultKind::segment: return who + (ends ? " reads whole writes again" : " reads one TCP segment at a time");
-    case FaultKind::fire:
+    case FaultKind::fire: return "fire " + planned.taken + " at " + who;
     case FaultKind::deliver:
-    case FaultKind::drop:
+    case FaultKind::drop: {
+      const std::string sender = planned.others.empty() ? "" : " from " + names_text(planned.others, directory);
+      return enum_name(fault.kind) + " " + planned.taken + sender + " to " + who;
+    }
     case FaultKind::preempt:
     case FaultKind::reset: break;
   }
@@ -178,6 +198,11 @@ std::string effect_text(const InjectedFault& planned, const Directory& directory
 
 std::string fault_text(const InjectedFault& planned, const Directory& directory, const Step& step) {
   std::string out = effect_text(planned, directory, step);
+  const std::optional<Cue>& cue = planned.fault.cue;
+  if (cue && planned.cued_by && !out.empty() && !step.fault_ends) {
+    out += cue->after == Duration{} ? ", as " : ", " + to_text(cue->after) + " after ";
+    out += name_for(directory, *planned.cued_by) + " " + enum_name(cue->kind) + " " + pattern_text(cue->pattern);
+  }
   if (planned.absent.empty() || step.fault_ends) return out;
   out += "; there is no";
   for (const NodeId id : planned.absent) out.append(" ").append(name_for(directory, id));

@@ -3,6 +3,8 @@
 #include <optional>
 #include <string>
 
+#include "sim/engine/director.hpp"
+
 namespace sim {
 
 namespace {
@@ -12,6 +14,27 @@ namespace {
   if (distance < Distance::region) return;
   host::Usage& usage = topology.change(topology[from].host).usage;
   (distance == Distance::region ? usage.to_zones : usage.to_regions) += size.bytes();
+}
+
+[[gnu::noinline]] void show_to_director(Stage& stage, NodeId from, NodeId to, const Payload& what) {
+  const auto* intercepted = what.as<Intercepted>();
+  Director::of(stage).see(stage, {.kind = CueKind::sends,
+                                  .actor = from,
+                                  .role = current_role(stage.topology[from]),
+                                  .peer = intercepted == nullptr ? to : intercepted->to,
+                                  .message = what});
+}
+
+std::vector<std::uint32_t> selected_faults(Stage& stage, NodeId from, NodeId to, std::uint64_t number, const Payload& what) {
+  if (!stage.director) return {};
+  return Director::of(stage).select(stage, from, to, number, what);
+}
+
+[[gnu::noinline]] Route edited_route(Stage& stage, NodeId from, NodeId to, std::uint64_t number, std::uint64_t draw,
+                                     const Payload& what, MessageSize& size) {
+  Route route = stage.topology.network().route(from, to, draw, stage.now, size, selected_faults(stage, from, to, number, what));
+  route.arrives = route.arrives + stage.edits.delay_of(from, number);
+  return route;
 }
 
 }  // namespace
@@ -44,7 +67,9 @@ void Transport::send_around(Stage& stage, NodeId from, NodeId to, Payload&& what
 }
 
 void Transport::send_troubled(Stage& stage, NodeId from, NodeId to, std::uint64_t number, Payload&& what, EventId cause) {
-  if (!stage.edits.none() && stage.edits.omits({Omission::Kind::message, from, number}, stage.now, to, what)) {
+  if (stage.edits.none()) return transmit(stage, from, to, number, std::move(what), cause);
+  if (stage.director) show_to_director(stage, from, to, what);
+  if (stage.edits.omits({Omission::Kind::message, from, number}, stage.now, to, what)) {
     ++stage.counters.omitted;
     return stage.record(RecordKind::drop, to, from, &what, "omitted", cause, {}, number);
   }
@@ -57,9 +82,9 @@ void Transport::send_troubled(Stage& stage, NodeId from, NodeId to, std::uint64_
   const std::uint64_t draw =
       network.draws_by_time() ? mix(static_cast<std::uint64_t>(stage.now.ns), what.type().name_digest) : number;
   MessageSize size(what, text_);
-  Route route = network.route(from, to, draw, stage.now, size);
+  const Route route =
+      stage.edits.none() ? network.route(from, to, draw, stage.now, size) : edited_route(stage, from, to, number, draw, what, size);
   if (stage.topology.host_of(from).keeper) meter(stage.topology, from, to, size);
-  if (!stage.edits.none()) route.arrives = route.arrives + stage.edits.delay_of(from, number);
   switch (route.fate) {
     case Fate::lost: ++stage.counters.lost; return stage.record(RecordKind::drop, to, from, &what, "loss", cause, {}, number);
     case Fate::cut: ++stage.counters.cut; return stage.record(RecordKind::drop, to, from, &what, "cut", cause, {}, number);
@@ -90,7 +115,9 @@ void Transport::send_troubled(Stage& stage, NodeId from, NodeId to, std::uint64_
 void Transport::release(Stage& stage) {
   if (held_.empty()) return;
   for (Held& held : std::exchange(held_, {})) {
-    if (stage.topology.network().clogged(held.from, held.to)) {
+    const Network& network = stage.topology.network();
+    if (network.clogged(held.from, held.to) ||
+        network.clogged_by(selected_faults(stage, held.from, held.to, held.number, held.what))) {
       held_.push_back(std::move(held));
     } else {
       transmit(stage, held.from, held.to, held.number, std::move(held.what), held.cause);

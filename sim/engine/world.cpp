@@ -4,6 +4,7 @@
 #include <cassert>
 #include <utility>
 
+#include "sim/engine/director.hpp"
 #include "sim/engine/life_cycle.hpp"
 
 namespace sim {
@@ -199,6 +200,16 @@ bool World::handle_move(const search::Move& move, Event event) {
 std::uint32_t World::schedule(Time at, Fault fault, Rc<Version> version) {
   assert((fault.kind == FaultKind::upgrade) == static_cast<bool>(version));
   const std::uint32_t number = faults_.plan(std::move(fault), std::move(version));
+  const Fault& planned = faults_[number].fault;
+  if (planned.is_directed()) {
+    steered_ = true;
+    Director& director = Director::of(stage_);
+    // Through the queue, it would miss what the nodes do when they start.
+    if (planned.cue && at == now()) {
+      director.await_cue(number, planned);
+      return number;
+    }
+  }
   stage_.queue.push(at, {.detail = EventDetail::Fault{number, FaultPhase::begins}, .kind = EventKind::fault});
   return number;
 }

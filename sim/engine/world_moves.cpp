@@ -9,6 +9,7 @@ namespace sim {
 
 void World::follow(std::vector<search::Move> moves) {
   following_ = Rc<Following>::make(Following{.moves = std::move(moves)});
+  steered_ = true;
   stage_.topology.network() = Network(seed_, Link{});
   for (std::uint32_t i = 0; i < size(); ++i) {
     NodeSlot& s = change(NodeId{i});

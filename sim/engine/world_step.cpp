@@ -47,8 +47,8 @@ namespace {
 }
 
 [[gnu::flatten]] bool World::step(Time limit) {
-  if (following_) [[unlikely]]
-    return step_as_told();
+  if (steered_) [[unlikely]]
+    return step_directed(limit);
   while (true) {
     const bool refills = stage_.queue.needs_refill();
     if (!stage_.queue.due(limit)) break;

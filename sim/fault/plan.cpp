@@ -268,6 +268,24 @@ class Expander {
     const Duration lasts = planned.lasts ? planned.lasts->sample(rng) : Duration::longest();
     if (drawn_ != nullptr) note(planned, fault, at, lasts);
     if (planned.delay) fault.delay = planned.delay->sample(rng);
+    if (fault.cue && fault.cue->actors.empty()) fault.cue->actors = fault.target;  // before a shape divides it
+    const std::size_t first = out_.occurrences.size();
+    add_shaped(planned, std::move(fault), at, lasts, rng);
+    for (Occurrence& part : std::span(out_.occurrences).subspan(first)) count_from_cue(part, at);
+  }
+
+  /// All parts of a fault wait for its cue from `at` on, and keep their distances.
+  void count_from_cue(Occurrence& part, Time at) const {
+    std::optional<Cue>& cue = part.fault.cue;
+    if (!cue) return;
+    cue->after = cue->after + (part.at - at);
+    cue->until = stop_;
+    if (part.ends) cue->lasts = *part.ends - part.at;
+    part.at = at;
+    part.ends.reset();
+  }
+
+  void add_shaped(const PlannedFault& planned, Fault fault, Time at, Duration lasts, Rng& rng) {
     if (fault.trap) {
       aim_trap(planned, *fault.trap, lasts, rng);
       return add_span(planned, std::move(fault), at, stop_);
@@ -297,8 +315,9 @@ class Expander {
     const std::vector<PlannedFault>& mix = plan_.nemesis.mix;
     const bool of_nemesis = is_of_nemesis(planned);
     const std::vector<PlannedFault>& entries = of_nemesis ? mix : plan_.faults;
+    const bool has_target = !fault.cue || !fault.cue->hits_actor;
     drawn_->push_back({of_nemesis, static_cast<std::size_t>(&planned - entries.data()), at,
-                       planned.lasts ? std::optional(lasts) : std::nullopt, fault.target, fault.others});
+                       planned.lasts ? std::optional(lasts) : std::nullopt, has_target ? fault.target : Target{}, fault.others});
   }
 
   void one_by_one(const PlannedFault& planned, const Fault& fault, Time at, Duration lasts, Rng& rng) {

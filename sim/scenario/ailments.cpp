@@ -12,6 +12,7 @@ bool of_network(FaultKind kind) { return kind == FaultKind::partition || kind ==
 
 /// The effect of this fault on a node, in one word.
 std::string_view ailment(const Fault& fault) {
+  if (fault.only) return "some messages hit";
   switch (fault.kind) {
     case FaultKind::crash:
     case FaultKind::kill:

@@ -4,6 +4,7 @@
 
 #include "sim/fault/left_out.hpp"
 #include "sim/scenario/progress.hpp"
+#include "sim/scenario/unmatched.hpp"
 
 namespace sim {
 
@@ -125,6 +126,9 @@ check::Caveats caveats_of(const Scenario& scenario, const Report& report) {
   const std::size_t faults = left_out(scenario.plan, report.seed, scenario.faults_stop, scenario.node_names).size();
   if (report.spared) out.add_not_checked(spared_messages());
   if (faults > 0) out.add_not_checked({.what = counted(faults, "fault"), .why = "left out"});
+  const auto runs_with = [&](const std::string& mark) { return std::ranges::count(report.marks, mark, &Mark::name) > 0 ? 1U : 0U; };
+  // A fault that missed may be the cause of a violation too, such as an unmet expectation.
+  out.add(unmatched_faults(scenario.plan, 1, runs_with));
   return out;
 }
 

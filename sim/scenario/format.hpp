@@ -156,6 +156,9 @@ inline constexpr std::array kFaultVerbs{
     Field{"restart", "target", "Nodes that are down start again."},
     Field{"resume", "target", "Paused nodes continue."},
     Field{"heal", "heal", "All partitions, clogs and link faults end."},
+    Field{"fire", "target", "A timer that the node has set fires now."},
+    Field{"deliver", "target", "A message in flight to the node arrives now."},
+    Field{"drop", "target", "A message in flight to the node is lost."},
     Field{"preempt", "target", "Real servers: one thread is preempted at a system call while the others keep running."},
     Field{"reset", "target", "Real servers: one TCP connection is reset while data is in flight on it."},
     Field{"segment", "target", "Real servers: TCP data arrives one segment at a time, so reads are short."},
@@ -164,7 +167,8 @@ inline constexpr std::array kFaultVerbs{
 /// The time of a fault in `faults`.
 inline constexpr std::array kFaultTimes{
     Field{"at", "beginning",
-          "When the fault begins: a time, or \"before-start\" of the nodes. Required without `every`; with it, the earliest time."},
+          "When the fault begins: a time, or \"before-start\" of the nodes. With `every` or `when` the earliest time, otherwise "
+          "required."},
     Field{"every", "duration", "The fault repeats as a Poisson process with this mean interval. Default: once."},
     Field{"until", "duration", "With `every`: no fault begins at or after this time. Default: when faults stop."},
 };
@@ -172,6 +176,13 @@ inline constexpr std::array kFaultTimes{
 /// The settings of a fault, in `faults` and in a nemesis.
 inline constexpr std::array kFault{
     Field{"to", "target", "transfer: the successor, a node of the same system. Default: the target chooses."},
+    Field{"when", "cue", "The fault waits until a node sends or gets a message, or takes a role."},
+    Field{"message", "names",
+          "partition, clog, link, deliver, drop: only messages of this name (see: simulate describe PROTOCOL)."},
+    Field{"timer", "names", "fire: only timers of this name."},
+    Field{"fields", "object", "Only messages or timers whose fields have these values, such as {\"term\": 2}."},
+    Field{"skip", "count", "So many of the first matching messages or timers are spared. Default: 0."},
+    Field{"from", "target", "deliver, drop: the sender. Default: any."},
     Field{"keep", "count", "retire: the system keeps at least this many members. Default: 1."},
     Field{"for", "lasting",
           "How long the fault lasts; \"forever\" includes the quiet time. Default: until faults stop; for upgrade, 1s of downtime "
@@ -207,9 +218,23 @@ inline constexpr std::array kFault{
     Field{"jitter", "duration", "link: a random added latency up to this, which reorders messages. Default: 0s."},
     Field{"bandwidth", "count", "link: a limit in bytes per second. Default: unchanged."},
     Field{"effect", "effect", "disk: slow, stall, full, lie, eio, rot, sector, misdirected-write or misdirected-read."},
-    Field{"count", "count", "disk: how many records or places are damaged. spawn: the number of new nodes. Default: 1."},
+    Field{
+        "count", "count",
+        "How many records or places (disk), new nodes (spawn) or messages (partition, clog, link). Default: 1, but all messages."},
     Field{"offset", "duration", "clock: the jump, which may be negative. Default: 0s."},
     Field{"drift", "drift", "clock: the drift, such as \"200ppm\", which may be negative. Default: 0."},
+};
+
+inline constexpr std::array kCue{
+    Field{"sends", "names", "A message of this name leaves the node."},
+    Field{"gets", "names", "The node has handled a message of this name."},
+    Field{"becomes", "names", "The node takes this role."},
+    Field{"node", "target", "The nodes to watch. Default: the fault's target."},
+    Field{"to", "target", "sends: the receiver. Default: any."},
+    Field{"from", "target", "gets: the sender. Default: any."},
+    Field{"fields", "object", "The values that fields of the message must have."},
+    Field{"skip", "count", "So many of the first such events do not count. Default: 0."},
+    Field{"after", "duration", "The time from the event to the fault. Default: 0s, before any other event."},
 };
 
 inline constexpr std::array kNemesis{

@@ -6,6 +6,7 @@
 #include "sim/scenario/default_nemesis.hpp"
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/read_delegated.hpp"
+#include "sim/scenario/read_directed.hpp"
 #include "sim/scenario/reading.hpp"
 
 namespace sim::reading {
@@ -39,6 +40,16 @@ std::vector<std::string> names_of_nodes(const Scenario& scenario) {
 
 constexpr std::string_view kOnlyFaults = "expected nodes by their names: only faults choose at random or by role";
 
+/// The target that means the nodes with this role. Empty: no system has such a role.
+std::optional<std::string> target_by_role(const Scenario& scenario, const std::string& role) {
+  for (const SystemPlan& system : scenario.systems) {
+    if (std::ranges::count(system.protocol->roles, role) == 0) continue;
+    const std::string of = &system == &scenario.systems.front() ? "" : R"(, "of": )" + Value(system.name).to_json();
+    return R"({"role": )" + Value(role).to_json() + of + "}";
+  }
+  return std::nullopt;
+}
+
 /// `not_any`: the reason why "any" is not allowed here; empty: it is allowed.
 void read_name(const std::string& name, std::string_view not_any, const std::string& path, const Scenario& scenario, Pick& into,
                Errors& errors) {
@@ -67,6 +78,10 @@ void read_name(const std::string& name, std::string_view not_any, const std::str
       errors.push_back({path, "unknown node \"" + name + "\", " + expected_one_of(name, names_of_nodes(scenario)) + *problem});
   } else if (name == "any") {
     errors.push_back({path, "found \"any\", " + std::string(not_any)});
+  } else if (const std::optional<std::string> target = target_by_role(scenario, name); target && of_fault) {
+    errors.push_back({path, '"' + name + "\" is a role, not a node: write " + *target});
+  } else if (of_fault && (name == "minority" || name == "half" || name == "majority")) {
+    errors.push_back({path, '"' + name + R"(" is not a node: write {"random": ")" + name + "\"}"});
   } else if (std::all_of(scenario.systems.begin(), scenario.systems.end(), [](const SystemPlan& s) { return s.members.empty(); })) {
     // The protocols or the nodes of all systems are wrong, which was reported already. So nodes are missing, and this name may be
     // right.
@@ -155,8 +170,8 @@ void read_times(const Object& object, const Scenario& scenario, PlannedFault& pl
   object.read("every", planned.every);
   planned.at = Time{} + at;
   if (planned.before_start && object.find("every") != nullptr) object.wrong("at", R"(a fault with "every" comes at random times)");
-  if (object.lacks("at") && object.lacks("every")) {
-    object.errors().push_back({object.path(), R"(expected "at" (a time) or "every" (a mean distance))"});
+  if (object.lacks("at") && object.lacks("every") && object.lacks("when")) {
+    object.errors().push_back({object.path(), R"(expected "at" (a time), "every" (a mean distance) or "when" (an event))"});
   }
   if (object.find("every") != nullptr && planned.every < 1_us) object.wrong("every", "expected at least 1us");
   if (planned.at >= scenario.faults_stop && (planned.at > Time{} || !planned.has_own_times) && scenario.duration > Time{}) {
@@ -201,7 +216,11 @@ void check_members(const Object& object, const Fault& fault) {
   belongs("instructions", {preempt});
   for (const std::string_view key : {"offset", "drift"}) belongs(key, {clock});
   belongs("effect", {disk});
-  belongs("count", {disk, spawn});
+  belongs("count", {disk, spawn, partition, clog, link});
+  belongs("message", {partition, clog, link, deliver, drop});
+  belongs("timer", {fire});
+  for (const std::string_view key : {"fields", "skip"}) belongs(key, {partition, clog, link, fire, deliver, drop});
+  belongs("from", {deliver, drop});
   belongs("keep", {retire});
   belongs("to", {transfer});
   belongs("delay", {link, slow, disk});
@@ -335,6 +354,14 @@ void check_operator(const Object& object, const std::string& verb, const Scenari
   }
 }
 
+/// For a fault of links whose target is a list of groups.
+std::string sides_text(const std::string& verb, const Value::List& groups) {
+  std::string out = "a fault names one side, and \"against\" the other: write \"" + verb + "\": " + groups.front().to_json();
+  if (groups.size() > 1) out += R"(, "against": )" + groups[1].to_json();
+  if (groups.size() > 2) out += ", and one such fault for each further pair of groups";
+  return out;
+}
+
 /// Reads the verb: the kind of the fault and its target. False if there is not exactly one verb.
 bool read_verb(const Object& object, const Scenario& scenario, PlannedFault& planned) {
   std::vector<std::string> verbs;
@@ -357,6 +384,8 @@ bool read_verb(const Object& object, const Scenario& scenario, PlannedFault& pla
     check::detail::read(planned.fault.kind, Value(verb));
     if (planned.fault.kind == FaultKind::spawn) {
       read_growing_system(object, verb, scenario, planned.target);
+    } else if (hits_links(planned.fault.kind) && std::ranges::any_of(tree::items(*target), &Value::list)) {
+      object.wrong(verb, sides_text(verb, tree::items(*target)));
     } else if (planned.fault.kind != FaultKind::heal) {
       read_pick(*target, object.path(verb), scenario, planned.target, object.errors());
       check_operator(object, verb, scenario, planned);
@@ -418,11 +447,13 @@ bool read_body(const Object& object, Scenario& scenario, PlannedFault& planned) 
   }
   check_grace(object, planned);
   read_delegated(object, scenario, planned);
-  if (const Value* against = object.find("against"); against != nullptr) {
-    read_pick(*against, object.path("against"), scenario, planned.others, object.errors());
+  for (const std::string_view key : {"against", "from"}) {
+    if (const Value* others = object.find(key)) read_pick(*others, object.path(key), scenario, planned.others, object.errors());
   }
   if (const Value* to = object.find("to"); to != nullptr && planned.fault.kind == FaultKind::transfer)
     read_successor(object, *to, scenario, planned);
+  read_directed(object, scenario, planned);
+  planned.fault.entry = static_cast<std::uint32_t>(scenario.plan.faults.size() + scenario.plan.nemesis.mix.size() + 1);
   return true;
 }
 

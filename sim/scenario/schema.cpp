@@ -269,6 +269,7 @@ std::string scenario_schema(const Registry& registry) {
       {"regions", Map{{"type", "object"}, {"additionalProperties", list_of(Map{{"type", "string"}})}}},
       {"zones", Map{{"type", "object"}, {"additionalProperties", list_of(Map{{"type", "string"}})}}},
       {"faults", list_of(object({format::kFaultTimes, format::kFault, format::kFaultVerbs}))},
+      {"cue", object({format::kCue})},
       {"nemesis", object({format::kNemesis})},
       {"mix", list_of(object({format::kMixOnly, format::kFaultTimes, format::kFault, format::kFaultVerbs}))},
       {"swarm", object({format::kSwarm})},

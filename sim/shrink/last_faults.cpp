@@ -25,7 +25,7 @@ Value entry_of(const Drawn& drawn, const Scenario& scenario, Duration begin, con
   for (const char* member : {"every", "until", "weight"}) entry = without(entry, member);
   for (const format::Field& verb : format::kFaultVerbs)
     entry = with_nodes(std::move(entry), std::string(verb.name), drawn.target, scenario);
-  for (const char* member : {"against", "to"}) entry = with_nodes(std::move(entry), member, drawn.others, scenario);
+  for (const char* member : {"against", "to", "from"}) entry = with_nodes(std::move(entry), member, drawn.others, scenario);
   if (lasts) entry = with(std::move(entry), "for", Value(to_text(*lasts)));
   return with(std::move(entry), "at", Value(to_text(begin)));
 }

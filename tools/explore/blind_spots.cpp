@@ -73,6 +73,7 @@ std::string untried_fault(const Plan& plan, const PlannedFault& planned, bool fi
   switch (fault.kind) {
     case FaultKind::crash:
     case FaultKind::kill: return untried_crash(plan, planned);
+    case FaultKind::drop:
     case FaultKind::partition: return std::string(untried_loss(fifo, plan.bounds));
     case FaultKind::link: {
       std::string_view why = fault.loss > Ratio{} ? untried_loss(fifo, plan.bounds) : "";
@@ -88,14 +89,13 @@ std::string untried_fault(const Plan& plan, const PlannedFault& planned, bool fi
     case FaultKind::replace: return plan.bounds.changes == 0 ? "no member changes without --changes" : "";
     case FaultKind::preempt:
     case FaultKind::reset:
-    case FaultKind::fire:
-    case FaultKind::deliver:
-    case FaultKind::drop:
     case FaultKind::segment:
     case FaultKind::stop:
     case FaultKind::upgrade:
     case FaultKind::transfer: return "a search has no fault \"" + family(fault) + '"';
     // These change only when things happen. For a node that reads its clock, see add_clocks().
+    case FaultKind::fire:
+    case FaultKind::deliver:
     case FaultKind::pause:
     case FaultKind::slow:
     case FaultKind::clog:

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/scenario/blind_spots.hpp"
+#include "sim/scenario/unmatched.hpp"
 #include "sim/shrink/price.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
@@ -332,6 +333,11 @@ check::Caveats caveats_of_seeds(const Scenario& scenario, const explore::Tally& 
   check::Caveats out = caveats_in(scenario);
   out.add(unjudged_claims(scenario, tally));
   out.add(unreached_calls(scenario, tally));
+  const std::vector<explore::MarkTally> marks = tally.marks();
+  out.add(unmatched_faults(scenario.plan, tally.seeds(), [&](const std::string& name) {
+    const auto mark = std::ranges::find(marks, name, &explore::MarkTally::name);
+    return mark == marks.end() ? 0 : mark->seeds;
+  }));
   return out;
 }
 

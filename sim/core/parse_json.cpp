@@ -1,4 +1,4 @@
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 
 #include <algorithm>
 #include <cstdint>

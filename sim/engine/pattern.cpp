@@ -1,0 +1,51 @@
+#include "sim/engine/pattern.hpp"
+
+#include <algorithm>
+#include <cassert>
+
+#include "sim/core/parse_json.hpp"
+#include "sim/core/tree.hpp"
+
+namespace sim {
+
+namespace {
+
+/// Fields have the values that a trace shows for them.
+bool has_values(const Payload& what, const std::string& values, const Directory& directory) {
+  std::string text;
+  what.json(text);
+  name_nodes(text, directory.node_names);
+  const Result<Value> actual = parse_json(text);
+  if (!actual) return false;  // a flipped bit has left a string that is no UTF-8
+  const Result<Value> wanted = parse_json(values);
+  assert(wanted);
+  return std::ranges::all_of(tree::members(*wanted),
+                             [&](const auto& field) { return tree::at(*actual, field.first) == field.second; });
+}
+
+}  // namespace
+
+const Payload& unwrapped(const Payload& what) {
+  if (const auto* forwarded = what.as<detail::Forwarded>()) return unwrapped(forwarded->what);
+  if (const auto* intercepted = what.as<Intercepted>()) return unwrapped(intercepted->what);
+  const auto* segment = what.as<tcp::Segment>();
+  return segment != nullptr && segment->what ? unwrapped(segment->what) : what;
+}
+
+bool matches(const PayloadPattern& pattern, const Payload& what, const Directory& directory) {
+  const Payload& content = unwrapped(what);
+  const auto is_its_name = [&](const std::string& name) { return name == content.name() || name == content.type().name; };
+  if (!pattern.names.empty() && std::ranges::none_of(pattern.names, is_its_name)) return false;
+  return pattern.values.empty() || has_values(content, pattern.values, directory);
+}
+
+std::string pattern_text(const PayloadPattern& pattern, std::string_view noun) {
+  std::string out;
+  for (const std::string& name : pattern.names) out.append(out.empty() ? "" : " or ").append(name);
+  if (out.empty()) out = noun;
+  if (!pattern.values.empty()) out += " " + pattern.values;
+  if (pattern.skip > 0) out += " after the first " + std::to_string(pattern.skip);
+  return out;
+}
+
+}  // namespace sim
