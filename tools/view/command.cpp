@@ -19,6 +19,7 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/guard.hpp"
 #include "tools/host/os/outputs.hpp"
+#include "tools/host/report/words.hpp"
 #include "tools/lab/lab.hpp"
 #include "tools/view/command.hpp"
 #include "viz/app/app.hpp"
@@ -123,6 +124,17 @@ std::string save_branch(const viz::Branch& branch, const std::string& path) {
   return why;
 }
 
+/// Into the current folder, under the first name that is free.
+Result<std::string> save_scenario(const std::string& name, const std::string& text, std::uint64_t seed) {
+  std::string path = file_in("", name, ".json");
+  std::error_code error;
+  for (int n = 2; fs::exists(fs::symlink_status(path, error)); ++n) path = file_in("", name, fmt::format("-{}.json", n));
+  if (std::string why = write_document(path, text); !why.empty()) return Error{"", std::move(why)};
+  const std::string command = run_command({.program = "simulate", .path = path, .seed = seed, .sets = {}}, "view");
+  print(command + "\n");  // it cannot be copied from the window
+  return "Saved. To repeat the run: " + command;
+}
+
 viz::Door door_of(const std::string& folder, const Registry& registry) {
   viz::Door door;
   if (folder.empty()) door.offers = labs();
@@ -131,6 +143,7 @@ viz::Door door_of(const std::string& folder, const Registry& registry) {
     return wish_of(path, sets, seed, registry);
   };
   door.save = save_branch;
+  door.save_scenario = save_scenario;
   door.settings_path = settings_path();
   door.read = [](const std::string& path) -> std::optional<std::string> {
     auto text = read_file(located(path));

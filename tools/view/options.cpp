@@ -38,7 +38,7 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
   command
       ->add_option("--panel", options->panel,
                    "The panel to show on the right. request: the waterfall of the selected\nrequest, or of the slowest")
-      ->check(CLI::IsMember({"event", "state", "history", "claims", "find", "log", "cluster", "request"}))
+      ->check(CLI::IsMember({"event", "state", "history", "claims", "find", "log", "cluster", "hand", "request"}))
       ->type_name("PANEL");
   command
       ->add_option("--curves", options->curves,

@@ -18,7 +18,7 @@ struct ViewOptions {
   std::string at{};     ///< "4.2s", an event's number, or "violation"; empty: the first violation, if there is one
   bool past = false;    ///< show everything that happened before the selected event
   std::string zoom{};   ///< "all", a visible duration ("50ms"), or "10x"; empty: "all", or 2% of the run around --at
-  std::string panel{};  ///< event, state, history, claims, find, log, cluster or request; or empty
+  std::string panel{};  ///< event, state, history, claims, find, log, cluster, hand or request; or empty
   std::string node{};   ///< the node whose state is shown; empty: the node of the focused event
   std::string find{};   ///< the text to search for
   std::string lanes{};  ///< "hosts" or "all", or the name of a log whose lanes are shown alone; empty: what has room

@@ -133,10 +133,10 @@ std::string set_panel(Ui& ui, const ViewOptions& options) {
     show_request(ui);
     return ui.request == 0 ? "--panel request: " + ui.notice : "";
   }
-  constexpr const char* names[kTabs] = {"event", "state", "history", "claims", "find", "log", "cluster"};
+  constexpr const char* names[kTabs] = {"event", "state", "history", "claims", "find", "log", "cluster", "hand"};
   const auto found = std::find(std::begin(names), std::end(names), options.panel);
   if (found == std::end(names))
-    return "--panel " + options.panel + ": expected event, state, history, claims, find, log, cluster or request";
+    return "--panel " + options.panel + ": expected event, state, history, claims, find, log, cluster, hand or request";
   ui.tab = static_cast<Tab>(found - std::begin(names));
   return {};
 }

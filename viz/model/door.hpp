@@ -36,6 +36,8 @@ struct Door {
   std::function<bool(const std::string& path, const std::string& text)> write;
   /// Fonts to try, in this order. If none works, the built-in font is used.
   std::vector<std::string> fonts;
+  /// Keeps the text of a scenario, and replaces nothing by it. Returns a message that says how to repeat its run.
+  std::function<sim::Result<std::string>(const std::string& name, const std::string& text, std::uint64_t seed)> save_scenario{};
 };
 
 }  // namespace viz

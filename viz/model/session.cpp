@@ -142,6 +142,13 @@ const Moment& Branch::moment(std::uint32_t event) {
   return moment_;
 }
 
+const Pending& Branch::pending(std::uint32_t event) {
+  assert(live() && finished_);
+  if (event != pending_event_) pending_ = pending_of(run_until(event));
+  pending_event_ = event;
+  return pending_;
+}
+
 bool Branch::blocked(std::uint32_t event, std::uint32_t from, std::uint32_t to) {
   assert(live() && finished_);
   const sim::World& world = run_until(event).world();
@@ -365,6 +372,25 @@ std::size_t Session::add(Timeline trace, std::string title) {
   branches_.push_back(std::make_unique<Branch>(std::move(trace), std::move(title)));
   branches_.back()->compared = true;
   return branches_.size() - 1;
+}
+
+std::size_t Session::put_by_hand(std::size_t of, std::unique_ptr<Branch> edited) {
+  assert(edited->finished() && !edited->edits.empty());
+  const auto shared_with = [&](std::size_t other) {
+    return std::max(1U, common_events(branch(other).timeline(), edited->timeline()));
+  };
+  const bool replaces = !branch(of).edits.empty();
+  edited->parent = replaces ? branch(of).parent : of;
+  edited->forked_at = shared_with(edited->parent);
+  if (!replaces) {
+    branches_.push_back(std::move(edited));
+    return branches_.size() - 1;
+  }
+  for (const auto& child : branches_) {
+    if (child->parent == of) child->forked_at = std::min(child->forked_at, shared_with(of));
+  }
+  branches_[of] = std::move(edited);
+  return of;
 }
 
 void Session::part() {

@@ -16,6 +16,7 @@
 #include "sim/trace/timeline.hpp"
 #include "viz/model/measuring.hpp"
 #include "viz/model/moment.hpp"
+#include "viz/model/pending.hpp"
 #include "viz/model/sketches.hpp"
 #include "viz/model/waterfall.hpp"
 
@@ -53,6 +54,15 @@ struct JudgedHistory {
   std::vector<std::uint32_t> rows;  ///< for each operation of the history: its index in the timeline
 };
 
+/// An action by hand, as an edit of the scenario (by_hand.hpp).
+struct HandEdit {
+  std::string text;
+  std::uint32_t selected = 0;  ///< the event at which it was made, in the run before it
+  sim::Time at{};
+  std::optional<std::uint32_t> client{};            ///< of a request
+  std::shared_ptr<const sim::Scenario> scenario{};  ///< with this edit and all earlier ones
+};
+
 /// A run or one of its forks. It runs only while advance() is called.
 class Branch {
  public:
@@ -88,6 +98,8 @@ class Branch {
   bool measured() const { return measured_; }
   /// The cluster directly after an event. A trace has no logs.
   const Moment& moment(std::uint32_t event);
+  /// What can be acted on directly after an event. Not for a trace.
+  const Pending& pending(std::uint32_t event);
   /// Whether a partition stops the messages from one node to another, directly after an event. Not for a trace.
   bool blocked(std::uint32_t event, std::uint32_t from, std::uint32_t to);
   /// Writes the reasons of its failure into the timeline.
@@ -108,6 +120,8 @@ class Branch {
   std::size_t parent = 0;  ///< for a fork: index of its parent in the session
   std::string origin;      ///< if it comes from a bundle: "stored run" or "today's run"
   std::string notice;      ///< sentences about its origin; empty if today's code repeats the stored run
+  /// What was done by hand, in that order. Empty in all other branches.
+  std::vector<HandEdit> edits;
 
  private:
   struct Recording;
@@ -135,6 +149,8 @@ class Branch {
   bool measured_ = false;
   Moment moment_;
   std::uint32_t moment_event_ = sim::Timeline::kNone;
+  Pending pending_;
+  std::uint32_t pending_event_ = sim::Timeline::kNone;
 };
 
 /// The change that a fork makes, from the focused event on.
@@ -175,6 +191,8 @@ class Session {
   /// part() finds their first difference and sets forked_at.
   std::size_t add(Wish wish);
   std::size_t add(sim::Timeline trace, std::string title);
+  /// Puts a finished branch with edits in the place of `of` if that has edits too, and otherwise adds it. Returns its index.
+  std::size_t put_by_hand(std::size_t of, std::unique_ptr<Branch> edited);
   /// Finds the first difference between the first run and each compared run, for runs that are over.
   void part();
   /// Removes a fork. The first branch and forks of the removed one stay.

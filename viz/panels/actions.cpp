@@ -6,6 +6,7 @@
 
 #include "viz/model/actors.hpp"
 #include "viz/model/pools.hpp"
+#include "viz/panels/acting.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
 
@@ -83,7 +84,8 @@ void begin_view(Ui& ui, std::size_t i) {
     return;
   }
   const auto events = static_cast<std::uint32_t>(timeline.events.size());
-  if (branch.compared) return;  // see compare()
+  if (branch.compared) return;        // see compare()
+  if (!branch.edits.empty()) return;  // see advance()
   select(ui, i, std::min(branch.forked_at, events));
   say(ui, branch.title() + (violated != nullptr ? ": " + violated->name + " is violated" : ": no claim is violated"));
 }
@@ -106,6 +108,7 @@ void compare(Ui& ui) {
 }  // namespace
 
 void open_session(Ui& ui, std::unique_ptr<Session> session) {
+  ui.hand = HandForm();
   ui.session = std::move(session);
   ui.active = 0;
   ui.views.clear();
@@ -128,6 +131,7 @@ void open_session(Ui& ui, std::unique_ptr<Session> session) {
 
 void advance(Ui& ui, std::uint64_t events) {
   if (ui.session == nullptr) return;
+  const std::optional<Landing> landing = advance_rerun(ui, events);
   for (std::size_t i = 0; i < ui.session->size(); ++i) {
     Branch& branch = ui.session->branch(i);
     branch.advance(events);
@@ -135,6 +139,7 @@ void advance(Ui& ui, std::uint64_t events) {
     if (branch.finished() && !ui.views[i].index) begin_view(ui, i);
   }
   compare(ui);
+  if (landing) select(ui, landing->branch, landing->event);
 }
 
 void take_reasons(Ui& ui, bool all) {
@@ -380,6 +385,7 @@ void fork_with_luck(Ui& ui) {
 
 void close_branch(Ui& ui, std::size_t i) {
   if (ui.session == nullptr || i == 0 || i >= ui.session->size()) return;
+  if (ui.hand.rerun) return say(ui, "no branch can be closed while an action by hand is running");
   ui.session->close(i);
   ui.views.erase(ui.views.begin() + static_cast<std::ptrdiff_t>(i));
   std::erase_if(ui.bookmarks, [i](const Bookmark& b) { return b.branch == i; });
@@ -399,6 +405,7 @@ void close_branch(Ui& ui, std::size_t i) {
 void save(Ui& ui) {
   if (ui.branch() == nullptr) return;
   if (!ui.branch()->live()) return say(ui, "a trace cannot be saved as a bundle: it has no scenario to run", true);
+  if (!ui.branch()->edits.empty()) return save_by_hand(ui);
   if (!ui.door->save) return say(ui, "there is nowhere to save to", true);
   const std::string path = bundle_name(ui);
   const std::string error = ui.door->save(*ui.branch(), path);

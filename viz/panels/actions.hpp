@@ -66,7 +66,7 @@ std::optional<std::size_t> fork(Ui& ui, const Change& change);
 /// Continues from the focus with other random choices. Their seed comes from the form, which then increases it by one.
 void fork_with_luck(Ui& ui);
 void close_branch(Ui& ui, std::size_t i);
-/// Writes the active branch as a bundle.
+/// Writes the active branch as a bundle, or as a scenario if it is by hand.
 void save(Ui& ui);
 /// Opens the picker with the current scenario, for example for a run with another seed. Or closes it, if there is a run.
 void toggle_picker(Ui& ui);

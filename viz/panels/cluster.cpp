@@ -32,13 +32,13 @@ ImVec2 between(ImVec2 a, ImVec2 b, float share) { return {a.x + (b.x - a.x) * sh
 
 class Picture {
  public:
-  Picture(Ui& ui, std::uint32_t event)
+  Picture(Ui& ui, std::uint32_t event, sim::Time now)
       : ui_(ui),
         branch_(*ui.branch()),
         timeline_(branch_.timeline()),
         list_(*ImGui::GetWindowDrawList()),
         event_(event),
-        now_(cursor_time(ui)),
+        now_(now),
         vertex_of_(timeline_.nodes.size(), kNone) {
     for (const LaneGroup& group : ui.views[ui.active].lanes.groups) {
       for (const Lane& lane : group.lanes) add_vertex(lane);
@@ -50,14 +50,16 @@ class Picture {
     const ImVec2 size(ImGui::GetContentRegionAvail().x, std::min(ImGui::GetContentRegionAvail().x, max_height));
     place(from, size);
     if (branch_.live()) draw_routes();
-    const std::size_t flights = draw_flights();
+    flights_ = draw_flights();
     draw_waits();
     for (const Vertex& vertex : vertices_) draw_vertex(vertex);
     ImGui::SetCursorScreenPos(from);
     ImGui::Dummy(size);
     ui_.mark("cluster");
+  }
 
-    std::string words = grouped(flights) + (flights == 1 ? " message is" : " messages are") + " in flight.";
+  void draw_caption() const {
+    std::string words = grouped(flights_) + (flights_ == 1 ? " message is" : " messages are") + " in flight.";
     if (cut_) words += " A route with a gap or a cross is cut by a partition.";
     if (!branch_.live()) words += " A trace does not say which routes are cut.";
     if (!branch_.live() && timeline_.role_details.empty()) words += " Nor does this one say who waits for whom.";
@@ -226,9 +228,21 @@ class Picture {
     ImGui::PopID();
     ui_.mark(id);
     tip((name + (role.empty() ? "" : ": " + role) + (fault == nullptr ? "" : "\n" + fault->text)).c_str());
+    if (ui_.tab == Tab::hand) return offer_menu(id, vertex.node, pressed);
     if (!pressed) return;
     ui_.node = vertex.node;
     ui_.tab = Tab::state;
+  }
+
+  void offer_menu(const std::string& id, std::uint32_t node, bool pressed) {
+    if (ImGui::IsItemHovered()) ImGui::SetMouseCursor(ImGuiMouseCursor_Hand);
+    if (pressed || ImGui::IsItemClicked(ImGuiMouseButton_Right)) {
+      ui_.play.on = false;
+      ImGui::OpenPopup(id.c_str());
+    }
+    if (!ImGui::BeginPopup(id.c_str())) return;
+    draw_node_menu(ui_, node);
+    ImGui::EndPopup();
   }
 
   /// Above the nodes of the upper half, and below the others.
@@ -257,6 +271,7 @@ class Picture {
   sim::Time now_;
   std::vector<Vertex> vertices_;
   std::vector<std::uint32_t> vertex_of_;  // by node
+  std::size_t flights_ = 0;
   std::size_t left_out_ = 0;
   ImVec2 centre_;
   float left_ = 0;
@@ -286,6 +301,12 @@ void list_waits(Ui& ui, const Moment& moment) {
 
 }  // namespace
 
+void draw_cluster_to_act_on(Ui& ui, std::uint32_t event, float height) {
+  const ImVec2 corner = ImGui::GetCursorScreenPos();
+  Picture(ui, event, ui.focus.event() == 0 ? ui.timeline()->event(event).at : cursor_time(ui)).draw(height);
+  draw_text(*ImGui::GetWindowDrawList(), ui.fonts.small, corner, ui.theme->dim, "Click a node.", ui.em(100));
+}
+
 void draw_cluster(Ui& ui) {
   Branch* branch = ui.branch();
   if (branch == nullptr) return;
@@ -296,7 +317,9 @@ void draw_cluster(Ui& ui) {
     line(ui, ui.theme->bad, claim->name + " is violated");
   const Moment& moment = branch->moment(event);
   const bool more = !moment.logs.empty() || !moment.waits.empty();
-  Picture(ui, event).draw(std::max(ImGui::GetWindowHeight() * (more ? 0.46F : 0.75F), ui.em(200)));
+  Picture picture(ui, event, cursor_time(ui));
+  picture.draw(std::max(ImGui::GetWindowHeight() * (more ? 0.46F : 0.75F), ui.em(200)));
+  picture.draw_caption();
   list_waits(ui, moment);
   for (const Moment::Log& log : moment.logs) {
     if (ui.log.empty() || log.system.starts_with(ui.log)) draw_log_grid(ui, log);

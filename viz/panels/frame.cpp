@@ -78,6 +78,7 @@ void draw_tab(Ui& ui) {
     case Tab::find: return draw_find(ui);
     case Tab::log: return draw_notes(ui);
     case Tab::cluster: return draw_cluster(ui);
+    case Tab::hand: return draw_by_hand(ui);
   }
 }
 

@@ -1,6 +1,7 @@
 // Keys: all actions are possible without a mouse.
 #include <algorithm>
 
+#include "viz/panels/acting.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
 
@@ -94,7 +95,8 @@ void take_character(Ui& ui, char32_t c) {
     case '4':
     case '5':
     case '6':
-    case '7': return show_tab(ui, static_cast<Tab>(c - '1'));
+    case '7':
+    case '8': return show_tab(ui, static_cast<Tab>(c - '1'));
     case '<': return set_speed(ui, -1);
     case '>': return set_speed(ui, 1);
     case ',': return next_bookmark(ui, -1);
@@ -124,6 +126,7 @@ void take_character(Ui& ui, char32_t c) {
     case 'c': return fork_here(ui, Change::Kind::crash);
     case 'p': return fork_here(ui, Change::Kind::partition);
     case 'r': return fork_here(ui, Change::Kind::reseed);
+    case 'u': return undo(ui);
     case 's': return save(ui);
     case 'x': return close_branch(ui, ui.active);
     default: return;
@@ -206,7 +209,8 @@ const std::vector<KeyGroup>& key_groups() {
                                                  {"R", "other random choices from here on"},
                                                  {"N", "the next branch"},
                                                  {"X", "close this fork"},
-                                                 {"S", "save this run as a bundle"}}},
+                                                 {"8  U", "act by hand; undo an action"},
+                                                 {"S", "save as a bundle; by hand, a scenario"}}},
                                                {"Seeing",
                                                 {{"+  -", "zoom in, out"},
                                                  {"0, Home", "the whole run"},
@@ -219,7 +223,7 @@ const std::vector<KeyGroup>& key_groups() {
                                                  {"L", "light or dark"},
                                                  {"(  )", "smaller, larger letters"}}},
                                                {"Panels",
-                                                {{"1 .. 7", "the panels on the right"},
+                                                {{"1 .. 8", "the panels on the right"},
                                                  {"K  I", "hide or show curves; lifelines"},
                                                  {"E", "a request as a waterfall"},
                                                  {"F, /", "find; Enter goes to the next hit"},

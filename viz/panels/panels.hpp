@@ -53,6 +53,11 @@ void draw_request(Ui& ui);
 /// The height that it needs.
 float request_height(const Ui& ui);
 void draw_cluster(Ui& ui);
+/// Only its picture, after that event. A click on a node opens draw_node_menu().
+void draw_cluster_to_act_on(Ui& ui, std::uint32_t event, float height);
+void draw_by_hand(Ui& ui);
+/// The entries of a popup with the actions at one node.
+void draw_node_menu(Ui& ui, std::uint32_t node);
 void draw_log_grid(Ui& ui, const Moment::Log& log);
 void draw_fork(Ui& ui);
 void draw_state(Ui& ui);

@@ -151,7 +151,8 @@ void draw_toolbar(Ui& ui) {
   if (ui.branch() == nullptr || !ui.branch()->live()) return;
   x -= ui.em(28);
   ImGui::SetCursorPos(ImVec2(x, y));
-  if (icon_button(ui, "toolbar/save", Icon::save, "Save this run as a bundle (S)")) save(ui);
+  const char* hint = ui.branch()->edits.empty() ? "Save this run as a bundle (S)" : "Save this run as a scenario (S)";
+  if (icon_button(ui, "toolbar/save", Icon::save, hint)) save(ui);
 }
 
 }  // namespace viz

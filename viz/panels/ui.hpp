@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "imgui.h"
+#include "viz/model/by_hand.hpp"
 #include "viz/model/door.hpp"
 #include "viz/model/scene.hpp"
 #include "viz/panels/input.hpp"
@@ -21,9 +22,9 @@ namespace viz {
 inline constexpr std::uint32_t kNone = sim::Timeline::kNone;
 
 /// The panels on the right. One of them is visible.
-enum class Tab : std::uint8_t { event, state, history, claims, find, log, cluster };
-inline constexpr std::size_t kTabs = 7;
-inline constexpr const char* kTabNames[kTabs] = {"Event", "State", "History", "Claims", "Find", "Log", "Cluster"};
+enum class Tab : std::uint8_t { event, state, history, claims, find, log, cluster, hand };
+inline constexpr std::size_t kTabs = 8;
+inline constexpr const char* kTabNames[kTabs] = {"Event", "State", "History", "Claims", "Find", "Log", "Cluster", "By hand"};
 
 /// A checker's result for an operation, for its bar.
 struct OperationNote {
@@ -93,6 +94,19 @@ struct ForkForm {
   std::string seed = "1";
 };
 
+/// The state of the panel "By hand".
+struct HandForm {
+  std::optional<Rerun> rerun;  ///< set from an action until its run is over
+  std::vector<RequestForm> forms;
+  std::shared_ptr<const sim::Scenario> forms_of;
+  std::size_t form = 0;                       ///< an index into `forms`
+  std::string to;                             ///< the server of a request; empty: the client chooses
+  std::map<std::string, std::size_t> groups;  ///< for a split, by the names of nodes; the others are in group 0
+  std::string filter;
+  std::string message;  ///< about the last action
+  bool refused = false;
+};
+
 /// A drag with the left or right button in a plot.
 struct Grip {
   bool held = false;
@@ -150,6 +164,7 @@ struct Ui {
   bool finding = false;      ///< the search field has the keyboard
   Picker picker;
   ForkForm fork;
+  HandForm hand;
   Found found;
   std::string notice;  ///< the newest message of the status line
   bool notice_bad = false;
