@@ -32,7 +32,7 @@ faultline_system(replication/placement)
 faultline_system(sharding/ranges USES parts/clocks parts/kv parts/log parts/transactions)
 faultline_system(sharding/hash_ring USES parts/balancing parts/kv parts/log)
 
-faultline_system(eventual/crdt SPECS crdt::specs)
+faultline_system(eventual/crdt USES parts/clients SPECS crdt::specs)
 faultline_system(eventual/dynamo USES parts/balancing parts/clients parts/kv)
 
 faultline_system(gossip/rumour USES parts/kv SPECS gossip::spec)

@@ -4,6 +4,7 @@
 
 #include "sim/fault/left_out.hpp"
 #include "sim/scenario/progress.hpp"
+#include "sim/scenario/step_results.hpp"
 #include "sim/scenario/unmatched.hpp"
 
 namespace sim {
@@ -41,6 +42,7 @@ std::size_t claims_left_out(const Scenario& scenario) {
     if (claim->kind != check::ClaimKind::sometimes) names.push_back(name);
   }
   if (!scenario.clients.empty()) names.emplace_back("clients.progress");
+  if (has_steps(scenario)) names.emplace_back(kStepsClaim);
   for (const SystemPlan& system : scenario.systems) {
     for (const check::HistoryInfo& history : system.protocol->histories) {
       if (!scenario.clients.empty() && scenario.has_clients_for(system, history))
@@ -149,7 +151,7 @@ std::vector<std::string> claims_that_cannot_fail(const Scenario& scenario) {
   const auto stays = [&](const ClientPlan& group) {
     return group.workload.until == Duration{} || Time{} + group.workload.until > scenario.faults_stop;
   };
-  if (std::any_of(scenario.clients.begin(), scenario.clients.end(), stays))
+  if (!has_only_steps(scenario) && std::any_of(scenario.clients.begin(), scenario.clients.end(), stays))
     add("clients.progress", progress_cannot_fail(scenario, scenario.faults_stop, scenario.duration));
   return out;
 }
@@ -158,6 +160,7 @@ bool starved(const Scenario& scenario, const Report& report) {
   constexpr Duration enough = 1_s;  // for an election and an answer
   const Time end = Time{} + report.virtual_time;
   if (report.clients.invoked == 0 || report.clients.ok > 0 || end < scenario.duration || has_dead_link(scenario)) return false;
+  if (has_only_steps(scenario)) return false;  // they may be meant to fail
   if (report.faults.empty()) return true;
   const auto asks = [&](Time from, Time until) {
     return std::any_of(scenario.clients.begin(), scenario.clients.end(), [&](const ClientPlan& group) {

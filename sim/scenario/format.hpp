@@ -133,6 +133,7 @@ inline constexpr std::array kClientsOnly{
     Field{"workload", "workload",
           "What the clients do (see: simulate describe PROTOCOL). Default: the first workload of their target."},
     Field{"arrivals", "arrivals", "Recorded requests to replay: the path of a file, or an object."},
+    Field{"steps", "steps", "The operations of one client, in place of random ones. At most 10,000."},
 };
 
 /// The verbs of a fault. Each is the name of a FaultKind. An object has exactly one verb, and its value is the target.

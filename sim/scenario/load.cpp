@@ -10,8 +10,10 @@
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/programs.hpp"
 #include "sim/scenario/read_promises.hpp"
+#include "sim/scenario/read_steps.hpp"
 #include "sim/scenario/reading.hpp"
 #include "sim/scenario/references.hpp"
+#include "sim/scenario/step_results.hpp"
 
 namespace sim {
 
@@ -237,7 +239,9 @@ void read_group(const Value& value, const std::string& path, Scenario& scenario,
   for (const ClientPlan& other : scenario.clients) already += other.members.size();
   for (std::uint32_t i = 1; i <= std::min(count, kMostClients); ++i)
     add_node(scenario, group.members, "c" + std::to_string(already + i), path, errors);
-  if (value.find("arrivals") != nullptr) read_arrivals(value, path, scenario.duration, group, errors);
+  read_steps(value, path, scenario, group, errors);
+  if (value.find("arrivals") != nullptr && value.find("steps") == nullptr)
+    read_arrivals(value, path, scenario.duration, group, errors);
   scenario.clients.push_back(std::move(group));
 }
 
@@ -306,6 +310,7 @@ std::vector<std::string> claim_names(const Scenario& scenario) {
   }
   for (const Promise& promise : scenario.promises) names.insert(promise.name);
   names.insert("clients.progress");
+  if (has_steps(scenario)) names.insert(kStepsClaim);
   return {names.begin(), names.end()};
 }
 
@@ -470,6 +475,7 @@ Loaded load_document(const Value& document, const Registry& registry, bool store
   if (stored) std::erase_if(out.errors, [](const Error& error) { return error.what.ends_with(kFixedMembers); });
   if (const Value* promises = object.find("promises"); promises != nullptr) reading::read_promises(*promises, scenario, out.errors);
   read_claims(object, scenario);
+  if (out.errors.empty()) check_unique_writes(scenario, out.errors);
   if (out.errors.empty()) reading::check_proxies(scenario, out.errors);
   if (out.errors.empty()) reading::check_amount(scenario, out.errors);
   if (out.errors.empty() && !stored) reading::check_references(scenario, out.errors);

@@ -2,6 +2,8 @@
 //
 // Between two successes a client may wait only for the bound. Any single attempt may have bad luck. So an attempt, and the pause
 // after a request without success, each count for no more than a share of the bound, however rarely the client asks.
+//
+// A client with steps is not judged: it may insist on a server that is gone, or ask for what must be refused.
 #include "sim/scenario/progress.hpp"
 
 #include <algorithm>
@@ -18,6 +20,7 @@
 #include "sim/scenario/hopeless_clients.hpp"
 #include "sim/scenario/overtime.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/scenario/step_results.hpp"
 
 namespace sim {
 
@@ -29,6 +32,7 @@ constexpr Duration kPatience = 300_ms;
 constexpr std::int64_t kAttempts = 8;
 // A client that has not asked for so many of its mean pauses has left.
 constexpr std::int64_t kMaxPauses = 20;
+constexpr const char* kOnlySteps = "it does not judge clients with steps";
 
 /// The time of one client, or of all together, from a request until the next success.
 struct Wait {
@@ -54,8 +58,10 @@ class Waits {
     Requests together;
     std::map<NodeId, Requests> by_client;
     const std::vector<ClientRequest> requests = client_requests(world);
+    const bool some_have_steps = has_steps(scenario);
     for (const ClientRequest& request : requests) {
       if (request.ended < quiet || hopeless.contains(request.client)) continue;
+      if (some_have_steps && follows_steps(request.client)) continue;
       together.push_back(&request);
       by_client[request.client].push_back(&request);
     }
@@ -83,6 +89,10 @@ class Waits {
       if (group.members.front() <= client && client <= group.members.back()) return &group;
     }
     return nullptr;
+  }
+  bool follows_steps(NodeId client) const {
+    const ClientPlan* group = group_of(client);
+    return group != nullptr && group->workload.has_steps();
   }
   static Duration attempt_of(const ClientPlan& group) {
     return group.kind->repeats ? group.workload.retry_after : group.workload.give_up_after;
@@ -278,6 +288,7 @@ void add_clients_behind_proxies(const Scenario& scenario, check::Caveats& caveat
 }
 
 std::optional<std::string> progress_cannot_fail(const Scenario& scenario, Time begin, Time end) {
+  if (has_only_steps(scenario)) return kOnlySteps;
   if (auto why = cannot_fail(scenario.usual_progress(), end - begin)) return why;
   const auto stays = [&](const ClientPlan& group) {
     return group.workload.until == Duration{} || Time{} + group.workload.until > begin;
@@ -287,6 +298,7 @@ std::optional<std::string> progress_cannot_fail(const Scenario& scenario, Time b
 }
 
 ClaimReport Run::progress() const {
+  if (has_only_steps(*scenario_)) return {"clients.progress", "eventually", ClaimStatus::not_judged, kOnlySteps, {}, {}, {}};
   if (auto why = cannot_fail(kProgressWithin, world_.now() - quiet_from_))
     return {"clients.progress", "eventually", ClaimStatus::not_judged, *std::move(why), {}, {}, {}};
   if (!over_) return {"clients.progress", "eventually", ClaimStatus::not_judged, {}, {}, {}, {}};

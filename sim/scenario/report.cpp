@@ -12,6 +12,7 @@
 #include "sim/scenario/judge_promises.hpp"
 #include "sim/scenario/observed.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/scenario/step_results.hpp"
 
 namespace sim {
 
@@ -333,6 +334,7 @@ void Run::merge_groups(std::vector<ClaimReport>& claims) const {
 std::vector<MeasureReport> Run::measures() const {
   std::vector<MeasureReport> out;
   supervised(supervisor_, *this, Supervisor::Task::report, [&] { out = measures(std::nullopt); });
+  if (has_steps(*scenario_)) out.push_back({kStepsClaim, "the result of each step", step_results(*this)});
   return out;
 }
 
@@ -415,6 +417,7 @@ Report Run::make_report() const {
   }
   if (options_.claims) {
     for (ClaimReport& promise : promises()) out.claims.push_back(std::move(promise));
+    if (has_steps(*scenario_) && wanted(kStepsClaim)) out.claims.push_back(judge_steps(*this));
   }
   out.counters = world_.counters();
   out.spared = spared_;

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "sim/scenario/run.hpp"
+#include "sim/scenario/step_results.hpp"
 
 namespace sim {
 
@@ -68,6 +69,7 @@ bool Scenario::looks_at(const std::string& claim) const {
 }
 
 bool Scenario::asks_for(const std::string& claim) const {
+  if (claim == kStepsClaim && expects_of_steps(*this)) return looks_at(claim);
   return names_claim(*this, claim) || (expect == claim && looks_at(claim));
 }
 

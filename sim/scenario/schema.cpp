@@ -5,9 +5,11 @@
 #include <string>
 
 #include "sim/check/config.hpp"
+#include "sim/check/steps.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/scenario/arrivals.hpp"
 #include "sim/scenario/format.hpp"
+#include "sim/scenario/read_steps.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace sim {
@@ -176,6 +178,30 @@ Value workloads(const Registry& registry) {
   return Map{{"enum", std::move(out)}};
 }
 
+/// Which functions and arguments apply depends on the clients' target and its settings. So these are only suggestions.
+Value client_steps(const Registry& registry) {
+  std::set<std::string> functions;
+  std::set<std::string> arguments;
+  for (const check::SystemInfo* protocol : registry.all()) {
+    for (const check::WorkloadInfo& workload : protocol->workloads) {
+      for (const check::StepFunction& function : check::usual_grammar(workload).functions) {
+        functions.insert(function.name);
+        for (const check::StepArgument& argument : function.arguments) arguments.insert(argument.name);
+      }
+    }
+  }
+  Map properties;
+  List required;
+  add_fields(format::kStep, properties, required);
+  assert(properties.front().first == "f");
+  tree::put(properties.front().second, "examples", List(functions.begin(), functions.end()));
+  for (const std::string& name : arguments) properties.emplace_back(name, documented(Map{}, "An argument of some functions."));
+  return Map{{"type", "array"},
+             {"items", Map{{"type", "object"}, {"properties", std::move(properties)}, {"required", std::move(required)}}},
+             {"minItems", std::int64_t{1}},
+             {"maxItems", static_cast<std::int64_t>(check::kMaxSteps)}};
+}
+
 /// What parse_duration() reads. A pattern has no flag for ignoring case. A capital M alone is ambiguous.
 std::string duration_pattern() {
   constexpr std::string_view units =
@@ -262,6 +288,7 @@ std::string scenario_schema(const Registry& registry) {
       {"clocks", Map{{"type", "object"}, {"additionalProperties", object({format::kClock})}}},
       {"clients", clients()},
       {"arrivals", Map{{"oneOf", List{type_of("text"), object({format::kArrivals})}}}},
+      {"steps", client_steps(registry)},
       {"workload", workloads(registry)},
       {"link", object({format::kLink})},
       {"limits", limits()},

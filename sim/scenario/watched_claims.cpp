@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/scenario/step_results.hpp"
+
 namespace sim::explore {
 
 std::vector<ClaimName> claims_of(const Scenario& scenario) {
@@ -19,6 +21,7 @@ std::vector<ClaimName> claims_of(const Scenario& scenario) {
     if (name.starts_with(check::programs::kAssertionPrefix) && !is_listed) add(name, "sometimes");
   }
   if (scenario.clients.empty()) return out;
+  if (has_steps(scenario)) add(kStepsClaim, "promise");
   add("clients.progress", "eventually");
   for (const SystemPlan& system : scenario.systems) {
     for (const check::HistoryInfo& history : system.protocol->histories) {

@@ -41,7 +41,7 @@ Value with_choices(Value document, const Scenario& chosen) {
   }
   for (std::size_t i = 0; i < chosen.clients.size() && chosen.swarm.operations; ++i) {
     const check::Workload& workload = chosen.clients[i].workload;
-    if (workload.kind == check::WorkloadKind::own) continue;
+    if (workload.kind == check::WorkloadKind::own || workload.has_steps()) continue;
     const std::string group = "clients." + std::to_string(i) + ".";
     if (workload.reads == Ratio{}) document = with(std::move(document), group + "reads", Value("0%"));
     for (const auto& [name, on] :

@@ -230,6 +230,7 @@ class Moves {
 
   /// Clients begin later. Or sooner, because there are heartbeats even if nobody asks for anything.
   void beginning(std::size_t i) {
+    if (scenario_->clients[i].workload.has_steps()) return;
     for (const std::int64_t percent : {0, 30, 60, 80}) {
       out_.push_back({.edit = [=](Value document, const FailingCase& from) {
         return with(std::move(document), element("clients", i) + ".from", share_of(from.size.virtual_time, percent));
@@ -238,8 +239,18 @@ class Moves {
     if (freedom_ != Freedom::parts) scale(element("clients", i) + ".think", {0});  // the end of a pause is an event too
   }
 
+  /// A client loses single steps, from the last to the first, so that the others keep their numbers.
+  void fewer_steps(std::size_t i) {
+    constexpr std::size_t kMaxMoves = 64;
+    const std::string steps = element("clients", i) + ".steps.";
+    const std::size_t count = scenario_->clients[i].workload.arrivals.recording->arrivals.size();
+    for (std::size_t step = std::min(count, kMaxMoves); step-- > 0;) remove(steps + std::to_string(step));
+    if (freedom_ != Freedom::parts) remove(element("clients", i));
+  }
+
   /// Clients send fewer requests.
   void clients(std::size_t i) {
+    if (scenario_->clients[i].workload.has_steps()) return fewer_steps(i);
     const std::string group = element("clients", i) + ".";
     fewer(group + "count", scenario_->clients[i].members);
     limit(group + "keys", 5, {2, 1});

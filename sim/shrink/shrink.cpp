@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "sim/scenario/step_results.hpp"
 #include "sim/shrink/cause.hpp"
 #include "sim/shrink/document.hpp"
 #include "sim/shrink/infection.hpp"
@@ -30,8 +31,10 @@ RunSize size_of(const Run& run, const Report& report) {
   return out;
 }
 
-/// What a smaller run of real servers must repeat. The message of a checker changes with each operation, so its claim is enough.
+/// What a smaller run of real servers, or of steps, must repeat. The message of a checker changes with each operation, so its claim
+/// is enough.
 std::string failure_in(const ClaimReport& violation, const Scenario& scenario) {
+  if (violation.name == kStepsClaim) return violation.message;  // without a fault, another step may fail
   return violation.kind == "history" ? "" : explore::cause_of(violation.message, scenario.node_names);
 }
 
@@ -196,10 +199,24 @@ void shrink_duration_of_promise(ShrinkSearch& search) {
   }
 }
 
+/// Ends the run just after the step whose expectation is not met.
+void shrink_duration_of_steps(ShrinkSearch& search) {
+  const ShrinkCase failing = search.current();
+  Run run(failing.scenario, failing.seed, {.claims = false, .history = false, .decisions = failing.decisions});
+  run.finish();
+  const Time end = judge_steps(run).at + 1_ns;
+  const Duration quiet = std::max(Duration{}, end - failing.scenario.faults_stop);
+  search.attempt_same(lasting(failing.scenario.source, end - Time{}, quiet), search.size().events);
+}
+
 /// Fewer servers, other settings or lost messages break a promise by themselves. So only faults go, and the end of the run.
 void shrink_promise(ShrinkSearch& search) {
   shrink_faults(search);
-  shrink_duration_of_promise(search);
+  if (search.claim().name == kStepsClaim) {
+    shrink_duration_of_steps(search);
+  } else {
+    shrink_duration_of_promise(search);
+  }
   shrink_faults(search);
 }
 
@@ -359,7 +376,7 @@ Result<Shrunk> shrink(ShrinkCase failing, const Registry& registry, const Shrink
   out.claim = violation->name;
   out.before = size_of(run, report);
   WantedClaim claim{violation->name, violation->kind};
-  if (explore::is_opaque(failing.scenario)) claim.cause = failure_in(*violation, failing.scenario);
+  if (explore::is_opaque(failing.scenario) || claim.name == kStepsClaim) claim.cause = failure_in(*violation, failing.scenario);
   std::uint64_t work = 0;
   out.also_without_mutants =
       explore::has_mutants(failing.scenario) && fails_without_mutants(failing, claim, run.world().now(), work);

@@ -1,7 +1,9 @@
 #include "tools/describe/command.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "sim/check/steps.hpp"
 #include "sim/core/words.hpp"
 #include "sim/scenario/json.hpp"
 #include "tools/host/os/exit.hpp"
@@ -50,6 +52,53 @@ std::string_view type_name_of(const check::ConfigField& field) {
   return field.type;
 }
 
+/// A step that calls the function with example values.
+Value example_step(const check::StepFunction& function) {
+  Value::Map out{{"f", function.name}};
+  for (const check::StepArgument& argument : function.arguments) out.emplace_back(argument.name, argument.example);
+  return out;
+}
+
+std::string step_doc(const check::StepFunction& function) {
+  std::string out = function.doc;
+  for (const check::StepArgument& argument : function.arguments) {
+    if (!argument.required) out += fmt::format(". Optional \"{}\": {}", argument.name, argument.doc);
+  }
+  if (!function.result) return out;
+  out += ". Result: " + function.result->doc;
+  return function.result->choices.empty() ? out : fmt::format("{} ({})", out, fmt::join(function.result->choices, ", "));
+}
+
+/// Workloads share functions, so each example stands once, with the workloads that have it.
+std::string steps_text(const check::SystemInfo& system) {
+  struct Listed {
+    std::string example;
+    std::string doc;
+    std::vector<std::string> workloads{};
+  };
+  std::vector<Listed> all;
+  for (const check::WorkloadInfo& workload : system.workloads) {
+    for (const check::StepFunction& function : check::usual_grammar(workload).functions) {
+      const Listed fresh{.example = example_step(function).to_json(), .doc = step_doc(function)};
+      auto listed = std::ranges::find_if(
+          all, [&](const Listed& other) { return other.example == fresh.example && other.doc.starts_with(function.doc); });
+      if (listed == all.end()) listed = all.insert(listed, fresh);
+      listed->workloads.push_back(workload.name);
+    }
+  }
+  std::string out = all.empty() ? "" : "\nsteps (\"steps\" of a client in a scenario)\n";
+  for (const Listed& listed : all)
+    out += entry(listed.example, "", fmt::format("{}: {}", fmt::join(listed.workloads, ", "), listed.doc));
+  return out;
+}
+
+Value steps_json(const check::WorkloadInfo& workload) {
+  Value::List out;
+  for (const check::StepFunction& function : check::usual_grammar(workload).functions)
+    out.emplace_back(Value::Map{{"f", function.name}, {"doc", step_doc(function)}, {"example", example_step(function)}});
+  return out;
+}
+
 std::string description(const check::SystemInfo& system) {
   std::string out = fmt::format("{}\n  {}\n", bold(system.name), wrapped(system.summary, 78, 2));
   if (!system.config.empty()) out += "\nsettings (\"config\" in a scenario)\n";
@@ -67,6 +116,7 @@ std::string description(const check::SystemInfo& system) {
   }
   if (!system.workloads.empty()) out += "\nworkloads (\"workload\" of clients in a scenario)\n";
   for (const check::WorkloadInfo& workload : system.workloads) out += entry(workload.name, "", workload.doc);
+  out += steps_text(system);
   if (!system.measures.empty()) out += "\nmeasures (in the report of a run)\n";
   for (const check::MeasureInfo& measure : system.measures) out += entry(system.name + "." + measure.name, "", measure.doc);
   if (!system.mutants.empty()) out += "\nmutants (\"mutant\" in a scenario)\n";
@@ -96,7 +146,8 @@ std::string description_json(const check::SystemInfo& system) {
                                    {"class", "promise"},
                                    {"doc", history_doc(history) + "."}});
   Value::List workloads;
-  for (const check::WorkloadInfo& w : system.workloads) workloads.emplace_back(Value::Map{{"name", w.name}, {"doc", w.doc}});
+  for (const check::WorkloadInfo& w : system.workloads)
+    workloads.emplace_back(Value::Map{{"name", w.name}, {"doc", w.doc}, {"steps", steps_json(w)}});
   Value::List measures;
   for (const check::MeasureInfo& m : system.measures)
     measures.emplace_back(Value::Map{{"name", system.name + "." + m.name}, {"doc", m.doc}});

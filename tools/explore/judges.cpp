@@ -5,6 +5,7 @@
 
 #include "sim/scenario/client_end.hpp"
 #include "sim/scenario/observed.hpp"
+#include "sim/scenario/step_results.hpp"
 
 namespace sim::states {
 
@@ -39,6 +40,8 @@ Judges::Judges(const Plan& plan, const Locals& locals, Notes& notes) : plan_(&pl
   }
   if (!scenario.clients.empty() && scenario.looks_at("clients.progress"))
     uses_.push_back({"clients.progress", How::unchecked, std::string(kDurations)});
+  if (has_steps(scenario) && scenario.looks_at(kStepsClaim))
+    uses_.push_back({kStepsClaim, How::unchecked, std::string(kDurations)});
   if (!fresh.claims.empty()) fresh_ = std::make_shared<const Recall>(std::move(fresh));
   settle({});
 }

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "sim/scenario/client_requests.hpp"
+#include "sim/scenario/step_results.hpp"
 #include "tools/host/files/scenario_document.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
@@ -143,6 +144,8 @@ void PromiseLimits::learn_from_stock(const Registry& registry) {
 
 std::string PromiseLimits::passed(const Scenario& original, const Variation& variation, const Scenario& varied, std::uint64_t seed,
                                   const ClaimReport& violation) const {
+  // Expected results are written for one set of times and sizes.
+  if (violation.name == kStepsClaim && !violates(original, seed, violation.name)) return "settings";
   if (variation.easier || violates(original, seed, violation.name)) return {};
   if (violation.kind == "eventually") {
     if (is_overloaded(varied, seed)) return "overload";

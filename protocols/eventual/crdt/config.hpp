@@ -35,7 +35,6 @@ struct Config {
   /// The first problem with this combination of settings, or "".
   std::string wrong() const {
     if (gossip_interval == sim::Duration{}) return "gossip_interval is 0s, expected more";
-    if (edit_interval == sim::Duration{}) return "edit_interval is 0s, expected more";
     if (elements == 0) return "elements is 0, expected 1 or more";
     if (ops_per_message == 0) return "ops_per_message is 0, expected 1 or more";
     return {};

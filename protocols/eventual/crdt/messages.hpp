@@ -67,6 +67,26 @@ struct Joined {
   SIM_DESCRIBE(Joined, from, of, until)
 };
 
+// ---- clients (editor.hpp) --------------------------------------------------------------------------------------------
+
+struct EditRequest {
+  std::uint64_t request = 0;
+  Any edit;
+  SIM_DESCRIBE(EditRequest, request, edit)
+};
+
+struct ReadRequest {
+  std::uint64_t request = 0;
+  SIM_DESCRIBE(ReadRequest, request)
+};
+
+/// The answer to both.
+struct Reply {
+  std::uint64_t request = 0;
+  std::string value;  ///< what the replica shows now, as JSON
+  SIM_DESCRIBE(Reply, request, value)
+};
+
 // ---- timers ----------------------------------------------------------------------------------------------------------
 
 /// The user at this replica edits.
@@ -98,6 +118,12 @@ struct Saved {
   VersionVector base;                         ///< op: the edits that are no longer in `ops`
   std::vector<LoggedOp> ops;                  ///< op: the others, in the order in which they were applied
   SIM_DESCRIBE(Saved, id, known, state, sequence, joined, base, ops)
+};
+
+/// By client: its latest EditRequest, of which the network may deliver another copy.
+struct LastRequests {
+  std::map<sim::NodeId, std::uint64_t> by_client;
+  SIM_DESCRIBE(LastRequests, by_client)
 };
 
 }  // namespace protocols::crdt

@@ -28,12 +28,16 @@ void Replica::start(sim::Ctx& ctx) {
     take_new_id(ctx);
     persist(ctx);
   }
+  if (config.edit_interval > sim::Duration{}) start_user(ctx);
+  ctx.set_timer(GossipTimer{}, ctx.jitter({}, config.gossip_interval));
+}
+
+void Replica::start_user(sim::Ctx& ctx) const {
   if (known.counts.empty()) {
     arm_edit_timer(ctx);
   } else {
     ctx.set_timer(EditTimer{}, {});  // its user was interrupted, and continues at once
   }
-  ctx.set_timer(GossipTimer{}, ctx.jitter({}, config.gossip_interval));
 }
 
 void Replica::take_new_id(sim::Ctx& ctx) {
@@ -81,6 +85,19 @@ void Replica::on(sim::Ctx& ctx, const EditTimer&) {
   const Any next = state.draw(user, ctx.stream("user"), config);
   ++user.edits;
   edit(ctx, next);
+}
+
+void Replica::on(sim::Ctx& ctx, sim::NodeId from, const EditRequest& request) {
+  auto seen = ctx.saved<LastRequests>();
+  if (request.request <= seen.by_client[from]) return;
+  seen.by_client[from] = request.request;
+  ctx.save(std::move(seen));
+  edit(ctx, request.edit);
+  ctx.send(from, Reply{request.request, state.value_json()});
+}
+
+void Replica::on(sim::Ctx& ctx, sim::NodeId from, const ReadRequest& request) {
+  ctx.send(from, Reply{request.request, state.value_json()});
 }
 
 void Replica::edit(sim::Ctx& ctx, const Any& edit) {

@@ -98,7 +98,7 @@ struct Replica {
   SIM_DESCRIBE(Replica, id, known, state, sequence, joined, base, ops, last, changes, user, deltas, peers, waiting, heard, config,
                mutant)
 
-  using Inbox = sim::Accepts<EditTimer, GossipTimer, StateMessage, Ops, Have, Interval, Joined>;
+  using Inbox = sim::Accepts<EditTimer, GossipTimer, StateMessage, Ops, Have, Interval, Joined, EditRequest, ReadRequest>;
   void start(sim::Ctx& ctx);
   void on(sim::Ctx& ctx, const EditTimer&);
   void on(sim::Ctx& ctx, const GossipTimer&);
@@ -107,6 +107,8 @@ struct Replica {
   void on(sim::Ctx& ctx, sim::NodeId from, const Have& have);
   void on(sim::Ctx& ctx, sim::NodeId from, const Interval& interval);
   void on(sim::Ctx& ctx, sim::NodeId from, const Joined& ack);
+  void on(sim::Ctx& ctx, sim::NodeId from, const EditRequest& request);
+  void on(sim::Ctx& ctx, sim::NodeId from, const ReadRequest& request);
 
   /// Makes an edit at once, and tells the others in the way of the style.
   void edit(sim::Ctx& ctx, const Any& edit);
@@ -116,6 +118,7 @@ struct Replica {
   void take_new_id(sim::Ctx& ctx);
   void notice_own_loss(sim::Ctx& ctx, const VersionVector& elsewhere);
   void note_concurrency(sim::Ctx& ctx, const VersionVector& elsewhere) const;
+  void start_user(sim::Ctx& ctx) const;
   void arm_edit_timer(sim::Ctx& ctx) const;
 
   // op

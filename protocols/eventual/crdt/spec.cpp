@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "protocols/eventual/crdt/claims.hpp"
+#include "protocols/eventual/crdt/editor.hpp"
 #include "protocols/eventual/crdt/sketch.hpp"
 #include "protocols/eventual/crdt/text_claims.hpp"
 #include "protocols/eventual/crdt/types/or_map.hpp"
@@ -32,7 +33,7 @@ TypeSpec common(std::string_view name, std::string_view summary) {
       {"style",
        "what replicas send each other. state: everything; op: each edit, applied once and in causal order; delta: changes"},
       {"gossip_interval", "how often a replica repairs differences with a random other one"},
-      {"edit_interval", "mean time between two edits by one replica's user"},
+      {"edit_interval", "mean time between two edits by one replica's user; 0s: only the steps of clients edit"},
       {"edit_until", "when the users stop editing, by their replica's clock; 0s: never"},
       {"elements", "number of different elements or keys that the users of an OR-Set or OR-Map use"},
       {"removes", "share of the edits that remove, erase or subtract, if the type can do this"},
@@ -43,6 +44,7 @@ TypeSpec common(std::string_view name, std::string_view summary) {
        "share of the edits that are allowed but odd: very large amounts, empty names and values, long pasted texts, places beyond "
        "the end"},
   });
+  s.clients<EditorOf<T>>("edits", "the edits and reads in its \"steps\", each at one replica");
   s.sketch<&draw_state>();
   return s;
 }

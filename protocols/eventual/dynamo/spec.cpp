@@ -170,6 +170,7 @@ sim::check::SystemInfo spec() {
   sim::check::SystemInfo info = s.info();
   std::erase_if(info.workloads, [](const auto& w) { return w.kind == sim::check::WorkloadKind::cas_register; });
   for (sim::check::WorkloadInfo& w : info.workloads) {
+    if (w.step_grammar != nullptr) w.step_grammar = kv::put_get_delete_steps;
     if (w.kind != sim::check::WorkloadKind::own) w.make = plain_client;
   }
   info.workloads.front().doc = "read, write and erase on keys; a scenario's cas and appends become writes";

@@ -57,6 +57,7 @@ class EveryoneIsAnswered {
       const sim::check::Workload& w = client->program().workload;
       const auto targets = cluster.members(w.target);
       if (targets.empty() || targets.front() != cluster.members().front()) continue;  // another system's client
+      if (w.has_steps()) continue;
       if (w.think > sim::Duration{1'000'000'000} || w.retry_after * 8 > kPatience || w.give_up_after < kPatience) continue;
       asked_[id] = {client->state().asked, cluster.now()};
     }

@@ -97,7 +97,7 @@ sim::check::Violation WaitingClients::look(const sim::View& view, Servers server
   const sim::Passage among_servers = calm ? slowest_among(view, servers) : sim::Passage();
   for (const sim::NodeId id : view.directory().members("clients")) {
     const auto* client = view.node(id).as<kv::Client>();
-    if (client == nullptr) continue;
+    if (client == nullptr || client->workload.has_steps()) continue;  // a step may insist on a server that never serves
     const sim::check::Workload& workload = client->workload;
     if (workload.give_up_after >= CalmServers::kLong || workload.give_up_after < needed) continue;
     const Servers called = view.directory().members(workload.target);

@@ -4,6 +4,8 @@
 #include <array>
 #include <cassert>
 
+#include "sim/check/steps.hpp"
+
 namespace protocols::kv {
 
 using sim::check::Invoked;
@@ -78,9 +80,10 @@ void Client::begin(sim::Ctx& ctx, std::uint32_t slot) {
   s.busy = true;
   ++s.sequence;
   ++issued;
-  s.command = draw(ctx);
   s.began = ctx.steady_now();
   s.asked.hops = 0;
+  if (workload.has_steps()) return begin_step(ctx);
+  s.command = draw(ctx);
   const Command& c = s.command;
   ctx.observe(Invoked{process(ctx, slot), c.function, c.key, c.value, c.expected});
   if (ctx.maybe("asks-two")) ask(ctx, slot, any_server(ctx, workload));
@@ -154,6 +157,7 @@ void Client::on(sim::Ctx& ctx, const Retry& timer) {
     finish(ctx, timer.slot, {process(ctx, timer.slot), Outcome::info, false, {}});
     return;
   }
+  if (directions && step_names_server()) return ask_for_step(ctx);
   directions.reset();
   leader.silent(ctx, workload, s.began, s.asked);
   ask(ctx, timer.slot, leader.place);
@@ -190,12 +194,15 @@ void Client::on(sim::Ctx& ctx, sim::NodeId from, const Reply& reply) {
   finish(ctx, reply.slot, {process(ctx, reply.slot), Outcome::ok, reply.found, reply.value});
 }
 
-void Client::on(sim::Ctx&, sim::NodeId, const Directions& news) { directions = news; }
+void Client::on(sim::Ctx&, sim::NodeId, const Directions& news) {
+  if (!step_names_server()) directions = news;
+}
 
 // It waits for only a part of the usual time, so that it does not overload servers that are busy with an election.
 void Client::refused(sim::Ctx& ctx, sim::NodeId from, const Reply& reply) {
   using Then = clients::Leader::Then;
   const Then then = leader.refused(ctx.members(workload.target), from, reply.leader, sessions[reply.slot].asked);
+  if (then != Then::ignore && step_names_server()) directions.reset();
   if (then == Then::ask) ask(ctx, reply.slot, leader.place);
   if (then != Then::ignore) wait(ctx, reply.slot, then == Then::ask ? workload.retry_after : workload.retry_after / 8);
 }
@@ -203,6 +210,7 @@ void Client::refused(sim::Ctx& ctx, sim::NodeId from, const Reply& reply) {
 void Client::finish(sim::Ctx& ctx, std::uint32_t slot, Returned returned) {
   ClientSession& s = sessions[slot];
   s.busy = false;
+  if (workload.has_steps()) return finish_step(ctx, returned);
   repeat_later(ctx, slot);
   const bool writes_value = s.command.function == Function::write || s.command.function == Function::cas;
   if (returned.outcome == Outcome::info) {
@@ -213,6 +221,53 @@ void Client::finish(sim::Ctx& ctx, std::uint32_t slot, Returned returned) {
   }
   ctx.observe(std::move(returned));
   ended(ctx, slot);
+}
+
+// ---- steps: they all use session 0 ----------------------------------------------------------------------------------
+
+void Client::step_grammar(const sim::check::Workload& w, const sim::Value&, sim::check::StepGrammar& out) {
+  out.functions = sim::check::keyed_functions(w.kind);
+}
+
+void put_get_delete_steps(const sim::check::Workload& workload, const sim::Value& config, sim::check::StepGrammar& out) {
+  Client::step_grammar(workload, config, out);
+  std::erase_if(out.functions, [](const sim::check::StepFunction& f) { return f.name == "cas" || f.name == "append"; });
+}
+
+void put_get_steps(const sim::check::Workload& workload, const sim::Value& config, sim::check::StepGrammar& out) {
+  put_get_delete_steps(workload, config, out);
+  std::erase_if(out.functions, [](const sim::check::StepFunction& f) { return f.name == "delete"; });
+}
+
+bool Client::step_names_server() const { return workload.has_steps() && busy(0) && current_step(workload).to; }
+
+void Client::begin_step(sim::Ctx& ctx) {
+  const sim::check::ClientStep& step = current_step(workload);
+  const Invoked invoked = keyed_operation(step, process(ctx, 0));
+  sessions[0].command = {.function = invoked.function, .key = invoked.key, .value = invoked.value, .expected = invoked.expected};
+  ctx.observe(invoked);
+  ctx.observe(step_began(workload));
+  if (step.to) directions = Directions{.updates = *step.to, .reads = step.to};
+  ask_for_step(ctx);
+}
+
+// The step's server is asked even if it has left its system.
+void Client::ask_for_step(sim::Ctx& ctx) {
+  ClientSession& s = sessions[0];
+  const auto servers = ctx.members(workload.target);
+  s.asked.place = first_choice(ctx, s.command.function);
+  const sim::NodeId server = current_step(workload).to.value_or(servers[s.asked.place % servers.size()]);
+  ctx.send(server, Request{{ctx.self(), 0}, s.sequence, s.command});
+  wait(ctx, 0, workload.retry_after);
+}
+
+void Client::finish_step(sim::Ctx& ctx, const Returned& returned) {
+  if (returned.outcome == Outcome::info) ++sessions[0].generation;
+  if (current_step(workload).to) directions.reset();
+  ctx.cancel_timer(Retry{0});
+  ctx.observe(returned);
+  ctx.observe(step_ended(workload, returned.outcome, keyed_result(sessions[0].command.function, returned)));
+  ended(ctx, 0);
 }
 
 }  // namespace protocols::kv

@@ -11,6 +11,8 @@
 // request is sent once more, up to a second later, like a delayed retry. A cas creates a key that has no value. A write sets a key
 // to the empty value; then the key exists.
 //
+// A client with steps does none of these. It repeats a request at the server that the step names, until that one refuses it.
+//
 // A session's process is numbered `generation * 10^9 + client * 1000 + slot`: 3001 is session 1 of node 3, and 1000003001 is the
 // same session after it gave up once. A client that crashes and restarts begins a million generations later, with higher sequence
 // numbers and new values. So nothing from before the crash is mistaken for something new.
@@ -94,6 +96,7 @@ struct Client : clients::Arrivals<Client, Next> {
   static constexpr std::uint32_t kMaxSessions = kMaxSlots;
 
   explicit Client(const sim::check::Workload& workload);
+  static void step_grammar(const sim::check::Workload& workload, const sim::Value& config, sim::check::StepGrammar& out);
 
   sim::check::Workload workload;
   KeyChoice choice;
@@ -125,6 +128,10 @@ struct Client : clients::Arrivals<Client, Next> {
 
   bool busy(std::uint32_t slot) const { return sessions[slot].busy; }
   void begin(sim::Ctx& ctx, std::uint32_t slot);
+  void begin_step(sim::Ctx& ctx);
+  void ask_for_step(sim::Ctx& ctx);
+  void finish_step(sim::Ctx& ctx, const sim::check::Returned& returned);
+  bool step_names_server() const;
   Command draw(sim::Ctx& ctx);
   Function draw_function(sim::Rng& rng) const;
   void move_on();
@@ -136,5 +143,9 @@ struct Client : clients::Arrivals<Client, Next> {
   void finish(sim::Ctx& ctx, std::uint32_t slot, sim::check::Returned returned);
   std::string& last_seen(std::uint32_t key);
 };
+
+/// The grammar of steps for a store that has no cas and no append, and for one that has no delete either.
+void put_get_delete_steps(const sim::check::Workload& workload, const sim::Value& config, sim::check::StepGrammar& out);
+void put_get_steps(const sim::check::Workload& workload, const sim::Value& config, sim::check::StepGrammar& out);
 
 }  // namespace protocols::kv

@@ -64,7 +64,10 @@ sim::check::SystemInfo spec() {
   s.sketch<&draw_state>();
   sim::check::SystemInfo info = s.info();
   std::erase_if(info.workloads, [](const auto& w) { return w.kind == sim::check::WorkloadKind::cas_register; });
-  for (sim::check::WorkloadInfo& w : info.workloads) w.make = client;
+  for (sim::check::WorkloadInfo& w : info.workloads) {
+    w.make = client;
+    w.step_grammar = kv::put_get_steps;
+  }
   info.workloads.front().doc = "read and write on keys; a scenario's other operations become writes";
   return info;
 }

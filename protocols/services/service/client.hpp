@@ -45,6 +45,7 @@ struct Client : clients::Arrivals<Client, Next> {
   static constexpr std::uint32_t kMaxCallers = kMaxSlots;
 
   explicit Client(const sim::check::Workload& workload);
+  static void step_grammar(const sim::check::Workload& workload, const sim::Value& config, sim::check::StepGrammar& out);
 
   sim::check::Workload workload;
   std::vector<Caller> callers;
@@ -69,6 +70,7 @@ struct Client : clients::Arrivals<Client, Next> {
   std::uint32_t caller_of(sim::CallId call) const;
   std::uint64_t process(const sim::Ctx& ctx, std::uint32_t caller) const;
   void begin(sim::Ctx& ctx, std::uint32_t caller);
+  void begin_step(sim::Ctx& ctx);
   void ask(sim::Ctx& ctx, std::uint32_t caller);
   void finish(sim::Ctx& ctx, std::uint32_t caller, sim::check::Outcome outcome, const std::string& body);
 };

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "sim/check/steps.hpp"
+
 namespace protocols::saga {
 
 namespace {
@@ -23,6 +25,24 @@ Place draw(sim::Proc& p, const sim::check::Workload& w, OrderId number) {
   return {number, account, p.choose("amount", (greedy ? kTooMuch : kMostAmount) + 1)};
 }
 
+Place draw_or_repeat(sim::Proc& p, const sim::check::Workload& w, std::uint64_t asked, std::vector<Place>& earlier) {
+  if (!earlier.empty() && p.choose("again", kOneInAgain) == 0) return earlier[p.choose("which", earlier.size())];
+  const Place order = draw(p, w, number_of(p, asked + 1));
+  if (earlier.size() < kRemembered) {
+    earlier.push_back(order);
+  } else {
+    earlier[asked % kRemembered] = order;
+  }
+  return order;
+}
+
+Place order_of_step(const sim::Proc& p, const sim::check::Workload& w, std::uint64_t asked) {
+  const sim::check::ClientStep& step = current_step(w);
+  return {.order = number_of(p, asked + 1),
+          .account = static_cast<std::uint64_t>(step.integer("account")),
+          .amount = static_cast<std::uint64_t>(step.integer("amount"))};
+}
+
 std::string text(const std::optional<Outcome>& outcome) {
   if (!outcome) return "";
   if (outcome->approved) return "approved";
@@ -30,8 +50,22 @@ std::string text(const std::optional<Outcome>& outcome) {
 }
 }  // namespace
 
+void Shopper::step_grammar(const sim::check::Workload&, const sim::Value&, sim::check::StepGrammar& out) {
+  using sim::check::StepType;
+  const sim::check::StepArgument account{.name = "account",
+                                         .type = StepType::integer,
+                                         .doc = "the account at each service, modulo its number of accounts",
+                                         .example = std::int64_t{0},
+                                         .required = false};
+  const sim::check::StepArgument amount{
+      .name = "amount", .type = StepType::integer, .doc = "what each service takes from the account", .example = std::int64_t{1}};
+  const sim::check::StepResult result{StepType::string, "the order's outcome", {"approved", "refused", "unavailable"}};
+  out.functions.push_back({"order", "places an order; a service with too small a balance refuses it", {account, amount}, result});
+}
+
 sim::Task<> Shopper::run(sim::Proc p, Shopper self, State& state) {
-  self.workload.arrivals.skip_to(p.now());
+  // A script has only the wall clock, whose offset must not cost it the first steps.
+  if (!self.workload.has_steps() || p.script() > 0) self.workload.arrivals.skip_to(p.now());
   const sim::check::Workload& w = self.workload;
   const auto attempts =
       static_cast<std::uint32_t>(std::max<std::int64_t>(1, w.give_up_after.ns / std::max<std::int64_t>(1, w.retry_after.ns)));
@@ -44,23 +78,22 @@ sim::Task<> Shopper::run(sim::Proc p, Shopper self, State& state) {
     if (!after) co_return;  // it has left the system
     co_await p.sleep(*after);
     self.workload.arrivals.take();
-    const bool again = !earlier.empty() && p.choose("again", kOneInAgain) == 0;
-    const Place order = again ? earlier[p.choose("which", earlier.size())] : draw(p, w, number_of(p, state.asked + 1));
-    if (!again && earlier.size() < kRemembered) {
-      earlier.push_back(order);
-    } else if (!again) {
-      earlier[state.asked % kRemembered] = order;
-    }
+    const Place order = w.has_steps() ? order_of_step(p, w, state.asked) : draw_or_repeat(p, w, state.asked, earlier);
     ++state.asked;
     state.order = order;
     const std::uint64_t process = number_of(p, generation);
     p.observe(sim::check::Invoked{
         process, sim::check::Function::call, static_cast<std::uint32_t>(order.account), std::to_string(order.amount), {}});
-    const sim::NodeId target = targets[self.any_member ? order.order % targets.size() : 0];
+    sim::NodeId target = targets[self.any_member ? order.order % targets.size() : 0];
+    if (w.has_steps()) {
+      p.observe(step_began(w));
+      target = current_step(w).to.value_or(target);
+    }
     const auto outcome = co_await p.call(target, order, {.timeout = w.retry_after, .attempts = attempts});
     using sim::check::Outcome;
     const Outcome told = !outcome ? Outcome::info : outcome->approved ? Outcome::ok : Outcome::fail;
     p.observe(sim::check::Returned{process, told, true, text(outcome)});
+    if (w.has_steps()) p.observe(step_ended(w, told, outcome ? sim::to_json(text(outcome)) : ""));
     if (outcome) {
       ++state.answered;
       state.outcome = *outcome;

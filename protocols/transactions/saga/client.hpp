@@ -29,6 +29,7 @@ struct Shopper {
     SIM_DESCRIBE(State, asked, answered, given_up, order, outcome, approved)
   };
   static sim::Task<> run(sim::Proc p, Shopper self, State& state);
+  static void step_grammar(const sim::check::Workload& workload, const sim::Value& config, sim::check::StepGrammar& out);
 };
 
 /// The client node.

@@ -15,6 +15,7 @@
 #include "tools/host/report/patience.hpp"
 #include "tools/host/report/pieces.hpp"
 #include "tools/host/report/services.hpp"
+#include "tools/host/report/steps.hpp"
 #include "tools/host/report/words.hpp"
 
 namespace sim::cli {
@@ -267,6 +268,9 @@ std::string system_line(const Scenario& scenario, const SystemPlan& system) {
 
 std::string clients_line(const ClientPlan& group) {
   const check::Workload& w = group.workload;
+  if (const std::size_t steps = w.has_steps() ? w.arrivals.recording->arrivals.size() : 0; steps > 0)
+    return fmt::format("clients    1 x {} on {}, {}{}\n", group.kind->name, w.target,
+                       steps == 1 ? "1 step" : grouped(steps) + " steps", presence_text(group));
   std::string loop = w.interval == Duration{} ? "closed loop" : "open loop, one every " + to_text(w.interval);
   if (w.arrivals) loop = grouped(w.arrivals.recording->arrivals.size()) + " recorded arrivals";
   std::string out = fmt::format("clients    {} x {} on {}, {}", group.members.size(), group.kind->name, w.target, loop);
@@ -397,8 +401,9 @@ std::string failed_share_text(const Unpromised& unpromised) {
 std::string report_text(const Scenario& scenario, const Report& report, double wall) {
   std::string out = fmt::format("{}  seed {}\n", bold(scenario.name), report.seed);
   if (!scenario.description.empty()) out += wrapped(scenario.description, 80, 0) + "\n";
-  out += "\n" + cluster_text(scenario) + choices_text(report) + faults_text(scenario, report) + traffic_text(scenario, report) +
-         services_text(report) + measures_text(report) + "claims\n";
+  out += "\n" + cluster_text(scenario) + choices_text(report) + faults_text(scenario, report);
+  for (const std::string& line : step_lines(report)) out += line;
+  out += traffic_text(scenario, report) + services_text(report) + measures_text(report) + "claims\n";
   for (const ClaimReport& claim : report.claims) out += claim_line(scenario, claim);
   return out + caveats_text(caveats_in(scenario, report)) + closing_lines(scenario, report, wall);
 }

@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "sim/scenario/client_requests.hpp"
+#include "sim/scenario/step_results.hpp"
 #include "sim/spans/recorder.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/capacity.hpp"
@@ -131,7 +132,7 @@ std::string critical_path_lines(const Value& path, std::size_t lines) {
 }
 
 bool has_own_place(const MeasureReport& measure) {
-  return measure.name == kServiceTable || measure.name == kCriticalPath || measure.name == kInFlight;
+  return measure.name == kServiceTable || measure.name == kCriticalPath || measure.name == kInFlight || measure.name == kStepsClaim;
 }
 
 const Value* measure_named(const Report& report, std::string_view name) {

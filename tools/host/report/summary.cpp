@@ -11,6 +11,7 @@
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/screen.hpp"
 #include "tools/host/report/services.hpp"
+#include "tools/host/report/steps.hpp"
 
 namespace sim::cli {
 
@@ -233,6 +234,7 @@ std::string summary_text(const Scenario& scenario, const Report& report, double 
                                 {.items = {network_lines(scenario)}, .least = 0},
                                 choices_part(report)};
   for (ScreenPart& part : fault_parts(scenario, report)) parts.push_back(std::move(part));
+  if (auto steps = step_lines(report); !steps.empty()) parts.push_back({.items = std::move(steps), .least = 4, .counted = true});
   parts.push_back({{traffic_summary(scenario, report, terse)}});
   if (ScreenPart breakers = breakers_part(report); !breakers.items.empty()) parts.push_back(std::move(breakers));
   if (ScreenPart tables = tables_part(scenario, report); !tables.items.empty()) parts.push_back(std::move(tables));
