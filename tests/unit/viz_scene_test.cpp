@@ -202,7 +202,7 @@ TEST_CASE("events closer than three pixels are one dot with their number, but ne
   CHECK(view.compose().focus_x < 0);
 }
 
-TEST_CASE("messages between two lanes in one strip are one bundle", "[viz]") {
+TEST_CASE("messages between two lanes in one strip are one bundle, and the lost ones another", "[viz]") {
   Maker make(2);
   make.start(0, 0);
   make.start(1, 1);
@@ -217,20 +217,22 @@ TEST_CASE("messages between two lanes in one strip are one bundle", "[viz]") {
   const Scene scene = view.compose();
   CHECK(scene.messages == 11);
   CHECK(scene.unbundled == 0);
-  REQUIRE(scene.bundles.size() == 3);
-  CHECK(scene.bundles[0].count == 8);
-  CHECK(scene.bundles[0].disturbed == 1);
+  REQUIRE(scene.bundles.size() == 4);
+  CHECK(scene.bundles[0].count == 7);
+  CHECK_FALSE(scene.bundles[0].lost);
   CHECK(view.timeline.text(scene.bundles[0].type) == "Append");
   CHECK(scene.bundles[0].y0 == kFirst);
   CHECK(scene.bundles[0].y1 == kSecond);
   CHECK(scene.bundles[0].x1 > scene.bundles[0].x0);
   CHECK(scene.bundles[0].x1 <= 48);
-  CHECK(scene.bundles[1].count == 1);
-  CHECK(scene.bundles[1].y0 == kSecond);
-  CHECK(view.timeline.text(scene.bundles[1].type) == "Ack");
-  CHECK(scene.bundles[2].x0 >= 768);
-  CHECK(scene.bundles[2].x1 <= 816);
-  CHECK(scene.bundles[2].disturbed == 0);
+  CHECK(scene.bundles[1].lost);
+  CHECK(scene.bundles[1].y1 < (kFirst + kSecond) / 2);
+  CHECK(scene.bundles[2].count == 1);
+  CHECK(scene.bundles[2].y0 == kSecond);
+  CHECK(view.timeline.text(scene.bundles[2].type) == "Ack");
+  CHECK(scene.bundles[3].x0 >= 768);
+  CHECK(scene.bundles[3].x1 <= 816);
+  CHECK(scene.bundles[3].disturbed == 0);
 }
 
 TEST_CASE("a bundle of as many of one type as of another has one of both", "[viz]") {

@@ -21,8 +21,10 @@
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/lab/lab.hpp"
+#include "tools/lab/progress.hpp"
 #include "tools/view/command.hpp"
 #include "viz/app/app.hpp"
+#include "viz/model/offers.hpp"
 
 namespace sim::cli {
 
@@ -33,6 +35,25 @@ namespace fs = std::filesystem;
 std::string member(const Value& document, std::string_view key) {
   const Value* found = document.find(key);
   return found == nullptr || found->text() == nullptr ? std::string() : *found->text();
+}
+
+/// Whether an element of the list `key` has the member `name`.
+bool any_has(const Value& document, std::string_view key, std::string_view name) {
+  const Value* list = document.find(key);
+  if (list == nullptr || list->list() == nullptr) return false;
+  return std::ranges::any_of(*list->list(), [&](const Value& element) { return element.find(name) != nullptr; });
+}
+
+bool is_directed(const Value& scenario) {
+  return any_has(scenario, "clients", "steps") || any_has(scenario, "faults", "fire") || any_has(scenario, "faults", "message");
+}
+
+/// Whether a file lies in a lab's folder or a student's, or one level below, where failed runs are kept.
+bool is_in_lab(const std::string& path) {
+  std::error_code error;
+  const fs::path folder = fs::absolute(located(path), error).parent_path();
+  const auto is_lab = [&](const fs::path& one) { return lab::has_progress(one) || fs::exists(one / "lab.json", error); };
+  return is_lab(folder) || is_lab(folder.parent_path());
 }
 
 /// The scenarios of a folder, in the order of their paths.
@@ -49,6 +70,7 @@ std::vector<viz::Offer> offers_in(const fs::path& folder) {
     if (const Value* systems = document->find("systems"); systems->list() != nullptr && !systems->list()->empty())
       offer.system = member(systems->list()->front(), "protocol");
     if (offer.name.empty()) offer.name = it->path().stem().string();
+    offer.directed = is_directed(*document);
     out.push_back(std::move(offer));
   }
   std::sort(out.begin(), out.end(), [](const viz::Offer& a, const viz::Offer& b) { return a.path < b.path; });
@@ -139,6 +161,12 @@ viz::Door door_of(const std::string& folder, const Registry& registry) {
   viz::Door door;
   if (folder.empty()) door.offers = labs();
   for (viz::Offer& scenario : offers_in(scenarios_of(folder))) door.offers.push_back(std::move(scenario));
+  // The picker begins with the first offer selected.
+  const std::vector<std::size_t> order = viz::matching_offers(door.offers, "");
+  if (!order.empty()) {
+    const auto first = door.offers.begin() + static_cast<std::ptrdiff_t>(order.front());
+    std::rotate(door.offers.begin(), first, first + 1);
+  }
   door.open = [&registry](const std::string& path, const std::vector<std::string>& sets, std::uint64_t seed) {
     return wish_of(path, sets, seed, registry);
   };
@@ -245,19 +273,24 @@ Exit view_run(const ViewArguments& arguments, const Registry& registry) {
   options.actor = arguments.actor;
   options.curves = arguments.curves;
   options.fork = arguments.fork;
-  options.scale = arguments.scale == "events" ? viz::Scale::events : viz::Scale::time;
+  options.follow = arguments.follow;
+  options.why = arguments.why;
+  if (arguments.scale_given) options.scale = viz::Scale::time;
+  if (arguments.scale == "events") options.scale = viz::Scale::events;
   options.light = arguments.light;
   options.help = arguments.keys;
   std::error_code error;
   const bool picks = arguments.path.empty() || (fs::is_directory(arguments.path, error) && !is_manifest_folder(arguments.path));
-  if (picks && (arguments.seed || !arguments.sets.empty() || !arguments.beside.empty() || arguments.stored || arguments.today)) {
-    complain("--stored, --today, --seed, --set and --beside are for a run: name one, or choose one in the window");
+  if (picks && (arguments.seed || !arguments.sets.empty() || !arguments.beside.empty() || arguments.stored || arguments.today ||
+                !arguments.follow.empty())) {
+    complain("--stored, --today, --follow, --seed, --set and --beside are for a run: name one, or choose one in the window");
     return Exit::usage;
   }
   std::unique_ptr<viz::Session> session;
   if (!picks) {
     session = session_of(arguments, registry);
     if (!session) return Exit::usage;
+    options.of_lab = is_in_lab(arguments.path);
   }
   const viz::Door door = door_of(picks ? arguments.path : "", registry);
   const std::string why = arguments.screenshot.empty() ? viz::window(std::move(session), door, options)

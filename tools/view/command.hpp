@@ -34,6 +34,9 @@ struct ViewArguments {
   bool stored = false;  ///< of a bundle: its stored run, without running anything
   bool today = false;   ///< of a bundle: the run of today's code
   std::vector<std::string> curves;
+  std::string follow{};
+  bool why = false;
+  bool scale_given = false;  ///< false: a short run that is illegible over time gets the scale of events
 };
 
 extern "C" Exit view_run(const ViewArguments& arguments, const Registry& registry);

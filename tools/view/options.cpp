@@ -30,8 +30,14 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
   command->add_option("--at", options->at, "Select a moment: a time, the number of an event, or the word violation")
       ->type_name("WHEN");
   command->add_flag("--past", options->past, "Show everything that happened before that moment");
-  command->add_option("--zoom", options->zoom, "The visible part: all, a duration (50ms) or a factor (10x)")->type_name("ZOOM");
-  command->add_option("--scale", options->scale, "The horizontal axis. events: each event has a column of equal width")
+  command
+      ->add_option("--zoom", options->zoom,
+                   "The visible part: all, a duration (50ms), a factor (10x), or messages:\nso close that each can be read")
+      ->type_name("ZOOM");
+  command
+      ->add_option("--scale", options->scale,
+                   "The horizontal axis. events: each event has a column of equal width.\nA run of under 200 events opens on the "
+                   "one that is legible")
       ->check(CLI::IsMember({"time", "events"}))
       ->type_name("SCALE")
       ->capture_default_str();
@@ -48,7 +54,15 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
       ->allow_extra_args(false)
       ->type_name("NAMES");
   command->add_option("--node", options->node, "Show the state of this node")->type_name("NODE");
-  command->add_option("--find", options->find, "Search for this text")->type_name("TEXT");
+  command->add_option("--find", options->find, "Search events, fields of messages and changes of role: term 2, leader")
+      ->type_name("TEXT");
+  command
+      ->add_option(
+          "--follow", options->follow,
+          "Show one rumour, edit or order alone. n2.5: the fifth of n2. next: that\nof the selected event, or else the next")
+      ->type_name("NAME");
+  command->add_flag("--why", options->why,
+                    "With --screenshot: wait for the risk of the failure even if the run has\nmore than 5,000 events");
   command
       ->add_option("--lanes", options->lanes,
                    "One lane for each of: workloads, machines, systems, hosts, or all\nprocesses; or the name of a replicated log, "
@@ -71,7 +85,10 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
       "Exit codes:\n  0  the window was closed, or the picture was written\n  2  bad input, or no display\n\n"
       "Examples:\n  simulate view scenarios/raft/partition.json --seed 7\n"
       "  simulate view scenarios/mutants/raft-votes-not-voters.json --at violation --screenshot split-brain.png");
-  command->callback([&registry, &chosen, options] { chosen = [&registry, options] { return view_run(*options, registry); }; });
+  command->callback([&registry, &chosen, options, command] {
+    options->scale_given = command->count("--scale") > 0;
+    chosen = [&registry, options] { return view_run(*options, registry); };
+  });
 }
 
 }  // namespace sim::cli

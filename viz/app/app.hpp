@@ -17,7 +17,7 @@ namespace viz {
 struct ViewOptions {
   std::string at{};     ///< "4.2s", an event's number, or "violation"; empty: the first violation, if there is one
   bool past = false;    ///< show everything that happened before the selected event
-  std::string zoom{};   ///< "all", a visible duration ("50ms"), or "10x"; empty: "all", or 2% of the run around --at
+  std::string zoom{};   ///< "all", "messages", a duration ("50ms"), or "10x"; empty: "all", or 2% of the run around --at
   std::string panel{};  ///< event, state, history, claims, find, log, cluster, hand or request; or empty
   std::string node{};   ///< the node whose state is shown; empty: the node of the focused event
   std::string find{};   ///< the text to search for
@@ -30,6 +30,9 @@ struct ViewOptions {
   int height = 800;
   std::string actor{};                ///< the actor to follow
   std::vector<std::string> curves{};  ///< the names of the charts to show, or "none"; empty: the most telling ones
+  std::string follow{};  ///< the rumour, edit or order to follow, or "next": that of the selected event, or else the next
+  bool of_lab = false;   ///< without `zoom`, it opens where single messages can be read
+  bool why = false;      ///< a screenshot waits for the risk of a failure, however long the run is
 };
 
 /// Draws the content of the window into a PNG file. Returns the error, or an empty text.

@@ -8,6 +8,19 @@ namespace viz {
 namespace {
 
 constexpr int kSettles = 6;  // number of frames until all sizes are known
+// The search for reasons repeats a run hundreds of times. A window shows the run meanwhile, but a picture would have to wait.
+constexpr std::size_t kMaxEventsToExplain = 5000;
+
+/// Returns whether there was one to stop.
+bool stop_long_inquiries(Ui& ui) {
+  bool stopped = false;
+  for (std::size_t i = 0; i < ui.views.size(); ++i) {
+    if (ui.views[i].inquiry == nullptr || ui.session->branch(i).timeline().events.size() <= kMaxEventsToExplain) continue;
+    ui.views[i].inquiry.reset();
+    stopped = true;
+  }
+  return stopped;
+}
 
 }  // namespace
 
@@ -22,8 +35,9 @@ std::string screenshot(Session* session, const Door& door, const ViewOptions& op
   open_session(ui, std::unique_ptr<Session>(session));
   std::string error = start(ui, options);
   if (error.empty()) {
+    const bool unexplained = !options.why && stop_long_inquiries(ui);
     take_reasons(ui, true);
-    ui.notice.clear();
+    say(ui, unexplained ? "--why adds the risk of the failure" : "");
     Canvas canvas(ui, options.width, options.height);
     for (int i = 0; i < kSettles; ++i) canvas.frame();
     if (!door.write(path, encode_png(canvas.image()))) error = path + ": it could not be written";

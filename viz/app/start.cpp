@@ -4,8 +4,11 @@
 #include <charconv>
 
 #include "sim/core/words.hpp"
+#include "viz/model/framing.hpp"
 #include "viz/model/pools.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/following.hpp"
+#include "viz/panels/opening.hpp"
 
 namespace viz {
 
@@ -99,8 +102,13 @@ double around(const Ui& ui) {
 
 std::string set_zoom(Ui& ui, const ViewOptions& options) {
   const std::string& zoom = options.zoom;
-  if (zoom.empty() && (!options.at.empty() || compares(ui)) && ui.focus.event() != 0) {
+  if (zoom.empty() && !options.follow.empty()) return {};
+  if (zoom == "messages" || (zoom.empty() && options.of_lab && !is_short(*ui.timeline()))) {
+    zoom_to_messages(ui);
+  } else if (zoom.empty() && (!options.at.empty() || compares(ui)) && ui.focus.event() != 0) {
     show(ui, around(ui));
+  } else if (zoom.empty() && !options.scale && options.fork.empty()) {
+    frame_first_picture(ui);
   } else if (zoom.empty() || zoom == "all") {
     fit(ui);
   } else if (const auto times = zoom.back() == 'x' ? number<std::uint32_t>(zoom.substr(0, zoom.size() - 1)) : std::nullopt) {
@@ -108,7 +116,8 @@ std::string set_zoom(Ui& ui, const ViewOptions& options) {
     show(ui, ui.whole().length() / *times);
   } else {
     const auto length = sim::parse_duration(zoom);
-    if (!length) return "--zoom " + zoom + ": found neither \"all\", nor a duration such as 50ms, nor a factor such as 10x";
+    if (!length)
+      return "--zoom " + zoom + ": found neither \"all\", nor \"messages\", nor a duration such as 50ms, nor a factor such as 10x";
     const Scale scale = ui.scale;
     set_scale(ui, Scale::time);
     show(ui, static_cast<double>(length->ns));
@@ -207,6 +216,42 @@ std::string set_actor(Ui& ui, const std::string& name) {
   return {};
 }
 
+/// Reads what the filter needs of each branch, so that the first frame is complete.
+void read_contents(Ui& ui) {
+  for (std::size_t i = 0; i < ui.views.size(); ++i) filter_for(ui, i);
+  while (ui.running()) advance(ui, 100'000);
+  refresh_filter(ui);
+}
+
+std::string no_subject(const std::string& wanted, const std::vector<Subject>& subjects) {
+  constexpr std::size_t kMaxNamed = 5;
+  if (subjects.empty()) return "--follow " + wanted + ": nothing that could be followed begins in this run";
+  std::string out =
+      "--follow: found \"" + wanted + "\", expected \"next\" or one of " + std::to_string(subjects.size()) + " names:";
+  for (std::size_t i = 0; i < std::min(subjects.size(), kMaxNamed); ++i) out += (i == 0 ? " \"" : ", \"") + subjects[i].name + "\"";
+  return subjects.size() > kMaxNamed ? out + ", ..., \"" + subjects.back().name + "\"" : out;
+}
+
+std::string set_subject(Ui& ui, const ViewOptions& options) {
+  const std::string& name = options.follow;
+  if (name.empty()) return {};
+  if (!ui.branch()->live()) return "--follow: a trace has no states of nodes; open its scenario or a bundle of the run";
+  if (!has_subjects(ui)) return "--follow " + name + ": no system of this run has rumours, edits or orders";
+  const std::uint32_t selected = ui.focus.event();
+  follow_next_subject(ui);
+  read_contents(ui);
+  const Subject* subject = name == "next" ? ui.filter.subject : ui.filter.contents->subject_named(name);
+  if (subject == nullptr) return no_subject(name, ui.filter.contents->subjects);
+  follow_subject(ui, *subject);
+  // --zoom and --fork apply at the selected event.
+  if (!options.at.empty()) {
+    select(ui, 0, selected, false);
+  } else if (!options.zoom.empty()) {
+    select(ui, 0, ui.timeline()->last_until(subject->begin), false);
+  }
+  return {};
+}
+
 /// Reads "drop", "delay DURATION", "crash NODE", "partition NODE..." or "reseed N", each at the focus.
 std::string make_fork(Ui& ui, const std::string& wanted) {
   const std::vector<std::string> words = words_of(wanted);
@@ -251,18 +296,18 @@ std::string start(Ui& ui, const ViewOptions& options) {
   if (ui.session == nullptr) return {};
   while (ui.running()) advance(ui, 100'000);
   if (ui.timeline()->events.empty()) return {};
-  if (options.scale) {
-    ui.scale = *options.scale;
-    fit(ui);
-  }
+  ui.scale = options.scale.value_or(Scale::time);
+  fit(ui);
   std::string error = set_focus(ui, options.at);
   if (error.empty()) error = set_lanes(ui, options.lanes);
   if (options.past) toggle_whole_past(ui);
+  if (error.empty()) error = set_subject(ui, options);
   if (error.empty()) error = set_zoom(ui, options);
   if (error.empty()) error = set_curves(ui, options.curves);
   if (error.empty()) error = make_fork(ui, options.fork);
   if (error.empty()) error = set_panel(ui, options);
   if (error.empty()) error = set_actor(ui, options.actor);
+  read_contents(ui);
   return error;
 }
 

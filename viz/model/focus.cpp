@@ -2,16 +2,28 @@
 
 #include <algorithm>
 
+#include "viz/model/query.hpp"
+
 namespace viz {
 
 namespace {
 
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+bool event_matches(const sim::Timeline& timeline, const Filter& filter, std::uint32_t event) {
+  const std::string_view fields = filter.contents != nullptr ? filter.contents->fields_of(event) : timeline.value_of(event);
+  return matches_query(filter.text, timeline.describe(event), fields);
+}
 
-/// Whether `text` contains `word`. Upper and lower case of ASCII letters are equal.
-bool holds(std::string_view text, std::string_view word) {
-  return std::search(text.begin(), text.end(), word.begin(), word.end(), [](char a, char b) { return lower(a) == lower(b); }) !=
-         text.end();
+std::string describe_role(const sim::Timeline& timeline, const sim::Timeline::Role& role) {
+  return timeline.nodes[role.node].name + (role.role == 0 ? " is " : " becomes ") + timeline.role_text(role);
+}
+
+/// Whether the event's node takes a role in it that the query finds.
+bool new_role_matches(const sim::Timeline& timeline, std::string_view query, std::uint32_t event) {
+  const std::uint32_t node = timeline.event(event).node;
+  if (node == sim::Timeline::kNone) return false;
+  const auto roles = timeline.roles_of(node);
+  const auto role = std::partition_point(roles.begin(), roles.end(), [&](const auto& one) { return one.event < event; });
+  return role != roles.end() && role->event == event && matches_query(query, describe_role(timeline, *role));
 }
 
 template <class T>
@@ -102,24 +114,34 @@ std::string describe_lost(const sim::Timeline& timeline, const sim::Timeline::Me
   return out.append(" is lost (").append(sim::enum_name(message.fate)).append(")");
 }
 
-bool Filter::everything() const { return *this == Filter{}; }
+bool Filter::everything() const {
+  Filter open;
+  open.contents = contents;
+  return *this == open;
+}
 
 bool Filter::passes(const sim::Timeline& timeline, std::uint32_t event) const {
   const sim::Timeline::Event& e = timeline.event(event);
   if (!wants_kind(*this, e.kind)) return false;
+  if (!followed.empty() && (subject == nullptr || !subject->has(event))) return false;
   if (!types.empty() && (e.type == 0 || !listed(types, e.type))) return false;
   if (!nodes.empty() && !(e.node == sim::Timeline::kNone ? hits(timeline, e, nodes) : listed(nodes, e.node))) return false;
   if (only_disturbed && e.kind == sim::RecordKind::deliver && !disturbed(timeline.messages[e.message])) return false;
-  return text.empty() || holds(timeline.describe(event), text) || holds(timeline.value_of(event), text);
+  return text.empty() || event_matches(timeline, *this, event) || new_role_matches(timeline, text, event);
 }
 
 bool Filter::shows(const sim::Timeline& timeline, const sim::Timeline::Message& message) const {
   if (!messages || !listed(types, message.type)) return false;
+  if (!followed.empty() && (subject == nullptr || !subject->has(message))) return false;
   if (!listed(nodes, message.from) && !listed(nodes, message.to)) return false;
   if (only_disturbed && !disturbed(message)) return false;
   if (text.empty()) return true;
-  if (message.event == 0) return holds(describe_lost(timeline, message), text) || holds(timeline.explain(message), text);
-  return holds(timeline.describe(message.event), text) || holds(timeline.value_of(message.event), text);
+  if (message.event != 0) return event_matches(timeline, *this, message.event) || new_role_matches(timeline, text, message.event);
+  // The fault's own words are left out: "crash n1 (leader)" says nothing about this message.
+  sim::Timeline::Message unblamed = message;
+  unblamed.fault = sim::Timeline::kNone;
+  const std::string words = describe_lost(timeline, message) + ", " + timeline.explain(unblamed);
+  return matches_query(text, words, contents != nullptr ? contents->fields_of(message) : std::string_view());
 }
 
 // -- Steps --
@@ -266,9 +288,27 @@ class Findings {
 };
 
 bool passes_aside(const Filter& filter, const sim::Timeline::Aside& aside) {
-  if (!filter.types.empty() || filter.only_disturbed) return false;
+  if (!filter.types.empty() || filter.only_disturbed || !filter.followed.empty()) return false;
   if (aside.kind != sim::RecordKind::note && aside.kind != sim::RecordKind::mark) return false;
-  return listed(filter.nodes, aside.node) && (filter.text.empty() || holds(aside.text, filter.text));
+  return listed(filter.nodes, aside.node) && matches_query(filter.text, aside.text);
+}
+
+/// The phases of the followed subject, or else the roles that the text finds, in the order of their events.
+std::vector<Find> state_changes(const sim::Timeline& timeline, const Filter& filter) {
+  std::vector<Find> out;
+  if (!filter.types.empty() || filter.only_disturbed) return out;
+  const auto add = [&](std::uint32_t event, std::uint32_t node, std::string words) {
+    if (listed(filter.nodes, node) && matches_query(filter.text, words)) out.push_back({.event = event, .text = std::move(words)});
+  };
+  if (filter.subject != nullptr) {
+    for (const Subject::Phase& phase : filter.subject->phases) {
+      if (phase.node < timeline.nodes.size()) add(phase.event, phase.node, timeline.nodes[phase.node].name + ": " + phase.name);
+    }
+  } else if (!filter.text.empty() && filter.followed.empty()) {
+    for (const sim::Timeline::Role& role : timeline.roles) add(role.event, role.node, describe_role(timeline, role));
+  }
+  std::stable_sort(out.begin(), out.end(), [](const Find& a, const Find& b) { return a.event < b.event; });
+  return out;
 }
 
 /// The lost messages that pass the filter, in the order of the events that sent them.
@@ -289,14 +329,18 @@ std::vector<Find> find(const sim::Timeline& timeline, const Filter& filter, std:
   Findings out(most, total);
   const std::vector<std::uint32_t> lost = lost_messages(timeline, filter);
   auto next_lost = lost.begin();
+  const std::vector<Find> changes = state_changes(timeline, filter);
+  auto next_change = changes.begin();
   auto next_aside = timeline.asides.begin();
   const auto count = static_cast<std::uint32_t>(timeline.events.size());
   // 0 stands for objects without an event.
   for (std::uint32_t e = 0; e <= count; ++e) {
     const sim::Time at = e == 0 ? sim::Time{} : timeline.event(e).at;
-    if (e != 0 && filter.passes(timeline, e)) {
+    if (e != 0 && filter.passes(timeline, e) && (filter.text.empty() || event_matches(timeline, filter, e))) {
       out.add(e, sim::Timeline::kNone, at, [&] { return timeline.describe(e); });
     }
+    for (; next_change != changes.end() && next_change->event <= e; ++next_change)
+      out.add(e, sim::Timeline::kNone, at, [&] { return next_change->text; });
     for (; next_aside != timeline.asides.end() && next_aside->event <= e; ++next_aside) {
       if (!passes_aside(filter, *next_aside)) continue;
       const sim::Timeline::Aside& aside = *next_aside;

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "sim/trace/timeline.hpp"
+#include "viz/model/contents.hpp"
 #include "viz/model/past.hpp"
 
 namespace viz {
@@ -66,12 +68,16 @@ class Focus {
 struct Filter {
   std::vector<std::uint32_t> nodes;
   std::vector<std::uint16_t> types;  ///< of messages and timers
-  std::string text;                  ///< it must occur in Timeline::describe() or in the value; upper and lower case are equal
+  std::string text;                  ///< a query (query.hpp) for Timeline::describe() with the fields, or for a new role
   bool messages = true;
   bool timers = true;
   bool syncs = true;
   bool faults = true;
   bool only_disturbed = false;  ///< only messages that were lost, duplicated, held or late
+  std::string followed{};       ///< the name of the subject whose events alone pass; empty: none
+  /// Of the timeline that is filtered. Without them, only the fields that a trace has are searched.
+  std::shared_ptr<const Contents> contents{};
+  const Subject* subject = nullptr;  ///< `followed` within `contents`, if it is there
 
   /// Whether nothing is left out.
   bool everything() const;
@@ -112,7 +118,8 @@ struct Find {
   sim::Time at{};
   std::string text;
 };
-/// The events, lost messages, notes and marks that pass a filter, in order, at most `most`. `total` is how many there are.
+/// The events, lost messages, notes, marks and new roles or phases that pass a filter, in order, at most `most`. `total` is how
+/// many there are.
 std::vector<Find> find(const sim::Timeline& timeline, const Filter& filter, std::size_t most, std::size_t& total);
 
 }  // namespace viz

@@ -74,6 +74,13 @@ struct Shade {
   std::uint32_t fault = 0;
   std::string label;  ///< the kind, if there is room for it; else empty
 };
+/// A fault that hits only some messages of a node, or fires one of its timers (x0 == x1). The node itself is well, so it is a line
+/// along the lane's lower edge, and no shade.
+struct FaultLine {
+  float x0 = 0, x1 = 0, y = 0;
+  std::uint32_t fault = 0;
+  std::string label;  ///< "lose each AppendEntries", "fire ElectionTimeout"
+};
 /// A period in which a node has a role.
 struct Ribbon {
   float x0 = 0, x1 = 0, y0 = 0, y1 = 0;
@@ -83,6 +90,8 @@ struct Ribbon {
   std::uint32_t count = 1;  ///< more than 1: number of short periods that are folded
   /// Not a role, but how many logs a folded host leads, as a share of the most that one host leads; or 1 for the leader of a shard.
   std::optional<float> led{};
+  /// Not a role, but a phase of the followed subject.
+  std::optional<sim::check::Sketch::Health> health{};
 };
 /// A message.
 struct ArrowLine {
@@ -101,6 +110,8 @@ struct BundleLine {
   std::uint16_t type = 0;  ///< the type of most of them, if there is one
   std::uint32_t count = 0;
   std::uint32_t disturbed = 0;  ///< lost, doubled, held or late
+  bool lost = false;            ///< all of them are. Lost and delivered messages are never in one bundle
+  bool late = false;            ///< some of them are
 };
 /// The number of events of a lane in an interval.
 struct RateColumn {
@@ -133,6 +144,7 @@ struct OperationBar {
   std::uint32_t count = 1;  ///< more than 1: number of short operations that are folded
   std::string label;        ///< "read key 3 = 7", if there is room for it; else empty
   bool open = false;        ///< it was never answered
+  float label_end = 0;      ///< the label of a short bar may go on beside it, up to here
 };
 /// A line through the lanes. In each of them, it separates what was before from what came after.
 struct CutLine {
@@ -188,6 +200,7 @@ struct Scene {
   std::size_t messages = 0;   ///< visible messages, drawn or folded; if they are too many to count by lane, those of all lanes
   std::size_t unbundled = 0;  ///< at bundles: messages whose bundles had no room
   std::size_t events = 0;     ///< number of events at visible lanes, drawn or folded
+  std::vector<FaultLine> fault_lines{};
 };
 
 /// Computes the scene. The cost depends on the visible part and not on the length of the run: a few milliseconds for millions of

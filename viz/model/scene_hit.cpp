@@ -99,6 +99,9 @@ Hit hit(const Scene& scene, float x, float y) {
       return {Hit::Kind::rate, static_cast<std::uint32_t>(&column - scene.rates.data()), column.count + column.lost};
     }
   }
+  const FaultLine* line =
+      nearest_of(scene.fault_lines, kNear, [&](const FaultLine& l) { return square_distance(x, y, l.x0, l.y, l.x1, l.y); });
+  if (line != nullptr) return {Hit::Kind::fault, line->fault, 1};
   if (const Shade* shade = narrowest(scene.shades, x, y, 1)) return {Hit::Kind::fault, shade->fault, 1};
   return {};
 }

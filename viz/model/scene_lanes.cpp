@@ -1,6 +1,7 @@
 #include <span>
 #include <utility>
 
+#include "viz/model/framing.hpp"
 #include "viz/model/scene_frame.hpp"
 
 namespace viz {
@@ -8,6 +9,35 @@ namespace viz {
 namespace {
 
 // -- Shades --
+
+/// Whether a fault hits only some messages. A trace has nothing but its words (sim/engine/fault_text.cpp) to tell.
+bool is_selective(const sim::Timeline::Fault& fault) {
+  return fault.text.starts_with("lose ") || fault.text.starts_with("hold ") || fault.text.starts_with("link faults for ");
+}
+
+void add_fault_lines(Frame& frame) {
+  const std::vector<sim::Timeline::Fault>& faults = frame.timeline.faults;
+  for (std::uint32_t i = 0; i < faults.size(); ++i) {
+    const sim::Timeline::Fault& fault = faults[i];
+    if (fault.kind != "fire" && !is_selective(fault)) continue;
+    const std::int64_t begin = frame.by_time() ? fault.begin.ns : fault.begin_event;
+    std::int64_t end = frame.by_time() ? fault.end.ns : frame.timeline.last_until(fault.end);
+    if (fault.kind == "fire") end = begin;
+    if (begin > frame.last || end < frame.first) continue;
+    // The lane says where it is.
+    const std::size_t place = std::min({fault.text.find(" at "), fault.text.find(" from "), fault.text.find(" between ")});
+    for (const std::uint32_t node : fault.nodes) {
+      if (frame.row_of[node] < 0) continue;
+      const FrameRow& row = frame.rows[static_cast<std::size_t>(frame.row_of[node])];
+      if (row.seen)
+        frame.out.fault_lines.push_back({.x0 = frame.x_cut(begin),
+                                         .x1 = frame.x_cut(end),
+                                         .y = row.y + frame.in.metrics.lane - 2,
+                                         .fault = i,
+                                         .label = fault.text.substr(0, place)});
+    }
+  }
+}
 
 /// The faults of one node, between two heights of its row.
 void add_shades(Frame& frame, const FrameRow& row, std::uint32_t node, float top, float bottom) {
@@ -26,7 +56,7 @@ void add_shades(Frame& frame, const FrameRow& row, std::uint32_t node, float top
       end = columns.end;
     }
     if (begin > frame.last) break;
-    if (end < frame.first) continue;
+    if (end < frame.first || is_selective(t.faults[ailment.fault])) continue;
     float x0 = frame.x_cut(begin);
     float x1 = frame.x_cut(end);
     if (together) {
@@ -146,6 +176,32 @@ void add_ribbons(Frame& frame, const FrameRow& row) {
   });
 }
 
+/// The subject whose phases take the place of a node's roles: the followed one, or a short run's only one if there are no roles.
+const Subject* subject_in_ribbon(const Frame& frame, std::uint32_t node) {
+  const Filter& filter = frame.index.filter();
+  if (filter.subject != nullptr || filter.contents == nullptr) return filter.subject;
+  const bool alone = is_short(frame.timeline) && filter.contents->subjects.size() == 1;
+  return alone && frame.timeline.roles_of(node).empty() ? &filter.contents->subjects.front() : nullptr;
+}
+
+void add_phases(Frame& frame, const FrameRow& row, const Subject& subject) {
+  std::int64_t next = end_of_run(frame);
+  for (auto phase = subject.phases.rbegin(); phase != subject.phases.rend(); ++phase) {
+    if (phase->node != row.node) continue;
+    const std::int64_t begin = frame.place(phase->event);
+    const std::int64_t end = std::exchange(next, begin);
+    if (begin > frame.last || end < frame.first) continue;
+    const float x0 = frame.x_cut(begin);
+    const float x1 = frame.x_cut(end);
+    frame.out.ribbons.push_back({.x0 = x0,
+                                 .x1 = x1,
+                                 .y0 = row.y,
+                                 .y1 = row.y + frame.in.metrics.ribbon,
+                                 .label = Frame::fitting(phase->name, x1 - x0),
+                                 .health = phase->health});
+  }
+}
+
 /// Who leads, and when. `most` is the count that gets the full colour.
 void add_leads(Frame& frame, const std::vector<Lead>& leads, std::uint32_t most, float y0, float y1) {
   const auto begin_of = [&](std::size_t i) { return frame.by_time() ? leads[i].begin.ns : std::int64_t{leads[i].event}; };
@@ -181,13 +237,20 @@ std::string say(const sim::Timeline::Operation& operation) {
   return out;
 }
 
+/// The whole operation, or else its result alone.
+std::string bar_label(const sim::Timeline::Operation& operation, float room) {
+  std::string label = Frame::fitting(say(operation), room);
+  if (!label.empty() || operation.end_event == 0) return label;
+  return Frame::fitting(operation.output.empty() ? operation.outcome : operation.output, room);
+}
+
 float bars_bottom(const FrameRow& row) { return row.middle - 9; }
 
 void add_bars(Frame& frame, const FrameRow& row) {
   const sim::Timeline& t = frame.timeline;
   const auto& rows = frame.index.node(row.node).operation_rows;
   const float top = row.y + 4;
-  const float high = bars_bottom(row) - top;
+  const float high = std::max(bars_bottom(row) - top, 4.0F);
   for (std::size_t r = 0; r < rows.size(); ++r) {
     const auto& list = rows[r].operations;
     const auto& ends = frame.by_time() ? rows[r].ends_ns : rows[r].ends_columns;
@@ -209,8 +272,10 @@ void add_bars(Frame& frame, const FrameRow& row) {
       OperationBar bar{
           frame.x_cut(begin_of(i)), frame.x_cut(ends[next - 1]), y0, y1, list[i], static_cast<std::uint32_t>(next - i), "",
           operation.end_event == 0};
-      if (bar.count == 1 && bar.x1 - bar.x0 > kLetter * 4) bar.label = Frame::fitting(say(operation), bar.x1 - bar.x0);
-      frame.out.bars.push_back(std::move(bar));
+      bar.label_end = std::max(bar.x1, next < list.size() ? frame.x_cut(begin_of(next)) : frame.width());
+      if (bar.count == 1 && bar.label_end - bar.x0 > kLetter * 4) bar.label = bar_label(operation, bar.label_end - bar.x0);
+      const Subject* subject = frame.index.filter().subject;
+      if (subject == nullptr || subject->has(t, operation)) frame.out.bars.push_back(std::move(bar));
       i = next;
     }
   }
@@ -350,13 +415,16 @@ void add_lanes(Frame& frame) {
     sights[r] = events_in_sight(frame, row);
     frame.out.events += sights[r].end - sights[r].begin;
     add_shades(frame, row);
-    if (row.lane->shows_leads()) {
+    if (const Subject* subject = subject_in_ribbon(frame, row.node)) {
+      add_phases(frame, row, *subject);
+    } else if (row.lane->shows_leads()) {
       add_leads(frame, row.lane->led, frame.in.lanes->most_led, row.y, row.y + frame.in.metrics.ribbon);
     } else {
       add_ribbons(frame, row);
     }
     if (!row.lane->system) add_bars(frame, row);
   }
+  add_fault_lines(frame);
   std::vector<RateRoom> rooms;
   const bool stretches = frame.out.detail == Detail::arrows && frame.out.events <= 2 * SceneInput::kMostArrows;
   for (std::size_t r = 0; r < frame.rows.size(); ++r) {

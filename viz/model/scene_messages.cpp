@@ -135,6 +135,15 @@ struct Bundle {
   std::uint32_t lead = 0;  // lead of `type` over all others (majority vote of Boyer and Moore)
   std::uint16_t type = 0;
   double length = 0;  // sum of all lengths, in places
+  bool late = false;
+};
+
+/// What the messages of a bundle have in common.
+struct Route {
+  std::uint32_t from = 0;
+  std::uint32_t to = 0;
+  bool lost = false;
+  friend auto operator<=>(const Route&, const Route&) = default;
 };
 
 /// Collects the visible messages in a table of pairs and strips. Only pairs with messages have a column.
@@ -142,7 +151,7 @@ class Bundles {
  public:
   explicit Bundles(Frame& frame) : frame_(frame) {
     number_lanes();
-    column_of_.assign(node_of_.size() * node_of_.size(), -1);
+    column_of_.assign(node_of_.size() * node_of_.size() * 2, -1);
     const auto& range = frame.in.axis.range;
     strip_units_ = frame.units(kStrip);
     first_strip_ = floor_of(range.begin / strip_units_);
@@ -161,9 +170,11 @@ class Bundles {
       if (message.from == message.to) return;
       const std::int64_t begin = frame_.index.begin_of(message, scale);
       const std::int64_t strip = floor_of(static_cast<double>(begin) * to_units / strip_units_) - first_strip_;
-      Bundle& bundle = at(message.from, message.to, static_cast<std::size_t>(std::max<std::int64_t>(0, strip)));
+      Bundle& bundle = at({.from = message.from, .to = message.to, .lost = message.event == 0},
+                          static_cast<std::size_t>(std::max<std::int64_t>(0, strip)));
       ++bundle.count;
       if (disturbed(message)) ++bundle.disturbed;
+      if (message.late) bundle.late = true;
       if (bundle.lead == 0) bundle.type = message.type;
       bundle.lead = bundle.type == message.type ? bundle.lead + 1 : bundle.lead - 1;
       bundle.length += static_cast<double>(frame_.index.end_of(message, scale) - begin) * to_units;
@@ -216,11 +227,12 @@ class Bundles {
     for (std::uint32_t node = 0; node < nodes; ++node) number_of_[node] = number_of_[lane_of(node)];
   }
 
-  Bundle& at(std::uint32_t from, std::uint32_t to, std::size_t strip) {
-    std::int32_t& column = column_of_[number_of_[from] * node_of_.size() + number_of_[to]];
+  Bundle& at(const Route& route, std::size_t strip) {
+    const auto [from, to, lost] = route;
+    std::int32_t& column = column_of_[(number_of_[from] * node_of_.size() + number_of_[to]) * 2 + (lost ? 1 : 0)];
     if (column < 0) {
       column = static_cast<std::int32_t>(pairs_.size());
-      pairs_.emplace_back(node_of_[number_of_[from]], node_of_[number_of_[to]]);
+      pairs_.push_back({.from = node_of_[number_of_[from]], .to = node_of_[number_of_[to]], .lost = lost});
       table_.resize(table_.size() + strips_);
     }
     return table_[static_cast<std::size_t>(column) * strips_ + strip];
@@ -230,6 +242,7 @@ class Bundles {
     if (to.count == 0) to.type = from.type;
     to.count += from.count;
     to.disturbed += from.disturbed;
+    to.late = to.late || from.late;
     to.length += from.length;
     if (from.lead > to.lead || (from.lead == to.lead && from.type < to.type)) {
       to.lead = to.type == from.type ? to.lead + from.lead : from.lead - to.lead;
@@ -247,9 +260,11 @@ class Bundles {
     const auto first_left_out = group.begin() + static_cast<std::ptrdiff_t>(room);
     // Disturbed messages have more weight, because people look for them.
     const auto weight = [](const Bundle& bundle) { return bundle.count + std::uint64_t{bundle.disturbed} * kDisturbedWeight; };
-    std::partial_sort(group.begin(), first_left_out, group.end(), [&](const Bundle& a, const Bundle& b) {
-      return weight(a) != weight(b) ? weight(a) > weight(b) : a.pair < b.pair;
-    });
+    std::sort(group.begin(), group.end(),
+              [&](const Bundle& a, const Bundle& b) { return weight(a) != weight(b) ? weight(a) > weight(b) : a.pair < b.pair; });
+    // But they take only half of the room from the others, or a partition would look as if nothing arrived at all.
+    std::stable_partition(group.begin() + static_cast<std::ptrdiff_t>((room + 1) / 2), group.end(),
+                          [&](const Bundle& bundle) { return !pairs_[bundle.pair].lost; });
     for (auto bundle = first_left_out; bundle != group.end(); ++bundle) frame_.out.unbundled += bundle->count;
     group.erase(first_left_out, group.end());
     // Lines are side by side in a fixed order. So none hides another, and they keep their places between frames.
@@ -262,25 +277,28 @@ class Bundles {
 
   /// Draws a bundle within a part of its strip, from 0 to 1. False: it is not visible.
   bool draw_line(const Bundle& bundle, float left, float right, float part) {
-    const auto [from, to] = pairs_[bundle.pair];
+    const auto [from, to, lost] = pairs_[bundle.pair];
     const float strip = right - left;
     const auto length = static_cast<float>(bundle.length / bundle.count / frame_.in.axis.range.length() * frame_.width());
     const float lean = std::max(std::min(length, strip), strip * kLean);
     const float x0 = left + (strip - lean) * part;
-    const Segment line{x0, frame_.center_of[from], x0 + lean, frame_.center_of[to]};
+    const float way = lost ? static_cast<float>(SceneIndex::kPartWay) : 1;
+    const float y0 = frame_.center_of[from];
+    const Segment line{x0, y0, x0 + lean * way, y0 + (frame_.center_of[to] - y0) * way};
     if (!cut(line, 0, frame_.in.metrics.axis, frame_.width(), frame_.in.height)) return false;
     const auto drawn =
         cut(line, -kOverhang, frame_.in.metrics.axis - kOverhang, frame_.width() + kOverhang, frame_.in.height + kOverhang);
     if (!drawn) return false;
-    frame_.out.bundles.push_back({drawn->x0, drawn->y0, drawn->x1, drawn->y1, bundle.type, bundle.count, bundle.disturbed});
+    frame_.out.bundles.push_back(
+        {drawn->x0, drawn->y0, drawn->x1, drawn->y1, bundle.type, bundle.count, bundle.disturbed, lost, bundle.late});
     return true;
   }
 
   Frame& frame_;
   std::vector<std::uint32_t> number_of_;  // by node: the number of its lane
   std::vector<std::uint32_t> node_of_;    // by number of a lane: its first node
-  std::vector<std::int32_t> column_of_;   // by numbers of the sender's and the receiver's lane
-  std::vector<std::pair<std::uint32_t, std::uint32_t>> pairs_;
+  std::vector<std::int32_t> column_of_;   // by numbers of the sender's and the receiver's lane, then delivered or lost
+  std::vector<Route> pairs_;
   std::vector<Bundle> table_;  // by pair, then strip
   double strip_units_ = 1;
   std::int64_t first_strip_ = 0;

@@ -19,6 +19,21 @@ Named& named(std::vector<Named>& all, const std::string& name) {
   return found != all.end() ? *found : all.emplace_back(Named{.name = name});
 }
 
+template <class T>
+void append_once(std::vector<T>& all, const T& one) {
+  if (std::find(all.begin(), all.end(), one) == all.end()) all.push_back(one);
+}
+
+void assign_rows(std::vector<Lifeline>& lifelines) {
+  std::vector<sim::Time> ends;  // by row
+  for (Lifeline& lifeline : lifelines) {
+    const auto free = std::ranges::find_if(ends, [&](sim::Time end) { return end < lifeline.phases.front().begin; });
+    lifeline.row = static_cast<std::size_t>(free - ends.begin());
+    ends.resize(std::max(ends.size(), lifeline.row + 1));
+    ends[lifeline.row] = lifeline.end;
+  }
+}
+
 /// Numbers the texts of a timeline. They have 16 bits, so if they run out, roles lose their details.
 class Texts {
  public:
@@ -98,6 +113,7 @@ void SketchRecorder::take_changed(const sim::Run& run) {
     group.changed = false;
     if (restarts(run.world(), system)) continue;
     const Sketch sketch = sketch_of(run, number, false);
+    if (sketch.tracking != nullptr) append_once(out_.trackings, sketch.tracking);
     add_gauges(group, sketch);
     add_items(group, sketch);
     add_roles(group, run.world(), sketch);
@@ -127,8 +143,8 @@ void SketchRecorder::add_items(Group& group, const Sketch& sketch) {
     if (!born && phases.back().name == item.phase && phases.back().version == item.version && phases.back().health == item.health)
       continue;
     phases.push_back({.begin = group.at, .event = group.event, .name = item.phase, .version = item.version, .health = item.health});
-    if (std::find(out_.versions.begin(), out_.versions.end(), item.version) == out_.versions.end())
-      out_.versions.push_back(item.version);
+    append_once(out_.versions, item.version);
+    append_once(out_.phase_names[item.health], item.phase);
   }
   std::sort(seen.begin(), seen.end());
   for (auto it = group.living.begin(); it != group.living.end();) {
@@ -197,6 +213,7 @@ Sketches SketchRecorder::finish(const sim::Run& run, sim::Timeline& timeline) {
   for (Lifeline& lifeline : out_.lifelines) {
     if (lifeline.end_event == 0) lifeline.end = timeline.end;
   }
+  assign_rows(out_.lifelines);
   return std::move(out_);
 }
 

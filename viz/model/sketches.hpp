@@ -30,11 +30,14 @@ struct Lifeline {
   std::vector<Phase> phases{};  ///< at least one
   sim::Time end{};
   std::uint32_t end_event = 0;  ///< 0: it lives until the run ends
+  std::size_t row = 0;          ///< the first row that is free at its birth, for a picture without room for a row each
 };
 
 struct Sketches {
-  std::vector<Lifeline> lifelines;    ///< in the order of their births
-  std::vector<std::string> versions;  ///< of lifelines, in the order of their first use
+  std::vector<Lifeline> lifelines;                                   ///< in the order of their births
+  std::vector<std::string> versions;                                 ///< of lifelines, in the order of their first use
+  std::vector<const sim::check::Tracking*> trackings{};              ///< of all systems, each once
+  std::map<Sketch::Health, std::vector<std::string>> phase_names{};  ///< of lifelines, in the order of their first use
 };
 
 /// The role that decides the colour: "waiting" of "waiting, MPI_Recv at ring.c:14".

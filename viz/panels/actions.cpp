@@ -7,6 +7,7 @@
 #include "viz/model/actors.hpp"
 #include "viz/model/pools.hpp"
 #include "viz/panels/acting.hpp"
+#include "viz/panels/opening.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
 
@@ -77,9 +78,9 @@ void begin_view(Ui& ui, std::size_t i) {
   if (ui.session->branch(0).measured()) ui.session->branch(i).measure();
   const sim::Timeline::Claim* violated = timeline.violation();
   if (i == 0) {
-    ui.range = ui.whole();
     // The violation is selected until its reasons are known.
     if (violated != nullptr) select(ui, 0, violated->event);
+    frame_first_picture(ui);
     ui.steered = false;
     return;
   }
@@ -137,6 +138,7 @@ void advance(Ui& ui, std::uint64_t events) {
     branch.advance(events);
     if (i >= ui.views.size()) ui.views.resize(i + 1);
     if (branch.finished() && !ui.views[i].index) begin_view(ui, i);
+    ui.views[i].reader.advance(events);
   }
   compare(ui);
   if (landing) select(ui, landing->branch, landing->event);
@@ -447,6 +449,7 @@ void run_chosen(Ui& ui) {
     return;
   }
   picker.error.clear();
+  ui.of_lab = ui.door->offers[picker.chosen].lab;
   open_session(ui, std::make_unique<Session>(std::move(*wish)));
 }
 

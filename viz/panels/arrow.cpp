@@ -29,6 +29,13 @@ void dashed(ImDrawList& list, ImVec2 from, ImVec2 to, ImU32 colour, float width,
 
 }  // namespace
 
+void draw_cross(ImDrawList& list, ImVec2 centre, ImU32 colour, float scale) {
+  const float r = kCross * scale;
+  const float thick = 1.8F * scale;
+  list.AddLine(ImVec2(centre.x - r, centre.y - r), ImVec2(centre.x + r, centre.y + r), colour, thick);
+  list.AddLine(ImVec2(centre.x - r, centre.y + r), ImVec2(centre.x + r, centre.y - r), colour, thick);
+}
+
 void draw_arrow(ImDrawList& list, ImVec2 from, ImVec2 to, const ArrowStyle& style) {
   const float dx = to.x - from.x;
   const float dy = to.y - from.y;
@@ -40,10 +47,7 @@ void draw_arrow(ImDrawList& list, ImVec2 from, ImVec2 to, const ArrowStyle& styl
   const ImVec2 end = to;
   if (!arrived) {
     dashed(list, from, end, style.colour, style.width, kDash * style.scale);
-    const float r = kCross * style.scale;
-    const float thick = 1.8F * style.scale;
-    list.AddLine(ImVec2(end.x - r, end.y - r), ImVec2(end.x + r, end.y + r), style.bad, thick);
-    list.AddLine(ImVec2(end.x - r, end.y + r), ImVec2(end.x + r, end.y - r), style.bad, thick);
+    draw_cross(list, end, style.bad, style.scale);
     return;
   }
   if (style.again) {

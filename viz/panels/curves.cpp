@@ -5,7 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "viz/model/framing.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/opening.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/strip.hpp"
 #include "viz/panels/widgets.hpp"
@@ -151,6 +153,18 @@ void draw_chart(Ui& ui, const Chart& chart, ImVec2 from, ImVec2 to) {
   if (strip.clicked()) seek(ui, strip.pointed());
 }
 
+/// Curves give way to the labels of a short run, and to lifelines if that keeps all lanes in sight.
+float room_for_charts(const Ui& ui, float room) {
+  constexpr float kLabelledLane = 130;
+  constexpr float kThinLane = 30;
+  constexpr float kFewLifelines = 110;
+  const float usual = room * 0.42F;
+  if (is_short(*ui.timeline())) return std::min(usual, room - height_of_lanes(ui, kLabelledLane));
+  const float spare = room - height_of_lanes(ui, kThinLane) - ui.em(kFewLifelines);
+  const bool has_lifelines = ui.lifelines && !ui.branch()->sketches().lifelines.empty();
+  return has_lifelines && spare >= 0 ? std::min(usual, spare) : usual;
+}
+
 /// Those that the user has chosen. Otherwise two or three in which something happens, if there is only one run to show.
 std::vector<const Chart*> shown_charts(const Ui& ui, float room) {
   std::vector<const Chart*> out;
@@ -163,10 +177,11 @@ std::vector<const Chart*> shown_charts(const Ui& ui, float room) {
     }
     return out;
   }
-  if (ui.session->size() > 1) return out;
+  if (ui.session->size() > 1 || !ui.filter.followed.empty()) return out;
   const float for_lanes = ui.em(kRoomyLane) * static_cast<float>(ui.views[ui.active].lanes.visible() + 2);
   const bool roomy = ui.branch()->sketches().lifelines.empty() && room - for_lanes >= 3 * ui.em(kChart);
-  const auto count = std::min<std::size_t>(roomy ? 3 : 2, static_cast<std::size_t>(std::max(room * 0.42F / ui.em(kChart), 0.0F)));
+  const auto count =
+      std::min<std::size_t>(roomy ? 3 : 2, static_cast<std::size_t>(std::max(room_for_charts(ui, room) / ui.em(kChart), 0.0F)));
   for (const Chart& chart : charts) {
     if (out.size() < count && (chart.bound || chart.varies())) out.push_back(&chart);
   }

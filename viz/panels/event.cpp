@@ -5,6 +5,7 @@
 #include "viz/model/clocks.hpp"
 #include "viz/model/strikes.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
 
@@ -202,6 +203,7 @@ void draw_event(Ui& ui) {
   draw_basics(ui, *timeline);
   draw_strikes(ui);
   draw_waterfall(ui);
+  draw_subjects(ui);
   draw_message(ui, *timeline);
   draw_content(ui, *timeline);
   draw_asides(ui, *timeline);

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "viz/panels/actions.hpp"
+#include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
 
@@ -27,7 +28,7 @@ void draw_words(Ui& ui) {
   const bool focus = std::exchange(ui.find_typing, false);
   if (focus) ImGui::SetKeyboardFocusHere();
   const float clear = ui.filter.everything() ? 0 : ui.em(64);
-  if (input(ui, "find/text", ui.filter.text, "text in an event, as AppendEntries or key 3",
+  if (input(ui, "find/text", ui.filter.text, "a type, a field or a role: term 2, or leader",
             ImGui::GetContentRegionAvail().x - clear)) {
     ui.found.fresh = false;
     ui.found.wait_until = ImGui::GetTime() + kPause;
@@ -90,6 +91,7 @@ void draw_types(Ui& ui, const sim::Timeline& timeline) {
 }
 
 void search(Ui& ui, const sim::Timeline& timeline) {
+  refresh_filter(ui);
   Found& found = ui.found;
   if (found.fresh && found.branch == ui.active) return;
   found.all = find(timeline, ui.filter, kMostFound, found.total);
@@ -108,7 +110,12 @@ void draw_results(Ui& ui, const sim::Timeline& timeline) {
   if (ImGui::GetTime() >= found.wait_until) search(ui, timeline);
   std::string title = grouped(found.total) + (found.total == 1 ? " event" : " events");
   if (found.total > found.all.size()) title += ", the first " + grouped(found.all.size()) + " listed";
+  if (ui.views[ui.active].reader.reading()) title += "; reading the fields";
   heading(ui, title.c_str());
+  const Contents* contents = ui.filter.contents.get();
+  if (!ui.filter.text.empty() && contents != nullptr && contents->event_fields.size() < timeline.events.size())
+    wrapped(ui.theme->unsure, "Fields are searched only up to event " + grouped(contents->event_fields.size()) + ": they fill " +
+                                  grouped(Contents::kMaxFieldBytes >> 20U) + " MiB.");
   const float height = std::max(ImGui::GetContentRegionAvail().y, ui.em(160));
   ImGui::BeginChild("found", ImVec2(0, height));
   const float column = clock_width(timeline.end) + ui.em(12);
@@ -175,7 +182,9 @@ void go_to_next_found(Ui& ui) {
 void draw_find(Ui& ui) {
   const sim::Timeline* timeline = ui.timeline();
   if (timeline == nullptr) return;
+  draw_subjects(ui);
   draw_words(ui);
+  if (!ui.filter.followed.empty()) return draw_results(ui, *timeline);
   draw_kinds(ui);
   draw_nodes(ui, *timeline);
   draw_types(ui, *timeline);

@@ -77,7 +77,7 @@ void on_operation(Lines& lines, const sim::Timeline::Operation& operation) {
 void on_bundle(Lines& lines, const sim::Timeline& timeline, const BundleLine& bundle) {
   const std::string& type = timeline.text(bundle.type);
   lines.title(grouped(bundle.count) + (type.empty() ? std::string(" messages") : " messages, most of them " + type));
-  if (bundle.disturbed > 0) lines.bad(grouped(bundle.disturbed) + " lost, doubled, held or late");
+  if (bundle.disturbed > 0) lines.bad(grouped(bundle.disturbed) + (bundle.lost ? " lost" : " doubled, held or late"));
   lines.pale("Click, or turn the wheel, to zoom in.");
 }
 

@@ -3,6 +3,7 @@
 
 #include "viz/panels/acting.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
 
 namespace viz {
@@ -39,6 +40,8 @@ void take_escape(Ui& ui) {
     ui.help = false;
   } else if (ui.picker.open && ui.session != nullptr) {
     ui.picker.open = false;
+  } else if (ui.focus.event() == 0 && !ui.filter.followed.empty()) {
+    stop_following(ui);
   } else if (ui.focus.event() == 0 && !ui.log.empty()) {
     follow_log(ui, "");
   } else {
@@ -218,7 +221,7 @@ const std::vector<KeyGroup>& key_groups() {
                                                  {"up, down", "scroll the lanes"},
                                                  {"Z", "unfold systems; fold or unfold hosts"},
                                                  {"M", "lanes by workload, by machine"},
-                                                 {"G", "follow a log or an actor; the next"},
+                                                 {"G", "follow a log, actor, rumour, edit, order"},
                                                  {"T", "axis of time, or of events"},
                                                  {"L", "light or dark"},
                                                  {"(  )", "smaller, larger letters"}}},

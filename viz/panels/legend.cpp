@@ -1,7 +1,9 @@
 // The legend: the colours of message types and roles, and the signs for the fate of a message.
 #include <algorithm>
+#include <set>
 #include <string>
 
+#include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
 
@@ -139,7 +141,14 @@ void draw_blocks(Ui& ui, Row& row) {
       list.AddRectFilled(ImVec2(at.x, at.y - mark / 2), ImVec2(at.x + mark, at.y + mark / 2), faded(colour, strength), ui.em(2));
     });
   };
-  for (const std::string& role : ui.colours.roles()) block(role, ui.colours.role(*ui.theme, role), 1);
+  if (const Subject* subject = ui.filter.subject) {
+    std::set<std::string_view> named;
+    for (const Subject::Phase& phase : subject->phases) {
+      if (named.insert(phase.name).second) block(phase.name, health_colour(*ui.theme, phase.health), 1);
+    }
+  } else {
+    for (const std::string& role : ui.colours.roles()) block(role, ui.colours.role(*ui.theme, role), 1);
+  }
   row.gap(ui.em(6));
   std::vector<std::string> kinds;
   for (const sim::Timeline::Fault& fault : ui.timeline()->faults) {

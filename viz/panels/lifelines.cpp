@@ -4,6 +4,8 @@
 #include <vector>
 
 #include "viz/panels/actions.hpp"
+#include "viz/panels/following.hpp"
+#include "viz/panels/opening.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/strip.hpp"
 #include "viz/panels/widgets.hpp"
@@ -13,6 +15,7 @@ namespace viz {
 namespace {
 
 constexpr float kLifeline = 18;  // its height if there is room
+constexpr float kLettered = 12;  // the least height that has room for a name
 constexpr float kLifelinesTitle = 19;
 constexpr float kShare = 0.62F;  // the most that they take of the room
 
@@ -25,17 +28,21 @@ ImU32 version_colour(const Ui& ui, const std::string& version) {
 }
 
 ImU32 phase_colour(const Ui& ui, const Lifeline::Phase& phase) {
-  switch (phase.health) {
-    case Sketch::Health::good: return version_colour(ui, phase.version);
-    case Sketch::Health::starting: return mixed(ui.theme->plot, ui.theme->roles[0], 0.45F);
-    case Sketch::Health::ending: return mixed(ui.theme->plot, ui.theme->paused, 0.4F);
-    case Sketch::Health::bad: break;
-  }
-  return mixed(ui.theme->plot, ui.theme->down, 0.7F);
+  return phase.health == Sketch::Health::good ? version_colour(ui, phase.version) : health_colour(*ui.theme, phase.health);
 }
 
 std::string words_of(const Lifeline::Phase& phase) {
   return phase.version.empty() ? phase.name : phase.name + ", " + phase.version;
+}
+
+std::string first_few(const std::vector<std::string>& names) {
+  constexpr std::size_t kMaxLetters = 24;
+  std::string out = names.front();
+  for (std::size_t i = 1; i < names.size(); ++i) {
+    if (out.size() + names[i].size() > kMaxLetters) return out + ", ...";
+    out += ", " + names[i];
+  }
+  return out;
 }
 
 void draw_key(const Ui& ui, std::size_t count, ImVec2 from, float right) {
@@ -50,12 +57,14 @@ void draw_key(const Ui& ui, std::size_t count, ImVec2 from, float right) {
     draw_text(list, font, ImVec2(x + ui.em(14), from.y + ui.em(3)), ui.theme->dim, words, right - x - ui.em(14));
     x += text_width(font, words) + ui.em(26);
   };
-  const auto of_health = [&](Sketch::Health health) { return phase_colour(ui, {.name = {}, .version = {}, .health = health}); };
-  entry(of_health(Sketch::Health::starting), "starting");
-  entry(of_health(Sketch::Health::ending), "ending");
-  entry(of_health(Sketch::Health::bad), "failing");
-  for (const std::string& version : ui.branch()->sketches().versions)
-    entry(version_colour(ui, version), version.empty() ? "healthy" : version);
+  const Sketches& sketches = ui.branch()->sketches();
+  for (const auto& [health, names] : sketches.phase_names) {
+    if (health != Sketch::Health::good) entry(health_colour(*ui.theme, health), first_few(names));
+  }
+  const auto healthy = sketches.phase_names.find(Sketch::Health::good);
+  if (healthy == sketches.phase_names.end()) return;
+  for (const std::string& version : sketches.versions)
+    entry(version_colour(ui, version), version.empty() ? first_few(healthy->second) : version);
 }
 
 /// The end of a name tells it from its neighbours, so its beginning gives way.
@@ -69,13 +78,20 @@ std::string tail_of(ImFont* font, const std::string& name, float room) {
   return {};
 }
 
-void draw_lifeline(Ui& ui, const Strip& strip, const Lifeline& lifeline, float top, float height) {
+struct LifelineRow {
+  float top = 0;
+  float height = 0;
+  bool shared = false;  ///< with earlier and later lifelines, so it has no name
+};
+
+void draw_lifeline(Ui& ui, const Strip& strip, const Lifeline& lifeline, const LifelineRow& row) {
+  const auto [top, height, shared] = row;
   ImDrawList& list = *ImGui::GetWindowDrawList();
   ImFont* font = ui.fonts.small;
   const bool lettered = height >= size_of(font) - ui.em(1);
   const float text_y = top + (height - size_of(font)) / 2 - ui.em(0.5F);
   const float room = ui.em(kGutter - 14);
-  if (lettered)
+  if (lettered && !shared)
     draw_text(list, font, ImVec2(strip.origin().x - room - ui.em(2), text_y), ui.theme->dim, tail_of(font, lifeline.name, room),
               room);
   const ImVec2 pointer = ImGui::GetIO().MousePos;
@@ -101,15 +117,27 @@ void draw_lifeline(Ui& ui, const Strip& strip, const Lifeline& lifeline, float t
   }
 }
 
+/// A row for each, if their names fit. Otherwise they share rows, and take only what the lanes can spare.
+float lifelines_height(const Ui& ui, float room) {
+  constexpr float kThinLane = 30;
+  constexpr float kMinHeight = 72;
+  const std::vector<Lifeline>& all = ui.branch()->sketches().lifelines;
+  const auto count = static_cast<float>(all.size());
+  const float limit = room * kShare / static_cast<float>(ui.session->size()) - ui.em(kLifelinesTitle);
+  if (ui.em(kLettered) * count <= limit) return std::min(ui.em(kLifeline) * count, limit);
+  const auto rows = static_cast<float>(std::ranges::max_element(all, {}, &Lifeline::row)->row + 1);
+  const float spare = room - height_of_lanes(ui, kThinLane) - ui.em(kLifelinesTitle + 4);
+  return std::min({ui.em(kLifeline) * rows, std::max(spare, ui.em(kMinHeight)), limit});
+}
+
 }  // namespace
 
 float draw_lifelines(Ui& ui, ImVec2 from, ImVec2 to) {
-  if (ui.branch() == nullptr || !ui.lifelines || ui.branch()->sketches().lifelines.empty()) return to.y;
+  if (ui.branch() == nullptr || !ui.lifelines || !ui.filter.followed.empty() || ui.branch()->sketches().lifelines.empty())
+    return to.y;
   const std::vector<Lifeline>& all = ui.branch()->sketches().lifelines;
   // The height does not depend on the range, so that the lanes stay in place while the user zooms.
-  const float share = kShare / static_cast<float>(ui.session->size());
-  const float height =
-      std::min(ui.em(kLifeline) * static_cast<float>(all.size()), (to.y - from.y) * share - ui.em(kLifelinesTitle));
+  const float height = lifelines_height(ui, to.y - from.y);
   if (height <= 0) return to.y;
   const float top = to.y - height - ui.em(4);
   const Strip strip(ui, "lifelines", ImVec2(from.x, top), to);
@@ -119,8 +147,13 @@ float draw_lifelines(Ui& ui, ImVec2 from, ImVec2 to) {
     const double died = strip.axis().position(*ui.timeline(), lifeline.end, lifeline.end_event);
     if (born <= ui.range.end && died >= ui.range.begin) visible.push_back(&lifeline);
   }
-  const float row = std::min(ui.em(kLifeline), height / static_cast<float>(std::max<std::size_t>(visible.size(), 1)));
-  for (std::size_t i = 0; i < visible.size(); ++i) draw_lifeline(ui, strip, *visible[i], top + row * static_cast<float>(i), row);
+  const bool shared = ui.em(kLettered) * static_cast<float>(visible.size()) > height;
+  const auto row_of = [&](std::size_t i) { return shared ? visible[i]->row : i; };
+  std::size_t rows = 1;
+  for (std::size_t i = 0; i < visible.size(); ++i) rows = std::max(rows, row_of(i) + 1);
+  const float row = std::min(ui.em(kLifeline), height / static_cast<float>(rows));
+  for (std::size_t i = 0; i < visible.size(); ++i)
+    draw_lifeline(ui, strip, *visible[i], {.top = top + row * static_cast<float>(row_of(i)), .height = row, .shared = shared});
   strip.draw_cursor();
   draw_key(ui, visible.size(), ImVec2(from.x, top - ui.em(kLifelinesTitle)), to.x);
   return top - ui.em(kLifelinesTitle);

@@ -5,6 +5,7 @@
 
 #include "viz/model/pools.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
 
@@ -105,6 +106,7 @@ void follow_next_log(Ui& ui) {
   if (timeline == nullptr) return;
   if (!ui.views[ui.active].actors.empty()) return follow_next_actor(ui);
   const std::vector<Log>& logs = ui.views[ui.active].logs;
+  if (logs.empty() && has_subjects(ui)) return follow_next_subject(ui);
   if (logs.empty()) return say(ui, "no host of this run has further processes");
   auto next = logs.begin();
   if (!ui.log.empty()) {

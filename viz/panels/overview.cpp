@@ -3,6 +3,7 @@
 #include <string>
 
 #include "viz/panels/actions.hpp"
+#include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
 
@@ -93,6 +94,7 @@ void draw_overview(Ui& ui) {
   std::string size = grouped(timeline.events.size()) + " events and " + grouped(timeline.messages.size()) + " messages";
   if (!timeline.operations.empty()) size += ", " + grouped(timeline.operations.size()) + " operations of clients";
   wrapped(ui.theme->dim, size + " in " + sim::to_text(timeline.end) + " of virtual time.");
+  draw_subjects(ui);
   if (!ui.log.empty()) draw_logs(ui);
   draw_outcome(ui, timeline);
   draw_strikes(ui);

@@ -1,8 +1,8 @@
 // The picker: the list of scenarios with their lessons, and the settings for a run.
 #include <algorithm>
-#include <cctype>
 #include <string>
 
+#include "viz/model/offers.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
@@ -11,37 +11,17 @@ namespace viz {
 
 namespace {
 
-std::string lower(std::string_view words) {
-  std::string out(words);
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return out;
-}
+std::vector<std::size_t> listed(const Ui& ui) { return matching_offers(ui.door->offers, ui.picker.filter); }
 
-bool matches(const Offer& offer, const std::string& wanted) {
-  const std::string all = lower(offer.name + " " + offer.system + " " + offer.description + " " + offer.path);
-  return all.find(lower(wanted)) != std::string::npos;
-}
-
-/// The matching offers in their order on the screen. Those of one system are together.
-std::vector<std::size_t> listed(const Ui& ui) {
-  std::vector<std::size_t> out;
-  for (std::size_t i = 0; i < ui.door->offers.size(); ++i) {
-    if (matches(ui.door->offers[i], ui.picker.filter)) out.push_back(i);
-  }
-  const auto key = [&](std::size_t i) {
-    const Offer& offer = ui.door->offers[i];
-    return std::tuple(!offer.lab, !offer.expect.empty(), std::string_view(offer.system), i);
-  };
-  std::sort(out.begin(), out.end(), [&](std::size_t a, std::size_t b) { return key(a) < key(b); });
-  return out;
+std::string group_of(const Offer& offer) {
+  if (offer.directed) return "short stories, step by step";
+  return offer.expect.empty() ? offer.system : offer.system + ": bugs planted on purpose";
 }
 
 void group_title(const Ui& ui, const Offer& offer) {
   ImGui::Dummy(ImVec2(0, ui.em(2)));
   push_font(ui.fonts.small);
-  text(ui.theme->dim, offer.expect.empty() ? offer.system : offer.system + ": bugs planted on purpose");
+  text(ui.theme->dim, group_of(offer));
   ImGui::PopFont();
 }
 
@@ -69,16 +49,17 @@ void draw_offer(Ui& ui, std::size_t i) {
 void draw_offers(Ui& ui, float width, const std::vector<std::size_t>& all) {
   ImGui::BeginGroup();
   if (std::exchange(ui.find_typing, false)) ImGui::SetKeyboardFocusHere();
-  if (input(ui, "picker/filter", ui.picker.filter, "filter: a system, or a word of what it teaches", width) && !all.empty()) {
+  const bool typed = input(ui, "picker/filter", ui.picker.filter, "filter: a system, or a word of what it teaches", width);
+  if (typed) {
     const std::vector<std::size_t> now = listed(ui);
-    if (!now.empty() && std::find(now.begin(), now.end(), ui.picker.chosen) == now.end()) ui.picker.chosen = now.front();
+    if (!now.empty()) ui.picker.chosen = now.front();
   }
   ImGui::BeginChild("offers", ImVec2(width, 0));
+  if (typed) ImGui::SetScrollY(0);
   const Offer* before = nullptr;
   for (const std::size_t i : all) {
     const Offer& offer = ui.door->offers[i];
-    if (before == nullptr || before->system != offer.system || before->expect.empty() != offer.expect.empty())
-      group_title(ui, offer);
+    if (before == nullptr || group_of(*before) != group_of(offer)) group_title(ui, offer);
     before = &offer;
     draw_offer(ui, i);
   }

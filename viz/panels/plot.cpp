@@ -2,8 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 #include <string>
 
+#include "viz/model/framing.hpp"
+#include "viz/panels/following.hpp"
 #include "viz/panels/widgets.hpp"
 
 namespace viz {
@@ -11,6 +14,7 @@ namespace viz {
 namespace {
 
 constexpr float kPixelsPerLabelledArrow = 10;
+constexpr float kPixelsPerCaption = 18;
 
 /// Draws one scene.
 class Plot {
@@ -25,7 +29,9 @@ class Plot {
     ground();
     absences();
     shades();
+    fault_lines();
     rates();
+    losses();
     ribbons();
     bars();
     veils();
@@ -144,6 +150,32 @@ class Plot {
     }
   }
 
+  /// A few lost messages among thousands have no visible height, so they get crosses too.
+  void losses() {
+    const RateColumn* crossed = nullptr;
+    for (const RateColumn& column : scene_.rates) {
+      const bool crowded = crossed != nullptr && crossed->base == column.base && column.x0 - crossed->x0 < px(12);
+      if (column.lost == 0 || crowded) continue;
+      crossed = &column;
+      const float top = column.base - column.height - column.lost_height;
+      draw_cross(list_, at((column.x0 + column.x1) / 2, top - px(4)), theme_.bad, 0.7F * in_.fonts->scale);
+    }
+  }
+
+  void fault_lines() {
+    const float height = size_of(in_.fonts->small) + px(2);
+    for (const FaultLine& line : scene_.fault_lines) {
+      const ImU32 colour = fault_colour(theme_, in_.timeline->faults[line.fault].kind);
+      list_.AddLine(at(line.x0, line.y), at(line.x1, line.y), faded(colour, 0.8F), px(2.5F));
+      list_.AddLine(at(line.x0, line.y), at(line.x0, line.y - height), colour, px(1.5F));
+      for (const float y : {line.y - height, line.y - 2 * height}) {
+        if (line.y - y > in_.metrics.lane / 2 || taken(at(line.x0 + px(4), y), text_width(in_.fonts->small, line.label))) continue;
+        label(line.x0, in_.size.x, y, mixed(colour, theme_.text, 0.35F), theme_.plot, line.label);
+        break;
+      }
+    }
+  }
+
   /// The more logs a host leads, the more it has the colour of a leader.
   ImU32 led_colour(float share) const {
     return share <= 0 ? theme_.usual_role : mixed(theme_.usual_role, theme_.roles[0], 0.5F + 0.5F * share);
@@ -151,14 +183,18 @@ class Plot {
 
   void ribbons() {
     for (const Ribbon& ribbon : scene_.ribbons) {
-      const ImU32 colour = ribbon.led ? led_colour(*ribbon.led) : in_.colours->role(theme_, in_.timeline->text(ribbon.role));
-      const bool usual = colour == theme_.usual_role;
+      ImU32 colour = ribbon.led ? led_colour(*ribbon.led) : in_.colours->role(theme_, in_.timeline->text(ribbon.role));
+      ImU32 ink = colour == theme_.usual_role ? theme_.dim : theme_.on_role;
+      if (ribbon.health) {
+        colour = health_colour(theme_, *ribbon.health);
+        ink = theme_.text;
+      }
       list_.AddRectFilled(at(ribbon.x0, ribbon.y0), at(std::max(ribbon.x1 - 1, ribbon.x0 + 1), ribbon.y1), colour);
       ImFont* font = in_.fonts->small;
       const float room = ribbon.y1 - ribbon.y0;
       if (ribbon.label.empty() || room < size_of(font) - px(1)) continue;
       const float y = ribbon.y0 + (room - size_of(font)) / 2 - px(0.5F);
-      label(ribbon.x0, ribbon.x1, y, usual ? theme_.dim : theme_.on_role, colour, ribbon.label);
+      label(ribbon.x0, ribbon.x1, y, ink, colour, ribbon.label);
     }
   }
 
@@ -186,7 +222,10 @@ class Plot {
         label(left, bar.x1, y, mixed(theme_.accent, theme_.text, 0.3F), fill, note->label);
         left += text_width(font, note->label) + px(4);
       }
-      if (!bar.label.empty()) label(left, bar.x1, y, theme_.text, fill, bar.label);
+      if (!bar.label.empty()) {
+        const bool inside = left + text_width(font, bar.label) + px(6) <= bar.x1;
+        label(left, std::max(bar.x1, bar.label_end), y, theme_.text, inside ? fill : 0, bar.label);
+      }
     }
   }
 
@@ -246,9 +285,13 @@ class Plot {
       const ImU32 colour = faded(in_.colours->type(theme_, in_.timeline->text(bundle.type)), in_.focused ? 0.35F : 0.55F);
       const float width = px(0.8F + 0.25F * std::log2(static_cast<float>(bundle.count)));
       draw_arrow(list_, at(bundle.x0, bundle.y0), at(bundle.x1, bundle.y1),
-                 {.colour = colour, .bad = theme_.bad, .width = width, .scale = in_.fonts->scale, .head = bundle.count < 2});
-      if (bundle.disturbed > 0)
-        list_.AddCircleFilled(at((bundle.x0 + bundle.x1) / 2, (bundle.y0 + bundle.y1) / 2), px(2.6F), theme_.bad, 12);
+                 {.colour = colour,
+                  .bad = theme_.bad,
+                  .width = width,
+                  .scale = in_.fonts->scale,
+                  .fate = bundle.lost ? sim::MessageFate::loss : sim::MessageFate::delivered,
+                  .late = bundle.late,
+                  .head = bundle.count < 2});
     }
   }
 
@@ -259,7 +302,8 @@ class Plot {
     const ImVec2 from = at(line.x0, line.y0);
     const ImVec2 to = at(line.x1, line.y1);
     const bool marked = kin && line.kin != Kin::before;
-    if (marked && line.kin != Kin::self)
+    // A halo would fill the gaps of a lost message.
+    if (marked && line.kin != Kin::self && line.fate == sim::MessageFate::delivered)
       list_.AddLine(from, to, faded(line.kin == Kin::past ? theme_.past : theme_.future, 0.30F), px(5));
     if (line.kin == Kin::self) list_.AddLine(from, to, faded(theme_.self, 0.35F), px(5));
     draw_arrow(list_, from, to,
@@ -295,34 +339,61 @@ class Plot {
     });
   }
 
-  /// The type of a message stands beside its arrow, at the first place where it covers no other label.
-  void arrow_label(const ArrowLine& line) {
+  /// Puts the words beside an arrow, at the first place where they cover no other label. False: there is none.
+  bool arrow_label(const ArrowLine& line, const std::string& words) {
     const float drop = std::abs(line.y1 - line.y0);
-    if (drop < px(12)) return;
-    const std::string& type = in_.timeline->text(line.type);
-    const float width = text_width(in_.fonts->small, type);
-    const float near_sender = std::min(0.3F * in_.metrics.lane / drop, 0.5F);
-    for (const float share : {near_sender, 1 - near_sender}) {
-      const float x = line.x0 + (line.x1 - line.x0) * share + px(6);
-      const float y = line.y0 + (line.y1 - line.y0) * share - size_of(in_.fonts->small) / 2;
-      if (x < 0 || x + width > in_.size.x || y < in_.metrics.axis || taken(at(x, y), width)) continue;
-      const ImU32 colour = faded(in_.colours->type(theme_, type), std::max(weight(line.kin), 0.6F));
-      labels_.push_back({at(x, y), width + 1, colour, theme_.plot, type});
-      return;
+    const float height = size_of(in_.fonts->small);
+    const float width = text_width(in_.fonts->small, words);
+    const int places = drop < px(12) ? 0 : std::max(1, static_cast<int>(drop / (height + px(2))) - 1);
+    for (int place = 1; place <= places; ++place) {
+      const float share = std::min(static_cast<float>(place) * (height + px(2)) / drop, 1.0F);
+      const float on_line = line.x0 + (line.x1 - line.x0) * share;
+      const float x = on_line + px(6) + width <= in_.size.x ? on_line + px(6) : on_line - px(6) - width;
+      const float y = line.y0 + (line.y1 - line.y0) * share - height / 2;
+      if (on_cross(x, y, width)) continue;
+      if (x < 0 || on_line > in_.size.x || y < in_.metrics.axis || on_ribbon(x, y) || taken(at(x, y), width)) continue;
+      const ImU32 colour = faded(in_.colours->type(theme_, in_.timeline->text(line.type)), std::max(weight(line.kin), 0.6F));
+      labels_.push_back({at(x, y), width + 1, colour, theme_.plot, words});
+      return true;
     }
+    return false;
   }
 
-  /// Arrows that are related to the focus choose first. Among many, the others get none: it would not be clear whose it is.
+  bool on_cross(float x, float y, float width) const {
+    return std::ranges::any_of(scene_.arrows, [&](const ArrowLine& line) {
+      const bool covered = line.x1 > x - px(4) && line.x1 < x + width + px(4) && line.y1 > y - px(2) &&
+                           line.y1 < y + size_of(in_.fonts->small) + px(2);
+      return covered && line.fate != sim::MessageFate::delivered;
+    });
+  }
+
+  bool on_ribbon(float x, float y) const {
+    const float middle = y + size_of(in_.fonts->small) / 2;
+    return std::ranges::any_of(scene_.ribbons, [&](const Ribbon& ribbon) {
+      return ribbon.x0 <= x && x <= ribbon.x1 && ribbon.y0 <= middle && middle <= ribbon.y1;
+    });
+  }
+
+  /// Arrows that are related to the focus choose first. Among many, the others get none: it would not be clear whose it is. A
+  /// broadcast gets one label.
   void arrow_labels() {
-    const bool sparse = static_cast<float>(scene_.arrows.size()) * px(kPixelsPerLabelledArrow) <= in_.size.x;
-    const auto related =
-        std::count_if(scene_.arrows.begin(), scene_.arrows.end(), [](const ArrowLine& line) { return line.kin != Kin::none; });
-    if (scene_.detail != Detail::arrows || static_cast<float>(related) * px(kPixelsPerLabelledArrow) > in_.size.x) return;
-    for (const ArrowLine& line : scene_.arrows) {
-      if (line.kin != Kin::none) arrow_label(line);
-    }
-    for (const ArrowLine& line : scene_.arrows) {
-      if (line.kin == Kin::none && sparse) arrow_label(line);
+    const auto fit = [&](std::size_t count, float each) { return static_cast<float>(count) * px(each) <= in_.size.x; };
+    std::vector<ArrowLine> lines = scene_.arrows;
+    std::erase_if(lines, [](const ArrowLine& line) { return line.y0 == line.y1; });
+    const auto unrelated =
+        std::stable_partition(lines.begin(), lines.end(), [](const ArrowLine& line) { return line.kin != Kin::none; });
+    const auto legible = [&] { return is_short(*in_.timeline) || fit(lines.size(), kPixelsPerLabelledArrow); };
+    if (!legible()) lines.erase(unrelated, lines.end());
+    if (scene_.detail != Detail::arrows || !legible()) return;
+    const bool captioned = in_.captions != nullptr && !in_.captions->empty() && fit(lines.size(), kPixelsPerCaption);
+    std::set<std::pair<std::uint32_t, std::string>> labelled;  // by the event that sent it
+    for (const ArrowLine& line : lines) {
+      const std::string& type = in_.timeline->text(line.type);
+      std::string words = type;
+      if (captioned && !(*in_.captions)[line.message].empty()) words += " " + (*in_.captions)[line.message];
+      const std::pair key(in_.timeline->messages[line.message].cause, words);
+      if (labelled.contains(key)) continue;
+      if (arrow_label(line, words) || arrow_label(line, type)) labelled.insert(key);
     }
   }
 

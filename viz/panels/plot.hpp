@@ -21,6 +21,7 @@ struct PlotInput {
   bool focused = false;                                      ///< an event is selected: unrelated parts are pale
   Hit hover{};                                               ///< the object under the pointer
   const std::map<std::uint32_t, OperationNote>* notes = {};  ///< by operation
+  const std::vector<std::string>* captions = {};             ///< by message, or empty
 };
 
 void draw_scene(ImDrawList& list, const PlotInput& input);
@@ -37,5 +38,7 @@ struct ArrowStyle {
   bool head = true;
 };
 void draw_arrow(ImDrawList& list, ImVec2 from, ImVec2 to, const ArrowStyle& style);
+/// The sign of a lost message.
+void draw_cross(ImDrawList& list, ImVec2 centre, ImU32 colour, float scale);
 
 }  // namespace viz

@@ -2,8 +2,11 @@
 #include <algorithm>
 #include <string>
 
+#include "sim/shrink/price.hpp"
+#include "viz/model/framing.hpp"
 #include "viz/model/pools.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/strip.hpp"
 #include "viz/panels/widgets.hpp"
@@ -24,14 +27,17 @@ struct Block {
   std::size_t branch = 0;
 };
 
-Metrics metrics_for(const Ui& ui, const Lanes& lanes, float height, bool risk) {
+Metrics metrics_for(const Ui& ui, const Lanes& lanes, float height, const sim::Timeline& timeline) {
   Metrics out;
-  out.risk = risk ? ui.em(28) : 0;
+  out.risk = timeline.risk.empty() ? 0 : ui.em(28);
   out.axis = out.risk + ui.em(24);
   out.group = ui.em(20);
   const auto groups = static_cast<float>(lanes.groups.size());
   const auto rows = static_cast<float>(std::max<std::size_t>(lanes.visible(), 1));
-  out.lane = std::clamp((height - out.axis - groups * out.group) / rows, ui.em(kLeast), ui.em(100));
+  // The way of one rumour is clear only with all its nodes in sight. A short run needs room for its labels.
+  const float lowest = ui.filter.followed.empty() ? kLeast : 16;
+  const float highest = is_short(timeline) ? 140 : 100;
+  out.lane = std::clamp((height - out.axis - groups * out.group) / rows, ui.em(lowest), ui.em(highest));
   // The ribbon of a folded host says what it leads, so it always has room for letters.
   out.ribbon = out.lane >= ui.em(36) || lanes.folded() || lanes.pool != Pool::none ? ui.em(16) : ui.em(5);
   return out;
@@ -80,6 +86,10 @@ Part part_of(const Ui& ui, const sim::Timeline& timeline, const Lane& lane, sim:
     words = timeline.role_text(*role);
   }
   return {words, words == "down" ? ui.theme->down : ui.colours.role(*ui.theme, words.substr(0, words.find(',')))};
+}
+
+Part phase_part(const Ui& ui, const Subject::Phase* phase) {
+  return phase == nullptr ? Part{} : Part{phase->name, health_colour(*ui.theme, phase->health)};
 }
 
 /// The node of a lane that exists at an instant; of several the newest.
@@ -229,7 +239,10 @@ void draw_names(Ui& ui, const Block& block) {
     }
     if (host) draw_triangle(ui, list, ImVec2(from.x + ui.em(6.5F), (from.y + to.y) / 2), lane.folded);
     if (host && !lane.folded) list.AddLine(from, ImVec2(to.x, from.y), ui.theme->border);
-    draw_name(ui, lane, name, part_of(ui, timeline, lane, at), from, to, view.metrics.lane);
+    const Subject* subject = view.index->filter().subject;
+    const Part part =
+        subject != nullptr ? phase_part(ui, subject->phase_at(node, timeline.last_until(at))) : part_of(ui, timeline, lane, at);
+    draw_name(ui, lane, name, part, from, to, view.metrics.lane);
   }
   for (const GroupRow& row : view.scene.groups) {
     const ImVec2 from(block.from.x, block.from.y + row.y);
@@ -433,6 +446,15 @@ void arrange(const Ui& ui, const sim::Timeline& timeline, View& view) {
   if (const auto systems = systems_of(timeline); !fits() && systems.size() >= kMany) view.lanes = Lanes::of(timeline, systems);
 }
 
+/// The messages of a short run are labelled with their fields, unless real programs would have to run again for that.
+void make_captions(View& view, const Branch& branch) {
+  if (!view.captions.empty() || !is_short(branch.timeline()) || !branch.live() || sim::explore::is_dear(*branch.wish().scenario))
+    return;
+  view.reader.request(branch);
+  view.reader.advance(branch.timeline().events.size() + 1);
+  if (view.reader.contents() != nullptr) view.captions = captions_of(branch.timeline(), *view.reader.contents());
+}
+
 void draw_plot(Ui& ui, const Block& block) {
   View& view = ui.views[block.branch];
   const Branch& branch = ui.session->branch(block.branch);
@@ -440,18 +462,20 @@ void draw_plot(Ui& ui, const Block& block) {
   view.origin = ImVec2(block.from.x + ui.em(kGutter), block.from.y);
   view.size = ImVec2(std::max(block.to.x - view.origin.x, 1.0F), std::max(block.to.y - block.from.y, 1.0F));
   arrange(ui, branch.timeline(), view);
-  view.metrics = metrics_for(ui, view.lanes, view.size.y, !branch.timeline().risk.empty());
+  view.metrics = metrics_for(ui, view.lanes, view.size.y, branch.timeline());
   const float content = view.metrics.axis + view.metrics.group * static_cast<float>(view.lanes.groups.size()) +
                         view.metrics.lane * static_cast<float>(view.lanes.visible());
   if (ui.reveal) reveal_lane(view, *ui.reveal);
   view.scroll = std::clamp(view.scroll, 0.0F, std::max(content - view.size.y, 0.0F));
   if (!active) follow(ui, block.branch);
+  make_captions(view, branch);
+  const Filter filter = filter_for(ui, block.branch);
   SceneInput wanted = {.timeline = &branch.timeline(),
                        .lanes = &view.lanes,
                        .axis = {ui.scale, ui.range, view.size.x},
                        .metrics = view.metrics,
                        .focus = active ? &ui.focus : &view.companion,
-                       .filter = &ui.filter,
+                       .filter = &filter,
                        .index = &*view.index,
                        .top = view.scroll,
                        .height = view.size.y,
@@ -479,7 +503,8 @@ void draw_plot(Ui& ui, const Block& block) {
                                            .size = view.size,
                                            .focused = (active ? ui.focus : view.companion).event() != 0 && ui.filter.everything(),
                                            .hover = under,
-                                           .notes = &view.notes});
+                                           .notes = &view.notes,
+                                           .captions = &view.captions});
   draw_companion(ui, block);
   draw_bookmark_stars(ui, block);
   use_pointer(ui, block, under);
@@ -549,6 +574,7 @@ void draw_progress(const Ui& ui, const Block& block, const Branch& branch) {
 
 void draw_timeline(Ui& ui, ImVec2 from, ImVec2 to) {
   if (ui.session == nullptr || ui.views.empty()) return;
+  refresh_filter(ui);
   const std::size_t count = std::min(ui.session->size(), ui.views.size());
   const float each = (to.y - from.y) / static_cast<float>(count);
   std::optional<std::size_t> close;

@@ -36,7 +36,7 @@ bool Ui::running() const {
   for (std::size_t i = 0; session != nullptr && i < session->size(); ++i) {
     if (!session->branch(i).finished() || session->branch(i).measuring() != nullptr) return true;
   }
-  return hand.rerun.has_value();
+  return hand.rerun.has_value() || std::ranges::any_of(views, [](const View& view) { return view.reader.reading(); });
 }
 
 }  // namespace viz

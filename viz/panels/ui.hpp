@@ -11,6 +11,7 @@
 
 #include "imgui.h"
 #include "viz/model/by_hand.hpp"
+#include "viz/model/contents_reader.hpp"
 #include "viz/model/door.hpp"
 #include "viz/model/scene.hpp"
 #include "viz/panels/input.hpp"
@@ -53,6 +54,9 @@ struct View {
   bool judged = false;                              ///< `notes` is complete
   std::map<std::uint32_t, OperationNote> notes{};   ///< by operation of the timeline
   std::unique_ptr<Inquiry> inquiry{};               ///< set while the reasons of its failure are searched for
+  ContentsReader reader{};
+  bool wants_subject = false;           ///< the next subject is followed as soon as the reader has finished
+  std::vector<std::string> captions{};  ///< by message, in a short run
 };
 
 /// A saved place in a run.
@@ -179,6 +183,7 @@ struct Ui {
 
   std::optional<Inspection> inspection;  ///< the newest one, of `inspected`
   std::size_t inspected_branch = 0;
+  bool of_lab = false;  ///< the session is a lab's run
 
   /// For tests: the places of all clickable items, by name.
   std::map<std::string, ImVec4, std::less<>>* places = nullptr;
@@ -192,7 +197,7 @@ struct Ui {
   const sim::Timeline* timeline() const;
   /// The full range of the axis, from the longest branch.
   Range whole() const;
-  /// Whether a branch is not finished yet, or takes its measures.
+  /// Whether a branch is not finished yet, or is in a second pass.
   bool running() const;
 };
 

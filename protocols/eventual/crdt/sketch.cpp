@@ -3,6 +3,8 @@
 #include <set>
 #include <string>
 
+#include "protocols/eventual/crdt/tracker.hpp"
+
 namespace protocols::crdt {
 
 using sim::check::Sketch;
@@ -25,6 +27,7 @@ std::string short_value(const Replica& replica) {
 }  // namespace
 
 void draw_state(const sim::check::Cluster<Replica>& cluster, Sketch& out) {
+  out.tracking = &edit_tracking();
   VersionVector all;
   std::set<std::uint64_t> values;
   for (const sim::NodeId id : cluster.members()) {

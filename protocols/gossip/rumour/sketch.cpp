@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "protocols/gossip/rumour/tracker.hpp"
+
 namespace protocols::gossip {
 
 using sim::check::Sketch;
@@ -34,6 +36,7 @@ std::size_t updates_missed(const Node& site, const NewestItems& newest) {
 }  // namespace
 
 void draw_state(const sim::check::Cluster<Node>& cluster, Sketch& out) {
+  out.tracking = &rumour_tracking();
   const NewestItems newest = newest_items(cluster);
   std::size_t informed = 0;
   std::size_t infective = 0;

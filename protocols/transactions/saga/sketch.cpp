@@ -2,6 +2,8 @@
 
 #include <map>
 
+#include "protocols/transactions/saga/tracker.hpp"
+
 namespace protocols::saga {
 
 using sim::check::Sketch;
@@ -18,6 +20,7 @@ Sketch::Item item_of(const std::string& name, const Purchase::State& state) {
 }  // namespace
 
 void draw_state(const sim::check::Cluster<Node>& cluster, Sketch& out) {
+  out.tracking = &order_tracking();
   std::map<Stage, std::size_t> running;
   std::size_t approved = 0;
   std::size_t undone = 0;
@@ -26,7 +29,7 @@ void draw_state(const sim::check::Cluster<Node>& cluster, Sketch& out) {
     const Node& node = cluster.node(id);
     for (const auto& [order, saga] : node.sagas.running()) {
       ++running[saga.state().stage];
-      out.items.push_back(item_of("order " + cluster.text(order), saga.state()));
+      out.items.push_back(item_of(order_name(cluster.view().directory(), order), saga.state()));
     }
     for (const auto& [order, is_approved] : node.finished) {
       approved += is_approved ? 1 : 0;

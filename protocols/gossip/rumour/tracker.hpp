@@ -1,0 +1,10 @@
+// Lets the viewer follow one rumour.
+#pragma once
+
+#include "sim/check/tracker.hpp"
+
+namespace protocols::gossip {
+
+const sim::check::Tracking& rumour_tracking();
+
+}  // namespace protocols::gossip

@@ -1,0 +1,28 @@
+// Framing: which part of a run a picture shows, if the user has not chosen one.
+#pragma once
+
+#include <cstdint>
+
+#include "viz/model/axis.hpp"
+#include "viz/model/contents.hpp"
+
+namespace viz {
+
+/// Whether one picture can show each event of the run.
+inline bool is_short(const sim::Timeline& timeline) { return timeline.events.size() < 200; }
+
+struct Framing {
+  Scale scale{};
+  Range range;
+};
+/// All events of a short run: over time, or in columns if its messages would cover each other there.
+Framing frame_short_run(const sim::Timeline& timeline);
+
+/// A span of time around an event in which single messages can be read. For event 0, it is around the first fault after the
+/// start, or else the first message.
+Range readable_span(const sim::Timeline& timeline, std::uint32_t event);
+
+/// The time from a subject's first message until it has reached the last node.
+Range span_of(const sim::Timeline& timeline, const Subject& subject);
+
+}  // namespace viz

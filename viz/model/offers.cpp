@@ -1,0 +1,40 @@
+#include "viz/model/offers.hpp"
+
+#include <algorithm>
+#include <string>
+#include <tuple>
+
+namespace viz {
+
+namespace {
+
+std::string lower_case(std::string_view words) {
+  std::string out(words);
+  for (char& c : out) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  }
+  return out;
+}
+
+}  // namespace
+
+std::vector<std::size_t> matching_offers(const std::vector<Offer>& offers, std::string_view filter) {
+  const std::string wanted = lower_case(filter);
+  std::vector<std::size_t> out;
+  for (std::size_t i = 0; i < offers.size(); ++i) {
+    const Offer& offer = offers[i];
+    const std::string all = lower_case(offer.name + " " + offer.system + " " + offer.description + " " + offer.path);
+    if (all.find(wanted) != std::string::npos) out.push_back(i);
+  }
+  const auto key = [&](std::size_t i) {
+    const Offer& offer = offers[i];
+    // A scenario of another folder may only use the system, as a lock service uses Raft.
+    const bool in_its_folder = !wanted.empty() && offer.path.find("/" + wanted + "/") != std::string::npos;
+    return std::tuple(!in_its_folder, !offer.system.starts_with(wanted), !offer.directed, !offer.lab, !offer.expect.empty(),
+                      std::string_view(offer.system), i);
+  };
+  std::sort(out.begin(), out.end(), [&](std::size_t a, std::size_t b) { return key(a) < key(b); });
+  return out;
+}
+
+}  // namespace viz

@@ -1,0 +1,71 @@
+#include "viz/model/query.hpp"
+
+#include <algorithm>
+#include <optional>
+
+namespace viz {
+
+namespace {
+
+constexpr std::string_view kSeparators = " \":={}[]\\";
+
+char fold_case(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+bool is_digit(char c) { return c >= '0' && c <= '9'; }
+bool is_in_word(char c) { return is_digit(c) || c == '_' || (fold_case(c) >= 'a' && fold_case(c) <= 'z'); }
+bool is_separator(char c) { return kSeparators.find(c) != std::string_view::npos; }
+
+std::string_view skip_separators(std::string_view text) {
+  return text.substr(std::min(text.find_first_not_of(kSeparators), text.size()));
+}
+
+/// The rest of `text`, if it begins with the phrase.
+std::optional<std::string_view> after_phrase(std::string_view text, std::string_view phrase) {
+  const bool ends_in_number = is_digit(phrase.back());
+  while (!phrase.empty()) {
+    if (is_separator(phrase.front()) && (text.empty() || is_separator(text.front()) || text.front() == ',')) {
+      phrase = skip_separators(phrase);
+      text = skip_separators(text.substr(text.starts_with(',') ? 1 : 0));
+      continue;
+    }
+    if (text.empty() || fold_case(text.front()) != fold_case(phrase.front())) return std::nullopt;
+    phrase.remove_prefix(1);
+    text.remove_prefix(1);
+  }
+  if (ends_in_number && !text.empty() && is_digit(text.front())) return std::nullopt;
+  return text;
+}
+
+bool occurs_in_words(std::string_view words, std::string_view phrase) {
+  for (std::size_t at = 0; at < words.size(); ++at) {
+    if (fold_case(words[at]) == fold_case(phrase.front()) && after_phrase(words.substr(at), phrase)) return true;
+  }
+  return false;
+}
+
+bool occurs_in_fields(std::string_view json, std::string_view phrase) {
+  const bool is_one_word = phrase.find_first_of(kSeparators) == std::string_view::npos;
+  for (std::size_t at = 0; at < json.size(); ++at) {
+    if (fold_case(json[at]) != fold_case(phrase.front()) || (at > 0 && is_in_word(json[at - 1]))) continue;
+    std::optional<std::string_view> rest = after_phrase(json.substr(at), phrase);
+    if (!rest) continue;
+    // Every message of a type has the same names, so they would bury what "leader" is meant to find.
+    while (!rest->empty() && is_in_word(rest->front())) rest->remove_prefix(1);
+    if (!is_one_word || !rest->starts_with("\":")) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+bool matches_query(std::string_view query, std::string_view words, std::string_view fields) {
+  while (!query.empty()) {
+    const std::size_t comma = std::min(query.find(','), query.size());
+    std::string_view phrase = skip_separators(query.substr(0, comma));
+    while (phrase.ends_with(' ')) phrase.remove_suffix(1);
+    if (!phrase.empty() && !occurs_in_words(words, phrase) && !occurs_in_fields(fields, phrase)) return false;
+    query.remove_prefix(std::min(comma + 1, query.size()));
+  }
+  return true;
+}
+
+}  // namespace viz

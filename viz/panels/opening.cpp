@@ -1,0 +1,31 @@
+#include "viz/panels/opening.hpp"
+
+#include "viz/model/framing.hpp"
+
+namespace viz {
+
+void frame_first_picture(Ui& ui) {
+  const sim::Timeline& timeline = ui.session->branch(0).timeline();
+  ui.scale = Scale::time;
+  ui.range = ui.whole();
+  if (ui.session->size() > 1) return;
+  if (is_short(timeline)) {
+    const Framing framing = frame_short_run(timeline);
+    ui.scale = framing.scale;
+    ui.range = framing.range;
+  } else if (ui.of_lab) {
+    zoom_to_messages(ui);
+  }
+}
+
+void zoom_to_messages(Ui& ui) {
+  const sim::Timeline& timeline = *ui.timeline();
+  ui.range = converted(timeline, readable_span(timeline, ui.focus.event()), Scale::time, ui.scale);
+}
+
+float height_of_lanes(const Ui& ui, float lane) {
+  const Lanes& lanes = ui.views[ui.active].lanes;
+  return ui.em(24 + 20 * static_cast<float>(lanes.groups.size()) + lane * static_cast<float>(lanes.visible()));
+}
+
+}  // namespace viz

@@ -1,0 +1,16 @@
+// Opening: the first picture of a run, and the room that its lanes claim.
+#pragma once
+
+#include "viz/panels/ui.hpp"
+
+namespace viz {
+
+/// Sets the axis for the first branch, which has just finished: a short run gets the scale on which it is legible, a lab's run a
+/// span with readable messages, and any other is shown whole.
+void frame_first_picture(Ui& ui);
+/// Zooms until single messages can be read, around the selected event if there is one.
+void zoom_to_messages(Ui& ui);
+/// The height of the active branch's plot, if each lane gets `lane` pixels.
+float height_of_lanes(const Ui& ui, float lane);
+
+}  // namespace viz
