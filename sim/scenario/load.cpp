@@ -14,6 +14,7 @@
 #include "sim/scenario/reading.hpp"
 #include "sim/scenario/references.hpp"
 #include "sim/scenario/step_results.hpp"
+#include "sim/scenario/unknown_protocol.hpp"
 
 namespace sim {
 
@@ -85,8 +86,7 @@ void read_system(const Value& value, const std::string& path, const Registry& re
   object.read("protocol", protocol);
   if (const Value* named = object.find("protocol"); named != nullptr && named->text() != nullptr) {
     system.protocol = registry.find(protocol);
-    if (system.protocol == nullptr)
-      object.wrong("protocol", "unknown protocol \"" + protocol + "\", " + expected_one_of(protocol, registry.names()));
+    if (system.protocol == nullptr) object.wrong("protocol", unknown_protocol_text(protocol, registry));
   }
   system.name = protocol;
   object.read("name", system.name);

@@ -6,6 +6,7 @@
 #include "sim/check/surroundings.hpp"
 #include "sim/core/words.hpp"
 #include "sim/scenario/json.hpp"
+#include "sim/scenario/unknown_protocol.hpp"
 
 namespace sim::reading {
 
@@ -78,8 +79,7 @@ std::string wrong_settings(const check::SystemInfo& protocol, const check::Launc
 std::string wrong_launch(const Scenario& scenario, const check::Launched& launched) {
   const Launch::Program& program = launched.program;
   const check::SystemInfo* protocol = scenario.registry->find(program.protocol);
-  if (protocol == nullptr)
-    return "unknown protocol \"" + program.protocol + "\", " + expected_one_of(program.protocol, scenario.registry->names());
+  if (protocol == nullptr) return unknown_protocol_text(program.protocol, *scenario.registry);
   const std::vector<std::string>& mutants = protocol->mutant_names;
   if (!program.mutant.empty() && std::find(mutants.begin(), mutants.end(), program.mutant) == mutants.end())
     return "unknown mutant \"" + program.mutant + "\" of " + protocol->name + ", " + expected_one_of(program.mutant, mutants);

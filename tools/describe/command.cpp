@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include "sim/check/steps.hpp"
-#include "sim/core/words.hpp"
+
+#include "sim/core/names.hpp"
 #include "sim/scenario/json.hpp"
+#include "sim/scenario/unknown_protocol.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/report.hpp"
@@ -99,6 +102,39 @@ Value steps_json(const check::WorkloadInfo& workload) {
   return out;
 }
 
+enum class InboxPart : std::uint8_t { messages, timers };
+
+/// The timers of the servers, or the messages that they and their clients get.
+std::vector<check::InboxEntry> inbox_part(const check::SystemInfo& system, InboxPart part) {
+  std::vector<check::InboxEntry> out;
+  const auto add = [&](const check::InboxEntry& type) {
+    const bool is_wanted = type.is_timer == (part == InboxPart::timers);
+    if (is_wanted && std::ranges::count(out, type.name, &check::InboxEntry::name) == 0) out.push_back(type);
+  };
+  std::ranges::for_each(system.inbox, add);
+  if (part == InboxPart::timers) return out;
+  for (const check::WorkloadInfo& workload : system.workloads) std::ranges::for_each(workload.inbox, add);
+  return out;
+}
+
+std::string inbox_text(const check::SystemInfo& system, InboxPart part, std::string_view title) {
+  std::string out;
+  for (const check::InboxEntry& type : inbox_part(system, part)) {
+    const std::string_view rest = type.names_itself ? "named by its content, as in a trace" : type.fields;
+    out += "  " + wrapped(fmt::format("{}{}{}", type.name, rest.empty() ? "" : ": ", rest), 74, 6) + "\n";
+  }
+  return out.empty() ? "" : fmt::format("\n{}\n{}", title, out);
+}
+
+Value::List inbox_json(const check::SystemInfo& system, InboxPart part) {
+  Value::List out;
+  for (const check::InboxEntry& type : inbox_part(system, part)) {
+    const std::vector<std::string_view> fields = split_names(type.fields);
+    out.emplace_back(Value::Map{{"name", type.name}, {"fields", Value::List(fields.begin(), fields.end())}});
+  }
+  return out;
+}
+
 std::string description(const check::SystemInfo& system) {
   std::string out = fmt::format("{}\n  {}\n", bold(system.name), wrapped(system.summary, 78, 2));
   if (!system.config.empty()) out += "\nsettings (\"config\" in a scenario)\n";
@@ -114,6 +150,8 @@ std::string description(const check::SystemInfo& system) {
     for (const std::string& role : system.roles) out += " " + role;
     out += "\n";
   }
+  out += inbox_text(system, InboxPart::messages, R"(messages and their fields ("message" and "when" of a fault))");
+  out += inbox_text(system, InboxPart::timers, R"(timers ("timer" of the fault "fire"))");
   if (!system.workloads.empty()) out += "\nworkloads (\"workload\" of clients in a scenario)\n";
   for (const check::WorkloadInfo& workload : system.workloads) out += entry(workload.name, "", workload.doc);
   out += steps_text(system);
@@ -165,6 +203,8 @@ std::string description_json(const check::SystemInfo& system) {
                           {"workloads", std::move(workloads)},
                           {"measures", std::move(measures)},
                           {"mutants", std::move(mutants)},
+                          {"messages", inbox_json(system, InboxPart::messages)},
+                          {"timers", inbox_json(system, InboxPart::timers)},
                           {"format", count(kReportFormat)}})
              .to_json() +
          "\n";
@@ -175,7 +215,7 @@ std::string description_json(const check::SystemInfo& system) {
 Exit describe_system(const std::string& name, bool json, const Registry& registry) {
   const check::SystemInfo* system = registry.find(name);
   if (system == nullptr) {
-    complain(fmt::format("unknown protocol \"{}\", {}", name, expected_one_of(name, registry.names())));
+    complain(unknown_protocol_text(name, registry));
     return Exit::usage;
   }
   print(json ? description_json(*system) : description(*system));
