@@ -106,7 +106,7 @@ std::string replace_text(const std::vector<NodeId>& hit, const Directory& direct
 std::string filter_text(const Fault& fault, const PayloadPattern& only, const std::string& links, bool ends) {
   const std::string messages = pattern_text(only) + " " + links;
   if (ends) return (fault.kind == FaultKind::clog ? "release each " : "pass each ") + messages;
-  const std::string counted = (only.count == 0 ? "each " : std::to_string(only.count) + " ") + messages;
+  const std::string counted = (only.count == 0 ? "each " : std::to_string(only.count) + " ") + messages + skip_text(only);
   if (fault.kind == FaultKind::link) return link_text(fault, "for " + counted);
   return (fault.kind == FaultKind::clog ? "hold " : "lose ") + counted;
 }

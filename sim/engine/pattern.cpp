@@ -44,8 +44,11 @@ std::string pattern_text(const PayloadPattern& pattern, std::string_view noun) {
   for (const std::string& name : pattern.names) out.append(out.empty() ? "" : " or ").append(name);
   if (out.empty()) out = noun;
   if (!pattern.values.empty()) out += " " + pattern.values;
-  if (pattern.skip > 0) out += " after the first " + std::to_string(pattern.skip);
   return out;
+}
+
+std::string skip_text(const PayloadPattern& pattern) {
+  return pattern.skip == 0 ? "" : " after the first " + std::to_string(pattern.skip);
 }
 
 }  // namespace sim

@@ -16,5 +16,7 @@ bool matches(const PayloadPattern& pattern, const Payload& what, const Directory
 
 /// `Prepare or Accept {"round":2}`. Without names it begins with `noun`.
 std::string pattern_text(const PayloadPattern& pattern, std::string_view noun = "message");
+/// " after the first 2", or nothing.
+std::string skip_text(const PayloadPattern& pattern);
 
 }  // namespace sim

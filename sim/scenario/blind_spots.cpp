@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/fault/left_out.hpp"
+#include "sim/scenario/early_timers.hpp"
 #include "sim/scenario/progress.hpp"
 #include "sim/scenario/step_results.hpp"
 #include "sim/scenario/unmatched.hpp"
@@ -102,6 +103,7 @@ check::Caveats caveats_of(const Scenario& scenario) {
     out.add_not_checked({.what = counted(count, "claim"), .why = std::string(kNotInChecks)});
   for (const std::string& claim : scenario.skipped) out.add_not_checked({.what = claim, .why = R"(in the scenario's "skip")"});
   add_faults_cut_short(scenario, out);
+  add_early_timers(scenario, out);
   add_links_of_inner_nodes(scenario, out);
   add_clients_behind_proxies(scenario, out);
   // A scenario without clients has no claims about them, but it may name them.
@@ -130,7 +132,7 @@ check::Caveats caveats_of(const Scenario& scenario, const Report& report) {
   if (faults > 0) out.add_not_checked({.what = counted(faults, "fault"), .why = "left out"});
   const auto runs_with = [&](const std::string& mark) { return std::ranges::count(report.marks, mark, &Mark::name) > 0 ? 1U : 0U; };
   // A fault that missed may be the cause of a violation too, such as an unmet expectation.
-  out.add(unmatched_faults(scenario.plan, 1, runs_with));
+  out.add(unmatched_faults(scenario.plan, Time{} + report.virtual_time, 1, runs_with));
   return out;
 }
 

@@ -171,7 +171,10 @@ void read_times(const Object& object, const Scenario& scenario, PlannedFault& pl
   planned.at = Time{} + at;
   if (planned.before_start && object.find("every") != nullptr) object.wrong("at", R"(a fault with "every" comes at random times)");
   if (object.lacks("at") && object.lacks("every") && object.lacks("when")) {
-    object.errors().push_back({object.path(), R"(expected "at" (a time), "every" (a mean distance) or "when" (an event))"});
+    // "Lose every commit message" needs no time.
+    planned.before_start = hits_links(planned.fault.kind) && planned.fault.only;
+    if (!planned.before_start)
+      object.errors().push_back({object.path(), R"(expected "at" (a time), "every" (a mean distance) or "when" (an event))"});
   }
   if (object.find("every") != nullptr && planned.every < 1_us) object.wrong("every", "expected at least 1us");
   if (planned.at >= scenario.faults_stop && (planned.at > Time{} || !planned.has_own_times) && scenario.duration > Time{}) {

@@ -7,6 +7,7 @@
 #include "sim/check/no_evidence.hpp"
 #include "sim/engine/delegated.hpp"
 #include "sim/scenario/default_nemesis.hpp"
+#include "sim/scenario/early_timers.hpp"
 
 namespace sim {
 
@@ -105,7 +106,7 @@ void Run::watch_group(std::uint32_t group) {
   for (const check::ClaimInfo& claim : protocol->claims) {
     if (!options_.only.empty() && !options_.only.ends_with(claim.name)) continue;  // a search makes thousands of such runs
     const std::string name = plan == nullptr ? protocol->name + "." + claim.name : scenario_->claim_name(*plan, claim.name);
-    if (!wanted(name)) continue;
+    if (!wanted(name) || is_waived(*scenario_, *protocol, claim, name)) continue;
     const auto number = static_cast<std::uint32_t>(watched_.size());
     watched_.emplace_back(group, claim, name, *scenario_).born = world_.now();
     if (claim.claim && protocol->watches_all) {

@@ -16,21 +16,23 @@ Miss miss_of(const Fault& fault, std::uint64_t runs, const RunsWithMark& runs_wi
   Miss miss;
   if (fault.cue) {
     miss.runs = runs - std::min(runs, runs_with(cued_mark(fault.entry)));
-    miss.why = "its cue (" + enum_name(fault.cue->kind) + " " + pattern_text(fault.cue->pattern) + ") did not come in time";
+    miss.why = "its cue (" + enum_name(fault.cue->kind) + " " + pattern_text(fault.cue->pattern) + skip_text(fault.cue->pattern) +
+               ") did not come in time";
   }
   if (!fault.only) return miss;
   const std::uint64_t unmatched = runs - std::min(runs, runs_with(matched_mark(fault.entry)));
   if (unmatched <= miss.runs) return miss;
-  return {unmatched, "it matched no " + pattern_text(*fault.only, fault.kind == FaultKind::fire ? "timer" : "message")};
+  return {unmatched, "it matched no " + pattern_text(*fault.only, fault.kind == FaultKind::fire ? "timer" : "message") +
+                         skip_text(*fault.only)};
 }
 
 }  // namespace
 
-check::Caveats unmatched_faults(const FaultPlan& plan, std::uint64_t runs, const RunsWithMark& runs_with) {
+check::Caveats unmatched_faults(const FaultPlan& plan, Time end, std::uint64_t runs, const RunsWithMark& runs_with) {
   check::Caveats out;
   const auto add = [&](const PlannedFault& planned, const std::string& path, bool is_random) {
     Miss miss = miss_of(planned.fault, runs, runs_with);
-    if (miss.runs == 0 || (is_random && miss.runs < runs)) return;
+    if (planned.at > end || miss.runs == 0 || (is_random && miss.runs < runs)) return;
     if (runs > 1) miss.why += ", in " + std::to_string(miss.runs) + " of " + std::to_string(runs) + " seeds";
     out.add_not_checked({.what = "the " + family(planned.fault) + " at " + path, .why = miss.why});
   };

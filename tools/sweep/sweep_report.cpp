@@ -334,9 +334,10 @@ check::Caveats caveats_of_seeds(const Scenario& scenario, const explore::Tally& 
   out.add(unjudged_claims(scenario, tally));
   out.add(unreached_calls(scenario, tally));
   const std::vector<explore::MarkTally> marks = tally.marks();
-  out.add(unmatched_faults(scenario.plan, tally.seeds(), [&](const std::string& name) {
+  out.add(unmatched_faults(scenario.plan, scenario.duration, tally.seeds(), [&](const std::string& name) {
     const auto mark = std::ranges::find(marks, name, &explore::MarkTally::name);
-    return mark == marks.end() ? 0 : mark->seeds;
+    // A seed that fails may end before the fault is due.
+    return tally.failed() + (mark == marks.end() ? 0 : mark->seeds);
   }));
   return out;
 }
