@@ -45,3 +45,36 @@ ran 0
 [ "$(last_key_of_c2)" -eq 0 ] || fail "c2 has left its key: $(cat log)"
 ran 0 --set 'nemesis={"every": "1s", "shared_keys": true, "mix": [{"pause": "n1", "for": "1ms"}]}'
 [ "$(last_key_of_c2)" -ge 2 ] || fail "c2 has stayed behind: $(cat log)"
+
+# Steps: this program answers a get with the name of its server, and never answers a delete.
+cat >probe.py <<'END'
+while read -r line; do
+  echo "$SERVER $line" >&2
+  case $line in
+    *get*) echo "{\"type\": \"ok\", \"value\": \"$SERVER\"}" ;;
+    *read*) echo '{"type": "ok", "value": [2, 1]}' ;;
+    *txn*) echo '{"type": "ok", "value": [["append", 0, 1], ["r", 0, [1]]]}' ;;
+    *delete*) ;;
+    *) echo '{"type": "ok"}' ;;
+  esac
+done
+END
+stepped() { scenario 2 '"command": "sleep 99", "client": "sh probe.py"' "\"clients\": [$1], \"duration\": \"6s\""; }
+stepped '{"steps": [{"f": "put", "key": 0, "value": "n2"}, {"at": "1s", "to": "n2", "f": "get", "key": 0, "expect": "n2"},
+  {"f": "delete", "key": 0, "expect_outcome": "unknown"}]}'
+ran 0
+[ "$(cut -c 1-2 log | tr -d '\n')" = n1n2n2 ] || fail "these are not the steps: $(cat log)"
+ran 1 --set clients.0.steps.1.to=n1
+says out 'VIOLATED servers.linearizable-kv'
+says out 'expected "n2", but got "n1"'
+stepped '{"workload": "serializable-list-append", "steps": [
+  {"f": "txn", "value": [["append", 0, 1], ["r", 0, null]], "expect": [["append", 0, 1], ["r", 0, [1]]]}]}'
+ran 0
+adds='{"workload": "set", "steps": [{"f": "add", "value": 1}, {"f": "add", "value": 2}, {"f": "read", "expect": [1, 2]}]}'
+stepped "$adds"
+ran 0
+ran 2 --set clients.0.steps.1.value=1
+says err '1 is written twice'
+stepped "$adds"', {"workload": "set"}'
+ran 2
+says err 'use a negative number'

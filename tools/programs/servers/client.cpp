@@ -43,6 +43,7 @@ void Client::begin(Ctx& ctx) {
 }
 
 std::optional<Time> Client::last_read() const {
+  if (has_steps()) return std::nullopt;
   if (operations_.load() != Load::set && operations_.load() != Load::counter) return std::nullopt;
   return schedule().quiet + (schedule().end - schedule().quiet) * 2 / 3;
 }
@@ -69,16 +70,32 @@ void Client::on(Ctx& ctx, const Next&) {
     start_task(ctx, Task::test, config_.test);
     return step(ctx);
   }
-  assert(program_ != Program::is_killed);  // a kill is over within its event
-  if (program_ == Program::absent) start_task(ctx, Task::client, config_.client);
+  if (has_steps()) turn_to(ctx, operations_.take_step().to);
+  if (has_steps() && program_ == Program::is_killed) return;  // its machine has failed
+  assert(program_ != Program::is_killed);                     // a kill is over within its event
+  if (program_ == Program::absent) start_task(ctx, Task::client, config_.client, server_);
   program_ = Program::runs;
   ++begun_;
   last_begun_ = ctx.steady_now();
-  unserved_ = !served_ && last_begun_ >= schedule().quiet;
+  unserved_ = !has_steps() && !served_ && last_begun_ >= schedule().quiet;
   const bool is_last = last_read() && last_begun_ >= *last_read();
   order(guest::order::Input{.task = Task::client, .line = operations_.begin(ctx, is_last)});
   ctx.set_timer(GiveUp{}, operations_.workload().give_up_after);
   step(ctx);
+}
+
+// A program reads $SERVER when it starts, so another server needs another program.
+void Client::turn_to(Ctx& ctx, std::optional<NodeId> server) {
+  if (!server || server == server_) return;
+  server_ = server;
+  if (program_ != Program::runs) return;
+  kill_program();
+  step(ctx);
+}
+
+void Client::kill_program() {
+  program_ = Program::is_killed;
+  order(guest::order::Signal{.task = Task::client, .signal = SIGKILL});
 }
 
 // Its driver may be in any state, so the next operation gets a new program, as in Jepsen.
@@ -87,8 +104,7 @@ void Client::on(Ctx& ctx, const GiveUp&) {
     return fail(ctx, kTestPasses,
                 started_ ? "has not finished its test when the run ends" : "never began its test: not all servers got ready");
   last_answer_ = fmt::format("nothing within {}", to_text(operations_.workload().give_up_after));
-  program_ = Program::is_killed;
-  order(guest::order::Signal{.task = Task::client, .signal = SIGKILL});
+  kill_program();
   complete(ctx, Outcome::info, {});
   step(ctx);
 }

@@ -28,6 +28,7 @@ class Client : public Host {
   void on(Ctx&, NodeId, const FreshKey& key) { operations_.follow(key); }
 
   const std::string& target() const { return operations_.workload().target; }
+  bool has_steps() const { return operations_.workload().has_steps(); }
   /// What it still waits for, without a subject. Empty: it has been served since the faults stopped, or has asked for nothing.
   std::string why_not_served() const;
 
@@ -53,11 +54,14 @@ class Client : public Host {
   /// When a workload that is judged by a last read stops adding.
   std::optional<Time> last_read() const;
   void plan(Ctx& ctx, Duration least);
+  void turn_to(Ctx& ctx, std::optional<NodeId> server);
+  void kill_program();
   void take_answer(Ctx& ctx, const std::string& line);
   void complete(Ctx& ctx, check::Outcome outcome, const Value& value);
 
   Operations operations_;
   Program program_ = Program::absent;
+  std::optional<NodeId> server_;  // the $SERVER of its program, if a step has named one
   std::uint64_t begun_ = 0;
   Time last_begun_{};
   std::string last_answer_;

@@ -132,8 +132,12 @@ std::vector<std::string> Host::make_environment(const Ctx& ctx) const {
   return environment;
 }
 
-void Host::start_task(const Ctx& ctx, Task task, const std::string& line) {
-  order(guest::order::Start{.task = task, .line = line, .environment = make_environment(ctx)});
+void Host::start_task(const Ctx& ctx, Task task, const std::string& line, std::optional<NodeId> server) {
+  std::vector<std::string> environment = make_environment(ctx);
+  for (std::string& variable : environment) {
+    if (server && variable.starts_with("SERVER=")) variable = "SERVER=" + ctx.name_of(*server);
+  }
+  order(guest::order::Start{.task = task, .line = line, .environment = std::move(environment)});
 }
 
 // ---- steps ----------------------------------------------------------------------------------------------------------

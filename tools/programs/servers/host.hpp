@@ -112,7 +112,8 @@ class Host {
   virtual bool must_not_crash() const { return false; }
 
   void order(const guest::Order& order);
-  void start_task(const Ctx& ctx, Task task, const std::string& line);
+  /// `server` replaces the usual $SERVER.
+  void start_task(const Ctx& ctx, Task task, const std::string& line, std::optional<NodeId> server = {});
   /// Gives the machine the orders so far, and lets it run.
   void step(Ctx& ctx);
   /// Ends the run with a sentence about this node.

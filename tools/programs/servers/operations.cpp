@@ -128,9 +128,24 @@ void Operations::begin_call(Ctx& ctx, const std::string& function, const Value& 
   ctx.observe(check::Called{.process = process_, .function = function, .input = input.to_json()});
 }
 
+const check::ClientStep& Operations::take_step() {
+  workload_.arrivals.take();
+  return current_step(workload_);
+}
+
+void Operations::begin_step(Ctx& ctx) {
+  const check::ClientStep& step = current_step(workload_);
+  const Value& value = tree::at(step.arguments, "value");
+  ctx.observe(step_began(workload_));
+  if (load_ != Load::keyed) return begin_call(ctx, step.function, value);
+  const check::Invoked keyed = keyed_operation(step, process_);
+  begin_keyed(ctx, {.function = keyed.function, .key = keyed.key, .value = value, .expected = keyed.expected});
+}
+
 // An operation takes more than a microsecond, so the numbers of an earlier life are below these.
 void Operations::start(const Ctx& ctx, bool shares_keys) {
   shares_keys_ = shares_keys;
+  workload_.arrivals.skip_to(ctx.steady_now());
   values_ = ctx.steady_now().ns / 1000;
   process_ = place_of(ctx) + static_cast<std::uint64_t>(values_) * ctx.peers().size();
 }
@@ -139,7 +154,9 @@ std::string Operations::begin(Ctx& ctx, bool must_read) {
   assert(!open() && load_ != Load::script);
   Supply supply(*this);
   workloads::Generator generator(ctx, supply, workload_.reads, {.is_read = "reads", .change = "function"});
-  if (load_ == Load::unique_ids) {
+  if (workload_.has_steps()) {
+    begin_step(ctx);
+  } else if (load_ == Load::unique_ids) {
     begin_call(ctx, "generate", {});
   } else if (load_ == Load::list_append) {
     if (!must_read) generator.draw_is_read();  // stored runs have this draw
@@ -178,6 +195,7 @@ void Operations::end_keyed(Ctx& ctx, Outcome outcome, const Value& value) {
 void Operations::end(Ctx& ctx, Outcome outcome, const Value& value) {
   const Value request = std::exchange(request_, {});
   const std::string function = tree::text(request, "f");
+  if (workload_.has_steps()) ctx.observe(step_ended(workload_, outcome, outcome == Outcome::ok ? value.to_json() : ""));
   if (outcome == Outcome::info && (function == "get" || function == "read")) outcome = Outcome::fail;  // they change nothing
   if (load_ == Load::keyed) {
     end_keyed(ctx, outcome, value);

@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 
+#include "sim/check/steps.hpp"
 #include "sim/check/workload.hpp"
 #include "sim/node/ctx.hpp"
 #include "tools/programs/servers/messages.hpp"
@@ -28,6 +29,8 @@ class Operations {
   void start(const Ctx& ctx, bool shares_keys);
   /// Another client has moved on to a fresh key.
   void follow(const FreshKey& key);
+  /// Moves on to the next of the client's steps, which begin() then carries out.
+  const check::ClientStep& take_step();
   /// Begins the next one, or a read, and returns the line for the program.
   std::string begin(Ctx& ctx, bool must_read);
   /// What is wrong with the value of an `ok`. Empty: nothing.
@@ -40,6 +43,7 @@ class Operations {
   void count_write(Ctx& ctx, std::uint32_t slot);
   std::int64_t fresh_number(const Ctx& ctx);
   void begin_keyed(Ctx& ctx, const workloads::Operation& operation);
+  void begin_step(Ctx& ctx);
   void begin_call(Ctx& ctx, const std::string& function, const Value& input);
   void end_keyed(Ctx& ctx, check::Outcome outcome, const Value& value);
 

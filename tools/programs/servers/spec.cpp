@@ -15,6 +15,7 @@
 #include "tools/programs/servers/composer.hpp"
 #include "tools/programs/servers/inspection.hpp"
 #include "tools/programs/servers/server.hpp"
+#include "tools/programs/servers/step_grammar.hpp"
 
 namespace sim::servers {
 
@@ -53,7 +54,7 @@ const Host& host_of(const Servers& servers, NodeId id) {
 
 check::Violation service_returns(const Servers& servers, NodeId) {
   const std::vector<NodeId> clients = clients_of(servers);
-  bool evidence = !clients.empty();
+  bool evidence = std::ranges::any_of(clients, [&](NodeId id) { return !servers.other<Client>(id)->has_steps(); });
   for (const NodeId id : servers.members()) {
     if (!servers.up(id)) continue;  // a fault has left it down
     const Server& server = servers.node(id);
@@ -75,7 +76,8 @@ check::Violation service_returns(const Servers& servers, NodeId) {
                        servers.node(server).last_words());
   }
   return evidence ? check::Violation()
-                  : check::no_evidence("no running server has a port or a healthcheck, and there are no clients");
+                  : check::no_evidence("no running server has a port or a healthcheck, and there are no clients" +
+                                       std::string(clients.empty() ? "" : " without steps"));
 }
 
 /// At the end of a run, it is also asked for less: that each server has been ready once.
@@ -148,7 +150,13 @@ std::string_view role_of(const Server& server) {
 
 template <Load L>
 check::WorkloadInfo workload(std::string name, std::string doc, check::WorkloadKind kind = check::WorkloadKind::own) {
-  return {std::move(name), std::move(doc), kind, [](const check::Workload& given) { return NodeBox(Client(L, given)); }};
+  check::WorkloadInfo out{std::move(name), std::move(doc), kind,
+                          [](const check::Workload& given) { return NodeBox(Client(L, given)); }};
+  if (L == Load::script) return out;
+  out.step_grammar = [](const check::Workload& given, const Value&, check::StepGrammar& grammar) {
+    grammar = step_grammar_of(L, given.kind);
+  };
+  return out;
 }
 
 check::SystemInfo servers() {
