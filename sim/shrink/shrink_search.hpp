@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/scenario/step_results.hpp"
 #include "sim/shrink/price.hpp"
 #include "sim/shrink/shrink.hpp"
 
@@ -116,7 +117,10 @@ class ShrinkSearch {
   /// As in ShrinkOptions. Then no message or timer is left out.
   bool fair() const { return options_->fair || claim_.of_promise() || explore::is_opaque(current().scenario); }
   /// How many a run may have with fewer faults. Real servers have more events when they are up than when they are down.
-  std::uint64_t most_events() const { return size().events * (explore::is_opaque(current().scenario) ? 10 : 1); }
+  /// For steps, only the faults can become fewer.
+  std::uint64_t most_events() const {
+    return size().events * (claim_.name == kStepsClaim || explore::is_opaque(current().scenario) ? 10 : 1);
+  }
   void begin_stage(std::string_view name) { stage_ = name; }
 
   /// Whether the candidate fails by the claim within `most` events. If so, it becomes the current one.

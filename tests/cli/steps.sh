@@ -115,6 +115,10 @@ scenario "$(three service '"endpoints": [{"name": "good"}, {"name": "bad", "fail
 holds
 refused 'did you mean "good"' --set clients.0.steps.0.endpoint=god
 
+keyed='{"f": "call", "key": "a", "expect": "ok"}'
+exits 0 "$SIMULATE" run services/duplicates-with-keys --set 'requires=[]' --set 'faults=[]' --set 'network={}' \
+  --set "clients=[{\"steps\": [$keyed, $keyed, "'{"f": "call", "key": "a", "payload": 1, "expect": "mismatch"}]}]'
+
 # ---- mistakes
 scenario "$(three raft)" "$put, $get"
 refused 'steps/0/f.*did you mean "put"' --set clients.0.steps.0.f=putt

@@ -9,9 +9,10 @@ namespace protocols::services {
 
 namespace {
 
-sim::CallId ask_for_step(sim::Ctx& ctx, sim::Calls& calls, const sim::check::ClientStep& step, sim::NodeId usual_server,
+sim::CallId ask_for_step(sim::Ctx& ctx, sim::Calls& calls, const sim::check::ClientStep& step, std::span<const sim::NodeId> servers,
                          const Request& request, const sim::CallOptions& options) {
-  const sim::NodeId server = step.to.value_or(usual_server);
+  // Each instance knows only its own idempotency keys.
+  const sim::NodeId server = step.to.value_or(servers[sim::digest_of(request.key) % servers.size()]);
   const std::string endpoint = sim::tree::text(step.arguments, "endpoint");
   if (endpoint.empty()) return calls.ask(ctx, server, request, options);
   return calls.ask(ctx, server, Invoke{.request = request, .endpoint = endpoint}, options);
@@ -96,12 +97,12 @@ void Client::begin_step(sim::Ctx& ctx) {
 void Client::ask(sim::Ctx& ctx, std::uint32_t caller) {
   Caller& c = callers[caller];
   const auto servers = ctx.members(workload.target);
-  const std::uint64_t turn = (c.payload + index(ctx.self())) % servers.size();
   const sim::Duration left = c.began + workload.give_up_after - ctx.steady_now();
   const sim::CallOptions options{.timeout = std::min(workload.retry_after, left), .at_once = true};
   if (workload.has_steps()) {
-    c.call = ask_for_step(ctx, calls, current_step(workload), servers[turn], Request{left, c.key, c.payload, ctx.self()}, options);
+    c.call = ask_for_step(ctx, calls, current_step(workload), servers, Request{left, c.key, c.payload, ctx.self()}, options);
   } else {
+    const std::uint64_t turn = (c.payload + index(ctx.self())) % servers.size();
     c.call = calls.ask(ctx, servers[turn], Request{left, c.key, c.payload, ctx.self()}, options);
   }
   ctx.tell(sim::SpanEvent{.phase = Phase::asked, .call = *c.call, .peer = workload.target});
