@@ -52,7 +52,7 @@ faultline_library(sim_net FOLDER sim/net FAST SEES sim/core)
 faultline_library(sim_trace FOLDER sim/trace SEES sim/core)
 # A Ctx hands out its node's disk, hence node -> disk.
 faultline_library(sim_node FOLDER sim/node FAST SEES sim/core sim/disk)
-faultline_library(sim_script FOLDER sim/script SEES sim/core sim/disk sim/node)
+faultline_library(sim_script FOLDER sim/script SEES sim/core sim/disk sim/node sim/check)
 # `check` is for authors: settings, claims, workloads. `consistency` has the checkers of histories; authors never wait for it.
 faultline_library(sim_check FOLDER sim/check SEES sim/core sim/node)
 # Its first half judges registers and key-value stores, and is all that the demo needs. The halves call one another.

@@ -22,7 +22,16 @@ constexpr std::int64_t kLooks = 4;
 Overtime::Overtime(const World& world)
     : world_(world), last_event_(world.counters().events + std::max(kMinEvents, world.counters().events * kMaxEventsFactor)) {}
 
+// As in a run, a node that gives up for a reason that is not the protocol's leaves the claim undecided.
+std::optional<std::string> Overtime::why_given_up() const {
+  for (const Unmet& unmet : check::Told<Unmet>(world_.told())) {
+    if (unmet.detail.starts_with(check::kNoEvidence)) return unmet.detail.substr(check::kNoEvidence.size());
+  }
+  return std::nullopt;
+}
+
 std::string Overtime::spent_text() const {
+  if (const auto why = why_given_up()) return "in a copy of the run, " + *why;
   return "a copy of the run went on until " + to_text(check::in_whole_ms(world_.now() - Time{})) +
          R"(, its limit of events, without a decision; "within" states a shorter bound)";
 }

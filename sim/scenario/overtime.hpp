@@ -24,8 +24,8 @@ class Overtime {
   const World& world() const { return world_; }
   /// As World::step(). It also returns false when the copy is spent().
   bool step(Time limit) { return !spent() && world_.step(limit); }
-  /// Whether the copy has had so many events that a user would not wait for more.
-  bool spent() const { return world_.counters().events >= last_event_; }
+  /// Whether the copy has had so many events that a user would not wait for more, or one of its nodes cannot go on.
+  bool spent() const { return world_.counters().events >= last_event_ || (!world_.told().empty() && why_given_up()); }
   /// Why a claim is undecided then.
   std::string spent_text() const;
   /// No client does anything from now on.
@@ -35,6 +35,8 @@ class Overtime {
   void freeze_faults() { world_.freeze_faults(); }
 
  private:
+  std::optional<std::string> why_given_up() const;
+
   World world_;
   std::uint64_t last_event_;
 };

@@ -36,7 +36,8 @@ constexpr std::array<std::pair<char, bool Outcome::*>, 4> kFlags{
 }  // namespace
 
 bool Outcome::undecided() const {
-  const bool gave_up = std::find(statuses.begin(), statuses.end(), ClaimStatus::undecided) != statuses.end();
+  const bool gave_up = std::find(statuses.begin(), statuses.end(), ClaimStatus::undecided) != statuses.end() ||
+                       std::ranges::count(assertions, ClaimStatus::undecided, &Assertion::status) > 0;
   const bool judged = std::any_of(statuses.begin(), statuses.end(), [](ClaimStatus status) {
     return status != ClaimStatus::not_judged && status != ClaimStatus::not_reached;
   });
@@ -70,7 +71,9 @@ Outcome outcome_of(const Run& run, const std::vector<ClaimName>& claims) {
     out.cause = cause_of(violation->message, scenario.node_names);
   }
   for (const ClaimReport& claim : report.claims) {
-    if (claim.name.starts_with(check::programs::kAssertionPrefix) && std::ranges::count(claims, claim.name, &ClaimName::name) == 0)
+    // No spec declares the assertions of programs, nor the claim with which a sim::Replayed gives up.
+    const bool may_be_new = claim.name.starts_with(check::programs::kAssertionPrefix) || claim.status == ClaimStatus::undecided;
+    if (may_be_new && std::ranges::count(claims, claim.name, &ClaimName::name) == 0)
       out.assertions.push_back({claim.name, claim.status});
   }
   for (const Mark& mark : report.marks) {

@@ -5,6 +5,8 @@
 #include <set>
 #include <utility>
 
+#include "sim/check/no_evidence.hpp"
+
 namespace sim::states {
 
 namespace {
@@ -57,6 +59,15 @@ bool next_sequence(std::vector<std::uint64_t>& taken, std::vector<std::uint64_t>
 std::uint64_t term_of(const Digest& d) { return std::max<std::uint64_t>(Rng(d.value()).next(), 1); }
 
 bool is_message(const Effect& effect) { return effect.kind == EffectKind::send || effect.kind == EffectKind::send_at_once; }
+
+/// A node that cannot go on, as a sim::Replayed that does not repeat, ends a run undecided. That is no violation.
+std::optional<std::string> why_given_up(std::span<const Effect> effects) {
+  for (const Effect& effect : effects) {
+    const Unmet* unmet = effect.what.as<Unmet>();
+    if (unmet != nullptr && unmet->detail.starts_with(check::kNoEvidence)) return unmet->detail.substr(check::kNoEvidence.size());
+  }
+  return std::nullopt;
+}
 
 /// `longest` are the effects of the same handler with the longest jitter. `drawn`: a duration may be any.
 std::vector<TimerChange> timer_changes(std::span<const Effect> effects, std::span<const Effect> longest, bool drawn) {
@@ -297,7 +308,9 @@ Outcomes Locals::handle(const Local& before, NodeId from, const Payload& what) {
       break;
     }
     if (out.empty() && !repeats(before, from, what, choices, timeless_digest(after, effects))) {
-      refuse(before, "does something else when a step is repeated: it keeps state behind an address, a handle or a static");
+      refuse(before,
+             "does something else when a step is repeated: it keeps state behind an address, a handle or a static (see "
+             "sim::Replayed)");
       break;
     }
     if (!may_store(growth())) break;
@@ -396,6 +409,7 @@ std::vector<Effect> Locals::call(Local& local, NodeId from, const Payload& what,
   if (environment.read_clock) notes_->lessons.clocked.insert(local.id);
   if (environment.read_clock || births.read_usage) notes_->timed.insert(local.id);
   if (births.asked) refuse(local, "starts other nodes");
+  if (auto why = why_given_up(effects)) notes_->refused.insert(*std::move(why));
   return effects;
 }
 

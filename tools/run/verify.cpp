@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/run.hpp"
+#include "sim/script/replayer.hpp"
 #include "tools/explain/pair.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -20,6 +21,13 @@ Exit verify_run(const Scenario& scenario, std::uint64_t seed) {
     print(fmt::format("{} event {} at {}: {}\n", red("nondeterministic"), index(divergence->event), to_text(divergence->at),
                       divergence->what));
     return Exit::nondeterministic;
+  }
+  // A sim::Replayed undoes a step that does not repeat, so both runs may have ended alike.
+  if (const check::Told<sim::detail::ReplayFailure> told(run.world().told()); !told.empty()) {
+    const sim::detail::ReplayFailure& failure = *told.begin();
+    print(fmt::format("{} event {} at {}: {}\n", failure.diverged ? red("nondeterministic") : yellow("undecided"),
+                      index(run.world().last().event), to_text(run.world().now()), failure.message));
+    return failure.diverged ? Exit::nondeterministic : Exit::undecided;
   }
   print(fmt::format("{} two runs of {} events, seed {}, were equal event by event (digest {})\n", green("deterministic"),
                     grouped(run.world().counters().events), seed, hex(run.world().trace_digest())));
