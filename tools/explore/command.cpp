@@ -68,6 +68,93 @@ void leave_to_exit(std::shared_ptr<const void> memory) {
   left->push_back(std::move(memory));
 }
 
+/// The searches of one command, which share its limits of time and memory.
+class Searches {
+ public:
+  struct Attempt {
+    states::Bounds bounds;
+    Result<Searched> searched;
+    std::string stopped_by;
+
+    bool found_violation() const { return searched && searched->counterexample; }
+  };
+
+  Searches(const ExploreOptions& options, const Scenario& scenario, double seconds)
+      : options_(&options), scenario_(&scenario), seconds_(seconds), jobs_(options.jobs == 0 ? default_jobs() : options.jobs) {}
+
+  /// A violation may come with smaller bounds than these.
+  Attempt run(const states::Bounds& bounds) {
+    constexpr std::uint64_t kMaxStatesForShorter = 1'000'000;
+    std::optional<Attempt> smaller = violation_with_fewer_timers(bounds);
+    if (!smaller) return search(bounds, {.is_last = true});
+    // More timers may allow a shorter counterexample.
+    Attempt whole = search(bounds, {.max_states = kMaxStatesForShorter, .is_last = true});
+    return whole.found_violation() ? std::move(whole) : *std::move(smaller);
+  }
+
+ private:
+  struct Allowance {
+    std::uint64_t max_states = UINT64_MAX;
+    bool is_last = false;  ///< the others leave half of the memory and three quarters of the time
+  };
+
+  // Each timer multiplies the states. So these searches cost little, and reach depths that the whole one has no memory for.
+  std::optional<Attempt> violation_with_fewer_timers(const states::Bounds& bounds) {
+    constexpr std::uint32_t kMaxTimers = 8;
+    if (bounds.timers == states::kAny) return std::nullopt;
+    states::Bounds smaller = bounds;
+    smaller.skip_idle = true;
+    std::uint64_t states_before = 0;
+    for (smaller.timers = 1; smaller.timers < bounds.timers && smaller.timers <= kMaxTimers; ++smaller.timers) {
+      Attempt attempt = search(smaller, {});
+      if (attempt.found_violation()) return attempt;
+      if (!attempt.searched || !attempt.stopped_by.empty() || attempt.searched->tally.states == states_before) break;
+      states_before = attempt.searched->tally.states;
+    }
+    return std::nullopt;
+  }
+
+  Attempt search(const states::Bounds& bounds, const Allowance& allowance) {
+    std::string stopped_by;
+    const auto go_on = [&](const states::Tally& tally) {
+      if (std::this_thread::get_id() == has_terminal_)
+        progress_.say(fmt::format("{:.0f} s, depth {}, {} states, {} MB", wall_seconds() - begun_, tally.depth,
+                                  grouped(tally.states), grouped(most_memory_used() >> 20U)));
+      if (stopped_by.empty()) stopped_by = limit_reached(tally, allowance);
+      return stopped_by.empty();
+    };
+    const auto supervise = [&](const std::function<states::Counterexample()>& so_far, const std::function<void()>& work) {
+      const auto searched_run = [&] {
+        states::Counterexample path = so_far();
+        return SearchedRun{.scenario = std::move(path.scenario), .seed = options_->seed, .decisions = std::move(path.decisions)};
+      };
+      supervise_search(searched_run, work);
+    };
+    states::Effort effort{.jobs = jobs_, .go_on = go_on, .supervise = supervise};
+    if (allowance.is_last) effort.leave = leave_to_exit;
+    Result<Searched> searched = states::search_all(*scenario_, options_->seed, bounds, effort);
+    return {bounds, std::move(searched), stopped_by};
+  }
+
+  std::string_view limit_reached(const states::Tally& tally, const Allowance& allowance) const {
+    const std::uint64_t memory = allowance.is_last ? options_->memory : options_->memory / 2;
+    const double seconds = allowance.is_last ? seconds_ : seconds_ / 4;
+    if (Interrupt::requested()) return "an interrupt";
+    if (most_memory_used() + tally.allocates + reserve_of(memory, jobs_) > memory) return "the limit of memory";
+    if (wall_seconds() - begun_ > seconds) return "the time limit";
+    return tally.states > allowance.max_states ? "the limit of states" : "";
+  }
+
+  const ExploreOptions* options_;
+  const Scenario* scenario_;
+  double seconds_;
+  unsigned jobs_;
+  double begun_ = wall_seconds();
+  std::thread::id has_terminal_ = std::this_thread::get_id();
+  Interrupt interrupt_;
+  Progress progress_;
+};
+
 /// A finished search, with all that its report needs.
 struct Exploration {
   const Scenario& scenario;
@@ -75,6 +162,7 @@ struct Exploration {
   Searched searched;
   std::string stopped_by;  // "the time limit"
   double seconds = 0;
+  bool reduced = false;  // `bounds` are smaller than the user's
 
   std::vector<std::string> claims(ClaimUse::How how, std::optional<bool> reached = {}) const {
     std::vector<std::string> out;
@@ -141,8 +229,9 @@ std::string ending_text(const Exploration& it) {
   if (it.searched.end == Searched::End::stopped) {
     return fmt::format(
         "verdict     {}: stopped by {}; no violation up to depth {}\n            smaller bounds end sooner: --timers, "
-        "--operations, --depth\n",
-        yellow("undecided"), it.stopped_by, it.searched.tally.depth);
+        "--operations, --depth\n{}",
+        yellow("undecided"), it.stopped_by, it.searched.tally.depth,
+        it.bounds.skip_idle ? "" : "            --skip-idle leaves out deliveries that change nothing\n");
   }
   if (const check::Caveats caveats = it.caveats(); caveats.undecided() != nullptr)
     return fmt::format("verdict     {}: not checked: {}\n            no violation in {} states\n", yellow("undecided"),
@@ -198,6 +287,7 @@ Exit report_counterexample(const ExploreOptions& options, const Exploration& it)
     print(bold(it.scenario.name) + "\n" + scope_text(it) + size_text(it) + "\n" + story + "\n" + caveats_text(it.searched.caveats) +
           "verdict    " + violation_text(*report.violation()) +
           fmt::format("shortest   no run of fewer than {} steps violates a claim\n", it.searched.tally.depth) +
+          (it.reduced ? fmt::format("           with --timers {} --skip-idle, which was tried first\n", it.bounds.timers) : "") +
           (why.empty() ? "reproduce  " + replay_command(options.program, options.bundle) + "\n" : ""));
   }
   return why.empty() ? Exit::violated : Exit::usage;
@@ -212,33 +302,8 @@ Exit explore_states(const ExploreOptions& options, const Registry& registry) {
   const auto bounds = scenario ? bounds_of(options, *scenario) : std::nullopt;
   if (!bounds) return Exit::usage;
 
-  const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
   const double begun = wall_seconds();
-  std::string stopped_by;
-  auto searched = [&] {
-    const Interrupt interrupt;
-    Progress progress;
-    const std::thread::id has_terminal = std::this_thread::get_id();
-    const auto go_on = [&](const states::Tally& tally) {
-      const std::uint64_t memory = most_memory_used();
-      if (std::this_thread::get_id() == has_terminal)
-        progress.say(fmt::format("{:.0f} s, depth {}, {} states, {} MB", wall_seconds() - begun, tally.depth, grouped(tally.states),
-                                 grouped(memory >> 20U)));
-      if (wall_seconds() - begun > *limit) stopped_by = "the time limit";
-      if (memory + tally.allocates + reserve_of(options.memory, jobs) > options.memory) stopped_by = "the limit of memory";
-      if (Interrupt::requested()) stopped_by = "an interrupt";
-      return stopped_by.empty();
-    };
-    const auto supervise = [&](const std::function<states::Counterexample()>& so_far, const std::function<void()>& work) {
-      const auto run = [&] {
-        states::Counterexample it = so_far();
-        return SearchedRun{.scenario = std::move(it.scenario), .seed = options.seed, .decisions = std::move(it.decisions)};
-      };
-      supervise_search(run, work);
-    };
-    return states::search_all(*scenario, options.seed, *bounds,
-                              {.jobs = jobs, .go_on = go_on, .supervise = supervise, .leave = leave_to_exit});
-  }();
+  auto [searched_bounds, searched, stopped_by] = Searches(options, *scenario, *limit).run(*bounds);
   if (!searched && searched.error().where == "symmetry") {
     complain(options.path + ": --symmetry: " + searched.error().what + "; search with --no-symmetry");
     return Exit::usage;
@@ -247,7 +312,8 @@ Exit explore_states(const ExploreOptions& options, const Registry& registry) {
     complain(options.path + ": " + searched.error().what + "; `simulate sweep` tries many runs of any scenario");
     return Exit::usage;
   }
-  const Exploration it{*scenario, *bounds, *std::move(searched), stopped_by, wall_seconds() - begun};
+  const Exploration it{*scenario,  searched_bounds,        *std::move(searched),
+                       stopped_by, wall_seconds() - begun, searched_bounds.timers < bounds->timers};
   if (it.searched.counterexample) return report_counterexample(options, it);
   print(options.json ? exploration_json(it, {}, {})
                      : bold(scenario->name) + "\n" + scope_text(it) + claim_uses_text(it) + size_text(it) +

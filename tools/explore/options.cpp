@@ -53,7 +53,7 @@ void add_explore(CLI::App& app, const std::string& program, const Registry& regi
       "\nThe scenario's \"explore\" gives other defaults for the bounds.\n\nExit codes:\n  0  no violation within the bounds\n"
       "  1  a claim is violated\n  2  bad input\n  3  undecided: time or memory ran out, or a claim was not checked\n  5  a "
       "handler or a claim has crashed\n\nExample:\n"
-      "  simulate explore explore/synod\n  simulate explore explore/synod --set systems.0.mutant=highest-ignored");
+      "  simulate explore explore/synod\n  simulate explore explore/synod --set systems.0.mutant=any-value");
   command->callback(
       [&registry, &chosen, options] { chosen = [&registry, options] { return explore_states(*options, registry); }; });
 }
