@@ -5,7 +5,7 @@ packages=(g++ cmake ninja-build make ccache catch2 libfmt-dev nlohmann-json3-dev
           clang clang-format-14 clang-tidy-14 libclang-rt-dev libomp-dev openmpi-bin libopenmpi-dev gfortran python3-clang
           pkg-config libimgui-dev libglfw3-dev libgl-dev libgl1-mesa-dri libstb-dev fonts-dejavu-core xvfb xdotool imagemagick
           libxml2-utils shellcheck nodejs npm python3 flake8 mypy golang-go jq zstd zsh fish procps git dpkg-dev file lintian
-          etcd-server python3-etcd3 redis-server python3-redis valgrind gdb)
+          etcd-server python3-etcd3 redis-server python3-redis valgrind gdb libraft-dev)
 packages_of_full_tier=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user-static nginx-light haproxy chromium
                        nats-server golang-github-nats-io-go-nats-dev postgresql python3-psycopg2 zookeeper python3-kazoo
                        libpython3.11-testsuite rabbitmq-server patroni mariadb-server galera-4 rsync go-dqlite mosquitto

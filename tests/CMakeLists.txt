@@ -32,11 +32,13 @@ add_executable(simulate_linked linked.cpp)
 target_link_libraries(simulate_linked PRIVATE faultline)
 faultline_warnings(simulate_linked)
 
-# A user's module whose protocols crash.
-add_library(crashing MODULE support/crashing.cpp)
-target_link_libraries(crashing PRIVATE faultline::module)
-set_target_properties(crashing PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
-faultline_warnings(crashing)
+# Users' modules: a deep bug, protocols that crash, and a library that breaks the rules of sim::Replayed.
+foreach(module IN ITEMS countdown crashing unruly)
+  add_library(${module} MODULE support/${module}.cpp)
+  target_link_libraries(${module} PRIVATE faultline::module)
+  set_target_properties(${module} PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
+  faultline_warnings(${module})
+endforeach()
 
 # A test for each planted bug. A new scenario is enough: no test needs to be written for it.
 add_executable(mutants mutants.cpp)
@@ -283,6 +285,8 @@ if(TARGET simulate)
   if(NOT FAULTLINE_SANITIZE)
     faultline_script_test(install ${CMAKE_CURRENT_SOURCE_DIR}/install/test.sh ${CMAKE_COMMAND} ${CMAKE_CXX_COMPILER})
     set_tests_properties(install PROPERTIES LABELS long TIMEOUT 900)  # it builds the programs of seven pages
+    faultline_script_test(install.libraft ${CMAKE_CURRENT_SOURCE_DIR}/install/libraft.sh ${CMAKE_COMMAND} ${CMAKE_CXX_COMPILER})
+    set_tests_properties(install.libraft PROPERTIES LABELS long TIMEOUT 900)
   endif()
 endif()
 

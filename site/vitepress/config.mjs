@@ -44,6 +44,7 @@ const sidebar = [
     page('What does it cost?', '/guides/cost-and-latency'),
     page('Sweep or explore', '/guides/sweep-or-explore'),
     page('Plant a mutant', '/guides/plant-a-mutant'),
+    page('Test your own library', '/guides/own-library'),
   ]),
   group('Concepts', [
     page('Nodes', '/concepts/nodes'),
