@@ -17,7 +17,7 @@ void open_with(viz::Pilot& pilot, const viz::ViewOptions& options) {
 }
 
 TEST_CASE("a query finds whole numbers, and values before names", "[viz]") {
-  const std::string_view fields = R"({"term":21,"prev_term":2,"leader":"n3","status":"not_leader"})";
+  const std::string_view fields = R"({"term":21,"prev_term":2,"leader":"n3","status":"not-leader"})";
   for (const char* query : {"term 21", "TERM=21", "\"term\":21", "prev_term 2", "n3", "leader:", "leader n3", "append, term 21"}) {
     INFO(query);
     CHECK(viz::matches_query(query, "n1 gets Append", fields));
@@ -134,6 +134,16 @@ TEST_CASE("a short run opens on the scale that parts its messages", "[viz]") {
   CHECK(view.scene.fault_lines.at(0).label == "lose 1 Release");
   open_with(pilot, {.scale = viz::Scale::time});
   CHECK(pilot.ui.scale == viz::Scale::time);
+}
+
+TEST_CASE("the first picture of Figure 8 shows an entry that is overwritten", "[viz]") {
+  viz::Pilot pilot(viz::test_session("scenarios/raft/figure-8.json", 1));
+  const viz::Scene& scene = pilot.ui.views[0].scene;
+  std::vector<std::vector<std::uint64_t>> logs;  // of S3
+  for (const viz::LogCells& cells : scene.logs) {
+    if (cells.y > scene.lanes[2].y && cells.y < scene.lanes[3].y) logs.push_back(cells.terms);
+  }
+  CHECK(logs == std::vector<std::vector<std::uint64_t>>{{1}, {1, 2}, {1, 3}, {1, 3, 5}});
 }
 
 TEST_CASE("the picker lists the named system first, and otherwise directed scenarios", "[viz]") {

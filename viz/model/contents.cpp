@@ -56,7 +56,7 @@ struct CaptionField {
 
 /// Appends the short values within `value`. Lists are left out, and so is what only pairs an answer with its request.
 void add_caption_fields(const std::string& name, const sim::Value& value, std::vector<CaptionField>& out) {
-  constexpr std::size_t kMaxLength = 8;
+  const std::size_t max_length = value.integer() != nullptr ? 5 : 12;  // a longer number is an id or a checksum
   if (name == "id" || name == "session" || name == "sequence" || name == "from" || value.list() != nullptr || value.is_nil())
     return;
   if (value.map() != nullptr) {
@@ -64,13 +64,12 @@ void add_caption_fields(const std::string& name, const sim::Value& value, std::v
     return;
   }
   std::string text = value.text() != nullptr ? *value.text() : value.to_json();
-  if (!text.empty() && text.size() <= kMaxLength) out.push_back({.name = name, .value = std::move(text)});
+  if (!text.empty() && text.size() <= max_length) out.push_back({.name = name, .value = std::move(text)});
 }
 
 }  // namespace
 
 std::vector<std::string> captions_of(const sim::Timeline& timeline, const Contents& contents) {
-  constexpr std::size_t kMaxFields = 2;
   std::vector<std::vector<CaptionField>> fields(timeline.messages.size());
   std::map<std::pair<std::uint16_t, std::string>, std::set<std::string>> values;  // by type and field
   for (std::size_t i = 0; i < fields.size(); ++i) {
@@ -81,8 +80,9 @@ std::vector<std::string> captions_of(const sim::Timeline& timeline, const Conten
   std::vector<std::string> out(fields.size());
   for (std::size_t i = 0; i < fields.size(); ++i) {
     std::erase_if(fields[i], [&](const CaptionField& field) { return values[{timeline.messages[i].type, field.name}].size() < 2; });
-    fields[i].resize(std::min(fields[i].size(), kMaxFields));
-    for (const CaptionField& field : fields[i]) out[i] += (out[i].empty() ? "" : " ") + field.name + "=" + field.value;
+    // A client's bar says what it asks for.
+    const bool of_client = timeline.nodes[timeline.messages[i].from].system == "clients";
+    if (!fields[i].empty() && !of_client) out[i] = fields[i].front().name + "=" + fields[i].front().value;
   }
   return out;
 }

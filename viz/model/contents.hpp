@@ -45,12 +45,21 @@ struct Subject {
   const Phase* phase_at(std::uint32_t node, std::uint32_t event) const;
 };
 
+/// A node's replicated log after an event that has changed it.
+struct LogChange {
+  static constexpr std::size_t kMaxEntries = 5;
+  std::uint32_t event = 0;
+  std::vector<std::uint64_t> terms;  ///< of its last entries
+  std::uint64_t last_index = 0;
+};
+
 struct Contents {
   static constexpr std::size_t kMaxFieldBytes = std::size_t{256} << 20U;
 
   std::vector<std::string> event_fields;  ///< JSON of the message or timer of event n at n - 1, until kMaxFieldBytes are used up
   std::map<MessageKey, std::string> lost_fields;
-  std::vector<Subject> subjects;  ///< in the order of their beginnings
+  std::vector<Subject> subjects;                         ///< in the order of their beginnings
+  std::map<std::uint32_t, std::vector<LogChange>> logs;  ///< by node; only of a short run
 
   /// Empty if they are not known.
   std::string_view fields_of(std::uint32_t event) const;
@@ -59,7 +68,7 @@ struct Contents {
   const Subject* subject_named(std::string_view name) const;
 };
 
-/// For each message, up to two short fields that tell it from others of its type: "term=2 granted=true". Only for short runs.
+/// For each message, the first short field that tells it from others of its type: "round=2". Only for short runs.
 std::vector<std::string> captions_of(const sim::Timeline& timeline, const Contents& contents);
 
 }  // namespace viz

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/check/tracker.hpp"
+#include "viz/model/framing.hpp"
 #include "viz/model/session.hpp"
 
 namespace viz {
@@ -15,7 +16,8 @@ class ContentsReader::Pass final : public sim::Sink, public sim::check::SubjectS
   explicit Pass(const Branch& branch)
       : scenario_(branch.wish().scenario),
         run_(*scenario_, branch.wish().seed, {.decisions = branch.wish().decisions}),
-        last_event_(branch.timeline().events.size()) {
+        last_event_(branch.timeline().events.size()),
+        wants_logs_(is_short(branch.timeline())) {
     for (const sim::check::Tracking* tracking : branch.sketches().trackings) trackers_.push_back(tracking->make());
     run_.world().watch(this);
   }
@@ -26,6 +28,7 @@ class ContentsReader::Pass final : public sim::Sink, public sim::check::SubjectS
     if (delivered_) track(*delivered_);
     if (stepped && run_.world().last().kind != sim::EventKind::fault) {
       for (const auto& tracker : trackers_) tracker->see_event(run_.world(), run_.world().last().node, *this);
+      if (wants_logs_) see_log(run_.world().last().node);
     }
     for (const Carried& message : lost_) track(message);
     delivered_.reset();
@@ -89,6 +92,21 @@ class ContentsReader::Pass final : public sim::Sink, public sim::check::SubjectS
     return out_.subjects[static_cast<std::size_t>(id)];
   }
 
+  void see_log(sim::NodeId node) {
+    const Sketch sketch = sketch_of(run_, run_.world().directory().system_of[index(node)], true);
+    const auto log = std::ranges::find(sketch.logs, node, &Sketch::Log::node);
+    if (log == sketch.logs.end() || log->stretches.empty()) return;
+    LogChange now{.event = event_, .terms = {}, .last_index = log->stretches.back().last};
+    for (const Sketch::Log::Stretch& stretch : log->stretches) {
+      for (std::uint64_t entry = stretch.first; entry <= stretch.last; ++entry) {
+        if (entry + LogChange::kMaxEntries > now.last_index) now.terms.push_back(stretch.term);
+      }
+    }
+    std::vector<LogChange>& changes = out_.logs[index(node)];
+    if (changes.empty() || changes.back().terms != now.terms || changes.back().last_index != now.last_index)
+      changes.push_back(std::move(now));
+  }
+
   void track(const Carried& message) {
     tracked_loss_ = message.lost_as;
     for (const auto& tracker : trackers_) tracker->see_message(run_.world(), message.from, message.to, message.payload, *this);
@@ -107,6 +125,7 @@ class ContentsReader::Pass final : public sim::Sink, public sim::check::SubjectS
   std::shared_ptr<const sim::Scenario> scenario_;
   sim::Run run_;
   std::uint64_t last_event_;
+  bool wants_logs_;
   std::vector<std::unique_ptr<sim::check::Tracker>> trackers_;
   std::optional<Carried> delivered_;
   std::vector<Carried> lost_;

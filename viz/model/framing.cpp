@@ -32,10 +32,16 @@ std::vector<sim::Time> send_times(const sim::Timeline& timeline) {
 }  // namespace
 
 Framing frame_short_run(const sim::Timeline& timeline) {
-  if (send_times(timeline).empty()) return {Scale::time, whole(timeline, Scale::time)};
+  const std::vector<sim::Time> sent = send_times(timeline);
+  if (sent.empty()) return {Scale::time, whole(timeline, Scale::time)};
+  // Often nothing happens between the start of the nodes and their first timeout.
+  sim::Time begin = sent.front();
+  for (const sim::Timeline::Event& event : timeline.events) {
+    if (event.at > sim::Time{} && event.kind != sim::RecordKind::sync) begin = std::min(begin, event.at);
+  }
   sim::Time end = timeline.events.back().at;
   for (const sim::Timeline::Message& message : timeline.messages) end = std::max(end, message.ended);
-  if (end.ns / kMaxFlights <= timeline.usual_flight.ns) return {Scale::time, with_margins(timeline, {}, end)};
+  if ((end - begin).ns / kMaxFlights <= timeline.usual_flight.ns) return {Scale::time, with_margins(timeline, begin, end)};
   return {Scale::events, {0, whole(timeline, Scale::events).end}};
 }
 

@@ -11,7 +11,7 @@ constexpr std::string_view kSeparators = " \":={}[]\\";
 
 char fold_case(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
-bool is_in_word(char c) { return is_digit(c) || c == '_' || (fold_case(c) >= 'a' && fold_case(c) <= 'z'); }
+bool is_in_word(char c) { return is_digit(c) || c == '_' || c == '-' || (fold_case(c) >= 'a' && fold_case(c) <= 'z'); }
 bool is_separator(char c) { return kSeparators.find(c) != std::string_view::npos; }
 
 std::string_view skip_separators(std::string_view text) {

@@ -93,6 +93,13 @@ struct Ribbon {
   /// Not a role, but a phase of the followed subject.
   std::optional<sim::check::Sketch::Health> health{};
 };
+/// The end of a node's replicated log, where it has changed. It hangs below the ribbon.
+struct LogCells {
+  float x = 0, y = 0;
+  float room = 0;  ///< until the next change
+  std::vector<std::uint64_t> terms;
+  bool truncated = false;  ///< the log has other entries too
+};
 /// A message.
 struct ArrowLine {
   float x0 = 0, y0 = 0, x1 = 0, y1 = 0;
@@ -142,7 +149,7 @@ struct OperationBar {
   float x0 = 0, x1 = 0, y0 = 0, y1 = 0;
   std::uint32_t operation = 0;
   std::uint32_t count = 1;  ///< more than 1: number of short operations that are folded
-  std::string label;        ///< "read key 3 = 7", if there is room for it; else empty
+  std::string label;        ///< "read key 3 = 7", if there is room for it or the run is short; else empty
   bool open = false;        ///< it was never answered
   float label_end = 0;      ///< the label of a short bar may go on beside it, up to here
 };
@@ -201,6 +208,7 @@ struct Scene {
   std::size_t unbundled = 0;  ///< at bundles: messages whose bundles had no room
   std::size_t events = 0;     ///< number of events at visible lanes, drawn or folded
   std::vector<FaultLine> fault_lines{};
+  std::vector<LogCells> logs{};
 };
 
 /// Computes the scene. The cost depends on the visible part and not on the length of the run: a few milliseconds for millions of

@@ -142,6 +142,10 @@ std::int64_t end_of_run(const Frame& frame) {
 std::vector<std::string> labels_of(const sim::Timeline& timeline, const sim::Timeline::Role& role) {
   const std::string& text = timeline.text(role.role);
   const std::size_t comma = text.find(", ");
+  if (comma == std::string::npos && is_short(timeline) && !timeline.nodes[role.node].epoch.empty()) {
+    const std::string epoch = std::to_string(role.epoch);  // the colour tells the role
+    return {timeline.role_text(role), text + " " + epoch, epoch};
+  }
   if (comma == std::string::npos) return {timeline.role_text(role), text};
   return {timeline.role_text(role), text.substr(0, text.find(" at ", comma + 2)), text.substr(0, comma)};
 }
@@ -202,6 +206,23 @@ void add_phases(Frame& frame, const FrameRow& row, const Subject& subject) {
   }
 }
 
+void add_logs(Frame& frame, const FrameRow& row) {
+  const Contents* contents = frame.index.filter().contents.get();
+  if (contents == nullptr || !contents->logs.contains(row.node)) return;
+  const std::vector<LogChange>& changes = contents->logs.at(row.node);
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    const LogChange& change = changes[i];
+    if (frame.place(change.event) > frame.last) break;
+    const float x = frame.x_cut(frame.place(change.event));
+    const float room = i + 1 < changes.size() ? frame.x(frame.place(changes[i + 1].event)) - x : frame.width();
+    frame.out.logs.push_back({.x = x,
+                              .y = row.y + frame.in.metrics.ribbon,
+                              .room = room,
+                              .terms = change.terms,
+                              .truncated = change.last_index > change.terms.size()});
+  }
+}
+
 /// Who leads, and when. `most` is the count that gets the full colour.
 void add_leads(Frame& frame, const std::vector<Lead>& leads, std::uint32_t most, float y0, float y1) {
   const auto begin_of = [&](std::size_t i) { return frame.by_time() ? leads[i].begin.ns : std::int64_t{leads[i].event}; };
@@ -235,6 +256,12 @@ std::string say(const sim::Timeline::Operation& operation) {
     out.append(operation.input.find('=') == std::string::npos ? " = " : ": ").append(operation.output);
   }
   return out;
+}
+
+std::string say_with_outcome(const sim::Timeline::Operation& operation) {
+  if (!operation.output.empty() || operation.end_event == 0) return say(operation);
+  if (operation.outcome == "info") return say(operation) + ": unknown";
+  return say(operation) + (operation.function == "read" && operation.outcome == "ok" ? ": nothing" : ": " + operation.outcome);
 }
 
 /// The whole operation, or else its result alone.
@@ -274,6 +301,7 @@ void add_bars(Frame& frame, const FrameRow& row) {
           operation.end_event == 0};
       bar.label_end = std::max(bar.x1, next < list.size() ? frame.x_cut(begin_of(next)) : frame.width());
       if (bar.count == 1 && bar.label_end - bar.x0 > kLetter * 4) bar.label = bar_label(operation, bar.label_end - bar.x0);
+      if (bar.count == 1 && is_short(t)) bar.label = say_with_outcome(operation);
       const Subject* subject = frame.index.filter().subject;
       if (subject == nullptr || subject->has(t, operation)) frame.out.bars.push_back(std::move(bar));
       i = next;
@@ -422,6 +450,7 @@ void add_lanes(Frame& frame) {
     } else {
       add_ribbons(frame, row);
     }
+    if (!row.lane->system) add_logs(frame, row);
     if (!row.lane->system) add_bars(frame, row);
   }
   add_fault_lines(frame);

@@ -155,7 +155,7 @@ void draw_chart(Ui& ui, const Chart& chart, ImVec2 from, ImVec2 to) {
 
 /// Curves give way to the labels of a short run, and to lifelines if that keeps all lanes in sight.
 float room_for_charts(const Ui& ui, float room) {
-  constexpr float kLabelledLane = 130;
+  constexpr float kLabelledLane = 150;
   constexpr float kThinLane = 30;
   constexpr float kFewLifelines = 110;
   const float usual = room * 0.42F;

@@ -164,6 +164,9 @@ void draw_legend(Ui& ui, ImVec2 from, ImVec2 to) {
   const float middle = (from.y + to.y) / 2;
   Row types(ui, ImVec2(from.x + ui.em(12), from.y + ui.em(2)), ImVec2(to.x, middle));
   draw_types(ui, types);
+  const char* log = "boxes: a log, by term";
+  if (!ui.views[ui.active].scene.logs.empty() && types.fits(log, 0))
+    types.entry("legend/log", log, 0, false, [](ImDrawList&, ImVec2) {});
   Row rest(ui, ImVec2(from.x + ui.em(12), middle), ImVec2(to.x, to.y - ui.em(2)));
   draw_fates(ui, rest);
   draw_kinds(ui, rest);

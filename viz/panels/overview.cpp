@@ -93,7 +93,7 @@ void draw_overview(Ui& ui) {
   ImGui::Dummy(ImVec2(0, ui.em(2)));
   std::string size = grouped(timeline.events.size()) + " events and " + grouped(timeline.messages.size()) + " messages";
   if (!timeline.operations.empty()) size += ", " + grouped(timeline.operations.size()) + " operations of clients";
-  wrapped(ui.theme->dim, size + " in " + sim::to_text(timeline.end) + " of virtual time.");
+  wrapped(ui.theme->dim, sim::to_text(timeline.end) + " of virtual time: " + size + ".");
   draw_subjects(ui);
   if (!ui.log.empty()) draw_logs(ui);
   draw_outcome(ui, timeline);

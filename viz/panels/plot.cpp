@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
-#include <set>
+#include <map>
 #include <string>
 
 #include "viz/model/framing.hpp"
@@ -41,6 +41,7 @@ class Plot {
     dots(false);
     cuts();
     notes();
+    logs();
     arrow_labels();
     labels();
     dots(true);
@@ -74,6 +75,19 @@ class Plot {
     const float left = std::max(x0, 0.0F) + px(4);
     const float room = std::min(x1, in_.size.x) - left - px(2);
     if (room > px(8)) labels_.push_back({at(left, y), room, colour, ground, words});
+  }
+  /// Puts the whole label into the first free line between two heights. False: there is none.
+  bool free_label(float x, float top, float bottom, ImU32 colour, ImU32 ground, const std::string& words) {
+    const float width = text_width(in_.fonts->small, words);
+    const float height = size_of(in_.fonts->small) + px(2);
+    const float left = std::min(x + px(4), in_.size.x - width - px(4));
+    for (int line = 0; left >= 0 && line < static_cast<int>((bottom - top) / height); ++line) {
+      const ImVec2 place = at(left, top + height * static_cast<float>(line));
+      if (taken(place, width)) continue;
+      labels_.push_back({place, width + 1, colour, ground, words});
+      return true;
+    }
+    return false;
   }
   void labels() {
     ImFont* font = in_.fonts->small;
@@ -192,6 +206,12 @@ class Plot {
       list_.AddRectFilled(at(ribbon.x0, ribbon.y0), at(std::max(ribbon.x1 - 1, ribbon.x0 + 1), ribbon.y1), colour);
       ImFont* font = in_.fonts->small;
       const float room = ribbon.y1 - ribbon.y0;
+      // In a short run a brief role can be the point, as that of a breaker that is half open.
+      const bool unnamed = ribbon.label.empty() && ribbon.role != 0 && colour != theme_.usual_role && ribbon.x1 - ribbon.x0 > px(8);
+      if (unnamed && is_short(*in_.timeline) && scene_.logs.empty()) {
+        const std::string name(role_name(in_.timeline->text(ribbon.role)));
+        free_label(ribbon.x0, ribbon.y1 + px(1), ribbon.y0 + in_.metrics.lane / 2, colour, theme_.plot, name);
+      }
       if (ribbon.label.empty() || room < size_of(font) - px(1)) continue;
       const float y = ribbon.y0 + (room - size_of(font)) / 2 - px(0.5F);
       label(ribbon.x0, ribbon.x1, y, ink, colour, ribbon.label);
@@ -222,9 +242,11 @@ class Plot {
         label(left, bar.x1, y, mixed(theme_.accent, theme_.text, 0.3F), fill, note->label);
         left += text_width(font, note->label) + px(4);
       }
+      const bool overflows = left + text_width(font, bar.label) + px(6) > bar.x1;
+      if (is_short(*in_.timeline) && overflows && free_label(left, bar.y0 + px(2), bar.y1, theme_.text, theme_.raised, bar.label))
+        continue;
       if (!bar.label.empty()) {
-        const bool inside = left + text_width(font, bar.label) + px(6) <= bar.x1;
-        label(left, std::max(bar.x1, bar.label_end), y, theme_.text, inside ? fill : 0, bar.label);
+        label(left, std::max(bar.x1, bar.label_end), y, theme_.text, overflows ? 0 : fill, bar.label);
       }
     }
   }
@@ -266,6 +288,24 @@ class Plot {
       if (!written) continue;
       const std::string& words = in_.timeline->asides[note.aside].text;
       label(note.x, note.x + note.room, note.y - 2 * height, theme_.text, theme_.plot, words.substr(0, words.find('\n')));
+    }
+  }
+
+  /// Each entry is a label of its own, so that those of arrows keep clear of it.
+  void logs() {
+    ImFont* font = in_.fonts->small;
+    if (in_.metrics.lane - in_.metrics.ribbon < 3 * size_of(font)) return;
+    for (const LogCells& log : scene_.logs) {
+      std::vector<Label> cells;
+      float width = 0;
+      const auto add = [&](const std::string& words, ImU32 ink, ImU32 ground) {
+        cells.push_back({at(log.x + width + px(2), log.y + px(3)), text_width(font, words) + 1, ink, ground, words});
+        width += text_width(font, words) + px(5);
+      };
+      if (log.truncated) add("..", theme_.dim, theme_.plot);
+      for (const std::uint64_t term : log.terms)
+        add(std::to_string(term), theme_.text, mixed(theme_.plot, theme_.hues[term % kHues], 0.6F));
+      if (width <= log.room) labels_.insert(labels_.end(), cells.begin(), cells.end());
     }
   }
 
@@ -359,6 +399,10 @@ class Plot {
     return false;
   }
 
+  bool share_an_end(const ArrowLine& a, const ArrowLine& b) const {
+    return (a.y0 == b.y0 && std::abs(a.x0 - b.x0) < px(4)) || (a.y1 == b.y1 && std::abs(a.x1 - b.x1) < px(4));
+  }
+
   bool on_cross(float x, float y, float width) const {
     return std::ranges::any_of(scene_.arrows, [&](const ArrowLine& line) {
       const bool covered = line.x1 > x - px(4) && line.x1 < x + width + px(4) && line.y1 > y - px(2) &&
@@ -375,7 +419,7 @@ class Plot {
   }
 
   /// Arrows that are related to the focus choose first. Among many, the others get none: it would not be clear whose it is. A
-  /// broadcast gets one label.
+  /// broadcast gets one label, and so do equal answers that arrive together.
   void arrow_labels() {
     const auto fit = [&](std::size_t count, float each) { return static_cast<float>(count) * px(each) <= in_.size.x; };
     std::vector<ArrowLine> lines = scene_.arrows;
@@ -386,14 +430,14 @@ class Plot {
     if (!legible()) lines.erase(unrelated, lines.end());
     if (scene_.detail != Detail::arrows || !legible()) return;
     const bool captioned = in_.captions != nullptr && !in_.captions->empty() && fit(lines.size(), kPixelsPerCaption);
-    std::set<std::pair<std::uint32_t, std::string>> labelled;  // by the event that sent it
+    std::map<std::string, std::vector<ArrowLine>> labelled;
     for (const ArrowLine& line : lines) {
       const std::string& type = in_.timeline->text(line.type);
       std::string words = type;
       if (captioned && !(*in_.captions)[line.message].empty()) words += " " + (*in_.captions)[line.message];
-      const std::pair key(in_.timeline->messages[line.message].cause, words);
-      if (labelled.contains(key)) continue;
-      if (arrow_label(line, words) || arrow_label(line, type)) labelled.insert(key);
+      std::vector<ArrowLine>& alike = labelled[words];
+      if (std::ranges::any_of(alike, [&](const ArrowLine& other) { return share_an_end(line, other); })) continue;
+      if (arrow_label(line, words) || arrow_label(line, type)) alike.push_back(line);
     }
   }
 

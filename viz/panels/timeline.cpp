@@ -36,7 +36,7 @@ Metrics metrics_for(const Ui& ui, const Lanes& lanes, float height, const sim::T
   const auto rows = static_cast<float>(std::max<std::size_t>(lanes.visible(), 1));
   // The way of one rumour is clear only with all its nodes in sight. A short run needs room for its labels.
   const float lowest = ui.filter.followed.empty() ? kLeast : 16;
-  const float highest = is_short(timeline) ? 140 : 100;
+  const float highest = is_short(timeline) ? 200 : 100;
   out.lane = std::clamp((height - out.axis - groups * out.group) / rows, ui.em(lowest), ui.em(highest));
   // The ribbon of a folded host says what it leads, so it always has room for letters.
   out.ribbon = out.lane >= ui.em(36) || lanes.folded() || lanes.pool != Pool::none ? ui.em(16) : ui.em(5);
