@@ -136,7 +136,7 @@ std::string_view judge_foreign(std::string_view file, std::string_view target) {
   for (const std::string_view room : kOutside) {
     if (lies_in(file, room)) return {};
   }
-  if (target.starts_with("nlohmann/") && lies_in(file, "sim/scenario")) return {};
+  if (target.starts_with("nlohmann/") && file == "sim/core/parse_json.cpp") return {};
   if (target.find_first_of("/.") != std::string_view::npos) return "is no header of C++ or of ours";
   if (std::find(std::begin(kBarred), std::end(kBarred), target) != std::end(kBarred)) return "is barred in deterministic code";
   return {};
