@@ -2,7 +2,7 @@
 // It fails on one that the build's own list of arrows (arrows.txt, written by CMake) does not have. That list must itself point
 // down: no arrow goes to a higher layer, and none closes a circle. In sim and in protocols it also fails on headers of the
 // operating system, and on those of the standard library that are wrong in a deterministic run. The only other library allowed
-// there is nlohmann-json, in sim/scenario.
+// there is nlohmann-json, in sim/core/parse_json.cpp.
 //
 //   arrows SOURCE_DIR ARROWS     checks the sources
 //   arrows --control ARROWS      checks that a bad arrow would be caught
@@ -227,7 +227,7 @@ int control(const std::vector<Part>& parts) {
       {"sim/core/value.cpp", "#include <unordered_map>", false},
       {"sim/core/value.cpp", "#include <stdlib.h>", false},
       {"sim/engine/world.cpp", "#include <nlohmann/json.hpp>", false},
-      {"sim/scenario/load.cpp", "#include <nlohmann/json.hpp>", true},
+      {"sim/core/parse_json.cpp", "#include <nlohmann/json.hpp>", true},
       {"tools/run/command.cpp", "#include <chrono>", true},
       {"tools/run/command.cpp", "#include <fmt/format.h>", true},
       {"protocols/parts/kv/node.hpp", "#include <cmath>", false},

@@ -23,11 +23,11 @@ fma fmod remainder lgamma tgamma erf erfc ldexp frexp modf ceil floor round trun
 # And these by what the demangled name holds.
 cpp_names='std::random_device|_Prime_rehash_policy|std::chrono|std::locale|std::ios_base|std::basic_ostream|std::basic_istream|std::basic_iostream|std::cout|std::cerr|std::basic_filebuf|std::filesystem|std::thread|std::mutex|std::condition_variable|std::this_thread'
 
-# nlohmann-json, inside sim_scenario only, reads a number with strtod and asks localeconv for the decimal point; a scenario's
+# nlohmann-json, inside sim_core only, reads a number with strtod and asks localeconv for the decimal point; a scenario's
 # numbers that reach a world are integers, durations and ratios, which we read ourselves.
 allowed() { # LIBRARY SYMBOL
   case "$1:$2" in
-    libsim_scenario.a:strtod | libsim_scenario.a:strtof | libsim_scenario.a:strtold | libsim_scenario.a:localeconv) return 0 ;;
+    libsim_core.a:strtod | libsim_core.a:strtof | libsim_core.a:strtold | libsim_core.a:localeconv) return 0 ;;
   esac
   return 1
 }
