@@ -65,6 +65,7 @@ struct StoryLine {
   Time at{};
   std::string content{};  ///< of a message or a timer: the same for all that say the same between the same nodes
   bool mute = false;      ///< it tells only that a program's own time has come, or that a fault found no target
+  NodeId node{};          ///< of a message or a timer: where it arrives or fires
 };
 
 /// The fields of a message without the numbers that Maelstrom's protocol gives to each one.
@@ -98,6 +99,7 @@ class Teller final : public Sink {
     line.mute = line.fault && text.ends_with(" to hit");
     line.start_up = is_start_up(record);
     line.what = text;
+    line.node = record.node;
     if (record.kind == RecordKind::deliver)
       line.what = fmt::format("{} to {}: {}", name(record.peer), name(record.node), record.what->name());
     line.timer = record.kind == RecordKind::timer;
@@ -334,6 +336,7 @@ class Ranking {
     std::map<std::string_view, std::size_t> times;
     for (const StoryLine& line : lines_) ++times[line.content];
     std::vector<Rank> all = ranked();
+    const StoryLine* const in_progress = message_in_progress();
     std::size_t faults = 0;
     for (Rank& it : all) {
       const StoryLine& line = lines_[lines_.size() - it.from_end];
@@ -341,6 +344,7 @@ class Ranking {
       if (it.rank == kFault && faults > most_faults) it.rank = kSeen;
       const bool heartbeat = line.routine && times[line.content] > kOften && line.event != violation_.event;
       if (heartbeat) it.rank = kHeartbeat;
+      if (&line == in_progress) it = {.rank = kNamed, .dull = false, .newer = 0, .strange = 0, .from_end = it.from_end};
     }
     std::sort(all.begin(), all.end());
     std::vector<std::size_t> out;
@@ -360,6 +364,17 @@ class Ranking {
     std::size_t from_end;
     auto operator<=>(const Rank&) const = default;
   };
+
+  /// A program's threads can take several events for one message. If the violation is in a later one, this is that message.
+  const StoryLine* message_in_progress() const {
+    constexpr Duration max_handling = 10_ms;
+    const auto is_violating_wake = [&](const StoryLine& line) { return line.event == violation_.event && line.timer && line.mute; };
+    const auto wake = std::find_if(lines_.rbegin(), lines_.rend(), is_violating_wake);
+    for (auto line = wake; line != lines_.rend() && wake->at - line->at <= max_handling; ++line) {
+      if (line->routine && !line->timer && line->node == wake->node) return &*line;
+    }
+    return nullptr;
+  }
 
   /// All lines but the start-up, the best first. Of lines with equal ranks, the newest of each kind comes first, then the second
   /// newest of each kind, and so on. Timers that fire again and again come last.

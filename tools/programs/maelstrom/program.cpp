@@ -240,7 +240,10 @@ void Program::take_line(Ctx& ctx, const std::string& line, std::vector<Local>& l
   if (const std::string refused = config_.exact_messages ? refusal_of(ctx, *text, *dest, message) : ""; !refused.empty())
     return fail(ctx, kSpeaksTheProtocol, "sent a message that Maelstrom refuses: it has " + refused);
   if (!config_.initial.empty() && message.type == "txn_ok") message.body = with_null_for(config_.initial, body);
-  if (const auto node = node_named(ctx, *dest)) return post(ctx, *node, std::move(message));
+  if (const auto node = node_named(ctx, *dest)) {
+    ++posted_;
+    return post(ctx, *node, std::move(message));
+  }
   if (*dest == kSetupClient) return take_setup_reply(ctx, message, input);
   if (*dest == "disk" && message.type == "save" && !json::member(body, "value").empty())
     return ctx.save(Saved{std::string(json::member(body, "value"))});

@@ -95,6 +95,8 @@ class Program {
   const Config& config() const { return config_; }
   bool ready() const { return setup_.empty() && journal_.begun(); }
   const std::vector<std::string>& log() const { return log_; }
+  /// The number of messages that it has sent through the network.
+  std::uint64_t posted() const { return posted_; }
 
   static constexpr std::string_view type_name() { return "Program"; }
   static constexpr std::string_view field_list() { return "stderr"; }
@@ -137,6 +139,7 @@ class Program {
   std::optional<Time> wake_;  // as its last step has asked
   Time setup_due_{};
   std::uint64_t lines_in_ = 0;
+  std::uint64_t posted_ = 0;
   std::int64_t second_ = 0;
   std::uint64_t sent_ = 0;  // in that second
   bool failed_ = false;

@@ -11,6 +11,9 @@ namespace sim::project {
 
 namespace {
 
+/// After this time without an answer, a node's last one says nothing about it.
+constexpr Duration kLongSilence = 250_ms;
+
 bool is_among(std::span<const NodeId> nodes, NodeId id) { return std::find(nodes.begin(), nodes.end(), id) != nodes.end(); }
 bool is_member(const Group& group, NodeId id) { return is_among(group.members(), id); }
 
@@ -40,7 +43,9 @@ bool is_followed(const Group& group, NodeId leader) {
 std::string opinion_of(const Group& group, NodeId id) {
   const Node& node = group.node(id);
   if (!group.up(id)) return "down";
-  if (node.asked == 0) return "no other node has sent it anything";
+  if (node.silent_since && group.now() - *node.silent_since > kLongSilence)
+    return "it has stopped answering the monitor at " + to_text(*node.silent_since);
+  if (node.last_message.empty()) return "no other node has sent it anything";
   if (node.asked == node.questions.size()) return "no answer to status";
   return fmt::format("{} leads term {}", node.leader.empty() ? "nobody" : node.leader, node.term);
 }
@@ -65,10 +70,14 @@ std::string testimony(const Group& group, NodeId witness, const std::string& val
 check::Violation OneLeader::operator()(const Group& group, NodeId changed) {
   if (!is_member(group, changed)) return {};
   for (const Named& named : group.told<Named>()) {
-    const Witness& first = by_term.try_emplace(named.term, Witness{named.leader, changed}).first->second;
-    if (first.leader == named.leader) continue;
-    return fmt::format("in term {}, {} has named {} as the leader, and {} names {}", named.term, group.name(first.node),
-                       first.leader, group.name(changed), named.leader);
+    Witness& first = by_term.try_emplace(named.term, Witness{named.leader, changed}).first->second;
+    if (first.leader == named.leader) {
+      if (first.trigger.empty()) first.trigger = named.trigger;
+      continue;
+    }
+    return fmt::format("in term {}, {} has named {} as the leader, and {} names {}{}{}", named.term, group.name(first.node),
+                       first.leader, group.name(changed), named.leader, how_elected(first.leader, first.trigger),
+                       how_elected(named.leader, named.trigger));
   }
   return {};
 }

@@ -19,6 +19,7 @@ struct OneLeader {
   struct Witness {
     std::string leader;
     NodeId node{};
+    std::string trigger{};  ///< as the leader has told it
   };
   std::map<std::uint64_t, Witness> by_term;
   check::Violation operator()(const Group& group, NodeId changed);

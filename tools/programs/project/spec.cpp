@@ -41,12 +41,15 @@ check::Spec<Node> group_spec(std::string_view name, std::string_view summary) {
                   {"messages_per_request", "what each request that a node gets adds to it, for each follower"},
                   {"bytes_per_message", "the budget of bytes, for each message of that budget"},
                   {"disk_bytes", "the longest value that a node may save"},
-                  {"groups", "with shards: the systems that are groups, in the controller's order"}});
+                  {"groups", "with shards: the systems that are groups, in the controller's order"},
+                  {"preemption", "the share of system calls before which a thread is preempted, for up to 4 ms"},
+                  {"status_within", "the time for an answer to the monitor. 0s: any, and it asks only after a peer's message"}});
   spec.costs(maelstrom::kCosts).watches_all();
   spec.role<role_of>({"leader", "follower"}).epoch<term_of>("term");
   spec.conformance(maelstrom::kKeepsRunning, "no node exits, loops, or floods its output");
   spec.conformance(maelstrom::kSpeaksTheProtocol, kRightForm);
   spec.conformance(maelstrom::kCanBeSimulated, "the program can be started, and needs no system call that is not simulated");
+  spec.conformance(kNoDeadlock, "no node keeps its monitor waiting beyond status_within");
   spec.conformance(kElectedByMajority, "a node leads a term only if it has heard from a majority in that term");
   spec.conformance(kAnswersInTime, kPatience);
   spec.conformance(kSmallDisk, "what a node saves fits on its disk");
