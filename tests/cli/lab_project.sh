@@ -6,6 +6,7 @@ set -eu
 needs python3
 needs_ptrace
 solution=$FAULTLINE_SOURCE_DIR/tests/labs/project/solution.sh
+module=$(dirname "$SIMULATE")/../lib/faultline/lab_project.so
 
 exits 0 "$SIMULATE" lab start project-election mine
 mkdir mine/notes
@@ -28,7 +29,7 @@ says err 'copy and mine have that lab'
 # violates CLAIM SCENARIO: the program in the current folder does so with seed 1.
 violates() {
   python3 build.py
-  exits 1 "$SIMULATE" run "$2" --load "$(dirname "$SIMULATE")/../lib/faultline/lab_project.so" --allow build/node
+  exits 1 "$SIMULATE" run "$2" --load "$module" --allow build/node
   says out "violation of [a-z0-9-]*[.]$1"
 }
 
@@ -51,6 +52,43 @@ END
 violates elected-by-majority 1-calm.json
 sed -i 's/"term": 1/"term": "one"/' node.py
 violates speaks-the-protocol 1-calm.json
+
+# A deadlock before the first message. Only the monitor's own timer can find it.
+cat >node.py <<'END'
+import threading
+class Node:
+    def __init__(self, init):
+        self.lock = threading.Lock()
+        threading.Timer(0.3, self.campaign).start()
+    def campaign(self):
+        with self.lock:
+            self.status({})
+    def status(self, request):
+        with self.lock:
+            return {"term": 0, "leader": None}
+END
+violates no-deadlock 1-calm.json
+sed -i 's/self.status({})/self.misspelt()/' node.py
+violates keeps-running 1-calm.json
+says out AttributeError
+
+# The first answer of each node comes last, as from a thread that was held up. It is not the node's present state.
+sh "$solution" python 1 .
+cat >>node.py <<'END'
+import runtime, threading
+send = runtime.send
+def send_first_answer_late(to, body):
+    if to == "monitor" and body["in_reply_to"] == 1:
+        threading.Timer(0.9, send, (to, {**body, "term": 0, "leader": None})).start()
+    else:
+        send(to, body)
+runtime.send = send_first_answer_late
+END
+python3 build.py
+exits 0 "$SIMULATE" run 1-calm.json --load "$module" --allow build/node
+exits 2 "$SIMULATE" run 1-calm.json --load "$module" --allow build/node --set systems.0.config.status_within=0s
+says err 'needs "status_within"'
+violates keeps-leader "$FAULTLINE_SOURCE_DIR/labs/project-election/editions/1/1-calm.json"
 
 cd ../project-log
 sh "$solution" python 2 .

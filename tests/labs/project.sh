@@ -4,6 +4,8 @@
 #   project.sh PART LANGUAGE   the program of the part before comes along and does not solve this part, and its solution does
 #   project.sh PART wrong      each wrong solution fails a normal check, at the latest at the stage that its name begins with
 #   project.sh 1 c++|any       the skeleton runs. In C++ it is filled with a small election, which solves the first stage
+#   project.sh PART go-threads|python-threads, 1 c++-threads|ticker   a solution that sends, saves and sets timers in threads passes
+#   project.sh 1 rpc           so does one with a goroutine for each call, and its mistakes with locks are caught and named
 set -eu
 # shellcheck source=tests/maelstrom/common.sh
 . "$FAULTLINE_SOURCE_DIR/tests/maelstrom/common.sh"
@@ -13,7 +15,10 @@ set -eu
 . "$FAULTLINE_SOURCE_DIR/tests/labs/change.sh"
 part=$1 language=$2
 solutions=$FAULTLINE_SOURCE_DIR/tests/labs/project
-if [ "$language" = go ]; then needs go; else needs python3; fi
+case $language in
+  go* | ticker | rpc) needs go ;;
+  *) needs python3 ;;
+esac
 needs_ptrace
 
 lab_of() { # PART
@@ -96,7 +101,53 @@ skeleton_for_any() {
   exits 0 "$SIMULATE" lab check 1
 }
 
+begin() { # LANGUAGE
+  exits 0 "$SIMULATE" lab start "$(lab_of "$part")" mine --language "$1"
+  cd mine
+}
+
+with_threads() {
+  begin "${language%-threads}"
+  if [ "$language" = c++-threads ]; then
+    sed 's,labs/project-election/c++/,,' "$solutions/threads/election.cpp" >node.cpp
+  else
+    sh "$solutions/solution.sh" "$language" "$part" .
+  fi
+  is_solved
+}
+
+# It wakes 100 times a second, so all stages would take a minute.
+with_ticker() {
+  begin go
+  cp "$solutions/threads/ticker.go" node.go
+  exits 0 "$SIMULATE" lab check 1
+  exits 0 build/lab sweep 4-restarts.json --seeds 1..4
+}
+
+# is_caught BUG PATTERN: with that mistake of rpc.go, the screen has the pattern, wherever its lines break.
+is_caught() {
+  sed "s/^const bug = \"none\"/const bug = \"$1\"/" "$solutions/threads/rpc.go" >rpc.go
+  fails_and_shows_it
+  echo "== $1" && cat screen
+  tr -s ' \n' ' ' <screen | grep -q "$2" || fail "$1: the screen lacks $2"
+}
+
+with_calls() {
+  begin any
+  echo 'go build -o build/node rpc.go' >>build.sh
+  printf '#!/bin/sh\nexec "${0%%/*}/build/node"\n' >node
+  is_caught no-unlock 'has stopped answering the monitor.*deadlock'
+  is_caught lock-over-rpc 'has stopped answering the monitor'
+  is_caught stale-vote 'led after n.*vote_ok.*A short run.*vote_ok'
+  is_caught check-then-vote 'at most one leader'
+  cp "$solutions/threads/rpc.go" .
+  is_solved
+}
+
 case $language in
+  *-threads) with_threads ;;
+  ticker) with_ticker ;;
+  rpc) with_calls ;;
   wrong) wrong_solutions ;;
   c++) skeleton_in_cpp ;;
   any) skeleton_for_any ;;

@@ -6,6 +6,8 @@
 //   runtime::save({{"term", 3}})                          replaces what is on the disk. After a crash, init["saved"] has it
 //   runtime::random(300, 600)                             follows the seed, as do all clocks
 //   std::cout << ... << "\n"                              writes a line that the viewer shows
+//
+// Any thread may call these. If you start one, guard your Node with a mutable std::mutex, also in status.
 #include <string>
 #include <vector>
 
@@ -30,7 +32,7 @@ struct Node {
 
   void on_timer(const std::string& /*timer*/) {}
 
-  /// The monitor asks this after each message of a peer.
+  /// The monitor asks this after each message of a peer, and now and then.
   Json status(const Json& /*request*/) const { return {{"term", term}, {"leader", leader}}; }
 };
 

@@ -8,6 +8,7 @@
 //	rand.Intn(300)                            follows the seed, as do all clocks
 //	fmt.Println(...)                          writes a line that the viewer shows
 //
+// Any goroutine may call these. If you start one, guard your Node with a sync.Mutex, also in status.
 // Clients want small letters: give such fields a tag, as in `json:"in_reply_to"`.
 package main
 
@@ -35,7 +36,8 @@ func (n *Node) onMessage(message Message) {
 func (n *Node) onTimer(name string) {
 }
 
-// The monitor asks this after each message of a peer. In part 2, from is the first index that it wants to see. Otherwise it is 0.
+// The monitor asks this after each message of a peer, and now and then.
+// In part 2, from is the first index that it wants to see. Otherwise it is 0.
 func (n *Node) status(from int) Status {
 	return Status{Term: n.term, Leader: n.leader}
 }

@@ -1,16 +1,19 @@
 // This file connects your Node to the simulator. It belongs to the lab. You need only its types, and the functions before main.
 //
-// It calls one method of your Node at a time, so you need no goroutines and no locks.
+// It calls one method of your Node at a time, so you need no goroutines and no locks. If you start goroutines, they may call send,
+// save, setTimer and cancelTimer too.
 
 package main
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"io"
 	"math/rand"
 	"os"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -40,33 +43,41 @@ type Message struct {
 	Body json.RawMessage
 }
 
-var runtimeState struct {
-	name     string
+type runtimeLoop struct {
+	name          string
+	stdin, stdout *os.File
+
+	mu       sync.Mutex // guards the rest, and is never held while your code runs
+	idle     bool       // main waits for input, so other goroutines cannot leave their output and timers to it
 	timers   map[string]time.Time
 	saved    []byte
 	messages []byte
 }
 
+var runtimeState = runtimeLoop{timers: map[string]time.Time{}}
+
 // send sends a message, which may be lost, late or doubled. The body is a map, or a struct whose fields begin with capital letters.
 func send(to string, kind string, body any) {
-	runtimeState.messages = append(runtimeState.messages, messageLine(to, kind, body)...)
+	line := messageLine(to, kind, body)
+	runtimeState.update(func() { runtimeState.messages = append(runtimeState.messages, line...) })
 }
 
-// save replaces what is on the disk. No message leaves before it is safe there. It returns a little more than its size in bytes.
+// save replaces what is on the disk. Later messages wait until it is safe there. It returns a little more than its size in bytes.
 func save(value any) int {
-	runtimeState.saved = messageLine("disk", "save", struct {
+	line := messageLine("disk", "save", struct {
 		Value any `json:"value"`
 	}{value})
-	return len(runtimeState.saved)
+	runtimeState.update(func() { runtimeState.saved = line })
+	return len(line)
 }
 
 // setTimer calls onTimer(name) once, after that time. If this timer is set already, it moves.
 func setTimer(name string, after time.Duration) {
-	runtimeState.timers[name] = time.Now().Add(after)
+	runtimeState.update(func() { runtimeState.timers[name] = time.Now().Add(after) })
 }
 
 func cancelTimer(name string) {
-	delete(runtimeState.timers, name)
+	runtimeState.update(func() { delete(runtimeState.timers, name) })
 }
 
 // encode turns a value into JSON, and decode does the opposite. Both end the program if the value does not fit.
@@ -86,30 +97,25 @@ func decode(text json.RawMessage, into any) {
 
 func main() {
 	rand.Seed(time.Now().UnixNano()) // before Go 1.20, all nodes would draw the same numbers
-	runtimeState.timers = map[string]time.Time{}
+
 	if err := syscall.SetNonblock(0, true); err != nil { // only then can a read have a deadline
 		panic(err)
 	}
-	stdin := os.NewFile(0, "stdin")
-	stdout := os.Stdout
+	runtimeState.stdin = os.NewFile(0, "stdin")
+	runtimeState.stdout = os.Stdout
 	os.Stdout = os.Stderr // so fmt.Println writes to the log, and cannot spoil a message
-	lines := bufio.NewReaderSize(stdin, 1<<16)
+	lines := bufio.NewReaderSize(runtimeState.stdin, 1<<16)
 	var node *Node
 	var line []byte
 	for {
-		if lines.Buffered() == 0 {
-			flushMessages(stdout)
-		}
-		timer, due := firstTimer()
-		if !due.IsZero() && !time.Now().Before(due) {
-			cancelTimer(timer)
+		if timer, isDue := runtimeState.takeDueTimer(); isDue {
 			node.onTimer(timer)
-			continue
 		}
-		if err := stdin.SetReadDeadline(due); err != nil {
-			panic(err)
-		}
+		// With a timer that is due, the read ends at once.
+		buffered, _ := lines.Peek(lines.Buffered())
+		runtimeState.setIdle(bytes.IndexByte(buffered, '\n') < 0)
 		part, err := lines.ReadBytes('\n')
+		runtimeState.setIdle(false)
 		line = append(line, part...)
 		if err == nil {
 			node = handleLine(node, line)
@@ -155,9 +161,39 @@ func handleLine(node *Node, line []byte) *Node {
 	return node
 }
 
+// update makes a change under the lock. What one call of your Node saves and sends is written together, when main is idle again.
+func (r *runtimeLoop) update(change func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change()
+	if !r.idle {
+		return
+	}
+	r.flush()
+	_, due := r.firstTimer()
+	if err := r.stdin.SetReadDeadline(due); err != nil { // also of a read that has begun
+		panic(err)
+	}
+}
+
+func (r *runtimeLoop) setIdle(idle bool) {
+	r.update(func() { r.idle = idle })
+}
+
+func (r *runtimeLoop) takeDueTimer() (name string, isDue bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	name, due := r.firstTimer()
+	if due.IsZero() || time.Now().Before(due) {
+		return "", false
+	}
+	delete(r.timers, name)
+	return name, true
+}
+
 // The time is zero if no timer is set.
-func firstTimer() (first string, due time.Time) {
-	for name, at := range runtimeState.timers {
+func (r *runtimeLoop) firstTimer() (first string, due time.Time) {
+	for name, at := range r.timers {
 		if due.IsZero() || at.Before(due) {
 			first, due = name, at
 		}
@@ -174,13 +210,13 @@ func messageLine(to string, kind string, body any) []byte {
 	return []byte(head + `,"body":{"type":` + string(encode(kind)) + members + "}\n")
 }
 
-func flushMessages(stdout *os.File) {
-	text := append(runtimeState.saved, runtimeState.messages...)
-	runtimeState.saved, runtimeState.messages = nil, nil
+func (r *runtimeLoop) flush() {
+	text := append(r.saved, r.messages...)
+	r.saved, r.messages = nil, nil
 	if len(text) == 0 {
 		return
 	}
-	if _, err := stdout.Write(text); err != nil {
+	if _, err := r.stdout.Write(text); err != nil {
 		panic(err)
 	}
 }

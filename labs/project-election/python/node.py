@@ -6,6 +6,8 @@
   runtime.save({"term": 3})                  replaces what is on the disk. After a crash, init["saved"] has it
   random.uniform(0.3, 0.6)                   follows the seed, as do all clocks
   print(...)                                 writes a line that the viewer shows
+
+Any thread may call these. If you start one, guard your Node with a threading.Lock, also in status.
 """
 from __future__ import annotations
 
@@ -31,5 +33,5 @@ class Node:
         pass
 
     def status(self, request: Body) -> Body:
-        """The monitor asks this after each message of a peer."""
+        """The monitor asks this after each message of a peer, and now and then."""
         return {"term": self.term, "leader": self.leader}

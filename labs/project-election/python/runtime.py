@@ -1,9 +1,11 @@
 """Connects your Node to the simulator. This file belongs to the lab, and you need not read it.
 
-It calls one method of your Node at a time, so you need no threads and no locks.
+It calls one method of your Node at a time, so you need no threads and no locks. If you start threads, they may call send, save,
+set_timer and cancel_timer too.
 """
 from __future__ import annotations
 
+import _thread  # `threading` would slow down each start
 import json
 import os
 import select
@@ -23,6 +25,10 @@ if TYPE_CHECKING:
 
 
 _name = ""
+_wake_reader, _wake_writer = os.pipe()
+
+_lock = _thread.allocate_lock()  # guards the rest, and is never held while your code runs
+_idle = False  # the loop waits for input, so other threads cannot leave their output and timers to it
 _timers: dict[str, float] = {}
 _saves: list[str] = []
 _messages: list[str] = []
@@ -34,22 +40,36 @@ def _line(to: str, body: Body) -> str:
 
 def send(to: str, body: Body) -> None:
     """Sends a message. It needs a "type", and may be lost, late or doubled."""
-    _messages.append(_line(to, body))
+    line = _line(to, body)
+    with _lock:
+        _messages.append(line)
+        if _idle:
+            _flush()
 
 
 def save(value: Any) -> int:
-    """Replaces what is on the disk. No message leaves before it is safe there. Returns a little more than its size in bytes."""
-    _saves.append(_line("disk", {"type": "save", "value": value}))
-    return len(_saves[-1])
+    """Replaces what is on the disk. Later messages wait until it is safe there. Returns a little more than its size in bytes."""
+    line = _line("disk", {"type": "save", "value": value})
+    with _lock:
+        _saves.append(line)
+        if _idle:
+            _flush()
+    return len(line)
 
 
 def set_timer(name: str, seconds: float) -> None:
     """Calls on_timer(name) once, after that time. If this timer is set already, it moves."""
-    _timers[name] = time.monotonic() + seconds
+    global _idle
+    with _lock:
+        _timers[name] = time.monotonic() + seconds
+        if _idle:
+            _idle = False
+            os.write(_wake_writer, b"!")
 
 
 def cancel_timer(name: str) -> None:
-    _timers.pop(name, None)
+    with _lock:
+        _timers.pop(name, None)
 
 
 def _flush() -> None:
@@ -60,17 +80,38 @@ def _flush() -> None:
         data = data[os.write(1, data):]
 
 
-def _events() -> Iterator[Body | str]:
-    """Messages, and the names of timers."""
-    rest = b""
-    while True:
+def _next_timer() -> str | float | None:
+    """Takes a timer that is due. If there is none, the loop is idle, and this returns the seconds until the first one."""
+    global _idle
+    with _lock:
         _flush()
         first = min(_timers, key=_timers.__getitem__, default=None)
         wait = None if first is None else _timers[first] - time.monotonic()
         if first is not None and wait is not None and wait <= 0:
             del _timers[first]
-            yield first
-        elif select.select([0], [], [], wait)[0]:
+            return first
+        _idle = True
+        return wait
+
+
+def _wait_for_input(seconds: float | None) -> bool:
+    global _idle
+    readable = select.select([0, _wake_reader], [], [], seconds)[0]
+    with _lock:
+        _idle = False
+    if _wake_reader in readable:
+        os.read(_wake_reader, 1)
+    return 0 in readable
+
+
+def _events() -> Iterator[Body | str]:
+    """Messages, and the names of timers."""
+    rest = b""
+    while True:
+        timer = _next_timer()
+        if isinstance(timer, str):
+            yield timer
+        elif _wait_for_input(timer):
             data = os.read(0, 1 << 16)
             if not data:
                 return
@@ -78,9 +119,22 @@ def _events() -> Iterator[Body | str]:
             yield from map(json.loads, lines)
 
 
+def _crash(kind: type[BaseException], error: Any, traceback: Any) -> None:
+    """An exception ends the whole node. Python would end only its thread, and the check could not show it."""
+    if kind is SystemExit:
+        return
+    sys.__excepthook__(kind, error, traceback)
+    sys.stderr.flush()
+    os._exit(1)
+
+
 def run(make_node: Callable[[Body], Node]) -> None:
     global _name
     sys.stdout = sys.stderr  # so print() writes to the log, and cannot spoil a message
+    sys.excepthook = _crash
+    if "threading" in sys.modules:
+        import threading
+        threading.excepthook = lambda failure: _crash(failure.exc_type, failure.exc_value, failure.exc_traceback)
     node = None
     for event in _events():
         if node is None:

@@ -8,7 +8,7 @@ lab=project-$(echo election log store snapshots shards | cut -d ' ' -f "$part")
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 cd "$scratch"
-"$simulate" lab start "$lab" --language "$language" >/dev/null
+"$simulate" lab start "$lab" --language "${language%-threads}" >/dev/null
 cd "$lab"
 sh "$here/solution.sh" "$language" "$part" .
 "$simulate" lab check 1 >/dev/null # builds it
