@@ -74,8 +74,14 @@ can_run() { # LAB LANGUAGE
 
 keeps_points() { # RELEASE LAB LANGUAGE
   write_folders "$@"
-  exits 0 "$SIMULATE" lab grade whole --allow-programs --json marks.json
+  # Finding the edition costs four checks, which is minutes for a part of the project. labs.sh does it for its stored folder.
+  case $2 in
+    project-*) stated=$number ;;
+    *) stated='' ;;
+  esac
+  exits 0 "$SIMULATE" lab grade whole --allow-programs --json marks.json ${stated:+--lab "$2" --edition "$stated"}
   jq -e '.[0] | .points == .of' marks.json >/dev/null || fail "$*: it has lost points: $(cat out)"
+  [ -z "$stated" ] || return 0
   cp least/progress.json before.json
   (cd least && exits 0 "$SIMULATE" lab check)
   jq -e --slurpfile before before.json '$before[0].solved - .solved == []' least/progress.json >/dev/null ||
