@@ -103,7 +103,8 @@ double around(const Ui& ui) {
 std::string set_zoom(Ui& ui, const ViewOptions& options) {
   const std::string& zoom = options.zoom;
   if (zoom.empty() && !options.follow.empty()) return {};
-  if (zoom == "messages" || (zoom.empty() && options.of_lab && !is_short(*ui.timeline()))) {
+  const bool is_whole_story = options.at.empty() && is_short(*ui.timeline());
+  if (zoom == "messages" || (zoom.empty() && options.of_lab && !is_whole_story)) {
     zoom_to_messages(ui);
   } else if (zoom.empty() && (!options.at.empty() || compares(ui)) && ui.focus.event() != 0) {
     show(ui, around(ui));

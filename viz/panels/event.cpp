@@ -203,7 +203,8 @@ void draw_event(Ui& ui) {
   draw_basics(ui, *timeline);
   draw_strikes(ui);
   draw_waterfall(ui);
-  draw_subjects(ui);
+  // The list of subjects would take the selection away from the rest of this panel.
+  if (ui.filter.subject == nullptr) draw_subjects(ui);
   draw_message(ui, *timeline);
   draw_content(ui, *timeline);
   draw_asides(ui, *timeline);
