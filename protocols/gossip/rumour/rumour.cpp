@@ -41,6 +41,9 @@ void Node::arm_cycle(sim::Ctx& ctx) {
   if (cycling) return;
   cycling = true;
   sim::Duration wait = cycle_start(ctx) + config.rumour_interval - ctx.now();
+  // By a clock that drifts, the timer can fire just before its cycle begins, by rounding. That cycle must not come a second time.
+  constexpr sim::Duration kRounding = 2_ns;
+  if (wait <= kRounding) wait = wait + config.rumour_interval;
   BUG(cycles_too_often) wait = config.rumour_interval / 10;
   BUG(cycles_too_rarely) wait = wait + config.rumour_interval * 9;
   ctx.set_timer(RumourCycle{}, wait);
