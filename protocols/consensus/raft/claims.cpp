@@ -445,7 +445,8 @@ Answers answers_to(const Node& node, std::size_t nodes) {
   out.rounds.reserve(node.progress.size());
   if (!out.voters.empty()) out.quorum = out.voters.size() / 2 + 1;
   for (const Progress& p : node.progress) {
-    if (out.voters.empty() || std::ranges::binary_search(out.voters, p.node)) out.rounds.push_back(p.acked_round);
+    // A log that often rests begins no rounds, because each waking restarts its timer. There, only `match` shows an answer.
+    if (out.voters.empty() || std::ranges::binary_search(out.voters, p.node)) out.rounds.push_back(p.acked_round + p.match);
   }
   return out;
 }

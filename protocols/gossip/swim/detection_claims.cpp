@@ -283,8 +283,8 @@ bool is_across_partition(const Cluster& cluster, sim::NodeId prober, sim::NodeId
 }  // namespace
 
 Violation FalsePositivesAreRare::operator()(const Cluster& cluster, sim::NodeId changed) {
-  constexpr sim::Duration settles = 5_s;
-  constexpr sim::Duration lasts = 45_s;
+  constexpr sim::Duration settles = 10_s;  // a member with the worst local health takes 8 s for a probe that a fault has hit
+  constexpr sim::Duration lasts = 40_s;
   const ProbeSeen seen = probes_.look(cluster, changed);
   if (!begun_) begun_ = cluster.now();
   if (cluster.now() - *begun_ < settles) return "probes are not counted yet";

@@ -23,6 +23,14 @@ bool is_gone(const Consumers& cluster, sim::NodeId consumer, std::uint64_t messa
   });
 }
 
+/// Whether a leader has applied the sending of this message. After all servers have crashed, none knows yet what has expired.
+bool leader_knows(const Consumers& cluster, sim::NodeId consumer, std::uint64_t message) {
+  return std::ranges::any_of(cluster.members(cluster.node(consumer).config.queue), [&](sim::NodeId id) {
+    const Node* node = cluster.other<Node>(id);
+    return node != nullptr && node->log.leads && node->machine.last_message >= message;
+  });
+}
+
 }  // namespace
 
 Violation AtMostOnce::operator()(const Consumers& cluster, sim::NodeId changed) {
@@ -46,7 +54,7 @@ Violation DoneInOrder::operator()(const Consumers& cluster, sim::NodeId changed)
     if (is_gone(cluster, changed, message)) continue;
     std::set<std::uint64_t>& group = done_[done.delivery.group];
     const bool again = !group.insert(message).second;
-    if (again || message == *group.rbegin()) continue;
+    if (again || message == *group.rbegin() || !leader_knows(cluster, changed, *group.rbegin())) continue;
     return cluster.name(changed) + " has done message " + std::to_string(message) + " of group " +
            std::to_string(done.delivery.group) + " for the first time, but message " + std::to_string(*group.rbegin()) +
            " was done before";

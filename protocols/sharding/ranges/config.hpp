@@ -8,6 +8,7 @@
 
 #include "protocols/parts/log/handle.hpp"
 #include "protocols/sharding/ranges/bugs.hpp"
+#include "sim/check/referee.hpp"
 #include "sim/core/describe.hpp"
 
 namespace protocols::ranges {
@@ -67,6 +68,8 @@ struct Config {
 
   /// The first problem with this combination of settings in a system of `nodes` stores, or "".
   std::string wrong(std::size_t nodes) const;
+  /// A new leader waits for the lease of the old one to end.
+  sim::check::Pause longest_pause() const { return {"lease", lease}; }
   std::vector<std::string> starts() const { return {sim::enum_name(log)}; }
   Limits limits() const {
     return {.row_size = row_size,

@@ -167,7 +167,8 @@ Violation AbortNeedsReason::gave_up(const Cluster& cluster, const Node& coordina
   const auto begun = begun_.find(news.tx);
   if (news.decision != Decision::abort || begun == begun_.end()) return {};
   const sim::Duration waited = cluster.steady_clock(cluster.members().front()) - begun->second;
-  if (waited >= coordinator.config.vote_timeout) return {};
+  // By a clock that drifts, a timer can fire a little early: its length is rounded, and stays if the drift changes.
+  if (waited >= coordinator.config.vote_timeout - coordinator.config.vote_timeout / 20) return {};
   for (const sim::NodeId id : cluster.members()) {
     if (knows(cluster.node(id), news.tx, Decision::abort)) return {};
   }
