@@ -1,9 +1,14 @@
 #include "sim/scenario/default_nemesis.hpp"
 
 #include <algorithm>
+#include <cassert>
+#include <map>
 
 #include "sim/core/tree.hpp"
 #include "sim/scenario/json.hpp"
+#include "sim/scenario/reading.hpp"
+#include "sim/scenario/tolerances.hpp"
+#include "sim/scenario/tolerated_mix.hpp"
 
 namespace sim::reading {
 
@@ -51,6 +56,65 @@ Value::List targets_for(const Value& word, const std::vector<std::string>& syste
   return targets;
 }
 
+/// Adds a line to the "not checked" list of every report. It goes into the document too, so that a bundle has it.
+void note_left_out(Scenario& scenario, const std::string& line) {
+  if (std::ranges::count(scenario.not_simulated, line) > 0) return;
+  scenario.remarks.push_back(line);
+  scenario.not_simulated.push_back(line);
+  tree::append(scenario.source, "not_simulated", line);
+}
+
+void append_listed(std::string& list, const std::string& item) { list.append(list.empty() ? "" : ", ").append(item); }
+
+/// The faults that a tolerance excludes, in words.
+std::string beyond(const check::FaultTolerance& tolerance, Duration fault_period) {
+  using check::FaultClass;
+  std::string list;
+  for (unsigned i = 0; i <= static_cast<unsigned>(FaultClass::disk_loss); ++i) {
+    const auto fault_class = static_cast<FaultClass>(i);
+    if (!tolerance.faults.contains({fault_class})) append_listed(list, enum_name(fault_class));
+  }
+  if (tolerance.max_clock_jump && tolerance.faults.contains({FaultClass::clock_jump}))
+    append_listed(list, "clock jumps over " + to_text(*tolerance.max_clock_jump));
+  if (tolerance.max_outage && *tolerance.max_outage < fault_period)
+    append_listed(list, "outages over " + to_text(*tolerance.max_outage));
+  return list;
+}
+
+void note_untolerated(Scenario& scenario, const std::vector<check::FaultTolerance>& tolerances) {
+  std::map<std::string, std::string> systems_by_faults;
+  for (std::size_t i = 0; i < tolerances.size(); ++i) {
+    const std::string faults = beyond(tolerances[i], scenario.faults_stop - Time{});
+    if (!faults.empty()) append_listed(systems_by_faults[faults], scenario.systems[i].name);
+  }
+  for (const auto& [faults, systems] : systems_by_faults)
+    note_left_out(scenario, std::string("faults not tolerated by ").append(systems).append(": ").append(faults));
+}
+
+void add_swarm_of_settings(Scenario& scenario, const std::vector<check::FaultTolerance>& tolerances, Errors& errors) {
+  Value::Map config;
+  for (std::size_t i = 0; i < tolerances.size(); ++i) {
+    if (!tolerances[i].swarm.empty()) config.emplace_back(scenario.systems[i].name, tolerances[i].swarm);
+  }
+  if (config.empty()) return;
+  assert(!tree::has(scenario.source, "swarm"));
+  const Value swarm = Value::Map{{"faults", false}, {"operations", false}, {"config", std::move(config)}};
+  tree::put(scenario.source, "swarm", swarm);
+  read_swarm(swarm, scenario, errors);
+}
+
+std::optional<Value> nemesis_for_protocols(Scenario& scenario, Errors& errors) {
+  const std::vector<check::FaultTolerance> tolerances = tolerances_of(scenario);
+  Value nemesis = nemesis_within(scenario, tolerances);
+  if (tree::items(nemesis, "mix").empty()) {
+    errors.push_back({"/nemesis", R"("default" needs a system that keeps running and tolerates a fault; give "every" and "mix")"});
+    return std::nullopt;
+  }
+  note_untolerated(scenario, tolerances);
+  add_swarm_of_settings(scenario, tolerances, errors);
+  return nemesis;
+}
+
 }  // namespace
 
 bool has_real_servers(const Scenario& scenario) {
@@ -68,7 +132,7 @@ Value nemesis_for_servers(const std::vector<std::string>& systems, Duration begi
   return Value::Map{{"at", to_text(begin)}, {"every", "1500ms"}, {"swarm", true}, {"shared_keys", true}, {"mix", std::move(mix)}};
 }
 
-std::optional<Value> named_nemesis(const std::string& name, const Scenario& scenario, std::vector<Error>& errors) {
+std::optional<Value> named_nemesis(const std::string& name, Scenario& scenario, std::vector<Error>& errors) {
   if (name != "default") {
     errors.push_back({"/nemesis", "found \"" + name + R"(", expected "default", "none" or an object)"});
     return std::nullopt;
@@ -79,9 +143,12 @@ std::optional<Value> named_nemesis(const std::string& name, const Scenario& scen
     const bool is_job = tree::text(system.config, "on_exit") == "done";
     if (system.protocol->opaque && !system.members.empty() && !is_job) systems.push_back(system.name);
   }
-  if (!systems.empty()) return nemesis_for_servers(systems, std::min(2_s, (scenario.faults_stop - Time{}) / 10));
-  errors.push_back({"/nemesis", R"("default" needs real servers that keep running; for other systems give "every" and "mix")"});
-  return std::nullopt;
+  if (systems.empty()) return nemesis_for_protocols(scenario, errors);
+  for (const SystemPlan& system : scenario.systems) {
+    if (!system.protocol->opaque)
+      note_left_out(scenario, "faults of " + system.name + ": the default nemesis aims at the real servers");
+  }
+  return nemesis_for_servers(systems, std::min(2_s, (scenario.faults_stop - Time{}) / 10));
 }
 
 }  // namespace sim::reading

@@ -1,4 +1,4 @@
-// The nemesis of `simulate test`, which any scenario of real servers gets with "nemesis": "default".
+// "nemesis": "default". Real servers get the mix of `simulate test`, and simulated systems the faults that they tolerate.
 #pragma once
 
 #include <optional>
@@ -14,7 +14,8 @@ bool has_real_servers(const Scenario& scenario);
 /// The member "nemesis" for the systems of these names. Only the faults that aim at the first start come before `begin`.
 Value nemesis_for_servers(const std::vector<std::string>& systems, Duration begin);
 
-/// The member for which a name stands. The systems and the times of the scenario are read already.
-std::optional<Value> named_nemesis(const std::string& name, const Scenario& scenario, std::vector<Error>& errors);
+/// The member for which a name stands. The systems, hosts, times and faults of the scenario are read already. It gets the
+/// swarm of settings and the remarks that go with the nemesis, also in its document.
+std::optional<Value> named_nemesis(const std::string& name, Scenario& scenario, std::vector<Error>& errors);
 
 }  // namespace sim::reading

@@ -1,6 +1,7 @@
 #include "protocols/basics/clocks/spec.hpp"
 
 #include "protocols/basics/clocks/claims.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::clocks {
 
@@ -39,10 +40,19 @@ void add_claims(sim::check::Spec<Node>& s) {
               });
 }
 
+// A member refuses the lines of one whose clock is more than max_offset ahead. Nothing here corrects a clock that drifts.
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  if (config.max_offset == sim::Duration{}) return;
+  tolerance.max_clock_jump = config.max_offset;
+  tolerance.faults.remove({sim::check::FaultClass::clock_drift});
+}
+
 }  // namespace
 
 sim::check::Spec<Node> spec() {
   sim::check::Spec<Node> s("clocks", "A group that chats, with Lamport, vector and hybrid logical clocks on each line");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"pause", "the mean time between two lines of one member"},
       {"audience", "how many random members get each line; 0: all"},

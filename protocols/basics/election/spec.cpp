@@ -1,6 +1,7 @@
 #include "protocols/basics/election/spec.hpp"
 
 #include "protocols/basics/election/claims.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::election {
 
@@ -42,6 +43,17 @@ void add_claims(sim::check::Spec<Node>& s) {
   s.sometimes("claim-too-late", "stored-lease: two processes want to write a lease, and the log refuses the second one");
 }
 
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  if (config.algorithm == Algorithm::bully) tolerance.faults.remove(sim::check::kBreaksSynchrony);
+  // A candidate takes any two replies for one from each side.
+  if (config.algorithm == Algorithm::hirschberg_sinclair) tolerance.faults.remove({sim::check::FaultClass::duplication});
+  if (!config.has_lease()) return;
+  // During one lease, a slow clock and a fast one must not part by more than the margin.
+  const std::int64_t per_million = config.margin.ns / 2 / (config.lease.ns / 1'000'000 + 1);
+  tolerance.max_drift = std::min(tolerance.max_drift, sim::Ratio::per_million(static_cast<std::uint64_t>(per_million)));
+}
+
 }  // namespace
 
 std::string_view role_of(const Node& node) {
@@ -54,6 +66,7 @@ std::uint64_t epoch_of(const Node& node) { return node.epoch; }
 sim::check::Spec<Node> spec() {
   sim::check::Spec<Node> s(
       "election", "Five ways to elect a leader: bully, two on a ring, a lease from a majority, and a lease in a replicated log");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"algorithm", "how the leader is elected"},
       {"starters", "bully, ring: how many processes hold an election when they start, the first in the list; 0: all"},

@@ -2,11 +2,22 @@
 
 #include "protocols/basics/failure_detector/claims.hpp"
 #include "sim/check/periodic.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::failure_detector {
 
+namespace {
+
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  if (config.promise == Promise::perfect) tolerance.faults.remove(sim::check::kBreaksSynchrony);
+}
+
+}  // namespace
+
 sim::check::Spec<Node> spec() {
   sim::check::Spec<Node> s("failure-detector", "Heartbeats and timeouts, or phi accrual: who has crashed, and who is only slow?");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"method",
        "how long a silence may last. fixed: timeout; raised: timeout, and raise_by more after each false alarm; phi: until phi "

@@ -1,6 +1,7 @@
 #include "protocols/basics/mutex/spec.hpp"
 
 #include "protocols/basics/mutex/claims.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::mutex {
 
@@ -65,10 +66,17 @@ void add_measures(Spec<Node>& s) {
             Figure{[](const Tally& t) { return sim::Value(to_text(t.longest)); }});
 }
 
+// None of the algorithms recovers from a crash, and all assume reliable channels.
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  tolerance.faults.remove(config.links == Links::raw ? sim::check::kBreaksChannels : sim::check::kRestarts);
+}
+
 }  // namespace
 
 Spec<Node> spec() {
   Spec<Node> s("mutex", "Mutual exclusion by messages: seven algorithms under the same load");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"algorithm", "who may enter, and when"},
       {"links", "reliable: each message arrives once and in order; raw: as the network has it"},

@@ -1,11 +1,23 @@
 #include "protocols/basics/snapshot/spec.hpp"
 
 #include "protocols/basics/snapshot/claims.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::snapshot {
 
+namespace {
+
+// Markers need FIFO channels. Without `ordered`, only the network can provide them.
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  if (config.algorithm == Algorithm::chandy_lamport && !config.ordered) tolerance.faults.remove(sim::check::kBreaksChannels);
+}
+
+}  // namespace
+
 sim::check::Spec<Node> spec() {
   sim::check::Spec<Node> s("snapshot", "Snapshots of a bank that never closes, by Chandy and Lamport or by Lai and Yang");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"algorithm", "chandy-lamport needs channels that keep their order, lai-yang does not"},
       {"ordered", "whether channels keep the order of their messages"},

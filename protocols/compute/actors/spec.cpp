@@ -4,6 +4,7 @@
 
 #include "protocols/compute/actors/claims.hpp"
 #include "protocols/compute/actors/sketch.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::actors {
 
@@ -95,6 +96,11 @@ std::string show_shards(const Nodes& nodes) {
   return out;
 }
 
+// Downing by timeout takes silence for a crash. If that is wrong, an entity lives twice.
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  if (sim::check::settings_as<Config>(settings).downing == Downing::timeout) tolerance.faults.remove(sim::check::kBreaksSynchrony);
+}
+
 }  // namespace
 
 std::vector<sim::check::FieldDoc> setting_docs(std::string_view programs) {
@@ -151,6 +157,7 @@ void add_claims_and_measures(Spec<Node>& s) {
   s.mutants<Mutant>();
   s.role<role_of>({"coordinator", "member", "outside"});
   s.sketch<&draw_state>();
+  s.tolerates(adjust_tolerance);
   s.measure("result", "of the program, on the first node that has one", result_of);
   s.measure("messages", "since each node last started", messages_of);
   s.measure("actors", "the same", actors_of);

@@ -2,6 +2,7 @@
 
 #include "protocols/compute/mpi/claims.hpp"
 #include "protocols/compute/mpi/sketch.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::mpi {
 
@@ -108,10 +109,19 @@ void add_claims(sim::check::Spec<Node>& s) {
   s.eventually("finishes", "all ranks end", finishes, sim::check::usually(2000_ms));
 }
 
+// A job ends with the loss of any rank.
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  using sim::check::FaultClass;
+  const auto config = sim::check::settings_as<Config>(settings);
+  tolerance.faults.remove(sim::check::kRestarts);
+  if (config.resend_after == sim::Duration{}) tolerance.faults.remove({FaultClass::loss, FaultClass::partition});
+}
+
 }  // namespace
 
 sim::check::Spec<Node> spec() {
   sim::check::Spec<Node> s("mpi", "Runs an MPI program, or a built-in pattern, and finds its deadlocks, races and wrong calls");
+  s.tolerates(adjust_tolerance);
   add_settings(s);
   add_claims(s);
   s.measure("time-us", "when the last rank has ended", [](const Job& job) { return microseconds(totals_of(job).ended.ns); });

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "protocols/compute/openmp/sketch.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::openmp {
 
@@ -137,10 +138,16 @@ void add_measures(sim::check::Spec<Node>& s) {
 
 std::string_view role_of(const Node& node) { return sim::nth_name(sim_enum_names(Doing{}), static_cast<std::size_t>(node.doing)); }
 
+// Threads share their process, memory and clock. One alone can only be descheduled.
+void adjust_tolerance(const sim::Value& /*settings*/, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  tolerance.faults.keep_only({sim::check::FaultClass::pause});
+}
+
 }  // namespace
 
 sim::check::Spec<Node> spec() {
   sim::check::Spec<Node> s("openmp", "Fork-join loops with OpenMP's schedules; `simulate omp` runs real programs");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"runtime", "whose rules make the chunks. LLVM's guided chunks are half as large, and its dynamic schedule steals"},
       {"schedule", "static, dynamic, monotonic:dynamic or guided, as in OMP_SCHEDULE"},

@@ -5,6 +5,7 @@
 #include "protocols/parts/kv/calm.hpp"
 #include "protocols/parts/kv/client.hpp"
 #include "sim/check/periodic.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::paxos {
 
@@ -110,10 +111,24 @@ void add_claims(Spec<Node>& s) {
   s.eventually("leader-exists", "there is a leader, and a quorum is in its ballot", leader_exists, sim::check::usually(5_s));
 }
 
+// A damaged log is repaired from an intact majority, which need not be a flexible quorum.
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  if (config.q1 == 0 && config.q2 == 0) tolerance.faults.add({sim::check::FaultClass::disk_damage});
+  if (config.reads == ReadMode::lease) tolerance.max_drift = config.clock_drift;
+  tolerance.vary_count("snapshot_after", {20, 1000});
+  tolerance.vary_count("max_entries_per_append", {4, 64});
+  tolerance.vary_count("max_in_flight", {4, 256});
+  tolerance.vary("reads", {"read-index", "log", "lease"});
+  tolerance.vary("pre_vote", {true, false});
+  tolerance.vary("check_quorum", {true, false});
+}
+
 }  // namespace
 
 Spec<Node> spec() {
   Spec<Node> s("paxos", "Multi-Paxos: numbered slots, a stable leader, serving a key-value store");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"election_timeout_min", "the shortest time without a leader before a server tries to become the leader"},
       {"election_timeout_max", "the longest such time; for each ballot every server picks a random time between the two"},

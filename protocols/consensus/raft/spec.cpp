@@ -7,6 +7,7 @@
 #include "protocols/parts/kv/calm.hpp"
 #include "protocols/parts/kv/client.hpp"
 #include "sim/check/periodic.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::raft {
 
@@ -142,10 +143,23 @@ void add_claims(Spec<Node>& s) {
   s.eventually("leader-exists", "there is a leader, and a majority is in its term", leader_exists, sim::check::usually(5_s));
 }
 
+// A damaged log is repaired from an intact majority of the voters. A lease has a margin of 10 %, which covers the usual drift.
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  if (config.learners == 0) tolerance.faults.add({sim::check::FaultClass::disk_damage});
+  tolerance.vary_count("snapshot_after", {20, 1000});
+  tolerance.vary_count("max_entries_per_append", {4, 64});
+  tolerance.vary_count("max_in_flight", {4, 256});
+  tolerance.vary("reads", {"read-index", "log", "lease"});
+  tolerance.vary("pre_vote", {true, false});
+  tolerance.vary("check_quorum", {true, false});
+}
+
 }  // namespace
 
 Spec<Node> spec() {
   Spec<Node> s("raft", "Raft: a replicated log with elected leaders, serving a key-value store");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"election_timeout_min", "the shortest time without a leader before a server starts an election"},
       {"election_timeout_max", "the longest such time; in each term every server picks a random time between the two"},

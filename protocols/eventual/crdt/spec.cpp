@@ -10,6 +10,7 @@
 #include "protocols/eventual/crdt/types/or_map.hpp"
 #include "protocols/eventual/crdt/types/or_set.hpp"
 #include "sim/check/periodic.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::crdt {
 
@@ -25,10 +26,19 @@ Replica replica_of(const Config& config, Mutant mutant) {
   return {empty<T>(), config, mutant};
 }
 
+// A replica that has lost its disk returns with a new id.
+void adjust_tolerance(const sim::Value& /*settings*/, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  tolerance.faults.add({sim::check::FaultClass::disk_loss});
+  tolerance.vary("style", {"state", "op", "delta"});
+  tolerance.vary_count("delta_buffer", {16, 256});
+  tolerance.vary_count("ops_per_message", {8, 64});
+}
+
 /// A system of replicas of one type, with the settings that all types share.
 template <class T>
 TypeSpec common(std::string_view name, std::string_view summary) {
   TypeSpec s(name, summary);
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant, replica_of<T>>({
       {"style",
        "what replicas send each other. state: everything; op: each edit, applied once and in causal order; delta: changes"},

@@ -10,6 +10,7 @@
 #include "protocols/parts/kv/client.hpp"
 #include "protocols/parts/kv/measures.hpp"
 #include "sim/check/periodic.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::dynamo {
 
@@ -152,10 +153,17 @@ std::vector<sim::check::FieldDoc> setting_docs() {
   };
 }
 
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  if (config.commitlog_sync == CommitLogSync::periodic) tolerance.faults.remove({sim::check::FaultClass::power_loss});
+  tolerance.max_outage = config.gc_grace / 2;  // the rest is for the repair that must bring a tombstone to all replicas
+}
+
 }  // namespace
 
 sim::check::SystemInfo spec() {
   sim::check::Spec<Node> s("dynamo", "A store without a leader that always takes writes, as Dynamo and Cassandra do");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>(setting_docs());
   s.role<&role_of>({"replica", "coordinator", "stand-in"});
   s.clients<kv::Client>();

@@ -10,6 +10,7 @@
 #include "protocols/gossip/rumour/store_claims.hpp"
 #include "protocols/parts/kv/client.hpp"
 #include "sim/check/periodic.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::gossip {
 
@@ -157,10 +158,22 @@ void add_measures(Spec<Node>& s) {
   s.observe("mended", "updates that came by anti-entropy, per update made and per site", PerUpdateAndSite(&Tally::mended));
 }
 
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  // A site that is away for longer than the death certificates last brings deleted items back (Demers §2.1).
+  tolerance.max_outage = config.certificate_active + config.certificate_dormant;
+  if (config.anti_entropy == Exchange::none) return;  // nothing would repair what weaker rumours miss
+  tolerance.vary("anti_entropy", {"push", "pull", "push-pull"});
+  tolerance.vary_count("k", {1, 2, 4});
+  tolerance.vary("loss", {"counter", "coin"});
+  for (const char* setting : {"feedback", "counter_reset", "direct_mail", "redistribute"}) tolerance.vary(setting, {true, false});
+}
+
 }  // namespace
 
 Spec<Node> spec() {
   Spec<Node> s("gossip", "Gossip: copies of a database that tell each other updates at random");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"anti_entropy", "if two sites differ: push sends newer items, pull asks for them, push-pull: both; none: no comparison"},
       {"anti_entropy_interval", "how often each site compares its data with a random other site"},

@@ -9,6 +9,7 @@
 #include "protocols/messaging/broker/table.hpp"
 #include "protocols/messaging/broker/transactor.hpp"
 #include "sim/check/periodic.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::broker {
 
@@ -156,10 +157,21 @@ void add_marks(Spec<Node>& s) {
   s.sometimes("records-gone", "a follower wants records that its leader has deleted");
 }
 
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  if (!config.flush) tolerance.faults.remove({sim::check::FaultClass::power_loss});  // it can hit all replicas at once
+  const bool failover_is_safe = config.acks == isr::Acks::all;
+  if (!failover_is_safe) {
+    tolerance.faults.remove(sim::check::kRestarts);
+    tolerance.faults.remove(sim::check::kBreaksSynchrony);
+  }
+}
+
 }  // namespace
 
 Spec<Node> spec() {
   Spec<Node> s("broker", "A broker as Kafka: partitions with offsets, consumer groups and transactions");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>(docs());
   s.clients<Client>("kafka", "send records to partitions, poll all partitions, commit offsets and list them");
   s.clients<Transactor>("kafka-transactions", "send records to several partitions in one transaction, and poll what is committed");

@@ -6,6 +6,7 @@
 #include "protocols/messaging/queue/producer.hpp"
 #include "protocols/messaging/queue/sketch.hpp"
 #include "protocols/parts/log/claims.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::queue {
 
@@ -75,10 +76,16 @@ void add_claims(Spec<Node>& s) {
   s.sometimes("limit-reached", "a consumer gets nothing, because too many messages are in flight");
 }
 
+// All its state is in the replicated log, which repairs itself.
+void adjust_tolerance(const sim::Value& /*settings*/, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  tolerance.faults.add({sim::check::FaultClass::disk_damage});
+}
+
 }  // namespace
 
 Spec<Node> spec() {
   Spec<Node> s("queue", "A work queue with leases, dead letters and FIFO groups, as Amazon SQS, kept by a replicated log");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>(log::setting_docs({
       {"fifo", "a FIFO queue: order in each group, no duplicates; otherwise a standard queue"},
       {"visibility_timeout", "how long nobody else sees a message that was received; 0s to 12h"},

@@ -6,6 +6,7 @@
 #include "protocols/platform/container/sketch.hpp"
 #include "protocols/platform/container/stand_in.hpp"
 #include "protocols/platform/container/troubles.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::container {
 
@@ -160,10 +161,20 @@ void add_claims(Spec<Daemon>& s) {
   s.sometimes("grace-ran-out", "a stop ends in SIGKILL");
 }
 
+// Only its restart policy brings a container back after a reboot.
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  const auto returns = [](const Service& service) {
+    return service.restart == Policy::always || service.restart == Policy::unless_stopped;
+  };
+  if (!std::ranges::all_of(config.services, returns)) tolerance.faults.remove(sim::check::kRestarts);
+}
+
 }  // namespace
 
 Spec<Daemon> spec() {
   Spec<Daemon> s("container", "A container engine: images, cgroups, health checks, restart policies; it runs compose files");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"services",
        "what each host runs: objects with name, image, replicas, profiles, depends_on, healthcheck, restart, max_restarts, "

@@ -3,6 +3,7 @@
 #include "protocols/parts/kv/client.hpp"
 #include "protocols/replication/chain/claims.hpp"
 #include "sim/check/periodic.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::chain {
 
@@ -56,10 +57,16 @@ void add_claims(sim::check::Spec<Node>& s) {
   s.sometimes("word-kept", "with lease: a server hears of a new chain, and first keeps its word to the old one");
 }
 
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  if (config.lease > sim::Duration{}) tolerance.max_drift = config.clock_drift;
+}
+
 }  // namespace
 
 sim::check::Spec<Node> spec() {
   sim::check::Spec<Node> s("chain", "Chain replication: updates enter at the head, reads are answered by the tail");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>(log::setting_docs({
       {"length", "how many servers form the chain; the others take over when members fail. 0: all"},
       {"min_length", "never remove so many members that fewer than this have all updates. 0: a majority, but at most length"},

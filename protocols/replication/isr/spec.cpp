@@ -4,6 +4,7 @@
 #include "protocols/replication/isr/claims.hpp"
 #include "protocols/replication/isr/sketch.hpp"
 #include "sim/check/periodic.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::isr {
 namespace {
@@ -79,10 +80,21 @@ void add_claims(Spec<Node>& s) {
   s.measure("unclean-elections", "elections of a leader that may lack committed records", unclean_elections);
 }
 
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  if (!config.flush) tolerance.faults.remove({sim::check::FaultClass::power_loss});  // it can hit all replicas at once
+  const bool failover_is_safe = config.acks == Acks::all && !config.unclean_election && config.reads == Reads::record;
+  if (!failover_is_safe) {
+    tolerance.faults.remove(sim::check::kRestarts);
+    tolerance.faults.remove(sim::check::kBreaksSynchrony);
+  }
+}
+
 }  // namespace
 
 Spec<Node> spec() {
   Spec<Node> s("isr", "Kafka's replication: a leader, followers that fetch, and a set of replicas in sync");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>(log::setting_docs({
       {"broker_heartbeat_interval", "how often a broker tells the controller that it lives"},
       {"broker_session_timeout", "the controller fences a broker that it has not heard for this time: it leads nothing any more"},

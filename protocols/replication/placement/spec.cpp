@@ -1,13 +1,24 @@
 #include "protocols/replication/placement/spec.hpp"
 
 #include "protocols/replication/placement/claims.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::placement {
 
 using namespace sim::literals;  // NOLINT(google-build-using-namespace)
 
+namespace {
+
+// The chunks are placed once, by messages that nobody repeats. A host that misses its own counts as wiped.
+void adjust_tolerance(const sim::Value& /*settings*/, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  tolerance.faults.remove(sim::check::kBreaksChannels);
+}
+
+}  // namespace
+
 sim::check::Spec<Node> spec() {
   sim::check::Spec<Node> s("placement", "Where copies lie: random hosts or copysets, and what a power loss destroys");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"policy",
        "where the copies of a chunk are; random: each chunk chooses its hosts; copysets: it chooses one of a few fixed sets"},

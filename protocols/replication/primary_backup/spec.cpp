@@ -4,6 +4,7 @@
 #include "protocols/replication/primary_backup/claims.hpp"
 #include "protocols/replication/primary_backup/sketch.hpp"
 #include "sim/check/periodic.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::primary_backup {
 
@@ -92,10 +93,21 @@ void add_claims(Spec<Node>& s) {
   s.sometimes("stuck", "no copy that works has all data, so nobody can be primary: until one returns, or forever", Stuck{});
 }
 
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  if (config.storage == Storage::memory) tolerance.faults.remove(sim::check::kRestarts);  // they can hit all copies at once
+  const bool failover_is_safe = config.mode == Mode::sync;
+  if (!failover_is_safe) {
+    tolerance.faults.remove(sim::check::kRestarts);
+    tolerance.faults.remove(sim::check::kBreaksSynchrony);
+  }
+}
+
 }  // namespace
 
 Spec<Node> spec() {
   Spec<Node> s("primary-backup", "A key-value store with one primary and its backups; a view service says who is who");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>(log::setting_docs({
       {"mode", "which backups must have a change before the client gets its answer: all (sync), one (semi-sync) or none (async)"},
       {"copies", "servers of a view that have the data: the primary and its backups; the others are idle"},

@@ -2,6 +2,7 @@
 
 #include "protocols/parts/log/claims.hpp"
 #include "protocols/services/lock_service/claims.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::lock_service {
 
@@ -14,10 +15,16 @@ std::string_view role_of_user(const User& user) {
   return user.holds() ? "reader" : "other";
 }
 
+// A lease has no margin, so the clocks of servers and users must run equally fast.
+void adjust_tolerance(const sim::Value& /*settings*/, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  tolerance.faults.remove({sim::check::FaultClass::clock_drift});
+}
+
 }  // namespace
 
 sim::check::Spec<Node> spec() {
   sim::check::Spec<Node> s("lock-service", "Locks with leases and fencing tokens, kept by a replicated log");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>(log::setting_docs({
       {"lease", "how long a user has a lock, unless it frees it earlier"},
   }));
@@ -38,6 +45,7 @@ sim::check::Spec<Node> spec() {
 
 sim::check::Spec<User> user_spec() {
   sim::check::Spec<User> s("lock-user", "A user of a lock-service: takes a lock, and adds 1 to a file of a fenced-storage");
+  s.tolerates(adjust_tolerance);
   s.config<UserConfig, UserMutant>({
       {"locks", "the system that grants the locks (protocol lock-service)"},
       {"storage", "the system that has the files (protocol fenced-storage)"},

@@ -4,6 +4,7 @@
 
 #include "protocols/services/rate_limit/sketch.hpp"
 #include "protocols/services/service/client.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::rate_limit {
 
@@ -64,10 +65,16 @@ class Counted {
   std::int64_t trips_ = 0;
 };
 
+// A fast clock fills a bucket faster than the limit allows.
+void adjust_tolerance(const sim::Value& /*settings*/, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  tolerance.faults.remove({sim::check::FaultClass::clock_drift});
+}
+
 }  // namespace
 
 sim::check::Spec<Node> spec() {
   sim::check::Spec<Node> s("rate-limiter", "One rate limit for many servers: equal shares, a central store, or leased tokens");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"limit_count", "requests that all servers together admit in each limit_per"},
       {"limit_per", "the time in which limit_count new tokens arrive"},
@@ -95,6 +102,7 @@ sim::check::Spec<Node> spec() {
 
 sim::check::Spec<Store> store_spec() {
   sim::check::Spec<Store> s("rate-store", "The central token bucket of a rate-limiter");
+  s.tolerates(adjust_tolerance);
   s.config<StoreConfig, StoreMutant>({});
   s.sometimes("bucket-empty", "a server gets fewer tokens than it asked for");
   s.mutants<StoreMutant>();

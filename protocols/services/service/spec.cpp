@@ -12,6 +12,7 @@
 #include "protocols/services/service/key_claims.hpp"
 #include "protocols/services/service/sketch.hpp"
 #include "protocols/services/service/tail_claims.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::services {
 
@@ -211,11 +212,19 @@ void add_tail_claims(Spec<Node>& s) {
   s.sometimes("fell-back", "a call with a fallback fails, and its request goes on");
 }
 
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  using sim::check::FaultClass;
+  const auto config = sim::check::settings_as<Config>(settings);
+  if (config.idempotency) tolerance.faults.remove({FaultClass::clock_jump});  // keys expire by the wall clock
+  if (config.effects && !config.idempotency) tolerance.faults.remove({FaultClass::duplication});
+}
+
 }  // namespace
 
 Spec<Node> spec() {
   Spec<Node> s("service",
                "A service that calls other services, with a queue, workers and guards: retries, circuit breaker, rate limiter");
+  s.tolerates(adjust_tolerance);
   add_settings(s);
   s.clients<Client>("calls", "sends requests with an idempotency key each, and repeats a request with the same key");
   add_breaker_claims(s);

@@ -10,6 +10,7 @@
 #include "protocols/sharding/ranges/story.hpp"
 #include "protocols/sharding/ranges/transaction_claims.hpp"
 #include "sim/check/periodic.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::ranges {
 namespace {
@@ -127,10 +128,18 @@ void add_transaction_claims(Spec<Store>& s) {
   s.sometimes("clock-refused", "a store refuses a step because the sender's clock is too far ahead");
 }
 
+// Clocks must stay within max_offset, and clock_check ends a store before that. Nothing here corrects a clock that drifts.
+void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  const auto config = sim::check::settings_as<Config>(settings);
+  tolerance.max_clock_jump = config.max_offset / 2;
+  tolerance.faults.remove({sim::check::FaultClass::clock_drift});
+}
+
 }  // namespace
 
 sim::check::SystemInfo spec() {
   Spec<Store> s("ranges", "A sharded key-value store: each shard has a replicated log; shards split, merge and move");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>(log::setting_docs({
       {"replicas", "how many stores have a copy of each shard"},
       {"directory", "how many stores keep the directory: the first ones"},

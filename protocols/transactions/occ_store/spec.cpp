@@ -3,6 +3,7 @@
 #include "protocols/parts/log/claims.hpp"
 #include "protocols/parts/transactions/workloads.hpp"
 #include "protocols/transactions/occ_store/claims.hpp"
+#include "sim/check/tolerance.hpp"
 
 namespace protocols::occ_store {
 
@@ -14,10 +15,16 @@ std::string_view role_of(const Node& node) { return node.log.leads ? "leader" : 
 std::uint64_t epoch_of(const Node& node) { return node.log.epoch; }
 bool leads(const Node& node) { return node.log.leads; }
 
+// All its state is in the replicated log, which repairs itself.
+void adjust_tolerance(const sim::Value& /*settings*/, std::size_t /*nodes*/, sim::check::FaultTolerance& tolerance) {
+  tolerance.faults.add({sim::check::FaultClass::disk_damage});
+}
+
 }  // namespace
 
 sim::check::SystemInfo spec() {
   Spec<Node> s("occ-store", "A transactional store: optimistic transactions, decided in the order of a replicated log");
+  s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>(log::setting_docs({
       {"snapshot_window", "how old the snapshot of a transaction may be, in log entries"},
   }));

@@ -8,6 +8,7 @@
 #include "sim/check/measure_names.hpp"
 #include "sim/check/spec.hpp"
 #include "sim/check/surroundings.hpp"
+#include "sim/check/tolerance.hpp"
 #include "sim/consistency/elle.hpp"
 #include "sim/consistency/question.hpp"
 #include "tools/programs/maelstrom/ledger.hpp"
@@ -124,8 +125,16 @@ check::WorkloadInfo workload(std::string doc) {
           [](const check::Workload& given) { return NodeBox(Client{.load = L, .workload = given}); }};
 }
 
+// Most programs keep their state in memory, and expect each request of a client, and each answer of a store, exactly once.
+void tolerate_asynchrony(const Value& /*settings*/, std::size_t /*nodes*/, check::FaultTolerance& tolerance) {
+  using check::FaultClass;
+  tolerance.faults.keep_only(
+      {FaultClass::pause, FaultClass::delay, FaultClass::reordering, FaultClass::loss, FaultClass::partition});
+}
+
 check::SystemInfo programs() {
   check::Spec<Node> spec("maelstrom", "a program in any language that speaks the protocol of Maelstrom");
+  spec.tolerates(tolerate_asynchrony);
   spec.config<Config>(
       {{"bin", "the path of the program. The command line must allow it: --allow"},
        {"args", "its arguments"},
@@ -181,8 +190,14 @@ check::SystemInfo programs() {
   return out;
 }
 
+// The stores are a part of the test, not of what is tested.
+void tolerate_nothing(const Value& /*settings*/, std::size_t /*nodes*/, check::FaultTolerance& tolerance) {
+  tolerance.faults.keep_only({});
+}
+
 check::SystemInfo services() {
   check::Spec<Service> spec("maelstrom-service", "the stores that such programs can use: lin-kv, seq-kv, lww-kv and lin-tso");
+  spec.tolerates(tolerate_nothing);
   spec.config<ServiceConfig>({{"lww_creates", "whether lww-kv knows create_if_not_exists. In Maelstrom it does not"}});
   spec.conformance("has-a-known-name", "the name of each node is that of a service");
   check::SystemInfo out = spec.info();
