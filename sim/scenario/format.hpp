@@ -35,7 +35,7 @@ inline constexpr std::array kScenario{
     Field{"zones", "zones", "Availability zones, by name: each is a list of nodes."},
     Field{"regions", "regions", "Regions, by name: each is a list of zones or nodes."},
     Field{"faults", "faults", "The faults to inject."},
-    Field{"nemesis", "nemesis", "Random faults at random times. \"default\": a strong mix for real servers; \"none\": off."},
+    Field{"nemesis", "nemesis", "Random faults at random times. \"default\": all that the systems tolerate; \"none\": off."},
     Field{"swarm", "swarm", "Each seed leaves out some faults and operations."},
     Field{"draws", "by-order|by-time",
           "Whether random choices are keyed by their order or by virtual time. With \"by-time\", which `simulate shrink` sets, "

@@ -76,6 +76,7 @@ const sidebar = [
     page('Scenario file', '/reference/scenario-file'),
     page('Manifests', '/reference/manifests'),
     page('Faults', '/reference/faults'),
+    page('Default nemesis', '/reference/default-nemesis'),
     page('Assertions', '/reference/assertions'),
     page('System calls', '/reference/system-calls'),
     page('Report', '/reference/report'),
