@@ -63,8 +63,9 @@ void draw_key(const Ui& ui, std::size_t count, ImVec2 from, float right) {
   }
   const auto healthy = sketches.phase_names.find(Sketch::Health::good);
   if (healthy == sketches.phase_names.end()) return;
-  for (const std::string& version : sketches.versions)
-    entry(version_colour(ui, version), version.empty() ? first_few(healthy->second) : version);
+  // Many names describe single items, as the keys of a shard do.
+  const std::string unversioned = healthy->second.size() > 3 ? "healthy" : first_few(healthy->second);
+  for (const std::string& version : sketches.versions) entry(version_colour(ui, version), version.empty() ? unversioned : version);
 }
 
 /// The end of a name tells it from its neighbours, so its beginning gives way.
