@@ -32,7 +32,7 @@ def holds(simulate: str, case: str, work: Path, sweep_options: list[str]) -> boo
     name, *assignments = case.split()
     path = work / f"{name.replace('/', '-')}.json"
     path.write_text(json.dumps(scenario_of(case)))
-    arguments = [str(path)] + [f"--set=systems.0.config.{assignment}" for assignment in assignments]
+    arguments = [str(path)] + [f"--set={assignment}" for assignment in assignments]
     done = subprocess.run([simulate, "sweep", *arguments, "--json", *sweep_options], capture_output=True, text=True, check=False)
     if done.returncode not in (0, 1, 3):
         print(f"FAILED {case}: exit {done.returncode}: {done.stderr}", flush=True)

@@ -162,6 +162,7 @@ void adjust_tolerance(const sim::Value& settings, std::size_t /*nodes*/, sim::ch
   const auto config = sim::check::settings_as<Config>(settings);
   // A site that is away for longer than the death certificates last brings deleted items back (Demers §2.1).
   tolerance.max_outage = config.certificate_active + config.certificate_dormant;
+  tolerance.max_clock_jump = 300_ms;                  // certificates expire by the wall clock, so clocks must roughly agree
   if (config.anti_entropy == Exchange::none) return;  // nothing would repair what weaker rumours miss
   tolerance.vary("anti_entropy", {"push", "pull", "push-pull"});
   tolerance.vary_count("k", {1, 2, 4});

@@ -396,6 +396,7 @@ Violation TellsOftenEnough::operator()(const Cluster& cluster, sim::NodeId chang
       const Entry* entry = node.find(key);
       if (before.count >= node.config.k || tells(node, key) || entry == nullptr || entry->dormant) continue;
       if (entry->item().stamp != before.stamp) continue;
+      if (entry->item().deleted && std::ranges::count(look.keys, key) > 0) continue;  // a later activation has replaced it
       return cluster.name(changed) + " stops telling the news of key " + std::to_string(key) + " after " +
              std::to_string(before.count) + " contacts that count, not " + std::to_string(node.config.k);
     }
@@ -476,7 +477,8 @@ Violation CoinIsFair::operator()(const Cluster& cluster, sim::NodeId changed) {
          " ended its telling, and not one in " + std::to_string(node.config.k);
 }
 
-// The other site cannot go back to an older version. Only a disk that was lost takes it there.
+// The other site may have gone back to an older version since it sent its list, but only if it has lost its disk, or has taken
+// the version after a later death certificate expired.
 Violation wants_news(const Cluster& cluster, sim::NodeId changed) {
   for (const Resolves& resolves : cluster.told<Resolves>()) {
     const sim::NodeId other = cluster.happening().from;
@@ -485,6 +487,8 @@ Violation wants_news(const Cluster& cluster, sim::NodeId changed) {
       const Item* mine = item_of(cluster.node(changed).find(key));
       const Item* theirs = item_of(cluster.node(other).find(key));
       if (mine == nullptr || theirs == nullptr || mine->stamp != theirs->stamp || mine->activated != theirs->activated) continue;
+      const sim::Duration age_when_taken = cluster.node(other).find(key)->learned - theirs->stamp.at;
+      if (age_when_taken >= cluster.node(other).config.certificate_active) continue;
       return cluster.name(changed) + " asks " + cluster.name(other) + " for key " + std::to_string(key) +
              ", but both have the same version";
     }
