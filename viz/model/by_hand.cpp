@@ -73,6 +73,12 @@ void postpone_quiet_time(sim::Value& document, const sim::Scenario& scenario) {
   }
 }
 
+/// Whether a run would end before the effects of an action show. A nemesis may draw other faults for a longer one.
+bool needs_more_time(const sim::Scenario& scenario, sim::Time at) {
+  if (scenario.faults_stop < scenario.duration || !scenario.plan.nemesis.mix.empty()) return false;
+  return scenario.duration - at < (scenario.duration - sim::Time{}) / 4;
+}
+
 /// The group that gets the step. A client takes one step at a time, so that is one with all its steps behind it, or else a new one.
 std::size_t group_for_step(Branch& branch, std::uint32_t event, const sim::Value& entry) {
   const sim::Scenario& scenario = *branch.wish().scenario;
@@ -187,6 +193,7 @@ sim::Result<Rerun> rerun_with(Session& session, std::size_t of, std::uint32_t se
   sim::Value document = scenario.source;
   if (from.edits.empty()) retitle(document, from.wish());
   if (!action.faults.empty() && edit.at >= scenario.faults_stop) postpone_quiet_time(document, scenario);
+  if (needs_more_time(scenario, edit.at)) sim::tree::put(document, "duration", to_text((scenario.duration - sim::Time{}) * 2));
   // The place of a fault in the list names its random stream, so a new one comes last.
   for (const sim::Value& fault : action.faults) sim::tree::append(document, "faults", with_time(edit.at, fault));
   std::optional<std::size_t> group;

@@ -92,7 +92,7 @@ std::optional<Landing> advance_rerun(Ui& ui, std::uint64_t events) {
     return std::nullopt;
   }
   if (is_longer)
-    tell_in_panel(ui, "The run is now longer, so that its quiet time begins after this action, at " +
+    tell_in_panel(ui, "The run now lasts " + to_text(last.scenario->duration) + ", and faults stop at " +
                           to_text(last.scenario->faults_stop) + ".");
   forget_run(ui, landing->branch);
   return *landing;

@@ -245,7 +245,7 @@ void draw_hand_buttons(Ui& ui) {
   ImGui::SameLine(0, ui.em(6));
   if (button(ui, "hand/undo", "Undo", "Take back the last action (U)", edited)) undo(ui);
   ImGui::SameLine(0, ui.em(6));
-  if (button(ui, "hand/save", "Save", "As a scenario that gives the same run (S)", edited)) save(ui);
+  if (button(ui, "hand/save", "Save", "As a scenario (S)", edited)) save(ui);
   ImGui::SameLine();
   if (ui.hand.rerun)
     return text(ui.theme->dim, "running, " + std::to_string(static_cast<int>(ui.hand.rerun->branch->progress() * 100)) + "%");
@@ -306,8 +306,8 @@ void draw_by_hand(Ui& ui) {
     wrapped(ui.theme->dim, "Nothing can be done by hand here. " + sentence(*ui.timeline(), why));
     return ui.mark("hand/impossible");
   }
-  if (!ui.hand.message.empty()) wrapped(ui.hand.refused ? ui.theme->bad : ui.theme->text, ui.hand.message);
   draw_cluster_to_act_on(ui, event_acted_on(ui), ui.em(kHandPicture));
+  if (!ui.hand.message.empty()) wrapped(ui.hand.refused ? ui.theme->bad : ui.theme->text, ui.hand.message);
   draw_request_form(ui);
   draw_hand_lists(ui);
 }

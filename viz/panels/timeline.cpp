@@ -576,16 +576,22 @@ void draw_timeline(Ui& ui, ImVec2 from, ImVec2 to) {
   if (ui.session == nullptr || ui.views.empty()) return;
   refresh_filter(ui);
   const std::size_t count = std::min(ui.session->size(), ui.views.size());
-  const float each = (to.y - from.y) / static_cast<float>(count);
+  // While the user acts by hand, the other branches keep only their headers.
+  const bool alone = ui.tab == Tab::hand && count > 1;
+  const float each = alone ? ui.em(kHeader) : (to.y - from.y) / static_cast<float>(count);
+  const std::size_t active = ui.active;
+  const float spare = alone ? to.y - from.y - each * static_cast<float>(count) : 0;
+  const auto top_of = [&](std::size_t i) { return from.y + each * static_cast<float>(i) + (i > active ? spare : 0); };
   std::optional<std::size_t> close;
   for (std::size_t i = 0; i < count; ++i) {
-    Block block{ImVec2(from.x, from.y + each * static_cast<float>(i)), ImVec2(to.x, from.y + each * static_cast<float>(i + 1)), i};
+    Block block{ImVec2(from.x, top_of(i)), ImVec2(to.x, top_of(i + 1)), i};
     if (count > 1) {
       bool closed = false;
       draw_header(ui, block, closed);
       if (closed) close = i;
       block.from.y += ui.em(kHeader);
     }
+    if (alone && i != active) continue;
     if (!ui.session->branch(i).finished()) {
       draw_progress(ui, block, ui.session->branch(i));
       continue;
