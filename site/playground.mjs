@@ -1,11 +1,13 @@
 // Puts the playground together in build/playground/dist: its page, what playground/build.sh has compiled, fonts and stock files.
 import {cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
+import {createRequire} from 'node:module';
 import path from 'node:path';
 import {fileURLToPath} from 'node:url';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 const wasm = path.join(root, 'build/playground/wasm');
 const dist = path.join(root, 'build/playground/dist');
+const packages = path.join(root, 'build/site/node_modules');
 const FONTS = '/usr/share/fonts/truetype/dejavu';
 
 /** @param {string} file */
@@ -22,14 +24,36 @@ function copyFonts() {
   return there.map(name => `fonts/${name}`);
 }
 
-/** The playground contains these works of others, whose licences ask for their notices. */
-function writeNotices() {
+/** Bundles the editor's libraries, and returns the names of the packages that went into it. */
+function bundleLibraries() {
+  const {metafile} = createRequire(`${packages}/`)('esbuild').buildSync({
+    entryPoints: [path.join(root, 'site/playground/libraries.js')],
+    outfile: path.join(dist, 'libraries.js'),
+    nodePaths: [packages],
+    bundle: true,
+    minify: true,
+    format: 'esm',
+    metafile: true,
+  });
+  return [...new Set(Object.keys(metafile.inputs).flatMap(file => file.match(/node_modules\/((@[^/]+\/)?[^/]+)/)?.[1] ?? []))].sort();
+}
+
+/** @param {string} name of a package */
+function licenceOf(name) {
+  const file = readdirSync(path.join(packages, name)).find(entry => /^licen[cs]e/i.test(entry));
+  return path.join(packages, name, file ?? 'package.json');
+}
+
+/** The playground contains these works of others, whose licences ask for their notices.
+ * @param {string[]} bundled */
+function writeNotices(bundled) {
   const notices = {
     'Dear ImGui': 'build/playground/sources/imgui/LICENSE.txt',
     'Zstandard': 'build/playground/sources/libzstd/LICENSE',
     'fmt': '/usr/share/doc/libfmt-dev/copyright',
     'nlohmann-json': '/usr/share/doc/nlohmann-json3-dev/copyright',
     'DejaVu fonts': '/usr/share/doc/fonts-dejavu-core/copyright',
+    ...Object.fromEntries(bundled.map(name => [name, licenceOf(name)])),
   };
   const there = Object.entries(notices).filter(([, file]) => existsSync(path.resolve(root, file)));
   writeFileSync(path.join(dist, 'notices.txt'), there.map(([name, file]) => `==== ${name}\n\n${read(file)}\n`).join(''));
@@ -70,7 +94,7 @@ rmSync(dist, {recursive: true, force: true});
 mkdirSync(dist, {recursive: true});
 copy('site/playground', '.');
 copy(path.join(wasm, 'out'), '.');
-writeNotices();
+writeNotices(bundleLibraries());
 /** @type {import('./playground/stock.js').Catalog} */
 const catalog = {
   shared: Object.fromEntries(['faultline.wasm', ...copyFonts()].map(file => [file, size(file)])),

@@ -1,6 +1,7 @@
 // The playground's host. A worker calls it once, as a shell calls `simulate`.
 #include <emscripten.h>
 
+#include "playground/host/editor.hpp"
 #include "playground/tools/commands.hpp"
 #include "playground/viewer/reasons.hpp"
 #include "playground/viewer/viewer.hpp"
@@ -19,6 +20,8 @@ sim::cli::Exit dispatch(const sim::Value& request) {
   const std::string command = sim::tree::text(request, "command");
   if (command == "view") return open_viewer(request, registry);
   if (command == "reasons") return send_reasons(sim::tree::text(request, "path"), registry);
+  if (command == "mistakes") return send_mistakes(request, registry);
+  if (command == "schema") return send_schema(request, registry);
   void* const function = sim::cli::tool_function("commands", "playground_command");
   return reinterpret_cast<decltype(&playground_command)>(function)(request, registry);
 }

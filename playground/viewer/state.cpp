@@ -23,6 +23,8 @@ sim::Value state_of(const viz::Ui& ui) {
                    {"decisive", count(decisive == nullptr ? 0 : decisive->event)},
                    {"verdict", report == nullptr ? "" : report->verdict()},
                    {"digest", report == nullptr ? "" : sim::cli::hex(report->digest)},
+                   {"actions", count(branch.edits.size())},
+                   {"edited", branch.live() && branch.wish().scenario != ui.session->branch(0).wish().scenario},
                    {"decisions", branch.live() ? to_value(branch.wish().decisions, *branch.wish().scenario).to_json() : ""}});
   }
   Value::Map out{{"branches", std::move(branches)},

@@ -84,6 +84,10 @@ viz::Door browser_door() {
     send("save", sim::Value(sim::Value::Map{{"name", path}, {"text", bundle}}).to_json());
     return std::string();
   };
+  door.save_scenario = [](const std::string& name, const std::string& text, std::uint64_t seed) -> sim::Result<std::string> {
+    send("scenario", sim::Value(sim::Value::Map{{"name", name}, {"text", text}, {"seed", std::to_string(seed)}}).to_json());
+    return std::string("The scenario is in the editor, where Ctrl+Z brings the earlier text back.");
+  };
   door.read = [](const std::string& path) -> std::optional<std::string> {
     auto bytes = sim::cli::read_bytes(path);
     return bytes ? std::optional(*std::move(bytes)) : std::nullopt;

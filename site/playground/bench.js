@@ -1,4 +1,5 @@
 // The bench: the document in the editor, its run in the viewer, and the one command that works beside it.
+import {Editor} from './editor.js';
 import {$, save, showBranches, showOutput, showProgress} from './elements.js';
 import {fragmentOf} from './link.js';
 import {Process} from './process.js';
@@ -12,9 +13,10 @@ import {Viewer} from './viewer.js';
  * @property {string} path
  * @property {string | Uint8Array} content bytes are too many for the editor, or no text
  * @property {boolean} [stock] it is the stock file of that path, unchanged
+ * @property {boolean} [history] it is a history of operations
  * @property {(text: string) => void} [edited] */
 
-// Larger texts make a textarea slow.
+// Each completion and each check reads the whole text.
 const MAX_EDITED_BYTES = 1 << 20;
 // Chromium opens no longer address.
 const MAX_LINK_LENGTH = 2_000_000;
@@ -37,6 +39,13 @@ export class Bench {
   state;
   /** @type {(event: number) => void} */
   onSelect = () => {};
+  onRun = () => {};
+  editor = new Editor($('editor'), {
+    edited: () => this.#edit(),
+    run: () => this.onRun(),
+    isScenario: () => typeof this.source.content === 'string' && !isFinishedRun(this.source.content) && !this.source.history,
+    sets: () => this.#arguments().sets,
+  });
   /** @type {Process | undefined} */
   #job;
   /** What the viewer shows. The fields may have changed since.
@@ -49,8 +58,8 @@ export class Bench {
     const editable = source.content.length <= MAX_EDITED_BYTES && !source.path.endsWith('.zst');
     this.source = editable ? {...source, content: textOf(source.content)} : source;
     $('name').textContent = source.path;
-    $('editor').value = editable ? this.source.content : '';
-    $('editor').placeholder = editable ? 'A scenario, as JSON' : 'This file is too large for the editor, or compressed.';
+    if (editable) this.editor.load(textOf(source.content), 'A scenario, as JSON');
+    else this.editor.load('', 'This file is too large for the editor, or compressed.');
     $('scenario').value = source.stock ? source.path : '';
     if ($('scenario').selectedIndex < 0) $('scenario').value = '';
     $('seed').value = seed;
@@ -59,9 +68,9 @@ export class Bench {
   }
 
   /** The editor's text has changed. */
-  edit() {
-    this.source = {...this.source, path: this.source.path.replace(/[.]zst$/, ''), content: $('editor').value, stock: false};
-    this.source.edited?.($('editor').value);
+  #edit() {
+    this.source = {...this.source, path: this.source.path.replace(/[.]zst$/, ''), content: this.editor.text, stock: false};
+    this.source.edited?.(this.editor.text);
     $('scenario').value = '';
     this.#enable();
   }
@@ -70,6 +79,7 @@ export class Bench {
    * @param {string[]} [forks] @param {Record<string, string>} [view] */
   async view(forks = [], view = {}) {
     this.closeViewer();
+    this.editor.clearMistakes();
     const {seed, sets} = this.#arguments();
     const shown = {source: this.source, seed, sets};
     const curves = view.curves?.split(',') ?? [];
@@ -78,6 +88,7 @@ export class Bench {
       progress: ({text, share}) => showProgress({text: text || 'Running', share}),
       state: text => this.#take(JSON.parse(text)),
       bundle: content => this.#takeBundle(content),
+      scenario: saved => this.#takeScenario(JSON.parse(saved)),
       pick: () => $('scenario').focus(),
       save: file => save(JSON.parse(file).name, JSON.parse(file).text),
     });
@@ -89,6 +100,7 @@ export class Bench {
     const ended = await viewer.process.ended;
     if (this.viewer === viewer) this.closeViewer();
     if (ended.code > 0) showOutput(forBrowser(ended.output));
+    if (ended.code === 2) this.editor.showMistakes();
     return ended;
   }
 
@@ -155,6 +167,7 @@ export class Bench {
     const {code, output} = await this.view();
     const isHistory = output.includes('this is a history of operations') || !/"(systems|kind)"|[.]ya?ml$/.test(head(content) + path);
     if (code !== 2 || !isHistory) return;
+    this.load({path, content, history: true});
     const out = 'picture.svg';
     const {files} = await this.command('Checking', {command: 'check', path, out}, [[path, content]]);
     const picture = files.find(([name]) => name === out);
@@ -167,15 +180,35 @@ export class Bench {
 
   /** The address of what the viewer shows. */
   async link() {
-    const {source, seed, sets} = this.#shown;
-    const document = source.stock ? {scenario: source.path.replace(/^scenarios\/(.*)[.]json$/, '$1')} : {json: textOf(source.content)};
-    const forks = this.state.branches.slice(1).map(branch => branch.decisions);
+    const run = await this.#linkedRun();
     /** @type {Record<string, string>} */
-    const view = this.state.event > 0 && forks.length === 0 ? {at: String(this.state.event)} : {};
+    const view = this.state.event > 0 && run.forks.length === 0 ? {at: String(this.state.event)} : {};
     if (this.state.curves) view.curves = this.state.curves.join(',') || 'none';
-    const address = new URL(await fragmentOf({...document, seed, sets, forks, view}), location.href).href;
+    const address = new URL(await fragmentOf({...run, view}), location.href).href;
     if (address.length > MAX_LINK_LENGTH) throw new Error('This run is too large for a link. Press S in the viewer to save it as a bundle.');
     return address;
+  }
+
+  /** A link has one scenario: that of the active branch. */
+  async #linkedRun() {
+    const {branches, active} = this.state;
+    if (branches[active].edited) return {json: await this.viewer.ask('recipe'), seed: '', sets: [], forks: []};
+    const {source, seed, sets} = this.#shown;
+    const document = source.stock ? {scenario: source.path.replace(/^scenarios\/(.*)[.]json$/, '$1')} : {json: textOf(source.content)};
+    return {...document, seed, sets, forks: branches.slice(1).filter(branch => !branch.edited).map(branch => branch.decisions)};
+  }
+
+  /** What was done by hand. It has the changes in it, and is not the file of a lab.
+   * @param {{name: string, text: string, seed: string}} saved */
+  #takeScenario({name, text, seed}) {
+    const path = `${name.replace(/\W+/g, '-').replace(/^-/, '')}.json`;
+    this.source = {path, content: text};
+    this.editor.replace(text);
+    $('name').textContent = path;
+    $('seed').value = seed;
+    $('sets').value = '';
+    if ($('side').hidden) $('fold').click();
+    showOutput(`To repeat the run outside the browser: simulate view ${path} --seed ${seed}`, [[`Download ${path}`, () => save(path, text)]]);
   }
 
   #arguments() {

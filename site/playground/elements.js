@@ -25,7 +25,8 @@ export function showBranches(state) {
     const span = document.createElement('span');
     const outcome = branch.violated ? `violates ${branch.violated}` : branch.verdict;
     const facts = [outcome, `${branch.events.toLocaleString('en')} events`, branch.digest && `digest ${branch.digest}`];
-    span.textContent = `${i === 0 ? 'run' : `fork ${i}`}: ${facts.filter(Boolean).join(', ')}`;
+    const kind = branch.actions > 0 ? 'by hand' : `fork ${i}`;
+    span.textContent = `${i === 0 ? 'run' : kind}: ${facts.filter(Boolean).join(', ')}`;
     span.classList.toggle('violated', branch.violated !== '');
     span.classList.toggle('active', i === state.active);
     return span;

@@ -87,8 +87,7 @@ async function listStock() {
 
 $('scenario').onchange = shown(() => go({scenario: $('scenario').selectedOptions[0].text}));
 $('lab').onchange = shown(() => ($('lab').value ? go({lab: $('lab').value}) : leaveLab()));
-$('editor').oninput = () => bench.edit();
-$('editor').onkeydown = $('sets').onkeydown = shown((/** @type {KeyboardEvent} */ key) => key.key === 'Enter' && (key.ctrlKey || key.metaKey) && run());
+$('sets').onkeydown = shown((/** @type {KeyboardEvent} */ key) => key.key === 'Enter' && (key.ctrlKey || key.metaKey) && run());
 $('seed').onkeydown = shown((/** @type {KeyboardEvent} */ key) => key.key === 'Enter' && run());
 $('run').onclick = shown(run);
 $('report').onclick = shown(() => bench.report());
@@ -107,6 +106,7 @@ $('fold').onclick = () => {
   $('side').hidden = !$('side').hidden;
   $('fold').setAttribute('aria-expanded', String(!$('side').hidden));
 };
+bench.onRun = shown(run);
 bench.onSelect = event => ($('event').value = event || '');
 addEventListener('dragover', event => event.preventDefault());
 addEventListener('drop', shown((/** @type {DragEvent} */ event) => {

@@ -2,13 +2,14 @@
 import {catalog, download} from './stock.js';
 
 /** @typedef {object} Request what playground/host/main.cpp takes
- * @property {string} command view, reasons, run, sweep, shrink, check, or lab start, lab check, lab hint or lab answer
+ * @property {string} command view, reasons, mistakes, schema, run, sweep, shrink, check, or lab start, lab check, lab hint or lab answer
  * @property {string} [path]
  * @property {string} [seed]
  * @property {string} [seeds]
  * @property {string[]} [sets]
  * @property {string[]} [forks] the decisions of each, as JSON
  * @property {Record<string, string>} [view] options of `simulate view`
+ * @property {string[]} [protocols]
  * @property {string[]} [curves]
  * @property {boolean} [light]
  * @property {string} [out]
@@ -24,7 +25,8 @@ import {catalog, download} from './stock.js';
  * @typedef {{code: number, output: string, files: [string, Uint8Array][]}} Ended the code is -1 after stop()
  *
  * @typedef {Record<string, (data: any) => void>} Listeners by the kind of message: `progress`; of the viewer `opened`, `state`,
- * `bundle`, `recipe`, `places`, `save`, `pick` and `question`; and the answer to a question, `reasons` */
+ * `bundle`, `recipe`, `places`, `save`, `scenario`, `pick` and `question`; the answer to a question, `reasons`; and for the
+ * editor, `answer` */
 
 /** @type {Promise<{host: WebAssembly.Module, fonts: Files}> | undefined} */
 let shared;

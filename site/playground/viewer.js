@@ -1,8 +1,9 @@
 // The viewer as the page sees it: a canvas that a worker draws on, and to which the page passes the mouse and the keys.
 import {Process} from './process.js';
 
-/** @typedef {{events: number, violated: string, decisive: number, verdict: string, digest: string, decisions: string}} Branch
- * A trace has no verdict, digest or decisions.
+/** @typedef {{events: number, violated: string, decisive: number, verdict: string, digest: string, decisions: string,
+ *            actions: number, edited: boolean}} Branch
+ * A trace has no verdict, digest or decisions. `actions` counts those by hand. `edited`: they have changed its scenario.
  * @typedef {{branches: Branch[], running: boolean, active: number, event: number, curves?: string[]}} State
  * It has curves if the user chose them. */
 

@@ -60,7 +60,15 @@ export async function stateOf(page, test = () => true) {
 /** Clicks on a place of the viewer by its name; `x` and `y` are shares of its size.
  * @param {any} page @param {string} name */
 export async function clickInViewer(page, name, x = 0.5, y = 0.5) {
-  const places = JSON.parse(await page.evaluate('import("./main.js").then(({bench}) => bench.viewer.ask("places"))'));
+  const ask = async () => JSON.parse(await page.evaluate('import("./main.js").then(({bench}) => bench.viewer.ask("places"))'));
+  // The last click may still be on its way, and a menu needs some frames to find its place.
+  let places = await ask();
+  for (const until = Date.now() + 30_000; Date.now() < until;) {
+    const earlier = places[name];
+    await page.waitForTimeout(300);
+    places = await ask();
+    if (earlier && String(earlier) === String(places[name])) break;
+  }
   if (!places[name]) throw new Error(`the viewer has no ${name}, only ${Object.keys(places)}`);
   const [left, top, right, bottom] = places[name];
   await page.click('canvas', {position: {x: left + x * (right - left), y: top + y * (bottom - top)}});

@@ -24,6 +24,7 @@ async function test(name, fragment, body) {
   const page = await browser.open(fragment);
   const errors = [];
   page.on('pageerror', error => errors.push(error.message));
+  page.on('console', message => message.text().includes('Content Security Policy') && errors.push(message.text()));
   try {
     await body(page);
     assert.deepEqual(errors, []);
@@ -40,6 +41,19 @@ async function test(name, fragment, body) {
 async function expectOutput(page, pattern) {
   await page.waitForSelector('#output');
   assert.match((await page.textContent('#output')).replace(/\s+/g, ' '), pattern);
+}
+
+// CodeMirror has only the visible lines in the page.
+const editorText = page => page.evaluate('import("./main.js").then(({bench}) => bench.editor.text)');
+
+async function typeOver(page, text) {
+  await page.press('.cm-content', 'ControlOrMeta+a');
+  await page.keyboard.insertText(text);
+}
+
+/** To look at what a test saw: FAULTLINE_WINDOW_SHOTS names a folder. */
+async function shoot(page, name) {
+  if (process.env.FAULTLINE_WINDOW_SHOTS) await page.screenshot({path: path.join(process.env.FAULTLINE_WINDOW_SHOTS, `${name}.png`)});
 }
 
 async function drop(page, name, content) {
@@ -100,10 +114,10 @@ await test('an edited scenario with a large seed and a change survives a link', 
   const seed = '9223372036854775807';
   const file = path.join(scratch, 'edited.json');
   const before = await stateOf(page);
-  const edited = JSON.parse(await page.inputValue('#editor'));
+  const edited = JSON.parse(await editorText(page));
   edited.systems[0].nodes = 7;
   writeFileSync(file, JSON.stringify(edited));
-  await page.fill('#editor', read(file));
+  await typeOver(page, read(file));
   await page.fill('#seed', seed);
   await page.fill('#sets', 'network.loss=3%');
   await page.click('#run');
@@ -112,6 +126,64 @@ await test('an edited scenario with a large seed and a change survives a link', 
   const other = await browser.open(await copiedLink(page));
   assert.equal((await stateOf(other)).branches[0].digest, digest);
   await other.close();
+});
+
+const THREE = '{\n  "name": "three",\n  "systems": [{"protocol": "raft", "nodes": 3}],\n  "duration": "1s"\n}';
+
+await test('what is done by hand goes into the editor and a link, and gives the same run', `${jsonLink(THREE)}&seed=5&panel=hand`, async page => {
+  await stateOf(page);
+  const after = actions => stateOf(page, state => state.branches[1]?.actions === actions);
+  const actions = [['cluster/n2', 'hand/menu/fire/ElectionTimeout'], ['hand/send'], ['hand/deliver/0'], ['hand/crash/n1'], ['hand/restart/n1'],
+                   ['hand/group/n3', 'hand/split'], ['hand/heal']];
+  for (const [i, clicks] of actions.entries()) {
+    for (const name of clicks) await clickInViewer(page, name);
+    await after(i + 1);
+  }
+  await page.keyboard.press('u');
+  const {digest} = (await after(actions.length - 1)).branches[1];
+  await clickInViewer(page, 'hand/save');
+  await expectOutput(page, /simulate view three-by-hand.json --seed 5/);
+  await shoot(page, 'by-hand');
+  const file = path.join(scratch, 'by-hand.json');
+  writeFileSync(file, await editorText(page));
+  assert.equal(digestOf('run', file, '--seed', '5'), digest);
+  const other = await browser.open(await copiedLink(page));
+  assert.equal((await stateOf(other)).branches[0].digest, digest);
+  await other.close();
+  await page.press('.cm-content', 'ControlOrMeta+Enter');
+  assert.equal((await stateOf(page, state => state.branches.length === 1)).branches[0].digest, digest);
+  await page.press('.cm-content', 'ControlOrMeta+z');
+  assert.equal(await editorText(page), THREE);
+});
+
+await test('the editor completes fields, protocols and their settings', jsonLink(THREE), async page => {
+  await stateOf(page);
+  const cases = [['{"$schema": "scenario.schema.json", ', '}', '"dur', 'duration', /, "duration".*}$/],
+                 ['{"systems": [{"protocol": ', '}]}', '"raf', 'raft', /"protocol": "raft"}]}$/],
+                 ['{"systems": [{"protocol": "raft", "config": {', '}}]}', 'heartb', 'heartbeat_interval', /{"heartbeat_interval": ""}}]}$/]];
+  for (const [before, behind, typed, label, result] of cases) {
+    await typeOver(page, before + behind);
+    for (let i = 0; i < behind.length; ++i) await page.keyboard.press('ArrowLeft');
+    await page.keyboard.type(typed);
+    const option = page.locator('.cm-tooltip-autocomplete:not(.cm-tooltip-autocomplete-disabled)').getByText(label, {exact: true});
+    await option.waitFor();
+    await shoot(page, 'completion');
+    await option.click();
+    assert.match(await editorText(page), result);
+  }
+});
+
+await test('the editor marks mistakes at their lines', jsonLink(THREE.replace('"nodes": 3', '"nodes": 3,\n    "confg": {}')), async page => {
+  const mistake = pattern => page.locator('.cm-panel-lint .cm-diagnostic', {hasText: pattern}).waitFor();
+  await mistake(/line 4: unknown field "confg".*config/);
+  assert.equal((await page.locator('.cm-lintRange-error').allTextContents()).join(''), '"confg": {}');
+  await shoot(page, 'mistake');
+  await typeOver(page, THREE.replace('"three"', 'three'));
+  await mistake(/line 2: .*double quotes/);
+  await typeOver(page, `# a {comment\n${THREE.replace('"1s"', '"1s",\n"faults": [\n{"at": "0s", "crash": "<b>n9"},\n]')}`);
+  await mistake(/line 7: unknown node "<b>n9"/);
+  await typeOver(page, THREE);
+  await page.waitForSelector('.cm-panel-lint', {state: 'detached'});
 });
 
 await test('a link keeps the chosen curves', '#scenario=raft/partition&curves=term,latency', async page => {
@@ -131,7 +203,7 @@ await test('a sweep finds a failure, which is explained and shrunk', `#scenario=
   const small = (await stateOf(page, state => state.branches[0].events < found.events)).branches[0];
   assert.equal(small.violated, found.violated);
   const bundle = path.join(scratch, 'small.json');
-  writeFileSync(bundle, await page.inputValue('#editor'));
+  writeFileSync(bundle, await editorText(page));
   assert.equal(digestOf('replay', bundle), small.digest);
 });
 
@@ -200,7 +272,7 @@ await test('lab: an experiment fails as given, has hints, and passes with the so
   await expectOutput(page, /not yet/);
   await page.click('#hint');
   await expectOutput(page, /more: simulate lab hint/);
-  await page.fill('#editor', read('tests/labs/what-can-go-wrong/1-loss.json'));
+  await typeOver(page, read('tests/labs/what-can-go-wrong/1-loss.json'));
   await page.click('#submit');
   await expectOutput(page, /solved: 1 run/);
 });
