@@ -61,9 +61,16 @@ std::string kv_name(check::Function function) {
   return {};
 }
 
-Value output_of(std::string_view f, const check::Returned& returned) {
+/// Whose operations a history has, and what they tell.
+enum class Reporter : std::uint8_t {
+  none,
+  simulated_client,
+  client_program,  ///< of a real server. It does not tell whether a delete has found its key
+};
+
+Value output_of(std::string_view f, const check::Returned& returned, Reporter reporter) {
   if (f == "get") return returned.found ? Value(returned.value) : Value();
-  if (f == "cas" || f == "delete") return Value(returned.found);
+  if (f == "cas" || (f == "delete" && reporter != Reporter::client_program)) return Value(returned.found);
   if (f == "call") return Value(returned.value);
   return {};
 }
@@ -83,7 +90,7 @@ Value answer_of(const check::Operation* open, const std::string& json) {
   return real && open != nullptr && open->is("generate") ? Value(static_cast<double>(*value.integer())) : value;
 }
 
-void add_to(check::HistoryBuilder& builder, const Observation& o) {
+void add_to(check::HistoryBuilder& builder, const Observation& o, Reporter reporter) {
   if (const auto* invoked = o.what.as<check::Invoked>(); invoked != nullptr) {
     const auto added = builder.invoke({.process = static_cast<std::int64_t>(invoked->process),
                                        .time = o.at,
@@ -103,7 +110,7 @@ void add_to(check::HistoryBuilder& builder, const Observation& o) {
     const auto ended = builder.complete({.process = static_cast<std::int64_t>(returned->process),
                                          .time = o.at,
                                          .outcome = returned->outcome,
-                                         .value = output_of(open->f, *returned)});
+                                         .value = output_of(open->f, *returned, reporter)});
     assert(ended.ok());
   } else if (const auto* answered = o.what.as<check::Answered>(); answered != nullptr) {
     const auto ended =
@@ -161,7 +168,7 @@ check::History history_of(std::span<const Observation> seen, const Scenario& sce
     const auto counts = [&](const ClientPlan& group) {
       return group.members.front() <= o.node && o.node <= group.members.back() && has_clients(group, system, workload);
     };
-    if (std::any_of(scenario.clients.begin(), scenario.clients.end(), counts)) add_to(builder, o);
+    if (std::any_of(scenario.clients.begin(), scenario.clients.end(), counts)) add_to(builder, o, by_node[index(o.node)]);
   }
   return std::move(builder).finish();
 }
@@ -170,15 +177,17 @@ check::History Run::history_until(std::uint64_t last, std::string_view system, s
   check::HistoryBuilder builder;
   const CowLog<Observation>& seen = world_.observations();
   builder.history().operations.reserve((last + 1 - seen.first()) / 2 + world_.size());
-  std::vector<bool> counts(world_.size(), system.empty() && workload.empty());  // by node: whether its operations count
+  std::vector<Reporter> by_node(world_.size(), system.empty() && workload.empty() ? Reporter::simulated_client : Reporter::none);
   for (const ClientPlan& group : scenario_->clients) {
-    for (const NodeId client : group.members) counts[index(client)] = has_clients(group, system, workload);
+    const Reporter reporter = group.protocol->opaque ? Reporter::client_program : Reporter::simulated_client;
+    for (const NodeId client : group.members)
+      by_node[index(client)] = has_clients(group, system, workload) ? reporter : Reporter::none;
   }
   auto fault = faults_.begin();
   for (std::uint64_t i = seen.first(); i <= last; ++i) {
     const Observation& o = seen.at(i);
     for (; fault != faults_.end() && fault->at <= o.at; ++fault) builder.fault({.f = fault->text, .time = fault->at});
-    if (!counts[index(o.node)]) continue;
+    if (by_node[index(o.node)] == Reporter::none) continue;
     add_to(builder, o);
     const auto end = end_of(o.what);
     if (end && end->begins)

@@ -78,3 +78,11 @@ says err '1 is written twice'
 stepped "$adds"', {"workload": "set"}'
 ran 2
 says err 'use a negative number'
+
+# The answer to a delete does not say whether the key existed. This program goes on to read what it has deleted.
+sed -i '/\*delete\*/d' probe.py
+deletes='{"f": "put", "key": 0, "value": "n1"}, {"f": "delete", "key": 0}'
+stepped "{\"steps\": [$deletes, {\"f\": \"put\", \"key\": 0, \"value\": \"n1\"}, {\"f\": \"get\", \"key\": 0}]}"
+ran 0
+stepped "{\"steps\": [$deletes, {\"f\": \"get\", \"key\": 0}]}"
+ran 1
