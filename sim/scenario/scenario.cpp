@@ -56,8 +56,9 @@ bool Scenario::requires_claim(const std::string& claim) const {
 
 namespace {
 
-/// Whether it is among the scenario's "checks" or "promises".
+/// Whether it is among the scenario's "checks" or "promises". What steps expect is a promise too.
 bool names_claim(const Scenario& scenario, const std::string& claim) {
+  if (claim == kStepsClaim && expects_of_steps(scenario)) return true;
   return std::ranges::count(scenario.checks, claim) > 0 || std::ranges::count(scenario.promises, claim, &Promise::name) > 0;
 }
 
@@ -69,8 +70,7 @@ bool Scenario::looks_at(const std::string& claim) const {
 }
 
 bool Scenario::asks_for(const std::string& claim) const {
-  if (claim == kStepsClaim && expects_of_steps(*this)) return looks_at(claim);
-  return names_claim(*this, claim) || (expect == claim && looks_at(claim));
+  return (names_claim(*this, claim) || expect == claim) && looks_at(claim);
 }
 
 Duration Scenario::bound_of(const std::string& claim, Duration usual) const {

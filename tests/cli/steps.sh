@@ -44,6 +44,7 @@ exits 1 "$SIMULATE" replay b.json
 says out 'step 2 of c1'
 ran 0 --set "$wrong" --set 'skip=["clients.steps"]'
 ran 1 --set "$wrong" --set 'checks=["clients.steps"]'
+ran 1 --set "$wrong" --set 'checks=["raft.election-safety"]'
 ran 1 --set 'clients.0.steps.7.expect_outcome=unknown'
 says out 'expected no answer, but got success'
 
