@@ -5,6 +5,7 @@
 
 #include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
+#include "sim/node/tunnel.hpp"
 
 namespace sim {
 
@@ -19,24 +20,36 @@ bool has_values(const Payload& what, const std::string& values, const Directory&
   if (!actual) return false;  // a flipped bit has left a string that is no UTF-8
   const Result<Value> wanted = parse_json(values);
   assert(wanted);
-  return std::ranges::all_of(tree::members(*wanted),
-                             [&](const auto& field) { return tree::at(*actual, field.first) == field.second; });
+  return std::ranges::all_of(tree::members(*wanted), [&](const auto& field) {
+    std::string path = field.first;
+    std::ranges::replace(path, '.', '/');
+    return tree::at(*actual, path) == field.second;
+  });
+}
+
+/// nullptr: it is no envelope.
+const Payload* content_of(const Payload& what) {
+  if (const auto* forwarded = what.as<detail::Forwarded>()) return &forwarded->what;
+  if (const auto* intercepted = what.as<Intercepted>()) return &intercepted->what;
+  if (const auto* tunnel = what.as<proxy::Tunnel>()) return &tunnel->message.what;
+  const auto* segment = what.as<tcp::Segment>();
+  return segment != nullptr && segment->what ? &segment->what : nullptr;
 }
 
 }  // namespace
 
 const Payload& unwrapped(const Payload& what) {
-  if (const auto* forwarded = what.as<detail::Forwarded>()) return unwrapped(forwarded->what);
-  if (const auto* intercepted = what.as<Intercepted>()) return unwrapped(intercepted->what);
-  const auto* segment = what.as<tcp::Segment>();
-  return segment != nullptr && segment->what ? unwrapped(segment->what) : what;
+  const Payload* content = content_of(what);
+  return content == nullptr ? what : unwrapped(*content);
 }
 
 bool matches(const PayloadPattern& pattern, const Payload& what, const Directory& directory) {
-  const Payload& content = unwrapped(what);
-  const auto is_its_name = [&](const std::string& name) { return name == content.name() || name == content.type().name; };
-  if (!pattern.names.empty() && std::ranges::none_of(pattern.names, is_its_name)) return false;
-  return pattern.values.empty() || has_values(content, pattern.values, directory);
+  const auto is_its_name = [&](const std::string& name) { return name == what.name() || name == what.type().name; };
+  if (std::ranges::none_of(pattern.names, is_its_name)) {
+    if (const Payload* content = content_of(what)) return matches(pattern, *content, directory);
+    if (!pattern.names.empty()) return false;
+  }
+  return pattern.values.empty() || has_values(what, pattern.values, directory);
 }
 
 std::string pattern_text(const PayloadPattern& pattern, std::string_view noun) {

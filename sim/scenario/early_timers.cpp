@@ -22,7 +22,7 @@ bool is_waived(const Scenario& scenario, const check::SystemInfo& protocol, cons
 
 void add_early_timers(const Scenario& scenario, check::Caveats& caveats) {
   if (!fires_timers(scenario.plan)) return;
-  caveats.add_assumed({.what = R"(no promise relies on the length of a timeout that "fire" cuts short)"});
+  caveats.add_assumed({.what = R"(no promise relies on a timeout that "fire" cuts short; else "skip" it)"});
   const auto has_waived_claim = [&](const SystemPlan& system) {
     return system.protocol->starts != nullptr || std::ranges::any_of(system.protocol->claims, [&](const check::ClaimInfo& claim) {
              return is_waived(scenario, *system.protocol, claim, scenario.claim_name(system, claim.name));

@@ -34,15 +34,14 @@ std::string unknown_name_text(const std::string& name, const Nouns& nouns, const
   return "unknown " + noun + " \"" + name + "\", " + expected_one_of(name, std::vector(names.begin(), names.end()));
 }
 
-/// {"ballot": {"round": 2}} and {"ballot.round": 2} both become {"ballot/round": 2}.
+/// {"ballot": {"round": 2}} becomes {"ballot.round": 2}.
 void add_field_paths(const Value& value, const std::string& prefix, Value& out) {
   for (const auto& [key, member] : tree::members(value)) {
-    std::string path = prefix + key;
-    std::ranges::replace(path, '.', '/');
+    const std::string path = prefix + key;
     if (tree::members(member).empty()) {
       tree::slot(out, path) = member;
     } else {
-      add_field_paths(member, path + "/", out);
+      add_field_paths(member, path + ".", out);
     }
   }
 }
@@ -71,7 +70,7 @@ void read_field_values(const Object& object, Entries known, PayloadPattern& patt
   const std::optional<std::vector<std::string>> fields = fields_of(pattern, known);
   if (!fields) return;
   for (const auto& [path, value] : tree::members(paths)) {
-    const std::string field = path.substr(0, path.find('/'));
+    const std::string field = path.substr(0, path.find('.'));
     if (std::ranges::count(*fields, field) > 0) continue;
     object.wrong("fields",
                  "unknown field \"" + field + "\", " + (fields->empty() ? "there are none" : expected_one_of(field, *fields)));
@@ -148,6 +147,10 @@ void read_directed(const Object& object, const Scenario& scenario, PlannedFault&
   const Value* when = object.find("when");
   if (!filters && !takes_event(fault.kind) && when == nullptr) return;
   if (scenario.systems.empty()) return;  // reported already; every name would be unknown
+
+  constexpr std::array<std::string_view, 6> kLinkEffects{"loss", "duplicate", "corrupt", "delay", "jitter", "bandwidth"};
+  if (fault.kind == FaultKind::link && std::ranges::none_of(kLinkEffects, has))
+    object.wrong("link", R"(it has no effect without "loss", "delay" or the like; "partition" loses messages)");
 
   const Vocabulary all = vocabulary_of(scenario);
   if (fault.kind == FaultKind::fire) {

@@ -34,6 +34,9 @@ check::Caveats unmatched_faults(const FaultPlan& plan, Time end, std::uint64_t r
     Miss miss = miss_of(planned.fault, runs, runs_with);
     if (planned.at > end || miss.runs == 0 || (is_random && miss.runs < runs)) return;
     if (runs > 1) miss.why += ", in " + std::to_string(miss.runs) + " of " + std::to_string(runs) + " seeds";
+    const Fault& fault = planned.fault;
+    const bool has_values = (fault.only && !fault.only->values.empty()) || (fault.cue && !fault.cue->pattern.values.empty());
+    if (has_values) miss.why += "; `run --trace` shows the values of fields";
     out.add_not_checked({.what = "the " + family(planned.fault) + " at " + path, .why = miss.why});
   };
   for (std::size_t i = 0; i < plan.faults.size(); ++i)

@@ -153,7 +153,7 @@ TEST_CASE("fire and deliver and drop take one pending event", "[faults]") {
 
 TEST_CASE("a fault that never matches is reported", "[faults]") {
   CHECK(run_with(R"({"at": "1ms", "clog": "n2", "message": "Number", "fields": {"value": 9}})").unmatched ==
-        R"(the clog at /faults/0: it matched no Number {"value":9})");
+        R"(the clog at /faults/0: it matched no Number {"value":9}; `run --trace` shows the values of fields)");
   CHECK(run_with(R"({"at": "1ms", "fire": "n2"})").unmatched == "the fire at /faults/0: it matched no timer");
   CHECK(run_with(R"({"at": "1ms", "deliver": "n2", "from": "n3"})").unmatched == "the deliver at /faults/0: it matched no message");
   const Seen late = run_with(R"({"crash": "n2", "when": {"gets": "Noise", "after": "175ms"}})");
@@ -192,6 +192,18 @@ TEST_CASE("a cue that never comes leaves a run as it is", "[faults]") {
   a.finish();
   b.finish();
   CHECK(a.world().trace_digest() == b.world().trace_digest());
+}
+
+TEST_CASE("a fault finds its message in the tunnel of a mesh", "[faults]") {
+  const Scenario scenario = catalog_support::scenario(
+      "raft/partition.json",
+      {R"(systems=[{"name": "store", "protocol": "raft", "nodes": 3}, {"protocol": "mesh-control", "nodes": 1,
+                                   "config": {"mtls": "strict"}}, {"protocol": "mesh", "beside": ["store", "clients"]}])",
+       R"(faults=[{"partition": "store", "message": "Reply", "fields": {"status": "ok"}, "count": 2}])", "duration=4s",
+       "quiet=1s"});
+  Run run(scenario, 1);
+  run.finish();
+  CHECK(run.world().counters().cut == 2);
 }
 
 TEST_CASE("each directed scenario is short and goes as written", "[faults]") {

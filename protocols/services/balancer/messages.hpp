@@ -10,6 +10,7 @@
 #include "protocols/services/balancer/config.hpp"
 #include "protocols/services/service/messages.hpp"
 #include "sim/node/ctx.hpp"
+#include "sim/node/tunnel.hpp"
 
 namespace protocols::balancer {
 
@@ -64,12 +65,7 @@ struct Returned {
   SIM_DESCRIBE(Returned, answer, flag, host)
 };
 
-/// A message between two sidecars, with the certificate of the sending one.
-struct Tunnel {
-  sim::Payload certificate;
-  sim::Intercepted message;
-  SIM_DESCRIBE(Tunnel, certificate, message)
-};
+using sim::proxy::Tunnel;
 
 // Timers. A sidecar has several routers, so they name theirs.
 
