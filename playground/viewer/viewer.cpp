@@ -106,6 +106,8 @@ viz::ViewOptions options_of(const sim::Value& request) {
   out.find = text("find");
   out.lanes = text("lanes");
   out.actor = text("actor");
+  out.follow = text("follow");
+  out.of_lab = sim::tree::flag(request, "ofLab");
   out.curves = texts_of(request, "curves");
   return out;
 }

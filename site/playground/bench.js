@@ -84,7 +84,8 @@ export class Bench {
     const shown = {source: this.source, seed, sets};
     const curves = view.curves?.split(',') ?? [];
     const light = !matchMedia('(prefers-color-scheme: dark)').matches;
-    const viewer = new Viewer({command: 'view', ...this.#arguments(), forks, view, curves, light}, this.#files(), {
+    const ofLab = $('lab').value !== '';
+    const viewer = new Viewer({command: 'view', ...this.#arguments(), forks, view, curves, light, ofLab}, this.#files(), {
       progress: ({text, share}) => showProgress({text: text || 'Running', share}),
       state: text => this.#take(JSON.parse(text)),
       bundle: content => this.#takeBundle(content),

@@ -12,6 +12,7 @@ import {catalog, download} from './stock.js';
  * @property {string[]} [protocols]
  * @property {string[]} [curves]
  * @property {boolean} [light]
+ * @property {boolean} [ofLab] the run opens on a span in which single messages can be read
  * @property {string} [out]
  * @property {string} [lab]
  * @property {string} [stage]

@@ -268,6 +268,7 @@ await test('lab: a hunt refuses a wrong rule, takes the right one, and remembers
 
 await test('lab: an experiment fails as given, has hints, and passes with the solution', '#lab=what-can-go-wrong', async page => {
   await stateOf(page);
+  await shoot(page, 'lab');
   await page.click('#submit');
   await expectOutput(page, /not yet/);
   await page.click('#hint');
