@@ -168,7 +168,7 @@ check::History history_of(std::span<const Observation> seen, const Scenario& sce
     const auto counts = [&](const ClientPlan& group) {
       return group.members.front() <= o.node && o.node <= group.members.back() && has_clients(group, system, workload);
     };
-    if (std::any_of(scenario.clients.begin(), scenario.clients.end(), counts)) add_to(builder, o, by_node[index(o.node)]);
+    if (std::any_of(scenario.clients.begin(), scenario.clients.end(), counts)) add_to(builder, o, Reporter::simulated_client);
   }
   return std::move(builder).finish();
 }
@@ -188,7 +188,7 @@ check::History Run::history_until(std::uint64_t last, std::string_view system, s
     const Observation& o = seen.at(i);
     for (; fault != faults_.end() && fault->at <= o.at; ++fault) builder.fault({.f = fault->text, .time = fault->at});
     if (by_node[index(o.node)] == Reporter::none) continue;
-    add_to(builder, o);
+    add_to(builder, o, by_node[index(o.node)]);
     const auto end = end_of(o.what);
     if (end && end->begins)
       builder.history().names.add(static_cast<std::int64_t>(end->process), world_.directory().node_names[index(o.node)]);
