@@ -9,6 +9,7 @@
 
 #include "protocols/platform/cloud/bugs.hpp"
 #include "protocols/platform/cloud/messages.hpp"
+#include "sim/check/referee.hpp"
 #include "sim/node/node.hpp"
 
 namespace protocols::cloud {
@@ -23,6 +24,8 @@ struct RackConfig {
   SIM_DESCRIBE(RackConfig, hosts, vcpus, memory_mib, boot, shutdown, minimum)
 
   std::string wrong() const;
+  /// An instance that was lost serves again only when its successor has booted.
+  sim::check::Pause longest_pause() const { return {"boot", boot}; }
 };
 
 /// On a rack's disk.

@@ -87,12 +87,18 @@ Violation ServersShareWork::operator()(const Cluster& cluster, sim::NodeId chang
   };
   for (const Deed& d : cluster.told<Deed>()) {
     if (d.did != Did::called) continue;
+    // Retries stay with their server, so they gather at one that fails.
+    const auto is_its_retry = [&](const auto& open) {
+      return open.second.job == d.job && open.second.call == d.call && open.second.number > 0;
+    };
     const std::string& name = node.dependencies[d.dependency].name;
     if (cluster.members(name).size() < 2 || node.dependencies[d.dependency].listed.size() == 1) continue;
     std::vector<Last>& all = last_[changed];
     all.resize(node.dependencies.size());
     Last& last = all[d.dependency];
     if (d.to != last.to) last = {d.to, {}};
+    // Looking costs time, and most series are short.
+    if (last.keys.size() >= kMany / 8 && std::any_of(node.out.begin(), node.out.end(), is_its_retry)) continue;
     last.keys.insert(d.key.substr(d.key.find('/') + 1));
     if (last.keys.size() < kMany) continue;
     if (node.config.pick == Pick::round_robin && std::ranges::any_of(node.config.endpoints, takes_turns)) {
