@@ -32,6 +32,7 @@ const sidebar = [
   group('Guides', [
     page('Debug a seed', '/guides/debug-a-seed'),
     page('The viewer', '/guides/viewer'),
+    page('Direct a run', '/guides/direct-a-run'),
     page('Direct a run by hand', '/guides/by-hand'),
     page('The playground', '/guides/playground'),
     page('Clients and histories', '/guides/clients-and-histories'),
