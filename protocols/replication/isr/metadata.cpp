@@ -40,7 +40,9 @@ Elected elect(const PartitionState& now, const PartitionState& next, const Broke
   const auto clean = std::find_if(order.begin(), order.end(), can_lead);
   if (clean != order.end()) return {*clean};
   if (next.isr.empty() && next.elr.empty() && now.last_leader && has(alive, *now.last_leader)) return {now.last_leader, true};
-  if (!now.rules.unclean_election) return {};
+  // If all replicas restart before the first election, none is eligible. But there is no record yet that one could lack.
+  const bool is_unused = now.leader_epoch == 0 && !now.leader && next.isr.empty() && next.elr.empty();
+  if (!now.rules.unclean_election && !is_unused) return {};
   const auto any = std::find_if(now.replicas.begin(), now.replicas.end(), [&](sim::NodeId id) { return has(alive, id); });
   return any == now.replicas.end() ? Elected{} : Elected{*any, true};
 }
