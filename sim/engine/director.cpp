@@ -127,4 +127,12 @@ std::optional<Event> Director::pop_urgent() {
   return first;
 }
 
+void Director::record_dropped(Stage& stage) {
+  for (const Event& event : std::exchange(dropped_, {})) {
+    const EventDetail::Message& detail = event.detail.message;
+    ++stage.counters.lost;
+    stage.record(RecordKind::drop, event.to, event.from, &event.what, "loss", event.cause, detail.sent, detail.number);
+  }
+}
+
 }  // namespace sim

@@ -48,6 +48,10 @@ class Director {
   void push_urgent(Event event) { urgent_.push_back(std::move(event)); }
   std::optional<Event> pop_urgent();
 
+  // ---- messages that a fault has dropped. In a trace, their records must follow the fault's own ----
+  void push_dropped(Event message) { dropped_.push_back(std::move(message)); }
+  void record_dropped(Stage& stage);
+
  private:
   struct Awaited {
     std::uint32_t fault = 0;
@@ -68,6 +72,7 @@ class Director {
   std::vector<Awaited> awaited_;
   std::vector<Filter> filters_;
   std::vector<Event> urgent_;
+  std::vector<Event> dropped_;
 };
 
 }  // namespace sim

@@ -58,13 +58,6 @@ std::vector<Travelling> travelling_to(const Stage& stage, NodeId named) {
   return out;
 }
 
-void drop_message(Stage& stage, const Event& chosen) {
-  const Event event = stage.queue.withdraw(chosen);
-  const EventDetail::Message& detail = event.detail.message;
-  ++stage.counters.lost;
-  stage.record(RecordKind::drop, event.to, event.from, &event.what, "loss", event.cause, detail.sent, detail.number);
-}
-
 // On a FIFO link no message overtakes another, so those ahead of it arrive too.
 void deliver_message(Stage& stage, const Event& chosen, std::span<const Travelling> all) {
   const bool is_fifo = stage.topology.network().link(chosen.from, chosen.to).fifo;
@@ -88,7 +81,7 @@ Payload take_message(Stage& stage, const InjectedFault& planned, const PayloadPa
   const Event& chosen = *matching[pattern.skip];
   Payload what = unwrapped(chosen.what);
   if (planned.fault.kind == FaultKind::drop) {
-    drop_message(stage, chosen);
+    Director::of(stage).push_dropped(stage.queue.withdraw(chosen));
   } else {
     deliver_message(stage, chosen, all);
   }

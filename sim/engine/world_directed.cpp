@@ -14,6 +14,7 @@ bool World::step_directed(Time limit) {
       event = stage_.queue.take();
     }
     const bool handled = handle_directed(*event);
+    Director::of(stage_).record_dropped(stage_);
     Director::of(stage_).plan_cued(stage_, faults_);
     if (handled) return true;
   }
