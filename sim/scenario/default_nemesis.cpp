@@ -56,6 +56,8 @@ Value::List targets_for(const Value& word, const std::vector<std::string>& syste
   return targets;
 }
 
+constexpr std::string_view kNotTolerated = "faults not tolerated by ";
+
 /// Adds a line to the "not checked" list of every report. It goes into the document too, so that a bundle has it.
 void note_left_out(Scenario& scenario, const std::string& line) {
   if (std::ranges::count(scenario.not_simulated, line) > 0) return;
@@ -88,7 +90,7 @@ void note_untolerated(Scenario& scenario, const std::vector<check::FaultToleranc
     if (!faults.empty()) append_listed(systems_by_faults[faults], scenario.systems[i].name);
   }
   for (const auto& [faults, systems] : systems_by_faults)
-    note_left_out(scenario, std::string("faults not tolerated by ").append(systems).append(": ").append(faults));
+    note_left_out(scenario, std::string(kNotTolerated).append(systems).append(": ").append(faults));
 }
 
 void add_swarm_of_settings(Scenario& scenario, const std::vector<check::FaultTolerance>& tolerances, Errors& errors) {
@@ -149,6 +151,24 @@ std::optional<Value> named_nemesis(const std::string& name, Scenario& scenario, 
       note_left_out(scenario, "faults of " + system.name + ": the default nemesis aims at the real servers");
   }
   return nemesis_for_servers(systems, std::min(2_s, (scenario.faults_stop - Time{}) / 10));
+}
+
+Value with_nemesis_by_name(const Scenario& scenario) {
+  if (!tree::has(scenario.source, "nemesis")) return scenario.source;
+  const auto means_the_same = [&](const Value& document) {
+    const Loaded loaded = load_scenario(document, *scenario.registry);
+    const auto is_equal = [&](const char* key) { return tree::at(loaded.scenario->source, key) == tree::at(scenario.source, key); };
+    return loaded.scenario && is_equal("nemesis") && is_equal("swarm");
+  };
+  Value named = scenario.source;
+  tree::put(named, "nemesis", "default");
+  Value::List& notes = tree::list_at(named, "not_simulated");
+  std::erase_if(notes, [](const Value& line) { return tree::text(line, "").starts_with(kNotTolerated); });
+  if (notes.empty()) tree::erase(named, "not_simulated");
+  Value without_swarm = named;
+  tree::erase(without_swarm, "swarm");
+  if (means_the_same(without_swarm)) return without_swarm;
+  return means_the_same(named) ? named : scenario.source;
 }
 
 }  // namespace sim::reading

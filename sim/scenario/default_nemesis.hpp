@@ -18,4 +18,7 @@ Value nemesis_for_servers(const std::vector<std::string>& systems, Duration begi
 /// swarm of settings and the remarks that go with the nemesis, also in its document.
 std::optional<Value> named_nemesis(const std::string& name, Scenario& scenario, std::vector<Error>& errors);
 
+/// The scenario's document, with "default" in place of its nemesis if that stands for exactly the same.
+Value with_nemesis_by_name(const Scenario& scenario);
+
 }  // namespace sim::reading

@@ -80,7 +80,7 @@ constexpr auto kMixTemplates = std::to_array<MixTemplate>({
     {FaultClass::duplication, Scope::peers, R"({"link": "SYSTEM", "against": "SYSTEM", "at": "START", "duplicate": "10%"})"},
     // Faults of clocks add up where they overlap. So those with a limit come only once.
     {FaultClass::clock_drift, Scope::node, R"({"clock": "HALF", "at": "START", "drift": "FAST"})"},
-    {FaultClass::clock_drift, Scope::node, R"({"clock": "HALF", "at": "START", "drift": "SLOW"})"},
+    {FaultClass::clock_drift, Scope::peers, R"({"clock": "HALF", "at": "START", "drift": "SLOW"})"},
 });
 constexpr std::string_view kLimitedJump = R"({"clock": "HALF", "at": "START", "offset": "MAX_JUMP", "flap": "20t"})";
 constexpr std::string_view kJumpForward = R"({"clock": "ONE", "offset": "50t", "for": "LONG"})";

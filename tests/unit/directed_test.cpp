@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/scenario/default_nemesis.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/unknown_protocol.hpp"
 #include "tests/unit/catalog_support.hpp"
@@ -204,6 +205,16 @@ TEST_CASE("a fault finds its message in the tunnel of a mesh", "[faults]") {
   Run run(scenario, 1);
   run.finish();
   CHECK(run.world().counters().cut == 2);
+}
+
+TEST_CASE("a saved scenario names the default nemesis only if it is unchanged", "[faults]") {
+  Scenario scenario = catalog_support::scenario("raft/partition.json", {"nemesis=default"});
+  const Value named = reading::with_nemesis_by_name(scenario);
+  CHECK(*named.find("nemesis") == Value("default"));
+  CHECK(named.find("swarm") == nullptr);
+  CHECK(named.find("not_simulated") == nullptr);
+  REQUIRE_FALSE(set_member(scenario.source, "nemesis.until=3s"));
+  CHECK(reading::with_nemesis_by_name(scenario) == scenario.source);
 }
 
 TEST_CASE("each directed scenario is short and goes as written", "[faults]") {

@@ -104,6 +104,10 @@ std::string set_zoom(Ui& ui, const ViewOptions& options) {
   const std::string& zoom = options.zoom;
   if (zoom.empty() && !options.follow.empty()) return {};
   const bool is_whole_story = options.at.empty() && is_short(*ui.timeline());
+  if (options.of_lab && zoom.empty() && options.at.empty() && !options.find.empty()) {
+    fit(ui);  // a short span may have no match
+    return {};
+  }
   if (zoom == "messages" || (zoom.empty() && options.of_lab && !is_whole_story)) {
     zoom_to_messages(ui);
   } else if (zoom.empty() && (!options.at.empty() || compares(ui)) && ui.focus.event() != 0) {

@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "sim/core/tree.hpp"
+#include "sim/scenario/default_nemesis.hpp"
 #include "viz/panels/actions.hpp"
 
 namespace viz {
@@ -103,7 +104,8 @@ void save_by_hand(Ui& ui) {
   if (ui.hand.rerun) return refuse_action(ui, "save", {"", kStillRunning});
   if (!ui.door->save_scenario) return refuse_action(ui, "save", {"", "there is nowhere to save to"});
   const Wish& wish = ui.branch()->wish();
-  const auto saved = ui.door->save_scenario(wish.scenario->name, sim::tree::pretty(wish.scenario->source), wish.seed);
+  const auto saved =
+      ui.door->save_scenario(wish.scenario->name, sim::tree::pretty(sim::reading::with_nemesis_by_name(*wish.scenario)), wish.seed);
   if (!saved) return refuse_action(ui, "save", saved.error());
   tell_in_panel(ui, *saved);
 }
