@@ -62,6 +62,9 @@ ProbeSeen ProbeWatch::look(const Cluster& cluster, sim::NodeId id) {
 Violation ProbeConvicts::operator()(const Cluster& cluster, sim::NodeId changed) {
   const ProbeSeen seen = probes_.look(cluster, changed);
   if (!seen.ended || !seen.down) return {};
+  // Sequence numbers begin again after a restart, so a late Ack to an earlier life can end a probe.
+  const bool has_restarted = cluster.since(changed) > sim::Time{};
+  if (!seen.failed && has_restarted) return {};
   if (cluster.node(changed).members[place_of(cluster, seen.target)].status != Status::alive) return {};
   return cluster.name(changed) + " has probed " + cluster.name(seen.target) + ", which is down, and does not suspect it";
 }
