@@ -2,8 +2,8 @@
 """Counts the mutants that "nemesis": "default" catches, beside a baseline of one partition and one crash.
 
 The scenarios are what a user writes first: default settings, and nothing that aims at a mutant. Each is also run without a mutant,
-for as long, and must hold. Otherwise a violation would say nothing about the mutant. The time of a catch includes the sweep's search
-for the decisive event.
+for as long, and must hold. Otherwise a violation would say nothing about the mutant. The time of a catch includes the sweep's
+search for the decisive event.
 """
 import argparse
 import json
