@@ -286,17 +286,19 @@ bool is_across_partition(const Cluster& cluster, sim::NodeId prober, sim::NodeId
 }  // namespace
 
 Violation FalsePositivesAreRare::operator()(const Cluster& cluster, sim::NodeId changed) {
-  constexpr sim::Duration settles = 10_s;  // a member with the worst local health takes 8 s for a probe that a fault has hit
-  constexpr sim::Duration lasts = 40_s;
+  constexpr sim::Duration lasts = 50_s;
   const ProbeSeen seen = probes_.look(cluster, changed);
   if (!begun_) begun_ = cluster.now();
+  // A member with the worst local health takes 8 s for a probe that a fault has hit.
+  const bool follows_faults = *begun_ > sim::Time{};
+  const sim::Duration settles = follows_faults ? 10_s : 5_s;
   if (cluster.now() - *begun_ < settles) return "probes are not counted yet";
   if (seen.ended && seen.up && !(seen.indirect && is_across_partition(cluster, changed, seen.target))) {
     ++ended_;
     unanswered_ += seen.indirect ? 1 : 0;
     failed_ += seen.failed ? 1 : 0;
   }
-  if (cluster.now() - *begun_ < settles + lasts) return "probes are still counted";
+  if (cluster.now() - *begun_ < lasts) return "probes are still counted";
   if (ended_ == 0) return {};
   constexpr std::uint64_t million = 1'000'000;
   const std::uint64_t direct = unanswered_ * million / ended_;                                // 1 - q^2
