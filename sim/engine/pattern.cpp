@@ -31,7 +31,7 @@ bool has_values(const Payload& what, const std::string& values, const Directory&
 const Payload* content_of(const Payload& what) {
   if (const auto* forwarded = what.as<detail::Forwarded>()) return &forwarded->what;
   if (const auto* intercepted = what.as<Intercepted>()) return &intercepted->what;
-  if (const auto* tunnel = what.as<proxy::Tunnel>()) return &tunnel->message.what;
+  if (const auto* tunnel = what.as<protocols::balancer::Tunnel>()) return &tunnel->message.what;
   const auto* segment = what.as<tcp::Segment>();
   return segment != nullptr && segment->what ? &segment->what : nullptr;
 }

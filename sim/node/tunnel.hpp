@@ -3,13 +3,14 @@
 
 #include "sim/node/interception.hpp"
 
-namespace sim::proxy {
+// Releases have it in this namespace.
+namespace protocols::balancer {
 
 /// A message between two sidecars, with the certificate of the sending one.
 struct Tunnel {
-  Payload certificate;
-  Intercepted message;
+  sim::Payload certificate;
+  sim::Intercepted message;
   SIM_DESCRIBE(Tunnel, certificate, message)
 };
 
-}  // namespace sim::proxy
+}  // namespace protocols::balancer

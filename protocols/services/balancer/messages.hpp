@@ -65,8 +65,6 @@ struct Returned {
   SIM_DESCRIBE(Returned, answer, flag, host)
 };
 
-using sim::proxy::Tunnel;
-
 // Timers. A sidecar has several routers, so they name theirs.
 
 /// An exchange has waited long enough for what it waits for.
