@@ -61,7 +61,7 @@ std::string f(std::map<std::string, int> m, const Clock& c) {
   for (auto& [k, n] : m) if (n == v[0]) return k;
   return std::to_string(m.size());
 }'
-judge sim_scenario passes '#include <cstdlib>
+judge sim_core passes '#include <cstdlib>
 double f(const char* s) { return std::strtod(s, nullptr); }'
 
 exit "$failed"
