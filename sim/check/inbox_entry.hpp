@@ -30,7 +30,12 @@ inline constexpr std::array<InboxEntry, sizeof...(M)> kInbox{InboxEntry{
 
 template <class N, class... M>
 constexpr std::span<const InboxEntry> inbox_of(Accepts<M...> /*inbox*/) {
-  return kInbox<N, M...>;
+  // For a type without SIM_DESCRIBE, the first error must be the assertion that says so.
+  if constexpr ((Described<M> && ...)) {
+    return kInbox<N, M...>;
+  } else {
+    return {};
+  }
 }
 
 }  // namespace detail

@@ -138,7 +138,7 @@ struct Fault {
   std::optional<PayloadPattern>
       only{};                ///< partition, clog, link: it hits only these messages. fire, deliver, drop: which one it takes
   std::optional<Cue> cue{};  ///< from its planned time on, it waits for this
-  std::uint32_t entry = 0;   ///< its place in the scenario's "faults", from 1; 0: it has none. It is not hashed
+  std::uint32_t entry = 0;   ///< its place in the scenario's "faults" and then its "mix", from 1. Not hashed
   SIM_DESCRIBE(Fault, kind, target, others, both_ways, ring, wipe, in_save, timers_first, loss, duplicate, corrupt, delay, jitter,
                burst, bandwidth, effect, count, clock_offset, drift_per_billion, trap, only, cue, entry)
 
