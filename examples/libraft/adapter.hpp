@@ -105,8 +105,10 @@ class Adapter {
     queue.front()();
     queue.pop_front();
   }
-  raft_time time() { return ctx_->steady_now().ns / kNanosPerMilli; }
-  int random(int min, int max) { return min + static_cast<int>(ctx_->choose("election-timeout", max - min + 1)); }
+  raft_time time() { return static_cast<raft_time>(ctx_->steady_now().ns / kNanosPerMilli); }
+  int random(int min, int max) {
+    return min + static_cast<int>(ctx_->choose("election-timeout", static_cast<std::uint64_t>(max - min) + 1));
+  }
   int listen(unsigned milliseconds, raft_io_tick_cb tick, raft_io_recv_cb recv) {
     tick_interval_ = {milliseconds * kNanosPerMilli};
     tick_ = tick;
@@ -232,7 +234,7 @@ class Adapter {
     if (const auto* put = std::get_if<PutSnapshot>(&record)) {
       snapshot_ = put->snapshot;
       const raft_index kept = std::max<raft_index>(first + put->trailing, snapshot_.index + 1) - put->trailing;
-      log.erase(log.begin(), put->trailing == 0 ? log.end() : log.begin() + (kept - first));
+      log.erase(log.begin(), put->trailing == 0 ? log.end() : log.begin() + static_cast<std::ptrdiff_t>(kept - first));
       first = kept;
     }
   }

@@ -54,7 +54,7 @@ struct Reader {
     } else {
       std::uint64_t number = 0;
       const char* space = std::from_chars(bytes.data(), bytes.data() + bytes.size(), number).ptr;
-      bytes.remove_prefix(space + 1 - bytes.data());
+      bytes.remove_prefix(static_cast<std::size_t>(space + 1 - bytes.data()));
       value = static_cast<T>(number);
     }
     return value;

@@ -122,8 +122,8 @@ class Replayed {
   static std::unique_ptr<detail::AnyObject> make(const Arguments&... arguments) {
     return std::make_unique<detail::ObjectModel<Object>>(arguments...);
   }
-  void step(Ctx& ctx, NodeId from, Payload what) {
-    const Payload shown = inputs_.step(ctx, from, std::move(what), [this] { return std::apply(make, arguments_); });
+  void step(Ctx& ctx, NodeId from, const Payload& what) {
+    const Payload shown = inputs_.step(ctx, from, what, [this] { return std::apply(make, arguments_); });
     if (const State* next = shown.as<State>()) state_ = *next;
   }
 

@@ -69,7 +69,9 @@ struct User {
     INFO(action.text << " after " << to_text(now));
     const std::size_t servers = branch().wish().scenario->systems.front().members.size();
     const std::string before = states_at(now, servers);
-    REQUIRE(attempt(action) == std::string());
+    const std::string refusal = attempt(action);
+    INFO(refusal);
+    REQUIRE(refusal.empty());
     CHECK(states_at(now, servers) == before);
     CHECK(timeline().event(timeline().last_until(now) + 1).at == timeline().event(place.event).at);
   }
