@@ -16,7 +16,7 @@ void open_with(viz::Pilot& pilot, const viz::ViewOptions& options) {
   pilot.wait();
 }
 
-TEST_CASE("a query finds whole numbers, and values before names", "[viz]") {
+TEST_CASE("a query matches all digits of a number, and values before names", "[viz]") {
   const std::string_view fields = R"({"term":21,"prev_term":2,"leader":"n3","status":"not-leader"})";
   for (const char* query : {"term 21", "TERM=21", "\"term\":21", "prev_term 2", "n3", "leader:", "leader n3", "append, term 21"}) {
     INFO(query);
