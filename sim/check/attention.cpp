@@ -53,7 +53,7 @@ Attention::Claims Attention::add(const Occasion& occasion) {
     if (at == fields.end()) at = fields.insert(at, {field.value, field.place, field.size});
     at->claims |= claim;
   }
-  assert(placed_.size() + called_.size() <= kMostFields && "the claims of a protocol look at too many different things");
+  assert(placed_.size() + called_.size() <= kMaxFields && "the claims of a protocol look at too many different things");
   return shares ? 0 : claim;
 }
 

@@ -45,7 +45,7 @@ class Attention {
 
  private:
   static constexpr std::size_t kLast = 63;
-  static constexpr std::size_t kMostFields = 20;
+  static constexpr std::size_t kMaxFields = 32;
   struct Watched {
     std::uint64_t (*value)(const Sight&);
     const void* (*place)(const Sight&);
@@ -62,7 +62,7 @@ class Attention {
     Time due;
   };
   struct Seen {
-    std::array<std::uint64_t, kMostFields> values{};
+    std::array<std::uint64_t, kMaxFields> values{};
     std::uint32_t lives = 0;
   };
   struct OfType {

@@ -117,6 +117,9 @@ class Cluster {
   }
   /// For Spec::converges(): whether the run is over and the clients have stopped. Then every update must be everywhere.
   bool at_rest() const { return changed_->referee != nullptr && changed_->referee->at_rest(); }
+  /// Whether the claim must look again at what it believes to be unchanged. Tests compare such a run (Run::Options::asks_all) with
+  /// a usual one.
+  bool exhaustive() const { return changed_->exhaustive; }
   /// What the network and the disks have held back in the last `span` of time. A timeout that was shorter has had a reason.
   HeldBack held_back(Duration span) const { return view_->held_back(now() - span, now()); }
   /// What the clock of a member's host shows now; now() is the true time.

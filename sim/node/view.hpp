@@ -79,6 +79,7 @@ struct Sight {
   std::uint32_t incarnation;
   bool up;
   check::Referee* referee = nullptr;  ///< of the claim about time that is asked; nullptr: its usual bounds are exact
+  bool exhaustive = false;            ///< see Cluster::exhaustive()
 };
 
 }  // namespace sim

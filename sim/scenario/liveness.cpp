@@ -102,7 +102,7 @@ void Run::check_timely(Watched& watched, const Step& step, Sight changed) {
 void Run::check_eventual(Watched& watched, const Step& step) {
   constexpr std::int64_t looks = 4;  // number of checks in each bound
   if (quiet_from_ >= scenario_->duration) return;
-  Sight changed = world_.sight(step.node);
+  Sight changed = sight_of(step.node);
   changed.referee = &watched.deadline;
   const check::Violation found = watched.claim->check(world_, members_of(watched), changed);
   if (const auto why = check::why_no_evidence(found)) {
@@ -176,7 +176,7 @@ void Run::close_eventual(Time last_event) {
     if (!protocols_[watched.group]->opaque) return;
     Deadline at_rest = watched.deadline;
     at_rest.come_to_rest();
-    Sight changed = world_.sight(step.node);
+    Sight changed = sight_of(step.node);
     changed.referee = &at_rest;
     watched.gave_up = watched.claim->check(world_, members_of(watched), changed).value_or("");
   });

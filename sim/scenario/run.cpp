@@ -70,6 +70,7 @@ void Run::set_up() {
     instance_ = std::make_shared<const Scenario>(instantiate(*scenario_, world_.seed(), choices_));
     scenario_ = instance_.get();
   }
+  end_ = scenario_->duration;
   build();
   has_real_servers_ = reading::has_real_servers(*scenario_);
   for (std::uint32_t group = 0; group < world_.directory().systems.size(); ++group) watch_group(group);
@@ -200,10 +201,16 @@ void Run::note_fault(const Step& step) {
   if (world_.now() == Time{} && !step.fault_ends) spared_ = spared_ || has_spared_messages(world_, step);
 }
 
+Sight Run::sight_of(NodeId node) const {
+  Sight sight = world_.sight(node);
+  sight.exhaustive = options_.asks_all;
+  return sight;
+}
+
 [[gnu::flatten]] void Run::check_claims(const Step& step) {
   // A node that stopped in this event because of a full disk has sent nothing. Its disk has lost some of its writes, so its state
   // is not checked.
-  const Sight changed = world_.sight(step.node);
+  const Sight changed = sight_of(step.node);
   if (!changed.up) return;
   const std::uint32_t group = world_.directory().system_of[index(step.node)];
   for (Asked& asked : asked_[group]) check_claims(asked, step, changed);

@@ -14,6 +14,7 @@
 #include "sim/engine/world.hpp"
 #include "sim/scenario/deadline.hpp"
 #include "sim/scenario/decisions.hpp"
+#include "sim/scenario/kept_histories.hpp"
 #include "sim/scenario/requests.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -116,7 +117,7 @@ class Run {
     Decisions decisions{};
     std::string only{};     ///< check only the claim with this full name; empty: all claims
     bool asks_all = false;  ///< ask every claim after every event, also if it wants to be asked less often (check::Occasion), but
-                            ///< not if only time decides
+                            ///< not if only time decides; and let it skip nothing (Cluster::exhaustive)
     bool measures = false;  ///< also run the measures that need every event
   };
   /// `scenario` must outlive the run.
@@ -221,6 +222,7 @@ class Run {
   bool wanted(const std::string& claim) const;
   std::span<const NodeId> members_of(const Watched& watched) const { return world_.directory().systems[watched.group].members; }
   void watch_group(std::uint32_t group);
+  Sight sight_of(NodeId node) const;
   void check_claims(const Step& step);
   void note_unmet(const Step& step, const Unmet& unmet);
   void hear_programs(const Step& step);
@@ -247,6 +249,7 @@ class Run {
   bool quiet() const { return world_.now() >= quiet_from_; }
   /// The time from which an eventual claim has its bound. A group may begin in the quiet time.
   Time judged_from(const Watched& watched) const { return std::max(quiet_from_, watched.born); }
+  bool is_decided();
   void intervene();
   void see_role(NodeId node);
 
@@ -281,9 +284,12 @@ class Run {
   std::vector<Observing> observing_;
   std::vector<std::uint32_t> everywhere_;  // claims that are checked after events of all groups
   std::vector<FaultReport> faults_;
+  mutable KeptHistories histories_;
   std::uint64_t next_look_ = kFirstLook;  // number of observations at which the history is checked next
   std::optional<ClaimReport> breach_;     // set if a history was found invalid before the end
   Time quiet_from_{};                     // no fault begins from here on, including those of interventions
+  Time end_{};                            // the scenario's duration, or the time at which all was decided
+  Time next_decision_{};                  // when is_decided() looks again
   std::size_t next_intervention_ = 0;
   struct Playing {
     std::string_view role;

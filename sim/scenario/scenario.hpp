@@ -141,6 +141,7 @@ struct Scenario {
   Value source;                            ///< the document itself, for bundles
   const Registry* registry = nullptr;
   std::vector<std::string> skipped;  ///< full names of claims that are not checked
+  bool ends_when_decided = false;    ///< a run may end before `duration`, once no claim needs more time
 
   /// Gives the next id to a node of that name, and adds it to `members`. False: the name is in use.
   bool add_node(std::string fresh_name, std::vector<NodeId>& members);
