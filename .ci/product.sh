@@ -69,11 +69,16 @@ long_round_trips() {
   ./faultline test -R '^stored[.]long'
 }
 
-# The packages, unpacked elsewhere.
+# The packages, unpacked elsewhere. The first tier has no time for a tuned build, and packs the usual one.
 packaged() {
   needs dpkg-deb
   cd "$checkout" || return
-  ./faultline package
+  if [[ $full ]]; then
+    ./faultline package
+    FAULTLINE_SOURCE_DIR=$checkout SIMULATE=$checkout/build/release/bin/simulate sh tests/install/same_runs.sh build/package
+  else
+    FAULTLINE_PRESET=release ./faultline package
+  fi
   FAULTLINE_SOURCE_DIR=$checkout sh tests/install/package.sh "$checkout/build/package"
 }
 

@@ -257,13 +257,14 @@ Result<Judgement> judge_transactions(const Question& question, const Recorded& r
 }
 
 Result<Judgement> judge_by_family(const Question& question, const Recorded& recorded, const Limits& limits) {
+  const History* history = std::get_if<History>(&recorded.form);
   switch (family(question.model)) {
     case Family::object: break;
     case Family::transactions: return judge_transactions(question, recorded, limits);
-    case Family::workload: return judge_workload(question, to_history(recorded));
+    case Family::workload:
+      return history != nullptr ? judge_workload(question, *history) : judge_workload(question, to_history(recorded));
   }
   if (const auto kind = collection(question.model)) return judge_collection(question, *kind, recorded, limits);
-  const History* history = std::get_if<History>(&recorded.form);
   // A read or a write counts as a transaction with one access.
   if (*question.consistency != Consistency::sequential || history == nullptr) return judge_transactions(question, recorded, limits);
   return judge_sequential(question.model, *history, limits);

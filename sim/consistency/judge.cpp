@@ -104,6 +104,7 @@ Judgement settle(const History& history, std::vector<Partition<M>>& partitions, 
   out.verdict = result.verdict;
   out.steps = result.steps;
   if (result.verdict == Verdict::valid) {
+    if (!limits.details_if_valid) return out;
     std::vector<Placed> placed;
     for (std::size_t i = 0; i < partitions.size(); ++i) place_order(partitions[i].ops, result.orders[i], placed);
     out.order = detail::merge_orders(std::move(placed));

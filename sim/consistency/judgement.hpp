@@ -16,6 +16,7 @@ struct Limits {
   std::uint64_t steps = 2'000'000'000;          ///< number of transitions, over all partitions
   std::size_t bytes = std::size_t{256} << 20U;  ///< memory of the searches, without the history and its index
   std::uint64_t core_steps = 1'000'000;         ///< work to make a violation small; a long history gets more
+  bool details_if_valid = true;  ///< false: a valid result may lack `order`, `satisfied` and `notes`, which saves their work
 };
 
 /// The result of a check.

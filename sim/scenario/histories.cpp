@@ -131,7 +131,8 @@ class ObservationReader {
 };
 
 /// A Recorded owns its history. This lends it one, and so saves a copy.
-Result<check::Judgement> judge_kept(const check::Question& question, check::History& history, const check::Limits& limits = {}) {
+Result<check::Judgement> judge_kept(const check::Question& question, check::History& history, check::Limits limits = {}) {
+  limits.details_if_valid = false;
   check::Recorded lent(std::move(history));
   auto judged = check::judge(question, lent, limits);
   history = std::get<check::History>(std::move(lent.form));

@@ -69,7 +69,9 @@ std::string copy_text(const Recovery& recovery) { return "; a copy of the run ha
 }  // namespace
 
 ClaimInOvertime Run::overtime_of(const Watched& watched) const {
-  return {world_, *watched.claim, watched.deadline, watched.group, protocols_[watched.group]->watches_all};
+  ClaimInOvertime copy(world_, *watched.claim, watched.deadline, watched.group, protocols_[watched.group]->watches_all);
+  copy.set_exhaustive(options_.asks_all);
+  return copy;
 }
 
 // Takes over what a copy has found out, unless the system was stuck in it.

@@ -68,10 +68,16 @@ void ClaimInOvertime::come_to_rest(const Scenario& scenario) {
   deadline_.come_to_rest();
 }
 
+Sight ClaimInOvertime::sight_of(NodeId node) const {
+  Sight sight = world().sight(node);
+  sight.exhaustive = exhaustive_;
+  return sight;
+}
+
 std::optional<Sight> ClaimInOvertime::any_member() const {
   const std::vector<NodeId>& members = world().directory().systems[group_].members;
   if (members.empty()) return std::nullopt;
-  return world().sight(members.front());
+  return sight_of(members.front());
 }
 
 std::optional<Sight> ClaimInOvertime::next(Duration most) {
@@ -80,7 +86,7 @@ std::optional<Sight> ClaimInOvertime::next(Duration most) {
     const Step& step = world().last();
     if (step.kind == EventKind::fault) continue;
     if (!everywhere_ && world().directory().system_of[index(step.node)] != group_) continue;
-    const Sight changed = world().sight(step.node);
+    const Sight changed = sight_of(step.node);
     if (!changed.up) continue;
     if (claim_->sees()) claim_->see(world(), world().directory().systems[group_].members, changed);
     return changed;

@@ -55,6 +55,8 @@ class ClaimInOvertime {
   /// `everywhere`: the claim looks at the events of all groups.
   ClaimInOvertime(const World& world, const check::AnyClaim& claim, Deadline deadline, std::uint32_t group, bool everywhere);
 
+  /// See Cluster::exhaustive().
+  void set_exhaustive(bool exhaustive) { exhaustive_ = exhaustive; }
   /// The clients stop and every message arrives, as convergence assumes. The claim is told so.
   void come_to_rest(const Scenario& scenario);
   /// For an `eventually` claim. `false_since` is empty if it has only lacked evidence; it may then do so until `evidence_by`.
@@ -71,6 +73,7 @@ class ClaimInOvertime {
   /// copy is spent, or the group is over.
   std::optional<Sight> next(Duration most);
   std::optional<Sight> any_member() const;
+  Sight sight_of(NodeId node) const;
   check::Violation ask(Sight changed);
   Recovery without_answer() const;
 
@@ -79,6 +82,7 @@ class ClaimInOvertime {
   Deadline deadline_;
   std::uint32_t group_;
   bool everywhere_;
+  bool exhaustive_ = false;
 };
 
 }  // namespace sim

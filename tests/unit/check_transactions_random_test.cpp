@@ -69,6 +69,9 @@ void compare_weak(const Shape& shape, std::uint64_t first, std::uint64_t last, b
     for (const Consistency model : kWeak) {
       const auto judged = judge(log, shape.kind, model);
       REQUIRE(judged.ok());
+      const auto brief = judge(log, shape.kind, model, {.details_if_valid = false});
+      REQUIRE(brief->verdict == judged->verdict);
+      REQUIRE(brief->explanation == judged->explanation);
       if (shape.kind == Kind::list_append && model == Consistency::read_committed) continue;
       INFO(to_text(model));
       INFO(judged->explanation);

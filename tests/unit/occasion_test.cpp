@@ -1,5 +1,4 @@
-// When claims are asked (sim/check/attention.hpp). A claim that is asked too seldom misses bugs, and nobody notices. So whole runs
-// are compared with the same runs in which every claim is asked after every event.
+// When claims are asked (sim/check/attention.hpp). exhaustive_test.cpp has whole runs.
 #include "sim/check/attention.hpp"
 
 #include <algorithm>
@@ -7,7 +6,6 @@
 #include <vector>
 
 #include "sim/disk/disk.hpp"
-#include "tests/unit/catalog_support.hpp"
 #include "tests/unit/catch.hpp"
 
 namespace {
@@ -163,53 +161,4 @@ TEST_CASE("claims beyond the 63rd are asked after every event") {
   CHECK(w.asked() == Numbers{63, 64, 65, 66, 67, 68, 69});
   w.attention.drop(69);
   CHECK(w.asked().size() == 7);
-}
-
-namespace {
-
-/// Compares both ways to ask, for one seed. Returns whether a claim is violated.
-bool violated_in_both_ways(const sim::Scenario& scenario, std::uint64_t seed) {
-  INFO(scenario.name << " seed " << seed);
-  const auto report = [&](bool asks_all) {
-    sim::Run run(scenario, seed, {.history = false, .asks_all = asks_all});
-    run.finish();
-    return run.report();
-  };
-  const sim::Report often = report(true);
-  const sim::Report seldom = report(false);
-  CHECK(seldom.digest == often.digest);
-  REQUIRE(seldom.claims.size() == often.claims.size());
-  for (std::size_t i = 0; i < often.claims.size(); ++i) {
-    INFO(often.claims[i].name);
-    CHECK(seldom.claims[i].status == often.claims[i].status);
-    CHECK(seldom.claims[i].event == often.claims[i].event);
-    CHECK(seldom.claims[i].message == often.claims[i].message);
-  }
-  return often.violation() != nullptr;
-}
-
-}  // namespace
-
-TEST_CASE("asked on their occasions, claims find the same as when they are asked after every event") {
-  std::size_t found = 0;
-  for (const std::string protocol : {"raft", "paxos"}) {
-    for (const sim::check::MutantInfo& mutant : catalog_support::registry().find(protocol)->mutants) {
-      const sim::Scenario scenario = catalog_support::scenario("mutants/" + protocol + "-" + mutant.name + ".json");
-      for (const std::uint64_t seed : {1U, 2U, 3U}) found += violated_in_both_ways(scenario, seed) ? 1 : 0;
-    }
-  }
-  CHECK(found > 30);
-}
-
-TEST_CASE("claims that watch all systems find the same if they are asked only at some nodes, or when a node tells something") {
-  std::size_t found = 0;
-  for (const sim::check::SystemInfo* listed : catalog_support::registry().all()) {
-    const sim::check::SystemInfo& protocol = *listed;
-    const auto rests = [](const sim::check::ClaimInfo& claim) { return claim.when.told || !claim.when.node_types.empty(); };
-    if (!protocol.watches_all || std::none_of(protocol.claims.begin(), protocol.claims.end(), rests)) continue;
-    for (const sim::check::MutantInfo& mutant : protocol.mutants)
-      found +=
-          violated_in_both_ways(catalog_support::scenario("mutants/" + protocol.name + "-" + mutant.name + ".json"), 1) ? 1 : 0;
-  }
-  CHECK(found > 80);
 }

@@ -479,6 +479,17 @@ Result<Judgement> judge(const Log& log, Kind kind, Consistency wanted, const Lim
   if (const ElleModel* further = elle_model(wanted)) return judge_further(log, kind, *further, limits, assume);
   if (log.keys() >= Edge::kKeys)
     return Error{"", std::to_string(log.keys()) + " objects are more than transactions can be judged with"};
+  // A history that is only weakly consistent is full of harmless anomalies. Naming them costs more than the verdict.
+  if (!limits.details_if_valid && is_weak(wanted, kind)) {
+    const Limits without_cores{.steps = limits.steps, .bytes = limits.bytes, .core_steps = 0};
+    const auto alone = Judge(log, kind, wanted, without_cores, assume, true).run();
+    if (alone.ok() && alone->verdict == Verdict::valid) {
+      Judgement valid;
+      valid.verdict = Verdict::valid;
+      valid.steps = alone->steps;
+      return valid;
+    }
+  }
   auto judged = Judge(log, kind, wanted, limits, assume, false).run();
   if (!judged.ok() || judged->verdict != Verdict::invalid || judged->findings.empty()) return judged;
   std::vector<std::size_t> core = judged->core;

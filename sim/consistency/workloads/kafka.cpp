@@ -350,11 +350,12 @@ class Kafka {
       const auto before = last.find(m.key);
       if (!seen.insert(m.key).second || before == last.end()) continue;
       const std::int64_t delta = distance(before->second.message, m);
+      if (delta == 1 || (delta > 1 && !polls)) continue;
       const std::string what = named(history_, i) + (polls ? " polled " : " sent ") + said(m) + " after " +
                                named(history_, before->second.operation) + " had ended with " +
                                value_name(before->second.message.value);
       const std::vector<std::size_t> both{before->second.operation, i};
-      if (polls && delta > 1) skip("poll-skip", both, what, before->second.message, delta);
+      if (delta > 1) skip("poll-skip", both, what, before->second.message, delta);
       if (delta < 1) back(polls ? "nonmonotonic-poll" : "nonmonotonic-send", both, what, before->second.message, m);
     }
     if (polls && !ok(i)) return;  // perhaps the consumer begins again at the same place
