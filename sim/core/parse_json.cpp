@@ -94,7 +94,7 @@ class Builder {
     open_.pop_back();
     return add(done.is_map ? Value(std::move(done.map)) : Value(std::move(done.list)));
   }
-  bool add(Value value) {
+  bool add(Value&& value) {
     if (open_.empty()) {
       root_ = std::move(value);
     } else if (open_.back().is_map) {

@@ -149,27 +149,31 @@ Violation RefusedForReason::operator()(const Cluster& cluster, sim::NodeId chang
          std::to_string(node.config.attempts) + " attempts take " + to_text(expected);
 }
 
-Violation StepsEndInTime::operator()(const Cluster& cluster, sim::NodeId) {
+Violation StepsEndInTime::operator()(const Cluster& cluster, sim::NodeId changed) {
   for (const sim::NodeId id : cluster.members()) {
-    if (Violation late = look_at(cluster, id)) return late;
+    if (Violation late = look_at(cluster, id, id == changed || cluster.exhaustive())) return late;
   }
   return {};
 }
 
-Violation StepsEndInTime::look_at(const Cluster& cluster, sim::NodeId id) {
+Violation StepsEndInTime::look_at(const Cluster& cluster, sim::NodeId id, bool has_changed) {
   const Node& node = cluster.node(id);
   Seen& seen = seen_.of(cluster, id);
   if (node.sagas.running().empty() && seen.steps.empty()) return {};  // a halt before a step has begun excuses nothing
   const sim::Time now = cluster.steady_clock(id);
   if (!cluster.in_touch(id, id)) seen.stood_still = now;
   if (!cluster.up(id)) return {};
+  if (!has_changed && now <= seen.due) return {};
+  seen.due = sim::Time::max();
   const sim::Duration most = node.config.timeout * node.config.attempts + kSoon;
   std::erase_if(seen.steps, [&](const auto& it) { return !node.sagas.contains(it.first); });
   for (const auto& [order, saga] : node.sagas.running()) {
     if (saga.state().stage != Stage::holding) continue;
     Begun& begun = seen.steps.try_emplace(order, Begun{saga.state().steps, now}).first->second;
     if (begun.step != saga.state().steps) begun = {saga.state().steps, now};
-    if (now - std::max(begun.at, seen.stood_still) <= most) continue;
+    const sim::Time due = std::max(begun.at, seen.stood_still) + most;
+    seen.due = std::min(seen.due, due);
+    if (now <= due) continue;
     return cluster.name(id) + " still waits for step " + std::to_string(begun.step) + " of " + order_text(order) + " after " +
            to_text(now - begun.at) + ", but its attempts take " + to_text(most - kSoon);
   }

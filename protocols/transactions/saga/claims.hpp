@@ -80,8 +80,9 @@ class StepsEndInTime {
   struct Seen {
     sim::Time stood_still{};
     std::map<OrderId, Begun> steps;
+    sim::Time due{};  // no step can be late before this
   };
-  Violation look_at(const Cluster& cluster, sim::NodeId id);
+  Violation look_at(const Cluster& cluster, sim::NodeId id, bool has_changed);
   sim::check::PerLife<Seen> seen_;
 };
 

@@ -40,7 +40,7 @@ class Customers {
     const bool news = state.answered != seen && state.answered != 0;  // 0: the client was restarted
     seen = state.answered;
     if (state.asked == 0) return nullptr;
-    Known& known = orders_.emplace(state.order.order, Known{state.order, {}}).first->second;
+    Known& known = orders_.try_emplace(state.order.order, Known{state.order, {}}).first->second;
     if (!news || state.outcome.unavailable) return nullptr;
     changed_mind_ = known.approved && *known.approved != state.outcome.approved;
     known.approved = state.outcome.approved;

@@ -45,7 +45,7 @@ Spec<Node> spec() {
   s.always("refused-for-reason", "an order is refused only if a service refuses its step, or answers none of the attempts",
            RefusedForReason{}, at_nodes<Node>());
   s.conformance("steps-end-in-time", "a step counts as failed as soon as all its attempts have waited for \"timeout\"",
-                StepsEndInTime{}, sim::check::every(StepsEndInTime::kEvery));
+                StepsEndInTime{});
   s.always("repeated-is-answered", "a service answers a command that comes again", RepeatedIsAnswered{});
   s.conformance(
       "waits-longer",

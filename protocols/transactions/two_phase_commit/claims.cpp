@@ -330,13 +330,13 @@ Violation ToldIsDecided::operator()(const Cluster& cluster, sim::NodeId changed)
 Violation ToldIsDecided::decided(const Cluster& cluster, sim::NodeId where, TxId tx) {
   const Transfer* transfer = requests_.of(tx);
   if (transfer == nullptr) return cluster.name(where) + " commits " + tx_text(tx) + ", for which no client asked";
-  const std::string request = "request " + std::to_string(transfer->request);
+  const auto request = [&] { return "request " + std::to_string(transfer->request); };
   const auto [known, is_new] = committed_.emplace(transfer->request, tx);
   if (!is_new && known->second != tx)
-    return request + " is carried out twice: by " + tx_text(known->second) + " and by " + tx_text(tx);
+    return request() + " is carried out twice: by " + tx_text(known->second) + " and by " + tx_text(tx);
   const auto answer = told_.find(transfer->request);
   if (answer == told_.end() || answer->second) return {};
-  return "a client was told that " + request + " is aborted, and now " + cluster.name(where) + " commits " + tx_text(tx) +
+  return "a client was told that " + request() + " is aborted, and now " + cluster.name(where) + " commits " + tx_text(tx) +
          " for it";
 }
 
@@ -347,13 +347,15 @@ Violation ToldIsDecided::told(const Cluster& cluster, sim::NodeId who) {
   seen = state.answered;
   if (seen == 0) return {};  // the client was restarted
   const RequestId request = state.transfer.request;
-  const std::string said =
-      cluster.name(who) + " is told that request " + std::to_string(request) + " is " + (state.committed ? "committed" : "aborted");
+  const auto said = [&] {
+    return cluster.name(who) + " is told that request " + std::to_string(request) + " is " +
+           (state.committed ? "committed" : "aborted");
+  };
   const auto [known, is_new] = told_.emplace(request, state.committed);
-  if (!is_new && known->second != state.committed) return said + ", and was told the opposite before";
+  if (!is_new && known->second != state.committed) return said() + ", and was told the opposite before";
   const auto tx = committed_.find(request);
-  if (state.committed && tx == committed_.end()) return said + ", but no log says so";
-  if (!state.committed && tx != committed_.end()) return said + ", but " + tx_text(tx->second) + " has committed it";
+  if (state.committed && tx == committed_.end()) return said() + ", but no log says so";
+  if (!state.committed && tx != committed_.end()) return said() + ", but " + tx_text(tx->second) + " has committed it";
   return {};
 }
 

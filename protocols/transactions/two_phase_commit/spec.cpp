@@ -57,15 +57,16 @@ sim::check::Spec<Node> spec() {
   s.clients<Client>("transfers", "move money between two participants, one transfer after the other");
   s.role<&role_of>({"participant", "coordinator"});
   s.watches_all();
+  const sim::check::Occasion at_members = sim::check::at_nodes<Node>();
   s.always("agreement", "all members decide a transaction in the same way, and nobody changes or forgets a decision (AC1, AC2)",
-           Agreement{});
+           Agreement{}, at_members);
   s.always("commit-needs-promises", "a transaction is committed only if both participants have promised it (AC3)",
-           commit_needs_promises);
+           commit_needs_promises, sim::check::when_told<Settled>());
   s.always("abort-needs-reason", "a transaction is aborted only if a participant cannot do its part or a vote is too late (AC4)",
-           AbortNeedsReason{});
+           AbortNeedsReason{}, at_members);
   s.conformance("gives-up-in-time", "the coordinator decides when \"vote_timeout\" is over, also if votes are missing",
                 GivesUpInTime{});
-  s.conformance("refusal-decides", "when the coordinator hears a refusal, it aborts at once", RefusalDecides{});
+  s.conformance("refusal-decides", "when the coordinator hears a refusal, it aborts at once", RefusalDecides{}, at_members);
   s.conformance("aborts-are-told", "participants that have promised are told of an abort, and need not ask", AbortsAreTold{});
   s.conformance("repeats-patiently", "a member that hears no answer waits for \"resend\" before it sends a message again",
                 RepeatsPatiently{}, sim::check::when_told());
@@ -79,7 +80,7 @@ sim::check::Spec<Node> spec() {
            "the balance of each account is exactly what the committed transfers make of it, and never negative",
            MoneyIsConserved{});
   s.always("locks-exclude", "an account is locked only while a transaction is in doubt about it, and only by this transaction",
-           LocksExclude{});
+           LocksExclude{}, at_members);
   s.eventually("nobody-in-doubt", "every participant in doubt learns the decision after the faults have stopped (AC5)",
                NobodyInDoubt{}, sim::check::usually(sim::Duration{5'000'000'000}));
   s.eventually("commits-are-forgotten", "participants acknowledge every commit, so that the coordinator need not repeat it",

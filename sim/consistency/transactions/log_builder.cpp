@@ -28,6 +28,12 @@ bool is_plain(std::string_view f, bool keyed, const Value& value) {
   return (is_read(f) || is_write(f) || f == "append") && (keyed || !are_accesses(value));
 }
 
+// The value of [function, object, value], which a read may omit.
+const Value& operand_of(const Value::List& access) {
+  static const Value nil;
+  return access.size() == 3 ? access[2] : nil;
+}
+
 std::string access_error(std::string_view f, const Value& value) {
   if (f != "append" && !is_write(f) && !is_read(f)) return "\"" + std::string(f) + "\" is no access; they are r, w and append";
   if (!is_read(f) && value.is_nil()) return std::string(f) + " of nil writes nothing";
@@ -39,7 +45,7 @@ std::string operand_error(std::string_view f, bool plain, const Value& value) {
   if (plain) return access_error(f, value);
   for (const Value& access : *value.list()) {
     const Value::List& parts = *access.list();
-    if (auto wrong = access_error(*parts[0].text(), parts.size() == 3 ? parts[2] : Value()); !wrong.empty()) return wrong;
+    if (auto wrong = access_error(*parts[0].text(), operand_of(parts)); !wrong.empty()) return wrong;
   }
   return {};
 }
@@ -121,7 +127,7 @@ Result<bool> LogBuilder::access(std::uint32_t txn, const Value& value, bool know
   if (parts == nullptr || parts->size() < 2 || parts->size() > 3 || (*parts)[0].text() == nullptr) {
     return at_line(line, value.to_json() + " is no access; one is [function, object, value]");
   }
-  return access(txn, *(*parts)[0].text(), log_.key_number((*parts)[1]), parts->size() == 3 ? (*parts)[2] : Value(), known, line);
+  return access(txn, *(*parts)[0].text(), log_.key_number((*parts)[1]), operand_of(*parts), known, line);
 }
 
 Result<bool> LogBuilder::access(std::uint32_t txn, std::string_view f, std::uint32_t key, const Value& value, bool known,

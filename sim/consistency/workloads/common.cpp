@@ -32,9 +32,11 @@ std::vector<Event> events_of(const History& history) {
 
 std::uint32_t Elements::of(const Value& value) {
   std::string text = value.to_json();
-  const auto [place, fresh] = numbers_.emplace(text, static_cast<std::uint32_t>(values_.size()));
-  if (fresh) values_.push_back(std::move(text));
-  return place->second;
+  const auto fresh = static_cast<std::uint32_t>(values_.size());
+  const std::uint32_t number =
+      numbers_.find_or_insert(hash_text(text), fresh, [&](std::uint32_t known) { return values_[known] == text; });
+  if (number == fresh) values_.push_back(std::move(text));
+  return number;
 }
 
 std::string Elements::name(std::uint32_t number) const { return cut(values_[number]); }

@@ -9,6 +9,7 @@
 
 #include "sim/consistency/history.hpp"
 #include "sim/consistency/judgement.hpp"
+#include "sim/consistency/linearizability_table.hpp"
 #include "sim/core/result.hpp"
 
 namespace sim::check::workloads {
@@ -32,7 +33,7 @@ class Elements {
   std::string name(std::uint32_t number) const;
 
  private:
-  std::map<std::string, std::uint32_t> numbers_;
+  IndexTable numbers_;
   std::vector<std::string> values_;
 };
 
