@@ -68,7 +68,7 @@ class RefusedForReason {
 /// If the orchestrator stands still for a while, this does not count.
 class StepsEndInTime {
  public:
-  static constexpr sim::Duration kEvery{100'000'000};  ///< how often to look
+  static constexpr sim::Duration kEvery{100'000'000};  ///< half of what a step may be late
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:
