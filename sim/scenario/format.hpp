@@ -49,6 +49,8 @@ inline constexpr std::array kScenario{
     Field{"quiet", "duration",
           "The fault-free end of the run, in which liveness is judged; with \"0s\" it is not judged. Default: 5s, at most half of "
           "the duration."},
+    Field{"ends_when_decided", "boolean",
+          "For real servers: the run ends before its duration once service has returned and all tests are done. Default: false."},
     Field{"within", "bounds",
           "Time bounds of claims, by full name. Default: derived from the settings, size and delays of the run."},
     Field{"promises", "promises", "Your own bounds on measures (SLOs), by name."},

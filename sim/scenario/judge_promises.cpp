@@ -252,7 +252,7 @@ std::vector<ClaimReport> Run::promises() const {
   for (Promise promise : scenario_->promises) {
     if (!wanted(promise.name)) continue;
     promise.until = std::min(promise.until, world_.now());  // a program may have shortened the scenario
-    if (world_.now() < scenario_->duration || (promise.about_requests() && promise.until <= promise.from)) {
+    if (world_.now() < std::min(end_, scenario_->duration) || (promise.about_requests() && promise.until <= promise.from)) {
       out.push_back(not_judged(promise, "the run ended early"));
       continue;
     }

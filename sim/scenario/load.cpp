@@ -7,6 +7,7 @@
 #include "sim/scenario/arrivals.hpp"
 #include "sim/scenario/default_nemesis.hpp"
 #include "sim/scenario/dependencies.hpp"
+#include "sim/scenario/early_end.hpp"
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/programs.hpp"
 #include "sim/scenario/read_promises.hpp"
@@ -271,6 +272,7 @@ void read_duration(const Object& object, Scenario& scenario) {
     object.wrong("quiet", to_text(quiet) + " is longer than the duration, " + to_text(duration) +
                               ": make the run longer, or `quiet` shorter");
   scenario.faults_stop = scenario.duration - std::min(quiet, duration);
+  object.read("ends_when_decided", scenario.ends_when_decided);
 }
 
 void read_plan(const Object& object, Scenario& scenario) {
@@ -475,6 +477,7 @@ Loaded load_document(const Value& document, const Registry& registry, bool store
   if (stored) std::erase_if(out.errors, [](const Error& error) { return error.what.ends_with(kFixedMembers); });
   if (const Value* promises = object.find("promises"); promises != nullptr) reading::read_promises(*promises, scenario, out.errors);
   read_claims(object, scenario);
+  if (out.errors.empty()) check_early_end(scenario, out.errors);
   if (out.errors.empty()) check_unique_writes(scenario, out.errors);
   if (out.errors.empty()) reading::check_proxies(scenario, out.errors);
   if (out.errors.empty()) reading::check_amount(scenario, out.errors);

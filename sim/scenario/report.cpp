@@ -6,6 +6,7 @@
 #include "sim/engine/added.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/client_end.hpp"
+#include "sim/scenario/early_end.hpp"
 #include "sim/scenario/judge_promises.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/step_results.hpp"
@@ -213,6 +214,7 @@ Report Run::make_report() const {
   out.virtual_time = world_.now() - Time{};
   out.unpromised = requests_.unpromised(world_, *scenario_);
   out.caveats = caveats_of(*scenario_, out);
+  if (scenario_->ends_when_decided && !violated_ && world_.now() == end_) add_early_end(*scenario_, end_, out.caveats);
   if (out.violation() != nullptr) return out;
   add_faults_without_target(world_, out.caveats);
   for (const ClaimReport& claim : out.claims) {

@@ -71,6 +71,8 @@ void Run::set_up() {
     scenario_ = instance_.get();
   }
   end_ = scenario_->duration;
+  const bool may_end_early = scenario_->ends_when_decided && options_.decisions.moves.empty();
+  next_decision_ = may_end_early ? scenario_->faults_stop : Time::max();
   build();
   has_real_servers_ = reading::has_real_servers(*scenario_);
   for (std::uint32_t group = 0; group < world_.directory().systems.size(); ++group) watch_group(group);
@@ -147,7 +149,8 @@ bool Run::step() {
 [[gnu::always_inline]] inline bool Run::handle_event() {
   if (over_) return false;
   const Time before = world_.now();
-  if (!world_.step(scenario_->duration)) {
+  while (!world_.step(std::min(next_decision_, scenario_->duration))) {
+    if (next_decision_ < scenario_->duration && !is_decided()) continue;
     over_ = true;
     if (has_real_servers_ && has_requested_fault(world_)) quiet_from_ = scenario_->duration;
     close_eventual(before);

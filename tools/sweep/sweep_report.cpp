@@ -6,6 +6,7 @@
 
 #include "sim/core/numerals.hpp"
 #include "sim/scenario/blind_spots.hpp"
+#include "sim/scenario/early_end.hpp"
 #include "sim/scenario/unmatched.hpp"
 #include "sim/shrink/price.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -360,6 +361,7 @@ check::Caveats caveats_of_seeds(const Scenario& scenario, const explore::Tally& 
   check::Caveats out = caveats_in(scenario);
   out.add(unjudged_claims(scenario, tally));
   out.add(unreached_calls(scenario, tally));
+  add_early_ends(scenario, out);
   const std::vector<explore::MarkTally> marks = tally.marks();
   out.add(unmatched_faults(scenario.plan, scenario.duration, tally.seeds(), [&](const std::string& name) {
     const auto mark = std::ranges::find(marks, name, &explore::MarkTally::name);

@@ -86,6 +86,9 @@ std::string setting(const Plan& plan, const PlannedService& service, const std::
 
 std::vector<std::string> without_faults(const Plan& plan, std::vector<std::string> sets) {
   if (tree::has(plan.scenario, "nemesis")) sets.emplace_back("nemesis.until=0s");
+  // One full run shows a service that fails late by itself. A test keeps every run going for as long.
+  if (tree::has(plan.scenario, "nemesis") && std::ranges::none_of(plan.services, &PlannedService::is_test))
+    sets.emplace_back("ends_when_decided=false");
   for (const PlannedService& service : plan.services) {
     if (service.retries_only_after_faults) sets.push_back(setting(plan, service, "retry=false"));
   }
@@ -125,6 +128,7 @@ std::vector<std::string> started_too_late_for(const Plan& plan, const PlannedSer
   const Time late = violation.at + kLateStart;
   const Time end = late + (violation.at - Time{}) + kJobTakes;
   call.sets.push_back(setting(plan, service, "start_at=" + to_text(late - Time{})));
+  call.sets.emplace_back("ends_when_decided=false");
   const auto delayed = cli::open_scenario(call.path, call.sets, registry);
   if (!delayed || end > delayed->duration) return {};
   const cli::Waiting waiting("starting " + service.name + " later");

@@ -17,6 +17,7 @@ namespace sim::servers::compose {
 namespace {
 
 constexpr Duration kBaselinePeriod = 20_s;
+constexpr Duration kMaxProbedQuiet = 60_s;
 
 /// What a request gets without faults, once the services have had their time to start.
 struct Baseline {
@@ -70,8 +71,11 @@ std::optional<Baselines> probe(Value document, const cli::TestOptions& options, 
   std::erase_if(sets, [](const std::string& set) { return set.starts_with("clients.") || set.starts_with("promises."); });
   if (tree::has(document, "nemesis")) sets.emplace_back("nemesis.until=0s");
   if (!cli::make_folder(options.sweep.out)) return std::nullopt;  // paths may be relative to it
-  const auto scenario = cli::open_scenario(options.sweep.out + "/scenario.json", document.to_json(), sets, registry);
+  auto scenario = cli::open_scenario(options.sweep.out + "/scenario.json", document.to_json(), sets, registry);
   if (!scenario) return std::nullopt;
+  // The baseline is taken just before the end, which need not wait for a test that never starts.
+  scenario->ends_when_decided = false;
+  scenario->duration = std::min(scenario->duration, scenario->faults_stop + kMaxProbedQuiet);
   Run run(*scenario, seed, {.claims = false, .history = false});
   cli::finish(run);
   return baselines_in(run);

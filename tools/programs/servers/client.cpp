@@ -63,6 +63,7 @@ void Client::plan(Ctx& ctx, Duration least) {
   }
   // One failure while the server recovers does not show that it never serves again.
   if (!wait && unserved_) wait = std::max(usual, least);
+  has_left_ = !wait;
   if (wait && !finished_) ctx.set_timer(Next{}, *wait);
 }
 
@@ -78,6 +79,7 @@ void Client::on(Ctx& ctx, const Next&) {
   program_ = Program::runs;
   ++begun_;
   last_begun_ = ctx.steady_now();
+  if (!waiting_since_) waiting_since_ = last_begun_;
   unserved_ = !has_steps() && !served_ && last_begun_ >= schedule().quiet;
   const bool is_last = last_read() && last_begun_ >= *last_read();
   order(guest::order::Input{.task = Task::client, .line = operations_.begin(ctx, is_last)});
@@ -144,10 +146,14 @@ void Client::take_answer(Ctx& ctx, const std::string& line) {
 
 void Client::complete(Ctx& ctx, Outcome outcome, const Value& value) {
   ctx.cancel_timer(GiveUp{});
+  if (outcome == Outcome::ok && last_begun_ >= schedule().quiet) {
+    for (const std::uint64_t slot : operations_.slots_read()) slots_read_.insert(slot);
+  }
   operations_.end(ctx, outcome, value);
   if (outcome != Outcome::ok) return plan(ctx, kPauseAfterFailure);
   served_ = last_begun_ >= schedule().quiet;
   unserved_ = false;
+  waiting_since_.reset();
   finished_ = last_read() && last_begun_ >= *last_read();
   plan(ctx, {});
 }

@@ -31,6 +31,8 @@ class Client : public Host {
   bool has_steps() const { return operations_.workload().has_steps(); }
   /// What it still waits for, without a subject. Empty: it has been served since the faults stopped, or has asked for nothing.
   std::string why_not_served() const;
+  /// What keeps the run from ending early, without a subject. Empty: nothing.
+  std::string pending(Time now) const;
 
   static constexpr std::string_view type_name() { return "Client"; }
   static constexpr std::string_view field_list() { return "begun, last_answer"; }
@@ -49,7 +51,10 @@ class Client : public Host {
   void hear(Ctx& ctx, const guest::event::Output& output) override;
   void hear(Ctx& ctx, const guest::event::Exited& exited) override;
   using Host::hear;
-  void check_again(Ctx&) override { served_ = served_ && finished_; }
+  void check_again(Ctx&) override {
+    served_ = served_ && finished_;
+    slots_read_.clear();
+  }
 
   bool is_script() const { return operations_.load() == Load::script; }
   /// When a workload that is judged by a last read stops adding.
@@ -70,6 +75,10 @@ class Client : public Host {
   bool unserved_ = false;  // it has asked in the quiet time, and has had no success there
   bool served_ = false;
   bool finished_ = false;  // with its test, or with its last read
+  bool has_left_ = false;  // it plans no further operation
+
+  std::optional<Time> waiting_since_;   // its first request after its last success
+  std::set<std::uint64_t> slots_read_;  // since the faults stopped
 };
 
 }  // namespace sim::servers

@@ -19,6 +19,8 @@ class Composer : public Host {
   void on(Ctx&, NodeId, const FreshKey&) {}
 
   const std::string& target() const { return workload_.target; }
+  /// What keeps the run from ending early, without a subject. Empty: nothing.
+  std::string pending(Time now) const;
 
   static constexpr std::string_view type_name() { return "Composer"; }
   static constexpr std::string_view field_list() { return "begun"; }

@@ -45,6 +45,8 @@ class HttpClient {
   bool is_served_by(NodeId server) const;
   /// What keeps failing there, without a subject. Empty: nothing, or it is too early to say.
   std::string failure_of(NodeId server) const;
+  /// What keeps the run from ending early, without a subject. Empty: nothing.
+  std::string pending(Time now) const;
 
   static constexpr std::string_view type_name() { return "HttpClient"; }
   static constexpr std::string_view field_list() { return "sent, last_answer"; }

@@ -24,6 +24,8 @@ class Operations {
   const check::Workload& workload() const { return workload_; }
   bool open() const { return !request_.is_nil(); }
   const Value& request() const { return request_; }
+  /// The slots of the keys that the open operation reads.
+  std::vector<std::uint64_t> slots_read() const;
 
   /// When the node starts.
   void start(const Ctx& ctx, bool shares_keys);

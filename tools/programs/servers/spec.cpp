@@ -9,6 +9,7 @@
 #include "sim/check/measure_names.hpp"
 #include "sim/check/no_evidence.hpp"
 #include "sim/check/spec.hpp"
+#include "sim/scenario/early_end.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/programs/rootfs/test_commands.hpp"
 #include "tools/programs/servers/client.hpp"
@@ -117,6 +118,27 @@ class ServiceReturns {
  private:
   std::set<NodeId> ready_once_;
 };
+
+template <class Kind>
+std::string pending_client(const Servers& servers) {
+  for (const NodeId id : clients_of<Kind>(servers)) {
+    const std::string pending = servers.up(id) ? servers.other<Kind>(id)->pending(servers.steady_clock(id)) : "is down";
+    if (!pending.empty()) return servers.name(id) + " " + pending + "\n";
+  }
+  return {};
+}
+
+std::string pending_of(const Servers& servers) {
+  for (const NodeId id : hosts_of(servers)) {
+    if (!servers.up(id)) return servers.name(id) + " is down\n";
+    if (!servers.saved<PersistentState>(id).crash_report.empty()) return servers.name(id) + " is reporting a crash\n";
+  }
+  // Without a port, a health check or a client, more time brings no evidence either.
+  const check::Violation unserved = service_returns(servers, {});
+  const bool is_unobservable = check::why_no_evidence(unserved) && clients_of<HttpClient>(servers).empty();
+  if (unserved && !is_unobservable) return std::string(check::why_no_evidence(unserved).value_or(*unserved)) + "\n";
+  return pending_client<Client>(servers) + pending_client<Composer>(servers) + pending_client<HttpClient>(servers);
+}
 
 bool has_unused_test_commands(const Servers& servers) {
   if (servers.members().empty() || !clients_of<Composer>(servers).empty()) return false;
@@ -262,6 +284,7 @@ check::SystemInfo servers() {
   spec.eventually("service-returns", "all servers are ready, and each client has had a success", ServiceReturns{}, kRecovery);
   spec.measure(check::kRemarks, "what the programs have done that is not simulated", remarks_of);
   spec.show("readiness", "whether a system is not ready, ready, listening or finished", readiness_of);
+  spec.show(kPendingShow, "what its servers and clients have yet to do before the run may end early", pending_of);
   spec.show(cli::kNodeFiles, "saves the log and the files of each node", save_files);
 
   std::vector<check::WorkloadInfo> workloads{
