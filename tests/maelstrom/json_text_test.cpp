@@ -52,3 +52,13 @@ TEST_CASE("numbers keep their digits, and equal objects become equal texts", "[m
   CHECK(json::canonical(R"([{"b":{"y":1,"x":2},"a":"{"}])") == R"([{"a":"{","b":{"x":2,"y":1}}])");
   CHECK_FALSE(json::compact(std::string(100'000, '[')));
 }
+
+TEST_CASE("A list of naturals is what nlohmann-json reads", "[maelstrom]") {
+  for (const char* text : {"[0]", "[7,0,10]", "[999999999999999999,1]"}) {
+    const auto numbers = json::naturals(text);
+    REQUIRE(numbers);
+    CHECK(sim::Value(sim::Value::List(numbers->begin(), numbers->end())) == *sim::parse_json(text));
+  }
+  for (const char* text : {"", "[", "[]", "[1,]", "[,1]", "[01]", "[-1]", "[1.5]", "[1]2]", "[[1]]", "[9999999999999999999]"})
+    CHECK_FALSE(json::naturals(text));
+}

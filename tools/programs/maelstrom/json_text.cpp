@@ -17,24 +17,29 @@ class Compactor {
   std::optional<std::string> whole() && {
     if (!value(0)) return std::nullopt;
     skip_blanks();
+    out_ += text_.substr(copied_);
     return at_ == text_.size() ? std::optional(std::move(out_)) : std::nullopt;
   }
 
  private:
   char next() const { return at_ < text_.size() ? text_[at_] : '\0'; }
-  bool skip(std::string_view any_of) {
-    if (any_of.find(next()) == std::string_view::npos) return false;
+  bool skip(char sign) {
+    if (next() != sign) return false;
     ++at_;
     return true;
   }
+  bool skip(std::string_view any_of) { return any_of.find(next()) != std::string_view::npos && skip(next()); }
   void skip_blanks() {
+    if (next() <= ' ') cut_blanks();
+  }
+  void cut_blanks() {
+    out_.append(text_.data() + copied_, at_ - copied_);
     while (next() == ' ' || next() == '\t' || next() == '\r' || next() == '\n') ++at_;
+    copied_ = at_;
   }
   bool take(char sign) {
     skip_blanks();
-    if (next() != sign) return false;
-    out_ += text_[at_++];
-    return true;
+    return skip(sign);
   }
   bool digits() {
     const std::size_t from = at_;
@@ -57,12 +62,7 @@ class Compactor {
     return take(last);
   }
 
-  bool scalar() {
-    const std::size_t from = at_;
-    const bool good = next() == '"' ? string() : next() >= 'a' ? word() : number();
-    out_ += text_.substr(from, at_ - from);
-    return good;
-  }
+  bool scalar() { return next() == '"' ? string() : next() >= 'a' ? word() : number(); }
   bool word() {
     for (const std::string_view known : {"true", "false", "null"}) {
       if (!text_.substr(at_).starts_with(known)) continue;
@@ -72,10 +72,10 @@ class Compactor {
     return false;
   }
   bool number() {
-    skip("-");
-    if (!skip("0") && !digits()) return false;
-    if (skip(".") && !digits()) return false;
-    if (!skip("eE")) return true;
+    skip('-');
+    if (!skip('0') && !digits()) return false;
+    if (skip('.') && !digits()) return false;
+    if (!skip('e') && !skip('E')) return true;
     skip("+-");
     return digits();
   }
@@ -84,7 +84,7 @@ class Compactor {
       const char c = text_[at_++];
       if (c == '"') return true;
       if (c != '\\' || skip("\"\\/bfnrt")) continue;
-      if (!skip("u")) return false;
+      if (!skip('u')) return false;
       for (int i = 0; i < 4; ++i) {
         if (!skip("0123456789abcdefABCDEF")) return false;
       }
@@ -94,12 +94,20 @@ class Compactor {
 
   std::string_view text_;
   std::size_t at_ = 0;
+  std::size_t copied_ = 0;  // out_ has the text up to here
   std::string out_;
 };
+
+/// The next quote or bracket, or the end. Most of a long message is a list of numbers.
+std::size_t next_nesting(std::string_view text, std::size_t from) {
+  for (const char sign : {'[', ']', '"', '{', '}'}) text = text.substr(0, text.find(sign, from));
+  return text.size();
+}
 
 /// The parts of a container between its commas and colons.
 std::vector<std::string_view> parts_of(std::string_view container) {
   std::vector<std::string_view> out;
+  out.reserve(12);
   int depth = 0;
   for (std::size_t i = 0, from = 1; i < container.size(); ++i) {
     const char c = container[i];
@@ -107,6 +115,7 @@ std::vector<std::string_view> parts_of(std::string_view container) {
       for (++i; i < container.size() && container[i] != '"'; ++i) i += container[i] == '\\' ? 1 : 0;
     } else if (c == '{' || c == '[') {
       ++depth;
+      if (depth > 1 && c == '[') i = next_nesting(container, i + 1) - 1;
     } else if (c == '}' || c == ']' ? --depth == 0 : depth == 1 && (c == ',' || c == ':')) {
       if (i > from) out.push_back(container.substr(from, i - from));
       from = i + 1;
@@ -123,6 +132,7 @@ std::vector<std::pair<std::string_view, std::string_view>> members(std::string_v
   std::vector<std::pair<std::string_view, std::string_view>> out;
   if (!object.starts_with('{')) return out;
   const std::vector<std::string_view> parts = parts_of(object);
+  out.reserve(parts.size() / 2);
   for (std::size_t i = 0; i + 1 < parts.size(); i += 2) out.emplace_back(parts[i], parts[i + 1]);
   return out;
 }
@@ -143,6 +153,21 @@ std::optional<std::int64_t> integer(std::string_view value) {
   std::int64_t out = 0;
   const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), out);
   return error == std::errc() && end == value.data() + value.size() ? std::optional(out) : std::nullopt;
+}
+
+std::optional<std::vector<std::int64_t>> naturals(std::string_view list) {
+  constexpr std::size_t kMaxDigits = 18;
+  if (!list.starts_with('[') || !list.ends_with(']')) return std::nullopt;
+  std::vector<std::int64_t> out;
+  for (std::size_t at = 1; at < list.size(); ++at) {
+    const std::size_t first = at;
+    std::int64_t number = 0;
+    for (; list[at] >= '0' && list[at] <= '9' && at < first + kMaxDigits; ++at) number = number * 10 + (list[at] - '0');
+    const bool is_number = at == first + 1 || (at > first && list[first] != '0');
+    if (!is_number || (list[at] != ',' && at + 1 != list.size())) return std::nullopt;
+    out.push_back(number);
+  }
+  return out;
 }
 
 std::optional<std::string> text(std::string_view value) {

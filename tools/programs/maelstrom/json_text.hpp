@@ -22,6 +22,8 @@ std::string_view member(std::string_view object, std::string_view name);
 /// The elements of a list. Empty for any other value.
 std::vector<std::string_view> elements(std::string_view list);
 std::optional<std::int64_t> integer(std::string_view value);
+/// Of a list of one or more integers from 0 to below 10^18, as the read of a set has thousands. It takes any text.
+std::optional<std::vector<std::int64_t>> naturals(std::string_view list);
 std::optional<std::string> text(std::string_view value);
 /// The same value with sorted members, so that equal values are equal texts.
 std::string canonical(std::string_view value);

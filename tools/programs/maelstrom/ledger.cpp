@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <unordered_map>
 
 #include "sim/history/trial.hpp"
 #include "sim/scenario/json.hpp"
@@ -52,6 +53,12 @@ std::string lack_text(const Lack& lack, const std::vector<std::string>& names) {
       names[index(lack.add->op.server)], to_text(Time{lack.add->at.ns / 1'000'000 * 1'000'000}),
       lack.more == 0 ? "" : fmt::format(", and {} more", lack.more),
       lack.by_chance ? " (Maelstrom lets this pass unless that read is its last: --without complete-final-reads)" : "");
+}
+
+Value value_of(const Op& op) {
+  if (const auto numbers = json::naturals(op.value)) return Value::List(numbers->begin(), numbers->end());
+  auto parsed = parse_json(op.value);
+  return parsed ? *std::move(parsed) : Value(op.value);
 }
 
 check::Judgement invalid(std::string why) {
@@ -109,8 +116,7 @@ check::History Ledger::history() const {
   check::HistoryBuilder builder;
   for (const auto& line : lines_) {
     const Op& op = line->op;
-    auto parsed = parse_json(op.value);
-    Value value = parsed ? *std::move(parsed) : Value(op.value);
+    Value value = value_of(op);
     const auto added =
         op.outcome ? builder.complete({.process = op.process, .time = line->at, .outcome = *op.outcome, .value = std::move(value)})
                    : builder.invoke({.process = op.process, .time = line->at, .f = op.f, .value = std::move(value)});
@@ -196,28 +202,32 @@ std::vector<Duration> Ledger::stable_latencies() const {
     Time last_present{};
     std::size_t read = 0;  // the last one with it
   };
-  std::map<std::string_view, Element> elements;
-  std::map<std::int64_t, Time> begun;  // by process
+  std::vector<Element> elements;
+  std::unordered_map<std::string_view, std::size_t> places;  // in `elements`
+  std::map<std::int64_t, Time> begun;                        // by process
   std::size_t reads = 0;
   for (const auto& line : lines_) {
     const Op& op = line->op;
     if (!op.outcome) begun[op.process] = line->at;
     if (op.f != "read") {
-      if (Element& element = elements[op.value]; succeeded(op) && !element.known) element.known = line->at;
+      const std::size_t place = places.try_emplace(op.value, places.size()).first->second;
+      elements.resize(places.size());
+      if (Element& element = elements[place]; succeeded(op) && !element.known) element.known = line->at;
     } else if (succeeded(op)) {
       ++reads;
       for (const std::string_view value : json::elements(op.value)) {
-        if (const auto found = elements.find(value); found != elements.end()) found->second.read = reads;
+        if (const auto found = places.find(value); found != places.end()) elements[found->second].read = reads;
       }
-      for (auto& [value, element] : elements) {
+      const Time read_begun = begun[op.process];
+      for (Element& element : elements) {
         Time& last = element.read == reads ? element.last_present : element.last_absent;
-        last = std::max(last, begun[op.process]);
+        last = std::max(last, read_begun);
         if (element.read == reads && !element.known) element.known = line->at;
       }
     }
   }
   std::vector<Duration> out;
-  for (const auto& [value, element] : elements) {
+  for (const Element& element : elements) {
     if (element.read != 0 && element.last_present > element.last_absent)
       out.push_back(std::max(element.last_absent, *element.known) - *element.known);
   }

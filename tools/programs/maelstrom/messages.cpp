@@ -23,11 +23,21 @@ constexpr std::array<std::pair<std::int64_t, std::string_view>, 11> kErrorNames{
                                                                                  {22, "precondition-failed"},
                                                                                  {30, "txn-conflict"}}};
 
+/// Readers of traces refuse more than nodes do: a key that stands twice, or a text that is no UTF-8.
+bool suits_a_trace(std::string_view body) {
+  if (!body.starts_with('{')) return false;
+  for (const auto& [key, value] : json::members(body)) {
+    if (!json::naturals(value)) continue;
+    const auto offset = static_cast<std::size_t>(value.data() - body.data());
+    return parse_json(std::string(body).replace(offset, value.size(), "[]")).ok();  // the long list needs no parser
+  }
+  return parse_json(body).ok();
+}
+
 }  // namespace
 
 void json_into(std::string& out, const Message& message) {
-  // Readers of traces refuse more than nodes do: a key that stands twice, or a text that is no UTF-8.
-  if (!message.body.starts_with('{') || !parse_json(message.body)) {
+  if (!suits_a_trace(message.body)) {
     out += "{\"body\":" + json::quoted(message.body) + "}";
     return;
   }

@@ -46,6 +46,11 @@ std::string edn_of(std::string_view value, bool keywords) {
   if (value == "null") return "nil";
   if (!value.starts_with('{') && !value.starts_with('[')) return std::string(value);
   std::string out;
+  if (value.find('"') == std::string_view::npos && value.find('n') == std::string_view::npos) {  // no string, key or null
+    out = value;
+    for (char& sign : out) sign = sign == ',' ? ' ' : sign;
+    return out;
+  }
   for (const auto& [key, member] : text_json::members(value)) {
     const std::string_view word = key.substr(1, key.size() - 2);
     const std::string name = !keywords ? std::string(key) : fmt::format("{}{}", word.front() <= '9' ? "" : ":", word);
