@@ -1,6 +1,7 @@
 #include "sim/engine/mailbox.hpp"
 
 #include <algorithm>
+#include <cassert>
 
 #include "sim/engine/stage.hpp"
 
@@ -25,8 +26,10 @@ void Mailbox::add(std::string bytes) {
 
 std::vector<std::string_view> Mailbox::after(std::uint64_t count) const {
   std::vector<std::string_view> letters;
-  for (const Letter* letter = last_.get(); count + letters.size() < size_; letter = letter->before.get())
+  for (const Letter* letter = last_.get(); count + letters.size() < size_; letter = letter->before.get()) {
+    assert(letter != nullptr);
     letters.emplace_back(letter->bytes);
+  }
   std::reverse(letters.begin(), letters.end());
   return letters;
 }
@@ -36,6 +39,7 @@ void post(Stage& stage, const Mail& mail) {
     Disk& disk = stage.topology.change(id).disk;
     const Payload saved = disk.saved(kPayloadType<Mailbox>);
     Mailbox mailbox = saved ? *saved.as<Mailbox>() : Mailbox();
+    if (mail.letters_done != nullptr && mail.letters_done(disk) >= mailbox.size()) mailbox.forget();
     mailbox.add(mail.bytes);
     disk.save(Payload::unhashed(*stage.pool, std::move(mailbox)));
     disk.sync(disk.written());  // it is no write of the node, so nothing waits for it

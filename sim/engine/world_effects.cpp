@@ -4,6 +4,7 @@
 
 #include "sim/engine/delegated.hpp"
 #include "sim/engine/fault_injector.hpp"
+#include "sim/engine/lazy_notes.hpp"
 #include "sim/engine/life_cycle.hpp"
 #include "sim/engine/mailbox.hpp"
 #include "sim/engine/own_file_system.hpp"
@@ -36,6 +37,10 @@ void World::apply_rare(NodeId id, const Effect& effect) {
       break;
     }
     case EffectKind::tell:
+      if (const auto* notes = effect.what.as<LazyNotes>()) [[unlikely]] {
+        if (watched()) notes->write_to([&](std::string_view line) { stage_.record(RecordKind::note, id, id, nullptr, line); });
+        break;
+      }
       if (effect.what.as<delegated::Strike>() != nullptr || effect.what.as<delegated::Preparing>() != nullptr) [[unlikely]]
         FaultInjector(stage_, faults_).hear(id, effect.what);
       if (const auto* mail = effect.what.as<Mail>()) [[unlikely]]

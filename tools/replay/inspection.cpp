@@ -12,6 +12,7 @@
 #include "sim/core/words.hpp"
 #include "sim/shrink/price.hpp"
 #include "tools/host/os/programs.hpp"
+#include "tools/host/os/replay_switches.hpp"
 #include "tools/host/os/terminal.hpp"
 
 namespace sim::cli {
@@ -36,6 +37,7 @@ bool ask_for_inspection(const Scenario& scenario, const ReplayOptions& options) 
   const std::string mistake = wrong_inspection(scenario, options);
   if (!mistake.empty()) complain(mistake);
   inspection_of_nodes() = {.node = options.node, .command = options.exec, .dumps_cores = options.core};
+  replay_switches().keeps_logs = !options.until.empty();
   return mistake.empty();
 }
 

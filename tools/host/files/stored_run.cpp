@@ -41,9 +41,10 @@ class Excerpt final : public Sink {
       if (outlines(record.kind) && outline_.size() <= kMostStoredText) append_line(outline_, record, names_);
       return;
     }
-    Line& line = lines_.emplace_back(Line{event, outlines(record.kind), {}});
-    append_line(line.text, record, names_);
-    bytes_ += line.text.size();
+    scratch_.clear();
+    append_line(scratch_, record, names_);
+    lines_.push_back({event, outlines(record.kind), scratch_});
+    bytes_ += scratch_.size();
     if (bytes_ > kMostStoredText) shorten(kMostStoredText);
   }
 
@@ -65,9 +66,13 @@ class Excerpt final : public Sink {
 
   std::string text(const Scenario& scenario, const Report& report) const {
     const bool whole = part_.first == 1 && part_.last == part_.of;
-    std::string out = trace_header(scenario, report.seed, kVersion, whole ? nullptr : &part_) + "\n" + outline_;
-    for (const Line& line : lines_) out += line.text;
-    return out + trace_ending(report);
+    // As --trace writes it. Each piece is made valid alone, so that the text is never held twice.
+    std::string out = exports::valid(trace_header(scenario, report.seed, kVersion, whole ? nullptr : &part_) + "\n" + outline_);
+    const std::string ending = exports::valid(trace_ending(report));
+    out.reserve(out.size() + bytes_ + ending.size());
+    for (const Line& line : lines_) out += exports::valid(line.text);
+    out += ending;
+    return out;
   }
 
  private:
@@ -80,6 +85,7 @@ class Excerpt final : public Sink {
   TracePart part_;
   std::uint64_t goal_ = 0;  // the violation, or the last event
   std::string outline_;
+  std::string scratch_;  // a copy of it has no spare capacity
   std::deque<Line> lines_;
   std::size_t bytes_ = 0;  // of lines_
 };
@@ -96,7 +102,7 @@ Result<StoredRun> StoredRun::record(const Scenario& scenario, const Report& repo
   run.world().watch(nullptr);
   if (run.world().trace_digest() != report.digest) return Error{"", "a second run of the seed is another one"};
   while (excerpt.useful()) {
-    const std::string text = exports::valid(excerpt.text(run.scenario(), report));  // as --trace writes it
+    const std::string text = excerpt.text(run.scenario(), report);
     std::string packed = packed_text(text);
     if (packed.size() <= kMostPacked && text.size() <= 2 * kMostStoredText) return StoredRun{hex(report.digest), std::move(packed)};
     if (excerpt.bytes() == 0) break;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/core/tree.hpp"
+#include "tools/host/os/replay_switches.hpp"
 #include "tools/host/os/terminal.hpp"
 
 namespace sim::cli {
@@ -107,6 +108,11 @@ void set_folder_for_nodes(const std::string& folder) { allowed_programs().folder
 NodeInspection& inspection_of_nodes() {
   static NodeInspection inspection;
   return inspection;
+}
+
+ReplaySwitches& replay_switches() {
+  static ReplaySwitches switches;
+  return switches;
 }
 
 std::string folder_for_nodes() { return allowed_programs().folder_for_nodes; }

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "tools/programs/guest/spool.hpp"
 #include "tools/programs/linux/settings.hpp"
 
 namespace sim::guest {
@@ -62,6 +63,8 @@ class Guest {
 
   /// Appends `input` to its stdin, and lets it run until all its threads wait. The steady time never decreases.
   virtual Step step(Moment now, std::string_view input) = 0;
+  /// If the last step has logged too much for memory: the lines that precede those of Step::log.
+  virtual Spool take_spooled_log() { return {}; }
   /// Whether the calling thread can make steps. Only the thread that traces a program can.
   virtual bool belongs_to_this_thread() const { return true; }
   /// Why it runs in real time. Empty: it follows its seed.

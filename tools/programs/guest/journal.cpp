@@ -3,15 +3,17 @@
 #include <fmt/format.h>
 
 #include <cstdlib>
-#include <map>
 #include <mutex>
+#include <unordered_map>
 
 #include "sim/core/digest.hpp"
 #include "sim/core/time.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/programs.hpp"
+#include "tools/host/os/replay_switches.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/programs/guest/plumbing.hpp"
+#include "tools/programs/guest/wire.hpp"
 
 namespace sim::guest {
 
@@ -21,48 +23,63 @@ struct Journal::Origin {
   std::string name;
 };
 
-struct Journal::Entry {
-  std::shared_ptr<Entry> before;
-  Moment at;
-  std::string input;
-  std::vector<kernel::SpinHint> spins;  // that this step has needed
-  std::uint64_t result = 0;             // the digest of what the step gave
+/// What the copies share that have made the same last step.
+struct Journal::Head {
+  std::vector<kernel::SpinHint> spins;  // that the steps so far have needed
   std::uint64_t digest = 0;             // of the journal up to here
-  std::unique_ptr<Guest> process;       // if it has made no later step. So it ends with the last copy that could use it
-
-  ~Entry() {  // without recursion: a journal can have a million entries
-    while (before && before.use_count() == 1) before = std::shared_ptr<Entry>(std::move(before->before));
-  }
+  Spool spooled_log;
+  std::unique_ptr<Guest> process;  // if it has made no later step. So it ends with the last copy that could use it
 };
 
 namespace {
+
+struct JournalEntry {
+  std::int64_t steady = 0;
+  std::int64_t wall = 0;
+  std::string input{};
+  std::uint64_t result = 0;  // the digest of what the step gave
+  SIM_DESCRIBE(JournalEntry, steady, wall, input, result)
+};
 
 /// The steps that this thread has seen, by the digest of the journal with the step's input.
 class Memo {
  public:
   struct Known {
-    Step step;
-    std::vector<kernel::SpinHint> spins;
+    Step step{};
+    std::vector<kernel::SpinHint> spins{};
+    Spool spooled_log{};
   };
 
-  const Known* find(std::uint64_t key) const {
-    const auto found = steps_.find(key);
-    return found == steps_.end() ? nullptr : &found->second;
+  std::optional<Known> find(std::uint64_t key) const {
+    const auto found = places_.find(key);
+    if (found == places_.end()) return std::nullopt;
+    std::optional<Known> known;
+    records_.read(found->second.begin, found->second.end, [&](std::string_view record) {
+      if (known) return known->spooled_log.append(record);
+      known = Known{.step = wire::take<Step>(record)};
+      known->spins = wire::take<std::vector<kernel::SpinHint>>(record);
+    });
+    return known;
   }
-  void add(std::uint64_t key, const Step& step, const std::vector<kernel::SpinHint>& spins) {
-    constexpr std::size_t most_bytes = std::size_t{512} << 20U;
-    if (bytes_ > most_bytes && !cli::programs_ran_in_real_time())
-      *this = {};  // in real time, nothing else can repeat the run for its bundle
-    steps_.emplace(key, Known{step, spins});
-    bytes_ += sizeof step;
-    for (const auto* lines : {&step.out, &step.log}) {
-      for (const std::string& line : *lines) bytes_ += sizeof(std::string) + line.size();
-    }
+  void add(std::uint64_t key, const Step& step, const std::vector<kernel::SpinHint>& spins, const Spool& spooled_log) {
+    constexpr std::uint64_t kMaxBytes = std::uint64_t{512} << 20U;
+    constexpr std::size_t kMaxSteps = 2'000'000;
+    const bool is_full = records_.size() > kMaxBytes || places_.size() > kMaxSteps;
+    if (is_full && !cli::programs_ran_in_real_time()) *this = {};  // in real time, nothing else can repeat the run for its bundle
+    const std::uint64_t begin = records_.size();
+    records_.append(wire::encode(step) + wire::encode(spins));
+    spooled_log.read([&](std::string_view line) { records_.append(line); });
+    places_.emplace(key, Place{.begin = begin, .end = records_.size()});
   }
 
  private:
-  std::map<std::uint64_t, Known> steps_;
-  std::size_t bytes_ = 0;
+  struct Place {
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+  };
+
+  Spool records_;  // each step, followed by its spooled lines
+  std::unordered_map<std::uint64_t, Place> places_;
 };
 
 // Not of stderr: a log may show what the seed does not control, such as the load of the machine.
@@ -93,16 +110,13 @@ Journal::Journal(Command command, std::uint64_t seed, std::string name)
 
 std::uint64_t Journal::digest() const { return last_ ? last_->digest : origin_ ? origin_->seed : 0; }
 
-std::unique_ptr<Guest> Journal::take_process(const std::vector<kernel::SpinHint>& new_spins) const {
+Spool Journal::spooled_log() const { return last_ ? last_->spooled_log : Spool(); }
+
+std::unique_ptr<Guest> Journal::take_process(const std::vector<kernel::SpinHint>& spins) const {
   if (last_ && last_->process && last_->process->belongs_to_this_thread()) return std::move(last_->process);
   const auto start = origin_->command.starter == nullptr ? guest::start : origin_->command.starter;
-  std::vector<const Entry*> past;
   Command command = origin_->command;
-  command.spins = new_spins;
-  for (const Entry* entry = last_.get(); entry != nullptr; entry = entry->before.get()) {
-    past.push_back(entry);
-    command.spins.insert(command.spins.end(), entry->spins.begin(), entry->spins.end());
-  }
+  command.spins = spins;
   std::unique_ptr<Guest> process = start(command, origin_->seed);
   const std::string why = process->why_real_time();
   if (!why.empty()) {
@@ -115,30 +129,36 @@ std::unique_ptr<Guest> Journal::take_process(const std::vector<kernel::SpinHint>
                                  " has no files of its own in real time: all nodes share the machine's, and can talk through them");
     }
   }
-  for (std::size_t number = 1; number <= past.size(); ++number) {
-    const Entry& entry = *past[past.size() - number];
-    const Step step = process->step(entry.at, entry.input);
+  std::size_t number = 0;
+  entries_.read([&](std::string_view record) {
+    const auto entry = wire::decode<JournalEntry>(record);
+    const Moment at{.steady = entry.steady, .wall = entry.wall};
+    const Step step = process->step(at, entry.input);
+    ++number;
     if (why.empty() && result_of(step) != entry.result)
-      differs(origin_->name, number, entry.at, step, origin_->command.starter == nullptr);
-  }
+      differs(origin_->name, number, at, step, origin_->command.starter == nullptr);
+  });
   return process;
 }
 
 // An attempt that ends in a spin has changed nothing outside of its process.
-Step Journal::make_step(Entry& entry) const {
-  constexpr std::size_t kMaxAttempts = 8;
-  while (true) {
-    entry.process = take_process(entry.spins);
-    Step step = entry.process->step(entry.at, entry.input);
-    if (!step.repeat_with || entry.spins.size() == kMaxAttempts) return step;
-    entry.spins.push_back(*step.repeat_with);
-    entry.process.reset();
+Step Journal::make_step(Moment now, std::string_view input, Head& next) const {
+  constexpr std::ptrdiff_t kMaxAttempts = 8;
+  if (last_) next.spins = last_->spins;
+  for (std::ptrdiff_t attempt = 0;; ++attempt) {
+    next.process = take_process(next.spins);
+    Step step = next.process->step(now, input);
+    next.spooled_log = next.process->take_spooled_log();
+    if (!step.repeat_with || attempt == kMaxAttempts) return step;
+    next.spins.insert(next.spins.begin() + attempt, *step.repeat_with);
+    next.process.reset();
   }
 }
 
 Step Journal::step(Moment now, std::string input) {
+  if (cli::replay_switches().halts_programs) return {};
   const std::string& program = origin_->command.program;
-  if (!cli::program_allowed(program))
+  if (!last_ && !cli::program_allowed(program))
     return {.end = "may not be started: the command line has no --allow " + program, .unsupported = true};
   Digest d;
   d.add(digest());
@@ -153,25 +173,24 @@ Step Journal::step(Moment now, std::string input) {
   d.add(std::string_view(input));
   // Only the memo must tell the two kinds of files apart. The journal's digest has the results, and stays if they do.
   const std::uint64_t key = origin_->command.own_files ? ~d.value() : d.value();
-  auto entry = std::make_shared<Entry>();
-  entry->at = now;
-  entry->input = std::move(input);
+  auto next = std::make_shared<Head>();
   Step out;
   thread_local Memo memo;
-  if (const Memo::Known* known = memo.find(key)) {
-    out = known->step;
-    entry->spins = known->spins;
+  if (std::optional<Memo::Known> known = memo.find(key)) {
+    out = std::move(known->step);
+    next->spins = std::move(known->spins);
+    next->spooled_log = std::move(known->spooled_log);
   } else {
-    out = make_step(*entry);
-    if (cli::steps_are_remembered()) memo.add(key, out, entry->spins);
+    out = make_step(now, input, *next);
+    if (cli::steps_are_remembered()) memo.add(key, out, next->spins, next->spooled_log);
   }
   const std::string& subject = origin_->command.starter == nullptr ? program : origin_->name;
   for (const std::string& remark : out.remarks) cli::add_remark_of_program(fmt::format("{} {}", subject, remark));
-  entry->result = result_of(out);
-  d.add(entry->result);
-  entry->digest = d.value();
-  entry->before = std::move(last_);
-  last_ = std::move(entry);
+  const JournalEntry entry{.steady = now.steady, .wall = now.wall, .input = std::move(input), .result = result_of(out)};
+  entries_.append(wire::encode(entry));
+  d.add(entry.result);
+  next->digest = d.value();
+  last_ = std::move(next);
   return out;
 }
 

@@ -21,6 +21,8 @@ class Journal {
 
   /// If a repeated step differs from the journal, this says so on stderr and ends the whole program with exit code 4.
   Step step(Moment now, std::string input);
+  /// As Guest::take_spooled_log, after a step.
+  Spool spooled_log() const;
   bool begun() const { return origin_ != nullptr; }
   /// Of the seed and all steps.
   std::uint64_t digest() const;
@@ -29,12 +31,13 @@ class Journal {
 
  private:
   struct Origin;
-  struct Entry;
-  std::unique_ptr<Guest> take_process(const std::vector<kernel::SpinHint>& new_spins) const;
-  Step make_step(Entry& entry) const;
+  struct Head;
+  std::unique_ptr<Guest> take_process(const std::vector<kernel::SpinHint>& spins) const;
+  Step make_step(Moment now, std::string_view input, Head& next) const;
 
   std::shared_ptr<const Origin> origin_;
-  std::shared_ptr<Entry> last_;
+  Spool entries_;
+  std::shared_ptr<Head> last_;
 };
 
 }  // namespace sim::guest

@@ -80,6 +80,7 @@ T take(std::string_view& bytes) {
 template <class T>
 std::string encode(const T& value) {
   std::string bytes;
+  bytes.reserve(256);  // most values fit
   put(bytes, value);
   return bytes;
 }

@@ -97,7 +97,9 @@ off_t Disk::reserved_bytes(ino_t file) const {
 off_t Disk::free_bytes() const {
   struct statfs real {};
   if (is_full || statfs("/", &real) != 0) return 0;
-  return std::min(kDiskBytes, static_cast<off_t>(real.f_bfree) * real.f_bsize + volume.hidden_bytes());
+  const off_t log_blocks = (log_bytes + real.f_bsize - 1) / real.f_bsize;
+  const off_t free_blocks = std::max<off_t>(static_cast<off_t>(real.f_bfree) - log_blocks, 0);
+  return std::min(kDiskBytes, free_blocks * real.f_bsize + volume.hidden_bytes());
 }
 
 // ---- syncs ----------------------------------------------------------------------------------------------------------

@@ -19,6 +19,7 @@ class Disk {
   bool is_full = false;
   bool lies = false;  ///< syncs return, and make nothing durable
   bool fails_syncs = false;
+  off_t log_bytes = 0;             ///< the log of the tasks counts as used space, though it is not kept here
   std::function<void()> on_error;  ///< a program has got ENOSPC, EIO or a short write
 
   /// These fail with ENOSPC if the disk is full.

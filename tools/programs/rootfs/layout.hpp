@@ -58,9 +58,8 @@ struct Layout {
 
 /// The PATH of all commands.
 inline constexpr std::array kProgramFolders{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"};
-/// The folder in which commands run, and the file with all that they have logged.
+/// The folder in which commands run.
 inline constexpr std::string_view kHome = "/node";
-inline constexpr std::string_view kLogFile = "/.machine/log";
 /// A power loss empties /run, except for this folder.
 inline constexpr std::string_view kSecrets = "/run/secrets";
 /// Where the SDKs of Antithesis look for their library, where it is, and where they write. No fault of the disk reaches these.

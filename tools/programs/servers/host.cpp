@@ -211,11 +211,12 @@ void Host::step(Ctx& ctx) {
 
     const Time now = ctx.steady_now();
     const guest::Step done = state.journal.step({.steady = now.ns, .wall = ctx.now().ns}, std::move(input));
+    const guest::Spool spooled_log = state.journal.spooled_log();
     keep(ctx, std::move(state));
     for (const std::string& text : done.remarks) remark(ctx, masked(text));
     if (disk.damaged) remark(ctx, "was hit by a fault that damages a disk, which is not carried out for real servers");
 
-    take_all(ctx, done);
+    take_all(ctx, done, spooled_log);
     if (done.unsupported) give_up(ctx, masked(done.end));
     if (!done.end.empty()) fail(ctx, kKeepsRunning, masked(done.end));
     if (done.wake) {
@@ -227,13 +228,13 @@ void Host::step(Ctx& ctx) {
 }
 
 // An error of the disk excuses a panic in the log, and the log explains the other events.
-void Host::take_all(Ctx& ctx, const guest::Step& done) {
+void Host::take_all(Ctx& ctx, const guest::Step& done, const guest::Spool& spooled_log) {
   std::vector<guest::Event> events;
   for (const std::string& bytes : done.out) {
     events.push_back(wire::decode<guest::Event>(bytes));
     if (std::holds_alternative<guest::event::DiskError>(events.back())) last_disk_error_ = ctx.steady_now();
   }
-  keep_log(ctx, done.log);
+  keep_log(ctx, spooled_log, done.log);
   for (guest::Event& event : events) std::visit([&](auto& alternative) { this->take(ctx, std::move(alternative)); }, event);
 }
 

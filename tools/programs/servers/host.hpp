@@ -159,7 +159,7 @@ class Host {
   guest::order::Boot boot_order(Ctx& ctx) const;
   std::vector<std::string> make_environment(const Ctx& ctx, bool describes_cluster = true) const;
   std::map<std::string, std::string> cluster_variables(const Ctx& ctx) const;
-  void take_all(Ctx& ctx, const guest::Step& done);
+  void take_all(Ctx& ctx, const guest::Step& done, const guest::Spool& spooled_log);
   static void take(Ctx&, const guest::event::DiskError&) {}
   void take(Ctx& ctx, kernel::Segment segment);
   void take(Ctx& ctx, const guest::event::Output& output) { hear(ctx, output); }
@@ -185,7 +185,8 @@ class Host {
   static void take(Ctx& ctx, kernel::shared::Changes changes);
 
   // host_failures.cpp
-  void keep_log(Ctx& ctx, const std::vector<std::string>& lines);
+  void keep_log(Ctx& ctx, const guest::Spool& earlier_lines, const std::vector<std::string>& lines);
+  void judge_log_line(Ctx& ctx, const std::string& whole);
   void take(Ctx& ctx, const guest::event::Missing& missing);
   void take(Ctx& ctx, const guest::event::Crashed& crashed);
   void take(Ctx& ctx, const guest::event::Reported& reported);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/check/no_evidence.hpp"
+#include "sim/engine/lazy_notes.hpp"
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/servers/host.hpp"
 #include "tools/programs/servers/sdk_lines.hpp"
@@ -20,10 +21,12 @@ constexpr Duration kReportTakes = 100_ms;
 constexpr Duration kStopTakes = 10_s;
 
 /// What a terminal would show of a line, such as that of a progress meter.
-std::string after_last_return(const std::string& line) {
-  const std::string text = line.substr(0, line.find_last_not_of('\r') + 1);
-  return text.substr(text.rfind('\r') + 1);
+std::string as_on_terminal(std::string_view line) {
+  const std::string_view text = line.substr(0, line.find_last_not_of('\r') + 1);
+  return guest::clipped(text.substr(text.rfind('\r') + 1), kMaxLogLine);
 }
+
+std::string shown_log_line(std::string_view whole) { return as_on_terminal(masked(whole)); }
 
 /// The innermost frame outside of the C library tells one crash from another.
 std::string culprit_in(const std::vector<std::string>& stack) {
@@ -34,19 +37,29 @@ std::string culprit_in(const std::vector<std::string>& stack) {
 
 }  // namespace
 
-void Host::keep_log(Ctx& ctx, const std::vector<std::string>& lines) {
-  for (const std::string& whole : lines) {
-    read_log(whole);
-    const std::string line = guest::clipped(after_last_return(masked(whole)), kMaxLogLine);
-    ctx.note(line);
-    const std::optional<LogExcerpt::CrashReport> report = log_.add(guest::clipped(after_last_return(whole), kMaxLogLine), line);
-    if (!report || !config_.assertions || (!report->is_of_sanitizer && (!must_not_crash() || may_stop(ctx)))) continue;
-    auto state = ctx.saved<PersistentState>();
-    if (!state.crash_report.empty()) continue;
-    state.crash_report = (report->is_of_sanitizer ? "has a sanitizer's report: " : "has panicked: ") + report->headline;
-    keep(ctx, std::move(state));
-    ctx.set_timer(CrashReported{}, std::clamp((schedule().end - ctx.steady_now()) / 2, Duration{}, kReportTakes));
+void Host::keep_log(Ctx& ctx, const guest::Spool& earlier_lines, const std::vector<std::string>& lines) {
+  if (!earlier_lines.empty()) {
+    const auto write_to = [earlier_lines](const LazyNotes::Writer& note) {
+      earlier_lines.read([&](std::string_view line) { note(shown_log_line(line)); });
+    };
+    ctx.tell(LazyNotes{.bytes = earlier_lines.size(), .write_to = write_to});
+    earlier_lines.read([&](std::string_view line) { judge_log_line(ctx, std::string(line)); });
   }
+  for (const std::string& line : lines) {
+    ctx.note(shown_log_line(line));
+    judge_log_line(ctx, line);
+  }
+}
+
+void Host::judge_log_line(Ctx& ctx, const std::string& whole) {
+  read_log(whole);
+  const std::optional<LogExcerpt::CrashReport> report = log_.add(as_on_terminal(whole), shown_log_line(whole));
+  if (!report || !config_.assertions || (!report->is_of_sanitizer && (!must_not_crash() || may_stop(ctx)))) return;
+  auto state = ctx.saved<PersistentState>();
+  if (!state.crash_report.empty()) return;
+  state.crash_report = (report->is_of_sanitizer ? "has a sanitizer's report: " : "has panicked: ") + report->headline;
+  keep(ctx, std::move(state));
+  ctx.set_timer(CrashReported{}, std::clamp((schedule().end - ctx.steady_now()) / 2, Duration{}, kReportTakes));
 }
 
 bool Host::may_stop(const Ctx& ctx) const { return last_disk_error_ && ctx.steady_now() - *last_disk_error_ <= kStopTakes; }

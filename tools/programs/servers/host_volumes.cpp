@@ -15,6 +15,12 @@ bool share_a_volume(const Config& one, const Config& other) {
   return std::ranges::find_first_of(one.volumes, other.volumes, {}, name_in, name_in) != one.volumes.end();
 }
 
+/// A machine that is not installed yet may begin anew, and then reads all letters again.
+std::uint64_t letters_done(const Disk& disk) {
+  const Payload saved = disk.saved(kPayloadType<PersistentState>);
+  return saved && saved.as<PersistentState>()->installed ? saved.as<PersistentState>()->letters_read : 0;
+}
+
 }  // namespace
 
 // A node gets its own mail too, for the case that its machine is installed again.
@@ -43,7 +49,7 @@ void Host::take(Ctx& ctx, kernel::shared::Changes changes) {
   for (const NodeId id : sharers) {
     if (id != ctx.self()) ctx.send_at_once(id, VolumeChanged{});
   }
-  ctx.tell(Mail{.to = sharers, .bytes = guest::wire::encode(guest::Order(std::move(changes)))});
+  ctx.tell(Mail{.to = sharers, .bytes = guest::wire::encode(guest::Order(std::move(changes))), .letters_done = letters_done});
   auto state = ctx.saved<PersistentState>();
   ++state.letters_read;
   keep(ctx, std::move(state));

@@ -14,10 +14,12 @@
 #include "tools/host/os/ending.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/home.hpp"
+#include "tools/host/os/replay_switches.hpp"
 #include "tools/host/os/spawn.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/programs/guest/orders.hpp"
 #include "tools/programs/guest/plumbing.hpp"
+#include "tools/programs/guest/step_reply.hpp"
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/linux/real_files.hpp"
 #include "tools/programs/ptrace/one_core.hpp"
@@ -79,11 +81,10 @@ class RemoteMachine final : public guest::Guest {
                                                                 .core = core_.settle(),
                                                                 .spins = std::exchange(spins_, {}),
                                                                 .orders = std::string(input)});
-    const std::optional<std::string> answer =
-        wire::send_frame(socket_.get(), request) ? wire::receive_frame(socket_.get()) : std::nullopt;
+    std::optional<guest::Step> answer = ask(request);
     if (!answer) failure_ = "cannot be simulated any further: its machine has ended. Was it killed, or out of memory?";
     if (!answer) return {.end = failure_, .unsupported = true};
-    auto out = wire::decode<guest::Step>(*answer);
+    guest::Step out = *std::move(answer);
     while (!input.empty()) {
       const auto order = wire::take<guest::Order>(input);
       if (const auto* boot = std::get_if<guest::order::Boot>(&order)) note_layout(boot->layout);
@@ -92,13 +93,29 @@ class RemoteMachine final : public guest::Guest {
     return out;
   }
 
+  guest::Spool take_spooled_log() override { return std::exchange(spooled_log_, {}); }
+
  private:
+  std::optional<guest::Step> ask(std::string_view request) {
+    spooled_log_ = {};
+    for (; wire::send_frame(socket_.get(), request); request = {}) {
+      const std::optional<std::string> frame = wire::receive_frame(socket_.get());
+      if (!frame) break;
+      auto reply = wire::decode<guest::StepReply>(*frame);
+      for (std::size_t i = 0; i < reply.step.log.size() && cli::replay_switches().keeps_logs; ++i)
+        whole_log_.append(guest::log_stamp(reply.log_times[i]) + masked(reply.step.log[i]));
+      if (!reply.is_partial) return std::move(reply.step);
+      for (const std::string& line : reply.step.log) spooled_log_.append(line);
+    }
+    return std::nullopt;
+  }
+
   /// The machine cannot reach the real host's folders, but this process can reach the machine's.
   void save_files(const fs::path& folder, guest::Step& out) const {
     const fs::path root = fs::path("/proc") / std::to_string(pid_) / "root";
     try {
       fs::create_directories(folder / "files");
-      copy_log(root / rootfs::kLogFile.substr(1), folder / "log");
+      save_log(folder / "log");
       for (const fs::directory_entry& entry : fs::directory_iterator(root)) {
         const fs::path name = entry.path().filename();
         const bool is_of_users_machine = image_.empty() && name == "etc";
@@ -111,11 +128,10 @@ class RemoteMachine final : public guest::Guest {
     }
   }
 
-  static void copy_log(const fs::path& source, const fs::path& target) {
-    std::ifstream log(source);
-    std::ofstream copy(target);
-    for (std::string line; std::getline(log, line);) copy << masked(line) << '\n';
-    if (!log.eof() || !copy.flush()) throw fs::filesystem_error("cannot copy the log", target, {errno, std::generic_category()});
+  void save_log(const fs::path& target) const {
+    std::ofstream file(target);
+    whole_log_.read([&](std::string_view line) { file << line << '\n'; });
+    if (!file.flush()) throw fs::filesystem_error("cannot copy the log", target, {errno, std::generic_category()});
   }
 
   /// A program of the node's own disk is among the saved files.
@@ -174,6 +190,8 @@ class RemoteMachine final : public guest::Guest {
   }
 
   std::vector<kernel::SpinHint> spins_;  // until the first step
+  guest::Spool spooled_log_;             // of the last step
+  guest::Spool whole_log_;               // as it is saved
   guest::OneCore core_;
   std::thread::id owner_ = std::this_thread::get_id();
   guest::Fd socket_;

@@ -137,6 +137,7 @@ std::string wrong_variables(const Config& config) {
 std::string masked(std::string_view text, std::size_t max_size) {
   Secrets& all = secrets();
   const std::shared_lock lock(all.mutex);
+  if (all.masks.empty()) return std::string(text.substr(0, max_size));
   std::string out;
   std::size_t hidden_until = 0;  // values may overlap
   for (std::size_t i = 0; i < text.size() && out.size() < max_size; ++i) {

@@ -41,7 +41,7 @@ Machine::Machine(kernel::Settings settings, const order::Boot& boot, const kerne
       host_(kernel_, boot.address, rootfs::kUndoDir, mounts),
       tasks_(kernel_, host_, boot.layout,
              {.event = [this](const guest::Event& event) { report(event); },
-              .log = [this](std::string line) { step_.log.push_back(std::move(line)); }}),
+              .log = [this](std::string line) { log(std::move(line)); }}),
       keeps_cores_(boot.keeps_cores),
       tmpfs_(mounts.tmpfs) {
   if (boot.follows_posix) host_.disk.volume.follow_posix();
@@ -94,7 +94,19 @@ void Machine::report(const guest::Event& event) {
   step_.out.push_back(guest::wire::encode(event));
 }
 
-guest::Step Machine::step(const guest::StepRequest& request) {
+void Machine::log(std::string line) {
+  constexpr std::size_t kMaxUnsent = std::size_t{64} << 10U;
+  const std::size_t bytes = guest::log_stamp(kernel_.clock.now()).size() + line.size() + 1;
+  host_.disk.log_bytes += static_cast<off_t>(bytes);
+  unsent_log_bytes_ += bytes;
+  step_.log.push_back(std::move(line));
+  log_times_.push_back(kernel_.clock.now());
+  if (unsent_log_bytes_ < kMaxUnsent) return;
+  on_partial_reply({.step = {.log = std::exchange(step_.log, {})}, .log_times = std::exchange(log_times_, {}), .is_partial = true});
+  unsent_log_bytes_ = 0;
+}
+
+guest::StepReply Machine::step(const guest::StepRequest& request) {
   std::int64_t wake = guest::kNever;
   has_had_disk_error_ = false;
   kernel_.guard([&] {
@@ -115,7 +127,8 @@ guest::Step Machine::step(const guest::StepRequest& request) {
   } else if (wake != guest::kNever) {
     step_.wake = wake;
   }
-  return std::exchange(step_, {});
+  unsent_log_bytes_ = 0;
+  return {.step = std::exchange(step_, {}), .log_times = std::exchange(log_times_, {})};
 }
 
 // Returns the time of the next step.

@@ -2,7 +2,7 @@
 // a Kernel (linux/kernel.hpp), and reports events. A step is a function of the seed and of all orders so far.
 #pragma once
 
-#include "tools/programs/guest/guest.hpp"
+#include "tools/programs/guest/step_reply.hpp"
 #include "tools/programs/linux/host.hpp"
 #include "tools/programs/servers/machine/fault_file.hpp"
 #include "tools/programs/servers/machine/tasks.hpp"
@@ -17,7 +17,9 @@ class Machine {
   ~Machine() { host_.kill_all(); }
 
   /// Carries out the orders, lets the programs run until all wait, and returns what has happened. Each entry of `out` is an Event.
-  guest::Step step(const guest::StepRequest& request);
+  guest::StepReply step(const guest::StepRequest& request);
+  /// Takes the partial replies of a step that logs much.
+  std::function<void(const guest::StepReply&)> on_partial_reply;
 
  private:
   void apply(const kernel::Segment& segment);
@@ -38,6 +40,7 @@ class Machine {
   std::int64_t share_changes();
   void apply(const guest::order::FaultDone&) { fault_file_.confirm(); }
   void apply(const guest::order::ListTestCases&) { test_runners_.emplace(kernel_, tasks_); }
+  void log(std::string line);
   void offer_sdk();
   void note_signal(kernel::Thread& thread, int signal);
   void report_losses(bool by_power_loss);
@@ -46,7 +49,9 @@ class Machine {
 
   kernel::Kernel kernel_;
   kernel::Host host_;
-  guest::Step step_;  // so far
+  guest::Step step_;                     // so far
+  std::vector<std::int64_t> log_times_;  // of step_.log
+  std::size_t unsent_log_bytes_ = 0;
   Tasks tasks_;
   FaultFile fault_file_{kernel_, tasks_, [this](const guest::Event& event) { report(event); }};
   std::optional<TestRunners> test_runners_;

@@ -27,7 +27,7 @@ std::optional<guest::StepRequest> next_request() {
   return frame ? std::optional(wire::decode<guest::StepRequest>(*frame)) : std::nullopt;
 }
 
-bool reply(const guest::Step& step) { return wire::send_frame(STDIN_FILENO, wire::encode(step)); }
+bool reply(const guest::StepReply& answer) { return wire::send_frame(STDIN_FILENO, wire::encode(answer)); }
 
 void serve(std::uint64_t seed, std::uint32_t cpu_seconds) {
   std::optional<guest::StepRequest> request = next_request();
@@ -50,6 +50,9 @@ void serve(std::uint64_t seed, std::uint32_t cpu_seconds) {
                    .preempts_at_calls = boot.preempts_at_calls,
                    .shares_files = !mounts.shared.empty()},
                   boot, mounts);
+  machine.on_partial_reply = [](const guest::StepReply& part) {
+    if (reply(part)) wire::receive_frame(STDIN_FILENO);
+  };
 #ifndef FAULTLINE_SANITIZED  // a sanitizer reads the clock
   // Guests may not read the processor's counter. If this process may, each switch writes a control register, which is slow in a
   // virtual machine. It reads no clock of the vDSO.
@@ -72,7 +75,7 @@ int main(int argc, char** argv) {
   try {
     sim::servers::serve(std::stoull(argv[1]), static_cast<std::uint32_t>(std::stoul(argv[2])));
   } catch (const std::exception& error) {
-    sim::servers::reply({.end = std::string("cannot be simulated: ") + error.what(), .unsupported = true});
+    sim::servers::reply({.step = {.end = std::string("cannot be simulated: ") + error.what(), .unsupported = true}});
   }
   _exit(0);  // a leak checker would need ptrace
 }

@@ -40,11 +40,7 @@ std::optional<std::string> value_in(const std::vector<std::string>& environment,
 }  // namespace
 
 Tasks::Tasks(kernel::Kernel& kernel, kernel::Host& host, const rootfs::Layout& layout, Outputs outputs)
-    : kernel_(kernel),
-      host_(host),
-      working_dir_(layout.working_dir),
-      outputs_(std::move(outputs)),
-      log_file_(open(std::string(rootfs::kLogFile).c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600)) {
+    : kernel_(kernel), host_(host), working_dir_(layout.working_dir), outputs_(std::move(outputs)) {
   if (layout.image) account_ = rootfs::account_of(layout.image->user);
   kernel.on_end = [this](const Process& process, int wait_status) {
     for (auto& [task, running] : running_) {
@@ -166,9 +162,6 @@ void Tasks::read_output(Task task, Stream stream) {
 void Tasks::log(Task task, std::string line) {
   if (on_log) on_log(task, line);
   if (task != Task::server && task != Task::client && task != Task::test) line.insert(0, enum_name(task) + ": ");
-  const std::int64_t microseconds = kernel_.clock.now() / guest::kMicrosecond;
-  // With a disk that is really full, only the copy for `replay --until` lacks the line.
-  dprintf(log_file_.get(), "%ld.%06ld %s\n", microseconds / 1'000'000, microseconds % 1'000'000, line.c_str());
   outputs_.log(std::move(line));
 }
 

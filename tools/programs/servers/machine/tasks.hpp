@@ -64,7 +64,6 @@ class Tasks {
   std::string working_dir_;
   std::optional<rootfs::Account> account_;  // of a container
   Outputs outputs_;
-  guest::Fd log_file_;
   std::map<guest::Task, Running> running_;
 };
 
