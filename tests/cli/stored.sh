@@ -69,11 +69,18 @@ says out "^replay     not confirmed: this is today's run"
 says out "^versions   stored by version 0.0.7.*, run by version $version"
 ends 4 replay mended.json --json
 says out '"replay":{"same_run":false,"stored_by":"version 0.0.7'
-for command in why shrink "diff bug.json" "replay --follow 5" "replay --until 5"; do
+for command in why shrink "diff bug.json" "replay --follow 5" "replay --until violation"; do
   # shellcheck disable=SC2086
   ends 4 $command mended.json
   says err "today's run is not the stored one: the bundle was made by version 0.0.7.*, this is version $version"
 done
+# Before the bug strikes, both runs are the same. A look at that time claims no more.
+ends 0 replay mended.json --until 5
+says out "^digest not compared; events that match the stored run: 5$"
+ends 0 replay mended.json --until 5 --json
+says out '"digest_confirmed":false,"matching_events":5'
+ends 0 replay bug.json --until violation --json
+says out '"digest_confirmed":true'
 ends 2 replay absent.json
 says err "the stored run is in the file"
 if "$SIMULATE" view bug.json --screenshot bug.png 2>err; then
@@ -98,7 +105,7 @@ for bundle in bug.min.json found/*.json kept/small.json; do
 done
 # Without a digest, another run is accepted, but not in silence.
 sed 's/"mutant":"votes-not-voters",//' kept/small.json >loose.json
-ends 0 replay loose.json --until 1
+ends 0 replay loose.json --until 1h
 says err "this command shows today's run"
 ends 0 export loose.json --to story
 says out "^violation of raft.election-safety"

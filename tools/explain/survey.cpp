@@ -24,8 +24,9 @@ std::optional<std::uint64_t> event_number(std::string text) {
   return number;
 }
 
-std::optional<Moment> of_violation(const std::string& option, const Survey& survey) {
-  const Report report = survey.run.report();
+}  // namespace
+
+std::optional<EventId> event_of_violation(const std::string& option, const Report& report) {
   const ClaimReport* violation = report.violation();
   if (violation == nullptr) {
     complain(option + " violation: the run violates no claim");
@@ -36,10 +37,8 @@ std::optional<Moment> of_violation(const std::string& option, const Survey& surv
                          violation->message));
     return std::nullopt;
   }
-  return Moment{violation->event, survey.causality.at(violation->event).at};
+  return violation->event;
 }
-
-}  // namespace
 
 std::unique_ptr<Survey> survey(const OpenedBundle& opened) {
   auto out = std::make_unique<Survey>(opened);
@@ -50,12 +49,10 @@ std::unique_ptr<Survey> survey(const OpenedBundle& opened) {
   return out;
 }
 
-std::optional<Moment> moment_of(const std::string& option, const std::string& text, const Survey& survey) {
-  if (text == "violation") return of_violation(option, survey);
-  const Moment end{survey.last(), survey.run.world().now(), true};
+std::optional<NamedMoment> read_moment(const std::string& option, const std::string& text) {
+  if (text == "violation") return NamedMoment{};
   if (const auto number = event_number(text)) {
-    if (*number > index(survey.last())) return end;
-    if (*number > 0) return Moment{EventId{*number}, survey.causality.at(EventId{*number}).at};
+    if (*number > 0) return NamedMoment{.event = number};
     complain(fmt::format("{}: found \"{}\", but events count from 1", option, text));
     return std::nullopt;
   }
@@ -67,12 +64,20 @@ std::optional<Moment> moment_of(const std::string& option, const std::string& te
         fmt::format(R"({}: found "{}", expected a time as "4.2s", the number of an event, or "violation"{})", option, text, meant));
     return std::nullopt;
   }
-  const Time at = Time{} + *time;
-  // Reports and the viewer round times to a microsecond. So a copied time must include every event that they show at that time.
-  constexpr Duration rounded{500};
-  const Time last = survey.run.world().now();
-  if (at > last + rounded) return end;
-  return Moment{survey.causality.last_until(at + rounded), std::min(at, last)};
+  return NamedMoment{.time = Time{} + *time};
+}
+
+std::optional<Moment> moment_of(const std::string& option, const std::string& text, const Survey& survey) {
+  const std::optional<NamedMoment> named = read_moment(option, text);
+  if (!named) return std::nullopt;
+  const Moment end{survey.last(), survey.run.world().now(), true};
+  if (named->time) {
+    if (*named->time > end.at + kTimeRounding) return end;
+    return Moment{survey.causality.last_until(*named->time + kTimeRounding), std::min(*named->time, end.at)};
+  }
+  const std::optional<EventId> event = named->event ? EventId{*named->event} : event_of_violation(option, survey.run.report());
+  if (!event) return std::nullopt;
+  return *event > survey.last() ? end : Moment{*event, survey.causality.at(*event).at};
 }
 
 std::string moment_text(const Moment& moment) {

@@ -34,6 +34,18 @@ struct Moment {
   bool beyond = false;  ///< the requested time is after the end; `event` and `at` are those of the end
 };
 
+/// A moment as an option names it. With neither member, it is the violation.
+struct NamedMoment {
+  std::optional<std::uint64_t> event{};
+  std::optional<Time> time{};
+};
+/// Reports and the viewer round times to a microsecond. So a copied time must include every event that they show at that time.
+inline constexpr Duration kTimeRounding{500};
+
+/// These two return nothing after a complaint.
+std::optional<NamedMoment> read_moment(const std::string& option, const std::string& text);
+std::optional<EventId> event_of_violation(const std::string& option, const Report& report);
+
 /// Reads "4.2s", an event's number ("2929" or "2,929"), or "violation". `option` is for complaints, on stderr.
 std::optional<Moment> moment_of(const std::string& option, const std::string& text, const Survey& survey);
 

@@ -20,6 +20,7 @@
 #include "tools/replay/command.hpp"
 #include "tools/replay/inspection.hpp"
 #include "tools/replay/look.hpp"
+#include "tools/replay/stopped_run.hpp"
 #include "tools/sweep/reasons.hpp"
 
 namespace sim::cli {
@@ -43,14 +44,62 @@ Run run_before(const OpenedBundle& opened, EventId event) {
   return run;
 }
 
-/// The requested nodes, or all nodes of the run. Empty if a name is unknown (reported on stderr).
-std::optional<std::vector<NodeId>> nodes_to_show(const Survey& survey, const std::vector<std::string>& names) {
-  const std::vector<std::string>& all = survey.run.world().directory().node_names;
+/// Runs up to a moment, or without one to the end. nullptr: stderr says why not, and `failure` has the exit code.
+std::unique_ptr<StoppedRun> run_until(const OpenedBundle& opened, const std::optional<NamedMoment>& until, StoredEvents& stored,
+                                      Exit& failure) {
+  const Bundle& bundle = opened.bundle;
+  const bool insists = !bundle.digest.empty();
+  const std::uint64_t last_event = insists && bundle.events > 0U ? *bundle.events : UINT64_MAX;
+  StopAt stop{.event = last_event};
+  bool seeks_violation = false;
+  if (until && until->time) {
+    stop.time = std::min(*until->time, Time::max() - kTimeRounding) + kTimeRounding;
+  } else if (until && until->event) {
+    stop.event = std::min(*until->event, last_event);
+  } else if (until) {
+    const std::uint64_t violation = insists ? stored.violation_of(bundle.claim) : 0;
+    seeks_violation = violation == 0;
+    stop.event = seeks_violation ? UINT64_MAX : violation;
+  }
+  auto run = std::make_unique<StoppedRun>(opened, stop, stored);
+
+  // Another version may print the same event differently. So only the digest of the whole run says that it has changed.
+  failure = Exit::nondeterministic;
+  const bool is_in_doubt = !stored.agrees() || index(run->event()) == last_event;
+  if (run->end() ? !confirmed(opened, run->whole().world()) : is_in_doubt && !survey(opened)) return nullptr;
+  if (!seeks_violation) return run;
+
+  failure = Exit::usage;
+  const std::optional<EventId> violation = event_of_violation("--until", run->whole().report());
+  if (!violation) return nullptr;
+  if (*violation == run->event()) return run;
+  run.reset();
+  return std::make_unique<StoppedRun>(opened, StopAt{.event = index(*violation)}, stored);
+}
+
+Moment moment_reached(StoppedRun& run, const std::optional<NamedMoment>& until) {
+  const std::optional<Time> end = run.end();
+  if (end && !until) return {run.event(), *end};
+  if (end && (until->time > *end + kTimeRounding || until->event > index(run.event()))) return {run.event(), *end, true};
+  if (until && until->time) return {run.event(), std::min(*until->time, end.value_or(Time::max()))};
+  return {run.event(), run.run().world().now()};
+}
+
+/// What a run that has stopped early has not shown about its bundle.
+std::string unconfirmed_text(const StoredEvents& stored) {
+  if (stored.matches() == 0) return "digest not compared, and the bundle stores no events up to here\n";
+  return fmt::format("digest not compared; events that match the stored run: {}\n", grouped(stored.matches()));
+}
+
+/// The requested nodes, or all nodes so far. Empty if a name is unknown (reported on stderr).
+std::optional<std::vector<NodeId>> nodes_to_show(const StoppedRun& run, const std::vector<std::string>& names) {
+  const std::span<const std::string> all = run.node_names();
   std::vector<NodeId> out;
   for (const std::string& name : names) {
     const auto at = std::find(all.begin(), all.end(), name);
     if (at == all.end()) {
       complain(fmt::format("--show: unknown node \"{}\", {}", name, expected_one_of(name, all)));
+      if (!run.end()) complain("--show: a node that begins after this moment is not there yet");
       return std::nullopt;
     }
     const NodeId id{static_cast<std::uint32_t>(at - all.begin())};
@@ -71,28 +120,24 @@ struct Seen {
   Value timers;
 };
 
-/// Runs up to the moment, and inspects the last event of each node on the way.
-std::vector<Seen> look_at_nodes(const OpenedBundle& opened, const Survey& survey, const Moment& moment,
-                                const std::vector<NodeId>& nodes) {
+std::vector<Seen> look_at_nodes(StoppedRun& stopped, const std::vector<NodeId>& nodes, bool with_last_events) {
   std::vector<Seen> out;
   std::map<EventId, std::vector<std::size_t>> stops;  // indices into `out`, by last event
   for (const NodeId node : nodes) {
-    const EventId last = survey.causality.last_at(node, moment.event);
-    if (index(last) != 0) stops[last].push_back(out.size());
+    const EventId last = stopped.last_event(node);
+    if (with_last_events && index(last) != 0) stops[last].push_back(out.size());
     out.push_back({.node = node, .last = last, .event = {}, .changes = {}, .role = {}, .state = {}, .timers = {}});
   }
-  Run run = run_before(opened, EventId{1});
   for (const auto& [event, places] : stops) {
-    advance(run, index(event) - 1);
     std::vector<NodeId> there;
     for (const std::size_t place : places) there.push_back(out[place].node);
-    Look look = look_at_next(run, there);
+    Look look = stopped.look_at_last_event(there);
     for (std::size_t i = 0; i < places.size(); ++i) {
       out[places[i]].event = look.event;
       out[places[i]].changes = std::move(look.nodes[i].changes);
     }
   }
-  advance(run, index(moment.event));
+  const Run& run = stopped.run();
   for (Seen& seen : out) {
     seen.role = node_role(run, seen.node);
     seen.state = node_state(run, seen.node);
@@ -101,12 +146,12 @@ std::vector<Seen> look_at_nodes(const OpenedBundle& opened, const Survey& survey
   return out;
 }
 
-std::string system_of(const Survey& survey, NodeId node) {
-  const Directory& directory = survey.run.world().directory();
+std::string system_of(const Run& run, NodeId node) {
+  const Directory& directory = run.world().directory();
   return directory.systems[directory.system_of[index(node)]].name;
 }
 
-const std::string& name_of(const Survey& survey, NodeId node) { return survey.run.world().directory().node_names[index(node)]; }
+const std::string& name_of(const Run& run, NodeId node) { return run.world().directory().node_names[index(node)]; }
 
 std::string timers_text(const Value& timers, Time now) {
   if (timers.list()->empty()) return "timers     none\n";
@@ -121,10 +166,10 @@ std::string timers_text(const Value& timers, Time now) {
   return out;
 }
 
-std::string node_text(const Survey& survey, const Seen& seen, Time now) {
+std::string node_text(const Run& run, const Seen& seen, Time now) {
   const std::string status = *seen.state.find("status")->text();
-  std::string out = fmt::format("\n{}  {}{} of {}\n", bold(name_of(survey, seen.node)), status,
-                                seen.role.empty() ? "" : ", " + seen.role, system_of(survey, seen.node));
+  std::string out = fmt::format("\n{}  {}{} of {}\n", bold(name_of(run, seen.node)), status,
+                                seen.role.empty() ? "" : ", " + seen.role, system_of(run, seen.node));
   if (index(seen.last) == 0) {
     out += "last event none yet\n";
   } else {
@@ -135,7 +180,7 @@ std::string node_text(const Survey& survey, const Seen& seen, Time now) {
   return out + tree_text(*seen.state.find("state"), 2) + timers_text(seen.timers, now) + disk_text(*seen.state.find("disk"));
 }
 
-std::string table_text(const Survey& survey, const std::vector<Seen>& all) {
+std::string table_text(const Run& run, const std::vector<Seen>& all) {
   using enum TableColumn::Kind;
   Table table{.columns = {{"node"},
                           {"system"},
@@ -152,15 +197,15 @@ std::string table_text(const Survey& survey, const std::vector<Seen>& all) {
     std::string role = status == "down" ? "(" + seen.role + ")" : seen.role;
     if (seen.role.empty()) role = "-";
     table.rows.push_back(
-        {{std::string(name_of(survey, seen.node)), std::string(system_of(survey, seen.node)),
-          status == "up" ? status : yellow(status), role, grouped(bytes("written")), grouped(bytes("written") - bytes("synced")),
-          std::to_string(seen.timers.list()->size()), index(seen.last) == 0 ? "-" : grouped(index(seen.last))}});
+        {{std::string(name_of(run, seen.node)), std::string(system_of(run, seen.node)), status == "up" ? status : yellow(status),
+          role, grouped(bytes("written")), grouped(bytes("written") - bytes("synced")), std::to_string(seen.timers.list()->size()),
+          index(seen.last) == 0 ? "-" : grouped(index(seen.last))}});
   }
   return "\n" + table.text();
 }
 
-Value seen_value(const Survey& survey, const Seen& seen) {
-  Value::Map out{{"name", Value(name_of(survey, seen.node))}, {"system", Value(system_of(survey, seen.node))}};
+Value seen_value(const Run& run, const Seen& seen) {
+  Value::Map out{{"name", Value(name_of(run, seen.node))}, {"system", Value(system_of(run, seen.node))}};
   if (!seen.role.empty()) out.emplace_back("role", Value(seen.role));
   for (const auto& [key, value] : *seen.state.map()) out.emplace_back(key, value);
   out.emplace_back("timers", seen.timers);
@@ -174,31 +219,35 @@ Value step_value(const Survey& survey, const Look& look) {
   Value::List nodes;
   for (const NodeChange& node : look.nodes) {
     nodes.emplace_back(
-        Value::Map{{"node", Value(name_of(survey, node.node))}, {"differences", to_value(node.changes, "before", "after")}});
+        Value::Map{{"node", Value(name_of(survey.run, node.node))}, {"differences", to_value(node.changes, "before", "after")}});
   }
   out.emplace_back("changes", Value(std::move(nodes)));
   if (!look.asides.empty()) out.emplace_back("asides", Value(Value::List(look.asides)));
   return Value(std::move(out));
 }
 
-/// The texts of that name which the systems offer (Spec::show), at a moment. Nothing: no system has one.
-std::optional<std::string> offered_text(const OpenedBundle& opened, const std::string& name, EventId moment) {
-  std::optional<Run> run;
-  std::optional<std::string> out;
-  for (const SystemPlan& system : opened.scenario.systems) {
+bool offers_text(const Scenario& scenario, const std::string& name) {
+  return std::ranges::any_of(scenario.systems, [&](const SystemPlan& system) {
+    return std::ranges::count(system.protocol->shows, name, &check::MeasureInfo::name) > 0;
+  });
+}
+
+/// The texts of that name which the systems offer (Spec::show).
+std::string offered_text(const Run& run, const std::string& name) {
+  std::string out;
+  for (const SystemPlan& system : run.scenario().systems) {
     for (const check::MeasureInfo& show : system.protocol->shows) {
       if (show.name != name) continue;
-      if (!run) run = run_before(opened, EventId{index(moment) + 1});
-      const Value text = show.observer->value(run->world(), run->world().directory().members(system.name));
-      out = out.value_or("") + (text.text() == nullptr ? text.to_json() + "\n" : *text.text());
+      const Value text = show.observer->value(run.world(), run.world().directory().members(system.name));
+      out += text.text() == nullptr ? text.to_json() + "\n" : *text.text();
     }
   }
   return out;
 }
 
 /// Leaves the files and logs of real servers in a new folder, and returns its name. Empty: the scenario has none.
-Result<std::string> save_node_files(const OpenedBundle& opened, const ReplayOptions& options, EventId moment) {
-  if (options.until.empty() || !explore::is_opaque(opened.scenario)) {
+Result<std::string> save_node_files(const Run& run, const ReplayOptions& options, EventId moment) {
+  if (options.until.empty() || !explore::is_opaque(run.scenario())) {
     if (!options.files.empty()) return Error{"", "--files: only real servers have files, and this run has none"};
     return std::string();
   }
@@ -210,7 +259,7 @@ Result<std::string> save_node_files(const OpenedBundle& opened, const ReplayOpti
   if (error) return Error{"", fmt::format("{}: cannot make this folder: {}", folder, error.message())};
   if (!std::filesystem::is_empty(folder, error)) return Error{"", fmt::format("--files {}: this folder is not empty", folder)};
   set_folder_for_nodes(std::filesystem::absolute(folder, error));
-  const std::string failures = offered_text(opened, kNodeFiles, moment).value_or("");
+  const std::string failures = offered_text(run, kNodeFiles);
   if (!failures.empty()) complain("no files of " + failures.substr(0, failures.size() - 1));
   return folder;
 }
@@ -225,7 +274,7 @@ std::string step_text(const Survey& survey, const Look& look) {
     std::erase_if(changes, [](const Difference& d) { return d.path == "/disk/written" || d.path == "/disk/synced"; });
     if (changes.empty()) continue;
     const Value* at = look.event.find("node");
-    const std::string& name = name_of(survey, node.node);
+    const std::string& name = name_of(survey.run, node.node);
     const std::string who = at == nullptr || *at != Value(name) ? name + ": " : "";  // a fault changes other nodes than its own
     out += yellow(under_event(who + changes_text(changes, most)));
   }
@@ -238,60 +287,63 @@ std::string step_text(const Survey& survey, const Look& look) {
 
 Exit show_nodes(const OpenedBundle& opened, const ReplayOptions& options) {
   if (!ask_for_inspection(opened.scenario, options)) return Exit::usage;
-  const auto whole = survey(opened);
-  if (!whole) return Exit::nondeterministic;
-  std::optional<Moment> moment = Moment{whole->last(), whole->run.world().now()};
-  if (!options.until.empty()) moment = moment_of("--until", options.until, *whole);
-  if (!moment) return Exit::usage;
+  const std::optional<NamedMoment> until = options.until.empty() ? std::nullopt : read_moment("--until", options.until);
+  if (!until && !options.until.empty()) return Exit::usage;
+  StoredEvents stored(opened.bundle);
+  Exit failure = Exit::usage;
+  const std::unique_ptr<StoppedRun> stopped = run_until(opened, until, stored, failure);
+  if (!stopped) return failure;
 
-  const std::vector<std::string>& node_names = whole->run.world().directory().node_names;
   std::vector<std::string> names;
   Value::Map texts;
   for (const std::string& name : options.show) {
-    const bool is_node = std::find(node_names.begin(), node_names.end(), name) != node_names.end();
-    const auto text = is_node || name == kNodeFiles ? std::nullopt : offered_text(opened, name, moment->event);
-    if (text) texts.emplace_back(name, *text);
-    if (!text) names.push_back(name);
+    const bool is_text =
+        std::ranges::count(stopped->node_names(), name) == 0 && name != kNodeFiles && offers_text(opened.scenario, name);
+    if (is_text) texts.emplace_back(name, Value());
+    if (!is_text) names.push_back(name);
   }
-  const auto nodes = names.empty() && !texts.empty() ? std::vector<NodeId>() : nodes_to_show(*whole, names);
+  const auto nodes = names.empty() && !texts.empty() ? std::vector<NodeId>() : nodes_to_show(*stopped, names);
   if (!nodes) return Exit::usage;
 
-  std::vector<Seen> all = look_at_nodes(opened, *whole, *moment, *nodes);
-  const auto absent = [](const Seen& seen) { return *seen.state.find("status") == Value("absent"); };
-  if (const auto early = std::find_if(all.begin(), all.end(), absent); early != all.end() && !options.show.empty()) {
-    complain(fmt::format("--show: {} is not there yet at {}", name_of(*whole, early->node), clock_text(moment->at)));
-    return Exit::usage;
-  }
-  std::erase_if(all, absent);
-  const auto folder = save_node_files(opened, options, moment->event);
+  const std::vector<Seen> all = look_at_nodes(*stopped, *nodes, options.json || !options.show.empty());
+  const Moment moment = moment_reached(*stopped, until);
+  const Run& run = stopped->run();
+  const bool is_end = stopped->end().has_value();
+  const bool has_digest = !opened.bundle.digest.empty();
+  const bool is_confirmed = has_digest && (is_end || !stored.agrees());  // by the whole run, in run_until()
+  for (auto& [name, text] : texts) text = offered_text(run, name);
+  const auto folder = save_node_files(run, options, moment.event);
   if (!folder) {
     complain(folder.error().what);
     return Exit::usage;
   }
   if (options.json) {
     Value::List seen;
-    for (const Seen& one : all) seen.push_back(seen_value(*whole, one));
+    for (const Seen& one : all) seen.push_back(seen_value(run, one));
     Value::Map members{{"scenario", Value(opened.scenario.name)},
                        {"seed", count(opened.bundle.seed)},
-                       {"t", Value(moment->at.ns)},
-                       {"event", count(index(moment->event))},
-                       {"end", Value(moment->event == whole->last())},
-                       {"beyond_end", Value(moment->beyond)},
+                       {"t", Value(moment.at.ns)},
+                       {"event", count(index(moment.event))},
+                       {"end", Value(is_end)},
+                       {"beyond_end", Value(moment.beyond)},
                        {"nodes", Value(std::move(seen))},
                        {"shown", Value(std::move(texts))}};
+    members.emplace_back("digest_confirmed", is_confirmed);
+    members.emplace_back("matching_events", count(stored.matches()));
     if (!folder->empty()) members.emplace_back("files", *folder);
     if (options.core || !options.exec.empty()) members.emplace_back("inspected", inspected_in(*folder));
     print(json_report(std::move(members)));
     return Exit::ok;
   }
-  std::string text = head_of(opened) + moment_text(*moment) + "\n";
-  if (moment->event == whole->last()) text += end_text(opened) + "\n";
-  if (moment->beyond) text += fmt::format("{} would be after it\n", options.until);
+  std::string text = head_of(opened) + moment_text(moment) + "\n";
+  if (is_end) text += end_text(opened) + "\n";
+  if (moment.beyond) text += fmt::format("{} would be after it\n", options.until);
+  if ((has_digest || opened.bundle.run) && !is_end && stored.agrees()) text += unconfirmed_text(stored);
   if (options.show.empty()) {
-    text += table_text(*whole, all);
+    text += table_text(run, all);
   } else {
     for (const auto& [name, shown] : texts) text += "\n" + *shown.text();
-    for (const Seen& seen : all) text += node_text(*whole, seen, moment->at);
+    for (const Seen& seen : all) text += node_text(run, seen, moment.at);
   }
   if (!folder->empty())
     text += fmt::format("\nfiles      {0}/NODE/log and {0}/NODE/files\n", *folder) + inspected_text(inspected_in(*folder), options);
