@@ -120,6 +120,7 @@ Violation SlotClaim::voted(const Cluster& cluster, sim::NodeId id, const Record&
   Slot* found = find(r.slot);
   if (found == nullptr) return {};  // older than the remembered slots
   Slot& slot = *found;
+  if (slot.chosen && slot.ballot == r.ballot && !cluster.exhaustive()) return {};  // a vote beyond the quorum changes nothing
   Proposal* p = find(slot, r.ballot);
   if (p == nullptr || p->command != r.command.digest()) return {};
   const auto members = cluster.members();
@@ -171,8 +172,10 @@ Violation SlotClaim::look_at_commits(const Cluster& cluster, sim::NodeId id, Wat
 
 void SlotClaim::forget(const Cluster& cluster) {
   const std::uint64_t lowest = log::lowest_base(cluster);
-  for (; base_ < lowest && !slots_.empty(); ++base_) slots_.pop_front();
-  base_ = std::max(base_, lowest);
+  if (lowest <= base_) return;
+  const std::uint64_t gone = std::min<std::uint64_t>(lowest - base_, slots_.size());
+  slots_.erase(slots_.begin(), slots_.begin() + static_cast<std::ptrdiff_t>(gone));
+  base_ = lowest;
 }
 
 // ---- acceptors ------------------------------------------------------------------------------------------------------
@@ -350,6 +353,7 @@ Answers answers_to(const Node& node, std::size_t nodes) {
               .quorum = node.quorums(nodes).phase2,
               .timeout = node.config.election_timeout_max,
               .rounds = {}};
+  out.rounds.reserve(node.own.progress.size());
   for (const Progress& p : node.own.progress) out.rounds.push_back(p.acked_round);
   return out;
 }
@@ -387,6 +391,7 @@ bool may_promise(const Node& node) { return !node.repair.active && node.applier.
 SentSnapshots sent_snapshots(const Node& node) {
   if (node.role != Role::leader) return {};
   SentSnapshots out{.epoch = node.promised.round};
+  out.to_server.reserve(node.own.progress.size());
   for (const Progress& p : node.own.progress) out.to_server.push_back({p.match, p.resend});
   return out;
 }

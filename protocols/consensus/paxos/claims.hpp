@@ -6,7 +6,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <string>
 #include <vector>
 
@@ -91,8 +90,8 @@ class SlotClaim {
   SlotRule rule_;
   PerNode<Watch> watches_;
   sim::check::Restarts restarts_;
-  std::uint64_t base_ = 0;  // every server's snapshot has the slots up to here
-  std::deque<Slot> slots_;  // those after it
+  std::uint64_t base_ = 0;   // every server's snapshot has the slots up to here
+  std::vector<Slot> slots_;  // those after it
 };
 
 /// An acceptor's promise only rises, also across crashes (PMMC, A1). A promise that others may know of is never taken back. So no

@@ -4,6 +4,7 @@
 #include "protocols/consensus/paxos/sketch.hpp"
 #include "protocols/parts/kv/calm.hpp"
 #include "protocols/parts/kv/client.hpp"
+#include "sim/check/nested_field.hpp"
 #include "sim/check/periodic.hpp"
 #include "sim/check/tolerance.hpp"
 
@@ -24,6 +25,7 @@ namespace {
 
 using namespace sim::literals;  // NOLINT(google-build-using-namespace)
 using sim::check::after;
+using sim::check::after_nested;
 using sim::check::every;
 using sim::check::Spec;
 using sim::check::synced;
@@ -31,22 +33,22 @@ using sim::check::when_told;
 using sim::check::written;
 
 std::uint64_t promises_heard(const Node& node) { return node.own.promisers.size(); }
-std::uint64_t promise_of(const Node& node) { return node.promised.round << 32U | index(node.promised.owner); }
 
 void add_claims(Spec<Node>& s) {
   // The claims about slots follow the votes on the disks, and what servers take for chosen.
-  const auto slots_change = after<written, synced, &Node::opening, &Node::commit_index, &Node::base_index>();
+  const auto votes_change = after<written, synced, &Node::opening, &Node::base_index>();
+  const auto promise_changes = after_nested<&Node::promised, &Ballot::round>() | after_nested<&Node::promised, &Ballot::owner>();
   s.always("one-proposal-per-ballot", "a ballot has at most one command in each slot, and the ballot's owner proposed it",
-           SlotClaim{SlotRule::one_proposal_per_ballot}, slots_change);
+           SlotClaim{SlotRule::one_proposal_per_ballot}, votes_change);
   s.always("chosen-is-proposed", "if a command is chosen, every higher ballot proposes the same command",
-           SlotClaim{SlotRule::chosen_is_proposed}, slots_change);
-  s.always("one-command-chosen", "at most one command is chosen in a slot", SlotClaim{SlotRule::one_command_chosen}, slots_change);
+           SlotClaim{SlotRule::chosen_is_proposed}, votes_change);
+  s.always("one-command-chosen", "at most one command is chosen in a slot", SlotClaim{SlotRule::one_command_chosen}, votes_change);
   s.always("learned-is-chosen", "if a server takes a command as chosen, a quorum has accepted it in one ballot",
-           SlotClaim{SlotRule::learned_is_chosen}, slots_change);
+           SlotClaim{SlotRule::learned_is_chosen}, votes_change | after<&Node::commit_index>());
   s.always("promise-monotone", "an acceptor never returns to a lower promise, even if it crashes", PromiseMonotone{},
-           after<promise_of, promises_heard, synced>());
+           promise_changes | after<promises_heard, synced>());
   s.always("votes-stay", "after a crash an acceptor still knows what it accepted, or knows that it has lost it", VotesStay{},
-           after<written, synced, &Node::opening, &Node::base_index>());
+           votes_change);
   s.always("state-machine-safety", "no two servers apply different commands in the same slot", StateMachineSafety{},
            after<&Node::applied_index, &Node::base_index>());
   s.always("commit-monotone", "a running server never forgets that a slot is chosen", CommitMonotone{},
@@ -74,7 +76,7 @@ void add_claims(Spec<Node>& s) {
   s.conformance("snapshots-as-set", "a server takes a snapshot as soon as snapshot_after entries are applied, and not before");
   s.always("steady-leader",
            "at most 5 leaders follow each other within 3 s (10 without pre-vote), if a majority can work with each of them",
-           SteadyLeader<Node, standing>{}, after<&Node::role, promise_of>() | every(20_ms));
+           SteadyLeader<Node, standing>{}, promise_changes | after<&Node::role>() | every(20_ms));
   s.conformance("leader-is-answered", "a leader steps down soon after a quorum has stopped answering it",
                 LeaderIsAnswered<Node, answers_to>{}, every(50_ms));
   s.conformance("stands-in-silence", "a server starts an election only if it has heard no leader for election_timeout_min");
@@ -85,7 +87,7 @@ void add_claims(Spec<Node>& s) {
   s.conformance("heartbeats-are-spaced", "a leader sends heartbeats no more often than heartbeat_interval says",
                 sim::check::Periodic<Node, Heartbeat, &Config::heartbeat_interval>("sends heartbeats", "heartbeat_interval",
                                                                                    sim::check::Pace::at_most),
-                when_told());
+                when_told<Heartbeat>());
   s.always("clients-served", "while all servers can work with each other, each client gets its answers before it gives up",
            ClientsServed<Node>{}, every(100_ms));
   s.history("linearizable-kv");

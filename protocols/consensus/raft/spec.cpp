@@ -6,6 +6,7 @@
 #include "protocols/consensus/raft/sketch.hpp"
 #include "protocols/parts/kv/calm.hpp"
 #include "protocols/parts/kv/client.hpp"
+#include "sim/check/nested_field.hpp"
 #include "sim/check/periodic.hpp"
 #include "sim/check/tolerance.hpp"
 
@@ -26,6 +27,7 @@ namespace {
 
 using namespace sim::literals;  // NOLINT(google-build-using-namespace)
 using sim::check::after;
+using sim::check::after_nested;
 using sim::check::every;
 using sim::check::Spec;
 using sim::check::synced;
@@ -34,7 +36,6 @@ using sim::check::written;
 
 // What else claims look at.
 std::uint64_t votes_counted(const Node& node) { return node.votes.size(); }
-log::Pulse pulse_of(const Node& node) { return node.applier.pulse; }
 // The newest read comes last.
 std::uint64_t reads_waiting(const Node& node) {
   if (node.reads.empty()) return 0;
@@ -65,7 +66,7 @@ void add_claims(Spec<Node>& s) {
   s.always("term-stays", "a server never returns to an earlier term, even if it crashes", TermStays{},
            after<&Node::term, synced>());
   s.always("pre-votes-are-votes", "a server would vote only for a server whose log is as up to date as its own",
-           pre_votes_are_votes, when_told());
+           pre_votes_are_votes, when_told<PreVoted>());
   s.conformance("protection-ends",
                 "a server protects its leader from elections only if it has heard from it within election_timeout_min",
                 ProtectionEnds{}, after<&Node::heard_leader>() | when_told());
@@ -73,7 +74,7 @@ void add_claims(Spec<Node>& s) {
            LeaderInTime<Node, standing, may_vote, Electorate>{}, every(50_ms))
       .in_time();
   s.always("names-elected", "a server names only the elected leader of its term, and itself only while it leads", NamesElected{},
-           after<&Node::role, &Node::term, &Node::leader, pulse_of>());
+           after<&Node::role, &Node::term, &Node::leader>() | after_nested<&Node::applier, &log::Applier::pulse>());
   s.always("reads-are-confirmed", "a leader answers reads only after a majority has confirmed that it still leads",
            ReadsAreConfirmed{}, after<&Node::role, &Node::term, &Node::reading, &Node::read_round, &Node::quorum_round>());
   s.always("reads-are-asked", "a read waits for confirmations that were asked for after it came, and for nothing else",
@@ -119,7 +120,7 @@ void add_claims(Spec<Node>& s) {
   s.conformance("heartbeats-are-spaced", "a leader sends heartbeats no more often than heartbeat_interval says",
                 sim::check::Periodic<Node, Heartbeat, &Config::heartbeat_interval>("sends heartbeats", "heartbeat_interval",
                                                                                    sim::check::Pace::at_most),
-                when_told());
+                when_told<Heartbeat>());
   s.conformance("reads-as-set", "reads are entries of the log, or are served without it, as reads says");
   s.always("clients-served", "while all servers can work with each other, each client gets its answers before it gives up",
            DespiteOperator<ClientsServed<Node>>{}, every(100_ms));

@@ -1,5 +1,7 @@
 #include "protocols/parts/kv/calm.hpp"
 
+#include <array>
+#include <functional>
 #include <utility>
 
 namespace protocols {
@@ -66,18 +68,25 @@ bool has_given_up(const kv::Client& client, std::vector<std::uint64_t>& known) {
 
 void CalmServers::look(const sim::View& view, Servers servers) {
   // A queue that matters lasts, so it need not be asked for at each look.
-  const bool asks_queues = servers.size() <= kMost && view.now().ns / kLongDelay.ns != looked_.ns / kLongDelay.ns;
-  const bool held_up = view.held_back(looked_, view.now()).longest >= kLongDelay ||
-                       (asks_queues && slowest_among(view, servers).takes >= kLongDelay);
+  const bool asks_queues = view.now().ns / kLongDelay.ns != looked_.ns / kLongDelay.ns;
+  const bool held_back = view.held_back(looked_, view.now()).longest >= kLongDelay;
   looked_ = view.now();
   if (servers.size() > kMost) return;
+  std::array<bool, kMost> up{};
+  std::array<bool, kMost> troubled{};
   for (std::size_t i = 0; i < servers.size(); ++i) {
-    if (held_up || !view.up(servers[i])) troubled_[servers[i]] = looked_;
+    up[i] = view.up(servers[i]);
+    troubled[i] = held_back || !up[i];
     for (std::size_t j = 0; j < i; ++j) {
-      if (!view.up(servers[i]) || !view.up(servers[j]) || view.in_touch(servers[i], servers[j])) continue;
-      troubled_[servers[i]] = looked_;  // one after the other: the first may make room for a new node, and move all of them
-      troubled_[servers[j]] = looked_;
+      if (!up[i] || !up[j] || (troubled[i] && troubled[j]) || view.in_touch(servers[i], servers[j])) continue;
+      troubled[i] = true;
+      troubled[j] = true;
     }
+  }
+  const bool any_calm = !std::ranges::all_of(std::span(troubled).first(servers.size()), std::identity{});
+  const bool queued = asks_queues && any_calm && slowest_among(view, servers).takes >= kLongDelay;
+  for (std::size_t i = 0; i < servers.size(); ++i) {
+    if (queued || troubled[i]) troubled_[servers[i]] = looked_;
   }
 }
 

@@ -21,7 +21,9 @@ class CalmServers {
   static constexpr sim::Duration kLong{4'000'000'000};  // what an earlier fault has caused is over by then
   static constexpr std::size_t kMost = 50;              // servers; it looks at each pair, so it says nothing about larger systems
 
-  bool due(sim::Time now) const { return now - looked_ >= sim::Duration{20'000'000}; }
+  static constexpr sim::Duration kInterval{20'000'000};  // between two looks
+
+  bool due(sim::Time now) const { return now - looked_ >= kInterval; }
   void look(const sim::View& view, std::span<const sim::NodeId> servers);
   bool at(const sim::View& view, std::span<const sim::NodeId> servers, sim::NodeId id);
   bool everywhere(const sim::View& view, std::span<const sim::NodeId> servers);
@@ -37,7 +39,7 @@ class Calm {
   static constexpr sim::Duration kLong = CalmServers::kLong;
   static constexpr std::size_t kMost = CalmServers::kMost;
 
-  /// Call it after every event. It looks every 20 ms.
+  /// Call it after every event, or on an occasion that includes every(CalmServers::kInterval). It looks that often.
   void look(const sim::check::Cluster<N>& cluster) {
     if (servers_.due(cluster.now())) servers_.look(cluster.view(), cluster.members());
   }
@@ -74,7 +76,11 @@ class ClientsServed {
  public:
   sim::check::Violation operator()(const sim::check::Cluster<N>& cluster, sim::NodeId) {
     if (!clients_.due(cluster.now()) || cluster.members().empty()) return {};
-    return clients_.look(cluster.view(), cluster.members(), needed_by(cluster.node(cluster.members().front())));
+    const N& server = cluster.node(cluster.members().front());
+    if constexpr (requires { server.applier.node; }) {
+      if (server.applier.node && !cluster.exhaustive()) return {};  // clients call the host of such a log, and not the log
+    }
+    return clients_.look(cluster.view(), cluster.members(), needed_by(server));
   }
 
  private:

@@ -50,7 +50,12 @@ struct AllVote {
   /// Whether the servers for which `counts` is true are a quorum for that leader.
   template <class Counts>
   static bool is_quorum(const Cluster& cluster, sim::NodeId, const Counts& counts) {
-    return static_cast<std::size_t>(std::ranges::count_if(cluster.members(), counts)) > cluster.members().size() / 2;
+    std::size_t missing = cluster.members().size() / 2 + 1;
+    for (const sim::NodeId id : cluster.members()) {
+      if (counts(id)) --missing;
+      if (missing == 0) return true;
+    }
+    return false;
   }
   /// Whether these servers can elect one of them.
   static bool can_elect(const Cluster& cluster, const std::vector<sim::NodeId>& electors) {

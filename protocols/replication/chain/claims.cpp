@@ -37,8 +37,8 @@ std::vector<sim::NodeId> healthy(const Cluster& cluster) {
   std::sort(others.begin(), others.end());
   for (const auto& next : others) {
     const sim::NodeId id = next.second;
-    if (std::all_of(out.begin(), out.end(), [&](sim::NodeId other) { return other != id && cluster.in_touch(other, id); }))
-      out.push_back(id);
+    const auto fits = [&](sim::NodeId other) { return other != id && (next.first == 0 || cluster.in_touch(other, id)); };
+    if (std::all_of(out.begin(), out.end(), fits)) out.push_back(id);
   }
   return out;
 }
@@ -62,10 +62,13 @@ Violation compare(const Cluster& cluster, sim::NodeId before, sim::NodeId behind
 
 bool Newest::see(const Cluster& cluster, sim::NodeId changed) {
   // A server whose disk is full stops in the event in which it hears of a chain, and claims are not called for that event.
-  const auto stopped = std::find_if(members_.begin(), members_.end(), [&](sim::NodeId id) {
-    return !cluster.up(id) && cluster.node(id).master.chain.epoch > chain_.epoch;
-  });
-  const Chain& known = cluster.node(stopped == members_.end() ? changed : *stopped).master.chain;
+  sim::NodeId witness = changed;
+  for (const sim::NodeId id : members_) {
+    if (cluster.up(id) || cluster.node(id).master.chain.epoch <= chain_.epoch) continue;
+    witness = id;
+    break;
+  }
+  const Chain& known = cluster.node(witness).master.chain;
   if (known.epoch < chain_.epoch || (known.epoch == chain_.epoch && known.joining == chain_.joining)) return false;
   if (known.epoch == chain_.epoch && known.joining) return false;  // it has not heard yet that the member has caught up
   chain_ = known;
@@ -120,8 +123,9 @@ Violation AcknowledgedStays::operator()(const Cluster& cluster, sim::NodeId chan
   const bool moved = last != seen;
   if (last < seen) forget(changed, last);
   seen = last;
+  if (!other && news == 0 && !moved) return {};
   for (const sim::NodeId id : newest_.members()) {
-    if (!other && news == 0 && (id != changed || !moved)) continue;
+    if (!other && news == 0 && id != changed) continue;
     if (const std::uint64_t now = log_of(cluster, id).last(); now < seen_[id]) forget(id, now);
     if (auto violation = look_at(cluster, id, other ? 0 : news == 0 ? first : std::min(news, first))) return violation;
   }
@@ -174,9 +178,9 @@ Violation EnoughMembers::operator()(const Cluster& cluster, sim::NodeId changed)
 
 Violation MembersStay::operator()(const Cluster& cluster, sim::NodeId changed) {
   calm_.look(cluster);
-  const std::vector<sim::NodeId> before = newest_.members();
-  const std::size_t wanted = cluster.node(changed).config.wanted(cluster.members().size());
   if (!newest_.see(cluster, changed)) return {};
+  const std::vector<sim::NodeId> before = std::exchange(members_, newest_.members());
+  const std::size_t wanted = cluster.node(changed).config.wanted(cluster.members().size());
   const bool calm = calm_.everywhere(cluster);
   if (before.size() > wanted && !calm) return {};  // one too many, since a dead member has come back
   // Without a majority the master could not remove the dead. Once they are back, complaints about them look like broken links.

@@ -100,6 +100,7 @@ class MembersStay {
 
  private:
   Newest newest_;
+  std::vector<sim::NodeId> members_;  // of newest_ at the last call
   Calm<Node> calm_;
 };
 

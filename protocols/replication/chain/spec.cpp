@@ -9,6 +9,11 @@ namespace protocols::chain {
 
 namespace {
 
+using sim::check::after;
+using sim::check::every;
+using sim::check::when_told;
+using sim::check::written;
+
 std::string_view role_of(const Node& node) {
   switch (node.role) {
     case Role::head: return "head";
@@ -25,17 +30,18 @@ void add_claims(sim::check::Spec<Node>& s) {
   s.always("in-process", "an update that was acknowledged to one member is in the history of every member", InProcess{});
   s.always("acknowledged-stays", "if a client was told that its update is done, every member has it from then on",
            AcknowledgedStays{});
-  s.always("same-data", "servers with the same number of applied updates have the same data", SameData{});
+  s.always("same-data", "servers with the same number of applied updates have the same data", SameData{},
+           after<&Node::committed>());
   s.conformance("enough-members", "the master keeps min_length members with all updates, even if one of them is dead",
                 EnoughMembers{});
   s.always("members-stay", "the master never removes a member that can work with all others", MembersStay{});
   s.conformance("dead-members-go", "a member that is down leaves the chain soon after dead_after", DeadMembersGo{},
-                sim::check::every(sim::Duration{100'000'000}));
+                every(sim::Duration{100'000'000}));
   s.always("saved-first", "a member forgets updates only when its disk has the data with them", SavedFirst{});
   s.always("clients-served", "while all servers can work with each other, each client gets its answers before it gives up",
-           ClientsServed<Node>{});
+           ClientsServed<Node>{}, every(CalmServers::kInterval));
   s.conformance("pings-in-time", "a server tells the others what it has every ping_interval",
-                sim::check::Periodic<Node, Pings, &Config::ping_interval>("pings", "ping_interval"), sim::check::when_told());
+                sim::check::Periodic<Node, Pings, &Config::ping_interval>("pings", "ping_interval"), when_told<Pings>());
   s.history("linearizable-kv");
   s.eventually("whole", "no member is down, and the chain has its full length, if enough servers are healthy", ChainWhole{},
                sim::check::usually(5_s));
@@ -48,7 +54,7 @@ void add_claims(sim::check::Spec<Node>& s) {
   s.sometimes("tail-removed", "the tail is removed, and the server before it answers in its place");
   s.sometimes("server-joined", "a server joins the chain, and has all updates");
   s.sometimes("data-copied", "a server lacks so many updates that it copies the whole data");
-  s.sometimes("update-forgotten", "a server has saved its data, and forgets the updates before", has_forgotten);
+  s.sometimes("update-forgotten", "a server has saved its data, and forgets the updates before", has_forgotten, after<written>());
   s.sometimes("update-resent", "an update was lost on its way, and is sent again");
   s.sometimes("retry-recognised", "an update is in the history twice, because the client repeated it, and takes effect once");
   s.sometimes("old-epoch-refused", "a member that does not know the newest chain sends updates, and is ignored");

@@ -75,7 +75,7 @@ Violation LeadersComplete::look_at(const Cluster& cluster, sim::NodeId id) const
 Violation OneLeaderPerEpoch::operator()(const Cluster& cluster, sim::NodeId changed) {
   const Partition* p = cluster.node(changed).copy();
   if (p == nullptr || p->state.leader != changed) return {};
-  const sim::NodeId first = leaders_.emplace(p->state.leader_epoch, changed).first->second;
+  const sim::NodeId first = leaders_.try_emplace(p->state.leader_epoch, changed).first->second;
   if (first == changed) return {};
   return cluster.name(first) + " and " + cluster.name(changed) + " both lead in epoch " + text(p->state.leader_epoch);
 }
@@ -175,7 +175,7 @@ Violation StoresAgree::operator()(const Cluster& cluster, sim::NodeId changed) {
   constexpr std::uint64_t kEvery = 16;
   const Node& node = cluster.node(changed);
   if (node.applied == 0 || node.applied % kEvery != 0) return {};
-  if (known_.emplace(node.applied, node.machine).first->second == node.machine) return {};
+  if (known_.try_emplace(node.applied, node.machine).first->second == node.machine) return {};
   return cluster.name(changed) + " has applied " + text(node.applied) +
          " records, and its store differs from another one's after the same";
 }

@@ -3,15 +3,20 @@
 #include "protocols/parts/kv/client.hpp"
 #include "protocols/replication/isr/claims.hpp"
 #include "protocols/replication/isr/sketch.hpp"
+#include "sim/check/nested_field.hpp"
 #include "sim/check/periodic.hpp"
 #include "sim/check/tolerance.hpp"
 
 namespace protocols::isr {
 namespace {
 
+using sim::check::after;
+using sim::check::after_nested;
+using sim::check::every;
 using sim::check::Periodic;
 using sim::check::Spec;
 using sim::check::when_told;
+using sim::check::written;
 
 std::string_view role_of(const Node& node) {
   const Partition* p = node.copy();
@@ -26,41 +31,57 @@ sim::Duration interval(const Node& node) {
   return node.broker.config.*Setting;
 }
 
+std::optional<std::uint64_t> high_watermark_of(const Node& node) {
+  const Partition* p = node.copy();
+  return p == nullptr ? std::nullopt : std::optional(p->high_watermark);
+}
+
+std::optional<std::uint64_t> led_epoch(const sim::Sight& at) {
+  const Partition* p = at.node->as<Node>()->copy();
+  return p == nullptr || p->state.leader != at.id ? std::nullopt : std::optional(p->state.leader_epoch);
+}
+
 void add_claims(Spec<Node>& s) {
-  s.always("logs-agree", "an offset below the high watermark stands for the same record at every broker, forever", LogsAgree{});
-  s.always("leaders-complete", "each broker that may become the leader has all committed records", LeadersComplete{});
-  s.always("one-leader-per-epoch", "a leader epoch has at most one leader", OneLeaderPerEpoch{});
-  s.always("watermark-rises", "the high watermark of a leader never falls in its epoch", WatermarkRises{});
-  s.always("acknowledged-survives", "what a client was told to be done is in the log of every later leader",
-           AcknowledgedSurvives{});
+  const auto decided = after_nested<&Node::broker, &Broker::metadata, &Metadata::applied>();
+  s.always("logs-agree", "an offset below the high watermark stands for the same record at every broker, forever", LogsAgree{},
+           after<high_watermark_of>());
+  s.always("leaders-complete", "each broker that may become the leader has all committed records", LeadersComplete{},
+           decided | after<high_watermark_of, written>() | after_nested<&Node::broker, &Broker::epoch>());
+  s.always("one-leader-per-epoch", "a leader epoch has at most one leader", OneLeaderPerEpoch{}, after<led_epoch>());
+  s.always("watermark-rises", "the high watermark of a leader never falls in its epoch", WatermarkRises{},
+           after<led_epoch, high_watermark_of>());
+  s.always("acknowledged-survives", "what a client was told to be done is in the log of every later leader", AcknowledgedSurvives{},
+           after<led_epoch>() | when_told<Acknowledged>());
   s.always("enough-copies", "with acks=all, min_insync_replicas brokers have a record on disk before its client is told",
-           EnoughCopies{});
+           EnoughCopies{}, after<written>() | when_told<Acknowledged>());
   s.always("stores-agree", "brokers that have applied the same records have the same store", StoresAgree{});
   s.always("fenced-stay-out", "a broker that the controller has fenced does not join the ISR",
-           Decisions(Decisions::Rule::fenced_stay_out));
+           Decisions(Decisions::Rule::fenced_stay_out), decided);
   s.always("first-replica-leads", "of all replicas that may lead, the first one in their order becomes the leader",
-           Decisions(Decisions::Rule::first_replica_leads));
+           Decisions(Decisions::Rule::first_replica_leads), decided);
   s.always("eligible-kept", "below min_insync_replicas, whoever has all committed records stays in the ISR or eligible",
-           Decisions(Decisions::Rule::eligible_kept));
+           Decisions(Decisions::Rule::eligible_kept), decided);
   s.always("clients-served", "while all servers can work with each other, each client gets its answers before it gives up",
-           ClientsServed<Node>{});
-  s.always("in-sync-stays", "brokers that can all work with each other stay in the ISR", InSyncStays{});
+           ClientsServed<Node>{}, every(CalmServers::kInterval));
+  s.always("in-sync-stays", "brokers that can all work with each other stay in the ISR", InSyncStays{},
+           decided | every(CalmServers::kInterval));
   s.conformance("lag-is-awaited", "a new leader removes nobody whom it found in the ISR before replica_lag_time_max has passed",
-                LagIsAwaited{}, sim::check::after<&LagIsAwaited::looks_at>());
+                LagIsAwaited{}, after<&LagIsAwaited::looks_at>());
   s.always("commits-go-on",
-           "a replica that lags for longer than replica_lag_time_max leaves the ISR, so that records are committed", CommitsGoOn{});
+           "a replica that lags for longer than replica_lag_time_max leaves the ISR, so that records are committed", CommitsGoOn{},
+           every(50_ms));
   s.conformance(
       "heartbeats-in-time", "a broker sends a heartbeat every broker_heartbeat_interval",
       Periodic<Node, Beats, interval<&Config::broker_heartbeat_interval>>("sends heartbeats", "broker_heartbeat_interval"),
-      when_told());
+      when_told<Beats>());
   s.conformance("checkpoints-in-time", "a broker saves its high watermarks every high_watermark_checkpoint",
                 Periodic<Node, Checkpoints, interval<&Config::high_watermark_checkpoint>>("saves its high watermarks",
                                                                                           "high_watermark_checkpoint"),
-                when_told());
+                when_told<Checkpoints>());
   s.conformance("fetches-wait", "a leader without new records lets its followers wait for replica_fetch_wait_max",
                 Periodic<Node, FetchedNothing, interval<&Config::replica_fetch_wait_max>>(
                     "gets no records", "replica_fetch_wait_max", sim::check::Pace::at_most),
-                when_told());
+                when_told<FetchedNothing>());
   s.conformance("fetches-are-small", "a follower gets at most replica_fetch_max_records records at a time");
   s.history("linearizable-kv");
   s.sometimes("isr-shrinks", "a leader removes a follower that lags from the ISR");

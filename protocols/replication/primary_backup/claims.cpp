@@ -17,8 +17,9 @@ std::string text(std::uint64_t n) { return std::to_string(n); }
 
 bool member(const Cluster& cluster, sim::NodeId id) {
   const auto members = cluster.members();
-  return !members.empty() && members.front() <= id && id <= members.back() &&
-         std::find(members.begin(), members.end(), id) != members.end();
+  if (members.empty() || id < members.front() || id > members.back()) return false;
+  const std::size_t place = index(id) - index(members.front());  // unless members have come or gone
+  return (place < members.size() && members[place] == id) || std::find(members.begin(), members.end(), id) != members.end();
 }
 
 /// The newest view that a server has heard of.
@@ -169,9 +170,9 @@ Violation accepted_is_there(const Cluster& cluster, sim::NodeId changed) {
   const Node& primary = cluster.node(changed);
   for (const auto& [server, backup] : primary.lead.backups) {
     const Node& other = cluster.node(server);
+    if (other.data.view == primary.view.number && other.data.number >= backup.number) continue;
     if (!backup.has_state || !primary.view.has(other.me)) continue;
     if (std::max(other.view.number, other.data.view) > primary.view.number) continue;
-    if (other.data.view == primary.view.number && other.data.number >= backup.number) continue;
     return cluster.name(changed) + " believes that " + cluster.name(server) + " has its changes up to " + text(backup.number) +
            " of view " + text(primary.view.number) + ", but that one has changes up to " + text(other.data.number) + " of view " +
            text(other.data.view);
@@ -214,16 +215,18 @@ bool AnswersAreCopied::goes_on_alone(const Cluster& cluster) {
 
 Violation AnswersAreCopied::look_at(const Cluster& cluster, Mode mode, const kv::Session& session, const Asked& asked) const {
   std::size_t copies = 0;
-  const std::string told = cluster.name(session.client) + " was told that its request " + text(asked.sequence) + " is done, but ";
+  const auto told = [&] {
+    return cluster.name(session.client) + " was told that its request " + text(asked.sequence) + " is done, but ";
+  };
   for (const sim::NodeId id : cluster.members()) {
     const Node& node = cluster.node(id);
     const bool has = has_change(node, session, asked.sequence);
     copies += has ? 1 : 0;
     if (mode != Mode::sync || has || !newest_.has(node.me) || node.data.view != newest_.number) continue;
-    return told + cluster.name(id) + ", a copy of view " + text(newest_.number) + ", does not have it";
+    return told() + cluster.name(id) + ", a copy of view " + text(newest_.number) + ", does not have it";
   }
   if (mode == Mode::sync || copies >= 2 || asked.alone) return {};
-  return told + "only " + text(copies) + " server has it, and no primary has said that it goes on without a backup";
+  return told() + "only " + text(copies) + " server has it, and no primary has said that it goes on without a backup";
 }
 
 Violation AloneAfterSilence::operator()(const Cluster& cluster, sim::NodeId changed) {
@@ -261,16 +264,17 @@ Violation AloneForAWhile::operator()(const Cluster& cluster, sim::NodeId changed
   const Node& node = cluster.node(changed);
   Server& server = servers_[changed];
   if (node.config.mode != Mode::semi_sync || node.config.degrade_after == sim::Duration{} || !node.leads()) {
-    server = {};
+    if (server.looked != sim::Time{} || !server.waiting.empty()) server = {};
     return {};
   }
   const sim::Duration passed = std::min(cluster.now() - std::exchange(server.looked, cluster.now()), node.config.ping_interval);
-  std::vector<std::pair<kv::Session, std::uint64_t>> now;
-  for (const Waiting& request : node.lead.waiting) now.emplace_back(request.session, request.sequence);
-  const auto waits = [&](const auto& request) { return std::find(now.begin(), now.end(), request) != now.end(); };
+  const auto waits = [&](const auto& request) {
+    return std::ranges::any_of(node.lead.waiting, [&](const Waiting& w) { return std::pair(w.session, w.sequence) == request; });
+  };
   const bool answered = server.waiting.empty() || !std::all_of(server.waiting.begin(), server.waiting.end(), waits);
   server.waited = answered || node.lead.degraded || !node.lead.asked.empty() ? sim::Duration{} : server.waited + passed;
-  server.waiting = std::move(now);
+  server.waiting.clear();
+  for (const Waiting& request : node.lead.waiting) server.waiting.emplace_back(request.session, request.sequence);
   server.alone = node.lead.degraded && has_backup(cluster, changed) ? server.alone + passed : sim::Duration{};
   if (server.waited > node.config.degrade_after * 5 / 4 + node.config.ping_interval) {
     return cluster.name(changed) + " has answered nobody for " + to_text(server.waited) +
@@ -310,7 +314,8 @@ Violation WaitingIsTold::operator()(const Cluster& cluster, sim::NodeId changed)
              ", which waits for the answer to its request " + text(sequence);
     }
   }
-  server = {node.leads(), {}};
+  server.leads = node.leads();
+  server.waiting.clear();
   for (const Waiting& request : node.lead.waiting) server.waiting.emplace_back(request.session, request.sequence);
   return {};
 }
@@ -354,7 +359,7 @@ Violation ResentInTime::operator()(const Cluster& cluster, sim::NodeId changed) 
 }
 
 Violation SavesAreSpaced::operator()(const Cluster& cluster, sim::NodeId changed) {
-  if (!member(cluster, changed)) return {};
+  if (!member(cluster, changed) || !written_.update(cluster, changed, cluster.disk(changed).written())) return {};
   const sim::Payload held = cluster.disk(changed).saved(Saved::type_name());
   const Saved* saved = held.as<Saved>();
   Last& last = last_[changed];

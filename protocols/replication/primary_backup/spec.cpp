@@ -10,7 +10,9 @@ namespace protocols::primary_backup {
 
 namespace {
 
+using sim::check::at_nodes;
 using sim::check::Spec;
+using sim::check::when_told;
 
 // The primary is called leader here, as in all stores. So a scenario for one store fits the others.
 std::string_view role_of(const Node& node) {
@@ -25,41 +27,40 @@ std::optional<kv::Progress> progress_of(const Node& node) {
 }
 
 void add_claims(Spec<Node>& s) {
-  s.always("views-agree", "a view has the same copies at every server", ViewsAgree{});
-  s.always("view-acknowledged", "the view changes only after its primary has worked in it", ViewAcknowledged{});
-  s.always("primary-has-data", "a primary was a copy of the view before, and had all its data", PrimaryHasData{});
+  const auto at_servers = at_nodes<Node>();  // with watches_all(), after() would ask at every node
+  s.always("views-agree", "a view has the same copies at every server", ViewsAgree{}, when_told<View>());
+  s.always("view-acknowledged", "the view changes only after its primary has worked in it", ViewAcknowledged{}, at_servers);
+  s.always("primary-has-data", "a primary was a copy of the view before, and had all its data", PrimaryHasData{}, at_servers);
   s.always("newest-data-serves", "semi-sync: a new primary serves nobody before it has the newest data of all copies",
-           NewestDataServes{}, sim::check::after<&view_of_data>() | sim::check::when_told());
-  s.always("restarts-whole", "a server that restarts carries out no change without those before it", RestartsWhole{},
-           sim::check::after<&view_of_data>());
+           NewestDataServes{}, at_servers);
+  s.always("restarts-whole", "a server that restarts carries out no change without those before it", RestartsWhole{}, at_servers);
   s.always("questions-were-asked", "a read waits only for the answer to a question that its primary has asked",
-           questions_were_asked, sim::check::after<&view_of>());
-  s.always("copies-equal", "a backup that has as many changes as its primary has the same data", CopiesEqual{});
-  s.always("accepted-is-there", "a backup has all changes that its primary counts as copied there", accepted_is_there);
+           questions_were_asked, at_servers);
+  s.always("copies-equal", "a backup that has as many changes as its primary has the same data", CopiesEqual{}, at_servers);
+  s.always("accepted-is-there", "a backup has all changes that its primary counts as copied there", accepted_is_there, at_servers);
   s.always("answers-are-copied",
            "sync: a change is at all copies before the client is told; semi-sync: at two servers, or the primary says otherwise",
-           AnswersAreCopied{});
+           AnswersAreCopied{}, at_nodes<kv::Client>() | when_told<View, Degraded>());
   s.conformance("alone-after-silence",
                 "semi-sync: a primary goes on without a backup only after it has answered no client for degrade_after",
-                AloneAfterSilence{});
+                AloneAfterSilence{}, at_servers);
   s.conformance("alone-for-a-while",
                 "semi-sync: a primary without a backup goes on after degrade_after, and waits for a backup again when one is there",
-                AloneForAWhile{});
+                AloneForAWhile{}, at_servers);
   s.conformance("resends-are-spaced", "a primary sends changes again only after resend_after, and later more and more seldom",
-                ResendsAreSpaced{}, sim::check::when_told());
+                ResendsAreSpaced{}, when_told<Waits, SentAgain>());
   s.conformance("all-data-is-needed", "a primary sends a backup all its data only if single changes do not suffice");
   s.always("names-primary", "a server that does not serve sends clients to the primary of its view", names_primary,
-           sim::check::when_told());
+           when_told<SentAway>());
   s.conformance("async-answers-at-once", "async: no client waits for a backup");
-  s.always("waiting-is-told", "a primary that was replaced says so to the clients that wait for it", WaitingIsTold{},
-           sim::check::after<&waiting_at>());
+  s.always("waiting-is-told", "a primary that was replaced says so to the clients that wait for it", WaitingIsTold{}, at_servers);
   s.conformance("resent-in-time", "a primary sends changes again after resend_after if a backup does not answer", ResentInTime{},
-                sim::check::when_told());
+                when_told<Waits, SentAgain>());
   s.conformance("saves-are-spaced", "a server saves its whole data no more often than snapshot_after says", SavesAreSpaced{},
-                sim::check::after<sim::check::written>());
+                at_servers);
   s.conformance("pings-in-time", "a server pings all servers every ping_interval",
-                sim::check::Periodic<Node, Pings, &Config::ping_interval>("pings", "ping_interval"), sim::check::when_told());
-  s.conformance("sent-in-time", "async: changes leave for the backups every send_every", SentInTime{});
+                sim::check::Periodic<Node, Pings, &Config::ping_interval>("pings", "ping_interval"), when_told<Pings>());
+  s.conformance("sent-in-time", "async: changes leave for the backups every send_every", SentInTime{}, at_servers);
   s.conformance("dead-copies-go", "a copy that is down leaves the view soon after dead_pings", DeadCopiesGo{},
                 sim::check::every(100_ms));
   s.always("copies-stay", "a copy that can work with all other servers is not replaced", CopiesStay{});
@@ -77,13 +78,16 @@ void add_claims(Spec<Node>& s) {
                sim::check::usually(5_s));
   s.eventually("recent-forgotten", "a primary keeps no changes in memory that all its backups have", recent_is_forgotten,
                sim::check::usually(5_s));
-  s.sometimes("backup-takes-over", "a backup becomes primary", [before = View{}](const Cluster& cluster, sim::NodeId) mutable {
-    for (const View& view : cluster.told<View>()) {
-      if (before.number + 1 == view.number && before.number > 0 && before.copies.front() != view.copies.front()) return true;
-      if (view.number > before.number) before = view;
-    }
-    return false;
-  });
+  s.sometimes(
+      "backup-takes-over", "a backup becomes primary",
+      [before = View{}](const Cluster& cluster, sim::NodeId) mutable {
+        for (const View& view : cluster.told<View>()) {
+          if (before.number + 1 == view.number && before.number > 0 && before.copies.front() != view.copies.front()) return true;
+          if (view.number > before.number) before = view;
+        }
+        return false;
+      },
+      when_told<View>());
   s.sometimes("old-primary-refused", "a server refuses a primary of an earlier view");
   s.sometimes("backup-joined", "a backup gets all data while clients change it, and then the changes since");
   s.sometimes("retry-recognised", "a client repeats a change, and it is not carried out again");

@@ -16,9 +16,11 @@ Tag tag_of(const std::map<std::uint32_t, Tag>& tags, std::uint32_t key) {
 }  // namespace
 
 bool Safe::look(const Cluster& cluster, sim::NodeId changed) {
-  of(cluster, changed);
   Server& server = servers_[changed];
-  const bool restarted = !std::exchange(looked_.of(cluster, changed), true);
+  bool& looked = looked_.of(cluster, changed);
+  const bool more_is_safe = !server.open.empty() && server.open.front().number <= cluster.disk(changed).synced();
+  if (more_is_safe || !looked || server.down || !cluster.up(changed) || cluster.exhaustive()) of(cluster, changed);
+  const bool restarted = !std::exchange(looked, true);
   for (const Took& took : cluster.told<Took>()) server.open.push_back({cluster.disk(changed).written(), took.key, took.tag});
   return restarted;
 }
@@ -75,7 +77,7 @@ Violation AnsweredIsStored::operator()(const Cluster& cluster, sim::NodeId chang
 
 Violation NeverBack::operator()(const Cluster& cluster, sim::NodeId changed) {
   // A repeated request began when its first coordinator did.
-  for (const Began& began : cluster.told<Began>()) when_began_.emplace(began.request, told_[began.key]);
+  for (const Began& began : cluster.told<Began>()) when_began_.try_emplace(began.request, told_[began.key]);
   for (const Answered& answered : cluster.told<Answered>()) {
     const Tag& before = when_began_[answered.request];
     Tag& newest = told_[answered.key];
@@ -90,7 +92,7 @@ Violation NeverBack::operator()(const Cluster& cluster, sim::NodeId changed) {
 
 Violation OneValuePerTag::operator()(const Cluster& cluster, sim::NodeId changed) {
   for (const Took& took : cluster.told<Took>()) {
-    const std::string& first = values_.emplace(std::pair(took.key, took.tag), took.value).first->second;
+    const std::string& first = values_.try_emplace(std::pair(took.key, took.tag), took.value).first->second;
     if (first == took.value) continue;
     return cluster.name(changed) + " has " + took.value + " as version " + text(took.tag.number) + " of key " + text(took.key) +
            ", but another server has " + first;
@@ -101,7 +103,7 @@ Violation OneValuePerTag::operator()(const Cluster& cluster, sim::NodeId changed
 Violation OneTagPerWrite::operator()(const Cluster& cluster, sim::NodeId changed) {
   for (const Took& took : cluster.told<Took>()) {
     if (took.tag.write.sequence == 0) continue;  // it does not say which write
-    const std::uint64_t first = numbers_.emplace(took.tag.write, took.tag.number).first->second;
+    const std::uint64_t first = numbers_.try_emplace(took.tag.write, took.tag.number).first->second;
     if (first == took.tag.number) continue;
     return cluster.name(changed) + " has " + took.value + " as version " + text(took.tag.number) + " of key " + text(took.key) +
            ", but the same write was version " + text(first);
@@ -130,36 +132,37 @@ Violation EveryoneTakesPart::operator()(const Cluster& cluster, sim::NodeId chan
 
 Violation RepeatsEnd::operator()(const Cluster& cluster, sim::NodeId changed) {
   const Node& node = cluster.node(changed);
-  Seen now{.messages = node.messages, .repeats = {}, .repeated = {}};
   const sim::Time clock = cluster.steady_clock(changed);
+  next_.clear();
   Seen& before = seen_[changed];
   for (const auto& [session, op] : node.operations) {
     if (op.phase == Phase::done) continue;
     const RequestId id{session, op.request.sequence};
-    now.repeats[id] = op.repeats;
     const auto whose = [&] { return "messages for a request of " + cluster.name(id.session.client); };
     if (op.repeats > node.config.repeats) {
       return cluster.name(changed) + " has repeated its " + whose() + " " + text(op.repeats) + " times, not " +
              text(node.config.repeats);
     }
-    const auto last = before.repeats.find(id);
-    const bool again = last != before.repeats.end() && op.repeats > last->second;
-    const auto at = before.repeated.find(id);
-    if (again && at != before.repeated.end() && clock - at->second < node.config.repeat_after * 4 / 5) {
-      return cluster.name(changed) + " repeats its " + whose() + " after " + to_text(clock - at->second) + ", not " +
+    const auto last = std::ranges::lower_bound(before.waiting, id, {}, &Waiting::id);
+    const bool known = last != before.waiting.end() && last->id == id;
+    next_.push_back({id, op.repeats, known ? last->repeated : std::nullopt});
+    if (!known || op.repeats <= last->repeats) continue;
+    if (last->repeated && clock - *last->repeated < node.config.repeat_after * 4 / 5) {
+      return cluster.name(changed) + " repeats its " + whose() + " after " + to_text(clock - *last->repeated) + ", not " +
              to_text(node.config.repeat_after);
     }
-    if (again || at != before.repeated.end()) now.repeated[id] = again ? clock : at->second;
+    next_.back().repeated = clock;
     std::vector<sim::NodeId> heard = op.answered;  // a server can first answer and later refuse
     for (const sim::NodeId server : op.refused) {
       if (std::find(heard.begin(), heard.end(), server) == heard.end()) heard.push_back(server);
     }
     const std::uint64_t open = cluster.members().size() - heard.size();
-    if (last == before.repeats.end() || op.repeats <= last->second || node.messages <= before.messages + open) continue;
+    if (node.messages <= before.messages + open) continue;
     return cluster.name(changed) + " has repeated " + text(node.messages - before.messages) + " " + whose() + ", but only " +
            text(open) + " servers have not answered";
   }
-  before = std::move(now);
+  before.messages = node.messages;
+  before.waiting.swap(next_);
   return {};
 }
 
@@ -172,13 +175,14 @@ Violation quorums_as_set(const Cluster& cluster, sim::NodeId changed) {
   for (const auto& [session, op] : node.operations) {
     if (op.phase == Phase::done) continue;
     const bool read = op.request.command.function == kv::Function::read;
-    const std::string whose =
-        cluster.name(changed) + " works on a " + (read ? "read" : "write") + " of " + cluster.name(session.client);
+    const auto whose = [&, client = session.client] {
+      return cluster.name(changed) + " works on a " + (read ? "read" : "write") + " of " + cluster.name(client);
+    };
     const std::size_t needed = op.phase == Phase::store ? w : read ? r : std::max(r, majority);
     if (op.answered.size() >= needed)
-      return whose + ": " + text(op.answered.size()) + " servers have answered, and " + text(needed) + " are enough";
+      return whose() + ": " + text(op.answered.size()) + " servers have answered, and " + text(needed) + " are enough";
     if (read && op.phase == Phase::store && node.config.fast_reads && op.agreeing >= w)
-      return whose + ", and writes back what " + text(op.agreeing) + " servers have, though fast_reads is set";
+      return whose() + ", and writes back what " + text(op.agreeing) + " servers have, though fast_reads is set";
   }
   return {};
 }

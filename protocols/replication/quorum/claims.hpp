@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -114,12 +115,17 @@ class RepeatsEnd {
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:
+  struct Waiting {
+    RequestId id;
+    std::uint32_t repeats = 0;
+    std::optional<sim::Time> repeated;  // when it was repeated last, by the coordinator's clock
+  };
   struct Seen {
     std::uint64_t messages = 0;
-    std::map<RequestId, std::uint32_t> repeats;  // of the requests that wait
-    std::map<RequestId, sim::Time> repeated;     // when they were repeated last, by the coordinator's clock
+    std::vector<Waiting> waiting;  // in the order of their sessions
   };
   sim::check::PerNode<Seen> seen_;
+  std::vector<Waiting> next_;  // a member, so that it keeps its memory
 };
 
 /// Messages for each request: 4 for each server, if none is repeated.

@@ -10,6 +10,8 @@ namespace protocols::quorum {
 
 namespace {
 
+using sim::check::when_told;
+
 std::string_view role_of(const Node& node) {
   const bool busy =
       std::any_of(node.operations.begin(), node.operations.end(), [](const auto& op) { return op.second.phase != Phase::done; });
@@ -26,11 +28,14 @@ sim::NodeBox client(const sim::check::Workload& asked) {
 
 void add_claims(sim::check::Spec<Node>& s) {
   s.always("tags-rise", "a server never goes back to an older version of a key, also not in a crash", TagsRise{});
-  s.always("one-value-per-tag", "two servers that have the same version of a key have the same value", OneValuePerTag{});
-  s.always("one-tag-per-write", "a write becomes one version, also if its client repeats it", OneTagPerWrite{});
+  s.always("one-value-per-tag", "two servers that have the same version of a key have the same value", OneValuePerTag{},
+           when_told<Took>());
+  s.always("one-tag-per-write", "a write becomes one version, also if its client repeats it", OneTagPerWrite{}, when_told<Took>());
   s.always("answered-is-stored", "what a client is told is on the disks of W servers", AnsweredIsStored{});
-  s.always("never-back", "no request gets an older version than one that a client was told before it began", NeverBack{});
-  s.always("everyone-takes-part", "a server that others can reach takes part in their writes", EveryoneTakesPart{});
+  s.always("never-back", "no request gets an older version than one that a client was told before it began", NeverBack{},
+           when_told<Began, Answered>());
+  s.always("everyone-takes-part", "a server that others can reach takes part in their writes", EveryoneTakesPart{},
+           when_told<Took, Answered>());
   s.conformance("quorums-as-set", "a request goes on as soon as r servers have said their version, or w have stored one",
                 quorums_as_set, sim::check::after<&Node::messages>() | sim::check::every(sim::Duration{2'000'000}));
   s.conformance(
@@ -38,7 +43,7 @@ void add_claims(sim::check::Spec<Node>& s) {
       "a server repeats its messages at most `repeats` times, after repeat_after, and only to servers that have not answered",
       RepeatsEnd{}, sim::check::after<&Node::messages>());
   s.always("clients-served", "while all servers can work with each other, each client gets its answers before it gives up",
-           ClientsServed<Node>{});
+           ClientsServed<Node>{}, sim::check::every(CalmServers::kInterval));
   s.sometimes("versions-differ", "a read finds different versions, and writes the newest back");
   s.sometimes("write-claimed-by-another", "a client repeats a write at another server, which leaves it to the first one");
   s.measure("messages-per-request", "messages between servers for each request, also those to itself; 4 for each server",

@@ -13,7 +13,7 @@ std::string text(std::uint64_t n) { return std::to_string(n); }
 
 Violation TokensAreUnique::operator()(const sim::check::Cluster<Node>& cluster, sim::NodeId changed) {
   for (const Granted& granted : cluster.told<Granted>()) {
-    const Granted& first = known_.emplace(granted.token, granted).first->second;
+    const Granted& first = known_.try_emplace(granted.token, granted).first->second;
     if (first == granted) continue;
     return cluster.name(changed) + " grants token " + text(granted.token) + " to " + cluster.name(granted.user) + ", but " +
            cluster.name(first.user) + " has had it";
@@ -23,7 +23,7 @@ Violation TokensAreUnique::operator()(const sim::check::Cluster<Node>& cluster, 
 
 Violation GrantedOnce::operator()(const sim::check::Cluster<Node>& cluster, sim::NodeId changed) {
   for (const Granted& granted : cluster.told<Granted>()) {
-    const std::uint64_t first = tokens_.emplace(std::pair(granted.user, granted.number), granted.token).first->second;
+    const std::uint64_t first = tokens_.try_emplace(std::pair(granted.user, granted.number), granted.token).first->second;
     if (first == granted.token) continue;
     return cluster.name(changed) + " grants lock " + text(granted.lock) + " to " + cluster.name(granted.user) + " with token " +
            text(granted.token) + ", but had granted the same wish with token " + text(first);
@@ -32,7 +32,7 @@ Violation GrantedOnce::operator()(const sim::check::Cluster<Node>& cluster, sim:
 }
 
 Violation RefusedIsTaken::operator()(const sim::check::Cluster<Node>& cluster, sim::NodeId changed) {
-  for (const Granted& granted : cluster.told<Granted>()) known_.emplace(granted.token, granted);
+  for (const Granted& granted : cluster.told<Granted>()) known_.try_emplace(granted.token, granted);
   for (const Refused& refused : cluster.told<Refused>()) {
     const auto holder = known_.find(refused.holder);
     if (holder != known_.end() && holder->second.lock == refused.lock && holder->second.user != refused.user) continue;
@@ -90,7 +90,7 @@ std::optional<sim::NodeId> LeasesEnd::leader_of(const sim::check::Cluster<Node>&
 
 Violation OneHolder::operator()(const Users& cluster, sim::NodeId changed) {
   for (const Got& got : cluster.told<Got>()) {
-    const sim::NodeId before = last_.emplace(got.lock, changed).first->second;
+    const sim::NodeId before = last_.try_emplace(got.lock, changed).first->second;
     last_[got.lock] = changed;
     if (before == changed || !cluster.up(before)) continue;
     const User& other = cluster.node(before);
@@ -119,8 +119,8 @@ Violation WorksInLease::operator()(const Users& cluster, sim::NodeId changed) {
   const User& user = cluster.node(changed);
   Asked& asked = asked_[changed];
   if (user.phase == Phase::asking && asked.number != user.number) asked = {user.number, cluster.steady_clock(changed)};
-  const Node* service = cluster.other<Node>(cluster.members(user.config.locks).front());
   for (const Works& works : cluster.told<Works>()) {
+    const Node* service = cluster.other<Node>(cluster.members(user.config.locks).front());
     const sim::Duration since = cluster.steady_clock(changed) - asked.at;
     if (service == nullptr || since < service->config.lease) continue;
     return cluster.name(changed) + " begins to work on file " + text(works.file) + " " + to_text(since) +

@@ -8,6 +8,10 @@ namespace protocols::lock_service {
 
 namespace {
 
+using sim::check::after;
+using sim::check::every;
+using sim::check::when_told;
+
 std::string_view role_of(const Node& node) { return node.log.leads ? "leader" : "follower"; }
 std::uint64_t epoch_of(const Node& node) { return node.log.epoch; }
 std::string_view role_of_user(const User& user) {
@@ -30,13 +34,14 @@ sim::check::Spec<Node> spec() {
   }));
   s.role<&role_of>({"follower", "leader"});
   s.epoch<&epoch_of>("term");
-  s.always("tokens-are-unique", "no two grants have the same token, at any server", TokensAreUnique{});
-  s.always("granted-once", "a user's wish for a lock is granted once, also if it is repeated", GrantedOnce{});
-  s.always("refused-is-taken", "a user is refused a lock only if another user has it", RefusedIsTaken{});
+  s.always("tokens-are-unique", "no two grants have the same token, at any server", TokensAreUnique{}, when_told<Granted>());
+  s.always("granted-once", "a user's wish for a lock is granted once, also if it is repeated", GrantedOnce{}, when_told<Granted>());
+  s.always("refused-is-taken", "a user is refused a lock only if another user has it", RefusedIsTaken{},
+           when_told<Granted, Refused>());
   s.always("leases-end", "a lock is free 0.5 s after its lease at the latest, if one leader can work with a majority all the time",
-           LeasesEnd{});
+           LeasesEnd{}, every(50_ms));
   s.always("names-leader", "a server that does not lead sends users to the leader, as far as it knows one",
-           log::names_leader<Node, NotLeader>, sim::check::when_told());
+           log::names_leader<Node, NotLeader>, when_told<NotLeader>());
   s.sometimes("lease-expired", "a lease ends before its user frees the lock");
   s.sometimes("lease-taken-over", "a new leader finds a lock that is held, and counts its lease from the beginning");
   s.mutants<Mutant>();
@@ -55,10 +60,14 @@ sim::check::Spec<User> user_spec() {
       {"retry_after", "ask again after this time without an answer, or sooner if another user has the lock"},
   });
   s.role<&role_of_user>({"other", "reader", "writer"});
-  s.always("one-holder", "at most one user has a lock whose lease is not over, if all clocks run equally fast", OneHolder{});
-  s.always("works-in-lease", "a user begins its work only while its lease lasts, counted from its first question", WorksInLease{});
-  s.always("tokens-rise", "a user that asks after another one has got the lock gets a larger token", TokensRise{});
-  s.always("no-lost-update", "no update that was confirmed is overwritten by a user that has not seen it", NoLostUpdate{});
+  s.always("one-holder", "at most one user has a lock whose lease is not over, if all clocks run equally fast", OneHolder{},
+           when_told<Got>());
+  s.always("works-in-lease", "a user begins its work only while its lease lasts, counted from its first question", WorksInLease{},
+           after<&User::phase, &User::number>() | when_told<Works>());
+  s.always("tokens-rise", "a user that asks after another one has got the lock gets a larger token", TokensRise{},
+           after<&User::phase, &User::number>() | when_told<Got>());
+  s.always("no-lost-update", "no update that was confirmed is overwritten by a user that has not seen it", NoLostUpdate{},
+           when_told<Updated>());
   s.always("tokens-remembered", "with fencing: the storage remembers the token of each user that was told what a file contains",
            TokensRemembered{});
   s.eventually("everybody-updates", "every user that runs gets its updates done", EverybodyUpdates{}, sim::check::usually(5_s));

@@ -62,18 +62,20 @@ Violation OneOwner::operator()(const Cluster& cluster, sim::NodeId changed) {
   }
   for (const Took& took : cluster.told<Took>()) {
     const auto at = ready_.find(took.generation);
-    const std::string what = cluster.name(changed) + " lets a request for key " + text(took.key) + " take effect in generation " +
-                             text(took.generation) + ", ";
-    if (at == ready_.end()) return what + "which does not have its whole state yet";
+    const auto what = [&] {
+      return cluster.name(changed) + " lets a request for key " + text(took.key) + " take effect in generation " +
+             text(took.generation) + ", ";
+    };
+    if (at == ready_.end()) return what() + "which does not have its whole state yet";
     Generation& own = at->second;
-    if (!own.shard.keys.has(took.key)) return what + "which has the keys " + keys_text(own.shard.keys);
+    if (!own.shard.keys.has(took.key)) return what() + "which has the keys " + keys_text(own.shard.keys);
     if (took.entry <= own.tip) continue;  // a member that is behind repeats what has happened
     own.tip = took.entry;
     const auto after = owners_.upper_bound(took.key);
     if (after == owners_.begin()) continue;
     const Generation& owner = ready_.at(std::prev(after)->second);
     if (owner.shard.generation > took.generation && owner.shard.keys.has(took.key))
-      return what + "but generation " + text(owner.shard.generation) + " has this key by now";
+      return what() + "but generation " + text(owner.shard.generation) + " has this key by now";
   }
   return {};
 }

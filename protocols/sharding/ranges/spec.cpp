@@ -9,13 +9,17 @@
 #include "protocols/sharding/ranges/sketch.hpp"
 #include "protocols/sharding/ranges/story.hpp"
 #include "protocols/sharding/ranges/transaction_claims.hpp"
+#include "sim/check/nested_field.hpp"
 #include "sim/check/periodic.hpp"
 #include "sim/check/tolerance.hpp"
 
 namespace protocols::ranges {
 namespace {
 
+using sim::check::after_nested;
+using sim::check::every;
 using sim::check::Spec;
+using sim::check::when_told;
 
 // A store can be several of these. The owner of the first key is the one that faults most often look for.
 std::string_view role_of(const Store& store) {
@@ -39,43 +43,47 @@ std::int64_t generations(const Cluster& cluster) {
 }
 
 void add_claims(Spec<Store>& s) {
-  s.always("keys-covered", "in every version of the directory, each key belongs to exactly one shard", KeysCovered{});
+  const auto new_version = after_nested<&Store::directory, &Directory::version>();
+  const auto new_generation = after_nested<&Store::directory, &Directory::generations>();
+  s.always("keys-covered", "in every version of the directory, each key belongs to exactly one shard", KeysCovered{}, new_version);
   s.always("one-owner", "a request takes effect only in a generation that has its key, and not after a later one has it",
-           OneOwner{});
+           OneOwner{}, when_told<Ready, Took>());
   s.always("nothing-lost", "each request finds the value that the last one left, and a new generation begins with these values",
-           NothingLost{});
-  s.always("nothing-twice", "a request takes effect once, even if its shard splits, merges or moves meanwhile", NothingTwice{});
+           NothingLost{}, when_told<Ready, Took>());
+  s.always("nothing-twice", "a request takes effect once, even if its shard splits, merges or moves meanwhile", NothingTwice{},
+           when_told<Took>());
   s.always("alone-is-current", "a leader that reads without its log finds every change that a client was told of before",
-           AloneIsCurrent{});
+           AloneIsCurrent{}, when_told<Took, ReadAlone>());
   s.conformance("wrong-clock-stops", "a store shuts down if its clock is too far from those of most others", WrongClockStops{});
   s.always("leaders-replaced", "if a store is down and nothing else is wrong, each of its shards has another leader within 3 s",
-           LeadersReplaced{});
-  s.always("copies-apart", "each shard has as many copies as `replicas` says, each at another store", CopiesApart{});
-  s.always("copies-replaced", "if a store stays down and nothing else is wrong, other stores get its copies", CopiesReplaced{});
+           LeadersReplaced{}, every(200_ms));
+  s.always("copies-apart", "each shard has as many copies as `replicas` says, each at another store", CopiesApart{}, new_version);
+  s.always("copies-replaced", "if a store stays down and nothing else is wrong, other stores get its copies", CopiesReplaced{},
+           every(200_ms));
   s.always("every-store-routes", "each store finds the way for its clients' requests, also while other stores are down",
-           EveryStoreRoutes{});
+           EveryStoreRoutes{}, when_told<Asked, Took, ReadAlone>() | every(200_ms));
   s.conformance("serves-again", "a leader that hands its shard over serves it again if the next leader does not come in time",
-                ServesAgain{});
+                ServesAgain{}, when_told<HandsOver, HeldBack>());
   s.conformance("lease-given-up", "a leader that hands its shard over gives up its lease, so the next leader need not wait",
                 LeaseGivenUp{});
   s.always("old-lease-unused", "a leader that hands its shard over, or ends it, no longer reads by its lease", OldLeaseUnused{},
-           sim::check::when_told());
+           when_told<HandsOver, EndsShard, ReadAlone>());
   s.conformance(
       "lease-renewed-late", "a leader asks for a longer lease only when half of the old one is over",
       sim::check::Periodic<Store, AsksLease, &half_a_lease>("asks for a lease", "half of lease", sim::check::Pace::at_most),
-      sim::check::when_told());
-  s.conformance("copies-settle", "copies do not move back and forth between stores that run", CopiesSettle{});
+      when_told<AsksLease>());
+  s.conformance("copies-settle", "copies do not move back and forth between stores that run", CopiesSettle{}, new_generation);
   s.conformance("copies-even", "with balance, a store that has two copies less than another one gets one, if nothing else is wrong",
-                CopiesEven{}, sim::check::every(500_ms));
+                CopiesEven{}, every(500_ms));
   s.conformance("changes-limited", "no more splits, merges and moves than `changes` are under way at a time");
-  s.conformance("merges-spaced", "three merges take longer than merge_every", MergesSpaced{});
+  s.conformance("merges-spaced", "three merges take longer than merge_every", MergesSpaced{}, new_generation);
   s.conformance("busy-shards-split",
                 "a shard with more than split_load requests per second is divided, if one of its keys divides them",
-                BusyShardsSplit{}, sim::check::when_told() | sim::check::every(200_ms));
+                BusyShardsSplit{}, when_told<HandsOver, Took, ReadAlone>() | every(200_ms));
   s.conformance("busy-stay-apart", "two shards do not merge while they have as many requests as would make one split",
-                BusyStayApart{});
+                BusyStayApart{}, new_generation | when_told<Took, ReadAlone>());
   s.conformance("beats-in-time", "a store reports to the directory as often as `beat` says",
-                sim::check::Periodic<Store, Beats, &Config::beat>("reports to the directory", "beat"), sim::check::when_told());
+                sim::check::Periodic<Store, Beats, &Config::beat>("reports to the directory", "beat"), when_told<Beats>());
   s.eventually("large-shards-split", "no shard stays above split_size", large_shards_split, sim::check::usually(5_s));
   s.eventually("changes-end", "every split, merge and move that began comes to its end", ChangesEnd{}, sim::check::usually(5_s));
   s.eventually("copies-complete", "every store that runs has applied everything that other members of its shards have",
@@ -100,22 +108,22 @@ void add_claims(Spec<Store>& s) {
 
 void add_transaction_claims(Spec<Store>& s) {
   s.always("one-outcome", "a transaction's record, its writes and its client agree whether it has committed, and when",
-           OneOutcome{});
-  s.always("reads-stay-true", "what a transaction has read at a time, no other one changes at that time", ReadsStayTrue{});
+           OneOutcome{}, when_told<StepResult, Promised>());
+  s.always("reads-stay-true", "what a transaction has read at a time, no other one changes at that time", ReadsStayTrue{},
+           when_told<StepResult>());
   s.always("reads-fresh", "with observed_times, a transaction finds every write of which a client was told before it began",
-           ReadsFresh{});
+           ReadsFresh{}, when_told<Began, StepResult, Promised>());
   s.always("commits-wait", "with commit_wait, a client is told of a commit when all clocks have passed its time", commits_wait,
-           sim::check::when_told());
+           when_told<Promised>());
   s.always("deadlocks-end", "while all stores run, transactions do not block a row for more than 2 s", DeadlocksEnd{},
-           sim::check::when_told());
+           when_told<StepResult>());
   s.conformance("living-go-on", "nobody ends a transaction as abandoned whose coordinator was heard within five heartbeats",
-                LivingGoOn{}, sim::check::when_told());
+                LivingGoOn{}, when_told<StepResult>());
   s.conformance("books-stay-small",
                 "a shard forgets the records of transactions that have ended, and versions older than keep_versions",
-                BooksStaySmall{}, sim::check::every(500_ms));
+                BooksStaySmall{}, every(500_ms));
   s.conformance("versions-stay", "a transaction can read at any time that is less than keep_versions ago");
-  s.conformance("idle-forgotten", "a store forgets a transaction whose client has gone", IdleForgotten{},
-                sim::check::every(500_ms));
+  s.conformance("idle-forgotten", "a store forgets a transaction whose client has gone", IdleForgotten{}, every(500_ms));
   s.eventually("rows-unblocked", "no row stays blocked by an intent", RowsUnblocked{}, sim::check::usually(5_s));
 
   s.sometimes("across-shards", "a transaction writes in several shards");

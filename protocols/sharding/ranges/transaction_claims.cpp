@@ -14,14 +14,14 @@ std::string row_text(const Key& key) { return std::to_string(key.number) + " of 
 
 }  // namespace
 
-Violation OneOutcome::compare(const Txn& txn, const Known& now, const std::string& who) {
+Violation OneOutcome::compare(const Cluster& cluster, const Txn& txn, const Known& now) {
   const auto [known, first] = known_.try_emplace(txn, now);
   const Known& before = known->second;
   if (first || (before.committed == now.committed && (!now.committed || before.at == now.at))) return {};
   const auto text = [](const Known& it) {
     return std::string(it.by) + (it.committed ? " committed at " + std::to_string(it.at) : " aborted");
   };
-  return who + " has two outcomes: " + text(before) + ", and " + text(now);
+  return name_of(cluster, txn) + " has two outcomes: " + text(before) + ", and " + text(now);
 }
 
 Violation OneOutcome::operator()(const Cluster& cluster, sim::NodeId) {
@@ -29,14 +29,13 @@ Violation OneOutcome::operator()(const Cluster& cluster, sim::NodeId) {
     const Step& step = *result.step.as<Step>();
     if (result.verdict != Verdict::done) continue;
     Violation found;
-    if (step.deed == Deed::resolve) found = compare(step.txn, {step.commit, step.at, "a row says"}, name_of(cluster, step.txn));
+    if (step.deed == Deed::resolve) found = compare(cluster, step.txn, {step.commit, step.at, "a row says"});
     if (result.record && !result.record->open())
-      found = compare(step.txn, {result.record->decision == Decision::committed, result.record->at, "its record says"},
-                      name_of(cluster, step.txn));
+      found = compare(cluster, step.txn, {result.record->decision == Decision::committed, result.record->at, "its record says"});
     if (found) return found;
   }
   for (const Promised& told : cluster.told<Promised>()) {
-    if (auto found = compare(told.txn, {told.committed, told.at, "its client was told"}, name_of(cluster, told.txn))) return found;
+    if (auto found = compare(cluster, told.txn, {told.committed, told.at, "its client was told"})) return found;
   }
   return {};
 }

@@ -19,7 +19,7 @@ class OneOutcome {
     Stamp at = 0;
     const char* by = "";
   };
-  Violation compare(const Txn& txn, const Known& now, const std::string& who);
+  Violation compare(const Cluster& cluster, const Txn& txn, const Known& now);
   std::map<Txn, Known> known_;
 };
 

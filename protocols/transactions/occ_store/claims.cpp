@@ -32,7 +32,8 @@ Violation AbortNeedsConflict::operator()(const Cluster& cluster, sim::NodeId cha
     if (!d.committed && std::none_of(d.reads.begin(), d.reads.end(), stale))
       return cluster.name(changed) + " aborted the transaction of entry " + std::to_string(d.index) +
              ", but no row that it has read has changed since entry " + std::to_string(d.snapshot);
-    for (const Key& key : d.committed ? d.writes : std::vector<Key>()) written_[key] = d.index;
+    if (!d.committed) continue;
+    for (const Key& key : d.writes) written_[key] = d.index;
   }
   return {};
 }
@@ -55,7 +56,7 @@ Violation SnapshotsAreKept::operator()(const Cluster& cluster, sim::NodeId chang
     for (const Key& key : d.writes) {
       const auto row = machine.tables->rows.find(key);
       const auto wrote = [&](const Version& v) { return v.index == d.index; };  // not if it is aborted, or a repetition
-      if (row == machine.tables->rows.end() || std::none_of(row->second.begin(), row->second.end(), wrote)) continue;
+      if (row == machine.tables->rows.end() || std::none_of(row->second.rbegin(), row->second.rend(), wrote)) continue;
       std::vector<std::uint64_t>& written = written_[key];
       if (written.empty() || written.back() < d.index) written.push_back(d.index);
       if (row->second.back().index != d.index) continue;  // old versions are forgotten when a new one is written

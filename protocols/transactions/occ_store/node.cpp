@@ -40,6 +40,7 @@ void Node::apply(sim::Ctx& ctx, const Commit& commit) {
   const auto committed = machine.apply(commit, trusted);
   if (!committed) return;
   Decided decided{machine.applied, *committed, commit.client, commit.sequence, commit.snapshot, commit.reads, {}};
+  decided.writes.reserve(commit.writes.size());
   for (const Write& w : commit.writes) {
     decided.writes.push_back(w.key);
     ctx.expect("old-versions-go", !machine.has_surplus(w.key, config.snapshot_window));
