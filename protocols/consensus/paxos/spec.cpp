@@ -4,6 +4,7 @@
 #include "protocols/consensus/paxos/sketch.hpp"
 #include "protocols/parts/kv/calm.hpp"
 #include "protocols/parts/kv/client.hpp"
+#include "sim/check/memory.hpp"
 #include "sim/check/nested_field.hpp"
 #include "sim/check/periodic.hpp"
 #include "sim/check/tolerance.hpp"
@@ -33,6 +34,16 @@ using sim::check::when_told;
 using sim::check::written;
 
 std::uint64_t promises_heard(const Node& node) { return node.own.promisers.size(); }
+
+// A digest of all that ReadsAreAsked reads.
+std::uint64_t reads_digest(const Node& node) {
+  if (node.role != Role::leader) return 0;
+  const WaitingReads<PendingRead> now = waiting_reads(node);
+  sim::Digest d;
+  d.add(now.epoch, now.round);
+  if (!now.reads->empty()) sim::hash_all(d, now.asks, now.may_ask, *now.reads);
+  return d.value();
+}
 
 void add_claims(Spec<Node>& s) {
   // The claims about slots follow the votes on the disks, and what servers take for chosen.
@@ -69,7 +80,7 @@ void add_claims(Spec<Node>& s) {
   s.always("lease-is-backed", "while a leader has a lease, enough servers refuse all other leaders", LeaseIsBacked{});
   s.conformance("grants-are-kept", "a server that has granted a lease promises no ballot until the lease is over");
   s.always("reads-are-asked", "a read waits for confirmations that were asked for after it came, and for nothing else",
-           ReadsAreAsked<Node, PendingRead, waiting_reads>{});
+           ReadsAreAsked<Node, PendingRead, waiting_reads>{}, after<reads_digest>());
   s.conformance("log-is-cut", "a log keeps the votes of no more than twice snapshot_after applied slots for longer than 3 s",
                 LogIsCut<Node, kept_log>{}, every(100_ms))
       .in_time();
