@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/nested_field.hpp"
 #include "sim/disk/disk.hpp"
 #include "tests/unit/catch.hpp"
 
@@ -33,6 +34,13 @@ std::uint64_t votes_of(const Server& server) { return server.votes.size(); }
 
 struct Client {
   SIM_DESCRIBE(Client)
+  using Inbox = sim::Accepts<>;
+  void start(sim::Ctx&) {}
+};
+struct Host {
+  bool busy = false;
+  Server server;
+  SIM_DESCRIBE(Host, busy, server)
   using Inbox = sim::Accepts<>;
   void start(sim::Ctx&) {}
 };
@@ -153,6 +161,20 @@ TEST_CASE("a claim that is decided is not asked any more") {
   for (const std::size_t n : {0U, 1U, 2U}) w.attention.drop(n);
   w.server.term = 1;
   CHECK(w.asked(sim::Time{} + 1_s).empty());
+}
+
+TEST_CASE("a claim can look at a field inside a field") {
+  using sim::check::after_nested;
+  Watched w({after_nested<&Host::server, &Server::term>(), after_nested<&Host::server, &Server::mode>()});
+  Host host;
+  CHECK(w.asked_at(host) == Numbers{0, 1});
+  host.busy = true;
+  host.server.reads = true;
+  CHECK(w.asked_at(host).empty());
+  host.server.mode = 1;
+  CHECK(w.asked_at(host) == Numbers{1});
+  host.server.term = 1;
+  CHECK(w.asked_at(host) == Numbers{0});
 }
 
 TEST_CASE("claims beyond the 63rd are asked after every event") {
