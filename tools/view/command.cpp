@@ -157,16 +157,21 @@ Result<std::string> save_scenario(const std::string& name, const std::string& te
   return "Saved. To repeat the run: " + command;
 }
 
-viz::Door door_of(const std::string& folder, const Registry& registry) {
-  viz::Door door;
-  if (folder.empty()) door.offers = labs();
-  for (viz::Offer& scenario : offers_in(scenarios_of(folder))) door.offers.push_back(std::move(scenario));
+std::vector<viz::Offer> picker_offers(const std::string& folder) {
+  std::vector<viz::Offer> offers;
+  if (folder.empty()) offers = labs();
+  for (viz::Offer& scenario : offers_in(scenarios_of(folder))) offers.push_back(std::move(scenario));
   // The picker begins with the first offer selected.
-  const std::vector<std::size_t> order = viz::matching_offers(door.offers, "");
+  const std::vector<std::size_t> order = viz::matching_offers(offers, "");
   if (!order.empty()) {
-    const auto first = door.offers.begin() + static_cast<std::ptrdiff_t>(order.front());
-    std::rotate(door.offers.begin(), first, first + 1);
+    const auto first = offers.begin() + static_cast<std::ptrdiff_t>(order.front());
+    std::rotate(offers.begin(), first, first + 1);
   }
+  return offers;
+}
+
+viz::Door door_of(const Registry& registry) {
+  viz::Door door;
   door.open = [&registry](const std::string& path, const std::vector<std::string>& sets, std::uint64_t seed) {
     return wish_of(path, sets, seed, registry);
   };
@@ -292,7 +297,9 @@ Exit view_run(const ViewArguments& arguments, const Registry& registry) {
     if (!session) return Exit::usage;
     options.of_lab = is_in_lab(arguments.path);
   }
-  const viz::Door door = door_of(picks ? arguments.path : "", registry);
+  viz::Door door = door_of(registry);
+  const bool can_show_picker = picks || arguments.screenshot.empty();
+  if (can_show_picker) door.offers = picker_offers(picks ? arguments.path : "");
   const std::string why = arguments.screenshot.empty() ? viz::window(std::move(session), door, options)
                                                        : viz::screenshot(session.get(), door, options, arguments.screenshot);
   if (why.empty()) return Exit::ok;

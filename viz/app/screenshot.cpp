@@ -1,4 +1,6 @@
 // Screenshot: draws the content of the window as a picture, without a window.
+#include <algorithm>
+
 #include "viz/app/canvas.hpp"
 #include "viz/app/start.hpp"
 #include "viz/panels/actions.hpp"
@@ -11,17 +13,6 @@ constexpr int kSettles = 6;  // number of frames until all sizes are known
 // The search for reasons repeats a run hundreds of times. A window shows the run meanwhile, but a picture would have to wait.
 constexpr std::size_t kMaxEventsToExplain = 5000;
 
-/// Returns whether there was one to stop.
-bool stop_long_inquiries(Ui& ui) {
-  bool stopped = false;
-  for (std::size_t i = 0; i < ui.views.size(); ++i) {
-    if (ui.views[i].inquiry == nullptr || ui.session->branch(i).timeline().events.size() <= kMaxEventsToExplain) continue;
-    ui.views[i].inquiry.reset();
-    stopped = true;
-  }
-  return stopped;
-}
-
 }  // namespace
 
 std::string screenshot(Session* session, const Door& door, const ViewOptions& options, const std::string& path) {
@@ -31,11 +22,12 @@ std::string screenshot(Session* session, const Door& door, const ViewOptions& op
   Ui ui;
   ui.door = &door;
   ui.theme = options.light ? &light_theme() : &dark_theme();
+  if (!options.why) ui.max_events_to_explain = kMaxEventsToExplain;
   // The session is borrowed, and returned below.
   open_session(ui, std::unique_ptr<Session>(session));
   std::string error = start(ui, options);
   if (error.empty()) {
-    const bool unexplained = !options.why && stop_long_inquiries(ui);
+    const bool unexplained = std::ranges::any_of(ui.views, &View::inquiry_skipped);
     take_reasons(ui, true);
     say(ui, unexplained ? "--why adds the risk of the failure" : "");
     Canvas canvas(ui, options.width, options.height);

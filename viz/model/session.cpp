@@ -245,6 +245,8 @@ Inspection Branch::inspect(std::uint32_t node, std::uint32_t event) {
   const NodeId who[] = {NodeId{node}};
   sim::Look look = sim::look_at_next(run, who);
   if (out.last == event) out.changes = std::move(look.nodes.front().changes);
+  line_ = look.event;
+  line_event_ = event;
   out.message = std::move(look.event);
   out.asides = std::move(look.asides);
   out.state = sim::node_state(run, NodeId{node});
@@ -255,7 +257,11 @@ Inspection Branch::inspect(std::uint32_t node, std::uint32_t event) {
 
 Value Branch::line_of(std::uint32_t event) {
   assert(event > 0);
-  if (live()) return sim::look_at_next(run_until(event - 1), {}).event;
+  if (live()) {
+    if (event != line_event_) line_ = sim::look_at_next(run_until(event - 1), {}).event;
+    line_event_ = event;
+    return line_;
+  }
   const Timeline::Event& it = timeline_.event(event);
   Value::Map out{{"event", Value(static_cast<std::int64_t>(event))}};
   if (it.cause != 0) out.emplace_back("cause", Value(std::int64_t{it.cause}));

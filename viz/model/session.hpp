@@ -151,6 +151,8 @@ class Branch {
   std::uint32_t moment_event_ = sim::Timeline::kNone;
   Pending pending_;
   std::uint32_t pending_event_ = sim::Timeline::kNone;
+  sim::Value line_;  // a panel asks in every frame, and the cursor cannot step back
+  std::uint32_t line_event_ = sim::Timeline::kNone;
 };
 
 /// The change that a fork makes, from the focused event on.

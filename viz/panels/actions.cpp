@@ -73,8 +73,10 @@ void begin_view(Ui& ui, std::size_t i) {
     return claim.kind == "history" && claim.status == "violated";
   });
   if (unexplained) judge(ui, i);
-  if (branch.live() && branch.report()->violation() != nullptr && timeline.events.size() < kLongest)
-    ui.views[i].inquiry = std::make_unique<Inquiry>(branch.wish());
+  if (branch.live() && branch.report()->violation() != nullptr && timeline.events.size() < kLongest) {
+    ui.views[i].inquiry_skipped = timeline.events.size() > ui.max_events_to_explain;
+    if (!ui.views[i].inquiry_skipped) ui.views[i].inquiry = std::make_unique<Inquiry>(branch.wish());
+  }
   if (ui.session->branch(0).measured()) ui.session->branch(i).measure();
   const sim::Timeline::Claim* violated = timeline.violation();
   if (i == 0) {

@@ -57,6 +57,7 @@ struct View {
   ContentsReader reader{};
   bool wants_subject = false;           ///< the next subject is followed as soon as the reader has finished
   std::vector<std::string> captions{};  ///< by message, in a short run
+  bool inquiry_skipped = false;         ///< because of Ui::max_events_to_explain
 };
 
 /// A saved place in a run.
@@ -187,6 +188,8 @@ struct Ui {
 
   /// For tests: the places of all clickable items, by name.
   std::map<std::string, ImVec4, std::less<>>* places = nullptr;
+  /// The reasons of a failure are not searched for in a run with more events.
+  std::size_t max_events_to_explain = SIZE_MAX;
   /// Gives a name to the item that was drawn last.
   void mark(std::string_view name) const;
 
