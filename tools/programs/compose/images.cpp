@@ -15,7 +15,7 @@ namespace {
 // Only official images. Others, such as Bitnami's, have other variables, which would be ignored.
 constexpr std::array<Image, 6> kImages{{
     {"redis", "redis", "redis-server", "/data", "redis-server", "redis-server"},
-    {"postgres", "postgres", "postgres", "", "/usr/lib/postgresql", "postgresql", "SIGINT"},
+    {"postgres", "postgres", "postgres", "", "/usr/lib/postgresql", "postgresql", "SIGINT", true},
     {"etcd", "quay.io/coreos/etcd gcr.io/etcd-development/etcd registry.k8s.io/etcd", "etcd", "", "etcd", "etcd-server"},
     {"nats", "nats", "--http_port 8222", "", "nats-server", "nats-server"},
     {"zookeeper", "zookeeper", "zkServer.sh start-foreground", "", "/usr/share/java/zookeeper.jar", "zookeeper"},

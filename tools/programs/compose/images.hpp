@@ -14,6 +14,7 @@ struct Image {
   std::string_view program;       ///< must be installed: a name in PATH, or a path
   std::string_view package;       ///< of Debian
   std::string_view stop_signal = "SIGTERM";
+  bool creates_database = false;  ///< in its setup, which is then worth reusing
 
   std::string script() const;
 };

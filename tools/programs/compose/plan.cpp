@@ -57,6 +57,13 @@ bool has_test_commands(const Value& config, const std::optional<images::Image>& 
   });
 }
 
+/// Their entry scripts create a database in the first start, and skip that later. Other containers gain nothing from a reused disk,
+/// and MongoDB's shutdown alone costs more than many starts.
+bool creates_database(const images::Image& image) {
+  static const std::set<std::string> kServers{"postgres", "mysqld", "mariadbd"};
+  return !image.config.cmd.empty() && kServers.contains(image.config.cmd.front());
+}
+
 class Planner {
  public:
   Planner(Project& project, const cli::TestOptions& options, const Observed& observed)
@@ -205,6 +212,8 @@ class Planner {
                        .is_job = draft.job,
                        .is_test = draft.name == options_->exit_code_from};
     out.retries_only_after_faults = draft.job && !out.is_test && tree::text(draft.settings, "restart", "no") == "no";
+    out.reuses_first_start =
+        image && creates_database(*image) && tree::flag(service.config, "listens") && !options_->crash_first_start;
     for (const auto& [name, where] : draft.dependencies) out.dependencies.insert(name);
     for (const auto& [name, other] : services_) {  // it changes the addresses at which others find it
       if (other.gaps.contains("network_mode")) out.gaps.insert("network_mode");
@@ -219,6 +228,8 @@ class Planner {
     const PlannedService& planned = out_.services.emplace_back(described(draft, service));
     if (draft.job && !planned.is_test) tree::put(service.config, "retry", true);
     if (planned.retries_only_after_faults) assume("the job " + draft.name + " is run again if a fault makes it fail");
+    if (planned.reuses_first_start) tree::put(service.config, "reuse", "first-start");
+    if (tree::has(service.config, "reuse")) assume(draft.name + " creates the same database in every seed");
     if (!service.assumed.empty()) assume(service.assumed);
     add_link_aliases(draft, service.config);
     tree::put(service.config, "date", date_);

@@ -28,6 +28,7 @@ struct PlannedService {
   bool is_job = false;
   bool is_test = false;
   bool retries_only_after_faults = false;
+  bool reuses_first_start = false;
 };
 
 /// What only a run without faults can tell.

@@ -207,7 +207,12 @@ std::optional<Observed> observe_start(const Plan& plan, const cli::SweepOptions&
 }
 
 cli::Exit try_without_faults(const Plan& plan, cli::SweepOptions& sweep, std::uint64_t seed, const Registry& registry) {
-  const cli::RunCall call{.program = sweep.program, .path = sweep.path, .seed = seed, .sets = without_faults(plan, sweep.sets)};
+  cli::RunCall call{.program = sweep.program, .path = sweep.path, .seed = seed, .sets = without_faults(plan, sweep.sets)};
+  std::vector<std::string> fresh_disks;  // so that the services meet a real first start of their databases
+  for (const PlannedService& service : plan.services) {
+    if (service.reuses_first_start) fresh_disks.push_back(setting(plan, service, "reuse=nothing"));
+  }
+  std::ranges::copy(fresh_disks, std::back_inserter(call.sets));
   const auto scenario = cli::open_scenario(call.path, call.sets, registry);
   if (!scenario) return cli::Exit::usage;
   const double begun = cli::wall_seconds();
@@ -223,6 +228,7 @@ cli::Exit try_without_faults(const Plan& plan, cli::SweepOptions& sweep, std::ui
   const double wall = cli::wall_seconds() - begun;
   const std::string advice = is_violated ? diagnose(report, plan, call, registry) : "";
   if (!has_nemesis && report.violation() != nullptr) {  // it is the first seed of the sweep
+    std::ranges::copy(fresh_disks, std::back_inserter(sweep.sets));
     if (!advice.empty()) cli::complain(advice);
     return cli::Exit::ok;
   }

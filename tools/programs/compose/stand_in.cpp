@@ -121,6 +121,7 @@ class StandIn {
     // `redis-cli` or a script of the user's may run in the same image.
     const std::string own = split_command(known_->command)->front();
     out_.listens = !own_entry && (words.front().starts_with('-') || words.front() == own || words.front() == known_->program);
+    if (out_.listens && known_->creates_database) tree::put(out_.config, "reuse", "setup");
   }
 
   void read_healthcheck() {

@@ -33,6 +33,7 @@ struct Command {
   /// What it writes to files stays with it and ends with it, and it reaches no other process. Only under ptrace.
   bool own_files = false;
   std::vector<kernel::SpinHint> spins{};  ///< those that earlier attempts at its run have given
+  int snapshot = -1;                      ///< a descriptor that a machine gets as kSnapshotFd (orders.hpp); -1: none
 };
 
 /// The clocks of its host, in nanoseconds since the run began.

@@ -31,6 +31,9 @@ enum class Task : std::uint8_t {
 };
 SIM_DESCRIBE_ENUM(Task, setup, server, healthcheck, role, client, test, driver_1, driver_2, driver_3, anytime, inspection)
 
+/// The descriptor of a host's process that the orders about a snapshot use.
+inline constexpr int kSnapshotFd = 3;
+
 namespace order {
 
 /// The first of a host's life.
@@ -113,12 +116,26 @@ struct FaultDone {
 struct ListTestCases {
   SIM_DESCRIBE(ListTestCases)
 };
+/// These two come before any task. With the digest, a Journal tells one snapshot from another.
+struct BeginSnapshot {
+  std::uint64_t recipe_digest = 0;
+  SIM_DESCRIBE(BeginSnapshot, recipe_digest)
+};
+struct LoadSnapshot {
+  std::uint64_t recipe_digest = 0;
+  SIM_DESCRIBE(LoadSnapshot, recipe_digest)
+};
+/// Ends all processes, and saves what has changed since BeginSnapshot.
+struct SaveSnapshot {
+  SIM_DESCRIBE(SaveSnapshot)
+};
 
 }  // namespace order
 
 using Order = std::variant<kernel::Segment, order::Boot, order::Start, order::Input, order::Signal, order::KillAll,
                            order::LosePower, order::SetDisk, order::Flushed, order::SyncAll, order::SaveFiles, order::SetFaults,
-                           order::DumpCores, order::Stop, kernel::shared::Changes, order::FaultDone, order::ListTestCases>;
+                           order::DumpCores, order::Stop, kernel::shared::Changes, order::FaultDone, order::ListTestCases,
+                           order::BeginSnapshot, order::LoadSnapshot, order::SaveSnapshot>;
 
 namespace event {
 

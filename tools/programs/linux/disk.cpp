@@ -53,7 +53,11 @@ off_t Disk::before_write(const OpenFile& file, ByteRange range) {
 
 void Disk::reserve(const OpenFile& file, ByteRange range) {
   if (end_of_room(file, range) < range.to) need_room();
-  Ranges& ranges = reserved_[file.status.st_ino];
+  add_reserved(file.status.st_ino, range);
+}
+
+void Disk::add_reserved(ino_t file, ByteRange range) {
+  Ranges& ranges = reserved_[file];
   for (auto other = ranges.begin(); other != ranges.end();) {
     if (other->second < range.from || other->first > range.to) {
       ++other;

@@ -13,6 +13,9 @@ namespace sim::kernel {
 
 class Disk {
  public:
+  /// The ends of ranges that do not touch, by their beginnings.
+  using Ranges = std::map<off_t, off_t>;
+
   Disk(std::uint64_t seed, std::string undo_dir, Inodes& inodes, Processes& processes);
 
   Volume volume;
@@ -32,6 +35,8 @@ class Disk {
   void before_hole(const OpenFile& file, ByteRange range);
   /// What fallocate has taken of the disk. That is not really taken: it would be memory.
   off_t reserved_bytes(ino_t file) const;
+  Ranges reserved(ino_t file) const { return reserved_.contains(file) ? reserved_.at(file) : Ranges(); }
+  void add_reserved(ino_t file, ByteRange range);
   void forget_reserved(ino_t file) { reserved_.erase(file); }
   off_t free_bytes() const;
 
@@ -59,8 +64,6 @@ class Disk {
     ino_t file = 0;
     friend auto operator<=>(const Holder&, const Holder&) = default;
   };
-  /// The ends of ranges that do not touch, by their beginnings.
-  using Ranges = std::map<off_t, off_t>;
 
   off_t end_of_room(const OpenFile& file, ByteRange range) const;
   void spread_error(ino_t file);

@@ -131,6 +131,17 @@ void Inodes::replace(FileId old_file, FileId copy) {
   if (auto entry = inodes_.extract(old_file)) inodes_[copy] = entry.mapped();
 }
 
+std::optional<Inodes::Inode> Inodes::find(FileId file) const {
+  const auto found = inodes_.find(file);
+  return found == inodes_.end() ? std::nullopt : std::optional(found->second);
+}
+
+void Inodes::restore(const Superblock& saved) {
+  assert(saved.last_number >= last_number_);
+  installed_ = saved.installed;
+  last_number_ = saved.last_number;
+}
+
 }  // namespace sim::kernel
 
 #endif

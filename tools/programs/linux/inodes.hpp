@@ -31,6 +31,22 @@ inline bool stores_files(Device device) {
 
 class Inodes {
  public:
+  struct Inode {
+    ino_t number = 0;
+    timespec accessed{};
+    timespec modified{};
+    timespec changed{};
+    timespec born{};
+    bool has_own_time = false;  ///< `modified` is settled
+    std::optional<Owner> owner{};
+  };
+
+  /// What belongs to no single file.
+  struct Superblock {
+    timespec installed{};
+    ino_t last_number = 0;
+  };
+
   /// The root of the host is built.
   Inodes(const Kernel& kernel, const Mounts& mounts);
 
@@ -56,17 +72,14 @@ class Inodes {
   /// A copy has taken the place of a file.
   void replace(FileId old_file, FileId copy);
 
- private:
-  struct Inode {
-    ino_t number = 0;
-    timespec accessed{};
-    timespec modified{};
-    timespec changed{};
-    timespec born{};
-    bool has_own_time = false;  // `modified` is settled
-    std::optional<Owner> owner{};
-  };
+  // For a snapshot of the disk.
+  /// Nothing: no program has seen it.
+  std::optional<Inode> find(FileId file) const;
+  Superblock superblock() const { return {.installed = installed_, .last_number = last_number_}; }
+  void restore(FileId file, const Inode& saved) { inodes_[file] = saved; }
+  void restore(const Superblock& saved);
 
+ private:
   Inode& inode(FileId file);
   timespec now() const { return timespec_of(clock_.read(ClockKind::realtime)); }
 

@@ -110,6 +110,8 @@ std::string Config::wrong() const {
   if (!published.empty() && !listens) return R"("published" needs "listens")";
   if (setup_complete && !assertions) return R"("setup_complete" needs "assertions")";
   if (retry && on_exit != OnExit::done) return R"("retry" needs "on_exit": "done")";
+  if (reuse == Reuse::setup && setup.empty()) return R"("reuse": "setup" needs a "setup")";
+  if (reuse == Reuse::first_start && port == 0 && !listens) return R"("reuse": "first-start" needs "port" or "listens")";
   if (cpu_seconds == 0) return "\"cpu_seconds\" is at least 1";
   if (!date.empty() && !epoch_of(date))
     return R"("date" is a day or a time of 1971 to 2099, as "2026-12-29" or "2026-12-29T08:00:00Z")";

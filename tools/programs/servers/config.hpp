@@ -21,6 +21,9 @@ SIM_DESCRIBE_ENUM(OnExit, violation, restart, done)
 enum class FileSystem : std::uint8_t { ext4, posix };
 SIM_DESCRIBE_ENUM(FileSystem, ext4, posix)
 
+enum class Reuse : std::uint8_t { nothing, setup, first_start };
+SIM_DESCRIBE_ENUM(Reuse, nothing, setup, first_start)
+
 struct Config {
   std::string command{};
   std::string setup{};
@@ -66,10 +69,11 @@ struct Config {
   std::vector<std::string> requests{};
   std::vector<std::string> variables{};
   bool test_cases = false;
+  Reuse reuse = Reuse::nothing;
   SIM_DESCRIBE(Config, command, setup, env, files, inline_files, folders, visible, aliases, port, listens, published, healthcheck,
                role, role_lines, probe_every, probe_timeout, depends_on, start_at, sync_at, on_exit, may_finish, retry, client,
                test, file_system, cpu_seconds, date, assertions, setup_complete, image, image_id, entrypoint, cmd, healthcheck_test,
-               user, working_dir, stop_signal, init, tmpfs, read_only, volumes, requests, variables, test_cases)
+               user, working_dir, stop_signal, init, tmpfs, read_only, volumes, requests, variables, test_cases, reuse)
 
   bool has_image() const { return !image.empty() || !image_id.empty(); }
   bool has_program() const { return !command.empty() || !cmd.empty() || !entrypoint.empty() || has_image(); }

@@ -7,6 +7,7 @@
 #include "tools/host/os/programs.hpp"
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/servers/container.hpp"
+#include "tools/programs/servers/installation.hpp"
 #include "tools/programs/servers/remote.hpp"
 #include "tools/programs/servers/secrets.hpp"
 
@@ -26,6 +27,10 @@ std::uint32_t address_of(NodeId id) { return kFirstAddress + index(id); }
 std::string address_text(NodeId id) {
   const std::uint32_t address = address_of(id);
   return fmt::format("{}.{}.{}.{}", address >> 24U, address >> 16U & 255U, address >> 8U & 255U, address & 255U);
+}
+
+std::string hosts_line(const Ctx& ctx, NodeId id, const std::string& system, const std::vector<std::string>& aliases) {
+  return fmt::format("{} {} {} {}\n", address_text(id), ctx.name_of(id), system, fmt::join(aliases, " "));
 }
 
 /// The nodes that run real programs, with their systems.
@@ -95,17 +100,24 @@ void Host::on(Ctx& ctx, const Begin&) {
 void Host::on(Ctx&, NodeId from, const Ready&) { ready_.insert(from); }
 
 guest::order::Boot Host::boot_order(Ctx& ctx) const {
+  guest::order::Boot boot = boot_order_alone(ctx);
+  for (const NodeId id : ctx.members("clients")) boot.layout.hosts += hosts_line(ctx, id, "", {});
+  boot.crashes_at_calls = roster_.crashes_at_calls;
+  boot.preempts_at_calls = roster_.preempts;
+  boot.keeps_cores = cli::inspection_of_nodes().dumps_cores;
+  return boot;
+}
+
+guest::order::Boot Host::boot_order_alone(Ctx& ctx) const {
   guest::order::Boot boot{
       .layout = {.name = ctx.name(), .hosts = "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n", .shown = config_.visible},
       .address = {address_of(ctx.self())},
       .follows_posix = config_.file_system == FileSystem::posix,
-      .crashes_at_calls = roster_.crashes_at_calls,
-      .preempts_at_calls = roster_.preempts,
-      .has_sdk = config_.assertions,
-      .keeps_cores = cli::inspection_of_nodes().dumps_cores};
+      .has_sdk = config_.assertions};
   for (const auto& [id, system] : named_nodes(ctx, roster_)) {
-    const Config config = system.empty() ? Config() : config_in(roster_.settings.at(system));
-    boot.layout.hosts += fmt::format("{} {} {} {}\n", address_text(id), ctx.name_of(id), system, fmt::join(config.aliases, " "));
+    if (system.empty()) continue;
+    const Config config = config_in(roster_.settings.at(system));
+    boot.layout.hosts += hosts_line(ctx, id, system, config.aliases);
     boot.epoch = epoch_of(config.date).value_or(boot.epoch);
   }
   for (const std::string& folder : config_.folders) boot.layout.folders.push_back(on_node(folder));
@@ -168,10 +180,11 @@ void Host::start_task(const Ctx& ctx, Task task, const std::string& line, std::o
   order(guest::order::Start{.task = task, .line = line, .environment = std::move(environment)});
 }
 
-// To the programs of an image, names such as NODE and ADDRESS may mean something else.
-void Host::start_program(const Ctx& ctx, Task task, std::vector<std::string> arguments) {
-  order(guest::order::Start{
-      .task = task, .environment = make_environment(ctx, !config_.has_image()), .arguments = std::move(arguments)});
+void Host::load(Ctx& ctx, const Installation& installation) {
+  order(guest::order::LoadSnapshot{installation.recipe_digest});
+  for (const guest::event::Missing& missing : installation.missing) take(ctx, missing);
+  for (const std::string& text : installation.remarks) remark(ctx, masked(text));
+  keep_log(ctx, {}, installation.log);
 }
 
 // ---- steps ----------------------------------------------------------------------------------------------------------
@@ -200,7 +213,8 @@ void Host::step(Ctx& ctx) {
     std::string input = fresh ? wire::encode(guest::Order(boot_order(ctx))) : "";
     if (fresh) {
       if (config_.test_cases && !must_not_crash()) input += wire::encode(guest::Order(guest::order::ListTestCases{}));
-      const guest::Command command{.program = kShell, .cpu_seconds = config_.cpu_seconds, .starter = start_machine};
+      const guest::Command command{
+          .program = kShell, .cpu_seconds = config_.cpu_seconds, .starter = start_machine, .snapshot = snapshot(ctx)};
       state.journal = guest::Journal(command, ctx.choose("machine", std::uint64_t{1} << 62U), ctx.name());
     }
     input += disk_orders(state.known, disk, !fresh && !awake_);

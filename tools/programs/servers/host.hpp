@@ -22,6 +22,8 @@
 
 namespace sim::servers {
 
+struct Installation;
+
 /// What a node keeps on its disk.
 struct PersistentState {
   guest::Journal journal{};
@@ -117,6 +119,8 @@ class Host {
   virtual void check_again(Ctx&) {}
   /// An installation is not under test, so none of its calls fails.
   virtual bool is_in_setup() const { return false; }
+  /// As guest::Command::snapshot.
+  virtual int snapshot(Ctx&) const { return -1; }
   /// Whether a crash of any of its processes is a failure. Tests and jobs are judged by their exit codes.
   virtual bool must_not_crash() const { return false; }
 
@@ -125,8 +129,13 @@ class Host {
   void order(const guest::Order& order);
   /// `server` replaces the usual $SERVER.
   void start_task(const Ctx& ctx, Task task, const std::string& line, std::optional<NodeId> server = {});
-  /// Without a shell.
-  void start_program(const Ctx& ctx, Task task, std::vector<std::string> arguments);
+  std::vector<std::string> make_environment(const Ctx& ctx, bool describes_cluster = true) const;
+  /// Without what only matters in a run: its clients, its faults and its inspection.
+  guest::order::Boot boot_order_alone(Ctx& ctx) const;
+  /// Its machine loads the disk, and the node learns what was logged and found when that was made.
+  void load(Ctx& ctx, const Installation& installation);
+  /// Whether a fault waits for one of its calls, to take it down there.
+  static bool has_crash_trap(Ctx& ctx);
   /// Gives the machine the orders so far, and lets it run.
   void step(Ctx& ctx);
   /// Ends the run with a sentence about this node.
@@ -157,7 +166,6 @@ class Host {
   };
 
   guest::order::Boot boot_order(Ctx& ctx) const;
-  std::vector<std::string> make_environment(const Ctx& ctx, bool describes_cluster = true) const;
   std::map<std::string, std::string> cluster_variables(const Ctx& ctx) const;
   void take_all(Ctx& ctx, const guest::Step& done, const guest::Spool& spooled_log);
   static void take(Ctx&, const guest::event::DiskError&) {}

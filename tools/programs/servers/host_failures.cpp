@@ -70,6 +70,7 @@ void Host::fail_if_crashed(Ctx& ctx) {
 
 void Host::take(Ctx& ctx, const guest::event::Missing& missing) {
   auto state = ctx.saved<PersistentState>();
+  if (std::ranges::count(state.missing, masked(missing.what)) > 0) return;  // its Installation has met it too
   state.missing.push_back(masked(missing.what));
   missing_ = state.missing;
   keep(ctx, std::move(state));

@@ -52,6 +52,10 @@ std::string Host::fault_orders(Ctx& ctx) {
   return guest::wire::encode(guest::Order(std::move(faults)));
 }
 
+bool Host::has_crash_trap(Ctx& ctx) {
+  return std::ranges::any_of(active_faults(ctx), [](const auto& active) { return active.fault.halts_at_call(); });
+}
+
 bool Host::reads_segments(Ctx& ctx) {
   return std::ranges::any_of(active_faults(ctx), [](const auto& active) { return active.fault.kind == FaultKind::segment; });
 }

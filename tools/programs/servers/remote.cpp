@@ -56,9 +56,11 @@ class RemoteMachine final : public guest::Guest {
     socket_ = guest::Fd(ends[0]);
     const guest::Fd theirs(ends[1]);
     const std::string program = machine_program();
+    std::vector<int> descriptors{theirs.get(), cli::Spawn::kNull, STDERR_FILENO};
+    if (command.snapshot >= 0) descriptors.push_back(command.snapshot);
     const cli::Spawned started = cli::spawn({.arguments = {program, std::to_string(seed), std::to_string(command.cpu_seconds)},
                                              .environment = std::vector<std::string>{},
-                                             .descriptors = {theirs.get(), cli::Spawn::kNull, STDERR_FILENO},
+                                             .descriptors = descriptors,
                                              .family = cli::Spawn::Family::session,
                                              .dies_with_thread = true,
                                              .limits = {{.resource = RLIMIT_NOFILE, .soft = RLIM_INFINITY}}});

@@ -7,6 +7,7 @@
 
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/servers/container.hpp"
+#include "tools/programs/servers/installation.hpp"
 
 namespace sim::servers {
 
@@ -15,11 +16,7 @@ namespace {
 constexpr Duration kRestartAfter = 1_s;
 constexpr Duration kSettles = 5_s;
 
-bool makes_ready(const Config& config, kernel::Endpoint listener) {
-  if (config.port != 0) return listener.port == config.port;
-  const bool is_published = config.published.empty() || std::ranges::count(config.published, std::to_string(listener.port)) > 0;
-  return !listener.address.is_loopback() && is_published;
-}
+ReadyPorts ready_ports(const Config& config) { return {.port = config.port, .published = config.published}; }
 
 }  // namespace
 
@@ -34,8 +31,45 @@ void Server::on(Ctx& ctx, const SyncDue&) {
 
 void Server::begin(Ctx& ctx) {
   if (const Time due = Time{} + config_.sync_at; ctx.steady_now() < due) ctx.set_timer(SyncDue{}, due - ctx.steady_now());
-  if (config_.setup.empty() || ctx.saved<PersistentState>().installed) return installed(ctx);
+  if (ctx.saved<PersistentState>().installed) return installed(ctx);
+  // No trap strikes in a setup, so a seed loses none by reusing that.
+  const bool is_aimed_at = config_.reuse == Reuse::first_start && has_crash_trap(ctx);
+  if (const Installation* reused = is_aimed_at ? nullptr : installation(ctx)) {
+    load(ctx, *reused);
+    ctx.note("it reuses the disk of its " + enum_name(config_.reuse));
+    role_.clear();  // that of the reused log
+    running_.insert(Task::setup);
+    return ctx.set_timer(Installed{}, reused->setup_takes + reused->first_start_takes);
+  }
+  if (config_.setup.empty()) return installed(ctx);
   launch(ctx, Task::setup);
+}
+
+const Installation* Server::installation(Ctx& ctx) const {
+  if (config_.reuse == Reuse::nothing) return nullptr;
+  Recipe recipe{.boot = boot_order_alone(ctx), .cpu_seconds = config_.cpu_seconds};
+  if (!config_.setup.empty()) recipe.setup = start_order(ctx, Task::setup);
+  if (config_.reuse == Reuse::first_start) {
+    recipe.server = start_order(ctx, Task::server);
+    if (config_.has_healthcheck()) recipe.healthcheck = start_order(ctx, Task::healthcheck);
+    recipe.stop = stop_order();
+    recipe.ports = ready_ports(config_);
+  }
+  return installation_of(recipe);
+}
+
+int Server::snapshot(Ctx& ctx) const {
+  const Installation* const reused = installation(ctx);
+  return reused == nullptr ? -1 : reused->snapshot.get();
+}
+
+void Server::on(Ctx& ctx, const Installed&) {
+  running_.erase(Task::setup);
+  installed(ctx);
+  // The health checks keep the times that they would have after a real first start.
+  const Duration since_check{installation(ctx)->first_start_takes.ns % config_.probe_every.ns};
+  if (config_.has_healthcheck()) ctx.set_timer(Start{Task::healthcheck}, config_.probe_every - since_check);
+  step(ctx);
 }
 
 void Server::installed(Ctx& ctx) {
@@ -51,19 +85,28 @@ void Server::installed(Ctx& ctx) {
   if (!config_.role.empty()) ctx.set_timer(Start{Task::role}, config_.probe_every);
 }
 
-void Server::launch(Ctx& ctx, Task task) {
-  if (stopping_ || !running_.insert(task).second) return;
+guest::Order Server::start_order(const Ctx& ctx, Task task) const {
   const std::map<Task, const std::string*> lines{{Task::setup, &config_.setup},
                                                  {Task::server, &config_.command},
                                                  {Task::healthcheck, &config_.healthcheck},
                                                  {Task::role, &config_.role}};
-  if (!lines.at(task)->empty()) {
-    start_task(ctx, task, *lines.at(task));
-  } else if (task == Task::server) {
-    start_program(ctx, task, config_.cmd);
-  } else {
-    start_program(ctx, task, {config_.healthcheck_test.begin() + 1, config_.healthcheck_test.end()});
-  }
+  if (!lines.at(task)->empty())
+    return guest::order::Start{.task = task, .line = *lines.at(task), .environment = make_environment(ctx)};
+  // To the programs of an image, names such as NODE and ADDRESS may mean something else.
+  guest::order::Start start{.task = task, .environment = make_environment(ctx, !config_.has_image()), .arguments = config_.cmd};
+  if (task != Task::server) start.arguments.assign(config_.healthcheck_test.begin() + 1, config_.healthcheck_test.end());
+  return start;
+}
+
+guest::Order Server::stop_order() const {
+  const std::optional<int> signal = signal_named(config_.stop_signal);
+  if (!signal) return guest::order::Signal{.task = Task::server, .signal = SIGTERM};
+  return guest::order::Stop{.signal = *signal, .is_init = config_.has_image() && !config_.init};
+}
+
+void Server::launch(Ctx& ctx, Task task) {
+  if (stopping_ || !running_.insert(task).second) return;
+  order(start_order(ctx, task));
   if (task == Task::healthcheck) ctx.set_timer(Overdue{}, config_.probe_timeout);
 }
 
@@ -102,11 +145,7 @@ void Server::on(Ctx& ctx, NodeId from, const AreYouReady&) const {
 void Server::on(Ctx& ctx, NodeId, const Stopping&) {
   stopping_ = true;
   if (!running_.contains(Task::server)) return ctx.exit();
-  if (const std::optional<int> signal = signal_named(config_.stop_signal)) {
-    order(guest::order::Stop{.signal = *signal, .is_init = config_.has_image() && !config_.init});
-  } else {
-    order(guest::order::Signal{.task = Task::server, .signal = SIGTERM});
-  }
+  order(stop_order());
   step(ctx);
 }
 
@@ -132,7 +171,9 @@ void Server::read_log(const std::string& line) {
   }
 }
 
-void Server::hear(Ctx&, const guest::event::Listening& listening) { listens_ = listens_ || makes_ready(config_, listening.at); }
+void Server::hear(Ctx&, const guest::event::Listening& listening) {
+  listens_ = listens_ || ready_ports(config_).include(listening.at);
+}
 
 void Server::hear(Ctx&, const guest::event::Output& output) { role_ = guest::clipped(output.line, 40); }
 

@@ -25,6 +25,11 @@ struct SyncDue {
   SIM_DESCRIBE(SyncDue)
 };
 
+/// Timer: the time that its Installation took has passed.
+struct Installed {
+  SIM_DESCRIBE(Installed)
+};
+
 /// Timer: the run is about to end.
 struct TestOverdue {
   SIM_DESCRIBE(TestOverdue)
@@ -34,7 +39,7 @@ class Server : public Host {
  public:
   explicit Server(const Config& config) : Host(config) {}
 
-  using Inbox = InboxWith<Start, Overdue, Settled, AreYouReady, Stopping, SyncDue, TestOverdue>;
+  using Inbox = InboxWith<Start, Overdue, Settled, AreYouReady, Stopping, SyncDue, TestOverdue, Installed>;
   using Host::on;
   void on(Ctx& ctx, const Start& timer);
   void on(Ctx& ctx, const Overdue&);
@@ -43,6 +48,7 @@ class Server : public Host {
   void on(Ctx& ctx, NodeId from, const AreYouReady&) const;
   void on(Ctx& ctx, NodeId, const Stopping&);
   void on(Ctx& ctx, const SyncDue&);
+  void on(Ctx& ctx, const Installed&);
 
   const std::string& role() const { return role_; }
   bool listens() const { return listens_; }
@@ -75,7 +81,12 @@ class Server : public Host {
   void check_again(Ctx& ctx) override;
   bool is_in_setup() const override { return running_.contains(Task::setup); }
   bool must_not_crash() const override { return config_.on_exit != OnExit::done; }
+  int snapshot(Ctx& ctx) const override;
 
+  /// nullptr: it reuses nothing.
+  const Installation* installation(Ctx& ctx) const;
+  guest::Order start_order(const Ctx& ctx, Task task) const;
+  guest::Order stop_order() const;
   void launch(Ctx& ctx, Task task);
   void installed(Ctx& ctx);
   std::string end_with_reason(int wait_status) const;

@@ -223,6 +223,7 @@ check::SystemInfo servers() {
   spec.config<Config>(
       {{"command", "the shell command that runs the server, in the foreground. The command line must allow it: `--allow /bin/sh`"},
        {"setup", "a shell command that runs before it, once for each fresh disk. What it writes is durable"},
+       {"reuse", "what runs only once for all seeds, which then start from the disk that it has left"},
        {"env", "environment variables, as NAME=value"},
        {"variables", "where the values of ${.env:NAME} and ${env_file:NAME} are read, as dotenv:PATH or env_file:PATH"},
        {"files", "files and folders that are copied into /node, or PATH:TARGET. Paths are relative to the scenario's folder"},

@@ -168,13 +168,22 @@ void Machine::apply(const order::Start& order) {
   if (order.task == guest::Task::server) {
     host_.disk.volume.evict_unwritten();
     report_losses(false);
+    clear_memory_of_server();
+    has_started_server_ = true;
   }
-  if (order.task == guest::Task::server && has_started_server_) {
-    rootfs::clear_folders(tmpfs_);
-    if (kernel_.settings.is_container()) rootfs::clear_shared_memory();
-  }
-  if (order.task == guest::Task::server) has_started_server_ = true;
   tasks_.start(test_runners_ ? test_runners_->begin(order) : order);
+}
+
+void Machine::clear_memory_of_server() {
+  if (!has_started_server_) return;
+  rootfs::clear_folders(tmpfs_);
+  if (kernel_.settings.is_container()) rootfs::clear_shared_memory();
+}
+
+void Machine::apply(const order::SaveSnapshot&) {
+  apply(order::KillAll{});
+  clear_memory_of_server();
+  save_snapshot(host_, first_files_, guest::Fd(guest::kSnapshotFd));
 }
 
 void Machine::apply(const order::SetFaults& order) {

@@ -4,6 +4,7 @@
 
 #include "tools/programs/guest/step_reply.hpp"
 #include "tools/programs/linux/host.hpp"
+#include "tools/programs/servers/machine/disk_snapshot.hpp"
 #include "tools/programs/servers/machine/fault_file.hpp"
 #include "tools/programs/servers/machine/tasks.hpp"
 #include "tools/programs/servers/machine/test_runners.hpp"
@@ -40,6 +41,10 @@ class Machine {
   std::int64_t share_changes();
   void apply(const guest::order::FaultDone&) { fault_file_.confirm(); }
   void apply(const guest::order::ListTestCases&) { test_runners_.emplace(kernel_, tasks_); }
+  void apply(const guest::order::BeginSnapshot&) { first_files_ = list_first_files(host_.inodes); }
+  void apply(const guest::order::LoadSnapshot&) { load_snapshot(host_, guest::Fd(guest::kSnapshotFd)); }
+  void apply(const guest::order::SaveSnapshot&);
+  void clear_memory_of_server();
   void log(std::string line);
   void offer_sdk();
   void note_signal(kernel::Thread& thread, int signal);
@@ -57,6 +62,7 @@ class Machine {
   std::optional<TestRunners> test_runners_;
   bool keeps_cores_;
   std::vector<std::string> tmpfs_;
+  FileVersions first_files_;
   bool has_started_server_ = false;
   bool has_had_disk_error_ = false;          // in this step
   std::map<long, guest::Lines> sdk_output_;  // by process
