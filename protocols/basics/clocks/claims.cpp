@@ -1,6 +1,8 @@
 #include "protocols/basics/clocks/claims.hpp"
 
 #include <algorithm>
+#include <bit>
+#include <cassert>
 #include <optional>
 #include <utility>
 
@@ -8,7 +10,28 @@ namespace protocols::clocks {
 
 namespace {
 
-using Reach = sim::check::CausalFuture::Reach;
+using Slots = CausalFutures::Slots;
+
+/// Those of these slots for whose number `test` is true.
+template <class Test>
+Slots filter(Slots slots, const Test& test) {
+  Slots out = 0;
+  for (; slots != 0; slots &= slots - 1) {
+    const auto slot = static_cast<std::size_t>(std::countr_zero(slots));
+    out |= static_cast<Slots>(test(slot)) << slot;
+  }
+  return out;
+}
+
+bool in_total_order(const std::vector<LamportStamp>& lines) {
+  // No early exit: ties are too frequent for the branch predictor.
+  std::size_t inversions = 0;
+  for (std::size_t i = 1; i < lines.size(); ++i) {
+    const auto loses_tie = static_cast<std::uint64_t>(lines[i].node < lines[i - 1].node);
+    inversions += static_cast<std::size_t>(lines[i].time < lines[i - 1].time + loses_tie);
+  }
+  return inversions == 0;
+}
 
 /// What the node of the last event did with its clocks in it.
 std::optional<Act> act_of(const Cluster& cluster) {
@@ -25,45 +48,119 @@ bool clocks_moved(const Cluster& cluster) {
 
 // ---- causes ---------------------------------------------------------------------------------------------------------
 
+void CausalFutures::follow(std::size_t slot, sim::EventId event, sim::NodeId node) {
+  assert(slot < kSlots && index(node) < nodes_.size());
+  const Slots bit = Slots{1} << slot;
+  for (Knowledge& other : nodes_) {
+    other.past.maybe &= ~bit;
+    other.past.surely &= ~bit;
+    other.told &= ~bit;
+  }
+  Knowledge& own = nodes_[index(node)];
+  own.past.maybe |= bit;
+  own.past.surely |= bit;
+  own.maybe_since[slot] = event;
+  own.surely_since[slot] = event;
+}
+
+CausalFutures::Past CausalFutures::see(const sim::Happening& last, sim::NodeId changed, std::uint32_t incarnation, bool taken) {
+  if (index(changed) >= nodes_.size()) nodes_.resize(index(changed) + 1);
+  Knowledge& node = nodes_[index(changed)];
+  if (std::exchange(node.incarnation, incarnation) != incarnation) node.past.surely &= node.told;
+  if (!taken || last.from == changed || index(last.from) >= nodes_.size()) return node.past;
+  Knowledge& sender = nodes_[index(last.from)];
+  Past sent;
+  const Slots no_news = node.past.surely & sender.told;
+  for (Slots open = sender.past.maybe & ~no_news; open != 0; open &= open - 1) {
+    const auto slot = static_cast<std::size_t>(std::countr_zero(open));
+    sent.maybe |= static_cast<Slots>(sender.maybe_since[slot] <= last.cause) << slot;
+    sent.surely |= static_cast<Slots>(sender.surely_since[slot] <= last.cause) << slot;
+  }
+  sent.surely &= sender.past.surely;
+  sender.told |= sent.surely;
+  for (Slots news = sent.maybe & ~node.past.surely; news != 0; news &= news - 1) {
+    const auto slot = static_cast<std::size_t>(std::countr_zero(news));
+    if ((node.past.maybe >> slot & 1U) == 0) node.maybe_since[slot] = last.event;
+    node.surely_since[slot] = last.event;
+  }
+  node.past.maybe |= sent.maybe;
+  node.past.surely |= sent.surely;
+  return node.past;
+}
+
+inline void CausalOrder::copy_stamp(const Node& node, Line& into) const {
+  into.lamport.time = node.lamport.time;
+  into.hybrid = node.hybrid.last;
+  if (clock_ == Clock::vector) into.vector = node.vector;
+}
+
+inline bool CausalOrder::is_below(const Line& then, const Node& node) const {
+  if (clock_ == Clock::lamport) return then.lamport.time < node.lamport.time;
+  if (clock_ == Clock::hybrid) return then.hybrid < node.hybrid.last;
+  return happened_before(then.vector, node.vector);
+}
+
+// If the clocks are right, the counts of the two nodes themselves prove it.
+inline bool CausalOrder::is_concurrent(const Followed& earlier, const Node& node) {
+  const std::vector<std::uint64_t>& then = earlier.stamps.vector.counts;
+  const std::vector<std::uint64_t>& now = node.vector.counts;
+  const bool has_both = then.size() == now.size() && earlier.place < now.size() && node.place < now.size();
+  if (has_both && then[earlier.place] > now[earlier.place] && now[node.place] > then[node.place]) return true;
+  return !covered(earlier.stamps.vector, node.vector) && !covered(node.vector, earlier.stamps.vector);
+}
+
 Violation CausalOrder::operator()(const Cluster& cluster, sim::NodeId changed) {
   const std::optional<Act> act = act_of(cluster);
-  const bool moved = act && *act != Act::refused;
+  const CausalFutures::Past past = futures_.see(cluster.happening(), changed, cluster.incarnation(changed), act != Act::refused);
+  if (!act || *act == Act::refused) return {};
   const Node& node = cluster.node(changed);
-  const Line now = moved ? Line{{node.lamport.time, changed}, node.vector, node.hybrid.last} : Line{};
-  for (Followed& earlier : followed_) {
-    const Reach reach = earlier.future.see(cluster, changed, act != Act::refused);
-    if (!moved) continue;
-    if (Violation found = compare(cluster, earlier, now, reach)) return found;
+  // The order is transitive: while a node's clock rises, it stays above the causes of its earlier events.
+  if (index(changed) >= compared_.size()) compared_.resize(index(changed) + 1);
+  Compared& compared = compared_[index(changed)];
+  if (cluster.exhaustive() || !is_below(compared.stamps, node)) compared.causes = 0;
+  Slots wrong = filter(past.surely & ~compared.causes, [&](std::size_t slot) { return !is_below(followed_[slot].stamps, node); });
+  if (clock_ == Clock::vector) {
+    const auto used = static_cast<Slots>((std::uint64_t{1} << followed_.size()) - 1);
+    wrong |= filter(used & ~past.maybe, [&](std::size_t slot) { return !is_concurrent(followed_[slot], node); });
   }
-  if (!moved) return {};
+  if (wrong != 0) {
+    const auto slot = static_cast<std::size_t>(std::countr_zero(wrong));
+    return message(cluster, followed_[slot], changed, (past.surely >> slot & 1U) != 0);
+  }
+  compared.causes = past.surely;
+  copy_stamp(node, compared.stamps);
   const std::uint64_t stride = 1 + cluster.members().size() / 4;
   if (events_++ % stride != 0) return {};
-  Followed next{sim::check::CausalFuture(cluster, changed), changed, cluster.now(), now};
-  if (followed_.size() < kFollowed) {
-    followed_.push_back(std::move(next));
-  } else {
-    followed_[events_ / stride % kFollowed] = std::move(next);
-  }
+  follow(cluster, changed, followed_.size() < CausalFutures::kSlots ? followed_.size() : events_ / stride % CausalFutures::kSlots);
   return {};
 }
 
-Violation CausalOrder::compare(const Cluster& cluster, const Followed& earlier, const Line& now, Reach reach) const {
-  if (reach == Reach::unclear) return {};
-  const bool caused = reach == Reach::yes;
+void CausalOrder::follow(const Cluster& cluster, sim::NodeId changed, std::size_t slot) {
+  if (slot == followed_.size()) followed_.emplace_back();
+  const Node& node = cluster.node(changed);
+  Followed& followed = followed_[slot];
+  followed.at = cluster.now();
+  followed.place = node.place;
+  followed.stamps.lamport.node = changed;
+  copy_stamp(node, followed.stamps);
+  futures_.follow(slot, cluster.happening().event, changed);
+  for (Compared& compared : compared_) compared.causes &= ~(Slots{1} << slot);
+}
+
+std::string CausalOrder::message(const Cluster& cluster, const Followed& earlier, sim::NodeId changed, bool caused) const {
   const Line& then = earlier.stamps;
+  const Node& now = cluster.node(changed);
   std::string stamps;
-  if (clock_ == Clock::lamport && caused && then.lamport.time >= now.lamport.time) {
+  if (clock_ == Clock::lamport) {
     stamps = "Lamport times are " + std::to_string(then.lamport.time) + " and " + std::to_string(now.lamport.time);
-  } else if (clock_ == Clock::hybrid && caused && then.hybrid >= now.hybrid) {
-    stamps = "hybrid stamps are " + cluster.text(then.hybrid) + " and " + cluster.text(now.hybrid);
-  } else if (clock_ == Clock::vector && (covered(then.vector, now.vector) != caused || covered(now.vector, then.vector))) {
-    stamps = "vectors are " + cluster.text(then.vector.counts) + " and " + cluster.text(now.vector.counts);
+  } else if (clock_ == Clock::hybrid) {
+    stamps = "hybrid stamps are " + cluster.text(then.hybrid) + " and " + cluster.text(now.hybrid.last);
   } else {
-    return {};
+    stamps = "vectors are " + cluster.text(then.vector.counts) + " and " + cluster.text(now.vector.counts);
   }
-  return "the event at " + to_text(earlier.at) + " of " + cluster.name(earlier.node) +
-         (caused ? " happened before" : " did not happen before") + " this one of " + cluster.name(now.lamport.node) +
-         ", but their " + stamps;
+  return "the event at " + to_text(earlier.at) + " of " + cluster.name(then.lamport.node) +
+         (caused ? " happened before" : " did not happen before") + " this one of " + cluster.name(changed) + ", but their " +
+         stamps;
 }
 
 // ---- hybrid clocks --------------------------------------------------------------------------------------------------
@@ -93,7 +190,7 @@ Violation CounterCounts::operator()(const Cluster& cluster, sim::NodeId changed)
   ++events_;
   const HybridStamp& last = cluster.node(changed).hybrid.last;
   if (first_.size() == kTimes && last.time < first_.begin()->first) return {};
-  const std::uint64_t first = first_.emplace(last.time, events_).first->second;
+  const std::uint64_t first = first_.try_emplace(first_.end(), last.time, events_)->second;
   if (first_.size() > kTimes) first_.erase(first_.begin());
   const std::uint64_t most = events_ - first + 1;
   if (last.counter <= most) return {};
@@ -120,6 +217,7 @@ Violation one_order(const Cluster& cluster, sim::NodeId changed) {
   if (other == changed || !cluster.up(other) || act_of(cluster) != Act::received) return {};
   const std::vector<LamportStamp>& mine = cluster.node(changed).shown;
   const std::vector<LamportStamp>& theirs = cluster.node(other).shown;
+  if (in_total_order(mine) && in_total_order(theirs)) return {};
   auto last = theirs.begin();
   for (const LamportStamp& line : mine) {
     const auto at = std::find(theirs.begin(), theirs.end(), line);
@@ -145,7 +243,7 @@ Violation last_lines(const Cluster& cluster, sim::NodeId changed) {
     if (acted.act == Act::sent && (shown.empty() || shown.back() != acted.line))
       return cluster.name(changed) + " does not show its own new line as the last one";
     const bool full = shown.size() == node.config.shown && acted.line < shown.front();
-    if (!full && std::find(shown.begin(), shown.end(), acted.line) == shown.end())
+    if (!full && std::find(shown.rbegin(), shown.rend(), acted.line) == shown.rend())
       return cluster.name(changed) + " has got the line " + cluster.text(acted.line) + ", and does not show it";
   }
   return {};
@@ -153,9 +251,10 @@ Violation last_lines(const Cluster& cluster, sim::NodeId changed) {
 
 // What it sends waits for the disk.
 Violation stamps_reserved(const Cluster& cluster, sim::NodeId changed) {
+  if (act_of(cluster) != Act::sent) return {};
   const std::int64_t time = cluster.node(changed).hybrid.last.time;
   const std::int64_t until = cluster.saved<Reserved>(changed).until;
-  if (act_of(cluster) != Act::sent || time < until) return {};
+  if (time < until) return {};
   return cluster.name(changed) + " sends a hybrid stamp with the time " + std::to_string(time) +
          ", but after a restart it may begin at " + std::to_string(until);
 }

@@ -1,6 +1,7 @@
 // What the clocks promise, judged by the simulator's own record of what caused what.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <vector>
@@ -15,6 +16,34 @@ namespace protocols::clocks {
 using Cluster = sim::check::Cluster<Node>;
 using sim::check::Violation;
 
+/// Does the work of 32 sim::check::CausalFuture at once, with a bit for each. An event costs time only for the followed events that
+/// its message may bring news of.
+class CausalFutures {
+ public:
+  static constexpr std::size_t kSlots = 32;
+  using Slots = std::uint32_t;
+  struct Past {
+    Slots maybe = 0;   ///< Reach::unclear or Reach::yes
+    Slots surely = 0;  ///< Reach::yes
+  };
+
+  /// Follows the event that see() got last, instead of the one that had this slot.
+  void follow(std::size_t slot, sim::EventId event, sim::NodeId node);
+  /// The followed events that happened before the last one. The arguments are those of CausalFuture::see().
+  Past see(const sim::Happening& last, sim::NodeId changed, std::uint32_t incarnation, bool taken);
+
+ private:
+  using Events = std::array<sim::EventId, kSlots>;
+  struct Knowledge {
+    Past past;
+    Slots told = 0;  // the node cannot forget these any more
+    std::uint32_t incarnation = 0;
+    Events maybe_since{};  // valid for the slots in `past`
+    Events surely_since{};
+  };
+  std::vector<Knowledge> nodes_;  // by the node's number
+};
+
 /// Whether a clock agrees with what caused what. The claim follows some events through the run and compares each new one with them.
 /// A larger group has events that are further apart, so the claim follows them for longer.
 class CausalOrder {
@@ -24,18 +53,26 @@ class CausalOrder {
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:
-  static constexpr std::size_t kFollowed = 32;
-
+  using Slots = CausalFutures::Slots;
   struct Followed {
-    sim::check::CausalFuture future;
-    sim::NodeId node;
     sim::Time at;
+    std::uint32_t place = 0;  // of its node in vectors
     Line stamps;
   };
-  Violation compare(const Cluster& cluster, const Followed& earlier, const Line& now, sim::check::CausalFuture::Reach reach) const;
+  struct Compared {
+    Line stamps;       // of the node's last event
+    Slots causes = 0;  // the followed events whose stamps are below these
+  };
+  void copy_stamp(const Node& node, Line& into) const;
+  bool is_below(const Line& then, const Node& node) const;
+  static bool is_concurrent(const Followed& earlier, const Node& node);
+  std::string message(const Cluster& cluster, const Followed& earlier, sim::NodeId changed, bool caused) const;
+  void follow(const Cluster& cluster, sim::NodeId changed, std::size_t slot);
 
   Clock clock_;
-  std::vector<Followed> followed_;
+  CausalFutures futures_;
+  std::vector<Followed> followed_;  // by slot
+  std::vector<Compared> compared_;  // by the node's number
   std::uint64_t events_ = 0;
 };
 

@@ -4,6 +4,7 @@
 #include <set>
 #include <vector>
 
+#include "protocols/basics/clocks/claims.hpp"
 #include "protocols/basics/clocks/node.hpp"
 #include "sim/check/causal_future.hpp"
 #include "sim/engine/world.hpp"
@@ -188,6 +189,37 @@ TEST_CASE("clocks: a causal future holds the same events as a search in the grap
     }
     CHECK(related > 100);
   }
+}
+
+TEST_CASE("clocks: futures that are followed together agree with single ones, also over crashes", "[causality]") {
+  using protocols::clocks::CausalFutures;
+  using Reach = sim::check::CausalFuture::Reach;
+  sim::World world = group(1, 5, {.pause = 30_ms, .audience = 2});
+  world.start({.latency = sim::Latency::uniform(1_ms, 80_ms)});
+  const std::vector<NodeId> members = world.directory().systems[0].members;
+  CausalFutures together;
+  std::map<std::size_t, sim::check::CausalFuture> single;
+  std::map<NodeId, std::uint32_t> lives;
+  std::set<Reach> answers;
+  for (std::size_t event = 1; event <= 3000 && world.step(); ++event) {
+    const NodeId at = world.last().node;
+    if (event % 23 == 0) ++lives[at];
+    const bool taken = event % 7 != 0;
+    const CausalFutures::Past past = together.see(world.happening(), at, lives[at], taken);
+    for (auto& [slot, future] : single) {
+      const Reach reach = future.see(world.happening(), at, lives[at], taken);
+      REQUIRE(((past.maybe >> slot & 1U) != 0) == (reach != Reach::no));
+      REQUIRE(((past.surely >> slot & 1U) != 0) == (reach == Reach::yes));
+      answers.insert(reach);
+    }
+    if (event % 3 != 0) continue;
+    const std::size_t slot = event % CausalFutures::kSlots;
+    sim::Sight sight = world.sight(at);
+    sight.incarnation = lives[at];
+    single.insert_or_assign(slot, sim::check::CausalFuture(sim::check::Cluster<Node>(world, members, sight), at));
+    together.follow(slot, world.happening().event, at);
+  }
+  CHECK(answers.size() == 3);
 }
 
 TEST_CASE("clocks: what a node has learned and told nobody, it may forget in a crash", "[causality]") {
