@@ -24,6 +24,7 @@ Dot Ledger::look(const Cluster& cluster, sim::NodeId id) {
   std::vector<Entry>& own = made_[dot.replica];
   if (dot.n == 0 || dot.n > own.size() + 1) return {};  // the claim known-grows reports this
   Edited made{dot, {}, replica.last->edit, replica.last->at};
+  made.past.counts.reserve(replica.known.counts.size());
   for (const auto& [writer, n] : replica.known.counts) made.past.raise(writer, writer == dot.replica ? n - 1 : n);
   own.resize(dot.n);
   sim::Digest history(dot.n > 1 ? own[dot.n - 2].history : 0);

@@ -100,12 +100,11 @@ class ModelOf<MvRegister> {
   void add(const Edited& made) {
     writes_[made.dot] = made.edit.as<WriteEdit>().value;
     covered_.join(made.past);
+    std::erase_if(writes_, [&](const auto& write) { return covered_.has(write.first); });
   }
   Wrong check(const MvRegister& state) const {
     std::set<std::string> expected;
-    for (const auto& [dot, value] : writes_) {
-      if (!covered_.has(dot)) expected.insert(value);
-    }
+    for (const auto& [dot, value] : writes_) expected.insert(value);
     return differ(state.value(), expected);
   }
 
@@ -135,12 +134,23 @@ struct AddsAndRemoves {
     VersionVector removed;  // the edits that the removes cover
   };
   std::map<std::string, Element> all;
+  std::set<std::string> present;
 
-  void add(const Edited& made) {
+  void set_present(const Edited& made, bool is_present) {
+    const std::string& name = made.edit.as<SetEdit>().element;
+    if (is_present) {
+      present.insert(name);
+    } else {
+      present.erase(name);
+    }
+  }
+  /// Returns the element of this edit.
+  Element& add(const Edited& made) {
     const auto& edit = made.edit.as<SetEdit>();
     Element& e = all[edit.element];
     if (edit.act == SetAct::add) e.adds.push_back(made.dot);
     if (edit.act == SetAct::remove) e.removed.join(made.past);
+    return e;
   }
 };
 
@@ -149,17 +159,12 @@ struct AddsAndRemoves {
 template <>
 class ModelOf<TwoPhaseSet> {
  public:
-  void add(const Edited& made) { elements_.add(made); }
-  Wrong check(const TwoPhaseSet& state) const {
-    std::set<std::string> expected;
-    for (const auto& [name, element] : elements_.all) {
-      const VersionVector& removed = element.removed;
-      if (!element.adds.empty() &&
-          std::none_of(element.adds.begin(), element.adds.end(), [&](const Dot& d) { return removed.has(d); }))
-        expected.insert(name);
-    }
-    return differ(state.value(), expected);
+  void add(const Edited& made) {
+    const AddsAndRemoves::Element& element = elements_.add(made);
+    const bool removed = std::ranges::any_of(element.adds, [&](const Dot& dot) { return element.removed.has(dot); });
+    elements_.set_present(made, !element.adds.empty() && !removed);
   }
+  Wrong check(const TwoPhaseSet& state) const { return differ(state.value(), elements_.present); }
 
  private:
   AddsAndRemoves elements_;
@@ -169,16 +174,12 @@ class ModelOf<TwoPhaseSet> {
 template <>
 class ModelOf<OrSet> {
  public:
-  void add(const Edited& made) { elements_.add(made); }
-  Wrong check(const OrSet& state) const {
-    std::set<std::string> expected;
-    for (const auto& [name, e] : elements_.all) {
-      for (const Dot& dot : e.adds) {
-        if (!e.removed.has(dot)) expected.insert(name);
-      }
-    }
-    return differ(state.value(), expected);
+  void add(const Edited& made) {
+    AddsAndRemoves::Element& element = elements_.add(made);
+    std::erase_if(element.adds, [&](const Dot& dot) { return element.removed.has(dot); });  // a covered add stays covered
+    elements_.set_present(made, !element.adds.empty());
   }
+  Wrong check(const OrSet& state) const { return differ(state.value(), elements_.present); }
 
  private:
   AddsAndRemoves elements_;
@@ -193,13 +194,12 @@ class ModelOf<OrMap> {
     Key& key = keys_[edit.key];
     if (edit.value) key.puts[made.dot] = *edit.value;
     key.covered.join(made.past);
+    std::erase_if(key.puts, [&](const auto& put) { return key.covered.has(put.first); });
   }
   Wrong check(const OrMap& state) const {
     std::map<std::string, std::set<std::string>> expected;
     for (const auto& [name, key] : keys_) {
-      for (const auto& [dot, value] : key.puts) {
-        if (!key.covered.has(dot)) expected[name].insert(value);
-      }
+      for (const auto& [dot, value] : key.puts) expected[name].insert(value);
     }
     return differ(state.value(), expected);
   }

@@ -16,6 +16,7 @@ namespace protocols::crdt {
 
 namespace {
 
+using sim::check::when_told;
 using namespace sim::literals;  // NOLINT(google-build-using-namespace)
 using sim::check::Spec;
 
@@ -59,22 +60,25 @@ TypeSpec common(std::string_view name, std::string_view summary) {
   return s;
 }
 
+std::uint64_t last_edit(const Replica& replica) { return replica.last ? replica.last->number : 0; }
+
 void add_claims(TypeSpec& s, const Model& model = {}) {
-  s.always("unique-ids", "no two edits have the same id, even after a lost disk", UniqueIds{});
-  s.always("known-grows", "a running replica never forgets an edit that it knew", KnownGrows{});
+  const sim::check::Occasion changes = sim::check::after<&Replica::changes, last_edit>();  // what ChangeWatch and EditWatch read
+  s.always("unique-ids", "no two edits have the same id, even after a lost disk", UniqueIds{}, changes);
+  s.always("known-grows", "a running replica never forgets an edit that it knew", KnownGrows{}, changes);
   constexpr std::string_view specified = "a replica shows the value that the type's definition gives for the edits that it knows";
   if (model) {
-    s.always("specified-value", specified, SpecifiedValue(model));
+    s.always("specified-value", specified, SpecifiedValue(model), changes);
   } else {
     s.always("specified-value", specified, TextAsAsked{});
     s.always("one-order", "all texts ever shown agree on one order of all letters ever typed", OneTextOrder{});
   }
-  s.always("strong-convergence", "replicas that know the same edits show the same value", StrongConvergence{});
+  s.always("strong-convergence", "replicas that know the same edits show the same value", StrongConvergence{}, changes);
   s.conformance("bounded-log", "delta: a replica keeps at most delta_buffer single changes");
   s.conformance(
       "repairs-needed",
       "op, delta: a replica sends another one only what it lacks, and the whole state only if single changes do not suffice",
-      repairs_needed, sim::check::when_told());
+      repairs_needed, when_told<Repaired>());
   s.conformance("stable-forgotten", "op: a replica forgets an operation only when all others have had it", StableForgotten{});
   s.conformance("changes-last", "delta: a replica forgets a change only when all others have had it, or delta_buffer is full",
                 ChangesLast{});
@@ -82,7 +86,7 @@ void add_claims(TypeSpec& s, const Model& model = {}) {
   s.conformance("answers-are-news", "op: an answer has only operations that the other replica lacks");
   s.conformance("gossips-in-time", "a replica looks for differences with another one every gossip_interval",
                 sim::check::Periodic<Replica, Gossips, &Config::gossip_interval>("gossips", "gossip_interval"),
-                sim::check::when_told());
+                when_told<Gossips>());
   s.sometimes("concurrent-edits", "a replica receives an edit whose author had not seen all of the replica's edits");
   s.sometimes("duplicate-dropped", "op: an operation arrives again and is dropped");
   s.sometimes("operation-held-back", "op: an operation waits for another that it depends on");
@@ -165,7 +169,7 @@ sim::check::SystemInfo observed_remove(std::string_view name, std::string_view s
   auto s = common<T>(name, summary);
   add_claims(s, model_of<T>());
   s.always("bounded-metadata", "a replica keeps one id per element and writer, nothing of removed elements, and no gaps",
-           BoundedMetadata<T>{});
+           BoundedMetadata<T>{}, sim::check::after<&Replica::changes>());
   add_measures(s);
   add_mutants(s);
   s.mutants({Mutant::not_strict, Mutant::keeps_removed, Mutant::empty_ignored, Mutant::no_causal_order});

@@ -341,9 +341,10 @@ Violation SiblingsAreConcurrent::operator()(const Cluster& cluster, sim::NodeId 
   for (const Issued& issued : cluster.told<Issued>()) contexts_[{issued.key, issued.version.dot}] = issued.context;
   for (const Stored& stored : cluster.told<Stored>()) {
     const std::vector<Version>& all = stored.row->versions;
+    if (all.size() == 1) continue;
     for (const Version& a : all) {
       const auto known = contexts_.find({stored.key, a.dot});
-      if (all.size() == 1 || known == contexts_.end()) continue;
+      if (known == contexts_.end()) continue;
       for (const Version& b : all) {
         if (a.dot != b.dot && covers(known->second, b.dot))
           return cluster.name(changed) + " has " + shown(*stored.row) + " of " + key_text(stored.key) +

@@ -88,9 +88,12 @@ void QuorumsAreWhole::begin(const Cluster& cluster, sim::NodeId changed, const B
   }
   Asked asked{cluster.now(), {}};
   const auto owners = node.replicas(began.key);
-  for (const sim::NodeId id : node.placement->hosts(began.key)) {
+  const auto hosts = node.placement->hosts(began.key);
+  asked.rows.reserve(hosts.size());
+  const SharedRow nothing;
+  for (const sim::NodeId id : hosts) {
     if (!cluster.up(id)) continue;
-    SharedRow row;
+    SharedRow row = nothing;
     const Node& host = cluster.node(id);
     if (const auto own = host.rows.find(began.key); own != host.rows.end()) row = own->second.row;
     for (std::size_t i = 0; i < owners.size() && !host.hints.empty(); ++i) {
@@ -274,6 +277,7 @@ Violation RingIsEven::operator()(const Cluster& cluster, sim::NodeId changed) {
   constexpr std::uint32_t kKeys = 100;  // for each host
   constexpr std::uint64_t kSlack = 6;
   const Node& node = cluster.node(changed);
+  if (cluster.view().told().empty()) return {};  // the same event, whether or not the claim is also asked at a start
   if (node.placement->length == 0 || std::exchange(looked_, true)) return {};
   std::map<sim::NodeId, std::uint64_t> keys;
   const auto all = static_cast<std::uint32_t>(cluster.members().size()) * kKeys;

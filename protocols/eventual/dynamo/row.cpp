@@ -15,6 +15,15 @@ bool has(const std::vector<Version>& versions, const Dot& dot) {
   return std::any_of(versions.begin(), versions.end(), [&](const Version& v) { return v.dot == dot; });
 }
 
+// Whether merged(a, b) == a, without making that row.
+bool knows_siblings(const Row& a, const Row& b) {
+  if (!covers(a.seen, b.seen)) return false;
+  const auto stays = [&](const Version& v) { return has(b.versions, v.dot) || !covers(b.seen, v.dot); };
+  const auto is_known = [&](const Version& v) { return covers(a.seen, v.dot); };
+  return std::ranges::all_of(a.versions, stays) && std::ranges::all_of(b.versions, is_known) &&
+         std::ranges::is_sorted(a.versions, {}, &Version::dot);
+}
+
 }  // namespace
 
 bool covers(const Clock& clock, const Dot& dot) {
@@ -94,7 +103,7 @@ Row merged(const Row& a, const Row& b, Conflicts conflicts) {
 }
 
 bool knows(const Row& a, const Row& b, Conflicts conflicts) {
-  if (conflicts == Conflicts::siblings) return merged(a, b, conflicts) == a;
+  if (conflicts == Conflicts::siblings) return knows_siblings(a, b);
   return b.versions.empty() || (!a.versions.empty() && !wins(b.versions.front(), a.versions.front()));
 }
 

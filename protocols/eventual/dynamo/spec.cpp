@@ -11,10 +11,14 @@
 #include "protocols/parts/kv/measures.hpp"
 #include "sim/check/periodic.hpp"
 #include "sim/check/tolerance.hpp"
+#include "sim/check/when_started.hpp"
 
 namespace protocols::dynamo {
 
 namespace {
+
+using sim::check::when_started;
+using sim::check::when_told;
 
 std::string_view role_of(const Node& node) {
   if (!node.hints.empty()) return "stand-in";
@@ -39,60 +43,67 @@ void add_claims(sim::check::Spec<Node>& s) {
   s.always("never-back", "a replica never goes back to a value that it had replaced", NeverBack(false));
   s.always("deleted-stays-deleted", "a replica that had a deletion never gets the old value again", NeverBack(true));
   s.always("reads-meet-writes", "strict quorums with R + W > N: a read gets every write that was confirmed before it began",
-           ReadsMeetWrites{});
+           ReadsMeetWrites{}, when_told<Began, Told>());
   s.always("only-written", "nobody has or returns a version of a key that is newer than all that clients have written to it",
-           OnlyWritten{});
+           OnlyWritten{}, when_told<Issued, Stored, Told>() | when_started());
   s.always("siblings-are-concurrent", "siblings: the writers of two values that stand side by side did not know of each other",
-           SiblingsAreConcurrent{});
-  s.always("dots-are-unique", "siblings: no two writes of a key have the same dot, also after a lost disk", DotsAreUnique{});
+           SiblingsAreConcurrent{}, when_told<Issued, Stored>());
+  s.always("dots-are-unique", "siblings: no two writes of a key have the same dot, also after a lost disk", DotsAreUnique{},
+           when_told<Issued, Stored>());
   s.eventually("new-disks-fill", "a host whose disk was lost gets all rows back", NewDisksFill{}, sim::check::usually(6_s));
   s.eventually("requests-end", "no host keeps a request for longer than request_timeout", RequestsEnd{}, sim::check::usually(6_s));
   s.always("answer-fits-row",
-           "a client that wants one value gets the latest one that is not deleted; its write replaces all others", answer_fits_row);
+           "a client that wants one value gets the latest one that is not deleted; its write replaces all others", answer_fits_row,
+           when_told<Told>());
   s.always("quorums-are-whole",
            "a confirmed write is on W hosts; a read returns what R hosts had, and repairs only hosts that had less, and only if it "
            "should",
-           QuorumsAreWhole{});
+           QuorumsAreWhole{}, when_told<Hinted, Began, Told, Repairs>());
   s.always("disk-keeps", "a host that starts again has all rows and hints that were on its disk", DiskKeeps{});
-  s.always("handed-over", "a host drops a hint only when the replica has got it", handed_over);
-  s.conformance("tombstones-rest", "no host gets a tombstone that is much older than gc_grace", tombstones_rest);
+  s.always("handed-over", "a host drops a hint only when the replica has got it", handed_over, when_told<Hinted>());
+  s.conformance("tombstones-rest", "no host gets a tombstone that is much older than gc_grace", tombstones_rest,
+                when_told<Stored>());
   s.conformance("tombstones-go", "a compaction leaves no tombstone that is older than gc_grace");
   s.conformance("digests-save", "with digests, a read gets the whole row from one host, and only a hash from the others",
-                DigestsSave{}, sim::check::when_told());
+                DigestsSave{}, when_told<Reads>());
   s.conformance("silence-noticed", "a host that writes soon notices which replicas are down", SilenceNoticed{},
-                sim::check::when_told());
+                when_told<Issued>());
   s.conformance("late-repaired", "a read also repairs hosts whose answers come late");
   s.conformance("hints-wanted", "strict quorums: hints are kept only if they are switched on, and only for max_hint_window");
   s.conformance("hints-throttled", "a replica gets its hints no faster than hinted_handoff_throttle allows", HintsThrottled{},
-                sim::check::when_told());
+                when_told<Hinted>());
   s.conformance("trees-are-right",
                 "Merkle trees differ only where rows differ, and a host sends back only rows that the other one lacks",
-                TreesAreRight{});
+                TreesAreRight{}, when_told<Stored, Differs, SentBack>() | when_started());
   s.conformance("reads-ask-few", "with read_from quorum, a read asks R hosts, and others only if these are silent");
   s.conformance("background-answers", "with read_repair background, a client does not wait for the repair of old replicas");
   s.always("ring-is-even", "no host has much more than its share of the keys: the more tokens, the more even", RingIsEven{},
            sim::check::when_told());
   s.conformance("tables-are-spaced", "a host writes new tables only after flush_after commits, or if it has dropped a tombstone");
   s.conformance("commits-go", "a host writes new tables after flush_after commits, and then cuts its commit log", CommitsGo{},
-                sim::check::when_told());
+                when_told<Compacts>());
   s.conformance("compares-with-all", "a host compares its data with each of the others in turn", ComparesWithAll{},
-                sim::check::when_told());
+                when_told<ComparesWith>());
   s.conformance(
       "probes-are-spaced", "a host asks silent ones whether they are back no more often than probe_interval says",
       sim::check::Periodic<Node, Probes, &Config::probe_interval>("asks silent hosts", "probe_interval", sim::check::Pace::at_most),
-      sim::check::when_told());
-  s.always("stamps-rise", "last-writer-wins: the time stamps that a host gives to stock clients rise", StampsRise{});
+      when_told<Probes>());
+  s.always("stamps-rise", "last-writer-wins: the time stamps that a host gives to stock clients rise", StampsRise{},
+           when_told<Issued>());
   s.always("sessions-move-on", "last-writer-wins: a write replaces what its session has written and read", sessions_move_on,
-           sim::check::when_told());
-  s.always("placed", "every key has N different replicas, and other hosts keep it only as a hint", Placed{});
-  s.always("refused-for-a-reason", "a host refuses a request only if it takes too many others to be down", refused_for_a_reason);
-  s.always("siblings-unseen", "siblings: a write replaces every value that its client had seen", siblings_unseen);
+           when_told<Told>());
+  s.always("placed", "every key has N different replicas, and other hosts keep it only as a hint", Placed{},
+           when_told<Issued, Stored>());
+  s.always("refused-for-a-reason", "a host refuses a request only if it takes too many others to be down", refused_for_a_reason,
+           when_told<Refused>());
+  s.always("siblings-unseen", "siblings: a write replaces every value that its client had seen", siblings_unseen,
+           when_told<Told>());
   s.conformance("compares-in-time", "a host compares its data with another one every repair_interval",
                 sim::check::Periodic<Node, Compares, &Config::repair_interval>("compares its data", "repair_interval"),
-                sim::check::when_told());
+                when_told<Compares>());
   s.conformance("compacts-in-time", "a host drops old tombstones every compaction_interval",
                 sim::check::Periodic<Node, Compacts, &Config::compaction_interval>("compacts its data", "compaction_interval"),
-                sim::check::when_told());
+                when_told<Compacts>());
   s.sometimes("stand-in", "a host takes the place of a replica that is down");
   s.sometimes("hint-delivered", "a replica is back, and gets what others have kept for it");
   s.sometimes("read-repaired", "a read finds a replica with an old row");

@@ -65,7 +65,7 @@ Violation StampsAreIssued::operator()(const Cluster& cluster, sim::NodeId change
     if (entry == nullptr) continue;
     const Stamp& stamp = entry->item().stamp;
     if (stamp.site == changed) {
-      issued_.insert({stamp, key});
+      issued_.insert(issued_.end(), {stamp, key});
     } else if (!issued_.contains({stamp, key})) {
       return cluster.name(changed) + " holds a version of key " + std::to_string(key) + " stamped " + text(cluster, stamp) +
              ", but " + cluster.name(stamp.site) + " never made it";
@@ -140,11 +140,15 @@ std::optional<DeletionsWin::Wrong> DeletionsWin::search(const Cluster& cluster) 
 
 Violation DeletionsWin::operator()(const Cluster& cluster, sim::NodeId) {
   horizon_.look(cluster, wrong_.has_value());
-  if (!wrong_ || !still(cluster, *wrong_)) wrong_ = search(cluster);
+  const bool lasts = wrong_ && still(cluster, *wrong_);
+  if (!lasts) wrong_ = search(cluster);
   if (!wrong_) return {};
-  return cluster.name(wrong_->site) + " holds key " + std::to_string(wrong_->key) + " (" +
-         text(cluster, cluster.node(wrong_->site).find(wrong_->key)->item().stamp) + "), which was deleted later (" +
-         text(cluster, wrong_->deleted) + "), as " + cluster.name(wrong_->witness) + " knows";
+  const Stamp& held = cluster.node(wrong_->site).find(wrong_->key)->item().stamp;
+  if (lasts && held == held_ && !cluster.exhaustive()) return message_;
+  held_ = held;
+  message_ = cluster.name(wrong_->site) + " holds key " + std::to_string(wrong_->key) + " (" + text(cluster, held) +
+             "), which was deleted later (" + text(cluster, wrong_->deleted) + "), as " + cluster.name(wrong_->witness) + " knows";
+  return message_;
 }
 
 namespace {
@@ -192,15 +196,24 @@ std::optional<Convergence::Difference> Convergence::search(const Cluster& cluste
 
 Violation Convergence::operator()(const Cluster& cluster, sim::NodeId) {
   horizon_.look(cluster, difference_.has_value());
-  if (!difference_ || !still(cluster, *difference_)) difference_ = search(cluster);
+  const bool lasts = difference_ && still(cluster, *difference_);
+  if (!lasts) difference_ = search(cluster);
   if (!difference_) return {};
+  const auto item_at = [&](sim::NodeId id) {
+    const Entry* entry = cluster.node(id).find(difference_->key);
+    return entry == nullptr ? sim::Payload() : entry->held;
+  };
+  const std::pair held(item_at(difference_->a), item_at(difference_->b));
+  if (lasts && held == held_ && !cluster.exhaustive()) return message_;
+  held_ = held;
   const auto shown = [&](sim::NodeId id) {
     const Entry* entry = cluster.node(id).find(difference_->key);
     if (entry == nullptr) return cluster.name(id) + " has no value";
     if (entry->item().deleted) return cluster.name(id) + " has a deletion (" + text(cluster, entry->item().stamp) + ")";
     return cluster.name(id) + " has \"" + entry->item().value + "\"";
   };
-  return "of key " + std::to_string(difference_->key) + " " + shown(difference_->a) + " and " + shown(difference_->b);
+  message_ = "of key " + std::to_string(difference_->key) + " " + shown(difference_->a) + " and " + shown(difference_->b);
+  return message_;
 }
 
 }  // namespace protocols::gossip

@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -97,6 +98,8 @@ class DeletionsWin {
   std::optional<Wrong> search(const Cluster& cluster) const;
   Horizon horizon_;
   std::optional<Wrong> wrong_;
+  Stamp held_;  // the version that message_ names
+  std::string message_;
 };
 
 /// In the end all live sites answer alike (§1). Certificates are not compared. Sites may hold different activations of one
@@ -116,6 +119,8 @@ class Convergence {
   std::optional<Difference> search(const Cluster& cluster) const;
   Horizon horizon_;
   std::optional<Difference> difference_;
+  std::pair<sim::Payload, sim::Payload> held_;  // the items that message_ names
+  std::string message_;
 };
 
 }  // namespace protocols::gossip

@@ -40,7 +40,9 @@ std::optional<sim::NodeId> Node::partner(sim::Ctx& ctx) const {
 
 // ---- what is held ---------------------------------------------------------------------------------------------------
 
+// Keys mostly count from 0 without a gap, and then need no search.
 std::vector<Entry>::iterator Node::place_of(std::uint32_t key) {
+  if (key < entries.size() && entries[key].item().key == key) return entries.begin() + static_cast<std::ptrdiff_t>(key);
   return std::lower_bound(entries.begin(), entries.end(), key, [](const Entry& e, std::uint32_t k) { return e.item().key < k; });
 }
 
@@ -50,6 +52,7 @@ Entry* Node::entry_of(std::uint32_t key) {
 }
 
 const Entry* Node::find(std::uint32_t key) const {
+  if (key < entries.size() && entries[key].item().key == key) return &entries[key];
   const auto at =
       std::lower_bound(entries.begin(), entries.end(), key, [](const Entry& e, std::uint32_t k) { return e.item().key < k; });
   return at != entries.end() && at->item().key == key ? &*at : nullptr;

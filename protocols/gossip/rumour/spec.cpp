@@ -11,53 +11,59 @@
 #include "protocols/parts/kv/client.hpp"
 #include "sim/check/periodic.hpp"
 #include "sim/check/tolerance.hpp"
+#include "sim/check/when_started.hpp"
 
 namespace protocols::gossip {
 
 namespace {
 
+using sim::check::when_told;
 using namespace sim::literals;  // NOLINT(google-build-using-namespace)
 using sim::check::Spec;
 
 void add_claims(Spec<Node>& s) {
-  s.always("never-goes-back", "a running site never replaces a version of a key by an older version", GoesForward(false));
-  s.always("no-resurrection", "while a death certificate must be kept, no site takes the deleted item back", GoesForward(true));
-  s.always("stamps-are-issued", "the time stamp of a version names the site that made it", StampsAreIssued{});
+  const sim::check::Occasion changes = when_told<Touched>() | sim::check::when_started();  // all that Changes reads
+  s.always("never-goes-back", "a running site never replaces a version of a key by an older version", GoesForward(false), changes);
+  s.always("no-resurrection", "while a death certificate must be kept, no site takes the deleted item back", GoesForward(true),
+           changes);
+  s.always("stamps-are-issued", "the time stamp of a version names the site that made it", StampsAreIssued{}, changes);
   s.always("answers-as-store", "a site answers from the data that it holds, and an update changes this data as the client asked",
-           AnswersAsStore{});
-  s.always("disk-has-it", "a site's data is on its disk, and a restarted site has all data that its disk kept", DiskHasIt{});
+           AnswersAsStore{}, changes | when_told<Served>());
+  s.always("disk-has-it", "a site's data is on its disk, and a restarted site has all data that its disk kept", DiskHasIt{},
+           changes | sim::check::after<sim::check::written>());
   s.always("nothing-is-lost", "a value that is on a disk stays on some site until a later version replaces it", NothingIsLost{});
   s.always("answered-is-kept", "no crash takes back an update if its client knows that it is done", AnsweredIsKept{});
   s.conformance("tells-often-enough", "a site tells a rumour until k contacts count, and also tells a certificate that it awakens",
                 TellsOftenEnough{});
-  s.conformance("interest-ends", "a site stops telling a rumour as soon as k others have known it already", InterestEnds{});
+  s.conformance("interest-ends", "a site stops telling a rumour as soon as k others have known it already", InterestEnds{},
+                changes | when_told<Contact>());
   s.conformance("tells-all", "in each cycle, a site tells all its rumours to another site");
   s.conformance("cycles-in-time", "a site that has rumours tells them to another site every rumour_interval", CyclesInTime{});
   s.conformance("cycles-are-spaced", "a site tells its rumours no more often than rumour_interval says",
                 sim::check::Periodic<Node, Spreads, &Config::rumour_interval>("tells its rumours", "rumour_interval",
                                                                               sim::check::Pace::at_most),
-                sim::check::when_told());
+                when_told<Spreads>());
   s.conformance("mail-goes-to-all", "with direct_mail, a site mails its updates to all others", MailGoesToAll{});
-  s.conformance("retention-is-shared", "the retention sites of death certificates are chosen at random", RetentionIsShared{});
+  s.conformance("retention-is-shared", "the retention sites of death certificates are chosen at random", RetentionIsShared{},
+                changes);
   s.conformance("coin-is-fair",
                 "with coin, a site stops telling a rumour with probability 1/k after each contact that knew it already",
-                CoinIsFair{}, sim::check::when_told());
+                CoinIsFair{}, when_told<Contact>());
   s.conformance("news-is-passed-on",
                 "a site passes on the rumours that are new to it, and what anti-entropy brings, if redistribute is set",
-                NewsIsPassedOn{});
+                NewsIsPassedOn{}, changes);
   s.conformance("certificates-age", "a site keeps a death certificate exactly as long as the settings say", CertificatesAge{});
   s.conformance("lists-differences", "a site lists its versions for another site only if their checksums differ");
   s.conformance("resolves-as-set",
                 "when two sites compare their items, they send items only in the directions that anti_entropy says");
-  s.conformance("wants-news", "a site asks another one only for versions that it does not have", wants_news,
-                sim::check::when_told());
+  s.conformance("wants-news", "a site asks another one only for versions that it does not have", wants_news, when_told<Resolves>());
   s.conformance(
       "exchanges-in-time", "a site begins an anti-entropy exchange every anti_entropy_interval",
       sim::check::Periodic<Node, Exchanges, &Config::anti_entropy_interval>("begins an exchange", "anti_entropy_interval"),
-      sim::check::when_told());
+      when_told<Exchanges>());
   s.conformance("log-stays-short", "the log of a site has few records more than three times its items", LogStaysShort{},
                 sim::check::after<sim::check::written>());
-  s.conformance("checksum-adds-up", "the checksum of a site covers exactly the items that it passes on", ChecksumAddsUp{});
+  s.conformance("checksum-adds-up", "the checksum of a site covers exactly the items that it passes on", ChecksumAddsUp{}, changes);
 
   s.sometimes("anti-entropy-mended", "anti-entropy brings an update that the rumours did not bring");
   s.sometimes("rumour-was-news", "a rumour brings an update that the site did not know");

@@ -52,38 +52,36 @@ Violation AnswersAsStore::check(const Cluster& cluster, sim::NodeId site, const 
   const Node& node = cluster.node(site);
   const kv::Command& command = served.command;
   const Effect expected = effect(command, value_of(before));
-  const std::string asked =
-      cluster.name(site) + ", asked for " + sim::to_json(command) + " while it held " + shown(value_of(before));
+  const auto asked = [&] {
+    return cluster.name(site) + ", asked for " + sim::to_json(command) + " while it held " + shown(value_of(before));
+  };
   if (served.found != expected.found || served.value != expected.answer) {
-    return asked + ", answered " + (served.found ? "yes" : "no") + " with \"" + served.value + "\", expected " +
+    return asked() + ", answered " + (served.found ? "yes" : "no") + " with \"" + served.value + "\", expected " +
            (expected.found ? "yes" : "no") + " with \"" + expected.answer + "\"";
   }
   const Item* after = item_of(node.find(command.key));
-  if (value_of(after) != expected.after) return asked + ", holds " + shown(value_of(after)) + ", expected " + shown(expected.after);
+  if (value_of(after) != expected.after)
+    return asked() + ", holds " + shown(value_of(after)) + ", expected " + shown(expected.after);
   if (expected.writes && (after == nullptr || after->stamp.site != site || (before != nullptr && after->stamp <= before->stamp)))
-    return asked + ", did not give the update a stamp of its own that is later";
+    return asked() + ", did not give the update a stamp of its own that is later";
   const bool rumours = node.config.rumours && cluster.members().size() > 1;
-  if (expected.writes && rumours && !tells(node, command.key)) return asked + ", does not make a rumour of the update";
+  if (expected.writes && rumours && !tells(node, command.key)) return asked() + ", does not make a rumour of the update";
   if (!expected.writes && (before == nullptr ? after != nullptr : after == nullptr || after->stamp != before->stamp))
-    return asked + ", made an update though there was nothing to change";
+    return asked() + ", made an update though there was nothing to change";
   return {};
 }
 
 Violation AnswersAsStore::operator()(const Cluster& cluster, sim::NodeId changed) {
   const Node& node = cluster.node(changed);
   const Changed look = changes_.look(cluster, changed);
-  std::map<std::uint32_t, sim::Payload>& held = held_[changed];
-  if (look.restarted) held.clear();
+  sim::PairTable<sim::Payload>& held = held_[changed];
+  if (look.restarted) held = {};
   for (const Served& served : cluster.told<Served>()) {
-    const auto before = held.find(served.command.key);
-    if (Violation found = check(cluster, changed, served, before == held.end() ? nullptr : before->second.as<Item>())) return found;
+    if (Violation found = check(cluster, changed, served, held(0, served.command.key).as<Item>())) return found;
   }
   for (const std::uint32_t key : look.keys) {
-    if (const Entry* entry = node.find(key); entry != nullptr) {
-      held[key] = entry->held;
-    } else {
-      held.erase(key);
-    }
+    const Entry* entry = node.find(key);
+    held(0, key) = entry == nullptr ? sim::Payload() : entry->held;
   }
   return {};
 }
@@ -231,7 +229,7 @@ bool AnsweredIsKept::lost(const Cluster& cluster, const Update& update) {
 Violation AnsweredIsKept::operator()(const Cluster& cluster, sim::NodeId changed) {
   std::vector<Update>& open = open_[changed];
   const std::uint64_t synced = cluster.disk(changed).synced();
-  if (changes_.look(cluster, changed).restarted) {
+  if (restarts_.noticed(cluster, changed)) {
     for (const Update& update : std::exchange(open, {})) {
       if (!lost(cluster, update)) continue;
       return cluster.name(update.served.session.client) + " knows that its " + sim::enum_name(update.served.command.function) +
@@ -267,14 +265,14 @@ Violation CertificatesAge::kept_too_long(const Cluster& cluster, sim::NodeId id,
   for (const Entry& entry : node.entries) {
     const Item& item = entry.item();
     if (!item.deleted) continue;
-    const std::string what = cluster.name(id) + " keeps the certificate of key " + std::to_string(item.key);
+    const auto what = [&] { return cluster.name(id) + " keeps the certificate of key " + std::to_string(item.key); };
     if (entry.dormant && !std::binary_search(item.retained_by.begin(), item.retained_by.end(), id))
-      return what + " dormant, but is no retention site of it";
+      return what() + " dormant, but is no retention site of it";
     sim::Duration time = node.config.certificate_active;
     if (entry.dormant) time = time + node.config.certificate_dormant;
     time = time + node.config.collect_interval;
     if (cluster.now() - item.activated <= time * 2 || cluster.now() - steady_since <= time) continue;
-    return what + (entry.dormant ? " dormant" : " active") + " for " + to_text(cluster.now() - item.activated) + ", expected " +
+    return what() + (entry.dormant ? " dormant" : " active") + " for " + to_text(cluster.now() - item.activated) + ", expected " +
            to_text(time);
   }
   return {};
@@ -286,7 +284,8 @@ Violation CertificatesAge::operator()(const Cluster& cluster, sim::NodeId change
   Site& site = sites_[changed];
   if (look.restarted) site = {};
   const sim::Time now = cluster.now();
-  const sim::Duration wrong = std::max(cluster.clock(changed), now) - std::min(cluster.clock(changed), now);
+  const sim::Time clock = cluster.clock(changed);
+  const sim::Duration wrong = std::max(clock, now) - std::min(clock, now);
   clocks_agree_ = clocks_agree_ && wrong < node.config.certificate_active / 4;
   if (!clocks_agree_) return {};
   if (look.restarted || now - site.last > node.config.collect_interval + 1_s) site.steady_since = now;
@@ -322,17 +321,17 @@ Violation CertificatesAge::operator()(const Cluster& cluster, sim::NodeId change
 Violation InterestEnds::operator()(const Cluster& cluster, sim::NodeId changed) {
   const Node& node = cluster.node(changed);
   const Changed look = changes_.look(cluster, changed);
-  std::map<std::uint32_t, std::uint32_t>& knew = knew_[changed];
-  if (look.restarted) knew.clear();
-  for (const std::uint32_t key : look.keys) knew.erase(key);
+  sim::PairTable<std::uint32_t>& knew = knew_[changed];
+  if (look.restarted) knew = {};
+  for (const std::uint32_t key : look.keys) knew(0, key) = 0;
   // A coin shows the same side a hundred times k times in a row with a probability of e^-100.
   const std::uint64_t most = std::uint64_t{node.config.k} * (node.config.loss == Loss::counter ? 1 : 100);
   for (const Contact& contact : cluster.told<Contact>()) {
     if (!contact.knew) {
-      if (node.config.counter_reset) knew.erase(contact.key);
+      if (node.config.counter_reset) knew(0, contact.key) = 0;
       continue;
     }
-    if (++knew[contact.key] < most) continue;
+    if (++knew(0, contact.key) < most) continue;
     if (!tells(node, contact.key)) continue;
     return cluster.name(changed) + " goes on telling the news of key " + std::to_string(contact.key) + ", though " +
            std::to_string(most) + " contacts knew it already";
@@ -369,10 +368,14 @@ Violation RumoursDie::operator()(const Cluster& cluster, sim::NodeId changed) {
   return {};
 }
 
+std::vector<TellsOftenEnough::Told>::iterator TellsOftenEnough::place_of(std::vector<Told>& told, std::uint32_t key) {
+  return std::partition_point(told.begin(), told.end(), [&](const Told& rumour) { return rumour.key < key; });
+}
+
 Violation TellsOftenEnough::operator()(const Cluster& cluster, sim::NodeId changed) {
   const Node& node = cluster.node(changed);
   const Changed look = changes_.look(cluster, changed);
-  std::map<std::uint32_t, Told>& told = told_[changed];
+  std::vector<Told>& told = told_[changed];
   if (!node.config.rumours || cluster.members().size() < 2) return {};
   if (look.restarted) told.clear();
   for (const std::uint32_t key : look.keys) {
@@ -383,29 +386,40 @@ Violation TellsOftenEnough::operator()(const Cluster& cluster, sim::NodeId chang
       return cluster.name(changed) + " awakens the certificate of key " + std::to_string(key) + " and does not tell it";
   }
   for (const Contact& contact : cluster.told<Contact>()) {
-    const auto before = told.find(contact.key);
+    const auto before = place_of(told, contact.key);
     const Entry* entry = node.find(contact.key);
-    if (before == told.end() || entry == nullptr || entry->item().stamp != before->second.stamp) continue;
-    if (contact.knew) ++before->second.count;
-    if (!contact.knew && node.config.counter_reset) before->second.count = 0;
-    if (contact.stamp == before->second.stamp || !contact.knew) continue;
+    if (before == told.end() || before->key != contact.key || entry == nullptr || entry->item().stamp != before->stamp) continue;
+    if (contact.knew) ++before->count;
+    if (!contact.knew && node.config.counter_reset) before->count = 0;
+    if (contact.stamp == before->stamp || !contact.knew) continue;
     return cluster.name(changed) + " counts an answer about an older version of key " + std::to_string(contact.key);
   }
-  if (node.config.loss == Loss::counter) {
-    for (const auto& [key, before] : told) {
+  const auto same_key = [](const Told& before, const Rumour& now) { return before.key == now.key; };
+  const bool same_rumours =
+      !cluster.exhaustive() && std::equal(told.begin(), told.end(), node.hot.begin(), node.hot.end(), same_key);
+  if (same_rumours && look.keys.empty()) return {};
+  if (!same_rumours && node.config.loss == Loss::counter) {
+    for (const Told& before : told) {
+      const std::uint32_t key = before.key;
+      if (before.count >= node.config.k || tells(node, key)) continue;
       const Entry* entry = node.find(key);
-      if (before.count >= node.config.k || tells(node, key) || entry == nullptr || entry->dormant) continue;
+      if (entry == nullptr || entry->dormant) continue;
       if (entry->item().stamp != before.stamp) continue;
       if (entry->item().deleted && std::ranges::count(look.keys, key) > 0) continue;  // a later activation has replaced it
       return cluster.name(changed) + " stops telling the news of key " + std::to_string(key) + " after " +
              std::to_string(before.count) + " contacts that count, not " + std::to_string(node.config.k);
     }
   }
-  for (const std::uint32_t key : look.keys) told.erase(key);  // news begins to count again
-  std::erase_if(told, [&](const auto& t) { return !tells(node, t.first); });
-  for (const Rumour& rumour : node.hot) {
-    const Item* item = item_of(node.find(rumour.key));
-    if (item != nullptr) told.try_emplace(rumour.key, Told{0, item->stamp});
+  // News begins to count again.
+  std::erase_if(told, [&](const Told& before) {
+    return std::ranges::count(look.keys, before.key) > 0 || (!same_rumours && !tells(node, before.key));
+  });
+  for (std::size_t i = 0; i < node.hot.size(); ++i) {
+    const std::uint32_t key = node.hot[i].key;
+    if (i < told.size() && told[i].key == key) continue;
+    const auto at = place_of(told, key);
+    const Item* item = item_of(node.find(key));
+    if (item != nullptr && (at == told.end() || at->key != key)) told.insert(at, {.key = key, .stamp = item->stamp});
   }
   return {};
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "protocols/gossip/rumour/claims.hpp"
+#include "sim/core/pair_table.hpp"
 
 namespace protocols::gossip {
 
@@ -21,7 +22,7 @@ class AnswersAsStore {
  private:
   static Violation check(const Cluster& cluster, sim::NodeId site, const Served& served, const Item* before);
   Changes changes_;
-  PerNode<std::map<std::uint32_t, sim::Payload>> held_;  // by key: an Item
+  PerNode<sim::PairTable<sim::Payload>> held_;  // by 0 and key: an Item, or nothing
 };
 
 /// Every entry of a site is on its disk, and a restarted site holds the entries that its disk kept.
@@ -76,7 +77,7 @@ class AnsweredIsKept {
     std::uint64_t durable_with = 0;  // the disk's write that must be synced
   };
   static bool lost(const Cluster& cluster, const Update& update);
-  Changes changes_;
+  sim::check::Restarts restarts_;
   PerNode<std::vector<Update>> open_;
 };
 
@@ -89,11 +90,13 @@ class TellsOftenEnough {
 
  private:
   struct Told {
+    std::uint32_t key = 0;
     std::uint32_t count = 0;
     Stamp stamp;
   };
+  static std::vector<Told>::iterator place_of(std::vector<Told>& told, std::uint32_t key);
   Changes changes_;
-  PerNode<std::map<std::uint32_t, Told>> told_;  // by key: the rumours at the last look
+  PerNode<std::vector<Told>> told_;  // by key: the rumours at the last look
 };
 
 /// A site that has rumours tells them in each cycle, so none waits for much longer than rumour_interval (§1.4). Time without events
@@ -186,7 +189,7 @@ class InterestEnds {
 
  private:
   Changes changes_;
-  PerNode<std::map<std::uint32_t, std::uint32_t>> knew_;  // by key: the contacts that knew its news
+  PerNode<sim::PairTable<std::uint32_t>> knew_;  // by 0 and key: the contacts that knew its news
 };
 
 /// Sites lose interest in a rumour (§1.4): once faults are over, no rumour is told for longer than kMostCycles cycles.

@@ -39,7 +39,7 @@ struct OrSet {
   std::set<std::string> value() const {
     std::set<std::string> out;
     for (const auto& [element, dots] : entries) {
-      if (!dots.empty()) out.insert(element);
+      if (!dots.empty()) out.insert(out.end(), element);
     }
     return out;
   }
