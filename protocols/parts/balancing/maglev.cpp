@@ -34,16 +34,20 @@ Maglev::Maglev(std::span<const Host> hosts, std::uint32_t size) : Maglev(prefere
 Maglev::Maglev(std::span<const Preference> hosts, std::uint32_t size) {
   std::uint64_t heaviest = 0;
   for (const Preference& host : hosts) heaviest = std::max<std::uint64_t>(heaviest, host.weight);
-  if (heaviest == 0) return;
+  if (heaviest == 0 || size == 0) return;
   table.assign(size, kNobody);
   struct Turn {
     std::uint64_t next = 0;    // slots of its preference that it has looked at
     std::uint64_t target = 0;  // it takes its next slot when round * weight reaches this
+    std::uint64_t slot = 0;    // (offset + skip * next) % size, kept without a division
+    std::uint64_t skip = 0;
   };
   std::vector<Turn> turns(hosts.size());
   // If the size is not prime, a host may have looked at all slots that it ever comes to, and others are free.
   std::size_t working = hosts.size();
   for (std::size_t i = 0; i < hosts.size(); ++i) {
+    turns[i].slot = hosts[i].offset % size;
+    turns[i].skip = hosts[i].skip % size;
     if (hosts[i].weight > 0) continue;
     turns[i].next = size;
     --working;
@@ -55,11 +59,15 @@ Maglev::Maglev(std::span<const Preference> hosts, std::uint32_t size) {
       Turn& turn = turns[i];
       if (turn.next == size || round * host.weight < turn.target) continue;
       turn.target += heaviest;
-      const auto slot = [&] { return (host.offset + host.skip * turn.next) % size; };
-      while (turn.next < size && table[slot()] != kNobody) ++turn.next;
-      if (turn.next < size) {
-        table[slot()] = host.host;
+      const auto advance = [&] {
         ++turn.next;
+        turn.slot += turn.skip;
+        turn.slot -= turn.slot >= size ? size : 0;
+      };
+      while (turn.next < size && table[turn.slot] != kNobody) advance();
+      if (turn.next < size) {
+        table[turn.slot] = host.host;
+        advance();
         ++taken;
       }
       if (turn.next == size) --working;
