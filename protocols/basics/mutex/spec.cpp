@@ -7,7 +7,9 @@ namespace protocols::mutex {
 
 namespace {
 
+using sim::check::after;
 using sim::check::Spec;
+using sim::check::when_told;
 
 std::string_view role_of(const Node& node) {
   if (node.phase == Phase::inside) return "inside";
@@ -24,12 +26,13 @@ struct Figure {
 };
 
 void add_claims(Spec<Node>& s) {
-  s.always("one-inside", "at most one process is inside", OneInside{});
-  s.always("in-order", "Lamport, Ricart-Agrawala: processes enter in the order of the logical times of their requests", InOrder{});
+  s.always("one-inside", "at most one process is inside", OneInside{}, after<&Node::phase>());
+  s.always("in-order", "Lamport, Ricart-Agrawala: processes enter in the order of the logical times of their requests", InOrder{},
+           when_told<Entered>());
   s.always("few-messages",
            "requests cost no more messages than the paper says: 3(n - 1) for Lamport, 2(n - 1) for Ricart-Agrawala, n for "
            "Suzuki-Kasami, 6(K - 1) for Maekawa with quorums of K",
-           FewMessages{});
+           FewMessages{}, when_told<Sent>() | after<&Node::requests>());
   s.conformance("wants-as-set", "only contenders enter, and each as often as entries says");
   s.conformance("stays-inside", "a process stays inside for as long as the setting says", StaysInside{},
                 sim::check::after<&Node::phase>());
@@ -37,9 +40,10 @@ void add_claims(Spec<Node>& s) {
            FirstComeFirstServed{});
   s.always("later-than-known", "Maekawa: a request has a later time than all requests that its process has heard of",
            LaterThanKnown{});
-  s.always("found-in-time", "token ring: if one token is lost, it is replaced within n + 1 hops of the other token", FoundInTime{});
+  s.always("found-in-time", "token ring: if one token is lost, it is replaced within n + 1 hops of the other token", FoundInTime{},
+           when_told<Passed>());
   s.always("token-moves-on", "token ring: a process that does not want to enter passes the token on", token_moves_on);
-  s.always("lost-is-lost", "token ring: a token is replaced only if it is lost", LostIsLost{});
+  s.always("lost-is-lost", "token ring: a token is replaced only if it is lost", LostIsLost{}, when_told<Passed>());
   s.eventually("everybody-enters", "every process that waits enters in the end", EverybodyEnters{}, sim::check::usually(5_s));
 
   s.sometimes("same-time", "two processes request at the same logical time, and their ids decide");

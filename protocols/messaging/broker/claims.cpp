@@ -68,18 +68,19 @@ Violation NothingSkipped::judge_end(const Cluster& cluster, sim::NodeId client, 
 Violation NothingSkipped::judge(const Cluster& cluster, sim::NodeId client, const Received& told) {
   if (told.asked == Consume::kLatest) return judge_end(cluster, client, told);
   const Ledger::Entries& entries = ledger_.of(told.partition);
-  const std::string who =
-      cluster.name(client) + " polled partition " + text(told.partition) + " from offset " + text(told.asked) + " on, ";
+  const auto who = [&] {
+    return cluster.name(client) + " polled partition " + text(told.partition) + " from offset " + text(told.asked) + " on, ";
+  };
   const Config& config = cluster.node(cluster.members().front()).config;
   const bool compacts = config.cleanup_policy == Cleanup::compact;
-  if (told.result.next < told.asked) return who + "and was sent back to offset " + text(told.result.next);
+  if (told.result.next < told.asked) return who() + "and was sent back to offset " + text(told.result.next);
   std::uint64_t records = 0;
   for (const sim::Payload& payload : told.result.batches) {
-    if (records >= config.max_partition_fetch_records) return who + "and got more records than max_partition_fetch_records";
+    if (records >= config.max_partition_fetch_records) return who() + "and got more records than max_partition_fetch_records";
     records += payload.as<Batch>()->count;
   }
   if (config.max_poll_records != 0 && records > config.max_poll_records && told.result.batches.size() > 1)
-    return who + "and got more records than max_poll_records";
+    return who() + "and got more records than max_poll_records";
   auto got = told.result.batches.begin();
   for (std::size_t i = ledger_.place(told.partition, told.asked); i < entries.size(); ++i) {
     const Batch& batch = entries[i].get();
@@ -87,17 +88,17 @@ Violation NothingSkipped::judge(const Cluster& cluster, sim::NodeId client, cons
     if (entries[i].fate == Ledger::Fate::marker) continue;
     if (told.read_committed && entries[i].fate == Ledger::Fate::aborted) continue;
     if (told.read_committed && entries[i].fate == Ledger::Fate::open) {
-      return who + "and was told to go on after " + range(batch) + ", although that transaction is open";
+      return who() + "and was told to go on after " + range(batch) + ", although that transaction is open";
     }
-    if (got == told.result.batches.end()) return who + "and did not get " + range(batch) + ", although it shall go on after it";
+    if (got == told.result.batches.end()) return who() + "and did not get " + range(batch) + ", although it shall go on after it";
     const Batch& next = *got->as<Batch>();
-    if (next.base_offset != batch.base_offset) return who + "and was given " + range(next) + " instead of " + range(batch);
+    if (next.base_offset != batch.base_offset) return who() + "and was given " + range(next) + " instead of " + range(batch);
     if (!compacts && next.records != batch.records)
-      return who + "and was given a record at " + range(next) + " that is not committed";
+      return who() + "and was given a record at " + range(next) + " that is not committed";
     ++got;
   }
   if (got == told.result.batches.end()) return {};
-  return who + "and was given " + range(*got->as<Batch>()) + ", which is not committed, or was aborted";
+  return who() + "and was given " + range(*got->as<Batch>()) + ", which is not committed, or was aborted";
 }
 
 Violation StoredStays::operator()(const Cluster& cluster, sim::NodeId changed) {
@@ -130,13 +131,15 @@ Violation RecordsStay::operator()(const Cluster& cluster, sim::NodeId changed) {
     const Config& config = cluster.node(changed).config;
     const auto& log = cluster.log<isr::Record>(changed, isr::log_name(told.partition));
     for (std::uint64_t p = told.first; p < told.end; ++p) {
-      const std::string what = cluster.name(changed) + " deletes batch " + text(p) + " of partition " + text(told.partition);
-      if (p >= ledger_.of(told.partition).size()) return what + ", which is not committed";
+      const auto what = [&] {
+        return cluster.name(changed) + " deletes batch " + text(p) + " of partition " + text(told.partition);
+      };
+      if (p >= ledger_.of(told.partition).size()) return what() + ", which is not committed";
       const Batch& batch = ledger_.of(told.partition)[p].get();
       const sim::Duration age = cluster.clock(changed) - batch.timestamp;
       const std::uint64_t after = end_offset(log) - batch.end();
       if (age >= config.retention || (config.retention_records != 0 && after >= config.retention_records)) continue;
-      return what + ", which is " + to_text(age) + " old and has " + text(after) + " records after it";
+      return what() + ", which is " + to_text(age) + " old and has " + text(after) + " records after it";
     }
   }
   return {};
@@ -206,18 +209,19 @@ Violation BatchesInOrder::operator()(const Cluster& cluster, sim::NodeId changed
 
 Violation BatchesInOrder::judge(std::uint32_t partition, const Batch& batch) {
   if (batch.producer_id == kNoProducer) return {};
-  const auto [at, first] = last_.emplace(std::pair(partition, batch.producer_id), Last{});
+  const auto [at, first] = last_.try_emplace(std::pair(partition, batch.producer_id));
   Last& last = at->second;
-  const std::string who =
-      "partition " + text(partition) + " has a batch of producer " + std::to_string(batch.producer_id) + " at " + range(batch);
+  const auto who = [&] {
+    return "partition " + text(partition) + " has a batch of producer " + std::to_string(batch.producer_id) + " at " + range(batch);
+  };
   if (!first && batch.producer_epoch < last.epoch) {
-    return who + " from epoch " + std::to_string(batch.producer_epoch) + ", although epoch " + std::to_string(last.epoch) +
+    return who() + " from epoch " + std::to_string(batch.producer_epoch) + ", although epoch " + std::to_string(last.epoch) +
            " has begun";
   }
   if (first || batch.producer_epoch != last.epoch) last = {.epoch = batch.producer_epoch, .next = 0};
   if (batch.base_sequence == kNoSequence) return {};
   if (batch.base_sequence != last.next) {
-    return who + " with the number " + std::to_string(batch.base_sequence) + ", but number " + std::to_string(last.next) +
+    return who() + " with the number " + std::to_string(batch.base_sequence) + ", but number " + std::to_string(last.next) +
            " is next";
   }
   last.next = sequence_after(batch.base_sequence, batch.count);
@@ -328,6 +332,8 @@ Violation RequestsEnd::operator()(const Cluster& cluster, sim::NodeId) {
   const Config& config = cluster.node(cluster.members().front()).config;
   std::set<std::pair<sim::NodeId, std::uint64_t>> now;
   for (const sim::NodeId id : cluster.members("clients")) {
+    const auto is_its = [&](const auto& request) { return request.first == id; };
+    if (open_ && std::none_of(open_->begin(), open_->end(), is_its)) continue;
     const Connection* connection = connection_to_us(cluster, id);
     // A fault may have swallowed a request. Then only its repetitions can reach a broker.
     if (connection == nullptr || connection->request_timeout > kLongestTimeout) continue;
@@ -401,16 +407,18 @@ Violation OldRecordsGo::operator()(const Cluster& cluster, sim::NodeId) {
 }
 
 Violation LeadersAreSpread::operator()(const Cluster& cluster, sim::NodeId) {
+  if (looked_) return {};
   const Node& any = cluster.node(cluster.members().front());
   const std::size_t all = std::size_t{any.config.topics} * any.config.partitions;
   std::map<sim::NodeId, std::size_t> first;
   std::size_t known = 0;
   for (const auto& [partition, state] : any.copies.metadata.partitions) {
-    if (looked_ || partition >= kOffsetsTopic) break;
+    if (partition >= kOffsetsTopic) break;
     ++first[state.replicas.front()];
     ++known;
   }
-  if (known < all || std::exchange(looked_, true)) return {};
+  if (known < all) return {};
+  looked_ = true;
   const std::size_t share = (all + cluster.members().size() - 1) / cluster.members().size();
   for (const auto& [broker, count] : first) {
     if (count <= share) continue;

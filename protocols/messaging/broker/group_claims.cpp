@@ -327,10 +327,12 @@ Violation CommittedOffsetsStay::judge(const Cluster& cluster, sim::NodeId client
       return at == h.end() ? 0 : at->second;
     };
     const std::uint64_t offset = value_in(told);
-    const std::string said = cluster.name(client) + " was told that offset " + std::to_string(offset) + " of partition " +
-                             std::to_string(partition) + " is committed, though ";
-    if (offset < value_in(before)) return said + std::to_string(value_in(before)) + " had been before it asked";
-    if (offset > value_in(requested_)) return said + "nobody has committed more than " + std::to_string(value_in(requested_));
+    const auto said = [&, p = partition] {
+      return cluster.name(client) + " was told that offset " + std::to_string(offset) + " of partition " + std::to_string(p) +
+             " is committed, though ";
+    };
+    if (offset < value_in(before)) return said() + std::to_string(value_in(before)) + " had been before it asked";
+    if (offset > value_in(requested_)) return said() + "nobody has committed more than " + std::to_string(value_in(requested_));
   }
   return {};
 }

@@ -4,9 +4,8 @@
 
 namespace protocols::broker {
 
-sim::check::Violation Ledger::compare(const std::string& name, sim::NodeId id, std::uint32_t partition,
+sim::check::Violation Ledger::compare(const std::string& name, std::uint64_t& seen, std::uint32_t partition,
                                       const sim::CowLog<isr::Record>& log, std::uint64_t high_watermark, const Counts& counts) {
-  std::uint64_t& seen = seen_[id][partition];
   seen = std::min(seen, high_watermark);  // a restart sets it back
   if (seen == high_watermark) return {};
   Partition& known = partitions_[partition];
@@ -16,7 +15,9 @@ sim::check::Violation Ledger::compare(const std::string& name, sim::NodeId id, s
       if (known.entries[seen].batch == batch) continue;
       return differs(name, partition, known.entries[seen].get(), *batch.as<Batch>());
     }
-    for (const std::size_t place : add(known, batch)) counts(partition, known.entries[place].get());
+    for (const std::size_t place : add(known, batch)) {
+      if (counts) counts(partition, known.entries[place].get());
+    }
   }
   return {};
 }

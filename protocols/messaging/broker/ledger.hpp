@@ -6,12 +6,14 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "protocols/messaging/broker/node.hpp"
 #include "sim/check/per_node.hpp"
 #include "sim/check/spec.hpp"
+#include "sim/core/pair_table.hpp"
 
 namespace protocols::broker {
 
@@ -46,15 +48,17 @@ class Ledger {
                              const Counts& counts) {
     const auto copy = node.copies.partitions.find(partition);
     if (copy == node.copies.partitions.end()) return {};
-    if (seen_[broker][partition] == copy->second.high_watermark) return {};
-    const auto* log = cluster.disk(broker).template records<isr::Record>(isr::log_name(partition));
+    Seen& seen = seen_(index(broker), partition);
+    if (seen.batches == copy->second.high_watermark) return {};
+    if (seen.log_name.empty()) seen.log_name = isr::log_name(partition);
+    const auto* log = cluster.disk(broker).template records<isr::Record>(seen.log_name);
     if (log == nullptr) return {};
-    return compare(cluster.name(broker), broker, partition, *log, copy->second.high_watermark, counts);
+    return compare(cluster.name(broker), seen.batches, partition, *log, copy->second.high_watermark, counts);
   }
   /// The same, if nobody needs to know when batches count.
   template <class N>
   sim::check::Violation look(const sim::check::Cluster<N>& cluster, sim::NodeId changed) {
-    return look(cluster, changed, [](std::uint32_t, const Batch&) {});
+    return look(cluster, changed, Counts());
   }
 
   const Entries& of(std::uint32_t partition) { return partitions_[partition].entries; }
@@ -69,13 +73,18 @@ class Ledger {
     std::map<std::int64_t, std::vector<std::size_t>> open;  // by producer
   };
 
-  sim::check::Violation compare(const std::string& name, sim::NodeId id, std::uint32_t partition,
+  struct Seen {
+    std::uint64_t batches = 0;  // that were compared
+    std::string log_name;
+  };
+
+  sim::check::Violation compare(const std::string& name, std::uint64_t& seen, std::uint32_t partition,
                                 const sim::CowLog<isr::Record>& log, std::uint64_t high_watermark, const Counts& counts);
   static std::vector<std::size_t> add(Partition& partition, const sim::Payload& batch);
   static std::string differs(const std::string& name, std::uint32_t partition, const Batch& known, const Batch& found);
 
   std::map<std::uint32_t, Partition> partitions_;
-  sim::check::PerNode<std::map<std::uint32_t, std::uint64_t>> seen_;  // by partition: batches that were compared
+  sim::PairTable<Seen> seen_;  // by broker and partition
 };
 
 }  // namespace protocols::broker

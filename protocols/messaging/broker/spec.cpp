@@ -15,7 +15,9 @@ namespace protocols::broker {
 
 namespace {
 
+using sim::check::at_nodes;
 using sim::check::Spec;
+using sim::check::when_told;
 
 bool leads(const Node& node, std::uint32_t partition) { return node.led.count(partition) != 0; }
 
@@ -67,60 +69,61 @@ std::vector<sim::check::FieldDoc> docs() {
 
 void add_claims(Spec<Node>& s) {
   s.always("one-record-per-offset", "an offset stands for the same record at every broker, under every leader",
-           OneRecordPerOffset{}, sim::check::when_told());
+           OneRecordPerOffset{}, when_told<Touched>());
   s.always(
       "nothing-skipped",
       "a consumer gets all committed records from its offset on, and no other: with read_committed, none of an open or aborted "
       "transaction",
-      NothingSkipped{});
+      NothingSkipped{}, when_told<Touched, Received>());
   s.always("batches-in-order", "the batches of a producer are stored once, in its order, and none of an old epoch after a new one",
-           BatchesInOrder{}, sim::check::when_told());
-  s.always("new-epochs", "a transactional producer that starts again gets a new epoch", NewEpochs{}, sim::check::when_told());
-  s.always("one-end", "a transaction ends in all of its partitions as its coordinator has decided", OneEnd{},
-           sim::check::when_told());
+           BatchesInOrder{}, when_told<Touched>());
+  s.always("new-epochs", "a transactional producer that starts again gets a new epoch", NewEpochs{}, when_told<Touched>());
+  s.always("one-end", "a transaction ends in all of its partitions as its coordinator has decided", OneEnd{}, when_told<Touched>());
   s.always("begins-at-oldest", "a consumer whose records were deleted goes on with the oldest that are left", begins_at_oldest,
-           sim::check::when_told());
+           when_told<BeginsLater>());
   s.conformance("cleans-when-dirty", "a partition is cleaned only if the share of new records is above min_cleanable_dirty_ratio");
   s.conformance("first-waits", "a new group waits for more members before its first rebalance", FirstWaits{},
-                sim::check::when_told());
+                when_told<RebalanceBegun, Rebalanced>());
   s.always("shares-are-even", "a rebalance gives each member about as many partitions as the others", shares_are_even,
-           sim::check::when_told());
+           when_told<Rebalanced>());
   s.always("assignments-are-told", "each member of a group is told its partitions as soon as they are given out",
            AssignmentsAreTold{});
   s.conformance("waits-as-set", "a producer waits for followers only if acks is all");
   s.always("leaders-are-spread", "no broker is the first replica of more partitions than its share", LeadersAreSpread{},
            sim::check::every(1_s));
   s.always("leader-has-joined", "a generation of a group is led by a member that has joined it", LeaderHasJoined{},
-           sim::check::when_told());
+           when_told<JoinAnswered>());
   s.always("records-stay", "a broker deletes no record that is younger than retention, except above retention_records",
-           RecordsStay{}, sim::check::when_told());
+           RecordsStay{}, when_told<Touched, ExpiredLog>());
   s.conformance("timeouts-last", "a transaction is aborted because of its timeout only when it was open for so long",
-                TimeoutsLast{}, sim::check::when_told());
-  s.conformance("timeouts-end", "a transaction is aborted soon after its timeout, while its coordinator is at work", TimeoutsEnd{});
+                TimeoutsLast{}, when_told<Touched, TimedOut>());
+  s.conformance("timeouts-end", "a transaction is aborted soon after its timeout, while its coordinator is at work", TimeoutsEnd{},
+                at_nodes<Node>());
   s.conformance("fetches-are-small", "a follower gets at most replica_fetch_max_batches batches at a time");
   s.conformance("fetches-wait", "a leader without new records lets its followers wait for replica_fetch_wait_max",
                 sim::check::Periodic<Node, isr::FetchedNothing, &Config::replica_fetch_wait_max>(
                     "gets no records", "replica_fetch_wait_max", sim::check::Pace::at_most),
-                sim::check::when_told());
-  s.always("stored-stays", "what a producer was told to be stored is committed at that offset", StoredStays{});
+                when_told<isr::FetchedNothing>());
+  s.always("stored-stays", "what a producer was told to be stored is committed at that offset", StoredStays{},
+           when_told<Touched, Stored>());
   s.always(
       "committed-offsets-stay",
       "a consumer that asks for the committed offset never gets an older one than was acknowledged, or one that nobody committed",
-      CommittedOffsetsStay{});
+      CommittedOffsetsStay{}, at_nodes<Client>());
   s.always("one-owner", "a generation of a group is decided once, and gives no partition to two members", OneOwner{},
-           sim::check::when_told());
+           when_told<Touched, Rebalanced>());
   s.always("commits-are-fenced", "when a generation has begun, no member of an older one commits offsets", CommitsAreFenced{},
-           sim::check::when_told());
+           when_told<Rebalanced, CommitAccepted>());
   s.always("old-joins-ignored", "a late copy of a member's request to join does not begin a rebalance", OldJoinsIgnored{},
-           sim::check::when_told());
+           when_told<RebalanceBegun, Rebalanced>());
   s.always("members-stay",
            "a group goes on without a member if it has left, was silent for session_timeout, or was late for a rebalance by "
            "max_poll_interval, and not otherwise",
-           MembersStay{});
+           MembersStay{}, when_told<Heard, LeftGroup, RebalanceBegun, MemberDropped>());
   s.conformance("dead-members-go", "a member that has crashed leaves its group after session_timeout, also under a new coordinator",
-                DeadMembersGo{});
+                DeadMembersGo{}, at_nodes<Node>());
   s.always("last-values-stay", "cleaning keeps the last value of each key, and a tombstone for delete_retention", LastValuesStay{},
-           sim::check::when_told());
+           when_told<Touched, CleanedLog>());
   s.eventually("transactions-end", "no transaction stays open: readers get past it", TransactionsEnd{}, sim::check::usually(10_s));
   s.eventually("requests-end", "each request of a client gets an answer, unless the client gives it up", RequestsEnd{},
                sim::check::usually(5_s));

@@ -68,12 +68,10 @@ Tally Book::recount(const Config& config, sim::Time now) const {
   const std::size_t size = state == BreakerState::half_open ? config.breaker_half_open_calls : config.breaker_window_size;
   const bool by_time = config.breaker_window == resilience::WindowKind::time && state != BreakerState::half_open;
   if (!results.empty()) now = std::max(now, results.back().at);
+  const sim::Time oldest = sim::Time{} + 1000_ms * (resilience::stretch(now, 1000_ms) - static_cast<std::int64_t>(size) + 1);
   Tally out;
   for (std::size_t i = results.size(); i-- > 0;) {
-    if (by_time ? resilience::stretch(now, 1000_ms) - resilience::stretch(results[i].at, 1000_ms) >= static_cast<std::int64_t>(size)
-                : results.size() - i > size) {
-      break;
-    }
+    if (by_time ? results[i].at < oldest : results.size() - i > size) break;
     out += Tally{1, results[i].failed ? 1U : 0U, results[i].slow ? 1U : 0U};
   }
   return out;

@@ -32,7 +32,10 @@ Violation CallsSpread::operator()(const Cluster& cluster, sim::NodeId changed) {
       since_ = cluster.now();
       keys_.clear();
     }
-    if (keys_.size() < kManyKeys) keys_.insert(d.key.empty() ? std::to_string(row_) : d.key);
+    if (keys_.size() < kManyKeys) {
+      std::string key = d.key.empty() ? std::to_string(row_) : d.key;
+      if (std::find(keys_.begin(), keys_.end(), key) == keys_.end()) keys_.push_back(std::move(key));
+    }
     if (keys_.size() < kManyKeys) continue;
     if (row_ < kMany || cluster.now() - since_ < 2000_ms) continue;  // a member that was slow may have many at once
     return "the last " + std::to_string(kMany) + " calls all went to " + cluster.name(changed) + ", though all " +
@@ -94,18 +97,20 @@ Violation OnlyFailuresRetried::operator()(const Cluster& cluster, sim::NodeId ch
   auto& calls = calls_.of(cluster, changed);
   for (const Deed& d : cluster.told<Deed>()) {
     if (d.did != Did::called && d.did != Did::settled) continue;
-    Made& made = calls[{d.job, d.call}];
+    Made& made = calls.try_emplace(calls.end(), {d.job, d.call})->second;
     if (d.did == Did::settled) {
       made.last = d.outcome;
       if (!node.jobs.contains(d.job)) calls.erase({d.job, d.call});
       continue;
     }
-    const std::string what = cluster.name(changed) + " called " + node.dependencies[d.dependency].name + " again for the same ";
+    const auto what = [&] {
+      return cluster.name(changed) + " called " + node.dependencies[d.dependency].name + " again for the same ";
+    };
     if (made.attempts > 0 && made.last != Outcome::failure) {
-      return what + "job, though the call before " + (made.last ? "ended as " + sim::enum_name(*made.last) : "had not ended");
+      return what() + "job, though the call before " + (made.last ? "ended as " + sim::enum_name(*made.last) : "had not ended");
     }
     if (++made.attempts > node.config.attempts) {
-      return what + "job, for the " + std::to_string(made.attempts) + "th time; \"attempts\" is " +
+      return what() + "job, for the " + std::to_string(made.attempts) + "th time; \"attempts\" is " +
              std::to_string(node.config.attempts);
     }
     made.last.reset();
@@ -133,10 +138,10 @@ Violation FailuresRetried::operator()(const Cluster& cluster, sim::NodeId change
   const Config& config = cluster.node(changed).config;
   if (config.attempts < 2) return {};
   Seen& seen = seen_.of(cluster, changed);
-  std::optional<Deed> failed;  // the decision about it is the next deed
+  const Deed* failed = nullptr;  // the decision about it is the next deed
   const auto forgotten = [&](bool retried) {
-    const std::optional<Deed> last = std::exchange(failed, std::nullopt);
-    return last && !retried && !excused(config, seen, *last);
+    const Deed* last = std::exchange(failed, nullptr);
+    return last != nullptr && !retried && !excused(config, seen, *last);
   };
   bool wrong = false;
   for (const Deed& d : cluster.told<Deed>()) {
@@ -145,7 +150,7 @@ Violation FailuresRetried::operator()(const Cluster& cluster, sim::NodeId change
     if (d.did == Did::requested) seen.requests[d.dependency].push_back(d.at);
     if (d.did == Did::retried) seen.retries[d.dependency].push_back(d.at);
     if (d.did == Did::called) ++seen.attempts[{d.job, d.call}];
-    if (d.did == Did::settled && d.outcome == Outcome::failure) failed = d;
+    if (d.did == Did::settled && d.outcome == Outcome::failure) failed = &d;
     if (d.did == Did::ended) seen.attempts.erase(seen.attempts.lower_bound({d.job, 0}), seen.attempts.lower_bound({d.job + 1, 0}));
   }
   if (!wrong && !forgotten(false)) return {};
@@ -154,6 +159,10 @@ Violation FailuresRetried::operator()(const Cluster& cluster, sim::NodeId change
 
 void RetriesWait::Waits::know(std::optional<std::uint64_t> number, std::optional<bool> is_short) {
   if (!number) return;
+  if (*number == next_ && !is_short && known_.empty()) {  // the usual case: no retry, and nothing waits
+    ++next_;
+    return;
+  }
   known_.emplace(*number, is_short);
   for (auto first = known_.begin(); first != known_.end() && first->first == next_; first = known_.erase(first), ++next_) {
     if (first->second) row_ = *first->second ? row_ + 1 : 0;
@@ -352,10 +361,10 @@ bool Sliding::full(const Config& c, sim::Time at) const {
   std::int64_t current = 0;
   std::int64_t previous = 0;
   std::uint64_t lately = 0;
+  const sim::Time begin = sim::Time{} + c.limit_per * window;
   for (const sim::Time t : admitted_) {
-    const std::int64_t its = resilience::stretch(t, c.limit_per);
-    if (its == window) ++current;
-    if (its == window - 1) ++previous;
+    if (t >= begin && t - begin < c.limit_per) ++current;
+    if (t < begin && begin - t <= c.limit_per) ++previous;
     if (at - t < c.limit_per) ++lately;
   }
   if (c.limiter == resilience::LimiterKind::sliding_log) return lately >= c.limit_count;

@@ -47,8 +47,8 @@ class CallsSpread {
   static constexpr std::uint32_t kMany = 250;  // with up to three attempts each, by chance once in 2^80
   static constexpr std::size_t kManyKeys = 40;
   std::set<sim::NodeId> callers_;
-  std::set<std::string> keys_;  // of the row, until they are many
-  sim::NodeId to_{};            // the member that got the last call
+  std::vector<std::string> keys_;  // the different ones of the row, until they are many
+  sim::NodeId to_{};               // the member that got the last call
   std::uint32_t row_ = 0;
   sim::Time since_{};  // the first call of the row
 };

@@ -93,7 +93,10 @@ void Goodput::answer(sim::NodeId server, std::uint64_t request, sim::Time now, A
 
 void Goodput::record(Server& server, sim::Time at, const Count& count) {
   for (Seconds* seconds : {&server.ended, &together_}) {
-    (*seconds)[at.ns / kSecond].add(count);
+    const std::int64_t second = at.ns / kSecond;
+    const bool is_newest = !seconds->empty() && seconds->rbegin()->first == second;
+    Count& sum = is_newest ? seconds->rbegin()->second : (*seconds)[second];
+    sum.add(count);
     if (seconds->size() > kMostSeconds) seconds->erase(seconds->begin());
   }
   if (quiet_ && at >= *quiet_) in_quiet_.add(count);

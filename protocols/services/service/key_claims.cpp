@@ -37,17 +37,15 @@ std::uint64_t EffectIndex::read(const Cluster& cluster, sim::NodeId service) {
   for (; entries.size() > log.last(); entries.pop_back()) newest[entries.back().name] = entries.back().before;
   const std::uint64_t first = entries.size() + 1;
   for (std::uint64_t place = first; place <= log.last(); ++place) {
-    std::string name = naming_(log.at(place));
+    const std::uint64_t name = sim::digest_of(naming_(log.at(place)));
     const std::uint64_t before = std::exchange(newest[name], place);
-    entries.push_back({std::move(name), before});
+    entries.push_back({.name = name, .before = before});
   }
   return first;
 }
 
 const Effect* EffectIndex::newest(const Cluster& cluster, sim::NodeId service, const std::string& name) {
-  const auto& newest = indices_[service].newest;
-  const auto at = newest.find(name);
-  return at == newest.end() ? nullptr : effect_at(cluster, service, at->second);
+  return effect_at(cluster, service, indices_[service].newest[sim::digest_of(name)]);
 }
 
 const Effect* EffectIndex::before(const Cluster& cluster, sim::NodeId service, std::uint64_t place) {
@@ -55,12 +53,17 @@ const Effect* EffectIndex::before(const Cluster& cluster, sim::NodeId service, s
 }
 
 Violation OneEffectPerKey::elsewhere(const Cluster& cluster, sim::NodeId changed, const Effect& e) {
-  const std::string key = key_of(e);
+  sim::Digest request;
+  request.add(index(e.tenant), e.payload);
+  request.add(e.key);
   const Place here{changed, cluster.members().size(), e.at};
-  const Place first = places_.try_emplace(key + " " + std::to_string(e.payload), here).first->second;
+  std::optional<Place>& known = places_[request.value()];
+  if (!known) known = here;
+  const Place& first = *known;
   if (first.member == changed || first.members != here.members || e.at - first.at > cluster.node(changed).config.key_retention)
     return {};
-  return cluster.name(changed) + " did the work for key " + key + ", and " + cluster.name(first.member) + " had done it before";
+  return cluster.name(changed) + " did the work for key " + key_of(e) + ", and " + cluster.name(first.member) +
+         " had done it before";
 }
 
 Violation OneEffectPerKey::operator()(const Cluster& cluster, sim::NodeId changed) {
@@ -96,10 +99,12 @@ Violation ServersShareWork::operator()(const Cluster& cluster, sim::NodeId chang
     std::vector<Last>& all = last_[changed];
     all.resize(node.dependencies.size());
     Last& last = all[d.dependency];
-    if (d.to != last.to) last = {d.to, {}};
+    if (d.to != last.to) last.keys.clear();
+    last.to = d.to;
     // Looking costs time, and most series are short.
     if (last.keys.size() >= kMany / 8 && std::any_of(node.out.begin(), node.out.end(), is_its_retry)) continue;
-    last.keys.insert(d.key.substr(d.key.find('/') + 1));
+    const std::string_view key = std::string_view(d.key).substr(d.key.find('/') + 1);
+    if (std::find(last.keys.begin(), last.keys.end(), key) == last.keys.end()) last.keys.emplace_back(key);
     if (last.keys.size() < kMany) continue;
     if (node.config.pick == Pick::round_robin && std::ranges::any_of(node.config.endpoints, takes_turns)) {
       last.keys.clear();
@@ -180,15 +185,16 @@ Violation Answers::follow(const Cluster& cluster, sim::NodeId changed, Differs&&
   if (!std::exchange(life.begun, true)) earlier_.read(cluster, changed);  // effects that were not durable were told to nobody
   for (const Deed& d : cluster.told<Deed>()) {
     if (d.did != Did::answered) continue;
-    const auto [at, first] = life.answers.try_emplace(d.key, Answer{d.payload, d.receipt, d.at});
-    if (first) {
+    std::optional<Answer>& first = life.answers[sim::digest_of(d.key)];
+    if (!first) {
+      first = Answer{d.payload, d.receipt, d.at};
       const Effect* earlier = earlier_.newest(cluster, changed, d.key);
       if (earlier == nullptr) continue;
-      at->second = {earlier->payload, earlier->receipt, earlier->at};
+      first = Answer{earlier->payload, earlier->receipt, earlier->at};
     }
-    if (d.at - at->second.at > node.config.key_retention) {
-      at->second = {d.payload, d.receipt, d.at};
-    } else if (auto broken = differs(at->second, d)) {
+    if (d.at - first->at > node.config.key_retention) {
+      first = Answer{d.payload, d.receipt, d.at};
+    } else if (auto broken = differs(*first, d)) {
       return cluster.name(changed) + " " + *broken;
     }
   }

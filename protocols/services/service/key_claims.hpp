@@ -3,14 +3,28 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "protocols/services/service/claims.hpp"
 #include "sim/check/per_node.hpp"
+#include "sim/core/pair_table.hpp"
 
 namespace protocols::services {
+
+/// Values by the 64-bit digest of a name. A run has a key for each request, so a look-up must not grow with their number.
+template <class T>
+class ByDigest {
+ public:
+  T& operator[](std::uint64_t digest) {
+    return values_(static_cast<std::uint32_t>(digest >> 32U), static_cast<std::uint32_t>(digest));
+  }
+
+ private:
+  sim::PairTable<T> values_;
+};
 
 /// Finds the newest effect with some name in the log of a service. A crash takes only the end of a log. So the index takes back
 /// what was lost, and never reads a log again.
@@ -28,12 +42,12 @@ class EffectIndex {
 
  private:
   struct Entry {
-    std::string name;
+    std::uint64_t name = 0;    // its digest
     std::uint64_t before = 0;  // 0: none
   };
   struct Index {
-    std::vector<Entry> entries;                   // the effect at place n is entry n - 1
-    std::map<std::string, std::uint64_t> newest;  // 0: none
+    std::vector<Entry> entries;      // the effect at place n is entry n - 1
+    ByDigest<std::uint64_t> newest;  // 0: none
   };
   Naming naming_;
   sim::check::PerNode<Index> indices_;
@@ -52,7 +66,7 @@ class ServersShareWork {
   static constexpr std::size_t kMany = 40;
   struct Last {
     sim::NodeId to{};
-    std::set<std::string> keys;  // whose calls went there since another server had one
+    std::vector<std::string> keys;  // the different ones whose calls went there since another server had one
   };
   sim::check::PerNode<std::vector<Last>> last_;  // by caller and dependency
 };
@@ -80,7 +94,7 @@ class OneEffectPerKey {
   };
   Violation elsewhere(const Cluster& cluster, sim::NodeId changed, const Effect& effect);
   EffectIndex effects_{key_of};
-  std::map<std::string, Place> places_;  // by tenant, key and payload
+  ByDigest<std::optional<Place>> places_;  // by tenant, key and payload
 };
 
 /// An ok answer carries the receipt of an effect of the caller's own request. After the retention time, the work is done again.
@@ -119,7 +133,7 @@ class Answers {
  private:
   struct Life {
     bool begun = false;
-    std::map<std::string, Answer> answers;  // by key
+    ByDigest<std::optional<Answer>> answers;  // by key
   };
   PerLife<Life> lives_;
   EffectIndex earlier_{key_of};  // the effects of earlier lives

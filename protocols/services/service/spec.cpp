@@ -13,12 +13,15 @@
 #include "protocols/services/service/sketch.hpp"
 #include "protocols/services/service/tail_claims.hpp"
 #include "sim/check/tolerance.hpp"
+#include "sim/check/when_started.hpp"
 
 namespace protocols::services {
 
 namespace {
 
 using sim::check::Spec;
+using sim::check::when_started;
+using sim::check::when_told;
 
 /// A series over the seconds of the run, summed over all nodes. Empty if all values are 0.
 template <std::uint64_t Traffic::*Field>
@@ -115,18 +118,20 @@ struct BreakerStates : resilience::BreakerLog {
 };
 
 void add_breaker_claims(Spec<Node>& s) {
+  const sim::check::Occasion deeds = when_told<Deed>();
   s.always("open-means-no-calls", "while a breaker is open no call is sent, and it stays open for breaker_open_for",
-           OpenMeansNoCalls{});
-  s.conformance("probes-bounded", "a half-open breaker lets through at most breaker_half_open_calls", ProbesBounded{});
-  s.always("permits-returned", "a call takes a place in its breaker, and gives it back exactly once", PermitsReturned{});
+           OpenMeansNoCalls{}, deeds);
+  s.conformance("probes-bounded", "a half-open breaker lets through at most breaker_half_open_calls", ProbesBounded{}, deeds);
+  s.always("permits-returned", "a call takes a place in its breaker, and gives it back exactly once", PermitsReturned{}, deeds);
   s.always("allowed-transitions", "a breaker goes from closed to open, to half-open, and then to open or closed",
-           AllowedTransitions{});
-  s.conformance("window-exact", "the window of a breaker holds exactly the results since its last change of state", WindowExact{});
+           AllowedTransitions{}, deeds);
+  s.conformance("window-exact", "the window of a breaker holds exactly the results since its last change of state", WindowExact{},
+                deeds);
   s.conformance("judged-by-window", "a breaker opens and closes if its window holds enough calls and they say so, and only then",
-                JudgedByWindow{});
+                JudgedByWindow{}, deeds);
   s.conformance("refused-for-reason",
                 "a call is refused only if its breaker is open or has no place for a test, or its bulkhead is full",
-                RefusedForReason{});
+                RefusedForReason{}, deeds);
   s.sometimes("breaker-opened", "a breaker opens");
   s.sometimes("breaker-half-open", "an open breaker lets a call through to test the other service");
   s.sometimes("breaker-closed-again", "the test calls succeed, and the breaker closes");
@@ -137,45 +142,51 @@ void add_breaker_claims(Spec<Node>& s) {
 }
 
 void add_other_claims(Spec<Node>& s) {
+  const sim::check::Occasion deeds = when_told<Deed>();
+  const sim::check::Occasion writes = sim::check::after<sim::check::written>();
   s.conformance("no-work-after-deadline", "no worker begins a job after its deadline, or refuses one before it");
   s.conformance("deadlines-shrink", "the deadline of a call is not later than the deadline of its job");
   s.conformance("calls-time-out", "a call waits for its answer for at most \"timeout\"");
   s.always("calls-are-new", "a service that restarts gives its calls new numbers, so that no late answer belongs to them",
-           CallsAreNew{}, sim::check::when_told());
-  s.always("calls-spread", "the calls to a system are spread over its members", CallsSpread{});
+           CallsAreNew{}, deeds);
+  s.always("calls-spread", "the calls to a system are spread over its members", CallsSpread{}, deeds);
   s.conformance("answers-understood", "a caller takes an answer as its status says: ok, refused by the business rules, or failed",
-                answers_understood);
+                answers_understood, deeds);
   s.conformance("bulkhead-holds", "at most \"bulkhead\" calls wait for one system at the same time");
-  s.conformance("retries-within-budget", "there are no more retries than the budget allows", RetriesWithinBudget{});
+  s.conformance("retries-within-budget", "there are no more retries than the budget allows", RetriesWithinBudget{}, deeds);
   s.conformance("only-failures-retried", "a call is repeated only after it failed, and at most as often as \"attempts\" allows",
-                OnlyFailuresRetried{});
+                OnlyFailuresRetried{}, deeds);
   s.conformance("failures-retried", "a failed call is repeated if the attempts, the deadline and the budget allow it",
-                FailuresRetried{});
-  s.conformance("retries-wait", "a retry waits for the time that \"backoff\" says", RetriesWait{});
-  s.always("ok-needs-calls", "a job is answered ok only if all its calls have succeeded", OkNeedsCalls{});
+                FailuresRetried{}, deeds);
+  s.conformance("retries-wait", "a retry waits for the time that \"backoff\" says", RetriesWait{}, deeds);
+  s.always("ok-needs-calls", "a job is answered ok only if all its calls have succeeded", OkNeedsCalls{}, deeds);
   s.conformance("calls-in-turn", "with calls_in_turn, a job makes a call only after all calls before it have succeeded");
   s.conformance("throttle-holds", "with throttle, a service makes fewer calls to a system that accepts few of them, and only then",
-                ThrottleHolds{});
+                ThrottleHolds{}, deeds);
   s.conformance("work-lasts",
                 "with a fixed service_time, no job is done in less time, and in a brownout it takes brownout_factor times as long",
-                WorkLasts{}, sim::check::when_told());
+                WorkLasts{}, deeds);
   s.conformance("jobs-in-order", "a free worker takes the oldest job or the newest, as queue_order says");
   s.conformance("jobs-bounded", "workers and queue take no more jobs than the settings and the limit of concurrency say");
   s.conformance("limiter-bound", "in any time t, at most burst + rate * t requests are let in; or at most the limit in each window",
-                LimiterBound{});
-  s.conformance("sliding-bound", "a limiter with a sliding window lets no request in beyond its limit", SlidingBound{});
-  s.conformance("limited-for-reason", "the rate limiter refuses a request only if its limit is reached", LimitedForReason{});
+                LimiterBound{}, deeds);
+  s.conformance("sliding-bound", "a limiter with a sliding window lets no request in beyond its limit", SlidingBound{}, deeds);
+  s.conformance("limited-for-reason", "the rate limiter refuses a request only if its limit is reached", LimitedForReason{}, deeds);
   s.always("key-refused-for-reason",
-           "a key is refused only if a request with it is in progress, or if it belongs to another payload", KeyRefusedForReason{});
-  s.always("servers-share-work", "calls to another service are spread over all its servers", ServersShareWork{});
+           "a key is refused only if a request with it is in progress, or if it belongs to another payload", KeyRefusedForReason{},
+           deeds | writes);
+  s.always("servers-share-work", "calls to another service are spread over all its servers", ServersShareWork{}, deeds);
   s.conformance("calls-carry-request", "a call to another service carries the client, the key and the payload of its request");
   s.always("one-effect-per-key",
-           "the work for each key is done once, even if messages are lost or come twice, or the service crashes",
-           OneEffectPerKey{});
-  s.always("replies-identical", "all successful answers for a key are the same", RepliesIdentical{});
-  s.always("replay-matches-request", "a successful answer belongs to the payload of its request", ReplayMatchesRequest{});
-  s.always("answered-is-done", "a successful answer holds the receipt of the work for this request", AnsweredIsDone{});
-  s.always("receipts-last", "if a client has got a receipt, the work for it is there after every crash", ReceiptsLast{});
+           "the work for each key is done once, even if messages are lost or come twice, or the service crashes", OneEffectPerKey{},
+           writes);
+  s.always("replies-identical", "all successful answers for a key are the same", RepliesIdentical{}, deeds | when_started());
+  s.always("replay-matches-request", "a successful answer belongs to the payload of its request", ReplayMatchesRequest{},
+           deeds | when_started());
+  s.always("answered-is-done", "a successful answer holds the receipt of the work for this request", AnsweredIsDone{},
+           deeds | writes);
+  s.always("receipts-last", "if a client has got a receipt, the work for it is there after every crash", ReceiptsLast{},
+           when_started());
   s.sometimes("late-work-refused", "the deadline of a job passes while it waits for a worker");
   s.sometimes("queue-full", "a request finds the queue full");
   s.sometimes("over-limit", "a request is refused because too many are at the service");
@@ -196,7 +207,7 @@ void add_other_claims(Spec<Node>& s) {
 }
 
 void add_tail_claims(Spec<Node>& s) {
-  const sim::check::Occasion told = sim::check::when_told();
+  const sim::check::Occasion told = when_told<Deed>();
   s.conformance("endpoints-exist", "a call names an endpoint that its server has");
   s.always("ok-needs-steps", "an endpoint answers ok only if all its calls without a fallback have succeeded", OkNeedsSteps{},
            told);
