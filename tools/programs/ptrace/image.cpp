@@ -13,6 +13,7 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <map>
 #include <system_error>
 
 #include "tools/host/symbols/symbols.hpp"
@@ -80,13 +81,20 @@ void set_auxiliary_vector(const TracedThread& thread, long vdso, std::string_vie
   }
 }
 
+/// Each program asks the same when it starts, and in a virtual machine each answer takes three exits to the hypervisor.
+std::array<unsigned, 4> real_cpuid(unsigned leaf, unsigned subleaf, guest::OneCore& core) {
+  constexpr std::size_t kMaxAnswers = 1024;
+  thread_local std::map<std::pair<unsigned, unsigned>, std::array<unsigned, 4>> answers;
+  if (answers.size() == kMaxAnswers) answers.clear();
+  const auto [entry, is_new] = answers.try_emplace({leaf, subleaf});
+  std::array<unsigned, 4>& words = entry->second;
+  if (is_new) core.with_cpuid([&] { __cpuid_count(leaf, subleaf, words[0], words[1], words[2], words[3]); });
+  return words;
+}
+
 void emulate_cpuid(user_regs_struct& registers, guest::OneCore& core) {
   const auto leaf = static_cast<unsigned>(registers.rax);
-  unsigned eax = 0;
-  unsigned ebx = 0;
-  unsigned ecx = 0;
-  unsigned edx = 0;
-  core.with_cpuid([&] { __cpuid_count(leaf, static_cast<unsigned>(registers.rcx), eax, ebx, ecx, edx); });
+  auto [eax, ebx, ecx, edx] = real_cpuid(leaf, static_cast<unsigned>(registers.rcx), core);
   if (leaf == 1) ebx &= 0x00ffffffU;  // the id of the core
   if (leaf == 1) ecx &= ~static_cast<unsigned>(bit_RDRND);
   if (leaf == 7) ebx &= ~static_cast<unsigned>(bit_RDSEED);
