@@ -12,7 +12,7 @@ import traceback
 
 from common import outcome
 
-MODULES = "files", "pipes", "tcp", "udp", "processes", "signals", "times", "host", "sequences"
+MODULES = "files", "pipes", "tcp", "udp", "descriptors", "processes", "signals", "times", "host", "sequences"
 PATIENCE = 60
 
 

@@ -2,6 +2,8 @@
 
 #include "tools/programs/linux/call.hpp"
 
+#include <sys/syscall.h>
+
 #include <cerrno>
 
 #include "tools/programs/linux/handlers.hpp"
@@ -29,6 +31,7 @@ Outcome dispatch(Kernel& kernel, Thread& thread) {
   Call call(kernel, thread);
   const Syscall* const syscall = find_syscall(call.request.number);
   if (syscall == nullptr) return refuse(call);
+  if (syscall->number == SYS_close) kernel.descriptors.before_closing(call.request);
   const Treatment& treatment = syscall->treatment(kernel.settings.mode);
   if (treatment.handler == nullptr) return passes();
   if (treatment.cost == Cost::timed && !syscall->reads_clock) kernel.clock.page()->readings = 0;

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 
 namespace sim::kernel {
 
@@ -97,7 +98,7 @@ std::optional<FileKind>* Descriptors::known_kind(const Process& process, int fd)
   return &standard_streams_[process.id].at(static_cast<std::size_t>(fd));
 }
 
-OpenFile Descriptors::find(const Process& process, int fd) {
+OpenFile Descriptors::inspect(const Process& process, int fd) {
   std::optional<FileKind>* const known = known_kind(process, fd);
   if (known != nullptr && *known == FileKind::input) return {.kind = FileKind::input, .fd = console_->input.reader()};
   if (known != nullptr && (*known == FileKind::output || *known == FileKind::errors)) return {.kind = **known};
@@ -110,9 +111,39 @@ OpenFile Descriptors::find(const Process& process, int fd) {
 }
 
 OpenFile Descriptors::get(const Process& process, int fd) {
-  OpenFile file = find(process, fd);
+  OpenFile file = inspect(process, fd);
   if (file.kind == FileKind::closed) fail_with(EBADF);
   return file;
+}
+
+// After exit or exec, the copies are closed a moment after the process's own descriptors, before anybody runs. The reader of two
+// pipes would see that in the order of its events. So a file is kept only if its other end is in this process, or if it has none.
+OpenFile Descriptors::find(const Process& process, int fd) {
+  constexpr std::size_t kMaxKept = 256;
+  const std::pair key(static_cast<unsigned>(fd), process.id);
+  auto entry = kept_.find(key);
+  if (entry == kept_.end()) {
+    OpenFile file = inspect(process, fd);
+    const bool is_anonymous = file.kind == FileKind::stream && (file.status.st_mode & S_IFMT) == 0;
+    if (!may_keep(fd) || (file.kind != FileKind::socket && !is_anonymous)) return file;
+    if (kept_.size() == kMaxKept) drop_copies();
+    entry = kept_.emplace(key, Kept{std::make_shared<Fd>(std::move(file.copy)), file.status}).first;
+  }
+  const Kept& kept = entry->second;
+  return {.kind = kind_of(kept.status), .fd = kept.copy->get(), .kept_copy = kept.copy, .status = kept.status};
+}
+
+void Descriptors::forget(const Process& process) {
+  standard_streams_.erase(process.id);
+  std::erase_if(kept_, [&](const auto& entry) { return entry.first.second == process.id; });
+}
+
+// Those numbers are forgotten for all processes, because some may share a table.
+void Descriptors::before_closing(const Request& request) {
+  const bool duplicates = request.number == SYS_dup2 || request.number == SYS_dup3;
+  const auto first = static_cast<unsigned>(request.arguments[duplicates ? 1 : 0]);
+  const auto last = request.number == SYS_close_range ? static_cast<unsigned>(request.arguments[1]) : first;
+  if (first <= last) kept_.erase(kept_.lower_bound({first, 0}), kept_.upper_bound({last, LONG_MAX}));
 }
 
 Descriptors::Made Descriptors::make_stand_in(Thread& thread, FileKind kind, int flags) {
@@ -133,18 +164,16 @@ Descriptors::Made Descriptors::make_stand_in(Thread& thread, FileKind kind, int 
 void Descriptors::watch(Wait& wait, const Process& process, int fd, short events) {
   const std::optional<FileKind>* const known = known_kind(process, fd);
   if (known != nullptr && *known == FileKind::input) return wait.files.push_back({console_->input.reader(), events, 0});
-  Fd copy = copy_of(process, fd);
-  if (!copy) {
-    wait.condition = [] { return true; };  // the kernel says at once that it is closed
-    return;
-  }
-  wait.files.push_back({copy.get(), events, 0});
-  wait.copies.push_back(std::move(copy));
+  OpenFile file = may_keep(fd) ? find(process, fd) : OpenFile{.copy = copy_of(process, fd)};
+  if (file.copy) file.fd = file.copy.get();
+  if (file.fd >= 0) return watch(wait, std::move(file), events);
+  wait.condition = [] { return true; };  // the kernel says at once that it is closed
 }
 
 void Descriptors::watch(Wait& wait, OpenFile file, short events) {
   wait.files.push_back({file.fd, events, 0});
-  wait.copies.push_back(std::move(file.copy));
+  if (file.copy) wait.copies.push_back(std::move(file.copy));
+  if (file.kept_copy) wait.kept_copies.push_back(std::move(file.kept_copy));
 }
 
 // Most waits of a program are for stdin alone, which stays empty until this process writes to it.

@@ -41,7 +41,8 @@ enum class FileKind : std::uint8_t {
 struct OpenFile {
   FileKind kind = FileKind::closed;
   int fd = -1;  ///< the same open file in this process
-  Fd copy{};    ///< owns `fd`, unless the Console does
+  Fd copy{};    ///< owns `fd`, unless the Console or `kept_copy` does
+  std::shared_ptr<const Fd> kept_copy{};
   struct stat status {};
 
   FileId id() const { return FileId::of(status); }
@@ -82,17 +83,24 @@ class Doorbell {
 
 class Descriptors {
  public:
+  /// To close a lower descriptor is a stop. Some programs close all possible numbers before each exec.
+  static constexpr unsigned kKeptBelow = 128;
+
   /// `console` is null for a host.
   explicit Descriptors(Console* console);
 
   /// Empty if the process has no such descriptor.
   static Fd copy_of(const Process& process, int fd);
+  /// For reading, writing and waiting. On a host, the copy of a socket or an epoll is kept for the next call.
   OpenFile find(const Process& process, int fd);
-  /// The same, but it fails with EBADF.
+  /// With a copy of its own and the present status. It fails with EBADF.
   OpenFile get(const Process& process, int fd);
   FileKind kind_of(const struct stat& status) const;
-  /// The descriptors 0 to 2 of that process may have changed.
-  void forget_standard_streams(const Process& process) { standard_streams_.erase(process.id); }
+  /// Any descriptor of that process may have changed.
+  void forget(const Process& process);
+  /// For close, close_range, dup2 and dup3. No other thread may run before the call is made.
+  void before_closing(const Request& request);
+  void drop_copies() { kept_.clear(); }
 
   /// Regular files of this device have that kind.
   void set_kind_of_device(dev_t device, FileKind kind) { devices_[device] = kind; }
@@ -114,9 +122,17 @@ class Descriptors {
   bool poll(std::span<pollfd> files);
 
  private:
+  struct Kept {
+    std::shared_ptr<const Fd> copy;
+    struct stat status {};
+  };
+
+  bool may_keep(int fd) const { return console_ == nullptr && static_cast<unsigned>(fd) < kKeptBelow; }
+  OpenFile inspect(const Process& process, int fd);
   std::optional<FileKind>* known_kind(const Process& process, int fd);
 
   Console* console_;
+  std::map<std::pair<unsigned, long>, Kept> kept_;  // by descriptor and process
   std::map<dev_t, FileKind> devices_;
   std::map<FileId, FileKind> stand_ins_;
   std::map<long, std::array<std::optional<FileKind>, 3>> standard_streams_;  // by process: most calls of a program are on these

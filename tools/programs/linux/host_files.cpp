@@ -59,6 +59,14 @@ int rights_to_open(const Found& found, int flags) {
   return (access == O_WRONLY ? 0 : R_OK) | (writes ? W_OK : 0);
 }
 
+/// glibc makes fstat as fstatat with an empty path.
+bool is_fstat(const Call& call, FileName name) {
+  if (call.request.number == SYS_fstat) return true;
+  if (call.request.number != SYS_newfstatat || call.request.arguments[3] != AT_EMPTY_PATH || name.folder < 0) return false;
+  char first = 0;
+  return call.memory.try_read(name.path.text, &first, 1) && first == 0;
+}
+
 }  // namespace
 
 // ---- opening --------------------------------------------------------------------------------------------------------
@@ -158,6 +166,7 @@ Outcome HostFiles::create_file(Call& call, FileName name, OpenHow how) {
 
 // The kernel checks the rights. Its answer goes to the program's buffer, which has room for a stat in any case.
 Outcome HostFiles::stat(Call& call, FileName name, StatBuffer buffer) {
+  if (is_fstat(call, name)) return show_status(call, name, buffer, call.file(name.folder).status);  // it needs no rights
   const auto room = std::visit([](auto pointer) { return pointer.template as<struct stat>(); }, buffer);
   const int flags = (name.follows ? 0 : AT_SYMLINK_NOFOLLOW) | (name.may_be_empty ? AT_EMPTY_PATH : 0);
   const bool is_plain = std::holds_alternative<Ptr<struct stat>>(buffer);
@@ -166,9 +175,10 @@ Outcome HostFiles::stat(Call& call, FileName name, StatBuffer buffer) {
   const Request request = is_plain ? call.request : Request::of(SYS_newfstatat, name.folder, name.path.text, room, flags);
   long result = call.execute(request);
   if (result == -ENOENT) result = execute_on_provided(call, name, request).value_or(result);
-  if (result != 0) return returns(result);
+  return result == 0 ? show_status(call, name, buffer, call.memory.read(room)) : returns(result);
+}
 
-  const struct stat real = call.memory.read(room);
+Outcome HostFiles::show_status(Call& call, FileName name, StatBuffer buffer, const struct stat& real) {
   const Device device = inodes_.device_of(real.st_dev);
   if (device == Device::proc) {
     if (const std::optional<Found> found = look_up(call, name)) vet(call, *found);

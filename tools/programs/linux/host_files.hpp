@@ -40,6 +40,7 @@ class HostFiles final : public FileSystem {
   Outcome set_times(Call& call, FileName name, const FileTimes& times) override;
 
  private:
+  Outcome show_status(Call& call, FileName name, StatBuffer buffer, const struct stat& real);
   bool is_on_disk(const Found& found) const { return inodes_.device_of(found.status.st_dev) == Device::disk; }
   /// It fails with ENOENT for a file that Procfs hides.
   void vet(Call& call, const Found& found);

@@ -96,7 +96,7 @@ void Kernel::finish_exec(Thread& thread) {
   const Process& process = *thread.process;
   processes.end_siblings_of(thread);
   vfork_children_.erase(process.id);
-  descriptors.forget_standard_streams(process);
+  descriptors.forget(process);
   timers.process_executed(process);
   scheduler.spins().forget(process);
   if (host != nullptr) host->async_io.forget(process);
@@ -128,7 +128,7 @@ void Kernel::thread_ended(const Thread& thread) {
 
 void Kernel::process_ended(const Process& process, int wait_status) {
   vfork_children_.erase(process.id);
-  descriptors.forget_standard_streams(process);
+  descriptors.forget(process);
   scheduler.spins().forget(process);
   signals.forget(process);
   signals.note_all();
@@ -138,6 +138,7 @@ void Kernel::process_ended(const Process& process, int wait_status) {
 }
 
 void Kernel::kill_all() {
+  descriptors.drop_copies();
   processes.kill_all();
   vfork_children_.clear();
   futexes.clear();

@@ -21,6 +21,13 @@ Fd open_path(int folder, const std::string& path, int flags) {
   return Fd(openat(folder, path.c_str(), O_PATH | O_CLOEXEC | flags));
 }
 
+Fd resolve(int folder, const std::string& path, bool follows, std::uint64_t restrictions) {
+  open_how how{};
+  how.flags = O_PATH | O_CLOEXEC | (follows ? 0 : O_NOFOLLOW);
+  how.resolve = restrictions;
+  return Fd(syscall(SYS_openat2, folder, path.c_str(), &how, sizeof how));
+}
+
 Fd folder_of(const Call& call, int folder) {
   if (folder != AT_FDCWD) return Descriptors::copy_of(call.process, folder);
   return open_path(AT_FDCWD, "/proc/" + std::to_string(call.thread.tid()) + "/cwd", 0);
@@ -86,11 +93,13 @@ int depth_of(const std::string& path) {
 
 std::optional<Found> look_up_path(const Call& call, int folder, const std::string& path, bool follows) {
   if (path.empty()) return std::nullopt;
+  // Servers read their own statistics many times a second. Without a further link, that needs no walk.
+  if (constexpr std::string_view kSelf = "/proc/self/"; path.starts_with(kSelf) && path.find("..") == std::string::npos) {
+    const std::string own = "/proc/" + std::to_string(call.process.pid) + "/" + path.substr(kSelf.size());
+    if (Fd file = resolve(-1, own, follows, RESOLVE_NO_SYMLINKS)) return found_as(std::move(file));
+  }
   Fd start = path.starts_with('/') ? Fd() : folder_of(call, folder);
-  open_how how{};
-  how.flags = O_PATH | O_CLOEXEC | (follows ? 0 : O_NOFOLLOW);
-  how.resolve = RESOLVE_NO_MAGICLINKS;
-  Fd file(syscall(SYS_openat2, start ? start.get() : -1, path.c_str(), &how, sizeof how));
+  Fd file = resolve(start ? start.get() : -1, path, follows, RESOLVE_NO_MAGICLINKS);
   // That is right unless the way leads through /proc/self, as from /dev/fd or /dev/stdout.
   const bool may_be_wrong =
       file ? is_in_proc(file) : errno == ELOOP || path.find("self") != std::string::npos || path.find("fd/") != std::string::npos;

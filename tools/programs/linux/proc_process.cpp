@@ -26,13 +26,19 @@ struct Subject {
     if (process == nullptr && id != kInit) fail_with(ESRCH);
     if (process == nullptr) return;
     threads = std::max<std::size_t>(1, processes.count_threads(*process));
-    status = real("status");
+    const std::string line = real("stat");
+    const std::size_t name_begins = line.find('(') + 1;
+    const std::size_t name_ends = line.rfind(')');
+    name = line.substr(name_begins, std::min(name_ends, line.find('\n')) - name_begins);
+    std::istringstream words(line.substr(name_ends + 1));
+    fields_after_name.assign(std::istream_iterator<std::string>(words), {});
   }
 
-  std::string real(const std::string& name) const { return read_text(fmt::format("/proc/{}/{}", id, name)); }
-  std::string name() const {
-    const std::string line = process == nullptr ? "init\n" : real("comm");
-    return line.substr(0, line.find('\n'));
+  std::string real(const std::string& file) const { return read_text(fmt::format("/proc/{}/{}", id, file)); }
+  /// Of the real stat, by its number in proc_pid_stat(5).
+  std::string real_field(std::size_t number) const {
+    const std::size_t index = number - 3;
+    return index < fields_after_name.size() ? fields_after_name[index] : "0";
   }
   std::string_view state() const {
     if (process == nullptr) return "S (sleeping)";
@@ -40,7 +46,7 @@ struct Subject {
     if (process->state == Process::State::stopped) return "T (stopped)";
     return thread->wait && thread->wait->purpose == Wait::Purpose::call ? "S (sleeping)" : "R (running)";
   }
-  std::int64_t virtual_pages() const { return static_cast<std::int64_t>(status_field(status, "VmSize")) * 1024 / kPageBytes; }
+  std::int64_t virtual_pages() const { return std::stoll(real_field(23)) / kPageBytes; }
   /// What really is in memory depends on the machine's caches. This is made up.
   std::int64_t resident_pages() const { return std::min(virtual_pages() / 4, (32 << 20U) / kPageBytes); }
 
@@ -48,15 +54,9 @@ struct Subject {
   const Thread* thread = nullptr;
   const Process* process = nullptr;
   std::size_t threads = 1;
-  std::string status;
+  std::string name = "init";
+  std::vector<std::string> fields_after_name;
 };
-
-/// The fields of the real stat from the third on.
-std::vector<std::string> real_stat_fields(const Subject& subject) {
-  const std::string line = subject.real("stat");
-  std::istringstream words(line.substr(line.rfind(')') + 1));
-  return {std::istream_iterator<std::string>(words), {}};
-}
 
 std::string limit_text(rlim_t limit) { return limit == RLIM_INFINITY ? "unlimited" : std::to_string(limit); }
 
@@ -65,23 +65,20 @@ std::string limit_text(rlim_t limit) { return limit == RLIM_INFINITY ? "unlimite
 // proc_pid_stat(5) numbers the fields.
 std::string proc_stat(const Source& source) {
   constexpr std::size_t kFields = 52;
-  constexpr std::size_t kFirstAfterName = 3;
   constexpr std::int64_t kUsualPriority = 20;
   const Subject subject(source);
   std::vector<std::string> fields(kFields + 1, "0");
   const auto set = [&](std::size_t field, auto value) { fields[field] = fmt::format("{}", value); };
   set(1, subject.id);
-  set(2, "(" + subject.name() + ")");
+  set(2, "(" + subject.name + ")");
   set(3, subject.state().front());
   set(8, -1);
   set(18, kUsualPriority);
   set(20, subject.threads);
   if (const Process* process = subject.process) {
-    const std::vector<std::string> real = real_stat_fields(subject);
     // Ids, and addresses of the program, its stack and its arguments.
-    for (const std::size_t field : {4U, 5U, 6U, 26U, 27U, 28U, 38U, 45U, 46U, 47U, 48U, 49U, 50U, 51U}) {
-      if (field - kFirstAfterName < real.size()) fields[field] = real[field - kFirstAfterName];
-    }
+    for (const std::size_t field : {4U, 5U, 6U, 26U, 27U, 28U, 38U, 45U, 46U, 47U, 48U, 49U, 50U, 51U})
+      fields[field] = subject.real_field(field);
     set(14, (subject.id == process->id ? process->cpu_time : subject.thread->cpu_time) / kClockTick);
     set(16, process->cpu_time_of_children / kClockTick);
     set(18, kUsualPriority + process->nice);
@@ -101,9 +98,10 @@ std::string proc_statm(const Source& source) {
 
 std::string proc_status(const Source& source) {
   const Subject subject(source);
+  const std::string status = subject.process == nullptr ? "" : subject.real("status");
   const long process = subject.process == nullptr ? kInit : subject.process->id;
   std::string text = fmt::format("Name:\t{}\nUmask:\t{:04o}\nState:\t{}\nTgid:\t{}\nNgid:\t0\nPid:\t{}\nPPid:\t{}\nTracerPid:\t0\n",
-                                 subject.name(), status_field(subject.status, "Umask", 8), subject.state(), process, subject.id,
+                                 subject.name, status_field(status, "Umask", 8), subject.state(), process, subject.id,
                                  subject.process == nullptr ? 0 : subject.process->parent);
   const Credentials who = subject.thread == nullptr ? Credentials() : subject.thread->credentials;
   for (const auto& [name, ids] : {std::pair("Uid", who.user), std::pair("Gid", who.group)})
@@ -117,7 +115,7 @@ std::string proc_status(const Source& source) {
   for (const char* name : {"VmLck", "RssFile", "RssShmem", "VmStk", "VmExe", "VmLib", "VmSwap"}) add_size(name, 0);
   text += fmt::format("Threads:\t{}\n", subject.threads);
   for (const char* name : {"SigPnd", "ShdPnd", "SigBlk", "SigIgn", "SigCgt"})
-    text += fmt::format("{}:\t{:016x}\n", name, status_field(subject.status, name, 16));
+    text += fmt::format("{}:\t{:016x}\n", name, status_field(status, name, 16));
   text += fmt::format("CapInh:\t{:016x}\nCapPrm:\t{:016x}\nCapEff:\t{:016x}\n", who.capabilities.inheritable,
                       who.capabilities.permitted, who.capabilities.effective);
   return text +
@@ -175,10 +173,10 @@ std::string proc_fdinfo(const Source& source) {
 
 std::string proc_cmdline(const Source& source) {
   const Subject subject(source);
-  return subject.process == nullptr ? subject.name() + '\0' : subject.real("cmdline");
+  return subject.process == nullptr ? subject.name + '\0' : subject.real("cmdline");
 }
 
-std::string proc_comm(const Source& source) { return Subject(source).name() + "\n"; }
+std::string proc_comm(const Source& source) { return Subject(source).name + "\n"; }
 
 }  // namespace sim::kernel
 

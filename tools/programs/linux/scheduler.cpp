@@ -94,10 +94,10 @@ void Scheduler::collect_ready_threads() {
       ready_.push_back(&thread);
       continue;
     }
-    const Wait& wait = *thread.wait;
+    Wait& wait = *thread.wait;
     wake_ = std::min(wake_, kernel_.clock.next_look(wait.deadline));
-    const bool has_file = any_file_is_ready && std::ranges::any_of(own_files, &pollfd::revents);
-    if (has_file || kernel_.clock.left(wait.deadline) == 0 || (wait.condition && wait.condition()) ||
+    wait.has_ready_file = any_file_is_ready && std::ranges::any_of(own_files, &pollfd::revents);
+    if (wait.has_ready_file || kernel_.clock.left(wait.deadline) == 0 || (wait.condition && wait.condition()) ||
         kernel_.signals.interrupts(thread))
       ready_.push_back(&thread);
   }
@@ -140,10 +140,10 @@ void Scheduler::take_turn(Thread& thread) {
 }
 
 void Scheduler::run_slice(Thread& thread) {
+  stops_in_slice_ = 0;
   Turn turn = thread.wait ? end_wait(thread) : Turn::goes_on;
-  int stops = 0;
   int free_calls = 0;
-  while (turn == Turn::goes_on || (turn == Turn::may_end && stops < kSlice)) {
+  while (turn == Turn::goes_on || (turn == Turn::may_end && stops_in_slice_ < kSlice)) {
     if (kernel_.findings.ending() || thread.has_ended()) return;
     if (thread.preemption && thread.preemption->instructions > 0) {
       turn = preempt_between_calls(thread);
@@ -154,7 +154,7 @@ void Scheduler::run_slice(Thread& thread) {
     const bool is_call = stop.kind == Stop::Kind::syscall;
     if (is_call && is_preempted_at_call(thread)) {
       turn = preempt(thread, kernel_.host->traps.begin_preemption(thread));
-    } else if (is_call && kernel_.settings.is_host() && stops + free_calls >= kMaxCallsInTurn) {
+    } else if (is_call && kernel_.settings.is_host() && stops_in_slice_ + free_calls >= kMaxCallsInTurn) {
       kernel_.clock.advance((free_calls + 1) * kernel_.settings.call_takes);
       turn = preempt(thread, 0);
     } else if (is_call && is_free(kernel_.settings, thread.request().number)) {
@@ -162,10 +162,14 @@ void Scheduler::run_slice(Thread& thread) {
       turn = finish(thread, dispatch(kernel_, thread)) == Turn::ends ? Turn::ends : Turn::goes_on;
     } else {
       turn = on_stop(thread, stop);
-      ++stops;
+      ++stops_in_slice_;
       count_stop();
     }
   }
+}
+
+bool Scheduler::passes_in_this_turn(const Thread& thread) const {
+  return thread.is_before_syscall() && stops_in_slice_ + 1 < kSlice;
 }
 
 void Scheduler::count_stop() {
@@ -192,6 +196,8 @@ Stop Scheduler::next_stop(Thread& thread) {
     if (stop.kind == Stop::Kind::breakpoint) {
       spin_ = spins_.spin_of(thread);
       if (spin_) return stop;
+    } else if (stop.kind == Stop::Kind::syscall && stops_only_to_close(kernel_.settings, thread.request().number)) {
+      kernel_.descriptors.before_closing(thread.request());
     } else if (stop.kind != Stop::Kind::interrupted && stop.kind != Stop::Kind::single_step) {
       spins_.leave(thread);
       ++progress_;
@@ -342,9 +348,8 @@ std::optional<Outcome> Scheduler::count_poll(Thread& thread, Wait wait) {
 
 Turn Scheduler::end_wait(Thread& thread) {
   Wait wait = *std::exchange(thread.wait, std::nullopt);
-  const WaitEnd end = is_ready(wait)                           ? WaitEnd::ready
-                      : kernel_.clock.left(wait.deadline) == 0 ? WaitEnd::timed_out
-                                                               : WaitEnd::interrupted;
+  const bool is_over = wait.has_ready_file || (wait.condition && wait.condition());
+  const WaitEnd end = is_over ? WaitEnd::ready : kernel_.clock.left(wait.deadline) == 0 ? WaitEnd::timed_out : WaitEnd::interrupted;
   return finish(thread, catching_errors([&] { return usual_end(thread, wait, end); }));
 }
 

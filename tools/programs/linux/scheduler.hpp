@@ -37,6 +37,8 @@ class Scheduler {
   Outcome block(Thread& thread, Wait wait);
   /// The kernel makes the call when it would not wait. If its deadline has passed already, that is at once.
   Outcome pass_when_ready(Thread& thread, Wait wait);
+  /// Whether a call that passes now is made before any other thread runs.
+  bool passes_in_this_turn(const Thread& thread) const;
   /// The call has found nothing to do. After some such calls in a row, time passes: then the thread waits, and its call is handled
   /// again afterwards.
   std::optional<Outcome> count_poll(Thread& thread, Wait wait = {});
@@ -74,6 +76,7 @@ class Scheduler {
   std::optional<Spins::Spin> spin_;  // at which the thread that runs has stopped
   std::int64_t wake_ = kNever;
   std::uint64_t stops_ = 0;  // of this budget
+  int stops_in_slice_ = 0;
   std::uint64_t progress_ = 0;
   bool may_preempt_ = false;
   std::int64_t next_stall_ = 0;  // no thread is held up before this time

@@ -28,6 +28,20 @@ bool has_signal_for_process(const Thread& thread) {
   return ptrace(PTRACE_PEEKSIGINFO, thread.tid(), &first, &info) > 0;
 }
 
+/// The same as state_of().pending(), from the kernel's two queues.
+SignalSet pending_for(const Thread& thread) {
+  constexpr int kMaxQueued = 16;
+  SignalSet pending = 0;
+  for (const std::uint32_t queue : {0U, std::uint32_t{PTRACE_PEEKSIGINFO_SHARED}}) {
+    const __ptrace_peeksiginfo_args range{.off = 0, .flags = queue, .nr = kMaxQueued};
+    std::array<siginfo_t, kMaxQueued> queued;  // ptrace fills it
+    const long count = ptrace(PTRACE_PEEKSIGINFO, thread.tid(), &range, queued.data());
+    if (count < 0 || count == kMaxQueued) return state_of(thread).pending();
+    for (const siginfo_t& info : std::span(queued).first(static_cast<std::size_t>(count))) pending |= signal_bit(info.si_signo);
+  }
+  return pending;
+}
+
 signalfd_siginfo as_read_from_file(const siginfo_t& info) {
   signalfd_siginfo out{};
   out.ssi_signo = static_cast<std::uint32_t>(info.si_signo);
@@ -144,9 +158,11 @@ void Signals::update() {
 bool Signals::interrupts(Thread& thread) {
   Wait& wait = *thread.wait;
   if (!thread.may_have_signal || wait.signals_checked || wait.on_signal == Wait::OnSignal::ignore) return false;
-  const SignalState state = state_of(thread);
-  thread.may_have_signal = state.pending() != 0;
-  wait.signals_checked = !state.ends_wait(wait.mask, wait.awaited);
+  const SignalSet pending = pending_for(thread);
+  thread.may_have_signal = pending != 0;
+  // Only /proc says which signals are ignored, and it is slow.
+  const bool may_end_wait = pending != 0 && (pending & (~wait.mask.value_or(thread.blocked_signals()) | wait.awaited)) != 0;
+  wait.signals_checked = !may_end_wait || !state_of(thread).ends_wait(wait.mask, wait.awaited);
   return !wait.signals_checked;
 }
 
@@ -187,7 +203,7 @@ void Signals::update_file(SignalFile& file) {
   for (const Thread& thread : processes_.threads()) {
     if (file.doorbell.is_ringing()) return;
     if (thread.has_ended() || thread.process->id != file.process) continue;
-    if ((state_of(thread).pending() & file.signals) != 0) file.doorbell.ring();
+    if ((pending_for(thread) & file.signals) != 0) file.doorbell.ring();
   }
 }
 
@@ -201,7 +217,7 @@ std::optional<signalfd_siginfo> Signals::take(Thread& thread, const OpenFile& fi
   SignalFile& source = files_.at(file.id());
   source.process = thread.process->id;
   source.doorbell.silence(file.fd);
-  if ((state_of(thread).pending() & source.signals) == 0) return std::nullopt;
+  if ((pending_for(thread) & source.signals) == 0) return std::nullopt;
 
   const StackScratch room(thread, bytes_of(Arguments{.info = {}, .signals = source.signals, .no_time = {}}));
   const Ptr<char> start = room.pointer();

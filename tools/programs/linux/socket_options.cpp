@@ -199,6 +199,10 @@ bool SocketOptions::knows(int level, int name) const { return has_level(level) &
 void SocketOptions::set(int level, int name, std::string_view value) {
   std::string stored = stored_form(*find_option(level, name), value);
   values_[{level, name}] = std::move(stored);
+  keep_alive_.reset();
+  if (protocol_ != Protocol::tcp || !is_on(SOL_SOCKET, SO_KEEPALIVE)) return;
+  keep_alive_ =
+      KeepAlive{.idle = number(IPPROTO_TCP, TCP_KEEPIDLE) * kSecond, .interval = number(IPPROTO_TCP, TCP_KEEPINTVL) * kSecond};
 }
 
 std::string SocketOptions::get(int level, int name) const {

@@ -31,9 +31,17 @@ class SocketOptions {
   /// SO_LINGER with the time 0.
   bool resets_on_close() const;
 
+  struct KeepAlive {
+    std::int64_t idle;  ///< both in nanoseconds
+    std::int64_t interval;
+  };
+  /// Nothing without SO_KEEPALIVE. Each step asks this of each connection.
+  const std::optional<KeepAlive>& keep_alive() const { return keep_alive_; }
+
  private:
   Protocol protocol_;
   int family_;
+  std::optional<KeepAlive> keep_alive_;
   std::map<std::pair<int, int>, std::string> values_;  // by level and name
 };
 

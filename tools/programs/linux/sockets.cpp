@@ -103,7 +103,7 @@ void Sockets::forget(Socket& socket) {
   if (sharing->second.empty()) by_port_.erase(sharing);
 }
 
-// close is no stop, so the kernel is asked when it matters.
+// Only the kernel knows whether a close was the last one, so it is asked when it matters.
 void Sockets::forget_closed() {
   constexpr std::size_t kMinSweep = 256;
   const std::set<ino_t> open = by_file_.empty() ? std::set<ino_t>() : inodes_of_unix_sockets();

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <climits>
 #include <csignal>
 #include <memory>
 
@@ -36,6 +37,15 @@ bool returns_at_once(const Call& call, const OpenFile& file, Direction direction
   const bool is_named_pipe =
       host != nullptr && S_ISFIFO(file.status.st_mode) && host->inodes.device_of(file.status.st_dev) != Device::pipes;
   return is_named_pipe && direction == Direction::read && lacks_writer(file.fd);
+}
+
+/// A writable pipe has a free page, and a writable socket has room for one more packet, even with the smallest buffer.
+bool fits_at_once(const OpenFile& file, const Transfer& transfer) {
+  constexpr std::size_t kPacketBytes = 2048;
+  const auto* const single = std::get_if<Transfer::Single>(&transfer.data);
+  const bool is_pipe = S_ISFIFO(file.status.st_mode);
+  if (single == nullptr || transfer.peer.address || (!is_pipe && file.kind != FileKind::socket)) return false;
+  return single->size <= (is_pipe ? PIPE_BUF : kPacketBytes) && poll_now(file.fd, POLLOUT) == POLLOUT;
 }
 
 /// The state of a call that has moved a part.
@@ -152,6 +162,8 @@ Outcome write_stream(Call& call, OpenFile file, const Transfer& transfer) {
   const bool dont_wait = transfer.has_flag(MSG_DONTWAIT);
   const std::int64_t patience = patience_with(call, file, Direction::write, dont_wait);
   if (patience == 0) return pass_when_ready(call, std::move(file), Direction::write, true);
+  // To learn the result would take a second stop.
+  if (call.kernel.scheduler.passes_in_this_turn(call.thread) && fits_at_once(file, transfer)) return passes();
 
   const long first = execute_without_waiting(call, file, call.request);
   if (first == -EAGAIN) {

@@ -58,7 +58,7 @@ Outcome control_socket(Call& call, int fd, const OpenFile& file, unsigned reques
 }  // namespace
 
 Outcome sys_close(Call& call) {
-  call.kernel.descriptors.forget_standard_streams(call.process);
+  call.kernel.descriptors.forget(call.process);
   return passes_at_once();
 }
 

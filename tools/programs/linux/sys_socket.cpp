@@ -41,6 +41,7 @@ OpenFile renew(Call& call, int fd, OpenFile file, Socket& socket) {
   const int closes_on_exec = call.execute(Request::of(SYS_fcntl, fd, F_GETFD)) == FD_CLOEXEC ? O_CLOEXEC : 0;
   const long fresh = call.execute(Request::of(SYS_socket, AF_UNIX, SOCK_STREAM | (file.flags() & O_NONBLOCK), 0));
   if (fresh < 0) fail_with(static_cast<int>(-fresh));
+  call.kernel.descriptors.drop_copies();
   call.execute(Request::of(SYS_dup3, fresh, fd, closes_on_exec));
   call.execute(Request::of(SYS_close, fresh));
   const Fd copy = Descriptors::copy_of(call.process, fd);

@@ -5,18 +5,32 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 #include <map>
 #include <mutex>
 #include <tuple>
 
 #include "tools/host/os/spawn.hpp"
+#include "tools/programs/linux/descriptors.hpp"
 
 namespace sim::kernel {
 
 namespace {
 
 bool is_exec(long number) { return number == SYS_execve || number == SYS_execveat; }
+
+/// It has one of the higher bits. A comparison would also take the upper half of the register, which the kernel ignores.
+constexpr auto kFirstIsNeverKept = [] {
+  static_assert(std::has_single_bit(Descriptors::kKeptBelow));
+  std::array<ArgumentTest, 13> tests{};  // up to fs.nr_open
+  std::uint64_t bit = Descriptors::kKeptBelow;
+  for (ArgumentTest& test : tests) {
+    test = {.argument = 0, .value = bit, .mask = bit};
+    bit *= 2;
+  }
+  return tests;
+}();
 
 Filter make_filter(const Settings& settings) {
   const bool stops_at_all_calls = settings.stops_at_all_calls();
@@ -25,6 +39,10 @@ Filter make_filter(const Settings& settings) {
   std::vector<Filter::Exception> passing{{SYS_exit, kFailedExec}};
   for (const Syscall& syscall : all_syscalls()) {
     if (settings.preempts_at_calls && syscall.is_preemption_point) continue;
+    if (stops_only_to_close(settings, syscall.number)) {
+      if (syscall.number == SYS_close) passing.push_back({SYS_close, kFirstIsNeverKept});
+      continue;
+    }
     if (settings.shares_files && syscall.number == SYS_fcntl) continue;
     const Treatment& treatment = syscall.treatment(settings.mode);
     const bool is_needed = treatment.handler != nullptr && !is_exec(syscall.number);
@@ -83,6 +101,12 @@ bool is_free(const Settings& settings, long number) {
   if (syscall == nullptr) return !settings.is_host() && !settings.stops_at_all_calls();
   if (settings.stops_at_all_calls()) return syscall->is_never_preempted;
   return syscall->treatment(settings.mode).cost == Cost::free;
+}
+
+bool stops_only_to_close(const Settings& settings, long number) {
+  if (!settings.is_host()) return false;
+  if (number == SYS_close) return !settings.preempts_at_calls;
+  return number == SYS_dup2 || number == SYS_dup3 || number == SYS_close_range;
 }
 
 const Filter& filter_for(const Settings& settings) {

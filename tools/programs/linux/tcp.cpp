@@ -212,10 +212,9 @@ void Tcp::collect(std::int64_t stream, std::uint32_t events) {
 
 std::optional<std::int64_t> Tcp::keep_alive(Connection& connection) {
   const Socket& socket = *connection.socket;
-  if (socket.state != State::connected || connection.is_gone || !socket.options.is_on(SOL_SOCKET, SO_KEEPALIVE)) return kNever;
-  const std::int64_t idle = socket.options.number(IPPROTO_TCP, TCP_KEEPIDLE) * kSecond;
-  const std::int64_t interval = socket.options.number(IPPROTO_TCP, TCP_KEEPINTVL) * kSecond;
-  const auto silence = [&] { return idle + connection.probes * interval; };
+  if (socket.state != State::connected || connection.is_gone || !socket.options.keep_alive()) return kNever;
+  const SocketOptions::KeepAlive times = *socket.options.keep_alive();
+  const auto silence = [&] { return times.idle + connection.probes * times.interval; };
   if (connection.last_heard + silence() <= clock_.now()) {
     // TCP_USER_TIMEOUT takes the place of the count.
     const std::int64_t limit = user_timeout_of(socket);

@@ -4,6 +4,7 @@
 #include <poll.h>
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -53,8 +54,9 @@ struct Wait {
   using Continuation = std::function<std::optional<Outcome>(Call&, WaitEnd)>;
 
   Deadline deadline{};
-  std::vector<pollfd> files{};  ///< descriptors of this process
-  std::vector<Fd> copies{};     ///< own those files
+  std::vector<pollfd> files{};                           ///< descriptors of this process
+  std::vector<Fd> copies{};                              ///< own those files
+  std::vector<std::shared_ptr<const Fd>> kept_copies{};  ///< the same, together with Descriptors
   std::function<bool()> condition{};
   long timeout_result = 0;
   OnSignal on_signal = OnSignal::restart;
@@ -63,6 +65,7 @@ struct Wait {
   Continuation then{};              ///< usually a call that is ready is handled again
   Purpose purpose = Purpose::call;
   bool signals_checked = false;
+  bool has_ready_file = false;  ///< by the scheduler's last poll for all waits
 };
 
 }  // namespace sim::kernel
