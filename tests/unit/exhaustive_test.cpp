@@ -11,10 +11,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// The releases report these two a few events late. A violation ends its run, so an earlier one would change stored digests.
-bool is_late_in_releases(const sim::ClaimReport& claim) {
-  return claim.name == "dynamo.ring-is-even" || claim.name == "quorum.quorums-as-set";
-}
+/// It samples by time, so it reports its mutant some events late. A violation ends its run, and an earlier one would change the
+/// digests that the releases have stored.
+constexpr std::string_view kSampledClaim = "quorum.quorums-as-set";
 
 /// Requires the same results in both ways, and returns them.
 sim::Report report_of_both(const sim::Scenario& scenario, std::uint64_t seed, const sim::Decisions& decisions = {}) {
@@ -26,7 +25,7 @@ sim::Report report_of_both(const sim::Scenario& scenario, std::uint64_t seed, co
   };
   const sim::Report exhaustive = report(true);
   sim::Report usual = report(false);
-  if (const sim::ClaimReport* first = exhaustive.violation(); first != nullptr && is_late_in_releases(*first)) {
+  if (const sim::ClaimReport* first = exhaustive.violation(); first != nullptr && first->name == kSampledClaim) {
     REQUIRE(usual.violation() != nullptr);
     CHECK(usual.violation()->name == first->name);
     return usual;
