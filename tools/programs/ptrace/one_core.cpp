@@ -7,7 +7,6 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include <csignal>
 #include <cstdint>
 
 namespace sim::guest {
@@ -32,34 +31,6 @@ void bind_to_core(pid_t thread, int core) {
   sched_setaffinity(thread, sizeof one, &one);
 }
 
-bool is_cpuid_allowed() { return syscall(SYS_arch_prctl, ARCH_GET_CPUID, 0L) != 0; }
-bool set_cpuid(bool allowed) { return syscall(SYS_arch_prctl, ARCH_SET_CPUID, allowed ? 1L : 0L) == 0; }
-
-struct sigaction g_earlier_action {};
-
-/// Libraries such as zstd execute cpuid at any time. It is allowed, and runs again. Any other instruction faults a second time.
-void on_segmentation_fault(int signal, siginfo_t* info, void* context) {
-  if (info->si_code == SI_KERNEL && !is_cpuid_allowed() && set_cpuid(true)) return;
-  if ((g_earlier_action.sa_flags & SA_SIGINFO) != 0) return g_earlier_action.sa_sigaction(signal, info, context);
-  sigaction(signal, &g_earlier_action, nullptr);
-  raise(signal);
-}
-
-/// False if the processor cannot forbid cpuid, or if its fault would not reach the handler.
-bool can_recover_from_cpuid() {
-  static const bool is_installed = [] {
-    struct sigaction action {};
-    action.sa_sigaction = on_segmentation_fault;
-    action.sa_flags = SA_SIGINFO | SA_ONSTACK | SA_NODEFER;  // for the earlier handler, which may report a full stack
-    return set_cpuid(true) && sigaction(SIGSEGV, &action, &g_earlier_action) == 0;
-  }();
-  struct sigaction current {};
-  sigset_t blocked{};
-  if (!is_installed || sigaction(SIGSEGV, nullptr, &current) != 0 || pthread_sigmask(SIG_BLOCK, nullptr, &blocked) != 0)
-    return false;
-  return current.sa_sigaction == on_segmentation_fault && sigismember(&blocked, SIGSEGV) == 0;
-}
-
 }  // namespace
 
 /// The core of one tracing thread.
@@ -68,15 +39,12 @@ struct OneCore::Seat {
   int core = -1;
   std::uint64_t steps = 0;
   bool follows = false;
-  bool keeps_mode = false;  // cpuid stays forbidden between steps
 
   Seat() = default;
   Seat(const Seat&) = delete;
   Seat& operator=(const Seat&) = delete;
   ~Seat() {
-    if (thread != gettid()) return;
-    allow_cpuid(true);
-    if (core >= 0) sched_setaffinity(0, sizeof(cpu_set_t), &all_cores());
+    if (core >= 0 && thread == gettid()) sched_setaffinity(0, sizeof(cpu_set_t), &all_cores());
   }
 
   // After a sleep, the kernel wakes a thread on an idle core if there is one. So two tracers do not share a core for long.
@@ -100,11 +68,7 @@ OneCore::~OneCore() = default;
 
 int OneCore::settle() {
   constexpr std::uint64_t steps_on_a_core = 512;
-  if (seat_->steps++ % steps_on_a_core == 0) {
-    if (!seat_->follows) seat_->choose();
-    seat_->keeps_mode = can_recover_from_cpuid();
-    allow_cpuid(!seat_->keeps_mode);
-  }
+  if (!seat_->follows && seat_->steps++ % steps_on_a_core == 0) seat_->choose();
   return seat_->core;
 }
 
@@ -123,7 +87,7 @@ void OneCore::enter() {
 
 void OneCore::leave() {
   entered_ = false;
-  if (!seat_->keeps_mode) allow_cpuid(true);
+  allow_cpuid(true);
 }
 
 void OneCore::bind(pid_t thread, int& core) const {
@@ -132,7 +96,7 @@ void OneCore::bind(pid_t thread, int& core) const {
   if (core >= 0) bind_to_core(thread, core);
 }
 
-void OneCore::allow_cpuid(bool allowed) { set_cpuid(allowed); }
+void OneCore::allow_cpuid(bool allowed) { syscall(SYS_arch_prctl, ARCH_SET_CPUID, allowed ? 1L : 0L); }
 
 }  // namespace sim::guest
 

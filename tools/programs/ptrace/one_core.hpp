@@ -18,8 +18,7 @@ class OneCore {
   ~OneCore();
 
   /// Around a step. Between the two, this thread may not execute cpuid, like the guest: or each switch between them would write a
-  /// register of the processor, which is slow in a virtual machine. For the same reason, the thread stays in that mode after
-  /// leave() and settle(), until it executes cpuid: a handler of SIGSEGV then allows that.
+  /// register of the processor, which is slow in a virtual machine.
   void enter();
   void leave();
   template <class Work>
