@@ -10,9 +10,9 @@ needs_namespaces
 limited() { (ulimit -d 40000 && exec "$SIMULATE" "$@" --allow /bin/sh); }
 (ulimit -d 40000 && exec "$SIMULATE" --version) >out 2>&1 || skip "this build does not start within 40 MB"
 
-# 40 MB in one step. Every line reaches the report, the trace and the saved log, in its order and masked.
+# 40 MB at once. Every line reaches the report, the trace and the saved log, in its order and masked.
 echo TOKEN=swordfish >.env
-scenario 1 '"command": "echo error $T; yes $(printf %0199d 0) | head -n 200000; echo last; exit 1",
+scenario 1 '"command": "echo error $T; yes $(printf %0199d 0) | head -n 200000 >f; cat f; echo last; exit 1",
   "env": ["T=${.env:TOKEN}"], "variables": ["dotenv:.env"]'
 exits 1 limited run s.json --trace trace.jsonl
 says out 'error ${TOKEN}.* 199974 more .*last'

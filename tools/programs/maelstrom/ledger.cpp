@@ -61,6 +61,34 @@ Value value_of(const Op& op) {
   return parsed ? *std::move(parsed) : Value(op.value);
 }
 
+/// Numbers the elements of a set, from 0.
+class ElementNumbers {
+ public:
+  std::size_t add(std::string_view element) {
+    const std::size_t number = by_text_.try_emplace(element, by_text_.size()).first->second;
+    if (const auto integer = json::integer(element)) by_integer_.emplace(*integer, number);
+    return number;
+  }
+  /// Of those elements of a list that were added.
+  std::vector<std::size_t> in(std::string_view list) const {
+    const auto integers = json::naturals(list);
+    return integers ? look_up(*integers, by_integer_) : look_up(json::elements(list), by_text_);
+  }
+
+ private:
+  template <class Key>
+  static std::vector<std::size_t> look_up(const std::vector<Key>& keys, const std::unordered_map<Key, std::size_t>& numbers) {
+    std::vector<std::size_t> out;
+    for (const Key& key : keys) {
+      if (const auto found = numbers.find(key); found != numbers.end()) out.push_back(found->second);
+    }
+    return out;
+  }
+
+  std::unordered_map<std::string_view, std::size_t> by_text_;
+  std::unordered_map<std::int64_t, std::size_t> by_integer_;  // the same, and much faster
+};
+
 check::Judgement invalid(std::string why) {
   check::Judgement out;
   out.verdict = check::Verdict::invalid;
@@ -203,21 +231,19 @@ std::vector<Duration> Ledger::stable_latencies() const {
     std::size_t read = 0;  // the last one with it
   };
   std::vector<Element> elements;
-  std::unordered_map<std::string_view, std::size_t> places;  // in `elements`
-  std::map<std::int64_t, Time> begun;                        // by process
+  ElementNumbers numbers;
+  std::map<std::int64_t, Time> begun;  // by process
   std::size_t reads = 0;
   for (const auto& line : lines_) {
     const Op& op = line->op;
     if (!op.outcome) begun[op.process] = line->at;
     if (op.f != "read") {
-      const std::size_t place = places.try_emplace(op.value, places.size()).first->second;
-      elements.resize(places.size());
-      if (Element& element = elements[place]; succeeded(op) && !element.known) element.known = line->at;
+      const std::size_t number = numbers.add(op.value);
+      if (number == elements.size()) elements.emplace_back();
+      if (Element& element = elements[number]; succeeded(op) && !element.known) element.known = line->at;
     } else if (succeeded(op)) {
       ++reads;
-      for (const std::string_view value : json::elements(op.value)) {
-        if (const auto found = places.find(value); found != places.end()) elements[found->second].read = reads;
-      }
+      for (const std::size_t number : numbers.in(op.value)) elements[number].read = reads;
       const Time read_begun = begun[op.process];
       for (Element& element : elements) {
         Time& last = element.read == reads ? element.last_present : element.last_absent;
