@@ -37,6 +37,7 @@ Attention::Claims Attention::add(const Occasion& occasion) {
   const bool shares = full();
   const Claims claim = Claims{1} << std::min(claims_++, kLast);
   if (occasion.always() || shares) always_ |= claim;
+  if (occasion.after_stops) heeds_stops_ = true;
   if (occasion.told) told_ |= claim;
   if (occasion.told && occasion.told_types.empty()) hears_all_ |= claim;
   for (const PayloadType* type : occasion.told_types) add_to(by_told_type_, type, claim);
@@ -102,6 +103,11 @@ Attention::Claims Attention::come_due(Time now) {
     due_ = std::min(due_, timed.due);
   }
   return out;
+}
+
+// The next event at each node then counts as its first.
+void Attention::note_stop() {
+  if (heeds_stops_) seen_ = {};
 }
 
 void Attention::drop(std::size_t n) {

@@ -40,6 +40,8 @@ class Attention {
     }
     for (std::size_t n = kLast + 1; n < claims_; ++n) ask(n);
   }
+  /// A node has stopped in its event, which no claim sees.
+  void note_stop();
   /// The n-th claim need not be checked any more. Without effect for claims that share their bit.
   void drop(std::size_t n);
 
@@ -89,6 +91,7 @@ class Attention {
   std::vector<Watched> called_;
   std::vector<Timed> timed_;
   PerNode<Seen> seen_;
+  bool heeds_stops_ = false;
 };
 
 }  // namespace sim::check

@@ -15,7 +15,22 @@ Occasion operator|(const Occasion& a, const Occasion& b) {
   const auto hears_all = [](const Occasion& it) { return it.told && it.told_types.empty(); };
   if (hears_all(a) || hears_all(b)) out.told_types.clear();
   out.node_types.insert(out.node_types.end(), b.node_types.begin(), b.node_types.end());
+  out.members_only = a.members_only || b.members_only;
+  out.after_stops = a.after_stops || b.after_stops;
   return out;
+}
+
+Occasion when_started() { return after<detail::incarnation_at>(); }
+
+Occasion only_at_members(Occasion when) {
+  when.members_only = true;
+  return when;
+}
+
+Occasion and_after_stops(Occasion when) {
+  assert(!when.fields.empty());
+  when.after_stops = true;
+  return when;
 }
 
 Occasion detail::when_told_of(std::initializer_list<const PayloadType*> types) {

@@ -20,8 +20,8 @@
 
 namespace sim::check {
 
-/// When a claim is checked. The default is after every event at a member. It is also checked after each restart of a node, unless
-/// it is only checked from time to time.
+/// When a claim is checked. The default is after every event at a member. One with fields is also checked after each start of a
+/// node.
 struct Occasion {
   /// Something at a node that a claim looks at.
   struct Field {
@@ -39,6 +39,8 @@ struct Occasion {
   bool told = false;                             ///< after an event at which the node told observers something
   std::vector<const PayloadType*> told_types{};  ///< of `told`, only values of these types count; empty: all do
   std::vector<const void*> node_types{};         ///< after every event at a node whose AnyNode::type() is one of these
+  bool members_only = false;                     ///< see only_at_members()
+  bool after_stops = false;                      ///< see and_after_stops()
 
   bool always() const { return every == Duration{} && !by_events(); }
   /// Whether nothing but the time decides. Such a claim could say something else if it looked more often.
@@ -97,6 +99,8 @@ Occasion::Field field() {
   return {&value_of<What>};
 }
 
+inline std::uint64_t incarnation_at(const Sight& at) { return at.incarnation; }
+
 Occasion when_told_of(std::initializer_list<const PayloadType*> types);
 Occasion at_nodes_of(std::initializer_list<const void*> types);
 
@@ -108,6 +112,24 @@ template <auto... What>
 Occasion after() {
   return {{detail::field<What>()...}, {}, false};
 }
+/// after_nested<&Node::log, &Log::epoch>(): after events that have changed node.log.epoch. A function for after() can say the same,
+/// but costs a call after every event.
+template <auto Outer, auto... Inner>
+Occasion after_nested() {
+  struct Nested {
+    static const auto& field(const Sight& at) {
+      const auto& outer = at.node->template as<decltype(detail::node_of(Outer))>()->*Outer;
+      return (outer.*....*Inner);
+    }
+    static std::uint64_t value(const Sight& at) { return detail::number(field(at)); }
+    static const void* place(const Sight& at) { return &field(at); }
+  };
+  using T = std::remove_cvref_t<decltype(Nested::field(Sight{}))>;
+  static_assert(std::has_unique_object_representations_v<T> && sizeof(T) <= sizeof(std::uint64_t), "its bytes are compared");
+  return {{Occasion::Field{&Nested::value, &Nested::place, sizeof(T)}}, {}, false};
+}
+/// After the first event of each life of a node. Every after() includes it.
+Occasion when_started();
 /// At the first event after each such time, whatever has changed.
 inline Occasion every(Duration time) { return {{}, time, false}; }
 /// After events at which the node told observers something (ctx.tell).
@@ -123,6 +145,10 @@ template <Node First, Node... More>
 Occasion at_nodes() {
   return detail::at_nodes_of({&sim::detail::kNodeType<First>, &sim::detail::kNodeType<More>...});
 }
+/// Exempts a claim from Spec::watches_all(), so that it keeps all of its occasion.
+Occasion only_at_members(Occasion when);
+/// No claim sees an event in which its node stops, as on a full disk. This adds the next event at each member to an after().
+Occasion and_after_stops(Occasion when);
 
 /// For after(): the node has written to its disk, or its disk has made something durable.
 inline std::uint64_t written(const Sight& at) { return at.disk->written(); }

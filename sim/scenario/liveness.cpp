@@ -69,7 +69,8 @@ std::string copy_text(const Recovery& recovery) { return "; a copy of the run ha
 }  // namespace
 
 ClaimInOvertime Run::overtime_of(const Watched& watched) const {
-  ClaimInOvertime copy(world_, *watched.claim, watched.deadline, watched.group, protocols_[watched.group]->watches_all);
+  const bool everywhere = protocols_[watched.group]->watches_all && !watched.info->when.members_only;
+  ClaimInOvertime copy(world_, *watched.claim, watched.deadline, watched.group, everywhere);
   copy.set_exhaustive(options_.asks_all);
   return copy;
 }

@@ -123,7 +123,7 @@ void Run::watch_group(std::uint32_t group) {
     if (!wanted(name) || is_waived(*scenario_, *protocol, claim, name)) continue;
     const auto number = static_cast<std::uint32_t>(watched_.size());
     watched_.emplace_back(group, claim, name, *scenario_).born = world_.now();
-    if (claim.claim && protocol->watches_all) {
+    if (claim.claim && protocol->watches_all && !claim.when.members_only) {
       everywhere_.push_back(number);
       for (std::vector<Asked>& of_group : asked_) ask_everywhere(of_group, number);
     } else if (claim.claim) {
@@ -214,8 +214,11 @@ Sight Run::sight_of(NodeId node) const {
   // A node that stopped in this event because of a full disk has sent nothing. Its disk has lost some of its writes, so its state
   // is not checked.
   const Sight changed = sight_of(step.node);
-  if (!changed.up) return;
   const std::uint32_t group = world_.directory().system_of[index(step.node)];
+  if (!changed.up) {
+    for (Asked& asked : asked_[group]) asked.attention.note_stop();
+    return;
+  }
   for (Asked& asked : asked_[group]) check_claims(asked, step, changed);
   asking_ = nullptr;
   for (const Unmet& unmet : check::Told<Unmet>(world_.told())) note_unmet(step, unmet);

@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/nested_field.hpp"
 #include "sim/disk/disk.hpp"
 #include "tests/unit/catch.hpp"
 
@@ -100,6 +99,16 @@ TEST_CASE("a claim is asked when something has changed that it looks at") {
   w.life = 1;  // after a restart anything may be different
   CHECK(w.asked() == Numbers{0, 1, 2, 3});
   CHECK(w.asked() == Numbers{0});
+}
+
+TEST_CASE("a claim can ask to look again after a node has stopped unseen") {
+  const bool heeds = GENERATE(false, true);
+  const Occasion term = after<&Server::term>();
+  Watched w({heeds ? sim::check::and_after_stops(term) | when_told() : term});
+  w.asked();
+  w.attention.note_stop();
+  CHECK(w.asked() == (heeds ? Numbers{0} : Numbers{}));
+  CHECK(w.asked().empty());
 }
 
 TEST_CASE("a claim is not asked because of a field next to its own") {

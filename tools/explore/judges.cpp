@@ -54,7 +54,7 @@ void Judges::watch(const SystemPlan& system, std::uint32_t group, const check::C
   if (known != plan_->lessons.unchecked.end()) return uses_.push_back({name, How::unchecked, known->second});
   if (claim.kind == ClaimKind::eventually || claim.when.only_timed())
     return uses_.push_back({name, How::unchecked, std::string(kDurations)});
-  Watched& watched = watched_.emplace_back(Watched{name, &claim, group, system.protocol->watches_all});
+  Watched& watched = watched_.emplace_back(Watched{name, &claim, group, system.protocol->watches_all && !claim.when.members_only});
   if (claim.claim && claim.claim->stateless()) {
     watched.stateless = claim.claim->clone();
   } else if (claim.claim) {

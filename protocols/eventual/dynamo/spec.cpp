@@ -11,7 +11,6 @@
 #include "protocols/parts/kv/measures.hpp"
 #include "sim/check/periodic.hpp"
 #include "sim/check/tolerance.hpp"
-#include "sim/check/when_started.hpp"
 
 namespace protocols::dynamo {
 

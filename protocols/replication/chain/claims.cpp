@@ -94,11 +94,15 @@ Violation UpdatePropagation::operator()(const Cluster& cluster, sim::NodeId chan
   return {};
 }
 
+std::uint64_t InProcess::done_at(const Node& node) {
+  std::uint64_t done = node.receivers.empty() ? 0 : node.receivers.begin()->second.done;
+  for (const auto& [unused, receiver] : node.receivers) done = std::min(done, receiver.done);
+  return done;
+}
+
 Violation InProcess::operator()(const Cluster& cluster, sim::NodeId changed) {
   const bool other = newest_.see(cluster, changed);
-  const auto& receivers = cluster.node(changed).receivers;
-  std::uint64_t done = receivers.empty() ? 0 : receivers.begin()->second.done;
-  for (const auto& [unused, receiver] : receivers) done = std::min(done, receiver.done);
+  const std::uint64_t done = done_at(cluster.node(changed));
   const bool news = done > done_;
   done_ = std::max(done, done_);
   for (const sim::NodeId id : newest_.members()) {

@@ -41,6 +41,8 @@ class UpdatePropagation {
 /// Inprocess Requests Invariant: what a member has sent on and need not keep for the others any more, all of them have.
 class InProcess {
  public:
+  /// The highest number that all its receivers have acknowledged to a server.
+  static std::uint64_t done_at(const Node& node);
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:

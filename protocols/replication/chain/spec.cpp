@@ -25,19 +25,27 @@ std::string_view role_of(const Node& node) {
 }
 std::uint64_t epoch_of(const Node& node) { return node.entered; }
 
+// What Newest reads at a server that runs.
+std::uint64_t known_chain(const Node& node) { return node.master.chain.epoch * 2 + (node.master.chain.joining ? 0 : 1); }
+
 void add_claims(sim::check::Spec<Node>& s) {
-  s.always("update-propagation", "each member has all updates of the member behind it, in the same order", UpdatePropagation{});
-  s.always("in-process", "an update that was acknowledged to one member is in the history of every member", InProcess{});
+  const auto new_chain = sim::check::and_after_stops(after<known_chain>());
+  s.always("update-propagation", "each member has all updates of the member behind it, in the same order", UpdatePropagation{},
+           new_chain | after<written>());
+  s.always("in-process", "an update that was acknowledged to one member is in the history of every member", InProcess{},
+           new_chain | after<written, &InProcess::done_at>());
   s.always("acknowledged-stays", "if a client was told that its update is done, every member has it from then on",
-           AcknowledgedStays{});
+           AcknowledgedStays{}, new_chain | after<written>() | when_told<Acknowledged>());
   s.always("same-data", "servers with the same number of applied updates have the same data", SameData{},
            after<&Node::committed>());
   s.conformance("enough-members", "the master keeps min_length members with all updates, even if one of them is dead",
-                EnoughMembers{});
-  s.always("members-stay", "the master never removes a member that can work with all others", MembersStay{});
+                EnoughMembers{}, new_chain);
+  s.always("members-stay", "the master never removes a member that can work with all others", MembersStay{},
+           new_chain | every(CalmServers::kInterval));
   s.conformance("dead-members-go", "a member that is down leaves the chain soon after dead_after", DeadMembersGo{},
                 every(sim::Duration{100'000'000}));
-  s.always("saved-first", "a member forgets updates only when its disk has the data with them", SavedFirst{});
+  s.always("saved-first", "a member forgets updates only when its disk has the data with them", SavedFirst{},
+           new_chain | after<written>());
   s.always("clients-served", "while all servers can work with each other, each client gets its answers before it gives up",
            ClientsServed<Node>{}, every(CalmServers::kInterval));
   s.conformance("pings-in-time", "a server tells the others what it has every ping_interval",

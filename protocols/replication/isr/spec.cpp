@@ -3,7 +3,6 @@
 #include "protocols/parts/kv/client.hpp"
 #include "protocols/replication/isr/claims.hpp"
 #include "protocols/replication/isr/sketch.hpp"
-#include "sim/check/nested_field.hpp"
 #include "sim/check/periodic.hpp"
 #include "sim/check/tolerance.hpp"
 

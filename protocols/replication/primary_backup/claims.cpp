@@ -359,7 +359,7 @@ Violation ResentInTime::operator()(const Cluster& cluster, sim::NodeId changed) 
 }
 
 Violation SavesAreSpaced::operator()(const Cluster& cluster, sim::NodeId changed) {
-  if (!member(cluster, changed) || !written_.update(cluster, changed, cluster.disk(changed).written())) return {};
+  if (!member(cluster, changed)) return {};
   const sim::Payload held = cluster.disk(changed).saved(Saved::type_name());
   const Saved* saved = held.as<Saved>();
   Last& last = last_[changed];

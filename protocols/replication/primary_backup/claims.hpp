@@ -9,7 +9,6 @@
 
 #include "protocols/parts/kv/calm.hpp"
 #include "protocols/replication/primary_backup/node.hpp"
-#include "sim/check/last_seen.hpp"
 #include "sim/check/per_life.hpp"
 #include "sim/check/spec.hpp"
 
@@ -220,7 +219,6 @@ class SavesAreSpaced {
     std::uint32_t early = 0;  // in a row
   };
   sim::check::PerNode<Last> last_;
-  sim::check::LastSeen<std::uint64_t> written_;
 };
 
 /// async: changes leave for the backups every `send_every`. A crash loses what has not left.

@@ -3,6 +3,7 @@
 #include "protocols/parts/kv/measures.hpp"
 #include "protocols/replication/primary_backup/claims.hpp"
 #include "protocols/replication/primary_backup/sketch.hpp"
+#include "sim/check/memory.hpp"
 #include "sim/check/periodic.hpp"
 #include "sim/check/tolerance.hpp"
 
@@ -10,7 +11,10 @@ namespace protocols::primary_backup {
 
 namespace {
 
+using sim::check::after;
+using sim::check::after_nested;
 using sim::check::at_nodes;
+using sim::check::only_at_members;
 using sim::check::Spec;
 using sim::check::when_told;
 
@@ -26,24 +30,37 @@ std::optional<kv::Progress> progress_of(const Node& node) {
   return kv::Progress{.epoch = node.data.view, .position = node.data.number};
 }
 
+// A digest of all that claims read of the requests that wait at a server.
+std::uint64_t waiting_digest(const Node& node) {
+  sim::Digest d(node.leads() ? 1 : 0);
+  for (const Waiting& request : node.lead.waiting)
+    sim::hash_all(d, request.session, request.sequence, request.question > node.lead.question);
+  return d.value();
+}
+
 void add_claims(Spec<Node>& s) {
-  const auto at_servers = at_nodes<Node>();  // with watches_all(), after() would ask at every node
+  const auto at_servers = at_nodes<Node>();
+  const auto book_changes = only_at_members(after<&Node::works_in>() | after_nested<&Node::me, &Copy::life>() | when_told<View>());
+  const auto data_view_changes = only_at_members(after_nested<&Node::data, &Data::view>());
+  const auto waiting_changes = only_at_members(after<waiting_digest>());
   s.always("views-agree", "a view has the same copies at every server", ViewsAgree{}, when_told<View>());
-  s.always("view-acknowledged", "the view changes only after its primary has worked in it", ViewAcknowledged{}, at_servers);
-  s.always("primary-has-data", "a primary was a copy of the view before, and had all its data", PrimaryHasData{}, at_servers);
+  s.always("view-acknowledged", "the view changes only after its primary has worked in it", ViewAcknowledged{}, book_changes);
+  s.always("primary-has-data", "a primary was a copy of the view before, and had all its data", PrimaryHasData{}, book_changes);
   s.always("newest-data-serves", "semi-sync: a new primary serves nobody before it has the newest data of all copies",
-           NewestDataServes{}, at_servers);
-  s.always("restarts-whole", "a server that restarts carries out no change without those before it", RestartsWhole{}, at_servers);
+           NewestDataServes{}, data_view_changes | when_told<View>());
+  s.always("restarts-whole", "a server that restarts carries out no change without those before it", RestartsWhole{},
+           data_view_changes);
   s.always("questions-were-asked", "a read waits only for the answer to a question that its primary has asked",
-           questions_were_asked, at_servers);
-  s.always("copies-equal", "a backup that has as many changes as its primary has the same data", CopiesEqual{}, at_servers);
+           questions_were_asked, waiting_changes);
+  s.always("copies-equal", "a backup that has as many changes as its primary has the same data", CopiesEqual{},
+           only_at_members(after_nested<&Node::data, &Data::number>()));
   s.always("accepted-is-there", "a backup has all changes that its primary counts as copied there", accepted_is_there, at_servers);
   s.always("answers-are-copied",
            "sync: a change is at all copies before the client is told; semi-sync: at two servers, or the primary says otherwise",
            AnswersAreCopied{}, at_nodes<kv::Client>() | when_told<View, Degraded>());
   s.conformance("alone-after-silence",
                 "semi-sync: a primary goes on without a backup only after it has answered no client for degrade_after",
-                AloneAfterSilence{}, at_servers);
+                AloneAfterSilence{}, waiting_changes | when_told<Degraded>());
   s.conformance("alone-for-a-while",
                 "semi-sync: a primary without a backup goes on after degrade_after, and waits for a backup again when one is there",
                 AloneForAWhile{}, at_servers);
@@ -53,11 +70,12 @@ void add_claims(Spec<Node>& s) {
   s.always("names-primary", "a server that does not serve sends clients to the primary of its view", names_primary,
            when_told<SentAway>());
   s.conformance("async-answers-at-once", "async: no client waits for a backup");
-  s.always("waiting-is-told", "a primary that was replaced says so to the clients that wait for it", WaitingIsTold{}, at_servers);
+  s.always("waiting-is-told", "a primary that was replaced says so to the clients that wait for it", WaitingIsTold{},
+           waiting_changes);
   s.conformance("resent-in-time", "a primary sends changes again after resend_after if a backup does not answer", ResentInTime{},
                 when_told<Waits, SentAgain>());
   s.conformance("saves-are-spaced", "a server saves its whole data no more often than snapshot_after says", SavesAreSpaced{},
-                at_servers);
+                only_at_members(after<sim::check::written>()));
   s.conformance("pings-in-time", "a server pings all servers every ping_interval",
                 sim::check::Periodic<Node, Pings, &Config::ping_interval>("pings", "ping_interval"), when_told<Pings>());
   s.conformance("sent-in-time", "async: changes leave for the backups every send_every", SentInTime{}, at_servers);

@@ -13,7 +13,6 @@
 #include "protocols/services/service/sketch.hpp"
 #include "protocols/services/service/tail_claims.hpp"
 #include "sim/check/tolerance.hpp"
-#include "sim/check/when_started.hpp"
 
 namespace protocols::services {
 

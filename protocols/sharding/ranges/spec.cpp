@@ -9,7 +9,6 @@
 #include "protocols/sharding/ranges/sketch.hpp"
 #include "protocols/sharding/ranges/story.hpp"
 #include "protocols/sharding/ranges/transaction_claims.hpp"
-#include "sim/check/nested_field.hpp"
 #include "sim/check/periodic.hpp"
 #include "sim/check/tolerance.hpp"
 

@@ -3,7 +3,6 @@
 #include "protocols/parts/log/claims.hpp"
 #include "protocols/parts/transactions/workloads.hpp"
 #include "protocols/transactions/occ_store/claims.hpp"
-#include "sim/check/nested_field.hpp"
 #include "sim/check/tolerance.hpp"
 
 namespace protocols::occ_store {

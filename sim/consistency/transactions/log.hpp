@@ -172,6 +172,8 @@ class LogBuilder {
   /// other outcomes, the invocation contains the writes. Error: the process has no open transaction, or the value is not a list
   /// of accesses.
   Result<std::size_t> complete(const Completion& event);
+  /// The same with `value` in place of the event's own, which saves a copy.
+  Result<std::size_t> complete_with(const Completion& event, const Value& value);
   /// The finished log. Open transactions count as `info`.
   Log finish() &&;
   /// An ok read of a register with the value nil tells nothing (Knossos' dialect). In a list of accesses, nil is a value.

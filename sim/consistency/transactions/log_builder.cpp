@@ -75,7 +75,9 @@ Result<std::size_t> LogBuilder::invoke(Invocation event) {
   return open.txn;
 }
 
-Result<std::size_t> LogBuilder::complete(const Completion& event) {
+Result<std::size_t> LogBuilder::complete(const Completion& event) { return complete_with(event, event.value); }
+
+Result<std::size_t> LogBuilder::complete_with(const Completion& event, const Value& value) {
   const auto place = open_.find(event.process);
   if (place == open_.end()) {
     return at_line(event.line, "process " + std::to_string(event.process) + " completes a transaction that it never invoked");
@@ -86,9 +88,9 @@ Result<std::size_t> LogBuilder::complete(const Completion& event) {
                                    " while its open operation is " + open.f);
   }
   // The completion of a single write repeats the value or has none.
-  const bool ok = event.outcome == Outcome::ok && (open.plain || !event.value.is_nil());
+  const bool ok = event.outcome == Outcome::ok && (open.plain || !value.is_nil());
   const bool output = ok && (!open.plain || is_read(open.f));
-  const auto count = take(open, output ? event.value : open.input, ok, event.line != 0 ? event.line : open.line);
+  const auto count = take(open, output ? value : open.input, ok, event.line != 0 ? event.line : open.line);
   if (!count.ok()) return count.error();
   log_.close(open.txn, event.outcome, *count, {event.line, event.time});
   const std::size_t index = open.txn;
@@ -170,7 +172,7 @@ Result<Log> log_of(const History& history) {
   for (const Event& e : events) {
     const Operation& op = history.operations[e.operation];
     const auto done = e.call ? builder.invoke({op.process, op.call_time, op.f, op.key, op.input, op.call_line})
-                             : builder.complete({op.process, op.return_time, op.outcome, op.output, op.f, op.return_line});
+                             : builder.complete_with({op.process, op.return_time, op.outcome, {}, op.f, op.return_line}, op.output);
     if (done.ok()) continue;
     Error error = done.error();
     if (error.where.empty()) error.where = "operation " + std::to_string(e.operation);
