@@ -144,10 +144,11 @@ Result<check::Judgement> judge_kept(const check::Question& question, check::Hist
 check::History& KeptHistories::update(const World& world, const Scenario& scenario, std::string_view system,
                                       std::string_view workload) {
   const CowLog<Observation>& seen = world.observations();
+  // A program may have put an earlier world into its run.
+  std::erase_if(kept_, [&](const Kept& known) { return known.next_observation > seen.last() + 1; });
   auto kept = std::ranges::find_if(kept_, [&](const Kept& known) { return known.system == system && known.workload == workload; });
   if (kept == kept_.end())
     kept = kept_.insert(kept, {.system = std::string(system), .workload = std::string(workload), .next_observation = seen.first()});
-  assert(kept->next_observation <= seen.last() + 1 && "observations are only added");
   kept->builder.history().operations.reserve(std::bit_ceil(seen.last() / 2 + world.size()));
   const ObservationReader reader(world, scenario, system, workload);
   for (; kept->next_observation <= seen.last(); ++kept->next_observation)
