@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Iterator
 
+from servers import seconds_and_peak, steady_load
 from timing import ROOT, WORK, NotMeasured, Row, run, run_with_peak
 
 BENCH = ROOT / "tests/bench"
@@ -32,13 +33,29 @@ def matches(pattern: str, output: str) -> list:
     return found
 
 
-def seeds_per_second(simulate: Path, scenario: str, seeds: int) -> float:
+def seeds_per_second(simulate: Path, scenario: str, seeds: int, *settings: str, allow: str = "") -> float:
+    options = [word for setting in settings for word in ("--set", setting)]
+    if allow:
+        options += ["--allow", allow]
     # A short sweep need not reach all that its scenario requires.
-    sweep = run(simulate, "sweep", scenario, "--seeds", f"1..{seeds}", "--jobs", 1, "--json", accepted=(0, 1, 3))
+    sweep = run(simulate, "sweep", scenario, "--seeds", f"1..{seeds}", "--jobs", 1, "--json", *options, accepted=(0, 1, 3))
     report = json.loads(sweep.output)
     if report["failed"] > 0 or report["seeds"] != seeds:
         raise NotMeasured(f"{simulate} did not run all seeds of {scenario} to their end")
     return seeds / sweep.seconds
+
+
+def broadcast_nodes() -> dict[str, Path]:
+    """By language."""
+    examples = ROOT / "examples/maelstrom"
+    run("go", "build", "-o", "broadcast", examples / "broadcast.go")
+    return {"Python": examples / "broadcast_retry.py", "Go": WORK / "broadcast"}
+
+
+def broadcast_seconds(simulate: Path, node: Path, limit: int, flags: str) -> tuple[float, float]:
+    """The virtual seconds of a test with its quiet time, and its CPU seconds."""
+    test = run(simulate, "maelstrom", "test", "-w", "broadcast", "--bin", node, "--time-limit", limit, *flags.split())
+    return limit + 15, test.seconds
 
 
 @dataclass
@@ -93,22 +110,20 @@ class Figures:
         yield f"{elapsed:.0f} s", f"{demo.seconds:.0f} s"
 
     def servers(self) -> Iterator[Row]:
-        output = run(*self.script("servers.sh"), self.size(60, 5)).output
+        virtual_seconds = self.size(60, 5)
         yield "example", PACE
-        for example, pace in matches(r"^(\S+) +([\d.]+) virtual s", output):
-            yield f"`{example}`", rounded(float(pace))
+        for example in ["redis/sentinel-replicas", "nats/kills", "etcd/linearizable", "postgres/synchronous-commit",
+                        "zookeeper/later-power-loss"]:
+            cpu_seconds, _ = seconds_and_peak(self.simulate, steady_load(example, virtual_seconds))
+            yield f"`{example}`", rounded(virtual_seconds / cpu_seconds)
 
     def maelstrom(self) -> Iterator[Row]:
-        examples = ROOT / "examples/maelstrom"
-        run("go", "build", "-o", "broadcast", examples / "broadcast.go")
-        limit = self.size(20, 1)
-        virtual_seconds = limit + 15  # with the quiet time
+        nodes = broadcast_nodes()
         yield "node", PACE
-        for language, node, flags in [("Python", examples / "broadcast_retry.py", "--node-count 3 --rate 10"),
-                                      ("Go", WORK / "broadcast", "--node-count 3 --rate 10"),
-                                      ("Go", WORK / "broadcast", "--node-count 25 --rate 100 --latency 100")]:
-            test = run(self.simulate, "maelstrom", "test", "-w", "broadcast", "--bin", node, "--time-limit", limit, *flags.split())
-            yield f"{language}, `{flags}`", rounded(virtual_seconds / test.seconds)
+        for language, flags in [("Python", "--node-count 3 --rate 10"), ("Go", "--node-count 3 --rate 10"),
+                                ("Go", "--node-count 25 --rate 100 --latency 100")]:
+            virtual_seconds, cpu_seconds = broadcast_seconds(self.simulate, nodes[language], self.size(20, 1), flags)
+            yield f"{language}, `{flags}`", rounded(virtual_seconds / cpu_seconds)
 
     def checkers(self) -> Iterator[Row]:
         yield "history", "CPU time"

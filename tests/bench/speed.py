@@ -2,7 +2,8 @@
 """Measures Faultline, and prints the tables of docs/project/figures-speed.md. Use an idle machine.
 
 It needs GNU time, Go, the programs of examples/servers, and the test data.
-On Debian, the part ns3 also needs libns3-dev and libgsl-dev, and the part explore needs spin.
+On Debian, the part ns3 also needs libns3-dev and libgsl-dev, explore needs spin, and tracer needs linux-perf.
+The part package measures what ./faultline package has made.
 A part that cannot be measured does not stop the others, and makes the exit code 1.
 """
 import argparse
@@ -11,6 +12,7 @@ import sys
 from pathlib import Path
 from typing import Iterable
 
+from costs import BASELINE, Costs
 from figures import Figures
 from ratios import Ratios
 from timing import ROOT, WORK, NotMeasured, Row
@@ -23,6 +25,7 @@ HEADINGS = {"machine": "The machine", "seeds": "Sweeps", "runs": "Runs", "buildi
             "text": "Replicated text", "mpi": "MPI"}
 USUAL = [part for part in HEADINGS if part != "building"]
 RATIOS = ["ns3", "explore", "loop", "claims", "growth"]
+COSTS = ["sweeps", "package", "growth", "server_seeds", "tracer", "server_memory", "high_rate", "viewer"]
 
 
 def markdown(rows: Iterable[Row]) -> str:
@@ -41,21 +44,25 @@ def update_page(heading: str, table: str) -> None:
 def read_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./faultline speed", description=__doc__)
     parser.add_argument("parts", nargs="*", metavar="PART",
-                        help=f"default: {', '.join(USUAL)}. Only on request: building, and the ratios {', '.join(RATIOS)}")
+                        help=f"default: {', '.join(USUAL)}. Only on request: building; the ratios {', '.join(RATIOS)}; "
+                             f"and costs, which stands for {', '.join(COSTS)}")
     parser.add_argument("--cold-build", action="store_true", help="add the part building: the demo in a clone, without ccache")
     parser.add_argument("--turns", type=int, default=3, help="repetitions of each sweep and ratio; default: 3")
     parser.add_argument("--build", type=Path, default=ROOT / "build/release", help="the build to measure")
-    parser.add_argument("--release", type=Path, help="another simulate, which the part seeds measures too")
+    parser.add_argument("--release", type=Path,
+                        help="another simulate, which the part seeds measures too. It is also the baseline of the costs, "
+                             f"for which commit {BASELINE} is built otherwise")
     purpose = parser.add_mutually_exclusive_group()
     purpose.add_argument("--update", action="store_true", help="also write the tables into the page, except those of ratios")
     purpose.add_argument("--smoke", action="store_true", help="shorten the long loads, to test this script")
     options = parser.parse_args()
     if options.turns < 1:
         parser.error("--turns: expected at least 1")
-    known = [*HEADINGS, *RATIOS]
+    known = dict.fromkeys([*HEADINGS, *RATIOS, "costs", *COSTS])
     for part in options.parts:
         if part not in known:
             parser.error(f"there is no part {part}, expected one of {', '.join(known)}")
+    options.parts = [part for word in options.parts for part in (COSTS if word == "costs" else [word])]
     return options
 
 
@@ -65,10 +72,13 @@ def main() -> int:
     programs = options.build.resolve() / "bin"
     figures = Figures(programs, options.release and options.release.resolve(), options.turns, options.smoke)
     ratios = Ratios(programs, options.turns)
+    costs = Costs(figures.simulate, figures.release, options.turns, options.smoke)
     status = 0
     for part in (options.parts or USUAL) + (["building"] if options.cold_build else []):
+        print(f"speed: measuring {part}", file=sys.stderr)
+        source = figures if part in HEADINGS else ratios if part in RATIOS else costs
         try:
-            table = markdown(getattr(figures if part in HEADINGS else ratios, part)())
+            table = markdown(getattr(source, part)())
         except NotMeasured as reason:
             print(f"speed: {part} was not measured: {reason}", file=sys.stderr)
             status = 1
