@@ -65,6 +65,11 @@ scenario 1 '"command": "sleep 3; exit 1", "healthcheck": "true", "on_exit": "res
 ran 1
 says out 'still ends and is restarted'
 
+# Nothing shows that this worker has recovered, so it gets the time to fail.
+scenario 1 '"command": "sleep 15; exit 1"' "$times"
+ran 1
+says out 'exited with code 1'
+
 # A test is awaited, and so is the fault that it leaves behind.
 scenario 1 "$healthy"', "test": "sleep 15"' "$times"', "clients": [{"workload": "script"}]'
 ran 0

@@ -67,6 +67,8 @@ for seed in 1 2; do
   grep '^id' log >>ids
 done
 [ "$(sort -u ids | wc -l) $(cut -d' ' -f3 ids | sort -u | wc -l)" = '2 2' ] || fail "not one id for each node: $(cat ids)"
+ran 0 --set atlas=false --set 'faults=[{"at": "1s", "crash": "n1", "wipe": true, "for": "1s"}]'
+[ "$(grep '^id n1' log | sort -u | wc -l)" -eq 2 ] || fail "a new disk has the id of the lost one: $(cat log)"
 echo 'echo changed >id' >scripts/draw
 ran 0
 logged 'id n1 changed'
@@ -98,6 +100,9 @@ says err 'n2 repeats its setup in each run, since it talks to other nodes'
 reusing setup 1 '"setup": "touch /v/f", "command": "rm /v/f && sleep 9", "volumes": ["v:/v"]'
 ran 0
 says err 'shares a volume'
+reusing setup 1 '"setup": "ipcmk -M 4096", "command": "ipcrm -m 0 && sleep 9"'
+ran 0
+says err 'leaves System V objects'
 reusing first-start 1 '"command": "mkdir once && exec busybox httpd -f -p 8000", "port": 8000'
 ran 0
 says err 'exited with code 1 in its second start'

@@ -69,6 +69,7 @@ void Host::adopt_settings_of(const std::string& system) {
 void Host::on(Ctx&, const check::Roster& roster) { roster_ = roster; }
 
 void Host::start(Ctx& ctx) {
+  is_first_life_ = ctx.steady_now() == Time{};
   if (!ctx.disk().saved(kPayloadType<DiskCondition>)) ctx.save(DiskCondition{});
   // Half an installation is none.
   if (const auto left = ctx.saved<PersistentState>(); left.journal.begun() && !left.installed) keep(ctx, {});

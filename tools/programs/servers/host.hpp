@@ -98,6 +98,8 @@ class Host {
   const std::vector<std::string>& environment() const { return environment_; }
 
  protected:
+  /// Whether it has started with the run, and not later or again.
+  bool is_first_life() const { return is_first_life_; }
   Host() = default;
   explicit Host(Config config);
   Host(const Host&) = default;
@@ -219,7 +221,8 @@ class Host {
   std::string stack_;                                      // of the last process that has crashed, as a part of last_words()
   std::optional<std::vector<std::uint32_t>> told_faults_;  // the delegated ones that the machine knows
   std::map<std::uint32_t, std::uint64_t> packets_seen_;    // by the fault that will reset a connection
-  bool awake_ = false;                                     // the machine has made a step in this life
+  bool is_first_life_ = false;
+  bool awake_ = false;  // the machine has made a step in this life
   bool failed_ = false;
   std::set<NodeId> ready_;
   std::map<std::uint64_t, Link> links_;                // by the number of the connection

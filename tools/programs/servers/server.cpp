@@ -46,7 +46,8 @@ void Server::begin(Ctx& ctx) {
 }
 
 const Installation* Server::installation(Ctx& ctx) const {
-  if (config_.reuse == Reuse::nothing) return nullptr;
+  // A node that has lost its disk must not get the same random ids again: its peers may fail on new ones.
+  if (config_.reuse == Reuse::nothing || !is_first_life()) return nullptr;
   Recipe recipe{.boot = boot_order_alone(ctx), .cpu_seconds = config_.cpu_seconds};
   if (!config_.setup.empty()) recipe.setup = start_order(ctx, Task::setup);
   if (config_.reuse == Reuse::first_start) {

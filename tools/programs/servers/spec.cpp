@@ -133,10 +133,13 @@ std::string pending_of(const Servers& servers) {
     if (!servers.up(id)) return servers.name(id) + " is down\n";
     if (!servers.saved<PersistentState>(id).crash_report.empty()) return servers.name(id) + " is reporting a crash\n";
   }
-  // Without a port, a health check or a client, more time brings no evidence either.
   const check::Violation unserved = service_returns(servers, {});
   const bool is_unobservable = check::why_no_evidence(unserved) && clients_of<HttpClient>(servers).empty();
-  if (unserved && !is_unobservable) return std::string(check::why_no_evidence(unserved).value_or(*unserved)) + "\n";
+  // Without a port, a health check or a client, only an exit can show that a server has not recovered. It gets the usual time.
+  const bool has_had_its_time =
+      servers.members().empty() || servers.now() >= servers.node(servers.members().front()).schedule().quiet + kRecovery;
+  if (unserved && !(is_unobservable && has_had_its_time))
+    return std::string(check::why_no_evidence(unserved).value_or(*unserved)) + "\n";
   return pending_client<Client>(servers) + pending_client<Composer>(servers) + pending_client<HttpClient>(servers);
 }
 

@@ -134,6 +134,12 @@ std::map<std::string, struct stat> writable_files(const kernel::Inodes& inodes) 
   return files;
 }
 
+bool has_system_v_objects() {
+  return std::ranges::any_of(std::array{"shm", "sem", "msg"}, [](const std::string& kind) {
+    return std::ranges::count(kernel::read_text("/proc/sysvipc/" + kind), '\n') > 1;  // the first line names the columns
+  });
+}
+
 void save_data(SavedFile& file, const Fd& snapshot) {
   const Fd source = open_real(file.path, O_RDONLY);
   for (off_t from = lseek(source.get(), 0, SEEK_DATA); from >= 0; from = lseek(source.get(), file.data.back().to, SEEK_DATA)) {
@@ -202,6 +208,7 @@ FileVersions list_first_files(const kernel::Inodes& inodes) {
 }
 
 void save_snapshot(const kernel::Host& host, const FileVersions& first, const Fd& snapshot) {
+  if (has_system_v_objects()) throw kernel::Unsupported{"leaves System V objects"};
   const std::map<std::string, struct stat> files = writable_files(host.inodes);
   SnapshotIndex index{.superblock = Raw(host.inodes.superblock())};
   std::set<std::string_view> kept;     // a folder is never replaced, since it may have entries that are kept
