@@ -66,7 +66,8 @@ void CausalFutures::follow(std::size_t slot, sim::EventId event, sim::NodeId nod
 CausalFutures::Past CausalFutures::see(const sim::Happening& last, sim::NodeId changed, std::uint32_t incarnation, bool taken) {
   if (index(changed) >= nodes_.size()) nodes_.resize(index(changed) + 1);
   Knowledge& node = nodes_[index(changed)];
-  if (std::exchange(node.incarnation, incarnation) != incarnation) node.past.surely &= node.told;
+  if (node.incarnation != incarnation) node.past.surely &= node.told;
+  node.incarnation = incarnation;
   if (!taken || last.from == changed || index(last.from) >= nodes_.size()) return node.past;
   Knowledge& sender = nodes_[index(last.from)];
   Past sent;
