@@ -1,5 +1,6 @@
 // A claim that skips too much misses bugs, and nobody notices. So whole runs are compared with the same runs in which every claim
 // looks at everything after every event.
+#include <algorithm>
 #include <filesystem>
 #include <string>
 
@@ -11,9 +12,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// It samples by time, so it reports its mutant some events late. A violation ends its run, and an earlier one would change the
-/// digests that the releases have stored.
-constexpr std::string_view kSampledClaim = "quorum.quorums-as-set";
+/// The occasions of these two report a mutant some events late. A violation ends its run, so an earlier one would change the runs
+/// that the releases have stored.
+bool is_late(const std::string& claim) { return claim == "quorum.quorums-as-set" || claim == "synod.votes-are-for-it"; }
 
 /// Requires the same results in both ways, and returns them.
 sim::Report report_of_both(const sim::Scenario& scenario, std::uint64_t seed, const sim::Decisions& decisions = {}) {
@@ -25,9 +26,10 @@ sim::Report report_of_both(const sim::Scenario& scenario, std::uint64_t seed, co
   };
   const sim::Report exhaustive = report(true);
   sim::Report usual = report(false);
-  if (const sim::ClaimReport* first = exhaustive.violation(); first != nullptr && first->name == kSampledClaim) {
-    REQUIRE(usual.violation() != nullptr);
-    CHECK(usual.violation()->name == first->name);
+  if (const sim::ClaimReport* first = exhaustive.violation(); first != nullptr && is_late(first->name)) {
+    const auto same = std::ranges::find(usual.claims, first->name, &sim::ClaimReport::name);
+    REQUIRE(same != usual.claims.end());
+    CHECK(same->status == sim::ClaimStatus::violated);
     return usual;
   }
   CHECK(usual.digest == exhaustive.digest);
