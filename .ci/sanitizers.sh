@@ -46,13 +46,13 @@ configure_sanitized() { # SYSTEMS
 build_sanitized() {
   local systems tools modules
   use_sanitized_build
+  tools=$(from_table 2)
   if [[ $full ]]; then
-    configure_sanitized ''
-    cmake --build "$sanitized" -j "$(nproc)" --target modules
+    # shellcheck disable=SC2086 # names of targets have no spaces
+    build_whole modules $tools
     return
   fi
   systems=$({ changed_systems; from_table 3; } | sort -u | paste -s -d ';')
-  tools=$(from_table 2)
   echo "systems: $systems"
   configure_sanitized "$systems"
   # The index also has the systems that these use. Parts and nodes that are programs come with whoever needs them.
