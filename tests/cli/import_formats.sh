@@ -61,6 +61,10 @@ for file in two-databases.pb two-databases.pb.gz two-databases.pb.zst hole.pb jo
 done
 says out 'metrics and logs in the files are skipped'
 
+LC_ALL=C sed 's/POST/POS\xff/' two-databases.pb >not-utf-8.pb
+exits 0 "$SIMULATE" import not-utf-8.pb
+! grep -q 'not checked' out || fail "a name that is not UTF-8 has spoilt the model: $(cat out)"
+
 head -c 100 gzip >cut.gz
 refused cut.gz 'cannot read it'
 head -c 300 two-databases.pb >cut.pb

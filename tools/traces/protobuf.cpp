@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <protozero/pbf_reader.hpp>
 
+#include "sim/core/utf8.hpp"
+
 namespace sim::imports {
 
 namespace {
@@ -27,6 +29,9 @@ std::vector<pbf_reader> messages_in(pbf_reader message, std::uint32_t number) {
   return out;
 }
 
+/// A string field must be UTF-8, but protozero does not check that, and neither does every writer.
+std::string get_text(pbf_reader& field) { return exports::valid(field.get_string()); }
+
 std::string hex_id(const std::string& bytes) {
   constexpr std::string_view digits = "0123456789abcdef";
   std::string out;
@@ -41,7 +46,7 @@ std::string hex_id(const std::string& bytes) {
 /// Only strings and numbers say something about services, peers and samplers.
 Value any_value(pbf_reader value) {
   while (value.next()) {
-    if (value.tag_and_type() == bytes_field(1)) return value.get_string();
+    if (value.tag_and_type() == bytes_field(1)) return get_text(value);
     if (value.tag_and_type() == varint_field(3)) return value.get_int64();
     if (value.tag_and_type() == fixed64_field(4)) return fmt::to_string(value.get_double());
     value.skip();
@@ -54,7 +59,7 @@ Value key_value(pbf_reader pair) {
   Value value;
   while (pair.next()) {
     switch (pair.tag_and_type()) {
-      case bytes_field(1): key = pair.get_string(); break;
+      case bytes_field(1): key = get_text(pair); break;
       case bytes_field(2): value = any_value(pair.get_message()); break;
       default: pair.skip();
     }
@@ -75,9 +80,9 @@ Value span_value(pbf_reader span) {
     switch (span.tag_and_type()) {
       case bytes_field(1): out.emplace_back("traceId", hex_id(span.get_string())); break;
       case bytes_field(2): out.emplace_back("spanId", hex_id(span.get_string())); break;
-      case bytes_field(3): out.emplace_back("traceState", span.get_string()); break;
+      case bytes_field(3): out.emplace_back("traceState", get_text(span)); break;
       case bytes_field(4): out.emplace_back("parentSpanId", hex_id(span.get_string())); break;
-      case bytes_field(5): out.emplace_back("name", span.get_string()); break;
+      case bytes_field(5): out.emplace_back("name", get_text(span)); break;
       case varint_field(6): out.emplace_back("kind", span.get_int64()); break;
       case fixed64_field(7): out.emplace_back("startTimeUnixNano", std::to_string(span.get_fixed64())); break;
       case fixed64_field(8): out.emplace_back("endTimeUnixNano", std::to_string(span.get_fixed64())); break;
