@@ -26,6 +26,10 @@ probed 1 full_disk '{"at": "1s", "for": "2s", "disk": "n1", "effect": "full"}, {
 probed 12 mapped '{"at": "2s", "for": "1s", "crash": "s"}' 4s
 [ "$(grep -c 'found: synced=n' log)" -eq 12 ] || fail "a write was lost after msync: $(cat log)"
 logged 'unsynced=o'
+probed 12 'synced_file_system .' '{"at": "2s", "for": "1s", "crash": "s"}' 4s
+[ "$(grep -c 'kept: True' log)" -eq 12 ] || fail "a write was lost after syncfs: $(cat log)"
+probed 12 'synced_file_system /dev/shm' '{"at": "2s", "for": "1s", "crash": "s"}' 4s
+logged 'kept: False'
 probed 1 unknown_call '' 1s
 logged 'io_uring: -1 ENOSYS'
 says out 'refused the system call io_uring_setup'

@@ -211,6 +211,16 @@ def full_disk():
         print("write:", result, "slow:", time.monotonic() - begun > 0.3)
 
 
+def synced_file_system():
+    if os.path.exists("data"):
+        print("kept:", os.path.getsize("data") == 5000)
+    else:
+        fd = os.open("data", os.O_CREAT | os.O_WRONLY)
+        os.sync()
+        os.write(fd, b"x" * 5000)
+        ctypes.CDLL(None).syncfs(os.open(sys.argv[2], os.O_RDONLY))
+
+
 def mapped():
     """Two files get a write through a mapping, and one of them an msync."""
     if os.path.exists("synced"):

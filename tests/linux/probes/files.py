@@ -182,6 +182,7 @@ def special_files():
     yield stat.filemode(os.stat("fifo").st_mode), outcome(os.mknod, "device", stat.S_IFCHR | 0o600, os.makedev(1, 3))
     yield outcome(os.write, os.open("/dev/full", os.O_WRONLY), b"x"), os.read(os.open("/dev/zero", os.O_RDONLY), 2)
     yield outcome(os.fsync, os.pipe()[0]), outcome(os.fsync, 999), outcome(os.fsync, os.open(".", os.O_RDONLY))
+    yield [result(libc.syncfs(fd)) for fd in (os.pipe()[0], -1, os.open(".", os.O_PATH))]
 
 
 def rights():

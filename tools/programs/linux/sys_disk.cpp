@@ -34,6 +34,12 @@ Outcome sys_sync(Call& call) {
   return disk.sync(call, {disk.volume.begin_flush(std::nullopt)}, 0);
 }
 
+Outcome sys_syncfs(Call& call, int fd) {
+  const OpenFile file = call.file(fd);
+  if ((file.flags() & O_PATH) != 0) return fails(EBADF);
+  return is_on_disk(call, file.id()) ? sys_sync(call) : returns(0);
+}
+
 Outcome sys_fallocate(Call& call, int fd, int mode, off_t offset, off_t length) {
   const OpenFile file = call.file(fd);
   call.host().shared.note_write(file);

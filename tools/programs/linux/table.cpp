@@ -434,7 +434,7 @@ constexpr auto kTable = std::to_array<Syscall>({
     ROW(name_to_handle_at).absent(ENOSYS, kOldKernel),
     ROW(open_by_handle_at).absent(EPERM, kContainer).isolated_from(kMounts),
     ROW(clock_adjtime).simulated(typed<sys_clock_adjtime>).in_programs(as_on_old_kernel),
-    ROW(syncfs).simulated(typed<sys_sync>),
+    ROW(syncfs).simulated(typed<sys_syncfs>),
     ROW(sendmmsg).partial(typed<sys_sendmmsg>, kSendFlags).in_isolated(typed<isolated_sendmmsg>),
     ROW(setns).absent(EPERM, kContainer).isolated_from(kMounts),
     ROW(getcpu).simulated(typed<sys_getcpu>).in_programs(),
