@@ -94,7 +94,7 @@ void print_row(const std::string& name, const Cost& once, const Cost& longer, bo
   const double events = longer.events / once.events;
   const bool violated = once.violated || longer.violated;
   if (json) {
-    fmt::print(R"({{"scenario":"{}","seconds":{:.4f},"seconds_longer":{:.4f},"ratio":{:.1f},"events_ratio":{:.1f},)"
+    fmt::print(R"({{"scenario":"{}","seconds":{:.6f},"seconds_longer":{:.6f},"ratio":{:.1f},"events_ratio":{:.1f},)"
                R"("ratio_per_event":{:.2f},"violated":{}}})"
                "\n",
                name, once.seconds, longer.seconds, ratio, events, ratio / events, violated);
