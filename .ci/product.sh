@@ -137,6 +137,7 @@ variables_of_compose() {
 
 other_test_suites() {
   needs go python3
+  rm -rf "$logs/suites"
   mkdir "$logs/suites"
   (cd "$logs/suites" && /usr/bin/python3 "$checkout/tests/linux/suites/compare.py" "$checkout/build/release/bin/simulate")
 }
