@@ -10,6 +10,10 @@ set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib/faultline)
 # A static library does not wait for those that it uses, and a program is not linked again when a module changes.
 set(CMAKE_OPTIMIZE_DEPENDENCIES ON)
 set(CMAKE_LINK_DEPENDS_NO_SHARED ON)
+# Libraries outside of the usual folders are found at run time too.
+set(CMAKE_INSTALL_RPATH_USE_LINK_PATH ON)
+# There are no C++ modules. A scan for them would read each source twice, and rule out unity builds.
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 
 # The same objects go into the static libraries and into the modules.
 if(FAULTLINE_COMMAND OR NOT DEFINED CMAKE_POSITION_INDEPENDENT_CODE)

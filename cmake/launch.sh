@@ -28,4 +28,5 @@ if [ "$header" ]; then
   rm -f "$output"
   export CCACHE_DEPEND=1
 fi
+PATH=$PATH:${1%/*} # in a conda environment that is not activated, it lies beside the compiler
 exec ccache "$@"

@@ -61,6 +61,16 @@ function(faultline_arrows)
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_ARROWS ${line})
 endfunction()
 
+# faultline_as_exported(OUT lib...): the libraries of others, as a static library links them. Whoever uses a package that brings them
+# along has neither their CMake files nor their paths. faultlineConfig.cmake has a target for all of them.
+function(faultline_as_exported out)
+  if(FAULTLINE_BUNDLE AND ARGN)
+    list(TRANSFORM ARGN REPLACE "(.*(::|/).*)" "$<BUILD_INTERFACE:\\1>")
+    list(APPEND ARGN $<INSTALL_INTERFACE:faultline::bundled>)
+  endif()
+  set(${out} ${ARGN} PARENT_SCOPE)
+endfunction()
+
 # faultline_library(NAME FOLDER path [FILES pattern... | EXCEPT pattern...] [EXTRA file...] [SEES folder...] [LIBRARIES lib...]
 #                   [HEADERS name] [EXCEPTIONS] [FAST] [TOGETHER])
 #
@@ -105,6 +115,7 @@ function(faultline_library name)
   endif()
   faultline_arrows(${arg_FOLDER} ${arg_SEES})
   list(TRANSFORM arg_SEES REPLACE "/" "_")
-  target_link_libraries(${name} PUBLIC ${arg_SEES} PRIVATE ${arg_LIBRARIES})
+  faultline_as_exported(libraries ${arg_LIBRARIES})
+  target_link_libraries(${name} PUBLIC ${arg_SEES} PRIVATE ${libraries})
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_TARGETS ${name})
 endfunction()

@@ -2,7 +2,6 @@
 # A script exits 0 when it passed, 77 when it cannot run here, anything else when it failed.
 # `./faultline test` leaves out the labels `pages`, `labs` and `long`; CI does not. Long tests compile programs, or only repeat
 # runs for many seconds. A Catch2 case gets this label by the tag [long].
-find_package(Catch2 REQUIRED)
 include(Catch)
 
 # The last line of a Catch2 case that lacks its data and has not failed: tests/support/real_data.hpp.

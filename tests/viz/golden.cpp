@@ -2,6 +2,8 @@
 // So another version of Dear ImGui or of the font may move an edge. But nothing may be missing, cut off or new.
 //
 //   view_golden                              compares; FAULTLINE_REWRITE_GOLDEN=1 writes them again
+#include <png.h>
+
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -11,7 +13,6 @@
 #include <vector>
 
 #include "stage.hpp"
-#include "stb_image.h"
 
 namespace {
 
@@ -41,13 +42,13 @@ struct Pixels {
 };
 
 std::optional<Pixels> decoded(const std::string& png) {
-  Pixels out;
-  int channels = 0;
-  unsigned char* data = stbi_load_from_memory(reinterpret_cast<const unsigned char*>(png.data()), static_cast<int>(png.size()),
-                                              &out.width, &out.height, &channels, 4);
-  if (data == nullptr) return std::nullopt;
-  out.rgba.assign(data, data + static_cast<std::size_t>(out.width) * static_cast<std::size_t>(out.height) * 4);
-  stbi_image_free(data);
+  png_image image{};
+  image.version = PNG_IMAGE_VERSION;
+  if (png_image_begin_read_from_memory(&image, png.data(), png.size()) == 0) return std::nullopt;
+  image.format = PNG_FORMAT_RGBA;
+  Pixels out{static_cast<int>(image.width), static_cast<int>(image.height), {}};
+  out.rgba.resize(std::size_t{image.width} * image.height * 4);
+  if (png_image_finish_read(&image, nullptr, out.rgba.data(), 0, nullptr) == 0) return std::nullopt;
   return out;
 }
 

@@ -1,6 +1,7 @@
 #include "tools/cli/drop_in.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <cstdlib>
 #include <filesystem>

@@ -1,7 +1,7 @@
 #include "tools/images/file_tree.hpp"
 
-#include <archive_entry.h>
 #include <fcntl.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <array>
@@ -117,20 +117,20 @@ FileTree::Inode FileTree::linked_inode(const std::string& path) {
   return inode;
 }
 
-FileTree::Inode FileTree::read_inode(Reader& tar, archive_entry* entry) {
-  if (const char* target = archive_entry_hardlink(entry)) return linked_inode(target);
-  Inode inode{.mode = archive_entry_mode(entry),
-              .uid = owner_id(archive_entry_uid(entry)),
-              .gid = owner_id(archive_entry_gid(entry)),
+FileTree::Inode FileTree::read_inode(Reader& tar, const Reader::Entry& entry) {
+  if (const char* target = entry.hardlink) return linked_inode(target);
+  Inode inode{.mode = entry.mode,
+              .uid = owner_id(entry.uid),
+              .gid = owner_id(entry.gid),
               // File systems differ in what they make of other times.
-              .mtime = std::clamp<time_t>(archive_entry_mtime(entry), 0, INT32_MAX)};
+              .mtime = std::clamp<time_t>(entry.mtime, 0, INT32_MAX)};
   if (S_ISLNK(inode.mode)) {
-    if (const char* target = archive_entry_symlink(entry)) inode.target = target;
+    if (const char* target = entry.symlink) inode.target = target;
     if (inode.target.empty()) fail("the symbolic link has no target");
   }
   if (!S_ISREG(inode.mode)) return inode;
   inode.content = entries_;
-  inode.size = static_cast<std::uint64_t>(archive_entry_size(entry));
+  inode.size = entry.size;
   if (inode.size > kMaxBytes - content_bytes_) fail("the files of the layers have more than {} GiB", kMaxBytes >> 30U);
   content_bytes_ += inode.size;
   const File file = create_file(content_path(inode));
@@ -160,7 +160,7 @@ void FileTree::apply_whiteout(Node& folder, const std::string& name) {
   folder.children.erase(hidden);
 }
 
-void FileTree::apply_entry(Reader& tar, archive_entry* entry, const std::string& path) {
+void FileTree::apply_entry(Reader& tar, const Reader::Entry& entry, const std::string& path) {
   count_entry();
   count_name_bytes(path.size());
   std::vector<std::string> names = clean_names_in(path);
@@ -184,11 +184,10 @@ void FileTree::apply_entry(Reader& tar, archive_entry* entry, const std::string&
 
 void FileTree::apply_layer(Reader& tar) {
   ++layer_;
-  while (archive_entry* entry = tar.next_entry()) {
-    if (archive_entry_pathname(entry) == nullptr) fail("an entry has no name");
-    const std::string path = archive_entry_pathname(entry);
+  while (const std::optional<Reader::Entry> entry = tar.next_entry()) {
+    const std::string path = entry->path;
     try {
-      apply_entry(tar, entry, path);
+      apply_entry(tar, *entry, path);
     } catch (const std::runtime_error& failure) {
       fail("{}: {}", path.substr(0, NAME_MAX), failure.what());
     }

@@ -49,10 +49,10 @@ class FileTree {
   };
   enum class Missing : std::uint8_t { create, give_up };
 
-  void apply_entry(Reader& tar, archive_entry* entry, const std::string& path);
+  void apply_entry(Reader& tar, const Reader::Entry& entry, const std::string& path);
   void apply_whiteout(Node& folder, const std::string& name);
   void remove_lower_children(Node& folder);
-  Inode read_inode(Reader& tar, archive_entry* entry);
+  Inode read_inode(Reader& tar, const Reader::Entry& entry);
   Inode linked_inode(const std::string& path);
   Node* resolve_folder(const std::vector<std::string>& names, Missing missing);
   void count_entry();

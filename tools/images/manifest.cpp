@@ -1,7 +1,7 @@
 #include "tools/images/manifest.hpp"
 
-#include <archive_entry.h>
 #include <fmt/ranges.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -168,17 +168,15 @@ class ManifestSearch {
 Members::Members(const Extent& tar) {
   std::map<std::string, std::string> links;  // `docker save` stores a repeated layer once
   Reader reader(*tar.file);
-  for (std::size_t count = 1; archive_entry* entry = reader.next_entry(); ++count) {
+  for (std::size_t count = 1; const std::optional<Reader::Entry> entry = reader.next_entry(); ++count) {
     if (count > kMaxMembers) fail("the archive has more than {} files; expected the output of `docker save`", kMaxMembers);
-    if (archive_entry_pathname(entry) == nullptr) fail("an entry has no name");
-    const std::string name = member_name(archive_entry_pathname(entry));
-    if (const char* original = archive_entry_hardlink(entry)) {
+    const std::string name = member_name(entry->path);
+    if (const char* original = entry->hardlink) {
       links[name] = member_name(original);
-    } else if (const char* target = archive_entry_symlink(entry)) {
+    } else if (const char* target = entry->symlink) {
       links[name] = member_name(fs::path(name).parent_path() / target);
-    } else if (archive_entry_filetype(entry) == AE_IFREG) {
-      extents_[name] = {
-          .file = tar.file, .offset = reader.position(), .size = static_cast<std::uint64_t>(archive_entry_size(entry))};
+    } else if (S_ISREG(entry->mode)) {
+      extents_[name] = {.file = tar.file, .offset = reader.position(), .size = entry->size};
     }
   }
   for (const auto& [name, target] : links) {

@@ -7,13 +7,14 @@
 #include <exception>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "tools/images/failure.hpp"
 
 struct archive;
-struct archive_entry;
 struct evp_md_ctx_st;
 
 namespace sim::images {
@@ -78,6 +79,17 @@ class Reader {
     tar,         ///< not compressed
     compressed,  ///< one entry: the bytes after decompression, or unchanged if they are not compressed
   };
+  /// Its strings are valid until the next entry.
+  struct Entry {
+    const char* path = nullptr;
+    const char* hardlink = nullptr;  ///< these two are null unless it is such a link
+    const char* symlink = nullptr;
+    mode_t mode = 0;
+    std::int64_t uid = 0;
+    std::int64_t gid = 0;
+    time_t mtime = 0;
+    std::uint64_t size = 0;
+  };
   struct Block {
     std::uint64_t offset = 0;  ///< a sparse file has gaps
     std::string_view bytes{};  ///< empty: the end of the entry
@@ -89,8 +101,8 @@ class Reader {
   Reader(const Reader&) = delete;
   Reader& operator=(const Reader&) = delete;
 
-  /// Null: the end.
-  archive_entry* next_entry();
+  /// Nothing: the end.
+  std::optional<Entry> next_entry();
   Block next_block();
   /// After next_entry(): where the entry's data begins.
   std::uint64_t position() const;

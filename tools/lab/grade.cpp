@@ -145,13 +145,15 @@ struct Grader {
     out.notes = submission.notes;
     const TemporaryFolder workshop;
     out.trouble = prepare(submission, workshop.path());
-    bool story = true;  // one is enough: for the first stage that fails
+    bool story = true;            // one is enough: for the first stage that fails
+    std::set<std::string> noted;  // most assumptions are those of every stage
     for (const FullStage& stage : out.lab->required()) {
       out.stages.push_back(out.trouble.empty() ? mark(*out.lab, stage, workshop.path(), story)
                                                : Mark{&stage, false, out.trouble, {}});
       story = story && out.stages.back().solved;
-      for (const check::Caveat& it : out.stages.back().caveats.assumed)
-        out.notes.push_back(fmt::format("stage {}: {}", out.stages.size(), it.text()));
+      for (const check::Caveat& it : out.stages.back().caveats.assumed) {
+        if (noted.insert(it.text()).second) out.notes.push_back(fmt::format("stage {}: {}", out.stages.size(), it.text()));
+      }
     }
     return out;
   }

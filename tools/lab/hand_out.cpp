@@ -3,6 +3,7 @@
 // It copies only what is named here. So the pages, the examples and the source of the protocols stay behind, and so does whatever
 // is added to an installation later.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>

@@ -1,5 +1,6 @@
 // simulate lab, and simulate lab start.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

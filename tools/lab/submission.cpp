@@ -1,6 +1,7 @@
 #include "tools/lab/submission.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <functional>

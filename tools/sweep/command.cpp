@@ -7,6 +7,7 @@
 #include "sim/scenario/run.hpp"
 #include "tools/host/files/bundle.hpp"
 #include "tools/host/files/scenario_file.hpp"
+#include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/guard.hpp"
@@ -83,23 +84,41 @@ std::string bundle_path(const std::string& folder, const explore::Group& group) 
   return file_in(folder, fmt::format("{}-{}", name, group.cheapest.seed), ".json");
 }
 
-/// Runs the cheapest seed of a group again and saves it as a bundle. If it cannot be written, `path` is cleared (reported on
-/// stderr).
-Exit keep_bundle(const Scenario& scenario, const explore::Outcome& cheapest, const explore::Frequency& frequency,
-                 std::string& path) {
-  Run run(scenario, cheapest.seed);
+/// What a sweep knows of the report of a failing seed.
+Report report_of(const explore::Outcome& outcome) {
+  Report out;
+  out.seed = outcome.seed;
+  out.digest = outcome.digest;
+  out.counters.events = outcome.events;
+  ClaimReport& violation = out.claims.emplace_back();
+  violation.name = outcome.claim;
+  violation.status = ClaimStatus::violated;
+  return out;
+}
+
+/// Runs the cheapest seed of the group again, saves it as a bundle, and adds that to the report.
+Exit keep_bundle(SweepReport& report, const explore::Group& group) {
+  const explore::Outcome& cheapest = group.cheapest;
+  const explore::Frequency frequency{report.swept.tally.seeds(), violations_of(report.swept.tally, group.claim)};
+  const std::string path = bundle_path(report.options.out, group);
+  Run run(report.scenario, cheapest.seed);
   run.finish();
   const Report again = run.report();
-  if (again.digest != cheapest.digest) {
+  const bool repeats = again.digest == cheapest.digest;
+  std::string text;
+  if (repeats) {
+    text = bundle_at(path, report.scenario, again, {}, frequency);
+  } else {
     complain(fmt::format("seed {}: two runs had two digests, {} and {}", cheapest.seed, hex(cheapest.digest), hex(again.digest)));
-    path.clear();
-    return Exit::nondeterministic;
+    UnrepeatableBundle bundle = unrepeatable_bundle_at(path, report.scenario, report_of(cheapest), frequency);
+    text = std::move(bundle.text);
+    report.first_differences[cheapest.seed] = std::move(bundle.first_difference);
   }
-  const std::string why = write_file(path, bundle_at(path, scenario, again, {}, frequency));
-  if (why.empty()) return Exit::ok;
-  complain(fmt::format("{}: cannot write it: {}", path, why));
-  path.clear();
-  return Exit::usage;
+  const std::string why = write_file(path, text);
+  report.bundles.push_back(why.empty() ? path : "");
+  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
+  if (!repeats) return Exit::nondeterministic;
+  return why.empty() ? Exit::ok : Exit::usage;
 }
 
 /// Saves a bundle of each group, until Ctrl-C. Returns the worst result of keep_bundle().
@@ -107,12 +126,9 @@ Exit keep_bundles(SweepReport& report) {
   const Interrupt interrupt;  // Ctrl-C must not stop the report itself
   Exit worst = Exit::ok;
   for (const explore::Group& group : report.groups) {
-    report.bundles.push_back(Interrupt::requested() ? "" : bundle_path(report.options.out, group));
-    if (!report.bundles.back().empty())
-      worst = std::max(
-          worst, keep_bundle(report.scenario, group.cheapest,
-                             {report.swept.tally.seeds(), violations_of(report.swept.tally, group.claim)}, report.bundles.back()));
+    if (!Interrupt::requested()) worst = std::max(worst, keep_bundle(report, group));
   }
+  report.bundles.resize(report.groups.size());
   return worst;
 }
 
@@ -122,6 +138,7 @@ void find_reasons(SweepReport& report, double time_limit, unsigned jobs) {
   const double seconds = time_limit > 0 ? std::clamp(time_limit, 2.0, 60.0) : 60;
   constexpr std::size_t most = 3;
   if (report.swept.ended == Ended::interrupted) return;
+  if (!report.first_differences.empty()) return;  // the search repeats parts of a run
   for (const explore::Group& group : report.groups) {
     // A signal may have come during the bundles or the last group, and the next search would forget it.
     if (report.decisive.size() == most || Interrupt::requested()) return;

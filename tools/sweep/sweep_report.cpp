@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/core/numerals.hpp"
+#include "sim/core/tree.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/early_end.hpp"
 #include "sim/scenario/unmatched.hpp"
@@ -113,7 +114,12 @@ std::string claims_summary(const Scenario& scenario, const explore::Tally& tally
   return counts.text() + in_full;
 }
 
-std::string group_text(const explore::Group& group, const std::string& bundle, const Decisive& decisive) {
+Value first_difference_in(const SweepReport& report, const explore::Group& group) {
+  const auto found = report.first_differences.find(group.cheapest.seed);
+  return found == report.first_differences.end() ? Value() : found->second;
+}
+
+std::string group_text(const explore::Group& group, const std::string& bundle, const Decisive& decisive, const Value& difference) {
   const explore::Outcome& best = group.cheapest;
   std::string out = fmt::format("  {}  {}, first {}\n", bold(group.claim), plural(group.seeds, "seed"), group.first);
   const std::size_t quoted = std::min(best.message.find("\n  "), best.message.size());  // a stack or a log keeps its lines
@@ -122,6 +128,8 @@ std::string group_text(const explore::Group& group, const std::string& bundle, c
   out += fmt::format("           cheapest: seed {}, {}{}\n", best.seed, plural(best.events, "event"),
                      bundle.empty() ? "" : ", kept in");
   if (!bundle.empty()) out += "           " + bundle + "\n";
+  if (!difference.is_nil())
+    out += "           " + wrapped("it does not repeat: " + tree::text(difference, "message"), 80, 11, 11) + "\n";
   for (const std::string& line : decisive.lines) out += "           " + wrapped("decisive: " + line, 80, 11, 11) + "\n";
   return out;
 }
@@ -131,7 +139,8 @@ std::vector<std::string> failure_items(const SweepReport& report) {
   std::vector<std::string> out;
   for (std::size_t i = 0; i < report.groups.size(); ++i) {
     out.push_back(group_text(report.groups[i], report.bundles.empty() ? "" : report.bundles[i],
-                             i < report.decisive.size() ? report.decisive[i] : Decisive()));
+                             i < report.decisive.size() ? report.decisive[i] : Decisive(),
+                             first_difference_in(report, report.groups[i])));
   }
   if (out.empty()) return out;
   out.front().insert(0,
@@ -337,6 +346,7 @@ Value group_json(const SweepReport& report, std::size_t i) {
                                             {"message", Value(group.cheapest.message)}}},
                     {"decisive", i < report.decisive.size() ? Value(report.decisive[i].events) : Value(Value::List())},
                     {"bundle", report.bundles.empty() || report.bundles[i].empty() ? Value() : Value(report.bundles[i])},
+                    {"first_difference", first_difference_in(report, group)},
                     {"reproduce", Value(command_for(report, group.cheapest.seed))}};
 }
 
@@ -383,6 +393,7 @@ std::string verdict_of(const Scenario& scenario, const Swept& swept) {
 
 std::string sweep_text(const SweepReport& report) {
   const explore::Tally& tally = report.swept.tally;
+  if (std::string advice = refusal_text(); !advice.empty() && tally.undecided() == tally.seeds()) return advice;
   const double virtual_seconds = static_cast<double>(tally.virtual_ns()) / 1e9;
   std::string out = places_text(tally, report.options.verbose) + undecided_text(tally) + caveats_text(sweep_caveats(report));
   out += fmt::format("run        digest {}, {}, {}\n", hex(tally.digest()), plural(tally.seeds(), "seed"),

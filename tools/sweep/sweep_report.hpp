@@ -1,6 +1,7 @@
 // A sweep's report, for people and for machines.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,7 +22,8 @@ struct SweepReport {
   std::vector<explore::Group> groups;
   std::vector<std::string> bundles;  ///< one a group (empty: it could not be written), or none at all
   std::optional<Earlier> earlier;
-  std::vector<Decisive> decisive{};  ///< of the first groups
+  std::vector<Decisive> decisive{};                    ///< of the first groups
+  std::map<std::uint64_t, Value> first_differences{};  ///< by each seed that did not repeat for its bundle
 };
 
 /// Full names of the required `sometimes` claims that no seed reached.

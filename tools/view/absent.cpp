@@ -8,11 +8,11 @@
 namespace sim::cli {
 
 Exit view_run(const ViewArguments& arguments, const Registry&) {
-  complain(
-      fmt::format("view: this program was built without the viewer, because Dear ImGui, GLFW or OpenGL was missing then; install "
-                  "pkg-config, libimgui-dev, libglfw3-dev, libgl-dev and libstb-dev, then run CMake and build again. "
-                  "Everything else is here: `simulate export {} --to html` draws a run as a page",
-                  arguments.path.empty() ? "FILE" : arguments.path));
+  complain(fmt::format(
+      "view: this program was built without the viewer, because Dear ImGui, GLFW, OpenGL or libpng was missing then; install "
+      "pkg-config, libimgui-dev, libglfw3-dev, libgl-dev, libpng-dev and libstb-dev, then run CMake and build again. "
+      "Everything else is here: `simulate export {} --to html` draws a run as a page",
+      arguments.path.empty() ? "FILE" : arguments.path));
   return Exit::usage;
 }
 

@@ -1,10 +1,10 @@
 #include "viz/app/raster.hpp"
 
+#include <png.h>
+
 #include <algorithm>
 #include <array>
 #include <cstring>
-
-#include "stb_image_write.h"
 
 namespace viz {
 
@@ -166,14 +166,18 @@ Image rasterise(const ImDrawData& data, const Coverage& atlas, ImU32 background)
 }
 
 std::string encode_png(const Image& image) {
-  std::string out;
-  const auto append = [](void* context, void* data, int size) {
-    static_cast<std::string*>(context)->append(static_cast<const char*>(data), static_cast<std::size_t>(size));
-  };
   // There is no transparency, so three bytes per pixel are enough.
   std::vector<std::uint8_t> rgb(image.rgba.size() / 4 * 3);
   for (std::size_t i = 0; i < image.rgba.size() / 4; ++i) std::memcpy(&rgb[i * 3], &image.rgba[i * 4], 3);
-  stbi_write_png_to_func(append, &out, image.width, image.height, 3, rgb.data(), image.width * 3);
+  png_image png{};
+  png.version = PNG_IMAGE_VERSION;
+  png.width = static_cast<png_uint_32>(image.width);
+  png.height = static_cast<png_uint_32>(image.height);
+  png.format = PNG_FORMAT_RGB;
+  png_alloc_size_t size = PNG_IMAGE_PNG_SIZE_MAX(png);
+  std::string out(size, '\0');
+  const bool is_written = png_image_write_to_memory(&png, out.data(), &size, 0, rgb.data(), 0, nullptr) != 0;
+  out.resize(is_written ? size : 0);
   return out;
 }
 

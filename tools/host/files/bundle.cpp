@@ -16,6 +16,7 @@
 #include "tools/host/files/parting.hpp"
 #include "tools/host/files/program_files.hpp"
 #include "tools/host/files/scenario_file.hpp"
+#include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -50,6 +51,73 @@ void offer_stored_run(const std::string& path, const Bundle& bundle) {
   if (bundle.run) complain(path + ": the stored run is in the file: `simulate view` and `simulate export` show it");
 }
 
+class BundleWriter {
+ public:
+  BundleWriter(const std::string& path, const Scenario& scenario, const Decisions& decisions,
+               const std::optional<explore::Frequency>& frequency, bool with_digest)
+      : scenario_(scenario),
+        portable_(scenario),
+        inputs_(detach_inputs(portable_.source, path)),
+        decisions_(decisions),
+        frequency_(frequency),
+        with_digest_(with_digest) {}
+
+  std::string text_of(const Report& report) const {
+    const Result<StoredRun> run = StoredRun::record(portable_, report, decisions_);
+    if (run || run.error().where != StoredRun::kOtherDigest) return text_of(report, run, {});
+    const UnrepeatableBundle bundle = unrepeatable(report);
+    complain(fmt::format("seed {} does not repeat: {}", report.seed, tree::text(bundle.first_difference, "message")));
+    return bundle.text;
+  }
+
+  UnrepeatableBundle unrepeatable(const Report& lost) const {
+    constexpr int kAttempts = 3;
+    const Value difference = first_difference_of_runs(scenario_, lost.seed, decisions_, lost.counters.events);
+    for (int attempt = 0; attempt < kAttempts; ++attempt) {
+      Run run(portable_, lost.seed, {.decisions = decisions_});
+      const Result<StoredRun> events = StoredRun::record(run);
+      const Report report = run.report();
+      if (violated_claim(report) == violated_claim(lost)) return {text_of(report, events, difference), difference};
+    }
+    return {text_of(lost, Error{"", "further runs of the seed had another verdict"}, difference), difference};
+  }
+
+ private:
+  static Value violated_claim(const Report& report) {
+    return report.violation() == nullptr ? Value() : Value(report.violation()->name);
+  }
+
+  std::string text_of(const Report& report, const Result<StoredRun>& run, const Value& first_difference) const {
+    Value::Map out{{"faultline", Value(kVersion)},    {"kind", "bundle"},
+                   {"seed", count(report.seed)},      {"verdict", Value(report.verdict())},
+                   {"claim", violated_claim(report)}, {"events", count(report.counters.events)}};
+    if (with_digest_) out.emplace_back("digest", Value(hex(report.digest)));
+    if (frequency_) {
+      out.emplace_back("frequency", Value::Map{{"seeds", count(frequency_->seeds)}, {"failed", count(frequency_->failed)}});
+    }
+    out.emplace_back("decisions", to_value(decisions_, scenario_));
+    out.emplace_back("scenario", with_needed_arrivals(portable_));
+    out.emplace_back("format", Value(kRunFormat));
+    if (!built_commit().empty()) out.emplace_back("commit", Value(built_commit()));
+    if (runs_programs(scenario_)) out.emplace_back("host", this_host());
+    if (!inputs_.is_nil()) out.emplace_back("inputs", inputs_);
+    if (!first_difference.is_nil()) out.emplace_back("first_difference", first_difference);
+    if (run) {
+      out.emplace_back("run", run->to_value());
+    } else {
+      complain(fmt::format("the bundle of seed {} holds no events: {}", report.seed, run.error().what));
+    }
+    return Value(std::move(out)).to_json() + "\n";
+  }
+
+  const Scenario& scenario_;
+  Scenario portable_;  // its run is the same, since only its document changes
+  Value inputs_;
+  const Decisions& decisions_;
+  std::optional<explore::Frequency> frequency_;
+  bool with_digest_;
+};
+
 }  // namespace
 
 std::string this_version() { return version_named(kVersion, built_commit()); }
@@ -69,31 +137,13 @@ std::string bundle_of(const Scenario& scenario, const Report& report, const Deci
 
 std::string bundle_at(const std::string& path, const Scenario& scenario, const Report& report, const Decisions& decisions,
                       const std::optional<explore::Frequency>& frequency, bool with_digest) {
-  Scenario portable = scenario;  // its run is the same, since only its document changes
-  const Value inputs = detach_inputs(portable.source, path);
-  const ClaimReport* violation = report.violation();
-  Value::Map out{{"faultline", Value(kVersion)},
-                 {"kind", "bundle"},
-                 {"seed", count(report.seed)},
-                 {"verdict", Value(report.verdict())},
-                 {"claim", violation == nullptr ? Value() : Value(violation->name)},
-                 {"events", count(report.counters.events)}};
-  if (with_digest) out.emplace_back("digest", Value(hex(report.digest)));
-  if (frequency) {
-    out.emplace_back("frequency", Value::Map{{"seeds", count(frequency->seeds)}, {"failed", count(frequency->failed)}});
-  }
-  out.emplace_back("decisions", to_value(decisions, scenario));
-  out.emplace_back("scenario", with_needed_arrivals(portable));
-  out.emplace_back("format", Value(kRunFormat));
-  if (!built_commit().empty()) out.emplace_back("commit", Value(built_commit()));
-  if (runs_programs(scenario)) out.emplace_back("host", this_host());
-  if (!inputs.is_nil()) out.emplace_back("inputs", inputs);
-  if (const auto run = StoredRun::record(portable, report, decisions)) {
-    out.emplace_back("run", run->to_value());
-  } else {
-    complain(fmt::format("the bundle of seed {} holds no events: {}", report.seed, run.error().what));
-  }
-  return Value(std::move(out)).to_json() + "\n";
+  return BundleWriter(path, scenario, decisions, frequency, with_digest).text_of(report);
+}
+
+UnrepeatableBundle unrepeatable_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
+                                          const explore::Frequency& frequency) {
+  const Decisions none;
+  return BundleWriter(path, scenario, none, frequency, true).unrepeatable(report);
 }
 
 Result<Bundle> parse_bundle(std::string_view text) {
@@ -124,6 +174,7 @@ Result<Bundle> read_bundle(const Value& document) {
     out.version = *version->text();
   if (const Value* commit = document.find("commit"); commit != nullptr && commit->text() != nullptr) out.commit = *commit->text();
   if (const Value* host = document.find("host")) out.host = *host;
+  out.first_difference = tree::text(document, "first_difference/message");
   if (const Value* inputs = document.find("inputs")) out.inputs = *inputs;
   if (const Value* events = document.find("events"); events != nullptr && events->integer() != nullptr && *events->integer() >= 0)
     out.events = static_cast<std::uint64_t>(*events->integer());
@@ -189,6 +240,8 @@ bool confirmed(const OpenedBundle& opened, const World& today) {
   const bool insists = !bundle.digest.empty();
   const bool has_programs = runs_programs(opened.scenario);
   std::vector<std::string> changes = has_programs ? changes_of_host(bundle.host, this_host()) : std::vector<std::string>{};
+  if (!bundle.first_difference.empty())
+    changes.insert(changes.begin(), "its seed did not repeat when it was stored: " + bundle.first_difference);
   const auto has_variables = [](const Value& system) { return tree::has(system, "config/variables"); };
   if (has_programs && std::ranges::any_of(tree::items(bundle.scenario, "systems"), has_variables))
     changes.emplace_back("a variable may have another value now: the bundle has only their names");

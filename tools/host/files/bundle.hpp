@@ -29,6 +29,7 @@ struct Bundle {
   std::optional<StoredRun> run{};                 ///< empty: it holds no events
   Value host{};                                   ///< this_host() of the run, if it has real programs; nil: not stated
   Value inputs{};                                 ///< see bundle_inputs.hpp; nil: not stated
+  std::string first_difference{};                 ///< a message, if its seed did not repeat when it was stored
 
   /// "version 0.2.0 (commit 5d909112)".
   std::string written_by() const;

@@ -1,6 +1,7 @@
 #include "tools/host/files/bundle_inputs.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <fstream>
@@ -257,6 +258,28 @@ std::vector<std::string> attach_inputs(Value& scenario, const Value& inputs, con
   }
   anchor_server_paths(scenario, {}, errors);
   return changes;
+}
+
+void find_moved_inputs(Value& scenario, const fs::path& folder) {
+  const auto as_written = [&](const fs::path& path) { return (real_folder(folder) / path).lexically_normal(); };
+  std::vector<ServerPath> paths = paths_of_user(scenario);
+  std::erase_if(paths, [](const ServerPath& named) { return named.path.is_absolute(); });
+  for (ServerPath& named : paths) named.path = as_written(named.path);
+  if (std::ranges::all_of(paths, is_present, &ServerPath::path)) return;
+  const fs::path old_root = common_folder(paths);
+  const auto found_in = [&](const fs::path& root) {
+    return std::ranges::count_if(
+        paths, [&](const ServerPath& named) { return is_present(root / named.path.lexically_relative(old_root)); });
+  };
+  std::vector<fs::path> candidates{old_root};  // it wins a tie
+  add_candidates(candidates, {real_folder({}), current_checkout(), real_folder(folder)}, old_root);
+  const fs::path root = *std::ranges::max_element(candidates, {}, found_in);
+  if (root == old_root) return;
+  complain(fmt::format("the scenario's files are not in {}, so they are taken from {}", old_root.string(), root.string()));
+  change_server_paths(scenario, [&](const ServerPath& named) {
+    const bool moves = named.kind != PathKind::stand_in && named.path.is_relative();
+    return moves ? root / as_written(named.path).lexically_relative(old_root) : named.path;
+  });
 }
 
 std::string first_changes(const std::vector<std::string>& changes) {

@@ -4,6 +4,7 @@
 // that led to it and the digest of each file.
 #pragma once
 
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -20,5 +21,9 @@ std::vector<std::string> attach_inputs(Value& scenario, const Value& inputs, con
                                        std::vector<Error>& errors);
 /// A few of them in one sentence.
 std::string first_changes(const std::vector<std::string>& changes);
+
+/// For a scenario in `folder` that may be a copy of one in another folder. If its relative paths lead to more files from the
+/// current folder or its checkout, they are changed to those, and stderr says so.
+void find_moved_inputs(Value& scenario, const std::filesystem::path& folder);
 
 }  // namespace sim::cli

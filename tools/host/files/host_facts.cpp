@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "sim/core/tree.hpp"
+#include "tools/host/os/cpu_traps.hpp"
 
 namespace sim::cli {
 
@@ -25,9 +26,12 @@ struct Fact {
   const char* effect;
 };
 
-constexpr std::array<Fact, 4> kFacts{{
+constexpr std::array<Fact, 7> kFacts{{
     {"cpu", "the CPU", "programs choose their code by its features"},
     {"cpuid_traps", "whether cpuid traps", "where it does not, programs find rdrand, which no seed controls"},
+    {"rdtsc_traps", "whether rdtsc traps", "where it does not, programs read the real time"},
+    {"breakpoints_trap", "whether breakpoints trap", "where they do not, a thread that spins never gives way"},
+    {"single_steps_trap", "whether single steps trap", "where they do not, no thread is preempted between calls"},
     {"kernel", "the kernel", "it carries out the system calls that are not simulated"},
     {"open_files", "the hard limit of open files", "a node cannot open more"},
 }};
@@ -50,7 +54,10 @@ Value this_host() {
   getrlimit(RLIMIT_NOFILE, &files);
   return Value::Map{{"calls", kRevisionOfCalls},
                     {"cpu", cpu_info("model name")},
-                    {"cpuid_traps", cpu_info("flags").find(" cpuid_fault") != std::string::npos},
+                    {"cpuid_traps", cpu_traps().cpuid},
+                    {"rdtsc_traps", cpu_traps().rdtsc},
+                    {"breakpoints_trap", cpu_traps().breakpoint},
+                    {"single_steps_trap", cpu_traps().single_step},
                     {"kernel", std::string(system.release)},
                     {"open_files", static_cast<std::int64_t>(std::min(files.rlim_max, kMaxOpenFiles))}};
 }
@@ -64,12 +71,14 @@ std::vector<std::string> changes_of_host(const Value& stored, const Value& curre
   for (const Fact& fact : kFacts) {
     const Value& then = tree::at(stored, fact.member);
     const Value& now = tree::at(current, fact.member);
-    if (then != now)
+    if (!then.is_nil() && then != now)
       out.push_back(fmt::format("{} differs: {} then, {} now; {}", fact.name, then.to_json(), now.to_json(), fact.effect));
   }
   const auto traps = [](const Value& host) { return tree::flag(host, "cpuid_traps"); };
   if (!traps(stored) && !traps(current))
     out.emplace_back("cpuid does not trap on this machine, so a program may use rdrand, which no seed controls");
+  if (!tree::flag(current, "rdtsc_traps", true) && !tree::flag(stored, "rdtsc_traps"))
+    out.emplace_back("rdtsc does not trap on this machine, so a program may read the real time");
   return out;
 }
 

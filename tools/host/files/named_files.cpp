@@ -4,6 +4,7 @@
 
 #include "sim/core/tree.hpp"
 #include "tools/host/files/arrivals.hpp"
+#include "tools/host/files/bundle_inputs.hpp"
 #include "tools/host/files/image_files.hpp"
 #include "tools/host/files/latency_files.hpp"
 #include "tools/host/files/program_files.hpp"
@@ -36,6 +37,7 @@ std::vector<Error> inline_named_files(Value& scenario, const NamedFiles& files) 
   std::vector<Error> errors;
   inline_arrivals(scenario, files, errors);
   inline_latency_files(scenario, files, errors);
+  find_moved_inputs(scenario, files.folder);
   anchor_server_paths(scenario, files.folder, errors);
   resolve_images(scenario, files, errors);
   if (auto error = note_program_files(scenario)) errors.push_back(*std::move(error));

@@ -26,16 +26,24 @@ class Excerpt final : public Sink {
  public:
   Excerpt(const Report& report, std::span<const std::string> names)
       : names_(names.begin(), names.end()), part_{1, report.counters.events, report.counters.events} {
-    const ClaimReport* violation = report.violation();
-    goal_ = violation == nullptr || index(violation->event) == 0 ? part_.of : index(violation->event);
+    goal_ = goal_of(report);
     if (part_.of <= kMostStoredEvents) return;
     part_.last = goal_;
     part_.first = goal_ - std::min(goal_, kMostStoredEvents) + 1;
   }
 
+  /// For a run whose length is not known: it keeps the newest events, until end_at().
+  explicit Excerpt(std::span<const std::string> names) : names_(names.begin(), names.end()), part_{1, 0, 0}, follows_(true) {}
+
+  void end_at(const Report& report) {
+    part_.last = part_.of = report.counters.events;
+    goal_ = goal_of(report);
+  }
+
   void write(const Record& record) override {
     if (record.spawn != nullptr && names_.size() == index(record.node)) names_.emplace_back(record.spawn->name);
     const std::uint64_t event = std::max<std::uint64_t>(index(record.event), 1);
+    if (follows_ && event > part_.of) move_on_to(event);
     if (event > std::max<std::uint64_t>(part_.last, 1)) return;
     if (event < part_.first) {
       if (outlines(record.kind) && outline_.size() <= kMostStoredText) append_line(outline_, record, names_);
@@ -76,6 +84,17 @@ class Excerpt final : public Sink {
   }
 
  private:
+  static std::uint64_t goal_of(const Report& report) {
+    const ClaimReport* violation = report.violation();
+    return violation == nullptr || index(violation->event) == 0 ? report.counters.events : index(violation->event);
+  }
+
+  void move_on_to(std::uint64_t event) {
+    goal_ = part_.of = event;
+    part_.first = std::max(part_.first, event - std::min(event, kMostStoredEvents) + 1);
+    shorten(kMostStoredText);
+  }
+
   struct Line {
     std::uint64_t event;
     bool outline;
@@ -83,12 +102,25 @@ class Excerpt final : public Sink {
   };
   std::vector<std::string> names_;
   TracePart part_;
+  bool follows_ = false;
   std::uint64_t goal_ = 0;  // the violation, or the last event
   std::string outline_;
   std::string scratch_;  // a copy of it has no spare capacity
   std::deque<Line> lines_;
   std::size_t bytes_ = 0;  // of lines_
 };
+
+Result<StoredRun> packed_run(Excerpt& excerpt, const Scenario& scenario, const Report& report) {
+  while (excerpt.useful()) {
+    const std::string text = excerpt.text(scenario, report);
+    std::string packed = packed_text(text);
+    if (packed.size() <= kMostPacked && text.size() <= 2 * kMostStoredText) return StoredRun{hex(report.digest), std::move(packed)};
+    if (excerpt.bytes() == 0) break;
+    excerpt.shorten(excerpt.bytes() * std::min(kMostPacked, packed.size()) / packed.size() / 10 * 9);
+  }
+  return Error{"",
+               "its scenario, nodes, roles and faults alone exceed the limit of " + std::to_string(kMostPacked >> 20U) + " MiB"};
+}
 
 }  // namespace
 
@@ -100,16 +132,19 @@ Result<StoredRun> StoredRun::record(const Scenario& scenario, const Report& repo
   advance(run, report.counters.events);
   if (run.world().now() < Time{} + report.virtual_time) run.step();  // messages can be lost after the last event
   run.world().watch(nullptr);
-  if (run.world().trace_digest() != report.digest) return Error{"", "a second run of the seed is another one"};
-  while (excerpt.useful()) {
-    const std::string text = excerpt.text(run.scenario(), report);
-    std::string packed = packed_text(text);
-    if (packed.size() <= kMostPacked && text.size() <= 2 * kMostStoredText) return StoredRun{hex(report.digest), std::move(packed)};
-    if (excerpt.bytes() == 0) break;
-    excerpt.shorten(excerpt.bytes() * std::min(kMostPacked, packed.size()) / packed.size() / 10 * 9);
-  }
-  return Error{"",
-               "its scenario, nodes, roles and faults alone exceed the limit of " + std::to_string(kMostPacked >> 20U) + " MiB"};
+  if (run.world().trace_digest() != report.digest)
+    return Error{std::string(kOtherDigest), "a second run of the seed is another one"};
+  return packed_run(excerpt, run.scenario(), report);
+}
+
+Result<StoredRun> StoredRun::record(Run& run) {
+  Excerpt excerpt(run.world().directory().node_names);
+  run.world().watch(&excerpt);
+  finish(run);
+  run.world().watch(nullptr);
+  const Report report = run.report();
+  excerpt.end_at(report);
+  return packed_run(excerpt, run.scenario(), report);
 }
 
 Result<StoredRun> StoredRun::read(const Value& member) {

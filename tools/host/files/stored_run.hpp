@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "sim/core/result.hpp"
 #include "sim/core/value.hpp"
@@ -13,12 +14,16 @@ namespace sim::cli {
 
 /// The member "run" of a bundle.
 struct StoredRun {
+  static constexpr std::string_view kOtherDigest = "/digest";
+
   std::string digest;  ///< of the whole run
   std::string packed;  ///< see packed_text()
 
   /// Repeats the run of a report, and keeps its trace. Of a long run it keeps the events before the violation, or the last ones.
-  /// Error: the run is not deterministic, or its nodes and faults alone are too many.
+  /// Error: its nodes and faults alone are too many; or, at kOtherDigest, the run is not deterministic.
   static Result<StoredRun> record(const Scenario& scenario, const Report& report, const Decisions& decisions);
+  /// Finishes a new run, and keeps its trace as it goes. For a seed that does not repeat.
+  static Result<StoredRun> record(Run& run);
   static Result<StoredRun> read(const Value& member);
   Value to_value() const;
   /// The lines of the trace, with U+FFFD for each byte that is not UTF-8. Error: they are damaged.

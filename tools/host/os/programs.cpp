@@ -25,8 +25,10 @@ struct Allowed {
   std::mutex remarks_mutex;
   std::map<std::string, std::set<std::string>> nodes_by_remark;
   std::vector<std::string> program_remarks;
+  std::string refusal;
   std::atomic<bool> quiet{false};
   std::atomic<bool> real_time{false};
+  std::atomic<bool> traced{false};
 };
 
 Allowed& allowed_programs() {
@@ -81,6 +83,20 @@ std::vector<std::string> remarks_of_programs() {
 void note_run_in_real_time() { allowed_programs().real_time = true; }
 
 bool programs_ran_in_real_time() { return allowed_programs().real_time; }
+
+void note_traced_program() { allowed_programs().traced = true; }
+
+bool programs_were_traced() { return allowed_programs().traced; }
+
+void note_refusal_of_tracer(const std::string& advice) {
+  const std::lock_guard lock(allowed_programs().remarks_mutex);
+  allowed_programs().refusal = advice;
+}
+
+std::string refusal_of_tracer() {
+  const std::lock_guard lock(allowed_programs().remarks_mutex);
+  return allowed_programs().refusal;
+}
 
 void keep_remarks_quiet() { allowed_programs().quiet = true; }
 

@@ -32,6 +32,11 @@ void add_remark_of_program(const std::string& sentence);
 std::vector<std::string> remarks_of_programs();
 void note_run_in_real_time();
 bool programs_ran_in_real_time();
+void note_traced_program();
+bool programs_were_traced();
+/// This machine has not let a node start. The advice has no subject: "cannot be traced: ...". Empty: none was refused.
+void note_refusal_of_tracer(const std::string& advice);
+std::string refusal_of_tracer();
 
 /// A worker says none of all this itself. It exports it, and rank 0 imports it.
 void keep_remarks_quiet();

@@ -2,6 +2,8 @@
 
 #include <vector>
 
+#include "tools/host/os/cpu_traps.hpp"
+#include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/screen.hpp"
 
@@ -38,6 +40,18 @@ std::string section(const std::string& label, const std::vector<check::Caveat>& 
 
 std::string caveats_text(const check::Caveats& caveats) {
   return section("assumed", caveats.assumed) + section("not checked", caveats.not_checked);
+}
+
+void add_missing_traps(check::Caveats& caveats) {
+  if (!programs_were_traced() || !refusal_of_tracer().empty()) return;
+  for (std::string& assumption : missing_cpu_traps()) caveats.add_assumed({.what = std::move(assumption)});
+}
+
+std::string refusal_text() {
+  const std::string advice = refusal_of_tracer();
+  if (advice.empty()) return {};
+  return "verdict    " + yellow("undecided") + ": nothing has run\n" + std::string(kLabelColumns, ' ') +
+         wrapped("The servers " + advice, kScreenColumns, kLabelColumns, kLabelColumns) + "\n";
 }
 
 Exit exit_with(const check::Caveats& caveats, Exit exit) {

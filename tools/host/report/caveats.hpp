@@ -11,6 +11,12 @@ namespace sim::cli {
 /// The lines `not checked` and `assumed` of a report. They stand right above its verdict. Empty if there is nothing to say.
 std::string caveats_text(const check::Caveats& caveats);
 
+/// What the runs of real programs have assumed, because a trap of the processor does not work on this machine.
+void add_missing_traps(check::Caveats& caveats);
+
+/// The whole report, if this machine has not let real servers start: the verdict with its advice. Otherwise empty.
+std::string refusal_text();
+
 /// `exit`, but Exit::undecided in place of Exit::ok if something that was asked for was not checked.
 Exit exit_with(const check::Caveats& caveats, Exit exit);
 

@@ -363,6 +363,7 @@ void add_failures_at_proxies(const Scenario& scenario, const Report& report, che
 check::Caveats caveats_in(const Scenario& scenario, const Report& report) {
   check::Caveats out = report.caveats;
   add_failures_at_proxies(scenario, report, out);
+  add_missing_traps(out);
   for (std::string& sentence : impatient_clients(scenario)) out.add_assumed({.what = std::move(sentence)});
   for (const MeasureReport& measure : report.measures) {
     if (!is_remarks(measure) || measure.value.list() == nullptr) continue;
@@ -399,6 +400,7 @@ std::string failed_share_text(const Unpromised& unpromised) {
 }
 
 std::string report_text(const Scenario& scenario, const Report& report, double wall) {
+  if (std::string advice = refusal_text(); !advice.empty() && report.violation() == nullptr) return advice;
   std::string out = fmt::format("{}  seed {}\n", bold(scenario.name), report.seed);
   if (!scenario.description.empty()) out += wrapped(scenario.description, 80, 0) + "\n";
   out += "\n" + cluster_text(scenario) + choices_text(report) + faults_text(scenario, report);

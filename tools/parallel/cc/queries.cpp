@@ -1,6 +1,7 @@
 #include "tools/parallel/cc/queries.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

@@ -2,6 +2,7 @@
 #include "tools/programs/compose/command.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -18,6 +19,7 @@
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/programs/compose/defaults.hpp"
 #include "tools/programs/compose/image_finder.hpp"
 #include "tools/programs/compose/plan.hpp"
 #include "tools/programs/compose/rehearsal.hpp"
@@ -75,6 +77,7 @@ std::string text_in(const std::string& path) {
 /// What the user has asked for. The day, the images and what runs have shown are no part of it.
 std::string recipe_of(const std::vector<TextFile>& files, const TestOptions& options, const servers::compose::Plan& plan) {
   std::string recipe = fmt::format("{} {} {}", options.exit_code_from, options.test_at, fmt::join(options.run, " "));
+  if (options.defaults != TestOptions().defaults) recipe += options.defaults;
   for (const TextFile& file : files) recipe += file.text;
   for (const auto& service : plan.services) recipe += " " + service.name;
   return recipe;
@@ -110,14 +113,17 @@ std::string plan_text(const servers::compose::Plan& plan, const std::string& pat
   return out + fmt::format("scenario   {}\n\n", path);
 }
 
-/// Nothing: a mistake, which is reported.
+/// Its scenario has no requests yet. Nothing: a mistake, which is reported.
 std::optional<servers::compose::Plan> fitted_plan(const std::vector<TextFile>& files, const TestOptions& options,
                                                   std::uint64_t seed, const Registry& registry) {
-  servers::compose::ImageFinder finder(
-      {.pull = options.pull ? images::Pull::missing : images::Pull::never, .builds = !options.dry_run});
+  const servers::compose::Defaults defaults = servers::compose::defaults_of(options);
+  const bool uses_engine = defaults.uses_engine || options.pull;
+  servers::compose::ImageFinder finder({.pull = options.pull ? images::Pull::missing : images::Pull::never,
+                                        .builds = !options.dry_run,
+                                        .why_no_engine = uses_engine ? "" : "--defaults " + options.defaults});
   servers::compose::Plan plan = plan_of(files, options, &finder);
   for (const std::string& warning : plan.warnings) complain(warning);
-  if (plan.errors.empty() && !options.dry_run) {
+  if (plan.errors.empty() && !options.dry_run && defaults.observes_start) {
     const auto observed = observe_start(plan, options.sweep, seed, registry);
     if (!observed) return std::nullopt;
     plan = plan_of(files, options, &finder, *observed);
@@ -125,9 +131,6 @@ std::optional<servers::compose::Plan> fitted_plan(const std::vector<TextFile>& f
   complain_of_files(plan.errors);
   if (!plan.errors.empty()) return std::nullopt;
   if (options.no_nemesis) tree::erase(plan.scenario, "nemesis");
-  const auto probed = with_probed_traffic(plan.scenario, plan.traffic, options, seed, registry);
-  if (!probed) return std::nullopt;
-  plan.scenario = *probed;
   return plan;
 }
 
@@ -136,9 +139,14 @@ Exit lead_test(const TestOptions& options, const Registry& registry, Ranks& rank
   const auto files = read_files(options.files.empty() ? usual_files() : options.files);
   if (!seeds || !files) return Exit::usage;
   allow_program("/bin/sh");  // to name the file in this command is to allow it
-  const auto plan = fitted_plan(*files, options, seeds->first, registry);
+  auto plan = fitted_plan(*files, options, seeds->first, registry);
   if (!plan) return Exit::usage;
-  const auto path = keep_scenario(plan->scenario, recipe_of(*files, options, *plan), options.sweep.out);
+  const auto unprobed = with_named_traffic(plan->scenario, plan->traffic, "the test passes only without them");
+  const auto probed = with_probed_traffic(plan->scenario, plan->traffic, options, seeds->first, registry);
+  if (!probed) return Exit::usage;
+  plan->scenario = *probed;
+  const std::string recipe = recipe_of(*files, options, *plan);
+  const auto path = keep_scenario(plan->scenario, recipe, options.sweep.out);
   if (!path) return Exit::usage;
 
   SweepOptions sweep = options.sweep;
@@ -146,12 +154,21 @@ Exit lead_test(const TestOptions& options, const Registry& registry, Ranks& rank
   repeat_with_program("/bin/sh");
   const bool has_all_images = std::ranges::none_of(plan->services, &servers::compose::PlannedService::is_unbuilt);
   if (has_all_images && !open_scenario(sweep.path, sweep.sets, registry)) return Exit::usage;
-  if (!sweep.json) print(plan_text(*plan, *path));
+  if (!sweep.json && refusal_of_tracer().empty()) print(plan_text(*plan, *path));
   if (options.dry_run) {
     if (sweep.json) print(json_report({{"scenario", Value(*path)}}));
     return Exit::ok;
   }
-  const Exit calm = try_without_faults(*plan, sweep, seeds->first, registry);
+  const auto rehearsal = rehearse(*plan, sweep, seeds->first, registry);
+  if (!rehearsal) return Exit::usage;
+  if (unprobed && is_spoiled_by_probes(*plan, *rehearsal, *unprobed, registry)) {
+    complain("the test fails beside the requests that nobody has named, and passes without them, so they are left out");
+    const auto rewritten = keep_scenario(*unprobed, recipe, options.sweep.out);
+    if (!rewritten) return Exit::usage;
+    sweep.path = *rewritten;
+    return lead_sweep(sweep, registry, ranks);
+  }
+  const Exit calm = judge_rehearsal(*plan, *rehearsal, sweep, registry);
   return calm == Exit::ok ? lead_sweep(sweep, registry, ranks) : calm;
 }
 

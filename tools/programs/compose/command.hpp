@@ -32,6 +32,7 @@ struct TestOptions {
   bool crash_first_start = false;
   std::string test_timeout = "30s";
   bool no_nemesis = false;
+  std::string defaults = "0.4";  ///< a release
 };
 
 extern "C" Exit test_compose(const TestOptions& options, const Registry& registry);

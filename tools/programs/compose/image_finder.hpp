@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "tools/images/engine.hpp"
 #include "tools/manifests/compose.hpp"
@@ -23,8 +24,9 @@ class ImageFinder {
   struct Options {
     images::Pull pull = images::Pull::never;
     bool builds = true;
+    std::string why_no_engine{};  ///< if it is not empty, only --image gives an image
   };
-  explicit ImageFinder(Options options) : options_(options) {}
+  explicit ImageFinder(Options options) : options_(std::move(options)) {}
 
   /// `files` has the archives of --image, by service. Only the first call for a service does any work. Mistakes and failed builds
   /// are added to the project's findings.

@@ -50,6 +50,10 @@ void add_test(CLI::App& app, const std::string& program, const Registry& registr
       ->capture_default_str()
       ->needs("--exit-code-from");
   command->add_flag("--no-nemesis", options->no_nemesis, "Cause only the faults that the test asks for, and start it after 5s");
+  command->add_option("--defaults", options->defaults, "Take the faults and all other defaults of this release: 0.3 or 0.4")
+      ->check(CLI::IsMember({"0.3", "0.4"}).description(""))
+      ->type_name("RELEASE")
+      ->capture_default_str();
   command->add_option("--date", options->date, "The day on the clocks of the nodes, for example 2026-12-29. Default: today")
       ->type_name("DAY");
   command

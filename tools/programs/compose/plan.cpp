@@ -8,8 +8,8 @@
 #include <filesystem>
 
 #include "sim/core/tree.hpp"
-#include "sim/scenario/default_nemesis.hpp"
 #include "tools/manifests/compose_links.hpp"
+#include "tools/programs/compose/defaults.hpp"
 #include "tools/programs/compose/environment.hpp"
 #include "tools/programs/compose/selection.hpp"
 #include "tools/programs/compose/service.hpp"
@@ -64,10 +64,15 @@ bool creates_database(const images::Image& image) {
   return !image.config.cmd.empty() && kServers.contains(image.config.cmd.front());
 }
 
+bool sets_begin_of_faults(const cli::TestOptions& options) {
+  return std::ranges::any_of(
+      options.sweep.sets, [](const std::string& set) { return set.starts_with("nemesis.at=") || set.starts_with("/nemesis/at="); });
+}
+
 class Planner {
  public:
   Planner(Project& project, const cli::TestOptions& options, const Observed& observed)
-      : project_(&project), options_(&options), observed_(&observed) {}
+      : project_(&project), options_(&options), observed_(&observed), defaults_(defaults_of(options)) {}
 
   Plan plan(const std::string& name, ImageFinder* finder) && {
     read_options();
@@ -83,7 +88,7 @@ class Planner {
     }
     out_.traffic = read_traffic(*project_, out_.scenario, *options_);
     if (!errors().empty()) return {.errors = errors()};
-    tree::put(out_.scenario, "nemesis", reading::nemesis_for_servers(targets_, kFaultsBegin + start_period_));
+    tree::put(out_.scenario, "nemesis", defaults_.nemesis(targets_, count_nodes(), kFaultsBegin + start_period_));
     add_grace_periods();
     if (!options_->crash_first_start) spare_first_starts();
     add_times();
@@ -97,7 +102,8 @@ class Planner {
   void assume(std::string text) { tree::append(out_.scenario, "remarks", std::move(text)); }
 
   void read_options() {
-    date_ = options_->date.empty() ? fmt::format("{:%F}", fmt::gmtime(std::time(nullptr))) : options_->date;
+    date_ = options_->date;
+    if (date_.empty() && defaults_.has_todays_date) date_ = fmt::format("{:%F}", fmt::gmtime(std::time(nullptr)));
     replacements_ = select_services(*project_, *options_);
     if (const auto timeout = parse_duration(options_->test_timeout)) test_timeout_ = *timeout;
     if (test_timeout_ <= Duration{} || test_timeout_ >= manifests::compose::kLongestRun)
@@ -108,10 +114,15 @@ class Planner {
     if (!time) errors().push_back({"--test-at", time.error().what});
   }
 
-  void check_size(const std::string& name) {
+  std::int64_t count_nodes() const {
     std::int64_t nodes = 0;
     for (const Draft& draft : project_->services) nodes += runs(draft) ? replicas_of(draft) : 0;
-    if (nodes > kMostNodes) errors().push_back({name, fmt::format("at most {} containers can run as real servers", kMostNodes)});
+    return nodes;
+  }
+
+  void check_size(const std::string& name) {
+    if (count_nodes() > kMostNodes)
+      errors().push_back({name, fmt::format("at most {} containers can run as real servers", kMostNodes)});
     if (std::ranges::none_of(project_->services, [](const Draft& draft) { return runs(draft) && !draft.job; }))
       errors().push_back({name, "no service is left that runs on, so faults would hit nothing"});
   }
@@ -197,6 +208,10 @@ class Planner {
     }
   }
 
+  bool is_retried(const Draft& draft) const {
+    return defaults_.retries_jobs && draft.job && draft.name != options_->exit_code_from;
+  }
+
   PlannedService described(const Draft& draft, const Service& service) const {
     const auto& image = images_.at(draft.name).image;
     PlannedService out{.name = draft.name,
@@ -211,9 +226,9 @@ class Planner {
                        .inherits_healthcheck = service.inherits_healthcheck,
                        .is_job = draft.job,
                        .is_test = draft.name == options_->exit_code_from};
-    out.retries_only_after_faults = draft.job && !out.is_test && tree::text(draft.settings, "restart", "no") == "no";
-    out.reuses_first_start =
-        image && creates_database(*image) && tree::flag(service.config, "listens") && !options_->crash_first_start;
+    out.retries_only_after_faults = is_retried(draft) && tree::text(draft.settings, "restart", "no") == "no";
+    out.reuses_first_start = defaults_.reuses_disks && image && creates_database(*image) && tree::flag(service.config, "listens") &&
+                             !options_->crash_first_start;
     for (const auto& [name, where] : draft.dependencies) out.dependencies.insert(name);
     for (const auto& [name, other] : services_) {  // it changes the addresses at which others find it
       if (other.gaps.contains("network_mode")) out.gaps.insert("network_mode");
@@ -226,18 +241,20 @@ class Planner {
     add_dependencies(draft, service.config);
     add_variable_origins(draft.definition, service.config);
     const PlannedService& planned = out_.services.emplace_back(described(draft, service));
-    if (draft.job && !planned.is_test) tree::put(service.config, "retry", true);
+    if (is_retried(draft)) tree::put(service.config, "retry", true);
     if (planned.retries_only_after_faults) assume("the job " + draft.name + " is run again if a fault makes it fail");
     if (planned.reuses_first_start) tree::put(service.config, "reuse", "first-start");
+    if (!defaults_.reuses_disks) tree::erase(service.config, "reuse");
     if (tree::has(service.config, "reuse")) assume(draft.name + " creates the same database in every seed");
     if (!service.assumed.empty()) assume(service.assumed);
     add_link_aliases(draft, service.config);
-    tree::put(service.config, "date", date_);
+    if (!date_.empty()) tree::put(service.config, "date", date_);
+    if (!defaults_.reads_assertions) tree::put(service.config, "assertions", false);
     if (planned.is_test) tree::put(service.config, "start_at", to_text(test_at()));
-    if (planned.is_test) tree::put(service.config, "test_cases", true);
+    if (planned.is_test && defaults_.reads_assertions) tree::put(service.config, "test_cases", true);
     const std::string name = group_name(draft.name);
     if (name != draft.name) tree::append(service.config, "aliases", draft.name);
-    if (has_test_commands(service.config, images_.at(draft.name).image))
+    if (defaults_.reads_assertions && has_test_commands(service.config, images_.at(draft.name).image))
       tree::append(out_.scenario, "clients", Value::Map{{"workload", "test-commands"}, {"target", name}});
     if (!draft.job) targets_.emplace_back(name);
     if (tree::flag(service.config, "may_finish")) assume(draft.name + " may exit with 0, since it has no port and no health check");
@@ -248,15 +265,16 @@ class Planner {
   }
 
   // The entry scripts of PostgreSQL and MariaDB do not survive a crash while they create a database, and leave files unsynced. That
-  // would fail each application that has one, and hide its own bugs.
+  // would fail each application that has one, and hide its own bugs. Whoever says when the faults begin spares stand-ins too.
   void spare_first_starts() {
     const Duration begin = kFaultsBegin + start_period_;
     const Duration first_fault = std::clamp(test_at(), Duration{1_ms}, begin);
     std::set<std::string> spared;
     for (Value& system : tree::list_at(out_.scenario, "systems")) {
-      if (!tree::has(system, "config/image") || tree::text(system, "config/on_exit") == "done") continue;
-      spared.insert(tree::text(system, "name"));
-      tree::put(system, "config/sync_at", to_text(first_fault - 1_ms));
+      if (tree::text(system, "config/on_exit") == "done") continue;
+      const bool has_image = tree::has(system, "config/image");
+      if (has_image) tree::put(system, "config/sync_at", to_text(first_fault - 1_ms));
+      if (has_image || sets_begin_of_faults(*options_)) spared.insert(tree::text(system, "name"));
     }
     if (spared.empty()) return;
     Value::List& mix = tree::list_at(out_.scenario, "nemesis/mix");
@@ -307,6 +325,7 @@ class Planner {
     for (const std::string& remark : remarks_on_variables(*project_)) assume(remark);
     if (options_->exit_code_from.empty() && !tree::has(out_.scenario, "clients"))
       leave_out("the data: no test writes or reads any (--exit-code-from)");
+    if (!defaults_.reads_assertions) leave_out("assertions and the cases of tests (--defaults " + options_->defaults + ")");
     if (options_->no_nemesis) leave_out("faults that no test asks for (--no-nemesis)");
     if (!left_out_.empty()) leave_out("services that do not run: " + with_commas(left_out_));
     for (const auto& [field, services] : unsimulated_) leave_out(fmt::format("{} of {}", field, with_commas(services)));
@@ -315,6 +334,7 @@ class Planner {
   Project* project_;
   const cli::TestOptions* options_;
   const Observed* observed_;
+  Defaults defaults_;
   Replacements replacements_;
   std::map<std::string, FoundImage> images_;  // these three have the services that run
   std::map<std::string, Service> services_;

@@ -1,6 +1,7 @@
 #include "tools/programs/compose/rehearsal.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -8,7 +9,9 @@
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
+#include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/junit.hpp"
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/running.hpp"
 #include "tools/host/report/words.hpp"
@@ -91,6 +94,15 @@ std::vector<std::string> without_faults(const Plan& plan, std::vector<std::strin
     sets.emplace_back("ends_when_decided=false");
   for (const PlannedService& service : plan.services) {
     if (service.retries_only_after_faults) sets.push_back(setting(plan, service, "retry=false"));
+  }
+  return sets;
+}
+
+/// So that the services meet a real first start of their databases.
+std::vector<std::string> fresh_disks(const Plan& plan) {
+  std::vector<std::string> sets;
+  for (const PlannedService& service : plan.services) {
+    if (service.reuses_first_start) sets.push_back(setting(plan, service, "reuse=nothing"));
   }
   return sets;
 }
@@ -206,17 +218,32 @@ std::optional<Observed> observe_start(const Plan& plan, const cli::SweepOptions&
   return observed_in(plan, starts);
 }
 
-cli::Exit try_without_faults(const Plan& plan, cli::SweepOptions& sweep, std::uint64_t seed, const Registry& registry) {
+std::optional<Rehearsal> rehearse(const Plan& plan, const cli::SweepOptions& sweep, std::uint64_t seed, const Registry& registry) {
   cli::RunCall call{.program = sweep.program, .path = sweep.path, .seed = seed, .sets = without_faults(plan, sweep.sets)};
-  std::vector<std::string> fresh_disks;  // so that the services meet a real first start of their databases
-  for (const PlannedService& service : plan.services) {
-    if (service.reuses_first_start) fresh_disks.push_back(setting(plan, service, "reuse=nothing"));
-  }
-  std::ranges::copy(fresh_disks, std::back_inserter(call.sets));
-  const auto scenario = cli::open_scenario(call.path, call.sets, registry);
-  if (!scenario) return cli::Exit::usage;
+  std::ranges::copy(fresh_disks(plan), std::back_inserter(call.sets));
+  auto scenario = cli::open_scenario(call.path, call.sets, registry);
+  if (!scenario) return std::nullopt;
   const double begun = cli::wall_seconds();
   Report report = report_of_run(*scenario, seed);
+  return Rehearsal{.call = std::move(call),
+                   .scenario = *std::move(scenario),
+                   .report = std::move(report),
+                   .wall_seconds = cli::wall_seconds() - begun};
+}
+
+bool is_spoiled_by_probes(const Plan& plan, const Rehearsal& rehearsal, const Value& unprobed, const Registry& registry) {
+  const ClaimReport* violation = rehearsal.report.violation();
+  if (violation == nullptr || !rehearsal.report.faults.empty()) return false;
+  const PlannedService* service = failed_service(plan, *violation);
+  const bool test_has_failed = cli::is_test_case(violation->name) || (service != nullptr && service->is_job);
+  if (!test_has_failed || requests_text(unprobed) == requests_text(plan.scenario)) return false;
+  const auto scenario = cli::open_scenario(rehearsal.call.path, unprobed.to_json(), rehearsal.call.sets, registry);
+  return scenario && report_of_run(*scenario, rehearsal.call.seed).verdict() == "ok";
+}
+
+cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::SweepOptions& sweep, const Registry& registry) {
+  const auto& [call, scenario, first_report, wall] = rehearsal;
+  Report report = first_report;
   const bool has_nemesis = tree::has(plan.scenario, "nemesis");
   const bool is_violated = report.violation() != nullptr;
   if (!is_violated && !has_met_limit(report)) return cli::Exit::ok;
@@ -225,19 +252,19 @@ cli::Exit try_without_faults(const Plan& plan, cli::SweepOptions& sweep, std::ui
     sweep.sets = call.sets;
     return cli::Exit::ok;
   }
-  const double wall = cli::wall_seconds() - begun;
   const std::string advice = is_violated ? diagnose(report, plan, call, registry) : "";
   if (!has_nemesis && report.violation() != nullptr) {  // it is the first seed of the sweep
-    std::ranges::copy(fresh_disks, std::back_inserter(sweep.sets));
+    std::ranges::copy(fresh_disks(plan), std::back_inserter(sweep.sets));
     if (!advice.empty()) cli::complain(advice);
     return cli::Exit::ok;
   }
   const std::string command = cli::run_command(call);
-  cli::complain(std::string(is_violated ? "it fails without any fault" : "it cannot be simulated") + ", so no seeds are swept");
-  cli::print(sweep.json ? cli::report_json(*scenario, report, wall) + "\n"
-                        : cli::summary_text(*scenario, report, wall, "reproduce  " + command + "\n"));
+  if (cli::refusal_of_tracer().empty())
+    cli::complain(std::string(is_violated ? "it fails without any fault" : "it cannot be simulated") + ", so no seeds are swept");
+  cli::print(sweep.json ? cli::report_json(scenario, report, wall) + "\n"
+                        : cli::summary_text(scenario, report, wall, "reproduce  " + command + "\n"));
   if (!advice.empty()) cli::complain(advice);
-  const std::string why = sweep.junit.empty() ? "" : cli::write_file(sweep.junit, cli::report_junit(*scenario, report, command));
+  const std::string why = sweep.junit.empty() ? "" : cli::write_file(sweep.junit, cli::report_junit(scenario, report, command));
   if (!why.empty()) cli::complain(fmt::format("{}: cannot write it: {}", sweep.junit, why));
   return why.empty() ? cli::exit_of(report) : cli::Exit::usage;
 }

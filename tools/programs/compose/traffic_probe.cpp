@@ -10,6 +10,7 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/report/running.hpp"
+#include "tools/programs/compose/defaults.hpp"
 #include "tools/programs/compose/traffic.hpp"
 
 namespace sim::servers::compose {
@@ -111,8 +112,15 @@ void accept_usual_statuses(Traffic& traffic, const Baselines& baselines) {
 
 }  // namespace
 
+std::optional<Value> with_named_traffic(const Value& scenario, Traffic traffic, const std::string& why) {
+  if (drop_probes(traffic, [&](const std::string&) { return why; }) == 0) return std::nullopt;
+  return with_traffic(scenario, traffic);
+}
+
 std::optional<Value> with_probed_traffic(const Value& scenario, Traffic traffic, const cli::TestOptions& options,
                                          std::uint64_t seed, const Registry& registry) {
+  if (!defaults_of(options).probes_ports)
+    drop_probes(traffic, [&](const std::string&) { return "--defaults " + options.defaults + " probes no port"; });
   if (options.dry_run) drop_probes(traffic, [](const std::string&) { return "--dry-run probes no port"; });
   if (std::ranges::all_of(traffic.requests, &PlannedRequest::is_named)) return with_traffic(scenario, traffic);
   std::optional<Baselines> baselines = probe(with_traffic(scenario, traffic), options, seed, registry);

@@ -34,6 +34,7 @@ struct Command {
   bool own_files = false;
   std::vector<kernel::SpinHint> spins{};  ///< those that earlier attempts at its run have given
   int snapshot = -1;                      ///< a descriptor that a machine gets as kSnapshotFd (orders.hpp); -1: none
+  bool logs_calls = false;                ///< into Step::calls
 };
 
 /// The clocks of its host, in nanoseconds since the run began.
@@ -51,7 +52,9 @@ struct Step {
   std::string end{};                   ///< why it no longer runs, without a subject: "exited with code 1". Empty: it runs
   bool unsupported = false;            ///< the end is not the program's mistake
   std::optional<kernel::SpinHint> repeat_with{};  ///< with this among Command::spins, the same steps get further
-  SIM_DESCRIBE(Step, out, log, wake, remarks, end, unsupported, repeat_with)
+  std::vector<kernel::CallDigest> calls{};        ///< if Command::logs_calls
+  bool is_refused = false;                        ///< this machine forbids what it needs to start. `end` has the advice
+  SIM_DESCRIBE(Step, out, log, wake, remarks, end, unsupported, repeat_with, calls, is_refused)
 };
 
 /// A running program. It ends with this object, and with this process, together with all that it has started.

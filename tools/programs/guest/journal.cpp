@@ -8,6 +8,8 @@
 
 #include "sim/core/digest.hpp"
 #include "sim/core/time.hpp"
+#include "tools/host/os/call_log.hpp"
+#include "tools/host/os/cpu_traps.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/replay_switches.hpp"
@@ -100,6 +102,7 @@ std::uint64_t result_of(const Step& step) {
   cli::complain(fmt::format("{} is not deterministic: with the same inputs, its step {} (at {}) is another one. Now {}", name,
                             number, to_text(Duration{at.steady}), now));
   cli::complain("It depends on something that the seed does not control, such as a file that changes.");
+  for (const std::string& assumption : cli::missing_cpu_traps()) cli::complain("The run has assumed that " + assumption + ".");
   std::exit(static_cast<int>(cli::Exit::nondeterministic));
 }
 
@@ -117,9 +120,13 @@ std::unique_ptr<Guest> Journal::take_process(const std::vector<kernel::SpinHint>
   const auto start = origin_->command.starter == nullptr ? guest::start : origin_->command.starter;
   Command command = origin_->command;
   command.spins = spins;
+  command.logs_calls = cli::CallLog::of_this_thread() != nullptr;
+  cli::cpu_traps();  // they are tried while no guest runs
   std::unique_ptr<Guest> process = start(command, origin_->seed);
   const std::string why = process->why_real_time();
-  if (!why.empty()) {
+  if (why.empty()) {
+    cli::note_traced_program();
+  } else {
     cli::note_run_in_real_time();
     cli::add_remark_of_program(fmt::format(
         "{} runs in real time, because {}. The seed repeats nothing, and the program notices no pause and no wrong clock",
@@ -183,6 +190,11 @@ Step Journal::step(Moment now, std::string input) {
   } else {
     out = make_step(now, input, *next);
     if (cli::steps_are_remembered()) memo.add(key, out, next->spins, next->spooled_log);
+  }
+  if (out.is_refused) cli::note_refusal_of_tracer(out.end);
+  if (cli::CallLog* log = cli::CallLog::of_this_thread()) {
+    for (const kernel::CallDigest& call : out.calls)
+      log->add({.node = origin_->name, .program = call.program, .digest = call.digest});
   }
   const std::string& subject = origin_->command.starter == nullptr ? program : origin_->name;
   for (const std::string& remark : out.remarks) cli::add_remark_of_program(fmt::format("{} {}", subject, remark));

@@ -222,7 +222,8 @@ struct StepRequest {
   int core = -1;                          ///< that of the caller
   std::vector<kernel::SpinHint> spins{};  ///< only in the first
   std::string orders{};                   ///< one after the other, as wire.hpp writes them
-  SIM_DESCRIBE(StepRequest, steady, wall, core, spins, orders)
+  bool logs_calls = false;
+  SIM_DESCRIBE(StepRequest, steady, wall, core, spins, orders, logs_calls)
 };
 
 }  // namespace sim::guest

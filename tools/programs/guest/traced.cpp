@@ -28,7 +28,8 @@ kernel::Settings settings_of(const Command& command, std::uint64_t seed) {
           .seed = seed,
           .cpu_seconds = command.cpu_seconds,
           .call_takes = command.call_takes,
-          .preemption = {command.preemption}};
+          .preemption = {command.preemption},
+          .logs_calls = command.logs_calls};
 }
 
 }  // namespace
@@ -78,7 +79,8 @@ class Traced::Program {
   Step result() {
     Step step{.out = std::exchange(console_.out.lines, {}),
               .log = std::exchange(console_.err.lines, {}),
-              .remarks = kernel_.findings.take_remarks()};
+              .remarks = kernel_.findings.take_remarks(),
+              .calls = kernel_.findings.take_calls()};
     const std::optional<kernel::Ending>& ending = kernel_.findings.ending();
     if (!ending) {
       if (wake_ != kNever) step.wake = wake_;

@@ -1,6 +1,7 @@
 #include "tools/programs/http/request.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "tools/programs/linux/settings.hpp"
@@ -46,7 +47,9 @@ class Findings {
   /// Something that Linux has, and that the program was told is not there: "the file /proc/kcore". Programs mostly do without, so
   /// it is reported only with a failure.
   void note_missing(const std::string& what);
+  void log_call(CallDigest call) { calls_.push_back(std::move(call)); }
 
+  std::vector<CallDigest> take_calls() { return std::exchange(calls_, {}); }
   std::vector<std::string> take_remarks() { return std::exchange(new_remarks_, {}); }
   std::vector<std::string> take_missing() { return std::exchange(new_missing_, {}); }
 
@@ -57,6 +60,7 @@ class Findings {
   std::set<std::string> missing_;
   std::vector<std::string> new_remarks_;
   std::vector<std::string> new_missing_;
+  std::vector<CallDigest> calls_;
 };
 
 }  // namespace sim::kernel

@@ -5,6 +5,7 @@
 #include <csignal>
 #include <system_error>
 
+#include "tools/host/os/cpu_traps.hpp"
 #include "tools/programs/linux/host.hpp"
 #include "tools/programs/linux/syscalls.hpp"
 #include "tools/programs/ptrace/image.hpp"
@@ -71,8 +72,9 @@ void Kernel::prepare_program(Thread& thread, const Filter* filter) {
   constexpr std::size_t kAuxiliaryRandomBytes = 16;
   if (on_exec) on_exec(*thread.process);
   const std::string random = random_bytes(kAuxiliaryRandomBytes);
-  const bool cpuid_traps = prepare_image(thread, {.clock = clock.page(), .random_bytes = random, .filter = filter});
-  if (!cpuid_traps && names_random_device(thread))
+  const bool trap_is_accepted = prepare_image(thread, {.clock = clock.page(), .random_bytes = random, .filter = filter});
+  const bool hides_rdrand = trap_is_accepted && cli::cpu_traps().cpuid;
+  if (!hides_rdrand && names_random_device(thread))
     findings.remark(
         "uses std::random_device, and this processor cannot hide its own random numbers: use getrandom() or /dev/urandom");
 }

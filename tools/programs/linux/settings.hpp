@@ -25,6 +25,13 @@ struct SpinHint {
   SIM_DESCRIBE(SpinHint, resumption, address)
 };
 
+/// One system call, as two runs of a seed are compared (call_digest.hpp).
+struct CallDigest {
+  std::string program{};
+  std::uint64_t digest = 0;
+  SIM_DESCRIBE(CallDigest, program, digest)
+};
+
 /// 2023-11-14 22:13:20 UTC.
 inline constexpr std::int64_t kDefaultEpoch = 1'700'000'000 * kSecond;
 
@@ -40,6 +47,7 @@ struct Settings {
   bool crashes_at_calls = false;  ///< these two: whether a host can get such traps, and so must know its places
   bool preempts_at_calls = false;
   bool shares_files = false;  ///< it has a shared volume, and so must learn of each lock
+  bool logs_calls = false;    ///< into Findings
 
   bool is_host() const { return mode == Mode::host || is_container(); }
   bool is_container() const { return mode == Mode::container; }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "tools/host/os/cpu_traps.hpp"
 #include "tools/programs/linux/mappings.hpp"
 #include "tools/programs/ptrace/loops.hpp"
 
@@ -51,6 +52,7 @@ void Spins::set_breakpoints(Thread& thread) {
 
 // A signal could cut a long call short, such as a read of /dev/zero. So the thread must have been in user mode since the last tick.
 std::optional<Stop> Spins::look_at(Thread& thread) {
+  if (!cli::cpu_traps().find_spins()) return std::nullopt;
   const std::int64_t user_time_before = std::exchange(user_time_, user_time_of(thread.process->pid));
   ++ticks_;
   if (ticks_ == 1 || ticks_ < next_examination_ || user_time_ == user_time_before) return std::nullopt;

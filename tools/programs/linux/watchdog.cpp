@@ -4,6 +4,7 @@
 
 #include <cstdlib>
 
+#include "tools/host/os/cpu_traps.hpp"
 #include "tools/programs/linux/mappings.hpp"
 #include "tools/programs/linux/syscalls.hpp"
 
@@ -40,8 +41,8 @@ void Watchdog::look_at(Thread& thread) {
 
   const bool creeps = is_host_ && spent_in_window_ / kBudgetsInWindow > cpu_seconds_ * kSecond;
   if (spent_ <= cpu_seconds_ * kSecond && !creeps) return;
-  if (!is_host_) return findings_.fail(guest::end_by_loop(cpu_seconds_));
-  // It may be a long computation, or a loop that waits for another thread.
+  if (!is_host_ && cli::cpu_traps().find_spins()) return findings_.fail(guest::end_by_loop(cpu_seconds_));
+  // It may be a long computation, or a loop that waits for another thread and was not recognised.
   thread.interrupt();
   findings_.give_up("has computed for " + std::to_string(cpu_seconds_) + " s of CPU time without waiting, last at " +
                     describe_address(thread, thread.registers().rip) +

@@ -17,6 +17,7 @@
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
@@ -151,6 +152,7 @@ check::Caveats test_caveats(const MaelstromResults& results) {
   // Those are the claims of the other workloads.
   std::erase_if(out.not_checked, [](const check::Caveat& it) { return it.why == kNotInChecks; });
   for (const std::string& remark : maelstrom::remarks_on_programs()) out.add_assumed({.what = remark});
+  add_missing_traps(out);
   return out;
 }
 

@@ -14,7 +14,7 @@ struct ImageSetup {
   const Filter* filter = nullptr;  ///< a further one, which its children inherit
 };
 
-/// The thread stands before the first instruction of its program. Returns whether cpuid traps: only then can rdrand be hidden.
+/// The thread stands before the first instruction of its program. Returns whether the trap of cpuid was accepted.
 bool prepare_image(TracedThread& thread, const ImageSetup& setup);
 
 /// For a thread that has got SIGSEGV: if it stands at rdtsc, rdtscp or cpuid, that is carried out here. Programs that ask cpuid

@@ -57,8 +57,7 @@ void describe_hardware() {
 
 void require(bool done, const std::string& what) {
   if (done) return;
-  throw std::runtime_error(what + " is refused here (" + std::generic_category().message(errno) + "). " +
-                           std::string(kNeedsNamespaces));
+  throw Refused(what + " is refused here (" + std::generic_category().message(errno) + "). " + std::string(kNeedsNamespaces));
 }
 
 bool write_text(const fs::path& path, std::string_view text) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <stdexcept>
 #include <string>
 
 #include "tools/programs/rootfs/layout.hpp"
@@ -10,6 +11,11 @@ namespace sim::rootfs {
 
 /// Where the user's files are while a root is built.
 inline constexpr const char* kRealRoot = "/.real";
+
+/// The system has refused a call. The message says how to allow it.
+struct Refused : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
 
 void require(bool done, const std::string& what);
 bool write_text(const std::filesystem::path& path, std::string_view text);

@@ -1,6 +1,7 @@
 #include "tools/programs/servers/host.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

@@ -1,5 +1,6 @@
 // The part of a Host that notices failures of its programs, and explains them.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

@@ -1,5 +1,6 @@
 // The part of a Host that carries out delegated faults (sim/engine/delegated.hpp), or hands them to its machine.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

@@ -1,6 +1,7 @@
 #include "tools/programs/servers/http_client.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

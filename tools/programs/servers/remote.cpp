@@ -45,7 +45,7 @@ std::string machine_program() {
 
 class RemoteMachine final : public guest::Guest {
  public:
-  RemoteMachine(const guest::Command& command, std::uint64_t seed) : spins_(command.spins) {
+  RemoteMachine(const guest::Command& command, std::uint64_t seed) : spins_(command.spins), logs_calls_(command.logs_calls) {
     int ends[2] = {-1, -1};
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
       failure_ = guest::end_by_lost_track(errno);
@@ -80,7 +80,8 @@ class RemoteMachine final : public guest::Guest {
                                                                 .wall = now.wall,
                                                                 .core = core_.settle(),
                                                                 .spins = std::exchange(spins_, {}),
-                                                                .orders = std::string(input)});
+                                                                .orders = std::string(input),
+                                                                .logs_calls = logs_calls_});
     std::optional<guest::Step> answer = ask(request);
     if (!answer) failure_ = "cannot be simulated any further: its machine has ended. Was it killed, or out of memory?";
     if (!answer) return {.end = failure_, .unsupported = true};
@@ -113,7 +114,8 @@ class RemoteMachine final : public guest::Guest {
   }
 
   std::vector<kernel::SpinHint> spins_;  // until the first step
-  guest::Spool spooled_log_;             // of the last step
+  bool logs_calls_;
+  guest::Spool spooled_log_;  // of the last step
   FileSaver saver_;
   guest::OneCore core_;
   std::thread::id owner_ = std::this_thread::get_id();

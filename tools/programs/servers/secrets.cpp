@@ -1,6 +1,7 @@
 #include "tools/programs/servers/secrets.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

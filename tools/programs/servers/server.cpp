@@ -1,6 +1,7 @@
 #include "tools/programs/servers/server.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <csignal>

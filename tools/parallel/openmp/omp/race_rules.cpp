@@ -1,6 +1,7 @@
 #include "tools/parallel/openmp/omp/race_rules.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

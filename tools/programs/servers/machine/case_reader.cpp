@@ -1,6 +1,8 @@
 #include "tools/programs/servers/machine/case_reader.hpp"
 
+#ifdef FAULTLINE_HAS_EXPAT
 #include <expat.h>
+#endif
 
 #include <algorithm>
 #include <array>
@@ -204,6 +206,8 @@ void CaseReader::read_spec_failure(std::string_view line) {
 
 // ---- JUnit XML ------------------------------------------------------------------------------------------------------
 
+#ifdef FAULTLINE_HAS_EXPAT
+
 struct CaseReader::JunitParser {
   CaseReader& reader;
   bool is_junit = false;
@@ -259,5 +263,14 @@ void CaseReader::read_xml(std::string_view document) {
   const std::string why = document.size() >= kMaxXmlBytes ? "it is too large" : XML_ErrorString(error);
   remarks_.insert("has written JUnit XML of which only a part was read: " + why);
 }
+
+#else
+
+void CaseReader::read_xml(std::string_view document) {
+  if (document.find("<testsuite") != std::string_view::npos)
+    remarks_.insert("has written JUnit XML, which was not read: this program was built without Expat");
+}
+
+#endif
 
 }  // namespace sim::servers

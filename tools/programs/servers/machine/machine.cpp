@@ -120,6 +120,7 @@ guest::StepReply Machine::step(const guest::StepRequest& request) {
     missing.push_back(guest::wire::encode(guest::Event(event::Missing{std::move(what)})));
   step_.out.insert(step_.out.begin(), missing.begin(), missing.end());
   step_.remarks = kernel_.findings.take_remarks();
+  step_.calls = kernel_.findings.take_calls();
   if (const std::optional<kernel::Ending>& ending = kernel_.findings.ending()) {
     step_.end = ending->why;
     step_.unsupported = ending->fault == kernel::Ending::Fault::of_faultline;

@@ -9,7 +9,9 @@
 #include <filesystem>
 #include <optional>
 
+#include "tools/host/os/cpu_traps.hpp"
 #include "tools/programs/guest/wire.hpp"
+#include "tools/programs/rootfs/mounting.hpp"
 #include "tools/programs/rootfs/root.hpp"
 #include "tools/programs/servers/machine/machine.hpp"
 
@@ -29,6 +31,8 @@ std::optional<guest::StepRequest> next_request() {
 
 bool reply(const guest::StepReply& answer) { return wire::send_frame(STDIN_FILENO, wire::encode(answer)); }
 
+void reply_refused(const std::string& advice) { reply({.step = {.end = advice, .unsupported = true, .is_refused = true}}); }
+
 void serve(std::uint64_t seed, std::uint32_t cpu_seconds) {
   std::optional<guest::StepRequest> request = next_request();
   if (!request) return;
@@ -37,6 +41,7 @@ void serve(std::uint64_t seed, std::uint32_t cpu_seconds) {
     const std::filesystem::path library = std::filesystem::read_symlink("/proc/self/exe").replace_filename("libvoidstar.so");
     boot.layout.copies.push_back({.source = library, .target = rootfs::kSdkLibrary});
   }
+  cli::cpu_traps();  // later, its children would take ids from the guests
   rootfs::become_init();
   const kernel::Mounts mounts = rootfs::build_root(boot.layout);
   Machine machine({.mode = boot.layout.image ? kernel::Mode::container : kernel::Mode::host,
@@ -48,7 +53,8 @@ void serve(std::uint64_t seed, std::uint32_t cpu_seconds) {
                    .spins = request->spins,
                    .crashes_at_calls = boot.crashes_at_calls,
                    .preempts_at_calls = boot.preempts_at_calls,
-                   .shares_files = !mounts.shared.empty()},
+                   .shares_files = !mounts.shared.empty(),
+                   .logs_calls = request->logs_calls},
                   boot, mounts);
   machine.on_partial_reply = [](const guest::StepReply& part) {
     if (reply(part)) wire::receive_frame(STDIN_FILENO);
@@ -74,6 +80,12 @@ int main(int argc, char** argv) {
   }
   try {
     sim::servers::serve(std::stoull(argv[1]), static_cast<std::uint32_t>(std::stoul(argv[2])));
+  } catch (const sim::rootfs::Refused& refusal) {
+    sim::servers::reply_refused(std::string("cannot be simulated: ") + refusal.what());
+  } catch (const sim::kernel::TracingRefused& refusal) {
+    sim::servers::reply_refused(
+        "cannot be traced: " + refusal.why +
+        ". Real servers need ptrace: kernel.yama.ptrace_scope at most 1, and in Docker --security-opt seccomp=unconfined");
   } catch (const std::exception& error) {
     sim::servers::reply({.step = {.end = std::string("cannot be simulated: ") + error.what(), .unsupported = true}});
   }

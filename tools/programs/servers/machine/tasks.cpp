@@ -88,22 +88,16 @@ void Tasks::start(const guest::order::Start& order) {
   }
 
   setenv("PATH", value_in(order.environment, "PATH").value_or("").c_str(), 1);  // where spawn() looks for the program
-  try {
-    cli::Spawned spawned;
-    Process* const process = kernel_.start(plan, spawned);
-    if (process == nullptr) return report_failed_start(order.task, plan.arguments.front(), spawned);
-    if (kernel::Thread* const thread = kernel_.processes.main_thread(*process); thread != nullptr && account_) {
-      thread->credentials = account_->credentials;
-      host_.permissions.note_exec(*thread);
-    }
-    process->limits = kernel::default_limits();
-    running.root = process->id;
-    if (is_under_test(order.task)) host_.traps.expose(process->id);
-  } catch (const kernel::TracingRefused& refusal) {
-    kernel_.findings.give_up(
-        "cannot be traced: " + refusal.why +
-        ". Real servers need ptrace: kernel.yama.ptrace_scope at most 1, and in Docker --security-opt seccomp=unconfined");
+  cli::Spawned spawned;
+  Process* const process = kernel_.start(plan, spawned);
+  if (process == nullptr) return report_failed_start(order.task, plan.arguments.front(), spawned);
+  if (kernel::Thread* const thread = kernel_.processes.main_thread(*process); thread != nullptr && account_) {
+    thread->credentials = account_->credentials;
+    host_.permissions.note_exec(*thread);
   }
+  process->limits = kernel::default_limits();
+  running.root = process->id;
+  if (is_under_test(order.task)) host_.traps.expose(process->id);
 }
 
 std::optional<Task> Tasks::task_of(const Process& process) const {

@@ -1,0 +1,178 @@
+# shellcheck shell=sh disable=SC2154 # ./faultline sets the variables
+# A part of ./faultline: finds a compiler and the libraries, and configures the build with them. It takes the first that works:
+#   1. what this machine has, whoever installed it
+#   2. Debian's packages, for root
+#   3. environment.yml, in build/conda
+
+needed_packages='g++ cmake ninja-build catch2 libfmt-dev nlohmann-json3-dev libcli11-dev libzstd-dev libdw-dev libseccomp-dev zlib1g-dev'
+# Without one of these the build is slower, or one tool says what it lacks.
+optional_packages='libyaml-dev libprotozero-dev libarchive-dev libssl-dev libexpat1-dev
+  ccache pkg-config libimgui-dev libglfw3-dev libgl-dev libpng-dev libstb-dev fonts-dejavu-core'
+
+toolchain=${FAULTLINE_TOOLCHAIN:-auto}
+case $toolchain in
+  auto | system | conda) ;;
+  *) die "FAULTLINE_TOOLCHAIN is \"$toolchain\", expected auto, system or conda" ;;
+esac
+environment=$root/build/conda
+# In a shell that is set up for them, these are functions, and the variables name the programs.
+conda=$(command -v micromamba || command -v "${MAMBA_EXE:-mamba}" || command -v "${CONDA_EXE:-conda}" || true)
+options='' # for CMake
+
+# use_build PRESET FOLDER
+use_build() {
+  preset=$1
+  build=$root/build/$2
+  # shellcheck disable=SC2034 # ./faultline reads it
+  simulate=$build/bin/simulate
+}
+
+# ---- Debian's packages
+
+can_install() { [ "$(id -u)" -eq 0 ] && command -v apt-get >/dev/null; }
+
+# missing PACKAGE...: those that are not installed, on one line. Without dpkg, none.
+missing() {
+  command -v dpkg-query >/dev/null || return 0
+  for package in "$@"; do
+    dpkg-query -W -f '${Status}\n' "$package" 2>/dev/null | grep -q '^install ok installed$' || printf '%s ' "$package"
+  done | sed 's/ $//'
+}
+
+apt() {
+  DEBIAN_FRONTEND=noninteractive apt-get -y -q -o Dpkg::Use-Pty=0 -o Acquire::Retries=3 "$@"
+}
+
+# install_packages PACKAGE...: ends the script if that is not possible.
+install_packages() {
+  lacking=$(missing "$@")
+  [ -n "$lacking" ] || return 0
+  can_install || die "missing packages; install them with: sudo apt-get install $lacking"
+  step "update the package lists" apt update
+  # shellcheck disable=SC2086
+  step "install $lacking" apt install --no-install-recommends $lacking
+}
+
+# install_programs PROGRAM...: each has a package of its name.
+install_programs() {
+  configure # the environment has some
+  for program in "$@"; do
+    command -v "$program" >/dev/null && continue
+    if can_install; then install_packages "$program"; else say "there is no $program here; what needs it is skipped or fails"; fi
+  done
+}
+
+# An optional package must not keep anything from being built. So each is tried by itself, and only once.
+install_optional_packages() {
+  # shellcheck disable=SC2086
+  lacking=$(missing $optional_packages)
+  tried=$logs/optional-packages
+  { [ -n "$lacking" ] && [ "$(cat "$tried" 2>/dev/null)" != "$lacking" ]; } || return 0
+  if can_install; then
+    say "for all tools, the viewer and a faster build: $lacking"
+    apt update >"$tried.log" 2>&1 </dev/null || true
+    for package in $lacking; do
+      apt install --no-install-recommends "$package" >>"$tried.log" 2>&1 </dev/null ||
+        say "going on without $package, which cannot be installed"
+    done
+  else
+    say "for all tools, the viewer and a faster build: sudo apt-get install $lacking"
+  fi
+  # shellcheck disable=SC2086
+  missing $optional_packages >"$tried"
+}
+
+# ---- conda-forge
+
+make_environment() {
+  wanted=${FAULTLINE_ENVIRONMENT:-$root/environment.yml}
+  if cmp -s "$wanted" "$environment/environment.yml"; then return 0; fi
+  [ -n "$conda" ] || die "conda-forge's toolchain needs micromamba or conda in PATH"
+  [ "$(uname -m)" = x86_64 ] || die "environment.yml is for x86-64; install what docs/start/install.md lists"
+  rm -rf "$environment"
+  # An account without a home of its own has no other place for the downloads.
+  [ -w "${HOME:-}" ] || export HOME="$root/build/home"
+  mkdir -p "$HOME"
+  step "make the environment build/conda" "$conda" env create --yes --prefix "$environment" --file "$wanted"
+  # conda-forge's compiler cannot read /usr/include, but protozero has only headers.
+  [ ! -d /usr/include/protozero ] || cp -R /usr/include/protozero "$environment/include/"
+  cp "$wanted" "$environment/environment.yml"
+}
+
+uses_environment() { grep -q -x -F "CMAKE_PREFIX_PATH:PATH=$environment" "$build/CMakeCache.txt" 2>/dev/null; }
+
+enter_environment() {
+  make_environment
+  case $PATH in "$environment/bin":*) ;; *) export PATH="$environment/bin:$PATH" ;; esac
+}
+
+advise_on_path() {
+  if uses_environment; then say "labs and your own programs need its compiler: export PATH=\"$environment/bin:\$PATH\""; fi
+}
+
+# ---- CMake
+
+# Not if another generator made it, or it was made for another place (a copied checkout), or without a preset's flags.
+configured() {
+  [ -f "$build/build.ninja" ] && grep -q -x -F "CMAKE_HOME_DIRECTORY:INTERNAL=$root" "$build/CMakeCache.txt" 2>/dev/null &&
+    grep -q '^FAULTLINE_QUICK:BOOL=ON$' "$build/CMakeCache.txt"
+}
+
+# Returns 1 if a tool or a library is missing, and $lacks says which. Any other failure ends the script.
+configure_with_system() {
+  case $preset in clang | asan* | tsan) compiler=clang++ ;; *) compiler=g++ ;; esac
+  lacks=''
+  for program in "$compiler" cmake ninja; do command -v "$program" >/dev/null || lacks="${lacks:+$lacks, }$program"; done
+  [ -z "$lacks" ] || return 1
+  if ! printf '3.25\n%s\n' "$(cmake --version | sed -n 's/^cmake version //p')" | sort -C -V; then
+    lacks='CMake 3.25 or newer'
+    return 1
+  fi
+  install_optional_packages
+  rm -rf "$build"
+  if logged configure "$logs/configure.log" cmake -S "$root" -B "$build" --preset "$preset"; then return 0; fi
+  lacks=$(sed -n '/^  Faultline needs what/,/^Call Stack/s/^    //p' "$logs/configure.log" | paste -s -d ';' | sed 's/;/; /g')
+  [ -z "$lacks" ] || return 1
+  say "configure failed; the end of $logs/configure.log:"
+  tail -n 30 "$logs/configure.log" >&2
+  exit 1
+}
+
+configure_with_apt() {
+  # shellcheck disable=SC2086
+  { can_install && [ -n "$(missing $needed_packages)" ]; } || return 1
+  # shellcheck disable=SC2086
+  (install_packages $needed_packages) && configure_with_system
+}
+
+# The system's libraries are not for this compiler. The exception is MPI, which has to be that of the system's mpirun.
+configure_with_conda() {
+  case $preset in clang | asan* | tsan) die "the preset $preset needs clang++, which environment.yml does not have" ;; esac
+  enter_environment
+  rm -rf "$build"
+  # shellcheck disable=SC2086
+  step "configure" env -u CXXFLAGS -u LDFLAGS -u CMAKE_PREFIX_PATH cmake -S "$root" -B "$build" --preset "$preset" $options \
+    -DCMAKE_PREFIX_PATH:PATH="$environment" -DCMAKE_IGNORE_PREFIX_PATH='/usr/local;/usr;/' -DCMAKE_DISABLE_FIND_PACKAGE_PkgConfig=ON \
+    -DMPI_CXX_COMPILER="$(command -v mpicxx || true)" -DCMAKE_EXE_LINKER_FLAGS=-Wl,--allow-shlib-undefined
+}
+
+configure() {
+  mkdir -p "$logs" || die "the build needs to write $root/build"
+  if configured && uses_environment && [ "$toolchain" != system ]; then
+    enter_environment
+    return 0
+  fi
+  if configured && ! uses_environment && [ "$toolchain" != conda ]; then
+    install_optional_packages
+    return 0
+  fi
+  if [ "$toolchain" != conda ]; then
+    if configure_with_system || configure_with_apt; then return 0; fi
+    say "this machine lacks: $lacks"
+    if [ "$toolchain" = system ] || [ -z "$conda" ]; then
+      ! command -v apt-get >/dev/null || say "as root: apt-get install $needed_packages"
+      die "without root: put micromamba or conda into PATH, and ./faultline gets all from conda-forge (docs/start/install.md)"
+    fi
+  fi
+  configure_with_conda
+}

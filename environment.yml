@@ -1,0 +1,32 @@
+# The compiler and the libraries from conda-forge, for a machine that lacks them and for the portable package.
+# `./faultline` makes this environment in build/conda when it needs it.
+name: faultline
+channels:
+  - conda-forge
+  - nodefaults
+dependencies:
+  - sysroot_linux-64=2.28  # the oldest glibc on which the package runs
+  - gxx=16
+  - cmake=4.4
+  - ninja
+  - ccache
+  - catch2=3
+  - cli11=2
+  - fmt=12
+  - nlohmann_json=3
+  - zlib
+  - zstd
+  - elfutils
+  - libseccomp
+  - expat
+  - yaml
+  - libarchive=*=lgpl*  # the other build links a library under the GPL
+  - openssl=3
+  # The viewer.
+  - imgui=1.92
+  - glfw=3
+  - libgl-devel
+  - libpng
+  # The tests and the package.
+  - jq
+  - patchelf

@@ -1,0 +1,28 @@
+// What `test` does where no option says otherwise. --defaults chooses the release whose defaults hold.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/core/time.hpp"
+#include "sim/core/value.hpp"
+#include "tools/programs/compose/command.hpp"
+
+namespace sim::servers::compose {
+
+struct Defaults {
+  /// The member "nemesis", for these systems in a project of so many nodes.
+  Value (*nemesis)(const std::vector<std::string>& systems, std::int64_t nodes, Duration begin) = nullptr;
+  bool uses_engine = false;     ///< images are built, and taken from its store
+  bool observes_start = false;  ///< a run without faults shows how long the start takes
+  bool probes_ports = false;
+  bool has_todays_date = false;
+  bool reuses_disks = false;
+  bool retries_jobs = false;
+  bool reads_assertions = false;  ///< and the cases of a test runner
+};
+
+Defaults defaults_of(const cli::TestOptions& options);
+
+}  // namespace sim::servers::compose
