@@ -1,20 +1,25 @@
-"""Which sources have changed since they last passed a check. It compares contents, so it needs no history and does not count a
-file that moved.
+"""Which sources a gate has to check: those that differ from a base commit. It compares contents, so a file that moved does not count.
 
-  changes.py list CHECK      "FINGERPRINT PATH" for each source that has not passed the check as it is now
-  changes.py record CHECK    notes on this machine that the sources of such lines, on standard input, have passed
-  changes.py share           writes the sources that have passed every check into .ci/passed.txt, for other machines
+  changes.py base [--full]              the base commit, and why it is this one
+  changes.py list CHECK BASE [--full]   "FINGERPRINT PATH" for each source that differs, and has not passed the check on this machine
+  changes.py record CHECK               notes on this machine that the sources of such lines, on standard input, have passed
 
-It works on the current folder. The records of this machine are in $XDG_CACHE_HOME/faultline/passed.
+With --full, the base is the last release, and this machine's records do not count. They are in $XDG_CACHE_HOME/faultline/passed.
+Nothing in the repository says what has passed, since a change could write that itself. It works on the current folder.
 """
+import bisect
+import functools
 import hashlib
 import os
 import re
+import subprocess
 import sys
 from pathlib import Path
 
-SHARED = Path(".ci/passed.txt")
-UNLINTED = Path(".ci/unlinted.txt")
+RELEASES = Path("tests/released/releases.txt")
+UNLINTED = ".ci/unlinted.txt"
+# More would not fit into the first tier's time on a machine without caches. docs/project/testing.md has the figures.
+MAX_SOURCES = 150
 CPP = (".cpp", ".hpp", ".c", ".h")
 # The paths that each check is about.
 CHECKS = {
@@ -30,23 +35,22 @@ LINTERS = {"shellcheck", "python", "javascript", "tidy"}
 # shellcheck has read these since before there was a list of files outside the linters.
 ALWAYS_LINTED = re.compile(r"(\.ci|cmake|playground|tests/[^/]+)/[^/]+\.sh|faultline|\.ci/run")
 # What builds and other programs write, and the stored input of tests, which is no code of ours.
-NO_SOURCES = re.compile(r"build|\.(?!ci$).*|(.*/)?node_modules|tests/(released/[^/]+|reported|limits)")
+NO_SOURCES = re.compile(r"(build|\.(?!ci/)[^/]*|(.*/)?node_modules|tests/(released/[^/]+|reported|limits))/.*")
 INCLUDE = re.compile(rb"^[ \t]*#[ \t]*include\b.*$", re.MULTILINE)
 LITERAL_OR_SPACE = re.compile(rb"""("(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])')|\s+""")
 
 
-def sources(check: str) -> list[str]:
-    found: list[str] = []
-    for folder, folders, files in os.walk("."):
-        folders[:] = [name for name in folders if not NO_SOURCES.fullmatch(str(Path(folder, name)))]
-        found += [str(Path(folder, name)) for name in files if Path(folder, name).is_file()]
-    outside = entries(UNLINTED) if check in LINTERS else set()
-    checked = [path for path in found if re.fullmatch(CHECKS[check], path)]
-    return sorted(path for path in checked if path not in outside or ALWAYS_LINTED.fullmatch(path))
+def git(*arguments: str) -> bytes:
+    """Empty if it fails."""
+    done = subprocess.run(["git", *arguments], capture_output=True, check=False)
+    return done.stdout if done.returncode == 0 else b""
 
 
-def fingerprint(path: str) -> str:
-    text = Path(path).read_bytes()
+def commit_of(name: str) -> str:
+    return git("rev-parse", "--verify", "--quiet", "--end-of-options", name + "^{commit}").decode().strip()
+
+
+def fingerprint(path: str, text: bytes) -> str:
     # A move rewrites the includes of C++, and clang-format may then break lines elsewhere. In a script, white space has a meaning.
     if path.endswith(CPP):
         text = INCLUDE.sub(b"", text)
@@ -57,20 +61,63 @@ def fingerprint(path: str) -> str:
     return hashlib.sha256(text).hexdigest()[:16]
 
 
-def entries(path: Path) -> set[str]:
-    if not path.exists():
-        return set()
-    return {line for line in path.read_text().splitlines() if not line.startswith("#")}
-
-
 def record_file(check: str) -> Path:
     cache = os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache"
     return Path(cache, "faultline", "passed", check)
 
 
-def changed(check: str) -> list[str]:
-    passed = entries(SHARED) | entries(record_file(check))
-    return [path for path in sources(check) if fingerprint(path) not in passed]
+@functools.cache
+def touched_since(base: str) -> list[str]:
+    """Also the files that are gone, and those that git does not know yet."""
+    names = git("diff", "--name-only", "--no-renames", "-z", base) + git("ls-files", "--others", "--exclude-standard", "-z")
+    return sorted(path for path in map(os.fsdecode, names.split(b"\0")) if path and not NO_SOURCES.fullmatch(path))
+
+
+def changed(check: str, base: str, is_full: bool) -> dict[str, str]:
+    """The fingerprints, by path."""
+    paths = [path for path in touched_since(base) if re.fullmatch(CHECKS[check], path)]
+    passed = {fingerprint(path, git("show", f"{base}:{path}")) for path in paths}
+    if not is_full and record_file(check).exists():
+        passed |= set(record_file(check).read_text().split())
+    if check in LINTERS:
+        # As the base has it, so that a change cannot exempt its own files.
+        unlinted = set(git("show", f"{base}:{UNLINTED}").decode().splitlines())
+        paths = [path for path in paths if path not in unlinted or ALWAYS_LINTED.fullmatch(path)]
+    present = {path: fingerprint(path, Path(path).read_bytes()) for path in paths if Path(path).is_file()}
+    return {path: digest for path, digest in present.items() if digest not in passed}
+
+
+def last_release() -> str:
+    name = RELEASES.read_text().split()[-1]
+    if not commit_of(name):
+        sys.exit(f"CI needs the history since the release {name}. Clone the repository, or run: git fetch --unshallow")
+    return commit_of(name)
+
+
+def newest_changes(release: str) -> tuple[str, str]:
+    """For a clone that does not know what has landed before."""
+    def fits(base: str) -> bool:
+        return len(changed("tidy", base, False) | changed("commands", base, False)) <= MAX_SOURCES
+
+    if fits(release):
+        return release, "the last release"
+    # The newest commit is always checked.
+    commits = [release, *git("rev-list", "--first-parent", "--reverse", f"{release}..HEAD").decode().split()[:-1]]
+    oldest = min(bisect.bisect_left(commits, True, key=fits), len(commits) - 1)
+    return commits[oldest], f"over {MAX_SOURCES} sources differ from the last release, so older changes are left to the full tier"
+
+
+def choose_base(is_full: bool) -> tuple[str, str]:
+    if is_full:
+        return last_release(), "the last release"
+    if named := os.environ.get("FAULTLINE_BASE"):
+        if not commit_of(named):
+            sys.exit(f"FAULTLINE_BASE is {named}, which is no commit of this repository")
+        return commit_of(named), "FAULTLINE_BASE"
+    fork = git("merge-base", "HEAD", "origin/main").decode().strip()
+    if fork and fork != commit_of("HEAD"):
+        return fork, "where this branch has left origin/main"
+    return newest_changes(last_release())
 
 
 def record(check: str, lines: list[str]) -> None:
@@ -80,23 +127,16 @@ def record(check: str, lines: list[str]) -> None:
         out.write("".join(line.split()[0] + "\n" for line in lines))
 
 
-def share() -> None:
-    heading = "# The fingerprints of sources that have passed every check. `python3 .ci/changes.py share` writes this file."
-    present = {fingerprint(path) for check in CHECKS for path in sources(check)}
-    waiting = {fingerprint(path) for check in CHECKS for path in changed(check)}
-    SHARED.write_text("\n".join([heading, *sorted(present - waiting)]) + "\n")
-    print(f"{len(present - waiting)} sources have passed every check, and {len(waiting)} have not")
-
-
 def main() -> int:
-    match sys.argv[1:]:
-        case ["list", check] if check in CHECKS:
-            for path in changed(check):
-                print(fingerprint(path), path)
+    is_full = "--full" in sys.argv
+    match [word for word in sys.argv[1:] if word != "--full"]:
+        case ["base"]:
+            print(*choose_base(is_full))
+        case ["list", check, base] if check in CHECKS and commit_of(base):
+            for path, digest in changed(check, base, is_full).items():
+                print(digest, path)
         case ["record", check] if check in CHECKS:
             record(check, sys.stdin.read().splitlines())
-        case ["share"]:
-            share()
         case _:
             print(__doc__, "The checks: " + ", ".join(CHECKS), sep="\n", file=sys.stderr)
             return 2

@@ -1,14 +1,16 @@
 # shellcheck shell=bash disable=SC2154 # gates.sh sets the variables
-# Which sources a gate has to check: those that have changed since they last passed it.
+# Which sources a gate has to check: those that differ from a base commit. changes.py chooses it.
 
 # Lists them once for all gates, so that a file that is edited meanwhile is not recorded as passed.
 note_changes() {
-  local check
+  local check base
   changes=$(mktemp -d)
   temporary+=("$changes")
   command -v python3 >/dev/null || return 0
+  base=$(python3 .ci/changes.py base ${full:+--full})
+  echo "changes since ${base:0:8}: ${base#* }"
   for check in shellcheck python javascript tidy commands scenarios fuzzers; do
-    python3 .ci/changes.py list "$check" >"$changes/$check"
+    python3 .ci/changes.py list "$check" "${base%% *}" ${full:+--full} >"$changes/$check"
   done
 }
 

@@ -1,5 +1,6 @@
 # Runs at installation, with `source`, `binary`, `destination` and `component` set. Whatever is installed becomes a promise. So it
-# installs only the headers that api.md names or a release had, and those that they include.
+# installs only the headers that api.md names or a release had. These may include others only from a folder `detail`,
+# which the promise leaves out.
 cmake_policy(VERSION 3.25)
 
 file(STRINGS ${source}/cmake/released-headers.txt open REGEX "^[^#]")
@@ -7,6 +8,9 @@ file(READ ${source}/docs/reference/api.md page)
 string(REGEX MATCHALL "`(sim|protocols|tools|viz)/[a-z0-9_/]+\\.hpp`" public "${page}")
 list(TRANSFORM public REPLACE "`" "")
 list(APPEND open ${public})
+foreach(header IN LISTS open)
+  set(promised_${header} TRUE)
+endforeach()
 file(STRINGS ${source}/cmake/data-headers.txt data REGEX "^[^#]")
 
 while(open)
@@ -32,6 +36,11 @@ while(open)
 
   file(STRINGS ${file} includes REGEX "^#include \"(sim|protocols|tools|viz)/.*\\.hpp\"")
   list(TRANSFORM includes REPLACE "^#include \"([^\"]*)\".*" "\\1")
+  foreach(included IN LISTS includes)
+    if(NOT promised_${included} AND NOT included MATCHES "/detail/")
+      message(FATAL_ERROR "${included} is private, but the installed ${header} includes it. Move it into a folder `detail`")
+    endif()
+  endforeach()
   list(APPEND open ${includes})
   if(owner STREQUAL component)
     cmake_path(GET header PARENT_PATH folder)

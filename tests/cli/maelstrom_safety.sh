@@ -68,8 +68,8 @@ exits 0 "$SIMULATE" export t/bundle.json --to jsonl
 says out '"type":"generate_ok"'
 seconds=120
 program=$SIMULATE
-if available cc && cc "$nodes/no_ptrace.c" -o no_ptrace && ./no_ptrace /bin/true; then
-  printf '#!/bin/sh\nASAN_OPTIONS=${ASAN_OPTIONS:-}:detect_leaks=0 exec "%s/no_ptrace" "%s" "$@"\n' "$scratch" "$program" >contained
+if available cc && cc "$FAULTLINE_SOURCE_DIR/tests/support/without.c" -o without && ./without ptrace /bin/true; then
+  printf '#!/bin/sh\nASAN_OPTIONS=${ASAN_OPTIONS:-}:detect_leaks=0 exec "%s/without" ptrace "%s" "$@"\n' "$scratch" "$program" >contained
   chmod +x contained
   SIMULATE=$scratch/contained
   misbehaves

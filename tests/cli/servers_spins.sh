@@ -5,6 +5,7 @@ set -eu
 . "$FAULTLINE_SOURCE_DIR/tests/servers/common.sh"
 needs cc
 needs_namespaces
+traps 'a hardware breakpoint' || finish
 
 cat >spin.c <<'END'
 #include <pthread.h>

@@ -9,6 +9,8 @@ needs_modules ctypes
 needs_namespaces
 cp -R "$FAULTLINE_SOURCE_DIR/tests/linux/probes" .
 
+traps 'a hardware breakpoint' || sed -i 's/^def a_thread_that_spins/def _a_thread_that_spins/' probes/times.py
+
 root_settings=
 if [ "${1:-}" = --image ]; then
   shift
@@ -32,3 +34,4 @@ wait
 diff on-linux again/n1/files/node/found >differences || fail "a node (>) differs from Linux (<): $(head -n "${LINES_SHOWN:-60}" differences)"
 ! grep -A 12 -e BROKEN -e Traceback on-linux || fail "a probe is broken"
 [ -n "${1:-}" ] || [ "$(wc -l <on-linux)" -gt 5000 ] || fail "the probes have said too little"
+finish

@@ -20,6 +20,7 @@ case $group in
     needs_namespaces
     ;;
 esac
+export XDG_CACHE_HOME="$scratch/cache" # a call clears the cache of images
 ln -s "$release" stored
 unpack_scenarios
 

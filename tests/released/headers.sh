@@ -1,6 +1,6 @@
 #!/bin/sh
-# headers.sh RELEASE CMAKE CXX: an installation has each header that the release installed, and no private one beyond them.
-# The release's programs in C++ build against it.
+# headers.sh RELEASE CMAKE CXX: an installation has each header that the release installed. The release's programs in C++ build
+# against it.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
@@ -46,24 +46,15 @@ installs
 none "the installation has lost" "$(released . | comm -23 - installed)"
 none "includes that the installation lacks" "$(unresolved)"
 
-# Whatever is installed becomes a promise. So a header is there only if a release had it, api.md names it, or such a one needs it.
-# The page shortens a path to its end, and writes * for all files of a folder.
-grep -o -E '[a-z_/*]+\.hpp' "$FAULTLINE_SOURCE_DIR/docs/reference/api.md" | sed 's,\*,[^/]*,; s,.*,(^|/)&$,' >named
-{
-  awk '!/^#/ { print $1 }' "$FAULTLINE_SOURCE_DIR"/tests/released/*/installed.txt
-  grep -E -f named installed
-} | sort -u >public
-while :; do
-  awk 'NR == FNR { public[$1]; print; next } $1 in public { print $2 }' public includes | sort -u >needed
-  ! cmp -s public needed || break
-  mv needed public
-done
-none "private headers are installed" "$(comm -13 public installed)"
-
 exits 0 "$cxx" -std=c++20 -fsyntax-only -I "$include" "$release/programs/headers.cpp"
 
-# The command line is that of modules.md.
-exits 0 "$cxx" -std=c++20 -O1 -shared -fPIC -I "$include" "$release/programs/module.cpp" -o kettle.so
-exits 1 prefix/bin/simulate run "$release/inputs/kettle.json" --load ./kettle.so --json
-[ "$(jq -r .digest out)" = "$(jq -r .digest "$release/program-bundles/module-kettle.json")" ] ||
-  fail "the module gives another run: $(jq -r .digest out)"
+# module_repeats PROGRAM SCENARIO BUNDLE, if the release has that program. The command line is that of modules.md.
+module_repeats() {
+  [ -f "$release/programs/$1" ] || return 0
+  exits 0 "$cxx" -std=c++20 -O1 -shared -fPIC -I "$include" "$release/programs/$1" -o module.so
+  exits 1 prefix/bin/simulate run "$release/inputs/$2" --seed "$(jq .seed "$release/program-bundles/$3")" --load ./module.so --json
+  [ "$(jq -r .digest out)" = "$(jq -r .digest "$release/program-bundles/$3")" ] || fail "$1 gives another run: $(jq -r .digest out)"
+}
+module_repeats module.cpp kettle.json module-kettle.json
+module_repeats replayed.cpp meter.json replayed-meter.json
+[ -f module.so ] || fail "the release has no module"

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154 # script.sh sets $scratch
 # A test that cannot run, or not all of it, exits 77, and ctest counts it as skipped. Read this file with `.`.
 left_out=''
 
@@ -32,6 +32,22 @@ needs_namespaces() {
     skip "user namespaces are forbidden here (docs/project/testing.md has the options of Docker)"
 }
 
+# traps 'PR_SET_TSC'|'a hardware breakpoint': whether that works on this machine. If not, the part that asks is left out.
+traps() {
+  available cc || return 1
+  [ -f "$scratch/traps" ] || { cc "$FAULTLINE_SOURCE_DIR/tests/support/traps.c" -o "$scratch/traps.out" && "$scratch/traps.out" >"$scratch/traps"; }
+  grep -q -x -F "$1 traps" "$scratch/traps" && return 0
+  leave_out "$1 does not trap here"
+  return 1
+}
+
+# built_with LIBRARY: whether the build has this optional one. If not, the part that asks is left out.
+built_with() {
+  grep -q -s -x -F "$1" "${FAULTLINE_BUILD_DIR:-}/without.txt" || return 0
+  leave_out "no $1 here"
+  return 1
+}
+
 # needs_data PATH...: skips the test if one is missing in the folder of real data, and sets $real_data to that folder.
 needs_data() {
   real_data=${FAULTLINE_DATA:-../shared/data}
@@ -41,6 +57,7 @@ needs_data() {
 
 # leave_out REASON: a part cannot run. The rest of the test still does, and may fail. The test must end with `finish`.
 leave_out() {
+  case "; $left_out; " in *"; $*; "*) return 0 ;; esac
   left_out="${left_out:+$left_out; }$*"
 }
 

@@ -10,6 +10,7 @@
 #include <cerrno>
 
 #include "tools/programs/linux/signals.hpp"
+#include "tools/programs/ptrace/linux_abi.hpp"
 #include "tools/programs/rootfs/own_files.hpp"
 
 namespace sim::guest {

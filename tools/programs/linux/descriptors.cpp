@@ -1,6 +1,7 @@
 #ifdef __x86_64__
 
 #include "tools/programs/linux/descriptors.hpp"
+#include "tools/programs/ptrace/linux_abi.hpp"
 
 #include <fcntl.h>
 #include <sys/syscall.h>

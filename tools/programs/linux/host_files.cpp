@@ -247,7 +247,7 @@ std::vector<std::pair<off_t, FolderEntry>> HostFiles::list(const OpenFile& folde
   std::vector<std::pair<off_t, FolderEntry>> entries;
   alignas(dirent64) std::array<char, 32768> records;  // getdents64 fills it
   lseek(folder.fd, 0, SEEK_SET);
-  for (long size = 0; (size = result_or_errno(getdents64(folder.fd, records.data(), records.size()))) != 0;) {
+  for (long size = 0; (size = result_or_errno(syscall(SYS_getdents64, folder.fd, records.data(), records.size()))) != 0;) {
     if (size < 0) fail_with(static_cast<int>(-size));
     for (long offset = 0; offset < size;) {
       const auto* const record = reinterpret_cast<const dirent64*>(records.data() + offset);

@@ -1,6 +1,7 @@
 #ifdef __x86_64__
 
 #include "tools/programs/linux/processes.hpp"
+#include "tools/programs/ptrace/linux_abi.hpp"
 
 #include <sys/syscall.h>
 #include <sys/wait.h>

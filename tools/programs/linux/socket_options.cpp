@@ -14,6 +14,7 @@
 #include <cstring>
 
 #include "tools/programs/linux/clock.hpp"
+#include "tools/programs/ptrace/linux_abi.hpp"
 #include "tools/programs/ptrace/memory.hpp"
 
 namespace sim::kernel {

@@ -12,6 +12,7 @@
 #include "tools/programs/linux/interfaces.hpp"
 #include "tools/programs/linux/name_server.hpp"
 #include "tools/programs/linux/socket_calls.hpp"
+#include "tools/programs/ptrace/linux_abi.hpp"
 
 namespace sim::kernel {
 

@@ -2,7 +2,8 @@
 #ifdef __x86_64__
 
 #include <algorithm>
-#include <cstring>
+#include <cerrno>
+#include <map>
 
 #include "tools/programs/linux/syscalls.hpp"
 
@@ -12,13 +13,19 @@ namespace {
 
 std::string code(std::string_view name) { return std::string("`").append(name).append("`"); }
 
+/// strerrorname_np() needs glibc 2.32.
+std::string_view name_of_error(int error) {
+  const std::map<int, std::string_view> names{{EINVAL, "EINVAL"}, {ENOSYS, "ENOSYS"}, {EPERM, "EPERM"}};
+  return names.at(error);
+}
+
 /// A table with one row for each note.
 std::string table_of(Support support) {
   std::vector<std::pair<std::string, std::string>> rows;  // the rest of the row, and its calls
   for (const Syscall& syscall : all_syscalls()) {
     if (syscall.support != support) continue;
     std::string rest(syscall.note);
-    if (syscall.error != 0) rest.insert(0, code(strerrorname_np(syscall.error)) + " | ");
+    if (syscall.error != 0) rest.insert(0, code(name_of_error(syscall.error)) + " | ");
     auto row = std::ranges::find(rows, rest, &std::pair<std::string, std::string>::first);
     if (row == rows.end()) row = rows.insert(row, {rest, ""});
     row->second.append(row->second.empty() ? "" : ", ").append(code(syscall.name));

@@ -9,6 +9,7 @@
 #include <algorithm>
 
 #include "tools/programs/linux/handlers.hpp"
+#include "tools/programs/ptrace/linux_abi.hpp"
 
 namespace sim::kernel {
 

@@ -1,5 +1,6 @@
 #ifdef __x86_64__
 
+#include "tools/programs/ptrace/linux_abi.hpp"
 #include "tools/programs/ptrace/one_core.hpp"
 
 #include <asm/prctl.h>
@@ -35,7 +36,7 @@ void bind_to_core(pid_t thread, int core) {
 
 /// The core of one tracing thread.
 struct OneCore::Seat {
-  pid_t thread = gettid();
+  pid_t thread = kernel::this_thread_id();
   int core = -1;
   std::uint64_t steps = 0;
   bool follows = false;
@@ -44,7 +45,7 @@ struct OneCore::Seat {
   Seat(const Seat&) = delete;
   Seat& operator=(const Seat&) = delete;
   ~Seat() {
-    if (core >= 0 && thread == gettid()) sched_setaffinity(0, sizeof(cpu_set_t), &all_cores());
+    if (core >= 0 && thread == kernel::this_thread_id()) sched_setaffinity(0, sizeof(cpu_set_t), &all_cores());
   }
 
   // After a sleep, the kernel wakes a thread on an idle core if there is one. So two tracers do not share a core for long.

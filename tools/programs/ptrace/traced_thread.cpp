@@ -12,6 +12,7 @@
 #include <csignal>
 
 #include "tools/programs/ptrace/fd.hpp"
+#include "tools/programs/ptrace/linux_abi.hpp"
 
 namespace sim::kernel {
 

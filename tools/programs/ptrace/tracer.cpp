@@ -16,6 +16,7 @@
 #include <system_error>
 
 #include "tools/programs/ptrace/fd.hpp"
+#include "tools/programs/ptrace/linux_abi.hpp"
 #include "tools/programs/ptrace/memory.hpp"
 
 namespace sim::kernel {
@@ -48,7 +49,7 @@ int new_ticker() {
   sigevent event{};
   event.sigev_notify = SIGEV_THREAD_ID;
   event.sigev_signo = signal;
-  event._sigev_un._tid = gettid();
+  event._sigev_un._tid = this_thread_id();
   int ticker = -1;
   if (syscall(SYS_timer_create, CLOCK_MONOTONIC, &event, &ticker) != 0) refuse_tracing("timer_create", errno);
   return ticker;

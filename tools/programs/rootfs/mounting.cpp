@@ -1,3 +1,4 @@
+#include "tools/programs/ptrace/linux_abi.hpp"
 #include "tools/programs/rootfs/mounting.hpp"
 
 #include <fcntl.h>
@@ -85,7 +86,6 @@ void bind_mount(const fs::path& source, const fs::path& target) {
 }
 
 void show(const fs::path& source, const fs::path& target) {
-  constexpr long kMountSetattr = 442;  // since Linux 5.12
   constexpr long kRecursive = 0x8000;
   constexpr std::array<std::uint64_t, 4> kReadOnly{1, 0, 0, 0};
   if (fs::is_directory(source)) {
@@ -94,7 +94,7 @@ void show(const fs::path& source, const fs::path& target) {
     require(write_text(target, ""), "writing " + target.string());
   }
   bind_mount(source, target);
-  require(syscall(kMountSetattr, AT_FDCWD, target.c_str(), kRecursive, kReadOnly.data(), sizeof kReadOnly) == 0,
+  require(syscall(SYS_mount_setattr, AT_FDCWD, target.c_str(), kRecursive, kReadOnly.data(), sizeof kReadOnly) == 0,
           "mount_setattr of Linux 5.12");
 }
 

@@ -1,0 +1,83 @@
+#!/bin/sh
+# A machine whose traps do not work, or that refuses the tracer: the report says so, and no failure loses its bundle.
+set -eu
+# shellcheck source=tests/servers/common.sh
+. "$FAULTLINE_SOURCE_DIR/tests/servers/common.sh"
+needs cc jq
+needs_namespaces
+cc "$FAULTLINE_SOURCE_DIR/tests/support/without.c" -o without
+ASAN_OPTIONS=${ASAN_OPTIONS:-}:detect_leaks=0
+export ASAN_OPTIONS
+
+is() { jq -e "$2" "$1" >/dev/null || fail "not $2 in: $(jq -c 'del(.scenario, .run)' "$1")"; }
+lacks() { ! tr -s ' \n' ' ' <out | grep -q -e "$1" || fail "\"$1\" should not be in: $(cat out)"; }
+
+# Each trap is named in the report and in the bundle, and only if it does not work.
+scenario 1 '"command": "sleep 9"'
+while read -r trap member words; do
+  exits 0 ./without "$trap" "$SIMULATE" run s.json --allow /bin/sh --bundle bundle.json
+  says out "assumed: .*$words on this machine"
+  is bundle.json ".host.$member == false"
+  exits 0 ./without "$trap" "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2 --json
+  says out "$words"
+done <<'END'
+rdtsc rdtsc_traps rdtsc, which does not trap
+cpuid cpuid_traps cpuid does not trap
+breakpoints breakpoints_trap breakpoints do not trap
+END
+exits 0 "$SIMULATE" run s.json --allow /bin/sh --bundle bundle.json
+if traps 'a hardware breakpoint'; then lacks 'breakpoints do not' && is bundle.json '.host.breakpoints_trap'; fi
+if traps PR_SET_TSC; then lacks rdtsc && is bundle.json '.host.rdtsc_traps'; fi
+
+# Of two nodes, one runs a program that reads the counter, between two that do not.
+cat >counter.c <<'END'
+#include <stdio.h>
+#include <unistd.h>
+#include <x86intrin.h>
+int main(void) {
+  const unsigned long long cycles = __rdtsc();
+  printf("%llu\n", cycles);
+  fflush(stdout);
+  usleep(1000 + cycles % 99991);
+}
+END
+cc counter.c -o counter
+scenario 2 '"command": "ls; [ $NODE = n1 ] && exec sleep 9; ./counter; ls; exit 1"'
+sed -i 's/probe.py/counter/' s.json
+exits 4 ./without rdtsc "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1 --out found
+says out 'it does not repeat: its runs first differ in /node/counter on n2'
+bundle=found/servers.keeps-running-1.json
+is $bundle '.claim == "servers.keeps-running" and .first_difference.node == "n2" and .first_difference.program == "/node/counter"'
+exits 0 "$SIMULATE" export $bundle --stored --to jsonl
+says out 'n2 exited with code 1'
+exits 4 ./without rdtsc "$SIMULATE" replay $bundle --allow /bin/sh
+says err 'did not repeat when it was stored: .*/node/counter on n2.* rdtsc does not trap'
+exits 4 ./without rdtsc "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1 --out found --json
+is out '.groups[0] | .bundle != null and .first_difference.program == "/node/counter"'
+exits 1 ./without rdtsc "$SIMULATE" run s.json --allow /bin/sh --bundle bundle.json
+says err 'seed 1 does not repeat: .*/node/counter on n2'
+is bundle.json '.run != null and .first_difference.node == "n2"'
+if traps PR_SET_TSC; then
+  exits 1 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1 --out found
+  is $bundle '.first_difference == null'
+fi
+
+# Without breakpoints, a node that spins cannot be told from one that waits for its own thread. That is no violation.
+printf '#!/bin/sh\nwhile :; do :; done\n' >spinner
+chmod +x spinner
+exits 3 ./without breakpoints "$SIMULATE" maelstrom test -w echo --bin ./spinner --node-count 1 --time-limit 1 --out spun \
+  --set systems.0.config.cpu_seconds=1
+says out 'breakpoints do not trap'
+
+# Where no seed can run, the report is the advice.
+echo 'services: {clerk: {image: example.com/clerk, command: sleep 9}}' >compose.yaml
+for refused in 'namespaces:need user namespaces' 'ptrace:need ptrace'; do
+  for command in 'run s.json --allow /bin/sh' 'sweep s.json --allow /bin/sh --seeds 1..3' test; do
+    # shellcheck disable=SC2086 # its words
+    exits 3 ./without "${refused%:*}" "$SIMULATE" $command
+    says out "^verdict undecided: nothing has run The servers cannot be .*${refused#*:}.* seccomp=unconfined"
+    lacks 'hold\|seed\|assumed'
+    [ ! -s err ] || fail "$command says more than the advice: $(cat err)"
+  done
+done
+finish
