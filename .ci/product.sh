@@ -72,6 +72,7 @@ long_round_trips() {
 # The packages, unpacked elsewhere. The first tier has no time for a tuned build, and packs the usual one.
 packaged() {
   needs dpkg-deb
+  export FAULTLINE_TOOLCHAIN=system # the archive that brings its libraries has a gate of its own
   cd "$checkout" || return
   if [[ $full ]]; then
     ./faultline package

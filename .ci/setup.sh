@@ -3,7 +3,7 @@
 packages=(g++ cmake ninja-build make ccache catch2 libfmt-dev nlohmann-json3-dev libcli11-dev libzstd-dev libyaml-dev libdw-dev libseccomp-dev
           zlib1g-dev libprotozero-dev libarchive-dev libssl-dev libexpat1-dev busybox musl-tools umoci buildah podman docker-registry xz-utils
           clang clang-format-14 clang-tidy-14 libclang-rt-dev libomp-dev openmpi-bin libopenmpi-dev gfortran python3-clang
-          pkg-config libimgui-dev libglfw3-dev libgl-dev libgl1-mesa-dri libstb-dev fonts-dejavu-core xvfb xdotool imagemagick
+          pkg-config libimgui-dev libglfw3-dev libgl-dev libpng-dev libgl1-mesa-dri libstb-dev fonts-dejavu-core xvfb xdotool imagemagick
           libxml2-utils shellcheck nodejs npm python3 flake8 mypy golang-go jq zstd zsh fish procps git dpkg-dev file lintian
           etcd-server python3-etcd3 redis-server python3-redis valgrind gdb libraft-dev
           postgresql python3-psycopg2 python3-flask python3-pytest patch)
@@ -11,7 +11,7 @@ packages_of_full_tier=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user-stati
                        nats-server golang-github-nats-io-go-nats-dev zookeeper python3-kazoo
                        libpython3.11-testsuite rabbitmq-server patroni mariadb-server galera-4 rsync go-dqlite mosquitto
                        mosquitto-clients apache2 caddy prometheus influxdb beanstalkd unbound gunicorn memcached etcd-client
-                       python3-etcd)
+                       python3-etcd debootstrap debian-archive-keyring crun)
 # Programs that Debian lacks. Nodes see what is below /opt.
 conda_packages=(mongodb temporalio-cli pymongo valkey-server docker-compose)
 conda_prefix=/opt/faultline-servers

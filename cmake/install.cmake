@@ -47,6 +47,12 @@ configure_package_config_file(cmake/faultlineConfig.cmake.in faultlineConfig.cma
 write_basic_package_version_file(faultlineConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES ${PROJECT_BINARY_DIR}/faultlineConfig.cmake ${PROJECT_BINARY_DIR}/faultlineConfigVersion.cmake
         DESTINATION ${package_dir} COMPONENT engine)
+if(FAULTLINE_BUNDLE)
+  configure_file(cmake/bundled.cmake.in bundled.cmake @ONLY)
+  install(FILES ${PROJECT_BINARY_DIR}/bundled.cmake DESTINATION ${package_dir} COMPONENT engine)
+else()
+  install(FILES cmake/window.cmake DESTINATION ${package_dir} COMPONENT engine)
+endif()
 add_custom_target(static_libraries ALL DEPENDS ${engine_targets} ${protocol_targets})
 if(NOT FAULTLINE_COMMAND)
   return()

@@ -62,10 +62,11 @@ function(faultline_arrows)
 endfunction()
 
 # faultline_as_exported(OUT lib...): the libraries of others, as a static library links them. Whoever uses a package that brings them
-# along has neither their CMake files nor their paths. faultlineConfig.cmake has a target for all of them.
+# along has neither their CMake files nor their paths. bundled.cmake has a target for all of them.
 function(faultline_as_exported out)
   if(FAULTLINE_BUNDLE AND ARGN)
     list(TRANSFORM ARGN REPLACE "(.*(::|/).*)" "$<BUILD_INTERFACE:\\1>")
+    list(TRANSFORM ARGN REPLACE ".*faultline::window.*" faultline::window)  # only a program with the viewer links it
     list(APPEND ARGN $<INSTALL_INTERFACE:faultline::bundled>)
   endif()
   set(${out} ${ARGN} PARENT_SCOPE)

@@ -36,4 +36,9 @@ set(CPACK_DEBIAN_PACKAGE_RECOMMENDS
     "g++, cmake, ninja-build, libfmt-dev, nlohmann-json3-dev, libcli11-dev, libzstd-dev, fonts-dejavu-core, \
 pkg-config, libimgui-dev, libglfw3-dev, libgl-dev, libstb-dev")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "openmpi-bin, python3, nodejs")
+if(FAULTLINE_BUNDLE)
+  set(CPACK_GENERATOR TGZ)
+  set(CPACK_PRE_BUILD_SCRIPTS ${PROJECT_SOURCE_DIR}/cmake/bundle.cmake)
+  set(CPACK_FAULTLINE_ENVIRONMENT ${CMAKE_PREFIX_PATH})
+endif()
 include(CPack)

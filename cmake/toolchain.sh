@@ -82,10 +82,22 @@ install_optional_packages() {
   missing $optional_packages >"$tried"
 }
 
+# Installs, and configures nothing if that is possible: the Dockerfile has no sources yet.
+install_deps() {
+  mkdir -p "$logs"
+  if can_install && [ "$toolchain" != conda ]; then
+    # shellcheck disable=SC2086
+    install_packages $needed_packages
+    install_optional_packages
+  else
+    configure
+  fi
+}
+
 # ---- conda-forge
 
 make_environment() {
-  wanted=${FAULTLINE_ENVIRONMENT:-$root/environment.yml}
+  wanted=$root/environment.yml
   if cmp -s "$wanted" "$environment/environment.yml"; then return 0; fi
   [ -n "$conda" ] || die "conda-forge's toolchain needs micromamba or conda in PATH"
   [ "$(uname -m)" = x86_64 ] || die "environment.yml is for x86-64; install what docs/start/install.md lists"

@@ -50,7 +50,16 @@ done
 same torn
 says out 'the rest of a line'
 
+head -c 100 gzip >cut.gz
+refused cut.gz 'cannot read it'
+zeros 5000 >empty
+refused empty 'it has no spans'
+
 # Three messages with these spans, a metric and a log record. The serializer of OpenTelemetry's SDK for Node wrote them.
+if ! built_with protozero; then
+  refused two-databases.pb 'built without protozero'
+  finish
+fi
 { prefixed metrics.pb && prefixed two-databases.pb && zeros 4 && prefixed logs.pb; } >collector.pb
 for file in metrics two-databases logs; do zstd -q $file.pb && prefixed $file.pb.zst; done >collector-zstd.pb
 cat logs.pb two-databases.pb >joined.pb
@@ -65,12 +74,8 @@ LC_ALL=C sed 's/POST/POS\xff/' two-databases.pb >not-utf-8.pb
 exits 0 "$SIMULATE" import not-utf-8.pb
 ! grep -q 'not checked' out || fail "a name that is not UTF-8 has spoilt the model: $(cat out)"
 
-head -c 100 gzip >cut.gz
-refused cut.gz 'cannot read it'
 head -c 300 two-databases.pb >cut.pb
 refused cut.pb 'resource [0-9]: the protobuf is cut short'
 head -c -5 collector.pb >cut-collector.pb
 refused cut-collector.pb 'message 4: the file ends within it'
 refused metrics.pb 'it has no spans, and metrics and logs give no model'
-zeros 5000 >empty
-refused empty 'it has no spans'

@@ -59,6 +59,7 @@ repeats_previous() {
 while read -r name code call; do
   # shellcheck disable=SC2086 # its words
   ! repeats_previous "$name" $call || continue
+  case $call in *.pb.gz*) built_with protozero || continue ;; esac
   case $call in *BUG*) call=$(echo "$call" | sed "s,BUG,$(find found -name '*.json' | sort | head -n 1),") ;; esac
   # Raft reads its clock. Release 47324dfe called its claims checked all the same, which was wrong.
   case $1:$call in 47324dfe:'explore '*raft-election*) call="$call --ignore-clocks" ;; esac
@@ -111,3 +112,4 @@ keeps() {
 }
 keeps written.json names
 keeps keys.json keys
+finish

@@ -4,9 +4,11 @@
 # ctest's own "97% tests passed, 2 tests failed out of 64" counts what was skipped as passed.
 set -eu
 
-summary='^[0-9]*% tests passed, \([0-9]*\) tests failed out of \([0-9]*\)$'
-failed=$(sed -n "s/$summary/\\1/p" "$1" | tail -n 1)
-total=$(sed -n "s/$summary/\\2/p" "$1" | tail -n 1)
+# Since CMake 4.4, the summary does not mention 0 failures.
+summary='^[0-9]+% tests passed(, ([0-9]+) tests? failed)? out of ([0-9]+)$'
+failed=$(sed -n -E "s/$summary/\\2/p" "$1" | tail -n 1)
+failed=${failed:-0}
+total=$(sed -n -E "s/$summary/\\3/p" "$1" | tail -n 1)
 if [ -z "$total" ]; then
   echo "ctest ended without a summary" >&2
   echo "0 passed, 1 failed"

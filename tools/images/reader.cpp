@@ -1,6 +1,7 @@
 // The classes of stream.hpp that need libarchive and OpenSSL.
 #include <archive.h>
 #include <archive_entry.h>
+#include <openssl/crypto.h>
 #include <openssl/evp.h>
 
 #include <array>
@@ -10,6 +11,8 @@
 namespace sim::images {
 
 Sha256::Sha256() : context_(EVP_MD_CTX_new(), EVP_MD_CTX_free) {
+  // The package's OpenSSL would look for its configuration where it was built.
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
   if (!context_ || EVP_DigestInit_ex(context_.get(), EVP_sha256(), nullptr) != 1) fail("OpenSSL has no SHA-256");
 }
 

@@ -40,8 +40,12 @@ fs::path module_folder() { return home_folder() / "lib/faultline"; }
 void* open_stock(const std::string& module, std::string_view what) {
   const fs::path file = module_folder() / (module + ".so");
   if (const std::string why = provide(file, "module_" + module, what); !why.empty()) give_up(why);
-  void* const handle = dlopen(file.c_str(), kBinding);
-  if (handle == nullptr) give_up(fmt::format("{} cannot be loaded: {}", what, dlerror()));
+  void* handle = dlopen(file.c_str(), kBinding);
+  if (handle != nullptr) return handle;
+  const std::string why = dlerror();
+  // The viewer links OpenGL, but a screenshot calls none of it. The package has a copy for systems without one.
+  if (dlopen((module_folder() / "opengl/libGL.so.1").c_str(), kBinding) != nullptr) handle = dlopen(file.c_str(), kBinding);
+  if (handle == nullptr) give_up(fmt::format("{} cannot be loaded: {}", what, why));
   return handle;
 }
 

@@ -1,0 +1,52 @@
+#!/bin/sh
+# Buildah builds the Dockerfile from a checkout as Git makes it on Windows, on a base from debootstrap. Its images work.
+set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+# shellcheck source=tests/install/bare_root.sh
+. "$FAULTLINE_SOURCE_DIR/tests/install/bare_root.sh"
+needs buildah git jq ccache
+cd "$scratch"
+
+buildah() { command buildah --root "$scratch/store" --runroot "$scratch/run" "$@"; }
+trap 'buildah rm --all >/dev/null; umount "$scratch/store/overlay" 2>/dev/null; rm -rf "$scratch"' EXIT
+
+make_root bookworm
+base=$(buildah from scratch)
+exits 0 buildah add "$base" "$root" /
+exits 0 buildah commit --rm "$base" localhost/base
+
+mkdir origin
+tar -C "$FAULTLINE_SOURCE_DIR" --exclude ./build --exclude ./.git -cf - . | tar -C origin -xf -
+git -C origin init -q
+git -C origin add .
+git -C origin -c user.name=test -c user.email=test@example.invalid -c commit.gpgsign=false commit -q -m Faultline
+git clone -q -c core.autocrlf=true -c core.symlinks=false origin windows
+diff -r -q -x .git -x __pycache__ origin windows || fail "a checkout on Windows has other files"
+find windows -type f -exec chmod 755 {} + # as Docker for Windows shows them
+
+# This machine's cache saves compiling everything once more.
+cache=$(ccache --get-config cache_dir):/root/.cache/ccache
+builds() { # TARGET
+  exits 0 buildah build --layers --pull-never --network host --build-arg BASE=localhost/base --volume "$cache:O" \
+    --target "$1" --tag "localhost/$1" windows
+}
+builds user
+builds ci
+buildah images --format '{{.Name}} {{.Size}}' | grep localhost
+
+user=$(buildah from --pull-never localhost/user)
+runs() { exits "$1" buildah run --network none --user nobody --workingdir /tmp "$user" sh -e -c "$2"; }
+runs 0 'simulate run raft/partition --seed 7 && simulate view raft/partition --screenshot run.png'
+says out 'digest 202cff4315316a8f'
+runs 1 'simulate lab start ask-twice && cd ask-twice && simulate lab check'
+runs 0 'test -x ask-twice/build/lab'
+runs 0 'simulate maelstrom test -w broadcast --bin "$FAULTLINE_FILES/examples/maelstrom/broadcast.py" --node-count 2 --time-limit 2'
+
+# What an editor does with .devcontainer.
+settings=windows/.devcontainer/devcontainer.json
+builds "$(jq -r .build.target $settings)"
+develop=$(buildah from --pull-never "localhost/$(jq -r .build.target $settings)")
+exits 0 buildah run --network none --volume "$scratch/windows:$(jq -r .workspaceFolder $settings)" --volume "$cache:O" "$develop" \
+  sh -c "$(jq -r .postCreateCommand $settings)"
+says out 'digest 202cff4315316a8f'
