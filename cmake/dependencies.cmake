@@ -101,7 +101,7 @@ faultline_stop_if_lacking()
 find_package(Threads REQUIRED)
 set(libc_parts ${CMAKE_DL_LIBS})
 if(CMAKE_THREAD_LIBS_INIT)
-  list(APPEND libc_parts pthread rt)
+  list(APPEND libc_parts pthread rt resolv)
 endif()
 
 # ---- What one tool needs.

@@ -6,7 +6,7 @@ faultline_library(tools_programs_ptrace FOLDER tools/programs/ptrace EXCEPTIONS 
 if(seccomp)
   target_include_directories(tools_programs_ptrace SYSTEM PRIVATE ${FAULTLINE_SECCOMP_HEADERS})
 endif()
-faultline_library(tools_programs_linux FOLDER tools/programs/linux EXCEPTIONS LIBRARIES fmt::fmt
+faultline_library(tools_programs_linux FOLDER tools/programs/linux EXCEPTIONS LIBRARIES fmt::fmt ${libc_parts}
                   SEES sim/core tools/host/os tools/programs/ptrace)
 set(linux sim/core tools/host/os tools/programs/ptrace tools/programs/linux)
 faultline_library(tools_programs_rootfs FOLDER tools/programs/rootfs EXCEPTIONS SEES ${linux})

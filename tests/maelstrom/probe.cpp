@@ -1,6 +1,7 @@
 // An id made of every source of chance: threads, a timerfd, a POSIX timer, a fork, addresses and the processor's own numbers.
 #include <fcntl.h>
 #include <sys/random.h>
+#include <sys/syscall.h>
 #include <sys/timerfd.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
@@ -75,7 +76,7 @@ std::string probe() {
   long random = 0;
   assert(getrandom(&random, sizeof random, 0) > 0);
   for (const long part :
-       {random, read_random_device(), long{child}, long{gettid()}, reinterpret_cast<long>(&id), time(nullptr), clock()})
+       {random, read_random_device(), long{child}, syscall(SYS_gettid), reinterpret_cast<long>(&id), time(nullptr), clock()})
     id += " " + std::to_string(part);
 #ifdef __x86_64__
   id += " " + std::to_string(__builtin_ia32_rdtsc());

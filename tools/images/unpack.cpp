@@ -103,7 +103,8 @@ const Image& unpack(const std::string& path, const std::string& source) {
   if (const Image* image = find_by_alias(identity)) return *image;
   const Scratch scratch;
   const Extent tar = decompress_into(create_file(scratch.path() + "/image.tar"), decompressor, source);
-  const Image& image = unpack_members(Members(tar), source);
+  const Members members(tar);
+  const Image& image = unpack_members(members, source);
   add_alias(identity, image);
   return image;
 }

@@ -47,7 +47,8 @@ std::optional<std::string> answer_dns_query(std::string_view query, const std::s
   if (query.size() <= NS_HFIXEDSZ) return std::nullopt;
   const auto* const start = reinterpret_cast<const unsigned char*>(query.data());
   std::array<char, NS_MAXDNAME> name{};
-  const int name_bytes = dn_expand(start, start + query.size(), start + NS_HFIXEDSZ, name.data(), name.size());
+  // Not dn_expand(), whose symbol in glibc 2.28 later versions cannot link.
+  const int name_bytes = ns_name_uncompress(start, start + query.size(), start + NS_HFIXEDSZ, name.data(), name.size());
   if (name_bytes < 0) return std::nullopt;
   const std::string_view question = query.substr(NS_HFIXEDSZ, static_cast<std::size_t>(name_bytes) + NS_QFIXEDSZ);
 

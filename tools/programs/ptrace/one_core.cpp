@@ -1,7 +1,7 @@
 #ifdef __x86_64__
 
-#include "tools/programs/ptrace/linux_abi.hpp"
 #include "tools/programs/ptrace/one_core.hpp"
+#include "tools/programs/ptrace/linux_abi.hpp"
 
 #include <asm/prctl.h>
 #include <sched.h>

@@ -1,5 +1,5 @@
-#include "tools/programs/ptrace/linux_abi.hpp"
 #include "tools/programs/rootfs/mounting.hpp"
+#include "tools/programs/ptrace/linux_abi.hpp"
 
 #include <fcntl.h>
 #include <sys/mount.h>

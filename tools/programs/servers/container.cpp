@@ -1,6 +1,7 @@
 #include "tools/programs/servers/container.hpp"
 
 #include <algorithm>
+#include <array>
 #include <csignal>
 #include <cstring>
 #include <set>
@@ -92,11 +93,15 @@ std::optional<rootfs::ImageLayer> image_layer_of(const Config& config) {
 }
 
 std::optional<int> signal_named(std::string name) {
+  // From signal 1 on, as sigabbrev_np() has them since glibc 2.32.
+  constexpr std::array kNames{"HUP",  "INT",  "QUIT", "ILL",    "TRAP",   "ABRT",  "BUS",  "FPE",  "KILL", "USR1", "SEGV",
+                              "USR2", "PIPE", "ALRM", "TERM",   "STKFLT", "CHLD",  "CONT", "STOP", "TSTP", "TTIN", "TTOU",
+                              "URG",  "XCPU", "XFSZ", "VTALRM", "PROF",   "WINCH", "POLL", "PWR",  "SYS"};
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
   if (name.starts_with("SIG")) name.erase(0, 3);
   for (int signal = 1; signal <= SIGRTMAX; ++signal) {
-    const char* const usual = sigabbrev_np(signal);
-    const std::string own = usual != nullptr ? usual : "RTMIN+" + std::to_string(signal - SIGRTMIN);
+    const auto place = static_cast<std::size_t>(signal - 1);
+    const std::string own = place < kNames.size() ? kNames[place] : "RTMIN+" + std::to_string(signal - SIGRTMIN);
     if (name == own || name == std::to_string(signal)) return signal;
   }
   return std::nullopt;

@@ -107,7 +107,9 @@ int clock_gettime(clockid_t clock, timespec* to) noexcept {
   return 0;
 }
 
-int gettimeofday(timeval* to, void*) noexcept {
+// Its declaration has another second parameter before glibc 2.31.
+int simulated_gettimeofday(timeval* to, void*) noexcept __asm__("gettimeofday");
+int simulated_gettimeofday(timeval* to, void*) noexcept {
   const timespec now = time_by(CLOCK_REALTIME);
   *to = {.tv_sec = now.tv_sec, .tv_usec = now.tv_nsec / 1000};
   return 0;

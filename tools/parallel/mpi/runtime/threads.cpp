@@ -2,17 +2,26 @@
 
 #include <link.h>
 #include <pthread.h>
-#include <sys/single_threaded.h>
+#include <sys/stat.h>
 
 #include "tools/parallel/mpi/runtime/conflicts.hpp"
 #include "tools/parallel/mpi/runtime/requests.hpp"
 #include "tools/parallel/openmp/runtime/hybrid.hpp"
 
 #pragma weak faultline_omp_attach
+extern "C" [[gnu::weak]] char __libc_single_threaded;  // since glibc 2.32
 
 namespace faultline::mpi {
 
 namespace {
+
+/// An older glibc does not tell, so only threads that still run count there.
+bool has_had_threads() {
+  if (&__libc_single_threaded != nullptr) return __libc_single_threaded == 0;
+  constexpr nlink_t kLinksWithOneThread = 3;
+  struct stat tasks {};
+  return stat("/proc/self/task", &tasks) == 0 && tasks.st_nlink > kLinksWithOneThread;
+}
 
 constexpr std::array kLevelNames{"MPI_THREAD_SINGLE", "MPI_THREAD_FUNNELED", "MPI_THREAD_SERIALIZED", "MPI_THREAD_MULTIPLE"};
 
@@ -214,7 +223,7 @@ void check_order_of_collectives(const Comm& comm) {
 }
 
 void name_unchecked_threads() {
-  const bool had_threads = __libc_single_threaded == 0;
+  const bool had_threads = has_had_threads();
   const std::string runtime = foreign_openmp();
   if (had_threads && self().initialized && self().thread_level == MPI_THREAD_SINGLE) name_threads_under_single();
   if (!runtime.empty()) {

@@ -60,11 +60,13 @@ bool borrow_storage(Thread& thread) {
   sigfillset(&all);
   pthread_attr_t attributes;
   pthread_attr_init(&attributes);
-  pthread_attr_setsigmask_np(&attributes, &all);
   pthread_attr_setstacksize(&attributes, (me->tls_end - me->tls_begin + (128 << 10)) / 4096 * 4096);
   pthread_t lender{};
   const auto create = reinterpret_cast<decltype(&pthread_create)>(dlsym(RTLD_NEXT, "pthread_create"));
+  sigset_t own;
+  pthread_sigmask(SIG_SETMASK, &all, &own);  // the lender inherits it, and so gets no signal
   const bool started = create(&lender, &attributes, lend, &thread) == 0;
+  pthread_sigmask(SIG_SETMASK, &own, nullptr);
   pthread_attr_destroy(&attributes);
   while (started && sem_wait(&lent) != 0) {
   }
