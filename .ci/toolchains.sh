@@ -55,8 +55,9 @@ portable_package() {
   ls -l "$archive"
   export FAULTLINE_SOURCE_DIR=$checkout
   SIMULATE=$checkout/build/release/bin/simulate sh tests/install/same_runs.sh build/package
-  sh tests/install/portable.sh "$archive" bullseye
-  sh tests/install/portable.sh "$archive" sid c++
+  sh tests/install/portable.sh "$archive" bullseye python
+  sh tests/install/portable.sh "$archive" trixie python c++
+  sh tests/install/portable.sh "$archive" sid
 }
 
 conda_package() {

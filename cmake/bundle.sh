@@ -31,7 +31,7 @@ with_needed() (
     place=$folder
     [ "$soname" != libGL.so.1 ] || place=$home/opengl
     bundle "$environment/lib/$soname" "$place"
-    "$environment"/bin/*-strip --strip-unneeded "$place/$soname"
+    "$(g++ -dumpmachine)-strip" --strip-unneeded "$place/$soname"
     # shellcheck disable=SC2046 # names of libraries have no spaces
     with_needed "$place" $(patchelf --print-needed "$place/$soname")
   done
@@ -52,6 +52,7 @@ for file in "$prefix/bin/simulate" "$home"/*.so "$home/faultline-machine"; do
   with_needed "$home" $(patchelf --print-needed "$file")
 done
 bundle "$environment/lib/libarchive.a" "$home"
+cp -R "$environment/share/licenses/gcc-libs" "$licences/"
 sort -u -o "$licences/packages.tsv" "$licences/packages.tsv"
 
 # shellcheck disable=SC2016 # the loader expands it

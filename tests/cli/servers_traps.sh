@@ -65,9 +65,9 @@ fi
 # Without breakpoints, a node that spins cannot be told from one that waits for its own thread. That is no violation.
 printf '#!/bin/sh\nwhile :; do :; done\n' >spinner
 chmod +x spinner
-exits 3 ./without breakpoints "$SIMULATE" maelstrom test -w echo --bin ./spinner --node-count 1 --time-limit 1 --out spun \
+exits 2 ./without breakpoints "$SIMULATE" maelstrom test -w echo --bin ./spinner --node-count 1 --time-limit 1 --out spun \
   --set systems.0.config.cpu_seconds=1
-says out 'breakpoints do not trap'
+says out 'breakpoints do not trap.* maelstrom.can-be-simulated'
 
 # Where no seed can run, the report is the advice.
 echo 'services: {clerk: {image: example.com/clerk, command: sleep 9}}' >compose.yaml

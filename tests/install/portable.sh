@@ -1,6 +1,6 @@
 #!/bin/sh
-# portable.sh ARCHIVE SUITE [c++]: the .tar.gz works for an ordinary user of a bare Debian, without a library from it. With `c++`, that
-# Debian has a compiler that is new enough for labs and own protocols.
+# portable.sh ARCHIVE SUITE [python] [c++]: the .tar.gz works for an ordinary user of a bare Debian, without a library from it.
+# With `python` it goes on with that Debian's Python and Redis, and with `c++` with its compiler.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
@@ -35,15 +35,17 @@ says out confirmed
 user 0 'simulate test /opt/stored/inputs/real-compose.yaml --seeds 1..2'
 user 0 'simulate lab start what-can-go-wrong && cd what-can-go-wrong && cp /opt/solutions/what-can-go-wrong/*.json . && simulate lab check'
 
-install_in_root python3 redis-server python3-redis
-user 1 "simulate run $files/examples/servers/redis/power-loss.json --allow /bin/sh"
-says out 'violation of servers.set-full'
-user 0 "simulate maelstrom test -w broadcast --bin $files/examples/maelstrom/broadcast.py --node-count 2 --time-limit 2"
-says out 'of virtual time'
-user 1 'simulate lab start ask-twice in-python --language python && cd in-python && simulate lab check'
-says out 'not yet'
+with_python() {
+  install_in_root python3 redis-server python3-redis
+  user 1 "simulate run $files/examples/servers/redis/power-loss.json --allow /bin/sh"
+  says out 'violation of servers.set-full'
+  user 0 "simulate maelstrom test -w broadcast --bin $files/examples/maelstrom/broadcast.py --node-count 2 --time-limit 2"
+  says out 'of virtual time'
+  user 1 'simulate lab start ask-twice in-python --language python && cd in-python && simulate lab check'
+  says out 'not yet'
+}
 
-if [ "${3:-}" = c++ ]; then
+with_compiler() {
   install_in_root g++ cmake ninja-build
   user 0 'simulate lab start ask-twice && cd ask-twice && cp /opt/solutions/ask-twice/bank.hpp . && simulate lab check'
   user 0 'cd ask-twice && build/lab view 2-twice.json --screenshot run.png'
@@ -51,5 +53,8 @@ if [ "${3:-}" = c++ ]; then
           simulate run $files/examples/protocol/lock.json --load lock.so"
   says out 'both hold the lock'
   user 0 "simulate cc $files/examples/mpi/ring.c -o ring && simulate mpirun -n 4 ./ring"
-fi
+}
+
+case " $* " in *' python '*) with_python ;; esac
+case " $* " in *' c++ '*) with_compiler ;; esac
 echo "the package works on Debian $2, with $(in_root nobody 'getconf GNU_LIBC_VERSION')"

@@ -153,7 +153,7 @@ Exit lead_test(const TestOptions& options, const Registry& registry, Ranks& rank
   sweep.path = *path;
   repeat_with_program("/bin/sh");
   const bool has_all_images = std::ranges::none_of(plan->services, &servers::compose::PlannedService::is_unbuilt);
-  if (has_all_images && !open_scenario(sweep.path, sweep.sets, registry)) return Exit::usage;
+  if (has_all_images && !open_scenario(sweep.path, text_in(sweep.path), sweep.sets, registry)) return Exit::usage;
   if (!sweep.json && refusal_of_tracer().empty()) print(plan_text(*plan, *path));
   if (options.dry_run) {
     if (sweep.json) print(json_report({{"scenario", Value(*path)}}));

@@ -221,7 +221,8 @@ std::optional<Observed> observe_start(const Plan& plan, const cli::SweepOptions&
 std::optional<Rehearsal> rehearse(const Plan& plan, const cli::SweepOptions& sweep, std::uint64_t seed, const Registry& registry) {
   cli::RunCall call{.program = sweep.program, .path = sweep.path, .seed = seed, .sets = without_faults(plan, sweep.sets)};
   std::ranges::copy(fresh_disks(plan), std::back_inserter(call.sets));
-  auto scenario = cli::open_scenario(call.path, call.sets, registry);
+  auto scenario =
+      cli::open_scenario(call.path, plan.scenario.to_json(), call.sets, registry);  // a file that is read cannot be replaced
   if (!scenario) return std::nullopt;
   const double begun = cli::wall_seconds();
   Report report = report_of_run(*scenario, seed);
