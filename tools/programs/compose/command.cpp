@@ -32,6 +32,9 @@ namespace sim::cli {
 
 namespace {
 
+using servers::compose::Plan;
+using servers::compose::Rehearsal;
+
 /// Those that Compose takes if none is named.
 std::vector<std::string> usual_files() {
   std::error_code none;
@@ -134,39 +137,48 @@ std::optional<servers::compose::Plan> fitted_plan(const std::vector<TextFile>& f
   return plan;
 }
 
+/// Adds the requests to the plan's scenario, and unless this is a dry run, rehearses it. False: a mistake, which is reported.
+bool add_requests(Plan& plan, std::optional<Rehearsal>& rehearsal, const TestOptions& options, std::uint64_t seed,
+                  const Registry& registry) {
+  const auto unprobed = with_named_traffic(plan.scenario, plan.traffic, "the test passes only without them");
+  const auto probed = with_probed_traffic(plan.scenario, plan.traffic, options, seed, registry);
+  if (!probed) return false;
+  plan.scenario = *probed;
+  if (options.dry_run) return true;
+  rehearsal = rehearse(plan, options.sweep, seed, registry);
+  if (!rehearsal) return false;
+  const bool has_probes = unprobed && servers::compose::requests_text(*unprobed) != servers::compose::requests_text(*probed);
+  if (!has_probes || !has_failed_test(plan, *rehearsal)) return true;
+  Plan quiet_plan = plan;
+  quiet_plan.scenario = *unprobed;
+  std::optional<Rehearsal> quiet = rehearse(quiet_plan, options.sweep, seed, registry);
+  if (!quiet || quiet->report.verdict() != "ok") return quiet.has_value();
+  complain("the test fails beside the requests that nobody has named, and passes without them, so they are left out");
+  plan = std::move(quiet_plan);
+  rehearsal = std::move(quiet);
+  return true;
+}
+
 Exit lead_test(const TestOptions& options, const Registry& registry, Ranks& ranks) {
   const auto seeds = seeds_in("--seeds", options.sweep.seeds);
   const auto files = read_files(options.files.empty() ? usual_files() : options.files);
   if (!seeds || !files) return Exit::usage;
   allow_program("/bin/sh");  // to name the file in this command is to allow it
   auto plan = fitted_plan(*files, options, seeds->first, registry);
-  if (!plan) return Exit::usage;
-  const auto unprobed = with_named_traffic(plan->scenario, plan->traffic, "the test passes only without them");
-  const auto probed = with_probed_traffic(plan->scenario, plan->traffic, options, seeds->first, registry);
-  if (!probed) return Exit::usage;
-  plan->scenario = *probed;
-  const std::string recipe = recipe_of(*files, options, *plan);
-  const auto path = keep_scenario(plan->scenario, recipe, options.sweep.out);
+  std::optional<Rehearsal> rehearsal;
+  if (!plan || !add_requests(*plan, rehearsal, options, seeds->first, registry)) return Exit::usage;
+  const auto path = keep_scenario(plan->scenario, recipe_of(*files, options, *plan), options.sweep.out);
   if (!path) return Exit::usage;
 
   SweepOptions sweep = options.sweep;
   sweep.path = *path;
   repeat_with_program("/bin/sh");
   const bool has_all_images = std::ranges::none_of(plan->services, &servers::compose::PlannedService::is_unbuilt);
-  if (has_all_images && !open_scenario(sweep.path, text_in(sweep.path), sweep.sets, registry)) return Exit::usage;
+  if (has_all_images && !open_scenario(sweep.path, sweep.sets, registry)) return Exit::usage;
   if (!sweep.json && refusal_of_tracer().empty()) print(plan_text(*plan, *path));
   if (options.dry_run) {
     if (sweep.json) print(json_report({{"scenario", Value(*path)}}));
     return Exit::ok;
-  }
-  const auto rehearsal = rehearse(*plan, sweep, seeds->first, registry);
-  if (!rehearsal) return Exit::usage;
-  if (unprobed && is_spoiled_by_probes(*plan, *rehearsal, *unprobed, registry)) {
-    complain("the test fails beside the requests that nobody has named, and passes without them, so they are left out");
-    const auto rewritten = keep_scenario(*unprobed, recipe, options.sweep.out);
-    if (!rewritten) return Exit::usage;
-    sweep.path = *rewritten;
-    return lead_sweep(sweep, registry, ranks);
   }
   const Exit calm = judge_rehearsal(*plan, *rehearsal, sweep, registry);
   return calm == Exit::ok ? lead_sweep(sweep, registry, ranks) : calm;

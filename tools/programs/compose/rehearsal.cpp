@@ -219,31 +219,29 @@ std::optional<Observed> observe_start(const Plan& plan, const cli::SweepOptions&
 }
 
 std::optional<Rehearsal> rehearse(const Plan& plan, const cli::SweepOptions& sweep, std::uint64_t seed, const Registry& registry) {
-  cli::RunCall call{.program = sweep.program, .path = sweep.path, .seed = seed, .sets = without_faults(plan, sweep.sets)};
-  std::ranges::copy(fresh_disks(plan), std::back_inserter(call.sets));
-  auto scenario =
-      cli::open_scenario(call.path, plan.scenario.to_json(), call.sets, registry);  // a file that is read cannot be replaced
+  if (!cli::make_folder(sweep.out)) return std::nullopt;
+  std::vector<std::string> sets = without_faults(plan, sweep.sets);
+  std::ranges::copy(fresh_disks(plan), std::back_inserter(sets));
+  auto scenario = cli::open_scenario(sweep.out + "/scenario.json", plan.scenario.to_json(), sets, registry);
   if (!scenario) return std::nullopt;
   const double begun = cli::wall_seconds();
   Report report = report_of_run(*scenario, seed);
-  return Rehearsal{.call = std::move(call),
+  return Rehearsal{.sets = std::move(sets),
                    .scenario = *std::move(scenario),
                    .report = std::move(report),
                    .wall_seconds = cli::wall_seconds() - begun};
 }
 
-bool is_spoiled_by_probes(const Plan& plan, const Rehearsal& rehearsal, const Value& unprobed, const Registry& registry) {
+bool has_failed_test(const Plan& plan, const Rehearsal& rehearsal) {
   const ClaimReport* violation = rehearsal.report.violation();
   if (violation == nullptr || !rehearsal.report.faults.empty()) return false;
   const PlannedService* service = failed_service(plan, *violation);
-  const bool test_has_failed = cli::is_test_case(violation->name) || (service != nullptr && service->is_job);
-  if (!test_has_failed || requests_text(unprobed) == requests_text(plan.scenario)) return false;
-  const auto scenario = cli::open_scenario(rehearsal.call.path, unprobed.to_json(), rehearsal.call.sets, registry);
-  return scenario && report_of_run(*scenario, rehearsal.call.seed).verdict() == "ok";
+  return cli::is_test_case(violation->name) || (service != nullptr && service->is_job);
 }
 
 cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::SweepOptions& sweep, const Registry& registry) {
-  const auto& [call, scenario, first_report, wall] = rehearsal;
+  const auto& [sets, scenario, first_report, wall] = rehearsal;
+  const cli::RunCall call{.program = sweep.program, .path = sweep.path, .seed = first_report.seed, .sets = sets};
   Report report = first_report;
   const bool has_nemesis = tree::has(plan.scenario, "nemesis");
   const bool is_violated = report.violation() != nullptr;
