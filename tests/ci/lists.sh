@@ -22,10 +22,10 @@ for beginning in $(grep '^[a-z]' .ci/fuzzers.txt | cut -d : -f 1); do
   ls -d "$beginning"* >/dev/null || fail ".ci/fuzzers.txt names $beginning, with which no path begins"
 done
 
-# A skipped test names what to install. Debian has no package of .NET.
-for program in $(sed -n 's/^ *needs \([a-zA-Z0-9_+ -]*\)$/\1/p' tests/*/*.sh | xargs -n 1 | sort -u | grep -v -x dotnet); do
+# A skipped test names what to install. Debian has no package of .NET or micromamba.
+for program in $(sed -n 's/^ *needs \([a-zA-Z0-9_+ -]*\)$/\1/p' tests/*/*.sh | xargs -n 1 | sort -u | grep -v -x -e dotnet -e micromamba); do
   cut -f 1 tests/support/packages.tsv | grep -q -x -F "$program" || fail "tests/support/packages.tsv has no package for $program"
 done
 
-# CI compiles the tests only with Catch2 2, and Debian 13 has version 3.
+# The first tier compiles the tests only with Catch2 2, and Debian 13 has version 3.
 ! grep -r -n --include='*.[ch]pp' 'Catch::' tests protocols || fail "the names in Catch:: differ between its versions; use the macros alone"

@@ -44,7 +44,11 @@ most=$(limit '| ranks')
 exits 2 "$SIMULATE" mpirun -n $((most + 1)) ./node
 says err "$most"
 option '--jobs' sweep raft/partition --jobs
-for command in mpirun omp; do option 'runs at a time' $command --jobs; done
+most=$(limit 'runs at a time')
+for command in mpirun omp; do
+  exits 2 "$SIMULATE" $command --jobs $((most + 1)) ./node
+  says err "$most"
+done
 option '--changes' explore explore/raft-election --changes
 exits 2 "$SIMULATE" maelstrom test --bin ./node --seed 4611686018427387904
 says err 4611686018427387903

@@ -5,7 +5,7 @@ set -eu
 . "$FAULTLINE_SOURCE_DIR/tests/servers/common.sh"
 needs cc jq
 needs_namespaces
-cc -w -o failing "$FAULTLINE_SOURCE_DIR/tests/servers/failing.c"
+cc -w -o failing "$FAULTLINE_SOURCE_DIR/tests/servers/failing.c" -ldl
 
 drawn() { # SEED
   ran 1 --seed "$1" --set 'systems.0.config.files=["failing"]'

@@ -5,8 +5,8 @@ set -eu
 . "$FAULTLINE_SOURCE_DIR/tests/servers/common.sh"
 needs cc
 needs_namespaces
-cc -g -w -o failing "$FAULTLINE_SOURCE_DIR/tests/servers/failing.c"
-cc -g -w -fsanitize=address,undefined -o sanitized "$FAULTLINE_SOURCE_DIR/tests/servers/failing.c"
+cc -g -w -o failing "$FAULTLINE_SOURCE_DIR/tests/servers/failing.c" -ldl
+cc -g -w -fsanitize=address,undefined -o sanitized "$FAULTLINE_SOURCE_DIR/tests/servers/failing.c" -ldl
 files='systems.0.config.files=["failing", "sanitized"]'
 
 scenario 1 '"command": "echo kept >data; exec ./failing child"'

@@ -23,7 +23,10 @@ staff:x:7:other,app
 # same USER COMMAND
 same() {
   container=$(store from -q --pull-never oci-archive:app.tar)
-  store run --isolation chroot --user "$1" "$container" /bin/sh -c "exec 2>&1; $2" >judged 2>&1 || fail "Buildah: $(tail judged)"
+  # Through a file: on a busy machine, Buildah drops the last lines that a container prints.
+  install -m 666 /dev/null judged
+  store run --isolation chroot --user "$1" --volume "$scratch/judged:/.judged" "$container" /bin/sh -c "exec >>/.judged 2>&1; $2" >err 2>&1 ||
+    fail "Buildah: $(tail err judged)"
   scenario 1 "\"image\": \"app.tar\", \"user\": \"$1\", \"cmd\": [\"/bin/sh\", \"-c\", \"$2\"], \"on_exit\": \"done\"" '"duration": "1min"'
   ran 0
   [ -s log ] || fail "nothing was printed"

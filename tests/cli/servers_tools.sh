@@ -17,7 +17,7 @@ says err '"/bin/sh".* --allow'
 if available unshare; then
   # shellcheck disable=SC2016
   unshare --map-root-user sh -c 'echo 0 >/proc/sys/user/max_user_namespaces && "$SIMULATE" run s.json --allow /bin/sh' >out 2>&1 || true
-  says out 'can-be-simulated: .* user namespaces'
+  says out 'undecided: nothing has run .* user namespaces'
   says out 'verdict  *undecided'
 fi
 

@@ -176,6 +176,16 @@ void warn_unless_aware_of_ranks(const CLI::App& app) {
   if (!aware.contains(name)) warn_of_unshared_work("`" + name + "` is not shared between ranks");
 }
 
+/// Newer versions of CLI11 would wrap descriptions and examples anew, and drop their indentation. The commands share this
+/// formatter.
+template <class Formatter>
+void keep_lines_of_help(Formatter& formatter) {
+  if constexpr (requires { formatter.enable_footer_formatting(false); }) {
+    formatter.enable_description_formatting(false);
+    formatter.enable_footer_formatting(false);
+  }
+}
+
 }  // namespace
 
 int run_arguments(int argc, char** argv, const Registry& registry, const Program& program) {
@@ -191,6 +201,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   hide_launcher_variables();
   launched_call().words.assign(argv, argv + argc);
   CLI::App app{kIntroduction + first_tutorial() + "\n", "simulate"};
+  keep_lines_of_help(*app.get_formatter());
   app.require_subcommand(0, 1);  // with no command, the help is printed
   app.set_version_flag("--version", "simulate " + std::string(kVersion) +
                                         (built_commit().empty() ? "" : " (commit " + std::string(built_commit()) + ")"));

@@ -136,7 +136,11 @@ std::string SourcePlace::text() const { return line == 0 ? file : fmt::format("{
 bool SourcePlace::is_users() const {
   if (line == 0) return false;
   const std::string plain = fs::path(path).lexically_normal().string();  // clang names "/usr/bin/../lib/gcc/..."
-  return !plain.starts_with("/usr/include/") && !plain.starts_with("/usr/lib/");
+  // A compiler outside of /usr, as in conda, has its own copies of the system's headers.
+  const auto lies_in = [&](std::string_view folder) { return plain.find(folder) != std::string::npos; };
+  const bool is_of_compiler =
+      lies_in("/include/c++/") || lies_in("/lib/gcc/") || lies_in("/lib/clang/") || lies_in("/sysroot/usr/");
+  return !is_of_compiler && !plain.starts_with("/usr/include/") && !plain.starts_with("/usr/lib/");
 }
 
 void with_function_at(const std::string& binary, std::uint64_t address, const std::function<void(Dwarf_Die&)>& use) {
