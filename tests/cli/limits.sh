@@ -46,7 +46,7 @@ says err "$most"
 option '--jobs' sweep raft/partition --jobs
 most=$(limit 'runs at a time')
 for command in mpirun omp; do
-  exits 2 "$SIMULATE" $command --jobs $((most + 1)) ./node
+  exits 2 "$SIMULATE" $command --seeds 1..2 --jobs $((most + 1)) ./node
   says err "$most"
 done
 option '--changes' explore explore/raft-election --changes
