@@ -1,7 +1,7 @@
-"""Which sources a gate has to check: those that differ from a base commit. It compares contents, so a file that moved does not count.
+"""Which sources a gate has to check: those that differ from a base commit. A file that has only moved does not count.
 
   changes.py base [--full]              the base commit, and why it is this one
-  changes.py list CHECK BASE [--full]   "FINGERPRINT PATH" for each source that differs, and has not passed the check on this machine
+  changes.py list CHECK BASE [--full]   "FINGERPRINT PATH" for each source that differs, and has not passed the check here
   changes.py record CHECK               notes on this machine that the sources of such lines, on standard input, have passed
 
 With --full, the base is the last release, and this machine's records do not count. They are in $XDG_CACHE_HOME/faultline/passed.
