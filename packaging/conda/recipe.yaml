@@ -10,9 +10,9 @@ build:
   number: 0
   skip: not linux64
   script:
-    # The presets' flags: the engine gets -O2, and the rest compiles faster. Nothing of /usr fits this compiler.
+    # The presets' flags: the engine gets -O2, and the rest compiles faster.
     - cmake -S . -B build/recipe -G Ninja $CMAKE_ARGS -DCMAKE_INSTALL_PREFIX="$PREFIX" -DCMAKE_INSTALL_LIBDIR=lib
-      -DFAULTLINE_QUICK=ON -DBUILD_TESTING=OFF -DCMAKE_IGNORE_PREFIX_PATH="/usr/local;/usr;/"
+      -DFAULTLINE_QUICK=ON -DBUILD_TESTING=OFF -DCMAKE_PREFIX_PATH="$PREFIX"
       -DCMAKE_DISABLE_FIND_PACKAGE_MPI=ON -DCMAKE_DISABLE_FIND_PACKAGE_PkgConfig=ON
     - cmake --build build/recipe -j "$CPU_COUNT" --target modules static_libraries manual
     - cmake --install build/recipe --strip

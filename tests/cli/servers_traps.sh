@@ -31,13 +31,10 @@ if traps PR_SET_TSC; then lacks rdtsc && is bundle.json '.host.rdtsc_traps'; fi
 
 # Of two nodes, one runs a program that reads the counter, between two that do not.
 cat >counter.c <<'END'
-#include <stdio.h>
 #include <unistd.h>
 #include <x86intrin.h>
 int main(void) {
   const unsigned long long cycles = __rdtsc();
-  printf("%llu\n", cycles);
-  fflush(stdout);
   usleep(1000 + cycles % 99991);
 }
 END
@@ -78,6 +75,14 @@ for refused in 'namespaces:need user namespaces' 'ptrace:need ptrace'; do
     says out "^verdict undecided: nothing has run The servers cannot be .*${refused#*:}.* seccomp=unconfined"
     lacks 'hold\|seed\|assumed'
     [ ! -s err ] || fail "$command says more than the advice: $(cat err)"
+    # shellcheck disable=SC2086 # its words
+    exits 3 ./without "${refused%:*}" "$SIMULATE" $command --junit refused.xml --json
+    is out '(.not_checked | tostring | test("seccomp=unconfined")) and all(.claims[]; .status != "holds" and .holds == null)'
+    grep -q seccomp=unconfined refused.xml && ! grep -q '<testcase[^>]*/>' refused.xml || fail "$command: $(cat refused.xml)"
+  done
+  for command in replay shrink; do
+    exits 3 ./without "${refused%:*}" "$SIMULATE" $command $bundle --allow /bin/sh
+    [ "$(cat out err | grep -c 'nothing has run')" -eq 1 ] && ! grep -q digest out err || fail "$command: $(cat out err)"
   done
 done
 finish

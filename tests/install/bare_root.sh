@@ -21,7 +21,7 @@ make_root() {
 }
 
 # in_root USER LINE: runs a shell command in /work. Not by chroot, in which Linux refuses user namespaces.
-# $shared may name a folder of this machine, which is /shared there.
+# $shared may name a folder of this machine, which is /shared there. ccache tells compilations apart by LANG.
 in_root() {
   mkdir -p "$root/work" "$root/.old" "$root/shared"
   chown "$1" "$root/work"
@@ -36,7 +36,7 @@ in_root() {
     hash -r
     umount -l /.old
     cd /work
-    setpriv --reuid "$1" --regid nogroup --clear-groups env -i HOME=/nonexistent PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin \
+    setpriv --reuid "$1" --regid nogroup --clear-groups env -i HOME=/nonexistent LANG="${LANG:-C}" PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin \
       sh -e -c "$2"' "$root" "$1" "$2" "${shared:-}"
 }
 

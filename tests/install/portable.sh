@@ -9,8 +9,9 @@ set -eu
 needs objdump
 
 make_root "$2"
-prefix=$root/opt/faultline
+prefix="$root/opt/with space"
 mkdir "$prefix"
+ln -s "with space" "$root/opt/faultline"
 tar -xzf "$1" -C "$prefix" --strip-components 1
 cp -R "$FAULTLINE_SOURCE_DIR/tests/released/6dc60fee" "$root/opt/stored"
 cp -R "$FAULTLINE_SOURCE_DIR/tests/labs" "$root/opt/solutions"

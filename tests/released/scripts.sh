@@ -17,6 +17,10 @@ jq '.duration = "60s"' faultline-test/scenario.json >mine.json
 exits 0 "$SIMULATE" sweep mine.json --allow /bin/sh --seeds 1..2
 says err 'taken from .*/copied'
 "$SIMULATE" run - --allow /bin/sh <mine.json >/dev/null 2>&1 || fail "a scenario from a pipe does not find its files"
+touch ../clerk.sh
+exits 0 "$SIMULATE" run mine.json --allow /bin/sh
+says err 'as its paths say, although .*/copied has such files too'
+rm ../clerk.sh
 mv "$scratch/copied" "$scratch/moved"
 cd "$scratch"
 exits 0 "$SIMULATE" run moved/faultline-test/scenario.json --allow /bin/sh

@@ -43,7 +43,8 @@ std::string first_errors(const std::string& output, const fs::path& folder) {
   std::string out;
   std::size_t taken = 0;
   for (std::string line; taken < most && std::getline(lines, line);) {
-    if (taken == 0 && line.find("error") == std::string::npos && line.find("Error") == std::string::npos) continue;
+    const auto has = [&](std::string_view words) { return line.find(words) != std::string::npos; };
+    if (taken == 0 && !has("error") && !has("Error") && !has("ld: ")) continue;
     for (std::size_t at = 0; (at = line.find(folder.string() + "/")) != std::string::npos;)
       line.erase(at, folder.string().size() + 1);
     out += line + "\n";

@@ -10,6 +10,7 @@
 #include "sim/scenario/early_end.hpp"
 #include "sim/scenario/unmatched.hpp"
 #include "sim/shrink/price.hpp"
+#include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/junit.hpp"
@@ -327,8 +328,10 @@ JunitCase failed_or_skipped(const SweepReport& report, const explore::ClaimTally
 
 Value tallied_json(const explore::ClaimTally& tally) {
   Value::Map out{{"name", Value(tally.claim.name)}, {"kind", Value(tally.claim.kind)}};
-  for (std::size_t i = 0; i < tally.seeds.size(); ++i) {
-    if (tally.seeds[i] > 0) out.emplace_back(enum_name(static_cast<ClaimStatus>(i)), count(tally.seeds[i]));
+  std::map<ClaimStatus, std::uint64_t> seeds_by_status;
+  for (std::size_t i = 0; i < tally.seeds.size(); ++i) seeds_by_status[as_reported(static_cast<ClaimStatus>(i))] += tally.seeds[i];
+  for (const auto& [status, seeds] : seeds_by_status) {
+    if (seeds > 0) out.emplace_back(enum_name(status), count(seeds));
   }
   if (tally.in(ClaimStatus::reached) > 0) out.emplace_back("first_reached", count(tally.first_reached));
   return out;
@@ -485,7 +488,7 @@ std::string sweep_junit(const SweepReport& report) {
   for (const std::string& name : missed(report.scenario, report.swept.tally))
     suite.cases.push_back({name, JunitCase::Result::failure, "the scenario requires that some seed reaches it"});
   for (const explore::ClaimTally& it : report.swept.tally.claims()) {
-    const bool holds = it.in(ClaimStatus::holds) > 0 && it.in(ClaimStatus::violated) == 0;
+    const bool holds = it.in(ClaimStatus::holds) > 0 && it.in(ClaimStatus::violated) == 0 && refusal_of_tracer().empty();
     if (holds) suite.cases.push_back({.name = it.claim.name});
     if (!holds && is_test_case(it.claim.name)) suite.cases.push_back(failed_or_skipped(report, it));
   }

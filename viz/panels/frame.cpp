@@ -130,6 +130,7 @@ void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
     draw_legend(ui, ImVec2(from.x, legend), ImVec2(right - ui.em(kCurveMenu), to.y));
     ImGui::SetCursorScreenPos(ImVec2(right - ui.em(kCurveMenu - 6), legend + ui.em(12)));
     draw_curve_menu(ui);
+    ImGui::Dummy({});  // there may be no menu, and Dear ImGui 1.92 complains of a cursor that was set for nothing
   }
   draw_splitter(ui, ImVec2(split - ui.em(kSplitter), from.y), ImVec2(split, to.y));
   draw_side(ui, ImVec2(split, from.y), to);

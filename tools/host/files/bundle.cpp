@@ -237,6 +237,7 @@ std::optional<OpenedBundle> open_bundle(const std::string& path, const Registry&
 bool confirmed(const OpenedBundle& opened, const World& today) {
   const Bundle& bundle = opened.bundle;
   if (bundle.same_events(today)) return true;
+  if (!refusal_of_tracer().empty()) return false;
   const bool insists = !bundle.digest.empty();
   const bool has_programs = runs_programs(opened.scenario);
   std::vector<std::string> changes = has_programs ? changes_of_host(bundle.host, this_host()) : std::vector<std::string>{};

@@ -265,17 +265,27 @@ void find_moved_inputs(Value& scenario, const fs::path& folder) {
   std::vector<ServerPath> paths = paths_of_user(scenario);
   std::erase_if(paths, [](const ServerPath& named) { return named.path.is_absolute(); });
   for (ServerPath& named : paths) named.path = as_written(named.path);
-  if (std::ranges::all_of(paths, is_present, &ServerPath::path)) return;
-  const fs::path old_root = common_folder(paths);
+  if (paths.empty()) return;
+  fs::path old_root = common_folder(paths);
+  if (std::ranges::count(paths, old_root, &ServerPath::path) > 0)
+    old_root = old_root.parent_path();  // any folder would pass for "."
   const auto found_in = [&](const fs::path& root) {
     return std::ranges::count_if(
         paths, [&](const ServerPath& named) { return is_present(root / named.path.lexically_relative(old_root)); });
   };
-  std::vector<fs::path> candidates{old_root};  // it wins a tie
-  add_candidates(candidates, {real_folder({}), current_checkout(), real_folder(folder)}, old_root);
+  const fs::path here = real_folder({});
+  std::vector<fs::path> candidates;
+  add_candidates(candidates, {here, current_checkout(), real_folder(folder)}, old_root);
   const fs::path root = *std::ranges::max_element(candidates, {}, found_in);
-  if (root == old_root) return;
-  complain(fmt::format("the scenario's files are not in {}, so they are taken from {}", old_root.string(), root.string()));
+  if (found_in(root) <= found_in(old_root)) {
+    const bool may_be_copy = real_folder(folder) == here && !is_within(old_root, here) && is_within(root, here);
+    if (may_be_copy && found_in(root) == std::ssize(paths))
+      complain(fmt::format("the scenario's files are taken from {}, as its paths say, although {} has such files too",
+                           old_root.string(), root.string()));
+    return;
+  }
+  const fs::path& missing = std::ranges::find_if_not(paths, is_present, &ServerPath::path)->path;
+  complain(fmt::format("there is no {}, so the scenario's files are taken from {}", missing.string(), root.string()));
   change_server_paths(scenario, [&](const ServerPath& named) {
     const bool moves = named.kind != PathKind::stand_in && named.path.is_relative();
     return moves ? root / as_written(named.path).lexically_relative(old_root) : named.path;

@@ -11,6 +11,8 @@ namespace sim::cli {
 
 namespace {
 
+bool refusal_is_reported = false;
+
 /// A sentence for each reason. JSON has all the names.
 std::vector<std::string> sentences_of(const std::vector<check::Caveat>& caveats) {
   constexpr std::size_t kMostNames = 12;
@@ -42,16 +44,27 @@ std::string caveats_text(const check::Caveats& caveats) {
   return section("assumed", caveats.assumed) + section("not checked", caveats.not_checked);
 }
 
-void add_missing_traps(check::Caveats& caveats) {
-  if (!programs_were_traced() || !refusal_of_tracer().empty()) return;
-  for (std::string& assumption : missing_cpu_traps()) caveats.add_assumed({.what = std::move(assumption)});
+void add_limits_of_tracer(check::Caveats& caveats) {
+  if (const std::string advice = refusal_of_tracer(); !advice.empty()) {
+    caveats.not_checked.insert(caveats.not_checked.begin(), {.what = "the servers", .why = "they " + advice, .asked_for = true});
+  } else if (programs_were_traced()) {
+    for (std::string& assumption : missing_cpu_traps()) caveats.add_assumed({.what = std::move(assumption)});
+  }
 }
 
 std::string refusal_text() {
   const std::string advice = refusal_of_tracer();
   if (advice.empty()) return {};
+  refusal_is_reported = true;
   return "verdict    " + yellow("undecided") + ": nothing has run\n" + std::string(kLabelColumns, ' ') +
          wrapped("The servers " + advice, kScreenColumns, kLabelColumns, kLabelColumns) + "\n";
+}
+
+Exit after_refusal(Exit exit) {
+  const std::string advice = refusal_of_tracer();
+  if (advice.empty()) return exit;
+  if (!refusal_is_reported) complain("nothing has run: the servers " + advice);
+  return exit == Exit::nondeterministic ? Exit::undecided : exit;
 }
 
 Exit exit_with(const check::Caveats& caveats, Exit exit) {

@@ -11,11 +11,13 @@ namespace sim::cli {
 /// The lines `not checked` and `assumed` of a report. They stand right above its verdict. Empty if there is nothing to say.
 std::string caveats_text(const check::Caveats& caveats);
 
-/// What the runs of real programs have assumed, because a trap of the processor does not work on this machine.
-void add_missing_traps(check::Caveats& caveats);
+/// What this machine has kept from the runs of real programs: a trap of the processor, or the whole tracer.
+void add_limits_of_tracer(check::Caveats& caveats);
 
 /// The whole report, if this machine has not let real servers start: the verdict with its advice. Otherwise empty.
 std::string refusal_text();
+/// At the end of a command. It gives that advice if no report has, and a run that could not start is no other run.
+Exit after_refusal(Exit exit);
 
 /// `exit`, but Exit::undecided in place of Exit::ok if something that was asked for was not checked.
 Exit exit_with(const check::Caveats& caveats, Exit exit);

@@ -228,7 +228,7 @@ std::string verdict_text(const Scenario& scenario, const Report& report) {
 Value time_value(Time t) { return Value(static_cast<double>(t.ns) / 1e9); }
 
 Value claim_json(const Scenario& scenario, const ClaimReport& claim) {
-  Value::Map out{{"name", Value(claim.name)}, {"kind", Value(claim.kind)}, {"status", Value(enum_name(claim.status))}};
+  Value::Map out{{"name", Value(claim.name)}, {"kind", Value(claim.kind)}, {"status", Value(enum_name(as_reported(claim.status)))}};
   if (scenario.requires_claim(claim.name)) out.emplace_back("required", Value(true));
   if (!claim.message.empty()) out.emplace_back("message", Value(claim.message));
   if (claim.took > Duration{}) out.emplace_back("slow_seconds", time_value(Time{} + claim.took));
@@ -363,7 +363,7 @@ void add_failures_at_proxies(const Scenario& scenario, const Report& report, che
 check::Caveats caveats_in(const Scenario& scenario, const Report& report) {
   check::Caveats out = report.caveats;
   add_failures_at_proxies(scenario, report, out);
-  add_missing_traps(out);
+  add_limits_of_tracer(out);
   for (std::string& sentence : impatient_clients(scenario)) out.add_assumed({.what = std::move(sentence)});
   for (const MeasureReport& measure : report.measures) {
     if (!is_remarks(measure) || measure.value.list() == nullptr) continue;
@@ -493,13 +493,17 @@ std::string report_junit(const Scenario& scenario, const Report& report, const s
   if (reading::has_real_servers(scenario))
     suite.properties.push_back({.name = "requests", .value = std::to_string(report.clients.invoked)});
   for (const ClaimReport& claim : report.claims) {
-    if (claim.status == ClaimStatus::holds) suite.cases.push_back({.name = claim.name});
+    if (as_reported(claim.status) == ClaimStatus::holds) suite.cases.push_back({.name = claim.name});
     if (claim.status == ClaimStatus::violated)
       suite.cases.push_back({claim.name, JunitCase::Result::failure, claim.message, command});
     if (claim.status == ClaimStatus::not_judged && is_test_case(claim.name))
       suite.cases.push_back({claim.name, JunitCase::Result::skipped, claim.message});
   }
   return claims_junit_xml(suite, caveats_in(scenario, report));
+}
+
+ClaimStatus as_reported(ClaimStatus status) {
+  return status == ClaimStatus::holds && !refusal_of_tracer().empty() ? ClaimStatus::not_judged : status;
 }
 
 Exit exit_of(const Report& report) {

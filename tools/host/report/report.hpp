@@ -18,6 +18,8 @@ Exit exit_of(const Report& report);
 std::string summary_text(const Scenario& scenario, const Report& report, double wall, const std::string& last_lines = {});
 /// The scenario's remarks, as a list.
 std::string remarks_text(const Scenario& scenario);
+/// No claim holds of servers that this machine has not let start.
+ClaimStatus as_reported(ClaimStatus status);
 /// The report's caveats, with those that its measures name.
 check::Caveats caveats_in(const Scenario& scenario, const Report& report);
 /// Those that are known before any seed has run.

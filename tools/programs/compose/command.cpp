@@ -153,7 +153,9 @@ bool add_requests(Plan& plan, std::optional<Rehearsal>& rehearsal, const TestOpt
   quiet_plan.scenario = *unprobed;
   std::optional<Rehearsal> quiet = rehearse(quiet_plan, options.sweep, seed, registry);
   if (!quiet || quiet->report.verdict() != "ok") return quiet.has_value();
-  complain("the test fails beside the requests that nobody has named, and passes without them, so they are left out");
+  complain(
+      "the test fails beside Faultline's own `GET /` requests and passes without them, so they are left out. If the service should "
+      "bear them, it has a bug: --request SERVICE=/ keeps them");
   plan = std::move(quiet_plan);
   rehearsal = std::move(quiet);
   return true;

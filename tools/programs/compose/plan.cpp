@@ -64,9 +64,13 @@ bool creates_database(const images::Image& image) {
   return !image.config.cmd.empty() && kServers.contains(image.config.cmd.front());
 }
 
-bool sets_begin_of_faults(const cli::TestOptions& options) {
-  return std::ranges::any_of(
-      options.sweep.sets, [](const std::string& set) { return set.starts_with("nemesis.at=") || set.starts_with("/nemesis/at="); });
+/// What `--set` gives to nemesis.at.
+std::optional<std::string> stated_begin_of_faults(const cli::TestOptions& options) {
+  std::optional<std::string> begin;
+  for (const std::string& set : options.sweep.sets) {
+    if (set.starts_with("nemesis.at=") || set.starts_with("/nemesis/at=")) begin = set.substr(set.find('=') + 1);
+  }
+  return begin && parse_duration(*begin) ? begin : std::nullopt;
 }
 
 class Planner {
@@ -269,12 +273,13 @@ class Planner {
   void spare_first_starts() {
     const Duration begin = kFaultsBegin + start_period_;
     const Duration first_fault = std::clamp(test_at(), Duration{1_ms}, begin);
+    const std::optional<std::string> stated_begin = stated_begin_of_faults(*options_);
     std::set<std::string> spared;
     for (Value& system : tree::list_at(out_.scenario, "systems")) {
       if (tree::text(system, "config/on_exit") == "done") continue;
       const bool has_image = tree::has(system, "config/image");
       if (has_image) tree::put(system, "config/sync_at", to_text(first_fault - 1_ms));
-      if (has_image || sets_begin_of_faults(*options_)) spared.insert(tree::text(system, "name"));
+      if (has_image || stated_begin) spared.insert(tree::text(system, "name"));
     }
     if (spared.empty()) return;
     Value::List& mix = tree::list_at(out_.scenario, "nemesis/mix");
@@ -282,7 +287,7 @@ class Planner {
       return tree::has(fault, "at") && spared.contains(tree::text(fault, "crash/of") + tree::text(fault, "kill/of"));
     });
     for (Value& fault : mix) {
-      if (tree::has(fault, "at") && tree::has(fault, "disk")) tree::put(fault, "at", to_text(begin));
+      if (tree::has(fault, "at") && tree::has(fault, "disk")) tree::put(fault, "at", stated_begin.value_or(to_text(begin)));
     }
     tree::append(out_.scenario, "not_simulated", "faults in the first start of a container (--crash-first-start)");
   }

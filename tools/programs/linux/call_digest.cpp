@@ -41,8 +41,9 @@ std::string bytes_written_by(const Thread& thread) {
 }  // namespace
 
 // Not of all arguments: unused ones hold what happens to be in their registers, such as the loader's reading of the counter.
-CallDigest digest_of_call(const Thread& thread) {
+CallDigest digest_of_call(const Thread& thread, std::int64_t now) {
   Digest digest;
+  digest.add(static_cast<std::uint64_t>(now));
   digest.add(thread.number);
   digest.add(static_cast<std::uint64_t>(thread.request().number));
   digest.add(std::uint64_t{thread.registers().rip});

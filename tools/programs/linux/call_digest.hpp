@@ -5,7 +5,7 @@
 
 namespace sim::kernel {
 
-/// The thread stands before a system call.
-CallDigest digest_of_call(const Thread& thread);
+/// The thread stands before a system call, at the virtual time `now`.
+CallDigest digest_of_call(const Thread& thread, std::int64_t now);
 
 }  // namespace sim::kernel

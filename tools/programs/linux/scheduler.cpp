@@ -152,7 +152,7 @@ void Scheduler::run_slice(Thread& thread) {
     const Stop stop = next_stop(thread);
     if (kernel_.findings.ending()) return;
     const bool is_call = stop.kind == Stop::Kind::syscall;
-    if (is_call && kernel_.settings.logs_calls) kernel_.findings.log_call(digest_of_call(thread));
+    if (is_call && kernel_.settings.logs_calls) kernel_.findings.log_call(digest_of_call(thread, kernel_.clock.now()));
     if (is_call && is_preempted_at_call(thread)) {
       turn = preempt(thread, kernel_.host->traps.begin_preemption(thread));
     } else if (is_call && kernel_.settings.is_host() && stops_in_slice_ + free_calls >= kMaxCallsInTurn) {

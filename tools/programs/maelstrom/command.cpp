@@ -152,7 +152,7 @@ check::Caveats test_caveats(const MaelstromResults& results) {
   // Those are the claims of the other workloads.
   std::erase_if(out.not_checked, [](const check::Caveat& it) { return it.why == kNotInChecks; });
   for (const std::string& remark : maelstrom::remarks_on_programs()) out.add_assumed({.what = remark});
-  add_missing_traps(out);
+  add_limits_of_tracer(out);
   return out;
 }
 
