@@ -66,6 +66,8 @@ set(search sim/shrink tools/explain)
 faultline_command(sweep EXCEPT mpi/ LIBRARIES ${CMAKE_DL_LIBS} SEES ${search})
 if(OpenMP_CXX_FOUND)
   faultline_as_exported(openmp ${OpenMP_CXX_LIBRARIES})
+  # These belong to the compiler, which lies elsewhere for whoever links an installed Faultline.
+  list(TRANSFORM openmp REPLACE "^/.*/lib(gomp|pthread)\\.(so|a)$" "\\1")
   target_link_libraries(tools_sweep INTERFACE ${openmp})
   separate_arguments(openmp_flags UNIX_COMMAND "${OpenMP_CXX_FLAGS}")
   set_source_files_properties(tools/sweep/crew.cpp PROPERTIES COMPILE_OPTIONS "${openmp_flags}" SKIP_PRECOMPILE_HEADERS ON

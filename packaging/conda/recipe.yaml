@@ -45,6 +45,7 @@ requirements:
     - cli11
     - nlohmann_json
     - ${{ pin_compatible("imgui", upper_bound="x.x.x") }}
+    - libgomp
     - libseccomp
 
 tests:
