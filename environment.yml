@@ -7,6 +7,7 @@ channels:
 dependencies:
   - sysroot_linux-64=2.28  # the oldest glibc on which the package runs
   - gxx=16
+  - binutils
   - cmake=4.4
   - ninja
   - ccache

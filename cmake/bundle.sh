@@ -31,7 +31,7 @@ with_needed() (
     place=$folder
     [ "$soname" != libGL.so.1 ] || place=$home/opengl
     bundle "$environment/lib/$soname" "$place"
-    "$(g++ -dumpmachine)-strip" --strip-unneeded "$place/$soname"
+    strip --strip-unneeded "$place/$soname"
     # shellcheck disable=SC2046 # names of libraries have no spaces
     with_needed "$place" $(patchelf --print-needed "$place/$soname")
   done
