@@ -17,6 +17,7 @@ Sha256::Sha256() { refuse_images(); }
 void Sha256::add(std::string_view /*bytes*/) { refuse_images(); }
 std::string Sha256::finish() { refuse_images(); }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the real reader keeps it
 Reader::Reader(Stream /*input*/, Format /*format*/) { refuse_images(); }
 Reader::Reader(const File& /*file*/) { refuse_images(); }
 std::optional<Reader::Entry> Reader::next_entry() { refuse_images(); }
