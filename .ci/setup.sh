@@ -11,7 +11,7 @@ packages_of_full_tier=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user-stati
                        nats-server golang-github-nats-io-go-nats-dev zookeeper python3-kazoo
                        libpython3.11-testsuite rabbitmq-server patroni mariadb-server galera-4 rsync go-dqlite mosquitto
                        mosquitto-clients apache2 caddy prometheus influxdb beanstalkd unbound gunicorn memcached etcd-client
-                       python3-etcd debootstrap debian-archive-keyring crun)
+                       python3-etcd debootstrap debian-archive-keyring)
 # Programs that Debian lacks. Nodes see what is below /opt.
 conda_packages=(mongodb temporalio-cli pymongo valkey-server docker-compose)
 conda_prefix=/opt/faultline-servers

@@ -8,8 +8,9 @@ set -eu
 needs buildah git jq ccache
 cd "$scratch"
 
+export BUILDAH_ISOLATION=chroot # it needs no cgroups, so the test also runs in a virtual machine without them
 buildah() { command buildah --root "$scratch/store" --runroot "$scratch/run" "$@"; }
-trap 'buildah rm --all >/dev/null; umount "$scratch/store/overlay" 2>/dev/null; rm -rf "$scratch"' EXIT
+trap 'buildah rm --all >/dev/null; umount "$scratch/store/overlay" 2>/dev/null || true; rm -rf "$scratch"' EXIT
 
 make_root bookworm
 base=$(buildah from scratch)
@@ -28,7 +29,7 @@ find windows -type f -exec chmod 755 {} + # as Docker for Windows shows them
 # This machine's cache saves compiling everything once more.
 cache=$(ccache --get-config cache_dir):/root/.cache/ccache
 builds() { # TARGET
-  exits 0 buildah build --layers --pull-never --network host --build-arg BASE=localhost/base --volume "$cache:O" \
+  exits 0 buildah build --layers --pull-never --build-arg BASE=localhost/base --volume "$cache:O" \
     --target "$1" --tag "localhost/$1" windows
 }
 builds user
@@ -36,7 +37,7 @@ builds ci
 buildah images --format '{{.Name}} {{.Size}}' | grep localhost
 
 user=$(buildah from --pull-never localhost/user)
-runs() { exits "$1" buildah run --network none --user nobody --workingdir /tmp "$user" sh -e -c "$2"; }
+runs() { exits "$1" buildah run --user nobody --workingdir /tmp "$user" sh -e -c "$2"; }
 runs 0 'simulate run raft/partition --seed 7 && simulate view raft/partition --screenshot run.png'
 says out 'digest 202cff4315316a8f'
 runs 1 'simulate lab start ask-twice && cd ask-twice && simulate lab check'
@@ -47,6 +48,6 @@ runs 0 'simulate maelstrom test -w broadcast --bin "$FAULTLINE_FILES/examples/ma
 settings=windows/.devcontainer/devcontainer.json
 builds "$(jq -r .build.target $settings)"
 develop=$(buildah from --pull-never "localhost/$(jq -r .build.target $settings)")
-exits 0 buildah run --network none --volume "$scratch/windows:$(jq -r .workspaceFolder $settings)" --volume "$cache:O" "$develop" \
+exits 0 buildah run --volume "$scratch/windows:$(jq -r .workspaceFolder $settings)" --volume "$cache:O" "$develop" \
   sh -c "$(jq -r .postCreateCommand $settings)"
 says out 'digest 202cff4315316a8f'
