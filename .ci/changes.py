@@ -18,7 +18,7 @@ from pathlib import Path
 
 RELEASES = Path("tests/released/releases.txt")
 UNLINTED = ".ci/unlinted.txt"
-# More would not fit into the first tier's time on a machine without caches. docs/project/testing.md has the figures.
+# With more, a machine without caches would spend the first tier's time on old changes.
 MAX_SOURCES = 150
 CPP = (".cpp", ".hpp", ".c", ".h")
 # The paths that each check is about.

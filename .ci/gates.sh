@@ -5,6 +5,7 @@ logs=$PWD/build/logs
 allowed_skips=$(realpath -m "${BASH_SOURCE[0]%/*}/allowed-skips.txt")
 words=()
 background=''
+deadline='' # in seconds since the start, for in_time
 # Folders that go when the script ends.
 temporary=()
 
@@ -103,6 +104,27 @@ gate() {
   line=$(printf '%-28s %-7s %5d s  %s' "$name" "$verdict" $((SECONDS - began)) "$(closing_line "$passed" "$failed" "$skipped")")
   printf '%s\n-- %s\n' "$(tail -n "$shown" "$log")" "$line"
   echo "$passed $failed $skipped $line" >>"$results"
+}
+
+# in_time COMMAND...: for a gate whose work grows with the change. At the deadline it ends as skipped, and so records no pass.
+in_time() {
+  local job
+  if [[ -z $deadline ]]; then
+    "$@"
+    return
+  fi
+  # A process group of its own, so that all that it has started can be ended.
+  set -m
+  "$@" &
+  job=$!
+  set +m
+  # shellcheck disable=SC2064 # $job is gone when the trap runs
+  trap "kill -- -$job 2>/dev/null || true" EXIT
+  while kill -0 "$job" 2>/dev/null; do
+    [[ $SECONDS -lt $deadline ]] || skip "the first tier's time is up; the full tier checks the rest"
+    sleep 1
+  done
+  wait "$job"
 }
 
 # start_in_background FUNCTION: its gates run beside the following ones, with the lowest priority.

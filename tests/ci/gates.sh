@@ -24,3 +24,14 @@ closes 1 '1 passed, 1 failed' 'early() { false; true; }; gate a early; gate b tr
 closes 1 '5 passed, 1 failed' 'late() { echo "5 passed, 0 failed"; false; }; gate a late'
 closes 1 '1 passed, 1 failed' 'lane() { gate a false; }; start_in_background lane; gate b true; wait_for_background'
 closes 1 '0 passed, 1 failed' 'start_in_background false; wait_for_background'
+
+# A gate that meets the deadline is ended with all that it has started, and passes nothing. Before the deadline, nothing is lost.
+closes 0 '0 passed, 0 failed, 1 skipped' 'deadline=3; slow() { sleep 1000 & echo $! >sleeper; wait; touch recorded; }; gate a in_time slow'
+[ ! -e recorded ] || fail "a gate has gone on after the deadline"
+for _ in $(seq 100); do
+  grep -q -s '^State:.[RS]' "/proc/$(cat sleeper)/status" || break
+  sleep 0.1
+done
+! grep -q -s '^State:.[RS]' "/proc/$(cat sleeper)/status" || fail "a process has outlived its gate"
+closes 1 '1 passed, 1 failed' 'deadline=1000; early() { false; true; }; gate a in_time early; gate b in_time true'
+closes 1 '0 passed, 1 failed' 'early() { false; true; }; gate a in_time early'
