@@ -6,7 +6,8 @@ set -eu
 needs cc
 needs_namespaces
 cc -g -w -o failing "$FAULTLINE_SOURCE_DIR/tests/servers/failing.c" -ldl
-cc -g -w -fsanitize=address,undefined -o sanitized "$FAULTLINE_SOURCE_DIR/tests/servers/failing.c" -ldl
+# A node would not see the shared libraries of a compiler outside of /usr.
+cc -g -w -fsanitize=address,undefined -static-libasan -static-libubsan -o sanitized "$FAULTLINE_SOURCE_DIR/tests/servers/failing.c" -ldl
 files='systems.0.config.files=["failing", "sanitized"]'
 
 scenario 1 '"command": "echo kept >data; exec ./failing child"'
