@@ -52,7 +52,8 @@ exits 0 "$cxx" -std=c++20 -fsyntax-only -I "$include" "$release/programs/headers
 module_repeats() {
   [ -f "$release/programs/$1" ] || return 0
   exits 0 "$cxx" -std=c++20 -O1 -shared -fPIC -I "$include" "$release/programs/$1" -o module.so
-  exits 1 prefix/bin/simulate run "$release/inputs/$2" --seed "$(jq .seed "$release/program-bundles/$3")" --load ./module.so --json
+  code=$(jq 'if .verdict == "ok" then 0 else 1 end' "$release/program-bundles/$3")
+  exits "$code" prefix/bin/simulate run "$release/inputs/$2" --load ./module.so --json
   [ "$(jq -r .digest out)" = "$(jq -r .digest "$release/program-bundles/$3")" ] || fail "$1 gives another run: $(jq -r .digest out)"
 }
 module_repeats module.cpp kettle.json module-kettle.json
