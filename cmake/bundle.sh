@@ -9,9 +9,15 @@ licences=$prefix/share/doc/faultline/bundled
 PATH=$environment/bin:$PATH
 mkdir -p "$home/opengl" "$licences"
 
+# conda writes the environment's path into libraries that look for data or plugins. On another machine, anybody may own that folder.
+# So it becomes /usr, with as many slashes in front as keep its length.
+export LC_ALL=C
+built_in=$(printf '%s' "$environment" | sed 's/[][\\.*^$|]/\\&/g')
+usr=$(printf '%s' "$environment" | sed 's|.|/|g; s|...$|usr|')
+
 # bundle FILE FOLDER: under that name, whatever it links to.
 bundle() {
-  cp -L "$1" "$2/"
+  sed "s|$built_in|$usr|g" "$1" >"$2/${1##*/}"
   chmod 644 "$2/${1##*/}"
   real=$(realpath "$1")
   package=$(grep -l -F "\"lib/${real##*/}\"" "$environment"/conda-meta/*.json | head -n 1)

@@ -25,6 +25,7 @@ newest=$(find "$prefix/bin" "$prefix/lib/faultline" -type f \( -name '*.so*' -o 
   -exec objdump -T {} + | grep -o 'GLIBC_[0-9][0-9.]*' | sort -u -V | tail -n 1)
 printf '%s\nGLIBC_2.28\n' "$newest" | sort -C -V || fail "the package needs $newest"
 grep -q libstdcxx "$prefix/share/doc/faultline/bundled/packages.tsv" || fail "the bundled libraries are not listed"
+! grep -r -l -F "$FAULTLINE_SOURCE_DIR/build" "$prefix" || fail "these files name the folder of the build"
 
 user 0 'simulate run raft/partition --seed 7'
 says out 'digest 202cff4315316a8f'
