@@ -54,7 +54,7 @@ writes_as() {
   written=$(last | jq -r .scenario)
   [ "$(jq -S '{nemesis, duration, quiet, within, clients}' "$written")" = "$released_plan" ] || fail "test $* writes: $(cat "$written")"
 }
-writes_as as-0.3.0.json --defaults 0.3
+writes_as as-0.3.0.json --defaults 0.3.0
 writes_as "$released/40c3eba1/inputs/real-scenario.json" "$released/40c3eba1/inputs/real-compose.yaml" --defaults 0.3
 export XDG_CACHE_HOME="$scratch/cache"
 inputs=$released/6dc60fee/inputs

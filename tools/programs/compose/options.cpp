@@ -51,6 +51,7 @@ void add_test(CLI::App& app, const std::string& program, const Registry& registr
       ->needs("--exit-code-from");
   command->add_flag("--no-nemesis", options->no_nemesis, "Cause only the faults that the test asks for, and start it after 5s");
   command->add_option("--defaults", options->defaults, "Take the faults and all other defaults of this release: 0.3 or 0.4")
+      ->transform(CLI::Transformer({{"0.3.0", "0.3"}, {"0.4.0", "0.4"}}).description(""))
       ->check(CLI::IsMember({"0.3", "0.4"}).description(""))
       ->type_name("RELEASE")
       ->capture_default_str();
