@@ -20,6 +20,8 @@ while read -r trap member words; do
   is bundle.json ".host.$member == false"
   exits 0 ./without "$trap" "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2 --json
   says out "$words"
+  exits 0 ./without "$trap" "$SIMULATE" soak s.json --allow /bin/sh --time-limit 100ms --out soaked
+  says out "$words"
 done <<'END'
 rdtsc rdtsc_traps rdtsc, which does not trap
 cpuid cpuid_traps cpuid does not trap
@@ -57,6 +59,35 @@ is bundle.json '.run != null and .first_difference.node == "n2"'
 if traps PR_SET_TSC; then
   exits 1 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1 --out found
   is $bundle '.first_difference == null'
+fi
+
+# So it is in each other command that keeps failures.
+exits 1 ./without rdtsc "$SIMULATE" soak s.json --allow /bin/sh --time-limit 100ms --out soaked
+says err 'it does not repeat: .*/node/counter on n2'
+echo 'services: {clerk: {image: example.com/clerk, volumes: ["./counter:/app/counter"]}}' >compose.yaml
+exits 1 ./without rdtsc "$SIMULATE" test --run 'clerk=/app/counter; exit 1' --out tested
+says err 'it fails without any fault.* kept in tested/.* it does not repeat: .*/app/counter on clerk'
+is tested/*-without-faults-1.json '.verdict == "violation" and .run != null and .first_difference.program == "/app/counter"'
+exits 1 ./without rdtsc "$SIMULATE" maelstrom test -w echo --bin ./counter --node-count 1 --time-limit 1 --out echoed --json
+is out '."first-difference" | .node == "n0" and (.program | endswith("counter"))'
+is echoed/bundle.json ".run.digest == $(jq .digest out) and .first_difference.node == \"n0\""
+if traps PR_SET_TSC; then
+  exits 1 "$SIMULATE" maelstrom test -w echo --bin ./counter --node-count 1 --time-limit 1 --out echoed
+  lacks 'does not repeat'
+fi
+
+# A node that fails only in its first run. The bundle is that of the failure, and not of the run that was to repeat it.
+printf '#!/bin/sh\nmkdir "%s/once" && exit 1\nexec /usr/bin/python3 "%s/examples/maelstrom/broadcast.py"\n' "$PWD" "$FAULTLINE_SOURCE_DIR" >flaky
+chmod +x flaky
+if available /usr/bin/python3; then
+  exits 4 "$SIMULATE" maelstrom test -w broadcast --bin ./flaky --node-count 1 --time-limit 1 --seeds 1..2 -j 1 --out flaked
+  is flaked/bundle.json '.verdict == "violation" and .seed == 1 and .first_difference != null'
+  says out 'it does not repeat'
+
+  # A lab names the trap once, also if its stage fails.
+  exits 0 "$SIMULATE" lab start ask-twice lab --language python
+  (cd lab && exits 1 env PATH="/usr/bin:$PATH" ../without rdtsc "$SIMULATE" lab check)
+  [ "$(grep -c 'uses rdtsc' out)" -eq 1 ] || fail "the trap is not named once: $(cat out)"
 fi
 
 # Without breakpoints, a node that spins cannot be told from one that waits for its own thread. That is no violation.

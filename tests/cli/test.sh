@@ -54,6 +54,8 @@ rm -r faultline-test
 exits 1 "$SIMULATE" test --seeds 1..2 --exit-code-from check --no-traffic
 says err 'fails without any fault'
 says out 'check.test-passes .*AssertionError'
+exits 1 "$SIMULATE" replay faultline-test/check.test-passes-without-faults-1.json --allow /bin/sh
+says out confirmed
 
 # The scenario has today's date, and replaces that of another day.
 grep -q "\"date\": \"$(date -u +%Y)-" faultline-test/scenario.json || fail "the scenario has no date"

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "sim/core/numerals.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -117,6 +118,13 @@ std::string closing_text(const Here& here, std::size_t last) {
   return out;
 }
 
+/// Most assumptions are those of every stage, and are printed once.
+check::Caveats with_new_assumptions(check::Caveats caveats, std::set<std::string>& printed) {
+  std::erase_if(caveats.assumed, [&](const check::Caveat& caveat) { return printed.contains(caveat.text()); });
+  for (const check::Caveat& caveat : caveats.assumed) printed.insert(caveat.text());
+  return caveats;
+}
+
 }  // namespace
 
 Exit lab_check(const Arguments& arguments, const Registry& registry) {
@@ -136,6 +144,7 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
   print(heading(here->lab));
   std::size_t solved_rows = 0;
   bool solved = true;
+  std::set<std::string> assumed;
   for (std::size_t i = 0; i <= last && solved; ++i) {
     const FullStage& stage = here->lab.stages[i];
     const std::string keep = fmt::format("failures/{}.json", i + 1);
@@ -146,10 +155,11 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
     here->progress.solve(stage.name, solved);
     saved = saved && here->save();  // at once, because Ctrl-C may come in the next stage
     print(stage_line(i, stage, state_of(stage, verdict)));
-    const std::string details =
-        solved ? caveats_text(verdict.caveats) : failure_screen(*here, i, verdict.failure, keep, solved_rows);
-    print(details);
-    solved_rows += 1 + screen_rows(details);
+    const std::string caveats = caveats_text(with_new_assumptions(verdict.caveats, assumed));
+    print(caveats);
+    solved_rows += screen_rows(caveats);
+    if (!solved) print(failure_screen(*here, i, verdict.failure, keep, solved_rows));
+    ++solved_rows;
   }
   if (solved && last + 1 >= here->lab.required().size()) print(closing_text(*here, last));
   return solved ? Exit::ok : Exit::violated;

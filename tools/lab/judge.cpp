@@ -23,6 +23,7 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
 #include "tools/host/report/screen.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/lab/commands.hpp"
@@ -307,9 +308,7 @@ class Judge {
         return failed(it, *std::move(failure));
     }
     verdict_.solved = true;
-    // Without ptrace, nodes can share files and seeds repeat nothing. Student and teacher must know that.
-    for (const std::string& remark : remarks_of_programs()) verdict_.caveats.add_assumed({.what = remark});
-    return verdict_;
+    return with_assumptions();
   }
   /// Writes something for the parent. It knows the token, and ignores all other output.
   void say(const Verdict& verdict) const { std::cout << "\n" << token_ << to_value(verdict).to_json() << "\n" << std::flush; }
@@ -318,6 +317,12 @@ class Judge {
   Verdict failed(const Case& it, Failure failure) {
     failure.file = it.file;
     verdict_.failure = std::move(failure);
+    return with_assumptions();
+  }
+  /// Without ptrace or one of its traps, a seed may not repeat. Student and teacher must know that, whatever the verdict.
+  Verdict with_assumptions() {
+    for (const std::string& remark : remarks_of_programs()) verdict_.caveats.add_assumed({.what = remark});
+    add_limits_of_tracer(verdict_.caveats);
     return verdict_;
   }
   Failure crash_in(const Scenario& scenario, const CrashedRun& crashed) const {

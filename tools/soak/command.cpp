@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "tools/host/files/bundle.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/outputs.hpp"
@@ -16,6 +15,7 @@
 #include "tools/soak/varied.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/crew.hpp"
+#include "tools/sweep/failure_bundle.hpp"
 #include "tools/sweep/sweep.hpp"
 
 namespace sim::cli {
@@ -26,12 +26,11 @@ namespace {
 bool note_turn(Soaked& one, const explore::Tally& tally) {
   if (!make_folder(one.folder)) return false;
   for (const explore::Group& group : tally.groups()) {
-    Run run(one.scenario, group.cheapest.seed);
-    run.finish();
     const std::string path = fmt::format("{}/seed-{}.json", one.folder, group.cheapest.seed);
-    if (!soak_writes(path, bundle_at(path, one.scenario, run.report(), {}, explore::Frequency{tally.seeds(), group.seeds})))
-      return false;
+    const CheckedBundle bundle = failure_bundle_at(path, one.scenario, group.cheapest, {tally.seeds(), group.seeds});
+    if (!soak_writes(path, bundle.text)) return false;
     complain(fmt::format("{}: seed {} violates {}; kept in {}", one.path, group.cheapest.seed, group.claim, path));
+    if (!bundle.repeats()) complain(path + ": " + bundle.warning());
     if (one.first_failure.empty()) one.first_failure = fmt::format("seed {}: {}", group.cheapest.seed, group.claim);
   }
   one.next += tally.seeds();
@@ -58,6 +57,7 @@ Exit print_soak(const std::vector<Soaked>& all) {
   print(table.text());
   check::Caveats caveats;
   for (std::string& sentence : remarks_of_nodes()) caveats.add_not_checked({.what = std::move(sentence)});
+  add_limits_of_tracer(caveats);
   print(caveats_text(caveats));
   print(fmt::format("{} seeds of {} scenarios, {} violations\n", seeds, scenarios, failed));
   return failed > 0 ? Exit::violated : Exit::ok;

@@ -170,6 +170,7 @@ Exit print_varied(const std::vector<Varied>& all) {
                              .asked_for = runs == 0});
   }
   if (beyond > 0) caveats.add_assumed({.what = "a violation past a limit shows no bug"});
+  add_limits_of_tracer(caveats);
   print(table.text());
   print(caveats_text(caveats));
   print(fmt::format("{} runs of {} scenarios, {} violations, {} past a limit\n", runs, scenarios, failed, beyond));

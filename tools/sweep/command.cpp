@@ -7,7 +7,6 @@
 #include "sim/scenario/run.hpp"
 #include "tools/host/files/bundle.hpp"
 #include "tools/host/files/scenario_file.hpp"
-#include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/guard.hpp"
@@ -19,6 +18,7 @@
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/command.hpp"
 #include "tools/sweep/crew.hpp"
+#include "tools/sweep/failure_bundle.hpp"
 #include "tools/sweep/options.hpp"
 #include "tools/sweep/reasons.hpp"
 #include "tools/sweep/roles.hpp"
@@ -75,49 +75,17 @@ bool has_claim(const Scenario& scenario, const std::string& name) {
   return std::any_of(claims.begin(), claims.end(), [&](const explore::ClaimName& claim) { return claim.name == name; });
 }
 
-/// "OUT/raft.election-safety-17.json". Names of systems may contain any characters.
-std::string bundle_path(const std::string& folder, const explore::Group& group) {
-  std::string name = group.claim;
-  for (char& c : name) {
-    if (std::string_view("/\\ \t\n").find(c) != std::string_view::npos) c = '-';
-  }
-  return file_in(folder, fmt::format("{}-{}", name, group.cheapest.seed), ".json");
-}
-
-/// What a sweep knows of the report of a failing seed.
-Report report_of(const explore::Outcome& outcome) {
-  Report out;
-  out.seed = outcome.seed;
-  out.digest = outcome.digest;
-  out.counters.events = outcome.events;
-  ClaimReport& violation = out.claims.emplace_back();
-  violation.name = outcome.claim;
-  violation.status = ClaimStatus::violated;
-  return out;
-}
-
 /// Runs the cheapest seed of the group again, saves it as a bundle, and adds that to the report.
 Exit keep_bundle(SweepReport& report, const explore::Group& group) {
   const explore::Outcome& cheapest = group.cheapest;
   const explore::Frequency frequency{report.swept.tally.seeds(), violations_of(report.swept.tally, group.claim)};
-  const std::string path = bundle_path(report.options.out, group);
-  Run run(report.scenario, cheapest.seed);
-  run.finish();
-  const Report again = run.report();
-  const bool repeats = again.digest == cheapest.digest;
-  std::string text;
-  if (repeats) {
-    text = bundle_at(path, report.scenario, again, {}, frequency);
-  } else {
-    complain(fmt::format("seed {}: two runs had two digests, {} and {}", cheapest.seed, hex(cheapest.digest), hex(again.digest)));
-    UnrepeatableBundle bundle = unrepeatable_bundle_at(path, report.scenario, report_of(cheapest), frequency);
-    text = std::move(bundle.text);
-    report.first_differences[cheapest.seed] = std::move(bundle.first_difference);
-  }
-  const std::string why = write_file(path, text);
+  const std::string path = failure_bundle_path(report.options.out, group.claim, cheapest.seed);
+  const CheckedBundle bundle = failure_bundle_at(path, report.scenario, cheapest, frequency);
+  if (!bundle.repeats()) report.first_differences[cheapest.seed] = bundle.first_difference;
+  const std::string why = write_file(path, bundle.text);
   report.bundles.push_back(why.empty() ? path : "");
   if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
-  if (!repeats) return Exit::nondeterministic;
+  if (!bundle.repeats()) return Exit::nondeterministic;
   return why.empty() ? Exit::ok : Exit::usage;
 }
 

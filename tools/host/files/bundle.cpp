@@ -42,6 +42,11 @@ std::string version_named(std::string_view version, std::string_view commit) {
   return fmt::format("version {}{}", version, commit.empty() ? "" : fmt::format(" (commit {})", commit));
 }
 
+std::string versions_text(const Bundle& bundle) {
+  if (bundle.written_by() == this_version()) return "the bundle was made by this version";
+  return fmt::format("the bundle was made by {}, this is {}", bundle.written_by(), this_version());
+}
+
 bool runs_programs(const Scenario& scenario) {
   return std::ranges::any_of(scenario.systems, [](const SystemPlan& system) { return system.protocol->programs != nullptr; });
 }
@@ -62,16 +67,15 @@ class BundleWriter {
         frequency_(frequency),
         with_digest_(with_digest) {}
 
-  std::string text_of(const Report& report) const {
+  CheckedBundle of(const Report& report, const Value& known_difference = {}) const {
     const Result<StoredRun> run = StoredRun::record(portable_, report, decisions_);
-    if (run || run.error().where != StoredRun::kOtherDigest) return text_of(report, run, {});
-    const UnrepeatableBundle bundle = unrepeatable(report);
-    complain(fmt::format("seed {} does not repeat: {}", report.seed, tree::text(bundle.first_difference, "message")));
-    return bundle.text;
+    if (!run && run.error().where == StoredRun::kOtherDigest) return unrepeatable(report);
+    return {text_of(report, run, known_difference), known_difference};
   }
 
-  UnrepeatableBundle unrepeatable(const Report& lost) const {
+  CheckedBundle unrepeatable(const Report& lost) const {
     constexpr int kAttempts = 3;
+    const FreshSteps fresh;
     const Value difference = first_difference_of_runs(scenario_, lost.seed, decisions_, lost.counters.events);
     for (int attempt = 0; attempt < kAttempts; ++attempt) {
       Run run(portable_, lost.seed, {.decisions = decisions_});
@@ -137,11 +141,23 @@ std::string bundle_of(const Scenario& scenario, const Report& report, const Deci
 
 std::string bundle_at(const std::string& path, const Scenario& scenario, const Report& report, const Decisions& decisions,
                       const std::optional<explore::Frequency>& frequency, bool with_digest) {
-  return BundleWriter(path, scenario, decisions, frequency, with_digest).text_of(report);
+  CheckedBundle bundle = BundleWriter(path, scenario, decisions, frequency, with_digest).of(report);
+  if (!bundle.repeats())
+    complain(fmt::format("seed {} does not repeat: {}", report.seed, tree::text(bundle.first_difference, "message")));
+  return std::move(bundle.text);
 }
 
-UnrepeatableBundle unrepeatable_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
-                                          const explore::Frequency& frequency) {
+CheckedBundle checked_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
+                                const std::optional<explore::Frequency>& frequency) {
+  const Decisions none;
+  Value difference;
+  if (steps_are_remembered() && !run_repeats(scenario, report))
+    difference = first_difference_of_runs(scenario, report.seed, none, report.counters.events);
+  return BundleWriter(path, scenario, none, frequency, true).of(report, difference);
+}
+
+CheckedBundle unrepeatable_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
+                                     const explore::Frequency& frequency) {
   const Decisions none;
   return BundleWriter(path, scenario, none, frequency, true).unrepeatable(report);
 }
@@ -222,7 +238,7 @@ std::optional<OpenedBundle> open_bundle(const std::string& path, std::string_vie
   auto opened = load_bundle(path, *bundle, registry, errors);
   complain_all(path, errors);
   if (opened) return opened;
-  complain(fmt::format("{}: the bundle was made by {}, this is {}", path, bundle->written_by(), this_version()));
+  complain(path + ": " + versions_text(*bundle));
   offer_stored_run(path, *bundle);
   return std::nullopt;
 }
@@ -254,8 +270,8 @@ bool confirmed(const OpenedBundle& opened, const World& today) {
   if (has_programs) {
     if (const std::string where = first_difference(opened); !where.empty()) complain(opened.path + ": " + where);
   }
-  complain(fmt::format("{}: today's run is not the stored one: the bundle was made by {}, this is {}{}", opened.path,
-                       bundle.written_by(), this_version(), insists ? "" : "; this command shows today's run"));
+  complain(fmt::format("{}: today's run is not the stored one: {}{}", opened.path, versions_text(bundle),
+                       insists ? "" : "; this command shows today's run"));
   offer_stored_run(opened.path, bundle);
   return !insists;
 }

@@ -129,11 +129,9 @@ Result<StoredRun> StoredRun::record(const Scenario& scenario, const Report& repo
   Run run(scenario, report.seed, {.claims = false, .history = false, .decisions = decisions});
   Excerpt excerpt(report, run.world().directory().node_names);
   run.world().watch(&excerpt);
-  advance(run, report.counters.events);
-  if (run.world().now() < Time{} + report.virtual_time) run.step();  // messages can be lost after the last event
+  const bool repeats = repeat_run(run, report);
   run.world().watch(nullptr);
-  if (run.world().trace_digest() != report.digest)
-    return Error{std::string(kOtherDigest), "a second run of the seed is another one"};
+  if (!repeats) return Error{std::string(kOtherDigest), "a second run of the seed is another one"};
   return packed_run(excerpt, run.scenario(), report);
 }
 

@@ -4,9 +4,12 @@
 
 #include <algorithm>
 
+#include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
 #include "tools/host/os/call_log.hpp"
+#include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/running.hpp"
 #include "tools/host/report/words.hpp"
 
 namespace sim::cli {
@@ -71,11 +74,22 @@ Value value_of(const RunsPart& part) {
 
 Value first_difference_of_runs(const Scenario& scenario, std::uint64_t seed, const Decisions& decisions, std::uint64_t events) {
   constexpr int kPairs = 3;
+  const FreshSteps fresh;
   const Waiting waiting(fmt::format("comparing runs of seed {}", seed));
   for (int pair = 0; pair < kPairs; ++pair) {
     if (const auto part = compare_two_runs(scenario, seed, decisions, events)) return value_of(*part);
   }
   return Value::Map{{"message", fmt::format("where its runs differ is not known: {} more pairs of them were equal", kPairs)}};
+}
+
+bool run_repeats(const Scenario& scenario, const Report& report) {
+  const FreshSteps fresh;
+  Run run(scenario, report.seed, {.claims = false, .history = false});
+  return repeat_run(run, report);
+}
+
+std::string CheckedBundle::warning() const {
+  return repeats() ? "" : "it does not repeat: " + tree::text(first_difference, "message");
 }
 
 }  // namespace sim::cli

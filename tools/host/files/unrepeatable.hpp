@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "sim/scenario/frequency.hpp"
@@ -13,14 +14,25 @@ namespace sim::cli {
 /// known. It compares further runs of the seed, each of at most so many events.
 Value first_difference_of_runs(const Scenario& scenario, std::uint64_t seed, const Decisions& decisions, std::uint64_t events);
 
-struct UnrepeatableBundle {
+/// Whether a new run of the report's seed, with all programs started anew, has the same events.
+bool run_repeats(const Scenario& scenario, const Report& report);
+
+struct CheckedBundle {
   std::string text{};
-  Value first_difference{};
+  Value first_difference{};  ///< nil: the seed repeats
+
+  bool repeats() const { return first_difference.is_nil(); }
+  /// "it does not repeat: its runs first differ in ...". Empty if it does.
+  std::string warning() const;
 };
 
-/// As bundle_at(), for a run that a second one has contradicted. Its events are gone. So the bundle holds another run of the seed
-/// that violates the same claim, or else no events.
-UnrepeatableBundle unrepeatable_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
-                                          const explore::Frequency& frequency);
+/// As bundle_at(), for a caller that reports whether the seed repeats. Remembered steps give the events, but are no proof.
+CheckedBundle checked_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
+                                const std::optional<explore::Frequency>& frequency);
+
+/// The same for a run that a second one has contradicted. Its events are gone. So the bundle holds another run of the seed that
+/// violates the same claim, or else no events.
+CheckedBundle unrepeatable_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
+                                     const explore::Frequency& frequency);
 
 }  // namespace sim::cli

@@ -25,10 +25,10 @@ struct Allowed {
   std::mutex remarks_mutex;
   std::map<std::string, std::set<std::string>> nodes_by_remark;
   std::vector<std::string> program_remarks;
+  std::set<std::string> missing_traps;
   std::string refusal;
   std::atomic<bool> quiet{false};
   std::atomic<bool> real_time{false};
-  std::atomic<bool> traced{false};
 };
 
 Allowed& allowed_programs() {
@@ -49,6 +49,10 @@ std::vector<std::string> all_allowed_programs() { return allowed_programs().path
 void remember_steps_of_programs() { allowed_programs().remembered = true; }
 
 bool steps_are_remembered() { return allowed_programs().remembered; }
+
+FreshSteps::FreshSteps() : were_remembered_(allowed_programs().remembered.exchange(false)) {}
+
+FreshSteps::~FreshSteps() { allowed_programs().remembered = were_remembered_; }
 
 void add_remark_of_node(const std::string& node, const std::string& remark) {
   const std::lock_guard lock(allowed_programs().remarks_mutex);
@@ -84,9 +88,15 @@ void note_run_in_real_time() { allowed_programs().real_time = true; }
 
 bool programs_ran_in_real_time() { return allowed_programs().real_time; }
 
-void note_traced_program() { allowed_programs().traced = true; }
+void note_missing_trap(const std::string& assumption) {
+  const std::lock_guard lock(allowed_programs().remarks_mutex);
+  allowed_programs().missing_traps.insert(assumption);
+}
 
-bool programs_were_traced() { return allowed_programs().traced; }
+std::vector<std::string> noted_missing_traps() {
+  const std::lock_guard lock(allowed_programs().remarks_mutex);
+  return {allowed_programs().missing_traps.begin(), allowed_programs().missing_traps.end()};
+}
 
 void note_refusal_of_tracer(const std::string& advice) {
   const std::lock_guard lock(allowed_programs().remarks_mutex);
@@ -106,8 +116,10 @@ Value export_remarks() {
   for (const auto& [remark, nodes] : allowed_programs().nodes_by_remark)
     of_nodes.emplace_back(remark, Value::List(nodes.begin(), nodes.end()));
   const std::vector<std::string>& sentences = allowed_programs().program_remarks;
+  const std::set<std::string>& traps = allowed_programs().missing_traps;
   return Value::Map{{"nodes", std::move(of_nodes)},
                     {"programs", Value::List(sentences.begin(), sentences.end())},
+                    {"missing_traps", Value::List(traps.begin(), traps.end())},
                     {"real_time", programs_ran_in_real_time()}};
 }
 
@@ -116,6 +128,7 @@ void import_remarks(const Value& remarks) {
     for (const Value& node : tree::items(nodes)) add_remark_of_node(tree::text(node, ""), remark);
   }
   for (const Value& sentence : tree::items(remarks, "programs")) add_remark_of_program(tree::text(sentence, ""));
+  for (const Value& assumption : tree::items(remarks, "missing_traps")) note_missing_trap(tree::text(assumption, ""));
   if (tree::flag(remarks, "real_time")) note_run_in_real_time();
 }
 

@@ -22,6 +22,17 @@ std::vector<std::string> all_allowed_programs();
 /// a run, and do not have to prove that it repeats.
 void remember_steps_of_programs();
 bool steps_are_remembered();
+/// While it exists, each step is made by its program all the same. For the runs that show whether a seed repeats.
+class FreshSteps {
+ public:
+  FreshSteps();
+  FreshSteps(const FreshSteps&) = delete;
+  FreshSteps& operator=(const FreshSteps&) = delete;
+  ~FreshSteps();
+
+ private:
+  bool were_remembered_;
+};
 
 /// What the programs of a node have done that is not simulated, in any run of this process. A sweep keeps no reports of its runs.
 void add_remark_of_node(const std::string& node, const std::string& remark);
@@ -32,8 +43,9 @@ void add_remark_of_program(const std::string& sentence);
 std::vector<std::string> remarks_of_programs();
 void note_run_in_real_time();
 bool programs_ran_in_real_time();
-void note_traced_program();
-bool programs_were_traced();
+/// What traced programs were assumed not to do, because a trap does not work on their machine.
+void note_missing_trap(const std::string& assumption);
+std::vector<std::string> noted_missing_traps();
 /// This machine has not let a node start. The advice has no subject: "cannot be traced: ...". Empty: none was refused.
 void note_refusal_of_tracer(const std::string& advice);
 std::string refusal_of_tracer();

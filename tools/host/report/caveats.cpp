@@ -2,7 +2,6 @@
 
 #include <vector>
 
-#include "tools/host/os/cpu_traps.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/screen.hpp"
@@ -47,8 +46,8 @@ std::string caveats_text(const check::Caveats& caveats) {
 void add_limits_of_tracer(check::Caveats& caveats) {
   if (const std::string advice = refusal_of_tracer(); !advice.empty()) {
     caveats.not_checked.insert(caveats.not_checked.begin(), {.what = "the servers", .why = "they " + advice, .asked_for = true});
-  } else if (programs_were_traced()) {
-    for (std::string& assumption : missing_cpu_traps()) caveats.add_assumed({.what = std::move(assumption)});
+  } else {
+    for (std::string& assumption : noted_missing_traps()) caveats.add_assumed({.what = std::move(assumption)});
   }
 }
 

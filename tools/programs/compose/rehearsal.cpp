@@ -15,6 +15,7 @@
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/running.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/sweep/failure_bundle.hpp"
 
 namespace sim::servers::compose {
 
@@ -194,6 +195,23 @@ Report report_of_run(const Scenario& scenario, std::uint64_t seed) {
   return run.report();
 }
 
+/// False: it cannot be written, which is reported.
+bool write_output(const std::string& path, const std::string& text) {
+  const std::string why = cli::write_file(path, text);
+  if (!why.empty()) cli::complain(fmt::format("{}: cannot write it: {}", path, why));
+  return why.empty();
+}
+
+/// False: it cannot be written, which is reported.
+bool keep_violation(const Scenario& scenario, const Report& report, const std::string& folder) {
+  const std::string path = cli::failure_bundle_path(folder, report.violation()->name + "-without-faults", report.seed);
+  const cli::CheckedBundle bundle = cli::checked_bundle_at(path, scenario, report, std::nullopt);
+  if (!write_output(path, bundle.text)) return false;
+  cli::complain("the run is kept in " + path);
+  if (!bundle.repeats()) cli::complain(bundle.warning());
+  return true;
+}
+
 }  // namespace
 
 std::optional<Observed> observe_start(const Plan& plan, const cli::SweepOptions& sweep, std::uint64_t seed,
@@ -263,9 +281,9 @@ cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::Swe
   cli::print(sweep.json ? cli::report_json(scenario, report, wall) + "\n"
                         : cli::summary_text(scenario, report, wall, "reproduce  " + command + "\n"));
   if (!advice.empty()) cli::complain(advice);
-  const std::string why = sweep.junit.empty() ? "" : cli::write_file(sweep.junit, cli::report_junit(scenario, report, command));
-  if (!why.empty()) cli::complain(fmt::format("{}: cannot write it: {}", sweep.junit, why));
-  return why.empty() ? cli::exit_of(report) : cli::Exit::usage;
+  const bool has_junit = sweep.junit.empty() || write_output(sweep.junit, cli::report_junit(scenario, report, command));
+  const bool has_bundle = report.violation() == nullptr || keep_violation(scenario, report, sweep.out);
+  return has_junit && has_bundle ? cli::exit_of(report) : cli::Exit::usage;
 }
 
 }  // namespace sim::servers::compose

@@ -121,11 +121,11 @@ std::unique_ptr<Guest> Journal::take_process(const std::vector<kernel::SpinHint>
   Command command = origin_->command;
   command.spins = spins;
   command.logs_calls = cli::CallLog::of_this_thread() != nullptr;
-  cli::cpu_traps();  // they are tried while no guest runs
+  const std::vector<std::string> missing_traps = cli::missing_cpu_traps();  // they are tried while no guest runs
   std::unique_ptr<Guest> process = start(command, origin_->seed);
   const std::string why = process->why_real_time();
   if (why.empty()) {
-    cli::note_traced_program();
+    for (const std::string& assumption : missing_traps) cli::note_missing_trap(assumption);
   } else {
     cli::note_run_in_real_time();
     cli::add_remark_of_program(fmt::format(
@@ -183,7 +183,7 @@ Step Journal::step(Moment now, std::string input) {
   auto next = std::make_shared<Head>();
   Step out;
   thread_local Memo memo;
-  if (std::optional<Memo::Known> known = memo.find(key)) {
+  if (std::optional<Memo::Known> known = cli::steps_are_remembered() ? memo.find(key) : std::nullopt) {
     out = std::move(known->step);
     next->spins = std::move(known->spins);
     next->spooled_log = std::move(known->spooled_log);

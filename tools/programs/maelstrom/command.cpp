@@ -28,6 +28,7 @@
 #include "tools/programs/maelstrom/spec.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/crew.hpp"
+#include "tools/sweep/failure_bundle.hpp"
 #include "tools/sweep/roles.hpp"
 #include "tools/sweep/seed_task.hpp"
 #include "tools/sweep/sweep.hpp"
@@ -72,7 +73,7 @@ std::string new_store_folder(const std::string& workload) {
 }
 
 bool write_results(const std::string& folder, const Scenario& scenario, const MaelstromResults& results, const Value& figures,
-                   const std::optional<explore::Frequency>& frequency) {
+                   const std::string& bundle) {
   const auto write = [](const std::string& path, const std::string& text) {
     const std::string why = write_file(path, text);
     if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
@@ -80,8 +81,7 @@ bool write_results(const std::string& folder, const Scenario& scenario, const Ma
   };
   bool written = make_folder(folder + "/node-logs") && write(folder + "/history.edn", history_edn(results)) &&
                  write(folder + "/history.txt", history_txt(results)) && write(folder + "/results.edn", results_edn(figures)) &&
-                 write(folder + "/scenario.json", scenario.source.to_json() + "\n") &&
-                 write(folder + "/" + kBundleFile, bundle_of(scenario, results.report, {}, frequency));
+                 write(folder + "/scenario.json", scenario.source.to_json() + "\n") && write(folder + "/" + kBundleFile, bundle);
   for (const auto& [node, log] : results.logs) written = written && write(file_in(folder + "/node-logs", node, ".log"), log);
   return written;
 }
@@ -91,6 +91,7 @@ struct Seeds {
   std::uint64_t shown = 0;
   std::string sentence{};
   Value::List invalid{};
+  std::optional<explore::Outcome> failure{};  ///< of the seed that is shown
   std::optional<explore::Frequency> frequency{};
   bool all_judged = true;
 };
@@ -112,11 +113,22 @@ Seeds run_seeds(const Scenario& scenario, explore::SeedRange range, unsigned job
                              swept.ended == Ended::all_run ? "" : "; the others did not run");
   if (const explore::Outcome* cheapest = tally.cheapest()) {
     out.shown = cheapest->seed;
+    out.failure = *cheapest;
     const auto same = [&](const explore::Failure& it) { return it.claim == cheapest->claim; };
     const auto failed = static_cast<std::uint64_t>(std::count_if(tally.failures().begin(), tally.failures().end(), same));
     out.frequency = {tally.seeds(), std::max<std::uint64_t>(1, failed)};
   }
   return out;
+}
+
+/// Only a failure is worth a second run of the programs, and in real time none repeats.
+CheckedBundle bundle_of_test(const Scenario& scenario, const Report& report, const Seeds& seeds) {
+  const bool is_invalid = report.violation() != nullptr;
+  if (!maelstrom::ran_in_real_time()) {
+    if (is_invalid) return checked_bundle_at("", scenario, report, seeds.frequency);
+    if (seeds.failure) return failure_bundle_at("", scenario, *seeds.failure, *seeds.frequency);
+  }
+  return {.text = bundle_of(scenario, report, {}, is_invalid ? seeds.frequency : std::nullopt)};
 }
 
 std::string verdict_lines(const Report& report) {
@@ -238,7 +250,8 @@ Exit lead_maelstrom_test(const MaelstromOptions& options, const Registry& regist
   }
   const Value figures = maelstrom_figures(results);
   const ClaimReport* violation = results.report.violation();
-  const bool written = write_results(folder, *scenario, results, figures, violation == nullptr ? std::nullopt : seeds.frequency);
+  const CheckedBundle bundle = bundle_of_test(*scenario, results.report, seeds);
+  const bool written = write_results(folder, *scenario, results, figures, bundle.text);
   if (options.json) {
     Value::Map members = *figures.map();
     const std::vector<std::string> remarks = maelstrom::remarks_on_programs();
@@ -248,10 +261,12 @@ Exit lead_maelstrom_test(const MaelstromOptions& options, const Registry& regist
                                    {"digest", hex(results.report.digest)},
                                    {"real-time", maelstrom::ran_in_real_time()},
                                    {"remarks", Value::List(remarks.begin(), remarks.end())},
+                                   {"first-difference", bundle.first_difference},
                                    {"folder", folder}});
     print(json_report(test_caveats(results).added_to(std::move(members))));
   } else {
     print(test_text(options, results, seeds, folder));
+    if (!bundle.repeats()) print(maelstrom_line("warning", bundle.warning()));
   }
   if (!written || (violation != nullptr && violation->name.ends_with(maelstrom::kCanBeSimulated))) return Exit::usage;
   if (violation == nullptr && !seeds.invalid.empty()) {
