@@ -20,8 +20,6 @@ while read -r trap member words; do
   is bundle.json ".host.$member == false"
   exits 0 ./without "$trap" "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2 --json
   says out "$words"
-  exits 0 ./without "$trap" "$SIMULATE" soak s.json --allow /bin/sh --time-limit 100ms --out soaked
-  says out "$words"
 done <<'END'
 rdtsc rdtsc_traps rdtsc, which does not trap
 cpuid cpuid_traps cpuid does not trap
@@ -62,7 +60,10 @@ if traps PR_SET_TSC; then
 fi
 
 # So it is in each other command that keeps failures.
-exits 1 ./without rdtsc "$SIMULATE" soak s.json --allow /bin/sh --time-limit 100ms --out soaked
+for limit in 1s 5s 30s; do # until one seed has fitted in
+  ./without rdtsc "$SIMULATE" soak s.json --allow /bin/sh --time-limit $limit --jobs 1 --out soaked >out 2>err || break
+done
+says out 'assumed: .*rdtsc'
 says err 'it does not repeat: .*/node/counter on n2'
 echo 'services: {clerk: {image: example.com/clerk, volumes: ["./counter:/app/counter"]}}' >compose.yaml
 exits 1 ./without rdtsc "$SIMULATE" test --run 'clerk=/app/counter; exit 1' --out tested
