@@ -41,18 +41,20 @@ END
 cc counter.c -o counter
 scenario 2 '"command": "ls; [ $NODE = n1 ] && exec sleep 9; ./counter; ls; exit 1"'
 sed -i 's/probe.py/counter/' s.json
-exits 4 ./without rdtsc "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1 --out found
+exits 4 ./without rdtsc "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1 --out found --junit found.xml
 says out 'it does not repeat: its runs first differ in /node/counter on n2'
 bundle=found/servers.keeps-running-1.json
 is $bundle '.claim == "servers.keeps-running" and .first_difference.node == "n2" and .first_difference.program == "/node/counter"'
-exits 0 "$SIMULATE" export $bundle --stored --to jsonl
+grep -q 'it does not repeat' found.xml || fail "the JUnit file does not say so: $(cat found.xml)"
+exits 0 "$SIMULATE" export $bundle --allow /bin/sh --to jsonl
+says err 'its seed does not repeat: .*/node/counter on n2'
 says out 'n2 exited with code 1'
 exits 4 ./without rdtsc "$SIMULATE" replay $bundle --allow /bin/sh
 says err 'did not repeat when it was stored: .*/node/counter on n2.* rdtsc does not trap'
 exits 4 ./without rdtsc "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1 --out found --json
 is out '.groups[0] | .bundle != null and .first_difference.program == "/node/counter"'
 exits 1 ./without rdtsc "$SIMULATE" run s.json --allow /bin/sh --bundle bundle.json
-says err 'seed 1 does not repeat: .*/node/counter on n2'
+says err 'seed 1: it does not repeat: .*/node/counter on n2'
 is bundle.json '.run != null and .first_difference.node == "n2"'
 if traps PR_SET_TSC; then
   exits 1 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1 --out found
@@ -77,6 +79,34 @@ if traps PR_SET_TSC; then
   lacks 'does not repeat'
 fi
 
+# The program that waits for another time is named, and not the one that wakes next, on its node or on another.
+scenario 2 '"command": "(while sleep 0.01; do :; done) & [ $NODE = n1 ] && wait; ./counter; exit 1"'
+sed -i 's/probe.py/counter/' s.json
+exits 1 ./without rdtsc "$SIMULATE" run s.json --allow /bin/sh --bundle bundle.json
+says err 'first differ in /node/counter on n2'
+
+# A crash in half of the runs. No event follows it, so all runs have one digest. Each bundle is that of a crash.
+cat >coin.c <<'END'
+#include <unistd.h>
+#include <x86intrin.h>
+int main(void) {
+  sleep(1);
+  if (__builtin_parityll(__rdtsc())) return 1;
+  pause();
+}
+END
+cc coin.c -o coin
+scenario 1 '"command": "exec ./coin"'
+sed -i 's/probe.py/coin/' s.json
+for attempt in $(seq 60); do # three in four sweeps meet a run that passes
+  status=0
+  ./without rdtsc "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..99 --stop-after 1 --out "tossed-$attempt" \
+    >out 2>err || status=$?
+  is "tossed-$attempt"/*.json '.claim == "servers.keeps-running"'
+  if grep -q /node/coin out && [ $status -eq 4 ]; then break; fi
+done
+says out 'it does not repeat: its runs first differ in /node/coin on n1'
+
 # A node that fails only in its first run. The bundle is that of the failure, and not of the run that was to repeat it.
 printf '#!/bin/sh\nmkdir "%s/once" && exit 1\nexec /usr/bin/python3 "%s/examples/maelstrom/broadcast.py"\n' "$PWD" "$FAULTLINE_SOURCE_DIR" >flaky
 chmod +x flaky
@@ -84,11 +114,13 @@ if available /usr/bin/python3; then
   exits 4 "$SIMULATE" maelstrom test -w broadcast --bin ./flaky --node-count 1 --time-limit 1 --seeds 1..2 -j 1 --out flaked
   is flaked/bundle.json '.verdict == "violation" and .seed == 1 and .first_difference != null'
   says out 'it does not repeat'
+  says err 'it had violated .*exited with code 1'
 
   # A lab names the trap once, also if its stage fails.
   exits 0 "$SIMULATE" lab start ask-twice lab --language python
   (cd lab && exits 1 env PATH="/usr/bin:$PATH" ../without rdtsc "$SIMULATE" lab check)
   [ "$(grep -c 'uses rdtsc' out)" -eq 1 ] || fail "the trap is not named once: $(cat out)"
+  is lab/failures/1.json '.host.rdtsc_traps == false'
 fi
 
 # Without breakpoints, a node that spins cannot be told from one that waits for its own thread. That is no violation.
@@ -111,6 +143,11 @@ for refused in 'namespaces:need user namespaces' 'ptrace:need ptrace'; do
     exits 3 ./without "${refused%:*}" "$SIMULATE" $command --junit refused.xml --json
     is out '(.not_checked | tostring | test("seccomp=unconfined")) and all(.claims[]; .status != "holds" and .holds == null)'
     grep -q seccomp=unconfined refused.xml && ! grep -q '<testcase[^>]*/>' refused.xml || fail "$command: $(cat refused.xml)"
+  done
+  for vary in '' --vary; do
+    exits 3 ./without "${refused%:*}" "$SIMULATE" soak s.json --allow /bin/sh --out refused $vary
+    says out '^verdict undecided: nothing has run'
+    [ ! -e refused/s/next ] || fail "soak has used up seeds that have not run"
   done
   for command in replay shrink; do
     exits 3 ./without "${refused%:*}" "$SIMULATE" $command $bundle --allow /bin/sh

@@ -45,6 +45,9 @@ cd "$scratch/first-start"
 exits 1 "$SIMULATE" test --seeds 1..8
 exits 0 "$SIMULATE" test --seeds 1..8 --set nemesis.at=10s
 exits 0 "$SIMULATE" test --seeds 1..8 --defaults 0.3
+exits 1 "$SIMULATE" test --seeds 1..8 --set nemesis.at=0s
+exits 2 "$SIMULATE" test --defaults 0.3 --crash-first-start
+says err 'begin after the first start'
 
 # writes_as SCENARIO OPTION...: `test` writes the faults and times of a scenario that a release wrote.
 writes_as() {

@@ -154,12 +154,11 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
     solved = verdict.solved;
     here->progress.solve(stage.name, solved);
     saved = saved && here->save();  // at once, because Ctrl-C may come in the next stage
-    print(stage_line(i, stage, state_of(stage, verdict)));
+    const std::string line = stage_line(i, stage, state_of(stage, verdict));
     const std::string caveats = caveats_text(with_new_assumptions(verdict.caveats, assumed));
-    print(caveats);
-    solved_rows += screen_rows(caveats);
-    if (!solved) print(failure_screen(*here, i, verdict.failure, keep, solved_rows));
-    ++solved_rows;
+    // A failure needs the whole screen, so its caveats stand above it and may scroll away.
+    print(solved ? line + caveats : caveats + line + failure_screen(*here, i, verdict.failure, keep, solved_rows));
+    solved_rows += 1 + screen_rows(caveats);
   }
   if (solved && last + 1 >= here->lab.required().size()) print(closing_text(*here, last));
   return solved ? Exit::ok : Exit::violated;

@@ -60,6 +60,10 @@ JunitSuite junit_suite(const Marks& marks) {
     return suite;
   }
   suite.properties.push_back({.name = "edition", .value = std::to_string(marks.lab->edition)});
+  check::Caveats caveats;
+  for (const Mark& mark : marks.stages) caveats.add(mark.caveats);
+  for (const check::Caveat& assumption : caveats.assumed)
+    suite.properties.push_back({.name = "assumed", .value = assumption.text()});
   for (const Mark& mark : marks.stages) {
     const auto result = mark.solved ? JunitCase::Result::passed : JunitCase::Result::failure;
     suite.cases.push_back(

@@ -133,7 +133,8 @@ Exit replay_bundle(const ReplayOptions& options, const Registry& registry) {
                           : summary_text(opened->scenario, report, wall));
   if (!options.json) print("replay     " + comparison(*opened, report, same) + "\n" + versions_line(bundle));
   if (!options.json && !opened->changed_files.empty()) print("files      " + first_changes(opened->changed_files) + "\n");
-  return confirmed(*opened, run.world()) ? exit_of(report) : Exit::nondeterministic;
+  const bool passes_by_chance = !bundle.first_difference.empty() && !bundle.claim.empty() && report.violation() == nullptr;
+  return confirmed(*opened, run.world()) && !passes_by_chance ? exit_of(report) : Exit::nondeterministic;
 }
 
 }  // namespace sim::cli

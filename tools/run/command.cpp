@@ -5,8 +5,8 @@
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
 #include "sim/trace/jsonl.hpp"
-#include "tools/host/files/bundle.hpp"
 #include "tools/host/files/scenario_file.hpp"
+#include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
@@ -63,7 +63,11 @@ Done run_and_write(const Scenario& scenario, const RunOptions& options) {
   for (MeasureReport& measure : measures_of(scenario, partitions.stores(run, out.report)))
     out.report.measures.push_back(std::move(measure));
   if (!options.history.empty()) tell(options.history, write_file(options.history, check::to_jsonl(run.history())));
-  if (!options.bundle.empty()) tell(options.bundle, write_file(options.bundle, bundle_at(options.bundle, scenario, out.report)));
+  if (!options.bundle.empty()) {
+    const CheckedBundle bundle = checked_bundle_at(options.bundle, scenario, out.report, std::nullopt);
+    if (!bundle.repeats()) complain(fmt::format("seed {}: {}", options.seed, bundle.warning()));
+    tell(options.bundle, write_file(options.bundle, bundle.text));
+  }
   if (!options.junit.empty())
     tell(options.junit, write_file(options.junit, report_junit(scenario, out.report, run_command(options))));
   return out;

@@ -88,6 +88,7 @@ Exit soak_scenarios(const SoakOptions& options, const Registry& registry) {
       const std::uint64_t last = std::min<std::uint64_t>(one.next + 999'999, INT64_MAX);
       if (one.next > last) return print_soak(*all);
       const Swept swept = sweep(one.scenario, {.seeds = {one.next, last}, .seconds = turn}, jobs, alone);
+      if (!refusal_of_tracer().empty()) return end_refused_soak(*all);
       if (!note_turn(one, swept.tally)) return Exit::usage;
       if (swept.ended == Ended::interrupted) return print_soak(*all);
     }

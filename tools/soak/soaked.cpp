@@ -11,6 +11,7 @@
 #include "tools/host/os/guard.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
 
 namespace sim::cli {
 
@@ -61,6 +62,11 @@ bool soak_writes(const std::string& path, const std::string& text) {
 bool save_next_seed(const Soaked& one) {
   may_replace(one.next_file);  // every turn renews it
   return soak_writes(one.next_file, fmt::format("{}\n", one.next));
+}
+
+Exit end_refused_soak(const std::vector<Soaked>& all) {
+  print(refusal_text());
+  return std::ranges::any_of(all, [](const Soaked& one) { return one.failed > 0; }) ? Exit::violated : Exit::undecided;
 }
 
 }  // namespace sim::cli

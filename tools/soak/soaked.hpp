@@ -33,4 +33,7 @@ std::optional<std::vector<Soaked>> open_soaked(const SoakOptions& options, const
 bool soak_writes(const std::string& path, const std::string& text);
 bool save_next_seed(const Soaked& one);
 
+/// Prints the advice for a machine that does not let real servers start. Their seeds are left for the next soak.
+Exit end_refused_soak(const std::vector<Soaked>& all);
+
 }  // namespace sim::cli

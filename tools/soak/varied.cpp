@@ -8,11 +8,12 @@
 #include <span>
 
 #include "sim/core/random.hpp"
-#include "tools/host/files/bundle.hpp"
 #include "tools/host/files/scenario_document.hpp"
+#include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/outputs.hpp"
+#include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/table.hpp"
@@ -89,7 +90,9 @@ bool note_violation(const Trial& trial, const ClaimReport& violation, const std:
   }
   ++soaked.failed;
   const std::string path = fmt::format("{}/varied-{}.json", soaked.folder, trial.seed);
-  return soak_writes(path, bundle_at(path, *trial.scenario, *trial.report));
+  const CheckedBundle bundle = checked_bundle_at(path, *trial.scenario, *trial.report, std::nullopt);
+  if (!bundle.repeats()) complain(path + ": " + bundle.warning());
+  return soak_writes(path, bundle.text);
 }
 
 /// False: a file could not be written.
@@ -194,7 +197,7 @@ Exit soak_varied(std::vector<Soaked>& all, const SoakOptions& options, double se
   }
   const double end = wall_seconds() + seconds;
   const Interrupt interrupt;
-  const auto over = [&] { return Interrupt::requested() || wall_seconds() >= end; };
+  const auto over = [&] { return Interrupt::requested() || wall_seconds() >= end || !refusal_of_tracer().empty(); };
   complain(fmt::format("{} scenarios in rotation, one variation in each run, for at most {}", all.size(), options.time_limit));
   const std::size_t batch = jobs == 1 ? 1 : std::size_t{jobs} * 8;  // the threads wait for each other at its end
   const std::uint64_t rounds = std::min(options.runs.value_or(UINT64_MAX), std::uint64_t{INT64_MAX} - all.back().next + 1);
@@ -204,6 +207,7 @@ Exit soak_varied(std::vector<Soaked>& all, const SoakOptions& options, double se
     for (std::size_t i = 0; i < players.size() && written && !over(); i += batch)
       written = run_batch(std::span(players).subspan(i, std::min(batch, players.size() - i)), options, limits, end, jobs);
   }
+  if (!refusal_of_tracer().empty()) return end_refused_soak(all);
   const auto saved = [](const Soaked& one) { return make_folder(one.folder) && save_next_seed(one); };
   if (!written || !std::all_of(all.begin(), all.end(), saved)) return Exit::usage;
   return print_varied(varied);

@@ -82,10 +82,13 @@ bool Dispatcher::fingerprints_match(const Task& task, const Value& control) cons
     std::string why = tree::text(theirs, "obstacle");
     if (why.empty() && repeats && tree::at(theirs, "control") != control) {
       repeats = control_digest(task) == control;
-      if (repeats) why = "gets another run from the first seed than rank 0: a program, a library or a file differs there";
+      if (repeats)
+        why = "gets another run from the first seed than rank 0: a program, a library, a file or the processor differs there";
     }
     if (why.empty()) continue;
     complain(fmt::format("rank {} on {} {}. Nothing was swept", rank, tree::text(theirs, "host"), why));
+    import_remarks(tree::at(*worker.unanswered, "remarks"));
+    for (const std::string& assumption : noted_missing_traps()) complain("at least one rank has assumed that " + assumption);
     return false;
   }
   if (!repeats) complain("the first seed does not repeat its run, so only the files of the ranks were compared");

@@ -36,9 +36,11 @@ CheckedBundle failure_bundle_at(const std::string& path, const Scenario& scenari
   Run run(scenario, failure.seed);
   run.finish();
   const Report again = run.report();
-  if (again.digest == failure.digest) return checked_bundle_at(path, scenario, again, frequency);
-  complain(fmt::format("seed {}: two runs had two digests, {} and {}", failure.seed, hex(failure.digest), hex(again.digest)));
-  return unrepeatable_bundle_at(path, scenario, report_of(failure), frequency);
+  const Report found = report_of(failure);
+  if (is_same_run(again, found)) return checked_bundle_at(path, scenario, again, frequency);
+  if (again.digest != failure.digest)
+    complain(fmt::format("seed {}: two runs had two digests, {} and {}", failure.seed, hex(failure.digest), hex(again.digest)));
+  return unrepeatable_bundle_at(path, scenario, found, frequency);
 }
 
 }  // namespace sim::cli

@@ -10,6 +10,7 @@
 #include "sim/scenario/early_end.hpp"
 #include "sim/scenario/unmatched.hpp"
 #include "sim/shrink/price.hpp"
+#include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
@@ -129,8 +130,7 @@ std::string group_text(const explore::Group& group, const std::string& bundle, c
   out += fmt::format("           cheapest: seed {}, {}{}\n", best.seed, plural(best.events, "event"),
                      bundle.empty() ? "" : ", kept in");
   if (!bundle.empty()) out += "           " + bundle + "\n";
-  if (!difference.is_nil())
-    out += "           " + wrapped("it does not repeat: " + tree::text(difference, "message"), 80, 11, 11) + "\n";
+  if (!difference.is_nil()) out += "           " + wrapped(difference_warning(difference), 80, 11, 11) + "\n";
   for (const std::string& line : decisive.lines) out += "           " + wrapped("decisive: " + line, 80, 11, 11) + "\n";
   return out;
 }
@@ -482,9 +482,12 @@ std::string sweep_junit(const SweepReport& report) {
   JunitSuite suite{.name = report.scenario.name};
   if (explore::is_opaque(report.scenario))
     suite.properties.push_back({.name = "requests", .value = std::to_string(report.swept.tally.requests())});
-  for (const explore::Group& group : report.groups)
-    suite.cases.push_back(
-        {group.claim, JunitCase::Result::failure, group.cheapest.message, command_for(report, group.cheapest.seed)});
+  for (const explore::Group& group : report.groups) {
+    std::string story = command_for(report, group.cheapest.seed);
+    if (const Value difference = first_difference_in(report, group); !difference.is_nil())
+      story += "\n" + difference_warning(difference);
+    suite.cases.push_back({group.claim, JunitCase::Result::failure, group.cheapest.message, story});
+  }
   for (const std::string& name : missed(report.scenario, report.swept.tally))
     suite.cases.push_back({name, JunitCase::Result::failure, "the scenario requires that some seed reaches it"});
   for (const explore::ClaimTally& it : report.swept.tally.claims()) {

@@ -67,14 +67,19 @@ class BundleWriter {
         frequency_(frequency),
         with_digest_(with_digest) {}
 
-  CheckedBundle of(const Report& report, const Value& known_difference = {}) const {
-    const Result<StoredRun> run = StoredRun::record(portable_, report, decisions_);
-    if (!run && run.error().where == StoredRun::kOtherDigest) return unrepeatable(report);
-    return {text_of(report, run, known_difference), known_difference};
+  CheckedBundle of(const Report& report) const { return with_events(report, StoredRun::record(portable_, report, decisions_)); }
+
+  /// For the failure of a real program.
+  CheckedBundle judged_again(const Report& report) const {
+    if (!steps_are_remembered()) return with_events(report, StoredRun::record_judged(portable_, report));
+    // Remembered steps give the very events that have failed, but do not show that they repeat.
+    if (run_repeats(scenario_, report)) return of(report);
+    const Value difference = first_difference_of_runs(scenario_, report.seed, decisions_, report.counters.events);
+    return {text_of(report, StoredRun::record(portable_, report, decisions_), difference), difference};
   }
 
   CheckedBundle unrepeatable(const Report& lost) const {
-    constexpr int kAttempts = 3;
+    constexpr int kAttempts = 8;
     const FreshSteps fresh;
     const Value difference = first_difference_of_runs(scenario_, lost.seed, decisions_, lost.counters.events);
     for (int attempt = 0; attempt < kAttempts; ++attempt) {
@@ -87,6 +92,11 @@ class BundleWriter {
   }
 
  private:
+  CheckedBundle with_events(const Report& report, const Result<StoredRun>& run) const {
+    if (!run && run.error().where == StoredRun::kOtherDigest) return unrepeatable(report);
+    return {.text = text_of(report, run, {})};
+  }
+
   static Value violated_claim(const Report& report) {
     return report.violation() == nullptr ? Value() : Value(report.violation()->name);
   }
@@ -103,7 +113,8 @@ class BundleWriter {
     out.emplace_back("scenario", with_needed_arrivals(portable_));
     out.emplace_back("format", Value(kRunFormat));
     if (!built_commit().empty()) out.emplace_back("commit", Value(built_commit()));
-    if (runs_programs(scenario_)) out.emplace_back("host", this_host());
+    // The protocol of a lab starts a program that no scenario names.
+    if (runs_programs(scenario_) || !noted_missing_traps().empty()) out.emplace_back("host", this_host());
     if (!inputs_.is_nil()) out.emplace_back("inputs", inputs_);
     if (!first_difference.is_nil()) out.emplace_back("first_difference", first_difference);
     if (run) {
@@ -142,18 +153,15 @@ std::string bundle_of(const Scenario& scenario, const Report& report, const Deci
 std::string bundle_at(const std::string& path, const Scenario& scenario, const Report& report, const Decisions& decisions,
                       const std::optional<explore::Frequency>& frequency, bool with_digest) {
   CheckedBundle bundle = BundleWriter(path, scenario, decisions, frequency, with_digest).of(report);
-  if (!bundle.repeats())
-    complain(fmt::format("seed {} does not repeat: {}", report.seed, tree::text(bundle.first_difference, "message")));
+  if (!bundle.repeats()) complain(fmt::format("seed {}: {}", report.seed, bundle.warning()));
   return std::move(bundle.text);
 }
 
 CheckedBundle checked_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
                                 const std::optional<explore::Frequency>& frequency) {
   const Decisions none;
-  Value difference;
-  if (steps_are_remembered() && !run_repeats(scenario, report))
-    difference = first_difference_of_runs(scenario, report.seed, none, report.counters.events);
-  return BundleWriter(path, scenario, none, frequency, true).of(report, difference);
+  const BundleWriter writer(path, scenario, none, frequency, true);
+  return runs_programs(scenario) && report.violation() != nullptr ? writer.judged_again(report) : writer.of(report);
 }
 
 CheckedBundle unrepeatable_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
@@ -252,19 +260,21 @@ std::optional<OpenedBundle> open_bundle(const std::string& path, const Registry&
 
 bool confirmed(const OpenedBundle& opened, const World& today) {
   const Bundle& bundle = opened.bundle;
-  if (bundle.same_events(today)) return true;
-  if (!refusal_of_tracer().empty()) return false;
+  const bool is_same = bundle.same_events(today);
+  if (!refusal_of_tracer().empty()) return is_same;
+  const bool had_repeated = bundle.first_difference.empty();
+  if (!had_repeated) complain(opened.path + ": its seed did not repeat when it was stored: " + bundle.first_difference);
+  if (is_same) return true;
   const bool insists = !bundle.digest.empty();
   const bool has_programs = runs_programs(opened.scenario);
   std::vector<std::string> changes = has_programs ? changes_of_host(bundle.host, this_host()) : std::vector<std::string>{};
-  if (!bundle.first_difference.empty())
-    changes.insert(changes.begin(), "its seed did not repeat when it was stored: " + bundle.first_difference);
   const auto has_variables = [](const Value& system) { return tree::has(system, "config/variables"); };
   if (has_programs && std::ranges::any_of(tree::items(bundle.scenario, "systems"), has_variables))
     changes.emplace_back("a variable may have another value now: the bundle has only their names");
   if (insists) {
+    const bool is_unexplained = had_repeated && changes.empty() && opened.changed_files.empty();
     complain(fmt::format("{}: the run's digest is {}, the bundle's {}{}", opened.path, hex(today.trace_digest()), bundle.digest,
-                         changes.empty() && opened.changed_files.empty() ? ": the code has changed, or is not deterministic" : ""));
+                         is_unexplained ? ": the code has changed, or is not deterministic" : ""));
   }
   for (const std::string& change : changes) complain(opened.path + ": " + change);
   if (has_programs) {

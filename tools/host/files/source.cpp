@@ -52,6 +52,7 @@ bool take_stored_run(RunSource& source, const Bundle& bundle, const std::string&
   source.trace->line(source.header);
   source.label = "stored run";
   source.notice = "This is the stored run, of " + bundle.written_by() + ".";
+  if (!bundle.first_difference.empty()) source.notice += " Its seed does not repeat: " + bundle.first_difference + ".";
   complain(fmt::format("{}: this is the stored run, of {}{}", source.path, bundle.written_by(), why));
   return true;
 }
@@ -64,6 +65,8 @@ bool take_bundle(RunSource& source, const Bundle& bundle, const Registry& regist
     return bundle.run && take_stored_run(source, bundle, "");
   }
   const bool stored_will_do = bundle.run && which == WhichRun::fitting;
+  if (stored_will_do && !bundle.first_difference.empty())
+    return take_stored_run(source, bundle, "; its seed does not repeat: " + bundle.first_difference);
   std::vector<Error> errors;
   auto opened = load_bundle(source.path, bundle, registry, errors);
   if (!opened && stored_will_do && !errors.empty()) {

@@ -5,6 +5,7 @@
 #include "sim/core/utf8.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
 #include "sim/trace/jsonl.hpp"
+#include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/packed.hpp"
 #include "tools/host/os/version.hpp"
 #include "tools/host/report/running.hpp"
@@ -122,6 +123,15 @@ Result<StoredRun> packed_run(Excerpt& excerpt, const Scenario& scenario, const R
                "its scenario, nodes, roles and faults alone exceed the limit of " + std::to_string(kMostPacked >> 20U) + " MiB"};
 }
 
+Report finish_into(Excerpt& excerpt, Run& run) {
+  run.world().watch(&excerpt);
+  finish(run);
+  run.world().watch(nullptr);
+  return run.report();
+}
+
+Error another_run() { return {std::string(StoredRun::kOtherDigest), "a second run of the seed is another one"}; }
+
 }  // namespace
 
 Result<StoredRun> StoredRun::record(const Scenario& scenario, const Report& report, const Decisions& decisions) {
@@ -129,18 +139,23 @@ Result<StoredRun> StoredRun::record(const Scenario& scenario, const Report& repo
   Run run(scenario, report.seed, {.claims = false, .history = false, .decisions = decisions});
   Excerpt excerpt(report, run.world().directory().node_names);
   run.world().watch(&excerpt);
-  const bool repeats = repeat_run(run, report);
+  advance(run, report.counters.events);
+  if (run.world().now() < Time{} + report.virtual_time) run.step();  // messages can be lost after the last event
   run.world().watch(nullptr);
-  if (!repeats) return Error{std::string(kOtherDigest), "a second run of the seed is another one"};
+  if (run.world().trace_digest() != report.digest) return another_run();
+  return packed_run(excerpt, run.scenario(), report);
+}
+
+Result<StoredRun> StoredRun::record_judged(const Scenario& scenario, const Report& report) {
+  Run run(scenario, report.seed);
+  Excerpt excerpt(report, run.world().directory().node_names);
+  if (!is_same_run(finish_into(excerpt, run), report)) return another_run();
   return packed_run(excerpt, run.scenario(), report);
 }
 
 Result<StoredRun> StoredRun::record(Run& run) {
   Excerpt excerpt(run.world().directory().node_names);
-  run.world().watch(&excerpt);
-  finish(run);
-  run.world().watch(nullptr);
-  const Report report = run.report();
+  const Report report = finish_into(excerpt, run);
   excerpt.end_at(report);
   return packed_run(excerpt, run.scenario(), report);
 }

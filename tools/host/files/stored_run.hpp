@@ -22,6 +22,8 @@ struct StoredRun {
   /// Repeats the run of a report, and keeps its trace. Of a long run it keeps the events before the violation, or the last ones.
   /// Error: its nodes and faults alone are too many; or, at kOtherDigest, the run is not deterministic.
   static Result<StoredRun> record(const Scenario& scenario, const Report& report, const Decisions& decisions);
+  /// The same for a whole run, which is judged again. Error at kOtherDigest: also if only its verdict is another one.
+  static Result<StoredRun> record_judged(const Scenario& scenario, const Report& report);
   /// Finishes a new run, and keeps its trace as it goes. For a seed that does not repeat.
   static Result<StoredRun> record(Run& run);
   static Result<StoredRun> read(const Value& member);

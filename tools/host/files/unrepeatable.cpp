@@ -18,7 +18,7 @@ namespace {
 
 struct RunsPart {
   std::string node{};     // empty: at a fault
-  std::string program{};  // empty: the node is C++ code
+  std::string program{};  // empty: the node is C++ code, or all its calls were equal
   std::uint64_t event = 0;
   Time at{};
 };
@@ -32,8 +32,8 @@ RunsPart at_last_event(const World& world) {
 
 const LoggedCall* first_other_call(const std::vector<LoggedCall>& left, const std::vector<LoggedCall>& right) {
   const auto [of_left, of_right] = std::ranges::mismatch(left, right);
-  if (of_left != left.end()) return &*of_left;
-  return of_right != right.end() ? &*of_right : nullptr;
+  if (of_right == right.end()) return of_left == left.end() ? nullptr : &*of_left;
+  return of_left == left.end() || of_left->program.empty() ? &*of_right : &*of_left;
 }
 
 // A program's calls differ long before its node sends another message, and by then other programs have followed it.
@@ -73,7 +73,7 @@ Value value_of(const RunsPart& part) {
 }  // namespace
 
 Value first_difference_of_runs(const Scenario& scenario, std::uint64_t seed, const Decisions& decisions, std::uint64_t events) {
-  constexpr int kPairs = 3;
+  constexpr int kPairs = 8;  // a program that fails in half of its runs gives as many equal pairs
   const FreshSteps fresh;
   const Waiting waiting(fmt::format("comparing runs of seed {}", seed));
   for (int pair = 0; pair < kPairs; ++pair) {
@@ -82,14 +82,20 @@ Value first_difference_of_runs(const Scenario& scenario, std::uint64_t seed, con
   return Value::Map{{"message", fmt::format("where its runs differ is not known: {} more pairs of them were equal", kPairs)}};
 }
 
-bool run_repeats(const Scenario& scenario, const Report& report) {
-  const FreshSteps fresh;
-  Run run(scenario, report.seed, {.claims = false, .history = false});
-  return repeat_run(run, report);
+bool is_same_run(const Report& left, const Report& right) {
+  const auto violated = [](const Report& report) { return report.violation() == nullptr ? "" : report.violation()->name; };
+  return left.digest == right.digest && violated(left) == violated(right);
 }
 
-std::string CheckedBundle::warning() const {
-  return repeats() ? "" : "it does not repeat: " + tree::text(first_difference, "message");
+bool run_repeats(const Scenario& scenario, const Report& report) {
+  const FreshSteps fresh;
+  Run run(scenario, report.seed);
+  finish(run);
+  return is_same_run(run.report(), report);
+}
+
+std::string difference_warning(const Value& first_difference) {
+  return "it does not repeat: " + tree::text(first_difference, "message");
 }
 
 }  // namespace sim::cli

@@ -13,8 +13,12 @@ namespace sim::cli {
 /// The member "first_difference" of a bundle and of a sweep's group: `message`, and `node`, `program` and `event` if they are
 /// known. It compares further runs of the seed, each of at most so many events.
 Value first_difference_of_runs(const Scenario& scenario, std::uint64_t seed, const Decisions& decisions, std::uint64_t events);
+/// "it does not repeat: its runs first differ in ...".
+std::string difference_warning(const Value& first_difference);
 
-/// Whether a new run of the report's seed, with all programs started anew, has the same events.
+/// The digest alone does not tell. It covers what nodes are given, so a crash that nobody hears of leaves no mark in it.
+bool is_same_run(const Report& left, const Report& right);
+/// Whether a new run of the report's seed, with all programs started anew, is the same one.
 bool run_repeats(const Scenario& scenario, const Report& report);
 
 struct CheckedBundle {
@@ -22,11 +26,10 @@ struct CheckedBundle {
   Value first_difference{};  ///< nil: the seed repeats
 
   bool repeats() const { return first_difference.is_nil(); }
-  /// "it does not repeat: its runs first differ in ...". Empty if it does.
-  std::string warning() const;
+  std::string warning() const { return difference_warning(first_difference); }
 };
 
-/// As bundle_at(), for a caller that reports whether the seed repeats. Remembered steps give the events, but are no proof.
+/// As bundle_at(), for a whole run whose caller reports whether it repeats.
 CheckedBundle checked_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
                                 const std::optional<explore::Frequency>& frequency);
 

@@ -10,7 +10,7 @@ namespace sim::cli {
 
 struct LoggedCall {
   std::string node{};
-  std::string program{};     ///< its path in the node
+  std::string program{};     ///< its path in the node. Empty: this is the result of the node's whole step
   std::uint64_t digest = 0;  ///< of the thread, the call, its time and place in the code, and what it writes
   friend bool operator==(const LoggedCall&, const LoggedCall&) = default;
 };

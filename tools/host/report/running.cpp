@@ -33,10 +33,4 @@ void advance(Run& run, std::uint64_t events) {
 
 void finish(Run& run) { advance(run, kAllEvents); }
 
-bool repeat_run(Run& run, const Report& report) {
-  advance(run, report.counters.events);
-  if (run.world().now() < Time{} + report.virtual_time) run.step();  // messages can be lost after the last event
-  return run.world().trace_digest() == report.digest;
-}
-
 }  // namespace sim::cli

@@ -19,7 +19,5 @@ void finish(Run& run);
 /// Runs until this number of events was handled in all, or to the end.
 void advance(Run& run, std::uint64_t events);
 inline constexpr std::uint64_t kAllEvents = UINT64_MAX;
-/// Takes a new run as far as that of the report went. False: it had other events.
-bool repeat_run(Run& run, const Report& report);
 
 }  // namespace sim::cli

@@ -33,6 +33,7 @@ Defaults defaults_of(const cli::TestOptions& options) {
   return {.nemesis = nemesis_of_0_4,
           .uses_engine = true,
           .observes_start = true,
+          .can_crash_first_start = true,
           .probes_ports = true,
           .has_todays_date = true,
           .reuses_disks = true,

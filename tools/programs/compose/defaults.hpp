@@ -16,6 +16,7 @@ struct Defaults {
   Value (*nemesis)(const std::vector<std::string>& systems, std::int64_t nodes, Duration begin) = nullptr;
   bool uses_engine = false;     ///< images are built, and taken from its store
   bool observes_start = false;  ///< a run without faults shows how long the start takes
+  bool can_crash_first_start = false;
   bool probes_ports = false;
   bool has_todays_date = false;
   bool reuses_disks = false;

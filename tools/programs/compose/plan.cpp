@@ -64,13 +64,14 @@ bool creates_database(const images::Image& image) {
   return !image.config.cmd.empty() && kServers.contains(image.config.cmd.front());
 }
 
-/// What `--set` gives to nemesis.at.
+/// What `--set` gives to nemesis.at, if that leaves any time for a start.
 std::optional<std::string> stated_begin_of_faults(const cli::TestOptions& options) {
   std::optional<std::string> begin;
   for (const std::string& set : options.sweep.sets) {
     if (set.starts_with("nemesis.at=") || set.starts_with("/nemesis/at=")) begin = set.substr(set.find('=') + 1);
   }
-  return begin && parse_duration(*begin) ? begin : std::nullopt;
+  const auto time = parse_duration(begin.value_or(""));
+  return time && *time > Duration{} ? begin : std::nullopt;
 }
 
 class Planner {
@@ -108,6 +109,9 @@ class Planner {
   void read_options() {
     date_ = options_->date;
     if (date_.empty() && defaults_.has_todays_date) date_ = fmt::format("{:%F}", fmt::gmtime(std::time(nullptr)));
+    if (options_->crash_first_start && !defaults_.can_crash_first_start)
+      errors().push_back(
+          {"--crash-first-start", "the faults of --defaults " + options_->defaults + " begin after the first start"});
     replacements_ = select_services(*project_, *options_);
     if (const auto timeout = parse_duration(options_->test_timeout)) test_timeout_ = *timeout;
     if (test_timeout_ <= Duration{} || test_timeout_ >= manifests::compose::kLongestRun)

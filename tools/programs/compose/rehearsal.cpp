@@ -282,7 +282,7 @@ cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::Swe
                         : cli::summary_text(scenario, report, wall, "reproduce  " + command + "\n"));
   if (!advice.empty()) cli::complain(advice);
   const bool has_junit = sweep.junit.empty() || write_output(sweep.junit, cli::report_junit(scenario, report, command));
-  const bool has_bundle = report.violation() == nullptr || keep_violation(scenario, report, sweep.out);
+  const bool has_bundle = !is_violated || keep_violation(scenario, first_report, sweep.out);
   return has_junit && has_bundle ? cli::exit_of(report) : cli::Exit::usage;
 }
 

@@ -195,6 +195,7 @@ Step Journal::step(Moment now, std::string input) {
   if (cli::CallLog* log = cli::CallLog::of_this_thread()) {
     for (const kernel::CallDigest& call : out.calls)
       log->add({.node = origin_->name, .program = call.program, .digest = call.digest});
+    log->add({.node = origin_->name, .digest = result_of(out)});
   }
   const std::string& subject = origin_->command.starter == nullptr ? program : origin_->name;
   for (const std::string& remark : out.remarks) cli::add_remark_of_program(fmt::format("{} {}", subject, remark));

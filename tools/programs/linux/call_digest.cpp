@@ -38,6 +38,8 @@ std::string bytes_written_by(const Thread& thread) {
   }
 }
 
+std::string executable_of(const Thread& thread) { return read_link(path_in_proc(thread.tid(), "exe")); }
+
 }  // namespace
 
 // Not of all arguments: unused ones hold what happens to be in their registers, such as the loader's reading of the counter.
@@ -48,7 +50,12 @@ CallDigest digest_of_call(const Thread& thread, std::int64_t now) {
   digest.add(static_cast<std::uint64_t>(thread.request().number));
   digest.add(std::uint64_t{thread.registers().rip});
   digest.add(std::string_view(bytes_written_by(thread)));
-  return {.program = read_link(path_in_proc(thread.tid(), "exe")), .digest = digest.value()};
+  if (thread.request().number == SYS_exit_group) digest.add(thread.request().arguments[0]);
+  return {.program = executable_of(thread), .digest = digest.value()};
+}
+
+CallDigest digest_of_effect(const Thread& thread, std::int64_t effect) {
+  return {.program = executable_of(thread), .digest = static_cast<std::uint64_t>(effect)};
 }
 
 }  // namespace sim::kernel

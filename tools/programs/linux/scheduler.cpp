@@ -133,6 +133,7 @@ void Scheduler::take_turn(Thread& thread) {
   kernel_.clock.set_cpu_times(thread.process->cpu_time, thread.cpu_time);
   try {
     run_slice(thread);
+    if (kernel_.settings.logs_calls && thread.wait) kernel_.findings.log_call(digest_of_effect(thread, thread.wait->deadline.at));
   } catch (const ThreadEnded&) {
     ++progress_;
   }
@@ -215,7 +216,10 @@ Turn Scheduler::on_stop(Thread& thread, Stop stop) {
     case Stop::Kind::clone: kernel_.add_child_of(thread); break;
     case Stop::Kind::vfork: kernel_.add_vfork_child_of(thread); return Turn::ends;
     case Stop::Kind::exec: kernel_.finish_exec(thread); break;
-    case Stop::Kind::signal: kernel_.deliver(thread, stop.signal); break;
+    case Stop::Kind::signal:
+      if (kernel_.settings.logs_calls) kernel_.findings.log_call(digest_of_effect(thread, stop.signal));
+      kernel_.deliver(thread, stop.signal);
+      break;
     case Stop::Kind::syscall_exit: {
       const long id = *std::exchange(thread.fork_result, std::nullopt);
       thread.set_result(id);

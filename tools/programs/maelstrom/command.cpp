@@ -271,6 +271,7 @@ Exit lead_maelstrom_test(const MaelstromOptions& options, const Registry& regist
   if (!written || (violation != nullptr && violation->name.ends_with(maelstrom::kCanBeSimulated))) return Exit::usage;
   if (violation == nullptr && !seeds.invalid.empty()) {
     complain(fmt::format("seed {} was invalid at first, and is valid now: the program is not deterministic", seeds.shown));
+    if (seeds.failure) complain(fmt::format("it had violated {}: {}", seeds.failure->claim, seeds.failure->message));
     return maelstrom::ran_in_real_time() ? Exit::violated : Exit::nondeterministic;
   }
   return violation == nullptr && !seeds.all_judged ? Exit::undecided : exit_of(results.report);
