@@ -85,6 +85,20 @@ sed -i 's/probe.py/counter/' s.json
 exits 1 ./without rdtsc "$SIMULATE" run s.json --allow /bin/sh --bundle bundle.json
 says err 'first differ in /node/counter on n2'
 
+# A client that is stuck when the run ends. That is judged in a copy of the run.
+cat >stuck.sh <<'END'
+type=ok
+while read -r request; do
+  ./counter
+  case $request in *get*) echo '{"type": "fail"}' ;; *) echo "{\"type\": \"$type\"}" && type=fail ;; esac
+done
+END
+scenario 1 '"command": "sleep 999", "client": "sh stuck.sh"' \
+  '"duration": "12s", "quiet": "12s", "clients": [{"workload": "register", "count": 1, "think": "500ms"}]'
+sed -i 's/"probe.py"/"counter", "stuck.sh"/' s.json
+exits 1 ./without rdtsc "$SIMULATE" run s.json --allow /bin/sh --bundle bundle.json
+is bundle.json '.claim == "clients.progress" and .run != null and .first_difference.node == "c1"'
+
 # A crash in half of the runs. No event follows it, so all runs have one digest. Each bundle is that of a crash.
 cat >coin.c <<'END'
 #include <unistd.h>

@@ -84,8 +84,7 @@ class BundleWriter {
     const Value difference = first_difference_of_runs(scenario_, lost.seed, decisions_, lost.counters.events);
     for (int attempt = 0; attempt < kAttempts; ++attempt) {
       Run run(portable_, lost.seed, {.decisions = decisions_});
-      const Result<StoredRun> events = StoredRun::record(run);
-      const Report report = run.report();
+      const auto [report, events] = StoredRun::record(run);
       if (violated_claim(report) == violated_claim(lost)) return {text_of(report, events, difference), difference};
     }
     return {text_of(lost, Error{"", "further runs of the seed had another verdict"}, difference), difference};

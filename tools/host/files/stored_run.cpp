@@ -153,11 +153,11 @@ Result<StoredRun> StoredRun::record_judged(const Scenario& scenario, const Repor
   return packed_run(excerpt, run.scenario(), report);
 }
 
-Result<StoredRun> StoredRun::record(Run& run) {
+std::pair<Report, Result<StoredRun>> StoredRun::record(Run& run) {
   Excerpt excerpt(run.world().directory().node_names);
   const Report report = finish_into(excerpt, run);
   excerpt.end_at(report);
-  return packed_run(excerpt, run.scenario(), report);
+  return {report, packed_run(excerpt, run.scenario(), report)};
 }
 
 Result<StoredRun> StoredRun::read(const Value& member) {

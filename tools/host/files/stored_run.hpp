@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "sim/core/result.hpp"
 #include "sim/core/value.hpp"
@@ -24,8 +25,9 @@ struct StoredRun {
   static Result<StoredRun> record(const Scenario& scenario, const Report& report, const Decisions& decisions);
   /// The same for a whole run, which is judged again. Error at kOtherDigest: also if only its verdict is another one.
   static Result<StoredRun> record_judged(const Scenario& scenario, const Report& report);
-  /// Finishes a new run, and keeps its trace as it goes. For a seed that does not repeat.
-  static Result<StoredRun> record(Run& run);
+  /// Finishes a new run, and keeps its trace as it goes. For a seed that does not repeat. Its run can give only this one report:
+  /// a judge's copy of it takes the live programs, and they cannot be brought to the same state again.
+  static std::pair<Report, Result<StoredRun>> record(Run& run);
   static Result<StoredRun> read(const Value& member);
   Value to_value() const;
   /// The lines of the trace, with U+FFFD for each byte that is not UTF-8. Error: they are damaged.
