@@ -159,7 +159,7 @@ for refused in 'namespaces:need user namespaces' 'ptrace:need ptrace'; do
     grep -q seccomp=unconfined refused.xml && ! grep -q '<testcase[^>]*/>' refused.xml || fail "$command: $(cat refused.xml)"
   done
   for vary in '' --vary; do
-    exits 3 ./without "${refused%:*}" "$SIMULATE" soak s.json --allow /bin/sh --out refused $vary
+    exits 3 ./without "${refused%:*}" "$SIMULATE" soak s.json --allow /bin/sh --time-limit 3s --out refused $vary
     says out '^verdict undecided: nothing has run'
     [ ! -e refused/s/next ] || fail "soak has used up seeds that have not run"
   done
