@@ -124,7 +124,10 @@ Seeds run_seeds(const Scenario& scenario, explore::SeedRange range, unsigned job
 /// Only a failure is worth a second run of the programs, and in real time none repeats.
 CheckedBundle bundle_of_test(const Scenario& scenario, const Report& report, const Seeds& seeds) {
   const bool is_invalid = report.violation() != nullptr;
-  if (!maelstrom::ran_in_real_time()) {
+  // After a sweep, the run that is shown is the second one.
+  const bool has_repeated =
+      is_invalid && seeds.failure && seeds.failure->digest == report.digest && seeds.failure->claim == report.violation()->name;
+  if (!has_repeated && !maelstrom::ran_in_real_time()) {
     if (is_invalid) return checked_bundle_at("", scenario, report, seeds.frequency);
     if (seeds.failure) return failure_bundle_at("", scenario, *seeds.failure, *seeds.frequency);
   }
