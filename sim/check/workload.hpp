@@ -40,8 +40,10 @@ struct Arrival {
 struct ClientSteps;  // steps.hpp
 struct StepGrammar;  // steps.hpp
 
-/// The recorded requests of a group of clients. A constant of a run.
+/// The recorded requests of a group of clients. A constant of a scenario.
 struct Recording {
+  static constexpr bool kSharedByThreads = true;
+
   std::vector<Arrival> arrivals;               ///< in the order of their times
   std::vector<std::string> functions;          ///< empty: the requests name none
   std::string source;                          ///< the file that they came from, for reports

@@ -1,14 +1,20 @@
 // Rc: shared ownership within one thread. std::shared_ptr uses atomic counters, which a world with one thread does not need.
 #pragma once
 
+#include <atomic>
 #include <cassert>
 #include <cstdint>
+#include <type_traits>
 #include <utility>
 
 namespace sim {
 
-/// A counted pointer to a T. Several owners share the T until one of them changes it (copy on write). Do not share it between
-/// threads.
+/// A part of a scenario is in the runs of all threads. Its type says so: `static constexpr bool kSharedByThreads = true`.
+template <class T>
+concept SharedByThreads = T::kSharedByThreads;
+
+/// A counted pointer to a T. Several owners share the T until one of them changes it (copy on write). Its owners must be in one
+/// thread, unless T is SharedByThreads.
 template <class T>
 class Rc {
  public:
@@ -49,7 +55,7 @@ class Rc {
  private:
   struct Box {
     T value;
-    std::uint32_t owners = 1;
+    std::conditional_t<SharedByThreads<T>, std::atomic<std::uint32_t>, std::uint32_t> owners = 1;
   };
   Box* box_ = nullptr;
 };

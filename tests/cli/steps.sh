@@ -64,7 +64,8 @@ scenario "$(three gossip)" "$put"', {"at": "5s", "to": "n1", "f": "get", "key": 
 holds
 ran 1 --set 'faults=[{"at": "1s", "for": "1s", "pause": "n3"}, {"at": "4s", "for": "4s", "crash": "n1"}]' --set quiet=2s --bundle b.json
 says out 'but got no answer'
-exits 0 "$SIMULATE" shrink b.json --out small.json
+# Its threads share the steps. A race between them shows only in some tries.
+for _ in $(seq 10); do exits 0 "$SIMULATE" shrink b.json --out small.json; done
 exits 1 "$SIMULATE" replay small.json --verbose
 says out 'crash n1.*but got no answer'
 if grep -q 'pause n3' out; then fail "shrink has kept a fault that does not matter"; fi
