@@ -106,8 +106,6 @@ make_environment() {
   [ -w "${HOME:-}" ] || export HOME="$root/build/home"
   mkdir -p "$HOME"
   step "make the environment build/conda" "$conda" env create --yes --prefix "$environment" --file "$wanted"
-  # conda-forge's compiler cannot read /usr/include, but protozero has only headers.
-  [ ! -d /usr/include/protozero ] || cp -R /usr/include/protozero "$environment/include/"
   cp "$wanted" "$environment/environment.yml"
 }
 
@@ -161,6 +159,8 @@ configure_with_apt() {
 configure_with_conda() {
   case $preset in clang | asan* | tsan) die "the preset $preset needs clang++, which environment.yml does not have" ;; esac
   enter_environment
+  # conda-forge's compiler cannot read /usr/include, but protozero has only headers.
+  [ ! -d /usr/include/protozero ] || cp -R /usr/include/protozero "$environment/include/"
   rm -rf "$build"
   # shellcheck disable=SC2086
   step "configure" env -u CXXFLAGS -u LDFLAGS -u CMAKE_PREFIX_PATH cmake -S "$root" -B "$build" --preset "$preset" $options \
