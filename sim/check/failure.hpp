@@ -1,0 +1,93 @@
+// Failure: why a claim is violated, as data. Its message is made from it, and so is its signature (sim/shrink/signature.hpp).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/core/describe.hpp"
+#include "sim/core/ids.hpp"
+#include "sim/core/time.hpp"
+
+namespace sim::verdicts {
+
+/// What went wrong. The kind says which evidence a failure has.
+enum class FailureKind : std::uint8_t {
+  invariant,   ///< an `always` claim or a conformance check is false
+  stuck,       ///< a claim about time is false for too long
+  history,     ///< the clients' history fits no model: `anomaly`, `operations`
+  promise,     ///< a promise of the scenario is broken
+  step,        ///< a client's step has not ended as expected
+  assertion,   ///< a program's own assertion is false: `process`
+  test_case,   ///< a case of a user's test has failed: `process`
+  exited,      ///< a program has ended, and should not have: `process`
+  crashed,     ///< a signal has ended a program: `process`, with its frames
+  panicked,    ///< a runtime or a sanitizer has reported a bug in the log: `process`
+  unhealthy,   ///< a server does not pass its health check: `process`
+  not_ready,   ///< a server does not listen, or has not started: `process`
+  not_served,  ///< a client of a server has no success: `process` is that of the server
+};
+SIM_DESCRIBE_ENUM(FailureKind, invariant, stuck, history, promise, step, assertion, test_case, exited, crashed, panicked, unhealthy,
+                  not_ready, not_served)
+
+/// An event of a run.
+struct Occurrence {
+  Time at{};
+  EventId event{};
+  std::string node{};  ///< empty if it is not a single one
+  SIM_DESCRIBE(Occurrence, at, event, node)
+};
+
+/// What a real program has left.
+struct ProcessEvidence {
+  std::string program{};              ///< whose stack `frames` is
+  std::int32_t exit_code = 0;         ///< of `exited`
+  std::int32_t signal = 0;            ///< that has ended it; 0: none
+  std::vector<std::string> frames{};  ///< innermost first
+  std::vector<std::string> log{};     ///< an excerpt, with secrets masked
+  SIM_DESCRIBE(ProcessEvidence, program, exit_code, signal, frames, log)
+};
+
+/// For how long a claim about time has been false.
+struct Overdue {
+  /// From when its time counts.
+  enum class From : std::uint8_t {
+    quiet_time,  ///< the beginning of the quiet time
+    group,       ///< the beginning of its group, within the quiet time
+    relapse,     ///< it was true at `true_at`
+    evidence,    ///< it could not be judged before
+    end_of_run,  ///< only a copy of the run has used up its time
+    rest,        ///< the same, and that copy had no clients
+    claim,       ///< the claim counts by itself (Spec::in_time)
+  };
+  From from{};
+  Time since{};
+  Duration bound{};
+  Time true_at{};
+  std::optional<Time> copy_until{};  ///< a copy of the run has gone on until then, and has not recovered
+  SIM_DESCRIBE(Overdue, from, since, bound, true_at, copy_until)
+};
+
+struct Failure {
+  std::string claim{};  ///< its full name. A node gives the name that its spec declares
+  FailureKind kind{};
+  Occurrence where{};  ///< the event exists in the run, also if a judge found the failure at its end
+  /// What is wrong, with its values, and without the evidence: "n1 exited with code 3". Empty: the claim has not said.
+  std::string what{};
+  std::string claim_doc{};  ///< stands in for an empty `what`
+  std::string group{};      ///< if that has begun during the run
+
+  std::optional<Overdue> overdue{};
+  std::string anomaly{};                  ///< the usual name of a mistake in a history, if it has one: "G-single"
+  std::vector<std::string> operations{};  ///< that conflict
+  std::optional<ProcessEvidence> process{};
+  /// Clauses for people, which tell no failure from another: "n2 runs 1.4", "still affected: n3 (down)".
+  std::vector<std::string> circumstances{};
+  SIM_DESCRIBE(Failure, claim, kind, where, what, claim_doc, group, overdue, anomaly, operations, process, circumstances)
+};
+
+/// The message for people. No code reads it.
+std::string message_of(const Failure& failure);
+
+}  // namespace sim::verdicts
