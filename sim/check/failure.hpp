@@ -59,6 +59,7 @@ struct Overdue {
     evidence,    ///< it could not be judged before
     end_of_run,  ///< only a copy of the run has used up its time
     rest,        ///< the same, and that copy had no clients
+    request,     ///< a client's request, in the quiet time that began at `since`
     claim,       ///< the claim counts by itself (Spec::in_time)
   };
   From from{};
@@ -72,19 +73,22 @@ struct Overdue {
 struct Failure {
   std::string claim{};  ///< its full name. A node gives the name that its spec declares
   FailureKind kind{};
-  Occurrence where{};  ///< the event exists in the run, also if a judge found the failure at its end
+  Occurrence where{};            ///< the event exists in the run, also if a judge found the failure at its end
+  bool needs_whole_run = false;  ///< a run that ends at that event would not show it
   /// What is wrong, with its values, and without the evidence: "n1 exited with code 3". Empty: the claim has not said.
   std::string what{};
   std::string claim_doc{};  ///< stands in for an empty `what`
   std::string group{};      ///< if that has begun during the run
 
   std::optional<Overdue> overdue{};
-  std::string anomaly{};                  ///< the usual name of a mistake in a history, if it has one: "G-single"
+  /// The name of the mistake, if its judge has one: "G-single". It tells this failure from others in place of `what`.
+  std::string anomaly{};
   std::vector<std::string> operations{};  ///< that conflict
   std::optional<ProcessEvidence> process{};
   /// Clauses for people, which tell no failure from another: "n2 runs 1.4", "still affected: n3 (down)".
   std::vector<std::string> circumstances{};
-  SIM_DESCRIBE(Failure, claim, kind, where, what, claim_doc, group, overdue, anomaly, operations, process, circumstances)
+  SIM_DESCRIBE(Failure, claim, kind, where, needs_whole_run, what, claim_doc, group, overdue, anomaly, operations, process,
+               circumstances)
 };
 
 /// The message for people. No code reads it.

@@ -1,7 +1,7 @@
 // Finding: what a judge has found out about one claim, and what nodes tell judges.
 #pragma once
 
-#include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 
@@ -33,7 +33,6 @@ struct Undecided {
   Limit limit{};
   std::string reason{};
   Occurrence where{};  ///< if an event has met the limit
-  SIM_DESCRIBE(Undecided, limit, reason, where)
 };
 
 struct Finding : std::variant<Holds, Slow, NotReached, NotJudged, Undecided, Failure> {
@@ -61,5 +60,8 @@ struct GaveUp {
   std::string reason{};
   SIM_DESCRIBE(GaveUp, claim, limit, reason)
 };
+
+/// What a node has told, if that is a GaveUp, or a failed Ctx::expect whose detail is no_evidence().
+std::optional<GaveUp> gave_up_in(const Payload& told);
 
 }  // namespace sim::verdicts

@@ -15,7 +15,8 @@ enum class Limit : std::uint8_t {
   not_simulated,  ///< a node has done what Faultline cannot simulate
   diverged,       ///< a program has made another step after the same inputs
   storm,          ///< messages multiply, or timers fire while no time passes
+  interrupted,    ///< the run was stopped from outside, as by a signal
 };
-SIM_DESCRIBE_ENUM(Limit, none, checker, overtime, nothing_owed, not_simulated, diverged, storm)
+SIM_DESCRIBE_ENUM(Limit, none, checker, overtime, nothing_owed, not_simulated, diverged, storm, interrupted)
 
 }  // namespace sim::verdicts

@@ -165,12 +165,15 @@ class Spec : public detail::SpecBase {
     return *this;
   }
   /// Liveness: after faults stop, the claim must become true `within` exactly that time. It is a callable as for always(), or one
-  /// that returns bool. It is not called after every event. If it has a member see(const Cluster<N>&, NodeId changed), that is
-  /// called after each.
+  /// that returns bool or a Finding (typed_claim.hpp). It is not called after every event. If it has a member
+  /// see(const Cluster<N>&, NodeId changed), that is called after each.
   template <class Claim>
   Spec& eventually(std::string_view name, std::string_view doc, Claim claim, Duration within) {
     constexpr bool sees = requires(const Cluster<N>& cluster, NodeId id) { claim.see(cluster, id); };
-    add_claim(name, ClaimKind::eventually, doc, within, new std::conditional_t<sees, SeeingModel<Claim>, Model<Claim>>(claim), {});
+    constexpr bool is_typed = std::same_as<std::invoke_result_t<Claim&, const Cluster<N>&, NodeId>, verdicts::Finding>;
+    using Untyped = std::conditional_t<sees, SeeingModel<Claim>, Model<Claim>>;
+    using Held = std::conditional_t<is_typed, verdicts::TypedClaim<N, Claim>, Untyped>;
+    add_claim(name, ClaimKind::eventually, doc, within, new Held(claim), {});
     return *this;
   }
   /// The same with a bound that follows the scenario's settings, its size and the delays of the run: usually(5_s).

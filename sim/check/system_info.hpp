@@ -16,6 +16,12 @@
 #include "sim/check/workload.hpp"
 #include "sim/core/compiled_once.hpp"
 
+namespace sim::verdicts {
+struct Finding;  // finding.hpp
+template <class N, class Claim>
+class TypedClaim;  // typed_claim.hpp
+}  // namespace sim::verdicts
+
 namespace sim::check {
 
 /// When a claim is checked.
@@ -31,6 +37,8 @@ class AnyClaim {
   /// Checks the claim after an event at `changed` (a member). An empty result means that an `always` or `eventually` claim holds,
   /// or that a `sometimes` claim is reached.
   virtual Violation check(const View& view, std::span<const NodeId> members, const Sight& changed) = 0;
+  /// The same as data, for a claim about time. By default it converts the result of check().
+  virtual verdicts::Finding judge(const View& view, std::span<const NodeId> members, const Sight& changed);
   /// Whether see() must be called after every event. For `eventually` claims, check() is called in the quiet time only, and not
   /// after each event.
   virtual bool sees() const { return false; }
@@ -134,6 +142,22 @@ struct Costs {
   std::uint64_t start = 0;  ///< of one node
 };
 
+/// How far the nodes of a system have come with their start.
+enum class Readiness : std::uint8_t {
+  not_ready,
+  ready,      ///< each runs, and passes the checks that its settings name
+  listening,  ///< each is ready, and accepts connections
+  finished,   ///< each was a job, and has done its work
+};
+
+/// What a system says about itself, so that no other code has to know what it is. The defaults are those of nodes in C++.
+struct SystemTraits {
+  bool has_foreign_clients = false;  ///< users write its clients. So a mistake in one may fail every request
+  bool has_real_files = false;       ///< its nodes take faults at system calls, with a default mix of their own, and leave files
+  bool tells_assertions = false;     ///< its nodes tell claims that no spec declares (assertion.hpp)
+  Duration usual_progress{};         ///< of clients.progress, if its clients need longer than others
+};
+
 /// A protocol with its settings, which a node starts as a process: the image of a container.
 struct Launched {
   std::string what;  ///< for messages: "the image example.com/api"
@@ -186,7 +210,7 @@ struct SystemInfo {
   /// A sentence about a name in these settings that the scenario does not have, or "". nullptr: they name nothing.
   std::string (*wrong_references)(const Value& config, const Surroundings& around) = nullptr;
   bool hands_over_to = false;  ///< its nodes handle admin::HandOverTo
-  bool opaque = false;         ///< its nodes are real servers: shrinking keeps them all, and leaves out no message or timer
+  bool opaque = false;         ///< shrinking keeps all its nodes, and leaves out none of their messages or timers
   /// What a viewer draws of the state of these members. nullptr: only their roles and messages.
   void (*sketch)(const View& view, std::span<const NodeId> members, Sketch& out) = nullptr;
   /// The longest Pause of nodes with these settings. nullptr: they have none.
@@ -194,6 +218,11 @@ struct SystemInfo {
   std::span<const InboxEntry> inbox{};  ///< of its nodes
   /// Adjusts the usual tolerance to so many nodes with these settings. nullptr: they have the usual one.
   void (*tolerates)(const Value& config, std::size_t nodes, FaultTolerance& tolerance) = nullptr;
+  SystemTraits traits{};
+  /// Whether these members are ready now. nullptr: a node is ready as soon as it is up.
+  Readiness (*readiness)(const View& view, std::span<const NodeId> members) = nullptr;
+  /// Whether they and their clients have nothing left to do or to show, so that the run may end early. nullptr: it cannot tell.
+  bool (*is_settled)(const View& view, std::span<const NodeId> members) = nullptr;
 };
 
 }  // namespace sim::check

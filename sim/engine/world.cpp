@@ -261,15 +261,23 @@ bool World::linked(NodeId a, NodeId b) const {
   return network.greatest_loss() < kTooMuch || (network.link(a, b).loss < kTooMuch && network.link(b, a).loss < kTooMuch);
 }
 
-std::vector<std::pair<NodeId, NodeId>> World::in_flight() const {
-  std::vector<std::pair<NodeId, NodeId>> out;
+std::vector<const Event*> World::pending_messages() const {
+  std::vector<const Event*> out;
   const auto add = [&](const Event& event) {
-    if (event.kind == EventKind::message && !event.detail.message.within) out.emplace_back(event.from, event.to);
+    if (event.kind == EventKind::message) out.push_back(&event);
   };
   stage_.queue.for_each([&](Time, const Event& event) { add(event); });
   for (std::uint32_t i = 0; i < size(); ++i) {
     if (!slot(NodeId{i}).line) continue;
     for (const Event& event : slot(NodeId{i}).line->waiting()) add(event);
+  }
+  return out;
+}
+
+std::vector<std::pair<NodeId, NodeId>> World::in_flight() const {
+  std::vector<std::pair<NodeId, NodeId>> out;
+  for (const Event* message : pending_messages()) {
+    if (!message->detail.message.within) out.emplace_back(message->from, message->to);
   }
   for (const Transport::Held& held : transport_.held()) out.emplace_back(held.from, held.to);
   return out;

@@ -193,6 +193,8 @@ class World final : public View, private Starter {
   std::size_t pending() const { return stage_.queue.size(); }
   /// The sender and the receiver of each message that is on its way over the network, or waits at its receiver or in a clog.
   std::vector<std::pair<NodeId, NodeId>> in_flight() const;
+  /// The messages that are on their way or wait at their receivers, without those in a clog. Valid until the next step.
+  std::vector<const Event*> pending_messages() const;
   /// The pending events.
   const EventQueue& queue() const { return stage_.queue; }
   /// The counters of a node that Omission refers to.

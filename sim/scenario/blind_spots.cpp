@@ -3,9 +3,10 @@
 #include <algorithm>
 
 #include "sim/core/numerals.hpp"
+#include "sim/engine/added.hpp"
 #include "sim/fault/left_out.hpp"
 #include "sim/scenario/early_timers.hpp"
-#include "sim/scenario/progress.hpp"
+#include "sim/scenario/judges/progress.hpp"
 #include "sim/scenario/step_results.hpp"
 #include "sim/scenario/unmatched.hpp"
 
@@ -132,6 +133,24 @@ check::Caveats caveats_of(const Scenario& scenario, const Report& report) {
   // A fault that missed may be the cause of a violation too, such as an unmet expectation.
   out.add(unmatched_faults(scenario.plan, Time{} + report.virtual_time, 1, runs_with));
   return out;
+}
+
+void add_faults_without_target(const World& world, check::Caveats& caveats) {
+  for (std::uint32_t number = 0; number < world.faults(); ++number) {
+    const Fault& fault = world.fault(number);
+    if (fault.trap && fault.trap->is_expected && !world.fault_has_struck(number)) {
+      const std::string place = fault.trap->call.empty() ? "the place of this seed" : "a call with \"" + fault.trap->call + '"';
+      caveats.add_not_checked({.what = "a " + family(fault), .why = "no program has reached " + place});
+    }
+    if (!world.fault_hit(number).empty()) continue;
+    for (const Target* side : {&fault.target, &fault.others}) {
+      for (const NodeId id : side->nodes) {
+        if (!AddedNode::of(id)) continue;
+        const std::string what = "the fault \"" + enum_name(fault.kind) + "\" with " + name_for(world.directory(), id);
+        caveats.add_not_checked({.what = what, .why = "it hit nobody"});
+      }
+    }
+  }
 }
 
 std::optional<std::string> cannot_fail(Duration /*bound*/, Duration quiet) {

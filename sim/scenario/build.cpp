@@ -1,4 +1,5 @@
-// Builds a run: the world of a scenario and a seed, with its decisions.
+#include "sim/scenario/build.hpp"
+
 #include <algorithm>
 #include <cassert>
 #include <iterator>
@@ -6,7 +7,6 @@
 
 #include "sim/scenario/briefing.hpp"
 #include "sim/scenario/reading.hpp"
-#include "sim/scenario/run.hpp"
 
 namespace sim {
 
@@ -116,8 +116,7 @@ Expansion take_before_start(Expansion& all) {
 
 }  // namespace
 
-void Run::build() {
-  const Scenario& scenario = *scenario_;
+std::size_t build_world(const Scenario& scenario, const Decisions& decisions, World& world, std::vector<std::string>& choices) {
   const std::vector<Place> places = places_of(scenario);
   const std::vector<const HostPlan*> plans = hosts_of(scenario);
   const std::vector<Clock> clocks = clocks_of(scenario);
@@ -134,7 +133,7 @@ void Run::build() {
       options.speed = plan->speed;
       options.memory = plan->memory;
     }
-    const HostId host = world_.add_host(options);
+    const HostId host = world.add_host(options);
     if (plan != nullptr) hosts.emplace(plan, host);
     return host;
   };
@@ -148,18 +147,18 @@ void Run::build() {
   };
   std::vector<Error> none;  // empty: the loader has already made each node once as a test
   for (const SystemPlan& system : scenario.systems) {
-    world_.add_group(system.name);
+    world.add_group(system.name);
     if (system.members.empty()) continue;
     auto node = system.protocol->make_node(system.config, system.mutant, system.members.size(), "", none);
     assert(node.has_value());
     brief(*node, *system.protocol, scenario);
     for (const NodeId id : system.members) {
-      world_.add(*node, {.system = system.name,
-                         .name = scenario.node_names[index(id)],
-                         .cost = system.cost,
-                         .role = system.protocol->role,
-                         .host = host_of(id, system.fsync),
-                         .limits = system.limits});
+      world.add(*node, {.system = system.name,
+                        .name = scenario.node_names[index(id)],
+                        .cost = system.cost,
+                        .role = system.protocol->role,
+                        .host = host_of(id, system.fsync),
+                        .limits = system.limits});
     }
   }
   for (const ClientPlan& group : scenario.clients) {
@@ -167,70 +166,64 @@ void Run::build() {
     for (const NodeId id : group.members) {
       NodeBox client = group.kind->make(workload);
       brief(client, *group.protocol, scenario);
-      world_.add(std::move(client),
-                 {.system = "clients", .name = scenario.node_names[index(id)], .host = host_of(id, {}), .client = true});
+      world.add(std::move(client),
+                {.system = "clients", .name = scenario.node_names[index(id)], .host = host_of(id, {}), .client = true});
       if (workload.arrivals) ++workload.arrivals.place;  // the clients take turns
     }
   }
-  put_proxies(scenario, owners, world_);
+  put_proxies(scenario, owners, world);
   std::vector<std::string> zones;
   zones.reserve(scenario.zones.size());
   for (const Zone& zone : scenario.zones) zones.push_back(zone.name);
-  if (!zones.empty()) world_.name_places(std::move(zones), scenario.regions);
-  world_.set_images(scenario.registry);
+  if (!zones.empty()) world.name_places(std::move(zones), scenario.regions);
+  world.set_images(scenario.registry);
 
-  Expansion expansion = expand(scenario.plan, world_.seed(), scenario.faults_stop, scenario.node_names);
-  planned_faults_ = expansion.occurrences.size();
-  choices_.insert(choices_.end(), expansion.choices.begin(), expansion.choices.end());
-  const std::vector<std::uint32_t>& without = options_.decisions.faults;
+  Expansion expansion = expand(scenario.plan, world.seed(), scenario.faults_stop, scenario.node_names);
+  const std::size_t planned_faults = expansion.occurrences.size();
+  choices.insert(choices.end(), expansion.choices.begin(), expansion.choices.end());
+  const std::vector<std::uint32_t>& without = decisions.faults;
   for (std::size_t i = without.size(); i-- > 0;) {
     if (without[i] < expansion.occurrences.size())
       expansion.occurrences.erase(expansion.occurrences.begin() + static_cast<std::ptrdiff_t>(without[i]));
   }
   const std::vector<Rc<Version>> versions = make_versions(scenario);
   // Events of one time come in the order in which they were planned.
-  schedule(world_, take_before_start(expansion), scenario.faults_stop, versions);
-  world_.start(scenario.network);
-  for (const DistancePlan& plan : scenario.distances) world_.network().set_link(plan.distance, plan.link);
-  if (scenario.draws == Draws::by_time) world_.draw_by_time();
-  world_.set_checksums(scenario.checksums);
-  if (scenario.maybe_on.billionths > 0) world_.set_rarities(scenario.maybe_on, scenario.maybe_fires);
-  for (const LinkPlan& plan : scenario.links) put_link(plan, world_);
-  world_.place_added(placements_of(scenario));
+  schedule(world, take_before_start(expansion), scenario.faults_stop, versions);
+  world.start(scenario.network);
+  for (const DistancePlan& plan : scenario.distances) world.network().set_link(plan.distance, plan.link);
+  if (scenario.draws == Draws::by_time) world.draw_by_time();
+  world.set_checksums(scenario.checksums);
+  if (scenario.maybe_on.billionths > 0) world.set_rarities(scenario.maybe_on, scenario.maybe_fires);
+  for (const LinkPlan& plan : scenario.links) put_link(plan, world);
+  world.place_added(placements_of(scenario));
 
-  schedule(world_, expansion, scenario.faults_stop, versions);
-  world_.omit(options_.decisions.omissions);
-  world_.delay(options_.decisions.delays);
-  quiet_from_ = scenario.faults_stop;
-  if (options_.decisions.moves.empty()) return;
-  world_.follow(options_.decisions.moves);
-  quiet_from_ = scenario.duration;  // nothing says that the last state has had time to come to rest
+  schedule(world, expansion, scenario.faults_stop, versions);
+  world.omit(decisions.omissions);
+  world.delay(decisions.delays);
+  if (!decisions.moves.empty()) world.follow(decisions.moves);
+  return planned_faults;
 }
 
-void Run::intervene() {
-  const std::vector<Intervention>& all = options_.decisions.interventions;
-  for (; next_intervention_ < all.size() && all[next_intervention_].after == world_.last().event; ++next_intervention_) {
-    const Intervention& it = all[next_intervention_];
-    if (it.kind == Intervention::Kind::reseed) {
-      world_.reseed(it.seed);
-      continue;
-    }
-    Fault fault;
-    fault.target.nodes = it.nodes;
-    if (it.kind == Intervention::Kind::crash) fault.kind = FaultKind::crash;
-    if (it.kind == Intervention::Kind::pause) fault.kind = FaultKind::pause;
-    if (it.kind == Intervention::Kind::partition) {
-      fault.kind = FaultKind::partition;
-      for (std::uint32_t i = 0; i < world_.size(); ++i) {
-        if (std::find(it.nodes.begin(), it.nodes.end(), NodeId{i}) == it.nodes.end()) fault.others.nodes.push_back(NodeId{i});
-      }
-    }
-    const std::uint32_t number = world_.schedule(world_.now(), std::move(fault));
-    const bool for_good = it.lasts == Duration{} || it.lasts > scenario_->duration - world_.now();
-    const Time end = for_good ? scenario_->duration : world_.now() + it.lasts;
-    if (!for_good) world_.schedule_end(end, number);
-    quiet_from_ = std::max(quiet_from_, end);
+Time intervene_in(World& world, const Intervention& it, Time end_of_run) {
+  if (it.kind == Intervention::Kind::reseed) {
+    world.reseed(it.seed);
+    return {};
   }
+  Fault fault;
+  fault.target.nodes = it.nodes;
+  if (it.kind == Intervention::Kind::crash) fault.kind = FaultKind::crash;
+  if (it.kind == Intervention::Kind::pause) fault.kind = FaultKind::pause;
+  if (it.kind == Intervention::Kind::partition) {
+    fault.kind = FaultKind::partition;
+    for (std::uint32_t i = 0; i < world.size(); ++i) {
+      if (std::find(it.nodes.begin(), it.nodes.end(), NodeId{i}) == it.nodes.end()) fault.others.nodes.push_back(NodeId{i});
+    }
+  }
+  const std::uint32_t number = world.schedule(world.now(), std::move(fault));
+  const bool for_good = it.lasts == Duration{} || it.lasts > end_of_run - world.now();
+  if (for_good) return end_of_run;
+  world.schedule_end(world.now() + it.lasts, number);
+  return world.now() + it.lasts;
 }
 
 }  // namespace sim

@@ -131,12 +131,12 @@ void Deadline::note(const View& view, Lateness lateness) {
   if (!longest_ || lateness.waited > longest_->waited) longest_ = lateness;
 }
 
-std::string Deadline::slow_text() const {
+std::string Deadline::why_slow() const {
   assert(longest_.has_value());
   std::string reasons = limit_for(longest_->usual).reasons;
   const Duration held = longest_->held;
   if (held >= 1_ms) reasons += ", messages or fsyncs were held back for " + to_text(check::in_whole_ms(held));
-  return "slow: it took " + to_text(check::in_whole_ms(longest_->waited)) + ", until " +
+  return "it took " + to_text(check::in_whole_ms(longest_->waited)) + ", until " +
          to_text(check::in_whole_ms(longest_->until - Time{})) + "; its usual bound is " + to_text(longest_->usual) +
          (reasons.empty() ? "" : ", but" + reasons.substr(1));
 }

@@ -2,7 +2,7 @@
 //
 // A stated bound is exact. A usual bound is for the default settings, a few nodes and a fast network. Its limit grows with what
 // the scenario makes slower, and does not count the time in which something was held back. Between the two, a system is late:
-// a copy of the run shows whether it is slow or stuck (overtime.hpp).
+// a copy of the run shows whether it is slow or stuck (judges/overtime.hpp).
 #pragma once
 
 #include <cstdint>
@@ -49,7 +49,8 @@ class Deadline final : public check::Referee {
   const std::optional<Lateness>& longest() const { return longest_; }
   const std::optional<Lateness>& latest() const { return latest_; }
   /// For the report of a slow claim: how long it took, and why it may.
-  std::string slow_text() const;
+  std::string why_slow() const;
+  std::string slow_text() const { return "slow: " + why_slow(); }
 
   /// What overdue() last called too late, if a copy of the run may still excuse it.
   std::optional<Lateness> take_suspicion();

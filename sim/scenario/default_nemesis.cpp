@@ -119,10 +119,6 @@ std::optional<Value> nemesis_for_protocols(Scenario& scenario, Errors& errors) {
 
 }  // namespace
 
-bool has_real_servers(const Scenario& scenario) {
-  return std::ranges::any_of(scenario.systems, [](const SystemPlan& system) { return system.protocol->opaque; });
-}
-
 Value nemesis_for_servers(const std::vector<std::string>& systems, Duration begin) {
   const Value patterns = *parse_json(kDefaultMix);
   Value::List mix;
@@ -143,11 +139,11 @@ std::optional<Value> named_nemesis(const std::string& name, Scenario& scenario, 
   std::vector<std::string> systems;
   for (const SystemPlan& system : scenario.systems) {
     const bool is_job = tree::text(system.config, "on_exit") == "done";
-    if (system.protocol->opaque && !system.members.empty() && !is_job) systems.push_back(system.name);
+    if (system.protocol->traits.has_real_files && !system.members.empty() && !is_job) systems.push_back(system.name);
   }
   if (systems.empty()) return nemesis_for_protocols(scenario, errors);
   for (const SystemPlan& system : scenario.systems) {
-    if (!system.protocol->opaque)
+    if (!system.protocol->traits.has_real_files)
       note_left_out(scenario, "faults of " + system.name + ": the default nemesis aims at the real servers");
   }
   return nemesis_for_servers(systems, std::min(2_s, (scenario.faults_stop - Time{}) / 10));

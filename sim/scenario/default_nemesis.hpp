@@ -9,8 +9,6 @@
 
 namespace sim::reading {
 
-bool has_real_servers(const Scenario& scenario);
-
 /// The member "nemesis" for the systems of these names. Only the faults that aim at the first start come before `begin`.
 Value nemesis_for_servers(const std::vector<std::string>& systems, Duration begin);
 

@@ -51,6 +51,9 @@ inline constexpr std::array kScenario{
           "the duration."},
     Field{"ends_when_decided", "boolean",
           "For real servers: the run ends before its duration once service has returned and all tests are done. Default: false."},
+    Field{"storm_limit", "count",
+          "After so many events of a storm (messages that multiply, or a loop in which no time passes), the run ends undecided. "
+          "Default: 1000000."},
     Field{"within", "bounds",
           "Time bounds of claims, by full name. Default: derived from the settings, size and delays of the run."},
     Field{"promises", "promises", "Your own bounds on measures (SLOs), by name."},

@@ -117,7 +117,7 @@ bool depends_on_open(const Promise& promise, Requests requests, Duration age) {
   for (SeenRequest& it : given_up) {
     if (it.how == How::open && it.end - it.begin >= age) it.how = How::unanswered;
   }
-  return judge_requests(promise, given_up).status == ClaimStatus::violated;
+  return judge_requests(promise, given_up).is<verdicts::Failure>();
 }
 
 /// A success belongs to the time at which it ends, and all else to the time at which the request was made.
@@ -149,16 +149,10 @@ class Meter {
   std::vector<SeenRequest> sorted_;
 };
 
-ClaimReport not_judged(const Promise& promise, std::string why) {
-  return {promise.name, "promise", ClaimStatus::not_judged, std::move(why), {}, {}, {}};
-}
+verdicts::Holds kept(const Promise& promise, const std::string& worst) { return {.remark = promise.text() + ": " + worst}; }
 
-ClaimReport kept(const Promise& promise, const std::string& worst) {
-  return {promise.name, "promise", ClaimStatus::holds, promise.text() + ": " + worst, {}, {}, {}};
-}
-
-ClaimReport broken(const Promise& promise, const std::string& found) {
-  return {promise.name, "promise", ClaimStatus::violated, "promised " + promise.text() + ", but it is " + found, {}, {}, {}};
+verdicts::Failure broken(const Promise& promise, const std::string& found) {
+  return {.kind = verdicts::FailureKind::promise, .what = "promised " + promise.text() + ", but it is " + found};
 }
 
 bool is_worse(const Promise& promise, double value, double than) { return promise.is_upper_bound() ? value > than : value < than; }
@@ -193,7 +187,7 @@ std::vector<std::optional<double>> figures_in(const Promise& promise, Requests r
   return out;
 }
 
-ClaimReport judge_requests(const Promise& promise, Requests requests) {
+verdicts::Finding judge_requests(const Promise& promise, Requests requests) {
   assert(promise.about_requests() && promise.from < promise.until);
   const Meter meter(promise, requests);
   std::optional<Measured> worst;
@@ -202,16 +196,16 @@ ClaimReport judge_requests(const Promise& promise, Requests requests) {
     if (!found) continue;
     if (promise.window) found->text += " from " + time_text(from) + " to " + time_text(until);
     if (!promise.kept_by(found->value)) {
-      ClaimReport out = broken(promise, found->text);
-      out.at = found->witness.how == How::open ? found->witness.begin : found->witness.end;
-      out.event = found->witness.event;
+      verdicts::Failure out = broken(promise, found->text);
+      out.where.at = found->witness.how == How::open ? found->witness.begin : found->witness.end;
+      out.where.event = found->witness.event;
       return out;
     }
     if (!worst || is_worse(promise, found->value, worst->value)) worst = std::move(found);
   }
   if (worst) return kept(promise, worst->text);
   const bool answered = promise.figure == Figure::latency && !requests.empty();
-  return not_judged(promise, "no request to " + promise.subject + (answered ? " succeeded" : " ended") + " in its time");
+  return verdicts::NotJudged{"no request to " + promise.subject + (answered ? " succeeded" : " ended") + " in its time"};
 }
 
 void add_open_requests(const Promise& promise, Requests requests, check::Caveats& caveats) {
@@ -221,19 +215,19 @@ void add_open_requests(const Promise& promise, Requests requests, check::Caveats
                            .why = promise.name + " is broken if they get no answer"});
 }
 
-ClaimReport judge_measure(const Promise& promise, std::span<const Value> values) {
+verdicts::Finding judge_measure(const Promise& promise, std::span<const Value> values) {
   assert(!promise.about_requests() && !values.empty());
   std::vector<Quantity> points;
   for (const Value& whole : values) {
     const Value& value = tree::at(whole, promise.member);
     const Value::List series = value.list() == nullptr ? Value::List{value} : *value.list();
-    if (value.is_nil() || series.empty()) return not_judged(promise, promise.measure + " has no value in this run");
+    if (value.is_nil() || series.empty()) return verdicts::NotJudged{promise.measure + " has no value in this run"};
     points.resize(std::max(points.size(), series.size()), {promise.bound.unit, 0});
     for (std::size_t i = 0; i < series.size(); ++i) {
       const std::optional<Quantity> point = quantity_in(series[i]);
       if (!point || point->unit != promise.bound.unit) {
-        return not_judged(promise, promise.measure + " is " + series[i].to_json().substr(0, 200) +
-                                       ", which does not compare with " + promise.bound.text());
+        return verdicts::NotJudged{promise.measure + " is " + series[i].to_json().substr(0, 200) +
+                                   ", which does not compare with " + promise.bound.text()};
       }
       points[i].value += point->value;
     }
@@ -244,41 +238,12 @@ ClaimReport judge_measure(const Promise& promise, std::span<const Value> values)
   }
   std::string text = points[worst].text();
   if (points.size() > 1) text += " at point " + std::to_string(worst + 1) + " of " + std::to_string(points.size());
-  return promise.kept_by(points[worst].value) ? kept(promise, text) : broken(promise, text);
+  if (promise.kept_by(points[worst].value)) return kept(promise, text);
+  return broken(promise, text);
 }
 
-std::vector<ClaimReport> Run::promises() const {
-  std::vector<ClaimReport> out;
-  for (Promise promise : scenario_->promises) {
-    if (!wanted(promise.name)) continue;
-    promise.until = std::min(promise.until, world_.now());  // a program may have shortened the scenario
-    if (world_.now() < std::min(end_, scenario_->duration) || (promise.about_requests() && promise.until <= promise.from)) {
-      out.push_back(not_judged(promise, "the run ended early"));
-      continue;
-    }
-    ClaimReport& claim = out.emplace_back(judge(promise));
-    if (claim.status != ClaimStatus::violated || claim.event != EventId{}) continue;
-    claim.at = world_.now();
-    claim.event = world_.last().event;
-  }
-  return out;
-}
-
-ClaimReport Run::judge(const Promise& promise) const {
-  if (promise.about_requests()) {
-    const auto requests = requests_.to(promise.subject, promise.figure == Figure::failed_attempts, world_, *scenario_);
-    ClaimReport out = judge_requests(promise, requests);
-    if (out.status == ClaimStatus::holds && depends_on_open(promise, requests, overdue_after(requests)))
-      return not_judged(promise, "it depends on requests that have waited long and are still open: lengthen the run");
-    const std::vector<std::string>& callees = requests_.callees();
-    for (std::size_t i = 0; requests.empty() && i < callees.size(); ++i)
-      out.message += (i == 0 ? "; requests went to " : ", ") + callees[i];
-    return out;
-  }
-  std::vector<Value> values;
-  if (promise.figure == Figure::messages) values.emplace_back(static_cast<std::int64_t>(world_.counters().sent));
-  for (MeasureReport& measure : measures(promise.parts)) values.push_back(std::move(measure.value));
-  return judge_measure(promise, values);
+bool depends_on_overdue(const Promise& promise, Requests requests) {
+  return depends_on_open(promise, requests, overdue_after(requests));
 }
 
 }  // namespace sim

@@ -1,4 +1,4 @@
-// Judges a scenario's own promises at the end of a run. The viewer draws their figures with the same code.
+// The figures of a scenario's own promises, and whether they keep their bounds. The judge and the viewer share this code.
 #pragma once
 
 #include <optional>
@@ -6,16 +6,19 @@
 #include <utility>
 #include <vector>
 
+#include "sim/check/finding.hpp"
 #include "sim/scenario/run.hpp"
 
 namespace sim {
 
 /// `requests` are those to the promise's subject, in the order of their ends.
-ClaimReport judge_requests(const Promise& promise, std::span<const SeenRequest> requests);
+verdicts::Finding judge_requests(const Promise& promise, std::span<const SeenRequest> requests);
+/// For a promise that is kept: whether requests that have been open for unusually long could break it.
+bool depends_on_overdue(const Promise& promise, std::span<const SeenRequest> requests);
 /// For a promise that is kept: adds a caveat if requests that are still open could break it.
 void add_open_requests(const Promise& promise, std::span<const SeenRequest> requests, check::Caveats& caveats);
 /// `values` are those of the promise's parts. Each point of a series is judged.
-ClaimReport judge_measure(const Promise& promise, std::span<const Value> values);
+verdicts::Finding judge_measure(const Promise& promise, std::span<const Value> values);
 
 /// From a time until before another.
 using Window = std::pair<Time, Time>;

@@ -7,8 +7,9 @@
 #include "sim/scenario/arrivals.hpp"
 #include "sim/scenario/default_nemesis.hpp"
 #include "sim/scenario/dependencies.hpp"
-#include "sim/scenario/early_end.hpp"
 #include "sim/scenario/fixed_members.hpp"
+#include "sim/scenario/judges/early_end.hpp"
+#include "sim/scenario/judges/storms.hpp"
 #include "sim/scenario/programs.hpp"
 #include "sim/scenario/read_promises.hpp"
 #include "sim/scenario/read_steps.hpp"
@@ -273,6 +274,9 @@ void read_duration(const Object& object, Scenario& scenario) {
                               ": make the run longer, or `quiet` shorter");
   scenario.faults_stop = scenario.duration - std::min(quiet, duration);
   object.read("ends_when_decided", scenario.ends_when_decided);
+  object.read("storm_limit", scenario.storm_limit);
+  if (scenario.storm_limit < verdicts::kMinStormLimit)
+    object.wrong("storm_limit", "expected at least " + std::to_string(verdicts::kMinStormLimit) + " events");
 }
 
 void read_plan(const Object& object, Scenario& scenario) {
@@ -338,7 +342,7 @@ bool of_other_protocol(const std::string& name, check::ClaimKind kind, const Sce
 
 /// Which assertions real programs have shows only in a run. So all that the scenario names count as known.
 std::vector<std::string> with_assertions(std::vector<std::string> known, const Scenario& scenario) {
-  if (!reading::has_real_servers(scenario)) return known;
+  if (!scenario.has(&check::SystemTraits::tells_assertions)) return known;
   const auto add = [&](const std::string& name) {
     if (name.starts_with(check::programs::kAssertionPrefix)) known.push_back(name);
   };

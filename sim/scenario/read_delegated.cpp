@@ -30,16 +30,16 @@ void read_trap(const Object& object, PlannedFault& planned) {
   if (planned.forever) object.wrong("for", "a " + family(fault) + " ends when faults stop");
 }
 
-/// The protocol of a node of the target that is no real server, and no client of one. nullptr: there is none.
-const check::SystemInfo* simulated_protocol_in(const Pick& target, const Scenario& scenario) {
+/// The protocol of a node of the target that has no real files, and is no client of one that has. nullptr: there is none.
+const check::SystemInfo* protocol_without_files_in(const Pick& target, const Scenario& scenario) {
   std::vector<NodeId> nodes = target.nodes;
   for (const std::vector<NodeId>& zone : target.zones) nodes.insert(nodes.end(), zone.begin(), zone.end());
   const auto is_hit = [&](const auto& group) { return std::ranges::find_first_of(nodes, group.members) != nodes.end(); };
   for (const SystemPlan& system : scenario.systems) {
-    if (!system.protocol->opaque && (is_hit(system) || system.name == target.system)) return system.protocol;
+    if (!system.protocol->traits.has_real_files && (is_hit(system) || system.name == target.system)) return system.protocol;
   }
   for (const ClientPlan& group : scenario.clients) {
-    if (!group.protocol->opaque && is_hit(group)) return group.protocol;
+    if (!group.protocol->traits.has_real_files && is_hit(group)) return group.protocol;
   }
   return nullptr;
 }
@@ -49,7 +49,7 @@ const check::SystemInfo* simulated_protocol_in(const Pick& target, const Scenari
 void read_delegated(const Object& object, const Scenario& scenario, PlannedFault& planned) {
   read_trap(object, planned);
   if (!planned.fault.is_delegated()) return;
-  if (const check::SystemInfo* protocol = simulated_protocol_in(planned.target, scenario))
+  if (const check::SystemInfo* protocol = protocol_without_files_in(planned.target, scenario))
     object.wrong(enum_name(planned.fault.kind),
                  "a " + family(planned.fault) + " is for real servers, not for the protocol " + protocol->name);
 }

@@ -547,7 +547,8 @@ void read_nemesis(const Value& value, Scenario& scenario, Errors& errors) {
   }
   object.read("swarm", nemesis.swarm);
   object.read("shared_keys", nemesis.shared_keys);
-  if (nemesis.shared_keys && !has_real_servers(scenario)) object.wrong("shared_keys", "it is for the clients of real servers");
+  if (nemesis.shared_keys && !scenario.has(&check::SystemTraits::has_foreign_clients))
+    object.wrong("shared_keys", "it is for the clients of real servers");
   const Value* mix = object.find("mix");
   if (mix == nullptr) return;
   if (mix->list() == nullptr || mix->list()->empty()) {

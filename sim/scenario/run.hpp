@@ -1,4 +1,4 @@
-// Run: one seed of one scenario with its claims, and the report of the result.
+// Run: one seed of one scenario, and the report of the result. A run steps the world, and shows each event to its judges.
 #pragma once
 
 #include <algorithm>
@@ -10,6 +10,8 @@
 
 #include "sim/check/attention.hpp"
 #include "sim/check/caveats.hpp"
+#include "sim/check/limit.hpp"
+#include "sim/check/remark.hpp"
 #include "sim/consistency/question.hpp"
 #include "sim/engine/world.hpp"
 #include "sim/scenario/deadline.hpp"
@@ -18,10 +20,12 @@
 #include "sim/scenario/requests.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace sim {
+namespace sim::verdicts {
+struct Failure;  // sim/check/failure.hpp
+class Judges;
+}  // namespace sim::verdicts
 
-class ClaimInOvertime;
-struct Recovery;
+namespace sim {
 
 /// The usual bound of clients.progress: after faults stop, each client that sends requests must get answers, with no longer gap
 /// than this.
@@ -34,7 +38,7 @@ enum class ClaimStatus : std::uint8_t {
   reached,      ///< sometimes
   not_reached,  ///< sometimes: not in this run; a sweep asks for at least one run
   not_judged,   ///< eventually: no quiet time, or no evidence; history: no operation succeeded; or the run ended early
-  undecided,    ///< a checker, or the copy of the run that judges a claim about time, ran out of its budget
+  undecided,    ///< it has met a limit of Faultline: see ClaimReport::limit
 };
 SIM_DESCRIBE_ENUM(ClaimStatus, holds, violated, reached, not_reached, not_judged, undecided)
 
@@ -46,8 +50,11 @@ struct ClaimReport {
   std::string message;  ///< violated, undecided or slow: one sentence with the values
   Time at{};            ///< when it was violated or reached
   EventId event{};
-  std::string node;  ///< the node where it happened; empty if it is not a single one
-  Duration took{};   ///< of a claim that holds, but was slow: its longest wait. Otherwise 0
+  std::string node;                                    ///< the node where it happened; empty if it is not a single one
+  Duration took{};                                     ///< of a claim that holds, but was slow: its longest wait. Otherwise 0
+  std::string why_slow{};                              ///< of such a claim: how long it took, and why it may
+  std::shared_ptr<const verdicts::Failure> failure{};  ///< if it is violated. `message` is made from it
+  verdicts::Limit limit{};                             ///< if it is undecided
 };
 
 /// The clients' figures. They count completed operations, unless a comment says otherwise.
@@ -92,13 +99,16 @@ struct Report {
   Duration virtual_time{};
   check::Caveats caveats{};
   Unpromised unpromised{};
-  bool spared = false;          ///< a fault at time 0 has not hit messages that nodes sent when they started
-  std::uint64_t in_flight = 0;  ///< messages that had not arrived when the run ended
+  bool spared = false;                      ///< a fault at time 0 has not hit messages that nodes sent when they started
+  std::uint64_t in_flight = 0;              ///< messages that had not arrived when the run ended
+  std::vector<verdicts::Remark> remarks{};  ///< what its nodes have told about the worth of the run, each once
 
   /// The slow claim that took longest, or nullptr.
   const ClaimReport* slowest() const;
   /// The first violated claim, or nullptr.
   const ClaimReport* violation() const;
+  /// The first claim that this limit has left undecided, or nullptr.
+  const ClaimReport* stopped_by(verdicts::Limit limit) const;
   /// Whether the run judged any claim: one held, was violated or reached, or was undecided.
   bool judged() const;
   /// Whether a checker's budget ran out.
@@ -127,7 +137,7 @@ class Run {
   Run(const Scenario&& temporary, std::uint64_t seed) = delete;
   SIM_DECLARE_COPIES(Run)
 
-  /// Handles one event. False: the run is over, because of its duration or a violation.
+  /// Handles one event. False: the run is over, because of its duration, a violation or a limit.
   bool step();
   /// Runs until the end.
   void finish() {
@@ -137,7 +147,11 @@ class Run {
   /// Checks no claims from now on, and does not stop at a violation. Use it to look into a run whose end is known.
   void forget_claims();
   /// Whether a claim is violated already. Claims that are judged at the end are only in the report.
-  bool violated() const { return violated_; }
+  bool violated() const;
+  /// Ends the run before its time. Its verdict is undecided for this reason, unless it has violated a claim.
+  void interrupt(std::string reason);
+  /// Whether no event will follow.
+  bool over() const { return over_; }
   /// From here on, no fault begins, and `eventually` claims are judged.
   Time quiet_from() const { return quiet_from_; }
   const World& world() const { return world_; }
@@ -145,15 +159,17 @@ class Run {
   const Scenario& scenario() const { return *scenario_; }
   const Options& options() const { return options_; }
   /// For a Supervisor: the name of the claim or measure that looks at the current event, or nullptr.
-  const char* asking() const { return asking_; }
+  const char* asking() const;
   /// The protocol of a node. nullptr for a client, and for a node that no scenario can name.
   const check::SystemInfo* protocol_of(NodeId node) const { return protocols_[world_.directory().system_of[index(node)]]; }
+  /// The same for each group, as the world's directory numbers them.
+  std::span<const check::SystemInfo* const> protocols() const { return protocols_; }
   /// The observations of the clients so far. It can be limited to the clients of one system, and to one workload. With `until`,
   /// it ends after that event.
   check::History history(std::string_view system = {}, std::string_view workload = {}, EventId until = {}) const;
   /// Whether a claim about the clients' history is violated by now. It costs a search, but it does not look for the place of the
   /// violation, as report() does.
-  bool history_broken() const { return broken_history(true).has_value(); }
+  bool history_broken() const;
   /// The report. It judges the history, so call it only once, at the end.
   Report report() const;
   /// The current values of the systems' measures. Some are expensive, so a sweep does not call this. Measures that need every
@@ -167,105 +183,28 @@ class Run {
   std::size_t planned_faults() const { return planned_faults_; }
 
  private:
-  static constexpr std::uint64_t kFirstLook = 256;
-
-  /// Owns an object, and copies it with its clone().
-  template <class T>
-  class Cloned {
+  /// Owns the judges, and copies them. Their headers are not installed.
+  class OwnJudges {
    public:
-    explicit Cloned(const T* model) : held_(model == nullptr ? nullptr : model->clone()) {}
-    Cloned(const Cloned& other) : Cloned(other.held_.get()) {}
-    Cloned(Cloned&&) noexcept = default;
-    Cloned& operator=(Cloned other) noexcept {
-      held_ = std::move(other.held_);
-      return *this;
-    }
-    ~Cloned() = default;
-    explicit operator bool() const { return held_ != nullptr; }
-    T* operator->() const { return held_.get(); }
-    T& operator*() const { return *held_; }
+    OwnJudges(const Scenario& scenario, const Options& options);
+    SIM_DECLARE_COPIES(OwnJudges)
+    verdicts::Judges* operator->() { return held_.get(); }
+    const verdicts::Judges* operator->() const { return held_.get(); }
 
    private:
-    std::unique_ptr<T> held_;
+    std::unique_ptr<verdicts::Judges> held_;
   };
-
-  struct Watched {                  // the fields that every event uses come first
-    Cloned<check::AnyClaim> claim;  // nullptr for a mark, and for Ctx::expect
-    std::uint32_t group;            // the group that the claim belongs to
-    check::ClaimKind kind;
-    bool sees;             // see() needs every event, although the claim is judged later
-    bool timed;            // it is about time
-    bool reached = false;  // it need not be checked again
-    const check::ClaimInfo* info;
-    ClaimReport report{};
-    // For an eventual claim: the time since which it has been false without a break, and the time of its next check.
-    std::optional<Time> false_since{};
-    Time next_look{};
-    Time born{};                                                               // when the group began
-    enum class Answer : std::uint8_t { none, yes, no, no_evidence } answer{};  // its last one
-    Duration within;                                                           // the stated bound, or else the usual one
-    Deadline deadline;
-    std::string gave_up{};  // why it is undecided
-    Watched(std::uint32_t g, const check::ClaimInfo& i, std::string full_name, const Scenario& scenario);
-  };
-
-  struct Observing {
-    std::uint32_t group;
-    const check::MeasureInfo* info;
-    Cloned<check::AnyObserver> observer;
+  struct Playing {
+    std::string_view role;
+    std::uint64_t epoch = 0;
   };
 
   void set_up();
-  void build();
   bool handle_event();
-  Report make_report() const;
-  bool wanted(const std::string& claim) const;
-  std::span<const NodeId> members_of(const Watched& watched) const { return world_.directory().systems[watched.group].members; }
-  void watch_group(std::uint32_t group);
-  Sight sight_of(NodeId node) const;
-  void check_claims(const Step& step);
-  void note_unmet(const Step& step, const Unmet& unmet);
-  void hear_programs(const Step& step);
-  struct Asked;
-  void check_claims(Asked& asked, const Step& step, const Sight& changed);
-  void decide(Asked& asked, std::size_t n, const Step& step, const check::Violation& found);
-  void reach(Watched& watched, const Step& step, ClaimStatus status);
-  void violate(Watched& watched, const Step& step, const std::string& message);
-  void note_fault(const Step& step);
-  void report_marks(std::vector<ClaimReport>& claims) const;
-  void merge_groups(std::vector<ClaimReport>& claims) const;
-  ClaimReport progress() const;
-  ClaimReport judge(const Promise& promise) const;
-  ClaimReport judge_history(const SystemPlan& system, const check::HistoryInfo& claim) const;
-  ClaimReport first_breach(const SystemPlan& system, const check::HistoryInfo& claim, const check::Question& question) const;
-  struct BrokenHistory {
-    const SystemPlan* system;
-    const check::HistoryInfo* claim;
-    check::Question question;
-  };
-  std::optional<BrokenHistory> broken_history(bool at_end) const;
-  void follow_histories();
-  check::History history_until(std::uint64_t last, std::string_view system, std::string_view workload) const;
-  bool quiet() const { return world_.now() >= quiet_from_; }
-  /// The time from which an eventual claim has its bound. A group may begin in the quiet time.
-  Time judged_from(const Watched& watched) const { return std::max(quiet_from_, watched.born); }
-  bool is_decided();
-  void intervene();
+  bool step_world();
+  void note_new_groups();
   void see_role(NodeId node);
-
-  // liveness.cpp: claims about time.
-  enum class Clients : std::uint8_t { go_on, stop };
-  void check_timely(Watched& watched, const Step& step, Sight changed);
-  void check_eventual(Watched& watched, const Step& step);
-  void close_eventual(Time last_event);
-  void decide_in_overtime(Watched& watched, const Step& step, Clients clients);
-  ClaimInOvertime overtime_of(const Watched& watched) const;
-  static void heed(Watched& watched, const ClaimInOvertime& copy, const Recovery& recovery);
-  std::string overdue_text(const Watched& watched, const std::string& found) const;
-  void violate_eventual(Watched& watched, Step step, const std::string& found, const std::string& message);
-  bool ended(const Watched& watched) const;
-  bool is_cut_short() const;
-  ClaimReport report_of(const Watched& watched) const;
+  void intervene();
 
   const Scenario* scenario_;
   std::shared_ptr<const Scenario> instance_;  // the scenario with this seed's choices, if they change it
@@ -273,35 +212,14 @@ class Run {
   std::size_t planned_faults_ = 0;
   Options options_;
   World world_;
-  RequestLog requests_;
-  std::vector<const check::SystemInfo*> protocols_;  // by group, as numbered in the world's directory; nullptr for clients
-  std::vector<Watched> watched_;
-  struct Asked {
-    std::vector<std::uint32_t> claims;      // that events can decide, in order; reached ones stay
-    check::Attention attention;             // knows them in the same order
-    check::Attention::Claims in_quiet = 0;  // those that only the quiet time can decide
-  };
-  std::vector<std::vector<Asked>> asked_;  // by group; as many as its claims fill
-  std::vector<Observing> observing_;
-  std::vector<std::uint32_t> everywhere_;  // claims that are checked after events of all groups
-  std::vector<FaultReport> faults_;
-  mutable KeptHistories histories_;
-  std::uint64_t next_look_ = kFirstLook;  // number of observations at which the history is checked next
-  std::optional<ClaimReport> breach_;     // set if a history was found invalid before the end
-  Time quiet_from_{};                     // no fault begins from here on, including those of interventions
-  Time end_{};                            // the scenario's duration, or the time at which all was decided
-  Time next_decision_{};                  // when is_decided() looks again
+  OwnJudges judges_;
+  std::vector<const check::SystemInfo*> protocols_;  // by group; nullptr for clients
+  Time quiet_from_{};                                // no fault begins from here on, including those of interventions
+  Time next_pause_{};                                // when the judges are asked whether all is decided
   std::size_t next_intervention_ = 0;
-  struct Playing {
-    std::string_view role;
-    std::uint64_t epoch = 0;
-  };
+  std::size_t own_faults_ = 0;    // the world's first faults, which no node has asked for
   std::vector<Playing> playing_;  // by node: the role and epoch that were last reported to the sink
   const Supervisor* supervisor_ = nullptr;
-  const char* asking_ = nullptr;
-  bool spared_ = false;  // see Report::spared
-  bool has_real_servers_ = false;
-  bool violated_ = false;
   bool over_ = false;
 };
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include "sim/scenario/default_nemesis.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/step_results.hpp"
 
@@ -84,7 +83,15 @@ std::optional<Duration> Scenario::stated_bound(const std::string& claim) const {
 }
 
 // Real programs take seconds to start, and TCP backs off.
-Duration Scenario::usual_progress() const { return reading::has_real_servers(*this) ? 20_s : kProgressWithin; }
+bool Scenario::has(bool check::SystemTraits::*trait) const {
+  return std::ranges::any_of(systems, [&](const SystemPlan& system) { return system.protocol->traits.*trait; });
+}
+
+Duration Scenario::usual_progress() const {
+  Duration out = kProgressWithin;
+  for (const SystemPlan& system : systems) out = std::max(out, system.protocol->traits.usual_progress);
+  return out;
+}
 
 std::string Scenario::claim_name(const SystemPlan& system, std::string_view claim) const {
   const auto same =

@@ -140,8 +140,9 @@ struct Scenario {
   std::optional<std::string> expect;       ///< the full name of the claim that is expected to be violated
   Value source;                            ///< the document itself, for bundles
   const Registry* registry = nullptr;
-  std::vector<std::string> skipped;  ///< full names of claims that are not checked
-  bool ends_when_decided = false;    ///< a run may end before `duration`, once no claim needs more time
+  std::vector<std::string> skipped;       ///< full names of claims that are not checked
+  bool ends_when_decided = false;         ///< a run may end before `duration`, once no claim needs more time
+  std::uint64_t storm_limit = 1'000'000;  ///< the events of a storm, after which a run ends undecided
 
   /// Gives the next id to a node of that name, and adds it to `members`. False: the name is in use.
   bool add_node(std::string fresh_name, std::vector<NodeId>& members);
@@ -171,6 +172,8 @@ struct Scenario {
   Duration bound_of(const std::string& claim, Duration usual) const;
   /// The exact bound that `within` gives to that claim.
   std::optional<Duration> stated_bound(const std::string& claim) const;
+  /// Whether one of its systems has this trait: has(&check::SystemTraits::has_real_files).
+  bool has(bool check::SystemTraits::*trait) const;
   /// The usual bound of clients.progress.
   Duration usual_progress() const;
   /// Whether the history claim applies here. A claim for one workload needs clients of the system with that workload.

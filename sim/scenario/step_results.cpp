@@ -7,6 +7,7 @@
 #include "sim/check/steps.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/scenario/json.hpp"
+#include "sim/scenario/judges/group_claim.hpp"
 
 namespace sim {
 
@@ -102,19 +103,18 @@ std::vector<StepInRun> steps_in(const Run& run) {
   return out;
 }
 
-ClaimReport steps_report(ClaimStatus status, std::string message) {
-  return {kStepsClaim, "promise", status, std::move(message), {}, {}, {}};
-}
+ClaimReport steps_report(verdicts::Finding finding) { return verdicts::report_of(kStepsClaim, "promise", std::move(finding)); }
 
-ClaimReport unmet_step_report(const StepInRun& unmet, const Scenario& scenario) {
+verdicts::Failure failure_of(const StepInRun& unmet, const Scenario& scenario) {
   const check::ClientStep& step = *unmet.step;
   const std::string expected = step.expect ? step.expect->to_json() : step_outcome_text(*step.expect_outcome);
   const std::string actual = unmet.result() ? unmet.result()->to_json() : step_outcome_text(unmet.end().outcome);
-  ClaimReport out = steps_report(ClaimStatus::violated, unmet.name(scenario) + " expected " + expected + ", but got " + actual);
-  out.at = unmet.ended->at;
-  out.event = unmet.ended->event;
-  out.node = scenario.name_of(unmet.client);
-  return out;
+  const std::string what = unmet.name(scenario) + " expected " + expected + ", but got " + actual;
+  // The scenario fixes the values of a step, so they too tell one failure from another.
+  return {.kind = verdicts::FailureKind::step,
+          .where = {.at = unmet.ended->at, .event = unmet.ended->event, .node = scenario.name_of(unmet.client)},
+          .what = what,
+          .anomaly = what};
 }
 
 std::string why_step_is_undecided(const StepInRun& step, const World& world) {
@@ -143,23 +143,23 @@ bool expects_of_steps(const Scenario& scenario) {
 
 ClaimReport judge_steps(const Run& run) {
   if (!run.options().decisions.moves.empty())
-    return steps_report(ClaimStatus::not_judged, "a path of `explore` does not keep the times of steps");
+    return steps_report(verdicts::NotJudged{"a path of `explore` does not keep the times of steps"});
   const std::vector<StepInRun> steps = steps_in(run);
   const StepInRun* unmet = nullptr;
   for (const StepInRun& step : steps) {
     if (step.is_unmet() && (unmet == nullptr || step.ended->event < unmet->ended->event)) unmet = &step;
   }
-  if (unmet != nullptr) return unmet_step_report(*unmet, run.scenario());
+  if (unmet != nullptr) return steps_report(failure_of(*unmet, run.scenario()));
   if (const auto open = std::ranges::find_if(steps, &StepInRun::is_undecided); open != steps.end()) {
     std::string message = open->name(run.scenario()) + " " + why_step_is_undecided(*open, run.world());
     const auto more = std::ranges::count_if(steps, &StepInRun::is_undecided) - 1;
     if (more > 0) message += "; " + std::to_string(more) + " more not judged";
-    return steps_report(ClaimStatus::not_judged, std::move(message));
+    return steps_report(verdicts::NotJudged{std::move(message)});
   }
   const auto met = std::ranges::count_if(steps, [](const StepInRun& step) { return step.step->has_expectation(); });
-  if (met == 0) return steps_report(ClaimStatus::holds, "every step began; none has an expectation");
-  return steps_report(ClaimStatus::holds,
-                      "every step began; " + std::to_string(met) + (met == 1 ? " expectation is met" : " expectations are met"));
+  if (met == 0) return steps_report(verdicts::Holds{.remark = "every step began; none has an expectation"});
+  const std::string count = std::to_string(met) + (met == 1 ? " expectation is met" : " expectations are met");
+  return steps_report(verdicts::Holds{.remark = "every step began; " + count});
 }
 
 Value step_results(const Run& run) {

@@ -14,7 +14,6 @@ using check::FaultTolerance;
 
 FaultTolerance declared_tolerance(const SystemPlan& system, const Value& config) {
   FaultTolerance tolerance;
-  if (system.protocol->opaque) tolerance.faults.keep_only({});  // a job: other real servers have a mix of their own
   if (system.protocol->tolerates != nullptr) system.protocol->tolerates(config, system.members.size(), tolerance);
   return tolerance;
 }

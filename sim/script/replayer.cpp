@@ -6,7 +6,7 @@
 #include <span>
 #include <utility>
 
-#include "sim/check/no_evidence.hpp"
+#include "sim/check/finding.hpp"
 #include "sim/node/node.hpp"
 
 namespace sim::detail {
@@ -226,7 +226,7 @@ Payload Replayer::step(Ctx& ctx, NodeId from, Payload what, const Factory& make)
     ctx.note(failure_->message);  // for runs without claims
   }
   ctx.tell(*failure_);
-  ctx.expect("replayable", false, [&] { return *check::no_evidence(failure_->message); });
+  ctx.tell(verdicts::GaveUp{.claim = "replayable", .limit = verdicts::Limit::not_simulated, .reason = failure_->message});
   return {};
 }
 

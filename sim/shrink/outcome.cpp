@@ -8,7 +8,6 @@
 #include "sim/fault/left_out.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/shrink/cause.hpp"
-#include "sim/shrink/price.hpp"
 
 namespace sim::explore {
 
@@ -62,7 +61,7 @@ Outcome outcome_of(const Run& run, const std::vector<ClaimName>& claims) {
               .left_out = !left_out(scenario.plan, report.seed, scenario.faults_stop, scenario.node_names).empty(),
               .unpromised = report.unpromised,
               .spared = report.spared};
-  if (is_opaque(scenario)) out.requests = report.clients.invoked;
+  if (scenario.has(&check::SystemTraits::has_foreign_clients)) out.requests = report.clients.invoked;
   if (const ClaimReport* slowest = report.slowest(); slowest != nullptr) {
     out.slow = slowest->name;
     out.took = slowest->took;

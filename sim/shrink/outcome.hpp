@@ -39,7 +39,7 @@ struct Outcome {
   std::string slow{};   ///< full name of the slow claim that took longest; empty: none
   Duration took{};      ///< by that claim
   std::vector<Assertion> assertions{};
-  std::uint64_t requests = 0;  ///< that clients have sent, if the scenario has real servers
+  std::uint64_t requests = 0;  ///< that clients have sent, if users have written them
 
   bool violated() const { return !claim.empty(); }
   /// Whether there is no violation, but a checker's budget ran out or no claim was judged.

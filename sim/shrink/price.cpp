@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/scenario/default_nemesis.hpp"
-
 namespace sim::explore {
 
 check::Costs costs_of(const Scenario& scenario) {
@@ -20,7 +18,9 @@ bool is_dear(const Scenario& scenario) {
   return costs.event > 1 || costs.start > 0;
 }
 
-bool is_opaque(const Scenario& scenario) { return reading::has_real_servers(scenario); }
+bool is_opaque(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.systems, [](const SystemPlan& system) { return system.protocol->opaque; });
+}
 
 std::uint64_t cost_of_last_event(const Run& run) {
   const Step& step = run.world().last();

@@ -7,6 +7,7 @@
 
 #include "sim/core/random.hpp"
 #include "sim/scenario/judge_promises.hpp"
+#include "sim/scenario/judges/group_claim.hpp"
 #include "tests/unit/scenario_support.hpp"
 
 namespace promises_test {
@@ -117,7 +118,7 @@ TEST_CASE("errors and percentiles agree with a count of good and bad requests", 
         seed % 2 == 0 ? below(Promise::Figure::errors, rng.below(102)) : below(Promise::Figure::latency, rng.below(14));
     promise.quantile = Ratio::percent(1 + rng.below(100));
     if (rng.below(2) == 0) promise.window = Duration{1 + static_cast<std::int64_t>(rng.below(kTicks))};
-    const ClaimStatus status = judge_requests(promise, all).status;
+    const ClaimStatus status = status_of_requests(promise, all);
     if (status != slow_status(promise, all)) FAIL("seed " << seed);
     ++seen[static_cast<std::size_t>(status)];
   }
@@ -131,18 +132,18 @@ TEST_CASE("the longest outage agrees with a look at each instant", "[promises]")
     const Requests all = random_requests(rng);
     if (all.empty()) continue;
     const auto longest = static_cast<std::uint64_t>(longest_outage(all));
-    const bool exact = judge_requests(below(Promise::Figure::outage, longest), all).status == ClaimStatus::violated &&
-                       judge_requests(below(Promise::Figure::outage, longest + 1), all).status == ClaimStatus::holds;
+    const bool exact = status_of_requests(below(Promise::Figure::outage, longest), all) == ClaimStatus::violated &&
+                       status_of_requests(below(Promise::Figure::outage, longest + 1), all) == ClaimStatus::holds;
     if (!exact) FAIL("seed " << seed << ": " << longest << " ticks");
   }
-  CHECK(judge_requests(below(Promise::Figure::outage, 1), {}).status == ClaimStatus::not_judged);
+  CHECK(status_of_requests(below(Promise::Figure::outage, 1), {}) == ClaimStatus::not_judged);
 }
 
 TEST_CASE("a measure is judged at each point, and only in its own unit", "[promises]") {
   const auto status = [](const char* bound, const std::vector<Value>& values) {
     Promise promise = below(Promise::Figure::measure, 0);
     promise.bound = Quantity::from(parsed(bound)).value_or(Quantity());
-    return judge_measure(promise, values).status;
+    return status_of(judge_measure(promise, values));
   };
   CHECK(status("5", {parsed("[1, 4.5, 2]")}) == ClaimStatus::holds);
   CHECK(status("5", {parsed("[1, 5, 2]")}) == ClaimStatus::violated);

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "sim/check/no_evidence.hpp"
+#include "sim/check/finding.hpp"
 
 namespace sim::states {
 
@@ -63,8 +63,7 @@ bool is_message(const Effect& effect) { return effect.kind == EffectKind::send |
 /// A node that cannot go on, as a sim::Replayed that does not repeat, ends a run undecided. That is no violation.
 std::optional<std::string> why_given_up(std::span<const Effect> effects) {
   for (const Effect& effect : effects) {
-    const Unmet* unmet = effect.what.as<Unmet>();
-    if (unmet != nullptr && unmet->detail.starts_with(check::kNoEvidence)) return unmet->detail.substr(check::kNoEvidence.size());
+    if (const auto gave_up = verdicts::gave_up_in(effect.what)) return gave_up->reason;
   }
   return std::nullopt;
 }
@@ -363,7 +362,8 @@ std::uint64_t Locals::timeless_digest(const Local& local, std::span<const Effect
   local.disk.hash(d);
   for (const Effect& effect : effects) {
     // Nodes tell claims how long they will wait. Only a check that fails is more than that.
-    const bool is_news = effect.kind == EffectKind::tell && effect.what.as<Unmet>() == nullptr;
+    const bool fails = effect.what.as<Unmet>() != nullptr || effect.what.as<verdicts::GaveUp>() != nullptr;
+    const bool is_news = effect.kind == EffectKind::tell && !fails;
     if (is_news || effect.kind == EffectKind::note || effect.kind == EffectKind::mark) continue;
     d.add(static_cast<std::uint64_t>(effect.kind), index(effect.to));
     hash_into(d, effect.what);

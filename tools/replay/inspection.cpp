@@ -10,7 +10,6 @@
 #include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/core/words.hpp"
-#include "sim/shrink/price.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/replay_switches.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -26,7 +25,7 @@ std::set<std::filesystem::path> sorted_entries(const std::filesystem::path& fold
 
 std::string wrong_inspection(const Scenario& scenario, const ReplayOptions& options) {
   if (!options.core && options.exec.empty()) return options.node.empty() ? "" : "--node needs --exec or --core";
-  if (!explore::is_opaque(scenario)) return "--exec and --core are for real servers, and this run has none";
+  if (!scenario.has(&check::SystemTraits::has_real_files)) return "--exec and --core are for real servers, and this run has none";
   if (options.node.empty() || scenario.find_node(options.node)) return {};
   return fmt::format("--node: unknown node \"{}\", {}", options.node, expected_one_of(options.node, scenario.node_names));
 }

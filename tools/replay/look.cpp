@@ -8,7 +8,6 @@
 #include "sim/core/words.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/shrink/look.hpp"
-#include "sim/shrink/price.hpp"
 #include "tools/explain/look_text.hpp"
 #include "tools/explain/survey.hpp"
 #include "tools/host/os/exit.hpp"
@@ -206,7 +205,7 @@ std::string offered_text(const Run& run, const std::string& name) {
 
 /// Leaves the files and logs of real servers in a new folder, and returns its name. Empty: the scenario has none.
 Result<std::string> save_node_files(const Run& run, const ReplayOptions& options, EventId moment) {
-  if (options.until.empty() || !explore::is_opaque(run.scenario())) {
+  if (options.until.empty() || !run.scenario().has(&check::SystemTraits::has_real_files)) {
     if (!options.files.empty()) return Error{"", "--files: only real servers have files, and this run has none"};
     return std::string();
   }

@@ -7,7 +7,7 @@
 #include "sim/core/numerals.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/scenario/blind_spots.hpp"
-#include "sim/scenario/early_end.hpp"
+#include "sim/scenario/judges/early_end.hpp"
 #include "sim/scenario/unmatched.hpp"
 #include "sim/shrink/price.hpp"
 #include "tools/host/files/unrepeatable.hpp"

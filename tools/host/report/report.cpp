@@ -9,7 +9,6 @@
 #include "sim/core/numerals.hpp"
 #include "sim/fault/left_out.hpp"
 #include "sim/scenario/blind_spots.hpp"
-#include "sim/scenario/default_nemesis.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/junit.hpp"
@@ -76,7 +75,7 @@ std::string fault_line(const ListedFault& fault) {
 
 // Faults that were left out have their own limit, so that the others do not hide them.
 std::string faults_text(const Scenario& scenario, const Report& report) {
-  const std::size_t most = 24 + (reading::has_real_servers(scenario) ? report.faults.size() : 0);
+  const std::size_t most = 24 + (scenario.has(&check::SystemTraits::has_real_files) ? report.faults.size() : 0);
   std::string out;
   std::size_t happened = 0;
   std::size_t omitted = 0;
@@ -323,8 +322,7 @@ std::string claim_line(const Scenario& scenario, const ClaimReport& claim) {
     return fmt::format("  {}  {:<30} {}\n", mark, claim.name, faint(note));
   };
   if (claim.took > Duration{})
-    return line(yellow("slow       "), claim.kind) +
-           fmt::format("{:11}{}\n", "", wrapped(claim.message.substr(claim.message.find(' ') + 1), 69, 11));
+    return line(yellow("slow       "), claim.kind) + fmt::format("{:11}{}\n", "", wrapped(claim.why_slow, 69, 11));
   switch (claim.status) {
     case ClaimStatus::holds: return line(green("holds      "), claim.kind == "promise" ? claim.message : claim.kind);
     case ClaimStatus::violated: return line(red("VIOLATED   "), claim.kind);
@@ -490,7 +488,7 @@ Value unpromised_json(const Unpromised& unpromised) {
 
 std::string report_junit(const Scenario& scenario, const Report& report, const std::string& command) {
   JunitSuite suite{.name = scenario.name};
-  if (reading::has_real_servers(scenario))
+  if (scenario.has(&check::SystemTraits::has_foreign_clients))
     suite.properties.push_back({.name = "requests", .value = std::to_string(report.clients.invoked)});
   for (const ClaimReport& claim : report.claims) {
     if (as_reported(claim.status) == ClaimStatus::holds) suite.cases.push_back({.name = claim.name});

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <map>
 
-#include "sim/scenario/default_nemesis.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/junit.hpp"
@@ -86,7 +85,8 @@ ScreenPart last_crashes_part(const Report& report) {
 std::vector<ScreenPart> fault_parts(const Scenario& scenario, const Report& report) {
   const std::vector<ListedFault> faults = listed_faults(scenario, report);
   if (faults.empty()) return {{{labelled("faults", "none")}}};
-  const bool shows_all = reading::has_real_servers(scenario) && report.faults.size() <= 2 * kMaxHitsShown;  // as after `shrink`
+  const bool shows_all =
+      scenario.has(&check::SystemTraits::has_real_files) && report.faults.size() <= 2 * kMaxHitsShown;  // as after `shrink`
   ScreenPart happened{.items = {}, .least = shows_all ? report.faults.size() : 2, .counted = true};
   ScreenPart omitted{.items = {}, .least = 2, .counted = true};
   constexpr std::size_t indent = 23;

@@ -1,4 +1,4 @@
-// What each kind of node has yet to do or to show before its run may end early (sim/scenario/early_end.hpp). The claim
+// What each kind of node has yet to do or to show before its run may end early (SystemInfo::is_settled). The claim
 // service-returns must hold too, so its conditions are not repeated. In doubt, the run goes on.
 #include <algorithm>
 

@@ -9,7 +9,7 @@
 
 #include "sim/check/measure_names.hpp"
 #include "sim/check/spec.hpp"
-#include "sim/scenario/early_end.hpp"
+#include "sim/check/tolerance.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/programs/rootfs/test_commands.hpp"
 #include "tools/programs/servers/claims.hpp"
@@ -53,24 +53,26 @@ Value remarks_of(const Servers& servers) {
   return out;
 }
 
-/// `simulate test` reads the last words.
-std::string readiness_of(const Servers& servers) {
-  std::vector<std::string> names;
-  bool are_ready = true;
+check::Readiness readiness_of(const View& view, std::span<const NodeId> members) {
+  const Servers servers(view, members);
   bool listen = true;
   bool have_finished = true;
-  for (const NodeId id : servers.members()) {
+  for (const NodeId id : members) {
     const Server& server = servers.node(id);
-    names.push_back(servers.name(id));
-    are_ready = are_ready && servers.up(id) && server.why_not_ready({}).empty();
+    if (!servers.up(id) || !server.why_not_ready({}).empty()) return check::Readiness::not_ready;
     listen = listen && server.listens();
     have_finished = have_finished && server.has_finished();
   }
-  const char* state = "ready";
-  if (listen) state = "listening";
-  if (have_finished) state = "finished";
-  if (!are_ready) state = "not ready";
-  return fmt::format("{}: {}\n", fmt::join(names, ", "), state);
+  if (have_finished) return check::Readiness::finished;
+  return listen ? check::Readiness::listening : check::Readiness::ready;
+}
+
+std::string readiness_text(const Servers& servers) {
+  constexpr std::array kWords{"not ready", "ready", "listening", "finished"};
+  std::vector<std::string> names;
+  for (const NodeId id : servers.members()) names.push_back(servers.name(id));
+  const auto state = static_cast<std::size_t>(readiness_of(servers.view(), servers.members()));
+  return fmt::format("{}: {}\n", fmt::join(names, ", "), kWords.at(state));
 }
 
 std::string save_files(const Servers& servers) {
@@ -177,8 +179,8 @@ check::SystemInfo servers() {
   spec.sometimes("restarted", "a server has ended by itself, and was started again");
   spec.eventually("service-returns", "all servers are ready, and each client has had a success", ServiceReturns{}, kRecovery);
   spec.measure(check::kRemarks, "what the programs have done that is not simulated", remarks_of);
-  spec.show("readiness", "whether a system is not ready, ready, listening or finished", readiness_of);
-  spec.show(kPendingShow, "what its servers and clients have yet to do before the run may end early", pending_of);
+  spec.show("readiness", "whether a system is not ready, ready, listening or finished", readiness_text);
+  spec.show("pending", "what its servers and clients have yet to do before the run may end early", pending_of);
   spec.show(cli::kNodeFiles, "saves the log and the files of each node", save_files);
 
   std::vector<check::WorkloadInfo> workloads{
@@ -208,6 +210,11 @@ check::SystemInfo servers() {
   check::SystemInfo out = spec.info();
   out.workloads = std::move(workloads);
   out.opaque = true;
+  out.traits = {.has_foreign_clients = true, .has_real_files = true, .tells_assertions = true, .usual_progress = 20_s};
+  out.readiness = readiness_of;
+  out.is_settled = [](const View& view, std::span<const NodeId> members) { return pending_of(Servers(view, members)).empty(); };
+  // Servers get a mix of their own. So only a job is asked, and it takes none of the faults of simulated systems beside it.
+  out.tolerates = [](const Value&, std::size_t, check::FaultTolerance& tolerance) { tolerance.faults.keep_only({}); };
   return out;
 }
 

@@ -1,13 +1,11 @@
-// Turns what the clients of a run have observed into histories, and judges those.
+// Turns what the clients of a run have observed into histories.
+#include "sim/scenario/observed.hpp"
+
 #include <algorithm>
 #include <bit>
 
-#include "sim/consistency/question.hpp"
-#include "sim/consistency/successes.hpp"
 #include "sim/scenario/client_end.hpp"
 #include "sim/scenario/json.hpp"
-#include "sim/scenario/observed.hpp"
-#include "sim/scenario/run.hpp"
 
 namespace sim {
 
@@ -41,7 +39,7 @@ std::string kv_name(check::Function function) {
 enum class Reporter : std::uint8_t {
   none,
   simulated_client,
-  client_program,  ///< of a real server. It does not tell whether a delete has found its key
+  client_program,  ///< that a user has written. It does not tell whether a delete has found its key
 };
 
 Value output_of(std::string_view f, const check::Returned& returned, Reporter reporter) {
@@ -111,7 +109,7 @@ class ObservationReader {
       : node_names_(world.directory().node_names),
         reporters_(world.size(), system.empty() && workload.empty() ? Reporter::simulated_client : Reporter::none) {
     for (const ClientPlan& group : scenario.clients) {
-      const Reporter reporter = group.protocol->opaque ? Reporter::client_program : Reporter::simulated_client;
+      const Reporter reporter = group.protocol->traits.has_foreign_clients ? Reporter::client_program : Reporter::simulated_client;
       for (const NodeId client : group.members)
         reporters_[index(client)] = has_clients(group, system, workload) ? reporter : Reporter::none;
     }
@@ -129,15 +127,6 @@ class ObservationReader {
   std::span<const std::string> node_names_;
   std::vector<Reporter> reporters_;  // by node
 };
-
-/// A Recorded owns its history. This lends it one, and so saves a copy.
-Result<check::Judgement> judge_kept(const check::Question& question, check::History& history, check::Limits limits = {}) {
-  limits.details_if_valid = false;
-  check::Recorded lent(std::move(history));
-  auto judged = check::judge(question, lent, limits);
-  history = std::get<check::History>(std::move(lent.form));
-  return judged;
-}
 
 }  // namespace
 
@@ -168,121 +157,19 @@ check::History history_of(std::span<const Observation> seen, const Scenario& sce
   return std::move(builder).finish();
 }
 
-check::History Run::history_until(std::uint64_t last, std::string_view system, std::string_view workload) const {
+check::History history_until(const Run& run, std::uint64_t last, std::string_view system, std::string_view workload,
+                             std::span<const FaultReport> faults) {
   check::HistoryBuilder builder;
-  const CowLog<Observation>& seen = world_.observations();
-  builder.history().operations.reserve((last + 1 - seen.first()) / 2 + world_.size());
-  const ObservationReader reader(world_, *scenario_, system, workload);
-  auto fault = faults_.begin();
+  const CowLog<Observation>& seen = run.world().observations();
+  builder.history().operations.reserve((last + 1 - seen.first()) / 2 + run.world().size());
+  const ObservationReader reader(run.world(), run.scenario(), system, workload);
+  auto fault = faults.begin();
   for (std::uint64_t i = seen.first(); i <= last; ++i) {
     const Observation& o = seen.at(i);
-    for (; fault != faults_.end() && fault->at <= o.at; ++fault) builder.fault({.f = fault->text, .time = fault->at});
+    for (; fault != faults.end() && fault->at <= o.at; ++fault) builder.fault({.f = fault->text, .time = fault->at});
     reader.read(o, builder);
   }
   return std::move(builder).finish();
-}
-
-check::History Run::history(std::string_view system, std::string_view workload, EventId until) const {
-  const CowLog<Observation>& seen = world_.observations();
-  std::uint64_t last = seen.last();
-  while (until != EventId{} && last >= seen.first() && seen.at(last).event > until) --last;
-  return history_until(last, system, workload);
-}
-
-ClaimReport Run::judge_history(const SystemPlan& system, const check::HistoryInfo& claim) const {
-  ClaimReport out;
-  out.name = scenario_->claim_name(system, claim.model);
-  if (breach_ && breach_->name == out.name) return *breach_;
-  out.kind = "history";
-  out.at = world_.now();
-  const auto question = check::question_named(claim.model);
-  if (!question) {
-    out.status = ClaimStatus::undecided;
-    out.message = "no checker is known by this name";
-    return out;
-  }
-  check::History& seen = histories_.update(world_, *scenario_, system.name, claim.workload);
-  if (std::none_of(seen.operations.begin(), seen.operations.end(),
-                   [](const check::Operation& op) { return op.outcome == check::Outcome::ok; })) {
-    out.status = ClaimStatus::not_judged;
-    out.message = "no operation of a client succeeded";
-    return out;
-  }
-  // The clients of this workload empty the queue at their end. Until then, nobody can say that something is lost.
-  if (question->model == check::ModelName::total_queue &&
-      std::none_of(seen.operations.begin(), seen.operations.end(), [](const check::Operation& op) { return op.f == "drain"; })) {
-    out.status = ClaimStatus::not_judged;
-    out.message = "the run ended before a client emptied the queue";
-    return out;
-  }
-  // Users write the clients of real servers, and a mistake there can fail every read or every update.
-  const std::optional<std::string> why_empty = system.protocol->opaque ? check::why_nothing_to_judge(seen) : std::nullopt;
-  const auto judged = judge_kept(*question, seen);
-  if (!judged) {
-    out.status = ClaimStatus::undecided;
-    out.message = judged.error().what;
-    return out;
-  }
-  if (why_empty && judged->verdict == check::Verdict::valid) {
-    out.status = ClaimStatus::not_judged;
-    out.message = *why_empty;
-    return out;
-  }
-  switch (judged->verdict) {
-    case check::Verdict::valid: out.status = ClaimStatus::holds; break;
-    case check::Verdict::undecided: out.status = ClaimStatus::undecided; break;
-    case check::Verdict::invalid:
-      if (check::stays_broken(*question)) return first_breach(system, claim, *question);
-      out.status = ClaimStatus::violated;
-      break;
-  }
-  out.message = judged->explanation;
-  return out;
-}
-
-// Finds the shortest invalid prefix of the history by bisection. This works because an invalid history stays invalid when
-// operations are added.
-ClaimReport Run::first_breach(const SystemPlan& system, const check::HistoryInfo& claim, const check::Question& question) const {
-  ClaimReport out{scenario_->claim_name(system, claim.model), "history", ClaimStatus::violated, {}, {}, {}, {}};
-  std::uint64_t sound = world_.observations().first() - 1;
-  std::uint64_t broken = world_.observations().last();
-  while (sound + 1 < broken) {
-    const std::uint64_t middle = sound + (broken - sound) / 2;
-    const auto judged = check::judge(question, history_until(middle, system.name, claim.workload));
-    (judged.ok() && judged->verdict == check::Verdict::invalid ? broken : sound) = middle;
-  }
-  const auto judged = check::judge(question, history_until(broken, system.name, claim.workload));
-  const Observation& last = world_.observations().at(broken);
-  out.message = judged->explanation;
-  out.at = last.at;
-  out.event = last.event;
-  out.node = scenario_->node_names[index(last.node)];
-  return out;
-}
-
-// The first violated claim about histories. Before the end of the run, only permanent violations count.
-std::optional<Run::BrokenHistory> Run::broken_history(bool at_end) const {
-  constexpr check::Limits little{.steps = 1'000'000, .bytes = std::size_t{64} << 20U, .core_steps = 0};
-  for (const SystemPlan& system : scenario_->systems) {
-    for (const check::HistoryInfo& claim : system.protocol->histories) {
-      if (!scenario_->has_clients_for(system, claim) || !wanted(scenario_->claim_name(system, claim.model))) continue;
-      const auto question = check::question_named(claim.model);
-      if (!question || (!at_end && !check::stays_broken(*question))) continue;
-      const auto judged = judge_kept(*question, histories_.update(world_, *scenario_, system.name, claim.workload), little);
-      if (judged.ok() && judged->verdict == check::Verdict::invalid) return BrokenHistory{&system, &claim, *question};
-    }
-  }
-  return std::nullopt;
-}
-
-// Checks the histories during the run, so that the run ends soon after the first violation. It checks after 256, 1,024, 4,096, ...
-// observations. All checks together cost a third more than the last one. Their places depend only on the run.
-void Run::follow_histories() {
-  next_look_ = 4 * world_.observations().last();
-  const auto broken = broken_history(false);
-  if (!broken) return;
-  breach_ = first_breach(*broken->system, *broken->claim, broken->question);
-  violated_ = true;
 }
 
 }  // namespace sim

@@ -1,13 +1,12 @@
-#include "sim/scenario/overtime.hpp"
+#include "sim/scenario/judges/overtime.hpp"
 
 #include <algorithm>
 #include <span>
 #include <utility>
 
-#include "sim/check/no_evidence.hpp"
 #include "sim/scenario/scenario.hpp"
 
-namespace sim {
+namespace sim::verdicts {
 
 namespace {
 
@@ -17,21 +16,24 @@ constexpr std::uint64_t kMinEvents = 2'000'000;
 
 }  // namespace
 
+// Pending events count too: where messages multiply, they would fill the memory first.
 Overtime::Overtime(const World& world)
-    : world_(world), last_event_(world.counters().events + std::max(kMinEvents, world.counters().events * kMaxEventsFactor)) {}
+    : world_(world),
+      last_event_(world.counters().events + world.pending() + std::max(kMinEvents, world.counters().events * kMaxEventsFactor)) {}
 
 // As in a run, a node that gives up for a reason that is not the protocol's leaves the claim undecided.
-std::optional<std::string> Overtime::why_given_up() const {
-  for (const Unmet& unmet : check::Told<Unmet>(world_.told())) {
-    if (unmet.detail.starts_with(check::kNoEvidence)) return unmet.detail.substr(check::kNoEvidence.size());
+std::optional<GaveUp> Overtime::gave_up() const {
+  for (const Payload& told : world_.told()) {
+    if (auto found = gave_up_in(told)) return found;
   }
   return std::nullopt;
 }
 
-std::string Overtime::spent_text() const {
-  if (const auto why = why_given_up()) return "in a copy of the run, " + *why;
-  return "a copy of the run went on until " + to_text(check::in_whole_ms(world_.now() - Time{})) +
-         R"(, its limit of events, without a decision; "within" states a shorter bound)";
+Undecided Overtime::undecided() const {
+  if (const auto node = gave_up()) return {.limit = node->limit, .reason = "in a copy of the run, " + node->reason};
+  return {.limit = Limit::overtime,
+          .reason = "a copy of the run went on until " + to_text(check::in_whole_ms(world_.now() - Time{})) +
+                    R"(, its limit of events, without a decision; "within" states a shorter bound)"};
 }
 
 void Overtime::stop_clients() {
@@ -92,14 +94,14 @@ std::optional<Sight> ClaimInOvertime::next(Duration most) {
   return overtime_.spent() ? std::nullopt : any_member();
 }
 
-check::Violation ClaimInOvertime::ask(Sight changed) {
+Finding ClaimInOvertime::ask(Sight changed) {
   changed.referee = &deadline_;
-  return claim_->check(world(), world().directory().systems[group_].members, changed);
+  return claim_->judge(world(), world().directory().systems[group_].members, changed);
 }
 
 Recovery ClaimInOvertime::without_answer() const {
-  if (overtime_.spent()) return {.kind = Recovery::Kind::undecided, .at = world().now(), .why = overtime_.spent_text()};
-  return {.kind = Recovery::Kind::no_evidence, .at = world().now(), .why = "its group has ended"};
+  if (overtime_.spent()) return {overtime_.undecided(), world().now()};
+  return {NotJudged{"its group has ended"}, world().now()};
 }
 
 Recovery ClaimInOvertime::until_true(std::optional<Time> false_since, Time evidence_by, Duration usual, std::int64_t factor) {
@@ -107,22 +109,21 @@ Recovery ClaimInOvertime::until_true(std::optional<Time> false_since, Time evide
   const bool stated = deadline_.bound(Duration{}) != Duration{};
   for (std::optional<Sight> changed = any_member(); changed; changed = next(between_looks)) {
     const Time now = world().now();
-    const check::Violation found = ask(*changed);
+    Finding found = ask(*changed);
     const auto timing = [&](Duration bound) { return deadline_.judge(world(), now, now - *false_since, bound); };
-    if (!found) {
+    if (found.is<Holds>()) {
       const bool late = false_since && !stated && timing(usual) != Timing::in_time;
       if (late) deadline_.note(world(), {.waited = now - *false_since, .usual = usual, .until = now});
-      return {.kind = Recovery::Kind::recovered, .at = now};
+      return {Holds{}, now};
     }
-    if (const auto why = check::why_no_evidence(found)) {
+    if (!found.is<Failure>()) {
       const bool time_is_up = false_since ? timing(usual) == Timing::missed : now >= evidence_by;
-      if (time_is_up) return {.kind = Recovery::Kind::no_evidence, .at = now, .why = std::string(*why)};
+      if (time_is_up) return {std::move(found), now};
       continue;
     }
     if (!false_since) false_since = now;
     // Settings stretch a longer bound less, so neither limit is always the later one.
-    if (timing(usual) == Timing::missed && timing(usual * factor) == Timing::missed)
-      return {.kind = Recovery::Kind::stuck, .at = now, .why = *found};
+    if (timing(usual) == Timing::missed && timing(usual * factor) == Timing::missed) return {std::move(found), now};
   }
   return without_answer();
 }
@@ -134,13 +135,13 @@ Recovery ClaimInOvertime::until_in_time(const Deadline::Lateness& suspicion) {
   deadline_.note(world(), suspicion);
   while (const std::optional<Sight> changed = next(suspicion.usual / kLooksPerBound)) {
     const Time now = world().now();
-    if (const check::Violation found = ask(*changed)) return {.kind = Recovery::Kind::stuck, .at = now, .why = *found};
+    if (Finding found = ask(*changed); found.is<Failure>()) return {std::move(found), now};
     const Time last_late = deadline_.latest()->until;
     // A wait that had lasted since the suspicion would be over its limit by now. So that one has ended, and these are others.
     const bool outlasted = deadline_.judge(world(), now, (now - suspicion.until) / 2, suspicion.usual) == Timing::missed;
-    if (now - last_late > suspicion.usual / 2 || outlasted) return {.kind = Recovery::Kind::recovered, .at = last_late};
+    if (now - last_late > suspicion.usual / 2 || outlasted) return {Holds{}, last_late};
   }
   return without_answer();
 }
 
-}  // namespace sim
+}  // namespace sim::verdicts

@@ -4,7 +4,7 @@
 // after a request without success, each count for no more than a share of the bound, however rarely the client asks.
 //
 // A client with steps is not judged: it may insist on a server that is gone, or ask for what must be refused.
-#include "sim/scenario/progress.hpp"
+#include "sim/scenario/judges/progress.hpp"
 
 #include <algorithm>
 #include <map>
@@ -18,8 +18,7 @@
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/client_requests.hpp"
 #include "sim/scenario/hopeless_clients.hpp"
-#include "sim/scenario/overtime.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/judges/overtime.hpp"
 #include "sim/scenario/step_results.hpp"
 
 namespace sim {
@@ -54,7 +53,7 @@ class Waits {
         quiet_(quiet),
         now_(world.now()),
         bound_(bound),
-        exact_(scenario.stated_bound("clients.progress").has_value()) {
+        exact_(scenario.stated_bound(kProgressClaim).has_value()) {
     Requests together;
     std::map<NodeId, Requests> by_client;
     const std::vector<ClientRequest> requests = client_requests(world);
@@ -167,16 +166,16 @@ class ProgressJudge {
         world_(world),
         quiet_(quiet),
         usual_(scenario.usual_progress()),
-        deadline_(scenario, scenario.stated_bound(out_.name)),
+        deadline_(scenario, scenario.stated_bound(kProgressClaim)),
         bound_(deadline_.bound(usual_)) {}
 
-  ClaimReport report() && {
+  verdicts::Finding finding() && {
     Waits waits = waits_in(world_);
     if (std::ranges::any_of(waits.all(), [&](const Wait& wait) { return wait.bound_at || is_undecided(wait); })) {
       hopeless_ = hopeless_clients(scenario_, world_, quiet_);
       waits = waits_in(world_);
     }
-    std::optional<Overtime> copy;
+    std::optional<verdicts::Overtime> copy;
     const auto seen = [&]() -> const World& { return copy ? copy->world() : world_; };
     while (true) {
       for (const Wait& wait : waits.all()) {
@@ -187,7 +186,7 @@ class ProgressJudge {
       const Time limit = seen().now() + std::max({bound_ / kAttempts, (seen().now() - world_.now()) / 2, 1_ms});
       while (copy->step(limit)) {
       }
-      if (copy->spent()) return with(ClaimStatus::undecided, copy->spent_text());
+      if (copy->spent()) return copy->undecided();
       waits = waits_in(seen());
     }
     return without_violation(waits, seen());
@@ -201,7 +200,7 @@ class ProgressJudge {
     if (wait.since > world_.now() || !wait.bound_at) return Timing::in_time;
     const auto missed = [&](Duration usual) { return deadline_.judge(world, wait.until, wait.waited, usual) == Timing::missed; };
     const bool in_run = *wait.bound_at <= world_.now();
-    return missed(usual_) && (in_run || missed(usual_ * kAfterTheEnd)) ? Timing::missed : Timing::late;
+    return missed(usual_) && (in_run || missed(usual_ * verdicts::kAfterTheEnd)) ? Timing::missed : Timing::late;
   }
   /// Most clients have a request open at the end. That is no reason for doubt.
   bool is_undecided(const Wait& wait) const {
@@ -214,43 +213,40 @@ class ProgressJudge {
     return is_undecided(wait) && (silent <= bound_ || silent / kMaxPauses <= pause);
   }
 
-  ClaimReport with(ClaimStatus status, std::string message) {
-    out_.status = status;
-    out_.message = std::move(message);
-    return out_;
-  }
-
-  ClaimReport violated_by(const Wait& wait, const World& seen) {
-    out_.at = std::min(*wait.bound_at, world_.now());
+  verdicts::Failure violated_by(const Wait& wait, const World& seen) const {
+    verdicts::Failure out{.kind = verdicts::FailureKind::stuck, .anomaly = "requests do not succeed"};
+    out.where.at = std::min(*wait.bound_at, world_.now());
     const CowLog<Observation>& told = world_.observations();
-    for (std::uint64_t i = told.first(); i <= told.last() && told.at(i).at <= out_.at; ++i) out_.event = told.at(i).event;
-    if (wait.client) out_.node = scenario_.name_of(*wait.client);
+    out.where.event = told.at(told.first()).event;
+    for (std::uint64_t i = told.first(); i <= told.last() && told.at(i).at <= out.where.at; ++i) out.where.event = told.at(i).event;
+    if (wait.client) out.where.node = scenario_.name_of(*wait.client);
     const bool in_copy = seen.now() > world_.now();
-    const std::string copy = "; the run ended at " + to_text(world_.now()) + ", and a copy of it went on without further faults";
-    return with(ClaimStatus::violated, "quiet time began at " + to_text(quiet_) + ", but no request of " +
-                                           (wait.client ? out_.node : "any client") + " succeeded from " + to_text(wait.since) +
-                                           " to " + to_text(in_copy ? wait.until : *wait.bound_at) + (in_copy ? copy : "") + "; " +
-                                           ailments_text(world_, scenario_));
+    out.what = "no request of " + (wait.client ? out.where.node : "any client") + " succeeded from " + to_text(wait.since) +
+               " to " + to_text(in_copy ? wait.until : *wait.bound_at);
+    out.overdue = {.from = verdicts::Overdue::From::request, .since = quiet_, .bound = bound_};
+    if (in_copy)
+      out.circumstances.push_back("the run ended at " + to_text(world_.now()) +
+                                  ", and a copy of it went on without further faults");
+    out.circumstances.push_back(ailments_text(world_, scenario_));
+    return out;
   }
 
-  ClaimReport without_violation(const Waits& waits, const World& seen) {
-    if (!hopeless_.why.empty()) return with(ClaimStatus::not_judged, hopeless_.why);
-    if (!waits.asked()) return with(ClaimStatus::not_judged, "no client asks in the quiet time");
+  verdicts::Finding without_violation(const Waits& waits, const World& seen) {
+    if (!hopeless_.why.empty()) return verdicts::NotJudged{hopeless_.why};
+    if (!waits.asked()) return verdicts::NotJudged{"no client asks in the quiet time"};
     for (const Wait& wait : waits.all()) {
       if (is_undecided(wait) && (wait.bound_at || !wait.client))
-        return with(ClaimStatus::not_judged, "clients have stopped asking before a success");
+        return verdicts::NotJudged{"clients have stopped asking before a success"};
       if (timing_of(wait, seen) == Timing::late)
         deadline_.note(seen, {.waited = wait.waited, .usual = usual_, .until = wait.until});
     }
-    if (!deadline_.longest()) return with(ClaimStatus::holds, "");
-    out_.took = deadline_.longest()->waited;
-    return with(ClaimStatus::holds, deadline_.slow_text());
+    if (!deadline_.longest()) return verdicts::Holds{};
+    return verdicts::Slow{.took = deadline_.longest()->waited, .why = deadline_.why_slow()};
   }
 
   const Scenario& scenario_;
   const World& world_;
   Time quiet_;
-  ClaimReport out_{"clients.progress", "eventually", ClaimStatus::not_judged, {}, {}, {}, {}};
   Duration usual_;
   Deadline deadline_;
   Duration bound_;
@@ -297,12 +293,11 @@ std::optional<std::string> progress_cannot_fail(const Scenario& scenario, Time b
   return "no client asks in the quiet time";
 }
 
-ClaimReport Run::progress() const {
-  if (has_only_steps(*scenario_)) return {"clients.progress", "eventually", ClaimStatus::not_judged, kOnlySteps, {}, {}, {}};
-  if (auto why = cannot_fail(kProgressWithin, world_.now() - quiet_from_))
-    return {"clients.progress", "eventually", ClaimStatus::not_judged, *std::move(why), {}, {}, {}};
-  if (!over_) return {"clients.progress", "eventually", ClaimStatus::not_judged, {}, {}, {}, {}};
-  return ProgressJudge(*scenario_, world_, quiet_from_).report();
+verdicts::Finding judge_progress(const Run& run) {
+  if (has_only_steps(run.scenario())) return verdicts::NotJudged{kOnlySteps};
+  if (auto why = cannot_fail(kProgressWithin, run.world().now() - run.quiet_from())) return verdicts::NotJudged{*std::move(why)};
+  if (!run.over()) return verdicts::NotJudged{};
+  return ProgressJudge(run.scenario(), run.world(), run.quiet_from()).finding();
 }
 
 }  // namespace sim

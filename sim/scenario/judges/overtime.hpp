@@ -6,11 +6,12 @@
 #include <optional>
 #include <string>
 
+#include "sim/check/finding.hpp"
 #include "sim/check/system_info.hpp"
 #include "sim/engine/world.hpp"
 #include "sim/scenario/deadline.hpp"
 
-namespace sim {
+namespace sim::verdicts {
 
 /// A scenario that ends before a usual bound was not laid out for it, and much that makes a system slow is in no setting: a
 /// backlog, or a time in a manifest. So what only a copy after the end can judge gets this many times its bound.
@@ -27,9 +28,9 @@ class Overtime {
   /// As World::step(). It also returns false when the copy is spent().
   bool step(Time limit) { return !spent() && world_.step(limit); }
   /// Whether the copy has had so many events that a user would not wait for more, or one of its nodes cannot go on.
-  bool spent() const { return world_.counters().events >= last_event_ || (!world_.told().empty() && why_given_up()); }
-  /// Why a claim is undecided then.
-  std::string spent_text() const;
+  bool spent() const { return world_.counters().events + world_.pending() >= last_event_ || (!world_.told().empty() && gave_up()); }
+  /// What a claim is then.
+  Undecided undecided() const;
   /// No client does anything from now on.
   void stop_clients();
   /// Links that lose some messages lose none from now on.
@@ -37,7 +38,7 @@ class Overtime {
   void freeze_faults() { world_.freeze_faults(); }
 
  private:
-  std::optional<std::string> why_given_up() const;
+  std::optional<GaveUp> gave_up() const;
 
   World world_;
   std::uint64_t last_event_;
@@ -45,10 +46,8 @@ class Overtime {
 
 /// How the overtime of one claim has ended.
 struct Recovery {
-  enum class Kind : std::uint8_t { recovered, stuck, no_evidence, undecided };
-  Kind kind{};
+  Finding finding{};  ///< Holds if it has recovered, and a Failure if it is stuck
   Time at{};
-  std::string why{};  ///< unless it has recovered: the claim's last answer, or the reason why there is none
 };
 
 /// One claim of one group in overtime, with copies of its memory and of its deadline.
@@ -76,7 +75,7 @@ class ClaimInOvertime {
   std::optional<Sight> next(Duration most);
   std::optional<Sight> any_member() const;
   Sight sight_of(NodeId node) const;
-  check::Violation ask(Sight changed);
+  Finding ask(Sight changed);
   Recovery without_answer() const;
 
   Overtime overtime_;
@@ -87,4 +86,4 @@ class ClaimInOvertime {
   bool exhaustive_ = false;
 };
 
-}  // namespace sim
+}  // namespace sim::verdicts

@@ -1,4 +1,4 @@
-#include "sim/scenario/early_end.hpp"
+#include "sim/scenario/judges/early_end.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -7,15 +7,8 @@ namespace sim {
 
 namespace {
 
-/// Shorter than the pause before a server is restarted, so no exit falls between two looks.
-constexpr Duration kDecideEvery = 250_ms;
 /// A server in a crash loop looks healthy between two crashes. `service-returns` also trusts one that has run for so long.
 constexpr Duration kSettleTime = 5_s;
-
-const check::MeasureInfo* pending_show(const SystemPlan& system) {
-  const auto show = std::ranges::find(system.protocol->shows, kPendingShow, &check::MeasureInfo::name);
-  return show == system.protocol->shows.end() ? nullptr : &*show;
-}
 
 bool has_active_fault(const World& world) {
   for (std::uint32_t number = 0; number < world.faults(); ++number) {
@@ -35,8 +28,7 @@ bool has_retransmission(const World& world) {
 
 bool has_pending_system(const Scenario& scenario, const World& world) {
   return std::ranges::any_of(scenario.systems, [&](const SystemPlan& system) {
-    const check::MeasureInfo* show = pending_show(system);
-    return show == nullptr || show->observer->value(world, world.directory().members(system.name)) != Value("");
+    return system.protocol->is_settled == nullptr || !system.protocol->is_settled(world, world.directory().members(system.name));
   });
 }
 
@@ -48,23 +40,22 @@ bool has_open_promise(const Scenario& scenario, Time now) {
 
 }  // namespace
 
-// `end_` is where the run will end if all stays well.
-bool Run::is_decided() {
-  const Time now = world_.now();
-  assert(scenario_->ends_when_decided && now >= next_decision_);
-  const bool had_fault = quiet_from_ > now - kDecideEvery;
-  const bool is_pending = had_fault || has_open_promise(*scenario_, now) || has_pending_system(*scenario_, world_) ||
-                          has_active_fault(world_) || has_retransmission(world_);
-  end_ = is_pending ? scenario_->duration : std::min(end_, now + kSettleTime);
-  if (now >= end_) return true;
-  next_decision_ = now + kDecideEvery;
-  return false;
+bool EarlyEnd::is_decided(const Run& run) {
+  const Scenario& scenario = run.scenario();
+  const World& world = run.world();
+  const Time now = world.now();
+  assert(scenario.ends_when_decided);
+  const bool had_fault = run.quiet_from() > now - kLookEvery;
+  const bool is_pending = had_fault || has_open_promise(scenario, now) || has_pending_system(scenario, world) ||
+                          has_active_fault(world) || has_retransmission(world);
+  end_ = is_pending ? Time::max() : std::min(end_, now + kSettleTime);
+  return now >= end_;
 }
 
 void check_early_end(const Scenario& scenario, std::vector<Error>& errors) {
   if (!scenario.ends_when_decided) return;
   for (const SystemPlan& system : scenario.systems) {
-    if (pending_show(system) != nullptr) continue;
+    if (system.protocol->is_settled != nullptr) continue;
     errors.push_back({"/ends_when_decided", R"(it is for the protocol "servers", but the system )" + system.name + " runs \"" +
                                                 system.protocol->name + '"'});
   }

@@ -4,18 +4,28 @@
 // checked, so a replay without claims ends at the same event.
 #pragma once
 
-#include <string_view>
+#include <algorithm>
 #include <vector>
 
 #include "sim/scenario/run.hpp"
 
 namespace sim {
 
-/// A protocol supports the early end by a Spec::show of this name: a line about what one of its nodes or clients has yet to do or
-/// to show. Empty: nothing.
-inline constexpr std::string_view kPendingShow = "pending";
+class EarlyEnd {
+ public:
+  /// Shorter than the pause before a server is restarted, so no exit falls between two looks.
+  static constexpr Duration kLookEvery = 250_ms;
 
-/// Refuses the member if a system cannot tell what is pending.
+  /// Call it every kLookEvery of the quiet time. True: the run ends now.
+  bool is_decided(const Run& run);
+  /// When the run ends, if all stays well.
+  Time end(const Scenario& scenario) const { return std::min(end_, scenario.duration); }
+
+ private:
+  Time end_ = Time::max();
+};
+
+/// Refuses the member if a system cannot tell whether it is settled (SystemInfo::is_settled).
 void check_early_end(const Scenario& scenario, std::vector<Error>& errors);
 
 /// Lists the time that a run has left out, if any.

@@ -1,0 +1,196 @@
+#include "sim/scenario/judges/storms.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <limits>
+#include <utility>
+
+#include "sim/check/referee.hpp"
+#include "sim/core/numerals.hpp"
+
+namespace sim::verdicts {
+
+namespace {
+
+constexpr std::uint64_t kEventsBetweenLooks = 256;  // of a calm run
+constexpr std::uint64_t kCalmMessages = 256;        // under way, and a few more for each node
+constexpr std::uint64_t kCalmMessagesPerNode = 4;
+constexpr std::uint64_t kCalmEventsAtOnce = 1'024;
+/// A token may pass each node of a network without latency, several times.
+constexpr std::uint64_t kEventsAtOncePerNode = 16;
+
+/// No request passes so many nodes.
+constexpr std::uint8_t kLongChain = 64;
+/// Where each message is answered by a hundred, the memory is full before a chain is long.
+constexpr std::uint8_t kShortChain = 3;
+/// A round in which all nodes write to all has one message on each link, however many that makes.
+constexpr std::uint64_t kMessagesOnCrowdedLink = 8;
+/// With this many times the limit under way, a storm need not crowd its links.
+constexpr std::uint64_t kBeyondAnyRound = 16;
+
+bool is_runaway(std::uint8_t chain, std::uint64_t backlog, std::uint64_t limit) {
+  return chain >= (backlog >= limit ? kShortChain : kLongChain);
+}
+
+/// A chain of a storm must be known for as long as its message waits.
+std::uint64_t capacity_for(std::uint64_t limit) { return std::min(limit, std::uint64_t{1} << 28U) * 4; }
+
+/// The messages under way, by the counters. It may be too high: a crash drops those that wait at a busy node without counting them.
+std::uint64_t backlog_of(const Counters& n) {
+  const std::uint64_t begun = n.sent + n.duplicated + n.within;
+  const std::uint64_t ended = n.delivered + n.lost + n.cut + n.omitted + n.to_down + n.corrupt;
+  return begun - std::min(begun, ended);
+}
+
+/// The events that have happened, and those that messages will make.
+std::uint64_t work_of(const Counters& counters) { return counters.events + backlog_of(counters); }
+
+/// The messages under way that runaway chains have sent, if they are the most, and crowd their links.
+std::optional<Culprits> storm_among_messages(const World& world, const Chains& chains, std::uint64_t limit) {
+  const std::vector<const Event*> messages = world.pending_messages();
+  Culprits culprits;
+  std::vector<std::pair<NodeId, NodeId>> links;
+  for (const Event* message : messages) {
+    const auto chain = static_cast<std::uint8_t>(std::min<unsigned>(chains.length_at(message->cause) + 1U, kLongChain));
+    if (!is_runaway(chain, messages.size(), limit)) continue;
+    culprits.add(message->what.type().name, message->from);
+    links.emplace_back(message->from, message->to);
+  }
+  if (culprits.total() < kCalmMessages || culprits.total() * 2 < messages.size()) return std::nullopt;
+  std::ranges::sort(links);
+  const auto distinct = static_cast<std::uint64_t>(std::unique(links.begin(), links.end()) - links.begin());
+  const bool is_crowded = culprits.total() >= distinct * kMessagesOnCrowdedLink || culprits.total() / kBeyondAnyRound >= limit;
+  return is_crowded ? std::optional(std::move(culprits)) : std::nullopt;
+}
+
+Undecided storm(const World& world, const std::string& what, std::uint64_t limit) {
+  return {.limit = Limit::storm,
+          .reason = what + R"(. The run was stopped; "storm_limit" is )" + std::to_string(limit) + " events",
+          .where = {.at = world.now(), .event = world.last().event}};
+}
+
+/// The keys with the greatest counts first.
+template <class Map, class Count>
+auto by_count(const Map& map, Count count_of) {
+  std::vector<std::pair<std::uint64_t, typename Map::key_type>> out;
+  out.reserve(map.size());
+  for (const auto& [key, value] : map) out.emplace_back(count_of(value), key);
+  std::stable_sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.first > b.first; });
+  return out;
+}
+
+std::string senders_text(const std::map<NodeId, std::uint64_t>& senders, const Directory& directory) {
+  constexpr std::size_t kMaxSenders = 3;
+  const auto sorted = by_count(senders, std::identity());
+  std::string out;
+  for (std::size_t i = 0; i < std::min(sorted.size(), kMaxSenders); ++i) {
+    if (i > 0) out += i + 1 == sorted.size() ? " and " : ", ";
+    out += directory.node_names[index(sorted[i].second)];
+  }
+  return sorted.size() > kMaxSenders ? out + " and " + std::to_string(sorted.size() - kMaxSenders) + " more" : out;
+}
+
+}  // namespace
+
+std::uint8_t Chains::length_at(EventId event) const {
+  if (index(event) < first_) return 0;
+  const std::uint64_t number = index(event) - first_;
+  return number < count_ && count_ - number <= capacity_ ? lengths_[number % capacity_] : 0;
+}
+
+std::uint8_t Chains::add(const Step& step, bool continues) {
+  assert(index(step.event) == first_ + count_);
+  const auto length = static_cast<std::uint8_t>(continues ? std::min<unsigned>(length_at(step.cause) + 1U, kLongChain) : 0U);
+  if (count_ < capacity_) lengths_.emplace_back();
+  lengths_[count_ % capacity_] = length;
+  ++count_;
+  return length;
+}
+
+void Culprits::add(std::string_view type, NodeId sender) {
+  OfType& of_type = types_[type];
+  ++of_type.count;
+  ++of_type.senders[sender];
+  ++total_;
+}
+
+std::string Culprits::text(const Directory& directory) const {
+  constexpr std::size_t kMaxTypes = 3;
+  const auto sorted = by_count(types_, [](const OfType& type) { return type.count; });
+  std::string out;
+  for (const auto& [count, type] : std::span(sorted).first(std::min(sorted.size(), kMaxTypes))) {
+    const std::uint64_t percent = count * 100 / total_;
+    if (percent == 0 && !out.empty()) break;
+    if (!out.empty()) out += ", ";
+    out += std::string(type) + " (" + std::to_string(percent) + "%, from " + senders_text(types_.at(type).senders, directory) + ")";
+  }
+  return out;
+}
+
+std::optional<Undecided> StormJudge::see(const World& world, std::uint64_t limit) {
+  std::optional<Undecided> found = see_time(world, limit);
+  if (!found) found = see_messages(world, limit);
+  next_event_ = world.counters().events + (surge_ || standstill_ ? 1 : kEventsBetweenLooks);
+  return found;
+}
+
+// A storm is a backlog that runaway chains double again and again. One doubling counts for at most half of the limit, so that
+// steady traffic, however long, does not become a storm by one burst.
+std::optional<Undecided> StormJudge::see_messages(const World& world, std::uint64_t limit) {
+  const std::uint64_t backlog = backlog_of(world.counters());
+  const std::uint64_t observations = world.observations().last();
+  if (surge_ && backlog < surge_->level / 4) surge_.reset();
+  if (!surge_) {
+    if (backlog <= kCalmMessages + kCalmMessagesPerNode * world.size()) return std::nullopt;
+    surge_ = {.began = world.now(),
+              .chains = Chains(world, capacity_for(limit)),
+              .level = backlog,
+              .work = work_of(world.counters()),
+              .observations = observations};
+    return std::nullopt;
+  }
+  // A client that gets an answer and asks again paces its messages as a timer does.
+  const bool is_paced = world.last().kind != EventKind::message || observations != surge_->observations;
+  surge_->observations = observations;
+  surge_->chains.add(world.last(), !is_paced);
+  if (backlog < surge_->level * 2) return std::nullopt;
+
+  const std::optional<Culprits> culprits = storm_among_messages(world, surge_->chains, limit);
+  const std::uint64_t work = work_of(world.counters());
+  surge_->stormy_work = culprits ? surge_->stormy_work + std::min(work - surge_->work, limit - limit / 2) : 0;
+  surge_->level = backlog;
+  surge_->work = work;
+  if (surge_->stormy_work < limit) return std::nullopt;
+  return storm(world,
+               "a storm of messages began at " + to_text(check::in_whole_ms(surge_->began - Time{})) + ", and " +
+                   grouped(culprits->total()) + " are under way. These multiply: " + culprits->text(world.directory()),
+               limit);
+}
+
+std::optional<Undecided> StormJudge::see_time(const World& world, std::uint64_t limit) {
+  const std::uint64_t events = world.counters().events;
+  if (world.now() != instant_) {
+    instant_ = world.now();
+    instant_since_ = events;
+    standstill_.reset();
+  }
+  if (!standstill_) {
+    if (events - instant_since_ >= kCalmEventsAtOnce) standstill_ = {.chains = Chains(world, capacity_for(limit))};
+    return std::nullopt;
+  }
+  const Step& step = world.last();
+  const std::uint8_t chain = standstill_->chains.add(step, step.kind != EventKind::fault);
+  if (!is_runaway(chain, world.pending(), limit)) return std::nullopt;
+  Culprits& culprits = standstill_->culprits;
+  culprits.add(step.what == nullptr ? "a start or a sync" : step.what->name,
+               step.kind == EventKind::message ? step.from : step.node);
+  // Where each event plans a hundred more, the memory is full before enough of them have happened.
+  const std::uint64_t count = std::max<std::uint64_t>(culprits.total(), world.pending() / kBeyondAnyRound);
+  if (count - std::min(count, kEventsAtOncePerNode * world.size()) < limit) return std::nullopt;
+  return storm(world,
+               "no time passes since " + to_text(instant_) + ", in " + grouped(events - instant_since_) +
+                   " events. These repeat: " + culprits.text(world.directory()),
+               limit);
+}
+
+}  // namespace sim::verdicts
