@@ -438,6 +438,7 @@ void FaultInjector::record(std::uint32_t number) const {
   // To a reader of the trace, a link that passes some messages is degraded, and not cut.
   const std::string kind = enum_name(hits_links(fault.kind) && fault.only ? FaultKind::link : fault.kind);
   const std::string text = fault_text(planned, topology_->directory(), step);
+  const std::string action = step.fault_ends ? "" : fault_action(planned);
   const std::vector<FaultRecord::Ailing> changes = book_->changes(*topology_);
   const FaultRecord detail{.number = number,
                            .phase = step.fault_ends      ? FaultPhase::ends
@@ -447,7 +448,9 @@ void FaultInjector::record(std::uint32_t number) const {
                            .nodes = planned.hit,
                            .others = others,
                            .both_ways = fault.both_ways,
-                           .changes = changes};
+                           .changes = changes,
+                           .action = action,
+                           .missed = !step.fault_ends && fault_missed(planned)};
   stage_->observers.write({.kind = RecordKind::fault, .event = step.event, .at = stage_->now, .text = text, .fault = &detail});
 }
 

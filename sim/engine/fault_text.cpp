@@ -15,8 +15,8 @@ void add(std::string& out, bool wanted, std::string_view what, const std::string
   out += value;
 }
 
-std::string link_text(const Fault& fault, const std::string& links) {
-  std::string out = "link faults " + links + ":";
+std::string link_text(const Fault& fault, const std::string& subject) {
+  std::string out = subject + ":";
   add(out, fault.loss > Ratio{}, "loss +", to_text(fault.loss));
   add(out, fault.burst > Duration{}, "in bursts of ", to_text(fault.burst));
   add(out, fault.duplicate > Ratio{}, "duplicates +", to_text(fault.duplicate));
@@ -102,13 +102,17 @@ std::string replace_text(const std::vector<NodeId>& hit, const Directory& direct
   return out;
 }
 
+std::string filter_action(const Fault& fault, const PayloadPattern& only) {
+  const std::string messages = (only.count == 0 ? "each " : std::to_string(only.count) + " ") + pattern_text(only);
+  if (fault.kind == FaultKind::link) return "link faults for " + messages;
+  return (fault.kind == FaultKind::clog ? "hold " : "lose ") + messages;
+}
+
 // A fault of links that hits only some messages.
 std::string filter_text(const Fault& fault, const PayloadPattern& only, const std::string& links, bool ends) {
-  const std::string messages = pattern_text(only) + " " + links;
-  if (ends) return (fault.kind == FaultKind::clog ? "release each " : "pass each ") + messages;
-  const std::string counted = (only.count == 0 ? "each " : std::to_string(only.count) + " ") + messages + skip_text(only);
-  if (fault.kind == FaultKind::link) return link_text(fault, "for " + counted);
-  return (fault.kind == FaultKind::clog ? "hold " : "lose ") + counted;
+  if (ends) return (fault.kind == FaultKind::clog ? "release each " : "pass each ") + pattern_text(only) + " " + links;
+  const std::string subject = filter_action(fault, only) + " " + links + skip_text(only);
+  return fault.kind == FaultKind::link ? link_text(fault, subject) : subject;
 }
 
 // A partition, a clog or bad links. `who` is the first side.
@@ -120,7 +124,7 @@ std::string network_text(const Fault& fault, const std::string& who, const std::
   }
   if (fault.kind == FaultKind::link) {
     const std::string links = others.empty() ? "at " + who : both;
-    return ends ? "link faults end " + links : link_text(fault, links);
+    return ends ? "link faults end " + links : link_text(fault, "link faults " + links);
   }
   const bool cut = fault.kind == FaultKind::partition;
   if (ends) return (cut ? "heal " : "unclog ") + (others.empty() ? who : both);
@@ -145,15 +149,19 @@ std::string trap_text(const InjectedFault& planned, const std::string& who, cons
   return out + " " + planned.struck_at + (fault.wipe ? ", disk lost" : "");
 }
 
+bool names_event(const Fault& fault) { return takes_event(fault.kind) && fault.only; }
+
+bool lacks_successor(const InjectedFault& planned) {
+  return planned.fault.kind == FaultKind::transfer && !planned.fault.others.empty() && planned.others.empty();
+}
+
 std::string effect_text(const InjectedFault& planned, const Directory& directory, const Step& step) {
   const Fault& fault = planned.fault;
   const bool ends = step.fault_ends;
   std::string who = names_text(planned.hit, directory);
   if (who.empty() && fault.kind != FaultKind::heal) {
-    if (takes_event(fault.kind) && fault.only)
-      return enum_name(fault.kind) + ": no " + pattern_text(*fault.only, "event") + " is pending";
-    const bool lacks_successor = fault.kind == FaultKind::transfer && !fault.others.empty() && planned.others.empty();
-    if (lacks_successor) return "transfer: nobody to hand over to";
+    if (names_event(fault)) return enum_name(fault.kind) + ": no " + pattern_text(*fault.only, "event") + " is pending";
+    if (lacks_successor(planned)) return "transfer: nobody to hand over to";
     const std::string whom = fault.target.role.empty() || !planned.absent.empty() ? "nobody" : "no " + fault.target.role;
     return ends ? "" : enum_name(fault.kind) + ": " + whom + " to hit";
   }
@@ -182,7 +190,7 @@ std::string effect_text(const InjectedFault& planned, const Directory& directory
     case FaultKind::heal: return "heal all";
     case FaultKind::core: return "all is well again at and between " + who;
     case FaultKind::segment: return who + (ends ? " reads whole writes again" : " reads one TCP segment at a time");
-    case FaultKind::fire: return "fire " + planned.taken + " at " + who;
+    case FaultKind::fire: return fault_action(planned) + " at " + who;
     case FaultKind::deliver:
     case FaultKind::drop: {
       const std::string sender = planned.others.empty() ? "" : " from " + names_text(planned.others, directory);
@@ -208,6 +216,19 @@ std::string fault_text(const InjectedFault& planned, const Directory& directory,
   out += "; there is no";
   for (const NodeId id : planned.absent) out.append(" ").append(name_for(directory, id));
   return out;
+}
+
+std::string fault_action(const InjectedFault& planned) {
+  const Fault& fault = planned.fault;
+  if (planned.hit.empty()) return {};
+  if (fault.kind == FaultKind::fire) return "fire " + planned.taken;
+  return hits_links(fault.kind) && fault.only ? filter_action(fault, *fault.only) : "";
+}
+
+bool fault_missed(const InjectedFault& planned) {
+  if (!planned.hit.empty() || planned.fault.kind == FaultKind::heal) return false;
+  const bool has_reason = names_event(planned.fault) || lacks_successor(planned) || !planned.absent.empty();
+  return !has_reason && !planned.cued_by;
 }
 
 }  // namespace sim

@@ -58,6 +58,9 @@ struct FaultRecord {
   std::span<const NodeId> others;     ///< for a fault of links: the other side
   bool both_ways = true;              ///< for a fault of links
   std::span<const Ailing> changes{};  ///< every fault whose set of affected nodes changes in this event
+  /// For a fault that picks out messages or a timer: what it does to them, without the place. "lose 1 Release". Otherwise empty.
+  std::string_view action{};
+  bool missed = false;  ///< it found no target, and there is nothing else to tell of it
 };
 
 /// A node that begins during the run.

@@ -96,7 +96,7 @@ class Teller final : public Sink {
     add(record.event, record.at, record.kind == RecordKind::fault ? "" : name(record.node), text);
     StoryLine& line = lines_.back();
     line.fault = record.kind == RecordKind::fault;
-    line.mute = line.fault && text.ends_with(" to hit");
+    line.mute = record.fault != nullptr && record.fault->missed;
     line.start_up = is_start_up(record);
     line.what = text;
     line.node = record.node;

@@ -1,0 +1,44 @@
+// FaultKind: what a fault does. The engine carries it out, and traces and timelines name it.
+#pragma once
+
+#include <cstdint>
+
+#include "sim/core/describe.hpp"
+
+namespace sim {
+
+/// The kinds of faults. A crash and faults of disks, clocks and messages affect hosts, with everything on them. The others affect
+/// processes. `stop`, `spawn`, and `upgrade` to `transfer` are actions of an operator. `restart`, `resume`, `heal` and `core`
+/// repair: they end the effects of other faults. `fire`, `deliver` and `drop` decide about one pending event.
+/// Add new kinds at the end, because digests contain the numbers of kinds.
+enum class FaultKind : std::uint8_t {
+  crash,
+  kill,
+  pause,
+  slow,
+  partition,
+  clog,
+  link,
+  disk,
+  clock,
+  stop,
+  spawn,
+  restart,
+  resume,
+  heal,
+  core,
+  upgrade,
+  retire,
+  replace,
+  transfer,
+  preempt,
+  reset,
+  segment,
+  fire,
+  deliver,
+  drop
+};
+SIM_DESCRIBE_ENUM(FaultKind, crash, kill, pause, slow, partition, clog, link, disk, clock, stop, spawn, restart, resume, heal, core,
+                  upgrade, retire, replace, transfer, preempt, reset, segment, fire, deliver, drop)
+
+}  // namespace sim
