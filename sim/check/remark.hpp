@@ -17,6 +17,8 @@ struct Remark {
     real_time,       ///< a program runs in real time, so the seed repeats nothing
     missing_trap,    ///< programs were assumed not to do this, because their machine cannot trap it
     tracer_refused,  ///< this machine has not let the node start: "cannot be traced: ..."
+    not_installed,   ///< a part of Faultline that the node needs is missing
+    diverged,        ///< a program has made another step after the same inputs
   };
   Kind kind{};
   std::string node{};  ///< empty: the text has its own subject

@@ -223,6 +223,9 @@ struct SystemInfo {
   Readiness (*readiness)(const View& view, std::span<const NodeId> members) = nullptr;
   /// Whether they and their clients have nothing left to do or to show, so that the run may end early. nullptr: it cannot tell.
   bool (*is_settled)(const View& view, std::span<const NodeId> members) = nullptr;
+  /// The loader calls it with all valid settings that such nodes can get. It puts what their programs need from this machine into
+  /// the scenario's context, which it makes if there is none. Returns a mistake, or "". nullptr: they need nothing.
+  std::string (*admit)(const Value& config, std::shared_ptr<ProgramContext>& context) = nullptr;
 };
 
 }  // namespace sim::check

@@ -81,6 +81,8 @@ class World final : public View, private Starter {
   void start(const Link& standard);
   /// Sets the source of processes that are started by protocol name. It must outlive the world and its copies.
   void set_images(const Images* images) { births_.set_images(images); }
+  /// What Ctx::program_context() returns. It is no part of the state, and copies of the world share it.
+  void set_program_context(std::shared_ptr<ProgramContext> context) { environment_.program_context = std::move(context); }
   /// Switches on the places that call ctx.maybe(). Each is on with probability `on`, and then fires with probability `fires`.
   void set_rarities(Ratio on, Ratio fires) { rarities_ = Rarities(seed_, on, fires); }
   /// From now on, a random choice depends on the time when it is made, and not on the number of earlier ones. So later choices stay

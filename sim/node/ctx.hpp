@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -136,6 +137,9 @@ class Chooser {
 };
 }  // namespace search
 
+/// The permissions, secrets and switches of one scenario's real programs. The engine only hands it on to their nodes.
+struct ProgramContext;  // tools/host/os/program_context.hpp
+
 /// The parts of the engine that a handler may use during one event.
 struct Environment {
   NodeId self{};
@@ -154,6 +158,7 @@ struct Environment {
   std::uint64_t connections = 0;       ///< how many were opened in this run
   search::Chooser* chooser = nullptr;  ///< nullptr: choices are random
   bool read_clock = false;             ///< whether a handler has asked for the time
+  std::shared_ptr<ProgramContext> program_context{};
 };
 
 /// The only way from a node to the outside world. Each call records an effect. The effects happen after the handler returns.
@@ -195,6 +200,9 @@ class Ctx {
   /// The scenario's names of the zone and the region of a node's host. Empty if it has none.
   std::string_view zone_of(NodeId id) const { return env_->starter->zone_of(id); }
   std::string_view region_of(NodeId id) const { return env_->starter->region_of(id); }
+
+  /// For a node that runs a real program. nullptr: its scenario has none.
+  const std::shared_ptr<ProgramContext>& program_context() const { return env_->program_context; }
 
   /// Sends a message when everything that this node has written is durable ("persist before you promise"). This includes all
   /// writes of this handler, also those after this call. A message to itself crosses no network and cannot be lost.

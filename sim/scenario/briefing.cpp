@@ -17,7 +17,7 @@ void brief(NodeBox& node, const check::SystemInfo& protocol, const Scenario& sce
     }
   }
   Pool* const pool = Pool::create();
-  Environment nothing;
+  Environment nothing{.peers = {}, .program_context = scenario.program_context};
   Ctx ctx(nothing);
   node->deliver(ctx, {}, Payload::of(*pool, roster.schedule));
   node->deliver(ctx, {}, Payload::of(*pool, std::move(roster)));

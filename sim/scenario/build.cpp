@@ -177,6 +177,7 @@ std::size_t build_world(const Scenario& scenario, const Decisions& decisions, Wo
   for (const Zone& zone : scenario.zones) zones.push_back(zone.name);
   if (!zones.empty()) world.name_places(std::move(zones), scenario.regions);
   world.set_images(scenario.registry);
+  world.set_program_context(scenario.program_context);
 
   Expansion expansion = expand(scenario.plan, world.seed(), scenario.faults_stop, scenario.node_names);
   const std::size_t planned_faults = expansion.occurrences.size();

@@ -458,6 +458,7 @@ Loaded load_document(const Value& document, const Registry& registry, bool store
   Scenario scenario;
   scenario.source = document;
   scenario.registry = &registry;
+  scenario.program_context = registry.new_program_context();
   object.read("name", scenario.name);
   check_one_line(scenario.name, object.path("name"), out.errors);
   object.read("description", scenario.description);

@@ -1,6 +1,8 @@
 // Registry: the list of protocols that scenarios can name. It is an explicit list: no static object registers itself.
 #pragma once
 
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -50,6 +52,10 @@ class Registry final : public Images {
   /// Runs that begin from now on call the protocols' code through it. It must outlive them.
   void supervise_with(const Supervisor& supervisor) { supervisor_ = &supervisor; }
   const Supervisor* supervisor() const { return supervisor_; }
+  /// Each scenario that is loaded from now on gets a context from `make`, and not the one of the command line.
+  void make_program_contexts_with(std::function<std::shared_ptr<ProgramContext>()> make) { make_context_ = std::move(make); }
+  /// nullptr: the registry has no such function.
+  std::shared_ptr<ProgramContext> new_program_context() const { return make_context_ ? make_context_() : nullptr; }
 
   /// The protocol of that name, or nullptr.
   const check::SystemInfo* find(std::string_view name) const;
@@ -76,6 +82,7 @@ class Registry final : public Images {
   std::vector<const void*> node_types_;  // by protocol
   const Shelf* shelf_ = nullptr;
   const Supervisor* supervisor_ = nullptr;
+  std::function<std::shared_ptr<ProgramContext>()> make_context_;
 };
 
 }  // namespace sim

@@ -143,6 +143,8 @@ struct Scenario {
   std::vector<std::string> skipped;       ///< full names of claims that are not checked
   bool ends_when_decided = false;         ///< a run may end before `duration`, once no claim needs more time
   std::uint64_t storm_limit = 1'000'000;  ///< the events of a storm, after which a run ends undecided
+  /// From the registry, or else from SystemInfo::admit. Copies of the scenario share it.
+  std::shared_ptr<ProgramContext> program_context{};
 
   /// Gives the next id to a node of that name, and adds it to `members`. False: the name is in use.
   bool add_node(std::string fresh_name, std::vector<NodeId>& members);
