@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <string_view>
 
 #include "sim/core/describe.hpp"
 
@@ -40,5 +42,17 @@ enum class FaultKind : std::uint8_t {
 };
 SIM_DESCRIBE_ENUM(FaultKind, crash, kill, pause, slow, partition, clog, link, disk, clock, stop, spawn, restart, resume, heal, core,
                   upgrade, retire, replace, transfer, preempt, reset, segment, fire, deliver, drop)
+
+/// The inverse of enum_name(), for the kind in a FaultRecord or a trace. Nothing: this release has no such kind.
+constexpr std::optional<FaultKind> fault_kind_named(std::string_view name) {
+  constexpr std::string_view kSeparator = ", ";
+  std::string_view names = sim_enum_names(FaultKind{});
+  for (std::uint8_t number = 0;; ++number) {
+    const std::size_t end = names.find(kSeparator);
+    if (names.substr(0, end) == name) return FaultKind{number};
+    if (end == std::string_view::npos) return std::nullopt;
+    names.remove_prefix(end + kSeparator.size());
+  }
+}
 
 }  // namespace sim
