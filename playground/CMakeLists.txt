@@ -108,7 +108,7 @@ endforeach()
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/uses.txt CONTENT "${uses}")
 
 # ---- The host.
-playground_library(tools/host/os EXCEPT child crash ending home spawn)
+playground_library(tools/host/os EXCEPT child crash deferred_signal ending home spawn)
 playground_library(tools/host/modules)
 playground_library(tools/host/report)
 playground_library(tools/host/files EXCEPT compressed crash_report)

@@ -4,6 +4,7 @@
 
 #include "tools/host/files/crash_report.hpp"
 #include "tools/host/os/crash.hpp"
+#include "tools/host/os/deferred_signal.hpp"
 #include "tools/host/os/ending.hpp"
 
 namespace sim::cli {
@@ -13,6 +14,11 @@ void forget_unfinished(const char* /*path*/) {}
 
 RunningSeed::RunningSeed(std::uint64_t /*seed*/) {}
 RunningSeed::~RunningSeed() = default;
+
+DeferredSignal::DeferredSignal() = default;
+DeferredSignal::~DeferredSignal() = default;
+bool DeferredSignal::has_come() { return false; }
+std::string DeferredSignal::acknowledge() { std::abort(); }  // a browser has no signals
 
 CrashOrder::CrashOrder(std::function<bool()> due) : due_(std::move(due)) {}
 CrashOrder::~CrashOrder() = default;

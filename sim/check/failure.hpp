@@ -39,6 +39,13 @@ struct Occurrence {
   SIM_DESCRIBE(Occurrence, at, event, node)
 };
 
+/// An operation of a client.
+struct Operation {
+  std::uint64_t number = 0;  ///< in its history, from 0
+  std::string text{};        ///< `put 3 "a" by c1: ok`
+  SIM_DESCRIBE(Operation, number, text)
+};
+
 /// What a real program has left.
 struct ProcessEvidence {
   std::string program{};              ///< whose stack `frames` is
@@ -80,14 +87,15 @@ struct Failure {
   std::string claim_doc{};  ///< stands in for an empty `what`
   std::string group{};      ///< if that has begun during the run
 
+  std::vector<std::string> nodes{};  ///< that it is about, or that faults still affect
   std::optional<Overdue> overdue{};
   /// The name of the mistake, if its judge has one: "G-single". It tells this failure from others in place of `what`.
   std::string anomaly{};
-  std::vector<std::string> operations{};  ///< that conflict
+  std::vector<Operation> operations{};  ///< that conflict
   std::optional<ProcessEvidence> process{};
   /// Clauses for people, which tell no failure from another: "n2 runs 1.4", "still affected: n3 (down)".
   std::vector<std::string> circumstances{};
-  SIM_DESCRIBE(Failure, claim, kind, where, needs_whole_run, what, claim_doc, group, overdue, anomaly, operations, process,
+  SIM_DESCRIBE(Failure, claim, kind, where, needs_whole_run, what, claim_doc, group, nodes, overdue, anomaly, operations, process,
                circumstances)
 };
 

@@ -63,6 +63,7 @@ class Patients {
   }
 
   bool whole(NodeId id) const { return whole_[index(id)]; }
+  bool is_affected(NodeId id) const { return !of_[index(id)].empty(); }
   /// "n3 (down), n4 (cut off, disk full)", or empty.
   std::string text() const {
     std::string out;
@@ -111,6 +112,15 @@ std::string names_of(const World& world, const std::vector<NodeId>& nodes, Wante
 }
 
 }  // namespace
+
+std::vector<NodeId> ailing_nodes(const World& world) {
+  const Patients patients(world, core_of(world));
+  std::vector<NodeId> out;
+  for (std::uint32_t i = 0; i < world.size(); ++i) {
+    if (patients.is_affected(NodeId{i})) out.push_back(NodeId{i});
+  }
+  return out;
+}
 
 std::string ailments_text(const World& world, const Scenario& scenario) {
   const std::vector<NodeId> core = core_of(world);

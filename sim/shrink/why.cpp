@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "sim/check/failure.hpp"
 #include "sim/shrink/price.hpp"
 
 namespace sim::explore {
@@ -315,7 +316,8 @@ std::optional<Turn> decisive_fault(Risks risks, const std::vector<std::uint64_t>
 
 /// Whether shrink() has made this case. Then its faults and omissions were chosen to make it fail, and it may end at once.
 bool is_shrunk(const ShrinkCase& of, const ClaimReport& violation) {
-  const bool cut = violation.kind != "eventually" && index(violation.event) != 0 && of.scenario.duration - violation.at <= 1_us;
+  const bool ends_with_it = violation.kind != "eventually" && !violation.failure->needs_whole_run;
+  const bool cut = ends_with_it && of.scenario.duration - violation.at <= 1_us;
   return cut || !of.decisions.omissions.empty() || !of.decisions.faults.empty();
 }
 
@@ -384,8 +386,12 @@ Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work
     const Report report = run.report();
     if (report.violation() == nullptr) return Error{"", "the run violates no claim"};
     out.violation = *report.violation();
+    if (out.violation.failure->needs_whole_run) {  // so any later event may still decide it
+      out.violation.at = run.world().now();
+      out.violation.event = run.world().last().event;
+    }
   }
-  if (index(out.violation.event) != 0 && index(out.violation.event) < times.size()) times.resize(index(out.violation.event) + 1);
+  if (index(out.violation.event) < times.size()) times.resize(index(out.violation.event) + 1);
   std::erase_if(faults, [&](std::uint64_t event) { return event + 1 >= times.size(); });
 
   const auto risks_of = [&](const Sought& sought) { return Risks(times, sought, fates, out, budget); };
@@ -446,7 +452,7 @@ void tell(const Reasons& reasons, Timeline& timeline) {
     if (risk.tried > 0) known.emplace(risk.event, risk);
   }
   const ClaimReport& violation = reasons.violation;
-  const std::uint64_t end = index(violation.event) != 0 ? index(violation.event) : timeline.events.size();
+  const std::uint64_t end = index(violation.event);
   if (known.size() < 2) known.clear();  // one moment alone tells nothing about the others
   if (!known.empty()) known.emplace(end, Risk{end, violation.at, 1, 1});
   timeline.risk.clear();

@@ -153,7 +153,7 @@ run_page() { # PAGE
         (cd "$(cat "$scratch/where")" && sh -c ". '$scratch/view'
 trap 'pwd >\"$scratch/where\"' EXIT
 $line") >"$scratch/last" 2>&1 </dev/null || status=$?
-        cat "$scratch/last" >>"$scratch/out"
+        grep -a -v '^simulate: still running: ' "$scratch/last" >>"$scratch/out" || true # only a slow machine prints these
         commands=$((commands + 1))
         if [ "$status" -ne "${expected:-0}" ]; then
           tail -n 5 "$scratch/last"

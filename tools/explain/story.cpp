@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <compare>
 #include <map>
 #include <optional>
@@ -11,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/check/failure.hpp"
 #include "sim/check/workload.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/scenario/json.hpp"
@@ -249,42 +249,22 @@ std::vector<bool> chosen(const std::vector<StoryLine>& lines, std::size_t most) 
   }
 }
 
-/// The numbers behind "operations": "operations 0, 4 and 7 cannot ...".
-std::vector<std::size_t> numbers_in(std::string_view message) {
-  constexpr std::string_view word = "operations ";
-  std::vector<std::size_t> out;
-  std::size_t at = message.find(word);
-  if (at == std::string_view::npos) return out;
-  for (at += word.size(); at < message.size();) {
-    const char* begin = message.data() + at;
-    std::size_t number = 0;
-    const auto [end, error] = std::from_chars(begin, message.data() + message.size(), number);
-    if (error != std::errc()) break;
-    out.push_back(number);
-    at += static_cast<std::size_t>(end - begin);
-    for (const std::string_view between : {std::string_view(", "), std::string_view(" and ")}) {
-      if (message.substr(at).starts_with(between)) at += between.size();
-    }
-  }
-  return out;
-}
-
 /// Ranks the lines of a run by how well they explain its violation.
 class Ranking {
  public:
   Ranking(std::vector<StoryLine>& lines, const Causality& causality, const ClaimReport& violation, std::vector<EventId> kept)
       : lines_(lines), ranks_(lines.size(), kOther), causality_(causality), violation_(violation), roots_(std::move(kept)) {
-    if (!lines.empty()) roots_.push_back(index(violation.event) != 0 ? violation.event : lines.back().event);
+    if (!lines.empty()) roots_.push_back(violation.event);
   }
 
-  /// Marks the operations that the violation names, by their number or by the time of their answer.
+  /// Marks the operations that conflict. If they are more than two, the violation's message may list them by their numbers.
   void find_named(const std::vector<Spoken>& operations) {
-    const std::vector<std::size_t> numbers = numbers_in(violation_.message);
-    for (std::size_t i = 0; i < operations.size(); ++i) {
-      const Spoken& op = operations[i];
-      const bool by_number = std::find(numbers.begin(), numbers.end(), i) != numbers.end();
-      if (by_number) lines_[op.begin].text.insert(lines_[op.begin].text.size() - 1, fmt::format(" (operation {})", i));
-      if (by_number || (op.end && has_words(violation_.message, to_text(lines_[*op.end].at)))) name(op);
+    const std::vector<verdicts::Operation>& conflicting = violation_.failure->operations;
+    for (const verdicts::Operation& operation : conflicting) {
+      if (operation.number >= operations.size()) continue;
+      std::string& text = lines_[operations[operation.number].begin].text;
+      if (conflicting.size() > 2) text.insert(text.size() - 1, fmt::format(" (operation {})", operation.number));
+      name(operations[operation.number]);
     }
   }
 
@@ -294,11 +274,11 @@ class Ranking {
     std::vector<NodeId> seen;  // a claim about states sees every node, also those that its message does not name
     for (std::uint32_t i = 0; i < names.size(); ++i) {
       if (violation_.kind != "history") seen.push_back(NodeId{i});
-      if (names[i] != violation_.node && !has_words(violation_.message, names[i])) continue;
+      if (names[i] != violation_.node && std::ranges::count(violation_.failure->nodes, names[i]) == 0) continue;
       about_.push_back(names[i]);
       named.push_back(NodeId{i});
     }
-    const EventId last = index(violation_.event) != 0 ? violation_.event : EventId{causality_.size()};
+    const EventId last = violation_.failure->needs_whole_run ? EventId{causality_.size()} : violation_.event;
     const std::vector<Bearing> bearings = dependence.bearings(causality_, roots_, named, last);
     const std::vector<Bearing> wider = dependence.bearings(causality_, roots_, seen, last);
     std::set<std::string_view> kinds;
@@ -487,7 +467,7 @@ auto with_story(Run& run, std::size_t columns, const std::vector<EventId>& kept,
   const Report report = run.report();
   std::vector<EventId> decisive = kept;
   if (report.violation() != nullptr) decisive.push_back(report.violation()->event);
-  teller.tell_payloads(report.violation() == nullptr ? "" : report.violation()->message, decisive);
+  teller.tell_payloads(report.violation() == nullptr ? "" : report.violation()->failure->what, decisive);
   std::vector<StoryLine>& lines = teller.lines();
   if (report.violation() == nullptr) return use(lines, nullptr);
   Ranking ranking(lines, causality, *report.violation(), kept);

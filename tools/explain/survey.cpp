@@ -32,11 +32,6 @@ std::optional<EventId> event_of_violation(const std::string& option, const Repor
     complain(option + " violation: the run violates no claim");
     return std::nullopt;
   }
-  if (index(violation->event) == 0) {
-    complain(fmt::format("{} violation: {} is judged at the end and belongs to no event: {}", option, violation->name,
-                         violation->message));
-    return std::nullopt;
-  }
   return violation->event;
 }
 

@@ -149,22 +149,20 @@ Exit write_spans(RunSource& source, OutputFile& file) {
   return Exit::ok;
 }
 
-/// Adds the reasons of the failure to a timeline that has the run's `events` only up to `until`.
-void add_reasons(const RunSource& source, std::uint64_t events, Time until, Timeline& timeline) {
+/// Adds the reasons of the failure to a timeline that has the run only up to `until`.
+void add_reasons(const RunSource& source, Time until, Timeline& timeline) {
   auto reasons = reasons_of(source.bundle ? ShrinkCase{source.bundle->scenario, source.seed, source.bundle->decisions}
                                           : ShrinkCase{*source.scenario, source.seed, {}});
   if (!reasons) return;
   const auto left_out = [last = timeline.last_until(until)](const explore::Turn& turn) { return index(turn.event) > last; };
   std::erase_if(reasons->turns, left_out);
   if (reasons->fault && left_out(*reasons->fault)) reasons->fault.reset();
-  if (reasons->violation.event == EventId{}) reasons->violation.event = EventId{events};
   explore::tell(*reasons, timeline);
 }
 
 Exit write_timeline(const ExportArguments& arguments, Wanted& wanted, RunSource& source, OutputFile& file) {
   std::optional<Timeline> timeline;
   bool violated = false;
-  std::uint64_t events = 0;
   const TimelineBuilder::Options kept{.values = true, .values_from = wanted.part.from, .until = wanted.part.to};
   if (source.trace) {
     timeline = read_trace(
@@ -178,7 +176,6 @@ Exit write_timeline(const ExportArguments& arguments, Wanted& wanted, RunSource&
     timeline = std::move(recorder).finish(run, report);
     timeline->notice = source.notice;
     violated = report.violation() != nullptr;
-    events = report.counters.events;
   }
   std::vector<std::string> names;
   for (const Timeline::Node& node : timeline->nodes) names.push_back(node.name);
@@ -193,7 +190,7 @@ Exit write_timeline(const ExportArguments& arguments, Wanted& wanted, RunSource&
   }
   const bool has_place =
       wanted.format == ExportFormat::html || wanted.format == ExportFormat::svg || wanted.format == ExportFormat::perfetto;
-  if (has_place && violated) add_reasons(source, events, wanted.part.to, *timeline);
+  if (has_place && violated) add_reasons(source, wanted.part.to, *timeline);
   const std::string notice =
       export_timeline(*timeline, *wanted.format, wanted.part, [&](std::string_view text) { file.write(text); });
   if (!notice.empty()) complain(fmt::format("{}: {} --most, --from, --until and --node choose others.", arguments.to, notice));

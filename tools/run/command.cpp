@@ -7,6 +7,7 @@
 #include "sim/trace/jsonl.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/files/unrepeatable.hpp"
+#include "tools/host/os/deferred_signal.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
@@ -63,7 +64,9 @@ Done run_and_write(const Scenario& scenario, const RunOptions& options) {
   for (MeasureReport& measure : measures_of(scenario, partitions.stores(run, out.report)))
     out.report.measures.push_back(std::move(measure));
   if (!options.history.empty()) tell(options.history, write_file(options.history, check::to_jsonl(run.history())));
-  if (!options.bundle.empty()) {
+  if (!options.bundle.empty() && out.report.stopped_by(verdicts::Limit::interrupted) != nullptr) {
+    complain(options.bundle + " is not written, since a bundle is a whole run");
+  } else if (!options.bundle.empty()) {
     const CheckedBundle bundle = checked_bundle_at(options.bundle, scenario, out.report, std::nullopt);
     if (!bundle.repeats()) complain(fmt::format("seed {}: {}", options.seed, bundle.warning()));
     tell(options.bundle, write_file(options.bundle, bundle.text));
@@ -88,6 +91,7 @@ Exit run_scenario(const RunOptions& options, const Registry& registry) {
   if (options.as_expected && !says_what_it_expects(options.path, *scenario)) return Exit::usage;
   if (options.verify) return verify_run(*scenario, options.seed);
   if (!all_writable({options.trace, options.history, options.bundle, options.junit})) return Exit::usage;
+  const DeferredSignal deferred;
   const double begun = wall_seconds();
   const auto [report, written] = run_and_write(*scenario, options);
   const double wall = wall_seconds() - begun;
@@ -97,7 +101,7 @@ Exit run_scenario(const RunOptions& options, const Registry& registry) {
     return exit;
   }
   std::string text;
-  if (report.violation() != nullptr) {
+  if (report.violation() != nullptr || report.stopped_by(verdicts::Limit::storm) != nullptr) {
     text += "reproduce  " + run_command(options) + "\n";
     text += "see it     " + run_command(options, "view") + "\n";
     if (!options.bundle.empty() && written) text += "           " + replay_command(options.program, options.bundle) + "\n";

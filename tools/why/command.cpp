@@ -143,7 +143,7 @@ std::string question_text(const explore::Reasons& reasons) {
 std::string reasons_text(const OpenedBundle& opened, const Survey& survey, const explore::Reasons& reasons,
                          const std::vector<Told>& told, const std::vector<std::string>& settings, double wall) {
   const ClaimReport& violation = reasons.violation;
-  const std::string event = index(violation.event) == 0 ? "the end of the run" : "event " + grouped(index(violation.event));
+  const std::string event = "event " + grouped(index(violation.event));
   std::string out =
       fmt::format("{}  seed {}\nviolation of {}{}\nat {}, {}\n\n", bold(opened.scenario.name), opened.bundle.seed,
                   red(violation.name), violation.node.empty() ? "" : " at " + violation.node, clock_text(violation.at), event);

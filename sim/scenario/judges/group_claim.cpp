@@ -1,8 +1,10 @@
 #include "sim/scenario/judges/group_claim.hpp"
 
+#include <algorithm>
 #include <cassert>
 #include <string_view>
 
+#include "sim/scenario/ailments.hpp"
 #include "sim/scenario/early_timers.hpp"
 
 namespace sim::verdicts {
@@ -93,13 +95,22 @@ Failure located(Failure failure, const Run& run, const GroupClaim& claim, NodeId
   failure.where = now_at(world, node);
   failure.claim_doc = claim.info->doc;
   if (claim.group >= run.scenario().systems.size()) failure.group = world.directory().systems[claim.group].name;
+  // An author's message has the nodes only by their names.
+  for (const std::string& name : world.directory().node_names) {
+    if (place_of_name(failure.what, name) != std::string_view::npos) failure.nodes.push_back(name);
+  }
   for (const NodeId id : claim.members(world)) {
     if (world.version(id).empty()) continue;
     const std::string& name = world.directory().node_names[index(id)];
-    if (id == node || place_of_name(failure.what, name) != std::string_view::npos)
+    if (id == node || std::ranges::count(failure.nodes, name) > 0)
       failure.circumstances.push_back(name + " runs " + std::string(world.version(id)));
   }
   return failure;
+}
+
+void add_ailments(Failure& failure, const World& world, const Scenario& scenario) {
+  failure.circumstances.push_back(ailments_text(world, scenario));
+  for (const NodeId id : ailing_nodes(world)) failure.nodes.push_back(world.directory().node_names[index(id)]);
 }
 
 ClaimReport report_of(std::string name, std::string kind, Finding finding) {

@@ -70,6 +70,8 @@ Occurrence now_at(const World& world, NodeId node);
 std::optional<NodeId> named_member(const World& world, const GroupClaim& claim, const Failure& failure);
 /// Adds what the run knows to a failure that the claim has found now: its place, its group, and the versions of its nodes.
 Failure located(Failure failure, const Run& run, const GroupClaim& claim, NodeId node);
+/// Adds the faults that are still active to the failure of a claim about time.
+void add_ailments(Failure& failure, const World& world, const Scenario& scenario);
 
 /// `kind`: as in ClaimReport. Only here does a finding become a status and a message.
 ClaimReport report_of(std::string name, std::string kind, Finding finding);

@@ -37,12 +37,12 @@ Occurrence occurrence_of(const check::Operation& operation, const World& world) 
   return occurrence_of(seen.at(seen.last()), world);
 }
 
-/// As `put 3 "a" by process 1: ok`, with the result if it has one.
-std::string operation_text(const check::Operation& operation) {
+/// As `put 3 "a" by c1: ok`, with the result if it has one.
+std::string operation_text(const check::Operation& operation, const std::string& client) {
   std::string out = operation.f;
   if (operation.key) out += " " + *operation.key;
   if (!operation.input.is_nil()) out += " " + operation.input.to_json();
-  out += " by process " + std::to_string(operation.process);
+  out += " by " + client;
   if (operation.outcome != check::Outcome::ok) return out + (operation.outcome == check::Outcome::fail ? ": failed" : ": unknown");
   return out + ": " + (operation.output.is_nil() ? "ok" : operation.output.to_json());
 }
@@ -51,8 +51,11 @@ Failure failure_in(const check::History& history, const check::Judgement& judgem
   constexpr std::size_t kMaxOperations = 32;
   Failure out{.kind = FailureKind::history, .what = judgement.explanation};
   if (!judgement.findings.empty()) out.anomaly = judgement.findings.front().name;
-  for (const std::size_t operation : std::span(judgement.core).last(std::min(judgement.core.size(), kMaxOperations)))
-    out.operations.push_back(operation_text(history.operations[operation]));
+  for (const std::size_t number : std::span(judgement.core).last(std::min(judgement.core.size(), kMaxOperations))) {
+    const std::string client = history.names(history.operations[number].process);
+    out.operations.push_back({.number = number, .text = operation_text(history.operations[number], client)});
+    if (std::ranges::count(out.nodes, client) == 0) out.nodes.push_back(client);
+  }
   return out;
 }
 

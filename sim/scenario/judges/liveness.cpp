@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cassert>
 
-#include "sim/scenario/ailments.hpp"
 #include "sim/scenario/judges/overtime.hpp"
 
 namespace sim::verdicts {
@@ -147,7 +146,7 @@ Overdue TimedClaim::overdue(const Run& run) const {
 // Time is up at whichever node has the next event. So the failure is that of the node which it names.
 void TimedClaim::fail_eventual(const Run& run, NodeId changed, Failure failure, Standing& standing) {
   const NodeId node = named_member(run.world(), *this, failure).value_or(changed);
-  failure.circumstances.push_back(ailments_text(run.world(), run.scenario()));
+  add_ailments(failure, run.world(), run.scenario());
   finding_ = located(std::move(failure), run, *this, node);
   standing.is_violated = true;
 }

@@ -14,10 +14,10 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/ailments.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/client_requests.hpp"
 #include "sim/scenario/hopeless_clients.hpp"
+#include "sim/scenario/judges/group_claim.hpp"
 #include "sim/scenario/judges/overtime.hpp"
 #include "sim/scenario/step_results.hpp"
 
@@ -227,7 +227,7 @@ class ProgressJudge {
     if (in_copy)
       out.circumstances.push_back("the run ended at " + to_text(world_.now()) +
                                   ", and a copy of it went on without further faults");
-    out.circumstances.push_back(ailments_text(world_, scenario_));
+    verdicts::add_ailments(out, world_, scenario_);
     return out;
   }
 

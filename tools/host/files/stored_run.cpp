@@ -87,7 +87,7 @@ class Excerpt final : public Sink {
  private:
   static std::uint64_t goal_of(const Report& report) {
     const ClaimReport* violation = report.violation();
-    return violation == nullptr || index(violation->event) == 0 ? report.counters.events : index(violation->event);
+    return violation == nullptr ? report.counters.events : index(violation->event);
   }
 
   void move_on_to(std::uint64_t event) {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "sim/check/failure.hpp"
 #include "sim/check/measure_names.hpp"
 #include "sim/core/numerals.hpp"
 #include "sim/fault/left_out.hpp"
@@ -213,7 +214,13 @@ std::string verdict_text(const Scenario& scenario, const Report& report) {
     const check::Caveat* open = report.caveats.undecided();
     std::string verdict = green("every claim holds");
     if (report.verdict() == "undecided") verdict = yellow("undecided");
-    if (open != nullptr) verdict += report.judged() ? ": " + open->what + " was not checked" : ": no claim was judged";
+    if (report.stopped_by(verdicts::Limit::storm) != nullptr) {
+      verdict += ": a storm ended the run";
+    } else if (report.stopped_by(verdicts::Limit::interrupted) != nullptr) {
+      verdict += ": the run was interrupted";
+    } else if (open != nullptr) {
+      verdict += report.judged() ? ": " + open->what + " was not checked" : ": no claim was judged";
+    }
     return "verdict    " + verdict + failed_share_text(report.unpromised) + note + warnings + "\n";
   }
   const std::string where = violation->node.empty() ? "" : " at " + violation->node;
@@ -226,6 +233,14 @@ std::string verdict_text(const Scenario& scenario, const Report& report) {
 
 Value time_value(Time t) { return Value(static_cast<double>(t.ns) / 1e9); }
 
+Value failure_json(const verdicts::Failure& failure) {
+  Value::Map out{{"kind", Value(enum_name(failure.kind))}, {"what", Value(failure.what)}};
+  Value::List operations;
+  for (const verdicts::Operation& operation : failure.operations) operations.emplace_back(operation.text);
+  if (!operations.empty()) out.emplace_back("operations", std::move(operations));
+  return out;
+}
+
 Value claim_json(const Scenario& scenario, const ClaimReport& claim) {
   Value::Map out{{"name", Value(claim.name)}, {"kind", Value(claim.kind)}, {"status", Value(enum_name(as_reported(claim.status)))}};
   if (scenario.requires_claim(claim.name)) out.emplace_back("required", Value(true));
@@ -236,6 +251,8 @@ Value claim_json(const Scenario& scenario, const ClaimReport& claim) {
     out.emplace_back("event", count(index(claim.event)));
     if (!claim.node.empty()) out.emplace_back("node", Value(claim.node));
   }
+  if (claim.failure != nullptr) out.emplace_back("failure", failure_json(*claim.failure));
+  if (claim.limit != verdicts::Limit::none) out.emplace_back("limit", Value(enum_name(claim.limit)));
   return out;
 }
 

@@ -9,8 +9,10 @@
 #include "sim/scenario/client_requests.hpp"
 #include "sim/scenario/step_results.hpp"
 #include "sim/spans/recorder.hpp"
+#include "tools/host/os/deferred_signal.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/capacity.hpp"
+#include "tools/host/report/run_progress.hpp"
 #include "tools/host/report/screen.hpp"
 #include "tools/host/report/table.hpp"
 
@@ -49,8 +51,7 @@ Value table_of(std::vector<spans::ServiceRow> rows, double seconds,
 }  // namespace
 
 std::vector<MeasureReport> finish_traced(Run& run, PartitionLog& partitions) {
-  constexpr std::uint64_t piece = 16;  // an event may take long with a hundred thousand nodes
-  Progress progress;
+  RunProgress progress(RunProgress::Lines::without_terminal);
   const World& world = run.world();
   spans::Recorder recorder(true);
   spans::Summary summary;
@@ -59,13 +60,13 @@ std::vector<MeasureReport> finish_traced(Run& run, PartitionLog& partitions) {
     for (const spans::Trace& trace : recorder.done) summary.add(trace);
     recorder.done.clear();
   };
-  for (std::uint64_t steps = 1; run.step(); ++steps) {
+  while (run.step()) {
     partitions.see(run);
     capacity.see(world);
     if (!world.told().empty()) recorder.see(world, world.last().node);
-    if (steps % piece != 0) continue;
     sum_up();
-    progress.show(static_cast<double>(world.now().ns), static_cast<double>(run.scenario().duration.ns), steps, "events");
+    progress.see(run);
+    if (DeferredSignal::has_come()) run.interrupt(DeferredSignal::acknowledge() + " stopped the run at " + to_text(world.now()));
   }
   recorder.finish(world);
   capacity.finish(world, recorder.done, recorder.names);

@@ -16,7 +16,8 @@ inline constexpr std::string_view kCriticalPath = "services.critical-path";
 /// The operations of clients that are open at the end. Reports show it with the clients' figures, and not among the measures.
 inline constexpr std::string_view kInFlight = "clients.in-flight";
 
-/// Runs to the end, like finish(), and watches partitions. Returns those measures; the first two only if a node tells spans.
+/// Runs to the end, like finish(), or until a DeferredSignal comes, and watches partitions. Returns those measures; the first two
+/// only if a node tells spans.
 std::vector<MeasureReport> finish_traced(Run& run, PartitionLog& partitions);
 
 /// The rows as data, the most saturated first. Their `workers` are those of all instances. They were seen for `seconds`.
