@@ -34,7 +34,7 @@ target_link_libraries(simulate_linked PRIVATE faultline)
 faultline_warnings(simulate_linked)
 
 # Users' modules: a deep bug, protocols that crash, and a library that breaks the rules of sim::Replayed.
-foreach(module IN ITEMS countdown crashing unruly)
+foreach(module IN ITEMS countdown crashing storming unruly)
   add_library(${module} MODULE support/${module}.cpp)
   target_link_libraries(${module} PRIVATE faultline::module)
   set_target_properties(${module} PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
