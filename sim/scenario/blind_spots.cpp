@@ -118,10 +118,14 @@ bool asks_for_progress(const Scenario& scenario, const std::string& claim) {
 check::Caveats caveats_of(const Scenario& scenario, const Report& report) {
   check::Caveats out = caveats_of(scenario);
   const bool violated = report.violation() != nullptr;
+  const auto has_ended_run = [](const ClaimReport& claim) {
+    return claim.status == ClaimStatus::undecided && claim.event != EventId{};
+  };
+  std::string usual = std::ranges::any_of(report.claims, has_ended_run) ? "the run ended early" : "there was nothing to judge";
+  if (violated) usual = "the run ended at the violation";
   for (const ClaimReport& claim : report.claims) {
     if (claim.status == ClaimStatus::undecided) out.add_not_checked({claim.name, claim.message, true});
     if (claim.status != ClaimStatus::not_judged) continue;
-    const std::string usual = violated ? "the run ended at the violation" : "there was nothing to judge";
     const bool asked_for = scenario.asks_for(claim.name) || (starved(scenario, report) && asks_for_progress(scenario, claim.name));
     out.add_not_checked({claim.name, claim.message.empty() ? usual : claim.message, !violated && asked_for});
   }

@@ -21,15 +21,20 @@ constexpr std::uint64_t kEventsAtOncePerNode = 16;
 
 /// No request passes so many nodes.
 constexpr std::uint8_t kLongChain = 64;
-/// Where each message is answered by a hundred, the memory is full before a chain is long.
+/// What doubles at every few steps is a flood before its chains are long. It shows by how little timers and clients have sent.
+constexpr std::uint8_t kAmplifiedChain = 8;
+constexpr std::uint64_t kAmplification = 32;
+/// Where each message is answered by a hundred, the memory is full even before that.
 constexpr std::uint8_t kShortChain = 3;
 /// A round in which all nodes write to all has one message on each link, however many that makes.
 constexpr std::uint64_t kMessagesOnCrowdedLink = 8;
 /// With this many times the limit under way, a storm need not crowd its links.
 constexpr std::uint64_t kBeyondAnyRound = 16;
 
-bool is_runaway(std::uint8_t chain, std::uint64_t backlog, std::uint64_t limit) {
-  return chain >= (backlog >= limit ? kShortChain : kLongChain);
+/// The length from which a chain is out of control. `paced`: the messages that timers and clients have sent.
+std::uint8_t runaway_length(std::uint64_t backlog, std::uint64_t paced, std::uint64_t limit) {
+  if (backlog >= limit) return kShortChain;
+  return backlog / kAmplification >= paced ? kAmplifiedChain : kLongChain;
 }
 
 /// A chain of a storm must be known for as long as its message waits.
@@ -46,13 +51,13 @@ std::uint64_t backlog_of(const Counters& n) {
 std::uint64_t work_of(const Counters& counters) { return counters.events + backlog_of(counters); }
 
 /// The messages under way that runaway chains have sent, if they are the most, and crowd their links.
-std::optional<Culprits> storm_among_messages(const World& world, const Chains& chains, std::uint64_t limit) {
+std::optional<Culprits> storm_among_messages(const World& world, const Chains& chains, std::uint64_t paced, std::uint64_t limit) {
   const std::vector<const Event*> messages = world.pending_messages();
+  const std::uint8_t runaway = runaway_length(messages.size(), paced, limit);
   Culprits culprits;
   std::vector<std::pair<NodeId, NodeId>> links;
   for (const Event* message : messages) {
-    const auto chain = static_cast<std::uint8_t>(std::min<unsigned>(chains.length_at(message->cause) + 1U, kLongChain));
-    if (!is_runaway(chain, messages.size(), limit)) continue;
+    if (chains.length_at(message->cause) + 1 < runaway) continue;
     culprits.add(message->what.type().name, message->from);
     links.emplace_back(message->from, message->to);
   }
@@ -146,16 +151,20 @@ std::optional<Undecided> StormJudge::see_messages(const World& world, std::uint6
               .chains = Chains(world, capacity_for(limit)),
               .level = backlog,
               .work = work_of(world.counters()),
+              .paced = backlog,
+              .sent = world.counters().sent,
               .observations = observations};
     return std::nullopt;
   }
   // A client that gets an answer and asks again paces its messages as a timer does.
   const bool is_paced = world.last().kind != EventKind::message || observations != surge_->observations;
+  if (is_paced) surge_->paced += world.counters().sent - surge_->sent;
+  surge_->sent = world.counters().sent;
   surge_->observations = observations;
   surge_->chains.add(world.last(), !is_paced);
   if (backlog < surge_->level * 2) return std::nullopt;
 
-  const std::optional<Culprits> culprits = storm_among_messages(world, surge_->chains, limit);
+  const std::optional<Culprits> culprits = storm_among_messages(world, surge_->chains, surge_->paced, limit);
   const std::uint64_t work = work_of(world.counters());
   surge_->stormy_work = culprits ? surge_->stormy_work + std::min(work - surge_->work, limit - limit / 2) : 0;
   surge_->level = backlog;
@@ -180,7 +189,7 @@ std::optional<Undecided> StormJudge::see_time(const World& world, std::uint64_t 
   }
   const Step& step = world.last();
   const std::uint8_t chain = standstill_->chains.add(step, step.kind != EventKind::fault);
-  if (!is_runaway(chain, world.pending(), limit)) return std::nullopt;
+  if (chain < (world.pending() >= limit ? kShortChain : kLongChain)) return std::nullopt;
   Culprits& culprits = standstill_->culprits;
   culprits.add(step.what == nullptr ? "a start or a sync" : step.what->name,
                step.kind == EventKind::message ? step.from : step.node);
