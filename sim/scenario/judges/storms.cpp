@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <limits>
 #include <utility>
 
 #include "sim/check/referee.hpp"
@@ -151,17 +150,14 @@ std::optional<Undecided> StormJudge::see_messages(const World& world, std::uint6
               .chains = Chains(world, capacity_for(limit)),
               .level = backlog,
               .work = work_of(world.counters()),
-              .paced = backlog,
-              .sent = world.counters().sent,
               .observations = observations};
     return std::nullopt;
   }
   // A client that gets an answer and asks again paces its messages as a timer does.
   const bool is_paced = world.last().kind != EventKind::message || observations != surge_->observations;
-  if (is_paced) surge_->paced += world.counters().sent - surge_->sent;
-  surge_->sent = world.counters().sent;
+  const std::uint8_t chain = surge_->chains.add(world.last(), !is_paced);
   surge_->observations = observations;
-  surge_->chains.add(world.last(), !is_paced);
+  if (chain == 1) ++surge_->paced;
   if (backlog < surge_->level * 2) return std::nullopt;
 
   const std::optional<Culprits> culprits = storm_among_messages(world, surge_->chains, surge_->paced, limit);

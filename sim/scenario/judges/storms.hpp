@@ -68,8 +68,7 @@ class StormJudge {
     std::uint64_t level = 0;         ///< the number of messages at its last doubling
     std::uint64_t work = 0;          ///< see work_of(), at that time
     std::uint64_t stormy_work = 0;   ///< of the doublings in a row that chains have made
-    std::uint64_t paced = 0;         ///< the messages at its beginning, and those that timers and clients have sent since
-    std::uint64_t sent = 0;          ///< all messages, until the last event
+    std::uint64_t paced = 0;         ///< the delivered messages that began a chain
     std::uint64_t observations = 0;  ///< of clients, until the last event
   };
   /// Many events have had the same time.
