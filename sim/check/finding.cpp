@@ -3,15 +3,6 @@
 #include <utility>
 
 #include "sim/check/no_evidence.hpp"
-#include "sim/check/system_info.hpp"
-
-namespace sim::check {
-
-verdicts::Finding AnyClaim::judge(const View& view, std::span<const NodeId> members, const Sight& changed) {
-  return verdicts::finding_of(check(view, members, changed), verdicts::FailureKind::stuck);
-}
-
-}  // namespace sim::check
 
 namespace sim::verdicts {
 
@@ -19,6 +10,11 @@ Finding finding_of(check::Violation answer, FailureKind kind) {
   if (!answer) return Holds{};
   if (const auto why = check::why_no_evidence(answer)) return NotJudged{std::string(*why)};
   return Failure{.kind = kind, .what = *std::move(answer)};
+}
+
+Finding ask_about_time(check::AnyClaim& claim, const View& view, std::span<const NodeId> members, const Sight& changed) {
+  if (Finding typed; claim.find(view, members, changed, typed)) return typed;
+  return finding_of(claim.check(view, members, changed), FailureKind::stuck);
 }
 
 std::optional<GaveUp> gave_up_in(const Payload& told) {

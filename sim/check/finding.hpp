@@ -2,12 +2,13 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <variant>
 
-#include "sim/check/cluster.hpp"
 #include "sim/check/failure.hpp"
 #include "sim/check/limit.hpp"
+#include "sim/check/system_info.hpp"
 
 namespace sim::verdicts {
 
@@ -51,6 +52,8 @@ struct Finding : std::variant<Holds, Slow, NotReached, NotJudged, Undecided, Fai
 
 /// The border: the string that an author's claim has returned, as Holds, NotJudged (no_evidence.hpp) or a Failure of that kind.
 Finding finding_of(check::Violation answer, FailureKind kind);
+/// Asks a claim about time, whether it returns a Finding or a string.
+Finding ask_about_time(check::AnyClaim& claim, const View& view, std::span<const NodeId> members, const Sight& changed);
 
 /// For Ctx::tell: the node cannot go on, for a reason that is not its own. The run ends, and this claim is undecided.
 /// A node that has failed tells a Failure instead, of which it fills `claim`, `kind`, `what` and the evidence.

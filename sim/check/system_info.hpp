@@ -37,8 +37,8 @@ class AnyClaim {
   /// Checks the claim after an event at `changed` (a member). An empty result means that an `always` or `eventually` claim holds,
   /// or that a `sometimes` claim is reached.
   virtual Violation check(const View& view, std::span<const NodeId> members, const Sight& changed) = 0;
-  /// The same as data, for a claim about time. By default it converts the result of check().
-  virtual verdicts::Finding judge(const View& view, std::span<const NodeId> members, const Sight& changed);
+  /// The same as data, if the claim can give that (typed_claim.hpp). False: it has only check().
+  virtual bool find(const View&, std::span<const NodeId>, const Sight&, verdicts::Finding& /*out*/) { return false; }
   /// Whether see() must be called after every event. For `eventually` claims, check() is called in the quiet time only, and not
   /// after each event.
   virtual bool sees() const { return false; }

@@ -8,7 +8,6 @@
 
 #include "sim/check/finding.hpp"
 #include "sim/check/no_evidence.hpp"
-#include "sim/check/system_info.hpp"
 
 namespace sim::verdicts {
 
@@ -18,11 +17,12 @@ class TypedClaim final : public check::AnyClaim {
   explicit TypedClaim(Claim claim) : claim_(std::move(claim)) {}
   std::unique_ptr<AnyClaim> clone() const override { return std::make_unique<TypedClaim>(*this); }
 
-  Finding judge(const View& view, std::span<const NodeId> members, const Sight& changed) override {
-    return claim_(check::Cluster<N>(view, members, changed), changed.id);
+  bool find(const View& view, std::span<const NodeId> members, const Sight& changed, Finding& out) override {
+    out = claim_(check::Cluster<N>(view, members, changed), changed.id);
+    return true;
   }
   check::Violation check(const View& view, std::span<const NodeId> members, const Sight& changed) override {
-    const Finding finding = judge(view, members, changed);
+    const Finding finding = ask_about_time(*this, view, members, changed);
     if (const auto* failure = finding.as<Failure>()) return message_of(*failure);
     if (const auto* not_judged = finding.as<NotJudged>()) return check::no_evidence(not_judged->reason);
     if (const auto* undecided = finding.as<Undecided>()) return check::no_evidence(undecided->reason);

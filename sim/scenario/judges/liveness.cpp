@@ -98,7 +98,7 @@ void TimedClaim::check_eventual(const Run& run, NodeId changed, Standing& standi
   const Time now = world.now();
   Sight sight = sight_of(run, changed);
   sight.referee = &deadline_;
-  Finding found = memory->judge(world, members(world), sight);
+  Finding found = ask_about_time(*memory, world, members(world), sight);
   if (found.is<Holds>()) {
     hold(run, changed);
     answer_ = Answer::yes;

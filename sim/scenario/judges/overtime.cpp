@@ -96,7 +96,7 @@ std::optional<Sight> ClaimInOvertime::next(Duration most) {
 
 Finding ClaimInOvertime::ask(Sight changed) {
   changed.referee = &deadline_;
-  return claim_->judge(world(), world().directory().systems[group_].members, changed);
+  return ask_about_time(*claim_, world(), world().directory().systems[group_].members, changed);
 }
 
 Recovery ClaimInOvertime::without_answer() const {
