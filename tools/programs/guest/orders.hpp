@@ -154,6 +154,11 @@ struct Listening {
   kernel::Endpoint at{};
   SIM_DESCRIBE(Listening, at)
 };
+/// A listener was closed or shut down in this step. It follows each Listening of the step.
+struct StoppedListening {
+  std::vector<kernel::Endpoint> remaining{};  ///< all that still listen
+  SIM_DESCRIBE(StoppedListening, remaining)
+};
 /// A sync waits for the disk.
 struct Flush {
   SIM_DESCRIBE(Flush)
@@ -213,7 +218,7 @@ struct TestCases {
 
 using Event = std::variant<kernel::Segment, event::Output, event::Exited, event::Listening, event::Flush, event::Missing,
                            event::DiskError, event::NewPlace, event::Struck, event::Lost, event::Crashed, event::Reported,
-                           kernel::shared::Changes, event::FaultAsked, event::TestCases>;
+                           kernel::shared::Changes, event::FaultAsked, event::TestCases, event::StoppedListening>;
 
 /// One step of a host.
 struct StepRequest {

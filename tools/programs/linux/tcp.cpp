@@ -49,6 +49,7 @@ void Tcp::clear() {
   connections_.clear();
   unaccepted_.clear();
   retries_.clear();
+  listeners_.clear();
   loopback_connections_ = 0;
 }
 
@@ -62,7 +63,9 @@ void Tcp::listen(Socket& socket, int fd, int backlog) {
   if (is_new) give_name(fd, socket.name());
   if (::listen(fd, backlog < 0 ? kMaxBacklog : std::min(backlog, kMaxBacklog)) != 0) fail_with(errno);
   socket.state = State::listening;
-  if (is_new) on_listening(socket.own);
+  if (!is_new) return;
+  listeners_.push_back({.name = socket.name(), .at = socket.own});
+  on_listening(socket.own);
 }
 
 void Tcp::stop_listening(Socket& socket, int fd) {
@@ -72,9 +75,30 @@ void Tcp::stop_listening(Socket& socket, int fd) {
     unaccepted_.erase(stream);
     if (const auto found = connections_.find(stream); found != connections_.end()) closed_by_program(found->second, true);
   }
+  for (Listener& listener : listeners_) {
+    if (listener.name == socket.name()) listener.is_shut_down = true;
+  }
   socket.state = State::fresh;
   socket.is_used_up = true;
   sockets_.unbind(socket);
+}
+
+// Only the kernel knows when the last descriptor goes, be it by close, dup2, exec or exit. It then frees the name.
+bool Tcp::is_closed(const Listener& listener) {
+  if (!unnamed_) unnamed_ = unix_socket(SOCK_STREAM);
+  if (!give_name(unnamed_.get(), listener.name)) return false;
+  unnamed_ = Fd();
+  return true;
+}
+
+// Sockets does not learn of it here: when it forgets a socket decides which port it chooses next, and so the run.
+std::optional<std::vector<Endpoint>> Tcp::take_remaining_listeners() {
+  const auto has_gone = [this](const Listener& listener) { return listener.is_shut_down || is_closed(listener); };
+  if (std::erase_if(listeners_, has_gone) == 0) return std::nullopt;
+  std::vector<Endpoint> remaining;
+  remaining.reserve(listeners_.size());
+  for (const Listener& listener : listeners_) remaining.push_back(listener.at);
+  return remaining;
 }
 
 Tcp::Connection& Tcp::add(const std::shared_ptr<Socket>& socket, Fd far) {

@@ -31,6 +31,8 @@ class Tcp {
   void shut_down_reading(const Socket& socket);
   /// The connections that nobody has accepted are reset.
   void stop_listening(Socket& socket, int fd);
+  /// Where it still listens, if a listener has gone since the last call.
+  std::optional<std::vector<Endpoint>> take_remaining_listeners();
 
   void receive(const Segment& segment);
   /// The watcher has reported these events.
@@ -71,7 +73,13 @@ class Tcp {
     std::int64_t due = 0;
     int attempts = 0;
   };
+  struct Listener {
+    std::string name;  // of its Unix socket
+    Endpoint at;
+    bool is_shut_down = false;
+  };
 
+  bool is_closed(const Listener& listener);
   Connection& add(const std::shared_ptr<Socket>& socket, Fd far);
   void emit(const Connection& connection, Packet kind, std::int64_t number = 0, std::string data = {});
   void reply(const Segment& to, Packet kind);
@@ -89,7 +97,9 @@ class Tcp {
   const Watcher& watcher_;
   const Clock& clock_;
   Processes& processes_;
-  Fd door_;  // a socket that connects is joined to this listener
+  Fd door_;       // a socket that connects is joined to this listener
+  Fd unnamed_{};  // for is_closed()
+  std::vector<Listener> listeners_;
   std::int64_t opened_ = 0;
   std::size_t loopback_connections_ = 0;
   std::size_t timeouts_ = 0;

@@ -116,6 +116,7 @@ class Host {
   virtual void hear(Ctx& ctx, const guest::event::Output& output) = 0;
   virtual void hear(Ctx& ctx, const guest::event::Exited& exited) = 0;
   virtual void hear(Ctx&, const guest::event::Listening&) {}
+  virtual void hear(Ctx&, const guest::event::StoppedListening&) {}
   virtual void read_log(const std::string&) {}
   /// A test's fault has ended, so an earlier success does not show that the service has returned.
   virtual void check_again(Ctx&) {}
@@ -178,6 +179,7 @@ class Host {
     hear(ctx, exited);
   }
   void take(Ctx& ctx, const guest::event::Listening& listening) { hear(ctx, listening); }
+  void take(Ctx& ctx, const guest::event::StoppedListening& stopped) { hear(ctx, stopped); }
   static void take(Ctx& ctx, const guest::event::Flush&) { ctx.set_timer(Flush{}, {}); }
   void send_packet(Ctx& ctx, kernel::Segment segment);
 

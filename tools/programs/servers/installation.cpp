@@ -80,13 +80,13 @@ class Installer {
   Duration start_server() {
     const Duration begun = now_;
     is_serving_ = true;
-    listens_ = false;
+    has_listened_ = false;
     order(*recipe_.server);
-    while (!listens_) step();
+    while (!has_listened_) step();
     const Duration took = now_ - begun;
     do {
       for (const Duration until = now_ + kProbePause; now_ < until;) step(until);
-    } while (recipe_.healthcheck && run_until_exit(*recipe_.healthcheck, guest::Task::healthcheck) != 0);
+    } while (!listens_ || (recipe_.healthcheck && run_until_exit(*recipe_.healthcheck, guest::Task::healthcheck) != 0));
     return took;
   }
 
@@ -129,8 +129,11 @@ class Installer {
   }
   void take(const guest::event::Listening& listening) {
     if (!is_serving_ && !listening.at.address.is_loopback()) throw Obstacle{"listens for other nodes in its setup"};
-    if (recipe_.ports.include(listening.at)) listens_ = true;
+    if (!recipe_.ports.include(listening.at)) return;
+    has_listened_ = true;
+    listens_ = true;
   }
+  void take(const guest::event::StoppedListening& stopped) { listens_ = recipe_.ports.include_any(stopped.remaining); }
   static void take(const kernel::Segment&) { throw Obstacle{"talks to other nodes"}; }
   static void take(const guest::event::Crashed& crashed) { throw Obstacle{"has a crash of " + crashed.program}; }
   template <class Event>
@@ -148,6 +151,7 @@ class Installer {
   std::map<guest::Task, int> wait_statuses_;
   std::size_t log_bytes_ = 0;
   bool is_serving_ = false;
+  bool has_listened_ = false;  // since the server's last start
   bool listens_ = false;
   bool is_saved_ = false;
 };
@@ -170,6 +174,10 @@ bool ReadyPorts::include(kernel::Endpoint listener) const {
   if (port != 0) return listener.port == port;
   const bool is_published = published.empty() || std::ranges::count(published, std::to_string(listener.port)) > 0;
   return !listener.address.is_loopback() && is_published;
+}
+
+bool ReadyPorts::include_any(const std::vector<kernel::Endpoint>& listeners) const {
+  return std::ranges::any_of(listeners, [this](kernel::Endpoint listener) { return include(listener); });
 }
 
 const Installation* installation_of(const Recipe& recipe) {

@@ -18,6 +18,7 @@ struct ReadyPorts {
   SIM_DESCRIBE(ReadyPorts, port, published)
 
   bool include(kernel::Endpoint listener) const;
+  bool include_any(const std::vector<kernel::Endpoint>& listeners) const;
 };
 
 struct Recipe {

@@ -185,6 +185,10 @@ void Server::hear(Ctx&, const guest::event::Listening& listening) {
   listens_ = listens_ || ready_ports(config_).include(listening.at);
 }
 
+void Server::hear(Ctx&, const guest::event::StoppedListening& stopped) {
+  listens_ = ready_ports(config_).include_any(stopped.remaining);
+}
+
 void Server::hear(Ctx&, const guest::event::Output& output) { role_ = guest::clipped(output.line, 40); }
 
 void Server::hear(Ctx& ctx, const guest::event::Exited& exited) {

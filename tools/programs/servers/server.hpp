@@ -77,6 +77,7 @@ class Server : public Host {
   void hear(Ctx&, const guest::event::Output& output) override;
   void hear(Ctx& ctx, const guest::event::Exited& exited) override;
   void hear(Ctx&, const guest::event::Listening& listening) override;
+  void hear(Ctx&, const guest::event::StoppedListening& stopped) override;
   void read_log(const std::string& line) override;
   void check_again(Ctx& ctx) override;
   bool is_in_setup() const override { return running_.contains(Task::setup); }

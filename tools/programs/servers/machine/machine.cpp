@@ -112,6 +112,7 @@ guest::StepReply Machine::step(const guest::StepRequest& request) {
   kernel_.guard([&] {
     wake = run(request);
     wake = std::min(wake, share_changes());
+    if (auto remaining = host_.network.tcp.take_remaining_listeners()) report(event::StoppedListening{*std::move(remaining)});
   });
   if (host_.disk.begin_syncs()) report(event::Flush{});
   // They come first, because another event may be a failure that lists them.
