@@ -9,6 +9,7 @@ import time
 from common import MOMENT, child, exit_code, later, libc, new_file, outcome, readable, result, syscall
 
 PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36
+SYS_EXIT, SYS_TGKILL = 60, 234
 
 
 def _address(memory):
@@ -105,6 +106,73 @@ def a_mutex_whose_owner_dies():
     child(lambda: libc.pthread_mutex_lock(_address(page)) or time.sleep(2 * MOMENT))
     time.sleep(MOMENT)
     return os.strerror(libc.pthread_mutex_lock(_address(page)))
+
+
+def _after_the_main_thread(work, before=lambda: None):
+    """The exit code of a child whose main thread exits, while another one does the work. That gets the main thread's handle."""
+    def run():
+        before()
+        libc.pthread_self.restype = ctypes.c_ulong
+        main = ctypes.c_ulong(libc.pthread_self())
+        later(lambda: os._exit(work(main)), delay=0)
+        time.sleep(MOMENT)
+        syscall(SYS_EXIT, 3)
+
+    return exit_code(child(run))
+
+
+def the_main_thread_is_joined():
+    def state(main):
+        libc.pthread_join(main, None)
+        for _ in range(50):  # Linux wakes the joiner before the thread is a zombie
+            if open(f"/proc/{os.getpid()}/stat").read().split()[2] == "Z":
+                return 0
+            time.sleep(MOMENT / 4)
+        return 1
+
+    yield _after_the_main_thread(lambda main: libc.pthread_join(main, None))
+    yield _after_the_main_thread(lambda main: time.sleep(2 * MOMENT) or libc.pthread_join(main, None))
+    yield _after_the_main_thread(state)
+    yield _after_the_main_thread(lambda main: libc.pthread_join(main, None) or os.execv("/bin/sh", ["sh", "-c", "exit 4"]))
+    yield _after_the_main_thread(lambda main: libc.pthread_join(main, None) or syscall(SYS_EXIT, 3))
+    yield _after_the_main_thread(lambda main: libc.pthread_join(main, None) or exit_code(child(lambda: 5)))
+
+
+def the_main_thread_leaves_mutexes():
+    def with_priority(attributes, on):
+        libc.pthread_mutexattr_setrobust(attributes, on)
+        libc.pthread_mutexattr_setprotocol(attributes, on)
+
+    for setter in libc.pthread_mutexattr_setrobust, with_priority:
+        pages = [_shared_mutex(setter) for _ in range(2)]
+        yield os.strerror(_after_the_main_thread(lambda main: min(libc.pthread_mutex_lock(_address(page)) for page in pages),
+                                                 before=lambda: [libc.pthread_mutex_lock(_address(page)) for page in pages]))
+
+
+def signals_after_the_main_thread():
+    def sent(send, number):
+        return lambda main: libc.pthread_join(main, None) or send(number) or time.sleep(MOMENT) or 0
+
+    def to_process(number):
+        os.kill(os.getpid(), number)
+
+    def to_main_thread(number):
+        return syscall(SYS_TGKILL, os.getpid(), os.getpid(), number)
+
+    def awaited(main):
+        libc.pthread_join(main, None)
+        child(lambda: time.sleep(MOMENT) or os.kill(os.getppid(), signal.SIGUSR1))
+        return signal.sigwait([signal.SIGUSR1])
+
+    def interrupted(main):
+        libc.pthread_join(main, None)
+        child(lambda: time.sleep(MOMENT) or os.kill(os.getppid(), signal.SIGUSR1))
+        return -libc.pause()
+
+    for send in to_process, to_main_thread:
+        yield [_after_the_main_thread(sent(send, number)) for number in (signal.SIGTERM, signal.SIGKILL)]
+    yield _after_the_main_thread(awaited, before=lambda: signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1]))
+    yield _after_the_main_thread(interrupted, before=lambda: signal.signal(signal.SIGUSR1, print))
 
 
 def a_mutex_with_priority():

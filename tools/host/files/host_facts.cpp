@@ -16,7 +16,7 @@ namespace sim::cli {
 namespace {
 
 /// Raise it with each release in which a corrected system call can change a run.
-constexpr std::int64_t kRevisionOfCalls = 1;
+constexpr std::int64_t kRevisionOfCalls = 2;
 /// No node may open more, so a higher limit makes no difference.
 constexpr rlim_t kMaxOpenFiles = 16384;
 

@@ -196,7 +196,7 @@ Outcome sys_signalfd(Call&, int fd, Ptr<SignalSet> signals);
 Outcome sys_signalfd4(Call&, int fd, Ptr<SignalSet> signals, size_t size, int flags);
 
 // sys_process.cpp
-Outcome sys_exit(Call&);
+Outcome sys_exit(Call&, int code);
 Outcome sys_exit_group(Call&);
 Outcome sys_wait4(Call&, pid_t id, Ptr<int> status, int options, Ptr<rusage> usage);
 Outcome sys_waitid(Call&, int type, pid_t id, Ptr<siginfo_t> info, int options, Ptr<rusage> usage);

@@ -42,7 +42,7 @@ struct Subject {
   }
   std::string_view state() const {
     if (process == nullptr) return "S (sleeping)";
-    if (thread == nullptr) return "Z (zombie)";
+    if (thread == nullptr || thread->has_exited) return "Z (zombie)";
     if (process->state == Process::State::stopped) return "T (stopped)";
     return thread->wait && thread->wait->purpose == Wait::Purpose::call ? "S (sleeping)" : "R (running)";
   }

@@ -65,6 +65,9 @@ struct Thread : TracedThread {
   std::uint64_t last_calls = 0;
   std::optional<Preemption> preemption{};
   Credentials credentials{};
+  /// A main thread that has called exit. To the guest it is a zombie, but it stays in that call until it is the last thread.
+  bool has_exited = false;
+  int exit_code = 0;  ///< of such a thread: that of the latest exit in its process
 
   bool is_main() const { return tid() == process->pid; }
 };

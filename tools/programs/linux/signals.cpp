@@ -202,7 +202,7 @@ void Signals::change_file(const OpenFile& file, SignalSet signals) {
 void Signals::update_file(SignalFile& file) {
   for (const Thread& thread : processes_.threads()) {
     if (file.doorbell.is_ringing()) return;
-    if (thread.has_ended() || thread.process->id != file.process) continue;
+    if (thread.has_ended() || thread.has_exited || thread.process->id != file.process) continue;
     if ((pending_for(thread) & file.signals) != 0) file.doorbell.ring();
   }
 }

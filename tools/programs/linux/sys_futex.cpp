@@ -67,7 +67,8 @@ Outcome lock_with_priority(Call& call, Ptr<uint32_t> word, std::optional<Deadlin
     call.memory.write(word, value | self);
     return returns(0);
   }
-  if (call.kernel.processes.find_thread(owner) == nullptr) return fails(ESRCH);
+  const Thread* const holder = call.kernel.processes.find_thread(owner);
+  if (holder == nullptr || holder->has_exited) return fails(ESRCH);
   if (!deadline) return fails(EAGAIN);
   const auto has_new_owner = [memory = call.memory, word, owner] {
     uint32_t now = 0;

@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "tools/programs/linux/futex_exit.hpp"
 #include "tools/programs/linux/handlers.hpp"
 
 namespace sim::kernel {
@@ -101,14 +102,19 @@ Outcome translate_id(Call& call, std::size_t index, pid_t id) {
 
 // ---- ends -----------------------------------------------------------------------------------------------------------
 
-// The end of the first thread is reported only with that of all others, so it ends last.
-Outcome sys_exit(Call& call) {
+// The tracer reaches a process's descriptors and folders through its main thread, so that thread really exits last. What the other
+// threads would see of its exit is done here.
+Outcome sys_exit(Call& call, int code) {
+  Processes& processes = call.kernel.processes;
+  Thread* const main = processes.main_thread(call.process);
+  if (main != nullptr) main->exit_code = code;
   if (!call.thread.is_main()) return passes_at_once();
-  const auto is_last = [&processes = call.kernel.processes, &process = call.process] {
-    return processes.count_threads(process) == 1;
-  };
-  return call.block(
-      {.condition = is_last, .on_signal = Wait::OnSignal::ignore, .then = [](Call&, WaitEnd) { return passes_at_once(); }});
+  call.thread.has_exited = true;
+  const auto is_last = [&processes, &process = call.process] { return processes.count_threads(process) == 1; };
+  if (!is_last()) release_futexes_at_exit(call);
+  // As since Linux 6.1, the last exit decides the status of the process.
+  const auto really_exit = [](Call& last, WaitEnd) { return returns(last.execute(Request::of(SYS_exit, last.thread.exit_code))); };
+  return call.block({.condition = is_last, .on_signal = Wait::OnSignal::ignore, .then = really_exit});
 }
 
 Outcome sys_exit_group(Call& call) {

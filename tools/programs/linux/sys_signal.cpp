@@ -13,6 +13,8 @@ namespace {
 /// The kernel sends it in the caller's name, so that a handler sees who did. `request` has real ids. A null `thread` is any.
 long send_signal(Call& call, const Request& request, Process& process, Thread* thread, int signal) {
   Signals& signals = call.kernel.signals;
+  const bool is_for_zombie = thread != nullptr && thread->has_exited;
+  if (is_for_zombie && (signal == SIGKILL || signal == SIGSTOP)) return 0;  // any other stays pending for ever
   if (signals.take_effect(process, signal)) return 0;
   const long result = call.execute(request);
   if (signal != 0 && thread != nullptr) signals.note(*thread);
