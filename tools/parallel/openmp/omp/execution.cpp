@@ -69,7 +69,8 @@ Value execute(const Value& order, std::uint64_t number) {
       .memory = 16'000'000'000,
       .file_size = 256'000'000,
       .variables = {fmt::format("FAULTLINE_OMP={} {} {} {}", seed, team, tree::text(order, "settings"), log_path),
-                    "FAULTLINE_OMP_MODE=" + tree::text(order, "mode")}};
+                    "FAULTLINE_OMP_MODE=" + tree::text(order, "mode"),
+                    "GFORTRAN_UNBUFFERED_PRECONNECTED=y"}};  // so that the runtime sees where each statement prints
   Value out = record_of(cli::lab::run_child(command, ".", tree::text(order, "input"), limits), log_path);
   tree::put(out, "seed", cli::number_value(seed));
   tree::put(out, "team", team);

@@ -42,6 +42,8 @@ class LogReader {
     if (kind == "cut") out_.states_cut = true;
     if (kind == "clock") out_.reads_clock = true;
     if (kind == "prints") out_.prints_in_parallel = true;
+    if (kind == "piece") words >> out_.pieces.emplace_back();
+    if (kind == "pieces-lost") out_.pieces_lost = true;
     if (kind == "call" || kind == "unseen" || kind == "undecided") return not_checked(kind, words);
     if (kind == "deadlock") found.push_back({.kind = "deadlock", .text = "every thread waits"});
     if (found.empty()) return;
@@ -59,6 +61,7 @@ class LogReader {
     check::Caveat it{.asked_for = kind == "undecided"};
     std::getline(words >> std::ws, it.what, '\t');
     std::getline(words, it.why);
+    out_.pieces_lost = true;  // such code may print
     if (kind == "call") {
       out_.unchecked_calls.insert(it.what);
     } else {

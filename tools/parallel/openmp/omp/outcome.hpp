@@ -103,6 +103,9 @@ struct Outcome {
   check::Caveats caveats;                 ///< all others
   bool reads_clock = false;
   bool prints_in_parallel = false;
+  std::vector<std::uint64_t>
+      pieces{};              ///< offsets in `output` at which a call in a parallel region began to print, or the region ended
+  bool pieces_lost = false;  ///< some of those are unknown
 
   void add(Finding found);
   /// Whether one of the findings is of this kind.

@@ -12,6 +12,17 @@ std::optional<check::Caveat> assumed_rounding(const std::string& first, const st
 /// Adds those of one more seed. An assumption keeps its first example, since each seed may have another.
 void add_seed_caveats(check::Caveats& all, check::Caveats seed);
 
+/// What a run has printed. The members are as in Outcome.
+struct Printout {
+  explicit Printout(const Outcome& run)
+      : text(run.output), in_parallel(run.prints_in_parallel), pieces(run.pieces), pieces_lost(run.pieces_lost) {}
+
+  std::string text;
+  bool in_parallel;
+  std::vector<std::uint64_t> pieces;
+  bool pieces_lost;
+};
+
 class Outputs {
  public:
   Outputs(Binary& binary, Setup setup) : binary_(binary), setup_(std::move(setup)) {}
@@ -22,13 +33,13 @@ class Outputs {
  private:
   struct First {
     std::uint64_t seed = 0;
-    std::string output;
-    std::optional<std::string> untimed;  ///< the output with a counted clock
-    std::optional<bool> repeats;         ///< whether this seed always prints the same
+    Printout output;
+    std::optional<Printout> untimed;  ///< the output with a counted clock
+    std::optional<bool> repeats;      ///< whether this seed always prints the same
   };
 
   /// Empty: that run has failed.
-  std::optional<std::string> output_of(std::uint64_t seed, bool counted_clock);
+  std::optional<Printout> output_of(std::uint64_t seed, bool counted_clock);
 
   Binary& binary_;
   Setup setup_;

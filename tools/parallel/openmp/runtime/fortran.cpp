@@ -1,11 +1,13 @@
 // Fortran: the names and arguments with which gfortran calls the OpenMP library, and its statements of input and output.
 #include <dlfcn.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <climits>
 #include <cstdint>
 
 #include "tools/parallel/openmp/runtime/imports.hpp"
+#include "tools/parallel/openmp/runtime/pieces.hpp"
 #include "tools/parallel/openmp/runtime/team.hpp"
 
 // Each passes its call on to the function for C, by a tail call, so that a report has the line of the program. With another name in
@@ -75,6 +77,11 @@ void end_statement(Statement end, void* parameters) {
   --open_statements;
 }
 
+void begin_write(Statement begin, void* parameters) {
+  begin_statement(begin, parameters);
+  note_unbuffered_output(STDOUT_FILENO);
+}
+
 }  // namespace
 
 OMP_FORTRAN_QUERY(int, get_thread_num)
@@ -124,7 +131,7 @@ OMP_ENTRY void omp_get_schedule_(unsigned* kind, int* chunk) { for_c_get_schedul
     step(real, parameters);                                           \
   }
 OMP_FORTRAN_STATEMENT(st_read, begin_statement)
-OMP_FORTRAN_STATEMENT(st_write, begin_statement)
+OMP_FORTRAN_STATEMENT(st_write, begin_write)
 OMP_FORTRAN_STATEMENT(st_read_done, end_statement)
 OMP_FORTRAN_STATEMENT(st_write_done, end_statement)
 

@@ -24,8 +24,6 @@ Model model_of(const char* function);
 bool is_harmless(const char* function, std::string_view library);
 /// The function of the C library whose hidden state this address stands for, or "".
 const char* hidden_state_at(const void* address);
-/// The program writes output in a parallel region, so its order depends on the seed.
-void note_output();
 
 /// Rewrites the imports of the module with this address, once. nullptr: the executable.
 void watch_imports(const void* address);

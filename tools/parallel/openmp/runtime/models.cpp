@@ -13,6 +13,7 @@
 
 #include "tools/parallel/openmp/runtime/imports.hpp"
 #include "tools/parallel/openmp/runtime/memory.hpp"
+#include "tools/parallel/openmp/runtime/pieces.hpp"
 #include "tools/parallel/openmp/runtime/team.hpp"
 
 namespace omp {
@@ -102,6 +103,7 @@ void uses_stream(const Call& call, const char* stream, unsigned kind) {
   const std::string_view name = type == nullptr ? "" : type->name();
   const bool in_memory = name.find("15basic_stringbuf") != std::string_view::npos;
   if (!in_memory && kind == kWrite) note_output();
+  if (name.find("13stdio_filebuf") != std::string_view::npos) note_output_to_own_buffer();
   if (in_memory || name.starts_with("St13basic_filebuf")) uses_buffer(call, buffer, kind);
 }
 void moves_stream(const Call& call) { uses_stream(call, call.arguments[0], kWrite); }
@@ -181,7 +183,8 @@ constexpr std::array kModels {
       OMP_MODEL("fputs", reads_text(call, a); prints_to(call, b)), OMP_MODEL("putchar", prints_to(call, stdout)),
       OMP_MODEL("putc fputc", prints_to(call, b)),
       OMP_MODEL("fwrite", reads(call, a, number_at(call, 1) * number_at(call, 2)); prints_to(call, d)),
-      OMP_MODEL("write pwrite pwrite64", reads(call, b, number_at(call, 2)); note_output()),
+      OMP_MODEL("write pwrite pwrite64", reads(call, b, number_at(call, 2));
+                note_unbuffered_output(static_cast<int>(number_at(call, 0)))),
       OMP_MODEL("getline", reads_line(call, c)), OMP_MODEL("getdelim __getdelim", reads_line(call, d)),
 
       OMP_MODEL("_ZSt16__ostream_insertIc* _ZNSo5writeE*", moves_stream(call); reads(call, b, number_at(call, 2))),
@@ -210,9 +213,8 @@ constexpr std::array kModels {
       OMP_MODEL(
           "_gfortran_transfer_integer_write _gfortran_transfer_real_write _gfortran_transfer_logical_write "
           "_gfortran_transfer_complex_write",
-          reads(call, b, 1);
-          note_output()),
-      OMP_MODEL("_gfortran_transfer_character_write", reads(call, b, number_at(call, 2)); note_output()),
+          reads(call, b, 1)),
+      OMP_MODEL("_gfortran_transfer_character_write", reads(call, b, number_at(call, 2))),
       OMP_MODEL("_gfortran_transfer_integer _gfortran_transfer_real _gfortran_transfer_logical _gfortran_transfer_complex",
                 writes(call, b, 1)),
       OMP_MODEL("_gfortran_transfer_character", writes(call, b, number_at(call, 2))),
@@ -265,11 +267,6 @@ const char* hidden_state_at(const void* address) {
     if (address == &hidden_states[i]) return kHiddenNames[i];
   }
   return address == &signgam ? "lgamma" : "";
-}
-
-void note_output() {
-  static bool logged = false;
-  if (active_teams > 0 && !std::exchange(logged, true)) log("prints\n");
 }
 
 }  // namespace omp

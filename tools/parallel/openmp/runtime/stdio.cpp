@@ -9,6 +9,7 @@
 
 #include "tools/parallel/openmp/runtime/imports.hpp"
 #include "tools/parallel/openmp/runtime/memory.hpp"
+#include "tools/parallel/openmp/runtime/pieces.hpp"
 #include "tools/parallel/openmp/runtime/team.hpp"
 
 namespace omp {

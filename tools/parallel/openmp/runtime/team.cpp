@@ -9,6 +9,7 @@
 
 #include "tools/parallel/openmp/runtime/imports.hpp"
 #include "tools/parallel/openmp/runtime/memory.hpp"
+#include "tools/parallel/openmp/runtime/pieces.hpp"
 
 namespace omp {
 
@@ -173,6 +174,7 @@ void parallel(std::uintptr_t pc, Body body, void* data, std::uint32_t threads, c
   actor().acquire(region.ended);
   active_teams -= active;
   show_working();
+  if (active_teams == 0) end_pieces();
   if (team.level > 1) return;
   log_unchecked_calls();
   ++totals.regions;

@@ -1,0 +1,56 @@
+#!/bin/sh
+# simulate omp ignores the order of lines, and not that of characters. Lines that threads have mixed are no false alarm.
+set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+needs gcc g++ python3
+unset OMP_NUM_THREADS OMP_SCHEDULE FAULTLINE_CC FAULTLINE_CXX
+cases=$FAULTLINE_SOURCE_DIR/tests/openmp/cases
+cd "$scratch"
+
+sweep() { "$SIMULATE" omp --threads 4 --seeds 1..10 "$@"; }
+passes() {
+  exits 0 sweep "$@"
+  ! grep 'print the same' out || fail "$*: the outputs were not compared"
+}
+differs() {
+  exits 1 sweep "$@"
+  says out 'prints "[1-4]\{4\}" where seed 1 prints "[1-4]\{4\}"'
+}
+sorted_lines() { "$SIMULATE" omp --threads 4 --seed "$@" --json | python3 -c '
+import json, sys
+print(sorted(json.load(sys.stdin)["runs"][0]["output"].split()))'; }
+
+exits 0 "$SIMULATE" cc -fopenmp "$cases/digits.c" -o digits
+differs ./digits
+differs ./digits x
+
+exits 0 "$SIMULATE" c++ -O2 -fopenmp "$cases/pieces.cxx" -o pieces
+for how in printf putchar write cout; do
+  [ "$(sorted_lines 1 ./pieces $how)" != "$(sorted_lines 2 ./pieces $how)" ] || fail "$how: the threads mix no lines"
+  passes ./pieces $how
+  differs ./pieces $how result
+done
+exits 0 sweep ./pieces unsynced
+says out 'whether all seeds print the same.*calls that were not all seen'
+
+# Each line has the right words, but in the wrong company.
+cat >pairs.c <<'END'
+#include <omp.h>
+#include <stdio.h>
+int main(void) {
+  int next = 0;
+#pragma omp parallel
+#pragma omp critical
+  printf("thread %d is number %d\n", omp_get_thread_num(), next++);
+}
+END
+exits 0 "$SIMULATE" cc -fopenmp pairs.c -o pairs
+exits 1 sweep ./pairs
+
+if available gfortran; then
+  exits 0 "$FAULTLINE_BUILD_DIR/lib/faultline/bin/gfortran" -fopenmp "$cases/pieces.f90" -o fortran
+  passes ./fortran
+  differs ./fortran result
+fi
+finish
