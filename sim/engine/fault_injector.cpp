@@ -365,7 +365,25 @@ void FaultInjector::mend_node(std::uint32_t number, NodeId id) {
       if (node.paused_by == number) resume(id);
       break;
     case FaultKind::slow: change(id).waiting_line().change_cost(Duration{} - fault.delay); break;  // the line empties by itself
-    default: break;
+    case FaultKind::partition:
+    case FaultKind::clog:
+    case FaultKind::link:
+    case FaultKind::disk:
+    case FaultKind::clock:
+    case FaultKind::spawn:
+    case FaultKind::restart:
+    case FaultKind::resume:
+    case FaultKind::heal:
+    case FaultKind::core:
+    case FaultKind::retire:
+    case FaultKind::replace:
+    case FaultKind::transfer:
+    case FaultKind::preempt:
+    case FaultKind::reset:
+    case FaultKind::segment:
+    case FaultKind::fire:
+    case FaultKind::deliver:
+    case FaultKind::drop: break;
   }
   topology_->update_ailing(id);
 }

@@ -51,8 +51,21 @@ bool has_end(const Fault& fault) {
     case FaultKind::heal:
     case FaultKind::core: return false;
     case FaultKind::disk: return !destroys(fault.effect);
-    default: return true;
+    case FaultKind::crash:
+    case FaultKind::kill:
+    case FaultKind::pause:
+    case FaultKind::slow:
+    case FaultKind::partition:
+    case FaultKind::clog:
+    case FaultKind::link:
+    case FaultKind::clock:
+    case FaultKind::stop:
+    case FaultKind::upgrade:
+    case FaultKind::preempt:
+    case FaultKind::reset:
+    case FaultKind::segment: break;
   }
+  return true;
 }
 
 bool destructive(const Fault& fault) { return fault.wipe || (fault.kind == FaultKind::disk && destroys(fault.effect)); }

@@ -26,7 +26,19 @@ std::string_view ailment(const Fault& fault) {
     case FaultKind::clock: return "clock wrong";
     case FaultKind::segment: return "short reads";
     case FaultKind::disk: break;
-    default: return "";
+    case FaultKind::spawn:
+    case FaultKind::restart:
+    case FaultKind::resume:
+    case FaultKind::heal:
+    case FaultKind::core:
+    case FaultKind::retire:
+    case FaultKind::replace:
+    case FaultKind::transfer:
+    case FaultKind::preempt:
+    case FaultKind::reset:
+    case FaultKind::fire:
+    case FaultKind::deliver:
+    case FaultKind::drop: return "";
   }
   switch (fault.effect) {
     case DiskEffect::slow: return "disk slow";
