@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/engine/fault.hpp"
+#include "sim/trace/disk_loss.hpp"
 
 namespace sim::delegated {
 
@@ -53,7 +54,7 @@ inline bool names_place(std::string_view mark) { return mark.starts_with(kPlaceR
 inline std::string strike_mark(const std::string& call) { return "fault at " + call; }
 
 /// A note with one of these prefixes names bytes or a name that a disk has lost.
-inline constexpr std::string_view kLostByPower = "the power loss took ";
-inline constexpr std::string_view kLostBySync = "a failed sync took ";
+inline constexpr std::string_view kLostByPower = note_prefix(DiskLoss::power_loss);
+inline constexpr std::string_view kLostBySync = note_prefix(DiskLoss::failed_sync);
 
 }  // namespace sim::delegated

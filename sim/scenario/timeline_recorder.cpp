@@ -15,6 +15,15 @@ namespace sim {
 
 namespace {
 
+/// FaultRecord::action of a line that lacks it. Releases up to 0.4.0 stored only the words, and these are their forms.
+std::string action_in_old_words(const std::string& words) {
+  for (const std::string_view verb : {"lose ", "hold ", "link faults for ", "fire "}) {
+    if (words.starts_with(verb))
+      return words.substr(0, std::min({words.find(" at "), words.find(" from "), words.find(" between ")}));
+  }
+  return {};
+}
+
 std::string input_text(const check::Invoked& op) {
   std::string key = "key " + std::to_string(op.key);
   switch (op.function) {
@@ -327,6 +336,7 @@ std::optional<Error> TraceReader::fault_line(const TraceLine& line, Record& reco
   std::vector<FaultRecord::Ailing> changes;
   const std::string kind = line.text("what");
   const std::string words = line.text("text");
+  const std::string action = line.has("action") ? line.text("action") : action_in_old_words(words);
   if (!find_nodes(line.value("nodes"), nodes)) return Error{"/nodes", "expected a list of the names of nodes"};
   if (!find_nodes(line.value("others"), others)) return Error{"/others", "expected a list of the names of nodes"};
   if (const Value ailing = line.value("ailing"); ailing.list() != nullptr) {
@@ -345,6 +355,7 @@ std::optional<Error> TraceReader::fault_line(const TraceLine& line, Record& reco
   fault.others = others;
   fault.both_ways = !line.has("one_way");
   fault.changes = changes;
+  fault.action = action;
   record.text = words;
   record.fault = &fault;
   builder_.write({record, {}, {}});

@@ -32,6 +32,7 @@ void append_fault(std::string& out, const FaultRecord& fault, std::span<const st
   member(out, "fault", std::uint64_t{fault.number});
   member(out, "phase", enum_name(fault.phase));
   member(out, "what", fault.kind);
+  if (!fault.action.empty()) member(out, "action", fault.action);
   out += ",\"nodes\":";
   list(fault.nodes);
   if (!fault.others.empty()) {

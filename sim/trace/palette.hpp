@@ -6,7 +6,10 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
+
+#include "sim/trace/fault_kind.hpp"
 
 namespace sim {
 
@@ -68,11 +71,12 @@ constexpr std::size_t role_colour(std::string_view role, std::size_t rank) {
 }
 
 /// The colour of a kind of fault: `palette.*colour_of_fault(kind)`.
-constexpr Palette::Rgb Palette::*colour_of_fault(std::string_view kind) {
-  if (kind.starts_with("crash") || kind.starts_with("kill") || kind.starts_with("wipe")) return &Palette::down;
-  if (kind.starts_with("pause")) return &Palette::paused;
-  return kind.starts_with("partition") ? &Palette::cut : &Palette::ailing;
+constexpr Palette::Rgb Palette::*colour_of_fault(std::optional<FaultKind> kind) {
+  if (kind == FaultKind::crash || kind == FaultKind::kill) return &Palette::down;
+  if (kind == FaultKind::pause) return &Palette::paused;
+  return kind == FaultKind::partition ? &Palette::cut : &Palette::ailing;
 }
+constexpr Palette::Rgb Palette::*colour_of_fault(std::string_view kind) { return colour_of_fault(fault_kind_named(kind)); }
 
 inline constexpr Palette kDarkPalette{
     .background = 0x14171c,

@@ -90,7 +90,7 @@ const Timeline::Decisive* Timeline::most_decisive() const {
 
 std::size_t Timeline::bytes() const {
   std::size_t out = room(events) + room(messages) + room(faults) + room(ailments) + room(roles) + room(operations) + room(asides) +
-                    room(effects_begin) + room(effects) + values.capacity() + room(values_end);
+                    room(effects_begin) + room(effects) + values.capacity() + room(values_end) + room(losses);
   for (const auto& list : by_node) out += room(list);
   return out;
 }

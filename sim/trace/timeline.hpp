@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/trace/disk_loss.hpp"
+#include "sim/trace/fault_kind.hpp"
 #include "sim/trace/record.hpp"
 
 namespace sim {
@@ -73,7 +75,7 @@ struct Timeline {
   };
   /// A fault from its beginning to its end.
   struct Fault {
-    std::string kind;  ///< "crash", "partition", ...
+    std::string kind;  ///< the name of `type`, to be shown: "crash", "partition", ...
     std::string text;  ///< in words, as in reports
     Time begin{};
     Time end{};  ///< equal to `begin` if it has only an immediate effect
@@ -82,6 +84,10 @@ struct Timeline {
     std::vector<std::uint32_t> nodes;   ///< the affected nodes; for link faults, one side
     std::vector<std::uint32_t> others;  ///< for link faults: the other side
     bool both_ways = true;
+    std::optional<FaultKind> type{};  ///< nothing: a kind of a later release
+    std::string action{};             ///< as FaultRecord::action
+    /// Whether it hits only some messages, or one timer.
+    bool is_selective() const { return !action.empty(); }
     /// Whether it affects messages between two nodes.
     bool between(std::uint32_t from, std::uint32_t to) const;
     bool hits(std::uint32_t node) const;
@@ -134,6 +140,13 @@ struct Timeline {
     std::uint32_t node = 0;
     RecordKind kind{};
     std::string text;
+  };
+  /// Bytes or a name that the disk of a real server has lost, in the order of events.
+  struct Loss {
+    std::uint32_t event = 0;
+    std::uint32_t node = 0;
+    DiskLoss cause{};
+    std::string what;
   };
   /// The result of a claim in the run.
   struct Claim {
@@ -194,6 +207,7 @@ struct Timeline {
   std::string values;
   std::vector<std::uint64_t> values_end;
   std::vector<RoleDetail> role_details{};
+  std::vector<Loss> losses{};  ///< each is among `asides` too, in words
 
   const std::string& text(std::uint16_t i) const { return texts[i]; }
   const Event& event(std::uint32_t number) const { return events[number - 1]; }
@@ -273,6 +287,7 @@ class TimelineBuilder final : public Sink {
   void end_node(const Record& record);
   void add_event(const Record& record, std::uint16_t type);
   void add_message(const Record& record, std::uint16_t type);
+  void add_note(const Record& record);
   void add_fault(const Record& record);
   void add_ailing(const FaultRecord::Ailing& change, const Record& record);
   void blame();

@@ -27,6 +27,41 @@ MessageFate fate_of(const Record& record) {
   return MessageFate::omitted;
 }
 
+/// How a fault can explain the fate of a message.
+enum class Harm : std::uint8_t { none, halts_node, pauses_node, slows_node, ails_disk, cuts_link, degrades_link };
+
+Harm harm_of(const Timeline::Fault& fault) {
+  if (!fault.type) return Harm::none;
+  switch (*fault.type) {
+    case FaultKind::crash:
+    case FaultKind::kill:
+    case FaultKind::stop:
+    case FaultKind::upgrade: return Harm::halts_node;
+    case FaultKind::pause: return Harm::pauses_node;
+    case FaultKind::slow: return Harm::slows_node;
+    case FaultKind::disk: return Harm::ails_disk;
+    case FaultKind::partition: return Harm::cuts_link;
+    case FaultKind::clog:
+    case FaultKind::link: return Harm::degrades_link;
+    case FaultKind::clock:
+    case FaultKind::spawn:
+    case FaultKind::restart:
+    case FaultKind::resume:
+    case FaultKind::heal:
+    case FaultKind::core:
+    case FaultKind::retire:
+    case FaultKind::replace:
+    case FaultKind::transfer:
+    case FaultKind::preempt:
+    case FaultKind::reset:
+    case FaultKind::segment:
+    case FaultKind::fire:
+    case FaultKind::deliver:
+    case FaultKind::drop: break;
+  }
+  return Harm::none;
+}
+
 }  // namespace
 
 TimelineBuilder::TimelineBuilder(std::vector<Timeline::Node> nodes, Options options) : options_(options) {
@@ -139,7 +174,7 @@ void TimelineBuilder::add(const Record& record, std::uint16_t type) {
       doubled_.emplace(Sent{index(record.peer), static_cast<std::uint32_t>(record.number)}, false);
       return;
     case RecordKind::hold: held_.emplace(Sent{index(record.peer), static_cast<std::uint32_t>(record.number)}, record.at); return;
-    case RecordKind::note:
+    case RecordKind::note: add_note(record); return;
     case RecordKind::mark:
       out_.asides.push_back({narrow(record.event), index(record.node), record.kind, std::string(record.text)});
       return;
@@ -212,6 +247,17 @@ void TimelineBuilder::add_message(const Record& record, std::uint16_t type) {
   out_.messages.push_back(message);
 }
 
+void TimelineBuilder::add_note(const Record& record) {
+  const std::uint32_t event = narrow(record.event);
+  out_.asides.push_back({event, index(record.node), RecordKind::note, std::string(record.text)});
+  for (const DiskLoss cause : {DiskLoss::power_loss, DiskLoss::failed_sync}) {
+    const std::string_view prefix = note_prefix(cause);
+    if (!record.text.starts_with(prefix)) continue;
+    out_.losses.push_back(
+        {.event = event, .node = index(record.node), .cause = cause, .what = std::string(record.text.substr(prefix.size()))});
+  }
+}
+
 void TimelineBuilder::add_fault(const Record& record) {
   const FaultRecord& fault = *record.fault;
   const std::uint32_t event = narrow(record.event);
@@ -233,7 +279,9 @@ void TimelineBuilder::add_fault(const Record& record) {
                            .end_event = 0,
                            .nodes = indices(fault.nodes),
                            .others = indices(fault.others),
-                           .both_ways = fault.both_ways});
+                           .both_ways = fault.both_ways,
+                           .type = fault_kind_named(fault.kind),
+                           .action = std::string(fault.action)});
   }
   Timeline::Fault& row = out_.faults[place->second];
   if (fault.phase == FaultPhase::ends) row.end_event = event;
@@ -254,7 +302,7 @@ void TimelineBuilder::add_ailing(const FaultRecord::Ailing& change, const Record
     if (ails && open == ailing_.end()) {
       ailing_.emplace(Sent{change.fault, node}, out_.ailments.size());
       out_.ailments.push_back({record.at, Timeline::kOpen, node, known->second});
-      if (row.kind == "crash" && plays_[node]) out_.roles.push_back({record.at, 0, narrow(record.event), node, 0});
+      if (row.type == FaultKind::crash && plays_[node]) out_.roles.push_back({record.at, 0, narrow(record.event), node, 0});
     } else if (!ails && open != ailing_.end()) {
       out_.ailments[open->second].end = record.at;
       ailing_.erase(open);
@@ -301,6 +349,7 @@ Timeline TimelineBuilder::finish(Time end) && {
   }
   // The end of a node is reported before the fault that ends it, and a trace may stop between the two.
   std::erase_if(out_.asides, [&](const Timeline::Aside& aside) { return aside.event > out_.events.size(); });
+  std::erase_if(out_.losses, [&](const Timeline::Loss& loss) { return loss.event > out_.events.size(); });
   out_.events.shrink_to_fit();
   blame();
   order();
@@ -332,15 +381,16 @@ void TimelineBuilder::blame() {
     return kNone;
   };
   for (Timeline::Message& m : out_.messages) {
-    const auto link_fault = [&](const Timeline::Fault& f) {
-      return (f.kind == "link" || f.kind == "clog") && f.between(m.from, m.to);
-    };
+    const auto link_fault = [&](const Timeline::Fault& f) { return harm_of(f) == Harm::degrades_link && f.between(m.from, m.to); };
+    const auto harms = [](const Timeline::Fault& f, Harm harm, std::uint32_t node) { return harm_of(f) == harm && f.hits(node); };
     switch (m.fate) {
       case MessageFate::cut:
-        m.fault = blamed(m, [&](const Timeline::Fault& f) { return f.kind == "partition" && f.between(m.from, m.to); });
+        m.fault = blamed(m, [&](const Timeline::Fault& f) { return harm_of(f) == Harm::cuts_link && f.between(m.from, m.to); });
         break;
       case MessageFate::down:
-        m.fault = blamed(m, [&](const Timeline::Fault& f) { return (f.kind == "crash" || f.kind == "disk") && f.hits(m.to); });
+        m.fault = blamed(m, [&](const Timeline::Fault& f) { return harms(f, Harm::halts_node, m.to); });
+        // A full disk stops a node too.
+        if (m.fault == kNone) m.fault = blamed(m, [&](const Timeline::Fault& f) { return harms(f, Harm::ails_disk, m.to); });
         break;
       case MessageFate::loss:
       case MessageFate::corrupt: m.fault = blamed(m, link_fault); break;
@@ -349,8 +399,9 @@ void TimelineBuilder::blame() {
         if (m.again) m.fault = blamed(m, link_fault);
         if (!m.late && (m.from == m.to || (m.ended - m.sent).ns <= kTimes * usual)) break;
         m.fault = blamed(m, [&](const Timeline::Fault& f) {
-          return link_fault(f) || ((f.kind == "pause" || f.kind == "slow") && f.hits(m.to)) ||
-                 ((f.kind == "disk" || f.kind == "pause") && f.hits(m.from));
+          const bool receiver_is_late = harms(f, Harm::pauses_node, m.to) || harms(f, Harm::slows_node, m.to);
+          const bool sender_is_late = harms(f, Harm::ails_disk, m.from) || harms(f, Harm::pauses_node, m.from);
+          return link_fault(f) || receiver_is_late || sender_is_late;
         });
         m.late = m.late || m.fault != kNone;
         break;

@@ -6,6 +6,8 @@
 #include <string>
 #include <tuple>
 
+#include "sim/scenario/format.hpp"
+#include "sim/scenario/json.hpp"
 #include "tests/unit/timeline_support.hpp"
 
 namespace {
@@ -35,7 +37,7 @@ std::string dump(const Timeline& t) {
   }
   for (const auto& f : t.faults) {
     put(f.begin.ns, f.end.ns, f.begin_event, f.end_event, f.nodes.size(), f.others.size(), f.both_ways ? 1 : 0);
-    out += f.kind + " " + f.text + "\n";
+    out += f.kind + " " + f.text + "|" + f.action + "\n";
   }
   for (const auto& f : t.fault_events) out += std::to_string(f.event) + " " + std::to_string(f.fault) + " " + f.text + "\n";
   for (const auto& a : t.ailments) put(a.begin.ns, a.end.ns, a.node, a.fault);
@@ -86,6 +88,21 @@ void check_order(const Timeline& t) {
 std::size_t count(const Timeline& t, MessageFate fate) {
   return static_cast<std::size_t>(
       std::count_if(t.messages.begin(), t.messages.end(), [&](const Timeline::Message& m) { return m.fate == fate; }));
+}
+
+sim::Scenario raft_with(const std::string& faults) {
+  const std::string text =
+      R"({"systems": [{"protocol": "raft", "nodes": 3}], "duration": "1s", "quiet": "0s", "faults": [)" + faults + "]}";
+  sim::Loaded loaded = sim::load_scenario(*sim::parse_json(text), catalog_support::registry());
+  REQUIRE(loaded.scenario);
+  return *std::move(loaded.scenario);
+}
+
+/// A reader passes over a member that it does not know.
+std::string with_member_renamed(std::string trace, const std::string& name) {
+  const std::string member = '"' + name + "\":";
+  for (std::size_t at = 0; (at = trace.find(member, at)) != std::string::npos;) trace[++at] = '_';
+  return trace;
 }
 
 }  // namespace
@@ -206,6 +223,60 @@ TEST_CASE("a timeline says what became of every message, and why", "[trace][time
     return m.late && t.explain(m).find("pause n1 (leader)") != std::string::npos;
   });
   CHECK(late);
+}
+
+TEST_CASE("a message to a node that is down names the fault that took it down", "[trace][timeline]") {
+  const std::string kind = GENERATE("crash", "kill", "stop");
+  const std::string slow_disk = R"({"at": "0s", "disk": "n2", "effect": "slow", "delay": "1ms"})";
+  const Timeline t = record(raft_with(slow_disk + R"(, {"at": "100ms", "for": "500ms", ")" + kind + R"(": "n2"})"), 1).timeline;
+  REQUIRE(count(t, MessageFate::down) > 0);
+  for (const Timeline::Message& m : t.messages) {
+    if (m.fate == MessageFate::down) CHECK(t.explain(m) == "arrived at n2 while it was down: " + kind + " n2");
+  }
+}
+
+TEST_CASE("a fault of some messages has its action, also in a trace that has only its words", "[trace][timeline]") {
+  const auto both = record(raft_with(R"({"at": "1ms", "partition": "n1", "message": "RequestVote", "count": 2},
+                                        {"at": "2ms", "clog": "n2", "against": "n3", "message": "AppendReply"},
+                                        {"at": "3ms", "link": "n3", "message": "AppendReply", "delay": "1ms"},
+                                        {"at": "4ms", "fire": "n1", "timer": "ElectionTimeout"},
+                                        {"at": "5ms", "link": "n3", "delay": "1ms"})"),
+                           1);
+  const auto actions = [](const Timeline& t) {
+    std::vector<std::string> out;
+    for (const Timeline::Fault& fault : t.faults) out.push_back(fault.action);
+    return out;
+  };
+  const std::vector<std::string> expected{"lose 2 RequestVote", "hold each AppendReply", "link faults for each AppendReply",
+                                          "fire ElectionTimeout", ""};
+  CHECK(actions(both.timeline) == expected);
+  CHECK(actions(timeline_support::read(with_member_renamed(both.trace, "text"))) == expected);
+  CHECK(actions(timeline_support::read(with_member_renamed(both.trace, "action"))) == expected);
+}
+
+TEST_CASE("a timeline has what disks have lost", "[trace][timeline]") {
+  const Timeline t = timeline_support::read(R"({"kind":"trace","seed":1,"scenario":{},"nodes":[{"name":"n1","system":"s"}]}
+{"event":1,"t":0,"kind":"start","node":"n1"}
+{"event":1,"t":0,"kind":"note","node":"n1","text":"the power loss took /a"}
+{"event":1,"t":0,"kind":"note","node":"n1","text":"listening"}
+{"event":1,"t":0,"kind":"note","node":"n1","text":"a failed sync took /b"}
+)");
+  CHECK(t.asides.size() == 3);
+  REQUIRE(t.losses.size() == 2);
+  CHECK((t.losses[0].cause == sim::DiskLoss::power_loss && t.losses[0].what == "/a"));
+  CHECK((t.losses[1].cause == sim::DiskLoss::failed_sync && t.losses[1].what == "/b"));
+}
+
+TEST_CASE("each kind of fault is found by its name, and has a verb in scenarios", "[trace][faults]") {
+  for (const std::string& name : sim::enum_names<sim::FaultKind>()) {
+    INFO(name);
+    const std::optional<sim::FaultKind> kind = sim::fault_kind_named(name);
+    REQUIRE(kind);
+    CHECK(sim::enum_name(*kind) == name);
+    const bool is_written_elsewhere = kind == sim::FaultKind::core;
+    CHECK(std::ranges::count(sim::format::kFaultVerbs, name, &sim::format::Field::name) == (is_written_elsewhere ? 0 : 1));
+  }
+  CHECK_FALSE(sim::fault_kind_named("crashes"));
 }
 
 TEST_CASE("a timeline has faults from beginning to end and whom they ailed", "[trace][timeline]") {

@@ -10,22 +10,15 @@ namespace {
 
 // -- Shades --
 
-/// Whether a fault hits only some messages. A trace has nothing but its words (sim/engine/fault_text.cpp) to tell.
-bool is_selective(const sim::Timeline::Fault& fault) {
-  return fault.text.starts_with("lose ") || fault.text.starts_with("hold ") || fault.text.starts_with("link faults for ");
-}
-
 void add_fault_lines(Frame& frame) {
   const std::vector<sim::Timeline::Fault>& faults = frame.timeline.faults;
   for (std::uint32_t i = 0; i < faults.size(); ++i) {
     const sim::Timeline::Fault& fault = faults[i];
-    if (fault.kind != "fire" && !is_selective(fault)) continue;
+    if (!fault.is_selective()) continue;
     const std::int64_t begin = frame.by_time() ? fault.begin.ns : fault.begin_event;
     std::int64_t end = frame.by_time() ? fault.end.ns : frame.timeline.last_until(fault.end);
-    if (fault.kind == "fire") end = begin;
+    if (fault.type == sim::FaultKind::fire) end = begin;
     if (begin > frame.last || end < frame.first) continue;
-    // The lane says where it is.
-    const std::size_t place = std::min({fault.text.find(" at "), fault.text.find(" from "), fault.text.find(" between ")});
     for (const std::uint32_t node : fault.nodes) {
       if (frame.row_of[node] < 0) continue;
       const FrameRow& row = frame.rows[static_cast<std::size_t>(frame.row_of[node])];
@@ -34,7 +27,7 @@ void add_fault_lines(Frame& frame) {
                                          .x1 = frame.x_cut(end),
                                          .y = row.y + frame.in.metrics.lane - 2,
                                          .fault = i,
-                                         .label = fault.text.substr(0, place)});
+                                         .label = fault.action});
     }
   }
 }
@@ -56,7 +49,7 @@ void add_shades(Frame& frame, const FrameRow& row, std::uint32_t node, float top
       end = columns.end;
     }
     if (begin > frame.last) break;
-    if (end < frame.first || is_selective(t.faults[ailment.fault])) continue;
+    if (end < frame.first || t.faults[ailment.fault].is_selective()) continue;
     float x0 = frame.x_cut(begin);
     float x1 = frame.x_cut(end);
     if (together) {

@@ -2,8 +2,7 @@
 
 #include <iterator>
 #include <map>
-
-#include "sim/engine/delegated.hpp"
+#include <set>
 
 namespace viz {
 
@@ -12,20 +11,18 @@ std::vector<Strike> last_strikes(const sim::Timeline& timeline, sim::Time until,
   std::map<std::uint32_t, std::string> by_event;
   for (const sim::Timeline::FaultEvent& fault : timeline.fault_events) {
     if (fault.phase != sim::FaultPhase::strikes || fault.fault == sim::Timeline::kNone) continue;
-    const std::string& kind = timeline.faults[fault.fault].kind;
-    if (kind == "crash" || kind == "kill") by_event[fault.event] = fault.text;
+    const std::optional<sim::FaultKind> type = timeline.faults[fault.fault].type;
+    if (type == sim::FaultKind::crash || type == sim::FaultKind::kill) by_event[fault.event] = fault.text;
   }
-  for (const sim::Timeline::Aside& note : timeline.asides) {
-    for (const std::string_view prefix : {sim::delegated::kLostByPower, sim::delegated::kLostBySync}) {
-      if (!note.text.starts_with(prefix)) continue;
-      std::string& text = by_event[note.event];
-      if (text.empty()) {
-        text = timeline.nodes[note.node].name + ": " + note.text;
-      } else if (text.size() < kMaxLength) {
-        text += ", " + note.text.substr(prefix.size());
-      } else if (!text.ends_with(", ...")) {
-        text += ", ...";
-      }
+  std::set<std::uint32_t> clipped;
+  for (const sim::Timeline::Loss& loss : timeline.losses) {
+    std::string& text = by_event[loss.event];
+    if (text.empty()) {
+      text = timeline.nodes[loss.node].name + ": " + std::string(sim::note_prefix(loss.cause)) + loss.what;
+    } else if (text.size() < kMaxLength) {
+      text += ", " + loss.what;
+    } else if (clipped.insert(loss.event).second) {
+      text += ", ...";
     }
   }
   std::vector<Strike> strikes;

@@ -196,11 +196,13 @@ ImU32 Colours::role(const Theme& theme, std::string_view name) const {
   return colour == sim::kUsualRole ? theme.usual_role : theme.roles[colour];
 }
 
-ImU32 fault_colour(const Theme& theme, std::string_view kind) {
-  if (kind.starts_with("crash") || kind.starts_with("kill") || kind.starts_with("wipe")) return theme.down;
-  if (kind.starts_with("pause")) return theme.paused;
-  if (kind.starts_with("partition")) return theme.cut;
-  return theme.ailing;
+ImU32 fault_colour(const Theme& theme, std::optional<sim::FaultKind> kind) {
+  const auto colour = sim::colour_of_fault(kind);
+  if (colour == &sim::Palette::down) return theme.down;
+  if (colour == &sim::Palette::paused) return theme.paused;
+  return colour == &sim::Palette::cut ? theme.cut : theme.ailing;
 }
+
+ImU32 fault_colour(const Theme& theme, std::string_view kind) { return fault_colour(theme, sim::fault_kind_named(kind)); }
 
 }  // namespace viz

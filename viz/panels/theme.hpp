@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -111,6 +112,7 @@ class Colours {
 };
 
 /// The colour of a fault by its kind.
+ImU32 fault_colour(const Theme& theme, std::optional<sim::FaultKind> kind);
 ImU32 fault_colour(const Theme& theme, std::string_view kind);
 
 }  // namespace viz
