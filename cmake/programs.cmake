@@ -11,6 +11,7 @@ faultline_library(tools_programs_linux FOLDER tools/programs/linux EXCEPTIONS LI
 set(linux sim/core tools/host/os tools/programs/ptrace tools/programs/linux)
 faultline_library(tools_programs_rootfs FOLDER tools/programs/rootfs EXCEPTIONS SEES ${linux})
 faultline_library(tools_programs_guest FOLDER tools/programs/guest EXCEPTIONS LIBRARIES fmt::fmt SEES ${linux} tools/programs/rootfs)
+faultline_arrows(tools/programs/guest sim/check)  # only the headers of remarks
 set(guest tools/programs/ptrace tools/programs/linux tools/programs/rootfs tools/programs/guest)
 list(TRANSFORM guest REPLACE "/" "_" OUTPUT_VARIABLE guest_libraries)
 

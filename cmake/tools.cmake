@@ -20,6 +20,7 @@ endfunction()
 
 # ---- The host: all that `simulate run` needs.
 faultline_room(host/os LIBRARIES ${zstd} ${libc_parts} EXTRA ${generated}/version.cpp SEES sim/core)
+faultline_arrows(tools/host/os sim/check)  # only the headers of remarks
 add_dependencies(tools_host_os faultline_stamp)
 set_source_files_properties(${generated}/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 faultline_room(host/modules LIBRARIES ${CMAKE_DL_LIBS} SEES sim/core sim/check sim/scenario tools/host/os)

@@ -17,7 +17,7 @@ faultline_catch_tests(seats_tests FILES unit/seats_test.cpp USES raft)
 faultline_catch_tests(exhaustive_tests FILES unit/exhaustive_test.cpp USES tool_checkers)
 faultline_catch_tests(maelstrom_tests FILES maelstrom/*_test.cpp USES maelstrom)
 if(TARGET tools_programs_servers_machine)
-  faultline_catch_tests(servers_tests FILES servers/*_test.cpp USES maelstrom)
+  faultline_catch_tests(servers_tests FILES servers/*_test.cpp USES servers)
 endif()
 target_sources(tool_tests PRIVATE $<TARGET_OBJECTS:viz_model>)
 # Tests of one topic are compiled together: most of their time goes into the same headers. The tests of the checkers stay apart,

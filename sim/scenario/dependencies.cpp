@@ -106,4 +106,18 @@ void check_programs(const check::SystemInfo& protocol, const Value& config, cons
   }
 }
 
+void admit(const check::SystemInfo& protocol, const Value& config, Scenario& scenario, const std::string& path, Errors& errors) {
+  if (protocol.admit != nullptr) {
+    std::string mistake = protocol.admit(config, scenario.program_context);
+    if (!mistake.empty()) errors.push_back({path, std::move(mistake)});
+  }
+  if (protocol.launches == nullptr) return;
+  for (const check::Launched& launched : protocol.launches(config)) {
+    const check::SystemInfo* started = scenario.registry->find(launched.program.protocol);
+    if (started == nullptr || started->admit == nullptr) continue;
+    const auto settings = parse_json(launched.program.settings.empty() ? "{}" : launched.program.settings);
+    if (settings) admit(*started, *settings, scenario, path, errors);
+  }
+}
+
 }  // namespace sim::reading

@@ -17,4 +17,7 @@ std::vector<std::string> programs_of(const check::SystemInfo& protocol, const Va
 void check_programs(const check::SystemInfo& protocol, const Value& config, const Registry& registry, const std::string& path,
                     Errors& errors);
 
+/// Calls SystemInfo::admit with these settings, and with those of the processes that they start.
+void admit(const check::SystemInfo& protocol, const Value& config, Scenario& scenario, const std::string& path, Errors& errors);
+
 }  // namespace sim::reading

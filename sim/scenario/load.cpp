@@ -119,7 +119,9 @@ void read_system(const Value& value, const std::string& path, const Registry& re
   system.mutant_hidden = mutant != nullptr && mutant->text() != nullptr && mutant->text()->starts_with('#');
   if (const Value* config = object.find("config"); config != nullptr) system.config = *config;
   if (system.protocol == nullptr) return;
+  const std::size_t earlier_errors = errors.size();
   reading::check_settings(system, object.path("config"), errors);
+  if (errors.size() == earlier_errors) reading::admit(*system.protocol, system.config, scenario, object.path("config"), errors);
   scenario.systems.push_back(std::move(system));
 }
 

@@ -12,13 +12,15 @@ namespace reading {
 namespace {
 
 /// Whether the system accepts that value. If not, it reports an error.
-void try_setting(const Scenario& scenario, std::size_t system, const std::string& field, const Value& value,
-                 const std::string& path, Errors& errors) {
+void try_setting(Scenario& scenario, std::size_t system, const std::string& field, const Value& value, const std::string& path,
+                 Errors& errors) {
   Errors found;
   const SystemPlan& plan = scenario.systems[system];
   const Value chosen = with_settings(plan.config, Value::Map{{field, value}});
-  if (plan.protocol->make_node(chosen, plan.mutant, plan.members.size(), path, found))
+  if (plan.protocol->make_node(chosen, plan.mutant, plan.members.size(), path, found)) {
+    admit(*plan.protocol, chosen, scenario, path, found);
     check_programs(*plan.protocol, chosen, *scenario.registry, path_to(path, field), errors);
+  }
   errors.insert(errors.end(), found.begin(), found.end());
 }
 

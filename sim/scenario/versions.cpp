@@ -70,8 +70,10 @@ void read_version(const Object& object, Scenario& scenario, PlannedFault& planne
     version.config = *config;
     if (config->map() == nullptr) return object.wrong("config", "found " + config->to_json() + ", expected an object of settings");
     const Value upgraded = with_settings(system.config, *config);
-    if (system.protocol->make_node(upgraded, "", system.members.size(), object.path("config"), object.errors()))
+    if (system.protocol->make_node(upgraded, "", system.members.size(), object.path("config"), object.errors())) {
+      admit(*system.protocol, upgraded, scenario, object.path("config"), object.errors());
       check_programs(*system.protocol, upgraded, *scenario.registry, object.path("config"), object.errors());
+    }
   }
   planned.version = static_cast<std::uint32_t>(scenario.versions.size());
   scenario.versions.push_back(std::move(version));

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "sim/check/assertion.hpp"
+#include "sim/check/remarks.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/fault/left_out.hpp"
 #include "sim/scenario/blind_spots.hpp"
@@ -60,7 +61,8 @@ Outcome outcome_of(const Run& run, const std::vector<ClaimName>& claims) {
               .starved = starved(scenario, report),
               .left_out = !left_out(scenario.plan, report.seed, scenario.faults_stop, scenario.node_names).empty(),
               .unpromised = report.unpromised,
-              .spared = report.spared};
+              .spared = report.spared,
+              .remarks = report.remarks};
   if (scenario.has(&check::SystemTraits::has_foreign_clients)) out.requests = report.clients.invoked;
   if (const ClaimReport* slowest = report.slowest(); slowest != nullptr) {
     out.slow = slowest->name;
@@ -103,6 +105,7 @@ Value to_value(const Outcome& outcome) {
   for (const auto& [name, status, message] : outcome.assertions)
     tree::append(rest, "assertions", Value::List{name, static_cast<std::int64_t>(status), message});
   if (outcome.requests > 0) tree::put(rest, "requests", count(outcome.requests));
+  if (!outcome.remarks.empty()) tree::put(rest, "remarks", verdicts::remarks_value(outcome.remarks));
   if (!rest.is_nil()) out.push_back(std::move(rest));
   return Value(std::move(out));
 }
@@ -117,6 +120,7 @@ Result<Outcome> outcome_from(const Value& value) {
     out.slow = tree::text(list->back(), "slow");
     out.took = {tree::integer(list->back(), "took")};
     out.requests = static_cast<std::uint64_t>(tree::integer(list->back(), "requests"));
+    out.remarks = verdicts::remarks_from(tree::at(list->back(), "remarks"));
     for (const Value& assertion : tree::items(list->back(), "assertions")) {
       const std::int64_t status = tree::integer(assertion, "1");
       if (status < 0 || status > static_cast<std::int64_t>(ClaimStatus::undecided)) return none;

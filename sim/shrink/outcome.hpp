@@ -40,6 +40,7 @@ struct Outcome {
   Duration took{};      ///< by that claim
   std::vector<Assertion> assertions{};
   std::uint64_t requests = 0;  ///< that clients have sent, if users have written them
+  std::vector<verdicts::Remark> remarks{};
 
   bool violated() const { return !claim.empty(); }
   /// Whether there is no violation, but a checker's budget ran out or no claim was judged.

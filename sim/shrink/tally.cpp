@@ -1,4 +1,5 @@
 #include "sim/shrink/tally.hpp"
+#include "sim/check/remarks.hpp"
 #include "sim/engine/delegated.hpp"
 
 #include <algorithm>
@@ -68,6 +69,7 @@ void Tally::add(Outcome outcome) {
   if (outcome.took > slow_.took) slow_ = {.count = slow_.count, .claim = outcome.slow, .took = outcome.took, .seed = outcome.seed};
   unpromised_.add(outcome.unpromised);
   requests_ += outcome.requests;
+  verdicts::add_remarks(remarks_, outcome.remarks);
   if (outcome.undecided()) {
     ++undecided_;
     if (undecided_list_.size() < limits_.undecided) undecided_list_.push_back(outcome.seed);

@@ -93,6 +93,8 @@ class Tally {
   const SlowSeeds& slow() const { return slow_; }
   const Unpromised& unpromised() const { return unpromised_; }
   std::uint64_t requests() const { return requests_; }
+  /// Of all seeds, each once.
+  const std::vector<verdicts::Remark>& remarks() const { return remarks_; }
   /// By name.
   std::vector<MarkTally> marks() const;
   /// The most frequent first, then by claim and cause.
@@ -123,6 +125,7 @@ class Tally {
   SlowSeeds slow_;
   Unpromised unpromised_;
   std::uint64_t requests_ = 0;
+  std::vector<verdicts::Remark> remarks_;
   Digest digest_;
   std::vector<ClaimTally> claims_;
   std::map<std::string, MarkTally> marks_;

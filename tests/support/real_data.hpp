@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <string>
 
 namespace real_data {
 
@@ -13,19 +14,24 @@ inline std::filesystem::path folder() {
   return "../shared/data";
 }
 
-/// Whether `path` is missing. If so, ctest counts the case as skipped, unless it fails.
+/// ctest counts the case as skipped, unless it fails.
 ///
 /// Catch2 2 has no SKIP, and its exit code is the number of failed assertions, so no code is free to mean "skipped". ctest looks
 /// for a last line instead (cmake/testing.cmake). That line would outweigh a failure, so it is written only once the exit code is
 /// known.
-[[nodiscard]] inline bool skipped_without(const std::filesystem::path& path) {
-  if (std::filesystem::exists(path)) return false;
-  std::printf("SKIPPED: there is no %s (see docs/project/test-data.md)\n", path.c_str());
+inline void skip(const std::string& why) {
+  std::printf("SKIPPED: %s\n", why.c_str());
   const auto write_last_line = [](int exit_code, void*) {
     if (exit_code == 0) std::puts("Nothing failed, but something was skipped");
   };
   static const bool registered = on_exit(write_last_line, nullptr) == 0;
   if (!registered) std::abort();  // the case would count as passed
+}
+
+/// Whether `path` is missing. If so, the case is skipped.
+[[nodiscard]] inline bool skipped_without(const std::filesystem::path& path) {
+  if (std::filesystem::exists(path)) return false;
+  skip("there is no " + path.string() + " (see docs/project/test-data.md)");
   return true;
 }
 

@@ -15,12 +15,12 @@
 #include "tools/host/options.hpp"
 #include "tools/host/os/ending.hpp"
 #include "tools/host/os/guard.hpp"
+#include "tools/host/os/heard.hpp"
 #include "tools/host/os/home.hpp"
 #include "tools/host/os/launcher.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/os/version.hpp"
-#include "tools/host/report/caveats.hpp"
 #include "tools/host/report/together.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/parallel/cc/command.hpp"
@@ -289,7 +289,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
     return static_cast<int>(Exit::usage);
   }
   set_color(color == "always" ? Color::always : color == "never" ? Color::never : Color::automatic);
-  return static_cast<int>(after_refusal(chosen()));
+  return static_cast<int>(final_exit(chosen()));
 }
 
 }  // namespace sim::cli

@@ -21,6 +21,7 @@
 #include "tools/host/files/crash_report.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
+#include "tools/host/os/heard.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
@@ -168,7 +169,7 @@ std::optional<Failure> missed_goal(const std::vector<Goal>& goals, const Run& ru
 
 /// Runs one seed. Returns the reason why it does not hold, or nothing. It stops early if a static variable changes.
 std::optional<Failure> failure_of(const Scenario& scenario, std::uint64_t seed, const std::vector<Goal>& goals,
-                                  std::vector<std::string>& reached, StaticWatch& watch) {
+                                  std::vector<std::string>& reached, StaticWatch& watch, verdicts::Remarks& remarks) {
   Run run(scenario, seed, {.measures = !goals.empty()});
   while (run.step()) {
     if (watch.changed_in_event() != nullptr) return std::nullopt;
@@ -178,6 +179,7 @@ std::optional<Failure> failure_of(const Scenario& scenario, std::uint64_t seed, 
           .happened = fmt::format("after {} events it still goes on: do nodes send messages without end?", grouped(kEvents))};
   }
   const Report report = run.report();
+  verdicts::add_remarks(remarks, report.remarks);
   for (const ClaimReport& claim : report.claims) {
     if (claim.status == ClaimStatus::reached) reached.push_back(claim.name);
   }
@@ -321,8 +323,8 @@ class Judge {
   }
   /// Without ptrace or one of its traps, a seed may not repeat. Student and teacher must know that, whatever the verdict.
   Verdict with_assumptions() {
-    for (const std::string& remark : remarks_of_programs()) verdict_.caveats.add_assumed({.what = remark});
-    add_limits_of_tracer(verdict_.caveats);
+    for (const std::string& remark : uncontrolled_in(remarks_)) verdict_.caveats.add_assumed({.what = remark});
+    add_limits_of_tracer(verdict_.caveats, remarks_);
     return verdict_;
   }
   Failure crash_in(const Scenario& scenario, const CrashedRun& crashed) const {
@@ -350,7 +352,7 @@ class Judge {
     std::vector<std::string> reached;
     for (const std::uint64_t seed : it.seeds) {
       begin(it, seed);
-      auto failure = failure_of(scenario, seed, question_->goals, reached, watch_);
+      auto failure = failure_of(scenario, seed, question_->goals, reached, watch_, remarks_);
       if (const Static* changed = watch_.changed()) return shared_state(*changed);
       if (!failure) continue;
       failure->seed = seed;
@@ -407,7 +409,7 @@ class Judge {
     for (const std::uint64_t seed : it.seeds) {
       begin(it, seed);
       std::vector<std::string> reached;
-      const bool found = failure_of(scenario, seed, {}, reached, watch_).has_value();
+      const bool found = failure_of(scenario, seed, {}, reached, watch_, remarks_).has_value();
       if (const Static* changed = watch_.changed()) return shared_state(*changed);
       if (found) return std::nullopt;
     }
@@ -421,7 +423,8 @@ class Judge {
   const Registry* registry_;
   StaticWatch watch_;
   Verdict verdict_;
-  std::uint64_t seed_ = 0;  // that is being run, or whose failure is being shrunk
+  verdicts::Remarks remarks_;  // of its runs
+  std::uint64_t seed_ = 0;     // that is being run, or whose failure is being shrunk
 };
 
 /// The last lines of an output.

@@ -10,8 +10,7 @@
 #include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/core/words.hpp"
-#include "tools/host/os/programs.hpp"
-#include "tools/host/os/replay_switches.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/host/os/terminal.hpp"
 
 namespace sim::cli {
@@ -35,8 +34,9 @@ std::string wrong_inspection(const Scenario& scenario, const ReplayOptions& opti
 bool ask_for_inspection(const Scenario& scenario, const ReplayOptions& options) {
   const std::string mistake = wrong_inspection(scenario, options);
   if (!mistake.empty()) complain(mistake);
-  inspection_of_nodes() = {.node = options.node, .command = options.exec, .dumps_cores = options.core};
-  replay_switches().keeps_logs = !options.until.empty();
+  ProgramContext& context = *context_or_default(scenario.program_context);
+  context.inspection = NodeInspection{.node = options.node, .command = options.exec, .dumps_cores = options.core};
+  context.keeps_logs = !options.until.empty();
   return mistake.empty();
 }
 

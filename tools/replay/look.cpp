@@ -11,7 +11,7 @@
 #include "tools/explain/look_text.hpp"
 #include "tools/explain/survey.hpp"
 #include "tools/host/os/exit.hpp"
-#include "tools/host/os/programs.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/running.hpp"
 #include "tools/host/report/table.hpp"
@@ -216,7 +216,7 @@ Result<std::string> save_node_files(const Run& run, const ReplayOptions& options
   std::filesystem::create_directories(folder, error);
   if (error) return Error{"", fmt::format("{}: cannot make this folder: {}", folder, error.message())};
   if (!std::filesystem::is_empty(folder, error)) return Error{"", fmt::format("--files {}: this folder is not empty", folder)};
-  set_folder_for_nodes(std::filesystem::absolute(folder, error));
+  context_or_default(run.scenario().program_context)->folder_for_nodes = std::filesystem::absolute(folder, error).string();
   const std::string failures = offered_text(run, kNodeFiles);
   if (!failures.empty()) complain("no files of " + failures.substr(0, failures.size() - 1));
   return folder;

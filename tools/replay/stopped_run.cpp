@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "tools/host/os/replay_switches.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/host/report/running.hpp"
 
 namespace sim::cli {
@@ -18,7 +18,12 @@ StoppedRun::Checkpoints StoppedRun::checkpoints_for(const OpenedBundle& opened) 
 }
 
 StoppedRun::StoppedRun(const OpenedBundle& opened, StopAt stop, StoredEvents& stored)
-    : opened_(opened), stored_(stored), limit_(stop), checkpoints_(checkpoints_for(opened)), first_(opened.run()) {
+    : opened_(opened),
+      programs_(context_or_default(opened.scenario.program_context)),
+      stored_(stored),
+      limit_(stop),
+      checkpoints_(checkpoints_for(opened)),
+      first_(opened.run()) {
   constexpr std::size_t kComparedIfFast = 1000;  // to print such an event takes longer than to handle it
   stored_.expect(stop, checkpoints_ == Checkpoints::each_event ? SIZE_MAX : kComparedIfFast);
   World& world = first_.world();
@@ -26,14 +31,14 @@ StoppedRun::StoppedRun(const OpenedBundle& opened, StopAt stop, StoredEvents& st
   Progress progress;
   last_.resize(world.size());
   world.watch(this);
-  while (first_.step() && !replay_switches().halts_programs) {
+  while (first_.step() && !programs_->halts_programs) {
     note_event();
     const std::uint64_t events = index(stop_.event);
-    if (events == limit_.event) replay_switches().halts_programs = true;
+    if (events == limit_.event) programs_->halts_programs = true;
     if (events % 16 == 0) progress.show(static_cast<double>(world.now().ns), until, events, "events");
   }
   world.watch(nullptr);
-  replay_switches().halts_programs = false;
+  programs_->halts_programs = false;
   if (world.counters().events == index(stop_.event)) end_ = world.now();
   node_names_ = world.directory().node_names;
   node_names_.resize(last_.size());
@@ -42,7 +47,7 @@ StoppedRun::StoppedRun(const OpenedBundle& opened, StopAt stop, StoredEvents& st
 // An event's record precedes its handler.
 void StoppedRun::write(const Record& record) {
   if (record.kind > RecordKind::fault) return;
-  if (record.at > limit_.time) replay_switches().halts_programs = true;
+  if (record.at > limit_.time) programs_->halts_programs = true;
   stored_.compare(record, first_.world().directory().node_names);
 }
 
@@ -85,9 +90,9 @@ Look StoppedRun::look_at_last_event(std::span<const NodeId> nodes) {
   if (checkpoints_ != Checkpoints::each_event) return look_at_next(before, nodes);
   std::vector<Value> states;
   for (const NodeId node : nodes) states.push_back(node_state(before, node));
-  replay_switches().halts_programs = true;
+  programs_->halts_programs = true;
   Look look{.event = look_at_next(before, {}).event, .asides = {}, .nodes = {}};
-  replay_switches().halts_programs = false;
+  programs_->halts_programs = false;
   const Run& after = seek(place.after, index(place.event));
   for (std::size_t i = 0; i < nodes.size(); ++i)
     look.nodes.push_back({nodes[i], differences(states[i], node_state(after, nodes[i]))});

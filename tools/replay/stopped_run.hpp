@@ -50,6 +50,7 @@ class StoppedRun final : private Sink {
   Run& seek(const Checkpoint& checkpoint, std::uint64_t events);
 
   const OpenedBundle& opened_;
+  std::shared_ptr<ProgramContext> programs_;
   StoredEvents& stored_;
   StopAt limit_;
   Checkpoints checkpoints_;

@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "tools/host/os/files.hpp"
+#include "tools/host/os/heard.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/outputs.hpp"
-#include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/table.hpp"
@@ -56,8 +56,9 @@ Exit print_soak(const std::vector<Soaked>& all) {
   }
   print(table.text());
   check::Caveats caveats;
-  for (std::string& sentence : remarks_of_nodes()) caveats.add_not_checked({.what = std::move(sentence)});
-  add_limits_of_tracer(caveats);
+  const verdicts::Remarks remarks = remarks_of_soak(all);
+  add_unsimulated(caveats, remarks);
+  add_limits_of_tracer(caveats, remarks);
   print(caveats_text(caveats));
   print(fmt::format("{} seeds of {} scenarios, {} violations\n", seeds, scenarios, failed));
   return failed > 0 ? Exit::violated : Exit::ok;
@@ -88,7 +89,8 @@ Exit soak_scenarios(const SoakOptions& options, const Registry& registry) {
       const std::uint64_t last = std::min<std::uint64_t>(one.next + 999'999, INT64_MAX);
       if (one.next > last) return print_soak(*all);
       const Swept swept = sweep(one.scenario, {.seeds = {one.next, last}, .seconds = turn}, jobs, alone);
-      if (!refusal_of_tracer().empty()) return end_refused_soak(*all);
+      verdicts::add_remarks(one.remarks, swept.tally.remarks());
+      if (!refusal_in(one.remarks).empty()) return end_refused_soak(*all);
       if (!note_turn(one, swept.tally)) return Exit::usage;
       if (swept.ended == Ended::interrupted) return print_soak(*all);
     }

@@ -64,8 +64,14 @@ bool save_next_seed(const Soaked& one) {
   return soak_writes(one.next_file, fmt::format("{}\n", one.next));
 }
 
+verdicts::Remarks remarks_of_soak(const std::vector<Soaked>& all) {
+  verdicts::Remarks out;
+  for (const Soaked& one : all) verdicts::add_remarks(out, one.remarks);
+  return out;
+}
+
 Exit end_refused_soak(const std::vector<Soaked>& all) {
-  print(refusal_text());
+  print(refusal_text(remarks_of_soak(all)));
   return std::ranges::any_of(all, [](const Soaked& one) { return one.failed > 0; }) ? Exit::violated : Exit::undecided;
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/remarks.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tools/soak/command.hpp"
 
@@ -24,6 +25,7 @@ struct Soaked {
   std::uint64_t undecided = 0;
   std::string first_failure{};
   std::string next_file{};  ///< it has the next seed
+  verdicts::Remarks remarks{};
 };
 
 /// Empty: the mistake was reported on stderr.
@@ -33,6 +35,8 @@ std::optional<std::vector<Soaked>> open_soaked(const SoakOptions& options, const
 bool soak_writes(const std::string& path, const std::string& text);
 bool save_next_seed(const Soaked& one);
 
+/// Those of all scenarios.
+verdicts::Remarks remarks_of_soak(const std::vector<Soaked>& all);
 /// Prints the advice for a machine that does not let real servers start. Their seeds are left for the next soak.
 Exit end_refused_soak(const std::vector<Soaked>& all);
 

@@ -11,9 +11,9 @@
 #include "tools/host/files/scenario_document.hpp"
 #include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/files.hpp"
+#include "tools/host/os/heard.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/outputs.hpp"
-#include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/table.hpp"
@@ -106,6 +106,7 @@ bool note_trial(const Trial& trial, const std::string& program) {
     return true;
   }
   ++soaked.seeds;
+  verdicts::add_remarks(soaked.remarks, trial.report->remarks);
   if (const ClaimReport* violation = trial.report->violation()) return note_violation(trial, *violation, program);
   if (trial.report->verdict() == "undecided") ++soaked.undecided;
   return true;
@@ -136,7 +137,7 @@ std::vector<Varied*> players_in(std::uint64_t round, std::vector<Varied>& all, c
   return out;
 }
 
-Exit print_varied(const std::vector<Varied>& all) {
+Exit print_varied(const std::vector<Varied>& all, const verdicts::Remarks& remarks) {
   using enum TableColumn::Kind;
   Table table{.columns = {{"scenario"},
                           {"variations", number},
@@ -173,7 +174,7 @@ Exit print_varied(const std::vector<Varied>& all) {
                              .asked_for = runs == 0});
   }
   if (beyond > 0) caveats.add_assumed({.what = "a violation past a limit shows no bug"});
-  add_limits_of_tracer(caveats);
+  add_limits_of_tracer(caveats, remarks);
   print(table.text());
   print(caveats_text(caveats));
   print(fmt::format("{} runs of {} scenarios, {} violations, {} past a limit\n", runs, scenarios, failed, beyond));
@@ -197,7 +198,8 @@ Exit soak_varied(std::vector<Soaked>& all, const SoakOptions& options, double se
   }
   const double end = wall_seconds() + seconds;
   const Interrupt interrupt;
-  const auto over = [&] { return Interrupt::requested() || wall_seconds() >= end || !refusal_of_tracer().empty(); };
+  const auto is_refused = [&] { return !refusal_in(remarks_of_soak(all)).empty(); };
+  const auto over = [&] { return Interrupt::requested() || wall_seconds() >= end || is_refused(); };
   complain(fmt::format("{} scenarios in rotation, one variation in each run, for at most {}", all.size(), options.time_limit));
   const std::size_t batch = jobs == 1 ? 1 : std::size_t{jobs} * 8;  // the threads wait for each other at its end
   const std::uint64_t rounds = std::min(options.runs.value_or(UINT64_MAX), std::uint64_t{INT64_MAX} - all.back().next + 1);
@@ -207,10 +209,10 @@ Exit soak_varied(std::vector<Soaked>& all, const SoakOptions& options, double se
     for (std::size_t i = 0; i < players.size() && written && !over(); i += batch)
       written = run_batch(std::span(players).subspan(i, std::min(batch, players.size() - i)), options, limits, end, jobs);
   }
-  if (!refusal_of_tracer().empty()) return end_refused_soak(all);
+  if (is_refused()) return end_refused_soak(all);
   const auto saved = [](const Soaked& one) { return make_folder(one.folder) && save_next_seed(one); };
   if (!written || !std::all_of(all.begin(), all.end(), saved)) return Exit::usage;
-  return print_varied(varied);
+  return print_varied(varied, remarks_of_soak(all));
 }
 
 }  // namespace sim::cli

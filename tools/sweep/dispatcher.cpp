@@ -10,6 +10,7 @@
 
 #include "sim/core/tree.hpp"
 #include "tools/host/os/exit.hpp"
+#include "tools/host/os/heard.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/sweep/fingerprint.hpp"
@@ -88,7 +89,8 @@ bool Dispatcher::fingerprints_match(const Task& task, const Value& control) cons
     if (why.empty()) continue;
     complain(fmt::format("rank {} on {} {}. Nothing was swept", rank, tree::text(theirs, "host"), why));
     import_remarks(tree::at(*worker.unanswered, "remarks"));
-    for (const std::string& assumption : noted_missing_traps()) complain("at least one rank has assumed that " + assumption);
+    for (const std::string& assumption : remark_texts(heard_remarks(), verdicts::Remark::Kind::missing_trap))
+      complain("at least one rank has assumed that " + assumption);
     return false;
   }
   if (!repeats) complain("the first seed does not repeat its run, so only the files of the ranks were compared");

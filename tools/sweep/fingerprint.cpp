@@ -71,8 +71,7 @@ std::string difference_in_files(const Value& digests) {
 
 Value control_digest(const Task& task) {
   if (!task.control || all_allowed_programs().empty()) return {};
-  const std::uint64_t digest = task.control();
-  return programs_ran_in_real_time() ? Value("no seed repeats") : number_value(digest);
+  return number_value(task.control());
 }
 
 }  // namespace sim::cli

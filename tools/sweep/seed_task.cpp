@@ -1,5 +1,6 @@
 #include "tools/sweep/seed_task.hpp"
 
+#include "sim/check/remarks.hpp"
 #include "sim/core/tree.hpp"
 #include "tools/host/files/crash_report.hpp"
 #include "tools/host/files/image_files.hpp"
@@ -31,7 +32,8 @@ std::optional<FinishedRun> tallied(std::optional<explore::Outcome> outcome, expl
 std::uint64_t digest_of_seed(const Scenario& scenario, std::uint64_t seed) {
   Run run(scenario, seed);
   run.finish();
-  return run.report().digest;
+  const Report report = run.report();
+  return has_remark(report.remarks, verdicts::Remark::Kind::real_time) ? 0 : report.digest;
 }
 
 Job seed_job(const Scenario& scenario, std::uint64_t first_seed) {

@@ -26,7 +26,7 @@ std::optional<explore::Outcome> outcome_of_seed(const Scenario& scenario, const 
                                                 const Ticket& ticket);
 /// A run whose outcome goes into the tally when it is read.
 std::optional<FinishedRun> tallied(std::optional<explore::Outcome> outcome, explore::Tally& tally);
-/// For Task::control.
+/// For Task::control. It is 0 for a run in real time, which no other run repeats.
 std::uint64_t digest_of_seed(const Scenario& scenario, std::uint64_t seed);
 
 /// The scenario must outlive these two.

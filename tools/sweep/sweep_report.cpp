@@ -11,7 +11,7 @@
 #include "sim/scenario/unmatched.hpp"
 #include "sim/shrink/price.hpp"
 #include "tools/host/files/unrepeatable.hpp"
-#include "tools/host/os/programs.hpp"
+#include "tools/host/os/heard.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/junit.hpp"
@@ -326,10 +326,11 @@ JunitCase failed_or_skipped(const SweepReport& report, const explore::ClaimTally
   return {test.claim.name, JunitCase::Result::failure, test.message, story(test.first_violated)};
 }
 
-Value tallied_json(const explore::ClaimTally& tally) {
+Value tallied_json(const explore::ClaimTally& tally, const verdicts::Remarks& remarks) {
   Value::Map out{{"name", Value(tally.claim.name)}, {"kind", Value(tally.claim.kind)}};
   std::map<ClaimStatus, std::uint64_t> seeds_by_status;
-  for (std::size_t i = 0; i < tally.seeds.size(); ++i) seeds_by_status[as_reported(static_cast<ClaimStatus>(i))] += tally.seeds[i];
+  for (std::size_t i = 0; i < tally.seeds.size(); ++i)
+    seeds_by_status[as_reported(static_cast<ClaimStatus>(i), remarks)] += tally.seeds[i];
   for (const auto& [status, seeds] : seeds_by_status) {
     if (seeds > 0) out.emplace_back(enum_name(status), count(seeds));
   }
@@ -371,7 +372,7 @@ std::vector<std::string> missed(const Scenario& scenario, const explore::Tally& 
 }
 
 check::Caveats caveats_of_seeds(const Scenario& scenario, const explore::Tally& tally) {
-  check::Caveats out = caveats_in(scenario);
+  check::Caveats out = caveats_with_remarks(scenario, tally.remarks());
   out.add(unjudged_claims(scenario, tally));
   out.add(unreached_calls(scenario, tally));
   add_early_ends(scenario, out);
@@ -396,7 +397,7 @@ std::string verdict_of(const Scenario& scenario, const Swept& swept) {
 
 std::string sweep_text(const SweepReport& report) {
   const explore::Tally& tally = report.swept.tally;
-  if (std::string advice = refusal_text(); !advice.empty() && tally.undecided() == tally.seeds()) return advice;
+  if (std::string advice = refusal_text(tally.remarks()); !advice.empty() && tally.undecided() == tally.seeds()) return advice;
   const double virtual_seconds = static_cast<double>(tally.virtual_ns()) / 1e9;
   std::string out = places_text(tally, report.options.verbose) + undecided_text(tally) + caveats_text(sweep_caveats(report));
   out += fmt::format("run        digest {}, {}, {}\n", hex(tally.digest()), plural(tally.seeds(), "seed"),
@@ -419,7 +420,7 @@ std::string sweep_json(const SweepReport& report) {
   Value::List groups;
   for (std::size_t i = 0; i < report.groups.size(); ++i) groups.push_back(group_json(report, i));
   Value::List claims;
-  for (const explore::ClaimTally& claim : tally.claims()) claims.push_back(tallied_json(claim));
+  for (const explore::ClaimTally& claim : tally.claims()) claims.push_back(tallied_json(claim, tally.remarks()));
   Value::List marks;
   for (const explore::MarkTally& mark : plain_marks(tally))
     marks.emplace_back(Value::Map{{"name", Value(mark.name)}, {"seeds", count(mark.seeds)}, {"first", count(mark.first)}});
@@ -491,7 +492,8 @@ std::string sweep_junit(const SweepReport& report) {
   for (const std::string& name : missed(report.scenario, report.swept.tally))
     suite.cases.push_back({name, JunitCase::Result::failure, "the scenario requires that some seed reaches it"});
   for (const explore::ClaimTally& it : report.swept.tally.claims()) {
-    const bool holds = it.in(ClaimStatus::holds) > 0 && it.in(ClaimStatus::violated) == 0 && refusal_of_tracer().empty();
+    const bool holds =
+        it.in(ClaimStatus::holds) > 0 && it.in(ClaimStatus::violated) == 0 && refusal_in(report.swept.tally.remarks()).empty();
     if (holds) suite.cases.push_back({.name = it.claim.name});
     if (!holds && is_test_case(it.claim.name)) suite.cases.push_back(failed_or_skipped(report, it));
   }

@@ -18,7 +18,8 @@
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/files.hpp"
-#include "tools/host/os/programs.hpp"
+#include "tools/host/os/heard.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/os/version.hpp"
 #include "tools/host/report/words.hpp"
@@ -71,7 +72,8 @@ class BundleWriter {
 
   /// For the failure of a real program.
   CheckedBundle judged_again(const Report& report) const {
-    if (!steps_are_remembered()) return with_events(report, StoredRun::record_judged(portable_, report));
+    if (!context_or_default(scenario_.program_context)->remembers_steps)
+      return with_events(report, StoredRun::record_judged(portable_, report));
     // Remembered steps give the very events that have failed, but do not show that they repeat.
     if (run_repeats(scenario_, report)) return of(report);
     const Value difference = first_difference_of_runs(scenario_, report.seed, decisions_, report.counters.events);
@@ -80,10 +82,10 @@ class BundleWriter {
 
   CheckedBundle unrepeatable(const Report& lost) const {
     constexpr int kAttempts = 8;
-    const FreshSteps fresh;
+    const Scenario fresh = with_fresh_steps(portable_);
     const Value difference = first_difference_of_runs(scenario_, lost.seed, decisions_, lost.counters.events);
     for (int attempt = 0; attempt < kAttempts; ++attempt) {
-      Run run(portable_, lost.seed, {.decisions = decisions_});
+      Run run(fresh, lost.seed, {.decisions = decisions_});
       const auto [report, events] = StoredRun::record(run);
       if (violated_claim(report) == violated_claim(lost)) return {text_of(report, events, difference), difference};
     }
@@ -113,7 +115,8 @@ class BundleWriter {
     out.emplace_back("format", Value(kRunFormat));
     if (!built_commit().empty()) out.emplace_back("commit", Value(built_commit()));
     // The protocol of a lab starts a program that no scenario names.
-    if (runs_programs(scenario_) || !noted_missing_traps().empty()) out.emplace_back("host", this_host());
+    if (runs_programs(scenario_) || has_remark(report.remarks, verdicts::Remark::Kind::missing_trap))
+      out.emplace_back("host", this_host());
     if (!inputs_.is_nil()) out.emplace_back("inputs", inputs_);
     if (!first_difference.is_nil()) out.emplace_back("first_difference", first_difference);
     if (run) {
@@ -215,7 +218,8 @@ std::optional<OpenedBundle> load_bundle(const std::string& path, const Bundle& b
   std::vector<Error> missing;
   std::vector<std::string> changes;
   // A bundle that may start no server reads none of the user's files either.
-  if (program_allowed("/bin/sh")) changes = attach_inputs(attached.scenario, bundle.inputs, path, missing);
+  if (context_or_default(registry.new_program_context())->allows("/bin/sh"))
+    changes = attach_inputs(attached.scenario, bundle.inputs, path, missing);
   for (const Error& error : missing) errors.push_back({error.where, error.what + ". Open the bundle in a checkout of its project"});
   resolve_images(attached.scenario, {.folder = std::filesystem::path(path).parent_path()}, errors);
   if (!errors.empty()) return std::nullopt;
@@ -260,7 +264,7 @@ std::optional<OpenedBundle> open_bundle(const std::string& path, const Registry&
 bool confirmed(const OpenedBundle& opened, const World& today) {
   const Bundle& bundle = opened.bundle;
   const bool is_same = bundle.same_events(today);
-  if (!refusal_of_tracer().empty()) return is_same;
+  if (!refusal_in(heard_remarks()).empty()) return is_same;  // final_exit() says why
   const bool had_repeated = bundle.first_difference.empty();
   if (!had_repeated) complain(opened.path + ": its seed did not repeat when it was stored: " + bundle.first_difference);
   if (is_same) return true;

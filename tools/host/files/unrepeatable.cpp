@@ -7,7 +7,7 @@
 #include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
 #include "tools/host/os/call_log.hpp"
-#include "tools/host/os/programs.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/running.hpp"
 #include "tools/host/report/words.hpp"
@@ -72,12 +72,18 @@ Value value_of(const RunsPart& part) {
 
 }  // namespace
 
+Scenario with_fresh_steps(Scenario scenario) {
+  scenario.program_context = std::make_shared<ProgramContext>(*context_or_default(scenario.program_context));
+  scenario.program_context->remembers_steps = false;
+  return scenario;
+}
+
 Value first_difference_of_runs(const Scenario& scenario, std::uint64_t seed, const Decisions& decisions, std::uint64_t events) {
   constexpr int kPairs = 8;  // a program that fails in half of its runs gives as many equal pairs
-  const FreshSteps fresh;
+  const Scenario fresh = with_fresh_steps(scenario);
   const Waiting waiting(fmt::format("comparing runs of seed {}", seed));
   for (int pair = 0; pair < kPairs; ++pair) {
-    if (const auto part = compare_two_runs(scenario, seed, decisions, events)) return value_of(*part);
+    if (const auto part = compare_two_runs(fresh, seed, decisions, events)) return value_of(*part);
   }
   return Value::Map{{"message", fmt::format("where its runs differ is not known: {} more pairs of them were equal", kPairs)}};
 }
@@ -88,8 +94,8 @@ bool is_same_run(const Report& left, const Report& right) {
 }
 
 bool run_repeats(const Scenario& scenario, const Report& report) {
-  const FreshSteps fresh;
-  Run run(scenario, report.seed);
+  const Scenario fresh = with_fresh_steps(scenario);
+  Run run(fresh, report.seed);
   finish(run);
   return is_same_run(run.report(), report);
 }

@@ -10,6 +10,9 @@
 
 namespace sim::cli {
 
+/// A copy in whose runs each step is made by its program, and none is remembered. They show whether a seed repeats.
+Scenario with_fresh_steps(Scenario scenario);
+
 /// The member "first_difference" of a bundle and of a sweep's group: `message`, and `node`, `program` and `event` if they are
 /// known. It compares further runs of the seed, each of at most so many events.
 Value first_difference_of_runs(const Scenario& scenario, std::uint64_t seed, const Decisions& decisions, std::uint64_t events);

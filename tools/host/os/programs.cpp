@@ -1,158 +1,79 @@
 #include "tools/host/os/programs.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <filesystem>
-#include <map>
-#include <mutex>
-#include <set>
 #include <system_error>
-#include <vector>
 
-#include "sim/core/tree.hpp"
-#include "tools/host/os/replay_switches.hpp"
-#include "tools/host/os/terminal.hpp"
+#include "tools/host/os/heard.hpp"
+#include "tools/host/os/program_context.hpp"
+
+namespace sim {
+
+bool ProgramContext::allows(const std::string& program) const {
+  const auto is_it = [&](const std::string& known) {
+    std::error_code none;
+    return known == program || std::filesystem::equivalent(known, program, none);
+  };
+  return allows_all || std::ranges::any_of(allowed, is_it);
+}
+
+void ProgramContext::announce(const verdicts::Remark& remark) const {
+  if (listener) listener(remark);
+}
+
+}  // namespace sim
 
 namespace sim::cli {
 
 namespace {
 
-struct Allowed {
-  std::vector<std::string> paths;
-  bool all = false;
-  std::string folder_for_nodes;
-  std::atomic<bool> remembered{false};
-  std::mutex remarks_mutex;
-  std::map<std::string, std::set<std::string>> nodes_by_remark;
-  std::vector<std::string> program_remarks;
-  std::set<std::string> missing_traps;
-  std::string refusal;
-  std::atomic<bool> quiet{false};
-  std::atomic<bool> real_time{false};
-};
-
-Allowed& allowed_programs() {
-  static Allowed allowed;
-  return allowed;
+const std::shared_ptr<ProgramContext>& command_line() {
+  static const auto context = std::make_shared<ProgramContext>(
+      ProgramContext{.folder_for_nodes = std::string(), .inspection = NodeInspection{}, .listener = hear});
+  return context;
 }
 
 }  // namespace
 
-void allow_program(const std::string& path) { allowed_programs().paths.push_back(path); }
-
-void allow_all_programs() { allowed_programs().all = true; }
-
-std::string first_allowed_program() { return allowed_programs().paths.empty() ? "" : allowed_programs().paths.front(); }
-
-std::vector<std::string> all_allowed_programs() { return allowed_programs().paths; }
-
-void remember_steps_of_programs() { allowed_programs().remembered = true; }
-
-bool steps_are_remembered() { return allowed_programs().remembered; }
-
-FreshSteps::FreshSteps() : were_remembered_(allowed_programs().remembered.exchange(false)) {}
-
-FreshSteps::~FreshSteps() { allowed_programs().remembered = were_remembered_; }
-
-void add_remark_of_node(const std::string& node, const std::string& remark) {
-  const std::lock_guard lock(allowed_programs().remarks_mutex);
-  allowed_programs().nodes_by_remark[remark].insert(node);
+std::shared_ptr<ProgramContext> context_from_command_line() {
+  const ProgramContext& given = *command_line();
+  return std::make_shared<ProgramContext>(ProgramContext{.allowed = given.allowed,
+                                                         .allows_all = given.allows_all,
+                                                         .remembers_steps = given.remembers_steps,
+                                                         .listener = given.listener});
 }
 
-std::vector<std::string> remarks_of_nodes() {
-  const std::lock_guard lock(allowed_programs().remarks_mutex);
-  std::vector<std::string> out;
-  for (const auto& [remark, nodes] : allowed_programs().nodes_by_remark) {
-    std::string sentence;
-    for (const std::string& node : nodes) sentence.append(sentence.empty() ? "" : ", ").append(node);
-    out.push_back(sentence.append(" ").append(remark));
-  }
-  return out;
+std::string admit_programs(const Value& /*config*/, std::shared_ptr<ProgramContext>& context) {
+  if (!context) context = context_from_command_line();
+  return {};
 }
 
-void add_remark_of_program(const std::string& sentence) {
-  constexpr std::size_t kMaxRemarks = 50;
-  const std::lock_guard lock(allowed_programs().remarks_mutex);
-  std::vector<std::string>& all = allowed_programs().program_remarks;
-  if (all.size() > kMaxRemarks || std::find(all.begin(), all.end(), sentence) != all.end()) return;
-  all.push_back(all.size() < kMaxRemarks ? sentence : "more of what the programs did, which is not listed");
-  if (!allowed_programs().quiet) complain(all.back());
+std::shared_ptr<ProgramContext> context_or_default(const std::shared_ptr<ProgramContext>& given) {
+  return given ? given : command_line();
 }
 
-std::vector<std::string> remarks_of_programs() {
-  const std::lock_guard lock(allowed_programs().remarks_mutex);
-  return allowed_programs().program_remarks;
-}
+std::string folder_for_nodes(const ProgramContext& context) { return context.folder_for_nodes.value_or(folder_for_nodes()); }
 
-void note_run_in_real_time() { allowed_programs().real_time = true; }
+NodeInspection inspection_of_nodes(const ProgramContext& context) { return context.inspection.value_or(inspection_of_nodes()); }
 
-bool programs_ran_in_real_time() { return allowed_programs().real_time; }
+void allow_program(const std::string& path) { command_line()->allowed.push_back(path); }
 
-void note_missing_trap(const std::string& assumption) {
-  const std::lock_guard lock(allowed_programs().remarks_mutex);
-  allowed_programs().missing_traps.insert(assumption);
-}
+void allow_all_programs() { command_line()->allows_all = true; }
 
-std::vector<std::string> noted_missing_traps() {
-  const std::lock_guard lock(allowed_programs().remarks_mutex);
-  return {allowed_programs().missing_traps.begin(), allowed_programs().missing_traps.end()};
-}
+bool program_allowed(const std::string& path) { return command_line()->allows(path); }
 
-void note_refusal_of_tracer(const std::string& advice) {
-  const std::lock_guard lock(allowed_programs().remarks_mutex);
-  allowed_programs().refusal = advice;
-}
+std::string first_allowed_program() { return command_line()->first_allowed(); }
 
-std::string refusal_of_tracer() {
-  const std::lock_guard lock(allowed_programs().remarks_mutex);
-  return allowed_programs().refusal;
-}
+std::vector<std::string> all_allowed_programs() { return command_line()->allowed; }
 
-void keep_remarks_quiet() { allowed_programs().quiet = true; }
+void remember_steps_of_programs() { command_line()->remembers_steps = true; }
 
-Value export_remarks() {
-  const std::lock_guard lock(allowed_programs().remarks_mutex);
-  Value::Map of_nodes;
-  for (const auto& [remark, nodes] : allowed_programs().nodes_by_remark)
-    of_nodes.emplace_back(remark, Value::List(nodes.begin(), nodes.end()));
-  const std::vector<std::string>& sentences = allowed_programs().program_remarks;
-  const std::set<std::string>& traps = allowed_programs().missing_traps;
-  return Value::Map{{"nodes", std::move(of_nodes)},
-                    {"programs", Value::List(sentences.begin(), sentences.end())},
-                    {"missing_traps", Value::List(traps.begin(), traps.end())},
-                    {"real_time", programs_ran_in_real_time()}};
-}
+bool steps_are_remembered() { return command_line()->remembers_steps; }
 
-void import_remarks(const Value& remarks) {
-  for (const auto& [remark, nodes] : tree::members(remarks, "nodes")) {
-    for (const Value& node : tree::items(nodes)) add_remark_of_node(tree::text(node, ""), remark);
-  }
-  for (const Value& sentence : tree::items(remarks, "programs")) add_remark_of_program(tree::text(sentence, ""));
-  for (const Value& assumption : tree::items(remarks, "missing_traps")) note_missing_trap(tree::text(assumption, ""));
-  if (tree::flag(remarks, "real_time")) note_run_in_real_time();
-}
+void set_folder_for_nodes(const std::string& folder) { command_line()->folder_for_nodes = folder; }
 
-void set_folder_for_nodes(const std::string& folder) { allowed_programs().folder_for_nodes = folder; }
+std::string folder_for_nodes() { return *command_line()->folder_for_nodes; }
 
-NodeInspection& inspection_of_nodes() {
-  static NodeInspection inspection;
-  return inspection;
-}
-
-ReplaySwitches& replay_switches() {
-  static ReplaySwitches switches;
-  return switches;
-}
-
-std::string folder_for_nodes() { return allowed_programs().folder_for_nodes; }
-
-bool program_allowed(const std::string& path) {
-  const auto is_it = [&](const std::string& known) {
-    std::error_code none;
-    return known == path || std::filesystem::equivalent(known, path, none);
-  };
-  const Allowed& allowed = allowed_programs();
-  return allowed.all || std::any_of(allowed.paths.begin(), allowed.paths.end(), is_it);
-}
+NodeInspection& inspection_of_nodes() { return *command_line()->inspection; }
 
 }  // namespace sim::cli

@@ -1,4 +1,5 @@
-// The programs that the user has allowed on this command line. A scenario or a bundle runs no other.
+// The programs that the user has allowed on this command line. A scenario that is loaded takes them into a context of its own
+// (program_context.hpp), and runs no other.
 #pragma once
 
 #include <string>
@@ -18,39 +19,20 @@ bool program_allowed(const std::string& path);
 std::string first_allowed_program();
 std::vector<std::string> all_allowed_programs();
 
-/// From now on, a program is not asked again for a step that it has made after the same inputs. For commands that repeat much of
-/// a run, and do not have to prove that it repeats.
+/// As ProgramContext::remembers_steps, for the scenarios that are loaded from now on. For commands that repeat much of a run, and
+/// do not have to prove that it repeats.
 void remember_steps_of_programs();
 bool steps_are_remembered();
-/// While it exists, each step is made by its program all the same. For the runs that show whether a seed repeats.
-class FreshSteps {
- public:
-  FreshSteps();
-  FreshSteps(const FreshSteps&) = delete;
-  FreshSteps& operator=(const FreshSteps&) = delete;
-  ~FreshSteps();
 
- private:
-  bool were_remembered_;
-};
-
-/// What the programs of a node have done that is not simulated, in any run of this process. A sweep keeps no reports of its runs.
+/// For programs of earlier releases: what the command has heard from all its runs. Report::remarks has that of one run.
 void add_remark_of_node(const std::string& node, const std::string& remark);
-/// As sentences: "n1, n2 write through mmap".
 std::vector<std::string> remarks_of_nodes();
-/// The same for what a program has done outside of the seed's control. Each of the first few is said on stderr, once.
 void add_remark_of_program(const std::string& sentence);
 std::vector<std::string> remarks_of_programs();
 void note_run_in_real_time();
 bool programs_ran_in_real_time();
-/// What traced programs were assumed not to do, because a trap does not work on their machine.
-void note_missing_trap(const std::string& assumption);
-std::vector<std::string> noted_missing_traps();
-/// This machine has not let a node start. The advice has no subject: "cannot be traced: ...". Empty: none was refused.
-void note_refusal_of_tracer(const std::string& advice);
-std::string refusal_of_tracer();
 
-/// A worker says none of all this itself. It exports it, and rank 0 imports it.
+/// A worker says nothing of what it hears on stderr. It exports that, and rank 0 imports it.
 void keep_remarks_quiet();
 Value export_remarks();
 void import_remarks(const Value& remarks);

@@ -2,15 +2,13 @@
 
 #include <vector>
 
-#include "tools/host/os/programs.hpp"
+#include "tools/host/os/heard.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/screen.hpp"
 
 namespace sim::cli {
 
 namespace {
-
-bool refusal_is_reported = false;
 
 /// A sentence for each reason. JSON has all the names.
 std::vector<std::string> sentences_of(const std::vector<check::Caveat>& caveats) {
@@ -43,27 +41,25 @@ std::string caveats_text(const check::Caveats& caveats) {
   return section("assumed", caveats.assumed) + section("not checked", caveats.not_checked);
 }
 
-void add_limits_of_tracer(check::Caveats& caveats) {
-  if (const std::string advice = refusal_of_tracer(); !advice.empty()) {
+void add_limits_of_tracer(check::Caveats& caveats, std::span<const verdicts::Remark> remarks) {
+  if (const std::string advice = refusal_in(remarks); !advice.empty()) {
     caveats.not_checked.insert(caveats.not_checked.begin(), {.what = "the servers", .why = "they " + advice, .asked_for = true});
   } else {
-    for (std::string& assumption : noted_missing_traps()) caveats.add_assumed({.what = std::move(assumption)});
+    for (std::string& assumption : remark_texts(remarks, verdicts::Remark::Kind::missing_trap))
+      caveats.add_assumed({.what = std::move(assumption)});
   }
 }
 
-std::string refusal_text() {
-  const std::string advice = refusal_of_tracer();
-  if (advice.empty()) return {};
-  refusal_is_reported = true;
-  return "verdict    " + yellow("undecided") + ": nothing has run\n" + std::string(kLabelColumns, ' ') +
-         wrapped("The servers " + advice, kScreenColumns, kLabelColumns, kLabelColumns) + "\n";
+void add_unsimulated(check::Caveats& caveats, std::span<const verdicts::Remark> remarks) {
+  for (std::string& sentence : unsimulated_in(remarks)) caveats.add_not_checked({.what = std::move(sentence)});
 }
 
-Exit after_refusal(Exit exit) {
-  const std::string advice = refusal_of_tracer();
-  if (advice.empty()) return exit;
-  if (!refusal_is_reported) complain("nothing has run: the servers " + advice);
-  return exit == Exit::nondeterministic ? Exit::undecided : exit;
+std::string refusal_text(std::span<const verdicts::Remark> remarks) {
+  const std::string advice = refusal_in(remarks);
+  if (advice.empty()) return {};
+  note_refusal_reported();
+  return "verdict    " + yellow("undecided") + ": nothing has run\n" + std::string(kLabelColumns, ' ') +
+         wrapped("The servers " + advice, kScreenColumns, kLabelColumns, kLabelColumns) + "\n";
 }
 
 Exit exit_with(const check::Caveats& caveats, Exit exit) {

@@ -1,5 +1,4 @@
 #include "tools/host/report/report.hpp"
-#include "tools/host/os/programs.hpp"
 
 #include <fmt/format.h>
 
@@ -10,6 +9,7 @@
 #include "sim/core/numerals.hpp"
 #include "sim/fault/left_out.hpp"
 #include "sim/scenario/blind_spots.hpp"
+#include "tools/host/os/heard.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/junit.hpp"
@@ -241,8 +241,10 @@ Value failure_json(const verdicts::Failure& failure) {
   return out;
 }
 
-Value claim_json(const Scenario& scenario, const ClaimReport& claim) {
-  Value::Map out{{"name", Value(claim.name)}, {"kind", Value(claim.kind)}, {"status", Value(enum_name(as_reported(claim.status)))}};
+Value claim_json(const Scenario& scenario, const Report& report, const ClaimReport& claim) {
+  Value::Map out{{"name", Value(claim.name)},
+                 {"kind", Value(claim.kind)},
+                 {"status", Value(enum_name(as_reported(claim.status, report.remarks)))}};
   if (scenario.requires_claim(claim.name)) out.emplace_back("required", Value(true));
   if (!claim.message.empty()) out.emplace_back("message", Value(claim.message));
   if (claim.took > Duration{}) out.emplace_back("slow_seconds", time_value(Time{} + claim.took));
@@ -378,7 +380,7 @@ void add_failures_at_proxies(const Scenario& scenario, const Report& report, che
 check::Caveats caveats_in(const Scenario& scenario, const Report& report) {
   check::Caveats out = report.caveats;
   add_failures_at_proxies(scenario, report, out);
-  add_limits_of_tracer(out);
+  add_limits_of_tracer(out, report.remarks);
   for (std::string& sentence : impatient_clients(scenario)) out.add_assumed({.what = std::move(sentence)});
   for (const MeasureReport& measure : report.measures) {
     if (!is_remarks(measure) || measure.value.list() == nullptr) continue;
@@ -390,7 +392,9 @@ check::Caveats caveats_in(const Scenario& scenario, const Report& report) {
   return out;
 }
 
-check::Caveats caveats_in(const Scenario& scenario) {
+check::Caveats caveats_in(const Scenario& scenario) { return caveats_with_remarks(scenario, {}); }
+
+check::Caveats caveats_with_remarks(const Scenario& scenario, const std::vector<verdicts::Remark>& remarks) {
   std::vector<std::string> names;
   for (const SystemPlan& system : scenario.systems) {
     for (const check::MeasureInfo& measure : system.protocol->measures) {
@@ -399,9 +403,10 @@ check::Caveats caveats_in(const Scenario& scenario) {
   }
   Report before;
   before.caveats = caveats_of(scenario);
+  before.remarks = remarks;
   if (!names.empty()) before.measures = Run(scenario, 1, {.claims = false}).measures(names);
   check::Caveats out = caveats_in(scenario, before);
-  for (std::string& sentence : remarks_of_nodes()) out.add_not_checked({.what = std::move(sentence)});
+  add_unsimulated(out, remarks);
   return out;
 }
 
@@ -415,7 +420,7 @@ std::string failed_share_text(const Unpromised& unpromised) {
 }
 
 std::string report_text(const Scenario& scenario, const Report& report, double wall) {
-  if (std::string advice = refusal_text(); !advice.empty() && report.violation() == nullptr) return advice;
+  if (std::string advice = refusal_text(report.remarks); !advice.empty() && report.violation() == nullptr) return advice;
   std::string out = fmt::format("{}  seed {}\n", bold(scenario.name), report.seed);
   if (!scenario.description.empty()) out += wrapped(scenario.description, 80, 0) + "\n";
   out += "\n" + cluster_text(scenario) + choices_text(report) + faults_text(scenario, report);
@@ -427,7 +432,7 @@ std::string report_text(const Scenario& scenario, const Report& report, double w
 
 std::string report_json(const Scenario& scenario, const Report& report, double wall) {
   Value::List claims;
-  for (const ClaimReport& claim : report.claims) claims.push_back(claim_json(scenario, claim));
+  for (const ClaimReport& claim : report.claims) claims.push_back(claim_json(scenario, report, claim));
   Value::List choices;
   for (const std::string& choice : report.choices) choices.emplace_back(choice);
   Value::List faults;
@@ -508,7 +513,7 @@ std::string report_junit(const Scenario& scenario, const Report& report, const s
   if (scenario.has(&check::SystemTraits::has_foreign_clients))
     suite.properties.push_back({.name = "requests", .value = std::to_string(report.clients.invoked)});
   for (const ClaimReport& claim : report.claims) {
-    if (as_reported(claim.status) == ClaimStatus::holds) suite.cases.push_back({.name = claim.name});
+    if (as_reported(claim.status, report.remarks) == ClaimStatus::holds) suite.cases.push_back({.name = claim.name});
     if (claim.status == ClaimStatus::violated)
       suite.cases.push_back({claim.name, JunitCase::Result::failure, claim.message, command});
     if (claim.status == ClaimStatus::not_judged && is_test_case(claim.name))
@@ -517,8 +522,8 @@ std::string report_junit(const Scenario& scenario, const Report& report, const s
   return claims_junit_xml(suite, caveats_in(scenario, report));
 }
 
-ClaimStatus as_reported(ClaimStatus status) {
-  return status == ClaimStatus::holds && !refusal_of_tracer().empty() ? ClaimStatus::not_judged : status;
+ClaimStatus as_reported(ClaimStatus status, const std::vector<verdicts::Remark>& remarks) {
+  return status == ClaimStatus::holds && !refusal_in(remarks).empty() ? ClaimStatus::not_judged : status;
 }
 
 Exit exit_of(const Report& report) {

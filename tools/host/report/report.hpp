@@ -19,11 +19,13 @@ std::string summary_text(const Scenario& scenario, const Report& report, double 
 /// The scenario's remarks, as a list.
 std::string remarks_text(const Scenario& scenario);
 /// No claim holds of servers that this machine has not let start.
-ClaimStatus as_reported(ClaimStatus status);
+ClaimStatus as_reported(ClaimStatus status, const std::vector<verdicts::Remark>& remarks);
 /// The report's caveats, with those that its measures name.
 check::Caveats caveats_in(const Scenario& scenario, const Report& report);
 /// Those that are known before any seed has run.
 check::Caveats caveats_in(const Scenario& scenario);
+/// The same, with the remarks of many seeds.
+check::Caveats caveats_with_remarks(const Scenario& scenario, const std::vector<verdicts::Remark>& remarks);
 /// What the line `verdict` adds if requests have failed that no promise bounds: "; 17.0% of requests failed".
 std::string failed_share_text(const Unpromised& unpromised);
 Value unpromised_json(const Unpromised& unpromised);

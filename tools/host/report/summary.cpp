@@ -231,7 +231,7 @@ std::string caveats_summary(const Scenario& scenario, const Report& report) {
 }  // namespace
 
 std::string summary_text(const Scenario& scenario, const Report& report, double wall, const std::string& last_lines) {
-  if (std::string advice = refusal_text(); !advice.empty() && report.violation() == nullptr) return advice;
+  if (std::string advice = refusal_text(report.remarks); !advice.empty() && report.violation() == nullptr) return advice;
   // A table of services needs room. Beside a violation, it takes that of the description and of the count of messages.
   const bool has_table = measure_named(report, kServiceTable) != nullptr;
   const bool terse = has_table && report.violation() != nullptr;

@@ -15,6 +15,7 @@
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/files/server_paths.hpp"
 #include "tools/host/os/files.hpp"
+#include "tools/host/os/heard.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -177,7 +178,8 @@ Exit lead_test(const TestOptions& options, const Registry& registry, Ranks& rank
   repeat_with_program("/bin/sh");
   const bool has_all_images = std::ranges::none_of(plan->services, &servers::compose::PlannedService::is_unbuilt);
   if (has_all_images && !open_scenario(sweep.path, sweep.sets, registry)) return Exit::usage;
-  if (!sweep.json && refusal_of_tracer().empty()) print(plan_text(*plan, *path));
+  const bool is_refused = rehearsal && !refusal_in(rehearsal->report.remarks).empty();
+  if (!sweep.json && !is_refused) print(plan_text(*plan, *path));
   if (options.dry_run) {
     if (sweep.json) print(json_report({{"scenario", Value(*path)}}));
     return Exit::ok;

@@ -8,8 +8,8 @@
 #include "sim/core/tree.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
+#include "tools/host/os/heard.hpp"
 #include "tools/host/os/outputs.hpp"
-#include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/junit.hpp"
 #include "tools/host/report/report.hpp"
@@ -276,7 +276,7 @@ cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::Swe
     return cli::Exit::ok;
   }
   const std::string command = cli::run_command(call);
-  if (cli::refusal_of_tracer().empty())
+  if (cli::refusal_in(report.remarks).empty())
     cli::complain(std::string(is_violated ? "it fails without any fault" : "it cannot be simulated") + ", so no seeds are swept");
   cli::print(sweep.json ? cli::report_json(scenario, report, wall) + "\n"
                         : cli::summary_text(scenario, report, wall, "reproduce  " + command + "\n"));

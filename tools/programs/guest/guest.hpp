@@ -4,6 +4,7 @@
 // no sandbox: the program has the user's rights.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -11,8 +12,13 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/check/remark.hpp"
 #include "tools/programs/guest/spool.hpp"
 #include "tools/programs/linux/settings.hpp"
+
+namespace sim {
+struct ProgramContext;  // tools/host/os/program_context.hpp
+}
 
 namespace sim::guest {
 
@@ -35,6 +41,8 @@ struct Command {
   std::vector<kernel::SpinHint> spins{};  ///< those that earlier attempts at its run have given
   int snapshot = -1;                      ///< a descriptor that a machine gets as kSnapshotFd (orders.hpp); -1: none
   bool logs_calls = false;                ///< into Step::calls
+  /// That of its scenario. Without one, a Journal takes the command line's.
+  std::shared_ptr<ProgramContext> context{};
 };
 
 /// The clocks of its host, in nanoseconds since the run began.
@@ -54,7 +62,14 @@ struct Step {
   std::optional<kernel::SpinHint> repeat_with{};  ///< with this among Command::spins, the same steps get further
   std::vector<kernel::CallDigest> calls{};        ///< if Command::logs_calls
   bool is_refused = false;                        ///< this machine forbids what it needs to start. `end` has the advice
-  SIM_DESCRIBE(Step, out, log, wake, remarks, end, unsupported, repeat_with, calls, is_refused)
+  /// All that bears on the worth of the run. A Journal completes it, and the node tells each (Ctx::tell).
+  std::vector<verdicts::Remark> run_remarks{};
+  SIM_DESCRIBE(Step, out, log, wake, remarks, end, unsupported, repeat_with, calls, is_refused, run_remarks)
+
+  /// Whether its Journal could not repeat the earlier steps. `end` says which one differs.
+  bool has_diverged() const {
+    return std::ranges::count(run_remarks, verdicts::Remark::Kind::diverged, &verdicts::Remark::kind) > 0;
+  }
 };
 
 /// A running program. It ends with this object, and with this process, together with all that it has started.

@@ -1,7 +1,7 @@
 // Journal: a running program as a value. The value is a seed and the list of its inputs; the process is a cache.
 //
 // Copies share the process. The first copy that makes a step keeps it. Another one starts a new process and repeats its steps.
-// A command can have all steps remembered (tools/host/os/programs.hpp). Then a process starts only for a step that is new.
+// Its ProgramContext can have all steps remembered. Then a process starts only for a step that is new.
 #pragma once
 
 #include <cstdint>
@@ -16,10 +16,10 @@ namespace sim::guest {
 class Journal {
  public:
   Journal() = default;
-  /// Nothing starts before the first step, and only if the command line has allowed the program. `name` is for messages.
+  /// Nothing starts before the first step, and only if the context allows the program. `name` is for messages.
   Journal(Command command, std::uint64_t seed, std::string name);
 
-  /// If a repeated step differs from the journal, this says so on stderr and ends the whole program with exit code 4.
+  /// If a repeated step differs from the journal, the result has_diverged(), and the journal stays as it was.
   Step step(Moment now, std::string input);
   /// As Guest::take_spooled_log, after a step.
   Spool spooled_log() const;
@@ -32,8 +32,10 @@ class Journal {
  private:
   struct Origin;
   struct Head;
-  std::unique_ptr<Guest> take_process(const std::vector<kernel::SpinHint>& spins) const;
+  std::unique_ptr<Guest> start_process(const std::vector<kernel::SpinHint>& spins) const;
+  std::optional<Step> repeat_steps(Guest& process) const;
   Step make_step(Moment now, std::string_view input, Head& next) const;
+  void announce_remarks(Step& step) const;
 
   std::shared_ptr<const Origin> origin_;
   Spool entries_;

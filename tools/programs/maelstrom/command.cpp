@@ -14,14 +14,15 @@
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/guard.hpp"
+#include "tools/host/os/heard.hpp"
 #include "tools/host/os/outputs.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
-#include "tools/programs/maelstrom/journal.hpp"
 #include "tools/programs/maelstrom/onlooker.hpp"
 #include "tools/programs/maelstrom/results.hpp"
 #include "tools/programs/maelstrom/scenario.hpp"
@@ -94,6 +95,7 @@ struct Seeds {
   std::optional<explore::Outcome> failure{};  ///< of the seed that is shown
   std::optional<explore::Frequency> frequency{};
   bool all_judged = true;
+  verdicts::Remarks remarks{};
 };
 
 Seeds run_seeds(const Scenario& scenario, explore::SeedRange range, unsigned jobs, Ranks& ranks) {
@@ -102,6 +104,7 @@ Seeds run_seeds(const Scenario& scenario, explore::SeedRange range, unsigned job
   const explore::Tally& tally = swept.tally;
   Seeds out{.shown = tally.undecided_seeds().empty() ? range.first : tally.undecided_seeds().front(),
             .all_judged = tally.undecided() == 0 && swept.ended == Ended::all_run};
+  out.remarks = tally.remarks();
   std::string named;
   for (const explore::Failure& failure : tally.failures()) {
     out.invalid.push_back(count(failure.seed));
@@ -121,13 +124,15 @@ Seeds run_seeds(const Scenario& scenario, explore::SeedRange range, unsigned job
   return out;
 }
 
+bool ran_in_real_time(const Report& report) { return has_remark(report.remarks, verdicts::Remark::Kind::real_time); }
+
 /// Only a failure is worth a second run of the programs, and in real time none repeats.
 CheckedBundle bundle_of_test(const Scenario& scenario, const Report& report, const Seeds& seeds) {
   const bool is_invalid = report.violation() != nullptr;
   // After a sweep, the run that is shown is the second one.
   const bool has_repeated =
       is_invalid && seeds.failure && seeds.failure->digest == report.digest && seeds.failure->claim == report.violation()->name;
-  if (!has_repeated && !maelstrom::ran_in_real_time()) {
+  if (!has_repeated && !ran_in_real_time(report)) {
     if (is_invalid) return checked_bundle_at("", scenario, report, seeds.frequency);
     if (seeds.failure) return failure_bundle_at("", scenario, *seeds.failure, *seeds.frequency);
   }
@@ -166,8 +171,8 @@ check::Caveats test_caveats(const MaelstromResults& results) {
   }
   // Those are the claims of the other workloads.
   std::erase_if(out.not_checked, [](const check::Caveat& it) { return it.why == kNotInChecks; });
-  for (const std::string& remark : maelstrom::remarks_on_programs()) out.add_assumed({.what = remark});
-  add_limits_of_tracer(out);
+  for (const std::string& remark : uncontrolled_in(results.report.remarks)) out.add_assumed({.what = remark});
+  add_limits_of_tracer(out, results.report.remarks);
   return out;
 }
 
@@ -186,7 +191,7 @@ std::string failed_polls_line(const MaelstromResults& results) {
 std::string test_text(const MaelstromOptions& options, const MaelstromResults& results, const Seeds& seeds,
                       const std::string& folder) {
   const Report& report = results.report;
-  const bool real_time = maelstrom::ran_in_real_time();
+  const bool real_time = ran_in_real_time(report);
   std::string out = seeds.sentence.empty() ? "" : maelstrom_line("seeds", seeds.sentence);
   out += maelstrom_line("run", fmt::format("{}, seed {}: {} events in {} of {} time, digest {}", options.workload, report.seed,
                                            grouped(report.counters.events), brief(report.virtual_time),
@@ -242,7 +247,7 @@ Exit lead_maelstrom_test(const MaelstromOptions& options, const Registry& regist
   Seeds seeds;
   const auto run_all = [&](bool may_stop) {
     seeds = range->first == range->last ? Seeds{.shown = range->first} : run_seeds(*scenario, *range, options.jobs, ranks);
-    remember_steps_of_programs();  // the bundle repeats the run
+    scenario->program_context->remembers_steps = true;  // the bundle repeats the run
     return run_maelstrom_seed(*scenario, seeds.shown, options, may_stop);
   };
   MaelstromResults results = run_all(true);
@@ -251,18 +256,20 @@ Exit lead_maelstrom_test(const MaelstromOptions& options, const Registry& regist
     if (!scenario) return Exit::usage;
     results = run_all(false);
   }
+  verdicts::add_remarks(seeds.remarks, results.report.remarks);
+  results.report.remarks = seeds.remarks;  // the test reports on all its seeds
   const Value figures = maelstrom_figures(results);
   const ClaimReport* violation = results.report.violation();
   const CheckedBundle bundle = bundle_of_test(*scenario, results.report, seeds);
   const bool written = write_results(folder, *scenario, results, figures, bundle.text);
   if (options.json) {
     Value::Map members = *figures.map();
-    const std::vector<std::string> remarks = maelstrom::remarks_on_programs();
+    const std::vector<std::string> remarks = uncontrolled_in(results.report.remarks);
     members.insert(members.end(), {{"seed", count(seeds.shown)},
                                    {"invalid-seeds", seeds.invalid},
                                    {"events", count(results.report.counters.events)},
                                    {"digest", hex(results.report.digest)},
-                                   {"real-time", maelstrom::ran_in_real_time()},
+                                   {"real-time", ran_in_real_time(results.report)},
                                    {"remarks", Value::List(remarks.begin(), remarks.end())},
                                    {"first-difference", bundle.first_difference},
                                    {"folder", folder}});
@@ -275,7 +282,7 @@ Exit lead_maelstrom_test(const MaelstromOptions& options, const Registry& regist
   if (violation == nullptr && !seeds.invalid.empty()) {
     complain(fmt::format("seed {} was invalid at first, and is valid now: the program is not deterministic", seeds.shown));
     if (seeds.failure) complain(fmt::format("it had violated {}: {}", seeds.failure->claim, seeds.failure->message));
-    return maelstrom::ran_in_real_time() ? Exit::violated : Exit::nondeterministic;
+    return ran_in_real_time(results.report) ? Exit::violated : Exit::nondeterministic;
   }
   return violation == nullptr && !seeds.all_judged ? Exit::undecided : exit_of(results.report);
 }

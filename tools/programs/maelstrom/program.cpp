@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/check/finding.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
 #include "tools/programs/maelstrom/schemas.hpp"
 
@@ -94,7 +96,10 @@ guest::Command Config::command() const {
 std::vector<Local> Program::start(Ctx& ctx) { return start_with(ctx, {}); }
 
 std::vector<Local> Program::start_with(Ctx& ctx, std::string_view members) {
-  journal_ = Journal(config_.command(), ctx.choose("process", std::uint64_t{1} << 62U), ctx.name());
+  guest::Command command = config_.command();
+  command.context = cli::context_or_default(ctx.program_context());
+  if (command.program.empty()) command.program = command.context->first_allowed();
+  journal_ = Journal(std::move(command), ctx.choose("process", std::uint64_t{1} << 62U), ctx.name());
   setup_ = setup_of(ctx, config_.topology, members);
   setup_due_ = ctx.steady_now() + kSetupTime;
   if (config_.stagger == Duration{}) return deliver(ctx, setup_.front());
@@ -170,6 +175,12 @@ std::vector<Local> Program::feed(Ctx& ctx, std::string input) {
   for (bool first = true; !failed_ && (first || !input.empty()); first = false) {
     if (!input.empty()) amid_line_ = !input.ends_with('\n');
     guest::Step step = journal_.step({.steady = now.ns, .wall = ctx.now().ns}, std::exchange(input, {}));
+    for (const verdicts::Remark& remark : step.run_remarks) ctx.tell(remark);
+    if (step.has_diverged()) {
+      failed_ = true;
+      ctx.tell(verdicts::GaveUp{
+          .claim = std::string(kCanBeSimulated), .limit = verdicts::Limit::diverged, .reason = ctx.name() + " " + step.end});
+    }
     keep_log(ctx, std::move(step.log));
     for (std::string& remark : step.remarks) ctx.tell(Remarked{std::move(remark)});
     for (std::size_t i = 0; i < step.out.size() && !failed_; ++i) take_line(ctx, step.out[i], locals, input);

@@ -26,7 +26,7 @@ inline constexpr Duration kSetupTime = 10_s;
 inline constexpr Duration kTopologyTime = 5_s;
 
 struct Config {
-  std::string bin{};
+  std::string bin{};  ///< empty, as no scenario may leave it: the first program that is allowed
   std::vector<std::string> args{};
   std::vector<std::string> env{};
   Topology topology = Topology::none;

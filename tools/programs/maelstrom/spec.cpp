@@ -12,6 +12,7 @@
 #include "sim/check/tolerance.hpp"
 #include "sim/consistency/elle.hpp"
 #include "sim/consistency/question.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/programs/maelstrom/ledger.hpp"
 #include "tools/programs/maelstrom/program.hpp"
 #include "tools/programs/maelstrom/service.hpp"
@@ -178,6 +179,7 @@ check::SystemInfo programs() {
       spec.history(to_text(check::Question{.model = model, .consistency = further.name()}), enum_name(load));
   }
   check::SystemInfo out = spec.info();
+  out.admit = cli::admit_programs;
   out.workloads = {workload<Load::lin_kv>("read, write and cas of keys"),
                    workload<Load::echo>("a string, which must come back"),
                    workload<Load::unique_ids>("generate an id"),

@@ -8,7 +8,6 @@
 #include <set>
 #include <utility>
 
-#include "tools/host/os/programs.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
 #include "tools/programs/project/controller.hpp"
 
@@ -26,7 +25,7 @@ constexpr Duration kMinStatusWithin = 100_ms;
 constexpr std::size_t kMaxQuotedBytes = 100;
 
 maelstrom::Config program_for(const Config& config) {
-  maelstrom::Config out{.bin = cli::first_allowed_program(), .talks_to = config.dependencies()};
+  maelstrom::Config out{.talks_to = config.dependencies()};
   // These let runtimes such as .NET and the JVM start, and keep nodes that seed a generator with the time apart.
   out.stagger = 4_ms;
   out.call_takes = Duration{100};

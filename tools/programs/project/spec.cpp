@@ -2,6 +2,7 @@
 #include "sim/check/spec.hpp"
 
 #include "tools/host/modules/module.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/programs/maelstrom/spec.hpp"
 #include "tools/programs/project/broadcaster.hpp"
 #include "tools/programs/project/claims.hpp"
@@ -67,6 +68,7 @@ check::SystemInfo store_group() {
   auto spec = group_spec<Config>("project", "a group of nodes that run a student's program: the first one that --allow names");
   spec.history("linearizable-kv", enum_name(Load::store));
   check::SystemInfo out = spec.info();
+  out.admit = cli::admit_programs;
   out.workloads = {workload<Load::store>("read, write, append and cas of keys")};
   return out;
 }
@@ -77,6 +79,7 @@ check::SystemInfo log_group() {
               check::when_told<Proposed, Committed>());
   spec.eventually("all-catch-up", "when nothing fails, each node soon commits what clients were told", AllCatchUp{}, kRecovery);
   check::SystemInfo out = spec.info();
+  out.admit = cli::admit_programs;
   out.workloads = {workload<Load::log>("propose a value, and wait for its index"),
                    {"log-broadcast", "propose values to all nodes, and wait for nothing", check::WorkloadKind::own,
                     [](const check::Workload& given) { return NodeBox(Broadcaster{.workload = given}); }}};

@@ -7,7 +7,6 @@
 #include "sim/core/tree.hpp"
 #include "sim/scenario/json.hpp"
 #include "tools/programs/guest/plumbing.hpp"
-#include "tools/programs/servers/secrets.hpp"
 
 namespace sim::servers {
 

@@ -13,7 +13,6 @@
 #include "tools/programs/http/request.hpp"
 #include "tools/programs/ptrace/time.hpp"
 #include "tools/programs/servers/container.hpp"
-#include "tools/programs/servers/secrets.hpp"
 
 namespace sim::servers {
 
@@ -123,10 +122,6 @@ std::string Config::wrong() const {
     if (!folder.starts_with('/') || std::filesystem::path(folder).lexically_normal() == "/")
       return "each entry of \"visible\" is the absolute path of a folder below /";
   }
-  if (std::string mistake = wrong_variables(*this); !mistake.empty()) return mistake;
-  const auto is_request = [](const std::string& text) { return http::parse_request(text).ok(); };
-  if (!std::ranges::all_of(with_values(*this).requests, is_request))
-    return "\"requests\": the value of a variable does not fit into its path or header, or is too long";
   return {};
 }
 

@@ -7,7 +7,6 @@
 #include <set>
 
 #include "tools/images/image.hpp"
-#include "tools/programs/servers/secrets.hpp"
 
 namespace sim::servers {
 
@@ -70,7 +69,6 @@ std::string wrong_mount(const Config& config) {
 }  // namespace
 
 Config with_image_defaults(Config config) {
-  config = with_values(std::move(config));  // first, since an env_file does not see the image's Env
   const images::Image* const image = image_of(config);
   const images::ImageConfig defaults = image == nullptr ? images::ImageConfig() : image->config;
   resolve_program(config, defaults);

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "tools/host/os/programs.hpp"
+#include "sim/check/finding.hpp"
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/servers/container.hpp"
 #include "tools/programs/servers/installation.hpp"
@@ -60,16 +60,30 @@ std::string disk_orders(const DiskCondition& known, const DiskCondition& disk, b
 
 // ---- the start ------------------------------------------------------------------------------------------------------
 
-Host::Host(Config config) : config_(with_image_defaults(std::move(config))) {}
+// The values come first, since an env_file does not see the image's Env.
+Config Host::completed(Config config) const { return with_image_defaults(with_values(std::move(config), *context_)); }
+
+void Host::take_context(const Ctx& ctx) {
+  context_ = cli::context_or_default(ctx.program_context());
+  config_ = completed(std::move(config_));
+}
 
 void Host::adopt_settings_of(const std::string& system) {
-  config_ = with_image_defaults(config_in(roster_.settings.at(system)));
+  config_ = completed(config_in(roster_.settings.at(system)));
   config_.volumes.clear();
 }
 
-void Host::on(Ctx&, const check::Roster& roster) { roster_ = roster; }
+void Host::on(Ctx& ctx, const check::Roster& roster) {
+  roster_ = roster;
+  take_context(ctx);
+}
 
 void Host::start(Ctx& ctx) {
+  if (!context_) {  // another node has started it, perhaps with settings that the loader has not seen
+    const std::string mistake = wrong_values(config_, *cli::context_or_default(ctx.program_context()));
+    take_context(ctx);
+    if (!mistake.empty()) return give_up(ctx, "has a wrong setting: " + mistake);
+  }
   is_first_life_ = ctx.steady_now() == Time{};
   if (!ctx.disk().saved(kPayloadType<DiskCondition>)) ctx.save(DiskCondition{});
   // Half an installation is none.
@@ -106,7 +120,7 @@ guest::order::Boot Host::boot_order(Ctx& ctx) const {
   for (const NodeId id : ctx.members("clients")) boot.layout.hosts += hosts_line(ctx, id, "", {});
   boot.crashes_at_calls = roster_.crashes_at_calls;
   boot.preempts_at_calls = roster_.preempts;
-  boot.keeps_cores = cli::inspection_of_nodes().dumps_cores;
+  boot.keeps_cores = cli::inspection_of_nodes(*context_).dumps_cores;
   return boot;
 }
 
@@ -198,12 +212,14 @@ void Host::keep(Ctx& ctx, PersistentState state) {
   ctx.disk().sync(ctx.disk().written());
 }
 
-void Host::remark(Ctx& ctx, const std::string& predicate) {
+void Host::remark(Ctx& ctx, const std::string& predicate) const {
   auto state = ctx.saved<PersistentState>();
   if (std::ranges::count(state.remarks, predicate) > 0) return;
   state.remarks.push_back(predicate);
   keep(ctx, std::move(state));
-  cli::add_remark_of_node(ctx.name(), predicate);
+  const verdicts::Remark told{.kind = verdicts::Remark::Kind::not_simulated, .node = ctx.name(), .text = predicate};
+  context_->announce(told);
+  ctx.tell(told);
 }
 
 void Host::step(Ctx& ctx) {
@@ -215,8 +231,11 @@ void Host::step(Ctx& ctx) {
     std::string input = fresh ? wire::encode(guest::Order(boot_order(ctx))) : "";
     if (fresh) {
       if (config_.test_cases && !must_not_crash()) input += wire::encode(guest::Order(guest::order::ListTestCases{}));
-      const guest::Command command{
-          .program = kShell, .cpu_seconds = config_.cpu_seconds, .starter = start_machine, .snapshot = snapshot(ctx)};
+      const guest::Command command{.program = kShell,
+                                   .cpu_seconds = config_.cpu_seconds,
+                                   .starter = start_machine,
+                                   .snapshot = snapshot(ctx),
+                                   .context = context_};
       state.journal = guest::Journal(command, ctx.choose("machine", std::uint64_t{1} << 62U), ctx.name());
     }
     input += disk_orders(state.known, disk, !fresh && !awake_);
@@ -229,6 +248,13 @@ void Host::step(Ctx& ctx) {
     const guest::Step done = state.journal.step({.steady = now.ns, .wall = ctx.now().ns}, std::move(input));
     const guest::Spool spooled_log = state.journal.spooled_log();
     keep(ctx, std::move(state));
+    for (const verdicts::Remark& told : done.run_remarks) ctx.tell(told);
+    if (done.has_diverged()) {
+      failed_ = true;
+      return ctx.tell(verdicts::GaveUp{.claim = std::string(kCanBeSimulated),
+                                       .limit = verdicts::Limit::diverged,
+                                       .reason = ctx.name() + " " + masked(done.end)});
+    }
     for (const std::string& text : done.remarks) remark(ctx, masked(text));
     if (disk.damaged) remark(ctx, "was hit by a fault that damages a disk, which is not carried out for real servers");
 
@@ -278,7 +304,8 @@ void Host::send_packet(Ctx& ctx, kernel::Segment segment) {
               .from_port = segment.from.port,
               .to_port = segment.to.port,
               .window = segment.number,
-              .data = std::move(segment.data)};
+              .data = std::move(segment.data),
+              .secrets = context_->secrets};
   if (kind == Packet::open || kind == Packet::datagram) {
     const NodeId to{segment.to.address.value - kFirstAddress};
     const bool exists = std::ranges::any_of(named_nodes(ctx, roster_), [&](const auto& node) { return node.first == to; });

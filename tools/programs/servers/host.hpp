@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -15,6 +16,7 @@
 #include "sim/engine/requested.hpp"
 #include "sim/node/disk_condition.hpp"
 #include "sim/node/node.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/programs/guest/journal.hpp"
 #include "tools/programs/servers/config.hpp"
 #include "tools/programs/servers/log_excerpt.hpp"
@@ -73,7 +75,7 @@ class Host {
               VolumeChanged, requested::FaultStatus, requested::PollFault, requested::FaultRepaired>;
 
   void start(Ctx& ctx);
-  void on(Ctx&, const check::Roster& roster);
+  void on(Ctx& ctx, const check::Roster& roster);
   void on(Ctx& ctx, NodeId from, const Bytes& bytes);
   void on(Ctx& ctx, NodeId from, const tcp::Connected& news);
   void on(Ctx& ctx, NodeId from, const tcp::Disconnected& news);
@@ -96,12 +98,14 @@ class Host {
   bool is_awake() const { return awake_; }
   /// The environment of its commands.
   const std::vector<std::string>& environment() const { return environment_; }
+  /// That of its scenario. nullptr: it has neither got a Roster nor started.
+  const std::shared_ptr<ProgramContext>& context() const { return context_; }
 
  protected:
   /// Whether it has started with the run, and not later or again.
   bool is_first_life() const { return is_first_life_; }
   Host() = default;
-  explicit Host(Config config);
+  explicit Host(Config config) : config_(std::move(config)) {}
   Host(const Host&) = default;
   Host& operator=(const Host&) = default;
   ~Host() = default;
@@ -127,6 +131,10 @@ class Host {
   /// Whether a crash of any of its processes is a failure. Tests and jobs are judged by their exit codes.
   virtual bool must_not_crash() const { return false; }
 
+  /// With the values of its variables, and the defaults of its image.
+  Config completed(Config config) const;
+  /// Without the scenario's secrets. All that its programs have written passes this before anybody sees it.
+  std::string masked(std::string_view text) const { return context_->secrets->masked(text); }
   /// For a client: it has the root and the files of that system, but none of its shared volumes.
   void adopt_settings_of(const std::string& system);
   void order(const guest::Order& order);
@@ -152,7 +160,7 @@ class Host {
   /// The same for a limit of Faultline: the run is undecided.
   void give_up(Ctx& ctx, const std::string& predicate);
   /// Lists a sentence about this node as not checked.
-  static void remark(Ctx& ctx, const std::string& predicate);
+  void remark(Ctx& ctx, const std::string& predicate) const;
   /// Saves them at no cost: they are no write of the program.
   static void keep(Ctx& ctx, PersistentState state);
 
@@ -168,6 +176,7 @@ class Host {
     std::int64_t stream = 0;
   };
 
+  void take_context(const Ctx& ctx);
   guest::order::Boot boot_order(Ctx& ctx) const;
   std::map<std::string, std::string> cluster_variables(const Ctx& ctx) const;
   void take_all(Ctx& ctx, const guest::Step& done, const guest::Spool& spooled_log);
@@ -188,7 +197,7 @@ class Host {
   static bool reads_segments(Ctx& ctx);
   bool resets(Ctx& ctx, std::int64_t stream, std::string_view direction, std::size_t size);
   static void take(Ctx& ctx, const guest::event::NewPlace& reached);
-  static void take(Ctx& ctx, const guest::event::Struck& struck);
+  void take(Ctx& ctx, const guest::event::Struck& struck) const;
   void take(Ctx& ctx, const guest::event::Lost& lost);
 
   // host_volumes.cpp
@@ -216,6 +225,7 @@ class Host {
   std::map<Task, std::vector<std::uint32_t>> open_faults_;  // those that end with their task
   std::string failed_cases_;                                // as a part of end_of_test()
 
+  std::shared_ptr<ProgramContext> context_;
   std::string orders_;  // as guest/wire.hpp writes them
   std::vector<std::string> missing_;
   std::vector<std::string> environment_;

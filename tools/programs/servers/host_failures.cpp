@@ -9,7 +9,6 @@
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/servers/host.hpp"
 #include "tools/programs/servers/sdk_lines.hpp"
-#include "tools/programs/servers/secrets.hpp"
 
 namespace sim::servers {
 
@@ -27,7 +26,7 @@ std::string as_on_terminal(std::string_view line) {
   return guest::clipped(text.substr(text.rfind('\r') + 1), kMaxLogLine);
 }
 
-std::string shown_log_line(std::string_view whole) { return as_on_terminal(masked(whole)); }
+std::string shown_log_line(std::string_view whole, const cli::Secrets& secrets) { return as_on_terminal(secrets.masked(whole)); }
 
 /// The innermost frame outside of the C library tells one crash from another.
 std::string culprit_in(const std::vector<std::string>& stack) {
@@ -40,21 +39,21 @@ std::string culprit_in(const std::vector<std::string>& stack) {
 
 void Host::keep_log(Ctx& ctx, const guest::Spool& earlier_lines, const std::vector<std::string>& lines) {
   if (!earlier_lines.empty()) {
-    const auto write_to = [earlier_lines](const LazyNotes::Writer& note) {
-      earlier_lines.read([&](std::string_view line) { note(shown_log_line(line)); });
+    const auto write_to = [earlier_lines, secrets = context_->secrets](const LazyNotes::Writer& note) {
+      earlier_lines.read([&](std::string_view line) { note(shown_log_line(line, *secrets)); });
     };
     ctx.tell(LazyNotes{.bytes = earlier_lines.size(), .write_to = write_to});
     earlier_lines.read([&](std::string_view line) { judge_log_line(ctx, std::string(line)); });
   }
   for (const std::string& line : lines) {
-    ctx.note(shown_log_line(line));
+    ctx.note(shown_log_line(line, *context_->secrets));
     judge_log_line(ctx, line);
   }
 }
 
 void Host::judge_log_line(Ctx& ctx, const std::string& whole) {
   read_log(whole);
-  const std::optional<LogExcerpt::CrashReport> report = log_.add(as_on_terminal(whole), shown_log_line(whole));
+  const std::optional<LogExcerpt::CrashReport> report = log_.add(as_on_terminal(whole), shown_log_line(whole, *context_->secrets));
   if (!report || !config_.assertions || (!report->is_of_sanitizer && (!must_not_crash() || may_stop(ctx)))) return;
   auto state = ctx.saved<PersistentState>();
   if (!state.crash_report.empty()) return;

@@ -8,7 +8,6 @@
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/servers/host.hpp"
-#include "tools/programs/servers/secrets.hpp"
 
 namespace sim::servers {
 
@@ -81,7 +80,7 @@ void Host::take(Ctx& ctx, const guest::event::NewPlace& reached) {
   ctx.mark(fmt::format("{}{}: {}", delegated::kPlaceReached, ctx.group(), printable_name(reached.place)));
 }
 
-void Host::take(Ctx& ctx, const guest::event::Struck& struck) {
+void Host::take(Ctx& ctx, const guest::event::Struck& struck) const {
   ctx.tell(delegated::Strike{struck.fault, printable_name(masked(struck.where))});
   for (const auto& [number, fault] : active_faults(ctx)) {
     if (number == struck.fault && !fault.trap->call.empty()) ctx.mark(delegated::strike_mark(fault.trap->call));

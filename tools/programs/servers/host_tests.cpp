@@ -7,7 +7,6 @@
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/servers/fault_line.hpp"
 #include "tools/programs/servers/host.hpp"
-#include "tools/programs/servers/secrets.hpp"
 
 namespace sim::servers {
 

@@ -40,11 +40,13 @@ std::vector<http::Request> requests_in(const Config& config) {
 
 }  // namespace
 
-void HttpClient::on(Ctx&, const check::Roster& roster) {
+void HttpClient::on(Ctx& ctx, const check::Roster& roster) {
+  const std::shared_ptr<ProgramContext> context = cli::context_or_default(ctx.program_context());
+  secrets_ = context->secrets;
   quiet_ = roster.schedule.quiet;
   const Config config = config_in(roster.settings.at(target()));
   requests_ = requests_in(config);
-  resolved_ = requests_in(with_values(config));
+  resolved_ = requests_in(with_values(config, *context));
 }
 
 void HttpClient::start(Ctx& ctx) {
@@ -107,6 +109,7 @@ void HttpClient::send(Ctx& ctx, const Exchange& exchange, Bytes bytes) const {
   bytes.connection = exchange.connection.number;
   bytes.from_port = static_cast<std::uint16_t>(kFirstLocalPort + bytes.connection % kLocalPorts);
   bytes.to_port = requests_[exchange.request].port;
+  bytes.secrets = secrets_;
   ctx.send_on(exchange.connection, std::move(bytes));
 }
 

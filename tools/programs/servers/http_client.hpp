@@ -31,7 +31,7 @@ class HttpClient {
   using Inbox =
       Accepts<check::Roster, NextRound, RequestTimeout, Ready, Bytes, tcp::Disconnected, FreshKey, requested::FaultRepaired>;
   void start(Ctx& ctx);
-  void on(Ctx&, const check::Roster& roster);
+  void on(Ctx& ctx, const check::Roster& roster);
   void on(Ctx& ctx, const NextRound& timer);
   void on(Ctx& ctx, const RequestTimeout& timer);
   void on(Ctx& ctx, NodeId server, const Ready&);
@@ -84,6 +84,7 @@ class HttpClient {
   void record(const Exchange& exchange, bool succeeded, Time now);
 
   check::Workload workload_;
+  std::shared_ptr<const cli::Secrets> secrets_;
   Time quiet_{};
   std::vector<http::Request> requests_;           // as reports show them, with the names of variables
   std::vector<http::Request> resolved_;           // as they are sent

@@ -3,7 +3,6 @@
 #include "tools/host/os/files.hpp"
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/guest/wire.hpp"
-#include "tools/programs/servers/secrets.hpp"
 
 namespace sim::servers {
 
@@ -47,7 +46,7 @@ std::string inspect(InspectedNode node, const cli::NodeInspection& wanted, const
   orders += bytes_of_order(guest::order::SaveFiles{folder});
   std::string failure = node.state.journal.step(node.now, std::move(orders)).end;
   if (!failure.empty() || wanted.command.empty()) return failure;
-  return cli::write_file(folder + "/output", masked(output_of(wanted.command, node)));
+  return cli::write_file(folder + "/output", node.secrets->masked(output_of(wanted.command, node)));
 }
 
 }  // namespace sim::servers

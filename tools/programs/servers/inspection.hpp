@@ -12,6 +12,7 @@ struct InspectedNode {
   bool is_up = false;
   guest::Moment now{};
   std::vector<std::string> environment{};
+  std::shared_ptr<const cli::Secrets> secrets{};
 };
 
 /// Copies its log and its files into a new folder, and then does what is `wanted`. Returns why it could not, or nothing.

@@ -7,14 +7,13 @@
 #include <map>
 #include <mutex>
 
+#include "sim/check/remarks.hpp"
 #include "sim/core/digest.hpp"
-#include "tools/host/os/replay_switches.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/programs/guest/journal.hpp"
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/servers/remote.hpp"
-#include "tools/programs/servers/secrets.hpp"
 
 namespace sim::servers {
 
@@ -34,7 +33,8 @@ struct Obstacle {
 
 class Installer {
  public:
-  Installer(const Recipe& recipe, Installation& installation) : recipe_(recipe), installation_(installation) {}
+  Installer(const Recipe& recipe, std::shared_ptr<ProgramContext> context, Installation& installation)
+      : recipe_(recipe), context_(std::move(context)), installation_(installation) {}
 
   /// It throws an Obstacle. What would fail a run is one too: each run then meets it itself, and reports it.
   void run() {
@@ -62,8 +62,11 @@ class Installer {
     if (!installation_.snapshot) throw std::bad_alloc();  // as an obstacle, it would give the seeds other runs
     guest::order::Boot boot = recipe_.boot;
     boot.epoch -= kMaxInstallation.ns;
-    const guest::Command command{
-        .program = kShell, .cpu_seconds = recipe_.cpu_seconds, .starter = start_machine, .snapshot = installation_.snapshot.get()};
+    const guest::Command command{.program = kShell,
+                                 .cpu_seconds = recipe_.cpu_seconds,
+                                 .starter = start_machine,
+                                 .snapshot = installation_.snapshot.get(),
+                                 .context = context_};
     journal_ = guest::Journal(command, digest_of_text(boot.layout.name), boot.layout.name);
     order(boot);
     order(guest::order::BeginSnapshot{installation_.recipe_digest});
@@ -104,6 +107,7 @@ class Installer {
       flushed_at_.reset();
     }
     const guest::Step done = journal_.step({.steady = now_.ns, .wall = now_.ns}, std::exchange(orders_, {}));
+    if (has_remark(done.run_remarks, verdicts::Remark::Kind::not_installed)) throw Obstacle{"cannot be started"};
     if (!done.end.empty()) throw Obstacle{done.end};
     wake_ = Duration{done.wake.value_or(kMaxInstallation.ns)};
     for (const std::string& bytes : done.out)
@@ -142,6 +146,7 @@ class Installer {
   }
 
   const Recipe& recipe_;
+  std::shared_ptr<ProgramContext> context_;
   Installation& installation_;
   guest::Journal journal_;
   std::string orders_;
@@ -156,13 +161,14 @@ class Installer {
   bool is_saved_ = false;
 };
 
-std::optional<Installation> install(const Recipe& recipe) {
+std::optional<Installation> install(const Recipe& recipe, const std::shared_ptr<ProgramContext>& context) {
   Installation installation{.recipe_digest = digest_of_text(guest::wire::encode(recipe))};
   try {
-    Installer(recipe, installation).run();
+    Installer(recipe, context, installation).run();
   } catch (const Obstacle& obstacle) {
     cli::complain(fmt::format("{} repeats its {} in each run, since it {}", recipe.boot.layout.name,
-                              recipe.server ? "first start" : "setup", guest::clipped(masked(obstacle.predicate), 300)));
+                              recipe.server ? "first start" : "setup",
+                              guest::clipped(context->secrets->masked(obstacle.predicate), 300)));
     return std::nullopt;
   }
   return installation;
@@ -180,7 +186,8 @@ bool ReadyPorts::include_any(const std::vector<kernel::Endpoint>& listeners) con
   return std::ranges::any_of(listeners, [this](kernel::Endpoint listener) { return include(listener); });
 }
 
-const Installation* installation_of(const Recipe& recipe) {
+const Installation* installation_of(const Recipe& recipe, const std::shared_ptr<ProgramContext>& context) {
+  if (!context->allows(kShell)) return nullptr;  // it gets no disk of another scenario, and leaves no failure for one
   struct Entry {
     std::once_flag once;
     std::optional<Installation> installation;
@@ -190,7 +197,7 @@ const Installation* installation_of(const Recipe& recipe) {
   std::unique_lock lock(mutex);
   Entry& entry = entries[guest::wire::encode(recipe)];
   lock.unlock();
-  if (!cli::replay_switches().halts_programs) std::call_once(entry.once, [&] { entry.installation = install(recipe); });
+  if (!context->halts_programs) std::call_once(entry.once, [&] { entry.installation = install(recipe, context); });
   return entry.installation ? &*entry.installation : nullptr;
 }
 

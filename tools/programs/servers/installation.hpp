@@ -5,6 +5,7 @@
 // memfd, which ends with this process.
 #pragma once
 
+#include "tools/host/os/program_context.hpp"
 #include "tools/programs/guest/orders.hpp"
 #include "tools/programs/ptrace/fd.hpp"
 #include "tools/programs/servers/config.hpp"
@@ -44,7 +45,7 @@ struct Installation {
 };
 
 /// The first call with a recipe carries it out, and other threads wait for that. nullptr: it leaves no disk that runs can reuse,
-/// and stderr has the reason.
-const Installation* installation_of(const Recipe& recipe);
+/// and stderr has the reason. Scenarios share this cache: a recipe has all that its disk depends on, also the values of variables.
+const Installation* installation_of(const Recipe& recipe, const std::shared_ptr<ProgramContext>& context);
 
 }  // namespace sim::servers

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "tools/programs/servers/secrets.hpp"
+#include <cassert>
 
 namespace sim::servers {
 
@@ -24,7 +24,8 @@ void json_into(std::string& out, const Bytes& bytes) {
   constexpr std::size_t most_shown = 96;
   out += fmt::format(R"({{"from_port":{},"to_port":{})", bytes.from_port, bytes.to_port);
   if (!bytes.data.empty()) {
-    std::string shown = masked(bytes.data, most_shown);
+    assert(bytes.secrets);
+    std::string shown = bytes.secrets->masked(bytes.data, most_shown);
     for (char& c : shown) c = c >= ' ' && c <= '~' ? c : '.';  // as tcpdump -A
     out += fmt::format(R"(,"size":{},"data":{})", bytes.data.size(), Value(shown).to_json());
   }

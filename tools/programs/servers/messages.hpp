@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 
 #include "sim/node/ctx.hpp"
+#include "tools/host/os/secrets.hpp"
 #include "tools/programs/guest/orders.hpp"
 
 namespace sim::servers {
@@ -20,7 +22,18 @@ struct Bytes {
   std::uint16_t to_port = 0;
   std::int64_t window = 0;
   std::string data{};
-  SIM_DESCRIBE(Bytes, packet, connection, from_port, to_port, window, data)
+  std::shared_ptr<const cli::Secrets> secrets{};  ///< what a trace must not show of `data`. They are no part of its value
+
+  static constexpr std::string_view type_name() { return "Bytes"; }
+  static constexpr std::string_view field_list() { return "packet, connection, from_port, to_port, window, data"; }
+  template <class Visitor>
+  void fields(Visitor&& visitor) const {
+    visitor(packet, connection, from_port, to_port, window, data);
+  }
+  friend bool operator==(const Bytes& a, const Bytes& b) {
+    return a.packet == b.packet && a.connection == b.connection && a.from_port == b.from_port && a.to_port == b.to_port &&
+           a.window == b.window && a.data == b.data;
+  }
 
   std::string_view shown_as() const;
   std::uint64_t wire_bytes() const;

@@ -5,23 +5,18 @@
 
 #include <cerrno>
 #include <filesystem>
-#include <mutex>
 #include <system_error>
 #include <thread>
 
-#include "tools/host/os/ending.hpp"
-#include "tools/host/os/exit.hpp"
 #include "tools/host/os/home.hpp"
-#include "tools/host/os/replay_switches.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/host/os/spawn.hpp"
-#include "tools/host/os/terminal.hpp"
 #include "tools/programs/guest/orders.hpp"
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/guest/step_reply.hpp"
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/ptrace/one_core.hpp"
 #include "tools/programs/servers/file_saver.hpp"
-#include "tools/programs/servers/secrets.hpp"
 
 namespace sim::servers {
 
@@ -32,20 +27,25 @@ namespace {
 namespace fs = std::filesystem;
 namespace wire = guest::wire;
 
-/// Its path. If it is missing, this process ends as for a missing module: a failed start would be the verdict of a run.
-std::string machine_program() {
-  const fs::path program = cli::home_folder() / "lib/faultline/faultline-machine";
-  if (std::error_code none; fs::exists(program, none)) return program;
-  static std::mutex ending;  // each thread of a sweep gets here, and one message is enough
-  const std::lock_guard lock(ending);
-  cli::complain("there is no " + program.string() +
-                ", which runs each real server: use the `simulate` of an installation, or put this program into its folder bin");
-  cli::exit_now(static_cast<int>(cli::Exit::usage));
-}
+/// In place of a machine whose program is missing. That is no fault of the servers.
+class MissingMachine final : public guest::Guest {
+ public:
+  explicit MissingMachine(const std::string& program)
+      : advice_("cannot be started: there is no " + program +
+                ", which runs each real server: use the `simulate` of an installation, or put this program into its folder bin") {}
+
+  guest::Step step(guest::Moment, std::string_view) override {
+    return {.end = advice_, .unsupported = true, .run_remarks = {{.kind = verdicts::Remark::Kind::not_installed, .text = advice_}}};
+  }
+
+ private:
+  std::string advice_;
+};
 
 class RemoteMachine final : public guest::Guest {
  public:
-  RemoteMachine(const guest::Command& command, std::uint64_t seed) : spins_(command.spins), logs_calls_(command.logs_calls) {
+  RemoteMachine(const std::string& program, const guest::Command& command, std::uint64_t seed)
+      : context_(command.context), spins_(command.spins), logs_calls_(command.logs_calls) {
     int ends[2] = {-1, -1};
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
       failure_ = guest::end_by_lost_track(errno);
@@ -53,7 +53,6 @@ class RemoteMachine final : public guest::Guest {
     }
     socket_ = guest::Fd(ends[0]);
     const guest::Fd theirs(ends[1]);
-    const std::string program = machine_program();
     std::vector<int> descriptors{theirs.get(), cli::Spawn::kNull, STDERR_FILENO};
     if (command.snapshot >= 0) descriptors.push_back(command.snapshot);
     const cli::Spawned started = cli::spawn({.arguments = {program, std::to_string(seed), std::to_string(command.cpu_seconds)},
@@ -105,14 +104,15 @@ class RemoteMachine final : public guest::Guest {
       const std::optional<std::string> frame = wire::receive_frame(socket_.get());
       if (!frame) break;
       auto reply = wire::decode<guest::StepReply>(*frame);
-      for (std::size_t i = 0; i < reply.step.log.size() && cli::replay_switches().keeps_logs; ++i)
-        saver_.add_log_line(guest::log_stamp(reply.log_times[i]) + masked(reply.step.log[i]));
+      for (std::size_t i = 0; i < reply.step.log.size() && context_->keeps_logs; ++i)
+        saver_.add_log_line(guest::log_stamp(reply.log_times[i]) + context_->secrets->masked(reply.step.log[i]));
       if (!reply.is_partial) return std::move(reply.step);
       for (const std::string& line : reply.step.log) spooled_log_.append(line);
     }
     return std::nullopt;
   }
 
+  std::shared_ptr<const ProgramContext> context_;
   std::vector<kernel::SpinHint> spins_;  // until the first step
   bool logs_calls_;
   guest::Spool spooled_log_;  // of the last step
@@ -124,22 +124,29 @@ class RemoteMachine final : public guest::Guest {
   std::string failure_;
 };
 
+std::unique_ptr<guest::Guest> new_machine(const guest::Command& command, std::uint64_t seed) {
+  const std::string program = cli::home_folder() / "lib/faultline/faultline-machine";
+  if (std::error_code none; !fs::exists(program, none)) return std::make_unique<MissingMachine>(program);
+  return std::make_unique<RemoteMachine>(program, command, seed);
+}
+
 #else
 
 class RemoteMachine final : public guest::Guest {
  public:
-  RemoteMachine(const guest::Command&, std::uint64_t) {}
   guest::Step step(guest::Moment, std::string_view) override {
     return {.end = "cannot be simulated: real servers need Linux on x86-64", .unsupported = true};
   }
 };
+
+std::unique_ptr<guest::Guest> new_machine(const guest::Command&, std::uint64_t) { return std::make_unique<RemoteMachine>(); }
 
 #endif
 
 }  // namespace
 
 std::unique_ptr<guest::Guest> start_machine(const guest::Command& command, std::uint64_t seed) {
-  return std::make_unique<RemoteMachine>(command, seed);
+  return new_machine(command, seed);
 }
 
 }  // namespace sim::servers

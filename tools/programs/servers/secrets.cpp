@@ -4,73 +4,15 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
-#include <cctype>
-#include <mutex>
-#include <shared_mutex>
-#include <sstream>
+#include <set>
 
-#include "sim/core/value.hpp"
 #include "tools/host/files/variables.hpp"
-#include "tools/host/os/programs.hpp"
+#include "tools/programs/http/request.hpp"
+#include "tools/programs/servers/container.hpp"
 
 namespace sim::servers {
 
 namespace {
-
-/// Shorter values, such as 1, true or 5432, stand all over a log by chance.
-constexpr std::size_t kMinMasked = 6;
-constexpr std::size_t kMinMaskedPassword = 3;
-constexpr std::size_t kMaxCutPart = 128;
-
-bool names_password(std::string name) {
-  for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  constexpr std::array kEndings{"PASSWORD", "PASSWD", "PASS", "PWD", "PW", "SECRET", "TOKEN", "KEY"};
-  return std::ranges::any_of(kEndings, [&](const char* ending) { return name.ends_with(ending); });
-}
-
-/// Of scheme://user:password@host, which a client sends alone.
-std::string password_in_url(const std::string& url) {
-  const std::size_t scheme = url.find("://");
-  const std::size_t at = url.rfind('@');
-  if (scheme == std::string::npos || at == std::string::npos) return {};
-  const std::size_t colon = url.find(':', scheme + 1);
-  return colon < at ? url.substr(colon + 1, at - colon - 1) : "";
-}
-
-struct Secrets {
-  using Texts = std::vector<std::string>;
-  std::shared_mutex mutex;
-  std::map<std::pair<Texts, Texts>, dotenv::Environment> environments;  // by `variables` and `env`
-  /// The names, by the first byte and the text. A text comes before its own beginnings.
-  std::map<char, std::map<std::string, std::string, std::greater<>>> masks;
-  /// They stand in the scenario, and all over the logs. "${PASSWORD}ql.conf" would hide nothing.
-  std::set<std::string> image_names;
-
-  void add_mask(const std::string& name, const std::string& text, std::size_t min_size) {
-    if (text.size() < min_size) return;
-    const std::string json = Value(text).to_json();
-    masks[text[0]].emplace(text, name);
-    masks[json[1]].emplace(json.substr(1, json.size() - 2), name);
-    // pytest and others cut the middle out of a long string.
-    for (std::size_t size = kMinMasked; size < std::min(text.size(), kMaxCutPart); ++size) {
-      masks[text[0]].emplace(text.substr(0, size) + "...", name);
-      masks['.'].emplace("..." + text.substr(text.size() - size), name);
-    }
-  }
-
-  void hide(const std::string& name, const std::string& value) {
-    if (name.empty() || name == dotenv::kProjectName) return;
-    std::istringstream lines(value);  // a log is masked line by line
-    for (std::string line; std::getline(lines, line);) add_mask(name, line, names_password(name) ? kMinMaskedPassword : kMinMasked);
-    add_mask(name, password_in_url(value), kMinMaskedPassword);
-  }
-};
-
-Secrets& secrets() {
-  static Secrets all;
-  return all;
-}
 
 void resolve_settings(Config& config, dotenv::Resolver& resolver) {
   for (auto* words :
@@ -102,56 +44,43 @@ std::string mistake_in(const dotenv::Environment& environment, const dotenv::Res
 }
 
 /// Returns the mistake, if there is one. A scenario that may start no program reads no variable either.
-std::string put_values(Config& config) {
-  Secrets& all = secrets();
-  const std::unique_lock lock(all.mutex);
+std::string put_values(Config& config, const ProgramContext& context) {
+  cli::Secrets& secrets = *context.secrets;
+  // An image's name stands in the scenario, and all over the logs. "${PASSWORD}ql.conf" would hide nothing.
   const std::string image = config.image.substr(config.image.rfind('/') + 1);
-  all.image_names.insert(image.substr(0, image.find_first_of(":@.")));
-  if (config.variables.empty() || !cli::program_allowed(kShell)) return {};
-  const auto [known, is_new] = all.environments.try_emplace({config.variables, config.env});
-  if (is_new) known->second = dotenv::read_environment(config.variables, config.env);
-  const dotenv::Environment& environment = known->second;
+  secrets.show(image.substr(0, image.find_first_of(":@.")));
+  if (config.variables.empty() || !context.allows(kShell)) return {};
+  const cli::Secrets::Values values = secrets.values_of({config.variables, config.env}, [&] {
+    return std::make_shared<const dotenv::Environment>(dotenv::read_environment(config.variables, config.env));
+  });
+  const dotenv::Environment& environment = *values;
   dotenv::Resolver resolver{.project = &environment.project, .env_file = &environment.env_file};
   resolve_settings(config, resolver);
-  for (const auto& [name, value] : resolver.used) all.hide(name, value);
+  const auto hide = [&](const std::string& name, const std::string& value) {
+    if (!name.empty() && name != dotenv::kProjectName) secrets.hide(name, value);
+  };
+  for (const auto& [name, value] : resolver.used) hide(name, value);
   for (const auto& [name, value] : environment.project) {
-    if (environment.written.contains(name) || environment.needed.contains(name)) all.hide(name, value);
+    if (environment.written.contains(name) || environment.needed.contains(name)) hide(name, value);
   }
-  for (const auto& [name, value] : environment.env_file) all.hide(name, value);
+  for (const auto& [name, value] : environment.env_file) hide(name, value);
   return mistake_in(environment, resolver, config);
 }
 
 }  // namespace
 
-Config with_values(Config config) {
-  put_values(config);        // the loader has reported its mistakes
-  config.variables.clear();  // a value is never searched for references
+Config with_values(Config config, const ProgramContext& context) {
+  put_values(config, context);  // the loader has reported its mistakes
+  config.variables.clear();     // a value is never searched for references
   return config;
 }
 
-std::string wrong_variables(const Config& config) {
-  Config copy = config;
-  const std::string mistake = put_values(copy);
-  return mistake.empty() ? "" : "\"variables\": " + mistake;
-}
-
-std::string masked(std::string_view text, std::size_t max_size) {
-  Secrets& all = secrets();
-  const std::shared_lock lock(all.mutex);
-  if (all.masks.empty()) return std::string(text.substr(0, max_size));
-  std::string out;
-  std::size_t hidden_until = 0;  // values may overlap
-  for (std::size_t i = 0; i < text.size() && out.size() < max_size; ++i) {
-    if (const auto candidates = all.masks.find(text[i]); candidates != all.masks.end()) {
-      for (const auto& [value, name] : candidates->second) {
-        if (i + value.size() <= hidden_until || !text.substr(i).starts_with(value) || all.image_names.contains(value)) continue;
-        out.append("${").append(name).append("}");
-        hidden_until = i + value.size();
-      }
-    }
-    if (i >= hidden_until) out += text[i];
-  }
-  return out.substr(0, max_size);
+std::string wrong_values(Config config, const ProgramContext& context) {
+  if (const std::string mistake = put_values(config, context); !mistake.empty()) return "\"variables\": " + mistake;
+  const auto is_request = [](const std::string& text) { return http::parse_request(text).ok(); };
+  if (!std::ranges::all_of(config.requests, is_request))
+    return "\"requests\": the value of a variable does not fit into its path or header, or is too long";
+  return wrong_container_setting(config);
 }
 
 }  // namespace sim::servers

@@ -2,18 +2,16 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
+#include "tools/host/os/program_context.hpp"
 #include "tools/programs/servers/config.hpp"
 
 namespace sim::servers {
 
-/// With values in place of its references. A process reads them once, so all its runs get the same. They are masked from then on.
-Config with_values(Config config);
-/// Names the variables that have no value, or the line that cannot be read. Empty: there are none.
-std::string wrong_variables(const Config& config);
-
-/// With ${NAME} in place of each value that may be a password. It is cut to `max_size` afterwards, so no beginning of one is left.
-std::string masked(std::string_view text, std::size_t max_size = std::string::npos);
+/// With values in place of its references. The context's secrets have them from then on.
+Config with_values(Config config, const ProgramContext& context);
+/// Reads them too. It names the variables that have no value, the line that cannot be read, or the setting into which a value does
+/// not fit. Empty: there are none.
+std::string wrong_values(Config config, const ProgramContext& context);
 
 }  // namespace sim::servers

@@ -33,7 +33,7 @@ void Server::on(Ctx& ctx, const SyncDue&) {
 
 void Server::remark_on_settings(Ctx& ctx) const {
   const auto system = roster_.settings.find(ctx.group());
-  const Config of_system = system == roster_.settings.end() ? config_ : with_image_defaults(config_in(system->second));
+  const Config of_system = system == roster_.settings.end() ? config_ : completed(config_in(system->second));
   for (const std::string& predicate : unused_settings(config_, of_system)) remark(ctx, predicate);
 }
 
@@ -65,7 +65,7 @@ const Installation* Server::installation(Ctx& ctx) const {
     recipe.stop = stop_order();
     recipe.ports = ready_ports(config_);
   }
-  return installation_of(recipe);
+  return installation_of(recipe, context());
 }
 
 int Server::snapshot(Ctx& ctx) const {

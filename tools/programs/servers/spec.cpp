@@ -4,19 +4,18 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <mutex>
-#include <set>
 
 #include "sim/check/measure_names.hpp"
 #include "sim/check/spec.hpp"
 #include "sim/check/tolerance.hpp"
-#include "tools/host/os/programs.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/programs/rootfs/test_commands.hpp"
 #include "tools/programs/servers/claims.hpp"
 #include "tools/programs/servers/client.hpp"
 #include "tools/programs/servers/composer.hpp"
 #include "tools/programs/servers/http_client.hpp"
 #include "tools/programs/servers/inspection.hpp"
+#include "tools/programs/servers/secrets.hpp"
 #include "tools/programs/servers/server.hpp"
 #include "tools/programs/servers/step_grammar.hpp"
 
@@ -78,16 +77,18 @@ std::string readiness_text(const Servers& servers) {
 std::string save_files(const Servers& servers) {
   std::string out;
   for (const NodeId id : hosts_of(servers)) {
-    const std::string folder = cli::folder_for_nodes() + "/" + servers.name(id);
-    const guest::Moment now{.steady = servers.steady_clock(id).ns, .wall = servers.clock(id).ns};
     const Host& host = host_of(servers, id);
-    const cli::NodeInspection& wanted = cli::inspection_of_nodes();
+    const std::shared_ptr<ProgramContext> context = cli::context_or_default(host.context());
+    const std::string folder = cli::folder_for_nodes(*context) + "/" + servers.name(id);
+    const guest::Moment now{.steady = servers.steady_clock(id).ns, .wall = servers.clock(id).ns};
+    const cli::NodeInspection wanted = cli::inspection_of_nodes(*context);
     const bool is_meant = wanted.node.empty() ? std::ranges::count(servers.members(), id) > 0 : wanted.node == servers.name(id);
     const std::string failure = inspect({.state = servers.saved<PersistentState>(id),
                                          .disk = servers.saved<DiskCondition>(id),
                                          .is_up = servers.up(id) && host.is_awake(),
                                          .now = now,
-                                         .environment = host.environment()},
+                                         .environment = host.environment(),
+                                         .secrets = context->secrets},
                                         is_meant ? wanted : cli::NodeInspection{}, folder);
     if (!failure.empty()) out += fmt::format("{}: {}\n", servers.name(id), failure);
   }
@@ -96,10 +97,12 @@ std::string save_files(const Servers& servers) {
 
 /// A run keeps the view of the last role, to notice a change. So the text must not be the node's own, which is overwritten.
 std::string_view role_of(const Server& server) {
-  static std::mutex mutex;
-  static std::set<std::string> all;
-  const std::lock_guard lock(mutex);
-  return *all.insert(server.role()).first;
+  return server.role().empty() ? std::string_view() : server.context()->roles->intern(server.role());
+}
+
+std::string admit(const Value& settings, std::shared_ptr<ProgramContext>& context) {
+  cli::admit_programs(settings, context);
+  return wrong_values(config_in(settings.to_json()), *context);
 }
 
 template <Load L>
@@ -208,6 +211,7 @@ check::SystemInfo servers() {
     workloads.push_back(workload<Load::list_append>(name, fmt::format("transactions on lists, judged as {}", isolation)));
   }
   check::SystemInfo out = spec.info();
+  out.admit = admit;
   out.workloads = std::move(workloads);
   out.opaque = true;
   out.traits = {.has_foreign_clients = true, .has_real_files = true, .tells_assertions = true, .usual_progress = 20_s};

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <optional>
 
+#include "sim/check/remarks.hpp"
 #include "sim/core/digest.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/scenario/run.hpp"
@@ -30,10 +31,11 @@ struct Sample {
   std::vector<std::pair<std::string, double>> figures;
   check::Caveats caveats{};
   Unpromised unpromised{};
+  verdicts::Remarks remarks{};
 };
 
 Value sample_value(const Sample& sample) {
-  const auto& [seed, digest, violated, undecided, figures, caveats, unpromised] = sample;
+  const auto& [seed, digest, violated, undecided, figures, caveats, unpromised, remarks] = sample;
   const auto counts = [](const FailureCount& it) { return Value::List{number_value(it.ended), number_value(it.failed)}; };
   return Value::Map{{"seed", number_value(seed)},
                     {"digest", number_value(digest)},
@@ -41,6 +43,7 @@ Value sample_value(const Sample& sample) {
                     {"undecided", undecided},
                     {"figures", Value::Map(figures.begin(), figures.end())},
                     {"caveats", caveats_value(caveats)},
+                    {"remarks", verdicts::remarks_value(remarks)},
                     {"requests", counts(unpromised.requests)},
                     {"attempts", counts(unpromised.attempts)}};
 }
@@ -53,7 +56,8 @@ Sample sample_from(const Value& value) {
              .undecided = tree::flag(value, "undecided"),
              .figures = {},
              .caveats = caveats_at(value, "caveats"),
-             .unpromised = {.requests = counts(tree::at(value, "requests")), .attempts = counts(tree::at(value, "attempts"))}};
+             .unpromised = {.requests = counts(tree::at(value, "requests")), .attempts = counts(tree::at(value, "attempts"))},
+             .remarks = verdicts::remarks_from(tree::at(value, "remarks"))};
   for (const auto& [name, figure] : tree::members(value, "figures")) out.figures.emplace_back(name, *figure.real());
   return out;
 }
@@ -89,6 +93,7 @@ class GridSums {
   void add(CellTally& cell, const Sample& sample) {
     digest_.add(sample.digest);
     cell.caveats.add(sample.caveats);
+    verdicts::add_remarks(cell.remarks, sample.remarks);
     cell.unpromised.add(sample.unpromised);
     cell.undecided += sample.undecided ? 1 : 0;
     if (!sample.violated.empty()) {
@@ -129,6 +134,7 @@ std::optional<Sample> run_cell(const GridPlan& plan, const Ticket& ticket) {
   const Report report = run.report();
   Sample out{seed, report.digest, {}, report.verdict() == "undecided", {}};
   out.unpromised = report.unpromised;
+  out.remarks = report.remarks;
   for (const ClaimReport& claim : report.claims) {
     const bool open = claim.status == ClaimStatus::not_judged || claim.status == ClaimStatus::undecided;
     if (open && report.violation() == nullptr)

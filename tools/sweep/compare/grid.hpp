@@ -54,6 +54,7 @@ struct CellTally {
   std::map<std::string, Spread> figures;
   check::Caveats caveats;  ///< the claims that a run without a violation could not judge
   Unpromised unpromised;
+  std::vector<verdicts::Remark> remarks{};
 };
 
 /// The results of all cells, for the same seeds.

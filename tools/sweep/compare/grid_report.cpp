@@ -6,6 +6,7 @@
 #include <array>
 #include <cmath>
 
+#include "sim/check/remarks.hpp"
 #include "sim/core/csv.hpp"
 #include "sim/core/numerals.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -224,7 +225,9 @@ namespace {
 
 check::Caveats grid_caveats(const GridReport& report) {
   check::Caveats out;
-  for (const Cell& cell : report.cells) out.add(caveats_in(cell.scenario));
+  verdicts::Remarks remarks;
+  for (const CellTally& cell : report.tally.cells) verdicts::add_remarks(remarks, cell.remarks);
+  for (const Cell& cell : report.cells) out.add(caveats_with_remarks(cell.scenario, remarks));
   for (const CellTally& cell : report.tally.cells) out.add(cell.caveats);
   return out;
 }
