@@ -29,16 +29,45 @@ std::string_view field_set_by(std::string_view assignment) {
   return assignment.substr(0, assignment.find_first_of("./="));
 }
 
-/// Those of the fields above come before the conversion, and the others after it. The duration does both: it decides the quiet
-/// time.
-void apply_sets(Converted& it, const std::vector<std::string>& sets, bool before) {
+void apply_set(Converted& it, const std::string& assignment) {
+  if (!it.errors.empty()) return;
+  if (const auto error = set_member(it.scenario, assignment))
+    it.errors.push_back({"--set " + assignment + (error->where.empty() ? "" : ": ") + error->where, error->what});
+}
+
+bool is_manifest_field(std::string_view field) { return std::ranges::count(kManifestFields, field) > 0; }
+
+/// The fields above come before the conversion, and the others after it. The duration does both: it decides the quiet time.
+void apply_early_sets(Converted& it, const std::vector<std::string>& sets) {
   for (const std::string& assignment : sets) {
     const std::string_view field = field_set_by(assignment);
-    const bool early = std::find(kManifestFields.begin(), kManifestFields.end(), field) != kManifestFields.end();
-    if (!it.errors.empty() || (early != before && field != "duration")) continue;
-    if (const auto error = set_member(it.scenario, assignment))
-      it.errors.push_back({"--set " + assignment + (error->where.empty() ? "" : ": ") + error->where, error->what});
+    if (is_manifest_field(field) || field == "duration") apply_set(it, assignment);
   }
+}
+
+/// Returns those that change a member of a named nemesis. They must wait, since its members depend on the finished scenario.
+std::vector<std::string> apply_late_sets(Converted& it, const std::vector<std::string>& sets) {
+  std::vector<std::string> of_named_nemesis;
+  for (const std::string& assignment : sets) {
+    const std::string_view field = field_set_by(assignment);
+    if (is_manifest_field(field)) continue;
+    const bool replaces_nemesis = assignment.starts_with("nemesis=") || assignment.starts_with("/nemesis=");
+    if (replaces_nemesis) of_named_nemesis.clear();
+    if (field == "nemesis" && !replaces_nemesis && tree::at(it.scenario, "nemesis").text() != nullptr) {
+      of_named_nemesis.push_back(assignment);
+    } else {
+      apply_set(it, assignment);
+    }
+  }
+  return of_named_nemesis;
+}
+
+/// The document becomes that of a bundle, which has what the name stands for.
+void expand_nemesis(Converted& it, const std::string& path, const Registry& registry) {
+  Loaded loaded = load_scenario(it.scenario, registry);
+  for (const Error& error : loaded.errors)
+    it.errors.push_back({path + (error.where.empty() ? "" : ": ") + error.where, error.what});
+  if (loaded.scenario) it.scenario = std::move(loaded.scenario->source);
 }
 
 std::string name_for(const std::string& path) {
@@ -106,13 +135,15 @@ Converted scenario_document_with(std::vector<TextFile>& files, const std::string
     call.folder = std::filesystem::path(located(path)).parent_path().string();
   }
   const NamedFiles beside{call.folder};
-  apply_sets(out, sets, true);
+  apply_early_sets(out, sets);
   const bool converts = manifests || !paths.empty() || tree::has(out.scenario, "manifests") || tree::has(out.scenario, "trial");
   if (out.errors.empty() && converts)
     out = with_manifests(std::move(out.scenario), path, std::move(call), std::move(paths), files, registry);
-  apply_sets(out, sets, false);
+  const std::vector<std::string> of_named_nemesis = apply_late_sets(out, sets);
   if (out.errors.empty() && out.redact) out.redact(out.scenario);
   if (out.errors.empty()) out.errors = inline_named_files(out.scenario, beside);
+  if (out.errors.empty() && !of_named_nemesis.empty()) expand_nemesis(out, path, registry);
+  for (const std::string& assignment : of_named_nemesis) apply_set(out, assignment);
   return out;
 }
 
