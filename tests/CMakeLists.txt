@@ -33,8 +33,8 @@ add_executable(simulate_linked linked.cpp)
 target_link_libraries(simulate_linked PRIVATE faultline)
 faultline_warnings(simulate_linked)
 
-# Users' modules: a deep bug, protocols that crash, and a library that breaks the rules of sim::Replayed.
-foreach(module IN ITEMS countdown crashing storming unruly)
+# Users' modules: two shallow bugs, a deep one, protocols that crash, and a library that breaks the rules of sim::Replayed.
+foreach(module IN ITEMS buggy countdown crashing storming unruly)
   add_library(${module} MODULE support/${module}.cpp)
   target_link_libraries(${module} PRIVATE faultline::module)
   set_target_properties(${module} PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
@@ -239,8 +239,10 @@ if(FAULTLINE_SANITIZE MATCHES fuzzer)
     elseif(stem STREQUAL "http")
       target_link_libraries(fuzz_${stem} PRIVATE tools_programs_http)
     elseif(stem STREQUAL "baselines")
-      target_sources(fuzz_${stem} PRIVATE ../tools/drill/baseline.cpp ../tools/drill/baseline_comments.cpp
+      target_sources(fuzz_${stem} PRIVATE ../tools/drill/baseline.cpp ../tools/sweep/baseline/comments.cpp
                      ../tools/drill/baseline_file.cpp ../tools/drill/rules.cpp)
+    elseif(stem STREQUAL known_failures)
+      target_sources(fuzz_${stem} PRIVATE ../tools/sweep/baseline/file.cpp ../tools/sweep/baseline/comments.cpp)
     elseif(stem STREQUAL user_tests)
       target_sources(fuzz_${stem} PRIVATE ../tools/programs/servers/fault_line.cpp ../tools/programs/servers/machine/case_reader.cpp)
       target_link_libraries(fuzz_${stem} PRIVATE fmt::fmt nlohmann_json::nlohmann_json ${expat})

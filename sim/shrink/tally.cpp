@@ -1,5 +1,6 @@
 #include "sim/shrink/tally.hpp"
 #include "sim/check/remarks.hpp"
+#include "sim/core/utf8.hpp"
 #include "sim/engine/delegated.hpp"
 
 #include <algorithm>
@@ -11,9 +12,62 @@ namespace {
 
 bool cheaper(const Outcome& a, const Outcome& b) { return std::tie(a.events, a.seed) < std::tie(b.events, b.seed); }
 
+void merge_group(std::map<GroupKey, Group>& groups, Group more) {
+  const auto [held, is_first] = groups.try_emplace(more.key(), more);
+  if (is_first) return;
+  Group& group = held->second;
+  group.seeds += more.seeds;
+  group.first = std::min(group.first, more.first);
+  group.also.merge(more.also);
+  if (cheaper(more.cheapest, group.cheapest)) group.cheapest = std::move(more.cheapest);
+}
+
+std::vector<Group> most_frequent_first(const std::map<GroupKey, Group>& groups) {
+  std::vector<Group> out;
+  out.reserve(groups.size());
+  for (const auto& [key, group] : groups) out.push_back(group);
+  std::stable_sort(out.begin(), out.end(), [](const Group& a, const Group& b) { return a.seeds > b.seeds; });
+  return out;
+}
+
 }  // namespace
 
-Tally::Tally(const std::vector<ClaimName>& claims, TallyLimits limits) : limits_(limits) {
+GroupKey group_key(const Outcome& failure) {
+  return {.claim = exports::valid(failure.claim), .cause = exports::valid(failure.cause)};
+}
+
+std::set<std::string> further_violations(const Outcome& failure, const std::vector<ClaimName>& claims) {
+  std::set<std::string> out;
+  for (std::size_t i = 0; i < claims.size(); ++i) {
+    if (failure.statuses[i] == ClaimStatus::violated) out.insert(exports::valid(claims[i].name));
+  }
+  for (const Outcome::Assertion& assertion : failure.assertions) {
+    if (assertion.status == ClaimStatus::violated) out.insert(exports::valid(assertion.name));
+  }
+  out.erase(exports::valid(failure.claim));
+  return out;
+}
+
+Group group_of_one(Outcome failure, const std::vector<ClaimName>& claims) {
+  GroupKey key = group_key(failure);
+  std::set<std::string> also = further_violations(failure, claims);
+  const std::uint64_t seed = failure.seed;
+  return {.claim = std::move(key.claim),
+          .cause = std::move(key.cause),
+          .seeds = 1,
+          .first = seed,
+          .cheapest = std::move(failure),
+          .also = std::move(also)};
+}
+
+bool KnownFailures::has(const Outcome& outcome, const std::vector<ClaimName>& claims) const {
+  if (accepted.empty() || !outcome.violated()) return false;
+  const auto entry = accepted.find(group_key(outcome));
+  return entry != accepted.end() && std::ranges::includes(entry->second, further_violations(outcome, claims));
+}
+
+Tally::Tally(const std::vector<ClaimName>& claims, TallyLimits limits, KnownFailures known)
+    : limits_(limits), declared_(claims), known_failures_(std::move(known)) {
   for (const ClaimName& claim : claims) claims_.push_back({.claim = claim});
 }
 
@@ -74,20 +128,38 @@ void Tally::add(Outcome outcome) {
     ++undecided_;
     if (undecided_list_.size() < limits_.undecided) undecided_list_.push_back(outcome.seed);
   }
-  if (outcome.violated()) add_failure(std::move(outcome));
+  if (is_new_failure(outcome)) {
+    add_failure(std::move(outcome));
+  } else if (outcome.violated()) {
+    add_known(std::move(outcome));
+  }
 }
 
 void Tally::add_failure(Outcome outcome) {
   ++failed_;
   if (failures_.size() < limits_.failures) failures_.push_back({outcome.seed, outcome.claim, outcome.digest, outcome.events});
-  auto held = groups_.find({outcome.claim, outcome.cause});
-  if (held == groups_.end()) {
-    const std::string cause = groups_.size() < limits_.groups ? outcome.cause : "other causes";
-    held = groups_.try_emplace({outcome.claim, cause}, Group{outcome.claim, cause, 0, outcome.seed, outcome}).first;
+  Group group = group_of_one(std::move(outcome), declared_);
+  if (groups_.size() >= limits_.groups && !groups_.contains(group.key())) {
+    group.cause = "other causes";
+    has_merged_causes_ = true;
   }
-  Group& group = held->second;
-  ++group.seeds;
-  if (cheaper(outcome, group.cheapest)) group.cheapest = std::move(outcome);
+  merge_group(groups_, std::move(group));
+}
+
+void Tally::add_known(Outcome outcome) {
+  ++known_;
+  for (std::size_t i = 0; i < claims_.size(); ++i) {
+    if (outcome.statuses[i] == ClaimStatus::violated) ++claims_[i].known;
+  }
+  merge_group(known_groups_, group_of_one(std::move(outcome), declared_));
+}
+
+void Tally::accept_failures() {
+  known_ += std::exchange(failed_, 0);
+  failures_.clear();
+  for (ClaimTally& claim : claims_) claim.known = claim.in(ClaimStatus::violated);
+  for (auto& [key, group] : groups_) merge_group(known_groups_, std::move(group));
+  groups_.clear();
 }
 
 std::vector<MarkTally> Tally::marks() const {
@@ -96,12 +168,9 @@ std::vector<MarkTally> Tally::marks() const {
   return out;
 }
 
-std::vector<Group> Tally::groups() const {
-  std::vector<Group> out;
-  for (const auto& [key, group] : groups_) out.push_back(group);
-  std::stable_sort(out.begin(), out.end(), [](const Group& a, const Group& b) { return a.seeds > b.seeds; });
-  return out;
-}
+std::vector<Group> Tally::groups() const { return most_frequent_first(groups_); }
+
+std::vector<Group> Tally::known_groups() const { return most_frequent_first(known_groups_); }
 
 const Outcome* Tally::cheapest() const {
   const Outcome* best = nullptr;

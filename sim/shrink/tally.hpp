@@ -2,8 +2,10 @@
 #pragma once
 
 #include <array>
+#include <compare>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,8 +22,10 @@ struct ClaimTally {
   std::uint64_t first_reached = 0;       ///< sometimes: the lowest seed that reached it
   std::uint64_t first_violated = 0;      ///< a test case: the lowest seed in which it failed
   std::string message{};                 ///< a test case: of that failure, or else why it was skipped
+  std::uint64_t known = 0;               ///< of the seeds that violate it, those whose failure is known
 
   std::uint64_t in(ClaimStatus status) const { return seeds[static_cast<std::size_t>(status)]; }
+  std::uint64_t failed() const { return in(ClaimStatus::violated)-known; }
 };
 
 /// A mark that belongs to no claim, and the number of seeds that reached it.
@@ -45,14 +49,38 @@ struct SlowSeeds {
   std::uint64_t seed = 0;
 };
 
+/// What the failures of one bug share. Both texts are valid UTF-8, as they are in a file.
+struct GroupKey {
+  std::string claim;
+  std::string cause;
+  friend std::strong_ordering operator<=>(const GroupKey&, const GroupKey&) = default;
+};
+GroupKey group_key(const Outcome& failure);
+
+/// The claims that a seed violates beside Outcome::claim, such as the other failed cases of a test. `claims` are claims_of().
+std::set<std::string> further_violations(const Outcome& failure, const std::vector<ClaimName>& claims);
+
+/// The failures that a user has accepted, each with its further_violations().
+struct KnownFailures {
+  std::map<GroupKey, std::set<std::string>> accepted{};
+
+  /// A seed that violates one more claim is not known, or a known failure would hide a new one.
+  bool has(const Outcome& outcome, const std::vector<ClaimName>& claims) const;
+};
+
 /// Seeds that violate one claim with the same cause.
 struct Group {
   std::string claim;
   std::string cause;
   std::uint64_t seeds = 0;
-  std::uint64_t first = 0;  ///< the lowest of these seeds
-  Outcome cheapest;         ///< the outcome with the fewest events; if there are several, the lowest seed
+  std::uint64_t first = 0;       ///< the lowest of these seeds
+  Outcome cheapest;              ///< the outcome with the fewest events; if there are several, the lowest seed
+  std::set<std::string> also{};  ///< further_violations() of any of these seeds
+
+  GroupKey key() const { return {claim, cause}; }
 };
+
+Group group_of_one(Outcome failure, const std::vector<ClaimName>& claims);
 
 /// One seed that violates a claim.
 struct Failure {
@@ -73,12 +101,17 @@ struct TallyLimits {
 /// Adds up outcomes. The same outcomes in the same order give the same tally.
 class Tally {
  public:
-  explicit Tally(const std::vector<ClaimName>& claims, TallyLimits limits = {});
+  explicit Tally(const std::vector<ClaimName>& claims, TallyLimits limits = {}, KnownFailures known = {});
 
   void add(Outcome outcome);
+  /// Whether the outcome counts as failed(). Any thread may call it, also during add().
+  bool is_new_failure(const Outcome& outcome) const { return outcome.violated() && !known_failures_.has(outcome, declared_); }
+  /// The failures so far become known ones.
+  void accept_failures();
 
   std::uint64_t seeds() const { return seeds_; }
-  std::uint64_t failed() const { return failed_; }        ///< number of seeds that violate a claim
+  std::uint64_t failed() const { return failed_; }        ///< number of seeds that violate a claim, without the known ones
+  std::uint64_t known() const { return known_; }          ///< number of seeds that have ended at a known failure
   std::uint64_t undecided() const { return undecided_; }  ///< number of seeds without a violation, but with a budget that ran out
   std::uint64_t events() const { return events_; }        ///< of all seeds
   std::uint64_t virtual_ns() const { return virtual_ns_; }
@@ -99,6 +132,10 @@ class Tally {
   std::vector<MarkTally> marks() const;
   /// The most frequent first, then by claim and cause.
   std::vector<Group> groups() const;
+  /// The same for the known failures.
+  std::vector<Group> known_groups() const;
+  /// Whether there were more causes than TallyLimits::groups.
+  bool has_merged_causes() const { return has_merged_causes_; }
   /// The outcome with the fewest events in all groups, or nullptr.
   const Outcome* cheapest() const;
   const std::vector<Failure>& failures() const { return failures_; }                     ///< only the first ones
@@ -110,11 +147,15 @@ class Tally {
 
  private:
   void add_failure(Outcome outcome);
+  void add_known(Outcome outcome);
   void add_assertions(Outcome& outcome);
 
   TallyLimits limits_;
+  std::vector<ClaimName> declared_;
+  KnownFailures known_failures_;
   std::uint64_t seeds_ = 0;
   std::uint64_t failed_ = 0;
+  std::uint64_t known_ = 0;
   std::uint64_t undecided_ = 0;
   std::uint64_t events_ = 0;
   std::uint64_t virtual_ns_ = 0;
@@ -129,7 +170,9 @@ class Tally {
   Digest digest_;
   std::vector<ClaimTally> claims_;
   std::map<std::string, MarkTally> marks_;
-  std::map<std::pair<std::string, std::string>, Group> groups_;  // by claim and cause
+  std::map<GroupKey, Group> groups_;
+  std::map<GroupKey, Group> known_groups_;
+  bool has_merged_causes_ = false;
   std::vector<Failure> failures_;
   std::vector<std::uint64_t> undecided_list_;
 };

@@ -20,7 +20,7 @@ fits() {
   "$SIMULATE" "$@" >"$scratch/short" || [ $? -eq 1 ]
   "$SIMULATE" "$@" --verbose >"$scratch/full" || [ $? -eq 1 ]
   [ "$(wc -l <"$scratch/short")" -le "$lines" ] || fail "$*: more than $lines lines"
-  sed '/^run  /,$d' "$scratch/short" | LC_ALL=C sed 's/\xe2\x96./#/g' | awk 'length > 80 { exit 1 }' || fail "$*: wider than 80 columns"
+  sed '/^run  /,$d; / run .* --seed /d' "$scratch/short" | LC_ALL=C sed 's/\xe2\x96./#/g' | awk 'length > 80 { exit 1 }' || fail "$*: wider than 80 columns"
   [ "$(ending "$scratch/short")" = "$(ending "$scratch/full")" ] || fail "$*: --verbose ends differently"
   [ "$(grep VIOLATED "$scratch/short")" = "$(grep VIOLATED "$scratch/full")" ] || fail "$*: a violated claim is missing"
   counted=$(grep -oE '  ?[0-9]+ holds?(,|$)' "$scratch/short" | awk '{ sum += $1 } END { print sum }')
@@ -35,6 +35,7 @@ fits 24 run mutants/raft-votes-not-voters
 "$SIMULATE" run mutants/raft-votes-not-voters --bundle "$scratch/bug.json" >/dev/null || [ $? -eq 1 ]
 fits 25 replay "$scratch/bug.json"
 fits 24 sweep raft/partition --seeds 1..3
-fits 24 sweep mutants/raft-heartbeat-race --seeds 1..25
+fits 24 sweep mutants/raft-heartbeat-race --seeds 1..8
+fits 29 sweep mutants/raft-heartbeat-race --seeds 1..25 # a second cause is never left out
 fits 36 run storefront/three-regions
 grep -q '^measures   shop.orders ' "$scratch/short" || fail "the main measure is missing"

@@ -55,7 +55,11 @@ exec 3<"$scratch/told"
 read -r told <&3
 kill -TERM "$soak"
 cat <&3 >"$scratch/err"
-wait "$soak" || fail "ended early: exit $?: $(cat "$scratch/err")"
+status=0
+wait "$soak" || status=$?
+wanted=0
+! grep -q '^0 seeds of' "$scratch/out" || wanted=3
+[ "$status" -eq "$wanted" ] || fail "ended early: exit $status, should be $wanted: $(cat "$scratch/err")"
 [ "$(grep -c '^[a-z_-]*/' "$scratch/out")" -le 2 ] || fail "it went on after it was told to end: $(cat "$scratch/out")"
 count=$(echo "$told" | sed -n 's/^\([0-9]*\) scenarios by turns.*/\1/p')
 all=$(find "$FAULTLINE_SOURCE_DIR/scenarios" -name '*.json' ! -path '*/mutants/*' | wc -l)

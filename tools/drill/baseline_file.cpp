@@ -23,20 +23,10 @@ std::string baseline_line(const BaselineEntry& entry) {
 
 BaselineKey key_of(const BaselineEntry& entry) { return {.rule = entry.rule, .object = entry.object}; }
 
-void keep_comments(ScannedComments scanned, BaselineFile& into) {
+void keep_comments(cli::ScannedComments scanned, BaselineFile& into) {
   into.file_comments = std::move(scanned.of_file);
-  for (std::size_t i = 0; i < std::min(scanned.of_entries.size(), into.entries.size()); ++i) {
-    const EntryComments& found = scanned.of_entries[i];
-    EntryComments& kept = into.entry_comments[key_of(into.entries[i])];  // two entries may name one finding
-    kept.above.insert(kept.above.end(), found.above.begin(), found.above.end());
-    if (!found.beside.empty()) kept.put_beside(found.beside);
-  }
-}
-
-std::string comment_lines(const Comments& comments, std::string_view indent) {
-  std::string out;
-  for (const std::string& comment : comments) out += std::string(indent) + comment + "\n";
-  return out;
+  for (std::size_t i = 0; i < std::min(scanned.of_entries.size(), into.entries.size()); ++i)
+    into.entry_comments[key_of(into.entries[i])].add(scanned.of_entries[i]);  // two entries may name one finding
 }
 
 /// Of two entries for one finding the first stays: the one that accepts more, and then the one that has a reason.
@@ -58,25 +48,17 @@ Result<BaselineFile> read_baseline_file(std::string_view text) {
   const auto utf8 = as_utf8(text);
   if (!utf8) return utf8.error();
   BaselineFile out{.entries = *std::move(entries)};
-  keep_comments(scan_comments(*utf8), out);
+  keep_comments(cli::scan_comments(*utf8), out);
   return out;
 }
 
 std::string baseline_file_text(const BaselineFile& baseline) {
-  const std::vector<BaselineEntry> entries = sorted_and_distinct(baseline.entries);
-  std::string out = comment_lines(baseline.file_comments.head, "");
-  out += R"({"format": )" + std::to_string(kRunFormat) + ", \"accepted\": [\n";
-  for (const BaselineEntry& entry : entries) {
+  std::vector<cli::CommentedEntry> lines;
+  for (const BaselineEntry& entry : sorted_and_distinct(baseline.entries)) {
     const auto found = baseline.entry_comments.find(key_of(entry));
-    const EntryComments comments = found == baseline.entry_comments.end() ? EntryComments() : found->second;
-    out += comment_lines(comments.above, "  ");
-    out += "  " + baseline_line(entry);
-    if (&entry != &entries.back()) out += ",";
-    if (!comments.beside.empty()) out += " " + comments.beside;
-    out += "\n";
+    lines.push_back({baseline_line(entry), found == baseline.entry_comments.end() ? cli::EntryComments() : found->second});
   }
-  out += comment_lines(baseline.file_comments.end_of_list, "  ");
-  return out + "]}\n" + comment_lines(baseline.file_comments.tail, "");
+  return cli::commented_list(R"({"format": )" + std::to_string(kRunFormat) + R"(, "accepted": [)", lines, baseline.file_comments);
 }
 
 std::vector<std::string> dropped_comments(const BaselineFile& baseline) {
@@ -86,8 +68,7 @@ std::vector<std::string> dropped_comments(const BaselineFile& baseline) {
   for (const auto& [key, comments] : baseline.entry_comments) {
     if (listed.contains(key)) continue;
     const std::string lead = "dropped " + std::string(info_of(key.rule).id) + " of " + key.object + ", with its comment: ";
-    for (const std::string& comment : comments.above) out.push_back(lead + comment);
-    if (!comments.beside.empty()) out.push_back(lead + comments.beside);
+    for (const std::string& comment : comments.all()) out.push_back(lead + comment);
   }
   return out;
 }

@@ -9,7 +9,7 @@
 
 #include "sim/core/result.hpp"
 #include "tools/drill/baseline.hpp"
-#include "tools/drill/baseline_comments.hpp"
+#include "tools/sweep/baseline/comments.hpp"
 
 namespace sim::drill {
 
@@ -23,8 +23,8 @@ struct BaselineKey {
 /// The comments are kept apart from the entries, so that they outlast a renewal of these.
 struct BaselineFile {
   std::vector<BaselineEntry> entries{};
-  FileComments file_comments{};
-  std::map<BaselineKey, EntryComments> entry_comments{};
+  cli::FileComments file_comments{};
+  std::map<BaselineKey, cli::EntryComments> entry_comments{};
 };
 
 /// The errors are those of read_baseline().

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 
 #include "tools/drill/written.hpp"
 #include "tools/host/os/files.hpp"
@@ -12,6 +11,7 @@
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/together.hpp"
+#include "tools/sweep/baseline/baseline.hpp"
 
 namespace sim::drill {
 
@@ -48,14 +48,8 @@ std::string patch_note(const Patch& patch, const std::string& path) {
 
 /// The baseline that --write-baseline replaces, unless --baseline has read it. An empty one if there is none.
 Result<BaselineFile> replaced_unread(const cli::DrillOptions& options) {
-  std::error_code none;
-  if (!std::filesystem::is_regular_file(options.write_baseline, none)) return BaselineFile();
-  if (std::filesystem::equivalent(options.write_baseline, options.baseline, none)) return BaselineFile();
-  // Not by read_file(), which would note an input that may not be replaced.
-  std::ifstream in(options.write_baseline);
-  std::string text(std::min<std::uintmax_t>(std::filesystem::file_size(options.write_baseline, none), kMostBaselineBytes), '\0');
-  in.read(text.data(), static_cast<std::streamsize>(text.size()));
-  return read_baseline_file(text);
+  const auto text = cli::unread_baseline_text(options.write_baseline, options.baseline);
+  return text ? read_baseline_file(*text) : BaselineFile();
 }
 
 bool loses_comments(const cli::DrillOptions& options) {

@@ -1,6 +1,7 @@
 #include "tools/soak/command.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -22,16 +23,19 @@ namespace sim::cli {
 
 namespace {
 
-/// Keeps a bundle for each cause of failure, and the next seed. False: a file could not be written.
+/// Keeps a bundle for each cause of failure that is new in this soak, and the next seed. False: a file could not be written.
 bool note_turn(Soaked& one, const explore::Tally& tally) {
   if (!make_folder(one.folder)) return false;
   for (const explore::Group& group : tally.groups()) {
+    if (!one.causes.insert(group.key()).second) continue;
     const std::string path = fmt::format("{}/seed-{}.json", one.folder, group.cheapest.seed);
-    const CheckedBundle bundle = failure_bundle_at(path, one.scenario, group.cheapest, {tally.seeds(), group.seeds});
+    const explore::Frequency frequency{
+        .seeds = tally.seeds(), .failed = group.seeds, .cause = explore::group_key(group.cheapest).cause};
+    const CheckedBundle bundle = failure_bundle_at(path, one.scenario, group.cheapest, frequency);
     if (!soak_writes(path, bundle.text)) return false;
     complain(fmt::format("{}: seed {} violates {}; kept in {}", one.path, group.cheapest.seed, group.claim, path));
     if (!bundle.repeats()) complain(path + ": " + bundle.warning());
-    if (one.first_failure.empty()) one.first_failure = fmt::format("seed {}: {}", group.cheapest.seed, group.claim);
+    one.failures.push_back(fmt::format("seed {}: {}", group.cheapest.seed, group.claim));
   }
   one.next += tally.seeds();
   one.seeds += tally.seeds();
@@ -45,23 +49,30 @@ Exit print_soak(const std::vector<Soaked>& all) {
   Table table{.columns = {{"scenario"}, {"seeds", number}, {"violations", number}, {"undecided", number}}};
   std::uint64_t seeds = 0;
   std::uint64_t failed = 0;
+  std::uint64_t undecided = 0;
   std::uint64_t scenarios = 0;
   for (const Soaked& one : all) {
     if (one.seeds == 0) continue;
     table.rows.push_back({.cells = {one.path, std::to_string(one.seeds), std::to_string(one.failed), std::to_string(one.undecided)},
-                          .note = one.first_failure});
+                          .note = fmt::format("{}", fmt::join(one.failures, "; "))});
     seeds += one.seeds;
     failed += one.failed;
+    undecided += one.undecided;
     ++scenarios;
   }
   print(table.text());
   check::Caveats caveats;
+  for (const Soaked& one : all) {
+    if (one.seeds == 0) caveats.add_not_checked({.what = one.path, .why = "no seed has ended in time", .asked_for = seeds == 0});
+  }
+  if (seeds > 0 && undecided == seeds)
+    caveats.add_not_checked({.what = "all seeds", .why = "they are undecided", .asked_for = true});
   const verdicts::Remarks remarks = remarks_of_soak(all);
   add_unsimulated(caveats, remarks);
   add_limits_of_tracer(caveats, remarks);
   print(caveats_text(caveats));
   print(fmt::format("{} seeds of {} scenarios, {} violations\n", seeds, scenarios, failed));
-  return failed > 0 ? Exit::violated : Exit::ok;
+  return exit_with(caveats, failed > 0 ? Exit::violated : Exit::ok);
 }
 
 }  // namespace

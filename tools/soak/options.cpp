@@ -32,7 +32,7 @@ void add_soak(CLI::App& app, const std::string& program, const Registry& registr
       ->type_name("N");
   command->footer(
       "\nCtrl-C ends it early, with the table of what ran.\n\nExit codes:\n  0  every claim holds\n  1  a claim is violated\n"
-      "  2  bad input\n\nExample:\n  simulate soak raft --time-limit 10min");
+      "  2  bad input\n  3  no seed was decided\n\nExample:\n  simulate soak raft --time-limit 10min");
   command->callback(
       [&registry, &chosen, options] { chosen = [&registry, options] { return soak_scenarios(*options, registry); }; });
 }

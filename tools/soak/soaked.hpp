@@ -3,11 +3,13 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "sim/check/remarks.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/shrink/tally.hpp"
 #include "tools/soak/command.hpp"
 
 namespace sim::cli {
@@ -23,8 +25,9 @@ struct Soaked {
   std::uint64_t seeds = 0;
   std::uint64_t failed = 0;
   std::uint64_t undecided = 0;
-  std::string first_failure{};
-  std::string next_file{};  ///< it has the next seed
+  std::set<explore::GroupKey> causes{};  ///< each has a bundle
+  std::vector<std::string> failures{};   ///< a phrase for each of them
+  std::string next_file{};               ///< it has the next seed
   verdicts::Remarks remarks{};
 };
 

@@ -44,6 +44,7 @@ struct Trial {
   std::optional<Scenario> scenario{};  ///< empty: it was refused
   std::optional<Report> report{};      ///< empty: the soak ended first
   std::string limit{};
+  explore::GroupKey cause{};  ///< of a violation
 };
 
 std::vector<Variation> shuffled(std::vector<Variation> variations, const std::string& name) {
@@ -73,10 +74,11 @@ void run_trial(Trial& trial, const PromiseLimits& limits, double end) {
   trial.report = run.report();
   const ClaimReport* violation = trial.report->violation();
   if (violation == nullptr) return;
+  trial.cause = explore::group_key(explore::outcome_of(run, explore::claims_of(*trial.scenario)));
   trial.limit = limits.passed(trial.of->soaked->scenario, *trial.variation, *trial.scenario, trial.seed, *violation);
 }
 
-/// Prints a violation, and keeps its bundle. False: a file could not be written.
+/// Prints a violation, and keeps its bundle if its cause is new. False: a file could not be written.
 bool note_violation(const Trial& trial, const ClaimReport& violation, const std::string& program) {
   Soaked& soaked = *trial.of->soaked;
   const std::string kind = trial.limit.empty() ? "violation" : "past a limit (" + trial.limit + ")";
@@ -89,6 +91,7 @@ bool note_violation(const Trial& trial, const ClaimReport& violation, const std:
     return true;
   }
   ++soaked.failed;
+  if (!soaked.causes.insert(trial.cause).second) return true;
   const std::string path = fmt::format("{}/varied-{}.json", soaked.folder, trial.seed);
   const CheckedBundle bundle = checked_bundle_at(path, *trial.scenario, *trial.report, std::nullopt);
   if (!bundle.repeats()) complain(path + ": " + bundle.warning());

@@ -26,7 +26,7 @@ std::uint64_t percent_certain(double luck) {
 
 /// The seeds that ran to their end and in which the claim held. One that could not judge it shows nothing.
 std::uint64_t clean_seeds(const Earlier& earlier, const explore::Tally& tally) {
-  const std::uint64_t whole = tally.seeds() - tally.failed();
+  const std::uint64_t whole = tally.seeds() - tally.failed() - tally.known();
   for (const explore::ClaimTally& one : tally.claims()) {
     if (one.claim.name == earlier.claim) return std::min(whole, one.in(ClaimStatus::holds));
   }
@@ -78,6 +78,14 @@ explore::SeedRange seeds_after(const Earlier& earlier) {
   const std::uint64_t seeds = std::max(kLeastSeeds, explore::clean_seeds_for(earlier.frequency, 0.01));
   const std::uint64_t first = std::min(earlier.seed, std::uint64_t{INT64_MAX} - seeds + 1);  // there are no higher seeds
   return {first, first + seeds - 1};
+}
+
+explore::KnownFailures without_earlier(explore::KnownFailures known, const Earlier& earlier) {
+  const std::string& cause = earlier.frequency.cause;
+  std::erase_if(known.accepted, [&](const auto& entry) {
+    return entry.first.claim == earlier.claim && (cause.empty() || entry.first.cause == cause);
+  });
+  return known;
 }
 
 std::uint64_t violations_of(const explore::Tally& tally, const std::string& claim) {

@@ -22,7 +22,10 @@ struct Earlier {
 /// and to be 99 % certain that the rate has fallen.
 explore::SeedRange seeds_after(const Earlier& earlier);
 
-/// The number of seeds that violated a claim.
+/// The earlier failure must not pass as a known one. If its bundle names no cause, no failure of its claim does.
+explore::KnownFailures without_earlier(explore::KnownFailures known, const Earlier& earlier);
+
+/// The number of seeds that violated a claim, without the known failures.
 std::uint64_t violations_of(const explore::Tally& tally, const std::string& claim);
 /// The certainty that the earlier failure has become rarer: from 0 to 99 percent. Empty: it still happens.
 std::optional<std::uint64_t> certainty_of(const Earlier& earlier, const explore::Tally& tally);

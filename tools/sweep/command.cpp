@@ -6,7 +6,9 @@
 
 #include "sim/scenario/run.hpp"
 #include "tools/host/files/bundle.hpp"
+#include "tools/host/files/crash_report.hpp"
 #include "tools/host/files/scenario_file.hpp"
+#include "tools/host/os/crash.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/guard.hpp"
@@ -15,6 +17,7 @@
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/expected.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/sweep/baseline/baseline.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/command.hpp"
 #include "tools/sweep/crew.hpp"
@@ -78,7 +81,9 @@ bool has_claim(const Scenario& scenario, const std::string& name) {
 /// Runs the cheapest seed of the group again, saves it as a bundle, and adds that to the report.
 Exit keep_bundle(SweepReport& report, const explore::Group& group) {
   const explore::Outcome& cheapest = group.cheapest;
-  const explore::Frequency frequency{report.swept.tally.seeds(), violations_of(report.swept.tally, group.claim)};
+  const explore::Frequency frequency{.seeds = report.swept.tally.seeds(),
+                                     .failed = violations_of(report.swept.tally, group.claim),
+                                     .cause = explore::group_key(cheapest).cause};
   const std::string path = failure_bundle_path(report.options.out, group.claim, cheapest.seed);
   const CheckedBundle bundle = failure_bundle_at(path, report.scenario, cheapest, frequency);
   if (!bundle.repeats()) report.first_differences[cheapest.seed] = bundle.first_difference;
@@ -100,20 +105,45 @@ Exit keep_bundles(SweepReport& report) {
   return worst;
 }
 
+/// Writes `--write-baseline`. Then the failures are known ones.
+Exit accept_failures(SweepReport& report, Swept& swept, Baseline& baseline) {
+  const Exit exit = write_baseline(baseline, report.options, report.scenario, swept);
+  if (!baseline.is_written) return exit;
+  for (std::size_t i = 0; i < report.bundles.size(); ++i) baseline.bundles[report.groups[i].key()] = report.bundles[i];
+  swept.tally.accept_failures();
+  report.groups.clear();
+  report.bundles.clear();
+  return exit;
+}
+
+std::string printed_report(const SweepReport& report) {
+  if (prints_baseline(report.options)) return {};
+  return report.options.json ? sweep_json(report) : sweep_text(report);
+}
+
 /// Looks for the decisive events in the cheapest seeds of the most frequent failures, until Ctrl-C. Who limits the time of the
 /// sweep does not want to wait much longer for each of them.
-void find_reasons(SweepReport& report, double time_limit, unsigned jobs) {
+///
+/// The search takes the protocol where no seed has been, also past other violations. So it may crash. Then the program ends with
+/// the report so far, and with `exit`.
+void find_reasons(SweepReport& report, Exit exit, double time_limit, unsigned jobs) {
   const double seconds = time_limit > 0 ? std::clamp(time_limit, 2.0, 60.0) : 60;
   constexpr std::size_t most = 3;
   if (report.swept.ended == Ended::interrupted) return;
   if (!report.first_differences.empty()) return;  // the search repeats parts of a run
+  // The usual report of a crash would replace the JSON and the JUnit, and name a command that does not repeat it.
+  hand_crashes_to([](const CrashedRun&) { say_of_crash("note", "the search for decisive events has varied this seed's run"); });
   for (const explore::Group& group : report.groups) {
     // A signal may have come during the bundles or the last group, and the next search would forget it.
-    if (report.decisive.size() == most || Interrupt::requested()) return;
+    if (report.decisive.size() == most || Interrupt::requested()) break;
+    SweepReport after_crash = report;
+    after_crash.search_crashed = true;
+    const FallbackReport fallback(visible(printed_report(after_crash)), exit);
     const ShrinkCase failing{report.scenario, group.cheapest.seed, {}};
     const auto reasons = reasons_of(failing, {.events = 5'000'000, .seconds = seconds, .jobs = jobs});
     report.decisive.push_back(reasons ? decisive_events(failing, *reasons, 1) : Decisive());
   }
+  hand_crashes_to({});
 }
 
 Exit write_junit(const SweepReport& report) {
@@ -123,25 +153,32 @@ Exit write_junit(const SweepReport& report) {
   return Exit::usage;
 }
 
-Exit lead(const Scenario& scenario, const SweepOptions& options, const SweepBounds& bounds, const std::optional<Earlier>& earlier,
-          unsigned jobs, Ranks& ranks) {
-  const Swept swept = sweep(scenario, bounds, jobs, ranks);
-  SweepReport report{scenario, options, bounds.seeds, swept, swept.tally.groups(), {}, earlier};
-  Exit kept = options.out.empty() ? Exit::ok : keep_bundles(report);
-  find_reasons(report, bounds.seconds, jobs);
-  print(options.json ? sweep_json(report) : sweep_text(report));
-  if (!options.junit.empty()) kept = std::max(kept, write_junit(report));
-  if (kept != Exit::ok) return kept;
-  const std::string verdict = verdict_of(scenario, swept);
+Exit exit_of_verdict(const SweepReport& report) {
+  const std::string verdict = verdict_of(report.scenario, report.swept);
   const bool fails = verdict == "violation" || verdict == "not-reached";
   const Exit usual = fails ? Exit::violated : verdict == "undecided" ? Exit::undecided : Exit::ok;
-  if (usual == Exit::ok && after_caveats(earlier, swept).undecided() != nullptr) return Exit::undecided;
-  if (!options.as_expected) return usual;
+  if (usual == Exit::ok && after_caveats(report.earlier, report.swept).undecided() != nullptr) return Exit::undecided;
+  if (!report.options.as_expected) return usual;
   std::vector<std::string> violated;
-  for (const explore::ClaimTally& claim : swept.tally.claims()) {
-    if (claim.in(ClaimStatus::violated) > 0) violated.push_back(claim.claim.name);
+  for (const explore::ClaimTally& claim : report.swept.tally.claims()) {
+    if (claim.failed() > 0) violated.push_back(claim.claim.name);
   }
-  return exit_as_expected(options.path, scenario, usual, violated);
+  return exit_as_expected(report.options.path, report.scenario, usual, violated);
+}
+
+Exit lead(const Scenario& scenario, const SweepOptions& options, const SweepBounds& bounds, const std::optional<Earlier>& earlier,
+          Baseline& baseline, Ranks& ranks) {
+  const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
+  Swept swept = sweep(scenario, bounds, jobs, ranks, earlier ? without_earlier(baseline.known(), *earlier) : baseline.known());
+  SweepReport report{scenario, options, bounds.seeds, swept, swept.tally.groups(), {}, earlier};
+  if (!options.baseline.empty() || !options.write_baseline.empty()) report.baseline = &baseline;
+  Exit kept = options.out.empty() ? Exit::ok : keep_bundles(report);
+  if (!options.write_baseline.empty()) kept = std::max(kept, accept_failures(report, swept, baseline));
+  if (!options.junit.empty()) kept = std::max(kept, write_junit(report));
+  const Exit exit = kept == Exit::ok ? exit_of_verdict(report) : kept;
+  find_reasons(report, exit, bounds.seconds, jobs);
+  print(printed_report(report));
+  return exit;
 }
 
 /// Whether a group that begins during a run may bring the claim of this full name. Some systems start others, and the run decides
@@ -164,7 +201,11 @@ Exit sweep_seeds(const SweepOptions& options, const Registry& registry) {
 }
 
 Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ranks) {
-  const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
+  auto baseline = open_baseline(options);
+  return baseline ? lead_sweep(options, registry, ranks, *baseline) : Exit::usage;
+}
+
+Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ranks, Baseline& baseline) {
   std::optional<Earlier> earlier;
   const auto bounds = bounds_of(options, earlier);
   auto scenario = bounds ? open_scenario(options.path, options.sets, registry) : std::nullopt;
@@ -175,7 +216,7 @@ Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ra
     complain(fmt::format("--after {}: {} has no claim {}", options.after, options.path, earlier->claim));
     scenario.reset();
   }
-  return scenario ? lead(*scenario, options, *bounds, earlier, jobs, ranks) : Exit::usage;
+  return scenario ? lead(*scenario, options, *bounds, earlier, baseline, ranks) : Exit::usage;
 }
 
 }  // namespace sim::cli

@@ -15,5 +15,8 @@ extern "C" Exit compare_settings(const CompareOptions& options, const Registry& 
 class Ranks;
 /// The part of rank 0 in sweep_seeds(), for a command that has joined the other ranks already.
 Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ranks);
+struct Baseline;
+/// The same, for a command that has opened the baseline too.
+Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ranks, Baseline& baseline);
 
 }  // namespace sim::cli

@@ -2,6 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cctype>
+
+#include "sim/core/digest.hpp"
 #include "tools/host/os/guard.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/words.hpp"
@@ -22,13 +26,45 @@ Report report_of(const explore::Outcome& outcome) {
   return out;
 }
 
+/// Windows and GitHub's artifacts refuse the listed signs. Beyond ASCII, file systems and archives differ in what they take.
+bool is_portable(char c) { return c > ' ' && c <= '~' && std::string_view(R"("*:<>?|)").find(c) == std::string_view::npos; }
+
+/// Windows takes "aux.json" for the device AUX.
+bool begins_with_device(std::string name) {
+  const std::size_t dot = name.find('.');
+  if (dot == std::string::npos) return false;  // the seed follows
+  name.resize(dot);
+  std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  if (name.starts_with("com") || name.starts_with("lpt")) return name.size() == 4 && name.back() >= '0' && name.back() <= '9';
+  return name == "con" || name == "prn" || name == "aux" || name == "nul" || name == "conin$" || name == "conout$";
+}
+
+/// A name that loses more than its separators gets a hash of the whole.
+std::string portable_name(std::string claim) {
+  constexpr std::size_t kMaxLength = 112;  // with any seed and the ending, below the 143 bytes of eCryptfs
+  constexpr std::size_t kHashDigits = 8;
+  const std::string hash = hex(digest_of_text(claim)).substr(0, kHashDigits);
+  std::ranges::replace_if(
+      claim, [](char c) { return std::string_view("/\\ \t\n").find(c) != std::string_view::npos; }, '-');
+  if (begins_with_device(claim)) claim.insert(0, "_");
+  if (claim.size() <= kMaxLength && std::ranges::all_of(claim, is_portable)) return claim;
+  std::string out;
+  for (const char c : claim) {
+    if (is_portable(c)) {
+      out += c;
+    } else if (!out.ends_with('-')) {
+      out += '-';
+    }
+  }
+  out.resize(std::min(out.size(), kMaxLength - kHashDigits - 1));
+  if (!out.ends_with('-')) out += '-';
+  return out + hash;
+}
+
 }  // namespace
 
-std::string failure_bundle_path(const std::string& folder, std::string claim, std::uint64_t seed) {
-  for (char& c : claim) {
-    if (std::string_view("/\\ \t\n").find(c) != std::string_view::npos) c = '-';
-  }
-  return file_in(folder, fmt::format("{}-{}", claim, seed), ".json");
+std::string failure_bundle_path(const std::string& folder, const std::string& claim, std::uint64_t seed) {
+  return file_in(folder, fmt::format("{}-{}", portable_name(claim), seed), ".json");
 }
 
 CheckedBundle failure_bundle_at(const std::string& path, const Scenario& scenario, const explore::Outcome& failure,

@@ -41,7 +41,8 @@ void add_comparison(CLI::App& command, CompareOptions& options) {
       ->needs("--measure");
   command.add_flag("--plot", options.plot, "With --vary: also show the measures as bars");
   for (const char* name : {"--measure", "--csv", "--svg", "--plot"}) command.get_option(name)->needs(vary)->excludes(find);
-  for (const char* name : {"--stop-after", "--out", "--after", "--as-expected", "--verbose", "--junit"}) {
+  for (const char* name :
+       {"--stop-after", "--out", "--after", "--as-expected", "--verbose", "--junit", "--baseline", "--write-baseline"}) {
     vary->excludes(command.get_option(name));
     find->excludes(command.get_option(name));
   }
@@ -77,7 +78,11 @@ void add_sweep(CLI::App& app, const std::string& program, const Registry& regist
   command->add_flag(
       "--as-expected", options->as_expected,
       "Exit with 0 if the scenario's `expect` comes true, and with 1 if not.\nUse it to test that your claims find a known bug");
-  command->add_flag("--verbose", options->verbose, "Print the full report: every claim, and more causes of failure");
+  command->add_option("--baseline", options->baseline, "Accept the causes of failure that this file lists")->type_name("FILE");
+  command->add_option("--write-baseline", options->write_baseline, "Accept all causes of failure, and list them in this file")
+      ->type_name("FILE")
+      ->excludes("--stop-after", "--after", "--as-expected");
+  command->add_flag("--verbose", options->verbose, "Print the full report: every claim, and each cause in full");
   command->add_option("--junit", options->junit, "Also write the report as JUnit XML, with a test for each claim")
       ->type_name("FILE");
   auto comparison = std::make_shared<CompareOptions>();

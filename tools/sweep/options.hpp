@@ -21,8 +21,10 @@ struct SweepOptions {
   bool as_expected = false;      ///< as in RunCall
   bool json = false;
   bool verbose = false;
-  bool seeds_given = false;  ///< `seeds` counts also with `after`, which otherwise chooses them
-  std::string junit{};       ///< a file for the report as JUnit XML; empty: none
+  bool seeds_given = false;      ///< `seeds` counts also with `after`, which otherwise chooses them
+  std::string junit{};           ///< a file for the report as JUnit XML; empty: none
+  std::string baseline{};        ///< a file of known failures; empty: none
+  std::string write_baseline{};  ///< the same, to be written
 };
 
 }  // namespace sim::cli

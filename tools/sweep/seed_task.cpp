@@ -21,7 +21,7 @@ std::optional<explore::Outcome> outcome_of_seed(const Scenario& scenario, const 
 
 std::optional<FinishedRun> tallied(std::optional<explore::Outcome> outcome, explore::Tally& tally) {
   if (!outcome) return std::nullopt;
-  const bool failed = outcome->violated();
+  const bool failed = tally.is_new_failure(*outcome);
   auto read = [&tally, outcome = *std::move(outcome)]() mutable {
     tally.add(std::move(outcome));
     return true;

@@ -8,12 +8,12 @@
 
 namespace sim::cli {
 
-Swept sweep(const Scenario& scenario, const SweepBounds& bounds, unsigned jobs, Ranks& ranks) {
+Swept sweep(const Scenario& scenario, const SweepBounds& bounds, unsigned jobs, Ranks& ranks, explore::KnownFailures known) {
   const Interrupt interrupt;
   Dispatcher dispatcher(ranks, seed_job(scenario, bounds.seeds.first));
   const double begun = wall_seconds();
   const auto claims = explore::claims_of(scenario);
-  explore::Tally tally(claims);
+  explore::Tally tally(claims, {}, std::move(known));
   const auto run = [&](const Ticket& ticket) { return tallied(outcome_of_seed(scenario, claims, ticket), tally); };
   const auto from_worker = [&](std::uint64_t, const Value& result) { return *tallied(*explore::outcome_from(result), tally); };
   const Ended ended = spread_runs({.first = bounds.seeds.first,

@@ -27,7 +27,8 @@ struct Swept {
 };
 
 /// Runs a sweep with this number of threads, and with the help of other ranks (help_sweep()). For rank 0.
-Swept sweep(const Scenario& scenario, const SweepBounds& bounds, unsigned jobs, Ranks& ranks);
+/// Known failures do not count for SweepBounds::stop_after.
+Swept sweep(const Scenario& scenario, const SweepBounds& bounds, unsigned jobs, Ranks& ranks, explore::KnownFailures known = {});
 
 /// Runs the seeds that rank 0 gives out, until rank 0 ends the sweep. For the other ranks.
 void help_sweep(const Scenario& scenario, unsigned jobs, Ranks& ranks);

@@ -18,13 +18,14 @@
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/screen.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/sweep/baseline/report.hpp"
+#include "tools/sweep/causes_text.hpp"
 #include "tools/sweep/places.hpp"
 
 namespace sim::cli {
 
 namespace {
 
-constexpr std::size_t kGroupsShown = 10;
 constexpr std::size_t kSeedsShown = 10;
 
 std::string share(std::uint64_t part, std::uint64_t whole) {
@@ -71,8 +72,10 @@ std::string tallied_text(const explore::ClaimTally& tally, std::uint64_t seeds, 
       return line(required ? red("NOT REACHED") : yellow("NOT REACHED"), required ? ", required: no seed" : ": no seed");
     return line(green("reached    "), fmt::format(": {}, {}", plural(reached, "seed"), share(reached, seeds)));
   }
-  if (const std::uint64_t n = in(ClaimStatus::violated); n > 0) return line(red("VIOLATED   "), ": " + plural(n, "seed"));
+  if (const std::uint64_t n = tally.failed(); n > 0)
+    return line(red("VIOLATED   "), ": " + plural(n, "seed") + (tally.known > 0 ? ", and " + grouped(tally.known) + " known" : ""));
   if (const std::uint64_t n = in(ClaimStatus::undecided); n > 0) return line(yellow("undecided  "), ": " + plural(n, "seed"));
+  if (tally.known > 0) return line(yellow("known      "), ": fails in " + plural(tally.known, "seed"));
   const std::uint64_t not_judged = in(ClaimStatus::not_judged);
   if (not_judged == seeds)
     return line(yellow("NOT JUDGED "), tally.claim.kind == "eventually" ? ": nothing to judge" : ": no seed");
@@ -96,8 +99,9 @@ std::string claims_text(const Scenario& scenario, const explore::Tally& tally) {
 ClaimCounts::As counted_as(const explore::ClaimTally& tally) {
   using enum ClaimCounts::As;
   if (tally.claim.kind == "sometimes") return tally.in(ClaimStatus::reached) > 0 ? reached : not_reached;
-  if (tally.in(ClaimStatus::violated) > 0) return violated;
+  if (tally.failed() > 0) return violated;
   if (tally.in(ClaimStatus::undecided) > 0) return undecided;
+  if (tally.known > 0) return known;
   return tally.in(ClaimStatus::holds) == 0 || tally.in(ClaimStatus::not_judged) > 0 ? not_judged : holds;
 }
 
@@ -116,48 +120,6 @@ std::string claims_summary(const Scenario& scenario, const explore::Tally& tally
   return counts.text() + in_full;
 }
 
-Value first_difference_in(const SweepReport& report, const explore::Group& group) {
-  const auto found = report.first_differences.find(group.cheapest.seed);
-  return found == report.first_differences.end() ? Value() : found->second;
-}
-
-std::string group_text(const explore::Group& group, const std::string& bundle, const Decisive& decisive, const Value& difference) {
-  const explore::Outcome& best = group.cheapest;
-  std::string out = fmt::format("  {}  {}, first {}\n", bold(group.claim), plural(group.seeds, "seed"), group.first);
-  const std::size_t quoted = std::min(best.message.find("\n  "), best.message.size());  // a stack or a log keeps its lines
-  out += "           " + wrapped(best.message.substr(0, quoted), 80, 11, 11) +
-         wrapped_message(best.message.substr(quoted), 80, 11) + "\n";
-  out += fmt::format("           cheapest: seed {}, {}{}\n", best.seed, plural(best.events, "event"),
-                     bundle.empty() ? "" : ", kept in");
-  if (!bundle.empty()) out += "           " + bundle + "\n";
-  if (!difference.is_nil()) out += "           " + wrapped(difference_warning(difference), 80, 11, 11) + "\n";
-  for (const std::string& line : decisive.lines) out += "           " + wrapped("decisive: " + line, 80, 11, 11) + "\n";
-  return out;
-}
-
-/// An item for each cause. The first has the title.
-std::vector<std::string> failure_items(const SweepReport& report) {
-  std::vector<std::string> out;
-  for (std::size_t i = 0; i < report.groups.size(); ++i) {
-    out.push_back(group_text(report.groups[i], report.bundles.empty() ? "" : report.bundles[i],
-                             i < report.decisive.size() ? report.decisive[i] : Decisive(),
-                             first_difference_in(report, report.groups[i])));
-  }
-  if (out.empty()) return out;
-  out.front().insert(0,
-                     fmt::format("failures   {}, {}\n", plural(report.swept.tally.failed(), "seed"), plural(out.size(), "cause")));
-  return out;
-}
-
-std::string failures_text(const SweepReport& report) {
-  const std::vector<std::string> items = failure_items(report);
-  std::string out;
-  for (std::size_t i = 0; i < std::min(items.size(), kGroupsShown); ++i) out += items[i];
-  if (items.size() > kGroupsShown)
-    out += fmt::format("  ... and {} (all in --json)\n", plural(items.size() - kGroupsShown, "cause"));
-  return out;
-}
-
 /// The claims that some seeds could not judge, or gave up on. One that the scenario asks for must be judged by some seed, and
 /// a promise by each.
 check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& tally) {
@@ -167,7 +129,7 @@ check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& t
       out.add_not_checked({it.claim.name, "undecided in " + plural(n, "seed"), true});
     // A seed that ends at a violation leaves the other claims open.
     const std::uint64_t unjudged = it.in(ClaimStatus::not_judged);
-    if (unjudged <= tally.failed() || it.claim.kind == "sometimes") continue;
+    if (unjudged <= tally.failed() + tally.known() || it.claim.kind == "sometimes") continue;
     const std::string& name = it.claim.name;
     const bool is_of_own_clients = it.claim.kind == "history" && explore::is_opaque(scenario);
     const bool asked_for = scenario.asks_for(name) || is_of_own_clients ||
@@ -195,6 +157,11 @@ check::Caveats sweep_caveats(const SweepReport& report) {
   if (tally.undecided() > 0 && out.undecided() == nullptr)
     out.add_not_checked({.what = plural(tally.undecided(), "seed"), .why = "no claim was judged", .asked_for = true});
   out.add(after_caveats(report.earlier, report.swept));
+  out.add(baseline_caveats(report));
+  if (report.search_crashed) {
+    out.add_not_checked({.what = "the decisive events of " + report.groups[report.decisive.size()].claim,
+                         .why = "the search crashed, as standard error shows"});
+  }
   return out;
 }
 
@@ -266,10 +233,14 @@ std::string outcome_text(const SweepReport& report) {
     out += red("not reached") + ": no violation in " + plural(tally.seeds(), "seed") + ", but a required claim was missed";
   } else if (verdict == "undecided") {
     const bool early = tally.undecided() == 0 && report.swept.ended != Ended::all_run;
-    out += yellow("undecided") + (early ? ", it ended early" : "") + ": no violation in " + plural(tally.seeds(), "seed");
+    const std::string found =
+        is_used_up(tally) ? "no seed is left" : "no violation in " + plural(tally.seeds() - tally.known(), "seed");
+    out += yellow("undecided") + (early ? ", it ended early" : "") + ": " + found;
   } else {
-    out += green("every claim holds") + " in " + plural(tally.seeds(), "seed") + failed_share_text(tally.unpromised());
+    out +=
+        green("every claim holds") + " in " + plural(tally.seeds() - tally.known(), "seed") + failed_share_text(tally.unpromised());
   }
+  if (tally.known() > 0) out += "; " + yellow("known failures used up " + plural(tally.known(), "seed"));
   for (const SweepWarning& warning : warnings_in(tally)) out += "; " + yellow(warning.sentence);
   out += "\n" + sent_requests_text(report);
   const std::vector<std::string> misses = missed(report.scenario, tally);
@@ -280,38 +251,19 @@ std::string outcome_text(const SweepReport& report) {
   }
   if (!report.scenario.expect) return out;
   const Expected found = expected_in(report);
+  const std::string kind = report.baseline == nullptr ? "a violation of " : "a new violation of ";
   const std::string note = found.seeds == 0
-                               ? "a violation of " + *report.scenario.expect + " was expected and not found: try more seeds"
+                               ? kind + *report.scenario.expect + " was expected and not found: try more seeds"
                                : fmt::format("the violation of {} was expected; it took {} to find", *report.scenario.expect,
                                              plural(found.first - report.asked.first + 1, "seed"));
   return out + "           " + wrapped(note, 80, 11, 11) + "\n";
-}
-
-std::string command_for(const SweepReport& report, std::uint64_t seed) {
-  RunCall run;
-  run.program = report.options.program;
-  run.path = report.options.path;
-  run.sets = report.options.sets;
-  run.seed = seed;
-  return run_command(run);
-}
-
-std::string reproduce_text(const SweepReport& report) {
-  const explore::Outcome* best = report.swept.tally.cheapest();
-  const std::vector<std::uint64_t>& undecided = report.swept.tally.undecided_seeds();
-  if (best == nullptr) return undecided.empty() ? "" : "see why    " + command_for(report, undecided.front()) + "\n";
-  std::string out = "reproduce  " + command_for(report, best->seed) + "\n";
-  for (std::size_t i = 0; i < report.bundles.size(); ++i) {
-    if (report.groups[i].cheapest.seed == best->seed && !report.bundles[i].empty())
-      out += "           " + replay_command(report.options.program, report.bundles[i]) + "\n";
-  }
-  return out;
 }
 
 /// A case of a user's test. Of the seeds in which it failed, one with a bundle is shown, or else the first.
 JunitCase failed_or_skipped(const SweepReport& report, const explore::ClaimTally& test) {
   const std::uint64_t failed = test.in(ClaimStatus::violated);
   if (failed == 0) return {test.claim.name, JunitCase::Result::skipped, test.message};
+  if (test.failed() == 0) return {test.claim.name, JunitCase::Result::skipped, "a known failure: " + test.message};
   const auto story = [&](std::uint64_t seed) {
     return fmt::format("It failed in {} of {}. This is seed {}:\n{}\n", failed, plural(report.swept.tally.seeds(), "seed"), seed,
                        command_for(report, seed));
@@ -334,6 +286,7 @@ Value tallied_json(const explore::ClaimTally& tally, const verdicts::Remarks& re
   for (const auto& [status, seeds] : seeds_by_status) {
     if (seeds > 0) out.emplace_back(enum_name(status), count(seeds));
   }
+  if (tally.known > 0) out.emplace_back("known", count(tally.known));
   if (tally.in(ClaimStatus::reached) > 0) out.emplace_back("first_reached", count(tally.first_reached));
   return out;
 }
@@ -351,7 +304,8 @@ Value group_json(const SweepReport& report, std::size_t i) {
                     {"decisive", i < report.decisive.size() ? Value(report.decisive[i].events) : Value(Value::List())},
                     {"bundle", report.bundles.empty() || report.bundles[i].empty() ? Value() : Value(report.bundles[i])},
                     {"first_difference", first_difference_in(report, group)},
-                    {"reproduce", Value(command_for(report, group.cheapest.seed))}};
+                    {"reproduce", Value(command_for(report, group.cheapest.seed))},
+                    {"also", Value::List(group.also.begin(), group.also.end())}};
 }
 
 Value::List names_json(const std::vector<std::string>& names) { return {names.begin(), names.end()}; }
@@ -380,7 +334,7 @@ check::Caveats caveats_of_seeds(const Scenario& scenario, const explore::Tally& 
   out.add(unmatched_faults(scenario.plan, scenario.duration, tally.seeds(), [&](const std::string& name) {
     const auto mark = std::ranges::find(marks, name, &explore::MarkTally::name);
     // A seed that fails may end before the fault is due.
-    return tally.failed() + (mark == marks.end() ? 0 : mark->seeds);
+    return tally.failed() + tally.known() + (mark == marks.end() ? 0 : mark->seeds);
   }));
   return out;
 }
@@ -388,8 +342,9 @@ check::Caveats caveats_of_seeds(const Scenario& scenario, const explore::Tally& 
 std::string verdict_of(const Scenario& scenario, const Swept& swept) {
   if (swept.tally.failed() > 0) return "violation";
   const bool misses = !missed(scenario, swept.tally).empty();
-  if (misses && swept.ended == Ended::all_run) return "not-reached";
-  const bool cut_short = swept.ended == Ended::interrupted || swept.tally.seeds() == 0;
+  // A known failure may have ended the seeds that would reach the claim.
+  if (misses && swept.ended == Ended::all_run && swept.tally.known() == 0) return "not-reached";
+  const bool cut_short = swept.ended == Ended::interrupted || swept.tally.seeds() == 0 || is_used_up(swept.tally);
   check::Caveats caveats = caveats_of(scenario);
   caveats.add(unjudged_claims(scenario, swept.tally));
   return swept.tally.undecided() > 0 || cut_short || misses || caveats.undecided() != nullptr ? "undecided" : "ok";
@@ -399,18 +354,19 @@ std::string sweep_text(const SweepReport& report) {
   const explore::Tally& tally = report.swept.tally;
   if (std::string advice = refusal_text(tally.remarks()); !advice.empty() && tally.undecided() == tally.seeds()) return advice;
   const double virtual_seconds = static_cast<double>(tally.virtual_ns()) / 1e9;
-  std::string out = places_text(tally, report.options.verbose) + undecided_text(tally) + caveats_text(sweep_caveats(report));
+  std::string out = baseline_text(report) + places_text(tally, report.options.verbose) + undecided_text(tally) +
+                    caveats_text(sweep_caveats(report));
   out += fmt::format("run        digest {}, {}, {}\n", hex(tally.digest()), plural(tally.seeds(), "seed"),
                      plural(tally.events(), "event"));
   out += fmt::format("           {} virtual seconds in {:.3f} of wall clock: {} seeds a second\n",
                      grouped(static_cast<std::uint64_t>(virtual_seconds)), report.swept.wall,
                      rate(static_cast<double>(tally.seeds()) / std::max(report.swept.wall, 1e-9)));
   out += outcome_text(report) + after_text(report.earlier, report.swept) + reproduce_text(report);
-  const std::string header = header_text(report) + "\n";
-  if (report.options.verbose) return header + claims_text(report.scenario, tally) + failures_text(report) + out;
-  return fitted({{{header + claims_summary(report.scenario, tally) + "           " + faint("--verbose lists every claim") + "\n"}},
-                 {.items = failure_items(report), .least = 1, .counted = true},
-                 {{out}}});
+  std::string head = header_text(report) + "\n";
+  if (report.options.verbose) return head + claims_text(report.scenario, tally) + failures_text(report, SIZE_MAX) + out;
+  head += claims_summary(report.scenario, tally) + "           " + faint("--verbose lists every claim") + "\n";
+  const std::size_t room = kScreenLines - std::min(kScreenLines, lines_in(head + out));
+  return head + failures_text(report, room) + out;
 }
 
 std::string sweep_json(const SweepReport& report) {
@@ -473,6 +429,8 @@ std::string sweep_json(const SweepReport& report) {
       {"unreached", Value(names_json(tally.not_reached()))},
       {"untested", Value(names_json(tally.not_judged()))},
       {"unpromised", unpromised_json(tally.unpromised())},
+      {"baseline", baseline_json(report)},
+      {"search_crashed", Value(report.search_crashed)},
   };
   if (explore::is_opaque(report.scenario)) out.emplace_back("requests", count(tally.requests()));
   if (Value::List places = places_json(tally); !places.empty()) out.emplace_back("places", std::move(places));
@@ -489,8 +447,10 @@ std::string sweep_junit(const SweepReport& report) {
       story += "\n" + difference_warning(difference);
     suite.cases.push_back({group.claim, JunitCase::Result::failure, group.cheapest.message, story});
   }
+  add_baseline_junit(report, suite);
+  const JunitCase::Result if_missed = report.swept.tally.known() > 0 ? JunitCase::Result::error : JunitCase::Result::failure;
   for (const std::string& name : missed(report.scenario, report.swept.tally))
-    suite.cases.push_back({name, JunitCase::Result::failure, "the scenario requires that some seed reaches it"});
+    suite.cases.push_back({name, if_missed, "the scenario requires that some seed reaches it"});
   for (const explore::ClaimTally& it : report.swept.tally.claims()) {
     const bool holds =
         it.in(ClaimStatus::holds) > 0 && it.in(ClaimStatus::violated) == 0 && refusal_in(report.swept.tally.remarks()).empty();

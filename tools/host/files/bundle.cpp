@@ -109,6 +109,7 @@ class BundleWriter {
     if (with_digest_) out.emplace_back("digest", Value(hex(report.digest)));
     if (frequency_) {
       out.emplace_back("frequency", Value::Map{{"seeds", count(frequency_->seeds)}, {"failed", count(frequency_->failed)}});
+      if (!frequency_->cause.empty()) out.emplace_back("cause", frequency_->cause);
     }
     out.emplace_back("decisions", to_value(decisions_, scenario_));
     out.emplace_back("scenario", with_needed_arrivals(portable_));
@@ -195,6 +196,7 @@ Result<Bundle> read_bundle(const Value& document) {
   if (const Value* decisions = document.find("decisions"); decisions != nullptr) out.decisions = *decisions;
   if (const Value* frequency = document.find("frequency"); frequency != nullptr && !read_frequency(*frequency, out.frequency))
     return Error{"/frequency", R"(expected how many seeds of an earlier sweep failed, as {"seeds": 1000, "failed": 18})"};
+  if (out.frequency) out.frequency->cause = tree::text(document, "cause");
   if (const Value* claim = document.find("claim"); claim != nullptr && claim->text() != nullptr) out.claim = *claim->text();
   if (const Value* version = document.find("faultline"); version != nullptr && version->text() != nullptr)
     out.version = *version->text();

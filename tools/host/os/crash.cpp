@@ -8,6 +8,7 @@
 
 #include <array>
 #include <atomic>
+#include <cassert>
 #include <cerrno>
 #include <cstdint>
 #include <cstdio>
@@ -34,6 +35,7 @@ constexpr unsigned kReportSeconds = 10;
 
 /// The crash that is being reported. Only the first thread that sets it reports.
 std::atomic<const Crash*> g_reported{nullptr};
+std::atomic<const FallbackReport*> g_fallback{nullptr};
 
 enum class CrashRole : std::uint8_t { works, reports, repeats };
 thread_local CrashRole t_crash_role = CrashRole::works;
@@ -87,15 +89,22 @@ class FixedText {
   std::size_t size_ = 0;
 };
 
-void write_to_stderr(std::string_view text) {
+bool is_crash_reported() { return detail::t_guarded.site != nullptr || g_fallback.load() != nullptr; }
+
+void write_fully(int file, std::string_view text) {
   while (!text.empty()) {
-    const ssize_t written = write(STDERR_FILENO, text.data(), text.size());
+    const ssize_t written = write(file, text.data(), text.size());
     if (written < 0 && errno != EINTR) return;  // there is no other place to say it
     if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
   }
 }
 
-[[noreturn]] void end_report() { exit_now(g_reported.load()->out_of_memory ? kOutOfMemory : static_cast<int>(Exit::crashed)); }
+void write_to_stderr(std::string_view text) { write_fully(STDERR_FILENO, text); }
+
+[[noreturn]] void end_report() {
+  if (const FallbackReport* fallback = g_fallback.load(); fallback != nullptr) fallback->print_and_exit();
+  exit_now(g_reported.load()->out_of_memory ? kOutOfMemory : static_cast<int>(Exit::crashed));
+}
 
 void wait_until_due() {
   constexpr timespec pause{.tv_sec = 0, .tv_nsec = 10'000'000};
@@ -121,10 +130,11 @@ void begin_report(const Crash& crash) {
 void report_crash(const Crash& crash) {
   const CrashSite* site = detail::t_guarded.site;
   const CrashRole role = t_crash_role;
-  if (role == CrashRole::works && site == nullptr) return;
-  if (role == CrashRole::reports || site == nullptr) end_report();
+  if (role == CrashRole::works && !is_crash_reported()) return;
+  if (role == CrashRole::reports) end_report();
   t_crash_role = CrashRole::reports;
   if (role == CrashRole::works) begin_report(crash);
+  if (site == nullptr) end_report();
   site->report(*g_reported.load());
   std::fflush(stdout);  // what the protocol has printed
   end_report();
@@ -173,7 +183,8 @@ FixedText exception_text() {
 /// A protocol that calls exit(0) would look as if every claim held. The host's own code within a run ends the program only with
 /// the two codes that pass here, and says why.
 void report_exit(int code, void* /*unused*/) {
-  if (code == static_cast<int>(Exit::usage) || code == static_cast<int>(Exit::nondeterministic)) return;
+  const bool may_be_of_host = code == static_cast<int>(Exit::usage) || code == static_cast<int>(Exit::nondeterministic);
+  if (may_be_of_host && g_fallback.load() == nullptr) return;
   report_crash({FixedText("exit({}) was called", code).view()});
 }
 
@@ -181,7 +192,7 @@ void report_exit(int code, void* /*unused*/) {
 /// newest first. So each thread that calls it gets one of its own, before any static object is destroyed.
 struct ExitWatch {
   ~ExitWatch() {
-    if (detail::t_guarded.site != nullptr) on_exit(report_exit, nullptr);
+    if (is_crash_reported()) on_exit(report_exit, nullptr);
   }
 };
 
@@ -235,6 +246,19 @@ CrashOrder::CrashOrder(std::function<bool()> due) : due_(std::move(due)) {
 
 CrashOrder::~CrashOrder() {
   if (t_crash_due == &due_) t_crash_due = nullptr;
+}
+
+FallbackReport::FallbackReport(std::string text, Exit exit) : text_(std::move(text)), exit_(exit) {
+  assert(g_fallback.load() == nullptr);
+  g_fallback = this;
+}
+
+FallbackReport::~FallbackReport() { g_fallback = nullptr; }
+
+void FallbackReport::print_and_exit() const {
+  alarm(0);  // a slow reader of stdout is no reason to cut this short
+  write_fully(STDOUT_FILENO, text_);
+  exit_now(static_cast<int>(exit_));
 }
 
 void report_signal(const siginfo_t& signal) {

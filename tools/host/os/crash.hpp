@@ -6,7 +6,10 @@
 
 #include <csignal>
 #include <functional>
+#include <string>
 #include <string_view>
+
+#include "tools/host/os/exit.hpp"
 
 namespace sim::cli {
 
@@ -73,7 +76,24 @@ class CrashOrder {
   std::function<bool()> due_;
 };
 
-// For the handlers of ending.cpp. These return if the thread is not within guarded().
+/// For optional work after a command has its result. While it exists, a crash of any thread, also outside of guarded(), ends the
+/// program with this text on stdout and this exit code. The text is ready beforehand, since a crash may break the heap.
+class FallbackReport {
+ public:
+  FallbackReport(std::string text, Exit exit);
+  FallbackReport(const FallbackReport&) = delete;
+  FallbackReport& operator=(const FallbackReport&) = delete;
+  ~FallbackReport();
+
+  /// A signal handler may call it.
+  [[noreturn]] void print_and_exit() const;
+
+ private:
+  std::string text_;
+  Exit exit_;
+};
+
+// For the handlers of ending.cpp. These return if the thread is not within guarded(), and there is no FallbackReport.
 void report_signal(const siginfo_t& signal);
 void report_lack_of_memory(std::string_view text);
 /// Prints the text of the current exception, if there is one, also if it returns.

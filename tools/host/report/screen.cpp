@@ -25,8 +25,6 @@ std::string parts_text(const std::vector<ScreenPart>& parts, const std::vector<s
   return out;
 }
 
-std::size_t lines_in(const std::string& text) { return static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n')); }
-
 /// The first `columns` characters of UTF-8.
 std::string_view first_columns(std::string_view text, std::size_t columns) {
   for (std::size_t at = 0; at < text.size(); ++at) {
@@ -43,6 +41,7 @@ std::string counts_text(const std::vector<ClaimCounts::As>& results) {
     if (in(result) > 0) out += ", " + colour(fmt::format("{} {}", in(result), words));
   };
   add(violated, "violated", red);
+  add(known, "known to fail", yellow);
   add(undecided, "undecided", yellow);
   add(holds, in(holds) == 1 ? "holds" : "hold", green);
   add(not_judged, "not judged", yellow);
@@ -51,6 +50,8 @@ std::string counts_text(const std::vector<ClaimCounts::As>& results) {
 }
 
 }  // namespace
+
+std::size_t lines_in(std::string_view text) { return static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n')); }
 
 std::string fitted(const std::vector<ScreenPart>& parts) {
   std::vector<std::size_t> shown;

@@ -20,6 +20,8 @@ struct ScreenPart {
   bool counted = false;   ///< a line says how many items are not shown
 };
 
+std::size_t lines_in(std::string_view text);
+
 /// The parts in their order. They take turns in getting more items, until the screen is full.
 std::string fitted(const std::vector<ScreenPart>& parts);
 
@@ -31,8 +33,7 @@ std::string clipped_lines(std::string_view text, std::size_t lines, std::size_t 
 /// Counts claims by their system and result: "raft  31 hold, 4 of 9 reached".
 class ClaimCounts {
  public:
-  /// In the order of a line.
-  enum class As : unsigned char { violated, undecided, holds, not_judged, reached, not_reached };
+  enum class As : unsigned char { violated, undecided, holds, not_judged, reached, not_reached, known };
   void add(std::string_view claim, As result);
   /// A line for each system, under the label "claims". If there are very many systems, the last ones share a line.
   std::string text() const;

@@ -24,6 +24,7 @@
 #include "tools/programs/compose/image_finder.hpp"
 #include "tools/programs/compose/plan.hpp"
 #include "tools/programs/compose/rehearsal.hpp"
+#include "tools/sweep/baseline/baseline.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/command.hpp"
 #include "tools/sweep/roles.hpp"
@@ -165,7 +166,8 @@ bool add_requests(Plan& plan, std::optional<Rehearsal>& rehearsal, const TestOpt
 Exit lead_test(const TestOptions& options, const Registry& registry, Ranks& ranks) {
   const auto seeds = seeds_in("--seeds", options.sweep.seeds);
   const auto files = read_files(options.files.empty() ? usual_files() : options.files);
-  if (!seeds || !files) return Exit::usage;
+  auto baseline = seeds && files ? open_baseline(options.sweep) : std::nullopt;
+  if (!baseline) return Exit::usage;
   allow_program("/bin/sh");  // to name the file in this command is to allow it
   auto plan = fitted_plan(*files, options, seeds->first, registry);
   std::optional<Rehearsal> rehearsal;
@@ -179,13 +181,15 @@ Exit lead_test(const TestOptions& options, const Registry& registry, Ranks& rank
   const bool has_all_images = std::ranges::none_of(plan->services, &servers::compose::PlannedService::is_unbuilt);
   if (has_all_images && !open_scenario(sweep.path, sweep.sets, registry)) return Exit::usage;
   const bool is_refused = rehearsal && !refusal_in(rehearsal->report.remarks).empty();
-  if (!sweep.json && !is_refused) print(plan_text(*plan, *path));
+  if (!sweep.json && !prints_baseline(sweep) && !is_refused) print(plan_text(*plan, *path));
   if (options.dry_run) {
     if (sweep.json) print(json_report({{"scenario", Value(*path)}}));
     return Exit::ok;
   }
-  const Exit calm = judge_rehearsal(*plan, *rehearsal, sweep, registry);
-  return calm == Exit::ok ? lead_sweep(sweep, registry, ranks) : calm;
+  const Exit calm = judge_rehearsal(*plan, *rehearsal, sweep, *baseline, registry);
+  if (calm == Exit::ok) return lead_sweep(sweep, registry, ranks, *baseline);
+  if (!sweep.write_baseline.empty()) complain(sweep.write_baseline + ": not written: no seeds were swept");
+  return calm;
 }
 
 }  // namespace

@@ -76,10 +76,14 @@ void add_test(CLI::App& app, const std::string& program, const Registry& registr
   command->add_option("--out", sweep.out, "The folder for the scenario, and for a bundle of each failure")
       ->type_name("DIR")
       ->capture_default_str();
+  command->add_option("--baseline", sweep.baseline, "Accept the causes of failure that this file lists")->type_name("FILE");
+  command->add_option("--write-baseline", sweep.write_baseline, "Accept all causes of failure, and list them in this file")
+      ->type_name("FILE");
   command->add_option("--junit", sweep.junit, "Also write the report as JUnit XML")->type_name("FILE");
   command->add_flag("--verbose", sweep.verbose, "List every claim, also those that hold");
   command->add_flag("--json", sweep.json, "Print the report as one JSON object");
-  command->add_flag("--dry-run", options->dry_run, "Write the scenario and show the commands, but build and start nothing");
+  command->add_flag("--dry-run", options->dry_run, "Write the scenario and show the commands, but build and start nothing")
+      ->excludes("--write-baseline");
   command->footer(
       "\nImages come from Docker, Podman or Buildah, which also builds them.\nFAULTLINE_ENGINE chooses one, or none. Where an "
       "image is "

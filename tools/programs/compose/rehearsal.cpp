@@ -189,12 +189,6 @@ bool has_met_limit(const Report& report) {
   });
 }
 
-Report report_of_run(const Scenario& scenario, std::uint64_t seed) {
-  Run run(scenario, seed);
-  cli::finish(run);
-  return run.report();
-}
-
 /// False: it cannot be written, which is reported.
 bool write_output(const std::string& path, const std::string& text) {
   const std::string why = cli::write_file(path, text);
@@ -210,6 +204,14 @@ bool keep_violation(const Scenario& scenario, const Report& report, const std::s
   cli::complain("the run is kept in " + path);
   if (!bundle.repeats()) cli::complain(bundle.warning());
   return true;
+}
+
+/// Lets the sweep follow a failure that is known, or that `--write-baseline` is about to list.
+cli::Exit accept_violation(const Rehearsal& rehearsal, const cli::SweepOptions& sweep, cli::Baseline& baseline) {
+  const std::vector<explore::ClaimName> claims = explore::claims_of(rehearsal.scenario);
+  baseline.of_rehearsal = explore::group_of_one(rehearsal.outcome, claims);
+  if (baseline.known().has(rehearsal.outcome, claims)) return cli::Exit::ok;
+  return keep_violation(rehearsal.scenario, rehearsal.report, sweep.out) ? cli::Exit::ok : cli::Exit::usage;
 }
 
 }  // namespace
@@ -243,11 +245,19 @@ std::optional<Rehearsal> rehearse(const Plan& plan, const cli::SweepOptions& swe
   auto scenario = cli::open_scenario(sweep.out + "/scenario.json", plan.scenario.to_json(), sets, registry);
   if (!scenario) return std::nullopt;
   const double begun = cli::wall_seconds();
-  Report report = report_of_run(*scenario, seed);
+  Report report;
+  explore::Outcome outcome;
+  {
+    Run run(*scenario, seed);  // it refers to the scenario, which moves below
+    cli::finish(run);
+    report = run.report();
+    if (report.violation() != nullptr) outcome = explore::outcome_of(run, explore::claims_of(*scenario));
+  }
   return Rehearsal{.sets = std::move(sets),
                    .scenario = *std::move(scenario),
                    .report = std::move(report),
-                   .wall_seconds = cli::wall_seconds() - begun};
+                   .wall_seconds = cli::wall_seconds() - begun,
+                   .outcome = std::move(outcome)};
 }
 
 bool has_failed_test(const Plan& plan, const Rehearsal& rehearsal) {
@@ -257,14 +267,16 @@ bool has_failed_test(const Plan& plan, const Rehearsal& rehearsal) {
   return cli::is_test_case(violation->name) || (service != nullptr && service->is_job);
 }
 
-cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::SweepOptions& sweep, const Registry& registry) {
-  const auto& [sets, scenario, first_report, wall] = rehearsal;
+cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::SweepOptions& sweep, cli::Baseline& baseline,
+                          const Registry& registry) {
+  const auto& [sets, scenario, first_report, wall, outcome] = rehearsal;
   const cli::RunCall call{.program = sweep.program, .path = sweep.path, .seed = first_report.seed, .sets = sets};
   Report report = first_report;
   const bool has_nemesis = tree::has(plan.scenario, "nemesis");
   const bool is_violated = report.violation() != nullptr;
   if (!is_violated && !has_met_limit(report)) return cli::Exit::ok;
-  if (is_violated && has_nemesis && !report.faults.empty()) {
+  const bool is_accepted = !sweep.write_baseline.empty() || baseline.known().has(outcome, explore::claims_of(scenario));
+  if (is_violated && !is_accepted && has_nemesis && !report.faults.empty()) {
     cli::complain("it fails under the test's own faults, so the seeds are swept without the nemesis");
     sweep.sets = call.sets;
     return cli::Exit::ok;
@@ -275,11 +287,16 @@ cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::Swe
     if (!advice.empty()) cli::complain(advice);
     return cli::Exit::ok;
   }
+  if (is_accepted && report.violation() != nullptr) {
+    if (!advice.empty()) cli::complain(advice);
+    return accept_violation(rehearsal, sweep, baseline);
+  }
   const std::string command = cli::run_command(call);
   if (cli::refusal_in(report.remarks).empty())
     cli::complain(std::string(is_violated ? "it fails without any fault" : "it cannot be simulated") + ", so no seeds are swept");
-  cli::print(sweep.json ? cli::report_json(scenario, report, wall) + "\n"
-                        : cli::summary_text(scenario, report, wall, "reproduce  " + command + "\n"));
+  if (!cli::prints_baseline(sweep))
+    cli::print(sweep.json ? cli::report_json(scenario, report, wall) + "\n"
+                          : cli::summary_text(scenario, report, wall, "reproduce  " + command + "\n"));
   if (!advice.empty()) cli::complain(advice);
   const bool has_junit = sweep.junit.empty() || write_output(sweep.junit, cli::report_junit(scenario, report, command));
   const bool has_bundle = !is_violated || keep_violation(scenario, first_report, sweep.out);

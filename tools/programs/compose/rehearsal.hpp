@@ -6,6 +6,7 @@
 
 #include "sim/scenario/run.hpp"
 #include "tools/programs/compose/plan.hpp"
+#include "tools/sweep/baseline/baseline.hpp"
 
 namespace sim::servers::compose {
 
@@ -19,6 +20,7 @@ struct Rehearsal {
   Scenario scenario;
   Report report;
   double wall_seconds = 0;
+  explore::Outcome outcome{};  ///< as a sweep would see it
 };
 
 /// Nothing: the plan's scenario has a mistake, which is reported.
@@ -31,6 +33,8 @@ bool has_failed_test(const Plan& plan, const Rehearsal& rehearsal);
 /// What fails without any fault would fail in each seed. It is reported with its likely cause, and is undecided if the service
 /// lacks something that it has under Compose. `sweep` names the written scenario. Returns ok if the sweep should follow.
 /// If it fails under the faults of the user's test, `sweep` loses its nemesis, which could hide that failure.
-cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::SweepOptions& sweep, const Registry& registry);
+/// A failure that the baseline accepts is noted there, and the sweep follows.
+cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::SweepOptions& sweep, cli::Baseline& baseline,
+                          const Registry& registry);
 
 }  // namespace sim::servers::compose

@@ -1,10 +1,10 @@
-#include "tools/drill/baseline_comments.hpp"
+#include "tools/sweep/baseline/comments.hpp"
 
 #include <algorithm>
 #include <cstdint>
 #include <utility>
 
-namespace sim::drill {
+namespace sim::cli {
 
 namespace {
 
@@ -31,6 +31,12 @@ std::string plain_comment(std::string_view written) {
   }
   std::ranges::replace(out, '\r', '\n');
   std::ranges::replace(out, '\0', ' ');
+  return out;
+}
+
+std::string comment_lines(const Comments& comments, std::string_view indent) {
+  std::string out;
+  for (const std::string& comment : comments) out += std::string(indent) + comment + "\n";
   return out;
 }
 
@@ -95,6 +101,31 @@ void EntryComments::put_beside(std::string comment) {
   }
 }
 
+void EntryComments::add(const EntryComments& others) {
+  above.insert(above.end(), others.above.begin(), others.above.end());
+  if (!others.beside.empty()) put_beside(others.beside);
+}
+
+Comments EntryComments::all() const {
+  Comments out = above;
+  if (!beside.empty()) out.push_back(beside);
+  return out;
+}
+
 ScannedComments scan_comments(std::string_view text) { return CommentScanner().scan(text); }
 
-}  // namespace sim::drill
+std::string commented_list(std::string_view opening, const std::vector<CommentedEntry>& entries, const FileComments& comments) {
+  std::string out = comment_lines(comments.head, "");
+  out.append(opening).append("\n");
+  for (const CommentedEntry& entry : entries) {
+    out += comment_lines(entry.comments.above, "  ");
+    out += "  " + entry.json;
+    if (&entry != &entries.back()) out += ",";
+    if (!entry.comments.beside.empty()) out += " " + entry.comments.beside;
+    out += "\n";
+  }
+  out += comment_lines(comments.end_of_list, "  ");
+  return out + "]}\n" + comment_lines(comments.tail, "");
+}
+
+}  // namespace sim::cli
