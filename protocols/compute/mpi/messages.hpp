@@ -95,6 +95,11 @@ struct Found {
   SIM_DESCRIBE(Found, promise, text, key)
 };
 
+/// Told with a Found: the rank is taken to be in an endless loop.
+struct Looped {
+  SIM_DESCRIBE(Looped)
+};
+
 /// Told: the verdict does not cover something that the program does.
 struct Unchecked {
   std::string what;

@@ -70,8 +70,7 @@ void Node::advance(sim::Ctx& ctx) {
   burst_ = 0;
   while (state != State::computing && state != State::finished && state != State::failed) {
     if (std::max(burst_, unexpected_bytes_) > kMostQueuedBytes || posted_.size() > kMostPosted)
-      return fail(ctx, Promise::ranks_survive,
-                  "has more than 4 GiB of messages or a million receives in its queues: does a rank loop?");
+      return fail_in_loop(ctx, "has more than 4 GiB of messages or a million receives in its queues: does a rank loop?");
     const std::optional<sim::Time> due =
         state == State::waiting ? wait_.due : std::optional(std::min(wait_.until, wait_.due.value_or(wait_.until)));
     if (!due) return;
@@ -107,9 +106,8 @@ void Node::resume(sim::Ctx& ctx) {
     if (state != State::failed) obey(ctx, frame);
   }
   if (calls_ > config_->call_limit && state != State::failed && state != State::finished) {
-    fail(ctx, Promise::ranks_survive,
-         "has made more than " + std::to_string(config_->call_limit) + " calls, the last one " + wait_.call.text() +
-             ". If this is no endless loop, raise the call limit");
+    fail_in_loop(ctx, "has made more than " + std::to_string(config_->call_limit) + " calls, the last one " + wait_.call.text() +
+                          ". If this is no endless loop, raise the call limit");
   }
 }
 
@@ -166,7 +164,7 @@ void Node::obey(sim::Ctx& ctx, Frame& frame) {
     case Verb::output:
       ctx.note(frame.text.substr(0, std::min<std::size_t>(frame.text.find_last_not_of('\n') + 1, 1000)));
       return ctx.tell(Printed{.rank = rank, .descriptor = frame.tag, .text = std::move(frame.text)});
-    case Verb::fail: return fail(ctx, frame.promise, frame.text);
+    case Verb::fail: return frame.tag == kLoops ? fail_in_loop(ctx, frame.text) : fail(ctx, frame.promise, frame.text);
     case Verb::exit: return end(ctx, frame);
     default: return begin_wait(ctx, frame);
   }
@@ -251,6 +249,11 @@ void Node::find(sim::Ctx& ctx, Promise promise, std::string_view text, std::stri
 void Node::fail(sim::Ctx& ctx, Promise promise, std::string_view text) {
   find(ctx, promise, text);
   state = State::failed;
+}
+
+void Node::fail_in_loop(sim::Ctx& ctx, std::string_view text) {
+  ctx.tell(Looped{});
+  fail(ctx, Promise::ranks_survive, text);
 }
 
 std::int64_t Node::activity() const {

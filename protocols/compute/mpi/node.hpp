@@ -160,6 +160,7 @@ class Node {
   sim::Duration hesitation(sim::Ctx& ctx) const;
   void find(sim::Ctx& ctx, Promise promise, std::string_view text, std::string key = {}) const;
   void fail(sim::Ctx& ctx, Promise promise, std::string_view text);
+  void fail_in_loop(sim::Ctx& ctx, std::string_view text);
   Call call_of(const Frame& frame) const { return {frame.function, frame.site, guest_.source(), frame.clock}; }
 
   // matching.cpp: point-to-point.

@@ -139,6 +139,9 @@ inline constexpr std::uint32_t kIrregular = 1;    // each rank may have another 
 inline constexpr std::uint32_t kOwnOperator = 2;  // of MPI_Op_create
 inline constexpr std::uint32_t kKeepsOrder = 4;   // the operator does not commute
 
+/// The `tag` of Verb::fail.
+inline constexpr std::uint32_t kLoops = 1;
+
 /// The `tag` of Verb::resume.
 inline constexpr std::uint32_t kCountedClock = 1;
 inline constexpr std::uint32_t kComputeTime = 2;

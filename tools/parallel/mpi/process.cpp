@@ -178,7 +178,10 @@ class Child final : public Process {
     only_computed_ =
         counts_work_ && std::all_of(frames.begin(), frames.end(), [](const Frame& it) { return it.verb == Verb::work; });
     Frame& last = frames.back();
-    if (last.verb == Verb::fail && last.text.empty()) last = failure(ending_text(last));
+    if (last.verb == Verb::fail && last.text.empty()) {
+      last = failure(ending_text(last));
+      if (watch_.stopped && !watch_.blocked) last.tag = kLoops;
+    }
     if (last.verb == Verb::fail || last.verb == Verb::exit) last_ = last;
     add_output(frames, 2);
     add_output(frames, 1);

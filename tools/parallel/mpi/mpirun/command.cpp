@@ -187,6 +187,7 @@ class Launcher {
         trial.program_caveats.add_not_checked(
             {.what = unchecked->what, .why = unchecked->why, .asked_for = unchecked->what.starts_with(kUnseenRegions)});
       if (const auto* found = told.as<protocols::mpi::Found>()) mpi::note_race(*found, trial);
+      if (told.as<protocols::mpi::Looped>() != nullptr) trial.has_looped = true;
       const auto* printed = told.as<Printed>();
       if (printed == nullptr || printed->rank >= ranks_) continue;
       if (kept && printed->descriptor == 1) trial.output[printed->rank] += printed->text;
@@ -286,7 +287,7 @@ class Launcher {
       complain(fmt::format("           {}", rest.substr(0, end)));
       rest.remove_prefix(std::min(rest.size(), std::min(end, rest.size()) + 2));
     }
-    if (trial.claim.ends_with(".ranks-survive") && trial.message.find(" loop") != std::string::npos && times_nothing())
+    if (trial.has_looped && times_nothing())
       complain(fmt::format("           computing takes no time, so a loop until it has taken some never ends: {}", kHowToCount));
     for (std::size_t i = 1; i < trial.races.size(); ++i) complain("also       " + trial.races[i].text);
     if (!trial.races.empty()) std::fputs(visible(caveats_text(trial.program_caveats)).c_str(), stderr);

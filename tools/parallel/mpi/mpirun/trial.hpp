@@ -14,6 +14,7 @@ struct Trial {
   std::vector<std::vector<protocols::mpi::Chose>> choices{};  ///< by rank: the first ones
   check::Caveats program_caveats{};                           ///< what its ranks could not check
   std::vector<protocols::mpi::Found> races{};                 ///< one for each key
+  bool has_looped = false;                                    ///< a rank
   Time last_event{};
   Exit exit = Exit::ok;
   std::string claim{};  ///< with `message`: what is wrong
