@@ -2,9 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "sim/check/process_evidence.hpp"
 #include "sim/core/describe.hpp"
 
 namespace sim::check::programs {
@@ -22,7 +25,10 @@ struct Assertion {
   bool condition = false;
   std::string message{};  ///< for a violation, or why a test case was skipped
   bool is_test_case = false;
-  SIM_DESCRIBE(Assertion, name, is_sometimes, is_evaluated, condition, message, is_test_case)
+  // Of a violation, as in a verdicts::Failure:
+  std::optional<verdicts::ProcessEvidence> process{};
+  std::vector<std::string> circumstances{};
+  SIM_DESCRIBE(Assertion, name, is_sometimes, is_evaluated, condition, message, is_test_case, process, circumstances)
 };
 
 }  // namespace sim::check::programs

@@ -11,7 +11,13 @@ std::string whole_ms(Time time) { return to_text(check::in_whole_ms(time - Time{
 std::string quoted_doc(const Failure& failure) { return '"' + failure.claim_doc + '"'; }
 
 /// What is wrong, with its evidence. Empty if the claim has not said.
-std::string statement_of(const Failure& failure) { return failure.what; }
+std::string statement_of(const Failure& failure) {
+  if (!failure.process) return failure.what;
+  const ProcessEvidence& process = *failure.process;
+  if (failure.kind == FailureKind::crashed && process.crash) return failure.what + culprit_in(process.crash->frames);
+  if (process.headline.empty()) return failure.what;
+  return failure.what + (failure.kind == FailureKind::exited ? " after: " : ": ") + process.headline;
+}
 
 /// The statement, within the times of a claim that was false for too long.
 std::string overdue_text(const Failure& failure, const Overdue& overdue) {
@@ -48,6 +54,7 @@ std::string message_of(const Failure& failure) {
   if (out.empty()) out = "not true any more: " + quoted_doc(failure);
   if (!failure.group.empty()) out.insert(0, "in " + failure.group + ": ");
   for (const std::string& clause : failure.circumstances) out.append("; ").append(clause);
+  if (failure.process) out += quotation_of(*failure.process);
   return out;
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/process_evidence.hpp"
 #include "sim/core/describe.hpp"
 #include "sim/core/ids.hpp"
 #include "sim/core/time.hpp"
@@ -27,9 +28,10 @@ enum class FailureKind : std::uint8_t {
   unhealthy,   ///< a server does not pass its health check: `process`
   not_ready,   ///< a server does not listen, or has not started: `process`
   not_served,  ///< a client of a server has no success: `process` is that of the server
+  misbehaved,  ///< a program loops, floods its output or breaks its protocol, or a test does not end: `process`
 };
 SIM_DESCRIBE_ENUM(FailureKind, invariant, stuck, history, promise, step, assertion, test_case, exited, crashed, panicked, unhealthy,
-                  not_ready, not_served)
+                  not_ready, not_served, misbehaved)
 
 /// An event of a run.
 struct Occurrence {
@@ -44,16 +46,6 @@ struct Operation {
   std::uint64_t number = 0;  ///< in its history, from 0
   std::string text{};        ///< `put 3 "a" by c1: ok`
   SIM_DESCRIBE(Operation, number, text)
-};
-
-/// What a real program has left.
-struct ProcessEvidence {
-  std::string program{};              ///< whose stack `frames` is
-  std::int32_t exit_code = 0;         ///< of `exited`
-  std::int32_t signal = 0;            ///< that has ended it; 0: none
-  std::vector<std::string> frames{};  ///< innermost first
-  std::vector<std::string> log{};     ///< an excerpt, with secrets masked
-  SIM_DESCRIBE(ProcessEvidence, program, exit_code, signal, frames, log)
 };
 
 /// For how long a claim about time has been false.

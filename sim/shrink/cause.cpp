@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <vector>
+
+#include "sim/core/scan.hpp"
+#include "sim/shrink/masking.hpp"
 
 namespace sim::explore {
 
@@ -11,11 +13,10 @@ namespace {
 constexpr std::string_view kNode = "NODE";
 constexpr std::string_view kNumber = "N";
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-/// Also each byte of a letter beyond ASCII.
-bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || static_cast<unsigned char>(c) >= 0x80U; }
-bool in_word(char c) { return is_digit(c) || is_letter(c) || c == '_' || c == '-' || c == '.'; }
-bool has_digit(std::string_view text) { return std::any_of(text.begin(), text.end(), is_digit); }
+using scan::has_digit;
+using scan::is_digit;
+
+bool in_word(char c) { return scan::is_alnum(c) || c == '_' || c == '-' || c == '.'; }
 
 bool is_unit(std::string_view text) {
   constexpr std::array<std::string_view, 6> units{"ns", "us", "ms", "s", "min", "h"};
@@ -76,28 +77,12 @@ std::string without_lists(std::string_view text) {
   return out;
 }
 
-/// The length of the longest name with which the text begins, and that ends where a word does; or 0. `names` are sorted.
-std::size_t name_length(std::string_view text, std::span<const std::string_view> names) {
-  std::size_t longest = 0;
-  for (std::size_t n = 1; n <= text.size(); ++n) {
-    const auto next = std::lower_bound(names.begin(), names.end(), text.substr(0, n));
-    if (next == names.end() || !next->starts_with(text.substr(0, n))) break;
-    if (next->size() != n) continue;
-    const std::size_t behind = std::min(text.find_first_not_of(".-", n), text.size());  // these may end a sentence
-    if (behind == text.size() || !in_word(text[behind])) longest = n;
-  }
-  return longest;
-}
-
 }  // namespace
 
-std::string cause_of(std::string_view message, std::span<const std::string> node_names) {
-  std::vector<std::string_view> names(node_names.begin(), node_names.end());
-  std::sort(names.begin(), names.end());
-
+std::string mask_claim_text(std::string_view message, const NodeNames& names) {
   std::string out;
   while (!message.empty() && !message.starts_with("; ")) {
-    if (const std::size_t n = name_length(message, names); n > 0) {
+    if (const std::size_t n = names.length_in(message); n > 0) {
       out += kNode;
       message.remove_prefix(n);
       continue;
@@ -117,7 +102,11 @@ std::string cause_of(std::string_view message, std::span<const std::string> node
     out += word_without_numbers(word);
     message.remove_prefix(word.size());
   }
-  return without_lists(out);
+  return out;
+}
+
+std::string cause_of(std::string_view message, std::span<const std::string> node_names) {
+  return without_lists(mask_claim_text(message, NodeNames(node_names)));
 }
 
 }  // namespace sim::explore

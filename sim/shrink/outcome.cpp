@@ -8,7 +8,7 @@
 #include "sim/core/tree.hpp"
 #include "sim/fault/left_out.hpp"
 #include "sim/scenario/blind_spots.hpp"
-#include "sim/shrink/cause.hpp"
+#include "sim/shrink/signature.hpp"
 
 namespace sim::explore {
 
@@ -71,7 +71,7 @@ Outcome outcome_of(const Run& run, const std::vector<ClaimName>& claims) {
   if (const ClaimReport* violation = report.violation(); violation != nullptr) {
     out.claim = violation->name;
     out.message = violation->message;
-    out.cause = cause_of(violation->message, scenario.node_names);
+    out.cause = signature_of(*violation->failure, scenario.node_names).cause;
   }
   for (const ClaimReport& claim : report.claims) {
     // No spec declares the assertions of programs, nor the claim with which a sim::Replayed gives up.

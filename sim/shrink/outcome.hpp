@@ -28,7 +28,7 @@ struct Outcome {
   Duration virtual_time{};
   std::string claim;                  ///< full name of the violated claim; empty: none
   std::string message;                ///< message of the violation
-  std::string cause;                  ///< the message without the details of this seed
+  std::string cause;                  ///< what all failures of its bug share: one line
   std::vector<ClaimStatus> statuses;  ///< in the order of claims_of(); not_judged if the run does not report the claim
   std::vector<std::string> marks;     ///< marks that were reached and belong to no claim
   bool unhandled = false;             ///< a message arrived at a node without a handler for it

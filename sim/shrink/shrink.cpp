@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "sim/scenario/step_results.hpp"
-#include "sim/shrink/cause.hpp"
 #include "sim/shrink/document.hpp"
 #include "sim/shrink/infection.hpp"
 #include "sim/shrink/price.hpp"
 #include "sim/shrink/shrink_search.hpp"
+#include "sim/shrink/signature.hpp"
 
 namespace sim {
 
@@ -31,11 +31,9 @@ RunSize size_of(const Run& run, const Report& report) {
   return out;
 }
 
-/// What a smaller run of real servers, or of steps, must repeat. The message of a checker changes with each operation, so its claim
-/// is enough.
+/// What a smaller run of real servers, or of steps, must repeat.
 std::string failure_in(const ClaimReport& violation, const Scenario& scenario) {
-  if (violation.name == kStepsClaim) return violation.message;  // without a fault, another step may fail
-  return violation.kind == "history" ? "" : explore::cause_of(violation.message, scenario.node_names);
+  return explore::signature_of(*violation.failure, scenario.node_names).cause;
 }
 
 /// Shrinks one run. Of its scenario, only the length may change. Ends when `until` thousandths of the budget are used.

@@ -15,7 +15,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto* assertion = std::get_if<sim::check::programs::Assertion>(&line);
     if (assertion != nullptr && (assertion->name.empty() || assertion->name.find('\n') != std::string::npos)) std::abort();
     log.add(text, text);
-    if (log.text().find(text) == std::string::npos) std::abort();
+    sim::verdicts::ProcessEvidence evidence;
+    log.quote_in(evidence);
+    if (evidence.log.back() != text) std::abort();
   }
   return 0;
 }

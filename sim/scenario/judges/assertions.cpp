@@ -27,7 +27,11 @@ void AssertionJudge::hear(const Run& run, const check::programs::Assertion& asse
     finding = Holds{.first = where};
   } else if (!assertion.is_sometimes) {
     const FailureKind kind = assertion.is_test_case ? FailureKind::test_case : FailureKind::assertion;
-    finding = Failure{.kind = kind, .where = where, .what = assertion.message};
+    finding = Failure{.kind = kind,
+                      .where = where,
+                      .what = assertion.message,
+                      .process = assertion.process,
+                      .circumstances = assertion.circumstances};
     standing.is_violated = true;
   }
 }

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "sim/check/failure.hpp"
+#include "sim/check/limit.hpp"
 #include "sim/core/tree.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
@@ -40,13 +42,12 @@ using Starts = std::map<std::string, Milestones>;  // by system
 void note_states(const Run& run, Starts& starts) {
   const World& world = run.world();
   for (const SystemPlan& system : run.scenario().systems) {
-    const auto show = std::ranges::find(system.protocol->shows, "readiness", &check::MeasureInfo::name);
-    if (show == system.protocol->shows.end()) continue;
-    const std::string state = tree::text(show->observer->value(world, world.directory().members(system.name)), "");
+    if (system.protocol->readiness == nullptr) continue;
+    const check::Readiness state = system.protocol->readiness(world, world.directory().members(system.name));
     Milestones& milestones = starts[system.name];
-    if (!milestones.ready && !state.ends_with(": not ready\n")) milestones.ready = world.now();
-    if (!milestones.listening && state.ends_with(": listening\n")) milestones.listening = world.now();
-    if (!milestones.finished && state.ends_with(": finished\n")) milestones.finished = world.now();
+    if (!milestones.ready && state != check::Readiness::not_ready) milestones.ready = world.now();
+    if (!milestones.listening && state == check::Readiness::listening) milestones.listening = world.now();
+    if (!milestones.finished && state == check::Readiness::finished) milestones.finished = world.now();
   }
 }
 
@@ -121,8 +122,9 @@ const PlannedService* failed_service(const Plan& plan, const ClaimReport& violat
 /// Why the failure may not happen under Compose. Empty: it is the user's.
 std::string doubt_about(const PlannedService& service, const ClaimReport& violation) {
   // A stand-in lacks the files, variables and rights of its image. That shows as an exit code, of it or of its health check.
-  const std::string cause = violation.message.substr(0, violation.message.find(';'));
-  const bool has_exit_code = cause.find("exited with code") != std::string::npos || cause.find("health check") != std::string::npos;
+  const verdicts::Failure& failure = *violation.failure;
+  const bool has_exit_code = failure.kind == verdicts::FailureKind::unhealthy ||
+                             (failure.kind == verdicts::FailureKind::exited && failure.process->signal == 0);
   if (service.is_stand_in && (service.gaps.contains("Dockerfile") || (has_exit_code && !service.is_test))) {
     return fmt::format(
         "{0} ran as a local program, without the files, ENTRYPOINT and user of its image. Give --pull or --image {0}=FILE",
@@ -170,7 +172,7 @@ std::string diagnose(Report& report, const Plan& plan, const cli::RunCall& call,
         "or give it `restart: on-failure`, or `depends_on` with a condition such as `service_healthy`",
         service->name, fmt::join(needed, " or "));
   }
-  if (service->inherits_healthcheck && violation.message.find("does not pass its health check") != std::string::npos)
+  if (service->inherits_healthcheck && violation.failure->kind == verdicts::FailureKind::unhealthy)
     return service->name +
            " has the HEALTHCHECK of its image. If that is for another command, give it `healthcheck: {disable: true}`";
   std::string doubt = doubt_about(*service, violation);
@@ -185,7 +187,7 @@ std::string diagnose(Report& report, const Plan& plan, const cli::RunCall& call,
 
 bool has_met_limit(const Report& report) {
   return std::ranges::any_of(report.claims, [](const ClaimReport& claim) {
-    return claim.status == ClaimStatus::undecided && claim.name.ends_with(".can-be-simulated");
+    return claim.status == ClaimStatus::undecided && claim.limit == verdicts::Limit::not_simulated;
   });
 }
 
@@ -264,7 +266,7 @@ bool has_failed_test(const Plan& plan, const Rehearsal& rehearsal) {
   const ClaimReport* violation = rehearsal.report.violation();
   if (violation == nullptr || !rehearsal.report.faults.empty()) return false;
   const PlannedService* service = failed_service(plan, *violation);
-  return cli::is_test_case(violation->name) || (service != nullptr && service->is_job);
+  return violation->failure->kind == verdicts::FailureKind::test_case || (service != nullptr && service->is_job);
 }
 
 cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::SweepOptions& sweep, cli::Baseline& baseline,

@@ -62,9 +62,10 @@ struct Step {
   std::optional<kernel::SpinHint> repeat_with{};  ///< with this among Command::spins, the same steps get further
   std::vector<kernel::CallDigest> calls{};        ///< if Command::logs_calls
   bool is_refused = false;                        ///< this machine forbids what it needs to start. `end` has the advice
+  std::optional<std::int32_t> wait_status{};      ///< if `end` is that its process has ended
   /// All that bears on the worth of the run. A Journal completes it, and the node tells each (Ctx::tell).
   std::vector<verdicts::Remark> run_remarks{};
-  SIM_DESCRIBE(Step, out, log, wake, remarks, end, unsupported, repeat_with, calls, is_refused, run_remarks)
+  SIM_DESCRIBE(Step, out, log, wake, remarks, end, unsupported, repeat_with, calls, is_refused, wait_status, run_remarks)
 
   /// Whether its Journal could not repeat the earlier steps. `end` says which one differs.
   bool has_diverged() const {

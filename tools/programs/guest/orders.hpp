@@ -194,9 +194,10 @@ struct Crashed {
   Task task{};
   std::string program{};
   int signal = 0;
-  std::vector<std::string> stack{};  ///< the innermost frame first
+  std::vector<std::string> stack{};  ///< the innermost frame first. One that is cut off ends with kMoreFrames
   SIM_DESCRIBE(Crashed, task, program, signal, stack)
 };
+inline constexpr const char* kMoreFrames = "...";
 /// A line in rootfs::kSdkOutput.
 struct Reported {
   std::string line;

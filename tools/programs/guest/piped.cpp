@@ -40,7 +40,10 @@ class Piped final : public Guest {
     const bool ended = waitpid(child_, &status, WNOHANG) == child_;
     if (!collect(out_, out_lines_, now.steady, out.out)) out.end = end_by_flood("stdout");
     if (!collect(err_, err_lines_, now.steady, out.log)) out.end = end_by_flood("stderr");
-    if (ended) out.end = end_by_status(status);
+    if (ended) {
+      out.end = end_by_status(status);
+      out.wait_status = status;
+    }
     if (out.end.empty() && loops(!out.out.empty())) out.end = end_by_loop(cpu_seconds_);
     if (!out.end.empty()) {
       err_lines_.close(out.log);

@@ -50,7 +50,7 @@ class Traced::Program {
     const kernel::Process* const first = kernel_.start(std::move(plan), spawned);
     if (first == nullptr) throw kernel::Unsupported{end_by_failed_start(command, spawned)};
     kernel_.on_end = [this, id = first->id](const kernel::Process& process, int status) {
-      if (process.id == id) kernel_.findings.fail(end_by_status(status));
+      if (process.id == id) kernel_.findings.end({.why = end_by_status(status), .wait_status = status});
     };
   }
 
@@ -87,6 +87,7 @@ class Traced::Program {
       return step;
     }
     step.end = ending->why;
+    step.wait_status = ending->wait_status;
     step.unsupported = ending->fault == kernel::Ending::Fault::of_faultline;
     console_.err.splitter.close(step.log);
     kernel_.kill_all();

@@ -29,7 +29,8 @@ struct Ending {
   enum class Fault : std::uint8_t { of_program, of_faultline };
   std::string why;
   Fault fault = Fault::of_program;
-  std::optional<SpinHint> repeat_with{};  ///< with this hint, the same run gets further
+  std::optional<SpinHint> repeat_with{};      ///< with this hint, the same run gets further
+  std::optional<std::int32_t> wait_status{};  ///< if the first process has ended
 };
 
 class Findings {

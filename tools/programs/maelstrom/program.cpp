@@ -1,9 +1,11 @@
 #include "tools/programs/maelstrom/program.hpp"
 
 #include <fmt/format.h>
+#include <sys/wait.h>
 
 #include <algorithm>
 
+#include "sim/check/error_finder.hpp"
 #include "sim/check/finding.hpp"
 #include "tools/host/os/program_context.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
@@ -184,6 +186,7 @@ std::vector<Local> Program::feed(Ctx& ctx, std::string input) {
     keep_log(ctx, std::move(step.log));
     for (std::string& remark : step.remarks) ctx.tell(Remarked{std::move(remark)});
     for (std::size_t i = 0; i < step.out.size() && !failed_; ++i) take_line(ctx, step.out[i], locals, input);
+    if (step.wait_status) fail_by_exit(ctx, step);
     if (!step.end.empty()) fail(ctx, step.unsupported ? kCanBeSimulated : kKeepsRunning, step.end);
     wake_ = step.wake ? std::optional(Time{*step.wake}) : std::nullopt;
     // A program that waits before it answers init may be waiting for a peer.
@@ -211,6 +214,9 @@ void Program::set_wake(Ctx& ctx) const {
 // Of a long trace of a crash, the first lines say what has happened in Go and Java, and the last ones in Python.
 void Program::keep_log(Ctx& ctx, std::vector<std::string> lines) {
   if (lines.empty()) return;
+  verdicts::ErrorFinder errors = errors_ ? *errors_ : verdicts::ErrorFinder();
+  for (const std::string& line : lines) errors.add(line, line, ctx.steady_now());
+  errors_ = std::make_shared<const verdicts::ErrorFinder>(std::move(errors));
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const bool between = i >= kLogLines / 2 && i + kLogLines / 2 <= lines.size() && lines.size() > kLogLines;
     if (between && i > kLogLines / 2) continue;
@@ -299,14 +305,29 @@ std::optional<NodeId> Program::node_named(const Ctx& ctx, const std::string& nam
   return out;
 }
 
+verdicts::Failure Program::failure(const Ctx& ctx, std::string_view claim, const std::string& predicate) const {
+  verdicts::ProcessEvidence evidence{.log = log_, .log_part = verdicts::LogPart::last_of_stderr};
+  if (amid_line_) evidence.remarks.push_back(fmt::format("Its last input ended within a line. {}", kSplitIsStricter));
+  if (!last_sent_.empty()) evidence.remarks.push_back("Its last message: " + last_sent_);
+  return {.claim = std::string(claim),
+          .kind = verdicts::FailureKind::misbehaved,
+          .what = ctx.name() + " " + predicate,
+          .process = std::move(evidence)};
+}
+
 void Program::fail(Ctx& ctx, std::string_view claim, const std::string& predicate) {
+  if (!std::exchange(failed_, true)) ctx.tell(failure(ctx, claim, predicate));
+}
+
+void Program::fail_by_exit(Ctx& ctx, const guest::Step& step) {
   if (std::exchange(failed_, true)) return;
-  std::string sentence = ctx.name() + " " + predicate;
-  if (amid_line_) sentence += fmt::format("\nIts last input ended within a line. {}", kSplitIsStricter);
-  if (!last_sent_.empty()) sentence += "\nIts last message: " + last_sent_;
-  if (!log_.empty()) sentence += "\nIts last lines on stderr:";
-  for (const std::string& line : log_) sentence += "\n  " + line;
-  ctx.expect(claim, false, [&] { return sentence; });
+  verdicts::Failure found = failure(ctx, kKeepsRunning, step.end);
+  found.kind = verdicts::FailureKind::exited;
+  const int status = *step.wait_status;
+  if (WIFEXITED(status)) found.process->exit_code = WEXITSTATUS(status);
+  if (WIFSIGNALED(status)) found.process->signal = WTERMSIG(status);
+  if (errors_) found.process->error = errors_->reason_of_exit(ctx.steady_now()).lines;
+  ctx.tell(std::move(found));
 }
 
 void Node::on(Ctx& ctx, NodeId from, const Message& message) {

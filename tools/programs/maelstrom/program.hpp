@@ -5,12 +5,18 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "sim/node/node.hpp"
 #include "tools/programs/maelstrom/journal.hpp"
 #include "tools/programs/maelstrom/messages.hpp"
+
+namespace sim::verdicts {
+class ErrorFinder;
+struct Failure;
+}  // namespace sim::verdicts
 
 namespace sim::maelstrom {
 
@@ -121,6 +127,8 @@ class Program {
   std::vector<Local> feed(Ctx& ctx, std::string input);
   std::string line_of(const Ctx& ctx, const Message& message);
   void keep_log(Ctx& ctx, std::vector<std::string> lines);
+  verdicts::Failure failure(const Ctx& ctx, std::string_view claim, const std::string& predicate) const;
+  void fail_by_exit(Ctx& ctx, const guest::Step& step);
   void take_line(Ctx& ctx, const std::string& line, std::vector<Local>& locals, std::string& input);
   void take_setup_reply(Ctx& ctx, const Message& reply, std::string& input);
   std::optional<NodeId> node_named(const Ctx& ctx, const std::string& name) const;
@@ -128,7 +136,8 @@ class Program {
   Config config_;
   std::vector<std::string> locals_;
   Journal journal_;
-  std::vector<std::string> log_;  // its last lines
+  std::vector<std::string> log_;                         // its last lines
+  std::shared_ptr<const verdicts::ErrorFinder> errors_;  // nullptr: it has logged nothing
   std::string last_sent_;
   std::vector<Message> setup_;  // not answered yet; it has got the first
   std::vector<Message> held_;

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/check/no_evidence.hpp"
 #include "tools/programs/servers/composer.hpp"
 #include "tools/programs/servers/http_client.hpp"
 
@@ -10,31 +9,41 @@ namespace sim::servers {
 
 namespace {
 
-check::Violation http_returns(const Servers& servers, const std::vector<NodeId>& clients) {
+Failure with_first_clause(Failure failure, std::string clause) {
+  failure.circumstances.insert(failure.circumstances.begin(), std::move(clause));
+  return failure;
+}
+
+verdicts::Finding http_returns(const Servers& servers, const std::vector<NodeId>& clients) {
   bool is_shown = true;
   for (const NodeId id : clients) {
     const HttpClient& client = *servers.other<HttpClient>(id);
     for (const NodeId server : servers.members()) {
       if (!servers.up(server)) continue;
-      const std::string failure = servers.up(id) ? client.failure_of(server) : "";
-      if (!failure.empty()) return servers.name(server) + " " + failure + servers.node(server).last_words();
+      if (const auto failing = servers.up(id) ? client.failing_at(server) : std::nullopt) {
+        const std::string what = servers.name(server) + " " + failing->predicate;
+        return with_first_clause(servers.node(server).failure(FailureKind::not_served, what), failing->how_often);
+      }
       is_shown = is_shown && client.is_served_by(server);
     }
   }
-  if (is_shown) return {};
-  return check::no_evidence("requests must succeed for " + to_text(http::kStableFor) + " of the quiet time, and they ended sooner");
+  if (is_shown) return verdicts::Holds{};
+  return verdicts::NotJudged{"requests must succeed for " + to_text(http::kStableFor) +
+                             " of the quiet time, and they ended sooner"};
 }
 
-check::Violation service_returns(const Servers& servers, NodeId) {
+verdicts::Finding service_returns(const Servers& servers, NodeId) {
   const std::vector<NodeId> clients = clients_of(servers);
   bool evidence = std::ranges::any_of(clients, [&](NodeId id) { return !servers.other<Client>(id)->has_steps(); });
   for (const NodeId id : servers.members()) {
     if (!servers.up(id)) continue;  // a fault has left it down
     const Server& server = servers.node(id);
-    if (!server.last_end().empty())
-      return fmt::format("{} still ends and is restarted: it {}{}", servers.name(id), server.last_end(), server.last_words());
-    const std::string lacks = server.why_not_ready(server.schedule().quiet);
-    if (!lacks.empty()) return servers.name(id) + " " + lacks + server.last_words();
+    if (std::optional<Failure> end = server.last_end()) {
+      end->what = fmt::format("{} still ends and is restarted: it {}", servers.name(id), end->what);
+      return *std::move(end);
+    }
+    if (const std::optional<Unready> unready = server.why_not_ready(server.schedule().quiet))
+      return server.failure(unready->kind, servers.name(id) + " " + unready->predicate);
     const Config& config = server.config();
     evidence = evidence || config.says_when_ready() || config.on_exit == OnExit::done;
   }
@@ -45,13 +54,13 @@ check::Violation service_returns(const Servers& servers, NodeId) {
     const std::span<const NodeId> all = servers.members("clients");
     const NodeId server =
         servers.members()[static_cast<std::size_t>(std::ranges::find(all, id) - all.begin()) % servers.members().size()];
-    return fmt::format("{} {}; its server is {}{}", servers.name(id), lacks, servers.name(server),
-                       servers.node(server).last_words());
+    return with_first_clause(servers.node(server).failure(FailureKind::not_served, servers.name(id) + " " + lacks),
+                             "its server is " + servers.name(server));
   }
   if (const auto senders = clients_of<HttpClient>(servers); !senders.empty()) return http_returns(servers, senders);
-  return evidence ? check::Violation()
-                  : check::no_evidence("no running server has a port or a healthcheck, and there are no clients" +
-                                       std::string(clients.empty() ? "" : " without steps"));
+  if (evidence) return verdicts::Holds{};
+  return verdicts::NotJudged{"no running server has a port or a healthcheck, and there are no clients" +
+                             std::string(clients.empty() ? "" : " without steps")};
 }
 
 template <class Kind>
@@ -74,31 +83,31 @@ std::vector<NodeId> hosts_of(const Servers& servers) {
 
 void ServiceReturns::see(const Servers& servers, NodeId changed) {
   if (ready_once_.contains(changed) || std::ranges::count(servers.members(), changed) == 0) return;
-  if (servers.node(changed).why_not_ready({}).empty()) ready_once_.insert(changed);
+  if (!servers.node(changed).why_not_ready({})) ready_once_.insert(changed);
 }
 
-check::Violation ServiceReturns::operator()(const Servers& servers, NodeId changed) const {
+verdicts::Finding ServiceReturns::operator()(const Servers& servers, NodeId changed) const {
   if (!servers.at_rest()) return service_returns(servers, changed);
   for (const NodeId id : servers.members()) {
     const Server& server = servers.node(id);
-    if (!ready_once_.contains(id))
-      return servers.name(id) + " has never been ready: it " + server.why_not_ready({}) + server.last_words();
+    const std::optional<Unready> unready = ready_once_.contains(id) ? std::nullopt : server.why_not_ready({});
+    if (unready) return server.failure(unready->kind, servers.name(id) + " has never been ready: it " + unready->predicate);
   }
-  return {};
+  return verdicts::Holds{};
 }
 
 std::string pending_of(const Servers& servers) {
   for (const NodeId id : hosts_of(servers)) {
     if (!servers.up(id)) return servers.name(id) + " is down\n";
-    if (!servers.saved<PersistentState>(id).crash_report.empty()) return servers.name(id) + " is reporting a crash\n";
+    if (servers.saved<PersistentState>(id).crash_report) return servers.name(id) + " is reporting a crash\n";
   }
-  const check::Violation unserved = service_returns(servers, {});
-  const bool is_unobservable = check::why_no_evidence(unserved) && clients_of<HttpClient>(servers).empty();
+  const verdicts::Finding service = service_returns(servers, {});
+  if (const auto* failure = service.as<Failure>()) return failure->what + "\n";
   // Without a port, a health check or a client, only an exit can show that a server has not recovered. It gets the usual time.
   const bool has_had_its_time =
       servers.members().empty() || servers.now() >= servers.node(servers.members().front()).schedule().quiet + kRecovery;
-  if (unserved && !(is_unobservable && has_had_its_time))
-    return std::string(check::why_no_evidence(unserved).value_or(*unserved)) + "\n";
+  const auto* unobserved = service.as<verdicts::NotJudged>();
+  if (unobserved != nullptr && !(has_had_its_time && clients_of<HttpClient>(servers).empty())) return unobserved->reason + "\n";
   return pending_client<Client>(servers) + pending_client<Composer>(servers) + pending_client<HttpClient>(servers);
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/check/finding.hpp"
 #include "sim/check/spec.hpp"
 #include "tools/programs/servers/client.hpp"
 #include "tools/programs/servers/server.hpp"
@@ -32,7 +33,7 @@ std::vector<NodeId> hosts_of(const Servers& servers);
 class ServiceReturns {
  public:
   void see(const Servers& servers, NodeId changed);
-  check::Violation operator()(const Servers& servers, NodeId changed) const;
+  verdicts::Finding operator()(const Servers& servers, NodeId changed) const;
 
  private:
   std::set<NodeId> ready_once_;

@@ -116,14 +116,14 @@ void Client::hear(Ctx& ctx, const guest::event::Output& output) {
 }
 
 void Client::hear(Ctx& ctx, const guest::event::Exited& exited) {
-  const std::string end = guest::end_by_status(exited.wait_status);
   if (is_script()) {
     finished_ = true;
     ctx.cancel_timer(GiveUp{});
-    if (exited.wait_status != 0) fail(ctx, kTestPasses, "ran the test, which " + end_of_test(exited.wait_status));
+    if (exited.wait_status != 0) fail(ctx, kTestPasses, test_failure(ctx, "ran the test, which ", exited.wait_status));
   } else if (std::exchange(program_, Program::absent) != Program::is_killed) {
-    fail(ctx, kSpeaksTheProtocol,
-         "has a client program that " + end + ". It must go on reading lines, and answer an error with info");
+    Failure found = exit_failure(ctx, "has a client program that ", exited.wait_status);
+    found.what += ". It must go on reading lines, and answer an error with info";
+    fail(ctx, kSpeaksTheProtocol, std::move(found));
   }
 }
 

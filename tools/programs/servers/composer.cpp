@@ -62,7 +62,7 @@ void Composer::hear(Ctx& ctx, const guest::event::Exited& exited) {
   const std::optional<TestTemplate::Command> command = test_->finish(exited.task);
   if (!command) return;
   if (exited.wait_status != 0)
-    return fail(ctx, kTestPasses, "ran " + name_of(*command) + ", which " + end_of_test(exited.wait_status));
+    return fail(ctx, kTestPasses, test_failure(ctx, "ran " + name_of(*command) + ", which ", exited.wait_status));
   if (command->prefix == TestTemplate::Prefix::first) end_preparation(ctx);
 }
 

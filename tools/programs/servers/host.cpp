@@ -90,8 +90,10 @@ void Host::start(Ctx& ctx) {
   if (const auto left = ctx.saved<PersistentState>(); left.journal.begun() && !left.installed) keep(ctx, {});
   auto state = ctx.saved<PersistentState>();
   missing_ = state.missing;
-  last_crash_ = std::exchange(state.last_crash, {});
-  if (!last_crash_.empty()) keep(ctx, std::move(state));
+  if (!state.last_crash.empty()) {
+    harm_ = {"a fault had taken it down " + std::exchange(state.last_crash, {})};
+    keep(ctx, std::move(state));
+  }
   environment_ = make_environment(ctx);
   if (config_.has_image() && !image_layer_of(config_)) return give_up(ctx, "lacks its image " + config_.image);
   join_volumes(ctx, address_of(ctx.self()));

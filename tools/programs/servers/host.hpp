@@ -7,10 +7,13 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "sim/check/error_finder.hpp"
+#include "sim/check/failure.hpp"
 #include "sim/check/roster.hpp"
 #include "sim/engine/delegated.hpp"
 #include "sim/engine/requested.hpp"
@@ -26,6 +29,17 @@ namespace sim::servers {
 
 struct Installation;
 
+using verdicts::Failure;
+using verdicts::FailureKind;
+
+/// What a runtime has begun to log. The run ends when the rest has had its time, also if the node has started again by then.
+struct PendingReport {
+  bool is_of_sanitizer = false;
+  std::string headline{};
+  std::vector<std::string> lines{};  ///< so far
+  friend bool operator==(const PendingReport&, const PendingReport&) = default;
+};
+
 /// What a node keeps on its disk.
 struct PersistentState {
   guest::Journal journal{};
@@ -34,8 +48,8 @@ struct PersistentState {
   std::vector<std::string> remarks{};  ///< what it has done that is not simulated
   std::vector<std::string> missing{};  ///< what its programs were told is not there
   std::string last_crash{};            ///< the call at which a trap has ended its last life
-  std::string crash_report{};          ///< what a runtime has begun to log. The run ends when the rest has had its time
-  std::uint64_t letters_read = 0;      ///< those of its Mailbox that the machine knows
+  std::optional<PendingReport> crash_report{};
+  std::uint64_t letters_read = 0;  ///< those of its Mailbox that the machine knows
 
   static constexpr std::string_view type_name() { return "Remains"; }
   static constexpr std::string_view field_list() { return "installed"; }
@@ -92,8 +106,8 @@ class Host {
 
   const Config& config() const { return config_; }
   const check::Schedule& schedule() const { return roster_.schedule; }
-  /// What it has missed, and its last lines, for the end of a sentence about it.
-  std::string last_words() const;
+  /// A failure with this node's evidence: what faults have done to it, what it has missed, its last crash and its log.
+  Failure failure(FailureKind kind, std::string what) const;
   /// Whether its machine has made a step in this life.
   bool is_awake() const { return awake_; }
   /// The environment of its commands.
@@ -149,10 +163,18 @@ class Host {
   static bool has_crash_trap(Ctx& ctx);
   /// Gives the machine the orders so far, and lets it run.
   void step(Ctx& ctx);
-  /// Ends the run with a sentence about this node.
+  /// The server starts, so what it has logged before explains no failure.
+  void begin_life();
+  /// Ends the run. The node's name becomes the subject of `found.what`.
+  void fail(Ctx& ctx, std::string_view claim, Failure found);
+  /// The same for a program that has misbehaved.
   void fail(Ctx& ctx, std::string_view claim, const std::string& predicate);
-  /// How the task that has just exited ended, with the case that failed.
-  std::string end_of_test(int wait_status) const;
+  /// Of a task that has just exited. `task` begins the predicate: "has a setup that ".
+  Failure exit_failure(const Ctx& ctx, const std::string& task, int wait_status) const;
+  /// The same, with the case that has failed.
+  Failure test_failure(const Ctx& ctx, const std::string& task, int wait_status) const;
+  /// The same for the server, whose message quotes its error at once.
+  Failure server_failure(const Ctx& ctx, int wait_status) const;
   /// Whether an error of the disk is so recent that to stop is a fair answer.
   bool may_stop(const Ctx& ctx) const;
   /// Ends the run if its log has the report of a panic or of a sanitizer.
@@ -166,7 +188,6 @@ class Host {
 
   Config config_;
   check::Roster roster_;
-  LogExcerpt log_;
   std::optional<Time> last_disk_error_;  // since the server was started
   bool has_completed_setup_ = false;
 
@@ -207,6 +228,7 @@ class Host {
 
   // host_failures.cpp
   void keep_log(Ctx& ctx, const guest::Spool& earlier_lines, const std::vector<std::string>& lines);
+  void find_error(const Ctx& ctx, std::string_view whole);
   void judge_log_line(Ctx& ctx, const std::string& whole);
   void take(Ctx& ctx, const guest::event::Missing& missing);
   void take(Ctx& ctx, const guest::event::Crashed& crashed);
@@ -223,14 +245,16 @@ class Host {
   void end_faults_of(Ctx& ctx, Task task);
   FaultRequest request_;                                    // the latest
   std::map<Task, std::vector<std::uint32_t>> open_faults_;  // those that end with their task
-  std::string failed_cases_;                                // as a part of end_of_test()
+  std::vector<guest::TestCase> failed_cases_;               // of the last test
 
   std::shared_ptr<ProgramContext> context_;
   std::string orders_;  // as guest/wire.hpp writes them
   std::vector<std::string> missing_;
   std::vector<std::string> environment_;
-  std::string last_crash_;                                 // before this life
-  std::string stack_;                                      // of the last process that has crashed, as a part of last_words()
+  LogExcerpt log_;
+  verdicts::ErrorFinder errors_;
+  std::vector<std::string> harm_;                          // what faults have done to it before this life, as clauses
+  std::optional<verdicts::Crash> crash_;                   // the last in this life
   std::optional<std::vector<std::uint32_t>> told_faults_;  // the delegated ones that the machine knows
   std::map<std::uint32_t, std::uint64_t> packets_seen_;    // by the fault that will reset a connection
   bool is_first_life_ = false;

@@ -1,10 +1,11 @@
 // The part of a Host that notices failures of its programs, and explains them.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <sys/wait.h>
 
 #include <algorithm>
 
-#include "sim/check/no_evidence.hpp"
+#include "sim/check/finding.hpp"
 #include "sim/engine/lazy_notes.hpp"
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/servers/host.hpp"
@@ -21,18 +22,22 @@ constexpr Duration kReportTakes = 100_ms;
 constexpr Duration kStopTakes = 10_s;
 
 /// What a terminal would show of a line, such as that of a progress meter.
-std::string as_on_terminal(std::string_view line) {
+std::string_view as_on_terminal(std::string_view line) {
   const std::string_view text = line.substr(0, line.find_last_not_of('\r') + 1);
-  return guest::clipped(text.substr(text.rfind('\r') + 1), kMaxLogLine);
+  return text.substr(text.rfind('\r') + 1);
 }
 
-std::string shown_log_line(std::string_view whole, const cli::Secrets& secrets) { return as_on_terminal(secrets.masked(whole)); }
+std::string shown_log_line(std::string_view whole, const cli::Secrets& secrets) {
+  return guest::clipped(as_on_terminal(secrets.masked(whole)), kMaxLogLine);
+}
 
-/// The innermost frame outside of the C library tells one crash from another.
-std::string culprit_in(const std::vector<std::string>& stack) {
-  const auto frame =
-      std::ranges::find_if(stack, [](const std::string& text) { return text.find(" in libc.so") == std::string::npos; });
-  return frame == stack.end() || frame->starts_with('?') ? "" : " in " + *frame;
+verdicts::Crash crash_of(const guest::event::Crashed& crashed) {
+  verdicts::Crash crash{.program = crashed.program, .signal = crashed.signal};
+  for (const std::string& text : crashed.stack) {
+    crash.has_more_frames = text == guest::event::kMoreFrames;
+    if (!crash.has_more_frames) crash.frames.push_back(verdicts::frame_from(text));
+  }
+  return crash;
 }
 
 }  // namespace
@@ -43,21 +48,38 @@ void Host::keep_log(Ctx& ctx, const guest::Spool& earlier_lines, const std::vect
       earlier_lines.read([&](std::string_view line) { note(shown_log_line(line, *secrets)); });
     };
     ctx.tell(LazyNotes{.bytes = earlier_lines.size(), .write_to = write_to});
-    earlier_lines.read([&](std::string_view line) { judge_log_line(ctx, std::string(line)); });
+    earlier_lines.read([&](std::string_view line) {
+      find_error(ctx, line);
+      judge_log_line(ctx, std::string(line));
+    });
   }
+  // First all lines, so that a pending report has its stack.
+  for (const std::string& line : lines) find_error(ctx, line);
   for (const std::string& line : lines) {
     ctx.note(shown_log_line(line, *context_->secrets));
     judge_log_line(ctx, line);
   }
 }
 
+void Host::find_error(const Ctx& ctx, std::string_view whole) {
+  errors_.add(as_on_terminal(whole), as_on_terminal(masked(whole)), ctx.steady_now());
+}
+
+void Host::begin_life() {
+  log_.begin_life();
+  errors_ = {};
+  crash_.reset();
+}
+
 void Host::judge_log_line(Ctx& ctx, const std::string& whole) {
   read_log(whole);
-  const std::optional<LogExcerpt::CrashReport> report = log_.add(as_on_terminal(whole), shown_log_line(whole, *context_->secrets));
+  const std::optional<LogExcerpt::CrashReport> report =
+      log_.add(guest::clipped(as_on_terminal(whole), kMaxLogLine), shown_log_line(whole, *context_->secrets));
   if (!report || !config_.assertions || (!report->is_of_sanitizer && (!must_not_crash() || may_stop(ctx)))) return;
   auto state = ctx.saved<PersistentState>();
-  if (!state.crash_report.empty()) return;
-  state.crash_report = (report->is_of_sanitizer ? "has a sanitizer's report: " : "has panicked: ") + report->headline;
+  if (state.crash_report) return;
+  state.crash_report = {
+      .is_of_sanitizer = report->is_of_sanitizer, .headline = report->headline, .lines = errors_.error_since({}).lines};
   keep(ctx, std::move(state));
   ctx.set_timer(CrashReported{}, std::clamp((schedule().end - ctx.steady_now()) / 2, Duration{}, kReportTakes));
 }
@@ -65,7 +87,12 @@ void Host::judge_log_line(Ctx& ctx, const std::string& whole) {
 bool Host::may_stop(const Ctx& ctx) const { return last_disk_error_ && ctx.steady_now() - *last_disk_error_ <= kStopTakes; }
 
 void Host::fail_if_crashed(Ctx& ctx) {
-  if (const std::string report = ctx.saved<PersistentState>().crash_report; !report.empty()) fail(ctx, kKeepsRunning, report);
+  const std::optional<PendingReport> report = ctx.saved<PersistentState>().crash_report;
+  if (!report) return;
+  Failure found = failure(FailureKind::panicked, report->is_of_sanitizer ? "has a sanitizer's report" : "has panicked");
+  found.process->headline = report->headline;
+  if (found.process->error.empty()) found.process->error = report->lines;
+  fail(ctx, kKeepsRunning, std::move(found));
 }
 
 void Host::take(Ctx& ctx, const guest::event::Missing& missing) {
@@ -77,15 +104,18 @@ void Host::take(Ctx& ctx, const guest::event::Missing& missing) {
 }
 
 void Host::take(Ctx& ctx, const guest::event::Crashed& crashed) {
-  const std::string end = crashed.program + " " + guest::end_by_status(crashed.signal) + culprit_in(crashed.stack);
-  ctx.note(end);
+  crash_ = crash_of(crashed);
+  const std::string end = crashed.program + " " + guest::end_by_status(crashed.signal);
+  const std::string culprit = verdicts::culprit_in(crash_->frames);
+  ctx.note(end + culprit);
   for (const std::string& frame : crashed.stack) ctx.note("  " + frame);
-  if (!crashed.stack.empty())
-    stack_ = fmt::format("; the stack of {}: [\n  {}\n  ]", crashed.program, fmt::join(crashed.stack, "\n  "));
   fail_if_crashed(ctx);
   if (!config_.assertions || crashed.task != Task::server || !must_not_crash()) return;
-  if (may_stop(ctx)) return remark(ctx, "has crashed just after an error of its disk, which may be on purpose: " + end);
-  fail(ctx, kKeepsRunning, "has crashed: " + end);
+  if (may_stop(ctx)) return remark(ctx, "has crashed just after an error of its disk, which may be on purpose: " + end + culprit);
+  Failure found = failure(FailureKind::crashed, "has crashed: " + end);
+  found.process->signal = crashed.signal;
+  found.process->error = errors_.reason_of_abort(ctx.steady_now()).lines;
+  fail(ctx, kKeepsRunning, std::move(found));
 }
 
 void Host::take(Ctx& ctx, const guest::event::Reported& reported) {
@@ -97,28 +127,57 @@ void Host::take(Ctx& ctx, const guest::event::Reported& reported) {
   auto* assertion = std::get_if<check::programs::Assertion>(&line);
   if (assertion == nullptr) return ctx.note(shown);
   assertion->message = masked(assertion->message);
-  if (!assertion->is_sometimes && !assertion->condition) assertion->message = ctx.name() + " " + assertion->message + last_words();
+  if (!assertion->is_sometimes && !assertion->condition) {
+    assertion->message = ctx.name() + " " + assertion->message;
+    Failure found = failure(FailureKind::assertion, {});
+    assertion->process = std::move(found.process);
+    assertion->circumstances = std::move(found.circumstances);
+  }
   ctx.tell(std::move(*assertion));
 }
 
-// What follows a semicolon is no part of a violation's cause, by which a sweep counts them.
-std::string Host::last_words() const {
-  std::string words = last_crash_ + stack_;
-  if (const std::string log = log_.text(); !log.empty()) words += "; " + log;
-  if (!missing_.empty()) words += fmt::format("; Faultline has refused or hidden from it: {}", fmt::join(missing_, ", "));
-  return words;
+Failure Host::failure(FailureKind kind, std::string what) const {
+  verdicts::ProcessEvidence evidence{.crash = crash_};
+  log_.quote_in(evidence);
+  if (kind == FailureKind::panicked || kind == FailureKind::not_ready || kind == FailureKind::unhealthy)
+    evidence.error = errors_.error_since({}).lines;
+  // A server that is ready has survived the errors of the faults.
+  if (kind == FailureKind::not_served) evidence.error = errors_.error_since(schedule().quiet).lines;
+  Failure found{.kind = kind, .what = std::move(what), .process = std::move(evidence), .circumstances = harm_};
+  if (!missing_.empty())
+    found.circumstances.push_back(fmt::format("Faultline has refused or hidden from it: {}", fmt::join(missing_, ", ")));
+  return found;
+}
+
+Failure Host::exit_failure(const Ctx& ctx, const std::string& task, int wait_status) const {
+  Failure found = failure(FailureKind::exited, task + guest::end_by_status(wait_status));
+  if (WIFEXITED(wait_status)) found.process->exit_code = WEXITSTATUS(wait_status);
+  if (WIFSIGNALED(wait_status)) found.process->signal = WTERMSIG(wait_status);
+  found.process->error = errors_.reason_of_exit(ctx.steady_now()).lines;
+  return found;
+}
+
+Failure Host::server_failure(const Ctx& ctx, int wait_status) const {
+  Failure found = exit_failure(ctx, "", wait_status);
+  found.process->headline = guest::clipped(errors_.reason_of_exit(ctx.steady_now()).headline, kMaxLogLine);
+  return found;
 }
 
 void Host::give_up(Ctx& ctx, const std::string& predicate) {
-  if (failed_) return;
-  failed_ = true;
-  ctx.expect(kCanBeSimulated, false, [&] { return *check::no_evidence(ctx.name() + " " + predicate + last_words()); });
+  if (std::exchange(failed_, true)) return;
+  const std::string reason = verdicts::message_of(failure(FailureKind::misbehaved, ctx.name() + " " + predicate));
+  ctx.tell(verdicts::GaveUp{.claim = std::string(kCanBeSimulated), .limit = verdicts::Limit::not_simulated, .reason = reason});
+}
+
+void Host::fail(Ctx& ctx, std::string_view claim, Failure found) {
+  if (std::exchange(failed_, true)) return;
+  found.claim = claim;
+  found.what = ctx.name() + " " + found.what;
+  ctx.tell(std::move(found));
 }
 
 void Host::fail(Ctx& ctx, std::string_view claim, const std::string& predicate) {
-  if (failed_) return;
-  failed_ = true;
-  ctx.expect(claim, false, [&] { return ctx.name() + " " + predicate + last_words(); });
+  fail(ctx, claim, failure(FailureKind::misbehaved, predicate));
 }
 
 }  // namespace sim::servers

@@ -88,7 +88,7 @@ void Host::take(Ctx& ctx, const guest::event::Struck& struck) const {
   auto state = ctx.saved<PersistentState>();
   if (struck.place.empty() || !state.last_crash.empty()) return;
   ctx.mark(fmt::format("{}{}: {}", delegated::kPlaceHit, ctx.group(), printable_name(struck.place)));
-  state.last_crash = "; a fault had taken it down " + printable_name(masked(struck.where));
+  state.last_crash = printable_name(masked(struck.where));
   keep(ctx, std::move(state));
 }
 
@@ -103,7 +103,7 @@ void Host::take(Ctx& ctx, const guest::event::Lost& lost) {
   if (shown.size() < lost.what.size()) shown.push_back(fmt::format("and {} more (in the trace)", lost.what.size() - shown.size()));
   const std::string text = fmt::format("{}{}", taken, fmt::join(shown, ", "));
   ctx.tell(delegated::Consequence{ctx.name() + ": " + text});
-  last_crash_ += "; " + text;
+  harm_.push_back(text);
 }
 
 }  // namespace sim::servers

@@ -30,13 +30,11 @@ NodesByName nodes_by_name(const Ctx& ctx, const check::Roster& roster) {
   return names;
 }
 
-/// A parent fails with its subtest, which has the message.
-std::string failures_among(std::vector<guest::TestCase> cases) {
+/// A parent fails with its subtest, which has the message, and so comes first.
+std::vector<guest::TestCase> failures_among(std::vector<guest::TestCase> cases) {
   std::erase_if(cases, [](const guest::TestCase& test) { return test.result != guest::TestResult::failed; });
-  if (cases.empty()) return {};
   std::stable_partition(cases.begin(), cases.end(), [](const guest::TestCase& test) { return !test.message.empty(); });
-  const std::string more = cases.size() == 1 ? "" : fmt::format("; so did {} more", cases.size() - 1);
-  return fmt::format(": {} failed{}", cases.front().name, more);
+  return cases;
 }
 
 }  // namespace
@@ -78,7 +76,7 @@ void Host::end_faults_of(Ctx& ctx, Task task) {
 
 // The exit code is the verdict, since a script may have run a failed case again.
 void Host::take(Ctx& ctx, const guest::event::TestCases& ended) {
-  failed_cases_ = masked(failures_among(ended.cases));
+  failed_cases_ = failures_among(ended.cases);
   for (const guest::TestCase& test : ended.cases) {
     const bool is_skipped = test.result == guest::TestResult::skipped;
     const bool is_excused = test.result == guest::TestResult::failed && ended.wait_status == 0;
@@ -87,14 +85,26 @@ void Host::take(Ctx& ctx, const guest::event::TestCases& ended) {
       message = "it failed, but the test exited with 0";
       remark(ctx, "exited with 0, though " + masked(test.name) + " failed");
     }
-    ctx.tell(check::programs::Assertion{.name = masked(test.name),
-                                        .is_evaluated = !is_skipped && !is_excused,
-                                        .condition = test.result == guest::TestResult::passed,
-                                        .message = std::move(message),
-                                        .is_test_case = true});
+    check::programs::Assertion assertion{.name = masked(test.name),
+                                         .is_evaluated = !is_skipped && !is_excused,
+                                         .condition = test.result == guest::TestResult::passed,
+                                         .message = std::move(message),
+                                         .is_test_case = true};
+    if (assertion.is_evaluated && !assertion.condition) assertion.process = {.error = verdicts::error_in(assertion.message).lines};
+    ctx.tell(std::move(assertion));
   }
 }
 
-std::string Host::end_of_test(int wait_status) const { return guest::end_by_status(wait_status) + failed_cases_; }
+Failure Host::test_failure(const Ctx& ctx, const std::string& task, int wait_status) const {
+  Failure found = exit_failure(ctx, task, wait_status);
+  if (failed_cases_.empty()) return found;
+  const guest::TestCase& first = failed_cases_.front();
+  found.what += ": " + masked(first.name) + " failed";
+  // The log has the errors of all cases, also of those that have passed.
+  found.process->error = verdicts::error_in(guest::clipped(masked(first.message), kMaxCaseMessage)).lines;
+  if (failed_cases_.size() > 1)
+    found.circumstances.insert(found.circumstances.begin(), fmt::format("so did {} more", failed_cases_.size() - 1));
+  return found;
+}
 
 }  // namespace sim::servers

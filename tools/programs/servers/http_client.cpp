@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "sim/check/dropped.hpp"
-#include "sim/check/no_evidence.hpp"
+#include "sim/check/finding.hpp"
 #include "sim/node/disk_condition.hpp"
 #include "tools/programs/servers/secrets.hpp"
 
@@ -50,10 +50,12 @@ void HttpClient::on(Ctx& ctx, const check::Roster& roster) {
 }
 
 void HttpClient::start(Ctx& ctx) {
-  ctx.expect(kCanBeSimulated, !requests_.empty(), [&] {
-    return *check::no_evidence(fmt::format(R"({} has no request: the system {} needs "requests" or "port")", ctx.name(), target()));
-  });
-  if (requests_.empty()) return;
+  if (requests_.empty()) {
+    return ctx.tell(verdicts::GaveUp{
+        .claim = std::string(kCanBeSimulated),
+        .limit = verdicts::Limit::not_simulated,
+        .reason = fmt::format(R"({} has no request: the system {} needs "requests" or "port")", ctx.name(), target())});
+  }
   ctx.save(DiskCondition{});  // so that it gets FaultRepaired
   ctx.disk().sync(ctx.disk().written());
   for (const NodeId server : ctx.members(target())) ctx.set_timer(NextRound{server}, kReadinessPoll);
@@ -179,14 +181,15 @@ bool HttpClient::is_served_by(NodeId server) const {
   return health_.contains(server) && std::ranges::all_of(health_.at(server), &Health::is_stable);
 }
 
-std::string HttpClient::failure_of(NodeId server) const {
+std::optional<HttpClient::Failing> HttpClient::failing_at(NodeId server) const {
   if (has_left_ || !health_.contains(server)) return {};
   for (std::size_t i = 0; i < requests_.size(); ++i) {
     const Health& health = health_.at(server)[i];
     if (health.is_stable || health.failed < 2) continue;
     const http::Request& request = requests_[i];
-    return fmt::format("fails {} {} with {} (expected: {}); {} of {} such requests have failed in the quiet time", request.method,
-                       request.target(), health.last_error, fmt::join(request.statuses, ", "), health.failed, health.ended);
+    return Failing{.predicate = fmt::format("fails {} {} with {} (expected: {})", request.method, request.target(),
+                                            health.last_error, fmt::join(request.statuses, ", ")),
+                   .how_often = fmt::format("{} of {} such requests have failed in the quiet time", health.failed, health.ended)};
   }
   return {};
 }

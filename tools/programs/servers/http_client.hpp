@@ -43,8 +43,13 @@ class HttpClient {
   const std::string& target() const { return workload_.target; }
   /// Whether this server answers all requests reliably since the faults.
   bool is_served_by(NodeId server) const;
-  /// What keeps failing there, without a subject. Empty: nothing, or it is too early to say.
-  std::string failure_of(NodeId server) const;
+  /// A request that keeps failing at a server.
+  struct Failing {
+    std::string predicate;
+    std::string how_often;  ///< a clause
+  };
+  /// Nothing: none does, or it is too early to say.
+  std::optional<Failing> failing_at(NodeId server) const;
   /// What keeps the run from ending early, without a subject. Empty: nothing.
   std::string pending(Time now) const;
 

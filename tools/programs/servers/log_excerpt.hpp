@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/process_evidence.hpp"
+
 namespace sim::servers {
 
 class LogExcerpt {
@@ -22,10 +24,8 @@ class LogExcerpt {
   /// The server starts again. Its earlier errors stay only until it has another.
   void begin_life() { anchor_ = Anchor::none; }
 
-  /// The lines from the first error on, and the last ones: "its log from the first error on: [...]". Empty if there are none.
-  std::string text() const;
-  /// The last error among the last lines, if any. Other lines differ from seed to seed for one and the same failure.
-  std::string reason_of_end() const;
+  /// Sets `log` to the lines from the first error on, and the last ones.
+  void quote_in(verdicts::ProcessEvidence& evidence) const;
 
  private:
   /// What `head_` begins with. A better one replaces it.

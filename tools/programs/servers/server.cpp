@@ -86,7 +86,7 @@ void Server::installed(Ctx& ctx) {
   auto state = ctx.saved<PersistentState>();
   state.installed = true;
   keep(ctx, std::move(state));
-  log_.begin_life();
+  begin_life();
   last_disk_error_.reset();
   launch(ctx, Task::server);
   if (config_.has_healthcheck()) ctx.set_timer(Start{Task::healthcheck}, config_.probe_every);
@@ -149,7 +149,7 @@ void Server::on(Ctx& ctx, const Start& timer) {
 }
 
 void Server::on(Ctx& ctx, NodeId from, const AreYouReady&) const {
-  if (why_not_ready({}).empty()) ctx.send_at_once(from, Ready{});
+  if (!why_not_ready({})) ctx.send_at_once(from, Ready{});
 }
 
 void Server::on(Ctx& ctx, NodeId, const Stopping&) {
@@ -159,18 +159,19 @@ void Server::on(Ctx& ctx, NodeId, const Stopping&) {
   step(ctx);
 }
 
-std::string Server::why_not_ready(Time since) const {
+std::optional<Unready> Server::why_not_ready(Time since) const {
   if (done_) return {};
-  if (running_.contains(Task::setup)) return "has not finished its setup";
-  if (!running_.contains(Task::server)) return "does not run";
-  if (config_.on_exit == OnExit::done) return "has not ended";
-  if (config_.setup_complete && !has_completed_setup_) return "has not reported that its setup is complete";
-  if (config_.port != 0 && !listens_) return fmt::format("does not listen on port {}", config_.port);
+  if (running_.contains(Task::setup)) return Unready{"has not finished its setup"};
+  if (!running_.contains(Task::server)) return Unready{"does not run"};
+  if (config_.on_exit == OnExit::done) return Unready{"has not ended"};
+  if (config_.setup_complete && !has_completed_setup_) return Unready{"has not reported that its setup is complete"};
+  if (config_.port != 0 && !listens_) return Unready{fmt::format("does not listen on port {}", config_.port)};
   if (config_.listens && !listens_) {
     const std::string ports = config_.published.empty() ? "any port" : fmt::format("port {}", fmt::join(config_.published, " or "));
-    return "does not listen on " + ports + " for other nodes";
+    return Unready{"does not listen on " + ports + " for other nodes"};
   }
-  if (config_.has_healthcheck() && (!healthy_at_ || *healthy_at_ < since)) return "does not pass its health check";
+  if (config_.has_healthcheck() && (!healthy_at_ || *healthy_at_ < since))
+    return Unready{"does not pass its health check", FailureKind::unhealthy};
   return {};
 }
 
@@ -197,7 +198,7 @@ void Server::hear(Ctx& ctx, const guest::event::Exited& exited) {
   const Time now = ctx.steady_now();
   switch (exited.task) {
     case Task::setup:
-      if (!succeeded) return fail(ctx, kKeepsRunning, "has a setup that " + guest::end_by_status(exited.wait_status));
+      if (!succeeded) return fail(ctx, kKeepsRunning, exit_failure(ctx, "has a setup that ", exited.wait_status));
       order(guest::order::SyncAll{});
       return installed(ctx);
     case Task::server: return server_ended(ctx, exited);
@@ -210,12 +211,6 @@ void Server::hear(Ctx& ctx, const guest::event::Exited& exited) {
       return;
     default: return ctx.set_timer(Start{exited.task}, config_.probe_every);
   }
-}
-
-// By the reason, a sweep and `shrink` tell one failure from another.
-std::string Server::end_with_reason(int wait_status) const {
-  const std::string reason = log_.reason_of_end();
-  return guest::end_by_status(wait_status) + (reason.empty() ? "" : " after: " + reason);
 }
 
 void Server::server_ended(Ctx& ctx, const guest::event::Exited& exited) {
@@ -233,16 +228,18 @@ void Server::server_ended(Ctx& ctx, const guest::event::Exited& exited) {
     ctx.mark("restarted");
     const bool is_periodic_job = status == 0 && !config_.says_when_ready();
     if (!is_periodic_job) {
-      last_end_ = end_with_reason(status);
+      last_end_ = server_failure(ctx, status);
       ctx.set_timer(Settled{}, kSettles);
       const char* const excuse = restarts ? "which its settings allow" : "since its disk had failed earlier";
       if (!may_stop(ctx)) remark(ctx, guest::end_by_status(status) + " by itself, and was restarted, " + excuse);
     }
     return ctx.set_timer(Start{Task::server}, kRestartAfter);
   }
-  if (config_.on_exit == OnExit::done) return fail(ctx, kTestPasses, end_of_test(status));
-  if (status == 0) return fail(ctx, kKeepsRunning, guest::end_by_status(status) + ". The command must stay in the foreground");
-  fail(ctx, kKeepsRunning, end_with_reason(status));
+  if (config_.on_exit == OnExit::done) return fail(ctx, kTestPasses, test_failure(ctx, "", status));
+  if (status != 0) return fail(ctx, kKeepsRunning, server_failure(ctx, status));
+  Failure found = exit_failure(ctx, "", status);
+  found.what += ". The command must stay in the foreground";
+  fail(ctx, kKeepsRunning, std::move(found));
 }
 
 }  // namespace sim::servers

@@ -35,6 +35,12 @@ struct TestOverdue {
   SIM_DESCRIBE(TestOverdue)
 };
 
+/// What a server lacks to be ready.
+struct Unready {
+  std::string predicate;
+  FailureKind kind = FailureKind::not_ready;
+};
+
 class Server : public Host {
  public:
   explicit Server(const Config& config) : Host(config) {}
@@ -44,7 +50,7 @@ class Server : public Host {
   void on(Ctx& ctx, const Start& timer);
   void on(Ctx& ctx, const Overdue&);
   void on(Ctx& ctx, const TestOverdue&);
-  void on(Ctx&, const Settled&) { last_end_.clear(); }
+  void on(Ctx&, const Settled&) { last_end_.reset(); }
   void on(Ctx& ctx, NodeId from, const AreYouReady&) const;
   void on(Ctx& ctx, NodeId, const Stopping&);
   void on(Ctx& ctx, const SyncDue&);
@@ -53,11 +59,11 @@ class Server : public Host {
   const std::string& role() const { return role_; }
   bool listens() const { return listens_; }
   bool has_finished() const { return done_; }
-  /// What it lacks to be ready, without a subject. Empty: nothing. A health check counts only if it has passed at `since` or later.
-  std::string why_not_ready(Time since) const;
+  /// Nothing: it is ready. A health check counts only if it has passed at `since` or later.
+  std::optional<Unready> why_not_ready(Time since) const;
 
-  /// How it has ended by itself, if that was only a moment ago. Otherwise empty.
-  const std::string& last_end() const { return last_end_; }
+  /// How it has ended by itself, if that was only a moment ago. Its `what` has no subject.
+  const std::optional<Failure>& last_end() const { return last_end_; }
 
   static constexpr std::string_view type_name() { return "Server"; }
   static constexpr std::string_view field_list() { return "role, listens, healthy_at"; }
@@ -91,14 +97,13 @@ class Server : public Host {
   void remark_on_settings(Ctx& ctx) const;
   void launch(Ctx& ctx, Task task);
   void installed(Ctx& ctx);
-  std::string end_with_reason(int wait_status) const;
   void server_ended(Ctx& ctx, const guest::event::Exited& exited);
 
   std::set<Task> running_;
   std::string role_;
   bool listens_ = false;
   std::optional<Time> healthy_at_;
-  std::string last_end_;
+  std::optional<Failure> last_end_;
   bool done_ = false;  // it was a job, or has finished
   bool stopping_ = false;
 };

@@ -8,6 +8,7 @@
 #include "sim/check/measure_names.hpp"
 #include "sim/check/spec.hpp"
 #include "sim/check/tolerance.hpp"
+#include "sim/check/typed_claim.hpp"
 #include "tools/host/os/program_context.hpp"
 #include "tools/programs/rootfs/test_commands.hpp"
 #include "tools/programs/servers/claims.hpp"
@@ -58,7 +59,7 @@ check::Readiness readiness_of(const View& view, std::span<const NodeId> members)
   bool have_finished = true;
   for (const NodeId id : members) {
     const Server& server = servers.node(id);
-    if (!servers.up(id) || !server.why_not_ready({}).empty()) return check::Readiness::not_ready;
+    if (!servers.up(id) || server.why_not_ready({})) return check::Readiness::not_ready;
     listen = listen && server.listens();
     have_finished = have_finished && server.has_finished();
   }

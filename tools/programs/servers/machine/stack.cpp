@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "tools/host/symbols/source_lines.hpp"
+#include "tools/programs/guest/orders.hpp"
 
 namespace sim::servers {
 
@@ -72,7 +73,7 @@ std::vector<std::string> stack_of(const kernel::Thread& thread) {
   std::vector<Dwarf_Addr> addresses;
   dwfl_getthread_frames(session.get(), thread.tid(), add_frame, &addresses);  // after an error, the frames so far are right
   std::vector<std::string> frames = frames_at(session.get(), addresses);
-  if (frames.size() > kMaxFrames) frames.back() = "...";
+  if (frames.size() > kMaxFrames) frames.back() = guest::event::kMoreFrames;
   return frames;
 }
 
