@@ -1,62 +1,62 @@
 #!/bin/sh
-# Each cause of failure has a line, a command and a bundle with a portable name, also if the search for decisive events crashes.
+# One bug of a real program is one cause, and two bugs are two, for `sweep` and for `shrink`.
 set -eu
-# shellcheck source=tests/support/script.sh
-. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
-cd "$scratch"
-# shellcheck source=tests/support/buggy.sh
-. "$FAULTLINE_SOURCE_DIR/tests/support/buggy.sh"
+# shellcheck source=tests/servers/common.sh
+. "$FAULTLINE_SOURCE_DIR/tests/servers/common.sh"
+needs cc jq
+needs_namespaces
+cp "$FAULTLINE_SOURCE_DIR"/tests/causes/servers/* .
+for program in two-reasons masked; do cc -w -o "$program" "$program.c"; done
 
-# More causes than fit a screen. The command of each violates its claim, and `reproduce` is that of the first.
-long=$(printf '%0300d' 0 | tr 0 x)
-jq --arg long "$long" '.systems[0].config = {shallow: 0, deep: 0, assertions: ["fine[a=b]", "with space/slash", "a:b", "a*b", "A?B",
-  "\"<q>|", "größe", "大小", "tab\tbell\u0007", "dot.", $long + "a", $long + "b"]}' two.json >many.json
-for option in --verbose --jobs=2; do
-  exits 1 "$SIMULATE" sweep many.json --load ./buggy.so --seeds 1..100 $option
-  says out 'failures 100 seeds, 12 causes'
-  sed -n 's/^           \(.* run many.json .*\)/\1/p' out >commands
-  [ "$(sed -n 's/^reproduce  //p' out)" = "$(head -n 1 commands)" ] || fail "reproduce is not for the first cause: $(cat out)"
-  while read -r command; do sh -c "$command --json" | jq -c '.claims[] | select(.status == "violated").name'; done <commands >claims
-  [ "$(sort -u claims | wc -l)" -eq 12 ] || fail "the commands show these claims: $(cat claims)"
-done
+has_causes() { # SCENARIO SEEDS CAUSE...
+  exits 1 "$SIMULATE" sweep "$1" --seeds "$2" --allow /bin/sh --json
+  shift 2
+  found=$(jq -r '.groups[].cause' out | LC_ALL=C sort)
+  [ "$found" = "$(printf '%s\n' "$@")" ] || fail "the causes are: $found"
+}
+exited='NODE exited with code 1'
+has_causes two-bugs.json 1..6 "$exited: cannot reach db:N" "$exited: wrong checksum in segment N"
+has_causes one-bug.json 1..4 "$exited: order N has no customer"
+has_causes two-reasons.json 1..8 "$exited: the epoch is older than the snapshot" "$exited: the journal has no header"
+has_causes masked.json 1..20 "$exited: the id is empty" "$exited: too many starts"
 
-exits 1 "$SIMULATE" sweep many.json --load ./buggy.so --seeds 1..100 --out bugs --json
-jq -r '.groups[].bundle' out >names
-[ "$(find bugs -type f | tr '[:upper:]' '[:lower:]' | sort -u | wc -l)" -eq 12 ] || fail "there are not 12 bundles: $(ls bugs)"
-! LC_ALL=C grep '[^!-~]\|["*:<>?|\\]\|.\{143\}' names || fail "these names are not portable"
-# shellcheck disable=SC2016 # a variable of jq
-is 'all(.groups[]; .cheapest.seed as $seed | .bundle | endswith("-\($seed).json"))'
-grep -q '^bugs/assert.fine\[a=b\]-[0-9]*.json$' names || fail "a portable name has changed: $(cat names)"
-grep -q '^bugs/assert.with-space-slash-[0-9]*.json$' names || fail "a separator is not replaced by a dash: $(cat names)"
-# Windows reserves this name, whatever follows the dot.
-swept 1 --seeds 1..4 --out devices --set 'systems=[{"name": "Aux", "protocol": "buggy", "nodes": 1},
-  {"name": "b", "protocol": "buggy", "nodes": 1, "config": {"shallow": 0, "deep": 0}}]'
-ls devices/_Aux.works-*.json >/dev/null
+exits 1 "$SIMULATE" run shrink-uuid.json --allow /bin/sh --bundle long.json
+exits 0 "$SIMULATE" shrink long.json --allow /bin/sh --out short.json
+says out 'faults 8 -> 2'
 
-# A soak keeps one bundle for each cause, however many turns find it.
-sed 's/"two"/"again"/' two.json >again.json
-exits 1 "$SIMULATE" soak two.json again.json --load ./buggy.so --time-limit 1s
-[ "$(find soak/two -name 'seed-*.json' | wc -l)" -eq 2 ] || fail "the soak has kept: $(ls soak/two)"
-exits 1 "$SIMULATE" soak two.json --load ./buggy.so --vary --runs 40
-[ "$(find soak/two -name 'varied-*.json' | wc -l)" -eq 2 ] || fail "the soak has kept: $(ls soak/two)"
+# The error is in neither end of the log, and some seeds have another one before it.
+cat >probe.py <<'END'
+[ "$(od -An -N1 -tu1 /dev/urandom)" -lt 128 ] || echo "ERROR unknown user"
+sleep 1; seq 500; echo "ERROR bad checksum"; seq 500; echo "fatal: exiting"
+exit 1
+END
+scenario 1 '"command": "sh probe.py"' '"duration": "30s", "quiet": "25s"'
+has_causes s.json 1..6 "$exited: bad checksum"
+scenario 1 '"command": "sh probe.py", "on_exit": "restart"' '"duration": "30s", "quiet": "25s"'
+has_causes s.json 1..2 "NODE still ends and is restarted: it exited with code 1: bad checksum"
 
-# A soak in which no seed ends has checked nothing.
-echo '{"name": "long", "systems": [{"protocol": "raft", "nodes": 5}], "duration": "100h"}' >long.json
-exits 3 "$SIMULATE" soak long.json --time-limit 10ms
-says out 'not checked: long.json: no seed has ended in time'
+# A signal leaves no log, but a stack.
+cc -g -w -o ledger "$FAULTLINE_SOURCE_DIR/tests/causes/programs/ledger.c"
+crashes() { # BUG CAUSE
+  scenario 1 "\"command\": \"./ledger $1 \$((\$(od -An -N1 -tu1 /dev/urandom) + 2))\""
+  jq '.systems[0].config.files = ["ledger"]' s.json >crash.json
+  has_causes crash.json 1..4 "NODE has crashed: ledger was ended by signal $2"
+}
+crashes null-read '11 (Segmentation fault) in balance_of, called by main'
+crashes null-write '11 (Segmentation fault) in clear, called by main'
+crashes recursion '11 (Segmentation fault) in the recursion of descend, visit'
+crashes overdrawn '6 (Aborted): assertion failed: `amount <= from->balance` in withdraw, called by main'
 
-# The seed fails without a crash, but some of its continuations crash.
-crashing() { swept "$1" --seeds 2 --set "systems.0.config.crash=$2" --out "$2" --junit "$2.xml" "$3"; }
-for how in throw abort exit-0 exit-2 signal; do
-  if [ $how = signal ] && grep -q '^FAULTLINE_SANITIZE:STRING=.' "$FAULTLINE_BUILD_DIR/CMakeCache.txt"; then continue; fi
-  crashing 1 $how --json
-  is '.verdict == "violation" and .search_crashed and .groups[0].bundle != null'
-  [ "$(wc -l <out)" -eq 1 ] || fail "$how: there is more than the report: $(cat out)"
-  says err '^crash .* the search for decisive events'
-  grep -q 'name="buggy.works"><failure' $how.xml || fail "$how: the JUnit is lost: $(cat $how.xml)"
-  exits 1 "$SIMULATE" replay $how/*.json --load ./buggy.so
-  crashing 1 $how --jobs=3
-  says out 'not checked: the decisive events of buggy.works: the search crashed.* verdict violation .* reproduce'
-done
-crashing 1 never --json
-is '.search_crashed | not'
+# A Maelstrom node.
+cat >node <<'END'
+#!/bin/sh
+read -r _
+if [ "$(od -An -N1 -tu1 /dev/urandom)" -lt 128 ]; then echo "error: no term in $$" >&2; else echo "error: no log in $$" >&2; fi
+seq 100 >&2
+exit 1
+END
+chmod +x node
+echo '{"name": "m", "duration": "2s", "systems": [{"protocol": "maelstrom", "nodes": 2, "config": {"bin": "./node"}}]}' >m.json
+exits 1 "$SIMULATE" sweep m.json --seeds 1..8 --allow ./node --json
+[ "$(jq -c '[.groups[].cause] | sort' out)" = "[\"$exited: no log in N\",\"$exited: no term in N\"]" ] || fail "$(jq .groups out)"
+finish
