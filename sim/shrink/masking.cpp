@@ -201,6 +201,17 @@ class Masker {
   std::string last_word_;
 };
 
+/// GNU's tools write curly quotes if the locale has them.
+std::string with_straight_quotes(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    const bool is_curly = scan::starts_with_any(text, {"‘", "’"});
+    out += is_curly ? '\'' : text.front();
+    scan::take(text, is_curly ? std::string_view("‘").size() : 1);
+  }
+  return out;
+}
+
 /// The size of the masked item with which `head` ends and `tail` begins. 0: there is none.
 std::size_t repeated_item_size(std::string_view head, std::string_view tail) {
   for (std::size_t size = std::min({head.size(), tail.size(), kMaxListItemBytes}); size > 0; --size) {
@@ -229,7 +240,7 @@ std::size_t NodeNames::length_in(std::string_view text) const {
 }
 
 std::string mask_log_text(std::string_view text, const NodeNames& names, Folders folders) {
-  return with_lists_as_one(Masker(names, folders).mask(text.substr(0, kMaxMaskedBytes)));
+  return with_lists_as_one(Masker(names, folders).mask(with_straight_quotes(text.substr(0, kMaxMaskedBytes))));
 }
 
 std::string with_lists_as_one(std::string_view text) {

@@ -148,6 +148,7 @@ TEST_CASE("values are masked", "[sweep]") {
   }
   CHECK(masked("berlin can't reach n2:80 as user=ann") == "NODE can't reach NODE:N as user=N");
   CHECK(masked(R"(no user 'alice' or "Bob Smith")") == R"(no user '...' or "...")");
+  CHECK(masked("cannot create ‘/home/ann/lock’") == masked("cannot create '/builds/lock'"));
   CHECK(masked("open /tmp/upload-abcxyz: gone") == masked("open /tmp/t/other.part: gone"));
   CHECK(masked("/home/ann/db/wal.c:12: torn") == masked("/builds/7/wal.c:340: torn"));
 }
