@@ -4,7 +4,6 @@
 #include <limits>
 #include <utility>
 
-#include "sim/scenario/step_results.hpp"
 #include "sim/shrink/document.hpp"
 #include "sim/shrink/infection.hpp"
 #include "sim/shrink/price.hpp"
@@ -31,8 +30,7 @@ RunSize size_of(const Run& run, const Report& report) {
   return out;
 }
 
-/// What a smaller run of real servers, or of steps, must repeat.
-std::string failure_in(const ClaimReport& violation, const Scenario& scenario) {
+std::string cause_in(const ClaimReport& violation, const Scenario& scenario) {
   return explore::signature_of(*violation.failure, scenario.node_names).cause;
 }
 
@@ -257,7 +255,7 @@ std::optional<RunSize> size_if_failing(const ShrinkCase& it, const WantedClaim& 
   const Report report = whole.report();
   const ClaimReport* violation = report.violation();
   if (violation == nullptr || violation->name != claim.name || silenced(whole, claim)) return std::nullopt;
-  if (!claim.cause.empty() && failure_in(*violation, it.scenario) != claim.cause) return std::nullopt;
+  if (!claim.cause.empty() && cause_in(*violation, it.scenario) != claim.cause) return std::nullopt;
   if (claim.by_mutant && fails_without_mutants(it, claim, whole.world().now(), work)) return std::nullopt;
   if (claim.by_faults && fails_without_faults(it, claim, work)) return std::nullopt;
   if (!fails_for_good(it, claim, work)) return std::nullopt;
@@ -374,7 +372,7 @@ Result<Shrunk> shrink(ShrinkCase failing, const Registry& registry, const Shrink
   out.claim = violation->name;
   out.before = size_of(run, report);
   WantedClaim claim{violation->name, violation->kind};
-  if (explore::is_opaque(failing.scenario) || claim.name == kStepsClaim) claim.cause = failure_in(*violation, failing.scenario);
+  if (!options.any_cause) claim.cause = cause_in(*violation, failing.scenario);
   std::uint64_t work = 0;
   out.also_without_mutants =
       explore::has_mutants(failing.scenario) && fails_without_mutants(failing, claim, run.world().now(), work);

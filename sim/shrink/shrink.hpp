@@ -61,6 +61,8 @@ struct ShrinkOptions {
   /// true: a correct program must hold in the smaller run too. So the scenario only gets fewer parts. There is still a client, each
   /// fault keeps its time, and no message or timer is left out. For programs without a correct version to compare with.
   bool fair = false;
+  /// true: any violation of the claim will do, which may give a smaller run. Otherwise it must have the same signature.
+  bool any_cause = false;
 };
 
 /// The result of shrinking.

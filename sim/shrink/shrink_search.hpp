@@ -34,7 +34,7 @@ struct WantedClaim {
   Duration bound{};
   /// For a promise: it is kept without the faults. The same must be true in every smaller run.
   bool by_faults = false;
-  /// For real servers, whose claims each cover many failures: the cause of its signature. Empty: any.
+  /// The cause of its signature. Empty: any.
   std::string cause{};
   /// The claim is judged at the end. It fails as soon as the history so far is invalid.
   bool at_end() const { return kind == "history"; }

@@ -253,8 +253,8 @@ void add_story(Failure& failure, const Scenario& scenario, const Registry& regis
   const std::uint64_t work = explore::is_dear(scenario) ? 20'000'000 : 4'000'000;
   ShrinkDeadline deadline;
   ShrinkWatcher* const watcher = first_allowed_program().empty() ? nullptr : &deadline;
-  const auto shrunk =
-      shrink({scenario, failure.seed, {}}, registry, {.seeds = 300, .work = work, .watcher = watcher, .fair = true});
+  const auto shrunk = shrink({scenario, failure.seed, {}}, registry,
+                             {.seeds = 300, .work = work, .watcher = watcher, .fair = true, .any_cause = true});
   if (shrunk) tell_run(failure, shrunk->smallest, question);
 }
 

@@ -230,7 +230,7 @@ std::optional<Shrunk> shrink_finds(const Mutant& m, std::uint64_t limit, const R
   seeds.resize(std::min(seeds.size(), kFindsShrunk));
   for (const std::uint64_t seed : seeds) {
     watcher.next_run();
-    auto shrunk = shrink({m.scenario, seed, {}}, registry, {.watcher = &watcher});
+    auto shrunk = shrink({m.scenario, seed, {}}, registry, {.watcher = &watcher, .any_cause = true});
     const auto rank = [](const Shrunk& s) { return std::pair(s.also_without_mutants, s.after.events); };
     if (shrunk && (!out || rank(*shrunk) < rank(*out))) out = *std::move(shrunk);
     if (!watcher.time_left() || (out && out->after.events <= kReadable)) break;

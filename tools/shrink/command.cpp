@@ -161,8 +161,9 @@ Exit shrink_bundle(const ShrinkArguments& arguments, const Registry& registry) {
   const double begun = wall_seconds();
   auto shrunk = [&] {
     ShrinkProgress progress(*seconds);
-    return shrink({opened->scenario, opened->bundle.seed, opened->decisions}, registry,
-                  {.runs = arguments.runs, .work = work_for(opened->scenario), .watcher = &progress});
+    return shrink(
+        {opened->scenario, opened->bundle.seed, opened->decisions}, registry,
+        {.runs = arguments.runs, .work = work_for(opened->scenario), .watcher = &progress, .any_cause = arguments.any_cause});
   }();
   if (!shrunk) {
     complain(fmt::format("{}: {}: there is nothing to shrink", arguments.path, shrunk.error().what));

@@ -18,6 +18,7 @@ struct ShrinkArguments {
   std::uint64_t runs = 0;  ///< maximum number of runs
   std::string time_limit;  ///< a duration in wall-clock time; empty: no limit
   bool json = false;
+  bool any_cause = false;
 };
 
 extern "C" Exit shrink_bundle(const ShrinkArguments& arguments, const Registry& registry);

@@ -21,6 +21,8 @@ void add_shrink(CLI::App& app, const std::string& program, const Registry& regis
       ->capture_default_str();
   command->add_option("--time-limit", arguments->time_limit, "Stop after this time, for example 30s, with the smallest run so far")
       ->type_name("TIME");
+  command->add_flag("--any-cause", arguments->any_cause,
+                    "Accept any violation of the same claim. The run may get smaller, and show another bug");
   command->add_flag("--json", arguments->json, "Print the result as one JSON object");
   command->footer(
       "\nExit codes:\n  0  done\n  2  bad input, or the bundle has no violation\n"

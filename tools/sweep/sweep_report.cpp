@@ -9,7 +9,6 @@
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/judges/early_end.hpp"
 #include "sim/scenario/unmatched.hpp"
-#include "sim/shrink/price.hpp"
 #include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/heard.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -131,7 +130,7 @@ check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& t
     const std::uint64_t unjudged = it.in(ClaimStatus::not_judged);
     if (unjudged <= tally.failed() + tally.known() || it.claim.kind == "sometimes") continue;
     const std::string& name = it.claim.name;
-    const bool is_of_own_clients = it.claim.kind == "history" && explore::is_opaque(scenario);
+    const bool is_of_own_clients = it.claim.kind == "history" && scenario.has(&check::SystemTraits::has_foreign_clients);
     const bool asked_for = scenario.asks_for(name) || is_of_own_clients ||
                            (tally.starved().seeds == tally.seeds() && asks_for_progress(scenario, name));
     const bool too_few = unjudged == tally.seeds() || it.claim.kind == "promise";
@@ -217,7 +216,7 @@ Expected expected_in(const SweepReport& report) {
 std::string sent_requests_text(const SweepReport& report) {
   const auto is_http = [](const ClientPlan& group) { return group.kind->name == "http"; };
   const std::uint64_t sent = report.swept.tally.requests();
-  if (!explore::is_opaque(report.scenario)) return {};
+  if (!report.scenario.has(&check::SystemTraits::has_foreign_clients)) return {};
   if (sent == 0) return "           " + yellow("Faultline sent no request") + "\n";
   return std::ranges::any_of(report.scenario.clients, is_http) ? "           Faultline sent " + plural(sent, "request") + "\n" : "";
 }
@@ -432,14 +431,14 @@ std::string sweep_json(const SweepReport& report) {
       {"baseline", baseline_json(report)},
       {"search_crashed", Value(report.search_crashed)},
   };
-  if (explore::is_opaque(report.scenario)) out.emplace_back("requests", count(tally.requests()));
+  if (report.scenario.has(&check::SystemTraits::has_foreign_clients)) out.emplace_back("requests", count(tally.requests()));
   if (Value::List places = places_json(tally); !places.empty()) out.emplace_back("places", std::move(places));
   return json_report(sweep_caveats(report).added_to(std::move(out)));
 }
 
 std::string sweep_junit(const SweepReport& report) {
   JunitSuite suite{.name = report.scenario.name};
-  if (explore::is_opaque(report.scenario))
+  if (report.scenario.has(&check::SystemTraits::has_foreign_clients))
     suite.properties.push_back({.name = "requests", .value = std::to_string(report.swept.tally.requests())});
   for (const explore::Group& group : report.groups) {
     std::string story = command_for(report, group.cheapest.seed);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "sim/check/remarks.hpp"
 #include "sim/engine/delegated.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/judges/progress.hpp"
@@ -100,7 +101,7 @@ void Judges::see(const Run& run) {
     } else if (const auto* assertion = told.as<check::programs::Assertion>()) {
       assertions_.hear(run, *assertion, standing_);
     } else if (const auto* remark = told.as<Remark>()) {
-      if (std::ranges::count(remarks_, *remark) == 0) remarks_.push_back(*remark);
+      add_remark(remarks_, *remark);
     } else if (ConformanceJudge::is_for_it(told)) {
       conformance_.hear(run, told, standing_);
     }

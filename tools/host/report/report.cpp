@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "sim/check/failure.hpp"
 #include "sim/check/measure_names.hpp"
 #include "sim/core/numerals.hpp"
 #include "sim/fault/left_out.hpp"
@@ -12,6 +11,7 @@
 #include "tools/host/os/heard.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
+#include "tools/host/report/failure_json.hpp"
 #include "tools/host/report/junit.hpp"
 #include "tools/host/report/patience.hpp"
 #include "tools/host/report/pieces.hpp"
@@ -232,14 +232,6 @@ std::string verdict_text(const Scenario& scenario, const Report& report) {
 }
 
 Value time_value(Time t) { return Value(static_cast<double>(t.ns) / 1e9); }
-
-Value failure_json(const verdicts::Failure& failure) {
-  Value::Map out{{"kind", Value(enum_name(failure.kind))}, {"what", Value(failure.what)}};
-  Value::List operations;
-  for (const verdicts::Operation& operation : failure.operations) operations.emplace_back(operation.text);
-  if (!operations.empty()) out.emplace_back("operations", std::move(operations));
-  return out;
-}
 
 Value claim_json(const Scenario& scenario, const Report& report, const ClaimReport& claim) {
   Value::Map out{{"name", Value(claim.name)},
