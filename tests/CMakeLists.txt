@@ -15,7 +15,7 @@ faultline_catch_tests(tool_tests FILES ${tool_tests} USES tool_export tool_check
 faultline_catch_tests(states_tests FILES unit/states_*test.cpp USES tool_search)
 faultline_catch_tests(seats_tests FILES unit/seats_test.cpp USES raft)
 faultline_catch_tests(exhaustive_tests FILES unit/exhaustive_test.cpp USES tool_checkers)
-faultline_catch_tests(maelstrom_tests FILES maelstrom/*_test.cpp USES maelstrom)
+faultline_catch_tests(maelstrom_tests FILES maelstrom/*_test.cpp USES maelstrom tool_search)
 if(TARGET tools_programs_servers_machine)
   faultline_catch_tests(servers_tests FILES servers/*_test.cpp USES servers)
 endif()

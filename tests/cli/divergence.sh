@@ -5,7 +5,7 @@ set -eu
 . "$FAULTLINE_SOURCE_DIR/tests/maelstrom/common.sh"
 needs_ptrace
 
-# It never answers a client, so copies of the run wait for that. What it saves tells how often it has been started.
+# It never answers a client. What it saves tells how often it has been started.
 cat >node <<END
 #!/bin/sh
 echo >>$scratch/starts
@@ -18,16 +18,12 @@ END
 chmod +x node
 cat >s.json <<'END'
 {"name": "s", "systems": [{"protocol": "maelstrom", "nodes": 1, "config": {"bin": "./node"}}],
- "clients": [{"count": 1, "workload": "g-set"}], "duration": "30s", "quiet": "30s"}
+ "clients": [{"count": 1, "workload": "g-set"}], "duration": "30s", "quiet": "30s", "skip": ["maelstrom.available"]}
 END
 
-said_once() {
-  [ "$(grep -c 'n1 is not deterministic: with the same inputs, its step 1 ' err)" -eq 1 ] || fail "not one message: $(cat err)"
-}
-exits 4 "$SIMULATE" run s.json --allow ./node --json
-said_once
-says out '"status": *"undecided", *"message": *"in a copy of the run, n1 is not deterministic'
-exits 4 "$SIMULATE" sweep s.json --allow ./node --seeds 1..3 --jobs 2
-said_once
-says out 'digest [0-9a-f]*, 3 seeds'
+# A single run has no copy that starts the program again. Those of shrink do.
+exits 1 "$SIMULATE" run s.json --allow ./node --bundle b.json
+exits 4 "$SIMULATE" shrink b.json --allow ./node
+[ "$(grep -c 'n1 is not deterministic: with the same inputs, its step 1 ' err)" -eq 1 ] || fail "not one message: $(cat err)"
+says out 'maelstrom.converges.* shrunk [0-9]* runs'
 finish

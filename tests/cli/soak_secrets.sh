@@ -10,7 +10,9 @@ scenario 1 '"command": "echo I have $T; exit 3", "env": ["T=${.env:TOKEN}"], "va
 sed 's/"name": "s", "systems"/"name": "secret", "systems"/' s.json >secret.json
 scenario 1 '"command": "echo I like apricot; exit 3"'
 
-exits 1 "$SIMULATE" soak secret.json s.json --allow /bin/sh --vary --runs 3 --jobs 1 --out found
-says out 'I have ${TOKEN}'
-says out 'I like apricot'
+exits 1 "$SIMULATE" soak secret.json s.json --allow /bin/sh --time-limit 1s --jobs 1 --out found
+for shown in 'secret:I have ${TOKEN}' 's:I like apricot'; do
+  exits 0 "$SIMULATE" export "$(find "found/${shown%%:*}" -name '*.json' | head -n 1)" --to jsonl
+  says out "${shown#*:}"
+done
 finish

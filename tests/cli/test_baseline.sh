@@ -30,9 +30,9 @@ service 'sleep 2; echo "fatal: too many starts"; exit 1'
 tested 1 --baseline known.json
 says out 'too many starts'
 
-# Only the run without faults fails: in the others, the service is restarted or the run ends before.
+# Only the run without faults fails: in the others, the service is restarted in time.
 service '[ -e started ] || { touch started; sync; sleep 20; echo "fatal: it is too late"; exit 1; }; exec sleep 999'
-restart='nemesis.mix=[{"at": "8s", "kill": "app-1", "for": "1s"}, {"reset": "app-1"}]'
+restart='nemesis={"every": "2s", "mix": [{"kill": "app-1", "for": "100ms"}]}'
 tested 1 --set "$restart"
 tested 0 --set "$restart" --baseline known.json --write-baseline known.json
 says out 'unseen 1 known cause no longer occurs.*the id is empty.* verdict every claim holds in 2 seeds'

@@ -59,9 +59,15 @@ bool plan_written_baseline(const SweepOptions& options) {
     complain(fmt::format("{}: not replaced: {}", options.write_baseline, old.error().what));
     return false;
   }
+  // A baseline is there to be replaced, although the command reads it: for `--baseline`, or as part of a service's bind mount.
+  const auto old_text = unread_baseline_text(options.write_baseline, "");
   std::error_code none;
-  if (std::filesystem::equivalent(options.baseline, options.write_baseline, none)) may_replace(options.write_baseline);
-  return all_writable({options.write_baseline});
+  const bool is_renewed = std::filesystem::equivalent(options.baseline, options.write_baseline, none);
+  if (!is_renewed && !(old_text && read_known_file(*old_text))) return all_writable({options.write_baseline});
+  may_replace(options.write_baseline);
+  const std::string why = why_unwritable(options.write_baseline);
+  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", options.write_baseline, why));
+  return why.empty();
 }
 
 std::vector<explore::Group> all_causes(const Baseline& baseline, const explore::Tally& tally) {
@@ -139,6 +145,7 @@ Exit write_baseline(Baseline& baseline, const SweepOptions& options, const Scena
   const bool replaces_notes = loses_notes(options);
   const std::string text = known_file_text(renewed);
   const auto readable = read_known_file(text);
+  may_replace(path);  // open_baseline() has checked what it is
   if (const std::string why = readable ? write_file(path, text) : readable.error().what; !why.empty()) {
     complain(fmt::format("{}: cannot write it: {}", path, why));
     return Exit::usage;
