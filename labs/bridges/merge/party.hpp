@@ -8,6 +8,7 @@
 #include <string>
 
 #include "sim/scenario/json.hpp"
+#include "tools/host/os/exit.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
@@ -60,6 +61,7 @@ class Shared {
     for (const std::int64_t due = now_ + 10'000'000'000; now_ < due;) {
       const sim::guest::Step step = journal_.step({now_, now_}, std::exchange(input, {}));
       if (!step.log.empty()) log_ = ms::clipped(step.log.back());
+      if (step.has_diverged()) std::exit(static_cast<int>(sim::cli::Exit::nondeterministic));  // its context has said why
       if (!step.end.empty()) fail(step.end);
       for (const std::string& line : step.out) {
         const auto text = ms::json::compact(line);

@@ -112,7 +112,7 @@ Outcome sys_exit(Call& call, int code) {
   call.thread.has_exited = true;
   const auto is_last = [&processes, &process = call.process] { return processes.count_threads(process) == 1; };
   if (!is_last()) release_futexes_at_exit(call);
-  // As since Linux 6.1, the last exit decides the status of the process.
+  // As on Linux, the last exit decides the status of the process.
   const auto really_exit = [](Call& last, WaitEnd) { return returns(last.execute(Request::of(SYS_exit, last.thread.exit_code))); };
   return call.block({.condition = is_last, .on_signal = Wait::OnSignal::ignore, .then = really_exit});
 }
