@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/check/failure.hpp"
 #include "sim/scenario/client_end.hpp"
 #include "sim/scenario/observed.hpp"
 #include "sim/scenario/step_results.hpp"
@@ -127,8 +128,12 @@ const std::string* Judges::unmet(NodeId node, const Outcome& outcome) {
   if (outcome.details->told.empty()) return nullptr;
   const Scenario& scenario = locals_->run().scenario();
   const std::uint32_t group = directory().system_of[index(node)];
-  for (const Unmet& failed : check::Told<Unmet>(outcome.details->told)) {
-    const auto is_named = [&](const check::ClaimInfo& claim) { return claim.name == failed.name; };
+  for (const Payload& told : outcome.details->told) {
+    const auto* unmet = told.as<Unmet>();
+    const auto* failure = told.as<verdicts::Failure>();
+    if (unmet == nullptr && failure == nullptr) continue;
+    const std::string& failed = unmet != nullptr ? unmet->name : failure->claim;
+    const auto is_named = [&](const check::ClaimInfo& claim) { return claim.name == failed; };
     const bool of_client = group >= scenario.systems.size();
     for (const Watched& watched : watched_) {
       if (is_named(*watched.info) && (of_client || watched.group == group)) return &watched.name;
@@ -136,7 +141,7 @@ const std::string* Judges::unmet(NodeId node, const Outcome& outcome) {
     const auto declares = [&](const SystemPlan& it) {
       return std::any_of(it.protocol->claims.begin(), it.protocol->claims.end(), is_named);
     };
-    const std::string name = (of_client ? "clients" : scenario.systems[group].protocol->name) + "." + failed.name;
+    const std::string name = (of_client ? "clients" : scenario.systems[group].protocol->name) + "." + failed;
     if (std::none_of(scenario.systems.begin(), scenario.systems.end(), declares) && !plan_->lessons.unchecked.contains(name))
       return &*undeclared_.insert(name).first;
   }

@@ -362,7 +362,8 @@ std::uint64_t Locals::timeless_digest(const Local& local, std::span<const Effect
   local.disk.hash(d);
   for (const Effect& effect : effects) {
     // Nodes tell claims how long they will wait. Only a check that fails is more than that.
-    const bool fails = effect.what.as<Unmet>() != nullptr || effect.what.as<verdicts::GaveUp>() != nullptr;
+    const bool fails = effect.what.as<Unmet>() != nullptr || effect.what.as<verdicts::Failure>() != nullptr ||
+                       effect.what.as<verdicts::GaveUp>() != nullptr;
     const bool is_news = effect.kind == EffectKind::tell && !fails;
     if (is_news || effect.kind == EffectKind::note || effect.kind == EffectKind::mark) continue;
     d.add(static_cast<std::uint64_t>(effect.kind), index(effect.to));
