@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 
 namespace sim::explore {
 
@@ -10,7 +9,6 @@ namespace sim::explore {
 struct Frequency {
   std::uint64_t seeds = 1;   ///< number of seeds that were run
   std::uint64_t failed = 1;  ///< number of seeds that failed, from 1 to `seeds`
-  std::string cause{};       ///< of the seed that the bundle holds, as a baseline lists it; empty: not known
   friend bool operator==(const Frequency&, const Frequency&) = default;
 };
 

@@ -13,6 +13,11 @@
 namespace promises_test {
 
 using namespace toy;  // NOLINT(google-build-using-namespace)
+
+ClaimStatus status_of(const verdicts::Finding& finding) { return verdicts::report_of("promise", "promise", finding).status; }
+ClaimStatus status_of_requests(const Promise& promise, std::span<const SeenRequest> requests) {
+  return status_of(judge_requests(promise, requests));
+}
 using How = SeenRequest::End;
 using Requests = std::vector<SeenRequest>;
 

@@ -29,9 +29,7 @@ bool note_turn(Soaked& one, const explore::Tally& tally) {
   for (const explore::Group& group : tally.groups()) {
     if (!one.causes.insert(group.key()).second) continue;
     const std::string path = fmt::format("{}/seed-{}.json", one.folder, group.cheapest.seed);
-    const explore::Frequency frequency{
-        .seeds = tally.seeds(), .failed = group.seeds, .cause = explore::group_key(group.cheapest).cause};
-    const CheckedBundle bundle = failure_bundle_at(path, one.scenario, group.cheapest, frequency);
+    const CheckedBundle bundle = failure_bundle_at(path, one.scenario, group.cheapest, {tally.seeds(), group.seeds});
     if (!soak_writes(path, bundle.text)) return false;
     complain(fmt::format("{}: seed {} violates {}; kept in {}", one.path, group.cheapest.seed, group.claim, path));
     if (!bundle.repeats()) complain(path + ": " + bundle.warning());

@@ -81,7 +81,7 @@ explore::SeedRange seeds_after(const Earlier& earlier) {
 }
 
 explore::KnownFailures without_earlier(explore::KnownFailures known, const Earlier& earlier) {
-  const std::string& cause = earlier.frequency.cause;
+  const std::string& cause = earlier.cause;
   std::erase_if(known.accepted, [&](const auto& entry) {
     return entry.first.claim == earlier.claim && (cause.empty() || entry.first.cause == cause);
   });

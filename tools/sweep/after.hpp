@@ -16,6 +16,7 @@ struct Earlier {
   std::string claim;  ///< its full name
   explore::Frequency frequency;
   std::uint64_t seed = 0;  ///< one that failed
+  std::string cause{};     ///< of that seed; empty: not known
 };
 
 /// The seeds to run if the user names none. They begin with the one that failed. They are enough to exclude a failure rate of 1 %,

@@ -44,7 +44,7 @@ std::optional<Earlier> earlier_of(const std::string& path) {
     complain_all(path, {bundle.error()});
     return std::nullopt;
   }
-  if (!bundle->claim.empty() && bundle->frequency) return Earlier{bundle->claim, *bundle->frequency, bundle->seed};
+  if (!bundle->claim.empty() && bundle->frequency) return Earlier{bundle->claim, *bundle->frequency, bundle->seed, bundle->cause};
   complain(fmt::format("--after {}: {}", path,
                        bundle->claim.empty()
                            ? "this run violates no claim"
@@ -81,9 +81,7 @@ bool has_claim(const Scenario& scenario, const std::string& name) {
 /// Runs the cheapest seed of the group again, saves it as a bundle, and adds that to the report.
 Exit keep_bundle(SweepReport& report, const explore::Group& group) {
   const explore::Outcome& cheapest = group.cheapest;
-  const explore::Frequency frequency{.seeds = report.swept.tally.seeds(),
-                                     .failed = violations_of(report.swept.tally, group.claim),
-                                     .cause = explore::group_key(cheapest).cause};
+  const explore::Frequency frequency{report.swept.tally.seeds(), violations_of(report.swept.tally, group.claim)};
   const std::string path = failure_bundle_path(report.options.out, group.claim, cheapest.seed);
   const CheckedBundle bundle = failure_bundle_at(path, report.scenario, cheapest, frequency);
   if (!bundle.repeats()) report.first_differences[cheapest.seed] = bundle.first_difference;

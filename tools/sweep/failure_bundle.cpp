@@ -6,6 +6,7 @@
 #include <cctype>
 
 #include "sim/core/digest.hpp"
+#include "sim/core/utf8.hpp"
 #include "tools/host/os/guard.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/words.hpp"
@@ -73,10 +74,11 @@ CheckedBundle failure_bundle_at(const std::string& path, const Scenario& scenari
   run.finish();
   const Report again = run.report();
   const Report found = report_of(failure);
-  if (is_same_run(again, found)) return checked_bundle_at(path, scenario, again, frequency);
+  const std::string cause = exports::valid(failure.cause);
+  if (is_same_run(again, found)) return checked_bundle_at(path, scenario, again, frequency, cause);
   if (again.digest != failure.digest)
     complain(fmt::format("seed {}: two runs had two digests, {} and {}", failure.seed, hex(failure.digest), hex(again.digest)));
-  return unrepeatable_bundle_at(path, scenario, found, frequency);
+  return unrepeatable_bundle_at(path, scenario, found, frequency, cause);
 }
 
 }  // namespace sim::cli

@@ -60,12 +60,13 @@ void offer_stored_run(const std::string& path, const Bundle& bundle) {
 class BundleWriter {
  public:
   BundleWriter(const std::string& path, const Scenario& scenario, const Decisions& decisions,
-               const std::optional<explore::Frequency>& frequency, bool with_digest)
+               const std::optional<explore::Frequency>& frequency, bool with_digest, std::string cause = {})
       : scenario_(scenario),
         portable_(scenario),
         inputs_(detach_inputs(portable_.source, path)),
         decisions_(decisions),
         frequency_(frequency),
+        cause_(std::move(cause)),
         with_digest_(with_digest) {}
 
   CheckedBundle of(const Report& report) const { return with_events(report, StoredRun::record(portable_, report, decisions_)); }
@@ -109,8 +110,8 @@ class BundleWriter {
     if (with_digest_) out.emplace_back("digest", Value(hex(report.digest)));
     if (frequency_) {
       out.emplace_back("frequency", Value::Map{{"seeds", count(frequency_->seeds)}, {"failed", count(frequency_->failed)}});
-      if (!frequency_->cause.empty()) out.emplace_back("cause", frequency_->cause);
     }
+    if (!cause_.empty()) out.emplace_back("cause", cause_);
     out.emplace_back("decisions", to_value(decisions_, scenario_));
     out.emplace_back("scenario", with_needed_arrivals(portable_));
     out.emplace_back("format", Value(kRunFormat));
@@ -133,6 +134,7 @@ class BundleWriter {
   Value inputs_;
   const Decisions& decisions_;
   std::optional<explore::Frequency> frequency_;
+  std::string cause_;
   bool with_digest_;
 };
 
@@ -161,16 +163,16 @@ std::string bundle_at(const std::string& path, const Scenario& scenario, const R
 }
 
 CheckedBundle checked_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
-                                const std::optional<explore::Frequency>& frequency) {
+                                const std::optional<explore::Frequency>& frequency, const std::string& cause) {
   const Decisions none;
-  const BundleWriter writer(path, scenario, none, frequency, true);
+  const BundleWriter writer(path, scenario, none, frequency, true, cause);
   return runs_programs(scenario) && report.violation() != nullptr ? writer.judged_again(report) : writer.of(report);
 }
 
 CheckedBundle unrepeatable_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
-                                     const explore::Frequency& frequency) {
+                                     const explore::Frequency& frequency, const std::string& cause) {
   const Decisions none;
-  return BundleWriter(path, scenario, none, frequency, true).unrepeatable(report);
+  return BundleWriter(path, scenario, none, frequency, true, cause).unrepeatable(report);
 }
 
 Result<Bundle> parse_bundle(std::string_view text) {
@@ -196,7 +198,7 @@ Result<Bundle> read_bundle(const Value& document) {
   if (const Value* decisions = document.find("decisions"); decisions != nullptr) out.decisions = *decisions;
   if (const Value* frequency = document.find("frequency"); frequency != nullptr && !read_frequency(*frequency, out.frequency))
     return Error{"/frequency", R"(expected how many seeds of an earlier sweep failed, as {"seeds": 1000, "failed": 18})"};
-  if (out.frequency) out.frequency->cause = tree::text(document, "cause");
+  out.cause = tree::text(document, "cause");
   if (const Value* claim = document.find("claim"); claim != nullptr && claim->text() != nullptr) out.claim = *claim->text();
   if (const Value* version = document.find("faultline"); version != nullptr && version->text() != nullptr)
     out.version = *version->text();

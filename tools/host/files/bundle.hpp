@@ -30,6 +30,7 @@ struct Bundle {
   Value host{};                                   ///< this_host() of the run, if it has real programs; nil: not stated
   Value inputs{};                                 ///< see bundle_inputs.hpp; nil: not stated
   std::string first_difference{};                 ///< a message, if its seed did not repeat when it was stored
+  std::string cause{};                            ///< of its violation, as a baseline lists it; empty: not stated
 
   /// "version 0.2.0 (commit 5d909112)".
   std::string written_by() const;

@@ -34,11 +34,11 @@ struct CheckedBundle {
 
 /// As bundle_at(), for a whole run whose caller reports whether it repeats.
 CheckedBundle checked_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
-                                const std::optional<explore::Frequency>& frequency);
+                                const std::optional<explore::Frequency>& frequency, const std::string& cause = {});
 
 /// The same for a run that a second one has contradicted. Its events are gone. So the bundle holds another run of the seed that
 /// violates the same claim, or else no events.
 CheckedBundle unrepeatable_bundle_at(const std::string& path, const Scenario& scenario, const Report& report,
-                                     const explore::Frequency& frequency);
+                                     const explore::Frequency& frequency, const std::string& cause);
 
 }  // namespace sim::cli
