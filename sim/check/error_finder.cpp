@@ -15,6 +15,8 @@ constexpr std::size_t kMaxLinesInBurst = 8;
 /// A transient error explains an exit that follows so soon, unless another error came within the time of a shutdown before it.
 constexpr Duration kLastWordsTake = 1_s;
 constexpr Duration kShutdownTakes = 5_s;
+/// A call that prints a message and exits takes no longer.
+constexpr Duration kExitTakes = 10_ms;
 constexpr std::size_t kMaxHeadlineBytes = 300;
 constexpr std::size_t kMaxKeptLineBytes = 1000;
 
@@ -37,6 +39,7 @@ void ErrorFinder::add(std::string_view text, std::string_view shown, Time now) {
   if (open_ && now - open_->at >= kBurstLasts) close();
   if (!open_ && (is_frame_line(text) || begins_goroutine(text))) begin(previous_, previous_, now);
   previous_ = kept_part(shown, kMaxKeptLineBytes);
+  last_words_at_.reset();
 
   const bool follows_plain_error = open_ && open_->rank == Rank::error && open_->error.lines.size() == 1;
   // Node quotes the source above an uncaught exception, and points at it.
@@ -44,7 +47,8 @@ void ErrorFinder::add(std::string_view text, std::string_view shown, Time now) {
   const CrashReport report = report_begun_by(text);
   if (open_ && continues_trace(text, shown)) return append(shown);
   const bool is_report = report != CrashReport::none && report != CrashReport::go_panic;
-  if (is_report || tells_of_error(read_log_line(text))) {
+  const LogLine line = read_log_line(text);
+  if (is_report || tells_of_error(line)) {
     // A logger writes its own line before an exception, and only the exception says whether the error is transient. A bare "Error:"
     // may be the next error instead.
     const bool is_exception = names_exception(text) && (!text.starts_with("Error:") || is_transient_error(text));
@@ -52,6 +56,7 @@ void ErrorFinder::add(std::string_view text, std::string_view shown, Time now) {
     return begin(text, shown, now);
   }
 
+  if (may_tell_reason(line)) last_words_at_ = now;
   ++ordinary_lines_;
   if (open_ && ++unindented_lines_ > kMaxLinesInBurst) close();
   if (open_) append(shown);
@@ -96,6 +101,7 @@ void ErrorFinder::begin(std::string_view text, std::string_view shown, Time now)
   const CrashReport report = report_begun_by(text);
   const LogLine line = read_log_line(shown);
   open_ = Passage{.error = {.headline = kept_part(shown, kMaxHeadlineBytes)}, .at = now, .ordinary_lines_before = ordinary_lines_};
+  open_->is_fatal = line.level == LogLine::Level::fatal;
   const bool keeps_its_form = report != CrashReport::none || names_exception(text);
   const std::string whole = keeps_its_form ? std::string(shown) : line.message + "\n" + line.stack;
   for (std::string_view rest = whole; !rest.empty();) append(scan::take_line(rest));
@@ -131,9 +137,25 @@ void ErrorFinder::close() {
   if (best_ && passage->at - best_->at < kBurstLasts) {
     const bool is_in_burst = passage->ordinary_lines_before - best_->ordinary_lines_before <= kMaxLinesInBurst;
     // Of two exceptions, the later one has ended the program.
-    if (passage->rank < best_->rank || (passage->rank == Rank::error && is_in_burst)) return;
+    if (passage->rank < best_->rank || (passage->rank == Rank::error && is_in_burst)) return note_rival(*std::move(passage));
   }
+  if (best_) note_rival(*std::move(best_));
   best_ = std::move(passage);
+}
+
+void ErrorFinder::note_rival(Passage passage) {
+  if (passage.is_fatal || passage.rank > Rank::error) rival_ = std::move(passage);
+}
+
+// A fatal line may follow a harmless error, and an error of the shutdown may follow the exception that has caused it.
+LoggedError ErrorFinder::best_with_rival() const {
+  if (!best_) return {};
+  LoggedError out = best_->error;
+  if (!rival_ || best_->rank == Rank::crash || best_->at - rival_->at >= kLastWordsTake) return out;
+  if (!rival_->is_fatal && rival_->rank <= best_->rank) return out;
+  out.other_lines = rival_->error.lines;
+  if (!best_->is_fatal) out.headline = rival_->error.headline;
+  return out;
 }
 
 ErrorFinder ErrorFinder::closed() const {
@@ -147,7 +169,11 @@ LoggedError ErrorFinder::reason_of_exit(Time now) const {
   const std::optional<Passage>& transient = all.last_transient_;
   const bool is_last_word = transient && now - transient->at < kLastWordsTake;
   if (is_last_word && (!all.best_ || transient->at - all.best_->at >= kShutdownTakes)) return transient->error;
-  return all.best_ ? all.best_->error : LoggedError{};
+  const bool has_just_spoken = last_words_at_ && now - *last_words_at_ < kExitTakes;
+  if (!has_just_spoken || (all.best_ && now - all.best_->at < kBurstLasts)) return all.best_with_rival();
+  LoggedError out{.lines = {read_log_line(previous_).message}};
+  if (all.best_ && now - all.best_->at < kShutdownTakes) out.other_lines = all.best_->error.lines;
+  return out;
 }
 
 LoggedError ErrorFinder::error_since(Time since) const {
@@ -163,7 +189,7 @@ LoggedError error_in(std::string_view message) {
     const std::string_view line = scan::take_line(rest);
     finder.add(line, line, Time{});
   }
-  if (LoggedError error = finder.reason_of_exit(Time{}); !error.lines.empty()) return error;
+  if (LoggedError error = finder.reason_of_exit(Time{}); !error.headline.empty()) return error;
   const std::string first = kept_part(scan::before(scan::trimmed(message, " \t\r\n"), "\n"), kMaxHeadlineBytes);
   return {.headline = first, .lines = {first}};
 }

@@ -101,12 +101,14 @@ std::optional<LogLine> read_fields(std::string_view text) {
   while (std::optional<LogField> field = take_field(text)) {
     const std::string key = ascii::to_lower(field->key);
     if (scan::is_one_of(field->value, {"", "null", "nil", "<nil>", "false"})) continue;
-    if (scan::is_one_of(key, {"level", "lvl", "levelname", "log.level", "@level", "severity", "s"})) {
+    if (scan::is_one_of(key, {"level", "lvl", "levelname", "log.level", "@level", "@l", "severity", "s"})) {
       if (line.level == Level::unknown) line.level = level_in_field(field->value);
-    } else if (scan::is_one_of(key, {"stack", "stacktrace", "stack_trace", "error.stack_trace", "exc_info", "traceback"}) ||
+    } else if (key == "name" && level_named(field->value) != Level::unknown) {  // Loguru's level is an object
+      if (line.level == Level::unknown) line.level = level_named(field->value);
+    } else if (scan::is_one_of(key, {"@x", "stack", "stacktrace", "stack_trace", "error.stack_trace", "exc_info", "traceback"}) ||
                (key == "exception" && scan::contains(field->value, "\n"))) {
       line.stack = std::move(field->value);
-    } else if (scan::is_one_of(key, {"msg", "message", "@message", "event"})) {
+    } else if (scan::is_one_of(key, {"msg", "message", "@message", "@m", "@mt", "event"})) {
       line.message += (line.message.empty() ? "" : ": ") + field->value;
     } else if (scan::is_one_of(key, {"err", "error", "error.message", "errmsg", "exception", "reason", "cause"})) {
       errors += ": " + field->value;
@@ -246,6 +248,8 @@ bool tells_of_error(const LogLine& line) {
   if (!line.stack.empty()) return true;
   return (line.level != Level::unknown || has_word_of_error(line.message)) && !is_farewell(line.message);
 }
+
+bool may_tell_reason(const LogLine& line) { return line.level == Level::unknown && !is_farewell(line.message); }
 
 bool is_transient_error(std::string_view message) {
   return scan::contains_any(

@@ -70,6 +70,13 @@ bool is_encoded(std::string_view token) {
   return token.ends_with("==") || (is_mixed && (scan::has_digit(token) || token.find_first_of("+/=-_") != scan::kNowhere));
 }
 
+/// Behind or before a dash, in "web-lblgq" or "N-wqLg": the suffix of a pod, or a short piece of an id that has a dash in it.
+bool is_piece_of_id(std::string_view word) {
+  if (word.size() == 5 && std::ranges::all_of(word, scan::is_lower) && std::ranges::none_of(word, is_vowel)) return word != "https";
+  const bool is_mixed = std::ranges::any_of(word, scan::is_lower) && std::ranges::any_of(word.substr(1), scan::is_upper);
+  return is_mixed && !is_camel_case(word);
+}
+
 bool is_part_of_date(std::string_view word) {
   return scan::is_one_of(
       word, {"Jan",      "Feb",     "Mar",      "Apr",    "May",   "Jun",  "Jul",  "Aug",    "Sep",       "Oct",     "Nov",
@@ -175,7 +182,9 @@ class Masker {
       const bool is_type = word.ends_with("Error") || word.ends_with("Exception");
       const bool is_hex = has_digit && word.size() >= 4 && std::ranges::all_of(word, is_hex_digit);
       const bool is_unit = last_word_ == kValue && is_unit_name(word);
-      if (!is_code && !is_type && (scan::has_digit(word) || is_hex || is_unit || is_part_of_date(word) || looks_random(word))) {
+      const bool is_joined = signs == "-" || signs == "_" || scan::starts_with_any(token, {"-", "_"});
+      const bool is_random = looks_random(word) || (is_joined && is_piece_of_id(word));
+      if (!is_code && !is_type && (scan::has_digit(word) || is_hex || is_unit || is_part_of_date(word) || is_random)) {
         add_value();
       } else {
         add_word(word);

@@ -67,6 +67,10 @@ std::string cause_of_process(const verdicts::Failure& failure, const NodeNames& 
     if (!has_own_stack && !place_of(place).empty()) errors.front().frames = place.frames;
   }
   for (const TracedError& error : errors) cause += (&error == errors.data() ? ": " : "; caused by ") + error_text(error, names);
+  if (const std::vector<TracedError> others = read_errors(process.other_error); !others.empty())
+    cause += "; also " + error_text(others.front(), names);
+  // Whoever accepts this cause in a baseline should see that it stands for every such exit.
+  if (failure.kind == FailureKind::exited && errors.empty()) cause += " for an unknown reason";
   return cause;
 }
 

@@ -137,5 +137,7 @@ wrong 'baseline of .drill.' '{"format": 1, "accepted": []}'
 refused 'not replaced: this is a baseline of .drill.' --write-baseline wrong.json
 wrong 'newer Faultline' '{"format": 2, "known": []}'
 refused 'not replaced' --write-baseline wrong.json
+echo '{"name": "a scenario"}' >wrong.json
+refused 'not replaced: expected a baseline' --write-baseline wrong.json
 head -c 16777217 /dev/zero | tr '\0' ' ' >large.json
 refused 'at most 16 MiB' --baseline large.json

@@ -23,7 +23,7 @@ const std::vector<std::string> kNames{"n1", "n2", "n3", "berlin"};
 std::string cause(const Failure& failure) { return explore::signature_of(failure, kNames).cause; }
 std::string masked(std::string_view text) { return explore::mask_log_text(text, explore::NodeNames(kNames)); }
 
-/// A line "sleep" stands for a pause of 2 s.
+/// A line "sleep" stands for a pause of 2 s, and "nap" for half a second.
 std::string cause_of_exit(std::string_view log, int code = 1) {
   verdicts::ErrorFinder finder;
   Time now{};
@@ -31,19 +31,22 @@ std::string cause_of_exit(std::string_view log, int code = 1) {
     const std::string_view line = scan::take_line(log);
     if (line == "sleep") {
       now = now + 2_s;
+    } else if (line == "nap") {
+      now = now + 500_ms;
     } else {
       finder.add(line, line, now);
     }
   }
+  const verdicts::LoggedError error = finder.reason_of_exit(now);
   return cause({.kind = FailureKind::exited,
                 .what = "n1 exited with code " + std::to_string(code),
-                .process = verdicts::ProcessEvidence{.exit_code = code, .error = finder.reason_of_exit(now).lines}});
+                .process = verdicts::ProcessEvidence{.exit_code = code, .error = error.lines, .other_error = error.other_lines}});
 }
 
 /// Without "NODE exited with code 1: ".
 std::string reason(std::string_view log) {
   const std::string whole = cause_of_exit(log);
-  return whole == "NODE exited with code 1" ? "" : std::string(scan::after(whole, ": "));
+  return whole == "NODE exited with code 1 for an unknown reason" ? "" : std::string(scan::after(whole, ": "));
 }
 
 std::string repeated(const std::string& text, int times) {
@@ -146,6 +149,8 @@ TEST_CASE("values are masked", "[sweep]") {
     INFO(value);
     CHECK(masked("stale since " + std::string(value) + ", sorry") == "stale since N, sorry");
   }
+  CHECK(masked("no pod web-lblgq") == masked("no pod web-x7k2p"));
+  CHECK(masked("no session 3Fa9-wqLg") == masked("no session VvMS-8dK2"));
   CHECK(masked("berlin can't reach n2:80 as user=ann") == "NODE can't reach NODE:N as user=N");
   CHECK(masked(R"(no user 'alice' or "Bob Smith")") == R"(no user '...' or "...")");
   CHECK(masked("cannot create ‘/home/ann/lock’") == masked("cannot create '/builds/lock'"));
@@ -221,7 +226,31 @@ TEST_CASE("a transient error counts only as the last words", "[sweep]") {
 
 TEST_CASE("a log without an error leaves the exit code", "[sweep]") {
   CHECK(cause_of_exit("handled a put\nfailover is off\n0 errors, error=nil\nINFO a request failed", 3) ==
-        "NODE exited with code 3");
+        "NODE exited with code 3 for an unknown reason");
+}
+
+TEST_CASE("a harmless error or one of the shutdown does not merge two bugs", "[sweep]") {
+  const std::string handled = "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\nKeyError: 3\n";
+  const auto logs_of = [&](const std::string& bug) {
+    return std::vector<std::string>{
+        "ERROR could not load a plugin, continuing\nFATAL " + bug,
+        handled + "CRITICAL " + bug,
+        "FATAL " + bug + "\nnap\nERROR failed to flush metrics",
+        "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\nValueError: " + bug + "\nnap\nERROR a worker died",
+        "2023/11/14 22:13:20 " + bug,
+        "failed to read an optional file\nsleep\n2023/11/14 22:13:20 " + bug,
+        R"({"@t":"2023-11-14","@l":"Fatal","@m":")" + bug + "\"}",
+        R"({"record":{"level":{"name":"ERROR","no":40},"message":")" + bug + "\"}}\nsleep"};
+  };
+  const std::vector<std::string> first = logs_of("two leaders in term 3");
+  const std::vector<std::string> again = logs_of("two leaders in term 17");
+  const std::vector<std::string> other = logs_of("the ledger is out of balance");
+  for (std::size_t i = 0; i < first.size(); ++i) {
+    INFO(first[i]);
+    CHECK(reason(first[i]) == reason(again[i]));
+    CHECK(reason(first[i]) != reason(other[i]));
+  }
+  CHECK(reason("handled a put\nsleep").empty());
 }
 
 TEST_CASE("a long trace keeps both ends", "[sweep]") {

@@ -326,7 +326,9 @@ void Program::fail_by_exit(Ctx& ctx, const guest::Step& step) {
   const int status = *step.wait_status;
   if (WIFEXITED(status)) found.process->exit_code = WEXITSTATUS(status);
   if (WIFSIGNALED(status)) found.process->signal = WTERMSIG(status);
-  if (errors_) found.process->error = errors_->reason_of_exit(ctx.steady_now()).lines;
+  verdicts::LoggedError reason = errors_ ? errors_->reason_of_exit(ctx.steady_now()) : verdicts::LoggedError{};
+  found.process->error = std::move(reason.lines);
+  found.process->other_error = std::move(reason.other_lines);
   ctx.tell(std::move(found));
 }
 

@@ -153,7 +153,9 @@ Failure Host::exit_failure(const Ctx& ctx, const std::string& task, int wait_sta
   Failure found = failure(FailureKind::exited, task + guest::end_by_status(wait_status));
   if (WIFEXITED(wait_status)) found.process->exit_code = WEXITSTATUS(wait_status);
   if (WIFSIGNALED(wait_status)) found.process->signal = WTERMSIG(wait_status);
-  found.process->error = errors_.reason_of_exit(ctx.steady_now()).lines;
+  verdicts::LoggedError reason = errors_.reason_of_exit(ctx.steady_now());
+  found.process->error = std::move(reason.lines);
+  found.process->other_error = std::move(reason.other_lines);
   return found;
 }
 

@@ -39,7 +39,7 @@ std::optional<KnownFile> read_known(const SweepOptions& options) {
 /// The baseline that `--write-baseline` replaces, unless `--baseline` has read it. An empty one if there is none.
 Result<KnownFile> replaced_unread(const SweepOptions& options) {
   const auto text = unread_baseline_text(options.write_baseline, options.baseline);
-  return text ? read_known_file(*text) : KnownFile();
+  return text && !text->empty() ? read_known_file(*text) : KnownFile();
 }
 
 bool loses_notes(const SweepOptions& options) {
@@ -55,7 +55,7 @@ bool plan_written_baseline(const SweepOptions& options) {
     complain(fmt::format("{} and --write-baseline - both write to standard output", options.json ? "--json" : "--junit -"));
     return false;
   }
-  if (const auto old = replaced_unread(options); !old && is_for_another_reader(old.error())) {
+  if (const auto old = replaced_unread(options); !old) {
     complain(fmt::format("{}: not replaced: {}", options.write_baseline, old.error().what));
     return false;
   }

@@ -82,8 +82,6 @@ Result<KnownFile> read_known_file(std::string_view text) {
   return out;
 }
 
-bool is_for_another_reader(const Error& error) { return error.where == "/format" || error.where == "/accepted"; }
-
 std::string known_file_text(const KnownFile& file) {
   std::string opening = R"({"format": )" + std::to_string(kRunFormat);
   if (!file.scenario.empty()) opening += R"(, "scenario": )" + Value(file.scenario).to_json();

@@ -30,8 +30,6 @@ struct KnownFile {
 
 /// The first mistake is the error. Its `where` is a line, or a path such as "/known/2/claim". Entries of one cause are merged.
 Result<KnownFile> read_known_file(std::string_view text);
-/// Whether such an error is that of a sound file with another reader: a newer Faultline, or `drill`.
-bool is_for_another_reader(const Error& error);
 
 /// A line for each cause, sorted, so that a change makes a small diff.
 std::string known_file_text(const KnownFile& file);
