@@ -53,7 +53,7 @@ inline constexpr std::array kScenario{
           "For real servers: the run ends before its duration once service has returned and all tests are done. Default: false."},
     Field{"storm_limit", "count",
           "After so many events of a storm (messages that multiply, or a loop in which no time passes), the run ends undecided. "
-          "Default: 1000000."},
+          "Default: 1000000, and at least 10000."},
     Field{"within", "bounds",
           "Time bounds of claims, by full name. Default: derived from the settings, size and delays of the run."},
     Field{"promises", "promises", "Your own bounds on measures (SLOs), by name."},

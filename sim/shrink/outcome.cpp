@@ -79,7 +79,8 @@ Outcome outcome_of(const Run& run, const std::vector<ClaimName>& claims) {
     const bool may_be_new =
         is_test_case || claim.name.starts_with(check::programs::kAssertionPrefix) || claim.status == ClaimStatus::undecided;
     if (may_be_new && std::ranges::count(claims, claim.name, &ClaimName::name) == 0)
-      out.assertions.push_back({claim.name, claim.status, is_test_case ? claim.message : ""});
+      out.assertions.push_back(
+          {claim.name, claim.status, is_test_case || claim.status == ClaimStatus::undecided ? claim.message : ""});
   }
   for (const Mark& mark : report.marks) {
     if (!is_a_claim(mark, claims)) out.marks.push_back(mark.name);

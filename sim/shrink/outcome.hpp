@@ -18,7 +18,7 @@ struct Outcome {
   struct Assertion {
     std::string name;
     ClaimStatus status{};
-    std::string message{};  ///< of a test case
+    std::string message{};  ///< of a test case, or why it is undecided
     friend bool operator==(const Assertion&, const Assertion&) = default;
   };
 

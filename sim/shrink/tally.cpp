@@ -86,7 +86,7 @@ void Tally::add_assertions(Outcome& outcome) {
       outcome.statuses.emplace_back();
     }
     outcome.statuses[i] = assertion.status;
-    if (claims_[i].in(ClaimStatus::violated) > 0) continue;
+    if (claims_[i].in(ClaimStatus::violated) > 0 || claims_[i].in(ClaimStatus::undecided) > 0) continue;
     if (assertion.status == ClaimStatus::violated) claims_[i].first_violated = outcome.seed;
     claims_[i].message = assertion.message;
   }

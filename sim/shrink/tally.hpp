@@ -21,7 +21,7 @@ struct ClaimTally {
   std::array<std::uint64_t, 6> seeds{};  ///< by ClaimStatus
   std::uint64_t first_reached = 0;       ///< sometimes: the lowest seed that reached it
   std::uint64_t first_violated = 0;      ///< a test case: the lowest seed in which it failed
-  std::string message{};                 ///< a test case: of that failure, or else why it was skipped
+  std::string message{};                 ///< a test case: of that failure, or else why it was skipped. Undecided: why
   std::uint64_t known = 0;               ///< of the seeds that violate it, those whose failure is known
 
   std::uint64_t in(ClaimStatus status) const { return seeds[static_cast<std::size_t>(status)]; }

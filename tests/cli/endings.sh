@@ -22,7 +22,7 @@ for stored in storm.json storm.jsonl; do
   grep -q 'a storm of messages began' storm.html || fail "the page of $stored does not name the storm"
 done
 cave 3 "$SIMULATE" sweep cave.json --seeds 1..3
-says out 'seed 1.*a storm of messages began'
+says out 'undecided in 3 seeds; in the first, a storm of messages began.*see why'
 
 cave 3 "$SIMULATE" run cave.json --set 'systems.0.config={"shouts": 0, "burst": 0}'
 says out 'no time passes since 1s.*These repeat: Shout (100%, from n1)'

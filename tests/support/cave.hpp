@@ -17,6 +17,12 @@ struct Shout {
   SIM_DESCRIBE(Shout)
 };
 
+/// An Echo that waits in a timer.
+struct Linger {
+  std::uint64_t number = 0;
+  SIM_DESCRIBE(Linger, number)
+};
+
 struct Acoustics {
   Duration from = 1_s;
   Duration every{};
@@ -25,7 +31,8 @@ struct Acoustics {
   std::uint32_t percent = 100;
   std::uint32_t hops = 0;
   bool rounds = false;
-  SIM_DESCRIBE(Acoustics, from, every, shouts, burst, percent, hops, rounds)
+  bool lingers = false;
+  SIM_DESCRIBE(Acoustics, from, every, shouts, burst, percent, hops, rounds, lingers)
 };
 
 /// A branching process: each Echo is answered by `percent` / 100 others, on average.
@@ -37,7 +44,7 @@ struct Cave {
   std::uint32_t shouted = 0;
   std::uint64_t heard = 0;
   SIM_DESCRIBE(Cave, config, shouted, heard)
-  using Inbox = Accepts<Echo, Shout>;
+  using Inbox = Accepts<Echo, Shout, Linger>;
 
   void start(Ctx& ctx) {
     if (config.rounds || ctx.self() == ctx.peers().front()) ctx.set_timer(Shout{}, config.from);
@@ -52,6 +59,11 @@ struct Cave {
       if (++heard % (ctx.peers().size() - 1) == 0) ctx.broadcast(Echo{});
       return;
     }
+    if (config.lingers) return ctx.set_timer(Linger{++heard}, ctx.jitter(1_ms, 5_ms));
+    answer(ctx, echo);
+  }
+  void on(Ctx& ctx, const Linger&) const { answer(ctx, Echo{}); }
+  void answer(Ctx& ctx, const Echo& echo) const {
     if (echo.hops + 1 == config.hops) return;
     const std::uint32_t answers = config.percent / 100 + (ctx.choose("answer", 100) < config.percent % 100 ? 1 : 0);
     for (std::uint32_t i = 0; i < answers; ++i) ctx.send(other(ctx), Echo{echo.hops + 1});
@@ -70,7 +82,8 @@ inline check::Spec<Cave> spec() {
                           {"burst", "echoes of one shout"},
                           {"percent", "answers to a hundred echoes"},
                           {"hops", "after which an echo dies; 0: never"},
-                          {"rounds", "instead, all write to all when they have heard all"}});
+                          {"rounds", "instead, all write to all when they have heard all"},
+                          {"lingers", "an echo is answered after a timer"}});
   spec.always("is-there", "nothing", [](const check::Cluster<Cave>&, NodeId) { return check::Violation(); });
   return spec;
 }

@@ -72,10 +72,17 @@ TEST_CASE("a storm is stopped whether it grows slowly or at once", "[storm]") {
   }
 }
 
+TEST_CASE("a storm that passes through timers is stopped", "[storm]") {
+  const Report report = cave_report(cave_with(R"({"percent": 200, "lingers": true})"));
+  CHECK(storm_in(report).starts_with("a storm of messages or timers began at 1.0"));
+  CHECK(storm_in(report).find("Linger (") != std::string::npos);
+}
+
 TEST_CASE("a loop in which no time passes ends the run", "[storm]") {
   const Report timers = cave_report(cave_with(R"({"shouts": 0, "burst": 0})"));
   CHECK(storm_in(timers).starts_with("no time passes since 1s"));
   CHECK(storm_in(timers).find("These repeat: Shout (100%, from n1)") != std::string::npos);
+  CHECK(storm_in(cave_report(cave_with(R"({"shouts": 0, "burst": 0, "every": "1ns"})"))).starts_with("hardly any time passes"));
   CHECK(storm_in(cave_report(cave_with("{}", {"network.latency=0s"}))).find("These repeat: Echo (100%") != std::string::npos);
 }
 
@@ -109,6 +116,7 @@ TEST_CASE("a run that is only large or long is no storm", "[storm]") {
       {"a bulk transfer with answers", R"({"burst": 100000, "hops": 2})"},
       {"a bulk transfer at one instant", R"({"burst": 100000, "hops": 2})", {"network.latency=0s"}},
       {"a high rate of requests", R"({"shouts": 0, "every": "1ms", "burst": 400, "hops": 8})", {"duration=1100ms"}},
+      {"a backlog that grows steadily", R"({"shouts": 0, "every": "1ms", "burst": 200, "hops": 1})", {"network.latency=1s"}},
       {"rounds of all with all", R"({"rounds": true})", {"systems.0.nodes=200", "duration=1012ms"}},
       {"many nodes at one instant", R"({"rounds": true})", {"systems.0.nodes=200", "duration=1006ms", "network.latency=1ms"}}};
   for (const Case& large : cases) {

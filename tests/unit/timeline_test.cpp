@@ -92,16 +92,16 @@ std::size_t count(const Timeline& t, MessageFate fate) {
 
 sim::Scenario raft_with(const std::string& faults) {
   const std::string text =
-      R"({"systems": [{"protocol": "raft", "nodes": 3}], "duration": "1s", "quiet": "0s", "faults": [)" + faults + "]}";
+      R"({"name": "faults", "systems": [{"protocol": "raft", "nodes": 3}], "duration": "1s", "quiet": "0s", "faults": [)" + faults +
+      "]}";
   sim::Loaded loaded = sim::load_scenario(*sim::parse_json(text), catalog_support::registry());
   REQUIRE(loaded.scenario);
   return *std::move(loaded.scenario);
 }
 
-/// A reader passes over a member that it does not know.
-std::string with_member_renamed(std::string trace, const std::string& name) {
-  const std::string member = '"' + name + "\":";
-  for (std::size_t at = 0; (at = trace.find(member, at)) != std::string::npos;) trace[++at] = '_';
+std::string with_all_replaced(std::string trace, const std::string& old_text, const std::string& new_text) {
+  for (std::size_t at = 0; (at = trace.find(old_text, at)) != std::string::npos; at += new_text.size())
+    trace.replace(at, old_text.size(), new_text);
   return trace;
 }
 
@@ -250,8 +250,8 @@ TEST_CASE("a fault of some messages has its action, also in a trace that has onl
   const std::vector<std::string> expected{"lose 2 RequestVote", "hold each AppendReply", "link faults for each AppendReply",
                                           "fire ElectionTimeout", ""};
   CHECK(actions(both.timeline) == expected);
-  CHECK(actions(timeline_support::read(with_member_renamed(both.trace, "text"))) == expected);
-  CHECK(actions(timeline_support::read(with_member_renamed(both.trace, "action"))) == expected);
+  CHECK(actions(timeline_support::read(with_all_replaced(both.trace, R"("text":")", R"("text":"other words: )"))) == expected);
+  CHECK(actions(timeline_support::read(with_all_replaced(both.trace, R"("action":)", R"("unknown":)"))) == expected);
 }
 
 TEST_CASE("a timeline has what disks have lost", "[trace][timeline]") {

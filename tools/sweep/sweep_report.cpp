@@ -124,8 +124,10 @@ std::string claims_summary(const Scenario& scenario, const explore::Tally& tally
 check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& tally) {
   check::Caveats out;
   for (const explore::ClaimTally& it : tally.claims()) {
-    if (const std::uint64_t n = it.in(ClaimStatus::undecided); n > 0)
-      out.add_not_checked({it.claim.name, "undecided in " + plural(n, "seed"), true});
+    if (const std::uint64_t n = it.in(ClaimStatus::undecided); n > 0) {
+      const std::string why = it.message.empty() ? "" : "; in the first, " + it.message;
+      out.add_not_checked({it.claim.name, "undecided in " + plural(n, "seed") + why, true});
+    }
     // A seed that ends at a violation leaves the other claims open.
     const std::uint64_t unjudged = it.in(ClaimStatus::not_judged);
     if (unjudged <= tally.failed() + tally.known() || it.claim.kind == "sometimes") continue;

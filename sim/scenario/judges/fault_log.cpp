@@ -20,7 +20,7 @@ bool has_spared_messages(const World& world, const Step& step) {
 
 }  // namespace
 
-void FaultLog::see(const World& world) {
+[[gnu::noinline]] void FaultLog::see(const World& world) {
   const Step& step = world.last();
   std::string text = fault_text(world, step);
   const bool names_files = step.fault_strikes && world.fault(static_cast<std::uint32_t>(step.fault)).halts_at_call();

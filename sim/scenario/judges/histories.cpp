@@ -138,7 +138,7 @@ std::optional<HistoryJudge::Claim> HistoryJudge::first_broken(const Run& run, Wh
 
 // It looks after 256, 1,024, 4,096, ... observations. All looks together cost a third more than the last one. Their places depend
 // only on the run.
-void HistoryJudge::look(const Run& run, Standing& standing) {
+[[gnu::noinline]] void HistoryJudge::look(const Run& run, Standing& standing) {
   next_look_ = 4 * run.world().observations().last();
   const std::optional<Claim> broken = first_broken(run, When::during_run);
   if (!broken) return;

@@ -63,7 +63,7 @@ void Judges::add_group(const Run& run, std::uint32_t group) {
   }
 }
 
-void Judges::see(const Run& run) {
+[[gnu::flatten]] void Judges::see(const Run& run) {
   const World& world = run.world();
   if (world.last().kind == EventKind::fault) {
     faults_.see(world);
@@ -73,11 +73,14 @@ void Judges::see(const Run& run) {
     if (run.options().claims && run.options().history) histories_.see(run, standing_);
     if (!world.told().empty()) hear(run);
   }
-  if (!storms_.wants(world)) return;
-  if (std::optional<Undecided> storm = storms_.see(world, run.scenario().storm_limit)) stop(*std::move(storm));
+  if (storms_.wants(world)) look_for_storm(run);
 }
 
-[[gnu::always_inline]] inline void Judges::ask_claims(const Run& run) {
+[[gnu::noinline]] void Judges::look_for_storm(const Run& run) {
+  if (std::optional<Undecided> storm = storms_.see(run.world(), run.scenario().storm_limit)) stop(*std::move(storm));
+}
+
+void Judges::ask_claims(const Run& run) {
   const World& world = run.world();
   const Sight changed = sight_of(run, world.last().node);
   const std::uint32_t group = world.directory().system_of[index(changed.id)];
@@ -108,7 +111,7 @@ void Judges::see(const Run& run) {
   }
 }
 
-[[gnu::noinline]] void Judges::stop(Undecided why) {
+void Judges::stop(Undecided why) {
   stopped_ = std::move(why);
   standing_.has_met_limit = true;
 }

@@ -50,6 +50,7 @@ class Judges {
  private:
   void ask_claims(const Run& run);
   void hear(const Run& run);
+  void look_for_storm(const Run& run);
   std::vector<ClaimReport> claims(const Run& run) const;
 
   Standing standing_;

@@ -65,7 +65,7 @@ void TimedClaim::heed(const ClaimInOvertime& copy, const Recovery& recovery) {
   if (recovery.finding.is<Holds>() && copy.deadline().longest()) deadline_.note(copy.world(), *copy.deadline().longest());
 }
 
-void TimedClaim::check_timely(const Run& run, Sight changed, Standing& standing) {
+[[gnu::noinline]] void TimedClaim::check_timely(const Run& run, Sight changed, Standing& standing) {
   changed.referee = &deadline_;
   check::Violation answer = memory->check(run.world(), members(run.world()), changed);
   if (!answer) return;
@@ -92,7 +92,7 @@ void TimedClaim::hold(const Run& run, NodeId changed) {
 
 // From the time when faults stop, the claim must not be false for longer than its bound. While it is false, it is checked after
 // every event, so that no short success is missed. While it is true, it is checked only sometimes.
-void TimedClaim::check_eventual(const Run& run, NodeId changed, Standing& standing) {
+[[gnu::noinline]] void TimedClaim::check_eventual(const Run& run, NodeId changed, Standing& standing) {
   if (!has_quiet_time(run)) return;
   const World& world = run.world();
   const Time now = world.now();

@@ -16,7 +16,7 @@ void Measures::add_system(const Run& run, std::uint32_t group) {
   }
 }
 
-void Measures::show_event(const World& world, Standing& standing) {
+[[gnu::noinline]] void Measures::show_event(const World& world, Standing& standing) {
   const NodeId node = world.last().node;
   if (!world.up(node)) return;
   for (Followed& measure : followed_) {

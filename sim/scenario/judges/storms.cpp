@@ -11,12 +11,17 @@ namespace sim::verdicts {
 
 namespace {
 
-constexpr std::uint64_t kEventsBetweenLooks = 256;  // of a calm run
-constexpr std::uint64_t kCalmMessages = 256;        // under way, and a few more for each node
+constexpr std::uint64_t kStepsBetweenLooks = 256;  // of a calm run
+constexpr std::uint64_t kCalmMessages = 256;       // under way, and a few more for each node
 constexpr std::uint64_t kCalmMessagesPerNode = 4;
 constexpr std::uint64_t kCalmEventsAtOnce = 1'024;
 /// A token may pass each node of a network without latency, several times.
 constexpr std::uint64_t kEventsAtOncePerNode = 16;
+
+/// A timer that sets itself again after a nanosecond stops the clock as well. The more nodes, the more events a run rightly has.
+constexpr std::uint64_t kStillNanosecondsPerEvent = 16;
+/// Growth is exponential if so many doublings take about as long as the same number before them. Linear growth takes eight times.
+constexpr std::size_t kDoublingsCompared = 3;
 
 /// No request passes so many nodes.
 constexpr std::uint8_t kLongChain = 64;
@@ -36,8 +41,8 @@ std::uint8_t runaway_length(std::uint64_t backlog, std::uint64_t paced, std::uin
   return backlog / kAmplification >= paced ? kAmplifiedChain : kLongChain;
 }
 
-/// A chain of a storm must be known for as long as its message waits.
-std::uint64_t capacity_for(std::uint64_t limit) { return std::min(limit, std::uint64_t{1} << 28U) * 4; }
+/// A chain must be known for as long as its message waits, and a wide storm overshoots a low limit by far.
+std::uint64_t capacity_for(std::uint64_t limit) { return std::clamp(limit, std::uint64_t{1} << 20U, std::uint64_t{1} << 28U) * 4; }
 
 /// The messages under way, by the counters. It may be too high: a crash drops those that wait at a busy node without counting them.
 std::uint64_t backlog_of(const Counters& n) {
@@ -67,9 +72,25 @@ std::optional<Culprits> storm_among_messages(const World& world, const Chains& c
   return is_crowded ? std::optional(std::move(culprits)) : std::nullopt;
 }
 
+Culprits pending_messages_and_timers(const World& world) {
+  Culprits out;
+  for (const Event* message : world.pending_messages()) out.add(message->what.type().name, message->from);
+  for (std::uint32_t node = 0; node < world.size(); ++node)
+    world.for_each_timer(NodeId{node}, [&](const Payload& timer, Time) { out.add(timer.type().name, NodeId{node}); });
+  return out;
+}
+
+bool is_exponential(std::span<const Time> doublings) {
+  if (doublings.size() <= 2 * kDoublingsCompared) return false;
+  const std::span<const Time> last = doublings.last(2 * kDoublingsCompared + 1);
+  const Duration earlier = last[kDoublingsCompared] - last.front();
+  const Duration later = last.back() - last[kDoublingsCompared];
+  return later > Duration{} && later <= earlier * 2 && earlier <= later * 2;
+}
+
 Undecided storm(const World& world, const std::string& what, std::uint64_t limit) {
   return {.limit = Limit::storm,
-          .reason = what + R"(. The run was stopped; "storm_limit" is )" + std::to_string(limit) + " events",
+          .reason = what + R"(. The run was stopped; "storm_limit" is )" + std::to_string(limit) + " events, pending ones included",
           .where = {.at = world.now(), .event = world.last().event}};
 }
 
@@ -103,7 +124,11 @@ std::uint8_t Chains::length_at(EventId event) const {
 }
 
 std::uint8_t Chains::add(const Step& step, bool continues) {
-  assert(index(step.event) == first_ + count_);
+  if (index(step.event) != first_ + count_) {  // a program has stepped or replaced the world of its run
+    first_ = index(step.event);
+    count_ = 0;
+    lengths_.clear();
+  }
   const auto length = static_cast<std::uint8_t>(continues ? std::min<unsigned>(length_at(step.cause) + 1U, kLongChain) : 0U);
   if (count_ < capacity_) lengths_.emplace_back();
   lengths_[count_ % capacity_] = length;
@@ -134,12 +159,13 @@ std::string Culprits::text(const Directory& directory) const {
 std::optional<Undecided> StormJudge::see(const World& world, std::uint64_t limit) {
   std::optional<Undecided> found = see_time(world, limit);
   if (!found) found = see_messages(world, limit);
-  next_event_ = world.counters().events + (surge_ || standstill_ ? 1 : kEventsBetweenLooks);
+  if (!found) found = see_queue(world, limit);
+  next_look_ = steps_of(world) + (surge_ || standstill_ ? 1 : kStepsBetweenLooks);
   return found;
 }
 
-// A storm is a backlog that runaway chains double again and again. One doubling counts for at most half of the limit, so that
-// steady traffic, however long, does not become a storm by one burst.
+// A storm is a backlog that runaway chains double again and again. Beyond the messages that it adds, one doubling counts for at
+// most half of the limit. So steady traffic, however long, does not become a storm by one burst.
 std::optional<Undecided> StormJudge::see_messages(const World& world, std::uint64_t limit) {
   const std::uint64_t backlog = backlog_of(world.counters());
   const std::uint64_t observations = world.observations().last();
@@ -162,7 +188,8 @@ std::optional<Undecided> StormJudge::see_messages(const World& world, std::uint6
 
   const std::optional<Culprits> culprits = storm_among_messages(world, surge_->chains, surge_->paced, limit);
   const std::uint64_t work = work_of(world.counters());
-  surge_->stormy_work = culprits ? surge_->stormy_work + std::min(work - surge_->work, limit - limit / 2) : 0;
+  const std::uint64_t counted = std::min(work - surge_->work, std::max(limit - limit / 2, backlog - surge_->level));
+  surge_->stormy_work = culprits ? surge_->stormy_work + counted : 0;
   surge_->level = backlog;
   surge_->work = work;
   if (surge_->stormy_work < limit) return std::nullopt;
@@ -172,9 +199,28 @@ std::optional<Undecided> StormJudge::see_messages(const World& world, std::uint6
                limit);
 }
 
+// A message may set a timer that sends more, and a timer may set two. No chain shows that, since most timers are harmless.
+std::optional<Undecided> StormJudge::see_queue(const World& world, std::uint64_t limit) {
+  const std::uint64_t pending = world.pending();
+  if (pending < queue_level_ / 4) {
+    queue_level_ = 0;
+    doublings_.clear();
+  }
+  if (pending < std::max(queue_level_ * 2, kCalmMessages + kCalmMessagesPerNode * world.size())) return std::nullopt;
+  queue_level_ = pending;
+  doublings_.push_back(world.now());
+  if (pending < limit || !is_exponential(doublings_)) return std::nullopt;
+  const Culprits culprits = pending_messages_and_timers(world);
+  return storm(world,
+               "a storm of messages or timers began at " + to_text(check::in_whole_ms(doublings_.front() - Time{})) + ", and " +
+                   grouped(culprits.total()) + " are pending. These multiply: " + culprits.text(world.directory()),
+               limit);
+}
+
 std::optional<Undecided> StormJudge::see_time(const World& world, std::uint64_t limit) {
   const std::uint64_t events = world.counters().events;
-  if (world.now() != instant_) {
+  const auto passed = static_cast<std::uint64_t>((world.now() - instant_).ns);
+  if (events < instant_since_ || passed > (events - instant_since_) * kStillNanosecondsPerEvent / world.size()) {
     instant_ = world.now();
     instant_since_ = events;
     standstill_.reset();
@@ -193,8 +239,8 @@ std::optional<Undecided> StormJudge::see_time(const World& world, std::uint64_t 
   const std::uint64_t count = std::max<std::uint64_t>(culprits.total(), world.pending() / kBeyondAnyRound);
   if (count - std::min(count, kEventsAtOncePerNode * world.size()) < limit) return std::nullopt;
   return storm(world,
-               "no time passes since " + to_text(instant_) + ", in " + grouped(events - instant_since_) +
-                   " events. These repeat: " + culprits.text(world.directory()),
+               std::string(passed == 0 ? "no" : "hardly any") + " time passes since " + to_text(instant_) + ", in " +
+                   grouped(events - instant_since_) + " events. These repeat: " + culprits.text(world.directory()),
                limit);
 }
 

@@ -1,7 +1,8 @@
 // The judge that makes every run end: it stops a storm of messages, and a loop in which no time passes.
 //
 // Size and length alone are no storm. What marks one is that events feed on events: long chains in which each has caused the
-// next, with no timer or client to pace them. The judge sees the world alone, so a replay without claims ends at the same event.
+// next, with no timer or client to pace them. Where timers are a part of the chains, it is growth that is exponential in time.
+// The judge sees the world alone, so a replay without claims ends at the same event.
 #pragma once
 
 #include <cstdint>
@@ -56,7 +57,7 @@ class Culprits {
 class StormJudge {
  public:
   /// Whether see() needs the last event. In a calm run it needs few.
-  bool wants(const World& world) const { return world.counters().events >= next_event_; }
+  bool wants(const World& world) const { return steps_of(world) >= next_look_; }
   /// `limit`: see Scenario::storm_limit. Returns why the run must end, if it must.
   std::optional<Undecided> see(const World& world, std::uint64_t limit);
 
@@ -71,17 +72,22 @@ class StormJudge {
     std::uint64_t paced = 0;         ///< the delivered messages that began a chain
     std::uint64_t observations = 0;  ///< of clients, until the last event
   };
-  /// Many events have had the same time.
+  /// Many events have had the same time, or nearly.
   struct Standstill {
     Chains chains;
     Culprits culprits{};
   };
 
+  /// One event may send thousands of messages.
+  static std::uint64_t steps_of(const World& world) { return world.counters().events + world.counters().sent; }
   std::optional<Undecided> see_messages(const World& world, std::uint64_t limit);
+  std::optional<Undecided> see_queue(const World& world, std::uint64_t limit);
   std::optional<Undecided> see_time(const World& world, std::uint64_t limit);
 
-  std::uint64_t next_event_ = 0;
+  std::uint64_t next_look_ = 0;
   std::optional<Surge> surge_;
+  std::uint64_t queue_level_ = 0;  // the pending events at their last doubling
+  std::vector<Time> doublings_;    // of the pending events, since they were few
   Time instant_{};
   std::uint64_t instant_since_ = 0;  // the first event that was seen at that time
   std::optional<Standstill> standstill_;
