@@ -7,6 +7,6 @@ export default [
   js.configs.recommended,
   {files: ['**/*.mjs'], languageOptions: {globals: globals.node}},
   {files: ['**/*.js'], languageOptions: {sourceType: 'script', globals: globals.browser}},
-  {files: ['**/*.test.js'], languageOptions: {sourceType: 'commonjs', globals: globals.node}},
+  {files: ['**/*.test.js', 'tests/causes/programs/*.js'], languageOptions: {sourceType: 'commonjs', globals: globals.node}},
   {files: ['site/playground/*.js'], languageOptions: {sourceType: 'module'}},
 ];

@@ -249,7 +249,10 @@ bool tells_of_error(const LogLine& line) {
   return (line.level != Level::unknown || has_word_of_error(line.message)) && !is_farewell(line.message);
 }
 
-bool may_tell_reason(const LogLine& line) { return line.level == Level::unknown && !is_farewell(line.message); }
+bool may_tell_reason(const LogLine& line) {
+  const bool is_phrase = scan::contains(scan::trimmed(line.message), " ");  // a single word is rather a value
+  return line.level == Level::unknown && is_phrase && !is_farewell(line.message);
+}
 
 bool is_transient_error(std::string_view message) {
   return scan::contains_any(

@@ -123,7 +123,7 @@ wrong() {
 }
 refused 'nowhere.json: cannot read it' --baseline nowhere.json
 refused 'cannot write it' --write-baseline nowhere/known.json
-refused 'would replace' --write-baseline two.json
+refused 'two.json: not replaced' --write-baseline two.json
 refused 'both write to standard output' --write-baseline - --json
 refused 'excludes' --baseline known.json --vary duration=1s,2s
 refused 'excludes' --write-baseline known.json --stop-after 1
