@@ -8,9 +8,9 @@ set -eu
 
 cp "$FAULTLINE_SOURCE_DIR/scenarios/mutants/raft-heartbeat-race.json" race.json
 agree 1 sweep race.json --seeds 1..6 --out kept --json
-agree 0 sweep race.json --seeds 1..6 --write-baseline kept/known.json
+agree 3 sweep race.json --seeds 1..6 --write-baseline kept/known.json # the known cause uses up all seeds
 cp ../alone/known.json .
-agree 0 sweep race.json --seeds 1..6 --baseline known.json --stop-after 1 --json
+agree 3 sweep race.json --seeds 1..6 --baseline known.json --stop-after 1 --json
 agree 0 sweep raft/partition --seeds 1..3 --vary network.latency=1ms,5ms --csv kept/grid.csv
 agree 3 sweep raft/partition --seeds 1..3 --find network.latency=1ms..2ms
 
