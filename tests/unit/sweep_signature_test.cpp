@@ -196,19 +196,20 @@ TEST_CASE("the reason is the first error of the last burst", "[sweep]") {
   const std::string chatter = repeated("INFO served a request\n", 2000);
   const std::string refused = "ERROR dial 10.0.0.2:80: connection refused\n";
   const std::string logged_refusal = "ERROR sync failed\njava.net.ConnectException: Connection refused\n\tat Db.sync(Db.java:3)\n";
-  for (const std::string& log : {
-           error + "ERROR shutting down with status 1\n",
-           error + "ERROR cannot open the store\nfatal error: exiting\n",
-           chatter + error + chatter + "sleep\nFATAL unrecoverable error, exiting now\n",
-           error + "Error: cannot open the store\n",
-           refused + error,
-           logged_refusal + error,
-           error + repeated(refused, 2000),
-           "WARN compaction failed\n" + error,
-           "ERROR unknown user\nsleep\n" + error,
-           "ERROR unknown user\n" + chatter + error,
-           "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\nKeyError: 3\nsleep\n" + error,
-       }) {
+  const std::vector<std::string> logs{
+      error + "ERROR shutting down with status 1\n",
+      error + "ERROR cannot open the store\nfatal error: exiting\n",
+      chatter + error + chatter + "sleep\nFATAL unrecoverable error, exiting now\n",
+      error + "Error: cannot open the store\n",
+      refused + error,
+      logged_refusal + error,
+      error + repeated(refused, 2000),
+      "WARN compaction failed\n" + error,
+      "ERROR unknown user\nsleep\n" + error,
+      "ERROR unknown user\n" + chatter + error,
+      "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\nKeyError: 3\nsleep\n" + error,
+  };
+  for (const std::string& log : logs) {
     INFO(log.substr(0, 200));
     CHECK(reason(log) == "the journal has no header");
   }
