@@ -23,10 +23,14 @@ std::string DeferredSignal::acknowledge() { std::abort(); }  // a browser has no
 CrashOrder::CrashOrder(std::function<bool()> due) : due_(std::move(due)) {}
 CrashOrder::~CrashOrder() = default;
 
+FallbackReport::FallbackReport(std::string text, Exit exit) : text_(std::move(text)), exit_(exit) {}
+FallbackReport::~FallbackReport() = default;
+
 void name_scenario(const Scenario& /*scenario*/, const std::string& /*path*/, const std::vector<std::string>& /*sets*/) {}
 void name_bundle(const OpenedBundle& /*opened*/) {}
 void hand_crashes_to(std::function<void(const CrashedRun&)> /*take*/) {}
 void supervise_search(const std::function<SearchedRun()>& /*so_far*/, const std::function<void()>& work) { work(); }
+void say_of_crash(std::string_view /*label*/, std::string_view /*text*/) {}
 std::string CrashedRun::bundle() const { std::abort(); }  // hand_crashes_to() hands over none
 
 }  // namespace sim::cli
