@@ -205,26 +205,27 @@ std::size_t build_world(const Scenario& scenario, const Decisions& decisions, Wo
   return planned_faults;
 }
 
-Time intervene_in(World& world, const Intervention& it, Time end_of_run) {
-  if (it.kind == Intervention::Kind::reseed) {
-    world.reseed(it.seed);
+Time intervene_in(World& world, const Intervention& intervention, Time end_of_run) {
+  if (intervention.kind == Intervention::Kind::reseed) {
+    world.reseed(intervention.seed);
     return {};
   }
   Fault fault;
-  fault.target.nodes = it.nodes;
-  if (it.kind == Intervention::Kind::crash) fault.kind = FaultKind::crash;
-  if (it.kind == Intervention::Kind::pause) fault.kind = FaultKind::pause;
-  if (it.kind == Intervention::Kind::partition) {
+  fault.target.nodes = intervention.nodes;
+  if (intervention.kind == Intervention::Kind::crash) fault.kind = FaultKind::crash;
+  if (intervention.kind == Intervention::Kind::pause) fault.kind = FaultKind::pause;
+  if (intervention.kind == Intervention::Kind::partition) {
     fault.kind = FaultKind::partition;
     for (std::uint32_t i = 0; i < world.size(); ++i) {
-      if (std::find(it.nodes.begin(), it.nodes.end(), NodeId{i}) == it.nodes.end()) fault.others.nodes.push_back(NodeId{i});
+      if (std::find(intervention.nodes.begin(), intervention.nodes.end(), NodeId{i}) == intervention.nodes.end())
+        fault.others.nodes.push_back(NodeId{i});
     }
   }
   const std::uint32_t number = world.schedule(world.now(), std::move(fault));
-  const bool for_good = it.lasts == Duration{} || it.lasts > end_of_run - world.now();
+  const bool for_good = intervention.lasts == Duration{} || intervention.lasts > end_of_run - world.now();
   if (for_good) return end_of_run;
-  world.schedule_end(world.now() + it.lasts, number);
-  return world.now() + it.lasts;
+  world.schedule_end(world.now() + intervention.lasts, number);
+  return world.now() + intervention.lasts;
 }
 
 }  // namespace sim

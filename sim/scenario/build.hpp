@@ -15,6 +15,6 @@ namespace sim {
 std::size_t build_world(const Scenario& scenario, const Decisions& decisions, World& world, std::vector<std::string>& choices);
 
 /// Carries out an intervention now. Returns the time at which its fault ends, or 0 if it has none.
-Time intervene_in(World& world, const Intervention& it, Time end_of_run);
+Time intervene_in(World& world, const Intervention& intervention, Time end_of_run);
 
 }  // namespace sim

@@ -145,7 +145,8 @@ bool is_telling(const TracedFrame& frame) { return frame.owner != Owner::runtime
 
 /// Go prints the stack of its runtime first.
 std::vector<TracedFrame> first_telling_frames(const std::vector<Stack>& stacks) {
-  const auto stack = std::ranges::find_if(stacks, [](const Stack& it) { return std::ranges::any_of(it.frames, is_telling); });
+  const auto stack =
+      std::ranges::find_if(stacks, [](const Stack& candidate) { return std::ranges::any_of(candidate.frames, is_telling); });
   return stack == stacks.end() ? std::vector<TracedFrame>() : stack->frames;
 }
 

@@ -29,45 +29,45 @@ std::string_view field_set_by(std::string_view assignment) {
   return assignment.substr(0, assignment.find_first_of("./="));
 }
 
-void apply_set(Converted& it, const std::string& assignment) {
-  if (!it.errors.empty()) return;
-  if (const auto error = set_member(it.scenario, assignment))
-    it.errors.push_back({"--set " + assignment + (error->where.empty() ? "" : ": ") + error->where, error->what});
+void apply_set(Converted& converted, const std::string& assignment) {
+  if (!converted.errors.empty()) return;
+  if (const auto error = set_member(converted.scenario, assignment))
+    converted.errors.push_back({"--set " + assignment + (error->where.empty() ? "" : ": ") + error->where, error->what});
 }
 
 bool is_manifest_field(std::string_view field) { return std::ranges::count(kManifestFields, field) > 0; }
 
 /// The fields above come before the conversion, and the others after it. The duration does both: it decides the quiet time.
-void apply_early_sets(Converted& it, const std::vector<std::string>& sets) {
+void apply_early_sets(Converted& converted, const std::vector<std::string>& sets) {
   for (const std::string& assignment : sets) {
     const std::string_view field = field_set_by(assignment);
-    if (is_manifest_field(field) || field == "duration") apply_set(it, assignment);
+    if (is_manifest_field(field) || field == "duration") apply_set(converted, assignment);
   }
 }
 
 /// Returns those that change a member of a named nemesis. They must wait, since its members depend on the finished scenario.
-std::vector<std::string> apply_late_sets(Converted& it, const std::vector<std::string>& sets) {
+std::vector<std::string> apply_late_sets(Converted& converted, const std::vector<std::string>& sets) {
   std::vector<std::string> of_named_nemesis;
   for (const std::string& assignment : sets) {
     const std::string_view field = field_set_by(assignment);
     if (is_manifest_field(field)) continue;
     const bool replaces_nemesis = assignment.starts_with("nemesis=") || assignment.starts_with("/nemesis=");
     if (replaces_nemesis) of_named_nemesis.clear();
-    if (field == "nemesis" && !replaces_nemesis && tree::at(it.scenario, "nemesis").text() != nullptr) {
+    if (field == "nemesis" && !replaces_nemesis && tree::at(converted.scenario, "nemesis").text() != nullptr) {
       of_named_nemesis.push_back(assignment);
     } else {
-      apply_set(it, assignment);
+      apply_set(converted, assignment);
     }
   }
   return of_named_nemesis;
 }
 
 /// The document becomes that of a bundle, which has what the name stands for.
-void expand_nemesis(Converted& it, const std::string& path, const Registry& registry) {
-  Loaded loaded = load_scenario(it.scenario, registry);
+void expand_nemesis(Converted& converted, const std::string& path, const Registry& registry) {
+  Loaded loaded = load_scenario(converted.scenario, registry);
   for (const Error& error : loaded.errors)
-    it.errors.push_back({path + (error.where.empty() ? "" : ": ") + error.where, error.what});
-  if (loaded.scenario) it.scenario = std::move(loaded.scenario->source);
+    converted.errors.push_back({path + (error.where.empty() ? "" : ": ") + error.where, error.what});
+  if (loaded.scenario) converted.scenario = std::move(loaded.scenario->source);
 }
 
 std::string name_for(const std::string& path) {

@@ -316,11 +316,14 @@ verdicts::Failure Program::failure(const Ctx& ctx, std::string_view claim, const
 }
 
 void Program::fail(Ctx& ctx, std::string_view claim, const std::string& predicate) {
-  if (!std::exchange(failed_, true)) ctx.tell(failure(ctx, claim, predicate));
+  if (failed_) return;
+  failed_ = true;
+  ctx.tell(failure(ctx, claim, predicate));
 }
 
 void Program::fail_by_exit(Ctx& ctx, const guest::Step& step) {
-  if (std::exchange(failed_, true)) return;
+  if (failed_) return;
+  failed_ = true;
   verdicts::Failure found = failure(ctx, kKeepsRunning, step.end);
   found.kind = verdicts::FailureKind::exited;
   const int status = *step.wait_status;

@@ -166,13 +166,15 @@ Failure Host::server_failure(const Ctx& ctx, int wait_status) const {
 }
 
 void Host::give_up(Ctx& ctx, const std::string& predicate) {
-  if (std::exchange(failed_, true)) return;
+  if (failed_) return;
+  failed_ = true;
   const std::string reason = verdicts::message_of(failure(FailureKind::misbehaved, ctx.name() + " " + predicate));
   ctx.tell(verdicts::GaveUp{.claim = std::string(kCanBeSimulated), .limit = verdicts::Limit::not_simulated, .reason = reason});
 }
 
 void Host::fail(Ctx& ctx, std::string_view claim, Failure found) {
-  if (std::exchange(failed_, true)) return;
+  if (failed_) return;
+  failed_ = true;
   found.claim = claim;
   found.what = ctx.name() + " " + found.what;
   ctx.tell(std::move(found));

@@ -5,7 +5,6 @@
 
 #include <cerrno>
 #include <cstdio>
-#include <utility>
 
 #include "tools/parallel/openmp/runtime/team.hpp"
 
@@ -21,7 +20,9 @@ bool is_piece_open = false;
 bool are_pieces_lost = false;
 
 void lose_pieces() {
-  if (!std::exchange(are_pieces_lost, true)) log("pieces-lost\n");
+  if (are_pieces_lost) return;
+  are_pieces_lost = true;
+  log("pieces-lost\n");
 }
 
 // Under `simulate omp`, the standard output is a regular file.
@@ -32,7 +33,8 @@ void log_piece() {
   errno = error;
   if (written < 0 || pieces_logged == kMaxPieces) return lose_pieces();
   const long offset = written + static_cast<long>(__fpending(stdout));
-  if (std::exchange(last_piece, offset) == offset) return;
+  if (offset == last_piece) return;
+  last_piece = offset;
   ++pieces_logged;
   log("piece %ld\n", offset);
 }
@@ -44,7 +46,8 @@ bool is_output_compared() { return active_teams > 0 && host == nullptr; }
 void note_output() {
   static bool logged = false;
   if (!is_output_compared()) return;
-  if (!std::exchange(logged, true)) log("prints\n");
+  if (!logged) log("prints\n");
+  logged = true;
   is_piece_open = true;
   log_piece();
 }
@@ -60,7 +63,9 @@ void note_output_to_own_buffer() {
 }
 
 void end_pieces() {
-  if (std::exchange(is_piece_open, false)) log_piece();
+  if (!is_piece_open) return;
+  is_piece_open = false;
+  log_piece();
 }
 
 }  // namespace omp
