@@ -62,9 +62,7 @@ if traps PR_SET_TSC; then
 fi
 
 # So it is in each other command that keeps failures.
-for limit in 1s 5s 30s; do # until one seed has fitted in
-  ./without rdtsc "$SIMULATE" soak s.json --allow /bin/sh --time-limit $limit --jobs 1 --out soaked >out 2>err || break
-done
+exits 1 ./without rdtsc "$SIMULATE" soak s.json --allow /bin/sh --time-limit 1s --jobs 1 --out soaked
 says out 'assumed: .*rdtsc'
 says err 'it does not repeat: .*/node/counter on n2'
 echo 'services: {clerk: {image: example.com/clerk, volumes: ["./counter:/app/counter"]}}' >compose.yaml

@@ -40,9 +40,21 @@ exits 1 "$SIMULATE" soak two.json again.json --load ./buggy.so --time-limit 1s
 exits 1 "$SIMULATE" soak two.json --load ./buggy.so --vary --runs 40
 [ "$(find soak/two -name 'varied-*.json' | wc -l)" -eq 2 ] || fail "the soak has kept: $(ls soak/two)"
 
+# A limit that is too short for any seed still lets one end.
+exits 0 "$SIMULATE" soak raft/partition --time-limit 1ms --out short
+says out ' [1-9][0-9]* seeds of 1 scenarios'
 # A soak in which no seed ends has checked nothing.
 echo '{"name": "long", "systems": [{"protocol": "raft", "nodes": 5}], "duration": "100h"}' >long.json
-exits 3 "$SIMULATE" soak long.json --time-limit 10ms
+mkfifo told
+"$SIMULATE" soak long.json --time-limit 10ms >out 2>told &
+soak=$!
+exec 3<told
+grep -q 'no seed has ended yet' <&3
+kill -TERM "$soak"
+status=0
+wait "$soak" || status=$?
+exec 3<&-
+[ "$status" -eq 3 ] || fail "a soak without a seed exits with $status"
 says out 'not checked: long.json: no seed has ended in time'
 
 # The seed fails without a crash, but some of its continuations crash.

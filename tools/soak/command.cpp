@@ -23,6 +23,10 @@ namespace sim::cli {
 
 namespace {
 
+constexpr double kMinTurnSeconds = 0.01;
+constexpr double kMaxTurnSeconds = 20;
+constexpr std::uint64_t kMaxSeedsInTurn = 1'000'000;
+
 /// Keeps a bundle for each cause of failure that is new in this soak, and the next seed. False: a file could not be written.
 bool note_turn(Soaked& one, const explore::Tally& tally) {
   if (!make_folder(one.folder)) return false;
@@ -32,6 +36,7 @@ bool note_turn(Soaked& one, const explore::Tally& tally) {
     const CheckedBundle bundle = failure_bundle_at(path, one.scenario, group.cheapest, {tally.seeds(), group.seeds});
     if (!soak_writes(path, bundle.text)) return false;
     complain(fmt::format("{}: seed {} violates {}; kept in {}", one.path, group.cheapest.seed, group.claim, path));
+    complain("  " + group.cause);
     if (!bundle.repeats()) complain(path + ": " + bundle.warning());
     one.failures.push_back(fmt::format("seed {}: {}", group.cheapest.seed, group.claim));
   }
@@ -73,6 +78,19 @@ Exit print_soak(const std::vector<Soaked>& all) {
   return exit_with(caveats, failed > 0 ? Exit::violated : Exit::ok);
 }
 
+/// Runs the next seeds of one scenario. Returns the exit code if the soak ends here.
+std::optional<Exit> take_turn(Soaked& one, const std::vector<Soaked>& all, std::uint64_t seeds, double seconds, unsigned jobs) {
+  const std::uint64_t last = std::min<std::uint64_t>(one.next + seeds - 1, INT64_MAX);
+  if (Interrupt::requested() || one.next > last) return print_soak(all);
+  Ranks alone;
+  const Swept swept = sweep(one.scenario, {.seeds = {one.next, last}, .seconds = seconds}, jobs, alone);
+  verdicts::add_remarks(one.remarks, swept.tally.remarks());
+  if (!refusal_in(one.remarks).empty()) return end_refused_soak(all);
+  if (!note_turn(one, swept.tally)) return Exit::usage;
+  if (swept.ended == Ended::interrupted) return print_soak(all);
+  return std::nullopt;
+}
+
 }  // namespace
 
 Exit soak_scenarios(const SoakOptions& options, const Registry& registry) {
@@ -83,10 +101,9 @@ Exit soak_scenarios(const SoakOptions& options, const Registry& registry) {
     complain("soak runs on one machine; `sweep` works under mpirun");
     return Exit::usage;
   }
-  Ranks alone;
   const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
   if (options.vary) return soak_varied(*all, options, *seconds, jobs);
-  const double turn = std::clamp(*seconds / static_cast<double>(all->size()), 0.01, 20.0);
+  const double turn = std::clamp(*seconds / static_cast<double>(all->size()), kMinTurnSeconds, kMaxTurnSeconds);
   const double end = wall_seconds() + *seconds;
   const Interrupt interrupt;
   complain(fmt::format("{} scenarios by turns, {:.2f} s each, for {}", all->size(), turn, options.time_limit));
@@ -94,15 +111,14 @@ Exit soak_scenarios(const SoakOptions& options, const Registry& registry) {
   for (bool first = true; first || wall_seconds() < end; first = false) {
     std::stable_sort(all->begin(), all->end(), [](const Soaked& a, const Soaked& b) { return a.next < b.next; });
     for (Soaked& one : *all) {
-      if (Interrupt::requested() || (!first && wall_seconds() >= end)) return print_soak(*all);
-      const std::uint64_t last = std::min<std::uint64_t>(one.next + 999'999, INT64_MAX);
-      if (one.next > last) return print_soak(*all);
-      const Swept swept = sweep(one.scenario, {.seeds = {one.next, last}, .seconds = turn}, jobs, alone);
-      verdicts::add_remarks(one.remarks, swept.tally.remarks());
-      if (!refusal_in(one.remarks).empty()) return end_refused_soak(*all);
-      if (!note_turn(one, swept.tally)) return Exit::usage;
-      if (swept.ended == Ended::interrupted) return print_soak(*all);
+      if (!first && wall_seconds() >= end) break;
+      if (const auto exit = take_turn(one, *all, kMaxSeedsInTurn, turn, jobs)) return *exit;
     }
+  }
+  // With a short limit, the exit code would otherwise depend on the speed of the machine.
+  if (std::ranges::all_of(*all, [](const Soaked& one) { return one.seeds == 0; })) {
+    complain(fmt::format("no seed has ended yet; one gets {} s more", kMaxTurnSeconds));
+    if (const auto exit = take_turn(all->front(), *all, 1, kMaxTurnSeconds, 1)) return *exit;
   }
   return print_soak(*all);
 }
