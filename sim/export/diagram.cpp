@@ -152,7 +152,7 @@ class Plot {
         const Timeline::Fault& fault = timeline_.faults[ailment.fault];
         const std::int64_t x0 = d_.x10(ailment.begin);
         const std::int64_t width = std::max(d_.x10(ailment.end) - x0, std::int64_t{15});
-        out_ += rect("shade " + std::string(class_of_fault(fault.type)), x0, px(lane.top), width, px(lane.height));
+        out_ += rect("shade " + std::string(class_of_fault(fault.type())), x0, px(lane.top), width, px(lane.height));
         end("rect", fault.text + ", " + span_text(ailment.begin, ailment.end));
       }
     }
@@ -196,7 +196,7 @@ class Plot {
     const std::int64_t x0 = d_.x10(fault.begin);
     const std::int64_t width = std::max(d_.x10(fault.end) - x0, std::int64_t{40});
     const std::int64_t y = px(d_.axis + 4 + bar.row * 18);
-    out_ += rect("fault " + std::string(class_of_fault(fault.type)), x0, y, width, 150,
+    out_ += rect("fault " + std::string(class_of_fault(fault.type())), x0, y, width, 150,
                  attribute("data-e", number(fault.begin_event)) + label_for_script(fault.text));
     end("rect", fault.text + ", " + span_text(fault.begin, fault.end));
     if (d_.scripted) return;
@@ -460,7 +460,7 @@ int draw_legend(const Diagram& d, int width, std::string& out) {
     const Timeline::Fault& fault = timeline.faults[bar.index];
     if (std::find(kinds.begin(), kinds.end(), fault.kind) != kinds.end()) continue;
     kinds.push_back(fault.kind);
-    legend.box(shortened(one_line(fault.kind), 30), "fault " + std::string(class_of_fault(fault.type)));
+    legend.box(shortened(one_line(fault.kind), 30), "fault " + std::string(class_of_fault(fault.type())));
   }
   return legend.height();
 }

@@ -75,7 +75,7 @@ struct Timeline {
   };
   /// A fault from its beginning to its end.
   struct Fault {
-    std::string kind;  ///< the name of `type`, to be shown: "crash", "partition", ...
+    std::string kind;  ///< "crash", "partition", ...
     std::string text;  ///< in words, as in reports
     Time begin{};
     Time end{};  ///< equal to `begin` if it has only an immediate effect
@@ -84,8 +84,9 @@ struct Timeline {
     std::vector<std::uint32_t> nodes;   ///< the affected nodes; for link faults, one side
     std::vector<std::uint32_t> others;  ///< for link faults: the other side
     bool both_ways = true;
-    std::optional<FaultKind> type{};  ///< nothing: a kind of a later release
-    std::string action{};             ///< as FaultRecord::action
+    std::string action{};  ///< as FaultRecord::action
+    /// Nothing: a kind of a later release.
+    std::optional<FaultKind> type() const { return fault_kind_named(kind); }
     /// Whether it hits only some messages, or one timer.
     bool is_selective() const { return !action.empty(); }
     /// Whether it affects messages between two nodes.

@@ -31,8 +31,9 @@ MessageFate fate_of(const Record& record) {
 enum class Harm : std::uint8_t { none, halts_node, pauses_node, slows_node, ails_disk, cuts_link, degrades_link };
 
 Harm harm_of(const Timeline::Fault& fault) {
-  if (!fault.type) return Harm::none;
-  switch (*fault.type) {
+  const std::optional<FaultKind> type = fault.type();
+  if (!type) return Harm::none;
+  switch (*type) {
     case FaultKind::crash:
     case FaultKind::kill:
     case FaultKind::stop:
@@ -282,7 +283,6 @@ void TimelineBuilder::add_fault(const Record& record) {
                            .nodes = indices(fault.nodes),
                            .others = indices(fault.others),
                            .both_ways = fault.both_ways,
-                           .type = fault_kind_named(fault.kind),
                            .action = std::string(fault.action)});
   }
   Timeline::Fault& row = out_.faults[place->second];
@@ -304,7 +304,7 @@ void TimelineBuilder::add_ailing(const FaultRecord::Ailing& change, const Record
     if (ails && open == ailing_.end()) {
       ailing_.emplace(Sent{change.fault, node}, out_.ailments.size());
       out_.ailments.push_back({record.at, Timeline::kOpen, node, known->second});
-      if (row.type == FaultKind::crash && plays_[node]) out_.roles.push_back({record.at, 0, narrow(record.event), node, 0});
+      if (row.type() == FaultKind::crash && plays_[node]) out_.roles.push_back({record.at, 0, narrow(record.event), node, 0});
     } else if (!ails && open != ailing_.end()) {
       out_.ailments[open->second].end = record.at;
       ailing_.erase(open);

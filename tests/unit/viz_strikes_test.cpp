@@ -6,8 +6,8 @@ TEST_CASE("the last strikes are crashes and losses up to a time, without preempt
   sim::Timeline timeline;
   timeline.nodes.emplace_back().name = "n1";
   for (std::int64_t at = 1; at <= 5; ++at) timeline.events.push_back({.at = sim::Time{at}});
-  timeline.faults.emplace_back().type = sim::FaultKind::preempt;
-  timeline.faults.emplace_back().type = sim::FaultKind::crash;
+  timeline.faults.emplace_back().kind = "preempt";
+  timeline.faults.emplace_back().kind = "crash";
   timeline.fault_events = {{1, sim::Timeline::kNone, sim::FaultPhase::begins, "a crash waits for a call"},
                            {2, 0, sim::FaultPhase::strikes, "preempt n1"},
                            {3, 1, sim::FaultPhase::strikes, "crash n1 before rename"}};

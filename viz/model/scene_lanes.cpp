@@ -17,7 +17,7 @@ void add_fault_lines(Frame& frame) {
     if (!fault.is_selective()) continue;
     const std::int64_t begin = frame.by_time() ? fault.begin.ns : fault.begin_event;
     std::int64_t end = frame.by_time() ? fault.end.ns : frame.timeline.last_until(fault.end);
-    if (fault.type == sim::FaultKind::fire) end = begin;
+    if (fault.type() == sim::FaultKind::fire) end = begin;
     if (begin > frame.last || end < frame.first) continue;
     for (const std::uint32_t node : fault.nodes) {
       if (frame.row_of[node] < 0) continue;

@@ -11,7 +11,7 @@ std::vector<Strike> last_strikes(const sim::Timeline& timeline, sim::Time until,
   std::map<std::uint32_t, std::string> by_event;
   for (const sim::Timeline::FaultEvent& fault : timeline.fault_events) {
     if (fault.phase != sim::FaultPhase::strikes || fault.fault == sim::Timeline::kNone) continue;
-    const std::optional<sim::FaultKind> type = timeline.faults[fault.fault].type;
+    const std::optional<sim::FaultKind> type = timeline.faults[fault.fault].type();
     if (type == sim::FaultKind::crash || type == sim::FaultKind::kill) by_event[fault.event] = fault.text;
   }
   std::set<std::uint32_t> clipped;

@@ -215,7 +215,7 @@ class Picture {
     const ImVec2 to(vertex.at.x + radius_, vertex.at.y + radius_);
     ImU32 fill = role.empty() ? ui_.theme->usual_role : ui_.colours.role(*ui_.theme, role);
     if (role == "down") fill = ui_.theme->down;
-    const ImU32 edge = fault != nullptr ? fault_colour(*ui_.theme, fault->type) : ui_.theme->faint;
+    const ImU32 edge = fault != nullptr ? fault_colour(*ui_.theme, fault->type()) : ui_.theme->faint;
     const float rounding = vertex.lane->client ? ui_.em(2) : radius_;
     list_.AddRectFilled(from, to, vertex.lane->client ? ui_.theme->bar : fill, rounding);
     list_.AddRect(from, to, edge, rounding, 0, ui_.em(fault != nullptr ? 2.5F : 1));

@@ -77,7 +77,7 @@ class Map {
     for (const sim::Timeline::Fault& fault : timeline.faults) {
       const float left = x(axis_.position(timeline, fault.begin, fault.begin_event));
       const float right = x(axis_.position(timeline, std::min(fault.end, timeline.end), fault.end_event));
-      const ImU32 colour = fault_colour(*ui_.theme, fault.type);
+      const ImU32 colour = fault_colour(*ui_.theme, fault.type());
       list.AddRectFilled(ImVec2(left, from_.y), ImVec2(std::max(right, left + 2), to_.y), faded(colour, 0.16F));
       list.AddRectFilled(ImVec2(left, from_.y), ImVec2(std::max(right, left + 2), from_.y + ui_.em(3)), colour);
     }

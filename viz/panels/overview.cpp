@@ -63,7 +63,7 @@ void draw_faults(Ui& ui, const sim::Timeline& timeline) {
     const ImVec2 at = ImGui::GetCursorScreenPos();
     const float size = ui.em(10);
     ImGui::GetWindowDrawList()->AddRectFilled(ImVec2(at.x, at.y + ui.em(4)), ImVec2(at.x + size, at.y + ui.em(4) + size),
-                                              fault_colour(*ui.theme, fault.type), ui.em(2));
+                                              fault_colour(*ui.theme, fault.type()), ui.em(2));
     ImGui::SetCursorPosX(ImGui::GetCursorPosX() + ui.em(18));
     text(ui.theme->dim, clock_text(fault.begin));
     ui.mark("overview/when/" + std::to_string(i));

@@ -130,11 +130,11 @@ class Plot {
   void shades() {
     for (const Shade& shade : scene_.shades) {
       const sim::Timeline::Fault& fault = in_.timeline->faults[shade.fault];
-      const ImU32 colour = fault_colour(theme_, fault.type);
+      const ImU32 colour = fault_colour(theme_, fault.type());
       const bool bright = hovered(Hit::Kind::fault, shade.fault);
       const float x1 = std::max(shade.x1, shade.x0 + px(1.5F));
       list_.AddRectFilled(at(shade.x0, shade.y0), at(x1, shade.y1), faded(colour, bright ? 0.34F : 0.20F));
-      if (fault.type == sim::FaultKind::crash) hatch(shade, colour);
+      if (fault.type() == sim::FaultKind::crash) hatch(shade, colour);
       list_.AddLine(at(shade.x0, shade.y0), at(shade.x0, shade.y1), faded(colour, 0.8F), px(1.5F));
       const float y = shade.y1 - size_of(in_.fonts->small) - px(2);
       if (!shade.label.empty())
@@ -179,7 +179,7 @@ class Plot {
   void fault_lines() {
     const float height = size_of(in_.fonts->small) + px(2);
     for (const FaultLine& line : scene_.fault_lines) {
-      const ImU32 colour = fault_colour(theme_, in_.timeline->faults[line.fault].type);
+      const ImU32 colour = fault_colour(theme_, in_.timeline->faults[line.fault].type());
       list_.AddLine(at(line.x0, line.y), at(line.x1, line.y), faded(colour, 0.8F), px(2.5F));
       list_.AddLine(at(line.x0, line.y), at(line.x0, line.y - height), colour, px(1.5F));
       for (const float y : {line.y - height, line.y - 2 * height}) {
@@ -540,7 +540,7 @@ class Plot {
       case Flag::Kind::violated: return theme_.bad;
       case Flag::Kind::reached: return theme_.good;
       case Flag::Kind::mark: return theme_.dim;
-      default: return fault_colour(theme_, in_.timeline->faults[flag.index].type);
+      default: return fault_colour(theme_, in_.timeline->faults[flag.index].type());
     }
   }
 

@@ -46,7 +46,7 @@ void Strip::draw_ground() const {
     const float right = x(fault.end, fault.end_event);
     if (right == origin_.x || left == origin_.x + axis_.width) continue;
     list.AddRectFilled(ImVec2(left, corner_.y - ui_.em(3)), ImVec2(std::max(right, left + ui_.em(2)), corner_.y),
-                       faded(fault_colour(*ui_.theme, fault.type), 0.7F));
+                       faded(fault_colour(*ui_.theme, fault.type()), 0.7F));
   }
 }
 
