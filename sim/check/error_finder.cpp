@@ -1,5 +1,6 @@
 #include "sim/check/error_finder.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/core/scan.hpp"
@@ -12,11 +13,10 @@ namespace {
 /// A burst of errors ends after this time, or after so many other lines. Computing takes no virtual time.
 constexpr Duration kBurstLasts = 200_ms;
 constexpr std::size_t kMaxLinesInBurst = 8;
-/// A transient error explains an exit that follows so soon, unless another error came within the time of a shutdown before it.
+constexpr std::size_t kMaxErrors = 4;
+/// A program that has said why it ends is gone after this time, or after that of a graceful shutdown.
 constexpr Duration kLastWordsTake = 1_s;
 constexpr Duration kShutdownTakes = 5_s;
-/// A call that prints a message and exits takes no longer.
-constexpr Duration kExitTakes = 10_ms;
 constexpr std::size_t kMaxHeadlineBytes = 300;
 constexpr std::size_t kMaxKeptLineBytes = 1000;
 
@@ -30,6 +30,9 @@ bool is_indented(std::string_view text) { return scan::starts_with_any(text, {"\
 /// As Java and Node write it.
 bool is_frame_line(std::string_view text) { return is_indented(text) && scan::trimmed(text).starts_with("at "); }
 
+/// All lines of its traceback are indented, the first too.
+bool begins_exception_group(std::string_view text) { return text.starts_with("  + Exception Group Traceback"); }
+
 bool begins_goroutine(std::string_view text) { return text.starts_with("goroutine ") && scan::has_digit(text.substr(10, 1)); }
 
 }  // namespace
@@ -39,12 +42,13 @@ void ErrorFinder::add(std::string_view text, std::string_view shown, Time now) {
   if (open_ && now - open_->at >= kBurstLasts) close();
   if (!open_ && (is_frame_line(text) || begins_goroutine(text))) begin(previous_, previous_, now);
   previous_ = kept_part(shown, kMaxKeptLineBytes);
-  last_words_at_.reset();
 
   const bool follows_plain_error = open_ && open_->rank == Rank::error && open_->error.lines.size() == 1;
   // Node quotes the source above an uncaught exception, and points at it.
   if (follows_plain_error && scan::trimmed(text).starts_with('^')) return open_.reset();
   const CrashReport report = report_begun_by(text);
+  // A phrase above a stack is a part of its message.
+  if (is_frame_line(text) || begins_goroutine(text)) last_phrase_.reset();
   if (open_ && continues_trace(text, shown)) return append(shown);
   const bool is_report = report != CrashReport::none && report != CrashReport::go_panic;
   const LogLine line = read_log_line(text);
@@ -56,7 +60,8 @@ void ErrorFinder::add(std::string_view text, std::string_view shown, Time now) {
     return begin(text, shown, now);
   }
 
-  if (may_tell_reason(line)) last_words_at_ = now;
+  if (!only_announces_end(line)) last_phrase_.reset();
+  if (may_tell_reason(line)) last_phrase_ = Passage{.error = {.lines = {read_log_line(previous_).message}}, .at = now};
   ++ordinary_lines_;
   if (open_ && ++unindented_lines_ > kMaxLinesInBurst) close();
   if (open_) append(shown);
@@ -68,6 +73,11 @@ bool ErrorFinder::continues_trace(std::string_view text, std::string_view shown)
     open_->rank = Rank::crash;
     open_->is_transient = false;
     return true;
+  }
+  if (begins_exception_group(text)) {
+    const bool is_chained = awaits_ == Awaits::chained_traceback;
+    awaits_ = Awaits::chain;
+    return is_chained;
   }
   if (is_frame_line(text)) open_->rank = Rank::exception;
   if (is_indented(text)) {
@@ -98,6 +108,7 @@ bool ErrorFinder::continues_trace(std::string_view text, std::string_view shown)
 
 void ErrorFinder::begin(std::string_view text, std::string_view shown, Time now) {
   close();
+  last_phrase_.reset();
   const CrashReport report = report_begun_by(text);
   const LogLine line = read_log_line(shown);
   open_ = Passage{.error = {.headline = kept_part(shown, kMaxHeadlineBytes)}, .at = now, .ordinary_lines_before = ordinary_lines_};
@@ -106,7 +117,7 @@ void ErrorFinder::begin(std::string_view text, std::string_view shown, Time now)
   const std::string whole = keeps_its_form ? std::string(shown) : line.message + "\n" + line.stack;
   for (std::string_view rest = whole; !rest.empty();) append(scan::take_line(rest));
 
-  if (report == CrashReport::python_traceback) awaits_ = Awaits::exception_line;
+  if (report == CrashReport::python_traceback) awaits_ = begins_exception_group(text) ? Awaits::chain : Awaits::exception_line;
   if (report == CrashReport::python_traceback || !line.stack.empty()) open_->rank = Rank::exception;
   if (report == CrashReport::sanitizer || report == CrashReport::rust_panic || report == CrashReport::c_assertion) {
     open_->rank = Rank::crash;
@@ -134,28 +145,20 @@ void ErrorFinder::close() {
     last_transient_ = std::move(passage);
     return;
   }
-  if (best_ && passage->at - best_->at < kBurstLasts) {
-    const bool is_in_burst = passage->ordinary_lines_before - best_->ordinary_lines_before <= kMaxLinesInBurst;
-    // Of two exceptions, the later one has ended the program.
-    if (passage->rank < best_->rank || (passage->rank == Rank::error && is_in_burst)) return note_rival(*std::move(passage));
-  }
-  if (best_) note_rival(*std::move(best_));
-  best_ = std::move(passage);
+  last_transient_.reset();
+  std::erase_if(errors_, [&](const Passage& earlier) { return supersedes(*passage, earlier); });
+  if (errors_.size() == kMaxErrors) errors_.erase(errors_.end() - 2);
+  errors_.push_back(*std::move(passage));
 }
 
-void ErrorFinder::note_rival(Passage passage) {
-  if (passage.is_fatal || passage.rank > Rank::error) rival_ = std::move(passage);
-}
-
-// A fatal line may follow a harmless error, and an error of the shutdown may follow the exception that has caused it.
-LoggedError ErrorFinder::best_with_rival() const {
-  if (!best_) return {};
-  LoggedError out = best_->error;
-  if (!rival_ || best_->rank == Rank::crash || best_->at - rival_->at >= kLastWordsTake) return out;
-  if (!rival_->is_fatal && rival_->rank <= best_->rank) return out;
-  out.other_lines = rival_->error.lines;
-  if (!best_->is_fatal) out.headline = rival_->error.headline;
-  return out;
+bool ErrorFinder::supersedes(const Passage& later, const Passage& earlier) {
+  const Duration pause = later.at - earlier.at;
+  if (pause >= kLastWordsTake || later.rank == Rank::crash) return true;
+  if (earlier.is_fatal) return false;
+  // Of two exceptions, the later one has ended the program.
+  if (later.rank == Rank::exception) return earlier.rank != Rank::crash;
+  const bool has_worked_on = pause >= kBurstLasts || later.ordinary_lines_before - earlier.ordinary_lines_before > kMaxLinesInBurst;
+  return earlier.rank == Rank::error && has_worked_on;
 }
 
 ErrorFinder ErrorFinder::closed() const {
@@ -165,20 +168,27 @@ ErrorFinder ErrorFinder::closed() const {
 }
 
 LoggedError ErrorFinder::reason_of_exit(Time now) const {
-  const ErrorFinder all = closed();
-  const std::optional<Passage>& transient = all.last_transient_;
-  const bool is_last_word = transient && now - transient->at < kLastWordsTake;
-  if (is_last_word && (!all.best_ || transient->at - all.best_->at >= kShutdownTakes)) return transient->error;
-  const bool has_just_spoken = last_words_at_ && now - *last_words_at_ < kExitTakes;
-  if (!has_just_spoken || (all.best_ && now - all.best_->at < kBurstLasts)) return all.best_with_rival();
-  LoggedError out{.lines = {read_log_line(previous_).message}};
-  if (all.best_ && now - all.best_->at < kShutdownTakes) out.other_lines = all.best_->error.lines;
+  ErrorFinder all = closed();
+  std::vector<Passage> words;
+  if (all.last_transient_ && now - all.last_transient_->at < kLastWordsTake) words.push_back(*all.last_transient_);
+  if (last_phrase_ && now - last_phrase_->at < kBurstLasts) words.push_back(*last_phrase_);
+  if (!words.empty()) std::erase_if(all.errors_, [&](const Passage& error) { return now - error.at >= kShutdownTakes; });
+  // After a pause, the last words are the more likely reason.
+  const bool follow_pause = !words.empty() && !all.errors_.empty() && words.front().at - all.errors_.back().at >= kBurstLasts;
+  words.insert(follow_pause ? words.end() : words.begin(), all.errors_.begin(), all.errors_.end());
+  if (words.empty()) return {};
+
+  LoggedError out = words.front().error;
+  for (std::size_t i = 1; i < words.size(); ++i) out.others.push_back(words[i].error.lines);
+  const auto fatal = std::ranges::find_if(words, &Passage::is_fatal);
+  if (fatal != words.end()) out.headline = fatal->error.headline;
   return out;
 }
 
 LoggedError ErrorFinder::error_since(Time since) const {
   const ErrorFinder all = closed();
-  return all.best_ && all.best_->at >= since ? all.best_->error : LoggedError{};
+  const auto first = std::ranges::find_if(all.errors_, [&](const Passage& error) { return error.at >= since; });
+  return first == all.errors_.end() ? LoggedError{} : first->error;
 }
 
 LoggedError ErrorFinder::reason_of_abort(Time now) const { return error_since(now - kBurstLasts); }

@@ -1,9 +1,9 @@
 // ErrorFinder: reads the log of one life of a program, and keeps the error that explains a failure, with its stack trace.
 //
-// A runtime's report of a crash counts most, then an exception, then any other error. Errors that come together are a burst, whose
-// first is the reason of the others. A program has survived what it logged before a pause, so a later error replaces that.
-// Transient errors, which faults cause in correct programs, count only as a program's last words. Where two passages may each be
-// the reason, it keeps both: to split one bug is better than to hide a second. Its memory is bounded.
+// A program has survived what it logged before a pause, and a crash or an exception makes the errors before it irrelevant. The
+// first error that remains is the reason. But it may be harmless, and no rule can tell. So all that follows it is kept too: to
+// split one bug is better than to hide a second. Transient errors, which faults cause in correct programs, count only as a
+// program's last words. The finder's memory is bounded.
 #pragma once
 
 #include <cstddef>
@@ -22,9 +22,9 @@ namespace sim::verdicts {
 inline constexpr std::size_t kMaxErrorLines = 300;
 
 struct LoggedError {
-  std::string headline{};                  ///< the line that names it, for people. Empty: no line is marked as an error
-  std::vector<std::string> lines{};        ///< its message (see LogLine), and the lines that follow
-  std::vector<std::string> other_lines{};  ///< of a second error that may be the reason as well
+  std::string headline{};                          ///< the line that names it, for people. Empty: no line is marked as an error
+  std::vector<std::string> lines{};                ///< its message (see LogLine), and the lines that follow
+  std::vector<std::vector<std::string>> others{};  ///< the lines of each further error that may be the reason as well
 };
 
 class ErrorFinder {
@@ -59,14 +59,12 @@ class ErrorFinder {
   void append(std::string_view shown);
   void close();
   ErrorFinder closed() const;
-  void note_rival(Passage passage);
-  LoggedError best_with_rival() const;
+  static bool supersedes(const Passage& later, const Passage& earlier);
 
   std::optional<Passage> open_;
-  std::optional<Passage> best_;
-  std::optional<Passage> rival_;  // the last fatal error, exception or crash that has lost against `best_`
-  std::optional<Passage> last_transient_;
-  std::optional<Time> last_words_at_;  // if `previous_` is no error, but may tell a reason
+  std::vector<Passage> errors_;            // that no later one has superseded, the oldest first
+  std::optional<Passage> last_transient_;  // after them
+  std::optional<Passage> last_phrase_;     // the last line, if it is no error but may tell a reason
   Awaits awaits_{};
   std::string previous_;              // the last line. A stack that follows shows that it was an error
   std::uint64_t ordinary_lines_ = 0;  // that are neither errors nor parts of one

@@ -249,9 +249,17 @@ bool tells_of_error(const LogLine& line) {
   return (line.level != Level::unknown || has_word_of_error(line.message)) && !is_farewell(line.message);
 }
 
+bool only_announces_end(const LogLine& line) {
+  const std::string lower = ascii::to_lower(line.message);
+  const bool cleans_up =
+      scan::starts_with_any(lower, {"closing ", "cleaning ", "stopping ", "flushing "}) && !scan::contains(lower, ":");
+  const bool ends_trace_of_node = lower.starts_with("node.js v");
+  return cleans_up || ends_trace_of_node || is_farewell(line.message);
+}
+
 bool may_tell_reason(const LogLine& line) {
   const bool is_phrase = scan::contains(scan::trimmed(line.message), " ");  // a single word is rather a value
-  return line.level == Level::unknown && is_phrase && !is_farewell(line.message);
+  return line.level == Level::unknown && is_phrase && !only_announces_end(line);
 }
 
 bool is_transient_error(std::string_view message) {

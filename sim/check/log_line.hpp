@@ -25,6 +25,8 @@ LogLine read_log_line(std::string_view text);
 
 /// By its level, or else by its words. A line such as "fatal: exiting" names no error, so it is none.
 bool tells_of_error(const LogLine& line);
+/// Whether it says no more than that the program ends or cleans up: "closing the database".
+bool only_announces_end(const LogLine& line);
 /// Whether a program that exits right after this line may have given its reason in it, as Go's log.Fatal does without a level.
 bool may_tell_reason(const LogLine& line);
 /// Whether it is an error that programs meet and survive while the network or a peer has a fault.

@@ -42,18 +42,18 @@ SIM_DESCRIBE_ENUM(LogPart, last_lines, from_first_error, last_of_stderr)
 
 struct ProcessEvidence {
   // What tells one failure from another:
-  std::int32_t exit_code = 0;              ///< of `exited`
-  std::int32_t signal = 0;                 ///< that has ended it; 0: none
-  std::optional<Crash> crash{};            ///< the last in this life, which may be that of another process
-  std::vector<std::string> error{};        ///< the message and the stack trace that an ErrorFinder has found in its log
-  std::vector<std::string> other_error{};  ///< a second one that may be the reason as well
+  std::int32_t exit_code = 0;        ///< of `exited`
+  std::int32_t signal = 0;           ///< that has ended it; 0: none
+  std::optional<Crash> crash{};      ///< the last in this life, which may be that of another process
+  std::vector<std::string> error{};  ///< the message and the stack trace that an ErrorFinder has found in its log
+  std::vector<std::vector<std::string>> other_errors{};  ///< that may be the reason as well
 
   // For people:
   std::string headline{};              ///< the line of `error` that the message quotes at once. Empty: none
   std::vector<std::string> remarks{};  ///< whole sentences, each on a line of its own
   std::vector<std::string> log{};      ///< an excerpt
   LogPart log_part{};
-  SIM_DESCRIBE(ProcessEvidence, exit_code, signal, crash, error, other_error, headline, remarks, log, log_part)
+  SIM_DESCRIBE(ProcessEvidence, exit_code, signal, crash, error, other_errors, headline, remarks, log, log_part)
 };
 
 /// The end of a failure's message: the stack, the remarks and the log.

@@ -1,9 +1,11 @@
 #include "sim/shrink/signature.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 #include <vector>
 
+#include "sim/core/digest.hpp"
 #include "sim/core/scan.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/shrink/masking.hpp"
@@ -22,17 +24,23 @@ constexpr std::int32_t kExitCodeOfSignals = 128;
 constexpr std::size_t kMaxErrorMessageBytes = 200;
 
 /// Errors are wrapped, so the end of a long message says as much as its beginning.
-std::string without_middle(std::string text, std::size_t max_bytes) {
-  constexpr std::string_view kGap = " ... ";
+std::string without_middle(std::string text, std::size_t max_bytes, std::string_view gap = " ... ") {
   if (text.size() <= max_bytes) return text;
   const auto continues_letter = [&](std::size_t at) {
     return at < text.size() && (static_cast<unsigned char>(text[at]) & 0xc0U) == 0x80U;
   };
-  std::size_t from = (max_bytes - kGap.size()) / 2;
+  std::size_t from = (max_bytes - gap.size()) / 2;
   std::size_t to = text.size() - from;
   while (from > 0 && continues_letter(from)) --from;
   while (continues_letter(to)) ++to;
-  return text.replace(from, to - from, kGap);
+  return text.replace(from, to - from, gap);
+}
+
+/// What is left out of a long cause may be all that tells it from another.
+std::string gap_with_hash(std::string_view cause) {
+  Digest digest;
+  digest.add(cause);
+  return " ...#" + std::to_string(digest.value() % 1'000'000) + "... ";
 }
 
 std::string error_text(const TracedError& error, const NodeNames& names) {
@@ -66,9 +74,19 @@ std::string cause_of_process(const verdicts::Failure& failure, const NodeNames& 
     const bool has_own_stack = errors.front().frames.size() > 1;
     if (!has_own_stack && !place_of(place).empty()) errors.front().frames = place.frames;
   }
-  for (const TracedError& error : errors) cause += (&error == errors.data() ? ": " : "; caused by ") + error_text(error, names);
-  if (const std::vector<TracedError> others = read_errors(process.other_error); !others.empty())
-    cause += "; also " + error_text(others.front(), names);
+  std::set<std::string> named;
+  for (const TracedError& error : errors) {
+    const std::string text = error_text(error, names);
+    if (named.insert(text).second) cause += (named.size() == 1 ? ": " : "; caused by ") + text;
+  }
+  // Threads log in any order.
+  std::set<std::string> others;
+  for (const std::vector<std::string>& lines : process.other_errors) {
+    for (const TracedError& error : read_errors(lines)) others.insert(error_text(error, names));
+  }
+  for (const std::string& text : others) {
+    if (!named.contains(text)) cause += "; also " + text;
+  }
   // Whoever accepts this cause in a baseline should see that it stands for every such exit.
   if (failure.kind == FailureKind::exited && errors.empty()) cause += " for an unknown reason";
   return cause;
@@ -96,7 +114,7 @@ Signature signature_of(const verdicts::Failure& failure, std::span<const std::st
   std::ranges::replace_if(
       cause, [](unsigned char c) { return c < ' ' || c == '\x7f'; }, ' ');
   if (scan::trimmed(cause).empty()) cause = "the claim is false";
-  return {.claim = failure.claim, .cause = without_middle(std::string(scan::trimmed(cause)), kMaxCauseBytes)};
+  return {.claim = failure.claim, .cause = without_middle(std::string(scan::trimmed(cause)), kMaxCauseBytes, gap_with_hash(cause))};
 }
 
 }  // namespace sim::explore

@@ -3,6 +3,7 @@
 #include "sim/shrink/stack_trace.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <utility>
@@ -197,8 +198,8 @@ void prefer_statement(TracedError& error, std::string_view statement) {
   error.source = statement;
 }
 
-/// The root cause is printed first, and so is the outermost frame.
-std::vector<TracedError> python_errors(Lines lines) {
+/// Of one chain of exceptions. The root cause is printed first, and so is the outermost frame.
+std::vector<TracedError> python_chain(Lines lines) {
   std::vector<TracedError> errors;
   std::vector<TracedFrame> frames;
   std::string_view statement;
@@ -224,6 +225,25 @@ std::vector<TracedError> python_errors(Lines lines) {
     }
   }
   std::ranges::reverse(errors);
+  return errors;
+}
+
+/// An ExceptionGroup is printed before its members, each behind a rule. They count as its causes, whatever their number and order.
+std::vector<TracedError> python_errors(Lines lines) {
+  const auto is_rule = [](const std::string& line) { return scan::trimmed(line).starts_with("+-"); };
+  auto rule = std::ranges::find_if(lines, is_rule);
+  std::vector<TracedError> errors = python_chain({lines.begin(), rule});
+  std::vector<TracedError> members;
+  while (rule != lines.end()) {
+    const auto next = std::find_if(rule + 1, lines.end(), is_rule);
+    std::ranges::move(python_chain({rule + 1, next}), std::back_inserter(members));
+    rule = next;
+  }
+  std::ranges::stable_sort(members, {}, [](const TracedError& member) { return place_of(member) + member.message; });
+  std::ranges::move(members, std::back_inserter(errors));
+  for (TracedError& error : errors) {
+    if (scan::contains(error.message, " sub-exception")) error.message = error.message.substr(0, error.message.rfind(" ("));
+  }
   return errors;
 }
 
@@ -284,7 +304,6 @@ std::vector<TracedError> read_errors(Lines lines) {
   if (lines.empty()) return {};
   std::vector<TracedError> errors = all_errors(lines);
   if (errors.empty()) errors.push_back({.message = lines.front()});
-  if (errors.size() > 2) errors.erase(errors.begin() + 1, errors.end() - 1);
   for (TracedError& error : errors) {
     error.is_stack_overflow = scan::contains_any(
         error.message, {"stack overflow", "stack-overflow", "StackOverflowError", "RecursionError", "Maximum call stack size"});

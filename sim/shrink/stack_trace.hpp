@@ -24,7 +24,7 @@ struct TracedError {
   bool is_stack_overflow = false;
 };
 
-/// `lines` are those of a verdicts::LoggedError. The first result is the error that has surfaced, and a second is its root cause.
+/// `lines` are those of a verdicts::LoggedError. The first result is the error that has surfaced, and the others are its causes.
 std::vector<TracedError> read_errors(std::span<const std::string> lines);
 
 /// Without those of a handler that has caught the signal and raised it again.

@@ -29,7 +29,7 @@ build_and_record() { # FIRST-LINES VALUES
   record asan 'null-read null-write overflow freed' ./sanitized
   go build -o ledger-go ledger.go
   record go 'entry undo nil lease fatal recursion' ./ledger-go
-  record python 'balance limit close chained-missing chained-json recursion' /usr/bin/python3 "$folder/ledger.py"
+  record python 'balance limit close chained-missing chained-json group-balance group-limit recursion' /usr/bin/python3 "$folder/ledger.py"
   javac Ledger.java
   record java 'entry undo chained-missing chained-number recursion' java -XX:MaxJavaStackTraceDepth=40 Ledger
   record node 'balance limit audit chained-missing chained-folder recursion' node ledger.js

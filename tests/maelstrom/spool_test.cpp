@@ -1,5 +1,8 @@
 #include "tools/programs/guest/spool.hpp"
 
+#include <unistd.h>
+
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -22,7 +25,19 @@ TEST_CASE("Each copy of a spool has its own records, in memory and in files", "[
   }
   for (const Copy& copy : copies) {
     std::vector<std::string> records;
-    copy.spool.read([&](std::string_view record) { records.emplace_back(record); });
+    CHECK(copy.spool.read([&](std::string_view record) { records.emplace_back(record); }));
     CHECK((records == copy.records));
   }
+}
+
+TEST_CASE("A spool says so if its file has lost records", "[maelstrom]") {
+  sim::guest::Spool spool;
+  spool.append(std::string(400'000, 'x'));
+  int truncated = 0;
+  for (const auto& descriptor : std::filesystem::directory_iterator("/proc/self/fd")) {
+    const std::string file = std::filesystem::read_symlink(descriptor).filename();
+    if (file.starts_with("faultline-") && file.ends_with(" (deleted)") && truncate(descriptor.path().c_str(), 0) == 0) ++truncated;
+  }
+  REQUIRE(truncated > 0);
+  CHECK(!spool.read([](std::string_view) { FAIL("the record is gone"); }));
 }

@@ -23,7 +23,7 @@ const std::vector<std::string> kNames{"n1", "n2", "n3", "berlin"};
 std::string cause(const Failure& failure) { return explore::signature_of(failure, kNames).cause; }
 std::string masked(std::string_view text) { return explore::mask_log_text(text, explore::NodeNames(kNames)); }
 
-/// A line "sleep" stands for a pause of 2 s, and "nap" for half a second.
+/// A line "sleep" stands for a pause of 2 s, "nap" for half a second, and "blink" for 20 ms.
 std::string cause_of_exit(std::string_view log, int code = 1) {
   verdicts::ErrorFinder finder;
   Time now{};
@@ -33,6 +33,8 @@ std::string cause_of_exit(std::string_view log, int code = 1) {
       now = now + 2_s;
     } else if (line == "nap") {
       now = now + 500_ms;
+    } else if (line == "blink") {
+      now = now + 20_ms;
     } else {
       finder.add(line, line, now);
     }
@@ -40,7 +42,7 @@ std::string cause_of_exit(std::string_view log, int code = 1) {
   const verdicts::LoggedError error = finder.reason_of_exit(now);
   return cause({.kind = FailureKind::exited,
                 .what = "n1 exited with code " + std::to_string(code),
-                .process = verdicts::ProcessEvidence{.exit_code = code, .error = error.lines, .other_error = error.other_lines}});
+                .process = verdicts::ProcessEvidence{.exit_code = code, .error = error.lines, .other_errors = error.others}});
 }
 
 /// Without "NODE exited with code 1: ".
@@ -89,7 +91,7 @@ TEST_CASE("the real output of each bug has one cause, and no other bug has it", 
     causes.insert(std::string(scan::before(bug, "-")) + expected[bug]);  // the languages have functions of the same names
   }
   CHECK(causes.size() == expected.size());
-  CHECK(causes.size() == 34);
+  CHECK(causes.size() == 36);
 }
 
 TEST_CASE("plain, JSON and logfmt lines give their message", "[sweep]") {
@@ -198,12 +200,12 @@ TEST_CASE("the reason is the first error of the last burst", "[sweep]") {
   const std::string logged_refusal = "ERROR sync failed\njava.net.ConnectException: Connection refused\n\tat Db.sync(Db.java:3)\n";
   const std::vector<std::string> logs{
       error + "ERROR shutting down with status 1\n",
-      error + "ERROR cannot open the store\nfatal error: exiting\n",
+      error + "fatal error: exiting\n",
+      error + error + "closing the store\n",
       chatter + error + chatter + "sleep\nFATAL unrecoverable error, exiting now\n",
-      error + "Error: cannot open the store\n",
       refused + error,
       logged_refusal + error,
-      error + repeated(refused, 2000),
+      error + repeated(refused, 2000) + "sleep\n",
       "WARN compaction failed\n" + error,
       "ERROR unknown user\nsleep\n" + error,
       "ERROR unknown user\n" + chatter + error,
@@ -213,6 +215,9 @@ TEST_CASE("the reason is the first error of the last burst", "[sweep]") {
     INFO(log.substr(0, 200));
     CHECK(reason(log) == "the journal has no header");
   }
+  CHECK(reason(error + "Error: cannot open the store\n") == "the journal has no header; also Error: cannot open the store");
+  CHECK(reason(error + repeated(refused, 2000)) == "the journal has no header; also dial N: connection refused");
+  CHECK(reason(error + "ERROR no index\nERROR no lock\n") == reason(error + "ERROR no lock\nERROR no index\n"));
 }
 
 TEST_CASE("a transient error counts only as the last words", "[sweep]") {
@@ -235,6 +240,15 @@ TEST_CASE("a harmless error or one of the shutdown does not merge two bugs", "[s
   const auto logs_of = [&](const std::string& bug) {
     return std::vector<std::string>{
         "ERROR could not load a plugin, continuing\nFATAL " + bug,
+        "ERROR could not load a plugin\n" + bug,
+        "ERROR could not load a plugin\nERROR " + bug + "\nERROR failed to flush metrics",
+        "ERROR could not load a plugin\nsleep\nconnection refused: " + bug,
+        "error: dropped a bad frame\nsleep\n" + bug + "\nblink",
+        "ERROR " + repeated("cannot load a plugin of it ", 9) + "\nERROR " + repeated("a module is missing here ", 9) +
+            "\nERROR b " + bug + "\nERROR " + repeated("failed to flush the metrics ", 9) + "\n" +
+            repeated("the end has come at last ", 9),
+        bug + "\nclosing the database",
+        handled + bug,
         handled + "CRITICAL " + bug,
         "FATAL " + bug + "\nnap\nERROR failed to flush metrics",
         "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\nValueError: " + bug + "\nnap\nERROR a worker died",
@@ -252,6 +266,29 @@ TEST_CASE("a harmless error or one of the shutdown does not merge two bugs", "[s
     CHECK(reason(first[i]) != reason(other[i]));
   }
   CHECK(reason("handled a put\nsleep").empty());
+}
+
+TEST_CASE("each exception of a chain or a group counts, once", "[sweep]") {
+  const auto raised = [](const std::string& margin, const std::string& function) {
+    return margin + "Traceback (most recent call last):\n" + margin + "  File \"a.py\", line 1, in " + function + "\n" + margin +
+           "ValueError: no\n";
+  };
+  const auto chain = [&](const std::string& middle) {
+    const std::string link = "\nDuring handling of the above exception, another exception occurred:\n\n";
+    return reason(raised("", "lookup") + link + raised("", middle) + link + raised("", "serve"));
+  };
+  CHECK(chain("pay") != chain("ship"));
+
+  const auto group = [&](const std::vector<std::string>& members) {
+    std::string log = "  + Exception Group Traceback (most recent call last):\n  |   File \"a.py\", line 1, in main\n";
+    log += members.size() == 1 ? "  | ExceptionGroup: lost (1 sub-exception)\n" : "  | ExceptionGroup: lost (2 sub-exceptions)\n";
+    for (const std::string& member : members) log += "    +---------------- 1 ----------------\n" + raised("    | ", member);
+    return reason(log);
+  };
+  CHECK(group({"pay"}) == "ExceptionGroup: lost in main; caused by ValueError: no in pay");
+  CHECK(group({"pay", "pay"}) == group({"pay"}));
+  CHECK(group({"pay", "ship"}) == group({"ship", "pay"}));
+  CHECK(group({"pay", "ship"}) != group({"pay"}));
 }
 
 TEST_CASE("a long trace keeps both ends", "[sweep]") {

@@ -1,4 +1,5 @@
 """Bugs of a Python program. The first argument chooses one, and the second is a value that varies."""
+import asyncio
 import json
 import logging
 import sys
@@ -28,6 +29,13 @@ def load(read):
         raise RuntimeError("cannot load the ledger") from error
 
 
+async def in_group(lookup):
+    async def task():
+        lookup({})
+    async with asyncio.TaskGroup() as group:
+        group.create_task(task())
+
+
 def visit():
     descend()
 
@@ -51,5 +59,7 @@ if bug == "chained-missing":
     load(lambda: open(f"/tmp/ledger-{user}/{value}"))
 if bug == "chained-json":
     load(lambda: json.loads(" " * value))
+if bug.startswith("group-"):
+    asyncio.run(in_group(balance_of if bug == "group-balance" else limit_of))
 sys.setrecursionlimit(20 + value % 9)
 visit()

@@ -15,7 +15,9 @@ void add_process(Value& out, const verdicts::ProcessEvidence& process) {
                    Value::Map{{"function", frame.function}, {"file", frame.file}, {"line", std::int64_t{frame.line}}});
   }
   for (const std::string& line : process.error) tree::append(out, "error", line);
-  for (const std::string& line : process.other_error) tree::append(out, "error", line);
+  for (const std::vector<std::string>& other : process.other_errors) {
+    for (const std::string& line : other) tree::append(out, "error", line);
+  }
   for (const std::string& line : process.log) tree::append(out, "log", line);
 }
 

@@ -54,12 +54,12 @@ class Memo {
     const auto found = places_.find(key);
     if (found == places_.end()) return std::nullopt;
     std::optional<Known> known;
-    records_.read(found->second.begin, found->second.end, [&](std::string_view record) {
+    const bool is_whole = records_.read(found->second.begin, found->second.end, [&](std::string_view record) {
       if (known) return known->spooled_log.append(record);
       known = Known{.step = wire::take<Step>(record)};
       known->spins = wire::take<std::vector<kernel::SpinHint>>(record);
     });
-    return known;
+    return is_whole ? known : std::nullopt;
   }
   void add(std::uint64_t key, const Step& step, const std::vector<kernel::SpinHint>& spins, const Spool& spooled_log) {
     constexpr std::uint64_t kMaxBytes = std::uint64_t{512} << 20U;
@@ -69,8 +69,8 @@ class Memo {
     if (is_full && !has_real_time_) *this = {};  // in real time, nothing else can repeat the run for its bundle
     const std::uint64_t begin = records_.size();
     records_.append(wire::encode(step) + wire::encode(spins));
-    spooled_log.read([&](std::string_view line) { records_.append(line); });
-    places_.emplace(key, Place{.begin = begin, .end = records_.size()});
+    const bool is_whole = spooled_log.read([&](std::string_view line) { records_.append(line); });
+    if (is_whole) places_.emplace(key, Place{.begin = begin, .end = records_.size()});
   }
 
  private:
@@ -138,12 +138,12 @@ std::unique_ptr<Guest> Journal::start_process(const std::vector<kernel::SpinHint
   return start(command, origin_->seed);
 }
 
-/// Brings a new process to where the journal is. Returns the divergence, if it gets elsewhere.
+/// Brings a new process to where the journal is. Returns the step that says why not, if it cannot.
 std::optional<Step> Journal::repeat_steps(Guest& process) const {
   const bool follows_seed = process.why_real_time().empty();
   std::optional<Step> diverged;
   std::size_t number = 0;
-  entries_.read([&](std::string_view record) {
+  const bool is_whole = entries_.read([&](std::string_view record) {
     if (diverged) return;
     const auto entry = wire::decode<JournalEntry>(record);
     const Moment at{.steady = entry.steady, .wall = entry.wall};
@@ -152,6 +152,7 @@ std::optional<Step> Journal::repeat_steps(Guest& process) const {
     if (follows_seed && result_of(step) != entry.result)
       diverged = divergence(origin_->name, number, at, step, origin_->command.starter == nullptr);
   });
+  if (!is_whole) return Step{.end = kSpoolIsUnreadable, .unsupported = true};
   return diverged;
 }
 

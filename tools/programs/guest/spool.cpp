@@ -7,9 +7,6 @@
 #include <cstdlib>
 #include <mutex>
 
-#include "tools/host/os/ending.hpp"
-#include "tools/host/os/exit.hpp"
-#include "tools/host/os/terminal.hpp"
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/ptrace/fd.hpp"
 
@@ -47,11 +44,11 @@ class Spool::Branch {
     return true;
   }
 
-  /// Appends the first of the bytes between two positions to `out`, and returns the position after them.
-  std::uint64_t read_some(std::uint64_t begin, std::uint64_t end, std::string& out) {
+  /// Appends the first of the bytes between two positions to `out`, and returns their number. 0: an error of the file.
+  std::size_t read_some(std::uint64_t begin, std::uint64_t end, std::string& out) {
     Branch* holder = this;
     for (; begin < holder->begin_; holder = holder->parent_.get()) end = std::min(end, holder->begin_);
-    return begin + holder->read_own(begin, std::min<std::uint64_t>(end - begin, kSpoolBuffer), out);
+    return holder->read_own(begin, std::min<std::uint64_t>(end - begin, kSpoolBuffer), out);
   }
 
  private:
@@ -71,11 +68,8 @@ class Spool::Branch {
     }
     size = std::min<std::uint64_t>(size, file_end_ - position);
     out.resize(out.size() + size);
-    if (pread(file_.get(), &out[out.size() - size], size, static_cast<off_t>(position - begin_)) != static_cast<ssize_t>(size)) {
-      cli::complain("cannot read a temporary file: set TMPDIR to another folder");
-      cli::exit_now(static_cast<int>(cli::Exit::undecided));
-    }
-    return size;
+    const ssize_t read = pread(file_.get(), &out[out.size() - size], size, static_cast<off_t>(position - begin_));
+    return read == static_cast<ssize_t>(size) ? size : 0;
   }
 
   std::shared_ptr<Branch> parent_;  // has what precedes begin_
@@ -92,11 +86,13 @@ void Spool::append(std::string_view record) {
   size_ += sizeof(std::uint64_t) + record.size();
 }
 
-void Spool::read(std::uint64_t begin, std::uint64_t end, const Reader& reader) const {
+bool Spool::read(std::uint64_t begin, std::uint64_t end, const Reader& reader) const {
   assert(begin <= end && end <= size_);
   std::string buffer;
   while (begin < end) {
-    begin = branch_->read_some(begin, end, buffer);
+    const std::size_t read = branch_->read_some(begin, end, buffer);
+    if (read == 0) return false;
+    begin += read;
     std::string_view rest = buffer;
     while (rest.size() >= sizeof(std::uint64_t) && rest.size() - sizeof(std::uint64_t) >= wire::decode<std::uint64_t>(rest)) {
       const auto size = wire::take<std::uint64_t>(rest);
@@ -106,6 +102,7 @@ void Spool::read(std::uint64_t begin, std::uint64_t end, const Reader& reader) c
     buffer.erase(0, buffer.size() - rest.size());
   }
   assert(buffer.empty());
+  return true;
 }
 
 }  // namespace sim::guest

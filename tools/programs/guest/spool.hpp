@@ -11,6 +11,10 @@
 
 namespace sim::guest {
 
+/// What is said of a program whose spool could not be read.
+inline constexpr const char* kSpoolIsUnreadable =
+    "has records in a temporary file that cannot be read: set TMPDIR to another folder";
+
 class Spool {
  public:
   using Reader = std::function<void(std::string_view record)>;
@@ -19,9 +23,9 @@ class Spool {
   /// In bytes. It is the position of the next record.
   std::uint64_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
-  /// The records between two positions, the oldest first.
-  void read(std::uint64_t begin, std::uint64_t end, const Reader& reader) const;
-  void read(const Reader& reader) const { read(0, size_, reader); }
+  /// The records between two positions, the oldest first. False: the file could not be read, and some are missing.
+  bool read(std::uint64_t begin, std::uint64_t end, const Reader& reader) const;
+  bool read(const Reader& reader) const { return read(0, size_, reader); }
 
  private:
   class Branch;

@@ -331,7 +331,7 @@ void Program::fail_by_exit(Ctx& ctx, const guest::Step& step) {
   if (WIFSIGNALED(status)) found.process->signal = WTERMSIG(status);
   verdicts::LoggedError reason = errors_ ? errors_->reason_of_exit(ctx.steady_now()) : verdicts::LoggedError{};
   found.process->error = std::move(reason.lines);
-  found.process->other_error = std::move(reason.other_lines);
+  found.process->other_errors = std::move(reason.others);
   ctx.tell(std::move(found));
 }
 

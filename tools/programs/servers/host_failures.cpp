@@ -45,13 +45,15 @@ verdicts::Crash crash_of(const guest::event::Crashed& crashed) {
 void Host::keep_log(Ctx& ctx, const guest::Spool& earlier_lines, const std::vector<std::string>& lines) {
   if (!earlier_lines.empty()) {
     const auto write_to = [earlier_lines, secrets = context_->secrets](const LazyNotes::Writer& note) {
-      earlier_lines.read([&](std::string_view line) { note(shown_log_line(line, *secrets)); });
+      const bool is_whole = earlier_lines.read([&](std::string_view line) { note(shown_log_line(line, *secrets)); });
+      if (!is_whole) note(guest::kSpoolIsUnreadable);
     };
     ctx.tell(LazyNotes{.bytes = earlier_lines.size(), .write_to = write_to});
-    earlier_lines.read([&](std::string_view line) {
+    const bool is_whole = earlier_lines.read([&](std::string_view line) {
       find_error(ctx, line);
       judge_log_line(ctx, std::string(line));
     });
+    if (!is_whole) give_up(ctx, guest::kSpoolIsUnreadable);
   }
   // First all lines, so that a pending report has its stack.
   for (const std::string& line : lines) find_error(ctx, line);
@@ -155,7 +157,7 @@ Failure Host::exit_failure(const Ctx& ctx, const std::string& task, int wait_sta
   if (WIFSIGNALED(wait_status)) found.process->signal = WTERMSIG(wait_status);
   verdicts::LoggedError reason = errors_.reason_of_exit(ctx.steady_now());
   found.process->error = std::move(reason.lines);
-  found.process->other_error = std::move(reason.other_lines);
+  found.process->other_errors = std::move(reason.others);
   return found;
 }
 

@@ -114,7 +114,8 @@ class Installer {
       std::visit([this](const auto& event) { this->take(event); }, guest::wire::decode<guest::Event>(bytes));
     if (is_saved_) return;
     std::ranges::copy(done.remarks, std::back_inserter(installation_.remarks));
-    journal_.spooled_log().read([this](std::string_view line) { keep_log(line); });
+    const bool is_whole = journal_.spooled_log().read([this](std::string_view line) { keep_log(line); });
+    if (!is_whole) throw Obstacle{guest::kSpoolIsUnreadable};
     for (const std::string& line : done.log) keep_log(line);
   }
 
