@@ -47,6 +47,11 @@ int main(void) {
 END
 exits 0 "$SIMULATE" cc -fopenmp pairs.c -o pairs
 exits 1 sweep ./pairs
+# Two calls for a line change nothing about that, since no other thread prints between them.
+sed 's/printf.*/{ printf("thread %d ", omp_get_thread_num()); printf("is number %d\\n", next++); }/' pairs.c >halves.c
+exits 0 "$SIMULATE" cc -fopenmp halves.c -o halves
+exits 1 sweep ./halves
+says out 'where seed 1 prints'
 
 if available gfortran; then
   exits 0 "$FAULTLINE_BUILD_DIR/lib/faultline/bin/gfortran" -fopenmp "$cases/pieces.f90" -o fortran

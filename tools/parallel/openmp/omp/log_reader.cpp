@@ -43,6 +43,7 @@ class LogReader {
     if (kind == "clock") out_.reads_clock = true;
     if (kind == "prints") out_.prints_in_parallel = true;
     if (kind == "piece") words >> out_.pieces.emplace_back();
+    if (kind == "turn") words >> out_.turns.emplace_back();
     if (kind == "pieces-lost") out_.pieces_lost = true;
     if (kind == "call" || kind == "unseen" || kind == "undecided") return not_checked(kind, words);
     if (kind == "deadlock") found.push_back({.kind = "deadlock", .text = "every thread waits"});

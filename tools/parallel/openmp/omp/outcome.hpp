@@ -106,6 +106,7 @@ struct Outcome {
   std::vector<std::uint64_t>
       pieces{};              ///< offsets in `output` at which a call in a parallel region began to print, or the region ended
   bool pieces_lost = false;  ///< some of those are unknown
+  std::vector<std::uint64_t> turns{};  ///< those of them at which another task began to print
 
   void add(Finding found);
   /// Whether one of the findings is of this kind.

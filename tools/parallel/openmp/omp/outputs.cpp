@@ -148,11 +148,18 @@ Comparison compare_in_any_order(std::vector<std::string> first, std::vector<std:
   return unmatched.empty() ? out : compare_in_order("", unmatched.front());
 }
 
+bool has_mixed_line(const Printout& output) {
+  const auto is_within_line = [&](std::uint64_t turn) {
+    return turn > 0 && turn <= output.text.size() && output.text[turn - 1] != '\n';
+  };
+  return std::ranges::any_of(output.turns, is_within_line);
+}
+
 // Threads that print a line with several calls may print into each other's lines. What each call prints stays whole.
 Comparison compare_outputs(const Printout& first, const Printout& second) {
   if (first.text == second.text || (!first.in_parallel && !second.in_parallel)) return compare_in_order(first.text, second.text);
   Comparison of_lines = compare_in_any_order(split_lines(first.text), split_lines(second.text));
-  if (of_lines.likeness != Likeness::different) return of_lines;
+  if (of_lines.likeness != Likeness::different || (!has_mixed_line(first) && !has_mixed_line(second))) return of_lines;
   return compare_in_any_order(split_lines(first.text, first.pieces), split_lines(second.text, second.pieces));
 }
 

@@ -15,12 +15,13 @@ void add_seed_caveats(check::Caveats& all, check::Caveats seed);
 /// What a run has printed. The members are as in Outcome.
 struct Printout {
   explicit Printout(const Outcome& run)
-      : text(run.output), in_parallel(run.prints_in_parallel), pieces(run.pieces), pieces_lost(run.pieces_lost) {}
+      : text(run.output), in_parallel(run.prints_in_parallel), pieces(run.pieces), pieces_lost(run.pieces_lost), turns(run.turns) {}
 
   std::string text;
   bool in_parallel;
   std::vector<std::uint64_t> pieces;
   bool pieces_lost;
+  std::vector<std::uint64_t> turns;
 };
 
 class Outputs {

@@ -5,6 +5,7 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <memory>
 
 #include "tools/parallel/openmp/runtime/team.hpp"
 
@@ -17,6 +18,7 @@ constexpr int kMaxPieces = 200'000;
 int pieces_logged = 0;
 long last_piece = 0;
 bool is_piece_open = false;
+std::weak_ptr<Task> last_printer;
 bool are_pieces_lost = false;
 
 void lose_pieces() {
@@ -39,6 +41,13 @@ void log_piece() {
   log("piece %ld\n", offset);
 }
 
+void note_printer() {
+  const std::shared_ptr<Task> printer = me == nullptr ? nullptr : me->task->weak_from_this().lock();
+  if (are_pieces_lost || (printer && printer == last_printer.lock())) return;
+  last_printer = printer;
+  log("turn %ld\n", last_piece);
+}
+
 bool is_output_compared() { return active_teams > 0 && host == nullptr; }
 
 }  // namespace
@@ -50,6 +59,7 @@ void note_output() {
   logged = true;
   is_piece_open = true;
   log_piece();
+  note_printer();
 }
 
 void note_unbuffered_output(int descriptor) {
