@@ -53,6 +53,11 @@ foreach(scenario IN LISTS planted)
   set_tests_properties("mutant: ${stem}" PROPERTIES TIMEOUT 300 LABELS "mutants;sweeps")
 endforeach()
 
+add_executable(reference_judge recovery/reference_judge.cpp recovery/bare_state.cpp)
+target_link_libraries(reference_judge PRIVATE faultline)
+faultline_warnings(reference_judge)
+faultline_script_test(recovery.known ${CMAKE_CURRENT_SOURCE_DIR}/recovery/known.sh $<TARGET_FILE:reference_judge>)
+
 # tests/cli/*.sh drive the command; $SIMULATE is its path.
 file(GLOB scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} cli/*.sh)
 if(TARGET simulate)
