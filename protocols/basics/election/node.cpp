@@ -25,14 +25,17 @@ void Node::start(sim::Ctx& ctx) {
   if (config.algorithm == Algorithm::stored_lease) return open_stored_lease(ctx);
   const auto peers = ctx.peers();
   const auto place = std::find(peers.begin(), peers.end(), ctx.self()) - peers.begin();
-  bool starts = config.starters == 0 || place < config.starters;
+  bool is_starter = config.starters == 0 || place < config.starters;
+  // Garcia-Molina: a process that recovers holds an election. One that is under way may have asked it while it was down.
+  if (!is_starter && config.algorithm == Algorithm::bully) is_starter = ctx.steady_now() > sim::Time{};
+  bool starts = is_starter;
   BUG(all_start) starts = true;
   if (config.algorithm == Algorithm::bully) {
     open_bully(ctx, starts);
   } else {
     open_ring(ctx, starts);
   }
-  ctx.expect("starts-as-set", (leads || phase == Phase::asked) == (config.starters == 0 || place < config.starters));
+  ctx.expect("starts-as-set", (leads || phase == Phase::asked) == is_starter);
 }
 
 void Node::lead(sim::Ctx& ctx) {

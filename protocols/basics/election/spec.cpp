@@ -69,7 +69,9 @@ sim::check::Spec<Node> spec() {
   s.tolerates(adjust_tolerance);
   s.config<Config, Mutant>({
       {"algorithm", "how the leader is elected"},
-      {"starters", "bully, ring: how many processes hold an election when they start, the first in the list; 0: all"},
+      {"starters",
+       "bully, ring: how many processes hold an election when they start, the first in the list; 0: all. With bully, "
+       "so does each that restarts"},
       {"delay", "the longest time that a message takes. bully: if one takes longer, two processes may lead"},
       {"processing", "bully: the longest time that a machine needs for a message"},
       {"heartbeat_interval",

@@ -55,6 +55,8 @@ SIM_BUGS(
      "Paxos Made Simple, 2.5: an acceptor records its intended response before it sends it"),
     (heartbeats_too_often, ours, "a leader sends heartbeats ten times as often as heartbeat_interval says", ""),
     (snapshots_too_often, ours, "takes a snapshot after each entry, whatever snapshot_after says: the disk is always busy",
-     "etcd: snapshot-count"))
+     "etcd: snapshot-count"),
+    (rewinds_for_each_query, ours,
+     "sends its window again for each late query of a server that has lost votes: the messages multiply, and keep it busy", ""))
 
 }  // namespace protocols::paxos

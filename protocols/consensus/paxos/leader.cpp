@@ -60,7 +60,10 @@ void Node::send_slots(sim::Ctx& ctx, std::size_t peer, std::uint64_t first, std:
 void Node::on(sim::Ctx& ctx, const HeartbeatTimeout&) {
   if (role != Role::leader || rests(ctx)) return;
   if (config.reads == ReadMode::lease) next_round(ctx);
-  for (Progress& p : own.progress) p.filled = false;
+  for (Progress& p : own.progress) {
+    p.filled = false;
+    p.rewound = false;
+  }
   replicate(ctx, true);
   ctx.tell(Heartbeat{promised});
   BUG(heartbeats_too_often) return ctx.set_timer(HeartbeatTimeout{}, config.heartbeat_interval / 10);

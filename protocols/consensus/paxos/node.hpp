@@ -77,7 +77,8 @@ struct Progress {
   bool heard = false;                 ///< it has answered in the leader's ballot
   bool filled = false;                ///< gaps were filled since the last heartbeat
   sim::Time resend{};                 ///< when to send a snapshot again
-  SIM_DESCRIBE(Progress, node, match, beyond, next, floor, acked_round, heard, filled, resend)
+  bool rewound = false;               ///< lost slots were sent again since the last heartbeat
+  SIM_DESCRIBE(Progress, node, match, beyond, next, floor, acked_round, heard, filled, resend, rewound)
 };
 
 /// A read that waits until the leader has confirmed that it still leads.

@@ -30,9 +30,16 @@ void Node::on(sim::Ctx& ctx, sim::NodeId from, const RepairQuery& query) {
   if (role != Role::leader || query.ballot != promised) return;
   Progress& p = own.progress[place_of(ctx, from)];
   if (query.held < p.match) {  // it needs the lost slots again
-    p.match = p.floor = query.held;
+    p.match = query.held;
     p.beyond.clear();
-    p.next = p.match + 1;
+    // A query that was overtaken looks like a new loss. Each Accept brings a query, so a new window for each would multiply them.
+    bool rewinds = !p.rewound;
+    BUG(rewinds_for_each_query) rewinds = true;
+    if (rewinds) {
+      p.rewound = true;
+      p.floor = p.match;
+      p.next = p.match + 1;
+    }
   }
   ctx.send_at_once(from, RepairAnswer{promised, query.damages, last()});
 }

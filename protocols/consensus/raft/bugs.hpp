@@ -104,6 +104,8 @@ SIM_BUGS(
      "databendlabs/openraft#1747, databendlabs/openraft#2088"),
     (probe_with_each_read, ours,
      "sends the entries of an open probe again with each round of reads: a follower behind a thin link never catches up",
-     "etcd raft, StateProbe: at most one replication message per heartbeat interval"))
+     "etcd raft, StateProbe: at most one replication message per heartbeat interval"),
+    (early_appends_refused, ours,
+     "refuses each message that has overtaken another, however many: the leader's repetitions multiply, and keep it busy", ""))
 
 }  // namespace protocols::raft

@@ -1,11 +1,21 @@
 // The follower's side of replication (§3.5), and applying committed entries.
 #include <algorithm>
+#include <iterator>
 
 #include "protocols/consensus/raft/node.hpp"
 
 namespace protocols::raft {
 
 void Node::on(sim::Ctx& ctx, sim::NodeId from, const AppendEntries& append) {
+  receive_append(ctx, from, append);
+  // To keep a message is as safe as a network that delays it.
+  while (!early.kept.empty() && early.kept.begin()->first <= log(ctx).last()) {
+    const auto next = early.kept.extract(early.kept.begin());
+    if (next.mapped().term == term && leader) receive_append(ctx, *leader, next.mapped());
+  }
+}
+
+void Node::receive_append(sim::Ctx& ctx, sim::NodeId from, const AppendEntries& append) {
   bool heeded = append.term >= term;
   if (!heeded) {
     // The sender may lead this term by now. A round of reads that it began in an earlier term confirms nothing in this one.
@@ -21,11 +31,12 @@ void Node::on(sim::Ctx& ctx, sim::NodeId from, const AppendEntries& append) {
   const bool agrees =
       append.prev_index < base_index || (append.prev_index <= mine.last() && term_at(mine, append.prev_index) == append.prev_term);
   if (!agrees) {
-    refuse_append(ctx, from, append, mine);
+    if (!keep_early(ctx, append)) refuse_append(ctx, from, append, mine);
     return;
   }
   const std::uint64_t match = merge(ctx, append);
   repaired(ctx, match);
+  if (match >= append.commit_index) early.refused = 0;
   if (append.commit_index > commit_index) {
     commit_index = std::max(commit_index, std::min(append.commit_index, match));
     apply(ctx);
@@ -34,6 +45,26 @@ void Node::on(sim::Ctx& ctx, sim::NodeId from, const AppendEntries& append) {
   const AppendReply reply{.term = term, .success = true, .index = match, .read_round = append.read_round};
   BUG(ack_before_fsync) return ctx.send_at_once(from, reply);
   ctx.send(from, reply);
+}
+
+// Each refusal makes the leader send its window again. If messages overtake each other, most of that is refused too, and so they
+// multiply. etcd leaves the order to TCP. Here, a follower that has refused many does what TCP does: it keeps what comes early. It
+// still refuses one in each heartbeat interval, since the gap may be a loss. True: this one gets no refusal.
+bool Node::keep_early(sim::Ctx& ctx, const AppendEntries& append) {
+  constexpr std::uint64_t kLongGap = 8;  // entries
+  constexpr std::uint32_t kManyRefusals = 512;
+  const std::uint64_t last = log(ctx).last();
+  if (append.entries.empty() || append.prev_index <= last) return false;
+  BUG(early_appends_refused) return false;
+  if (early.refused < kManyRefusals) {
+    if (append.prev_index >= last + kLongGap) ++early.refused;
+    return false;
+  }
+  early.kept.insert_or_assign(append.prev_index, append);
+  if (early.kept.size() > config.max_in_flight) early.kept.erase(std::prev(early.kept.end()));
+  if (ctx.steady_now() < early.silent_until) return true;
+  early.silent_until = ctx.steady_now() + config.heartbeat_interval;
+  return false;
 }
 
 // The hint skips all entries of a later term than the leader's entry there: none of them can agree.

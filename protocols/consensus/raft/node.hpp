@@ -45,6 +45,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -86,6 +87,14 @@ struct Progress {
   sim::Time round_ends{};
   SIM_DESCRIBE(Progress, node, next, match, acked_round, in_flight, feed, waiting, resend, voter, outgoing, rounds, round_until,
                round_ends)
+};
+
+/// What a follower remembers of messages that have overtaken those before them.
+struct EarlyAppends {
+  std::uint32_t refused = 0;                      ///< since it last had all committed entries
+  std::map<std::uint64_t, AppendEntries> kept{};  ///< by prev_index
+  sim::Time silent_until{};                       ///< it refuses none of them before this time, by its own clock
+  SIM_DESCRIBE(EarlyAppends, refused, kept, silent_until)
 };
 
 /// A read that waits until the leader has confirmed that it still leads.
@@ -144,12 +153,14 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
   std::optional<sim::NodeId> successor;  ///< it is handing the leadership over to this server
   bool handed_over = false;              ///< it has sent a TimeoutNow in this term
 
+  EarlyAppends early;  ///< for followers
+
   Config config;
   Mutant mutant = Mutant::none;
   SIM_DESCRIBE(Node, term, voted_for, role, leader, commit_index, applied_index, base_index, base_term, saving_index, machine,
                applier, repair_until, opening, election_timeout, heard_leader, members, base_members, invited, pre_votes, votes,
                progress, noop_index, read_round, quorum_round, disk_round, reading, reads, round_began, lease_ends, successor,
-               handed_over, config, mutant)
+               handed_over, early, config, mutant)
 
   using Inbox = sim::Accepts<AppendEntries, AppendReply, kv::Request, Persisted, HeartbeatTimeout, ElectionTimeout, RequestVote,
                              Vote, RequestPreVote, PreVote, InstallSnapshot, SnapshotSaved, LossSaved, LossMended, log::Attach,
@@ -273,6 +284,8 @@ struct Node : kv::LogServer<Node, ElectionTimeout, HeartbeatTimeout, Snapshot> {
   void advance_commit(sim::Ctx& ctx);
 
   // The follower's side.
+  void receive_append(sim::Ctx& ctx, sim::NodeId from, const AppendEntries& append);
+  bool keep_early(sim::Ctx& ctx, const AppendEntries& append);
   void refuse_append(sim::Ctx& ctx, sim::NodeId from, const AppendEntries& append, const Log& mine) const;
   std::uint64_t merge(sim::Ctx& ctx, const AppendEntries& append);
   void apply(sim::Ctx& ctx);

@@ -227,17 +227,16 @@ bool AnsweredIsKept::lost(const Cluster& cluster, const Update& update) {
 }
 
 Violation AnsweredIsKept::operator()(const Cluster& cluster, sim::NodeId changed) {
-  std::vector<Update>& open = open_[changed];
   const std::uint64_t synced = cluster.disk(changed).synced();
   if (restarts_.noticed(cluster, changed)) {
-    for (const Update& update : std::exchange(open, {})) {
+    for (const Update& update : std::exchange(open_[changed], {})) {
       if (!lost(cluster, update)) continue;
       return cluster.name(update.served.session.client) + " knows that its " + sim::enum_name(update.served.command.function) +
              " of key " + std::to_string(update.served.command.key) + " is done, but " + cluster.name(changed) +
              " has lost it in a crash";
     }
   }
-  std::erase_if(open, [&](const Update& update) { return update.durable_with <= synced; });
+  std::erase_if(open_[changed], [&](const Update& update) { return update.durable_with <= synced; });
   for (const Served& served : cluster.told<Served>()) {
     // This site answers a retry. So the client no longer depends on the site that it asked before.
     for (const sim::NodeId id : cluster.members()) {
@@ -253,7 +252,7 @@ Violation AnsweredIsKept::operator()(const Cluster& cluster, sim::NodeId changed
     if (served.session.slot >= client->sessions.size()) continue;
     const kv::ClientSession& session = client->sessions[served.session.slot];
     if (!session.busy || session.sequence != served.sequence) continue;  // another site has answered it already
-    open.push_back({served, entry->item().stamp, session.generation, cluster.disk(changed).written()});
+    open_[changed].push_back({served, entry->item().stamp, session.generation, cluster.disk(changed).written()});
   }
   return {};
 }
@@ -516,7 +515,10 @@ Violation LogStaysShort::operator()(const Cluster& cluster, sim::NodeId changed)
   std::uint64_t& most = most_[changed];
   most = std::max<std::uint64_t>(most, cluster.node(changed).entries.size());
   const std::uint64_t records = log.last() + 1 - log.first();
-  if (records <= most * 3 + kSlack) return {};
+  // A crash between the two steps of a compaction leaves the log longer. The next write compacts it.
+  Found& found = found_[changed];
+  if (found.incarnation != cluster.incarnation(changed)) found = {.incarnation = cluster.incarnation(changed), .last = log.last()};
+  if (records <= most * 3 + kSlack || log.last() == found.last) return {};
   return cluster.name(changed) + " keeps " + std::to_string(records) + " records on its disk, but it never had more than " +
          std::to_string(most) + " items";
 }

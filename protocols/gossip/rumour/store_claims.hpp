@@ -216,7 +216,13 @@ class LogStaysShort {
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:
+  /// The log with which a site has restarted.
+  struct Found {
+    std::uint32_t incarnation = 0;
+    std::uint64_t last = 0;
+  };
   PerNode<std::uint64_t> most_;  // the greatest number of entries that the site has had
+  PerNode<Found> found_;
 };
 
 /// Reached when an update is at two thirds of the sites within 2 log2 n + 8 cycles. These are cycles of rumours, or of

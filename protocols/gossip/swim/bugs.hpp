@@ -40,6 +40,9 @@ SIM_BUGS(Mutant,
           "Das and others 2002, section 3.1"),
          (probes_too_often, ours, "begins a probe five times in each probe_interval: members have less time to answer", ""),
          (gossips_too_often, ours,
-          "gossips ten times as often as gossip_interval says: the network carries the same again and again", ""))
+          "gossips ten times as often as gossip_interval says: the network carries the same again and again", ""),
+         (death_notices_echo, ours,
+          "answers each notice of its death with one of the sender's: after a partition, these fill the network",
+          "memberlist, net.go: gossip gets no answer"))
 
 }  // namespace protocols::swim

@@ -10,6 +10,11 @@ namespace {
 bool sooner(const Broadcast& a, const Broadcast& b) {
   return a.transmits != b.transmits ? a.transmits < b.transmits : a.number > b.number;
 }
+
+/// Whether it is what tell_if_dead() sends.
+bool tells_of_own_death(const Gossip& gossip, sim::NodeId receiver) {
+  return gossip.updates.size() == 1 && gossip.updates.front().member == receiver && gossip.updates.front().status == Status::dead;
+}
 }  // namespace
 
 // Newer news about a member replaces older news.
@@ -77,8 +82,12 @@ void Node::on(sim::Ctx& ctx, const GossipDue&) {
 }
 
 void Node::on(sim::Ctx& ctx, sim::NodeId from, const Gossip& gossip) {
-  if (learn(ctx, gossip.updates)) ctx.mark("news-by-gossip");
-  tell_if_dead(ctx, from);
+  const bool news = learn(ctx, gossip.updates);
+  if (news) ctx.mark("news-by-gossip");
+  // Two members that hold each other dead would tell each other so without end. memberlist answers no gossip at all.
+  bool is_echo = !news && tells_of_own_death(gossip, ctx.self());
+  BUG(death_notices_echo) is_echo = false;
+  if (!is_echo) tell_if_dead(ctx, from);
 }
 
 // Members that are held dead get neither probes nor gossip. But a member that sends a message is alive, and may not know that it

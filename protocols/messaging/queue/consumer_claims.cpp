@@ -84,8 +84,7 @@ Violation ExtendsInTime::operator()(const Consumers& cluster, sim::NodeId change
   Seen& seen = seen_[changed];
   const sim::Time now = cluster.steady_clock(changed);
   for (const Done& done : cluster.told<Done>()) {
-    const Config* queue = queue_of(cluster, changed);
-    if (queue != nullptr && queue->visibility_timeout == sim::Duration{}) return {};  // there is no time to extend
+    if (cluster.node(changed).lease / 2 == sim::Duration{}) return {};  // the batch has come with no time left to extend it
     seen.late = now > seen.until ? seen.late + 1 : 0;
     if (seen.late < kMany) continue;
     return cluster.name(changed) + " has done message " + std::to_string(done.delivery.receipt.message) + " " +
