@@ -13,8 +13,12 @@ LC_ALL=C comm -12 all released >long
 awk -v shard="$2" -v shards="$3" '(NR - 1) % shards + 1 == shard' "$1" >mine
 [ -s mine ] || fail "no scenarios"
 
-# The only notices that are no fault: this is the stored run, and it is a part of a long one.
-silent() { if grep -v -e 'this is the stored run' -e 'are stored in full' err; then fail "$scenario: $1 is not read whole"; fi; }
+# The only notices that are no fault: this is the stored run, it is a part of a long one, and the progress of a long run.
+silent() {
+  if grep -v -e 'this is the stored run' -e 'are stored in full' -e '^still running: ' err; then
+    fail "$scenario: $1 is not read whole"
+  fi
+}
 
 while read -r scenario; do
   code=0
