@@ -226,8 +226,12 @@ class KnowsLeader {
   /// Looks every 50 ms, independently of the events between. If the last look is long ago, all servers were paused or down.
   sim::check::Violation operator()(const sim::check::Cluster<N>& cluster, sim::NodeId changed) {
     // A host that takes the leader's host for dead makes its server forget the leader after each heartbeat, perhaps between two
-    // looks.
-    if (known_ && cluster.node(changed).leader == known_) since_.of(cluster, changed).time = cluster.now();
+    // looks. Only a change counts, so that the answer does not depend on how often the claim is asked.
+    const std::optional<sim::NodeId>& named = cluster.node(changed).leader;
+    if (named != named_[changed]) {
+      named_[changed] = named;
+      if (named && named == known_) since_.of(cluster, changed).time = cluster.now();
+    }
     if (cluster.now() - looked_ < sim::Duration{50'000'000}) return {};
     const bool slept = cluster.now() - looked_ > sim::Duration{500'000'000};
     looked_ = cluster.now();
@@ -258,6 +262,7 @@ class KnowsLeader {
   NewestLeader<N, standing_of, Electorate> leader_;
   std::optional<sim::NodeId> known_;  // the leader at the last look
   sim::check::PerLife<Since> since_;
+  sim::check::PerNode<std::optional<sim::NodeId>> named_;  // whom each server took for its leader after its last event
 };
 
 /// The reads of a leader that wait for a confirmation.
