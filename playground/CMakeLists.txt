@@ -78,6 +78,7 @@ set(linking -O1 -sASSERTIONS=0 -Wl,--compress-relocations,--strip-debug)
 # ---- The modules. What is left out needs processes, signals or threads; host/ and tools/ have what stands for it.
 playground_library(tools/explain)
 playground_library(tools/sweep)
+playground_library(tools/sweep/baseline)
 playground_library(tools/explore EXCEPT command searches)
 playground_library(tools/run)
 playground_library(tools/shrink)
@@ -85,8 +86,8 @@ playground_library(tools/check)
 playground_library(tools/lab EXCEPT declarations grade hand_out key marks name_rules object_rules source_rules statics static_watch
                    tokens)
 playground_library(playground/tools)
-playground_module(tool_commands tools_explain tools_sweep tools_explore tools_run tools_shrink tools_check tools_lab
-                  sim_history playground_tools)
+playground_module(tool_commands tools_explain tools_sweep tools_sweep_baseline tools_explore tools_run tools_shrink tools_check
+                  tools_lab sim_history playground_tools)
 
 get_property(folders GLOBAL PROPERTY FAULTLINE_FOLDERS)
 faultline_chosen(chosen)
