@@ -69,6 +69,14 @@ long_round_trips() {
   ./faultline test -R '^stored[.]long'
 }
 
+liveness() {
+  cd "$checkout" || return
+  ./faultline test -R '^recovery[.]known'
+  python3 -B tests/nemesis/every.py build/release/bin/simulate 1 3
+  JOBS=$(nproc) python3 -B tests/recovery/harmless.py build/release/bin/simulate
+  python3 -B tests/recovery/compare.py build/release/bin 1 5000
+}
+
 # The packages, unpacked elsewhere. The first tier has no time for a tuned build, and packs the usual one.
 packaged() {
   needs dpkg-deb

@@ -131,6 +131,11 @@ sanitized_unit_tests() {
   sanitized_ctest -L '^test_|_tests$'
 }
 
+sanitized_settings() {
+  build_whole modules
+  SIMULATE=$sanitized/bin/simulate JOBS=$(nproc) python3 -B tests/properties/time_claims.py harsh 1 300
+}
+
 sweep_without_races() {
   needs clang++
   cmake --preset tsan -DFAULTLINE_SYSTEMS=raft

@@ -65,12 +65,16 @@ class Cluster {
   bool up(NodeId id) const { return id == changed_->id ? changed_->up : view_->up(id); }
   /// When a node last started or went down: since then it has been up, or down.
   Time since(NodeId id) const { return view_->since(id); }
-  /// Whether two nodes can work together: both run, no fault affects either, and messages pass between them both ways.
+  /// Whether two nodes can work together: both run, and messages pass between them both ways. For a patient claim that is all
+  /// (View::connected). For any other, no fault may affect them, and their link must lose less than 5 % (View::in_touch).
   bool in_touch(NodeId a, NodeId b) const {
-    if (view_->in_touch(a, b)) return true;
-    if (changed_->referee != nullptr) changed_->referee->note_apart();
-    return false;
+    const bool can_work = is_patient() ? view_->connected(a, b) : view_->in_touch(a, b);
+    if (Excuses* excuses = changed_->excuses) (a == b ? excuses->nodes : excuses->pairs).note(can_work);
+    if (!can_work && changed_->referee != nullptr) changed_->referee->note_apart();
+    return can_work;
   }
+  /// Whether a patient claim must excuse two nodes. Always false for other claims.
+  bool cut_off(NodeId a, NodeId b) const { return is_patient() && !in_touch(a, b); }
   /// The state of a member. If the member is down, its state when it crashed. Of processes that have ended for good, only the
   /// last thousand keep theirs.
   [[gnu::always_inline]] const N& node(NodeId id) const {
@@ -115,6 +119,23 @@ class Cluster {
   bool overdue(Duration waited, Duration usual) const {
     return changed_->referee == nullptr ? waited > usual : changed_->referee->overdue(*view_, waited, usual);
   }
+  /// For a patient claim that is false: `count()` returns how much work is left. The wait goes on while that number falls. It is
+  /// called rarely, so it may be expensive.
+  template <class Count>
+  void report_backlog(const Count& count) const {
+    if (changed_->referee != nullptr && changed_->referee->wants_backlog(now())) changed_->referee->note_backlog(now(), count());
+  }
+  /// For the claim of Spec::leads_to(): all that the system owed before this time is done. Its bound counts from there.
+  void report_owed_since(Time since) const {
+    if (changed_->referee != nullptr) changed_->referee->note_owed_since(since);
+  }
+  /// For a claim with excuses of its own: a literal that says why it judges nothing now, or nullptr if it judges. A claim that has
+  /// an excuse each time is not judged.
+  void report_excuse(const char* why) const {
+    if (changed_->excuses == nullptr) return;
+    changed_->excuses->why = why;
+    changed_->excuses->own.note(why == nullptr);
+  }
   /// For Spec::converges(): whether the run is over and the clients have stopped. Then every update must be everywhere.
   bool at_rest() const { return changed_->referee != nullptr && changed_->referee->at_rest(); }
   /// Whether the claim must look again at what it believes to be unchanged. Tests compare such a run (Run::Options::asks_all) with
@@ -143,6 +164,8 @@ class Cluster {
 
  private:
   static constexpr Sight kNobody{NodeId{~std::uint32_t{0}}, nullptr, nullptr, 0, false};
+
+  bool is_patient() const { return changed_->referee != nullptr && changed_->referee->is_patient(); }
 
   const View* view_;
   std::span<const NodeId> members_;

@@ -14,10 +14,14 @@ struct Usual {
   static constexpr std::uint32_t kNodes = 5;
   Duration bound{};
   std::uint32_t nodes = kNodes;  ///< it is enough for a system of this size
+  bool patient = false;          ///< see patiently()
 
-  constexpr Usual up_to(std::uint32_t most_nodes) const { return {bound, most_nodes}; }
+  constexpr Usual up_to(std::uint32_t most_nodes) const { return {bound, most_nodes, patient}; }
 };
 constexpr Usual usually(Duration bound) { return {bound}; }
+/// A claim that only asks whether the system recovers. Beyond this bound the system is slow, and it is stuck only after a far
+/// longer time without progress. In return only the impossible is excused: see Cluster::in_touch().
+constexpr Usual patiently(Duration bound) { return {.bound = bound, .patient = true}; }
 
 /// For messages about time.
 constexpr Duration in_whole_ms(Duration time) { return time / 1'000'000 * 1'000'000; }
@@ -39,6 +43,13 @@ class Referee {
   virtual void note_apart() = 0;
   /// See Cluster::at_rest().
   virtual bool at_rest() const = 0;
+  /// Whether the claim is judged as patiently() says.
+  virtual bool is_patient() const { return false; }
+  /// See Cluster::report_backlog().
+  virtual bool wants_backlog(Time /*now*/) const { return false; }
+  virtual void note_backlog(Time /*now*/, std::uint64_t /*backlog*/) {}
+  /// See Cluster::report_owed_since().
+  virtual void note_owed_since(Time /*since*/) {}
 
  protected:
   Referee(const Referee&) = default;

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/check/detail/leads_to.hpp"
 #include "sim/check/system_info.hpp"
 
 namespace sim::check {
@@ -139,6 +140,12 @@ class Spec : public detail::SpecBase {
     info_.claims.back().usual = true;
     return *this;
   }
+  /// The same for a patient claim: see patiently().
+  Spec& in_time_patiently() {
+    in_time();
+    info_.claims.back().patient = true;
+    return *this;
+  }
   /// Declares a conformance check that the node makes itself, with ctx.expect(name, ...). Reports treat it as an `always` claim.
   Spec& conformance(std::string_view name, std::string_view doc) {
     add_claim(name, ClaimKind::always, doc, {}, nullptr, {});
@@ -176,19 +183,45 @@ class Spec : public detail::SpecBase {
     add_claim(name, ClaimKind::eventually, doc, within, new Held(claim), {});
     return *this;
   }
-  /// The same with a bound that follows the scenario's settings, its size and the delays of the run: usually(5_s).
+  /// The same with a bound that follows the scenario's settings, its size and the delays of the run: usually(5_s), or
+  /// patiently(5_s).
   template <class Claim>
   Spec& eventually(std::string_view name, std::string_view doc, Claim claim, Usual within) {
     eventually(name, doc, std::move(claim), within.bound);
     info_.claims.back().usual = true;
     info_.claims.back().usual_nodes = within.nodes;
+    info_.claims.back().patient = within.patient;
     return *this;
   }
-  /// Convergence: an `eventually` claim that must also come true once writes stop. For that, a copy of the finished run goes on
-  /// without its clients, and Cluster::at_rest() is true.
+  /// An `eventually` claim that must also stay true. With an exact bound, it is never false again after that bound. With a usual
+  /// one, it must in the end be true for a whole bound without a break, in a copy of the run if need be.
+  template <class Claim, class Bound>
+  Spec& eventually_always(std::string_view name, std::string_view doc, Claim claim, Bound within) {
+    eventually(name, doc, std::move(claim), within);
+    return stays_for(info_.claims.back().within);
+  }
+  /// The last eventually_always() or converges() must stay true for this time in place of its bound. A claim that is expensive, and
+  /// is not false for mere moments, may be asked only once in each `step`.
+  Spec& stays_for(Duration time, Duration step = {}) {
+    assert(!info_.claims.empty() && info_.claims.back().kind == ClaimKind::eventually);
+    info_.claims.back().stays = time;
+    info_.claims.back().stay_step = step;
+    return *this;
+  }
+  /// Each request leads to its answer. After every event, `requested(cluster, changed)` returns the keys of new or open requests,
+  /// for example in a std::vector. A key is open until `is_answered(cluster, key)` is true. Each has the whole bound, from its
+  /// request or from the beginning of the quiet time. Keys need `<`, and are printed with Cluster::text().
+  template <class Requested, class IsAnswered, class Bound>
+  Spec& leads_to(std::string_view name, std::string_view doc, Requested requested, IsAnswered is_answered, Bound within) {
+    eventually(name, doc, detail::LeadsTo<N, Requested, IsAnswered>(std::move(requested), std::move(is_answered)), within);
+    info_.claims.back().per_request = true;
+    return *this;
+  }
+  /// Convergence: an `eventually` claim that must also come true, and stay true, once writes stop. For that, a copy of the finished
+  /// run goes on without its clients, and Cluster::at_rest() is true.
   template <class Claim>
   Spec& converges(std::string_view name, std::string_view doc, Claim claim, Usual within) {
-    eventually(name, doc, std::move(claim), within);
+    eventually_always(name, doc, std::move(claim), within);
     info_.claims.back().at_rest = true;
     return *this;
   }

@@ -29,6 +29,15 @@ void Stage::write_record(RecordKind kind, NodeId node, NodeId peer, const Payloa
                    .text = text});
 }
 
+void Stage::note_hold(NodeId from, NodeId to, Duration takes) {
+  holds.add(now, takes);
+  for (const NodeId id : {from, to}) {
+    const std::uint32_t group = topology[id].system;
+    if (group >= holds_by_group.size()) holds_by_group.resize(group + 1);
+    holds_by_group[group].add(now, takes);
+  }
+}
+
 void Stage::deliver_within(NodeId to, NodeId from, Payload what, EventId cause) {
   const bool wrapped = is_wrapped(what);
   queue.push(now, {.what = std::move(what),

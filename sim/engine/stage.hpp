@@ -5,6 +5,7 @@
 #include <memory>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "sim/core/pool.hpp"
 #include "sim/engine/edits.hpp"
@@ -67,8 +68,11 @@ struct Stage {
   tcp::Sockets sockets{};
   PoolRef pool{};
   HoldLog holds{};
-  std::shared_ptr<Director> director{};  ///< null in most runs. Copies share it, so change it through Director::of()
+  std::shared_ptr<Director> director{};   ///< null in most runs. Copies share it, so change it through Director::of()
+  std::vector<HoldLog> holds_by_group{};  ///< a group beyond the end has had none
 
+  /// A message between two nodes, or an fsync of one, begins now and takes longer than kPrompt.
+  void note_hold(NodeId from, NodeId to, Duration takes);
   void record(RecordKind kind, NodeId node, NodeId peer, const Payload* what, std::string_view text = {}, EventId cause = {},
               Time sent = {}, std::uint64_t number = 0) {
     if (observers.watched()) write_record(kind, node, peer, what, text, cause, sent, number);

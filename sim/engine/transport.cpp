@@ -96,7 +96,7 @@ void Transport::send_troubled(Stage& stage, NodeId from, NodeId to, std::uint64_
     case Fate::delivered: break;
   }
   if (route.arrives - stage.now > kPrompt && route.queued <= kPrompt) [[unlikely]]
-    stage.holds.add(stage.now, route.arrives - stage.now);
+    stage.note_hold(from, to, route.arrives - stage.now);
   if (route.again) {
     ++stage.counters.duplicated;
     stage.record(RecordKind::duplicate, to, from, &what, {}, cause, {}, number);

@@ -36,7 +36,7 @@ class Transport {
       return send_troubled(stage, from, to, number, std::move(what), cause);
     const Duration flight = stage.topology.network().flight(from, to, number);
     if (flight > kPrompt) [[unlikely]]
-      stage.holds.add(stage.now, flight);
+      stage.note_hold(from, to, flight);
     stage.queue.push(stage.now + flight, {.what = std::move(what),
                                           .cause = cause,
                                           .detail = EventDetail::Message{stage.now, static_cast<std::uint32_t>(number)},

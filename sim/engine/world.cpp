@@ -227,16 +227,25 @@ void World::watch(Sink* sink) {
   if (sink != nullptr) faults_.changes(stage_.topology);
 }
 
-bool World::in_touch(NodeId a, NodeId b) const {
-  if (!stage_.topology.intercepts() || stage_.topology.together(a, b)) return linked(a, b);
+template <bool (World::*Test)(NodeId, NodeId) const>
+bool World::on_each_hop(NodeId a, NodeId b) const {
+  if (!stage_.topology.intercepts() || stage_.topology.together(a, b)) return (this->*Test)(a, b);
   constexpr int kMostHops = 16;  // proxies that are each other's sidecars have no end
   NodeId at = a;
   for (int hops = 0; at != b; ++hops) {
     const NodeId next = stage_.topology.next_hop(at, a, b);
-    if (hops == kMostHops || !linked(at, next)) return false;
+    if (hops == kMostHops || !(this->*Test)(at, next)) return false;
     at = next;
   }
   return true;
+}
+
+bool World::in_touch(NodeId a, NodeId b) const { return on_each_hop<&World::linked>(a, b); }
+
+bool World::connected(NodeId a, NodeId b) const { return on_each_hop<&World::passable>(a, b); }
+
+HeldBack World::held_back_in(std::uint32_t group, Time from, Time until) const {
+  return group < stage_.holds_by_group.size() ? stage_.holds_by_group[group].between(from, until) : HeldBack{};
 }
 
 Passage World::passage(NodeId from, NodeId to) const {
@@ -249,16 +258,33 @@ Passage World::passage(NodeId from, NodeId to) const {
           .takes = takes};
 }
 
-bool World::linked(NodeId a, NodeId b) const {
+inline bool World::faultless(NodeId a, NodeId b) const {
   for (const NodeId id : {a, b}) {
     const NodeSlot& s = slot(id);
     if (!s.up || s.starting || s.paused() || s.ailing || s.wiped) return false;
   }
   const Network& network = stage_.topology.network();
-  if (network.disturbed(a, b) || network.disturbed(b, a) || faults_.disturbs(a, b)) return false;
-  // Where one of twenty messages is lost at all times, nobody can tell a server that works from one that does not.
+  return !network.disturbed(a, b) && !network.disturbed(b, a) && !faults_.disturbs(a, b);
+}
+
+bool World::linked(NodeId a, NodeId b) const {
+  if (!faultless(a, b)) return false;
+  const Network& network = stage_.topology.network();
+  // Where one of twenty messages is lost at all times, no short wait can tell a server that works from one that does not.
   constexpr Ratio kTooMuch = Ratio::percent(5);
   return network.greatest_loss() < kTooMuch || (network.link(a, b).loss < kTooMuch && network.link(b, a).loss < kTooMuch);
+}
+
+bool World::passable(NodeId a, NodeId b) const {
+  if (linked(a, b)) return true;
+  for (const NodeId id : {a, b}) {
+    const DiskTrouble& disk = stage_.topology.host_of(id).disk;
+    if (!up(id) || paused(id) || disk.stalls > 0 || disk.full > 0) return false;
+  }
+  if (a == b) return true;
+  const Network& network = stage_.topology.network();
+  if (network.dead(a, b) || network.dead(b, a)) return false;
+  return !network.outside_core(a, b) || faultless(a, b);
 }
 
 std::vector<const Event*> World::pending_messages() const {

@@ -112,6 +112,8 @@ class World final : public View, private Starter {
   std::uint32_t schedule(Time at, Fault fault, Rc<Version> version = {});
   /// Plans the end of a fault, which undoes its effects.
   void schedule_end(Time at, std::uint32_t fault);
+  /// Ends an active fault at once, without an event.
+  void end_fault(std::uint32_t fault);
   /// From now on, no planned fault begins or ends.
   void freeze_faults() { frozen_ = true; }
   /// The hosts, places, clocks and links of the nodes that faults will add.
@@ -145,6 +147,8 @@ class World final : public View, private Starter {
   bool up(NodeId id) const override { return slot(id).up && !slot(id).starting; }
   Time since(NodeId id) const override { return slot(id).since; }
   bool in_touch(NodeId a, NodeId b) const override;
+  bool connected(NodeId a, NodeId b) const override;
+  HeldBack held_back_in(std::uint32_t group, Time from, Time until) const override;
   Passage passage(NodeId from, NodeId to) const override;
   HeldBack held_back(Time from, Time until) const override { return stage_.holds.between(from, until); }
   std::uint32_t incarnation(NodeId id) const override { return slot(id).incarnation; }
@@ -230,7 +234,11 @@ class World final : public View, private Starter {
   bool on_wrapped(Event& event);
   bool deliver(Event& event, NodeId from, const Payload& what, EventId cause);
   void note_names(const Event& event, NodeId from, const Payload& what);
+  template <bool (World::*Test)(NodeId, NodeId) const>
+  bool on_each_hop(NodeId a, NodeId b) const;
+  bool faultless(NodeId a, NodeId b) const;
   bool linked(NodeId a, NodeId b) const;
+  bool passable(NodeId a, NodeId b) const;
   bool on_timer(Event& event);
   bool fires_unseen(NodeId id, const Timer& timer);
   bool on_sync(Event& event);

@@ -196,7 +196,7 @@ void World::begin_sync(NodeId id, Duration takes) {
   }
   const bool shared = stage_.topology.host(s.host).shared();
   const Time done = shared ? stage_.topology.change(s.host).sync_done(now(), takes) : now() + takes;
-  if (done - now() > kPrompt) stage_.holds.add(now(), done - now());
+  if (done - now() > kPrompt) stage_.note_hold(id, id, done - now());
   stage_.queue.push(done, {.cause = last().event,
                            .detail = EventDetail::Sync{s.disk.written()},
                            .to = id,

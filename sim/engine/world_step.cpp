@@ -273,6 +273,12 @@ bool World::on_sync(Event& event) {
   return true;
 }
 
+void World::end_fault(std::uint32_t fault) {
+  assert(faults_[fault].active);
+  FaultInjector(stage_, faults_).end(fault);
+  transport_.release(stage_);
+}
+
 bool World::on_fault(const Event& event) {
   if (frozen_) return false;
   const auto [number, phase] = event.detail.fault;

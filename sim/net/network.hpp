@@ -208,6 +208,8 @@ class Network {
   bool can_select(std::uint32_t number, NodeId from, NodeId to) const;
   /// From now on, no disturbance affects messages between two of these hosts. By host: 1 if it is one of them.
   void spare(std::vector<std::uint8_t> hosts) { spared_ = std::move(hosts); }
+  /// Whether some hosts are spared, and these two nodes are not both on them.
+  bool outside_core(NodeId a, NodeId b) const { return !spared_.empty() && !spared(host_of(a), host_of(b)); }
   bool disturbed_by(std::uint32_t number) const;
   bool disturbed() const { return !disturbances_.empty() || !selective_.empty(); }
   /// Whether a disturbance affects messages in that direction.

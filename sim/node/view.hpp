@@ -8,7 +8,22 @@ namespace sim {
 
 namespace check {
 class Referee;
-}
+
+/// Whether a claim has had anything to judge.
+struct Excuses {
+  struct Record {
+    bool has_judged = false;
+    bool has_excused = false;
+
+    void note(bool judges) { (judges ? has_judged : has_excused) = true; }
+    bool only_excused() const { return has_excused && !has_judged; }
+  };
+  Record pairs{};  ///< the answers of Cluster::in_touch() for two nodes
+  Record nodes{};  ///< and for a node with itself
+  Record own{};    ///< see Cluster::report_excuse()
+  const char* why = nullptr;
+};
+}  // namespace check
 
 /// An event and what caused it, as the simulator itself keeps them: for claims about causes that need not trust any node's word.
 struct Happening {
@@ -65,6 +80,11 @@ class View {
   virtual Passage passage(NodeId, NodeId) const { return {}; }
   /// What the network and the disks have held back between two times.
   virtual HeldBack held_back(Time, Time) const { return {}; }
+  /// The same for the nodes of one group of the directory.
+  virtual HeldBack held_back_in(std::uint32_t /*group*/, Time from, Time until) const { return held_back(from, until); }
+  /// Whether it is possible for two nodes to work together, however slowly. Both run, their disks take writes, and some messages
+  /// pass both ways. Outside a core, which leaves nodes broken on purpose, any fault makes it impossible.
+  virtual bool connected(NodeId a, NodeId b) const { return in_touch(a, b); }
 
  protected:
   View(const View&) = default;
@@ -80,6 +100,7 @@ struct Sight {
   bool up;
   check::Referee* referee = nullptr;  ///< of the claim about time that is asked; nullptr: its usual bounds are exact
   bool exhaustive = false;            ///< see Cluster::exhaustive()
+  check::Excuses* excuses = nullptr;  ///< of the claim that is asked
 };
 
 }  // namespace sim

@@ -45,7 +45,11 @@ std::vector<ClientRequest> client_requests(const World& world) {
     const std::pair process(observation.node, end->process);
     if (end->begins) {
       open[process] = out.size();
-      out.push_back({.client = observation.node, .began = observation.at, .ended = observation.at, .event = observation.event});
+      out.push_back({.client = observation.node,
+                     .began = observation.at,
+                     .ended = observation.at,
+                     .event = observation.event,
+                     .is_read = end->is_read});
     } else if (const auto found = open.find(process); found != open.end()) {
       out[found->second].ended = observation.at;
       out[found->second].outcome = end->outcome;

@@ -17,6 +17,7 @@ struct ClientRequest {
   Time ended{};                             ///< of an open request, now; of one whose client has crashed, its beginning
   std::optional<check::Outcome> outcome{};  ///< empty: it has not ended
   EventId event{};                          ///< in which it ended, or else began
+  bool is_read = false;
 
   bool succeeded() const { return outcome == check::Outcome::ok; }
 };

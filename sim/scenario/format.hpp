@@ -55,7 +55,10 @@ inline constexpr std::array kScenario{
           "After so many events of a storm (messages that multiply, or a loop in which no time passes), the run ends undecided. "
           "Default: 1000000, and at least 10000."},
     Field{"within", "bounds",
-          "Time bounds of claims, by full name. Default: derived from the settings, size and delays of the run."},
+          "Exact time bounds of claims, by full name. Default: stock claims ask only that the system recovers."},
+    Field{"liveness", "patient|strict|scaled",
+          "\"patient\": a system that is stuck fails, and one that is slow does not. \"strict\": slow fails too. \"scaled\": the "
+          "rule of release 0.4, for its bundles and for labs. Default: patient."},
     Field{"promises", "promises", "Your own bounds on measures (SLOs), by name."},
     Field{"checks", "checks", "Full names of the claims to check, for example \"raft.election-safety\". Default: all."},
     Field{"skip", "checks", "Full names of claims to leave out. The report lists them as not checked."},

@@ -417,6 +417,7 @@ void read_bounds(const Object& object, Scenario& scenario) {
 void read_claims(const Object& object, Scenario& scenario) {
   const std::vector<std::string> known = with_assertions(claim_names(scenario), scenario);
   read_bounds(object, scenario);
+  object.read("liveness", scenario.liveness);
   scenario.checks = read_claim_list(object, "checks", "claim", known);
   scenario.required =
       read_claim_list(object, "requires", "`sometimes` claim", with_assertions(sometimes_names(scenario), scenario), &scenario);

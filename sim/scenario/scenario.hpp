@@ -98,6 +98,14 @@ enum class Draws : std::uint8_t {
 };
 SIM_DESCRIBE_ENUM(Draws, by_order, by_time)
 
+/// How claims with a usual bound are judged (deadline.hpp).
+enum class LivenessRule : std::uint8_t {
+  patient,  ///< stuck fails, slow does not
+  strict,   ///< slow fails too
+  scaled,   ///< no claim is patient, and none must stay true: the rule of the bundles and labs of release 0.4
+};
+SIM_DESCRIBE_ENUM(LivenessRule, patient, strict, scaled)
+
 /// Choices of each seed other than faults: omitted operations and random settings.
 struct Swarm {
   bool operations = false;
@@ -145,6 +153,7 @@ struct Scenario {
   std::uint64_t storm_limit = 1'000'000;  ///< the events of a storm, after which a run ends undecided
   /// From the registry, or else from SystemInfo::admit. Copies of the scenario share it.
   std::shared_ptr<ProgramContext> program_context{};
+  LivenessRule liveness{};
 
   /// Gives the next id to a node of that name, and adds it to `members`. False: the name is in use.
   bool add_node(std::string fresh_name, std::vector<NodeId>& members);

@@ -1,5 +1,5 @@
 #!/bin/sh
-# known.sh JUDGE: the reference judge is right about systems whose fate is known from their faults.
+# known.sh JUDGE: the reference judge and the product are right about systems whose fate is known from their faults.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
@@ -7,11 +7,15 @@ judge=$1
 cases=$FAULTLINE_SOURCE_DIR/tests/recovery
 cd "$scratch"
 
-for scenario in "$cases"/recovers/*.json; do exits 0 "$judge" "$scenario" 3; done
+for scenario in "$cases"/recovers/*.json; do
+  exits 0 "$judge" "$scenario" 3
+  exits 0 "$SIMULATE" run "$scenario" --seed 3
+done
 
 is_stuck() { # NAME REASON
   exits 1 "$judge" "$cases/stuck/$1.json" 3
   says out "$2"
+  exits 1 "$SIMULATE" run "$cases/stuck/$1.json" --seed 3
 }
 is_stuck follower-stuck 'n3 has applied'
 is_stuck leaders-flap 'no leader can commit'

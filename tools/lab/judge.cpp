@@ -269,8 +269,10 @@ void tell_steps(Failure& failure, const std::vector<std::string>& steps, const Q
   if (!question.excerpts) failure.story = std::move(last);
 }
 
-/// A student's settings are the answer, so they excuse nothing: each usual bound that fits into the quiet time is exact.
+/// A student's settings are the answer, so they excuse nothing: each usual bound that fits into the quiet time is exact. The others
+/// have the rule under which answers have got their points.
 Loaded load_with_exact_bounds(Value document, const Registry& registry) {
+  if (document.map() != nullptr && !tree::has(document, "liveness")) tree::put(document, "liveness", "scaled");
   Loaded loaded = load_scenario(document, registry);
   if (!loaded.scenario || document.find("explore") != nullptr) return loaded;
   const Scenario& scenario = *loaded.scenario;

@@ -21,6 +21,8 @@ void add_run(CLI::App& app, const std::string& program, const Registry& registry
       ->capture_default_str();
   command->add_option("--set", options->sets, "Change a field of the scenario, for example systems.store.nodes=7")
       ->type_name("PATH=VALUE");
+  command->add_flag_callback(
+      "--strict", [options] { options->sets.emplace_back("liveness=strict"); }, "Let a claim that is only slow fail too");
   command->add_option("--trace", options->trace, "Write every event as a line of JSON")->type_name("FILE");
   command->add_option("--history", options->history, "Write the operations of the clients, for `simulate check`")
       ->type_name("FILE");

@@ -63,6 +63,8 @@ void add_sweep(CLI::App& app, const std::string& program, const Registry& regist
       ->type_name("N");
   command->add_option("--set", options->sets, "Change a field of the scenario, for example systems.0.nodes=7")
       ->type_name("PATH=VALUE");
+  command->add_flag_callback(
+      "--strict", [options] { options->sets.emplace_back("liveness=strict"); }, "Let a claim that is only slow fail too");
   command->add_option("--stop-after", options->stop_after, "Stop at the K-th seed that violates a claim")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{INT64_MAX}))
       ->type_name("K");

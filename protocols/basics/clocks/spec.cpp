@@ -29,7 +29,7 @@ void add_claims(sim::check::Spec<Node>& s) {
   s.always("stamps-reserved", "a member sends only hybrid stamps that are below the bound on its disk", stamps_reserved,
            sim::check::when_told());
   s.eventually("everybody-hears", "every member hears from the others again and again", EverybodyHears{},
-               sim::check::usually(5000_ms));
+               sim::check::patiently(5000_ms));
   s.sometimes("tie", "two lines have the same Lamport time, and the ids of their senders decide");
   s.sometimes("line-refused", "a member refuses a line, because its hybrid stamp is too far ahead");
   s.sometimes("clock-behind", "after a restart, the host's clock is behind the time that the member had reserved");

@@ -32,11 +32,11 @@ void add_claims(sim::check::Spec<Node>& s) {
                 sim::check::when_told());
   s.always("lease-goes-on", "lease, stored-lease: if a leader has gone, there is another one soon after its lease", LeaseGoesOn{});
   s.eventually("leader-exists", "all live processes follow one live leader; with bully it is the largest of them", LeaderExists{},
-               sim::check::usually(10_s));
+               sim::check::patiently(10_s));
   s.eventually("leader-stays", "a leader is not replaced without need: there is no new one for the length of three leases",
-               LeaderStays{}, sim::check::usually(10_s));
+               LeaderStays{}, sim::check::patiently(10_s));
   s.eventually("election-ends", "ring: once everybody knows the leader, nobody sends anything any more", ElectionEnds{},
-               sim::check::usually(10_s));
+               sim::check::patiently(10_s));
   s.sometimes("leader-replaced", "another process than before becomes the leader", LeaderReplaced{});
   s.sometimes("elected-nobody", "bully: a larger process answers, but crashes before it leads");
   s.sometimes("lease-ran-out", "lease, stored-lease: a leader stops, because its lease was not renewed in time");

@@ -45,11 +45,11 @@ sim::check::Spec<Node> spec() {
                 sim::check::when_told());
   s.conformance("only-watchers-hear", "heartbeats go only to the processes that watch the sender");
   s.eventually("strong-completeness", "every crashed process is suspected by every live process that watches it",
-               StrongCompleteness{}, sim::check::usually(60_s));
+               StrongCompleteness{}, sim::check::patiently(60_s));
   s.eventually("eventual-accuracy", "unless the promise is complete, live processes stop suspecting each other", EventualAccuracy{},
-               sim::check::usually(60_s));
+               sim::check::patiently(60_s));
   s.eventually("one-trusted", "all live processes trust the same live one: the first in the list that they do not suspect (Omega)",
-               OneTrusted{}, sim::check::usually(60_s));
+               OneTrusted{}, sim::check::patiently(60_s));
   s.sometimes("crash-suspected", "a process that is down is suspected", crash_suspected);
   s.sometimes("false-suspicion", "a process that is up is suspected", false_suspicion);
   s.sometimes("suspicion-refuted", "a heartbeat comes from a suspected process");

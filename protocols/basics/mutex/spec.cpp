@@ -44,7 +44,7 @@ void add_claims(Spec<Node>& s) {
            when_told<Passed>());
   s.always("token-moves-on", "token ring: a process that does not want to enter passes the token on", token_moves_on);
   s.always("lost-is-lost", "token ring: a token is replaced only if it is lost", LostIsLost{}, when_told<Passed>());
-  s.eventually("everybody-enters", "every process that waits enters in the end", EverybodyEnters{}, sim::check::usually(5_s));
+  s.eventually("everybody-enters", "every process that waits enters in the end", EverybodyEnters{}, sim::check::patiently(5_s));
 
   s.sometimes("same-time", "two processes request at the same logical time, and their ids decide");
   s.sometimes("permission-reused", "Carvalho-Roucairol: a process need not ask some others, because it still has their permission");

@@ -31,7 +31,7 @@ sim::check::Spec<Node> spec() {
   s.always("money-complete", "the recorded balances and the money on its way add up to what the bank has", money_complete);
   s.conformance("rests", "after the end of a snapshot, the next one begins only when \"every\" is over", Rests{},
                 sim::check::when_told());
-  s.eventually("completes", "snapshots are completed again and again", Completes{}, sim::check::usually(3000_ms));
+  s.eventually("completes", "snapshots are completed again and again", Completes{}, sim::check::patiently(3000_ms));
   s.sometimes("money-in-transit", "a branch records money on its way");
   s.sometimes("message-early", "a message overtakes another one of the same channel");
   s.observe("snapshots", "complete snapshots", Snapshots{});

@@ -18,8 +18,9 @@ sim::check::Spec<Node> spec() {
            sim::check::when_told());
   s.always("two-rounds-suffice", "when all work is done, at most two more rounds of the token begin", TwoRoundsSuffice{},
            sim::check::when_told());
-  s.eventually("work-goes-on", "a worker that has work does one step after the other", WorkGoesOn{}, sim::check::usually(2000_ms));
-  s.eventually("announced", "when all work is done, worker 0 says so", AnnouncedSoon{}, sim::check::usually(3000_ms));
+  s.eventually("work-goes-on", "a worker that has work does one step after the other", WorkGoesOn{},
+               sim::check::patiently(2000_ms));
+  s.eventually("announced", "when all work is done, worker 0 says so", AnnouncedSoon{}, sim::check::patiently(3000_ms));
   s.sometimes("round-inconclusive", "the token comes back, and worker 0 cannot tell whether all work is done");
   s.observe("rounds", "rounds of the token until worker 0 knew", Detection(&Announced::rounds));
   s.observe("hops", "hops of the token in its last round", Detection(&Announced::hops));

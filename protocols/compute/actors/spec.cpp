@@ -142,8 +142,8 @@ void add_claims_and_measures(Spec<Node>& s) {
   s.always("exact-result", "a program's result is the one that it expects", exact_result);
   s.conformance("program-is-right", "what the actors expect() holds");
   s.conformance("library-used-rightly", "no actor makes a call that makes no sense, such as persist() outside an entity");
-  s.eventually("program-ends", "a program that expects a result gets one", program_ends, sim::check::usually(5_s));
-  s.eventually("shards-find-homes", "no message waits for the home of its shard", shards_find_homes, sim::check::usually(5_s));
+  s.eventually("program-ends", "a program that expects a result gets one", program_ends, sim::check::patiently(5_s));
+  s.eventually("shards-find-homes", "no message waits for the home of its shard", shards_find_homes, sim::check::patiently(5_s));
   s.sometimes("dead-letter", "a message cannot be delivered");
   s.sometimes("ask-timed-out", "an ask gets no answer in time");
   s.sometimes("restarted", "a supervisor restarts a child");

@@ -163,7 +163,7 @@ sim::check::Spec<Node> spec() {
   s.always("iterations-once", "no iteration runs twice, and none beyond the end of its loop", IterationsOnce{});
   s.always("barrier-holds", "the master passes the barrier only after all iterations", BarrierHolds{});
   s.always("reduction-is-serial", "the reduction gives the sum that one thread would give", reduction_is_serial);
-  s.eventually("loops-end", "all loops end", loops_end, sim::check::usually(1_s));
+  s.eventually("loops-end", "all loops end", loops_end, sim::check::patiently(1_s));
   s.sometimes("chunk-stolen", "a thread takes chunks that were dealt to another");
   add_measures(s);
   s.mutants<Mutant>();

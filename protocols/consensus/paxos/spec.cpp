@@ -65,13 +65,13 @@ void add_claims(Spec<Node>& s) {
            after<&Node::commit_index>());
   s.always("keeps-up", "a server applies each chosen command within 3 s, if no fault separates it from its leader",
            KeepsUp<Node, standing>{}, every(100_ms))
-      .in_time();
+      .in_time_patiently();
   s.always("knows-leader", "a server knows its leader within 1 s, if no fault separates them", KnowsLeader<Node, standing>{},
            after<&Node::leader>() | every(50_ms))
-      .in_time();
+      .in_time_patiently();
   s.always("leader-in-time", "while a majority can work with each other, somebody leads within 5 s, or 20 election timeouts",
            LeaderInTime<Node, standing, may_promise>{}, every(50_ms))
-      .in_time();
+      .in_time_patiently();
   s.conformance("messages-are-small", "one message makes a follower vote in at most max_entries_per_append slots");
   s.conformance("window-is-kept", "a leader uses no slot more than max_in_flight after the last that is known to be chosen");
   s.conformance("quorums-as-set", "a candidate leads with q1 promises, and a slot is chosen with q2 votes: nobody waits for more",
@@ -82,7 +82,7 @@ void add_claims(Spec<Node>& s) {
            ReadsAreAsked<Node, PendingRead, waiting_reads>{}, after<reads_digest>());
   s.conformance("log-is-cut", "a log keeps the votes of no more than twice snapshot_after applied slots for longer than 3 s",
                 LogIsCut<Node, kept_log>{}, every(100_ms))
-      .in_time();
+      .in_time_patiently();
   s.conformance("snapshots-as-set", "a server takes a snapshot as soon as snapshot_after entries are applied, and not before");
   s.always("steady-leader",
            "at most 5 leaders follow each other within 3 s (10 without pre-vote), if a majority can work with each of them",
@@ -119,8 +119,10 @@ void add_claims(Spec<Node>& s) {
   s.measure("slots", "slots that are known to be chosen", slots_chosen);
   s.measure("rounds", "the highest round of a ballot", highest_round);
   s.eventually("repairs-end", "a server that has lost votes, and can work with its leader, makes up for them", repairs_end,
-               sim::check::usually(5_s));
-  s.eventually("leader-exists", "there is a leader, and a quorum is in its ballot", leader_exists, sim::check::usually(5_s));
+               sim::check::patiently(5_s));
+  s.eventually_always("leader-exists", "there is a leader that stays, and a quorum is in its ballot", leader_exists,
+                      sim::check::patiently(5_s))
+      .stays_for(1_s);
 }
 
 // A damaged log is repaired from an intact majority, which need not be a flexible quorum.

@@ -71,7 +71,7 @@ void add_claims(Spec<Node>& s) {
                 ProtectionEnds{}, after<&Node::heard_leader>() | when_told());
   s.always("leader-in-time", "while a majority can work with each other, somebody leads within 5 s, or 20 election timeouts",
            LeaderInTime<Node, standing, may_vote, Electorate>{}, every(50_ms))
-      .in_time();
+      .in_time_patiently();
   s.always("names-elected", "a server names only the elected leader of its term, and itself only while it leads", NamesElected{},
            after<&Node::role, &Node::term, &Node::leader>() | after_nested<&Node::applier, &log::Applier::pulse>());
   s.always("reads-are-confirmed", "a leader answers reads only after a majority has confirmed that it still leads",
@@ -95,13 +95,13 @@ void add_claims(Spec<Node>& s) {
            after<&Node::commit_index>());
   s.always("keeps-up", "a server applies each committed entry within 3 s, if no fault separates it from its leader",
            KeepsUp<Node, standing, Electorate>{}, every(100_ms))
-      .in_time();
+      .in_time_patiently();
   s.always("knows-leader", "a server knows its leader within 1 s, if no fault separates them",
            KnowsLeader<Node, standing, Electorate>{}, after<&Node::leader>() | every(50_ms))
-      .in_time();
+      .in_time_patiently();
   s.conformance("log-is-cut", "a log keeps no more than twice snapshot_after applied entries for longer than 3 s",
                 LogIsCut<Node, kept_log>{}, every(100_ms))
-      .in_time();
+      .in_time_patiently();
   s.conformance("snapshots-as-set", "a server takes a snapshot as soon as snapshot_after entries are applied, and not before");
   s.always("steady-leader",
            "at most 5 leaders follow each other within 3 s (10 without pre-vote), if a majority can work with each of them",
@@ -140,7 +140,9 @@ void add_claims(Spec<Node>& s) {
   s.sometimes("catches-up", "a server was behind its leader for a while, and has now applied all that was missing",
               CatchesUp<Node, standing>{}, every(100_ms));
   // Every protocol with clients also claims that clients get answers again. The scenario's runner checks that.
-  s.eventually("leader-exists", "there is a leader, and a majority is in its term", leader_exists, sim::check::usually(5_s));
+  s.eventually_always("leader-exists", "there is a leader that stays, and a majority is in its term", leader_exists,
+                      sim::check::patiently(5_s))
+      .stays_for(1_s);
 }
 
 // A damaged log is repaired from an intact majority of the voters. A lease has a margin of 10 %, which covers the usual drift.

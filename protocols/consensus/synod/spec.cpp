@@ -37,7 +37,7 @@ void add_claims(Spec<Node>& s) {
   s.sometimes("proposer-preempted", "a proposer hears of a higher ballot and gives up its round");
   s.sometimes("round-timed-out", "a round gets no quorum in time");
   s.measure("rounds", "rounds that proposers have begun since they started last", rounds_of);
-  s.eventually("decides", "every process that is up knows the chosen value", all_know, sim::check::usually(5_s));
+  s.eventually("decides", "every process that is up knows the chosen value", all_know, sim::check::patiently(5_s));
 }
 
 }  // namespace

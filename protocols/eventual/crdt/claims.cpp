@@ -67,6 +67,32 @@ Violation UniqueIds::operator()(const Cluster& cluster, sim::NodeId changed) {
   return {};
 }
 
+namespace {
+
+/// Whether a replica lacks some of these edits, and not only because it is cut off from those that have them.
+bool is_owed_edits(const Cluster& cluster, sim::NodeId id, const VersionVector& edits) {
+  const VersionVector& known = cluster.node(id).known;
+  if (edits.within(known)) return false;
+  const auto is_cut_off = [&](sim::NodeId other) { return cluster.up(other) && cluster.cut_off(id, other); };
+  if (std::ranges::none_of(cluster.members(), is_cut_off)) return true;
+  return std::ranges::any_of(cluster.members(), [&](sim::NodeId other) {
+    if (!cluster.up(other) || is_cut_off(other)) return false;
+    VersionVector offered = edits;
+    offered.meet(cluster.node(other).known);
+    return !offered.within(known);
+  });
+}
+
+std::uint64_t missing_edits(const Cluster& cluster, const VersionVector& edits) {
+  std::uint64_t out = 0;
+  for (const sim::NodeId id : cluster.members()) {
+    for (const auto& [writer, count] : edits.counts) out += count - std::min(count, cluster.node(id).known.of(writer));
+  }
+  return out;
+}
+
+}  // namespace
+
 Violation ReplicasAgree::operator()(const Cluster& cluster, sim::NodeId /*changed*/) {
   bool& has_target = cluster.at_rest() ? has_last_edits_ : begun_;
   if (!has_target) {
@@ -81,7 +107,9 @@ Violation ReplicasAgree::operator()(const Cluster& cluster, sim::NodeId /*change
     return sim::check::no_evidence("nobody has made an edit");
   }
   for (const sim::NodeId id : cluster.members()) {
-    if (cluster.up(id) && !target_.within(cluster.node(id).known)) return cluster.name(id) + " lacks edits that others know";
+    if (!cluster.up(id) || !is_owed_edits(cluster, id, target_)) continue;
+    cluster.report_backlog([&] { return missing_edits(cluster, target_); });
+    return cluster.name(id) + " lacks edits that others know";
   }
   return {};
 }
@@ -166,9 +194,11 @@ bool EveryoneForgets::still_keeps(const Cluster& cluster, sim::NodeId id) const 
 
 bool EveryoneForgets::operator()(const Cluster& cluster, sim::NodeId /*changed*/) {
   if (!waits_) note_kept(cluster);
-  // A replica that is down confirms nothing, so the others must keep their edits for it.
-  waits_ = std::ranges::all_of(cluster.members(), [&](sim::NodeId id) { return cluster.up(id); }) &&
-           std::ranges::any_of(cluster.members(), [&](sim::NodeId id) { return still_keeps(cluster, id); });
+  // A replica that is down or cut off confirms nothing, so the others must keep their edits for it.
+  const auto members = cluster.members();
+  const auto keeper = std::ranges::find_if(members, [&](sim::NodeId id) { return still_keeps(cluster, id); });
+  waits_ = keeper != members.end() &&
+           std::ranges::all_of(members, [&](sim::NodeId id) { return cluster.up(id) && !cluster.cut_off(*keeper, id); });
   return !waits_;
 }
 

@@ -95,9 +95,10 @@ void add_claims(TypeSpec& s, const Model& model = {}) {
   s.sometimes("reborn", "a replica that lost its disk returns with a new id", Reborn{});
   s.sometimes("own-edits-lost", "a replica hears of own edits that it does not know, and takes a new id");
   s.converges("replicas-agree", "all replicas get every edit that any of them knew when the faults stopped, or the run ended",
-              ReplicasAgree{}, sim::check::usually(5_s));
+              ReplicasAgree{}, sim::check::patiently(5_s))
+      .stays_for(1_s, 250_ms);
   s.eventually("forgotten", "op, delta: edits that all replicas have are not kept as single edits any more", EveryoneForgets{},
-               sim::check::usually(15_s));
+               sim::check::patiently(15_s));
 }
 
 /// The text, or its beginning if it is long.

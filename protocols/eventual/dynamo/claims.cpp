@@ -31,6 +31,20 @@ bool all_up(const Cluster& cluster) {
   return std::all_of(cluster.members().begin(), cluster.members().end(), [&](sim::NodeId id) { return cluster.up(id); });
 }
 
+/// How often a replica lacks a row that another one has.
+std::uint64_t rows_behind(const Cluster& cluster) {
+  std::uint64_t out = 0;
+  for (const sim::NodeId holder : cluster.members()) {
+    for (const auto& [key, record] : cluster.node(holder).rows) {
+      for (const sim::NodeId id : replicas_of(cluster, key)) {
+        const SharedRow* row = row_of(cluster, id, key);
+        if (row == nullptr || !knows(**row, *record.row, rule(cluster))) ++out;
+      }
+    }
+  }
+  return out;
+}
+
 }  // namespace
 
 // ---- at the end -----------------------------------------------------------------------------------------------------
@@ -44,17 +58,20 @@ void ReplicasAgree::see(const Cluster& cluster, sim::NodeId) {
 // A crash can destroy a row that no other host has got.
 Violation ReplicasAgree::lacks(const Cluster& cluster, const Open& open) {
   const Conflicts conflicts = rule(cluster);
-  std::optional<sim::NodeId> has;
-  std::optional<sim::NodeId> lacks;
-  for (const sim::NodeId id : replicas_of(cluster, open.key)) {
-    if (!cluster.up(id)) continue;
+  const auto has = [&](sim::NodeId id) {
     const SharedRow* row = row_of(cluster, id, open.key);
-    const bool known = row == nullptr ? open.row->deleted() : knows(**row, *open.row, conflicts);
-    (known ? has : lacks) = id;
+    return row == nullptr ? open.row->deleted() : knows(**row, *open.row, conflicts);
+  };
+  const auto replicas = replicas_of(cluster, open.key);
+  for (auto behind = replicas.rbegin(); behind != replicas.rend(); ++behind) {
+    if (!cluster.up(*behind) || has(*behind)) continue;
+    for (auto ahead = replicas.rbegin(); ahead != replicas.rend(); ++ahead) {
+      if (!cluster.up(*ahead) || !has(*ahead) || !cluster.in_touch(*ahead, *behind)) continue;
+      return cluster.name(*behind) + " lacks " + shown(*open.row) + " of " + key_text(open.key) + ", which " +
+             cluster.name(*ahead) + (cluster.at_rest() ? " has" : " has had for more than a second");
+    }
   }
-  if (!has || !lacks || !cluster.in_touch(*has, *lacks)) return {};
-  return cluster.name(*lacks) + " lacks " + shown(*open.row) + " of " + key_text(open.key) + ", which " + cluster.name(*has) +
-         (cluster.at_rest() ? " has" : " has had for more than a second");
+  return {};
 }
 
 // The key that lacked at the last look comes first, because most events change nothing about it.
@@ -78,6 +95,7 @@ Violation ReplicasAgree::lacks_any(const Cluster& cluster) {
 }
 
 Violation ReplicasAgree::operator()(const Cluster& cluster, sim::NodeId) {
+  cluster.report_backlog([&] { return rows_behind(cluster); });
   if (cluster.at_rest()) return lacks_any(cluster);
   while (!open_.empty() && cluster.now() - open_.front().since >= kSoon) {
     if (auto wrong = lacks(cluster, open_.front())) return wrong;

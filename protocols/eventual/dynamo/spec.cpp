@@ -34,11 +34,13 @@ sim::NodeBox plain_client(const sim::check::Workload& asked) {
 
 void add_claims(sim::check::Spec<Node>& s) {
   s.converges("replicas-agree", "each replica gets all rows that the others have, also while clients write", ReplicasAgree{},
-              sim::check::usually(6_s));
+              sim::check::patiently(6_s))
+      .stays_for(1_s, 250_ms);
   s.converges("nothing-lost", "a confirmed write stays until a later one replaces it; with siblings, only one that knew it",
-              NothingLost{}, sim::check::usually(6_s));
+              NothingLost{}, sim::check::patiently(6_s))
+      .stays_for(1_s, 250_ms);
   s.eventually("hints-delivered", "no host keeps a hint for a replica that it can reach", HintsDelivered{},
-               sim::check::usually(6_s));
+               sim::check::patiently(6_s));
   s.always("never-back", "a replica never goes back to a value that it had replaced", NeverBack(false));
   s.always("deleted-stays-deleted", "a replica that had a deletion never gets the old value again", NeverBack(true));
   s.always("reads-meet-writes", "strict quorums with R + W > N: a read gets every write that was confirmed before it began",
@@ -49,8 +51,9 @@ void add_claims(sim::check::Spec<Node>& s) {
            SiblingsAreConcurrent{}, when_told<Issued, Stored>());
   s.always("dots-are-unique", "siblings: no two writes of a key have the same dot, also after a lost disk", DotsAreUnique{},
            when_told<Issued, Stored>());
-  s.eventually("new-disks-fill", "a host whose disk was lost gets all rows back", NewDisksFill{}, sim::check::usually(6_s));
-  s.eventually("requests-end", "no host keeps a request for longer than request_timeout", RequestsEnd{}, sim::check::usually(6_s));
+  s.eventually("new-disks-fill", "a host whose disk was lost gets all rows back", NewDisksFill{}, sim::check::patiently(6_s));
+  s.eventually("requests-end", "no host keeps a request for longer than request_timeout", RequestsEnd{},
+               sim::check::patiently(6_s));
   s.always("answer-fits-row",
            "a client that wants one value gets the latest one that is not deleted; its write replaces all others", answer_fits_row,
            when_told<Told>());

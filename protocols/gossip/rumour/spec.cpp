@@ -76,10 +76,11 @@ void add_claims(Spec<Node>& s) {
               "a deleted item comes to a site with a dormant certificate, and the certificate spreads again");
 
   s.eventually("deletions-win", "no live site has an item if a live site knows that it was deleted later", DeletionsWin{},
-               sim::check::usually(30_s));
+               sim::check::patiently(30_s));
   s.converges("convergence", "all live sites give the same answers; once writes stop, each has the newest update of every key",
-              Convergence{}, sim::check::usually(30_s));
-  s.eventually("rumours-die", "no site tells the same rumour for longer than 60 cycles", RumoursDie{}, sim::check::usually(30_s));
+              Convergence{}, sim::check::patiently(30_s))
+      .stays_for(1_s, 250_ms);
+  s.eventually("rumours-die", "no site tells the same rumour for longer than 60 cycles", RumoursDie{}, sim::check::patiently(30_s));
 }
 
 /// `part` / `whole` to three decimals.

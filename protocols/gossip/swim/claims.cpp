@@ -100,8 +100,8 @@ bool EveryoneHolds::wrong(const Cluster& cluster, std::size_t pair) const {
   const Node& node = cluster.node(observer);
   if (node.members.empty()) return true;  // restarted in this instant: start() comes next
   const Status held = node.members[pair % members.size()].status;
-  if (up_ && cluster.at_rest()) return held != Status::alive;
-  return (held == Status::dead) == up_;
+  const bool is_wrong = up_ && cluster.at_rest() && !has_settled_ ? held != Status::alive : (held == Status::dead) == up_;
+  return is_wrong && !cluster.cut_off(observer, up_ ? observed : observer);
 }
 
 Violation EveryoneHolds::operator()(const Cluster& cluster, sim::NodeId) {
@@ -111,6 +111,7 @@ Violation EveryoneHolds::operator()(const Cluster& cluster, sim::NodeId) {
   for (; right_ < pairs && !wrong(cluster, pair_); ++right_) pair_ = (pair_ + 1) % pairs;
   if (right_ == pairs) {
     right_ = 0;
+    has_settled_ = cluster.at_rest();
     return {};
   }
   const sim::NodeId observer = cluster.members()[pair_ / cluster.members().size()];

@@ -105,8 +105,9 @@ class EveryoneHolds {
  private:
   bool wrong(const Cluster& cluster, std::size_t pair) const;
   bool up_;
-  std::size_t pair_ = 0;   // observer * members + observed: the pair that was wrong at the last look
-  std::size_t right_ = 0;  // pairs before it that were right
+  std::size_t pair_ = 0;      // observer * members + observed: the pair that was wrong at the last look
+  std::size_t right_ = 0;     // pairs before it that were right
+  bool has_settled_ = false;  // at rest, each pair has been right
 };
 
 }  // namespace protocols::swim

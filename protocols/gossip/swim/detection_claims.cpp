@@ -277,9 +277,10 @@ namespace {
 
 // Outside of a healed core, a partition may go on. It differs from a lossy network, in which nobody is in touch with anybody.
 bool is_across_partition(const Cluster& cluster, sim::NodeId prober, sim::NodeId target) {
-  if (cluster.in_touch(prober, target)) return false;
+  const sim::View& view = cluster.view();  // the formula needs links that are alike, so any fault counts
+  if (view.in_touch(prober, target)) return false;
   return std::ranges::any_of(cluster.members(), [&](sim::NodeId id) {
-    return id != prober && id != target && (cluster.in_touch(prober, id) || cluster.in_touch(target, id));
+    return id != prober && id != target && (view.in_touch(prober, id) || view.in_touch(target, id));
   });
 }
 
@@ -316,7 +317,7 @@ Violation FalsePositivesAreRare::operator()(const Cluster& cluster, sim::NodeId 
 
 bool EveryoneProbes::lacks(const Cluster& cluster, std::size_t place) const {
   const sim::NodeId id = cluster.members()[place];
-  if (!cluster.up(id)) return false;
+  if (!cluster.up(id) || cluster.cut_off(id, id)) return false;
   const Node& node = cluster.node(id);
   if (node.dead + std::size_t{1} >= node.members.size()) return false;  // nobody is left to probe
   const auto expected = static_cast<std::uint64_t>(std::min<std::int64_t>(20, (30_s).ns / node.config.probe_interval.ns));

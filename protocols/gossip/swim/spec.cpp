@@ -78,13 +78,14 @@ void add_claims(Spec<Node>& s) {
   });
 
   s.eventually("completeness", "every live member knows of every crashed member that it is dead", EveryoneHolds(false),
-               sim::check::usually(60_s).up_to(kUsualMembers));
+               sim::check::patiently(60_s).up_to(kUsualMembers));
   s.converges("accuracy", "no live member is held dead by another live member, and no suspicion of one lasts", EveryoneHolds(true),
-              sim::check::usually(60_s).up_to(kUsualMembers));
+              sim::check::patiently(60_s).up_to(kUsualMembers))
+      .stays_for(1_s, 250_ms);
   s.eventually("false-positives", "probes of live members fail only as often as lost messages explain: (1 - q^2) (1 - q^4)^k",
-               FalsePositivesAreRare{}, sim::check::usually(60_s).up_to(kUsualMembers));
+               FalsePositivesAreRare{}, sim::check::patiently(60_s).up_to(kUsualMembers));
   s.eventually("everyone-probes", "every live member probes in every period, has good health, and gets answers to its syncs",
-               EveryoneProbes{}, sim::check::usually(60_s).up_to(kUsualMembers));
+               EveryoneProbes{}, sim::check::patiently(60_s).up_to(kUsualMembers));
 }
 
 /// Adds up one figure from the members' tallies, or keeps its greatest value.

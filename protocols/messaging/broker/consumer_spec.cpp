@@ -43,7 +43,7 @@ sim::check::Spec<Consumer> consumer_spec() {
   s.role<&role_of>({"idle", "member", "worker", "writer"});
   s.always("no-effect-twice", "no record has two results", NoEffectTwice{});
   s.eventually("nothing-lost", "every record has a result, from where the group began to read", NothingLost{},
-               sim::check::usually(10_s));
+               sim::check::patiently(10_s));
   s.conformance(
       "heartbeats-in-time", "a member of a group sends heartbeats every heartbeat_interval",
       sim::check::Periodic<Consumer, Beats, &ConsumerConfig::heartbeat_interval>("sends heartbeats", "heartbeat_interval"),

@@ -124,16 +124,17 @@ void add_claims(Spec<Node>& s) {
                 DeadMembersGo{}, at_nodes<Node>());
   s.always("last-values-stay", "cleaning keeps the last value of each key, and a tombstone for delete_retention", LastValuesStay{},
            when_told<Touched, CleanedLog>());
-  s.eventually("transactions-end", "no transaction stays open: readers get past it", TransactionsEnd{}, sim::check::usually(10_s));
+  s.eventually("transactions-end", "no transaction stays open: readers get past it", TransactionsEnd{},
+               sim::check::patiently(10_s));
   s.eventually("requests-end", "each request of a client gets an answer, unless the client gives it up", RequestsEnd{},
-               sim::check::usually(5_s));
+               sim::check::patiently(5_s));
   s.eventually("old-records-go", "brokers delete old records, and clean compacted partitions, again and again", OldRecordsGo{},
-               sim::check::usually(4_s));
+               sim::check::patiently(4_s));
   s.eventually("everybody-in-sync",
                "every partition has a leader, and each replica that can reach it and the controller is in sync", everybody_in_sync,
-               sim::check::usually(15_s));
+               sim::check::patiently(15_s));
   s.eventually("leader-exists", "a broker leads the controller's log, and a majority is in its term", leader_exists,
-               sim::check::usually(5_s));
+               sim::check::patiently(5_s));
   s.watches_all();
   s.history("kafka");
 }

@@ -61,7 +61,7 @@ void add_claims(Spec<Node>& s) {
   s.always("removed-is-gone", "a message whose consumer was told that it is deleted is no longer in the queue", RemovedIsGone{},
            when_told<News, Removed, NotRemoved>());
   s.eventually("everybody-catches-up", "every server that can reach the leader has all messages that others had",
-               EverybodyCatchesUp{}, sim::check::usually(5_s));
+               EverybodyCatchesUp{}, sim::check::patiently(5_s));
   s.watches_all();
   s.sometimes("timed-out", "the visibility timeout ends before the consumer deletes the message");
   s.sometimes("old-receipt", "a consumer wants to delete a message that it has no longer");
@@ -140,7 +140,7 @@ Spec<Consumer> consumer_spec() {
                 "a consumer that extends its visibility timeout does so before it ends, however long the work takes",
                 ExtendsInTime{});
   s.eventually("everybody-is-served", "every consumer works, gets answers, or waits for a message (if its wait_time is at most 1s)",
-               EverybodyIsServed{}, sim::check::usually(5_s));
+               EverybodyIsServed{}, sim::check::patiently(5_s));
   s.sometimes("late", "the work takes longer than the visibility timeout");
   s.sometimes("failed", "the work for a message fails");
   s.mutants<ConsumerMutant>();

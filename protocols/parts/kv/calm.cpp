@@ -71,7 +71,10 @@ void CalmServers::look(const sim::View& view, Servers servers) {
   const bool asks_queues = view.now().ns / kLongDelay.ns != looked_.ns / kLongDelay.ns;
   const bool held_back = view.held_back(looked_, view.now()).longest >= kLongDelay;
   looked_ = view.now();
-  if (servers.size() > kMost) return;
+  if (servers.size() > kMost) {
+    excuse_ = "it does not judge more than 50 servers";
+    return;
+  }
   std::array<bool, kMost> up{};
   std::array<bool, kMost> troubled{};
   for (std::size_t i = 0; i < servers.size(); ++i) {
@@ -84,6 +87,8 @@ void CalmServers::look(const sim::View& view, Servers servers) {
     }
   }
   const bool any_calm = !std::ranges::all_of(std::span(troubled).first(servers.size()), std::identity{});
+  const bool is_judged = any_calm && (servers.size() == 1 || std::ranges::count(up, true) > 1);
+  excuse_ = is_judged ? nullptr : "it needs servers without faults, on links with less than 5 % of loss and 100 ms of delay";
   const bool queued = asks_queues && any_calm && slowest_among(view, servers).takes >= kLongDelay;
   for (std::size_t i = 0; i < servers.size(); ++i) {
     if (queued || troubled[i]) troubled_[servers[i]] = looked_;

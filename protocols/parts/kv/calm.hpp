@@ -27,8 +27,11 @@ class CalmServers {
   void look(const sim::View& view, std::span<const sim::NodeId> servers);
   bool at(const sim::View& view, std::span<const sim::NodeId> servers, sim::NodeId id);
   bool everywhere(const sim::View& view, std::span<const sim::NodeId> servers);
+  /// For Cluster::report_excuse(): why no server was calm at the last look.
+  const char* excuse() const { return excuse_; }
 
  private:
+  const char* excuse_ = nullptr;
   sim::Time looked_{};
   sim::check::PerNode<sim::Time> troubled_;  // when it last could not
 };
@@ -41,7 +44,9 @@ class Calm {
 
   /// Call it after every event, or on an occasion that includes every(CalmServers::kInterval). It looks that often.
   void look(const sim::check::Cluster<N>& cluster) {
-    if (servers_.due(cluster.now())) servers_.look(cluster.view(), cluster.members());
+    if (!servers_.due(cluster.now())) return;
+    servers_.look(cluster.view(), cluster.members());
+    cluster.report_excuse(servers_.excuse());
   }
   /// Whether this server has run for so long, and could work with all others that ran.
   bool at(const sim::check::Cluster<N>& cluster, sim::NodeId id) { return servers_.at(cluster.view(), cluster.members(), id); }
@@ -57,6 +62,7 @@ class WaitingClients {
   bool due(sim::Time now) const { return calm_.due(now); }
   /// `needed`: the time that the servers may need for a request, on the fastest network.
   sim::check::Violation look(const sim::View& view, std::span<const sim::NodeId> servers, sim::Duration needed);
+  const char* excuse() const { return calm_.excuse(); }
 
  private:
   struct Seen {
@@ -77,10 +83,12 @@ class ClientsServed {
   sim::check::Violation operator()(const sim::check::Cluster<N>& cluster, sim::NodeId) {
     if (!clients_.due(cluster.now()) || cluster.members().empty()) return {};
     const N& server = cluster.node(cluster.members().front());
-    if constexpr (requires { server.applier.node; }) {
-      if (server.applier.node && !cluster.exhaustive()) return {};  // clients call the host of such a log, and not the log
-    }
-    return clients_.look(cluster.view(), cluster.members(), needed_by(server));
+    bool has_host = false;  // clients call the host of such a log, and not the log
+    if constexpr (requires { server.applier.node; }) has_host = server.applier.node.has_value();
+    if (has_host && !cluster.exhaustive()) return {};
+    sim::check::Violation found = clients_.look(cluster.view(), cluster.members(), needed_by(server));
+    if (!has_host) cluster.report_excuse(clients_.excuse());
+    return found;
   }
 
  private:

@@ -150,7 +150,7 @@ class LeaderInTime {
 
 /// A server that can work with its leader usually applies committed entries within kKeepsUpWithin. The time counts while there is a
 /// leader that can commit. It starts again with every new leader, which must first find out what each server has. It also starts
-/// again after every fault that affects the server or its link to the leader. `standing_of` is a function of a server's state and
+/// again whenever the server is out of touch with the leader. `standing_of` is a function of a server's state and
 /// of the number of servers.
 inline constexpr sim::Duration kKeepsUpWithin{3'000'000'000};
 
@@ -167,6 +167,7 @@ class KeepsUp {
     looked_ = cluster.now();
     for (const sim::NodeId id : cluster.members()) committed_ = std::max(committed_, standing(cluster, id).committed);
     const std::optional<sim::NodeId> leader = leader_.find(cluster);
+    cluster.report_backlog([&] { return late_entries(cluster); });
     for (const sim::NodeId id : cluster.members()) {
       if (auto violation = look_at(cluster, id, leader, std::min(passed, kStep * 2))) return violation;
     }
@@ -185,6 +186,15 @@ class KeepsUp {
 
   static Standing standing(const Cluster& cluster, sim::NodeId id) {
     return standing_of(cluster.node(id), cluster.members().size());
+  }
+
+  std::uint64_t late_entries(const Cluster& cluster) {
+    std::uint64_t out = 0;
+    for (const sim::NodeId id : cluster.members()) {
+      const Debt& debt = debts_[id];
+      if (debt.waited > kKeepsUpWithin) out += debt.up_to - std::min(debt.up_to, standing(cluster, id).applied);
+    }
+    return out;
   }
 
   sim::check::Violation look_at(const Cluster& cluster, sim::NodeId id, const std::optional<sim::NodeId>& leader,

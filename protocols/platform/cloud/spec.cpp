@@ -153,9 +153,9 @@ void add_claims(Spec<Node>& s) {
   s.always("deny-wins", "no call is carried out that a statement denies", deny_wins, told);
   s.always("cooldown-holds", "two steps of simple scaling are at least the cooldown apart", CooldownHolds{}, told);
   s.eventually("desired-size-reached", "each group has as many working instances as it should, if there is capacity",
-               EachGroup{.judge = size_missed}, sim::check::usually(120_s));
+               EachGroup{.judge = size_missed}, sim::check::patiently(120_s));
   s.eventually("zones-balanced", "no zone with room has two instances of a group fewer than another",
-               EachGroup{.judge = out_of_balance}, sim::check::usually(600_s));
+               EachGroup{.judge = out_of_balance}, sim::check::patiently(600_s));
   s.conformance("sizes-within-bounds", "scaling keeps a group between its min and its max");
   s.conformance("images-run", "the system of an image can be started with its settings and addresses");
   s.conformance("layout-is-fixed", "an upgrade does not change the images, their types or the groups");

@@ -25,7 +25,7 @@ sim::check::SystemInfo spec() {
                     {"unneeded_time", "how long a machine must be underused before it is drained and terminated"},
                     {"utilization_threshold", "a machine is underused if its pods request less of its CPU"}});
   s.eventually("pods-get-machines", "no pod waits for a machine that its group may have", pods_have_machines,
-               sim::check::usually(120_s));
+               sim::check::patiently(120_s));
   s.conformance("group-is-usable", "the group exists, and the cloud's policies allow the autoscaler's calls");
   s.sometimes("scaled-up", "the group grows for pending pods");
   s.sometimes("scaled-down", "a drained machine is terminated");

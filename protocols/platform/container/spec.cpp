@@ -150,9 +150,9 @@ void add_claims(Spec<Daemon>& s) {
            RestartsFollowPolicy{}, told);
   s.always("stops-hold", "a stopped container stays so; only the policy always starts it with the daemon", StopsHold{}, told);
   s.always("grace-is-given", "a stop kills a process only after its grace period", GraceIsGiven{}, told);
-  s.eventually("services-come-up", "every container has been started", services_come_up, sim::check::usually(30_s));
+  s.eventually("services-come-up", "every container has been started", services_come_up, sim::check::patiently(30_s));
   s.eventually("services-stay-up", "with must_stay_up: no container is dead, crash-looping or unhealthy, or was killed for memory",
-               services_stay_up, sim::check::usually(5_s));
+               services_stay_up, sim::check::patiently(5_s));
   s.conformance("runtime-states", "a container is created only when its last process has been deleted");
   s.sometimes("layer-shared", "a pull finds a layer that another image has brought");
   s.sometimes("digest-refused", "a download has another digest than the manifest states");

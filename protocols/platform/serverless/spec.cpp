@@ -77,7 +77,7 @@ void add_claims(Spec<Node>& s) {
            "each event runs at least once: it is kept until it has succeeded, or has used up its attempts or its time", EventsRun{},
            told);
   s.eventually("events-are-tried", "no event waits beyond the time of its next attempt", events_are_tried,
-               sim::check::usually(2_s));
+               sim::check::patiently(2_s));
   s.always("panic-holds", "the autoscaler does not scale down in a panic", PanicHolds{}, told);
   s.always("pods-follow-load", "the autoscaler wants at least the pods for the smallest load of its window", PodsFollowLoad{},
            told);

@@ -52,11 +52,11 @@ void add_claims(sim::check::Spec<Node>& s) {
                 sim::check::Periodic<Node, Pings, &Config::ping_interval>("pings", "ping_interval"), when_told<Pings>());
   s.history("linearizable-kv");
   s.eventually("whole", "no member is down, and the chain has its full length, if enough servers are healthy", ChainWhole{},
-               sim::check::usually(5_s));
+               sim::check::patiently(5_s));
   s.eventually("nobody-left-behind", "each healthy server knows the newest chain, and each healthy member gets all updates",
-               NobodyLeftBehind{}, sim::check::usually(5_s));
+               NobodyLeftBehind{}, sim::check::patiently(5_s));
   s.eventually("updates-forgotten", "a server keeps no updates that its saved data has", updates_are_forgotten,
-               sim::check::usually(5_s));
+               sim::check::patiently(5_s));
   s.sometimes("head-removed", "the head is removed, and its successor takes over");
   s.sometimes("middle-removed", "a server between two others is removed, and those two go on together");
   s.sometimes("tail-removed", "the tail is removed, and the server before it answers in its place");

@@ -91,9 +91,9 @@ void add_claims(Spec<Node>& s) {
   s.sometimes("not-enough-replicas", "a leader refuses a write because the ISR is below min_insync_replicas");
   s.eventually("everybody-in-sync",
                "each replica that can reach its leader and the controller is in the ISR, and has applied the committed records",
-               EverybodyInSync{}, sim::check::usually(15_s));
+               EverybodyInSync{}, sim::check::patiently(15_s));
   s.eventually("isr-alive", "nobody who is down or cut off from the leader stays in the ISR", isr_is_alive,
-               sim::check::usually(15_s));
+               sim::check::patiently(15_s));
   s.observe("isr-size", "the number of replicas in sync, every 100 ms", Series{isr_size});
   s.observe("lag", "the records that the slowest running replica lacks, every 100 ms", Series{largest_lag});
   s.observe("lost-writes", "acknowledged records that the last leader does not have", AcknowledgedSurvives{});

@@ -91,11 +91,11 @@ void add_claims(Spec<Node>& s) {
   s.watches_all();
   s.history("linearizable-kv");
   s.eventually("copies-return", "unless no copy with all data is left, the view soon has enough copies, and they keep up",
-               CopiesReturn{}, sim::check::usually(5_s));
+               CopiesReturn{}, sim::check::patiently(5_s));
   s.eventually("changes-forgotten", "a server keeps no changes that its saved data has", changes_are_forgotten,
-               sim::check::usually(5_s));
+               sim::check::patiently(5_s));
   s.eventually("recent-forgotten", "a primary keeps no changes in memory that all its backups have", recent_is_forgotten,
-               sim::check::usually(5_s));
+               sim::check::patiently(5_s));
   s.sometimes(
       "backup-takes-over", "a backup becomes primary",
       [before = View{}](const Cluster& cluster, sim::NodeId) mutable {

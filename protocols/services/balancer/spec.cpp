@@ -114,7 +114,7 @@ void add_claims(Spec<Node>& s) {
            of_router([](const Router& router, Time, const Names& names) { return miscounted(router, names); }),
            sim::check::every(100_ms));
   s.eventually("requests-end", "no request is open for longer than its timeouts allow", of_router(overdue),
-               sim::check::usually(1_s));
+               sim::check::patiently(1_s));
   s.conformance("servers-exist", "each line of \"servers\" names a node of the backends");
   s.sometimes("panic", "too few hosts are available, so all are used");
   s.sometimes("no-host", "a request finds no host");

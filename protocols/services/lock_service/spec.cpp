@@ -70,7 +70,7 @@ sim::check::Spec<User> user_spec() {
            when_told<Updated>());
   s.always("tokens-remembered", "with fencing: the storage remembers the token of each user that was told what a file contains",
            TokensRemembered{});
-  s.eventually("everybody-updates", "every user that runs gets its updates done", EverybodyUpdates{}, sim::check::usually(5_s));
+  s.eventually("everybody-updates", "every user that runs gets its updates done", EverybodyUpdates{}, sim::check::patiently(5_s));
   s.sometimes("lock-taken", "a user finds that another one has the lock, and asks again a little later");
   s.sometimes("update-refused", "a user hears that the storage has refused its update, because the next user has come");
   s.sometimes("lease-over", "a user gets no answer from the storage until its lease is over, and gives up");

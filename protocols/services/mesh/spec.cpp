@@ -25,7 +25,7 @@ void add_claims(Spec<Sidecar>& s) {
            only_authorised_calls, when_told());
   s.always("mirror-is-unseen", "the answer of a mirror never reaches the caller", mirror_is_unseen, when_told());
   s.eventually("configuration-converges", "every sidecar has the control plane's version, or has rejected it",
-               configuration_converges, sim::check::usually(5_s));
+               configuration_converges, sim::check::patiently(5_s));
   s.conformance("serves-one-process", "a sidecar stands beside exactly one process");
   s.sometimes("control-plane-lost", "a sidecar loses its connection to the control plane");
   s.sometimes("cluster-replaced", "a push changes or removes a cluster that has had requests");

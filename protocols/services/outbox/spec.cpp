@@ -128,7 +128,7 @@ sim::check::Spec<Node> spec() {
   s.always("published-is-committed", "each event in the queue has its change in the database, also after every crash",
            PublishedIsCommitted{});
   s.eventually("committed-is-published", "each committed change has its event in the queue, at least once", CommittedIsPublished{},
-               sim::check::usually(5_s));
+               sim::check::patiently(5_s));
   s.sometimes("published-twice", "the queue stores an event a second time", PublishedTwice{}, sim::check::when_told());
   s.sometimes("sent-again", "the relay has no confirmation, and sends a row again");
   s.watches_all();

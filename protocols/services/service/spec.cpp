@@ -200,9 +200,9 @@ void add_other_claims(Spec<Node>& s) {
   s.eventually(
       "goodput-recovers",
       "each server answers at least 80 % of its requests successfully and in time; refusals by rules or limiters do not count",
-      GoodputRecovers{}, sim::check::usually(5_s));
+      GoodputRecovers{}, sim::check::patiently(5_s));
   s.eventually("half-open-ends", "no breaker stays half-open because calls that ended keep all its places", half_open_ends,
-               sim::check::usually(5_s));
+               sim::check::patiently(5_s));
 }
 
 void add_tail_claims(Spec<Node>& s) {

@@ -49,9 +49,9 @@ Spec<Node> spec() {
            at_nodes<Customer>() | when_told<dynamo::Issued>());
   s.always("outcome-is-true", "a customer hears the outcome that is in the store", OutcomeIsTrue{}, at_nodes<Customer>());
   s.eventually("accepted-orders-end", "every order that a customer was told is accepted gets its outcome", AcceptedOrdersEnd{},
-               sim::check::usually(10_s));
+               sim::check::patiently(10_s));
   s.eventually("outcomes-are-told", "a customer hears the outcome of every accepted order", OutcomesAreTold{},
-               sim::check::usually(14_s));
+               sim::check::patiently(14_s));
   s.sometimes("lost-while-moving", "two or more servers of the store go down while a shard moves, and one of them has a part in it",
               LostWhileMoving{}, at_nodes<ranges::Store>());
   s.sometimes("taken-out", "a customer takes an article out of the cart, and does not see it there again", TakenOut{},
@@ -80,7 +80,7 @@ Spec<Worker> worker_spec() {
            RecordIsTrue{}, at_nodes<Customer>() | when_told<ranges::Took>());
   s.always("only-ordered", "no service takes anything that this customer has not ordered, so nobody pays twice, or for others",
            OnlyOrdered{}, at_nodes<Customer, saga::Service>());
-  s.eventually("paid-is-recorded", "an order that was paid is recorded as paid", PaidIsRecorded{}, sim::check::usually(10_s));
+  s.eventually("paid-is-recorded", "an order that was paid is recorded as paid", PaidIsRecorded{}, sim::check::patiently(10_s));
   s.sometimes("delivered-again", "a worker gets an order that another one had before");
   s.sometimes("outcome-unknown", "the saga does not answer in time, so the order stays in the queue");
   s.sometimes("store-asked-again", "a server of the store does not answer, so another one is asked");

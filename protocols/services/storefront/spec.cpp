@@ -50,10 +50,10 @@ sim::check::Spec<Node> spec() {
   s.conformance("opens-on-silence", "the breaker opens when the sagas do not answer half of the last calls, and only then",
                 OpensOnSilence{});
   s.eventually("approved-is-recorded", "if a customer heard that an order is approved, the order is in the store",
-               ApprovedIsRecorded{}, sim::check::usually(sim::Duration{5'000'000'000}));
+               ApprovedIsRecorded{}, sim::check::patiently(sim::Duration{5'000'000'000}));
   using Answered = clients::EveryoneIsAnswered<saga::Client>;
   s.eventually("clients-are-answered", "after the faults have stopped, a patient client gets an answer to every request",
-               Answered{}, sim::check::usually(Answered::kWithin));
+               Answered{}, sim::check::patiently(Answered::kWithin));
   s.observe("breakers", "when each circuit breaker opened, probed (half-open) and closed", BreakerStates{});
   s.sometimes("breaker-opened", "the breaker opens", opened);
   s.sometimes("shop-closed", "a customer is turned away because the breaker is open");

@@ -38,11 +38,11 @@ void add_claims(sim::check::Spec<Node>& s) {
   s.always("any-host-helps", "while all is well, a client gets its answer at the first try, whichever host it asks", AnyHostHelps{},
            sim::check::every(20_ms));
   s.eventually("everything-in-place", "every host knows the newest map, and every slot is at its owner", everything_in_place,
-               sim::check::usually(3_s));
+               sim::check::patiently(3_s));
   s.eventually("members-as-set", "the ring has as many hosts as the setting members says", members_as_set,
-               sim::check::usually(3_s));
+               sim::check::patiently(3_s));
   s.eventually("nothing-left-behind", "a host forgets the data of slots that it has given away", nothing_left_behind,
-               sim::check::usually(3_s));
+               sim::check::patiently(3_s));
   s.sometimes("stale-router-refused", "a host with an old map asks the old owner of a key, and gets the new map");
   s.sometimes("slot-under-way", "a host is asked for a slot that has not arrived yet");
   s.observe("slots-moved", "slots that have moved to another host, in all epochs", Arrived(nullptr));

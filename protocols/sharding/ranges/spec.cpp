@@ -83,14 +83,14 @@ void add_claims(Spec<Store>& s) {
                 BusyStayApart{}, new_generation | when_told<Took, ReadAlone>());
   s.conformance("beats-in-time", "a store reports to the directory as often as `beat` says",
                 sim::check::Periodic<Store, Beats, &Config::beat>("reports to the directory", "beat"), when_told<Beats>());
-  s.eventually("large-shards-split", "no shard stays above split_size", large_shards_split, sim::check::usually(5_s));
-  s.eventually("changes-end", "every split, merge and move that began comes to its end", ChangesEnd{}, sim::check::usually(5_s));
+  s.eventually("large-shards-split", "no shard stays above split_size", large_shards_split, sim::check::patiently(5_s));
+  s.eventually("changes-end", "every split, merge and move that began comes to its end", ChangesEnd{}, sim::check::patiently(5_s));
   s.eventually("copies-complete", "every store that runs has applied everything that other members of its shards have",
-               CopiesComplete{}, sim::check::usually(5_s));
+               CopiesComplete{}, sim::check::patiently(5_s));
   s.eventually("old-copies-closed", "a store gives up the copies that the directory has forgotten", OldCopiesClosed{},
-               sim::check::usually(5_s));
+               sim::check::patiently(5_s));
   s.eventually("every-key-served", "no key is asked for again and again without effect", EveryKeyServed{},
-               sim::check::usually(5_s));
+               sim::check::patiently(5_s));
   s.history("linearizable-kv", "kv");
 
   s.sometimes("split", "a shard is divided");
@@ -123,7 +123,7 @@ void add_transaction_claims(Spec<Store>& s) {
                 BooksStaySmall{}, every(500_ms));
   s.conformance("versions-stay", "a transaction can read at any time that is less than keep_versions ago");
   s.conformance("idle-forgotten", "a store forgets a transaction whose client has gone", IdleForgotten{}, every(500_ms));
-  s.eventually("rows-unblocked", "no row stays blocked by an intent", RowsUnblocked{}, sim::check::usually(5_s));
+  s.eventually("rows-unblocked", "no row stays blocked by an intent", RowsUnblocked{}, sim::check::patiently(5_s));
 
   s.sometimes("across-shards", "a transaction writes in several shards");
   s.sometimes("parallel-commit", "a transaction commits after a single round");

@@ -50,10 +50,10 @@ sim::check::Spec<Node> spec() {
                 sim::check::Periodic<Node, Relayed, &Config::relay>("sends events again", "relay"), sim::check::when_told());
   s.conformance("confirmed-is-done", "a service sends no event again that the subscriber has acknowledged");
   s.eventually("every-order-ends", "every order ends after the faults have stopped, and its goods are sold or put back",
-               EveryOrderEnds{}, sim::check::usually(sim::Duration{5'000'000'000}));
+               EveryOrderEnds{}, sim::check::patiently(sim::Duration{5'000'000'000}));
   using Answered = clients::EveryoneIsAnswered<Client>;
   s.eventually("clients-are-answered", "after the faults have stopped, a patient client gets an answer to every request",
-               Answered{}, sim::check::usually(Answered::kWithin));
+               Answered{}, sim::check::patiently(Answered::kWithin));
   s.sometimes("approved", "an order is approved",
               [](const Cluster& c, sim::NodeId changed) { return reached(c, changed, Standing::approved); });
   s.sometimes("compensated", "stock puts goods back",

@@ -47,7 +47,7 @@ sim::check::SystemInfo spec() {
                 after_nested<&Node::log, &log::Handle::leads>() | when_told());
   s.conformance("names-leader", "a server that does not lead sends clients to the leader, as far as it knows one",
                 log::names_leader<Node, CommitReply>, when_told<CommitReply>());
-  s.eventually("leader-exists", "a server leads, and a majority is in its term", leader_exists, sim::check::usually(5_s));
+  s.eventually("leader-exists", "a server leads, and a majority is in its term", leader_exists, sim::check::patiently(5_s));
   s.sometimes("conflict", "a transaction aborts because a row that it read has changed");
   s.sometimes("retry-recognised", "a commit is in the log twice, because the client repeated it, and is decided once");
   s.sometimes("snapshot-not-served", "a client asks a server for a snapshot that the server does not have");

@@ -56,10 +56,10 @@ Spec<Node> spec() {
   s.always("as-ordered", "each service takes the ordered amount from the account that the client named", AsOrdered{},
            at_nodes<Client, Service>());
   s.eventually("every-saga-ends", "after the faults have stopped, every saga ends and frees what it set aside", EverySagaEnds{},
-               sim::check::usually(5_s));
+               sim::check::patiently(5_s));
   using Answered = clients::EveryoneIsAnswered<Client>;
   s.eventually("clients-are-answered", "after the faults have stopped, a patient client gets an answer to every request",
-               Answered{}, sim::check::usually(Answered::kWithin));
+               Answered{}, sim::check::patiently(Answered::kWithin));
   s.sometimes("approved", "an order is approved");
   s.sometimes("placed-again", "an order is placed again after it has ended");
   s.sometimes("compensated", "a saga fails, and its steps are undone");

@@ -82,12 +82,12 @@ sim::check::Spec<Node> spec() {
   s.always("locks-exclude", "an account is locked only while a transaction is in doubt about it, and only by this transaction",
            LocksExclude{}, at_members);
   s.eventually("nobody-in-doubt", "every participant in doubt learns the decision after the faults have stopped (AC5)",
-               NobodyInDoubt{}, sim::check::usually(sim::Duration{5'000'000'000}));
+               NobodyInDoubt{}, sim::check::patiently(sim::Duration{5'000'000'000}));
   s.eventually("commits-are-forgotten", "participants acknowledge every commit, so that the coordinator need not repeat it",
-               CommitsAreForgotten{}, sim::check::usually(sim::Duration{5'000'000'000}));
+               CommitsAreForgotten{}, sim::check::patiently(sim::Duration{5'000'000'000}));
   using Answered = clients::EveryoneIsAnswered<Client>;
   s.eventually("clients-are-answered", "after the faults have stopped, a patient client gets an answer to every request",
-               Answered{}, sim::check::usually(Answered::kWithin));
+               Answered{}, sim::check::patiently(Answered::kWithin));
   s.sometimes("committed", "a client hears that its transfer is committed", [](const Cluster& c, sim::NodeId changed) {
     const Client* client = c.up(changed) ? c.other<Client>(changed) : nullptr;
     return client != nullptr && client->state().committed;

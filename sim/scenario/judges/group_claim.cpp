@@ -113,6 +113,24 @@ void add_ailments(Failure& failure, const World& world, const Scenario& scenario
   for (const NodeId id : ailing_nodes(world)) failure.nodes.push_back(world.directory().node_names[index(id)]);
 }
 
+// A claim may ask for nodes only when it is in doubt, and one such moment says little. So its members must still be apart.
+std::optional<std::string> lasting_excuse(const GroupClaim& claim, const Run& run, bool is_patient) {
+  const check::Excuses& excuses = claim.excuses;
+  if (run.scenario().liveness == LivenessRule::scaled) return std::nullopt;
+  if (excuses.own.only_excused()) return excuses.why;
+  const World& world = run.world();
+  const std::span<const NodeId> members = claim.members(world);
+  const auto in_touch = [&](NodeId a, NodeId b) { return is_patient ? world.connected(a, b) : world.in_touch(a, b); };
+  const auto works = [&](NodeId id) { return in_touch(id, id); };
+  const auto has_partner = [&](NodeId id) {
+    return std::ranges::any_of(members, [&](NodeId other) { return other != id && in_touch(id, other); });
+  };
+  if (excuses.nodes.only_excused() && std::ranges::none_of(members, works)) return "faults have affected all its nodes throughout";
+  if (!excuses.pairs.only_excused() || members.size() < 2 || std::ranges::any_of(members, has_partner)) return std::nullopt;
+  if (is_patient) return "its nodes could never reach each other";
+  return "it needs nodes without faults, on links with less than 5 % of loss";
+}
+
 ClaimReport report_of(std::string name, std::string kind, Finding finding) {
   ClaimReport out{.name = std::move(name), .kind = std::move(kind), .message = {}, .node = {}};
   std::visit(ReportWriter{out}, static_cast<Finding::variant&>(finding));

@@ -49,6 +49,7 @@ struct GroupClaim {
   std::uint32_t place = 0;  ///< among the claims of the report
   const check::ClaimInfo* info = nullptr;
   std::string name{};  ///< full name
+  check::Excuses excuses{};
 
   std::span<const NodeId> members(const World& world) const { return world.directory().systems[group].members; }
 };
@@ -72,6 +73,9 @@ std::optional<NodeId> named_member(const World& world, const GroupClaim& claim, 
 Failure located(Failure failure, const Run& run, const GroupClaim& claim, NodeId node);
 /// Adds the faults that are still active to the failure of a claim about time.
 void add_ailments(Failure& failure, const World& world, const Scenario& scenario);
+
+/// Why the claim has judged nothing, if it has had an excuse throughout the run. `is_patient`: see Cluster::in_touch().
+std::optional<std::string> lasting_excuse(const GroupClaim& claim, const Run& run, bool is_patient);
 
 /// `kind`: as in ClaimReport. Only here does a finding become a status and a message.
 ClaimReport report_of(std::string name, std::string kind, Finding finding);

@@ -38,7 +38,10 @@ std::uint32_t InvariantJudge::add(GroupClaim claim) {
 void InvariantJudge::report(const Run& run, std::vector<ClaimReport>& claims) const {
   for (const Invariant& claim : claims_) {
     const Mark* mark = claim.info->mark.empty() ? nullptr : first_mark_of(claim, run.world());
-    const Finding finding = mark == nullptr ? claim.finding : Holds{.first = {.at = mark->first_at, .event = mark->first_event}};
+    Finding finding = mark == nullptr ? claim.finding : Holds{.first = {.at = mark->first_at, .event = mark->first_event}};
+    // A safety claim judges more than what it excuses, but a green line must not stand for a part.
+    const auto excuse = claim.is_always && finding.is<Holds>() ? lasting_excuse(claim, run, false) : std::nullopt;
+    if (excuse) finding = NotJudged{*excuse};
     claims[claim.place] = report_of(claim, finding);
   }
 }

@@ -15,10 +15,11 @@ class InvariantJudge {
 
   /// Asks a claim after an event at `changed`. True: it is reached, and needs no more events.
   // Several systems together have a hundred claims for each event. So this has only what happens when they all hold.
-  bool see(std::uint32_t number, const Run& run, const Sight& changed, Standing& standing) {
+  bool see(std::uint32_t number, const Run& run, Sight& changed, Standing& standing) {
     Invariant& claim = claims_[number];
     if (claim.is_reached) return true;
     standing.asking = claim.name.c_str();
+    changed.excuses = &claim.excuses;
     check::Violation answer = claim.memory->check(run.world(), claim.members(run.world()), changed);
     if (answer.has_value() == claim.is_always) [[unlikely]]
       return decide(claim, run, std::move(answer), standing);

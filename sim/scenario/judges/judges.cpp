@@ -82,14 +82,16 @@ void Judges::add_group(const Run& run, std::uint32_t group) {
 
 void Judges::ask_claims(const Run& run) {
   const World& world = run.world();
-  const Sight changed = sight_of(run, world.last().node);
+  Sight changed = sight_of(run, world.last().node);
+  liveness_.traffic().see(world);
   const std::uint32_t group = world.directory().system_of[index(changed.id)];
   // A node that stopped in this event because of a full disk has sent nothing. Its disk has lost some of its writes, so its state
   // is not checked.
   if (!changed.up) return agenda_.note_stop(group);
   agenda_.for_each_due(group, world, changed, world.now() >= run.quiet_from(), [&](Agenda::Item item) {
     if (!item.is_timed) return invariants_.see(item.number, run, changed, standing_);
-    liveness_.claim(item.number).see(run, changed, standing_);
+    changed.excuses = nullptr;
+    liveness_.claim(item.number).see({.run = run, .traffic = liveness_.traffic(), .standing = standing_}, changed);
     return false;
   });
   standing_.asking = nullptr;
@@ -119,7 +121,7 @@ void Judges::stop(Undecided why) {
 void Judges::forget_claims() {
   agenda_.forget_claims();
   invariants_ = {};
-  liveness_ = {};
+  liveness_.forget_claims();
   declared_claims_ = 0;
   conformance_ = {};
   assertions_ = {};
@@ -139,7 +141,7 @@ std::vector<ClaimReport> Judges::claims(const Run& run) const {
   if (!run.options().claims) return out;
 
   if (!scenario.clients.empty() && is_wanted(run, kProgressClaim) && !standing_.ends_run())
-    out.push_back(report_of(kProgressClaim, "eventually", judge_progress(run)));
+    out.push_back(report_of(kProgressClaim, "eventually", judge_progress(run, liveness_.traffic())));
   if (!scenario.clients.empty() && run.options().history) histories_.report(run, out);
   for (ClaimReport& promise : promises(run)) out.push_back(std::move(promise));
   if (has_steps(scenario) && is_wanted(run, kStepsClaim)) out.push_back(judge_steps(run));

@@ -25,7 +25,8 @@ inline constexpr const char* kRunEndsClaim = "run.ends";
 
 class Judges {
  public:
-  Judges(const Scenario& scenario, const Run::Options& options) : agenda_(options.asks_all), promises_(scenario) {}
+  Judges(const Scenario& scenario, const Run::Options& options)
+      : agenda_(options.asks_all), liveness_(scenario), promises_(scenario) {}
 
   /// Groups of the scenario come first, in its order. Groups that begin during the run follow.
   void add_group(const Run& run, std::uint32_t group);

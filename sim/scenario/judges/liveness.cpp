@@ -2,12 +2,19 @@
 
 #include <algorithm>
 #include <cassert>
+#include <span>
+#include <utility>
 
 #include "sim/scenario/judges/overtime.hpp"
 
 namespace sim::verdicts {
 
 namespace {
+
+/// In a shorter quiet time, the waits that the last faults have caused may not even begin.
+constexpr Duration kMinQuiet = 1_s;
+/// Settings stretch the time for which a claim must stay true, but by no more than this.
+constexpr std::int64_t kMaxStretch = 10;
 
 /// Whether several of these nodes run, and no message passes between any two of them.
 bool are_isolated(const World& world, std::span<const NodeId> members) {
@@ -44,13 +51,19 @@ TimedClaim::TimedClaim(GroupClaim claim, const Run& run)
       born_(run.world().now()),
       within_(run.scenario().bound_of(name, info->within)),
       deadline_(run.scenario(), info->usual ? run.scenario().stated_bound(name) : within_, info->usual_nodes),
-      finding_(is_eventual_ ? Finding(NotJudged{}) : Finding(Holds{})) {}
+      finding_(is_eventual_ ? Finding(NotJudged{}) : Finding(Holds{})) {
+  if (info->patient) deadline_.be_patient();
+}
+
+// Both the programs of a run and the traffic between its systems show only while it goes on.
+void TimedClaim::update_deadline(const Scene& scene) {
+  deadline_.restrict_to(scene.traffic.around(scene.run.scenario(), std::span(&group, 1)));
+  if (has_real_programs(scene.run)) deadline_.end_patience();
+}
 
 ClaimInOvertime TimedClaim::overtime(const Run& run) const {
   const bool everywhere = run.protocols()[group]->watches_all && !info->when.members_only;
-  ClaimInOvertime copy(run.world(), *memory, deadline_, group, everywhere);
-  copy.set_exhaustive(run.options().asks_all);
-  return copy;
+  return {run, *memory, deadline_, group, everywhere};
 }
 
 // Takes over what a copy has found out, unless the system was stuck in it.
@@ -65,24 +78,65 @@ void TimedClaim::heed(const ClaimInOvertime& copy, const Recovery& recovery) {
   if (recovery.finding.is<Holds>() && copy.deadline().longest()) deadline_.note(copy.world(), *copy.deadline().longest());
 }
 
-[[gnu::noinline]] void TimedClaim::check_timely(const Run& run, Sight changed, Standing& standing) {
+// ---- claims that count their own time -------------------------------------------------------------------------------------
+
+[[gnu::noinline]] void TimedClaim::check_timely(const Scene& scene, Sight changed) {
+  const Run& run = scene.run;
+  const Time now = run.world().now();
+  asked_at_ = now;
   changed.referee = &deadline_;
+  changed.excuses = &excuses;
   check::Violation answer = memory->check(run.world(), members(run.world()), changed);
   if (!answer) return;
-  Failure failure{.kind = FailureKind::invariant, .what = *std::move(answer)};
-  if (const std::optional<Deadline::Lateness> suspicion = deadline_.take_suspicion()) {
+  const std::optional<Deadline::Lateness> suspicion = deadline_.take_suspicion();
+  Recovery recovery;
+  if (suspicion) {
+    update_deadline(scene);
     ClaimInOvertime copy = overtime(run);
-    const Recovery recovery = copy.until_in_time(*suspicion);
-    if (!recovery.finding.is<Failure>()) return heed(copy, recovery);
-    failure.kind = FailureKind::stuck;
-    failure.overdue = {.from = Overdue::From::claim,
-                       .since = suspicion->until - suspicion->waited,
-                       .bound = suspicion->usual,
-                       .copy_until = recovery.at};
+    const bool faults_go_on = now < run.quiet_from();
+    recovery = copy.until_in_time(*suspicion, faults_go_on);
+    if (!recovery.finding.is<Failure>()) {
+      // That copy had fewer faults than the run, and says little about it. The next one comes when the wait has doubled.
+      if (faults_go_on && deadline_.is_patient())
+        recovery.at = std::min(std::max(recovery.at, now + suspicion->waited), run.quiet_from());
+      return heed(copy, recovery);
+    }
   }
-  finding_ = located(std::move(failure), run, *this, changed.id);
-  standing.is_violated = true;
+  fail_timely(run, {.what = *std::move(answer)}, suspicion, recovery.at, changed.id);
+  scene.standing.is_violated = true;
 }
+
+// A wait that has not reached its bound when the run ends may be one for good.
+void TimedClaim::finish_waits(const Scene& scene) {
+  const Run& run = scene.run;
+  const World& world = run.world();
+  const bool waits = deadline_.last_wait() && asked_at_ - deadline_.last_wait()->until <= kBetweenLooks;
+  const Time begun_by = std::max(world.now(), run.quiet_from() + kMinQuiet);
+  if ((!waits && begun_by == world.now()) || deadline_.excuses(world.now())) return;
+  update_deadline(scene);
+  ClaimInOvertime copy = overtime(run);
+  const Recovery recovery = copy.until_waits_end(begun_by);
+  const auto* stuck = recovery.finding.as<Failure>();
+  if (stuck == nullptr) return heed(copy, recovery);
+  Failure failure = *stuck;
+  failure.needs_whole_run = true;
+  failure.circumstances.push_back("the run ended at " + to_text(world.now()));
+  const NodeId node = named_member(world, *this, failure).value_or(members(world).front());
+  fail_timely(run, std::move(failure), copy.suspicion(), recovery.at, node);
+  scene.standing.is_violated = true;
+}
+
+// `wait`: the one that a copy of the run has followed, if the bound is not exact.
+void TimedClaim::fail_timely(const Run& run, Failure failure, const std::optional<Deadline::Lateness>& wait, Time copy_until,
+                             NodeId node) {
+  failure.kind = wait ? FailureKind::stuck : FailureKind::invariant;
+  if (wait)
+    failure.overdue = {
+        .from = Overdue::From::claim, .since = wait->until - wait->waited, .bound = wait->usual, .copy_until = copy_until};
+  finding_ = located(std::move(failure), run, *this, node);
+}
+
+// ---- `eventually` claims --------------------------------------------------------------------------------------------------
 
 void TimedClaim::hold(const Run& run, NodeId changed) {
   if (finding_.is<Holds>()) return;
@@ -90,22 +144,45 @@ void TimedClaim::hold(const Run& run, NodeId changed) {
   true_at_ = run.world().now();
 }
 
+Duration TimedClaim::stays(const Scene& scene) {
+  if (!info->usual || info->stays == Duration{}) return info->stays;
+  if (scene.run.scenario().liveness == LivenessRule::scaled) return {};
+  if (!stays_) {
+    update_deadline(scene);
+    stays_ = std::min(deadline_.stretched(info->stays), info->stays * kMaxStretch);
+  }
+  return *stays_;
+}
+
+// While a claim is true, it is checked only sometimes, unless a short relapse matters.
+void TimedClaim::note_true(const Scene& scene, NodeId changed) {
+  const Run& run = scene.run;
+  const Time now = run.world().now();
+  hold(run, changed);
+  if (answer_ != Answer::yes) true_since_ = now;
+  answer_ = Answer::yes;
+  false_since_.reset();
+  next_look_ = info->per_request ? now : now + within_ / kLooksPerBound;
+  if (info->at_rest || stays(scene) == Duration{}) return;
+  const Time watched_from = stays_exactly() ? judged_from(run) + within_ : run.scenario().duration - stays(scene);
+  next_look_ = std::min(next_look_, std::max(now + info->stay_step, watched_from));
+}
+
 // From the time when faults stop, the claim must not be false for longer than its bound. While it is false, it is checked after
-// every event, so that no short success is missed. While it is true, it is checked only sometimes.
-[[gnu::noinline]] void TimedClaim::check_eventual(const Run& run, NodeId changed, Standing& standing) {
+// every event, so that no short success is missed.
+[[gnu::noinline]] void TimedClaim::check_eventual(const Scene& scene, NodeId changed) {
+  const Run& run = scene.run;
   if (!has_quiet_time(run)) return;
   const World& world = run.world();
   const Time now = world.now();
+  if (std::optional<Failure> unmet = std::exchange(unmet_, std::nullopt)) judge_wait(scene, changed, *std::move(unmet));
+  if (finding_.is<Failure>()) return;
+
   Sight sight = sight_of(run, changed);
   sight.referee = &deadline_;
+  sight.excuses = &excuses;
   Finding found = ask_about_time(*memory, world, members(world), sight);
-  if (found.is<Holds>()) {
-    hold(run, changed);
-    answer_ = Answer::yes;
-    false_since_.reset();
-    next_look_ = now + within_ / kLooksPerBound;
-    return;
-  }
+  if (found.is<Holds>()) return note_true(scene, changed);
   if (!found.is<Failure>()) {
     finding_ = std::move(found);
     answer_ = Answer::no_evidence;
@@ -115,25 +192,34 @@ void TimedClaim::hold(const Run& run, NodeId changed) {
   const bool is_late_evidence = answer_ == Answer::no_evidence && now > judged_from(run) + within_;
   answer_ = Answer::no;
   if (!false_since_) false_since_ = true_at_ || is_late_evidence ? now : run.quiet_from();
+  if (stays_exactly()) false_since_ = judged_from(run);
+  if (const std::optional<Time> owed_since = deadline_.take_owed_since()) false_since_ = owed_since;
   false_since_ = std::max(*false_since_, judged_from(run));  // an intervention may have delayed the quiet time
+  if (is_punctual(*info)) unmet_ = *found.as<Failure>();
+  if (now - *false_since_ >= within_) judge_wait(scene, changed, *found.as<Failure>());
+}
+
+void TimedClaim::judge_wait(const Scene& scene, NodeId changed, Failure failure) {
+  const Run& run = scene.run;
+  const Time now = run.world().now();
   const Duration waited = now - *false_since_;
   if (waited < within_ || (waited == within_ && !run.over())) return;
-
-  Failure failure = *found.as<Failure>();
   failure.overdue = overdue(run);
-  if (deadline_.judge(world, now, waited, info->within) != Timing::missed) {
+  if (!deadline_.excuses(now)) update_deadline(scene);
+  if (!deadline_.is_stuck(run.world(), now, waited, info->within)) {
     if (deadline_.excuses(now)) return;
     ClaimInOvertime copy = overtime(run);
-    const Recovery recovery = copy.until_true(false_since_, now, info->within);
+    const Recovery recovery = copy.until_true({.info = info, .false_since = false_since_, .judged_from = judged_from(run)});
     if (!recovery.finding.is<Failure>()) return heed(copy, recovery);
     failure.overdue->copy_until = recovery.at;
   }
-  fail_eventual(run, changed, std::move(failure), standing);
+  if (stays_exactly() && true_at_) failure.circumstances.emplace_back(kDidNotStay);
+  fail_eventual(scene, changed, std::move(failure));
 }
 
 Overdue TimedClaim::overdue(const Run& run) const {
   Overdue out{.from = Overdue::From::quiet_time, .since = *false_since_, .bound = within_, .true_at = true_at_.value_or(Time{})};
-  if (true_at_) {
+  if (true_at_ && !stays_exactly() && !info->per_request) {
     out.from = Overdue::From::relapse;
   } else if (*false_since_ > judged_from(run)) {
     out.from = Overdue::From::evidence;
@@ -144,16 +230,19 @@ Overdue TimedClaim::overdue(const Run& run) const {
 }
 
 // Time is up at whichever node has the next event. So the failure is that of the node which it names.
-void TimedClaim::fail_eventual(const Run& run, NodeId changed, Failure failure, Standing& standing) {
+void TimedClaim::fail_eventual(const Scene& scene, NodeId changed, Failure failure) {
+  const Run& run = scene.run;
   const NodeId node = named_member(run.world(), *this, failure).value_or(changed);
   add_ailments(failure, run.world(), run.scenario());
   finding_ = located(std::move(failure), run, *this, node);
-  standing.is_violated = true;
+  scene.standing.is_violated = true;
 }
+
+// ---- the end of the run ---------------------------------------------------------------------------------------------------
 
 // A group that began during the run is over if no process takes part in it any more.
 bool TimedClaim::is_open(const Run& run) const {
-  if (!is_eventual_) return false;
+  if (!is_eventual_ && !deadline_.is_patient()) return false;
   const std::span<const NodeId> all = members(run.world());
   if (group < run.scenario().systems.size()) return !all.empty();
   return std::ranges::any_of(all, [&](NodeId id) { return run.world().up(id); });
@@ -162,7 +251,7 @@ bool TimedClaim::is_open(const Run& run) const {
 // A system that has to become ready may never have worked. Then it has shown nothing, even if it owes nothing. Its claim says so
 // when it is asked at rest.
 void TimedClaim::ask_whether_started(const Run& run) {
-  if (run.protocols()[group]->readiness == nullptr) return;
+  if (!is_eventual_ || run.protocols()[group]->readiness == nullptr) return;
   Deadline at_rest = deadline_;
   at_rest.come_to_rest();
   Sight sight = sight_of(run, members(run.world()).front());
@@ -171,36 +260,52 @@ void TimedClaim::ask_whether_started(const Run& run) {
     undecided_ = {.limit = Limit::nothing_owed, .reason = *answer};
 }
 
-void TimedClaim::take_last_look(const Run& run, Time last_event, Standing& standing) {
+void TimedClaim::take_last_look(const Scene& scene, Time last_event) {
+  if (!is_eventual_) return;
   // Without events nothing has changed. So what is false now may have been so since the last one.
   if (answer_ == Answer::yes) false_since_ = last_event;
-  check_eventual(run, members(run.world()).front(), standing);
+  check_eventual(scene, members(scene.run.world()).front());
 }
 
-void TimedClaim::give_overtime(const Run& run, Standing& standing) {
+void TimedClaim::give_overtime(const Scene& scene) {
+  const Run& run = scene.run;
+  if (!is_eventual_) {
+    if (!scene.standing.is_violated) finish_waits(scene);
+    return;
+  }
   // A copy that has to start its nodes again is too expensive for a mere hope of evidence.
   const bool may_learn = answer_ == Answer::no_evidence && run.protocols()[group]->costs.start == 0;
-  if (!standing.is_violated && (answer_ == Answer::no || may_learn)) decide_in_overtime(run, Clients::go_on, standing);
-  if (!standing.is_violated && info->at_rest) decide_in_overtime(run, Clients::stop, standing);
+  const bool must_stay_on = answer_ == Answer::yes && !info->at_rest && run.world().now() - true_since_ < stays(scene);
+  if (!scene.standing.is_violated && (answer_ == Answer::no || may_learn || must_stay_on))
+    decide_in_overtime(scene, Clients::go_on);
+  if (!scene.standing.is_violated && info->at_rest) decide_in_overtime(scene, Clients::stop);
   // Claims excuse nodes that are not in touch. If none are, that leaves nothing.
   if (deadline_.saw_apart() && are_isolated(run.world(), members(run.world())))
     undecided_ = {.limit = Limit::nothing_owed, .reason = "no two of its nodes can reach each other, so the system owes nothing"};
 }
 
-void TimedClaim::decide_in_overtime(const Run& run, Clients clients, Standing& standing) {
+void TimedClaim::decide_in_overtime(const Scene& scene, Clients clients) {
   if (undecided_ && deadline_.excuses(Time::max())) return;  // an earlier copy was spent
+  const Run& run = scene.run;
   const World& world = run.world();
   const NodeId first = members(world).front();
   const bool at_rest = clients == Clients::stop;
+  update_deadline(scene);
   ClaimInOvertime copy = overtime(run);
   if (at_rest) copy.come_to_rest(run.scenario());
+  const bool is_true = !at_rest && answer_ == Answer::yes;
   const std::optional<Time> since = at_rest ? world.now() : false_since_;
-  const Recovery recovery = copy.until_true(since, judged_from(run) + within_, info->within, kAfterTheEnd);
+  Recovery recovery{.finding = Holds{}, .at = true_since_};
+  if (!is_true)
+    recovery = copy.until_true({.info = info, .false_since = since, .judged_from = judged_from(run), .factor = kAfterTheEnd});
+  // Replicas need not stay equal while clients write.
+  if (recovery.finding.is<Holds>() && at_rest == info->at_rest && stays(scene) > Duration{})
+    recovery = copy.until_it_stays(*info, stays(scene), recovery.at);
   if (const auto* stuck = recovery.finding.as<Failure>()) {
     Failure failure = *stuck;
     const Overdue::From from = at_rest ? Overdue::From::rest : Overdue::From::end_of_run;
     failure.overdue = {.from = from, .since = world.now(), .bound = within_, .copy_until = recovery.at};
-    return fail_eventual(run, first, std::move(failure), standing);
+    return fail_eventual(scene, first, std::move(failure));
   }
   heed(copy, recovery);
   if (recovery.finding.is<Holds>()) {
@@ -208,10 +313,19 @@ void TimedClaim::decide_in_overtime(const Run& run, Clients clients, Standing& s
   } else {
     finding_ = recovery.finding;
   }
-  // A core leaves nodes out on purpose. Otherwise replicas that were excused have not converged.
-  if (!at_rest || !copy.deadline().saw_apart() || !run.scenario().plan.cores.empty() || undecided_) return;
-  if (std::string link = dead_link_among(world, members(world)); !link.empty())
+  if (at_rest && copy.deadline().saw_apart() && !undecided_) note_excused_replicas(run);
+}
+
+// A core leaves nodes out on purpose. Otherwise replicas that were excused have not converged.
+void TimedClaim::note_excused_replicas(const Run& run) {
+  const World& world = run.world();
+  std::string link = dead_link_among(world, members(world));
+  if (!run.scenario().plan.cores.empty() || link.empty()) return;
+  if (deadline_.is_patient() && !are_isolated(world, members(world))) {
+    finding_ = NotJudged{link + ". Those that reach each other do"};
+  } else {
     undecided_ = {.limit = Limit::nothing_owed, .reason = std::move(link)};
+  }
 }
 
 Finding TimedClaim::finding(const Run& run, const Standing& standing) const {
@@ -223,7 +337,9 @@ Finding TimedClaim::finding(const Run& run, const Standing& standing) const {
     if (!has_quiet_time(run)) return NotJudged{"the run has no quiet time"};
   }
   const auto* holds = finding_.as<Holds>();
-  if (holds == nullptr || !deadline_.longest()) return finding_;
+  if (holds == nullptr) return finding_;
+  if (auto excuse = lasting_excuse(*this, run, deadline_.is_patient())) return NotJudged{*std::move(excuse)};
+  if (!deadline_.longest()) return finding_;
   return Slow{.first = holds->first, .took = deadline_.longest()->waited, .why = deadline_.why_slow()};
 }
 
@@ -241,10 +357,11 @@ void LivenessJudge::see_end(const Run& run, Time last_event, Standing& standing)
       standing.asking = nullptr;
     }
   };
+  const Scene scene{.run = run, .traffic = traffic_, .standing = standing};
   for_each_open([&](TimedClaim& claim) { claim.ask_whether_started(run); });
   if (!has_quiet_time(run)) return;
-  for_each_open([&](TimedClaim& claim) { claim.take_last_look(run, last_event, standing); });
-  for_each_open([&](TimedClaim& claim) { claim.give_overtime(run, standing); });
+  for_each_open([&](TimedClaim& claim) { claim.take_last_look(scene, last_event); });
+  for_each_open([&](TimedClaim& claim) { claim.give_overtime(scene); });
 }
 
 void LivenessJudge::report(const Run& run, const Standing& standing, std::vector<ClaimReport>& claims) const {

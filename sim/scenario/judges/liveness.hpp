@@ -7,11 +7,19 @@
 
 #include "sim/scenario/deadline.hpp"
 #include "sim/scenario/judges/group_claim.hpp"
+#include "sim/scenario/judges/traffic.hpp"
 
 namespace sim::verdicts {
 
 class ClaimInOvertime;
 struct Recovery;
+
+/// The run as the judge of time sees it.
+struct Scene {
+  const Run& run;
+  const Traffic& traffic;
+  Standing& standing;
+};
 
 /// An `eventually` claim, or an `always` claim that asks Cluster::overdue().
 class TimedClaim : public GroupClaim {
@@ -21,19 +29,19 @@ class TimedClaim : public GroupClaim {
   /// Whether only events of the quiet time matter to it.
   bool only_in_quiet() const { return is_eventual_ && !sees_; }
   /// After an event at `changed`.
-  void see(const Run& run, const Sight& changed, Standing& standing) {
-    standing.asking = name.c_str();
-    if (!is_eventual_) return check_timely(run, changed, standing);
-    const World& world = run.world();
+  void see(const Scene& scene, const Sight& changed) {
+    scene.standing.asking = name.c_str();
+    if (!is_eventual_) return check_timely(scene, changed);
+    const World& world = scene.run.world();
     if (sees_) memory->see(world, members(world), changed);
-    if (world.now() >= run.quiet_from() && world.now() >= next_look_) check_eventual(run, changed.id, standing);
+    if (world.now() >= scene.run.quiet_from() && world.now() >= next_look_) check_eventual(scene, changed.id);
   }
 
-  // At the end of the run, for an `eventually` claim whose group still exists, in this order.
+  // At the end of the run, for a claim whose group still exists, in this order.
   bool is_open(const Run& run) const;
   void ask_whether_started(const Run& run);
-  void take_last_look(const Run& run, Time last_event, Standing& standing);
-  void give_overtime(const Run& run, Standing& standing);
+  void take_last_look(const Scene& scene, Time last_event);
+  void give_overtime(const Scene& scene);
 
   Finding finding(const Run& run, const Standing& standing) const;
 
@@ -41,14 +49,26 @@ class TimedClaim : public GroupClaim {
   enum class Answer : std::uint8_t { none, yes, no, no_evidence };
   enum class Clients : std::uint8_t { go_on, stop };
 
-  void check_timely(const Run& run, Sight changed, Standing& standing);
-  void check_eventual(const Run& run, NodeId changed, Standing& standing);
-  void decide_in_overtime(const Run& run, Clients clients, Standing& standing);
-  ClaimInOvertime overtime(const Run& run) const;
-  void heed(const ClaimInOvertime& copy, const Recovery& recovery);
+  void check_timely(const Scene& scene, Sight changed);
+  void finish_waits(const Scene& scene);
+  void fail_timely(const Run& run, Failure failure, const std::optional<Deadline::Lateness>& wait, Time copy_until, NodeId node);
+
+  void check_eventual(const Scene& scene, NodeId changed);
+  void note_true(const Scene& scene, NodeId changed);
+  void judge_wait(const Scene& scene, NodeId changed, Failure failure);
+  void decide_in_overtime(const Scene& scene, Clients clients);
+  void note_excused_replicas(const Run& run);
   void hold(const Run& run, NodeId changed);
   Overdue overdue(const Run& run) const;
-  void fail_eventual(const Run& run, NodeId changed, Failure failure, Standing& standing);
+  void fail_eventual(const Scene& scene, NodeId changed, Failure failure);
+  /// How long it must stay true. 0: it need not.
+  Duration stays(const Scene& scene);
+  /// Whether it must be true at every event from its exact bound on.
+  bool stays_exactly() const { return info->stays > Duration{} && !info->usual; }
+
+  void update_deadline(const Scene& scene);
+  ClaimInOvertime overtime(const Run& run) const;
+  void heed(const ClaimInOvertime& copy, const Recovery& recovery);
   /// The time from which it has its bound. A group may begin in the quiet time.
   Time judged_from(const Run& run) const { return std::max(run.quiet_from(), born_); }
 
@@ -57,6 +77,10 @@ class TimedClaim : public GroupClaim {
   Answer answer_ = Answer::none;
   Time next_look_{};
   Time born_;
+  Time asked_at_{};
+  Time true_since_{};  // without a break that was seen
+  std::optional<Duration> stays_;
+  std::optional<Failure> unmet_;     // see is_punctual(): the answer at the last event
   std::optional<Time> false_since_;  // without a break
   std::optional<Time> true_at_;      // when it last came to hold
   Duration within_;                  // the stated bound, or else the usual one
@@ -67,9 +91,14 @@ class TimedClaim : public GroupClaim {
 
 class LivenessJudge {
  public:
+  explicit LivenessJudge(const Scenario& scenario) : traffic_(scenario) {}
+
   /// Returns the number of the claim.
   std::uint32_t add(GroupClaim claim, const Run& run);
   TimedClaim& claim(std::uint32_t number) { return claims_[number]; }
+  Traffic& traffic() { return traffic_; }
+  const Traffic& traffic() const { return traffic_; }
+  void forget_claims() { claims_.clear(); }
   /// The run is over. Each claim gets a last look, and those that are not true by then get overtime.
   void see_end(const Run& run, Time last_event, Standing& standing);
   /// Writes each report to the place of its claim.
@@ -77,6 +106,7 @@ class LivenessJudge {
 
  private:
   std::vector<TimedClaim> claims_;
+  Traffic traffic_;
 };
 
 }  // namespace sim::verdicts

@@ -13,13 +13,28 @@ namespace {
 // A copy may have ten times the events of its run so far, and in any case about a second of CPU time.
 constexpr std::uint64_t kMaxEventsFactor = 10;
 constexpr std::uint64_t kMinEvents = 2'000'000;
+constexpr std::uint64_t kPatientEvents = kMinEvents / 2;
+
+/// Whether nodes can still work under this fault, as View::connected() sees it.
+bool only_degrades(const Fault& fault) {
+  if (fault.only) return true;
+  if (fault.kind == FaultKind::link) return fault.loss < Ratio::one();
+  if (fault.kind == FaultKind::disk) return fault.effect == DiskEffect::slow;
+  return fault.kind == FaultKind::slow || fault.kind == FaultKind::clock;
+}
 
 }  // namespace
 
-// Pending events count too: where messages multiply, they would fill the memory first.
+bool has_real_programs(const Run& run) {
+  return std::ranges::any_of(run.protocols(), [](const check::SystemInfo* protocol) {
+    return protocol != nullptr && (protocol->programs != nullptr || protocol->costs.start > 0);
+  });
+}
+
 Overtime::Overtime(const World& world)
     : world_(world),
-      last_event_(world.counters().events + world.pending() + std::max(kMinEvents, world.counters().events * kMaxEventsFactor)) {}
+      patient_until_(work() + kPatientEvents),
+      last_event_(work() + std::max(kMinEvents, world.counters().events * kMaxEventsFactor)) {}
 
 // As in a run, a node that gives up for a reason that is not the protocol's leaves the claim undecided.
 std::optional<GaveUp> Overtime::gave_up() const {
@@ -58,9 +73,22 @@ void Overtime::stop_random_loss(const Scenario& scenario) {
   }
 }
 
-ClaimInOvertime::ClaimInOvertime(const World& world, const check::AnyClaim& claim, Deadline deadline, std::uint32_t group,
+void Overtime::end_degradations() {
+  for (std::uint32_t number = 0; number < world_.faults(); ++number) {
+    if (only_degrades(world_.fault(number)) && !world_.ailed_by(number).empty()) world_.end_fault(number);
+  }
+}
+
+ClaimInOvertime::ClaimInOvertime(const Run& run, const check::AnyClaim& claim, Deadline deadline, std::uint32_t group,
                                  bool everywhere)
-    : overtime_(world), claim_(claim.clone()), deadline_(std::move(deadline)), group_(group), everywhere_(everywhere) {}
+    : overtime_(run.world()),
+      claim_(claim.clone()),
+      deadline_(std::move(deadline)),
+      group_(group),
+      everywhere_(everywhere),
+      exhaustive_(run.options().asks_all) {
+  deadline_.begin_patience(world().now());
+}
 
 void ClaimInOvertime::come_to_rest(const Scenario& scenario) {
   overtime_.stop_clients();
@@ -81,6 +109,7 @@ std::optional<Sight> ClaimInOvertime::any_member() const {
 }
 
 std::optional<Sight> ClaimInOvertime::next(Duration most) {
+  if (overtime_.is_out_of_patience()) deadline_.end_patience();
   const Time limit = world().now() + std::max(most, 1_ns);
   while (overtime_.step(limit)) {
     const Step& step = world().last();
@@ -104,32 +133,77 @@ Recovery ClaimInOvertime::without_answer() const {
   return {NotJudged{"its group has ended"}, world().now()};
 }
 
-Recovery ClaimInOvertime::until_true(std::optional<Time> false_since, Time evidence_by, Duration usual, std::int64_t factor) {
-  const Duration between_looks = deadline_.bound(usual) / kLooksPerBound;
-  const bool stated = deadline_.bound(Duration{}) != Duration{};
-  for (std::optional<Sight> changed = any_member(); changed; changed = next(between_looks)) {
+void ClaimInOvertime::note_if_late(Time false_since, Duration usual) {
+  const Time now = world().now();
+  const bool is_stated = deadline_.bound(Duration{}) != Duration{};
+  if (deadline_.judge(world(), now, now - false_since, usual) == Timing::in_time || is_stated) return;
+  deadline_.note(world(), {.waited = now - false_since, .usual = usual, .until = now});
+}
+
+Recovery ClaimInOvertime::until_true(Wait wait) {
+  const Time began = world().now();
+  const Duration usual = wait.info->within;
+  const Duration bound = deadline_.bound(usual);
+  std::optional<Finding> past_limit;  // evidence that fades during a patient wait is no recovery
+  std::optional<Finding> unmet;       // see is_punctual()
+  for (std::optional<Sight> changed = any_member(); changed; changed = next(bound / kLooksPerBound)) {
     const Time now = world().now();
+    const auto is_stuck = [&](std::int64_t factor) {
+      return deadline_.is_stuck(world(), now, now - *wait.false_since, usual, factor);
+    };
+    if (unmet && is_stuck(wait.factor)) return {*std::move(unmet), now};
     Finding found = ask(*changed);
-    const auto timing = [&](Duration bound) { return deadline_.judge(world(), now, now - *false_since, bound); };
-    if (found.is<Holds>()) {
-      const bool late = false_since && !stated && timing(usual) != Timing::in_time;
-      if (late) deadline_.note(world(), {.waited = now - *false_since, .usual = usual, .until = now});
-      return {Holds{}, now};
+    const std::optional<Time> owed_since = deadline_.take_owed_since();
+    if (found.is<Holds>() || owed_since > wait.false_since) {
+      if (wait.false_since) note_if_late(*wait.false_since, usual);
+      if (found.is<Holds>() || owed_since > began) return {Holds{}, now};
+      wait.false_since = std::max(*owed_since, wait.judged_from);
     }
     if (!found.is<Failure>()) {
-      const bool time_is_up = false_since ? timing(usual) == Timing::missed : now >= evidence_by;
-      if (time_is_up) return {std::move(found), now};
+      const bool time_is_up = wait.false_since ? is_stuck(1) : now >= wait.judged_from + bound;
+      if (time_is_up) return {std::move(past_limit).value_or(std::move(found)), now};
       continue;
     }
-    if (!false_since) false_since = now;
-    // Settings stretch a longer bound less, so neither limit is always the later one.
-    if (timing(usual) == Timing::missed && timing(usual * factor) == Timing::missed) return {std::move(found), now};
+    if (!wait.false_since) wait.false_since = now;
+    if (is_stuck(wait.factor)) return {std::move(found), now};
+    if (is_punctual(*wait.info)) unmet = found;
+    const Duration waited = now - *wait.false_since;
+    if (!past_limit && waited >= usual * wait.factor && deadline_.is_past_limit(world(), now, waited, usual, wait.factor))
+      past_limit = std::move(found);
   }
   return without_answer();
 }
 
-// The faults stay as they are: their end, or the next one, could hide a node that is stuck.
-Recovery ClaimInOvertime::until_in_time(const Deadline::Lateness& suspicion) {
+Recovery ClaimInOvertime::until_it_stays(const check::ClaimInfo& info, Duration stays, Time true_since) {
+  const Time began = world().now();
+  const bool may_relapse = info.usual;
+  if (may_relapse) deadline_.ask_only_for_recovery();
+  const Duration between_looks = info.stay_step > Duration{} ? info.stay_step : stays / kLooksPerBound;
+  std::optional<Time> unbroken_since = true_since;
+  Time next_look = began + info.stay_step;
+  while (const std::optional<Sight> changed = next(between_looks)) {
+    const Time now = world().now();
+    if (now < next_look) continue;
+    next_look = now + info.stay_step;
+    Finding found = ask(*changed);
+    if (const auto* relapse = found.as<Failure>()) {
+      unbroken_since.reset();
+      if (may_relapse && !deadline_.is_stuck(world(), now, now - began, info.within)) continue;
+      Failure failure = *relapse;
+      failure.circumstances.push_back(may_relapse ? "it was true at times, but never for " + to_text(stays) : kDidNotStay);
+      return {std::move(failure), now};
+    }
+    if (!unbroken_since) unbroken_since = now;
+    if (now - *unbroken_since >= stays) return {Holds{}, began};
+  }
+  return without_answer();
+}
+
+// What keeps nodes from working stays as it is: its end, or the next fault, could hide a node that is stuck. A patient claim does
+// not excuse the other faults. So they end, as they may before the quiet time: they could hold back a system that recovers.
+Recovery ClaimInOvertime::until_in_time(const Deadline::Lateness& suspicion, bool faults_go_on) {
+  suspicion_ = suspicion;
+  if (faults_go_on && deadline_.is_patient()) overtime_.end_degradations();
   overtime_.freeze_faults();
   deadline_.excuse_until(Time::max());
   deadline_.note(world(), suspicion);
@@ -137,9 +211,24 @@ Recovery ClaimInOvertime::until_in_time(const Deadline::Lateness& suspicion) {
     const Time now = world().now();
     if (Finding found = ask(*changed); found.is<Failure>()) return {std::move(found), now};
     const Time last_late = deadline_.latest()->until;
-    // A wait that had lasted since the suspicion would be over its limit by now. So that one has ended, and these are others.
-    const bool outlasted = deadline_.judge(world(), now, (now - suspicion.until) / 2, suspicion.usual) == Timing::missed;
+    // A wait that had lasted since the suspicion would be stuck by now. So that one has ended, and these are others.
+    const bool outlasted = deadline_.is_stuck(world(), now, (now - suspicion.until) / 2, suspicion.usual);
     if (now - last_late > suspicion.usual / 2 || outlasted) return {Holds{}, last_late};
+  }
+  return without_answer();
+}
+
+Recovery ClaimInOvertime::until_waits_end(Time begun_by) {
+  Time last_open = begun_by;
+  while (const std::optional<Sight> changed = next(kBetweenLooks / 2)) {
+    const Time now = world().now();
+    if (Finding found = ask(*changed); found.is<Failure>()) {
+      const std::optional<Deadline::Lateness> suspicion = deadline_.take_suspicion();
+      return suspicion ? until_in_time(*suspicion, false) : Recovery{std::move(found), now};
+    }
+    const std::optional<Deadline::Lateness>& wait = deadline_.last_wait();
+    if (wait && wait->until - wait->waited <= begun_by) last_open = std::max(last_open, wait->until);
+    if (now - last_open > kBetweenLooks) return {Holds{}, now};
   }
   return without_answer();
 }

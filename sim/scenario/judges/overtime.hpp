@@ -10,14 +10,25 @@
 #include "sim/check/system_info.hpp"
 #include "sim/engine/world.hpp"
 #include "sim/scenario/deadline.hpp"
+#include "sim/scenario/run.hpp"
 
 namespace sim::verdicts {
 
-/// A scenario that ends before a usual bound was not laid out for it, and much that makes a system slow is in no setting: a
-/// backlog, or a time in a manifest. So what only a copy after the end can judge gets this many times its bound.
+/// A scenario that ends before a usual bound was not laid out for it. So what only a copy after the end can judge has the limit of
+/// this many bounds.
 inline constexpr std::int64_t kAfterTheEnd = 10;
 /// A claim that is true, or whose copy has no events, is asked so often within its bound.
 inline constexpr std::int64_t kLooksPerBound = 4;
+/// A claim that counts its own time tells Cluster::overdue() of each open wait at least so often.
+inline constexpr Duration kBetweenLooks = 200_ms;
+/// For the failure of a claim that must stay true from an exact bound on.
+inline constexpr const char* kDidNotStay = "it had been true, and did not stay so";
+
+/// Whether the event that makes the claim true can be too late. A plain `eventually` misses its bound only if it is false after it.
+inline bool is_punctual(const check::ClaimInfo& info) { return info.per_request || (info.stays > Duration{} && !info.usual); }
+
+/// Whether real programs take part. A copy has to start them again, and each of its events is expensive: it has no patience.
+bool has_real_programs(const Run& run);
 
 /// The copy of the world.
 class Overtime {
@@ -27,20 +38,27 @@ class Overtime {
   const World& world() const { return world_; }
   /// As World::step(). It also returns false when the copy is spent().
   bool step(Time limit) { return !spent() && world_.step(limit); }
-  /// Whether the copy has had so many events that a user would not wait for more, or one of its nodes cannot go on.
-  bool spent() const { return world_.counters().events + world_.pending() >= last_event_ || (!world_.told().empty() && gave_up()); }
+  /// Whether the copy has had all events that mere patience gets.
+  bool is_out_of_patience() const { return work() >= patient_until_; }
+  /// Whether it has had so many events that a user would not wait for more, or one of its nodes cannot go on.
+  bool spent() const { return work() >= last_event_ || (!world_.told().empty() && gave_up()); }
   /// What a claim is then.
   Undecided undecided() const;
   /// No client does anything from now on.
   void stop_clients();
   /// Links that lose some messages lose none from now on.
   void stop_random_loss(const Scenario& scenario);
+  /// Ends the faults that only make something slow or unreliable.
+  void end_degradations();
   void freeze_faults() { world_.freeze_faults(); }
 
  private:
+  /// Pending events count too: where messages multiply, they would fill the memory first.
+  std::uint64_t work() const { return world_.counters().events + world_.pending(); }
   std::optional<GaveUp> gave_up() const;
 
   World world_;
+  std::uint64_t patient_until_;
   std::uint64_t last_event_;
 };
 
@@ -54,17 +72,28 @@ struct Recovery {
 class ClaimInOvertime {
  public:
   /// `everywhere`: the claim looks at the events of all groups.
-  ClaimInOvertime(const World& world, const check::AnyClaim& claim, Deadline deadline, std::uint32_t group, bool everywhere);
+  ClaimInOvertime(const Run& run, const check::AnyClaim& claim, Deadline deadline, std::uint32_t group, bool everywhere);
 
-  /// See Cluster::exhaustive().
-  void set_exhaustive(bool exhaustive) { exhaustive_ = exhaustive; }
   /// The clients stop and every message arrives, as convergence assumes. The claim is told so.
   void come_to_rest(const Scenario& scenario);
-  /// For an `eventually` claim. `false_since` is empty if it has only lacked evidence; it may then do so until `evidence_by`.
-  /// It is stuck at the limit of its usual bound, but not before that of `factor` times this bound.
-  Recovery until_true(std::optional<Time> false_since, Time evidence_by, Duration usual, std::int64_t factor = 1);
-  /// For an `always` claim that found this wait too long.
-  Recovery until_in_time(const Deadline::Lateness& suspicion);
+
+  /// What an `eventually` claim waits for.
+  struct Wait {
+    const check::ClaimInfo* info = nullptr;
+    std::optional<Time> false_since{};  ///< empty: it has only lacked evidence
+    Time judged_from{};                 ///< it may lack evidence for one bound from then on
+    std::int64_t factor = 1;            ///< see Deadline::is_stuck()
+  };
+  Recovery until_true(Wait wait);
+  /// Until it has been true for `stays` without a break. It is true now, and has been since `true_since`.
+  Recovery until_it_stays(const check::ClaimInfo& info, Duration stays, Time true_since);
+
+  /// For an `always` claim that found this wait too long. `faults_go_on`: the quiet time has not begun.
+  Recovery until_in_time(const Deadline::Lateness& suspicion, bool faults_go_on);
+  /// For an `always` claim at the end of the run: until the waits that begin by that time are over.
+  Recovery until_waits_end(Time begun_by);
+  /// The wait that until_in_time() has followed.
+  const std::optional<Deadline::Lateness>& suspicion() const { return suspicion_; }
 
   const Deadline& deadline() const { return deadline_; }
   const World& world() const { return overtime_.world(); }
@@ -76,14 +105,16 @@ class ClaimInOvertime {
   std::optional<Sight> any_member() const;
   Sight sight_of(NodeId node) const;
   Finding ask(Sight changed);
+  void note_if_late(Time false_since, Duration usual);
   Recovery without_answer() const;
 
   Overtime overtime_;
   std::unique_ptr<check::AnyClaim> claim_;
   Deadline deadline_;
+  std::optional<Deadline::Lateness> suspicion_;
   std::uint32_t group_;
   bool everywhere_;
-  bool exhaustive_ = false;
+  bool exhaustive_;
 };
 
 }  // namespace sim::verdicts

@@ -3,6 +3,8 @@
 // Between two successes a client may wait only for the bound. Any single attempt may have bad luck. So an attempt, and the pause
 // after a request without success, each count for no more than a share of the bound, however rarely the client asks.
 //
+// Reads prove nothing about writes, nor writes about reads. So each kind must succeed again, though within no bound.
+//
 // A client with steps is not judged: it may insist on a server that is gone, or ask for what must be refused.
 #include "sim/scenario/judges/progress.hpp"
 
@@ -43,6 +45,7 @@ struct Wait {
   std::optional<Time> bound_at{};  ///< when it had lasted for the bound
   bool open = false;               ///< no success has ended it
   bool first = false;              ///< no success of the quiet time came before it
+  const char* kind = nullptr;      ///< "read" or "write", if it counts only such requests
 };
 
 /// Finds the waits of the quiet time that matter: those that are open, and those that were longer than the bound.
@@ -71,6 +74,7 @@ class Waits {
     for (const auto& [client, own] : by_client) {
       if (is_patient(client)) add(own, client, scenario.plan.heals_all());
     }
+    if (scenario.liveness != LivenessRule::scaled) add_kinds(together);
     std::ranges::stable_sort(all_, {}, &Wait::since);
   }
 
@@ -133,6 +137,28 @@ class Waits {
     }
   }
 
+  /// The open wait of each kind, if clients ask for both.
+  void add_kinds(const Requests& requests) {
+    Requests reads;
+    Requests writes;
+    for (const ClientRequest* request : requests) (request->is_read ? reads : writes).push_back(request);
+    if (reads.empty() || writes.empty()) return;
+    add_open(reads, "read");
+    add_open(writes, "write");
+  }
+  void add_open(const Requests& requests, const char* kind) {
+    Time succeeded{-1};
+    for (const ClientRequest* request : requests) {
+      if (request->succeeded()) succeeded = std::max(succeeded, request->ended);
+    }
+    const auto first = std::ranges::lower_bound(requests, succeeded, {}, &ClientRequest::began);
+    if (std::none_of(first, requests.end(), [](const ClientRequest* request) { return !request->succeeded(); })) return;
+    Wait wait = sum_of({first, requests.end()}, now_, true);
+    wait.first = succeeded < Time{};
+    wait.kind = kind;
+    all_.push_back(wait);
+  }
+
   /// The pause after the last request counts only if no success ends it.
   Wait sum_of(std::span<const ClientRequest* const> requests, Time end, bool open) const {
     Wait out{.since = std::max(requests.front()->began, quiet_), .open = open};
@@ -161,32 +187,41 @@ class Waits {
 /// Judges the waits of a finished run. Those that it leaves open go on in a copy of it.
 class ProgressJudge {
  public:
-  ProgressJudge(const Scenario& scenario, const World& world, Time quiet)
-      : scenario_(scenario),
-        world_(world),
-        quiet_(quiet),
-        usual_(scenario.usual_progress()),
-        deadline_(scenario, scenario.stated_bound(kProgressClaim)),
-        bound_(deadline_.bound(usual_)) {}
+  ProgressJudge(const Run& run, const verdicts::Traffic& traffic)
+      : scenario_(run.scenario()),
+        world_(run.world()),
+        quiet_(run.quiet_from()),
+        usual_(scenario_.usual_progress()),
+        deadline_(scenario_, scenario_.stated_bound(kProgressClaim)),
+        of_kinds_(deadline_),
+        bound_(deadline_.bound(usual_)),
+        traffic_(traffic) {
+    deadline_.be_patient();
+    of_kinds_.ask_only_for_recovery();
+    for (Deadline* deadline : {&deadline_, &of_kinds_}) deadline->begin_patience(quiet_);
+    if (verdicts::has_real_programs(run)) end_patience();
+  }
 
   verdicts::Finding finding() && {
     Waits waits = waits_in(world_);
     if (std::ranges::any_of(waits.all(), [&](const Wait& wait) { return wait.bound_at || is_undecided(wait); })) {
       hopeless_ = hopeless_clients(scenario_, world_, quiet_);
       waits = waits_in(world_);
+      restrict_deadlines();
     }
     std::optional<verdicts::Overtime> copy;
     const auto seen = [&]() -> const World& { return copy ? copy->world() : world_; };
     while (true) {
       for (const Wait& wait : waits.all()) {
-        if (timing_of(wait, seen()) == Timing::missed) return violated_by(wait, seen());
+        if (is_stuck(wait, seen())) return violated_by(wait, seen());
       }
       if (std::ranges::none_of(waits.all(), [&](const Wait& wait) { return goes_on(wait, seen()); })) break;
+      if (copy && copy->spent()) return copy->undecided();
       if (!copy) copy.emplace(world_);
       const Time limit = seen().now() + std::max({bound_ / kAttempts, (seen().now() - world_.now()) / 2, 1_ms});
       while (copy->step(limit)) {
       }
-      if (copy->spent()) return copy->undecided();
+      if (copy->is_out_of_patience()) end_patience();
       waits = waits_in(seen());
     }
     return without_violation(waits, seen());
@@ -195,12 +230,28 @@ class ProgressJudge {
  private:
   Waits waits_in(const World& world) const { return {scenario_, world, quiet_, bound_, hopeless_.clients}; }
 
+  void end_patience() {
+    deadline_.end_patience();
+    of_kinds_.end_patience();
+  }
+  void restrict_deadlines() {
+    std::vector<std::uint32_t> called;
+    for (const ClientPlan& group : scenario_.clients) {
+      called.push_back(verdicts::group_of_system(scenario_, group.workload.target));
+      for (const std::string& proxies : group.through) called.push_back(verdicts::group_of_system(scenario_, proxies));
+    }
+    for (Deadline* deadline : {&deadline_, &of_kinds_}) deadline->restrict_to(traffic_.around(scenario_, called));
+  }
+
   /// Waits that begin in the copy are no part of the run.
-  Timing timing_of(const Wait& wait, const World& world) const {
-    if (wait.since > world_.now() || !wait.bound_at) return Timing::in_time;
-    const auto missed = [&](Duration usual) { return deadline_.judge(world, wait.until, wait.waited, usual) == Timing::missed; };
-    const bool in_run = *wait.bound_at <= world_.now();
-    return missed(usual_) && (in_run || missed(usual_ * verdicts::kAfterTheEnd)) ? Timing::missed : Timing::late;
+  bool is_late(const Wait& wait) const { return wait.since <= world_.now() && wait.bound_at; }
+  bool is_stuck(const Wait& wait, const World& world) const {
+    if (!is_late(wait)) return false;
+    const Deadline& deadline = wait.kind != nullptr ? of_kinds_ : deadline_;
+    const std::int64_t factor = *wait.bound_at <= world_.now() ? 1 : verdicts::kAfterTheEnd;
+    // Patience needs clients that still ask.
+    if (wait.open && !goes_on(wait, world)) return deadline.is_past_limit(world, wait.until, wait.waited, usual_, factor);
+    return deadline.is_stuck(world, wait.until, wait.waited, usual_, factor);
   }
   /// Most clients have a request open at the end. That is no reason for doubt.
   bool is_undecided(const Wait& wait) const {
@@ -221,8 +272,10 @@ class ProgressJudge {
     for (std::uint64_t i = told.first(); i <= told.last() && told.at(i).at <= out.where.at; ++i) out.where.event = told.at(i).event;
     if (wait.client) out.where.node = scenario_.name_of(*wait.client);
     const bool in_copy = seen.now() > world_.now();
-    out.what = "no request of " + (wait.client ? out.where.node : "any client") + " succeeded from " + to_text(wait.since) +
-               " to " + to_text(in_copy ? wait.until : *wait.bound_at);
+    if (wait.kind != nullptr) out.anomaly = std::string(wait.kind) + "s do not succeed";
+    out.what = "no " + std::string(wait.kind != nullptr ? wait.kind : "request") + " of " +
+               (wait.client ? out.where.node : "any client") + " succeeded from " + to_text(wait.since) + " to " +
+               to_text(in_copy ? wait.until : *wait.bound_at);
     out.overdue = {.from = verdicts::Overdue::From::request, .since = quiet_, .bound = bound_};
     if (in_copy)
       out.circumstances.push_back("the run ended at " + to_text(world_.now()) +
@@ -235,9 +288,9 @@ class ProgressJudge {
     if (!hopeless_.why.empty()) return verdicts::NotJudged{hopeless_.why};
     if (!waits.asked()) return verdicts::NotJudged{"no client asks in the quiet time"};
     for (const Wait& wait : waits.all()) {
-      if (is_undecided(wait) && (wait.bound_at || !wait.client))
+      if (is_undecided(wait) && (wait.bound_at || (!wait.client && wait.kind == nullptr)))
         return verdicts::NotJudged{"clients have stopped asking before a success"};
-      if (timing_of(wait, seen) == Timing::late)
+      if (is_late(wait) && wait.kind == nullptr)
         deadline_.note(seen, {.waited = wait.waited, .usual = usual_, .until = wait.until});
     }
     if (!deadline_.longest()) return verdicts::Holds{};
@@ -249,7 +302,9 @@ class ProgressJudge {
   Time quiet_;
   Duration usual_;
   Deadline deadline_;
+  Deadline of_kinds_;
   Duration bound_;
+  const verdicts::Traffic& traffic_;
   HopelessClients hopeless_;
 };
 
@@ -293,11 +348,11 @@ std::optional<std::string> progress_cannot_fail(const Scenario& scenario, Time b
   return "no client asks in the quiet time";
 }
 
-verdicts::Finding judge_progress(const Run& run) {
+verdicts::Finding judge_progress(const Run& run, const verdicts::Traffic& traffic) {
   if (has_only_steps(run.scenario())) return verdicts::NotJudged{kOnlySteps};
   if (auto why = cannot_fail(kProgressWithin, run.world().now() - run.quiet_from())) return verdicts::NotJudged{*std::move(why)};
   if (!run.over()) return verdicts::NotJudged{};
-  return ProgressJudge(run.scenario(), run.world(), run.quiet_from()).finding();
+  return ProgressJudge(run, traffic).finding();
 }
 
 }  // namespace sim

@@ -24,12 +24,12 @@ void add_cluster_claims(Spec<ApiServer>& s) {
   s.always("budgets-kept", "no eviction leaves fewer healthy pods than a disruption budget demands", EachChange<BudgetsKept>{},
            when_told());
   s.eventually("controllers-rest", "no controller, scheduler or kubelet has anything left to do", OnceASecond{unrest},
-               sim::check::usually(60_s));
+               sim::check::patiently(60_s));
   s.eventually("workloads-complete", "every workload has its number of pods, available and of its version", OnceASecond{incomplete},
-               sim::check::usually(120_s));
+               sim::check::patiently(120_s));
   s.always("jobs-succeed", "no Job fails, and no pod without a controller", EachChange<JobsSucceed>{}, when_told());
   s.eventually("drains-finish", "no drain is blocked by a disruption budget, or by a pod that does not end",
-               OnceASecond{blocked_drain}, sim::check::usually(60_s));
+               OnceASecond{blocked_drain}, sim::check::patiently(60_s));
   s.conformance("actions-apply",
                 "each action of the scenario finds its object, a rollback an earlier revision, and no apply is refused");
   s.sometimes("taken-over", "the controllers go on at another node, or after a restart");
@@ -103,7 +103,7 @@ Spec<Kubelet> kubelet_spec() {
       {"taints", "the taints of its Node, as in \"dedicated=db:NoSchedule\""},
   });
   s.eventually("containers-stay-up", "no container is in a crash loop, or has died of its own failure", ContainersStayUp{},
-               sim::check::usually(30_s));
+               sim::check::patiently(30_s));
   s.conformance("images-run", "the protocol of an image accepts its settings and its mutant");
   s.sometimes("restarted", "a container ends, and is started again");
   s.sometimes("too-old", "a watch cannot resume, so the kubelet lists its pods again");

@@ -1,0 +1,45 @@
+// The claim behind Spec::leads_to(): for each key, a request leads to an answer.
+#pragma once
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+#include <type_traits>
+#include <utility>
+
+#include "sim/check/cluster.hpp"
+
+namespace sim::check::detail {
+
+template <class N, class Requested, class IsAnswered>
+class LeadsTo {
+ public:
+  LeadsTo(Requested requested, IsAnswered is_answered) : requested_(std::move(requested)), is_answered_(std::move(is_answered)) {}
+
+  void see(const Cluster<N>& cluster, NodeId changed) {
+    for (const Key& key : requested_(cluster, changed)) open_.try_emplace(key, cluster.now());
+    forget_answered(cluster);
+  }
+
+  Violation operator()(const Cluster<N>& cluster, NodeId /*changed*/) {
+    forget_answered(cluster);  // a crash may be an answer, and see() is not called for it
+    if (open_.empty()) return {};
+    const auto& [key, since] = *std::ranges::min_element(open_, {}, [](const auto& request) { return request.second; });
+    cluster.report_owed_since(since);
+    cluster.report_backlog([&] { return open_.size(); });
+    return "the request " + cluster.text(key) + " of " + to_text(in_whole_ms(since - Time{})) + " has no answer";
+  }
+
+ private:
+  using Key = std::ranges::range_value_t<std::invoke_result_t<Requested&, const Cluster<N>&, NodeId>>;
+
+  void forget_answered(const Cluster<N>& cluster) {
+    std::erase_if(open_, [&](const auto& request) { return is_answered_(cluster, request.first); });
+  }
+
+  Requested requested_;
+  IsAnswered is_answered_;
+  std::map<Key, Time> open_;  // when each was first requested
+};
+
+}  // namespace sim::check::detail
