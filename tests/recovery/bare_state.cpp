@@ -10,6 +10,7 @@
 #include "protocols/eventual/dynamo/node.hpp"
 #include "protocols/gossip/rumour/node.hpp"
 #include "protocols/gossip/swim/node.hpp"
+#include "protocols/services/service/node.hpp"
 #include "protocols/transactions/saga/node.hpp"
 #include "protocols/transactions/saga/service.hpp"
 
@@ -176,6 +177,41 @@ Defect replicas_are_equal(Samples samples) {
     if (Defect defect = rows_are_equal(world)) return defect;
   }
   return {};
+}
+
+Defect hints_are_delivered(const World& world) {
+  for (const Group& members : groups_of<dynamo::Node>(world)) {
+    const Group hosts = working(world, members);
+    for (const NodeId id : hosts) {
+      for (const auto& [hint, record] : world.node_as<dynamo::Node>(id)->hints) {
+        if (std::ranges::count(hosts, hint.owner) > 0)
+          return name_of(world, id) + " keeps a hint for " + name_of(world, hint.owner);
+      }
+    }
+  }
+  return {};
+}
+
+Breakers state_of_breakers(Samples samples) {
+  using protocols::services::Node;
+  Breakers out = Breakers::closed;
+  for (const Group& members : groups_of<Node>(samples.back())) {
+    for (const NodeId id : members) {
+      const auto is_closed = [&](const World& world) {
+        return std::ranges::all_of(world.node_as<Node>(id)->dependencies, [](const auto& dependency) {
+          return dependency.breaker.state == protocols::resilience::BreakerState::closed;
+        });
+      };
+      const auto has_moved = [&](const World& world) {
+        return !std::ranges::equal(world.node_as<Node>(id)->dependencies, samples.back().node_as<Node>(id)->dependencies,
+                                   [](const auto& a, const auto& b) { return a.breaker.since == b.breaker.since; });
+      };
+      if (!runs(samples.back(), id) || std::ranges::all_of(samples, is_closed)) continue;
+      if (std::ranges::none_of(samples, has_moved)) return Breakers::open_for_good;
+      out = Breakers::flapping;
+    }
+  }
+  return out;
 }
 
 }  // namespace tests::recovery

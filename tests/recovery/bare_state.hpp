@@ -24,5 +24,11 @@ Defect sagas_end(Samples samples);
 Defect members_are_known(Samples samples);
 /// Are the replicas of gossip, Dynamo and the CRDTs equal at all times?
 Defect replicas_are_equal(Samples samples);
+/// Does Dynamo keep no hint for a host that works?
+Defect hints_are_delivered(const sim::World& world);
+
+enum class Breakers : std::uint8_t { closed, open_for_good, flapping };
+/// Is each breaker of each service closed at all times, or is one never?
+Breakers state_of_breakers(Samples samples);
 
 }  // namespace tests::recovery

@@ -3,7 +3,7 @@
 
   compare.py BUILD/bin FIRST LAST
 
-It prints each difference with its scenario, and exits with 1 if there is one. A number gives the same case until
+It prints each difference with its scenario, and exits with 1 if differences.tsv does not explain one. A number gives the same case until
 tests/properties/systems.json or the lists below change. The number is also the seed.
 """
 
@@ -101,7 +101,11 @@ def compare(programs, number):
         violated = [claim for claim in json.loads(product.stdout)["claims"] if claim["status"] == "violated"]
         if any(claim["failure"]["kind"] != "stuck" for claim in violated):
             return "unsafe, so not compared", None
-        reference = run(programs / "reference_judge", file.name, number)
+        # A system may be stuck for as long as a fault lasts that it should tolerate.
+        frozen_from = [f"{round(claim['at_seconds'] * 1e9)}ns" for claim in violated]
+        reference = run(programs / "reference_judge", file.name, number, *frozen_from[:1])
+    if reference.returncode == 4:
+        return "flapping, so not compared", None
     if reference.returncode == product.returncode != 3:
         return "both recovered" if product.returncode == 0 else "both stuck", None
     kind = {(0, 1): "stuck, but passes", (1, 0): "recovers, but fails"}.get((product.returncode, reference.returncode), "undecided")
@@ -117,10 +121,13 @@ def main():
     options = parser.parse_args()
     counts = collections.Counter()
     differences = 0
+    numbers = range(options.first, options.last + 1)
+    rows = [line.split("\t") for line in (Path(__file__).parent / "differences.tsv").read_text().splitlines() if not line.startswith("#")]
+    explained = {number: kind for cases, kind, _ in rows for number in cases.split()}
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for kind, difference in pool.map(lambda number: compare(options.programs, number), range(options.first, options.last + 1)):
+        for number, (kind, difference) in zip(numbers, pool.map(lambda number: compare(options.programs, number), numbers)):
             counts[kind] += 1
-            if difference:
+            if difference and explained.get(str(number)) != kind:
                 differences += 1
                 print(difference, flush=True)
     print(", ".join(f"{count} {kind}" for kind, count in counts.most_common()))

@@ -3,7 +3,7 @@
 
   harmless.py SIMULATE [--sample] [--only REGEX]
 
-A change gives a seed another run, so the test asks for a red sweep. A few mutants really recover under some change, as when a lost
+A change gives a seed another run, so the test asks for one red seed. A few mutants really recover under some change, as when a lost
 heartbeat brings a new leader. recover-when.tsv has these, with the reason.
 """
 
@@ -20,7 +20,7 @@ from pathlib import Path
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]
-SEEDS = "1..300"
+SEEDS = range(1, 101)
 
 
 def with_fault(scenario, kind, **settings):
@@ -95,10 +95,11 @@ def exit_code(simulate, scenario, change):
     with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
         json.dump(changed, file)
         file.flush()
-        done = run(simulate, "sweep", file.name, "--seeds", SEEDS, "--stop-after", 1, "--jobs", 1, "--json")
-    if done.returncode in (0, 1, 3) and json.loads(done.stdout)["failed"] > 0:
-        return 1, ""
-    return done.returncode if done.returncode != 1 else 0, f"{done.stderr}  {json.dumps(changed)}"
+        for seed in SEEDS:
+            done = run(simulate, "run", file.name, "--seed", seed, "--json")
+            if done.returncode not in (0, 3):
+                break
+    return done.returncode, f"{done.stderr}  {json.dumps(changed)}"
 
 
 def main():

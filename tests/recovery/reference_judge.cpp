@@ -1,10 +1,14 @@
 // The slow and obvious twin of the judges of liveness: does the system recover at all?
 //
-//   reference_judge SCENARIO.json SEED
+//   reference_judge SCENARIO.json SEED [TIME]
 //
 // It runs the seed without claims, and lets it go on without new faults for 20 s, then for five times as long, and so on. The
 // system has recovered if one such period shows no defect. It shares no bound and no excuse with the product: only a node that is
-// down, paused or cut off from all others owes nothing. The exit code is 0 for recovered, 1 for stuck, and 3 after too many events.
+// down, paused or cut off from all others owes nothing. With TIME, the faults of that moment stay for good.
+//
+// The exit code is 0 for recovered, 1 for stuck, 3 after too many events, and 4 if breakers open and close for ever, as under heavy
+// loss. That is neither.
+#include <algorithm>
 #include <cstdint>
 #include <fstream>
 #include <iostream>
@@ -22,9 +26,10 @@
 namespace {
 
 using namespace sim::literals;
+using tests::recovery::Breakers;
 using tests::recovery::Defect;
 
-enum Exit : std::uint8_t { recovered = 0, stuck = 1, bad_input = 2, too_many_events = 3 };
+enum Exit : std::uint8_t { recovered = 0, stuck = 1, bad_input = 2, too_many_events = 3, flapping = 4 };
 
 constexpr std::uint64_t kMaxEvents = 20'000'000;
 constexpr std::int64_t kSamples = 16;
@@ -70,28 +75,34 @@ sim::World without_clients(sim::World world) {
     pause.kind = sim::FaultKind::pause;
     pause.target.nodes.assign(clients.begin(), clients.end());
     world.schedule(world.now(), pause);
+    go_on(world, world.now());
   }
+  world.freeze_faults();
   return world;
 }
 
-Defect defect_in_next(sim::Run& run, sim::World& at_rest, sim::Duration period) {
-  const sim::Time middle = run.world().now() + period / 2;
-  const std::vector<sim::World> samples = sample(run.world(), period);
+Defect defect_in(tests::recovery::Samples samples, const sim::Run& run, sim::World& at_rest, sim::Duration period) {
+  const sim::Time middle = samples.front().now() + period / 2;
   if (Defect defect = tests::recovery::logs_are_applied(samples)) return defect;
   if (Defect defect = tests::recovery::sagas_end(samples)) return defect;
   if (Defect defect = tests::recovery::members_are_known(samples)) return defect;
   if (Defect defect = operations_succeed(run.history(), middle)) return defect;
   go_on(at_rest, middle);
-  return tests::recovery::replicas_are_equal(sample(at_rest, period / 2));
+  if (Defect defect = tests::recovery::replicas_are_equal(sample(at_rest, period / 2))) return defect;
+  return tests::recovery::hints_are_delivered(at_rest);
 }
 
-Exit judge(const sim::Scenario& scenario, std::uint64_t seed) {
+Exit judge(const sim::Scenario& scenario, std::uint64_t seed, sim::Time frozen_from) {
   sim::Run run(scenario, seed, {.claims = false, .history = false});
-  run.finish();
+  go_on(run.world(), std::min(frozen_from, scenario.duration));
   sim::World at_rest = without_clients(run.world());
+  run.world().freeze_faults();
   Defect defect;
+  Breakers breakers{};
   for (const sim::Duration period : {20_s, 100_s, 500_s}) {
-    defect = defect_in_next(run, at_rest, period);
+    const std::vector<sim::World> samples = sample(run.world(), period);
+    breakers = tests::recovery::state_of_breakers(samples);
+    defect = breakers == Breakers::closed ? defect_in(samples, run, at_rest, period) : "a breaker is not closed";
     if (is_spent(run.world()) || is_spent(at_rest)) {
       std::cout << "too many events until " << to_text(run.world().now()) << '\n';
       return too_many_events;
@@ -101,6 +112,10 @@ Exit judge(const sim::Scenario& scenario, std::uint64_t seed) {
       return recovered;
     }
   }
+  if (breakers == Breakers::flapping) {
+    std::cout << "a breaker opens and closes until " << to_text(run.world().now()) << '\n';
+    return flapping;
+  }
   std::cout << "stuck until " << to_text(run.world().now()) << ": " << *defect << '\n';
   return stuck;
 }
@@ -109,8 +124,9 @@ Exit judge(const sim::Scenario& scenario, std::uint64_t seed) {
 
 int main(int argc, char** argv) {
   const std::vector<std::string> arguments(argv + 1, argv + argc);
-  if (arguments.size() != 2) {
-    std::cerr << "usage: reference_judge SCENARIO.json SEED\n";
+  const auto frozen_after = sim::parse_duration(arguments.size() == 3 ? arguments[2] : "24h");
+  if (arguments.size() < 2 || arguments.size() > 3 || !frozen_after) {
+    std::cerr << "usage: reference_judge SCENARIO.json SEED [TIME]\n";
     return bad_input;
   }
   std::ifstream file(arguments[0]);
@@ -124,5 +140,5 @@ int main(int argc, char** argv) {
   const sim::Loaded loaded = sim::load_scenario(*document, registry);
   for (const sim::Error& error : loaded.errors) std::cerr << error.where << ": " << error.what << '\n';
   if (!loaded.scenario) return bad_input;
-  return judge(*loaded.scenario, std::stoull(arguments[1]));
+  return judge(*loaded.scenario, std::stoull(arguments[1]), sim::Time{} + *frozen_after);
 }

@@ -317,7 +317,8 @@ Violation FalsePositivesAreRare::operator()(const Cluster& cluster, sim::NodeId 
 
 bool EveryoneProbes::lacks(const Cluster& cluster, std::size_t place) const {
   const sim::NodeId id = cluster.members()[place];
-  if (!cluster.up(id) || cluster.cut_off(id, id)) return false;
+  const auto is_out_of_reach = [&](sim::NodeId other) { return other == id || cluster.cut_off(id, other); };
+  if (!cluster.up(id) || std::ranges::all_of(cluster.members(), is_out_of_reach)) return false;
   const Node& node = cluster.node(id);
   if (node.dead + std::size_t{1} >= node.members.size()) return false;  // nobody is left to probe
   const auto expected = static_cast<std::uint64_t>(std::min<std::int64_t>(20, (30_s).ns / node.config.probe_interval.ns));

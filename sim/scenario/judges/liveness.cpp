@@ -58,7 +58,7 @@ TimedClaim::TimedClaim(GroupClaim claim, const Run& run)
 // Both the programs of a run and the traffic between its systems show only while it goes on.
 void TimedClaim::update_deadline(const Scene& scene) {
   deadline_.restrict_to(scene.traffic.around(scene.run.scenario(), std::span(&group, 1)));
-  if (has_real_programs(scene.run)) deadline_.end_patience();
+  if (!affords_patience(scene.run)) deadline_.end_patience();
 }
 
 ClaimInOvertime TimedClaim::overtime(const Run& run) const {
@@ -147,6 +147,8 @@ void TimedClaim::hold(const Run& run, NodeId changed) {
 Duration TimedClaim::stays(const Scene& scene) {
   if (!info->usual || info->stays == Duration{}) return info->stays;
   if (scene.run.scenario().liveness == LivenessRule::scaled) return {};
+  // A system may have a thousand inner groups, and each would need its own copy. The claims of their system show if one flaps.
+  if (group >= scene.run.scenario().systems.size() && !info->at_rest) return {};
   if (!stays_) {
     update_deadline(scene);
     stays_ = std::min(deadline_.stretched(info->stays), info->stays * kMaxStretch);

@@ -25,16 +25,16 @@ bool only_degrades(const Fault& fault) {
 
 }  // namespace
 
-bool has_real_programs(const Run& run) {
-  return std::ranges::any_of(run.protocols(), [](const check::SystemInfo* protocol) {
-    return protocol != nullptr && (protocol->programs != nullptr || protocol->costs.start > 0);
-  });
+bool affords_patience(const Run& run) {
+  return run.options().only.empty() && std::ranges::none_of(run.protocols(), [](const check::SystemInfo* protocol) {
+           return protocol != nullptr && (protocol->programs != nullptr || protocol->costs.start > 0);
+         });
 }
 
-Overtime::Overtime(const World& world)
-    : world_(world),
-      patient_until_(work() + kPatientEvents),
-      last_event_(work() + std::max(kMinEvents, world.counters().events * kMaxEventsFactor)) {}
+Overtime::Overtime(const Run& run)
+    : world_(run.world()),
+      patient_until_(work() + (affords_patience(run) ? kPatientEvents : 0)),
+      last_event_(work() + std::max(kMinEvents, world_.counters().events * kMaxEventsFactor)) {}
 
 // As in a run, a node that gives up for a reason that is not the protocol's leaves the claim undecided.
 std::optional<GaveUp> Overtime::gave_up() const {
@@ -81,7 +81,7 @@ void Overtime::end_degradations() {
 
 ClaimInOvertime::ClaimInOvertime(const Run& run, const check::AnyClaim& claim, Deadline deadline, std::uint32_t group,
                                  bool everywhere)
-    : overtime_(run.world()),
+    : overtime_(run),
       claim_(claim.clone()),
       deadline_(std::move(deadline)),
       group_(group),
@@ -92,7 +92,7 @@ ClaimInOvertime::ClaimInOvertime(const Run& run, const check::AnyClaim& claim, D
 
 void ClaimInOvertime::come_to_rest(const Scenario& scenario) {
   overtime_.stop_clients();
-  overtime_.stop_random_loss(scenario);
+  if (!deadline_.is_patient()) overtime_.stop_random_loss(scenario);
   deadline_.come_to_rest();
 }
 

@@ -27,13 +27,14 @@ inline constexpr const char* kDidNotStay = "it had been true, and did not stay s
 /// Whether the event that makes the claim true can be too late. A plain `eventually` misses its bound only if it is false after it.
 inline bool is_punctual(const check::ClaimInfo& info) { return info.per_request || (info.stays > Duration{} && !info.usual); }
 
-/// Whether real programs take part. A copy has to start them again, and each of its events is expensive: it has no patience.
-bool has_real_programs(const Run& run);
+/// Whether a wait may go on beyond its limit. Real programs are too expensive for that. So are the runs that check only one claim:
+/// searches make thousands of them, and confirm what they keep with a whole run.
+bool affords_patience(const Run& run);
 
 /// The copy of the world.
 class Overtime {
  public:
-  explicit Overtime(const World& world);
+  explicit Overtime(const Run& run);
 
   const World& world() const { return world_; }
   /// As World::step(). It also returns false when the copy is spent().
@@ -74,7 +75,7 @@ class ClaimInOvertime {
   /// `everywhere`: the claim looks at the events of all groups.
   ClaimInOvertime(const Run& run, const check::AnyClaim& claim, Deadline deadline, std::uint32_t group, bool everywhere);
 
-  /// The clients stop and every message arrives, as convergence assumes. The claim is told so.
+  /// The clients stop, as convergence assumes, and the claim is told so. If it is not patient, no message is lost any more.
   void come_to_rest(const Scenario& scenario);
 
   /// What an `eventually` claim waits for.

@@ -188,7 +188,8 @@ class Waits {
 class ProgressJudge {
  public:
   ProgressJudge(const Run& run, const verdicts::Traffic& traffic)
-      : scenario_(run.scenario()),
+      : run_(run),
+        scenario_(run.scenario()),
         world_(run.world()),
         quiet_(run.quiet_from()),
         usual_(scenario_.usual_progress()),
@@ -199,7 +200,7 @@ class ProgressJudge {
     deadline_.be_patient();
     of_kinds_.ask_only_for_recovery();
     for (Deadline* deadline : {&deadline_, &of_kinds_}) deadline->begin_patience(quiet_);
-    if (verdicts::has_real_programs(run)) end_patience();
+    if (!verdicts::affords_patience(run)) end_patience();
   }
 
   verdicts::Finding finding() && {
@@ -217,7 +218,7 @@ class ProgressJudge {
       }
       if (std::ranges::none_of(waits.all(), [&](const Wait& wait) { return goes_on(wait, seen()); })) break;
       if (copy && copy->spent()) return copy->undecided();
-      if (!copy) copy.emplace(world_);
+      if (!copy) copy.emplace(run_);
       const Time limit = seen().now() + std::max({bound_ / kAttempts, (seen().now() - world_.now()) / 2, 1_ms});
       while (copy->step(limit)) {
       }
@@ -297,6 +298,7 @@ class ProgressJudge {
     return verdicts::Slow{.took = deadline_.longest()->waited, .why = deadline_.why_slow()};
   }
 
+  const Run& run_;
   const Scenario& scenario_;
   const World& world_;
   Time quiet_;
