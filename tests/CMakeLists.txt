@@ -57,6 +57,10 @@ add_executable(reference_judge recovery/reference_judge.cpp recovery/bare_state.
 target_link_libraries(reference_judge PRIVATE faultline)
 faultline_warnings(reference_judge)
 faultline_script_test(recovery.known ${CMAKE_CURRENT_SOURCE_DIR}/recovery/known.sh $<TARGET_FILE:reference_judge>)
+foreach(part IN ITEMS compare harmless)
+  faultline_script_test(recovery.${part} ${CMAKE_CURRENT_SOURCE_DIR}/recovery/samples.sh ${part})
+  set_tests_properties(recovery.${part} PROPERTIES LABELS long TIMEOUT 900)
+endforeach()
 
 # tests/cli/*.sh drive the command; $SIMULATE is its path.
 file(GLOB scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} cli/*.sh)

@@ -67,6 +67,13 @@ bool is_cut_off(const World& world, NodeId client, const ClientPlan& group) {
   return !servers.empty() && std::all_of(servers.begin(), servers.end(), dead);
 }
 
+/// Whether a fault keeps a client from asking for good.
+bool is_held_off(const World& world, NodeId client, const ClientPlan& group) {
+  const auto servers = first_hops(world, group);
+  const auto dead = [&](NodeId server) { return world.network().dead(client, server) || world.network().dead(server, client); };
+  return world.paused(client) || (!servers.empty() && std::ranges::all_of(servers, dead));
+}
+
 /// Whether a group has never had a success, and has given up a request in the quiet time.
 bool only_gives_up(const std::vector<ClientRequest>& requests, const ClientPlan& group, Time quiet) {
   bool gave_up = false;
@@ -115,7 +122,8 @@ HopelessClients hopeless_clients(const Scenario& scenario, const World& world, T
     std::string why = trouble_of_target(scenario, world, group);
     if (why.empty() && only_gives_up(requests, group, quiet)) why = impatience_of(scenario, world, n);
     for (const NodeId client : group.members) {
-      if (!why.empty() || is_cut_off(world, client, group)) out.clients.insert(client);
+      const bool is_excused = scenario.liveness != LivenessRule::scaled && is_held_off(world, client, group);
+      if (!why.empty() || is_excused || is_cut_off(world, client, group)) out.clients.insert(client);
     }
     if (!why.empty()) out.why = scenario.name_of(group.members.front()) + " " + why;
   }

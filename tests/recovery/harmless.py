@@ -20,7 +20,7 @@ from pathlib import Path
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]
-SEEDS = range(1, 101)
+SEEDS = 100
 
 
 def with_fault(scenario, kind, **settings):
@@ -35,6 +35,9 @@ def lose(scenario, share):
 
 
 def add_bystander(scenario):
+    # Beside another system, nodes would get other names.
+    if len(scenario["systems"]) == 1 and isinstance(count := scenario["systems"][0]["nodes"], int):
+        scenario["systems"][0]["nodes"] = [f"n{number}" for number in range(1, count + 1)]
     config = {"heartbeat_interval": "30s"}
     scenario["systems"].append({"name": "bystander", "protocol": "failure-detector", "nodes": ["by1", "by2"], "config": config})
     link = {"from": "by1", "to": "by2", "loss": "90%", "latency": "2s"}
@@ -89,17 +92,26 @@ def mutants(simulate):
             yield scenario
 
 
-def exit_code(simulate, scenario, change):
-    changed = copy.deepcopy(scenario)
-    CHANGES[change](changed)
+def first_failure(simulate, scenario, seeds):
     with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
-        json.dump(changed, file)
+        json.dump(scenario, file)
         file.flush()
-        for seed in SEEDS:
+        for seed in range(1, seeds + 1):
             done = run(simulate, "run", file.name, "--seed", seed, "--json")
             if done.returncode not in (0, 3):
                 break
-    return done.returncode, f"{done.stderr}  {json.dumps(changed)}"
+    return done.returncode, f"{done.stderr}  {json.dumps(scenario)}"
+
+
+def exit_code(simulate, scenario, change):
+    changed = copy.deepcopy(scenario)
+    CHANGES[change](changed)
+    code, details = first_failure(simulate, changed, SEEDS)
+    if code in (0, 3) and "quiet" not in change:
+        # Clients get less done, so a log that is never cut takes longer to grow.
+        set_quiet(changed, 90)
+        code, _ = first_failure(simulate, changed, 3)
+    return code, details
 
 
 def main():

@@ -203,12 +203,14 @@ bool HintsDelivered::waits(const Cluster& cluster, const Watched& it) {
   return at != hints.end() && at->second.row == it.row;
 }
 
+// While clients write, new hints come, and replace those that are stuck. At rest, none may be left.
 Violation HintsDelivered::operator()(const Cluster& cluster, sim::NodeId) {
-  if (watched_ && waits(cluster, *watched_)) {
-    if (cluster.now() - watched_->since < kSoon) return {};
+  const auto answer = [&]() -> Violation {
+    if (!cluster.at_rest() && cluster.now() - watched_->since < kSoon) return {};
     return cluster.name(watched_->host) + " still has a hint of " + key_text(watched_->hint.key) + " for " +
            cluster.name(watched_->hint.owner);
-  }
+  };
+  if (watched_ && waits(cluster, *watched_)) return answer();
   watched_.reset();
   for (const sim::NodeId id : hosts_) {
     if (!cluster.up(id)) continue;
@@ -216,7 +218,7 @@ Violation HintsDelivered::operator()(const Cluster& cluster, sim::NodeId) {
       const Watched next{id, hint, record.row, cluster.now()};
       if (!waits(cluster, next)) continue;
       watched_ = next;
-      return {};
+      return answer();
     }
   }
   return {};

@@ -39,8 +39,9 @@ void add_claims(sim::check::Spec<Node>& s) {
   s.converges("nothing-lost", "a confirmed write stays until a later one replaces it; with siblings, only one that knew it",
               NothingLost{}, sim::check::patiently(6_s))
       .stays_for(1_s, 250_ms);
-  s.eventually("hints-delivered", "no host keeps a hint for a replica that it can reach", HintsDelivered{},
-               sim::check::patiently(6_s));
+  s.converges("hints-delivered", "no host keeps a hint for a replica that it can reach", HintsDelivered{},
+              sim::check::patiently(6_s))
+      .stays_for({});
   s.always("never-back", "a replica never goes back to a value that it had replaced", NeverBack(false));
   s.always("deleted-stays-deleted", "a replica that had a deletion never gets the old value again", NeverBack(true));
   s.always("reads-meet-writes", "strict quorums with R + W > N: a read gets every write that was confirmed before it began",

@@ -5,14 +5,12 @@
 #include <span>
 #include <utility>
 
-#include "sim/scenario/judges/overtime.hpp"
-
 namespace sim::verdicts {
 
 namespace {
 
-/// In a shorter quiet time, the waits that the last faults have caused may not even begin.
-constexpr Duration kMinQuiet = 1_s;
+/// In a shorter quiet time, a claim may not even notice what the last faults have caused. A copy makes up for the rest.
+constexpr Duration kMinQuiet = 2_s;
 /// Settings stretch the time for which a claim must stay true, but by no more than this.
 constexpr std::int64_t kMaxStretch = 10;
 
@@ -111,7 +109,7 @@ void TimedClaim::finish_waits(const Scene& scene) {
   const Run& run = scene.run;
   const World& world = run.world();
   const bool waits = deadline_.last_wait() && asked_at_ - deadline_.last_wait()->until <= kBetweenLooks;
-  const Time begun_by = std::max(world.now(), run.quiet_from() + kMinQuiet);
+  const Time begun_by = is_too_early(run) ? run.quiet_from() + kMinQuiet : world.now();
   if ((!waits && begun_by == world.now()) || deadline_.excuses(world.now())) return;
   update_deadline(scene);
   ClaimInOvertime copy = overtime(run);
@@ -269,6 +267,12 @@ void TimedClaim::take_last_look(const Scene& scene, Time last_event) {
   check_eventual(scene, members(scene.run.world()).front());
 }
 
+bool TimedClaim::is_too_early(const Run& run) const {
+  const bool is_planned = group < run.scenario().systems.size();
+  return is_planned && deadline_.is_patient() && !run.scenario().stated_bound(name) &&
+         run.world().now() < run.quiet_from() + kMinQuiet;
+}
+
 void TimedClaim::give_overtime(const Scene& scene) {
   const Run& run = scene.run;
   if (!is_eventual_) {
@@ -278,7 +282,8 @@ void TimedClaim::give_overtime(const Scene& scene) {
   // A copy that has to start its nodes again is too expensive for a mere hope of evidence.
   const bool may_learn = answer_ == Answer::no_evidence && run.protocols()[group]->costs.start == 0;
   const bool must_stay_on = answer_ == Answer::yes && !info->at_rest && run.world().now() - true_since_ < stays(scene);
-  if (!scene.standing.is_violated && (answer_ == Answer::no || may_learn || must_stay_on))
+  const bool may_relapse = answer_ == Answer::yes && is_too_early(run);
+  if (!scene.standing.is_violated && (answer_ == Answer::no || may_learn || must_stay_on || may_relapse))
     decide_in_overtime(scene, Clients::go_on);
   if (!scene.standing.is_violated && info->at_rest) decide_in_overtime(scene, Clients::stop);
   // Claims excuse nodes that are not in touch. If none are, that leaves nothing.
@@ -295,10 +300,10 @@ void TimedClaim::decide_in_overtime(const Scene& scene, Clients clients) {
   update_deadline(scene);
   ClaimInOvertime copy = overtime(run);
   if (at_rest) copy.come_to_rest(run.scenario());
-  const bool is_true = !at_rest && answer_ == Answer::yes;
-  const std::optional<Time> since = at_rest ? world.now() : false_since_;
+  std::optional<Time> since = at_rest ? world.now() : false_since_;
+  if (!at_rest && answer_ == Answer::yes && is_too_early(run)) since = copy.until_false(run.quiet_from() + kMinQuiet);
   Recovery recovery{.finding = Holds{}, .at = true_since_};
-  if (!is_true)
+  if (since || answer_ != Answer::yes)
     recovery = copy.until_true({.info = info, .false_since = since, .judged_from = judged_from(run), .factor = kAfterTheEnd});
   // Replicas need not stay equal while clients write.
   if (recovery.finding.is<Holds>() && at_rest == info->at_rest && stays(scene) > Duration{})

@@ -7,12 +7,10 @@
 
 #include "sim/scenario/deadline.hpp"
 #include "sim/scenario/judges/group_claim.hpp"
+#include "sim/scenario/judges/overtime.hpp"
 #include "sim/scenario/judges/traffic.hpp"
 
 namespace sim::verdicts {
-
-class ClaimInOvertime;
-struct Recovery;
 
 /// The run as the judge of time sees it.
 struct Scene {
@@ -33,7 +31,7 @@ class TimedClaim : public GroupClaim {
     scene.standing.asking = name.c_str();
     if (!is_eventual_) return check_timely(scene, changed);
     const World& world = scene.run.world();
-    if (sees_) memory->see(world, members(world), changed);
+    if (sees_) show_event(*memory, deadline_, world, members(world), changed);
     if (world.now() >= scene.run.quiet_from() && world.now() >= next_look_) check_eventual(scene, changed.id);
   }
 
@@ -61,6 +59,8 @@ class TimedClaim : public GroupClaim {
   void hold(const Run& run, NodeId changed);
   Overdue overdue(const Run& run) const;
   void fail_eventual(const Scene& scene, NodeId changed, Failure failure);
+  /// Whether the run has ended too soon after its faults for a patient claim.
+  bool is_too_early(const Run& run) const;
   /// How long it must stay true. 0: it need not.
   Duration stays(const Scene& scene);
   /// Whether it must be true at every event from its exact bound on.

@@ -117,7 +117,7 @@ std::optional<Sight> ClaimInOvertime::next(Duration most) {
     if (!everywhere_ && world().directory().system_of[index(step.node)] != group_) continue;
     const Sight changed = sight_of(step.node);
     if (!changed.up) continue;
-    if (claim_->sees()) claim_->see(world(), world().directory().systems[group_].members, changed);
+    if (claim_->sees()) show_event(*claim_, deadline_, world(), world().directory().systems[group_].members, changed);
     return changed;
   }
   return overtime_.spent() ? std::nullopt : any_member();
@@ -172,6 +172,18 @@ Recovery ClaimInOvertime::until_true(Wait wait) {
       past_limit = std::move(found);
   }
   return without_answer();
+}
+
+std::optional<Time> ClaimInOvertime::until_false(Time until) {
+  Time next_look{};
+  while (world().now() < until) {
+    const std::optional<Sight> changed = next(kBetweenLooks);
+    if (!changed) break;
+    if (world().now() < next_look) continue;
+    next_look = world().now() + kBetweenLooks;
+    if (ask(*changed).is<Failure>()) return world().now();
+  }
+  return std::nullopt;
 }
 
 Recovery ClaimInOvertime::until_it_stays(const check::ClaimInfo& info, Duration stays, Time true_since) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 
 #include "sim/check/finding.hpp"
@@ -30,6 +31,13 @@ inline bool is_punctual(const check::ClaimInfo& info) { return info.per_request 
 /// Whether a wait may go on beyond its limit. Real programs are too expensive for that. So are the runs that check only one claim:
 /// searches make thousands of them, and confirm what they keep with a whole run.
 bool affords_patience(const Run& run);
+
+/// Calls see(). A patient claim has the same excuses there as when it is asked.
+inline void show_event(check::AnyClaim& claim, Deadline& deadline, const World& world, std::span<const NodeId> members,
+                       Sight changed) {
+  if (deadline.is_patient()) changed.referee = &deadline;
+  claim.see(world, members, changed);
+}
 
 /// The copy of the world.
 class Overtime {
@@ -86,6 +94,8 @@ class ClaimInOvertime {
     std::int64_t factor = 1;            ///< see Deadline::is_stuck()
   };
   Recovery until_true(Wait wait);
+  /// When it is false again, if that is before the given time.
+  std::optional<Time> until_false(Time until);
   /// Until it has been true for `stays` without a break. It is true now, and has been since `true_since`.
   Recovery until_it_stays(const check::ClaimInfo& info, Duration stays, Time true_since);
 
