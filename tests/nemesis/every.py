@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Sweeps every stock scenario with `--set nemesis=default`. Each must end, and hold unless the scenario itself explains why not.
 
-A failure is explained if the scenario is meant to fail, if the seed holds without the scenario's own faults and bounds, or if
-given-up.tsv names the setting that gives up the claim.
+A failure is explained if the scenario is meant to fail or expects certain results of its steps, if the seed holds without the
+scenario's own faults and bounds, or if given-up.tsv says why it does not promise the claim.
 """
 
 import argparse
@@ -33,7 +33,7 @@ def run(simulate, scenario, seed):
     if done.returncode not in (0, 1, 3):
         return done.returncode, done.stderr.strip()
     report = json.loads(done.stdout)
-    return done.returncode, report.get("violation") or report.get("undecided_by") or ""
+    return done.returncode, report.get("violation") or " ".join(report.get("undecided_by") or [])
 
 
 def result(simulate, name, seed, given_up):
@@ -41,9 +41,11 @@ def result(simulate, name, seed, given_up):
     code, claim = run(simulate, scenario, seed)
     if code == 0:
         return "holds"
-    if code in (1, 3) and not claim.startswith("run.ends"):
-        if scenario.get("expect", "").startswith("violation") or (name, claim.split(":")[0]) in given_up:
+    if code in (1, 3) and "run.ends" not in claim:
+        if scenario.get("expect", "").startswith("violation") or claim == "clients.steps" or (name, claim) in given_up:
             return "explained"
+        if code == 3 and all(group.get("operations") == 1 for group in scenario.get("clients", [{}])):
+            return "explained"  # a fault has hit the only operation
         bare = {key: value for key, value in scenario.items() if key not in OWN_FAULTS_AND_BOUNDS}
         if bare != scenario and run(simulate, bare, seed)[0] == 0:
             return "explained"

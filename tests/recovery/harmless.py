@@ -25,6 +25,8 @@ SEEDS = 100
 
 def with_fault(scenario, kind, **settings):
     """At all nodes of all systems, from the start. A core decides by itself which faults last."""
+    if scenario.get("quiet") == scenario["duration"]:
+        scenario["duration"] = f"{seconds(scenario['duration']) + 1:g}s"
     lasts = {} if "core" in scenario else {"for": "forever"}
     names = [system.get("name", system["protocol"]) for system in scenario["systems"] if system.get("nodes")]
     scenario["faults"] = scenario.get("faults", []) + [{"at": "1ms", **lasts, kind: name, **settings} for name in names]

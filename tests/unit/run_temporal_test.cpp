@@ -141,7 +141,9 @@ TEST_CASE("a claim that must stay true holds exactly if its system settles, and 
         {"on_for", text(lamp.on_for)}, {"off_for", text(lamp.off_for)}, {"settles_after", text(lamp.settles_after)}};
     INFO(Value(config).to_json());
     CHECK(judged("lamp", config, "exact").status == holds_if(settles && on_for_good <= kQuiet + kBound));
-    CHECK(judged("lamp", config, "patient").status == holds_if(settles));
+    const ClaimReport patient = judged("lamp", config, "patient");
+    CHECK(patient.status == holds_if(settles));
+    if (settles) CHECK((patient.took > Duration{}) == (on_for_good > kQuiet + kBound));
     CHECK(judged("lamp", config, "at-rest").status == holds_if(settles));
     CHECK(judged("lamp", config, "once").status == ClaimStatus::holds);
   }

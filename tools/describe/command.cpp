@@ -41,6 +41,7 @@ std::string claims_of(const check::SystemInfo& system, std::string_view wanted, 
     if (claim.kind == check::ClaimKind::eventually)
       note += (claim.usual ? ", usually within " : ", within ") + to_text(claim.within);
     if (claim.kind == check::ClaimKind::always && claim.usual) note += ", in time";
+    if (claim.patient) note += ", patient";
     out += entry(system.name + "." + claim.name, note, claim.doc);
   }
   return out.empty() && (wanted != "promise" || system.histories.empty()) ? "" : fmt::format("\n{}\n{}", title, out);

@@ -33,8 +33,9 @@ void add_claims(sim::check::Spec<Node>& s) {
   s.always("lease-goes-on", "lease, stored-lease: if a leader has gone, there is another one soon after its lease", LeaseGoesOn{});
   s.eventually("leader-exists", "all live processes follow one live leader; with bully it is the largest of them", LeaderExists{},
                sim::check::patiently(10_s));
-  s.eventually("leader-stays", "a leader is not replaced without need: there is no new one for the length of three leases",
-               LeaderStays{}, sim::check::patiently(10_s));
+  s.eventually_always("leader-stays", "a leader is not replaced without need: there is no new one for the length of three leases",
+                      LeaderStays{}, sim::check::patiently(10_s))
+      .stays_for(3_s, 100_ms);
   s.eventually("election-ends", "ring: once everybody knows the leader, nobody sends anything any more", ElectionEnds{},
                sim::check::patiently(10_s));
   s.sometimes("leader-replaced", "another process than before becomes the leader", LeaderReplaced{});

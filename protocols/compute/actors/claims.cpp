@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "sim/check/out_of_reach.hpp"
+
 namespace protocols::actors {
 
 namespace {
@@ -130,7 +132,7 @@ Violation program_ends(const Nodes& nodes, NodeId) {
 Violation shards_find_homes(const Nodes& nodes, NodeId) {
   for (const NodeId id : nodes.members()) {
     const Region& region = nodes.node(id).region;
-    if (nodes.up(id) && !region.buffers.empty())
+    if (nodes.up(id) && !region.buffers.empty() && !sim::check::is_out_of_reach(nodes, id, nodes.members()))
       return nodes.name(id) + " still buffers messages for shard " + std::to_string(region.buffers.begin()->first);
   }
   return {};

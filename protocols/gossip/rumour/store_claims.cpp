@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "protocols/parts/kv/client.hpp"
+#include "sim/check/out_of_reach.hpp"
 
 namespace protocols::gossip {
 
@@ -361,8 +362,7 @@ Violation RumoursDie::operator()(const Cluster& cluster, sim::NodeId changed) {
     for (const auto& [key, told] : told_[id]) {
       if (now - told.since <= most) continue;
       // A site loses interest only by the answers of others.
-      const auto is_out_of_reach = [&](sim::NodeId other) { return other == id || cluster.cut_off(id, other); };
-      if (cluster.members().size() > 1 && std::ranges::all_of(cluster.members(), is_out_of_reach)) break;
+      if (sim::check::is_out_of_reach(cluster, id, cluster.members())) break;
       return cluster.name(id) + " has told the same version of key " + std::to_string(key) + " for " + to_text(now - told.since) +
              ", and still does";
     }

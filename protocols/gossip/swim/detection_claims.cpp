@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "sim/check/out_of_reach.hpp"
+
 namespace protocols::swim {
 
 namespace {
@@ -317,8 +319,7 @@ Violation FalsePositivesAreRare::operator()(const Cluster& cluster, sim::NodeId 
 
 bool EveryoneProbes::lacks(const Cluster& cluster, std::size_t place) const {
   const sim::NodeId id = cluster.members()[place];
-  const auto is_out_of_reach = [&](sim::NodeId other) { return other == id || cluster.cut_off(id, other); };
-  if (!cluster.up(id) || std::ranges::all_of(cluster.members(), is_out_of_reach)) return false;
+  if (!cluster.up(id) || sim::check::is_out_of_reach(cluster, id, cluster.members())) return false;
   const Node& node = cluster.node(id);
   if (node.dead + std::size_t{1} >= node.members.size()) return false;  // nobody is left to probe
   const auto expected = static_cast<std::uint64_t>(std::min<std::int64_t>(20, (30_s).ns / node.config.probe_interval.ns));
@@ -329,7 +330,9 @@ Violation EveryoneProbes::operator()(const Cluster& cluster, sim::NodeId changed
   const Node& node = cluster.node(changed);
   Seen& seen = at_place(seen_, cluster, changed);
   if (node.probe.open && std::exchange(seen.sequence, node.probe.sequence) != node.probe.sequence) ++seen.probes;
-  seen.healthy = seen.healthy || node.health == 0;
+  // Under heavy loss, health is never good. But it gets better with each answer.
+  seen.healthy = seen.healthy || node.health == 0 || node.health < seen.health;
+  seen.health = node.health;
   seen.synced = seen.synced || (node.joining == 0 && !node.syncing);
   for (std::size_t looked = 0; looked < cluster.members().size() && !lacks(cluster, place_); ++looked)
     place_ = (place_ + 1) % cluster.members().size();

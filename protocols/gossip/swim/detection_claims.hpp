@@ -186,6 +186,7 @@ class EveryoneProbes {
     std::uint32_t sequence = 0;
     bool healthy = false;
     bool synced = false;
+    std::uint32_t health = 0;
   };
   bool lacks(const Cluster& cluster, std::size_t place) const;
   std::vector<Seen> seen_;

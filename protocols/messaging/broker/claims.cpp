@@ -403,6 +403,7 @@ Violation OldRecordsGo::operator()(const Cluster& cluster, sim::NodeId) {
       clean_.emplace(id, partition);
     }
   }
+  clean_.clear();  // each must be clean again and again
   return {};
 }
 

@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include "sim/check/out_of_reach.hpp"
+
 namespace protocols::queue {
 
 namespace {
@@ -123,6 +125,7 @@ Violation EverybodyIsServed::operator()(const Consumers& cluster, sim::NodeId) {
     bool served = !cluster.up(id) || consumer.phase == Phase::working || !judged(consumer) ||
                   (consumer.answers != answers && consumer.phase != Phase::redriving);
     for (const sim::NodeId server : cluster.members(consumer.config.queue)) served = served || knows(server, id);
+    served = served || sim::check::is_out_of_reach(cluster, id, cluster.members(consumer.config.queue));
     if (!served) return cluster.name(id) + " has had " + std::to_string(answers) + " answers from the queue, and no more since";
     waiting_.erase(waiting_.begin());
   }

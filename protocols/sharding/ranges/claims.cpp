@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "sim/check/out_of_reach.hpp"
+
 namespace protocols::ranges {
 namespace {
 
@@ -284,7 +286,9 @@ Violation CopiesComplete::operator()(const Cluster& cluster, sim::NodeId) {
     const Due& due = waiting_.back();
     const auto current = [&](const auto& it) { return it.second.generation == due.generation; };
     const std::uint64_t has = applied(due.store, due.generation);
-    if (has < due.entry && cluster.up(due.store) && std::any_of(directory->shards.begin(), directory->shards.end(), current))
+    const bool is_owed =
+        has < due.entry && cluster.up(due.store) && !sim::check::is_out_of_reach(cluster, due.store, cluster.members());
+    if (is_owed && std::any_of(directory->shards.begin(), directory->shards.end(), current))
       return cluster.name(due.store) + " has applied " + text(has) + " entries of generation " + text(due.generation) +
              ", but not entry " + text(due.entry);
     waiting_.pop_back();

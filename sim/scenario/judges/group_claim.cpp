@@ -113,6 +113,11 @@ void add_ailments(Failure& failure, const World& world, const Scenario& scenario
   for (const NodeId id : ailing_nodes(world)) failure.nodes.push_back(world.directory().node_names[index(id)]);
 }
 
+void add_strictness(Failure& failure, const Scenario& scenario, const std::string& claim) {
+  if (scenario.liveness == LivenessRule::strict && !scenario.stated_bound(claim))
+    failure.circumstances.emplace_back("the run is strict, so the system may only be slow");
+}
+
 // A claim may ask for nodes only when it is in doubt, and one such moment says little. So its members must still be apart.
 std::optional<std::string> lasting_excuse(const GroupClaim& claim, const Run& run, bool is_patient) {
   const check::Excuses& excuses = claim.excuses;
@@ -125,10 +130,10 @@ std::optional<std::string> lasting_excuse(const GroupClaim& claim, const Run& ru
   const auto has_partner = [&](NodeId id) {
     return std::ranges::any_of(members, [&](NodeId other) { return other != id && in_touch(id, other); });
   };
-  if (excuses.nodes.only_excused() && std::ranges::none_of(members, works)) return "faults have affected all its nodes throughout";
-  if (!excuses.pairs.only_excused() || members.size() < 2 || std::ranges::any_of(members, has_partner)) return std::nullopt;
-  if (is_patient) return "its nodes could never reach each other";
-  return "it needs nodes without faults, on links with less than 5 % of loss";
+  const bool has_no_node = excuses.nodes.only_excused() && std::ranges::none_of(members, works);
+  const bool has_no_pair = excuses.pairs.only_excused() && members.size() > 1 && std::ranges::none_of(members, has_partner);
+  if (!has_no_node && !has_no_pair) return std::nullopt;
+  return is_patient ? "its nodes could never work together" : "it needs nodes without faults, on links with less than 5 % of loss";
 }
 
 ClaimReport report_of(std::string name, std::string kind, Finding finding) {

@@ -73,6 +73,8 @@ std::optional<NodeId> named_member(const World& world, const GroupClaim& claim, 
 Failure located(Failure failure, const Run& run, const GroupClaim& claim, NodeId node);
 /// Adds the faults that are still active to the failure of a claim about time.
 void add_ailments(Failure& failure, const World& world, const Scenario& scenario);
+/// Says so if a claim with a usual bound may have failed only because the scenario is strict.
+void add_strictness(Failure& failure, const Scenario& scenario, const std::string& claim);
 
 /// Why the claim has judged nothing, if it has had an excuse throughout the run. `is_patient`: see Cluster::in_touch().
 std::optional<std::string> lasting_excuse(const GroupClaim& claim, const Run& run, bool is_patient);

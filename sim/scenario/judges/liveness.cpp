@@ -45,6 +45,7 @@ bool has_quiet_time(const Run& run) { return run.quiet_from() < run.scenario().d
 TimedClaim::TimedClaim(GroupClaim claim, const Run& run)
     : GroupClaim(std::move(claim)),
       is_eventual_(info->kind == check::ClaimKind::eventually),
+      is_exact_(!info->usual || run.scenario().stated_bound(name) || run.scenario().liveness == LivenessRule::strict),
       sees_(memory->sees()),
       born_(run.world().now()),
       within_(run.scenario().bound_of(name, info->within)),
@@ -127,6 +128,7 @@ void TimedClaim::finish_waits(const Scene& scene) {
 // `wait`: the one that a copy of the run has followed, if the bound is not exact.
 void TimedClaim::fail_timely(const Run& run, Failure failure, const std::optional<Deadline::Lateness>& wait, Time copy_until,
                              NodeId node) {
+  add_strictness(failure, run.scenario(), name);
   failure.kind = wait ? FailureKind::stuck : FailureKind::invariant;
   if (wait)
     failure.overdue = {
@@ -154,17 +156,29 @@ Duration TimedClaim::stays(const Scene& scene) {
   return *stays_;
 }
 
+// A claim that stays_for() less than its bound expects relapses, as a leader does on a lossy network.
+bool TimedClaim::is_watched_throughout() const {
+  return info->stays > Duration{} && !info->at_rest && (!info->usual || info->stays == info->within);
+}
+
+// Such a claim has taken until its last relapse was over.
+void TimedClaim::note_settling(const World& world, Time judged_from, Time settled) {
+  if (is_exact_ || !is_watched_throughout() || settled - judged_from <= within_) return;
+  deadline_.note(world, {.waited = settled - judged_from, .usual = within_, .until = settled});
+}
+
 // While a claim is true, it is checked only sometimes, unless a short relapse matters.
 void TimedClaim::note_true(const Scene& scene, NodeId changed) {
   const Run& run = scene.run;
   const Time now = run.world().now();
   hold(run, changed);
   if (answer_ != Answer::yes) true_since_ = now;
+  if (answer_ == Answer::no) note_settling(run.world(), judged_from(run), now);
   answer_ = Answer::yes;
   false_since_.reset();
   next_look_ = info->per_request ? now : now + within_ / kLooksPerBound;
   if (info->at_rest || stays(scene) == Duration{}) return;
-  const Time watched_from = stays_exactly() ? judged_from(run) + within_ : run.scenario().duration - stays(scene);
+  const Time watched_from = is_watched_throughout() ? judged_from(run) + within_ : run.scenario().duration - stays(scene);
   next_look_ = std::min(next_look_, std::max(now + info->stay_step, watched_from));
 }
 
@@ -195,7 +209,7 @@ void TimedClaim::note_true(const Scene& scene, NodeId changed) {
   if (stays_exactly()) false_since_ = judged_from(run);
   if (const std::optional<Time> owed_since = deadline_.take_owed_since()) false_since_ = owed_since;
   false_since_ = std::max(*false_since_, judged_from(run));  // an intervention may have delayed the quiet time
-  if (is_punctual(*info)) unmet_ = *found.as<Failure>();
+  if (is_punctual()) unmet_ = *found.as<Failure>();
   if (now - *false_since_ >= within_) judge_wait(scene, changed, *found.as<Failure>());
 }
 
@@ -209,9 +223,11 @@ void TimedClaim::judge_wait(const Scene& scene, NodeId changed, Failure failure)
   if (!deadline_.is_stuck(run.world(), now, waited, info->within)) {
     if (deadline_.excuses(now)) return;
     ClaimInOvertime copy = overtime(run);
-    const Recovery recovery = copy.until_true({.info = info, .false_since = false_since_, .judged_from = judged_from(run)});
+    const Recovery recovery =
+        copy.until_true({.info = info, .false_since = false_since_, .judged_from = judged_from(run), .is_punctual = is_punctual()});
     if (!recovery.finding.is<Failure>()) return heed(copy, recovery);
     failure.overdue->copy_until = recovery.at;
+    if (info->per_request) failure.what = recovery.finding.as<Failure>()->what;  // older requests may have got their answers
   }
   if (stays_exactly() && true_at_) failure.circumstances.emplace_back(kDidNotStay);
   fail_eventual(scene, changed, std::move(failure));
@@ -233,6 +249,7 @@ Overdue TimedClaim::overdue(const Run& run) const {
 void TimedClaim::fail_eventual(const Scene& scene, NodeId changed, Failure failure) {
   const Run& run = scene.run;
   const NodeId node = named_member(run.world(), *this, failure).value_or(changed);
+  if (info->usual) add_strictness(failure, run.scenario(), name);
   add_ailments(failure, run.world(), run.scenario());
   finding_ = located(std::move(failure), run, *this, node);
   scene.standing.is_violated = true;
@@ -304,10 +321,16 @@ void TimedClaim::decide_in_overtime(const Scene& scene, Clients clients) {
   if (!at_rest && answer_ == Answer::yes && is_too_early(run)) since = copy.until_false(run.quiet_from() + kMinQuiet);
   Recovery recovery{.finding = Holds{}, .at = true_since_};
   if (since || answer_ != Answer::yes)
-    recovery = copy.until_true({.info = info, .false_since = since, .judged_from = judged_from(run), .factor = kAfterTheEnd});
+    recovery = copy.until_true({.info = info,
+                                .false_since = since,
+                                .judged_from = judged_from(run),
+                                .factor = kAfterTheEnd,
+                                .is_punctual = is_punctual()});
   // Replicas need not stay equal while clients write.
-  if (recovery.finding.is<Holds>() && at_rest == info->at_rest && stays(scene) > Duration{})
-    recovery = copy.until_it_stays(*info, stays(scene), recovery.at);
+  if (recovery.finding.is<Holds>() && at_rest == info->at_rest && stays(scene) > Duration{}) {
+    recovery = copy.until_it_stays(*info, stays(scene), recovery.at, !stays_exactly());
+    if (recovery.finding.is<Holds>()) note_settling(copy.world(), judged_from(run), recovery.at);
+  }
   if (const auto* stuck = recovery.finding.as<Failure>()) {
     Failure failure = *stuck;
     const Overdue::From from = at_rest ? Overdue::From::rest : Overdue::From::end_of_run;

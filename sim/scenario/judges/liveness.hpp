@@ -63,8 +63,13 @@ class TimedClaim : public GroupClaim {
   bool is_too_early(const Run& run) const;
   /// How long it must stay true. 0: it need not.
   Duration stays(const Scene& scene);
+  /// Whether each relapse after its bound counts, and not only its state in the end.
+  bool is_watched_throughout() const;
   /// Whether it must be true at every event from its exact bound on.
-  bool stays_exactly() const { return info->stays > Duration{} && !info->usual; }
+  bool stays_exactly() const { return is_exact_ && is_watched_throughout(); }
+  /// Whether the event that makes it true can be too late. A plain `eventually` misses its bound only if it is false after it.
+  bool is_punctual() const { return info->per_request || stays_exactly(); }
+  void note_settling(const World& world, Time judged_from, Time settled);
 
   void update_deadline(const Scene& scene);
   ClaimInOvertime overtime(const Run& run) const;
@@ -73,6 +78,7 @@ class TimedClaim : public GroupClaim {
   Time judged_from(const Run& run) const { return std::max(run.quiet_from(), born_); }
 
   bool is_eventual_;
+  bool is_exact_;
   bool sees_;  // see() needs every event, although the claim is judged later
   Answer answer_ = Answer::none;
   Time next_look_{};

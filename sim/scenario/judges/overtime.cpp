@@ -144,8 +144,9 @@ Recovery ClaimInOvertime::until_true(Wait wait) {
   const Time began = world().now();
   const Duration usual = wait.info->within;
   const Duration bound = deadline_.bound(usual);
+  std::optional<Time> oldest_request;
   std::optional<Finding> past_limit;  // evidence that fades during a patient wait is no recovery
-  std::optional<Finding> unmet;       // see is_punctual()
+  std::optional<Finding> unmet;       // the answer at the last event
   for (std::optional<Sight> changed = any_member(); changed; changed = next(bound / kLooksPerBound)) {
     const Time now = world().now();
     const auto is_stuck = [&](std::int64_t factor) {
@@ -154,6 +155,10 @@ Recovery ClaimInOvertime::until_true(Wait wait) {
     if (unmet && is_stuck(wait.factor)) return {*std::move(unmet), now};
     Finding found = ask(*changed);
     const std::optional<Time> owed_since = deadline_.take_owed_since();
+    if (owed_since > oldest_request) {  // an answer is progress
+      oldest_request = owed_since;
+      deadline_.begin_patience(now);
+    }
     if (found.is<Holds>() || owed_since > wait.false_since) {
       if (wait.false_since) note_if_late(*wait.false_since, usual);
       if (found.is<Holds>() || owed_since > began) return {Holds{}, now};
@@ -166,7 +171,7 @@ Recovery ClaimInOvertime::until_true(Wait wait) {
     }
     if (!wait.false_since) wait.false_since = now;
     if (is_stuck(wait.factor)) return {std::move(found), now};
-    if (is_punctual(*wait.info)) unmet = found;
+    if (wait.is_punctual) unmet = found;
     const Duration waited = now - *wait.false_since;
     if (!past_limit && waited >= usual * wait.factor && deadline_.is_past_limit(world(), now, waited, usual, wait.factor))
       past_limit = std::move(found);
@@ -186,9 +191,8 @@ std::optional<Time> ClaimInOvertime::until_false(Time until) {
   return std::nullopt;
 }
 
-Recovery ClaimInOvertime::until_it_stays(const check::ClaimInfo& info, Duration stays, Time true_since) {
+Recovery ClaimInOvertime::until_it_stays(const check::ClaimInfo& info, Duration stays, Time true_since, bool may_relapse) {
   const Time began = world().now();
-  const bool may_relapse = info.usual;
   if (may_relapse) deadline_.ask_only_for_recovery();
   const Duration between_looks = info.stay_step > Duration{} ? info.stay_step : stays / kLooksPerBound;
   std::optional<Time> unbroken_since = true_since;
@@ -206,7 +210,7 @@ Recovery ClaimInOvertime::until_it_stays(const check::ClaimInfo& info, Duration 
       return {std::move(failure), now};
     }
     if (!unbroken_since) unbroken_since = now;
-    if (now - *unbroken_since >= stays) return {Holds{}, began};
+    if (now - *unbroken_since >= stays) return {Holds{}, *unbroken_since};
   }
   return without_answer();
 }

@@ -25,9 +25,6 @@ inline constexpr Duration kBetweenLooks = 200_ms;
 /// For the failure of a claim that must stay true from an exact bound on.
 inline constexpr const char* kDidNotStay = "it had been true, and did not stay so";
 
-/// Whether the event that makes the claim true can be too late. A plain `eventually` misses its bound only if it is false after it.
-inline bool is_punctual(const check::ClaimInfo& info) { return info.per_request || (info.stays > Duration{} && !info.usual); }
-
 /// Whether a wait may go on beyond its limit. Real programs are too expensive for that. So are the runs that check only one claim:
 /// searches make thousands of them, and confirm what they keep with a whole run.
 bool affords_patience(const Run& run);
@@ -92,12 +89,14 @@ class ClaimInOvertime {
     std::optional<Time> false_since{};  ///< empty: it has only lacked evidence
     Time judged_from{};                 ///< it may lack evidence for one bound from then on
     std::int64_t factor = 1;            ///< see Deadline::is_stuck()
+    bool is_punctual = false;           ///< the event that makes it true can be too late
   };
   Recovery until_true(Wait wait);
   /// When it is false again, if that is before the given time.
   std::optional<Time> until_false(Time until);
-  /// Until it has been true for `stays` without a break. It is true now, and has been since `true_since`.
-  Recovery until_it_stays(const check::ClaimInfo& info, Duration stays, Time true_since);
+  /// Until it has been true for `stays` without a break. It is true now, and has been since `true_since`. The result has the
+  /// beginning of that time.
+  Recovery until_it_stays(const check::ClaimInfo& info, Duration stays, Time true_since, bool may_relapse);
 
   /// For an `always` claim that found this wait too long. `faults_go_on`: the quiet time has not begun.
   Recovery until_in_time(const Deadline::Lateness& suspicion, bool faults_go_on);

@@ -276,11 +276,12 @@ class ProgressJudge {
     if (wait.kind != nullptr) out.anomaly = std::string(wait.kind) + "s do not succeed";
     out.what = "no " + std::string(wait.kind != nullptr ? wait.kind : "request") + " of " +
                (wait.client ? out.where.node : "any client") + " succeeded from " + to_text(wait.since) + " to " +
-               to_text(in_copy ? wait.until : *wait.bound_at);
+               to_text(in_copy ? check::in_whole_ms(wait.until - Time{}) : *wait.bound_at - Time{});
     out.overdue = {.from = verdicts::Overdue::From::request, .since = quiet_, .bound = bound_};
     if (in_copy)
       out.circumstances.push_back("the run ended at " + to_text(world_.now()) +
                                   ", and a copy of it went on without further faults");
+    if (wait.kind == nullptr) verdicts::add_strictness(out, scenario_, kProgressClaim);
     verdicts::add_ailments(out, world_, scenario_);
     return out;
   }

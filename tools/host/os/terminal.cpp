@@ -135,6 +135,7 @@ std::string brief(Duration d) {
     const char* name;
   };
   constexpr std::array<Unit, 3> units{{{1'000'000'000, "s"}, {1'000'000, "ms"}, {1'000, "us"}}};
+  if (d >= 999'500_ms) return fmt::format("{:.0f}s", static_cast<double>(d.ns) / 1e9);  // three digits would need an exponent
   for (const Unit& unit : units) {
     if (d.ns * 2000 >= unit.ns * 1999)
       return fmt::format("{:.3g}{}", static_cast<double>(d.ns) / static_cast<double>(unit.ns), unit.name);
