@@ -83,12 +83,12 @@ grep -v '^scenarios/mutants/service-.*keeps the default "retry_after"' "$scratch
 
 # No operation succeeds: the servers never stand for election.
 sleepy='systems.0.config={"election_timeout_min": "1h", "election_timeout_max": "2h"}'
-calm 0 run --set "$sleepy" --set "$only"
-says 'verdict every claim holds; 100.0% of requests failed; no operation of any client succeeded'
-calm 0 run --set "$sleepy" --set "$only" --set 'faults=[{"at": "3s", "for": "1s", "kill": "n1"}]' --json
-says '"verdict":"ok".*"warnings":\[{"name":"no-success"'
-calm 0 sweep --set "$sleepy" --set "$only" --seeds 4..6
-says 'verdict every claim holds in 3 seeds; 100.0% of requests failed; no operation of any client succeeded in 3 seeds, first 4'
+calm 3 run --set "$sleepy" --set "$only"
+says 'verdict undecided: the service was not checked; 100.0% of requests failed; no operation of any client succeeded'
+calm 3 run --set "$sleepy" --set "$only" --set 'faults=[{"at": "3s", "for": "1s", "kill": "n1"}]' --json
+says '"verdict":"undecided".*"warnings":\[{"name":"no-success"'
+calm 3 sweep --set "$sleepy" --set "$only" --seeds 4..6
+says 'verdict undecided: no violation in 3 seeds; 100.0% of requests failed; no operation of any client succeeded in 3 seeds, first 4'
 calm 0 run --set 'faults=[{"at": "0s", "kill": "store"}]' --set quiet=0s
 says 'operations 0 ok'
 lacks 'no operation of any client succeeded'

@@ -33,7 +33,8 @@ at 890s 1 1 --set duration=900s --set "$twice"
 
 # Without the cloud's control plane, the pods wait.
 at 110s 1 2 --set 'faults=[{"at": "20s", "crash": "cloud"}]'
-exits 1 "$SIMULATE" run $scenario --set "systems.2.config={\"hosts\": 1, \"vcpus\": 4}" --set 'checks=["cluster-autoscaler.pods-get-machines"]'
+exits 1 "$SIMULATE" run $scenario --set "systems.2.config={\"hosts\": 1, \"vcpus\": 4}" --set 'checks=["cluster-autoscaler.pods-get-machines"]' \
+  --strict
 says out 'pods wait for 2 more machines'
 exits 2 "$SIMULATE" run $scenario --set systems.4.config.group=others
 says err 'cloud has no group "others"'

@@ -52,7 +52,7 @@ holds 1..2 crdt.json
 holds 1..2 crdt.json --set systems.0.config.style=delta
 holds 1..2 crdt.json --set 'faults=[{"at": "1s", "crash": "n1"}]' --set core=majority
 violates crdt-pn-counter.forgotten crdt.json --set systems.0.config.style=delta --set systems.0.mutant=acks-ignored \
-  --set systems.0.config.delta_buffer=10000
+  --set systems.0.config.delta_buffer=10000 --strict
 
 # ---- Polls of records that the history does not name.
 cat >broker.json <<'END'

@@ -108,7 +108,12 @@ cat >far.json <<'END'
  "network": {"links": [{"from": "c1", "to": "db", "latency": "1200ms"}]}, "duration": "20s", "quiet": "15s"}
 END
 not_judged "c1 gives up after 2s, and the fastest answer takes 2" far.json
-holds 1..3 plain.json --set 'network={"latency": "400ms"}' --set 'checks=["quorum.clients-served"]'
-holds 1..3 plain.json --set systems.0.fsync=1500ms --set 'checks=["quorum.clients-served"]'
-holds 1..3 plain.json --set systems.0.cost=20ms --set clients.0.count=40 --set 'checks=["quorum.clients-served"]'
+excuses() { # OPTION...: clients-served accuses nobody, though it may have nothing to judge.
+  "$SIMULATE" sweep --jobs 1 --seeds 1..3 plain.json --set 'checks=["quorum.clients-served"]' "$@" >out 2>&1 || [ $? -eq 3 ] ||
+    fail "$*: $(cat out)"
+}
+excuses --set 'network={"latency": "400ms"}'
+grep -q 'quorum.clients-served: not judged in 3 seeds' out || fail "a claim without anything to judge holds: $(cat out)"
+excuses --set systems.0.fsync=1500ms
+excuses --set systems.0.cost=20ms --set clients.0.count=40
 exit 0

@@ -79,6 +79,7 @@ for text in 1m30s '5 s' '30 secs' 1.5S .5h '2 Days' '7 millis' '3 microseconds' 
   schema=0 reader=0
   echo "$text" | grep -qE "$pattern" || schema=2
   "$SIMULATE" run "$plain" --set duration=1ms --set "clients.0.think=\"$text\"" >/dev/null 2>&1 || reader=$?
+  [ "$reader" -ne 3 ] || reader=0 # the run is too short for an answer
   [ "$schema" -eq "$reader" ] || fail "the schema and the reader disagree about \"$text\""
 done
 

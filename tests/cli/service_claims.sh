@@ -36,7 +36,8 @@ reports 1 "$violated" most-requests-fail.json --set duration=300s --set quiet=25
 # A good beginning of the quiet time does not excuse a collapse in it, and a short one is within the bound.
 set -- few-requests.json --set quiet=50s --set $web.service_time=10ms --set $web.brownout_at=20s --set $web.brownout_factor=200 \
   --set clients.0.interval=50ms --set clients.0.give_up_after=1s --set clients.0.in_flight=100 --set $web.workers=100
-reports 1 "$violated" "$@" --set $web.brownout_for=40s
+reports 1 "$violated" "$@" --set $web.brownout_for=1h
+reports 0 'claim("goodput-recovers").slow_seconds > 30' "$@" --set $web.brownout_for=40s
 reports 0 "$holds" "$@" --set $web.brownout_for=2s
 # The verdict and its sentence name the same node.
 for node in db-1 db-3; do

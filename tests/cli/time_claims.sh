@@ -58,6 +58,22 @@ exits 0 "$SIMULATE" shrink "$bundle" --out small.json
 exits 1 "$SIMULATE" replay small.json
 says out 'violation of gossip.convergence'
 
+# ---- Patience, and its editions.
+recovery=$FAULTLINE_SOURCE_DIR/tests/recovery
+reports 0 'claim("raft.keeps-up").slow_seconds > 100' "$recovery/recovers/catching-up.json"
+reports 1 'claim("raft.keeps-up").message | contains("strict")' "$recovery/recovers/catching-up.json" --strict
+reports 1 '.violation == "raft.keeps-up"' "$recovery/recovers/catching-up.json" --set liveness=scaled --bundle slow.json
+# As release 0.4 wrote it.
+jq 'del(.patient, .scenario.liveness)' slow.json >released.json
+exits 1 "$SIMULATE" replay released.json
+exits 1 "$SIMULATE" run "$recovery/stuck/follower-stuck.json" --bundle stuck.json
+exits 1 "$SIMULATE" replay stuck.json
+reports 1 '.violation == "raft.keeps-up"' "$recovery/stuck/follower-stuck.json" --set duration=8500ms --set quiet=500ms
+reports 0 'claim("raft.steady-leader") | .status == "not-judged" and (.message | contains("5 %"))' \
+  "$recovery/stuck/follower-stuck.json" --set systems.0.mutant=
+reports 0 'claim("gossip.convergence").message | contains("cannot reach")' silent.json --set 'systems.0.config={}' \
+  --set 'faults=[{"at": "1s", "for": "forever", "partition": "n1"}]'
+
 # ---- Faults.
 cat >start.json <<'END'
 {"name": "start", "systems": [{"protocol": "election", "nodes": 3}], "skip": ["election.largest-wins"],

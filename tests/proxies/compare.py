@@ -57,7 +57,7 @@ def simulated(simulate: str, setting: Setting) -> dict[str, Any]:
         json.dump(scenario_of(setting), file)
         file.flush()
         run = subprocess.run([simulate, "run", file.name, "--json"], capture_output=True, text=True)
-    if run.returncode != 0:
+    if run.returncode not in (0, 3):  # in some settings no request can succeed
         sys.exit(f"{setting.name}: exit code {run.returncode}\n{run.stderr}{run.stdout[:1000]}")
     report = json.loads(run.stdout)
     clients, measures = report["clients"], report["measures"]

@@ -193,13 +193,14 @@ Defect hints_are_delivered(const World& world) {
 }
 
 Breakers state_of_breakers(Samples samples) {
+  using protocols::resilience::BreakerState;
   using protocols::services::Node;
   Breakers out = Breakers::closed;
   for (const Group& members : groups_of<Node>(samples.back())) {
     for (const NodeId id : members) {
       const auto is_closed = [&](const World& world) {
         return std::ranges::all_of(world.node_as<Node>(id)->dependencies, [](const auto& dependency) {
-          return dependency.breaker.state == protocols::resilience::BreakerState::closed;
+          return dependency.breaker.state == BreakerState::closed || dependency.breaker.state == BreakerState::disabled;
         });
       };
       const auto has_moved = [&](const World& world) {

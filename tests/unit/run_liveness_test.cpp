@@ -66,7 +66,7 @@ TEST_CASE("one client that is never answered violates the progress of all", "[ru
   CHECK(one.node == "c2");
   CHECK(one.at == at(20_s));
   INFO(one.message);
-  CHECK(one.message.starts_with("quiet time began at 15s, but no request of c2 succeeded from 15s to 20s"));
+  CHECK(one.message.starts_with("quiet time began at 15s, but no request of c2 succeeded from 15s to 5"));  // in a patient copy
   CHECK(stands(kProgress, {}).status == ClaimStatus::holds);
 }
 

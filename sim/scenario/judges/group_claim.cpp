@@ -122,7 +122,8 @@ void add_strictness(Failure& failure, const Scenario& scenario, const std::strin
 std::optional<std::string> lasting_excuse(const GroupClaim& claim, const Run& run, bool is_patient) {
   const check::Excuses& excuses = claim.excuses;
   if (run.scenario().liveness == LivenessRule::scaled) return std::nullopt;
-  if (excuses.own.only_excused()) return excuses.why;
+  const bool is_planned = claim.group < run.scenario().systems.size();  // an inner group may be asked before it is set up
+  if (is_planned && excuses.own.only_excused()) return excuses.why;
   const World& world = run.world();
   const std::span<const NodeId> members = claim.members(world);
   const auto in_touch = [&](NodeId a, NodeId b) { return is_patient ? world.connected(a, b) : world.in_touch(a, b); };

@@ -172,13 +172,13 @@ void TimedClaim::note_true(const Scene& scene, NodeId changed) {
   const Run& run = scene.run;
   const Time now = run.world().now();
   hold(run, changed);
-  if (answer_ != Answer::yes) true_since_ = now;
+  if (answer_ != Answer::yes) true_since_ = answer_ == Answer::none ? judged_from(run) : now;
   if (answer_ == Answer::no) note_settling(run.world(), judged_from(run), now);
   answer_ = Answer::yes;
   false_since_.reset();
   next_look_ = info->per_request ? now : now + within_ / kLooksPerBound;
   if (info->at_rest || stays(scene) == Duration{}) return;
-  const Time watched_from = is_watched_throughout() ? judged_from(run) + within_ : run.scenario().duration - stays(scene);
+  const Time watched_from = is_watched_throughout() ? now : run.scenario().duration - stays(scene);
   next_look_ = std::min(next_look_, std::max(now + info->stay_step, watched_from));
 }
 

@@ -14,6 +14,7 @@ namespace {
 constexpr std::uint64_t kMaxEventsFactor = 10;
 constexpr std::uint64_t kMinEvents = 2'000'000;
 constexpr std::uint64_t kPatientEvents = kMinEvents / 2;
+constexpr std::int64_t kLooksPerWait = 200;
 
 /// Whether nodes can still work under this fault, as View::connected() sees it.
 bool only_degrades(const Fault& fault) {
@@ -144,6 +145,10 @@ Recovery ClaimInOvertime::until_true(Wait wait) {
   const Time began = world().now();
   const Duration usual = wait.info->within;
   const Duration bound = deadline_.bound(usual);
+  // An answer may cost as much as the backlog, which grows while the system is stuck. A claim that needs no call for each event is
+  // asked less and less often beyond its limit.
+  const bool may_skip = !wait.is_punctual && (claim_->sees() || claim_->stateless());
+  Time next_look{};
   std::optional<Time> oldest_request;
   std::optional<Finding> past_limit;  // evidence that fades during a patient wait is no recovery
   std::optional<Finding> unmet;       // the answer at the last event
@@ -152,6 +157,7 @@ Recovery ClaimInOvertime::until_true(Wait wait) {
     const auto is_stuck = [&](std::int64_t factor) {
       return deadline_.is_stuck(world(), now, now - *wait.false_since, usual, factor);
     };
+    if (now < next_look) continue;
     if (unmet && is_stuck(wait.factor)) return {*std::move(unmet), now};
     Finding found = ask(*changed);
     const std::optional<Time> owed_since = deadline_.take_owed_since();
@@ -172,6 +178,7 @@ Recovery ClaimInOvertime::until_true(Wait wait) {
     if (!wait.false_since) wait.false_since = now;
     if (is_stuck(wait.factor)) return {std::move(found), now};
     if (wait.is_punctual) unmet = found;
+    if (past_limit && may_skip) next_look = now + (now - began) / kLooksPerWait;
     const Duration waited = now - *wait.false_since;
     if (!past_limit && waited >= usual * wait.factor && deadline_.is_past_limit(world(), now, waited, usual, wait.factor))
       past_limit = std::move(found);
