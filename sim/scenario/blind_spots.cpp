@@ -129,10 +129,6 @@ check::Caveats caveats_of(const Scenario& scenario, const Report& report) {
     const bool asked_for = scenario.asks_for(claim.name) || (starved(scenario, report) && asks_for_progress(scenario, claim.name));
     out.add_not_checked({claim.name, claim.message.empty() ? usual : claim.message, !violated && asked_for});
   }
-  // Most claims hold in a system that does nothing.
-  const bool has_no_success = report.clients.invoked > 0 && report.clients.ok == 0 && !has_only_steps(scenario);
-  if (has_no_success && !violated && scenario.liveness != LivenessRule::scaled)
-    out.add_not_checked({.what = "the service", .why = "no operation of any client succeeded", .asked_for = true});
   if (!report.judged()) out.add_not_checked({.what = "everything", .why = "no claim was judged", .asked_for = true});
   const std::size_t faults = left_out(scenario.plan, report.seed, scenario.faults_stop, scenario.node_names).size();
   if (report.spared) out.add_not_checked(spared_messages());

@@ -84,7 +84,7 @@ grep -v '^scenarios/mutants/service-.*keeps the default "retry_after"' "$scratch
 # No operation succeeds: the servers never stand for election.
 sleepy='systems.0.config={"election_timeout_min": "1h", "election_timeout_max": "2h"}'
 calm 3 run --set "$sleepy" --set "$only"
-says 'verdict undecided: the service was not checked; 100.0% of requests failed; no operation of any client succeeded'
+says 'verdict undecided: clients.succeed was not checked; 100.0% of requests failed; no operation of any client succeeded'
 calm 3 run --set "$sleepy" --set "$only" --set 'faults=[{"at": "3s", "for": "1s", "kill": "n1"}]' --json
 says '"verdict":"undecided".*"warnings":\[{"name":"no-success"'
 calm 3 sweep --set "$sleepy" --set "$only" --seeds 4..6

@@ -33,9 +33,11 @@ done
 END
 scenario 1 '"command": "sleep 99", "client": "sh reader.sh"' '"clients": [{"workload": "register", "think": "100ms"}], "duration": "4s"'
 sed -i 's/probe.py/reader.sh/' s.json
-ran 0
+ran 1
+says out 'no write of any client succeeded'
+ran 0 --set 'skip=["clients.progress"]'
 says out 'no put of the history succeeded'
-exits 3 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2
+exits 3 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2 --set 'skip=["clients.progress"]'
 
 # With shared keys, a slow client follows a fast one to its fresh keys.
 scenario 1 '"command": "sleep 99", "client": "if [ $NODE = c1 ]; then sh probe.py 0 0.1; else sh probe.py 0 1.5; fi"' \

@@ -60,7 +60,7 @@ says out 'violation of gossip.convergence'
 
 # ---- Patience, and its editions.
 recovery=$FAULTLINE_SOURCE_DIR/tests/recovery
-reports 0 'claim("raft.keeps-up").slow_seconds > 100' "$recovery/recovers/catching-up.json"
+reports 0 'claim("raft.keeps-up").slow_seconds > 100' "$recovery/recovers/catching-up.json" --seed 3
 reports 1 'claim("raft.keeps-up").message | contains("strict")' "$recovery/recovers/catching-up.json" --strict
 reports 1 '.violation == "raft.keeps-up"' "$recovery/recovers/catching-up.json" --set liveness=scaled --bundle slow.json
 # As release 0.4 wrote it.

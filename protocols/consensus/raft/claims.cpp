@@ -517,9 +517,13 @@ Violation leader_exists(const Cluster& cluster, sim::NodeId) {
     const Node& node = cluster.node(id);
     if (node.applier.pulse == log::Pulse::closed) return {};  // this log is over
     if (!cluster.up(id) || node.role != Role::leader) continue;
-    const Members own = members_of(cluster, node);
-    if (!own.is_quorum([&](sim::NodeId other) { return cluster.up(other) && cluster.node(other).term == node.term; })) continue;
-    if (node.members.voters.empty()) return {};
+    const auto follows = [&](sim::NodeId other) { return cluster.up(other) && cluster.node(other).term == node.term; };
+    const Members& own = node.members;
+    if (own.voters.empty()) {  // all members vote
+      if (static_cast<std::size_t>(std::ranges::count_if(cluster.members(), follows)) > cluster.members().size() / 2) return {};
+      continue;
+    }
+    if (!own.is_quorum(follows)) continue;
     const auto waits = [&](sim::NodeId other) { return !own.votes(other) && cluster.in_touch(id, other); };
     const Members wish = Members::of(cluster.members(), node.config.learners);
     const bool changed = own.everyone() == wish.everyone() && std::none_of(wish.voters.begin(), wish.voters.end(), waits);

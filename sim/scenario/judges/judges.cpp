@@ -40,6 +40,14 @@ void merge_namesakes(std::vector<ClaimReport>& claims) {
   claims = std::move(merged);
 }
 
+/// Most claims hold in a system that does nothing. Steps may be meant to fail.
+bool lacks_any_success(const Run& run, const Report& report) {
+  const Scenario& scenario = run.scenario();
+  if (report.clients.invoked == 0 || report.clients.ok > 0 || report.violation() != nullptr || report.gave_up()) return false;
+  const bool is_waived = scenario.liveness == LivenessRule::scaled || std::ranges::count(scenario.skipped, kProgressClaim) > 0;
+  return run.options().claims && run.options().only.empty() && !is_waived && !has_only_steps(scenario);
+}
+
 }  // namespace
 
 void Judges::add_group(const Run& run, std::uint32_t group) {
@@ -151,6 +159,10 @@ std::vector<ClaimReport> Judges::claims(const Run& run) const {
 void Judges::complete(const Run& run, Report& report) const {
   const Scenario& scenario = run.scenario();
   report.claims = claims(run);
+  if (lacks_any_success(run, report)) {
+    const Undecided nothing{.limit = Limit::nothing_owed, .reason = "no operation of any client succeeded"};
+    report.claims.push_back(report_of(kSuccessClaim, "sometimes", nothing));
+  }
   report.faults = faults_.lines();
   report.spared = faults_.has_spared();
   report.remarks = remarks_;

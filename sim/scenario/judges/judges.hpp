@@ -22,6 +22,8 @@ namespace sim::verdicts {
 
 /// The claim that a storm or an interruption leaves undecided. A report has it only then.
 inline constexpr const char* kRunEndsClaim = "run.ends";
+/// The same for a run in which no operation has succeeded.
+inline constexpr const char* kSuccessClaim = "clients.succeed";
 
 class Judges {
  public:

@@ -149,6 +149,7 @@ Duration TimedClaim::stays(const Scene& scene) {
   if (scene.run.scenario().liveness == LivenessRule::scaled) return {};
   // A system may have a thousand inner groups, and each would need its own copy. The claims of their system show if one flaps.
   if (group >= scene.run.scenario().systems.size() && !info->at_rest) return {};
+  if (info->stay_step > Duration{}) return info->stays;  // it is expensive
   if (!stays_) {
     update_deadline(scene);
     stays_ = std::min(deadline_.stretched(info->stays), info->stays * kMaxStretch);
