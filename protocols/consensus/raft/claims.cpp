@@ -524,6 +524,8 @@ Violation leader_exists(const Cluster& cluster, sim::NodeId) {
       continue;
     }
     if (!own.is_quorum(follows)) continue;
+    const bool all_vote = own.outgoing.empty() && own.learners.empty() && std::ranges::equal(own.voters, cluster.members());
+    if (all_vote && node.config.learners == 0) return {};
     const auto waits = [&](sim::NodeId other) { return !own.votes(other) && cluster.in_touch(id, other); };
     const Members wish = Members::of(cluster.members(), node.config.learners);
     const bool changed = own.everyone() == wish.everyone() && std::none_of(wish.voters.begin(), wish.voters.end(), waits);
