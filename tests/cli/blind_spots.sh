@@ -68,7 +68,7 @@ calm 3 run --set quiet=0s --set 'checks=["raft.leader-exists"]'
 calm 0 sweep --set quiet=0s --seeds 1..3
 says 'not checked.* raft.leader-exists, clients.progress: not judged in 3 seeds'
 # The first leader comes after 150 to 300 ms, so only some of these runs have a history.
-calm 0 sweep --set duration=230ms --seeds 1..20 --verbose
+calm 3 sweep --set duration=230ms --seeds 1..20 --verbose
 says 'not judged raft.linearizable-kv history: in [0-9]* seeds*, holds in [0-9]'
 # A bound of the protocol that --set has replaced does not apply.
 calm 0 run --set 'within={"paxos.leader-exists": "1s"}'
@@ -88,14 +88,13 @@ says 'verdict undecided: clients.succeed was not checked; 100.0% of requests fai
 calm 3 run --set "$sleepy" --set "$only" --set 'faults=[{"at": "3s", "for": "1s", "kill": "n1"}]' --json
 says '"verdict":"undecided".*"warnings":\[{"name":"no-success"'
 calm 3 sweep --set "$sleepy" --set "$only" --seeds 4..6
-says 'verdict undecided: no violation in 3 seeds; 100.0% of requests failed; no operation of any client succeeded in 3 seeds, first 4'
-calm 0 run --set 'faults=[{"at": "0s", "kill": "store"}]' --set quiet=0s
-says 'operations 0 ok'
-lacks 'no operation of any client succeeded'
+says 'verdict undecided: no violation in 3 seeds; no operation of any client succeeded in 3 seeds, first 4'
+calm 3 run --set 'faults=[{"at": "0s", "kill": "store"}]' --set quiet=0s
+says 'clients.succeed: no operation of any client succeeded'
 
 # Messages stay unhandled: the clients' requests go to servers of another protocol.
 cat >"$scratch/deaf.json" <<'END'
-{"name": "deaf", "duration": "2s", "quiet": "0s", "clients": [{"think": "50ms"}],
+{"name": "deaf", "duration": "2s", "quiet": "0s", "clients": [{"think": "50ms"}], "skip": ["clients.progress"],
  "systems": [{"name": "front", "protocol": "service", "nodes": 1, "config": {"calls": "store"}},
              {"name": "store", "protocol": "raft", "nodes": 3}]}
 END

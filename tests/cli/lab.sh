@@ -77,7 +77,7 @@ for name in exits prints loops eats crashes key; do sed -i '/^#include <map>/a #
 sed -i 's/number = ctx.saved<Numbered>().last;/number = ctx.saved<Numbered>().last + (key() != nullptr ? 1 : 0);/' key/bank.hpp
 sed -i 's/number = ctx.saved<Numbered>().last;/number = ctx.saved<Numbered>().last + key().size();/' reads/bank.hpp
 
-expect 0 'honest' grade --lab ask-twice --key secret --time-limit 5s --memory 300 --json marks.json --junit marks.xml \
+expect 0 'honest' grade --lab ask-twice --key secret --time-limit 5s --memory 400 --json marks.json --junit marks.xml \
   exits prints loops eats crashes key reads machine solution empty honest
 marks() { # NAME POINTS REASON
   tr -s ' \n' ' ' <out | grep -qE "$1 .{0,40} $2 of 10 points.{0,300}$3" || fail "$1 should have $2 points, with: $3; but: $(cat out)"

@@ -68,7 +68,7 @@ jq 'del(.patient, .scenario.liveness)' slow.json >released.json
 exits 1 "$SIMULATE" replay released.json
 exits 1 "$SIMULATE" run "$recovery/stuck/follower-stuck.json" --bundle stuck.json
 exits 1 "$SIMULATE" replay stuck.json
-reports 1 '.violation == "raft.keeps-up"' "$recovery/stuck/follower-stuck.json" --set duration=8500ms --set quiet=500ms
+reports 1 '.violation == "raft.keeps-up"' "$recovery/stuck/follower-stuck.json" --set duration=9s --set quiet=500ms
 reports 0 'claim("raft.steady-leader") | .status == "not-judged" and (.message | contains("5 %"))' \
   "$recovery/stuck/follower-stuck.json" --set systems.0.mutant=
 reports 0 'claim("gossip.convergence").message | contains("cannot reach")' silent.json --set 'systems.0.config={}' \

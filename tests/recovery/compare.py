@@ -3,8 +3,8 @@
 
   compare.py BUILD/bin FIRST LAST
 
-It prints each difference with its scenario, and exits with 1 if differences.tsv does not explain one. A number gives the same case until
-tests/properties/systems.json or the lists below change. The number is also the seed.
+It prints each difference with its scenario, and exits with 1 if differences.tsv does not explain one. A number gives the
+same case until tests/properties/systems.json or the lists below change. The number is also the seed.
 """
 
 import argparse
@@ -122,7 +122,8 @@ def main():
     counts = collections.Counter()
     differences = 0
     numbers = range(options.first, options.last + 1)
-    rows = [line.split("\t") for line in (Path(__file__).parent / "differences.tsv").read_text().splitlines() if not line.startswith("#")]
+    lines = (Path(__file__).parent / "differences.tsv").read_text().splitlines()
+    rows = [line.split("\t") for line in lines if not line.startswith("#")]
     explained = {number: kind for cases, kind, _ in rows for number in cases.split()}
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         for number, (kind, difference) in zip(numbers, pool.map(lambda number: compare(options.programs, number), numbers)):

@@ -8,6 +8,7 @@
 #include "sim/core/tree.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/judges/early_end.hpp"
+#include "sim/scenario/judges/judges.hpp"
 #include "sim/scenario/unmatched.hpp"
 #include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/heard.hpp"
@@ -132,6 +133,7 @@ check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& t
     const std::uint64_t unjudged = it.in(ClaimStatus::not_judged);
     if (unjudged <= tally.failed() + tally.known() || it.claim.kind == "sometimes") continue;
     const std::string& name = it.claim.name;
+    if (name == verdicts::kSuccessClaim || name == verdicts::kRunEndsClaim) continue;  // only an undecided seed has them
     const bool is_of_own_clients = it.claim.kind == "history" && scenario.has(&check::SystemTraits::has_foreign_clients);
     const bool asked_for = scenario.asks_for(name) || is_of_own_clients ||
                            (tally.starved().seeds == tally.seeds() && asks_for_progress(scenario, name));

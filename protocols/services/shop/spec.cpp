@@ -2,6 +2,7 @@
 
 #include "protocols/services/shop/claims.hpp"
 #include "protocols/services/shop/measures.hpp"
+#include "protocols/sharding/ranges/store.hpp"
 #include "protocols/transactions/saga/service.hpp"
 
 namespace protocols::shop {
