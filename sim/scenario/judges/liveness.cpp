@@ -144,7 +144,8 @@ void TimedClaim::note_true(const Scene& scene, NodeId changed) {
   if (!has_quiet_time(run)) return;
   const World& world = run.world();
   const Time now = world.now();
-  if (std::optional<Failure> unmet = std::exchange(unmet_, std::nullopt)) judge_wait(scene, changed, *std::move(unmet));
+  if (unmet_) judge_wait(scene, changed, *unmet_);
+  unmet_.reset();
   if (finding_.is<Failure>()) return;
 
   Sight sight = sight_of(run, changed);
