@@ -1,0 +1,4 @@
+# The worker still exits, and fails until the broker is back. `on-failure` would not start it after the exit with 0.
+services:
+  worker:
+    restart: always

@@ -1,0 +1,3 @@
+services:
+  proxy:
+    volumes: [./fixed.conf:/etc/nginx/conf.d/site.conf:ro]
