@@ -106,8 +106,9 @@ struct Fault {
       only{};                ///< partition, clog, link: it hits only these messages. fire, deliver, drop: which one it takes
   std::optional<Cue> cue{};  ///< from its planned time on, it waits for this
   std::uint32_t entry = 0;   ///< its place in the scenario's "faults" and then its "mix", from 1. Not hashed
+  bool new_address = false;  ///< crash, kill, stop, restart of a container: it starts again at another address
   SIM_DESCRIBE(Fault, kind, target, others, both_ways, ring, wipe, in_save, timers_first, loss, duplicate, corrupt, delay, jitter,
-               burst, bandwidth, effect, count, clock_offset, drift_per_billion, trap, only, cue, entry)
+               burst, bandwidth, effect, count, clock_offset, drift_per_billion, trap, only, cue, entry, new_address)
 
   /// Whether it needs a Director.
   bool is_directed() const { return only || cue; }
@@ -116,7 +117,7 @@ struct Fault {
   bool is_delegated() const { return trap || kind == FaultKind::segment || (kind == FaultKind::disk && effect == DiskEffect::eio); }
 };
 
-/// A fault without a trap, a pattern and a cue has the digest of its other fields, which released runs contain.
+/// A fault without a trap, a pattern, a cue and a new address has the digest of its other fields, which released runs contain.
 void hash_into(Digest& d, const Fault& fault);
 
 }  // namespace sim

@@ -15,6 +15,7 @@ void hash_into(Digest& d, const Fault& fault) {
   if (fault.trap) add(*fault.trap);
   if (fault.only) add(*fault.only);
   if (fault.cue) add(*fault.cue);
+  if (fault.new_address) add(fault.new_address);
 }
 
 std::uint32_t FaultBook::plan(Fault fault, Rc<Version> version) {

@@ -8,6 +8,7 @@
 #include "sim/engine/fault_text.hpp"
 #include "sim/engine/life_cycle.hpp"
 #include "sim/engine/own_file_system.hpp"
+#include "sim/engine/own_kernel.hpp"
 #include "sim/engine/requested.hpp"
 #include "sim/engine/take_event.hpp"
 
@@ -112,6 +113,9 @@ void FaultInjector::begin(std::uint32_t number) {
   planned.hit.clear();
   planned.hosts.clear();
   book_->set_active(number, true);
+  if (fault.new_address) {
+    for (const NodeId id : aimed) own_kernel::note_move(*stage_, id);
+  }
   if (fault.is_delegated()) {
     planned.hit = aimed;
     return delegate(aimed);

@@ -206,6 +206,8 @@ std::string effect_text(const InjectedFault& planned, const Directory& directory
 
 std::string fault_text(const InjectedFault& planned, const Directory& directory, const Step& step) {
   std::string out = effect_text(planned, directory, step);
+  const bool starts = step.fault_ends || planned.fault.kind == FaultKind::restart;
+  if (planned.fault.new_address && starts && !planned.hit.empty() && !out.empty()) out += " at another address";
   const std::optional<Cue>& cue = planned.fault.cue;
   if (cue && planned.cued_by && !out.empty() && !step.fault_ends) {
     out += cue->after == Duration{} ? ", as " : ", " + to_text(cue->after) + " after ";

@@ -8,6 +8,7 @@
 
 #include "sim/engine/mailbox.hpp"
 #include "sim/engine/own_file_system.hpp"
+#include "sim/engine/own_kernel.hpp"
 
 namespace sim {
 
@@ -92,6 +93,7 @@ bool halt_node(Stage& stage, NodeId id, std::uint32_t by_fault, bool power_loss)
     stage.await_cores(s.host);
   }
   if (const Payload last = s.disk.saved(kPayloadType<Mail>)) post(stage, *last.as<Mail>());
+  own_kernel::note_halt(stage, id);
   return true;
 }
 
@@ -109,6 +111,7 @@ bool pause_node(Stage& stage, NodeId id, std::uint32_t by_fault) {
   s.waiting_line().pause();
   s.paused_by = by_fault;
   halt_work(stage, id, true);
+  own_kernel::note_pause(stage, id, true);
   return true;
 }
 
@@ -124,6 +127,7 @@ bool resume_node(Stage& stage, NodeId id, bool timers_first) {
     stage.queue.push(stage.now, std::move(event));
   }
   halt_work(stage, id, false);
+  own_kernel::note_pause(stage, id, false);
   return true;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/engine/own_kernel.hpp"
 #include "sim/engine/transport.hpp"
 
 namespace sim::tcp {
@@ -17,6 +18,22 @@ constexpr std::uint32_t kRetries = 15;
 
 Payload reset_of(Stage& stage, const Connection& connection) {
   return Payload::of(*stage.pool, Segment{connection, Flag::rst, 0, {}});
+}
+
+void send_segment(Stage& stage, Transport& transport, NodeId from, Payload what, EventId cause) {
+  const Connection connection = what.as<Segment>()->connection;
+  const NodeId to = connection.other_end(from);
+  if (own_kernel::is_within_machine(connection)) return stage.deliver_within(to, from, std::move(what), cause);
+  transport.send_around(stage, from, to, std::move(what), cause);
+}
+
+/// Whether a kernel is there to reset a connection that it does not know.
+bool answers_strays(const Stage& stage, NodeId id, const Connection& connection) {
+  if (own_kernel::is_within_machine(connection)) return true;
+  const NodeSlot& node = stage.topology[id];
+  if (stage.topology.host(node.host).down) return false;
+  const own_kernel::Kernel* const kernel = node.up ? nullptr : own_kernel::kernel_on(node.disk);
+  return kernel == nullptr || !kernel->is_container;
 }
 
 void tell_own_node(Stage& stage, NodeId node, const Connection& connection, Why why, EventId cause) {
@@ -83,7 +100,7 @@ void Sockets::send(Stage& stage, Transport& transport, NodeId node, End& end, co
 
 void Sockets::transmit(Stage& stage, Transport& transport, Event attempt) {
   const Segment& segment = *attempt.what.as<Segment>();
-  transport.send_around(stage, attempt.to, segment.connection.other_end(attempt.to), Payload(attempt.what), attempt.cause);
+  send_segment(stage, transport, attempt.to, attempt.what, attempt.cause);
   if (segment.flag == Flag::rst) return;
   const Duration first = segment.flag == Flag::syn ? kFirstSynTimeout : kFirstTimeout;
   const Duration timeout = std::min(first * (std::int64_t{1} << attempt.detail.socket.sent++), kLongestTimeout);
@@ -92,7 +109,8 @@ void Sockets::transmit(Stage& stage, Transport& transport, Event attempt) {
 
 void Sockets::send_again(Stage& stage, Transport& transport, const Event& event) {
   const Segment& segment = *event.what.as<Segment>();
-  if (segment.flag == Flag::rst) return transmit(stage, transport, event);
+  const bool is_of_ended_node = event.detail.socket.sent == 0;
+  if (is_of_ended_node) return transmit(stage, transport, event);
   const End* end = stage.sockets.find(event.to, segment.connection);
   // Only the answer acknowledges the opener's SYN.
   if (end == nullptr || (end->expected > 0 && end->acked > segment.sequence)) return;
@@ -101,16 +119,36 @@ void Sockets::send_again(Stage& stage, Transport& transport, const Event& event)
   stage.sockets.ends_.erase({event.to, segment.connection});
 }
 
+// A kernel closes the connections of killed programs as if they had: tcp_close() of Linux. That of a container is gone a moment
+// later, so it sends each FIN only once.
 void Sockets::abandon(Stage& stage, NodeId node, bool power_loss) {
-  auto& ends = stage.sockets.ends_;
-  for (auto at = ends.lower_bound({node, {}}); at != ends.end() && at->first.first == node; at = ends.erase(at)) {
-    if (power_loss) continue;
-    stage.queue.push(stage.now, {.what = reset_of(stage, at->first.second),
+  const own_kernel::Kernel* const kernel = own_kernel::kernel_on(stage.topology[node].disk);
+  const auto send_last = [&](Payload segment) {
+    stage.queue.push(stage.now, {.what = std::move(segment),
                                  .cause = stage.last.event,
                                  .detail = EventDetail::Socket{},
                                  .to = node,
                                  .kind = EventKind::socket});
-  }
+  };
+  // Returns whether the end stays.
+  const auto close = [&](const Connection& connection, End& end) {
+    const bool is_within = own_kernel::is_within_machine(connection);
+    if (power_loss && !is_within) return false;
+    if (kernel == nullptr || end.expected == 0 || std::ranges::count(kernel->abortive, connection.number) > 0) {
+      send_last(reset_of(stage, connection));
+      return false;
+    }
+    const bool stays = !kernel->is_container || is_within;
+    if (end.closed) return stays;
+    end.closed = true;
+    Segment fin{connection, Flag::fin, end.sent++, {}};
+    if (!stays) fin = {connection, Flag::data, fin.sequence, Payload::of(*stage.pool, own_kernel::HalfClosed{connection})};
+    send_last(Payload::of(*stage.pool, std::move(fin)));
+    return stays;
+  };
+  auto& ends = stage.sockets.ends_;
+  for (auto at = ends.lower_bound({node, {}}); at != ends.end() && at->first.first == node;)
+    at = close(at->first.second, at->second) ? std::next(at) : ends.erase(at);
 }
 
 // ---- receiving ------------------------------------------------------------------------------------------------------
@@ -130,8 +168,11 @@ void Sockets::receive(Stage& stage, Transport& transport, const Event& event, No
     const EventDetail::Message& detail = event.detail.message;
     ++stage.counters.to_down;
     stage.record(RecordKind::drop, event.to, event.from, &event.what, "down", event.cause, detail.sent, detail.number);
-    if (segment.flag != Flag::rst && !stage.topology.host(node.host).down)
-      transport.send_around(stage, event.to, from, reset_of(stage, segment.connection), event.cause);
+    if (segment.flag == Flag::rst || !answers_strays(stage, event.to, segment.connection)) return;
+    Payload reset = reset_of(stage, segment.connection);
+    if (own_kernel::is_within_machine(segment.connection))
+      return stage.deliver_within(from, event.to, std::move(reset), event.cause);
+    transport.send_around(stage, event.to, from, std::move(reset), event.cause);
   } else if (segment.flag == Flag::rst) {
     const Disconnected news{segment.connection, end->expected == 0 ? Why::refused : Why::reset};
     if (!end->closed) stage.queue.push(stage.now, handed_up(stage, event, from, Payload::of(*stage.pool, news)));

@@ -6,6 +6,7 @@
 
 #include "sim/engine/director.hpp"
 #include "sim/engine/life_cycle.hpp"
+#include "sim/engine/own_kernel.hpp"
 
 namespace sim {
 
@@ -93,9 +94,11 @@ void World::start(const Link& standard) {
 
 // ---- rare events ----------------------------------------------------------------------------------------------------
 
-// Events for a paused node wait until it continues. Events for a slow node wait in line while it is busy.
+// Events for a paused node wait until it continues, unless its kernel takes them. Events for a slow node wait in line while it is
+// busy.
 bool World::stand_in_line(Event& event) {
   WaitingLine& line = change(event.to).line.write();
+  if (line.paused() && !slot(event.to).starting && own_kernel::kernel_on(disk(event.to)) != nullptr) return false;
   if (!line.paused() && (std::exchange(serving_, false) || !line.blocks(now()))) return false;
   const NodeId id = event.to;
   line.add(std::move(event));

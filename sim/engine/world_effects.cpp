@@ -8,6 +8,7 @@
 #include "sim/engine/life_cycle.hpp"
 #include "sim/engine/mailbox.hpp"
 #include "sim/engine/own_file_system.hpp"
+#include "sim/engine/own_kernel.hpp"
 #include "sim/engine/requested.hpp"
 #include "sim/engine/world.hpp"
 
@@ -45,6 +46,7 @@ void World::apply_rare(NodeId id, const Effect& effect) {
         FaultInjector(stage_, faults_).hear(id, effect.what);
       if (const auto* mail = effect.what.as<Mail>()) [[unlikely]]
         post(stage_, *mail);
+      own_kernel::hear(stage_, id, effect.what);
       requested::hear(stage_, faults_, id, effect.what);
       stage_.observers.tell(effect.what);
       break;

@@ -211,6 +211,8 @@ inline constexpr std::array kFault{
           "stop, upgrade: the grace period, as a duration or a percentage of `for`. Default: 10s, at most half of `for`."},
     Field{"wipe", "boolean", "crash: the disk is lost too. Default: false."},
     Field{"in_save", "boolean", "crash: waits for the node's next disk write, and strikes before it is durable. Default: false."},
+    Field{"new_address", "boolean",
+          "crash, kill, stop, restart of containers: another container takes the address meanwhile. Default: false."},
     Field{"at_call", "call",
           "crash, kill of real servers: true waits for a system call that changes a file. A string, also for preempt, selects the "
           "first call whose description contains it."},

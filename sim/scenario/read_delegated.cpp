@@ -30,24 +30,40 @@ void read_trap(const Object& object, PlannedFault& planned) {
   if (planned.forever) object.wrong("for", "a " + family(fault) + " ends when faults stop");
 }
 
+bool may_hit(const Pick& target, const std::vector<NodeId>& members) {
+  const auto has_member = [&](const std::vector<NodeId>& nodes) {
+    return std::ranges::find_first_of(nodes, members) != nodes.end();
+  };
+  return has_member(target.nodes) || std::ranges::any_of(target.zones, has_member);
+}
+
+bool may_hit(const Pick& target, const SystemPlan& system) {
+  return may_hit(target, system.members) || system.name == target.system;
+}
+
 /// The protocol of a node of the target that has no real files, and is no client of one that has. nullptr: there is none.
 const check::SystemInfo* protocol_without_files_in(const Pick& target, const Scenario& scenario) {
-  std::vector<NodeId> nodes = target.nodes;
-  for (const std::vector<NodeId>& zone : target.zones) nodes.insert(nodes.end(), zone.begin(), zone.end());
-  const auto is_hit = [&](const auto& group) { return std::ranges::find_first_of(nodes, group.members) != nodes.end(); };
   for (const SystemPlan& system : scenario.systems) {
-    if (!system.protocol->traits.has_real_files && (is_hit(system) || system.name == target.system)) return system.protocol;
+    if (!system.protocol->traits.has_real_files && may_hit(target, system)) return system.protocol;
   }
   for (const ClientPlan& group : scenario.clients) {
-    if (!group.protocol->traits.has_real_files && is_hit(group)) return group.protocol;
+    if (!group.protocol->traits.has_real_files && may_hit(target, group.members)) return group.protocol;
   }
   return nullptr;
+}
+
+void check_new_address(const Object& object, const Scenario& scenario, const Pick& target) {
+  for (const SystemPlan& system : scenario.systems) {
+    if (may_hit(target, system) && tree::text(system.config, "behaviour") != "docker")
+      return object.wrong("new_address", R"(it is for real servers with "behaviour": "docker", not for )" + system.name);
+  }
 }
 
 }  // namespace
 
 void read_delegated(const Object& object, const Scenario& scenario, PlannedFault& planned) {
   read_trap(object, planned);
+  if (planned.fault.new_address) check_new_address(object, scenario, planned.target);
   if (!planned.fault.is_delegated()) return;
   if (const check::SystemInfo* protocol = protocol_without_files_in(planned.target, scenario))
     object.wrong(enum_name(planned.fault.kind),

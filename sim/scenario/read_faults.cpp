@@ -215,6 +215,7 @@ void check_members(const Object& object, const Fault& fault) {
   for (const std::string_view key : {"loss", "burst", "duplicate", "corrupt", "jitter", "bandwidth"}) belongs(key, {link});
   for (const std::string_view key : {"wipe", "in_save"}) belongs(key, {crash});
   belongs("timers_first", {pause});
+  belongs("new_address", {crash, kill, stop, restart});
   belongs("at_call", {crash, kill, preempt});
   belongs("instructions", {preempt});
   for (const std::string_view key : {"offset", "drift"}) belongs(key, {clock});
@@ -264,6 +265,7 @@ void read_effect(const Object& object, PlannedFault& planned) {
   fault.both_ways = !one_way;
   object.read("wipe", fault.wipe);
   object.read("in_save", fault.in_save);
+  object.read("new_address", fault.new_address);
   object.read("timers_first", fault.timers_first);
   object.read("loss", fault.loss);
   object.read("burst", fault.burst);
