@@ -36,15 +36,15 @@ faultline_room(programs/servers FILES *.cpp SEES tools/programs/http ${host} too
 faultline_module(servers OBJECTS tools_programs_servers tools_programs_http USES maelstrom tool_images)
 set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES module_servers)
 faultline_room_system(servers programs)
-faultline_command(programs/compose SEES ${search} tools/programs/http tools/images tools/manifests tools/manifests/yaml)
-faultline_arrows(tools/programs/compose tools/programs/rootfs)  # only a header
-faultline_tool(test OBJECTS tools_programs_compose tools_programs_http USES tool_images tool_manifests tool_search)
+faultline_command(programs/compose SEES ${search} tools/programs/http tools/images tools/manifests tools/manifests/yaml
+                  tools/programs/servers ${guest})
+faultline_tool(test OBJECTS tools_programs_compose USES servers tool_images tool_manifests tool_search)
 file(GLOB images CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/tools/programs/compose tools/programs/compose/images/*.sh)
 foreach(image IN LISTS images)
   configure_file(tools/programs/compose/${image} lib/faultline/${image} COPYONLY)
 endforeach()
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-  faultline_library(tools_programs_servers_machine FOLDER tools/programs/servers/machine EXCEPTIONS EXCEPT main.cpp voidstar.cpp
+  faultline_library(tools_programs_servers_machine FOLDER tools/programs/servers/machine EXCEPTIONS EXCEPT init.cpp main.cpp voidstar.cpp
                     LIBRARIES ${dw} ${expat} nlohmann_json::nlohmann_json SEES sim/core tools/host/os tools/host/symbols ${guest})
   target_include_directories(tools_programs_servers_machine SYSTEM PRIVATE ${FAULTLINE_DW_HEADERS})
   if(FAULTLINE_HAS_EXPAT)
@@ -68,6 +68,14 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   set_target_properties(voidstar PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib/faultline)
   add_dependencies(faultline-machine voidstar)
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES voidstar)
+  # It runs in users' images, so it is static and has no C library. The project's own flags would need one.
+  add_executable(faultline-init EXCLUDE_FROM_ALL tools/programs/servers/machine/init.cpp)
+  target_compile_options(faultline-init PRIVATE -fno-sanitize=all -fno-stack-protector -fno-exceptions -fno-builtin -fno-lto)
+  target_link_options(faultline-init PRIVATE -fno-sanitize=all -nostdlib -static)
+  set_target_properties(faultline-init PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib/faultline SKIP_BUILD_RPATH ON
+                                                  INSTALL_RPATH "" POSITION_INDEPENDENT_CODE OFF)
+  add_dependencies(faultline-machine faultline-init)
+  set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES faultline-init)
 endif()
 
 # The module lab_NAME has the lab's own lab.cpp, and so its claims. In place of the student's header stands one that asks a program.

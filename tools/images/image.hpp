@@ -15,6 +15,9 @@ struct Healthcheck {
   std::vector<std::string> test{};  ///< empty, {"NONE"}, {"CMD", program, ...} or {"CMD-SHELL", command}
   Duration timeout{};
   Duration start_period{};
+  Duration interval{};
+  Duration start_interval{};
+  std::int64_t retries = 0;
 };
 
 /// The member `config` of an image's configuration.

@@ -211,7 +211,10 @@ ImageConfig parse_config(const std::string& json) {
           .stop_signal = string_at(root, "config/StopSignal"),
           .healthcheck = {.test = strings_at(root, "config/Healthcheck/Test"),
                           .timeout = duration_at(root, "config/Healthcheck/Timeout"),
-                          .start_period = duration_at(root, "config/Healthcheck/StartPeriod")},
+                          .start_period = duration_at(root, "config/Healthcheck/StartPeriod"),
+                          .interval = duration_at(root, "config/Healthcheck/Interval"),
+                          .start_interval = duration_at(root, "config/Healthcheck/StartInterval"),
+                          .retries = std::clamp<std::int64_t>(tree::integer(root, "config/Healthcheck/Retries"), 0, INT32_MAX)},
           .shell = strings_at(root, "config/Shell")};
 }
 

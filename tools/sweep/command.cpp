@@ -152,11 +152,11 @@ Exit write_junit(const SweepReport& report) {
 }
 
 Exit exit_of_verdict(const SweepReport& report) {
-  const std::string verdict = verdict_of(report.scenario, report.swept);
+  const std::string verdict = verdict_in(report);
   const bool fails = verdict == "violation" || verdict == "not-reached";
   const Exit usual = fails ? Exit::violated : verdict == "undecided" ? Exit::undecided : Exit::ok;
-  if (usual == Exit::ok && after_caveats(report.earlier, report.swept).undecided() != nullptr) return Exit::undecided;
-  if (!report.options.as_expected) return usual;
+  const bool is_undecided_by_earlier = usual == Exit::undecided && verdict_of(report.scenario, report.swept) == "ok";
+  if (!report.options.as_expected || is_undecided_by_earlier) return usual;
   std::vector<std::string> violated;
   for (const explore::ClaimTally& claim : report.swept.tally.claims()) {
     if (claim.failed() > 0) violated.push_back(claim.claim.name);
@@ -165,10 +165,11 @@ Exit exit_of_verdict(const SweepReport& report) {
 }
 
 Exit lead(const Scenario& scenario, const SweepOptions& options, const SweepBounds& bounds, const std::optional<Earlier>& earlier,
-          Baseline& baseline, Ranks& ranks) {
+          Baseline& baseline, Ranks& ranks, const Prelude& prelude) {
   const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
   Swept swept = sweep(scenario, bounds, jobs, ranks, earlier ? without_earlier(baseline.known(), *earlier) : baseline.known());
   SweepReport report{scenario, options, bounds.seeds, swept, swept.tally.groups(), {}, earlier};
+  report.prelude = prelude;
   if (!options.baseline.empty() || !options.write_baseline.empty()) report.baseline = &baseline;
   Exit kept = options.out.empty() ? Exit::ok : keep_bundles(report);
   if (!options.write_baseline.empty()) kept = std::max(kept, accept_failures(report, swept, baseline));
@@ -200,10 +201,10 @@ Exit sweep_seeds(const SweepOptions& options, const Registry& registry) {
 
 Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ranks) {
   auto baseline = open_baseline(options);
-  return baseline ? lead_sweep(options, registry, ranks, *baseline) : Exit::usage;
+  return baseline ? lead_sweep(options, registry, ranks, *baseline, {}) : Exit::usage;
 }
 
-Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ranks, Baseline& baseline) {
+Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ranks, Baseline& baseline, const Prelude& prelude) {
   std::optional<Earlier> earlier;
   const auto bounds = bounds_of(options, earlier);
   auto scenario = bounds ? open_scenario(options.path, options.sets, registry) : std::nullopt;
@@ -214,7 +215,7 @@ Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ra
     complain(fmt::format("--after {}: {} has no claim {}", options.after, options.path, earlier->claim));
     scenario.reset();
   }
-  return scenario ? lead(*scenario, options, *bounds, earlier, baseline, ranks) : Exit::usage;
+  return scenario ? lead(*scenario, options, *bounds, earlier, baseline, ranks, prelude) : Exit::usage;
 }
 
 }  // namespace sim::cli

@@ -16,7 +16,8 @@ class Ranks;
 /// The part of rank 0 in sweep_seeds(), for a command that has joined the other ranks already.
 Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ranks);
 struct Baseline;
+struct Prelude;
 /// The same, for a command that has opened the baseline too.
-Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ranks, Baseline& baseline);
+Exit lead_sweep(const SweepOptions& options, const Registry& registry, Ranks& ranks, Baseline& baseline, const Prelude& prelude);
 
 }  // namespace sim::cli

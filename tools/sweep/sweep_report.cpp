@@ -145,7 +145,8 @@ check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& t
 
 check::Caveats sweep_caveats(const SweepReport& report) {
   const explore::Tally& tally = report.swept.tally;
-  check::Caveats out = caveats_of_seeds(report.scenario, tally);
+  check::Caveats out = report.prelude.caveats;
+  out.add(caveats_of_seeds(report.scenario, tally));
   if (const explore::SeedCount left_out = tally.left_out(); left_out.seeds > 0) {
     out.add_not_checked({.what = "some faults",
                          .why = fmt::format("left out in {}, first {}; the report of its run says why",
@@ -166,11 +167,6 @@ check::Caveats sweep_caveats(const SweepReport& report) {
                          .why = "the search crashed, as standard error shows"});
   }
   return out;
-}
-
-std::string verdict_in(const SweepReport& report) {
-  const std::string verdict = verdict_of(report.scenario, report.swept);
-  return verdict == "ok" && after_caveats(report.earlier, report.swept).undecided() != nullptr ? "undecided" : verdict;
 }
 
 /// What a verdict must add, because the claims of some seeds have seen less than they seem to.
@@ -230,8 +226,9 @@ std::string outcome_text(const SweepReport& report) {
   const std::string verdict = verdict_in(report);
   std::string out = "verdict    ";
   if (verdict == "violation") {
-    out += red("violation") + fmt::format(" in {} of {} ({})", grouped(tally.failed()), plural(tally.seeds(), "seed"),
-                                          share(tally.failed(), tally.seeds()));
+    out += red("violation") + (report.prelude.violation.empty() ? "" : " " + report.prelude.violation + ", and");
+    out += fmt::format(" in {} of {} ({})", grouped(tally.failed()), plural(tally.seeds(), "seed"),
+                       share(tally.failed(), tally.seeds()));
   } else if (verdict == "not-reached") {
     out += red("not reached") + ": no violation in " + plural(tally.seeds(), "seed") + ", but a required claim was missed";
   } else if (verdict == "undecided") {
@@ -353,6 +350,14 @@ std::string verdict_of(const Scenario& scenario, const Swept& swept) {
   return swept.tally.undecided() > 0 || cut_short || misses || caveats.undecided() != nullptr ? "undecided" : "ok";
 }
 
+std::string verdict_in(const SweepReport& report) {
+  if (!report.prelude.violation.empty()) return "violation";
+  const std::string verdict = verdict_of(report.scenario, report.swept);
+  check::Caveats caveats = after_caveats(report.earlier, report.swept);
+  caveats.add(report.prelude.caveats);
+  return verdict == "ok" && caveats.undecided() != nullptr ? "undecided" : verdict;
+}
+
 std::string sweep_text(const SweepReport& report) {
   const explore::Tally& tally = report.swept.tally;
   if (std::string advice = refusal_text(tally.remarks()); !advice.empty() && tally.undecided() == tally.seeds()) return advice;
@@ -437,6 +442,7 @@ std::string sweep_json(const SweepReport& report) {
   };
   if (report.scenario.has(&check::SystemTraits::has_foreign_clients)) out.emplace_back("requests", count(tally.requests()));
   if (Value::List places = places_json(tally); !places.empty()) out.emplace_back("places", std::move(places));
+  out.insert(out.end(), report.prelude.members.begin(), report.prelude.members.end());
   return json_report(sweep_caveats(report).added_to(std::move(out)));
 }
 
@@ -460,7 +466,7 @@ std::string sweep_junit(const SweepReport& report) {
     if (holds) suite.cases.push_back({.name = it.claim.name});
     if (!holds && is_test_case(it.claim.name)) suite.cases.push_back(failed_or_skipped(report, it));
   }
-  return claims_junit_xml(suite, sweep_caveats(report));
+  return claims_junit_xml(suite, sweep_caveats(report), report.prelude.suites);
 }
 
 }  // namespace sim::cli

@@ -8,6 +8,7 @@
 
 #include "tools/sweep/after.hpp"
 #include "tools/sweep/options.hpp"
+#include "tools/sweep/prelude.hpp"
 #include "tools/sweep/reasons.hpp"
 #include "tools/sweep/sweep.hpp"
 
@@ -28,6 +29,7 @@ struct SweepReport {
   std::map<std::uint64_t, Value> first_differences{};  ///< by each seed that did not repeat for its bundle
   const Baseline* baseline = nullptr;                  ///< nullptr: none is read or written
   bool search_crashed = false;                         ///< the one for the next decisive events
+  Prelude prelude{};
 };
 
 /// Full names of the required `sometimes` claims that no seed reached.
@@ -37,6 +39,8 @@ check::Caveats caveats_of_seeds(const Scenario& scenario, const explore::Tally& 
 /// "violation", "not-reached" (all seeds were run, and none reached a required claim), "undecided" or "ok". Known
 /// failures are no violations.
 std::string verdict_of(const Scenario& scenario, const Swept& swept);
+/// The same, with what `--after` and the prelude add.
+std::string verdict_in(const SweepReport& report);
 /// As text: on one screen if its causes fit, or in full with `--verbose`.
 std::string sweep_text(const SweepReport& report);
 /// As one JSON object.

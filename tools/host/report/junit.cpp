@@ -58,7 +58,7 @@ std::string junit_xml(std::vector<JunitSuite> suites, const check::Caveats& cave
 
 bool is_test_case(std::string_view claim) { return claim.starts_with(check::programs::kTestCasePrefix); }
 
-std::string claims_junit_xml(const JunitSuite& claims, check::Caveats caveats) {
+std::string claims_junit_xml(const JunitSuite& claims, check::Caveats caveats, const std::vector<JunitSuite>& others) {
   std::vector<JunitSuite> suites{claims, {.name = "test cases"}};
   suites.front().cases.clear();
   for (JunitCase test : claims.cases) {
@@ -79,6 +79,7 @@ std::string claims_junit_xml(const JunitSuite& claims, check::Caveats caveats) {
     suites.back().cases.push_back(std::move(test));
   }
   if (suites.back().cases.empty()) suites.pop_back();
+  suites.insert(suites.end(), others.begin(), others.end());
   return junit_xml(std::move(suites), caveats);
 }
 

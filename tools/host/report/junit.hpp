@@ -34,7 +34,7 @@ struct JunitSuite {
 /// Whether a claim is a case of a user's test.
 bool is_test_case(std::string_view claim);
 /// As junit_xml(), for cases that are named after claims. Those of a user's test get a suite of their own, and their own names.
-std::string claims_junit_xml(const JunitSuite& claims, check::Caveats caveats);
+std::string claims_junit_xml(const JunitSuite& claims, check::Caveats caveats, const std::vector<JunitSuite>& others = {});
 
 /// What was assumed becomes properties of each suite. What was not checked becomes a last suite, "not checked", whose cases are
 /// skipped, or errors if they were asked for. So no server shows an undecided verdict as green.

@@ -1,10 +1,11 @@
-// simulate test: makes a scenario of a compose file, tries it without faults, and sweeps it.
+// simulate test: makes a scenario of a compose file, gives each service the plain faults, and sweeps it.
 #include "tools/programs/compose/command.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -19,11 +20,12 @@
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/caveats.hpp"
+#include "tools/host/report/report.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/programs/compose/defaults.hpp"
-#include "tools/programs/compose/image_finder.hpp"
-#include "tools/programs/compose/plan.hpp"
-#include "tools/programs/compose/rehearsal.hpp"
+#include "tools/programs/compose/preparation.hpp"
+#include "tools/programs/compose/round_report.hpp"
 #include "tools/sweep/baseline/baseline.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/command.hpp"
@@ -34,8 +36,13 @@ namespace sim::cli {
 
 namespace {
 
+using servers::compose::Cell;
 using servers::compose::Plan;
+using servers::compose::Preparation;
 using servers::compose::Rehearsal;
+using servers::compose::RoundInput;
+
+bool prints_text(const SweepOptions& sweep) { return !sweep.json && !prints_baseline(sweep); }
 
 /// Those that Compose takes if none is named.
 std::vector<std::string> usual_files() {
@@ -82,7 +89,7 @@ std::string text_in(const std::string& path) {
 /// What the user has asked for. The day, the images and what runs have shown are no part of it.
 std::string recipe_of(const std::vector<TextFile>& files, const TestOptions& options, const servers::compose::Plan& plan) {
   std::string recipe = fmt::format("{} {} {}", options.exit_code_from, options.test_at, fmt::join(options.run, " "));
-  if (options.defaults != TestOptions().defaults) recipe += options.defaults;
+  if (options.defaults != "0.4") recipe += options.defaults;  // the stamps of that release have none
   for (const TextFile& file : files) recipe += file.text;
   for (const auto& service : plan.services) recipe += " " + service.name;
   return recipe;
@@ -118,49 +125,65 @@ std::string plan_text(const servers::compose::Plan& plan, const std::string& pat
   return out + fmt::format("scenario   {}\n\n", path);
 }
 
-/// Its scenario has no requests yet. Nothing: a mistake, which is reported.
-std::optional<servers::compose::Plan> fitted_plan(const std::vector<TextFile>& files, const TestOptions& options,
-                                                  std::uint64_t seed, const Registry& registry) {
-  const servers::compose::Defaults defaults = servers::compose::defaults_of(options);
-  const bool uses_engine = defaults.uses_engine || options.pull;
-  servers::compose::ImageFinder finder({.pull = options.pull ? images::Pull::missing : images::Pull::never,
-                                        .builds = !options.dry_run,
-                                        .why_no_engine = uses_engine ? "" : "--defaults " + options.defaults});
-  servers::compose::Plan plan = plan_of(files, options, &finder);
-  for (const std::string& warning : plan.warnings) complain(warning);
-  if (plan.errors.empty() && !options.dry_run && defaults.observes_start) {
-    const auto observed = observe_start(plan, options.sweep, seed, registry);
-    if (!observed) return std::nullopt;
-    plan = plan_of(files, options, &finder, *observed);
+/// Shows each row when it is known, and keeps it in the file too. Nothing: a mistake, which is reported.
+std::optional<std::vector<Cell>> shown_round(Preparation& prepared, const RoundInput& input) {
+  const servers::compose::RoundTable table(prepared.plan);
+  const std::string path = input.sweep.out + "/round.txt";
+  if (const std::string why = write_file(path, table.heading()); !why.empty()) {
+    complain(fmt::format("{}: cannot write it: {}", path, why));
+    return std::nullopt;
   }
-  complain_of_files(plan.errors);
-  if (!plan.errors.empty()) return std::nullopt;
-  if (options.no_nemesis) tree::erase(plan.scenario, "nemesis");
-  return plan;
+  std::ofstream file(path, std::ios::app);
+  if (prints_text(input.sweep)) print(bold(table.heading()));
+  return play_round(input, std::move(prepared.live), [&](const Cell& cell) {
+    file << visible(table.row(cell, false)) << std::flush;
+    if (prints_text(input.sweep)) print(table.row(cell, true));
+    std::fflush(stdout);
+  });
 }
 
-/// Adds the requests to the plan's scenario, and unless this is a dry run, rehearses it. False: a mistake, which is reported.
-bool add_requests(Plan& plan, std::optional<Rehearsal>& rehearsal, const TestOptions& options, std::uint64_t seed,
-                  const Registry& registry) {
-  const auto unprobed = with_named_traffic(plan.scenario, plan.traffic, "the test passes only without them");
-  const auto probed = with_probed_traffic(plan.scenario, plan.traffic, options, seed, registry);
-  if (!probed) return false;
-  plan.scenario = *probed;
-  if (options.dry_run) return true;
-  rehearsal = rehearse(plan, options.sweep, seed, registry);
-  if (!rehearsal) return false;
-  const bool has_probes = unprobed && servers::compose::requests_text(*unprobed) != servers::compose::requests_text(*probed);
-  if (!has_probes || !has_failed_test(plan, *rehearsal)) return true;
-  Plan quiet_plan = plan;
-  quiet_plan.scenario = *unprobed;
-  std::optional<Rehearsal> quiet = rehearse(quiet_plan, options.sweep, seed, registry);
-  if (!quiet || quiet->report.verdict() != "ok") return quiet.has_value();
-  complain(
-      "the test fails beside Faultline's own `GET /` requests and passes without them, so they are left out. If the service should "
-      "bear them, it has a bug: --request SERVICE=/ keeps them");
-  plan = std::move(quiet_plan);
-  rehearsal = std::move(quiet);
-  return true;
+/// The seeds would mostly find the same again.
+Exit end_after_round(const Prelude& prelude, const SweepOptions& sweep, const Registry& registry) {
+  const std::optional<Scenario> scenario = open_scenario(sweep.path, sweep.sets, registry);
+  if (!scenario) return Exit::usage;
+  check::Caveats caveats = prelude.caveats;
+  caveats.add_not_checked({.what = "the seeds", .why = "they follow a round without a violation, or --seeds"});
+  caveats.add(caveats_in(*scenario));
+  print(caveats_text(caveats) + fmt::format("verdict    {} {}\n", red("violation"), prelude.violation));
+  const std::string why = sweep.junit.empty() ? "" : write_file(sweep.junit, junit_xml(prelude.suites, caveats));
+  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", sweep.junit, why));
+  return why.empty() ? Exit::violated : Exit::usage;
+}
+
+Exit round_and_seeds(Preparation& prepared, const TestOptions& options, SweepOptions sweep, Baseline& baseline,
+                     const Registry& registry, Ranks& ranks) {
+  Prelude prelude{.caveats = prepared.plan.traffic.undecided};
+  const bool has_round = servers::compose::defaults_of(options).surveys && !options.no_nemesis && !baseline.of_rehearsal;
+  if (has_round && options.no_round) prelude.caveats.add_not_checked({.what = "the round of plain faults (--no-round)"});
+  if (has_round && !options.no_round) {
+    const std::optional<double> limit = seconds_of_limit(sweep.time_limit);
+    if (!limit || !all_writable({sweep.junit})) return Exit::usage;
+    const double begun = wall_seconds();
+    const auto cells = shown_round(prepared, {.plan = prepared.plan,
+                                              .sweep = options.sweep,
+                                              .registry = registry,
+                                              .seed = seeds_in("--seeds", sweep.seeds)->first,
+                                              .known = baseline.known(),
+                                              .accepts_all = !sweep.write_baseline.empty(),
+                                              .seconds = *limit / 2});
+    if (!cells) return Exit::usage;
+    if (!sweep.time_limit.empty())
+      sweep.time_limit = fmt::format("{:.0f}ms", std::max(*limit / 2, *limit - (wall_seconds() - begun)) * 1000 + 1);
+    for (const Cell& cell : *cells) {
+      if (cell.cause) baseline.of_round.push_back(*cell.cause);
+    }
+    add_cells(prelude, *cells, sweep.program);
+    if (prints_text(sweep)) print("\n" + causes_text(*cells, sweep.program));
+  }
+  prepared.live.reset();
+  const bool wants_seeds = sweep.seeds_given || sweep.json || !sweep.baseline.empty();
+  if (!prelude.violation.empty() && !wants_seeds) return end_after_round(prelude, sweep, registry);
+  return lead_sweep(sweep, registry, ranks, baseline, prelude);
 }
 
 Exit lead_test(const TestOptions& options, const Registry& registry, Ranks& ranks) {
@@ -169,25 +192,28 @@ Exit lead_test(const TestOptions& options, const Registry& registry, Ranks& rank
   auto baseline = seeds && files ? open_baseline(options.sweep) : std::nullopt;
   if (!baseline) return Exit::usage;
   allow_program("/bin/sh");  // to name the file in this command is to allow it
-  auto plan = fitted_plan(*files, options, seeds->first, registry);
-  std::optional<Rehearsal> rehearsal;
-  if (!plan || !add_requests(*plan, rehearsal, options, seeds->first, registry)) return Exit::usage;
-  const auto path = keep_scenario(plan->scenario, recipe_of(*files, options, *plan), options.sweep.out);
+  std::optional<Preparation> prepared = servers::compose::prepare(*files, options, seeds->first, registry);
+  if (!prepared) return Exit::usage;
+  const Plan& plan = prepared->plan;
+  const std::optional<Rehearsal>& rehearsal = prepared->rehearsal;
+  const auto path = keep_scenario(plan.scenario, recipe_of(*files, options, plan), options.sweep.out);
   if (!path) return Exit::usage;
 
   SweepOptions sweep = options.sweep;
   sweep.path = *path;
   repeat_with_program("/bin/sh");
-  const bool has_all_images = std::ranges::none_of(plan->services, &servers::compose::PlannedService::is_unbuilt);
+  const bool has_all_images = std::ranges::none_of(plan.services, &servers::compose::PlannedService::is_unbuilt);
   if (has_all_images && !open_scenario(sweep.path, sweep.sets, registry)) return Exit::usage;
   const bool is_refused = rehearsal && !refusal_in(rehearsal->report.remarks).empty();
-  if (!sweep.json && !prints_baseline(sweep) && !is_refused) print(plan_text(*plan, *path));
+  if (const auto outside = rehearsal ? suspected_name(plan, *rehearsal) : std::nullopt)
+    (prints_text(sweep) ? print : complain)(outside->advice());
+  if (prints_text(sweep) && !is_refused) print(plan_text(plan, *path));
   if (options.dry_run) {
     if (sweep.json) print(json_report({{"scenario", Value(*path)}}));
     return Exit::ok;
   }
-  const Exit calm = judge_rehearsal(*plan, *rehearsal, sweep, *baseline, registry);
-  if (calm == Exit::ok) return lead_sweep(sweep, registry, ranks, *baseline);
+  const Exit calm = rehearsal ? judge_rehearsal(plan, *rehearsal, sweep, *baseline, registry) : Exit::ok;
+  if (calm == Exit::ok) return round_and_seeds(*prepared, options, sweep, *baseline, registry, ranks);
   if (!sweep.write_baseline.empty()) complain(sweep.write_baseline + ": not written: no seeds were swept");
   return calm;
 }

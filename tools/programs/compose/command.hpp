@@ -32,7 +32,9 @@ struct TestOptions {
   bool crash_first_start = false;
   std::string test_timeout = "30s";
   bool no_nemesis = false;
-  std::string defaults = "0.4";  ///< a release
+  std::string defaults = "0.5";  ///< a release
+  bool no_round = false;
+  std::string patience{};  ///< empty: the default
 };
 
 extern "C" Exit test_compose(const TestOptions& options, const Registry& registry);

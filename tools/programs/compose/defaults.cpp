@@ -1,5 +1,6 @@
 #include "tools/programs/compose/defaults.hpp"
 
+#include "sim/core/tree.hpp"
 #include "sim/scenario/default_nemesis.hpp"
 
 namespace sim::servers::compose {
@@ -26,11 +27,22 @@ Value nemesis_of_0_4(const std::vector<std::string>& systems, std::int64_t /*nod
   return reading::nemesis_for_servers(systems, begin);
 }
 
+Value nemesis_of_0_5(const std::vector<std::string>& systems, std::int64_t nodes, Duration begin) {
+  Value nemesis = nemesis_of_0_4(systems, nodes, begin);
+  for (const std::string& system : systems) {
+    const Value one = Value::Map{{"random", std::int64_t{1}}, {"of", system}};
+    const Value lasts = Value::Map{{"uniform", Value::List{"500ms", "6s"}}};
+    tree::append(nemesis, "mix", Value::Map{{"kill", one}, {"for", lasts}, {"new_address", true}});
+  }
+  return nemesis;
+}
+
 }  // namespace
 
 Defaults defaults_of(const cli::TestOptions& options) {
   if (options.defaults == "0.3") return {.nemesis = nemesis_of_0_3};
-  return {.nemesis = nemesis_of_0_4,
+  const bool is_0_5 = options.defaults == "0.5";
+  return {.nemesis = is_0_5 ? nemesis_of_0_5 : nemesis_of_0_4,
           .uses_engine = true,
           .observes_start = true,
           .can_crash_first_start = true,
@@ -38,7 +50,9 @@ Defaults defaults_of(const cli::TestOptions& options) {
           .has_todays_date = true,
           .reuses_disks = true,
           .retries_jobs = true,
-          .reads_assertions = true};
+          .reads_assertions = true,
+          .is_docker = is_0_5,
+          .surveys = is_0_5};
 }
 
 }  // namespace sim::servers::compose

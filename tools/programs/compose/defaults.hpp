@@ -22,6 +22,8 @@ struct Defaults {
   bool reuses_disks = false;
   bool retries_jobs = false;
   bool reads_assertions = false;  ///< and the cases of a test runner
+  bool is_docker = false;         ///< containers have that behaviour
+  bool surveys = false;           ///< one run shows the start, the answers and the talk, and the round follows
 };
 
 Defaults defaults_of(const cli::TestOptions& options);

@@ -1,4 +1,6 @@
 // Reads the mounts of a service.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <charconv>
 #include <cstdlib>
@@ -67,8 +69,14 @@ void add_short_volume(MountTable& table, const Field& volume, const Field& root)
   Mount mount = parts[0].find_first_of("./~") == 0 ? bind_mount(volume, parts[0]) : named_volume(parts[0], root);
   const Words options = parts.size() == 3 ? split_at(parts[2], ',') : Words();
   mount.read_only = std::ranges::count(options, "ro") > 0;
-  if (std::ranges::count(options, "nocopy") > 0) mount.unsimulated.insert("volume.nocopy");
+  mount.nocopy = std::ranges::count(options, "nocopy") > 0;
   put_mount(table, volume, parts[1], std::move(mount));
+}
+
+std::string tmpfs_options_in(const Field& tmpfs) {
+  const std::int64_t* const number = tmpfs["mode"].value->integer();
+  const std::string mode = number == nullptr ? tmpfs["mode"].text().value_or("1777") : fmt::format("{:o}", *number & 07777);
+  return fmt::format("size={},mode={}", tmpfs["size"].bytes().value_or(0), mode.starts_with("0o") ? mode.substr(2) : mode);
 }
 
 void add_long_volume(MountTable& table, const Field& volume, const Field& root) {
@@ -83,8 +91,8 @@ void add_long_volume(MountTable& table, const Field& volume, const Field& root) 
   if (type == "volume") mount = named_volume(source, root);
   if (type == "tmpfs") mount = {.kind = Mount::Kind::tmpfs};
   mount.read_only = volume["read_only"].flag().value_or(false);
-  if (volume["tmpfs"]) mount.unsimulated.insert("tmpfs options");
-  if (volume["volume"]["nocopy"].flag().value_or(false)) mount.unsimulated.insert("volume.nocopy");
+  if (volume["tmpfs"]) mount.tmpfs_options = tmpfs_options_in(volume["tmpfs"]);
+  mount.nocopy = volume["volume"]["nocopy"].flag().value_or(false);
   if (const auto subpath = volume["volume"]["subpath"].text()) {
     mount.source += "/" + *subpath;
     mount.unsimulated.insert("volume.subpath");
@@ -197,7 +205,7 @@ MountTable mounts_of(const Draft& draft, Project& project, const std::map<std::s
   for (const Field& tmpfs : draft.definition["tmpfs"].items()) {
     const Words parts = split_at(tmpfs.text().value_or(""), ':');
     Mount mount{.kind = Mount::Kind::tmpfs};
-    if (parts.size() > 1) mount.unsimulated.insert("tmpfs options");
+    if (parts.size() > 1) mount.tmpfs_options = parts[1];
     put_mount(table, tmpfs, parts.front(), std::move(mount));
   }
   for (const Field& secret : draft.definition["secrets"].items())

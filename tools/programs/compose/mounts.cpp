@@ -32,7 +32,7 @@ void hide_copies_at(const std::string& target, Service& service) {
 
 }  // namespace
 
-Mounts::Mounts(const std::string& out) {
+Mounts::Mounts(const std::string& out, bool is_docker) : is_docker_(is_docker) {
   std::error_code none;
   out_folder_ = fs::weakly_canonical(fs::absolute(out, none) / "file", none).parent_path();
 }
@@ -91,16 +91,29 @@ void Mounts::apply_storage(const std::string& target, const Mount& mount, bool i
     service.gaps.insert("writes through another mount of a folder above " + target);
 }
 
+void Mounts::apply_options(const std::string& target, const Mount& mount, Service& service) const {
+  service.gaps.insert(mount.unsimulated.begin(), mount.unsimulated.end());
+  if (!is_docker_ && mount.nocopy) service.gaps.insert("volume.nocopy");
+  if (!is_docker_ && !mount.tmpfs_options.empty()) service.gaps.insert("tmpfs options");
+  std::error_code none;
+  const bool is_new_folder = mount.kind == Mount::Kind::bind && !fs::exists(mount.source, none);
+  if (is_docker_ && tree::has(service.config, "image") && (mount.nocopy || is_new_folder))
+    tree::append(service.config, "nocopy", target);
+}
+
 void Mounts::apply(const MountTable& table, Service& service) const {
   std::set<std::string> seen;
   for (const auto& [target, mount] : table) {
-    service.gaps.insert(mount.unsimulated.begin(), mount.unsimulated.end());
+    apply_options(target, mount, service);
     if (tree::has(service.config, "image")) hide_copies_at(target, service);
     const bool is_repeated = !seen.insert(mount.source).second;
     switch (mount.kind) {
       case Mount::Kind::volume:
       case Mount::Kind::bind: apply_storage(target, mount, is_repeated, service); break;
-      case Mount::Kind::tmpfs: tree::append(service.config, "tmpfs", target); break;
+      case Mount::Kind::tmpfs:
+        tree::append(service.config, "tmpfs",
+                     is_docker_ && !mount.tmpfs_options.empty() ? target + ":" + mount.tmpfs_options : target);
+        break;
       case Mount::Kind::text:
         tree::append(service.config, "inline_files", fmt::format("{}:{:03o}:{}", target, mount.mode, mount.source));
         break;

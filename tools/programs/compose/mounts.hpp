@@ -22,6 +22,8 @@ struct Mount {
   bool read_only = false;
   std::uint32_t mode = 0;               ///< of a text
   std::set<std::string> unsimulated{};  ///< its options
+  std::string tmpfs_options{};          ///< as "size=1m,mode=700"
+  bool nocopy = false;                  ///< it does not begin with the files of the image
 };
 /// By target, so a folder comes before what is mounted into it.
 using MountTable = std::map<std::string, Mount>;
@@ -38,7 +40,7 @@ std::filesystem::path build_context(const manifests::compose::Field& build);
 class Mounts {
  public:
   /// No copy of a folder has the folder `out`, which changes.
-  explicit Mounts(const std::string& out);
+  Mounts(const std::string& out, bool is_docker);
 
   /// Call it for all services before the first apply().
   void count(const MountTable& table, std::int64_t replicas);
@@ -52,7 +54,9 @@ class Mounts {
     bool is_written = false;
   };
   void apply_storage(const std::string& target, const Mount& mount, bool is_repeated, Service& service) const;
+  void apply_options(const std::string& target, const Mount& mount, Service& service) const;
 
+  bool is_docker_;
   std::filesystem::path out_folder_;
   std::map<std::string, Use> uses_;  // by source
 };

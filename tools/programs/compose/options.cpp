@@ -50,9 +50,12 @@ void add_test(CLI::App& app, const std::string& program, const Registry& registr
       ->capture_default_str()
       ->needs("--exit-code-from");
   command->add_flag("--no-nemesis", options->no_nemesis, "Cause only the faults that the test asks for, and start it after 5s");
-  command->add_option("--defaults", options->defaults, "Take the faults and all other defaults of this release: 0.3 or 0.4")
-      ->transform(CLI::Transformer({{"0.3.0", "0.3"}, {"0.4.0", "0.4"}}).description(""))
-      ->check(CLI::IsMember({"0.3", "0.4"}).description(""))
+  command->add_flag("--no-round", options->no_round, "Leave out the round of plain faults that comes before the seeds");
+  command->add_option("--patience", options->patience, "The virtual time in which a service must come back. Default: 6min")
+      ->type_name("DURATION");
+  command->add_option("--defaults", options->defaults, "Take the faults and all other defaults of this release: 0.3 to 0.5")
+      ->transform(CLI::Transformer({{"0.3.0", "0.3"}, {"0.4.0", "0.4"}, {"0.5.0", "0.5"}}).description(""))
+      ->check(CLI::IsMember({"0.3", "0.4", "0.5"}).description(""))
       ->type_name("RELEASE")
       ->capture_default_str();
   command->add_option("--date", options->date, "The day on the clocks of the nodes, for example 2026-12-29. Default: today")
@@ -89,7 +92,10 @@ void add_test(CLI::App& app, const std::string& program, const Registry& registr
       "image is "
       "missing, a local\nprogram replaces it. The file's commands run with your rights, in no sandbox.\n\n"
       "Example:\n  simulate test --pull\n  simulate test compose.yaml --image web=web.tar --exit-code-from tests");
-  command->callback([&registry, &chosen, options] { chosen = [&registry, options] { return test_compose(*options, registry); }; });
+  command->callback([command, &registry, &chosen, options] {
+    options->sweep.seeds_given = command->count("--seeds") > 0;
+    chosen = [&registry, options] { return test_compose(*options, registry); };
+  });
 }
 
 }  // namespace sim::cli

@@ -27,7 +27,9 @@ using manifests::compose::with_commas;
 constexpr Duration kFaultsBegin = 5_s;
 constexpr Duration kFaultsStop = 30_s;
 constexpr Duration kLongestStart = 600_s;
-constexpr Duration kMaxGrace = 10_s;      // a stop must fit between the other faults
+constexpr Duration kMaxGrace = 10_s;  // a stop must fit between the other faults
+/// A back-off of five minutes is slow, but it is not stuck.
+constexpr Duration kPatience = 360_s;
 constexpr std::int64_t kMostNodes = 100;  // each is a process with its own namespaces
 
 void read_project(Project& project, const std::vector<cli::TextFile>& files, const cli::TestOptions& options) {
@@ -116,10 +118,25 @@ class Planner {
     if (const auto timeout = parse_duration(options_->test_timeout)) test_timeout_ = *timeout;
     if (test_timeout_ <= Duration{} || test_timeout_ >= manifests::compose::kLongestRun)
       errors().push_back({"--test-timeout", "expected a duration between 0s and 48h, such as 5min"});
+    read_patience();
     if (options_->test_at.empty()) return;
     const auto time = parse_duration(options_->test_at);
     if (time) test_at_ = *time;
     if (!time) errors().push_back({"--test-at", time.error().what});
+  }
+
+  void read_patience() {
+    if (options_->patience.empty()) return;
+    const auto patience = parse_duration(options_->patience);
+    if (patience) patience_ = *patience;
+    if (!patience || patience_ < 1_s || patience_ > 3'600_s)
+      errors().push_back({"--patience", "expected a duration between 1s and 1h, such as 10min"});
+    if (!defaults_.surveys) errors().push_back({"--patience", "--defaults " + options_->defaults + " has none"});
+  }
+
+  bool is_surveyed() const { return !observed_->habits.empty(); }
+  Habits habits_of(const std::string& name) const {
+    return observed_->habits.contains(name) ? observed_->habits.at(name) : Habits();
   }
 
   std::int64_t count_nodes() const {
@@ -159,8 +176,11 @@ class Planner {
     awaited_ = awaited_services(*project_);
     std::map<std::string, Words> image_volumes;
     std::map<std::string, MountTable> tables;
-    Mounts mounts(options_->sweep.out);
+    std::set<std::string> running;
+    Mounts mounts(options_->sweep.out, defaults_.is_docker);
+    const std::string project = project_name(*project_);
     for (const Draft* draft : start_order(*project_)) {
+      running.insert(draft->name);
       if (const auto& image = images_.at(draft->name).image) image_volumes[draft->name] = image->config.volumes;
       tables[draft->name] = mounts_of(*draft, *project_, image_volumes);
       mounts.count(tables.at(draft->name), replicas_of(*draft));
@@ -172,13 +192,20 @@ class Planner {
                                     .table = table,
                                     .mounts = mounts,
                                     .line = line,
-                                    .was_listening = observed_->listening.contains(name)});
+                                    .was_listening = observed_->listening.contains(name),
+                                    .habits = habits_of(name),
+                                    .is_docker = defaults_.is_docker,
+                                    .project = project,
+                                    .root = project_->root,
+                                    .running = running});
     }
   }
 
   // Rounded up, so that a slightly slower start gives the same faults.
   void fit_start_period() {
-    for (const auto& [name, service] : services_) start_period_ = std::clamp(service.start_period, start_period_, kLongestStart);
+    for (const auto& [name, service] : services_) {
+      if (!is_surveyed()) start_period_ = std::clamp(service.start_period, start_period_, kLongestStart);
+    }
     const Duration needed = observed_->start + 1_s;  // in another seed, it may just miss a health check
     if (needed <= kFaultsBegin + start_period_) return;
     start_period_ = kFaultsBegin * (observed_->start.ns / kFaultsBegin.ns + 1);
@@ -197,6 +224,10 @@ class Planner {
 
   void add_dependencies(const Draft& draft, Value& config) {
     for (const std::string& name : awaited_.at(draft.name)) tree::append(config, "depends_on", group_name(name));
+    for (const auto& [name, where] : draft.dependencies) {
+      const bool has_only_to_start = services_.contains(name) && !awaited_.at(draft.name).contains(name);
+      if (defaults_.is_docker && has_only_to_start) tree::append(config, "starts_after", group_name(name));
+    }
     for (const auto& [name, on] : draft.depends_on) {
       if (tree::text(on, "condition") != "healthy" || !services_.contains(name) || services_.at(name).has_healthcheck) continue;
       const auto& image = images_.at(name).image;
@@ -233,7 +264,11 @@ class Planner {
                        .exposes_ports = image && !image->config.exposed_ports.empty(),
                        .inherits_healthcheck = service.inherits_healthcheck,
                        .is_job = draft.job,
-                       .is_test = draft.name == options_->exit_code_from};
+                       .is_test = draft.name == options_->exit_code_from,
+                       .listens = tree::flag(service.config, "listens"),
+                       .must_run_on = service.must_run_on,
+                       .needs_own_image = defaults_.is_docker,
+                       .habits = habits_of(draft.name)};
     out.retries_only_after_faults = is_retried(draft) && tree::text(draft.settings, "restart", "no") == "no";
     out.reuses_first_start = defaults_.reuses_disks && image && creates_database(*image) && tree::flag(service.config, "listens") &&
                              !options_->crash_first_start;
@@ -242,6 +277,19 @@ class Planner {
       if (other.gaps.contains("network_mode")) out.gaps.insert("network_mode");
     }
     return out;
+  }
+
+  // Under Docker's behaviour, one client runs the commands of all containers.
+  void add_test_commands(const std::string& system) {
+    if (defaults_.is_docker && tree::has(out_.scenario, "clients")) return;
+    tree::append(out_.scenario, "clients", Value::Map{{"workload", "test-commands"}, {"target", system}});
+  }
+
+  void add_habits(const PlannedService& service, Value& config) {
+    if (service.habits.has_unused_ports) assume(service.name + " does not use the ports that the file gives it");
+    if (service.is_job) return;
+    if (service.habits.reports_setup) tree::put(config, "setup_complete", true);
+    for (const Partner& partner : service.habits.partners) tree::append(config, "talks_to", partner.text());
   }
 
   void add_system(const Draft& draft) {
@@ -262,8 +310,8 @@ class Planner {
     if (planned.is_test && defaults_.reads_assertions) tree::put(service.config, "test_cases", true);
     const std::string name = group_name(draft.name);
     if (name != draft.name) tree::append(service.config, "aliases", draft.name);
-    if (defaults_.reads_assertions && has_test_commands(service.config, images_.at(draft.name).image))
-      tree::append(out_.scenario, "clients", Value::Map{{"workload", "test-commands"}, {"target", name}});
+    if (defaults_.reads_assertions && has_test_commands(service.config, images_.at(draft.name).image)) add_test_commands(name);
+    add_habits(planned, service.config);
     if (!draft.job) targets_.emplace_back(name);
     if (tree::flag(service.config, "may_finish")) assume(draft.name + " may exit with 0, since it has no port and no health check");
     for (const std::string& field : service.unsimulated) unsimulated_[field].push_back(draft.name);
@@ -300,7 +348,9 @@ class Planner {
     for (const Draft& draft : project_->services) {
       if (!runs(draft) || draft.job || !tree::has(draft.settings, "stop_grace_period")) continue;
       const Duration grace = manifests::compose::time_at(draft.settings, "stop_grace_period", {});
-      if (grace > kMaxGrace) unsimulated_["stop_grace_period beyond " + to_text(kMaxGrace)].push_back(draft.name);
+      const std::string where = defaults_.is_docker ? "in the seeds, " : "";
+      if (grace > kMaxGrace && !(defaults_.is_docker && options_->no_nemesis))
+        unsimulated_[where + "stop_grace_period beyond " + to_text(kMaxGrace)].push_back(draft.name);
       for (Value& fault : tree::list_at(out_.scenario, "nemesis/mix")) {
         if (tree::text(fault, "stop/of") != group_name(draft.name)) continue;
         tree::put(fault, "for", to_text(std::clamp(grace, Duration{1_ms}, kMaxGrace) * 5 / 4));
@@ -313,19 +363,41 @@ class Planner {
   // A service may take its start period before the faults, and again after them.
   Duration faults_stop() const { return (tests_at_once() ? kFaultsBegin : kFaultsStop) + start_period_; }
   Duration recovery() const { return kRecovery + start_period_; }
-  Duration test_at() const { return test_at_.value_or(tests_at_once() ? faults_stop() : faults_stop() + recovery()); }
+  Duration test_at() const { return test_at_.value_or(tests_at_once() ? faults_stop() : faults_stop() + recovery() + back_off()); }
+  /// What a restart policy may add after a crash loop.
+  Duration back_off() const {
+    const auto restarts = [](const auto& service) { return tree::text(service.second.config, "on_exit").starts_with("restart"); };
+    return defaults_.is_docker && std::ranges::any_of(services_, restarts) ? Duration{10_s} : Duration{};
+  }
 
   void add_times() {
     const std::string& test = options_->exit_code_from;
     const Duration quiet = test.empty() ? recovery() : std::max(recovery(), test_at() - faults_stop()) + test_timeout_;
     tree::put(out_.scenario, "duration", to_text(faults_stop() + quiet));
     tree::put(out_.scenario, "quiet", to_text(quiet));
+    out_.faults_begin = Time{} + kFaultsBegin + start_period_;
+    out_.recovery = recovery();
+    out_.patience = defaults_.surveys ? patience_ + start_period_ : recovery();
     const bool alone = std::ranges::count_if(project_->services, runs) == 1;  // then its claims are named after the protocol
     for (const Draft& draft : project_->services) {
       const std::string claim = (alone ? "servers" : group_name(draft.name)) + ".service-returns";
-      const Duration bound = draft.name == test ? quiet : recovery();
+      const Duration bound = draft.name == test ? quiet : out_.patience;
       if (runs(draft) && bound != kRecovery) tree::slot(tree::slot(out_.scenario, "within"), claim) = to_text(bound);
     }
+  }
+
+  std::set<std::string> unreached_dependencies() const {
+    std::set<std::string> names;
+    for (const PlannedService& service : out_.services) {
+      const auto needs_it = [&](const PlannedService& other) {
+        return &other != &service && !other.is_job &&
+               (other.dependencies.contains(service.name) || other.habits.contacted.contains(service.system));
+      };
+      const auto reaches_it = [&](const PlannedService& other) { return other.habits.reached.contains(service.system); };
+      if (!service.is_job && std::ranges::any_of(out_.services, needs_it) && std::ranges::none_of(out_.services, reaches_it))
+        names.insert(service.name);
+    }
+    return names;
   }
 
   void add_caveats() {
@@ -336,6 +408,8 @@ class Planner {
       leave_out("the data: no test writes or reads any (--exit-code-from)");
     if (!defaults_.reads_assertions) leave_out("assertions and the cases of tests (--defaults " + options_->defaults + ")");
     if (options_->no_nemesis) leave_out("faults that no test asks for (--no-nemesis)");
+    if (const std::set<std::string> names = unreached_dependencies(); is_surveyed() && !names.empty())
+      leave_out("dependencies that no request has reached (--request): " + with_commas(names));
     if (!left_out_.empty()) leave_out("services that do not run: " + with_commas(left_out_));
     for (const auto& [field, services] : unsimulated_) leave_out(fmt::format("{} of {}", field, with_commas(services)));
   }
@@ -351,6 +425,7 @@ class Planner {
   std::set<std::string> link_aliases_;
   std::optional<Duration> test_at_;
   Duration test_timeout_{};
+  Duration patience_ = kPatience;
   std::string date_;                  // certificates of today are valid then
   Duration start_period_{};           // the longest
   std::vector<std::string> targets_;  // the systems that faults hit

@@ -7,6 +7,7 @@
 
 #include "tools/host/files/manifest_files.hpp"
 #include "tools/programs/compose/command.hpp"
+#include "tools/programs/compose/habits.hpp"
 #include "tools/programs/compose/traffic.hpp"
 
 namespace sim::servers::compose {
@@ -29,13 +30,10 @@ struct PlannedService {
   bool is_test = false;
   bool retries_only_after_faults = false;
   bool reuses_first_start = false;
-};
-
-/// What only a run without faults can tell.
-struct Observed {
-  Duration start{};                   ///< until all services were ready
-  std::set<std::string> listening{};  ///< containers. EXPOSE does not tell: a worker may run in a server's image
-  std::set<std::string> finished{};   ///< jobs, also if nobody waits for them
+  bool listens = false;
+  bool must_run_on = false;      ///< only because it does so without faults
+  bool needs_own_image = false;  ///< of a test: its failure proves nothing if it is a stand-in
+  Habits habits{};
 };
 
 struct Plan {
@@ -44,6 +42,9 @@ struct Plan {
   std::vector<Error> errors{};
   Traffic traffic{};                    ///< not yet in the scenario
   std::vector<std::string> warnings{};  ///< for stderr, also beside errors
+  Time faults_begin{};
+  Duration recovery{};  ///< the quiet time of a run
+  Duration patience{};  ///< the bound of `service-returns`, for which a copy of the run goes on
 };
 
 /// Without a finder, no image is at hand.

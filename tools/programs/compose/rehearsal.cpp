@@ -125,7 +125,8 @@ std::string doubt_about(const PlannedService& service, const ClaimReport& violat
   const verdicts::Failure& failure = *violation.failure;
   const bool has_exit_code = failure.kind == verdicts::FailureKind::unhealthy ||
                              (failure.kind == verdicts::FailureKind::exited && failure.process->signal == 0);
-  if (service.is_stand_in && (service.gaps.contains("Dockerfile") || (has_exit_code && !service.is_test))) {
+  const bool may_lack_image = service.is_test ? service.needs_own_image : has_exit_code;
+  if (service.is_stand_in && (service.gaps.contains("Dockerfile") || may_lack_image)) {
     return fmt::format(
         "{0} ran as a local program, without the files, ENTRYPOINT and user of its image. Give --pull or --image {0}=FILE",
         service.name);
@@ -161,8 +162,22 @@ std::vector<std::string> started_too_late_for(const Plan& plan, const PlannedSer
   return names;
 }
 
+void leave_undecided(Report& report, check::Caveat doubt) {
+  cli::complain(report.violation()->message);  // a summary has only the messages of violations
+  doubt.asked_for = true;
+  report.caveats.add_not_checked(std::move(doubt));
+  for (ClaimReport& claim : report.claims) {
+    if (claim.status == ClaimStatus::violated) claim.status = ClaimStatus::undecided;
+  }
+}
+
 /// Returns advice, which may be empty. A violation that may not be the user's becomes undecided.
-std::string diagnose(Report& report, const Plan& plan, const cli::RunCall& call, const Registry& registry) {
+std::string diagnose(Report& report, const Plan& plan, const Rehearsal& rehearsal, const cli::RunCall& call,
+                     const Registry& registry) {
+  if (const std::optional<OutsideName> outside = suspected_name(plan, rehearsal)) {
+    leave_undecided(report, {.what = outside->name, .why = outside->predicate()});
+    return {};
+  }
   const ClaimReport& violation = *report.violation();
   const PlannedService* service = failed_service(plan, violation);
   if (service == nullptr || !report.faults.empty()) return {};  // a test may cause some
@@ -176,12 +191,7 @@ std::string diagnose(Report& report, const Plan& plan, const cli::RunCall& call,
     return service->name +
            " has the HEALTHCHECK of its image. If that is for another command, give it `healthcheck: {disable: true}`";
   std::string doubt = doubt_about(*service, violation);
-  if (doubt.empty()) return {};
-  report.caveats.add_not_checked({.what = "the sweep", .why = doubt, .asked_for = true});
-  for (ClaimReport& claim : report.claims) {
-    if (claim.status == ClaimStatus::violated) claim.status = ClaimStatus::undecided;
-  }
-  cli::complain(violation.message);  // a summary has only the messages of violations
+  if (!doubt.empty()) leave_undecided(report, {.what = "the sweep", .why = doubt});
   return doubt;
 }
 
@@ -249,17 +259,37 @@ std::optional<Rehearsal> rehearse(const Plan& plan, const cli::SweepOptions& swe
   const double begun = cli::wall_seconds();
   Report report;
   explore::Outcome outcome;
+  std::vector<OutsideName> outside_names;
   {
     Run run(*scenario, seed);  // it refers to the scenario, which moves below
     cli::finish(run);
     report = run.report();
     if (report.violation() != nullptr) outcome = explore::outcome_of(run, explore::claims_of(*scenario));
+    if (tree::text(plan.scenario, "systems/0/config/behaviour") == "docker") outside_names = outside_names_in(run.world());
   }
   return Rehearsal{.sets = std::move(sets),
                    .scenario = *std::move(scenario),
                    .report = std::move(report),
                    .wall_seconds = cli::wall_seconds() - begun,
-                   .outcome = std::move(outcome)};
+                   .outcome = std::move(outcome),
+                   .outside_names = std::move(outside_names)};
+}
+
+const PlannedService* failed_without_faults(const Plan& plan, const Rehearsal& rehearsal) {
+  const ClaimReport* violation = rehearsal.report.violation();
+  return violation == nullptr || !rehearsal.report.faults.empty() ? nullptr : failed_service(plan, *violation);
+}
+
+std::optional<OutsideName> suspected_name(const Plan& plan, const Rehearsal& rehearsal) {
+  const std::vector<OutsideName>& names = rehearsal.outside_names;
+  const PlannedService* const service = failed_without_faults(plan, rehearsal);
+  if (names.empty() || (service == nullptr && !has_failed_test(plan, rehearsal))) return std::nullopt;
+  if (service == nullptr) return names.front();
+  if (const auto own = std::ranges::find(names, service->system, &OutsideName::system); own != names.end()) return *own;
+  // It may have failed at another service, which lacks something.
+  const auto of_other = std::ranges::find_if(
+      names, [&](const OutsideName& name) { return service->is_test || service->habits.contacted.contains(name.system); });
+  return of_other == names.end() ? std::nullopt : std::optional(*of_other);
 }
 
 bool has_failed_test(const Plan& plan, const Rehearsal& rehearsal) {
@@ -271,7 +301,7 @@ bool has_failed_test(const Plan& plan, const Rehearsal& rehearsal) {
 
 cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::SweepOptions& sweep, cli::Baseline& baseline,
                           const Registry& registry) {
-  const auto& [sets, scenario, first_report, wall, outcome] = rehearsal;
+  const auto& [sets, scenario, first_report, wall, outcome, outside_names] = rehearsal;
   const cli::RunCall call{.program = sweep.program, .path = sweep.path, .seed = first_report.seed, .sets = sets};
   Report report = first_report;
   const bool has_nemesis = tree::has(plan.scenario, "nemesis");
@@ -283,7 +313,7 @@ cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::Swe
     sweep.sets = call.sets;
     return cli::Exit::ok;
   }
-  const std::string advice = is_violated ? diagnose(report, plan, call, registry) : "";
+  const std::string advice = is_violated ? diagnose(report, plan, rehearsal, call, registry) : "";
   if (!has_nemesis && report.violation() != nullptr) {  // it is the first seed of the sweep
     std::ranges::copy(fresh_disks(plan), std::back_inserter(sweep.sets));
     if (!advice.empty()) cli::complain(advice);

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "sim/scenario/run.hpp"
+#include "tools/programs/compose/outside_names.hpp"
 #include "tools/programs/compose/plan.hpp"
 #include "tools/sweep/baseline/baseline.hpp"
 
@@ -21,10 +22,16 @@ struct Rehearsal {
   Report report;
   double wall_seconds = 0;
   explore::Outcome outcome{};  ///< as a sweep would see it
+  std::vector<OutsideName> outside_names{};
 };
 
 /// Nothing: the plan's scenario has a mistake, which is reported.
 std::optional<Rehearsal> rehearse(const Plan& plan, const cli::SweepOptions& sweep, std::uint64_t seed, const Registry& registry);
+
+/// The service that has ended or has not come to serve, without any fault. nullptr: none.
+const PlannedService* failed_without_faults(const Plan& plan, const Rehearsal& rehearsal);
+/// The name that may have caused such a failure.
+std::optional<OutsideName> suspected_name(const Plan& plan, const Rehearsal& rehearsal);
 
 /// Whether the user's test or a job has failed without any fault. Probes may be the cause, as for a test that counts visits. A
 /// server that fails at a request has a bug, whoever has sent it.

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/core/tree.hpp"
+#include "tools/programs/compose/docker_settings.hpp"
 #include "tools/programs/compose/environment.hpp"
 
 namespace sim::servers::compose {
@@ -48,7 +49,18 @@ void add_probe_times(const Draft& draft, const images::Healthcheck& of_image, Se
   tree::put(service.config, "probe_timeout", to_text(std::clamp(timeout, Duration{10_ms}, kLongestProbe)));
 }
 
-void add_ports(const Draft& draft, Service& service) {
+/// Until its first check has passed, if that comes after the start period.
+Duration time_to_health(const Draft& draft, const images::Healthcheck& of_image) {
+  const Duration usual = of_image.interval == Duration{} ? Duration{30_s} : of_image.interval;
+  return manifests::compose::time_at(draft.settings, "healthcheck/start_period", of_image.start_period) +
+         manifests::compose::time_at(draft.settings, "healthcheck/interval", usual);
+}
+
+void add_ports(const Draft& draft, const Habits& habits, Service& service) {
+  if (habits.has_unused_ports) {
+    if (service.listens) tree::put(service.config, "listens", true);
+    return;
+  }
   std::vector<Field> ports = draft.definition["ports"].items();
   std::ranges::copy(draft.definition["expose"].items(), std::back_inserter(ports));
   std::erase_if(ports, [](const Field& port) { return port.value->to_json().find("udp") != std::string::npos; });
@@ -58,20 +70,29 @@ void add_ports(const Draft& draft, Service& service) {
   for (const Field& port : ports) tree::append(service.config, "published", port_in_container(port));
 }
 
-void add_ending(const Draft& draft, Service& service) {
+void add_ending(const ServiceInput& input, Service& service) {
+  const Draft& draft = input.draft;
   const std::string restart = tree::text(draft.settings, "restart", "no");
   const bool may_stay_down = restart == "no" || restart == "on-failure";
-  if (tree::integer(draft.settings, "max_restarts") > 0) service.unsimulated.insert("the limit on restarts");
+  const std::int64_t max_restarts = tree::integer(draft.settings, "max_restarts");
+  if (max_restarts > 0 && (draft.job || !input.is_docker)) service.unsimulated.insert("the limit on restarts");
   if (draft.job) {
     if (!may_stay_down) service.unsimulated.insert("restarts after a success");
     return tree::put(service.config, "on_exit", "done");
   }
-  if (restart != "no") tree::put(service.config, "on_exit", "restart");
+  if (restart == "on-failure" && input.is_docker) {
+    tree::put(service.config, "on_exit", "restart-on-failure");
+    if (max_restarts > 0) tree::put(service.config, "max_restarts", max_restarts);
+  } else if (restart != "no") {
+    tree::put(service.config, "on_exit", "restart");
+  }
   const bool serves = service.listens || (service.has_healthcheck && !service.inherits_healthcheck);
-  if (may_stay_down && !serves) tree::put(service.config, "may_finish", true);
+  if (!may_stay_down || serves) return;
+  service.must_run_on = !input.habits.may_finish;
+  if (input.habits.may_finish) tree::put(service.config, "may_finish", true);
 }
 
-void note_unsimulated(const Field& fields, Service& service) {
+void note_unsimulated(const Field& fields, const std::set<std::string>& also_read, Service& service) {
   static const std::set<std::string> kRead{"build",       "command",     "configs",  "container_name", "depends_on",
                                            "deploy",      "entrypoint",  "env_file", "environment",    "expose",
                                            "extends",     "healthcheck", "image",    "init",           "labels",
@@ -83,7 +104,7 @@ void note_unsimulated(const Field& fields, Service& service) {
       "cap_add", "devices",    "external_links", "extra_hosts", "gpus",       "group_add", "ipc", "models",        "network_mode",
       "pid",     "post_start", "pre_start",      "privileged",  "stdin_open", "sysctls",   "tty", "use_api_socket"};
   for (const std::string& key : fields.keys()) {
-    if (key.starts_with("x-") || kRead.contains(key)) continue;
+    if (key.starts_with("x-") || kRead.contains(key) || also_read.contains(key)) continue;
     (kGaps.contains(key) ? service.gaps : service.unsimulated).insert(key);
   }
   for (const std::string& key : fields["deploy"].keys()) {
@@ -111,11 +132,18 @@ Service service_of(const ServiceInput& input) {
   const std::optional<images::Image>& image = input.found.image;
   Service service = image ? as_container(input) : as_stand_in(input);
   add_environment(draft, service);
-  add_names(draft, service);
-  add_probe_times(draft, image ? image->config.healthcheck : images::Healthcheck(), service);
-  if (!draft.job) add_ports(draft, service);
-  add_ending(draft, service);
-  note_unsimulated(draft.definition, service);
+  const images::Healthcheck check_of_image = image ? image->config.healthcheck : images::Healthcheck();
+  std::set<std::string> also_read;
+  if (input.is_docker) {
+    also_read = add_docker_settings(input, service);
+    if (service.has_healthcheck) service.start_period = time_to_health(draft, check_of_image);
+  } else {
+    add_names(draft, service);
+    add_probe_times(draft, check_of_image, service);
+  }
+  if (!draft.job) add_ports(draft, input.habits, service);
+  add_ending(input, service);
+  note_unsimulated(draft.definition, also_read, service);
   return service;
 }
 

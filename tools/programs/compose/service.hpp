@@ -6,6 +6,7 @@
 #include <string>
 
 #include "tools/manifests/compose.hpp"
+#include "tools/programs/compose/habits.hpp"
 #include "tools/programs/compose/image_finder.hpp"
 #include "tools/programs/compose/mounts.hpp"
 #include "tools/programs/compose/words.hpp"
@@ -23,6 +24,7 @@ struct Service {
   bool has_healthcheck = false;
   bool inherits_healthcheck = false;  ///< from an image whose command it replaces, as a job in the image of a server
   Duration start_period{};
+  bool must_run_on = false;  ///< as in PlannedService
 };
 
 struct ServiceInput {
@@ -32,6 +34,11 @@ struct ServiceInput {
   const Mounts& mounts;
   std::optional<std::string> line{};  ///< of --run
   bool was_listening = false;         ///< in a run without faults
+  Habits habits{};
+  bool is_docker = false;  ///< the rest is for that behaviour
+  const std::string& project;
+  const manifests::compose::Field& root;
+  const std::set<std::string>& running;  ///< services
 };
 
 /// Mistakes and missing programs are added to the findings of the draft.

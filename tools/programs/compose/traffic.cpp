@@ -6,7 +6,10 @@
 
 #include "sim/core/tree.hpp"
 #include "sim/core/words.hpp"
+#include "tools/programs/compose/defaults.hpp"
 #include "tools/programs/compose/environment.hpp"
+#include "tools/programs/compose/health_requests.hpp"
+#include "tools/programs/servers/container.hpp"
 
 namespace sim::servers::compose {
 
@@ -78,15 +81,24 @@ Result<http::Request> named_request(const std::string& text, const PublishedPort
   return request;
 }
 
-void add_requests(const Draft& draft, const cli::TestOptions& options, Traffic& traffic) {
+void add_requests(const Draft& draft, const Value& config, const cli::TestOptions& options, Traffic& traffic) {
   const Field own = draft.definition["x-faultline"];
   const PublishedPorts ports = published_ports(draft, traffic);
   PublishedPorts unnamed = ports;
+  const bool surveys = defaults_of(options).surveys && !options.dry_run;
+  const std::size_t of_others = traffic.requests.size();
   const auto add = [&](http::Request request, bool is_named) {
     const std::uint16_t outside = ports.contains(request.port) ? ports.at(request.port) : request.port;
     request.add_default("Host", outside == 80 ? "localhost" : fmt::format("localhost:{}", outside));
     if (is_named) unnamed.erase(request.port);
-    traffic.requests.push_back({group_name(draft.name), std::move(request), is_named});
+    const bool is_published = ports.contains(request.port);
+    const bool discovers = surveys && !is_named && request.path == "/";
+    traffic.requests.push_back({.system = group_name(draft.name),
+                                .request = std::move(request),
+                                .is_named = is_named,
+                                .service = draft.name,
+                                .is_published = is_published,
+                                .discovers = discovers});
   };
   for (const Field& entry : own["requests"].items()) {
     const auto request = named_request(request_text(entry), ports);
@@ -100,9 +112,16 @@ void add_requests(const Draft& draft, const cli::TestOptions& options, Traffic& 
     add(*request, true);
   }
   const bool probes = own["probe"].flag().value_or(true);
+  std::vector<http::Request> of_healthcheck;
+  if (surveys && probes && traffic.requests.size() == of_others)
+    of_healthcheck = requests_in_healthcheck(with_image_defaults(config_in(config.to_json())).healthcheck_test, draft.name);
+  for (const http::Request& request : of_healthcheck) unnamed.emplace(request.port, request.port);
   for (const auto& [port, outside] : unnamed) {
     if (probes) add({.port = port}, false);
     if (!probes) traffic.leave_out(fmt::format("{}:{}", draft.name, port), "its probe is turned off");
+  }
+  for (const http::Request& request : of_healthcheck) {
+    if (request.path != "/") add(request, false);
   }
 }
 
@@ -136,6 +155,11 @@ Value read_promises(manifests::compose::Project& project, const cli::TestOptions
 
 }  // namespace
 
+void Traffic::leave_out(const std::string& target, const std::string& why) {
+  std::string line = "requests to " + target + ": " + why;
+  if (std::ranges::count(not_checked, line) == 0) not_checked.push_back(std::move(line));
+}
+
 Traffic read_traffic(manifests::compose::Project& project, const Value& scenario, const cli::TestOptions& options) {
   Traffic traffic{.promises = read_promises(project, options)};
   if (options.no_traffic) {
@@ -146,9 +170,10 @@ Traffic read_traffic(manifests::compose::Project& project, const Value& scenario
   for (const Draft& draft : project.services) {
     const auto is_its_system = [&](const Value& system) { return tree::text(system, "name") == group_name(draft.name); };
     if (draft.job && draft.definition["x-faultline"]["requests"]) traffic.leave_out(draft.name, "it is a job");
-    if (draft.job || std::ranges::none_of(tree::items(scenario, "systems"), is_its_system)) continue;
+    const auto system = std::ranges::find_if(tree::items(scenario, "systems"), is_its_system);
+    if (draft.job || system == tree::items(scenario, "systems").end()) continue;
     services.push_back(draft.name);
-    add_requests(draft, options, traffic);
+    add_requests(draft, tree::at(*system, "config"), options, traffic);
   }
   for (const std::string& entry : options.requests) {
     const std::string name = entry.substr(0, entry.find('='));
@@ -170,12 +195,18 @@ Value with_traffic(Value scenario, const Traffic& traffic) {
   if (traffic.requests.empty()) return scenario;
   for (const char* key : {"duration", "quiet"})
     tree::put(scenario, key, to_text(manifests::compose::time_at(scenario, key, {}) + http::kStableFor));
-  tree::put(scenario, "within/clients.progress", tree::text(scenario, "quiet"));
+  // `service-returns` tells more about an outage, so it must be the first to fail.
+  Duration progress = manifests::compose::time_at(scenario, "quiet", {});
+  for (const auto& [claim, bound] : tree::members(scenario, "within"))
+    progress = std::max(progress, manifests::compose::time_at(bound, "", {}) + http::kStableFor);
+  tree::put(scenario, "within/clients.progress", to_text(progress));
   Value::List systems = tree::items(scenario, "systems");
   for (Value& system : systems) {
     const std::string name = tree::text(system, "name");
     for (const PlannedRequest& planned : traffic.requests) {
-      if (planned.system == name) tree::append(system, "config/requests", planned.request.text());
+      if (planned.system != name) continue;
+      tree::append(system, "config/requests", planned.request.text());
+      if (planned.discovers) tree::append(system, "config/discovers", std::to_string(planned.request.port));
     }
     if (!tree::has(system, "config/requests")) continue;
     tree::append(scenario, "clients",

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/caveats.hpp"
 #include "tools/manifests/compose.hpp"
 #include "tools/programs/compose/command.hpp"
 #include "tools/programs/http/request.hpp"
@@ -18,14 +19,18 @@ struct PlannedRequest {
   std::string system{};
   http::Request request{};
   bool is_named = false;  ///< otherwise only a probe can tell whether and how it is answered
+  std::string service{};
+  bool is_published = true;  ///< false: only a health check names its port
+  bool discovers = false;    ///< the answers on its port may name further requests
 };
 
 struct Traffic {
   std::vector<PlannedRequest> requests{};
   Value promises{};
   std::vector<std::string> not_checked{};
+  check::Caveats undecided{};  ///< for services at which no request has succeeded
 
-  void leave_out(const std::string& target, const std::string& why) { not_checked.push_back("requests to " + target + ": " + why); }
+  void leave_out(const std::string& target, const std::string& why);
 };
 
 /// For the services that are systems of `scenario`. Mistakes are added to the findings of the project.

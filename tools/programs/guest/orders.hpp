@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "tools/programs/guest/test_case.hpp"
-#include "tools/programs/linux/packet.hpp"
+#include "tools/programs/linux/attachment.hpp"
 #include "tools/programs/linux/settings.hpp"
 #include "tools/programs/linux/shared_change.hpp"
 #include "tools/programs/linux/trap.hpp"
@@ -44,9 +44,28 @@ struct Boot {
   bool follows_posix = false;     ///< only the sync of a directory makes its entries durable
   bool crashes_at_calls = false;  ///< these two as in kernel::Settings
   bool preempts_at_calls = false;
-  bool has_sdk = false;      ///< the library and the output file of Antithesis's SDKs are there
-  bool keeps_cores = false;  ///< of processes that crash
-  SIM_DESCRIBE(Boot, layout, address, epoch, follows_posix, crashes_at_calls, preempts_at_calls, has_sdk, keeps_cores)
+  bool has_sdk = false;         ///< the library and the output file of Antithesis's SDKs are there
+  bool keeps_cores = false;     ///< of processes that crash
+  bool has_own_kernel = false;  ///< as in sim/engine/own_kernel.hpp
+  std::optional<kernel::ContainerOptions> docker{};
+  kernel::Attachment attachment{};  ///< of a container, until its first Attach
+  SIM_DESCRIBE(Boot, layout, address, epoch, follows_posix, crashes_at_calls, preempts_at_calls, has_sdk, keeps_cores,
+               has_own_kernel, docker, attachment)
+};
+/// The addresses of a container, or those of others, have changed.
+struct Attach {
+  kernel::Attachment attachment{};
+  std::string hosts{};  ///< the new text of /etc/hosts; empty: it stays
+  SIM_DESCRIBE(Attach, attachment, hosts)
+};
+/// The answer is event::Commands.
+struct ListCommands {
+  SIM_DESCRIBE(ListCommands)
+};
+/// No thread runs while it is paused.
+struct SetPaused {
+  bool is_paused = false;
+  SIM_DESCRIBE(SetPaused, is_paused)
 };
 struct Start {
   Task task{};
@@ -132,10 +151,11 @@ struct SaveSnapshot {
 
 }  // namespace order
 
-using Order = std::variant<kernel::Segment, order::Boot, order::Start, order::Input, order::Signal, order::KillAll,
-                           order::LosePower, order::SetDisk, order::Flushed, order::SyncAll, order::SaveFiles, order::SetFaults,
-                           order::DumpCores, order::Stop, kernel::shared::Changes, order::FaultDone, order::ListTestCases,
-                           order::BeginSnapshot, order::LoadSnapshot, order::SaveSnapshot>;
+using Order =
+    std::variant<kernel::Segment, order::Boot, order::Start, order::Input, order::Signal, order::KillAll, order::LosePower,
+                 order::SetDisk, order::Flushed, order::SyncAll, order::SaveFiles, order::SetFaults, order::DumpCores, order::Stop,
+                 kernel::shared::Changes, order::FaultDone, order::ListTestCases, order::BeginSnapshot, order::LoadSnapshot,
+                 order::SaveSnapshot, order::Attach, order::SetPaused, order::ListCommands>;
 
 namespace event {
 
@@ -158,6 +178,16 @@ struct Listening {
 struct StoppedListening {
   std::vector<kernel::Endpoint> remaining{};  ///< all that still listen
   SIM_DESCRIBE(StoppedListening, remaining)
+};
+/// As Tcp::take_abortive.
+struct Abortive {
+  std::vector<std::int64_t> streams{};
+  SIM_DESCRIBE(Abortive, streams)
+};
+/// The files in the folders of rootfs::kTestTemplates.
+struct Commands {
+  std::vector<std::string> paths{};
+  SIM_DESCRIBE(Commands, paths)
 };
 /// A sync waits for the disk.
 struct Flush {
@@ -217,9 +247,10 @@ struct TestCases {
 
 }  // namespace event
 
-using Event = std::variant<kernel::Segment, event::Output, event::Exited, event::Listening, event::Flush, event::Missing,
-                           event::DiskError, event::NewPlace, event::Struck, event::Lost, event::Crashed, event::Reported,
-                           kernel::shared::Changes, event::FaultAsked, event::TestCases, event::StoppedListening>;
+using Event =
+    std::variant<kernel::Segment, event::Output, event::Exited, event::Listening, event::Flush, event::Missing, event::DiskError,
+                 event::NewPlace, event::Struck, event::Lost, event::Crashed, event::Reported, kernel::shared::Changes,
+                 event::FaultAsked, event::TestCases, event::StoppedListening, event::Abortive, event::Commands>;
 
 /// One step of a host.
 struct StepRequest {

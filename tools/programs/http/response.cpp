@@ -44,10 +44,14 @@ void ResponseReader::read_end() {
 
 /// Returns how many bytes it has taken.
 std::size_t ResponseReader::read_part(std::string_view bytes) {
-  if (state_ == State::body_until_close) return bytes.size();
+  if (state_ == State::body_until_close) {
+    if (keeps_body_) body_ += bytes;
+    return bytes.size();
+  }
   if (state_ == State::body || state_ == State::chunk) {
     assert(remaining_ > 0U);
     const std::size_t taken = std::min<std::uint64_t>(*remaining_, bytes.size());
+    if (keeps_body_) body_ += bytes.substr(0, taken);
     *remaining_ -= taken;
     if (remaining_ == 0U) state_ = state_ == State::body ? State::done : State::chunk_end;
     return taken;
@@ -68,7 +72,7 @@ void ResponseReader::read_line(std::string_view line) {
   switch (state_) {
     case State::status_line: return read_status(line);
     case State::headers:
-      if (!line.empty()) return read_header(ascii::to_lower(line));
+      if (!line.empty()) return read_header(line);
       state_ = state_after_headers();
       return;
     case State::chunk_size:
@@ -91,7 +95,10 @@ void ResponseReader::read_status(std::string_view line) {
   state_ = State::headers;
 }
 
-void ResponseReader::read_header(const std::string& line) {
+void ResponseReader::read_header(std::string_view written) {
+  const std::string line = ascii::to_lower(written);
+  if (line.starts_with("location:"))
+    location_ = written.substr(std::min(line.find_first_not_of(" \t", line.find(':') + 1), line.size()));
   const auto has = [&](std::string_view word) { return line.find(word) != std::string::npos; };
   if (line.starts_with("transfer-encoding:")) is_chunked_ = has("chunked");
   if (line.starts_with("content-type:")) is_stream_ = has("text/event-stream") || has("multipart/x-mixed-replace");

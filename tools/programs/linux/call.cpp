@@ -11,7 +11,7 @@
 namespace sim::kernel {
 
 long Call::pid_of_pidfd(int fd) const {
-  const std::string info = thread.proc_file(("fdinfo/" + std::to_string(fd)).c_str());
+  const std::string info = read_text(path_in_guest_proc(thread.vtid, "fdinfo/" + std::to_string(fd)));
   if (info.find("\nPid:") == std::string::npos) fail_with(EBADF);
   return static_cast<long>(status_field(info, "Pid"));
 }

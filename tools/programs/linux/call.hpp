@@ -35,7 +35,7 @@ struct Call {
   std::int64_t read_timeout(Ptr<Time> timeout) const {
     return timeout ? nanoseconds_of(memory.read(timeout)) : kNever;
   }
-  /// The real id of the process of a pidfd. It fails with EBADF.
+  /// The `vpid` of the process of a pidfd. It fails with EBADF.
   long pid_of_pidfd(int fd) const;
   /// The kernel makes the call now, or another one in its place. It must not wait. Returns its result.
   long execute() const { return thread.execute(request); }

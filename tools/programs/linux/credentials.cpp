@@ -1,26 +1,11 @@
 #include "tools/programs/linux/credentials.hpp"
 
-#include <linux/capability.h>
 #include <sys/stat.h>
 
 #include <algorithm>
 #include <utility>
 
 namespace sim::kernel {
-
-namespace {
-
-template <class... Capability>
-constexpr std::uint64_t capability_set(Capability... capabilities) {
-  return (capability_bit(static_cast<std::uint64_t>(capabilities)) | ...);
-}
-
-constexpr std::uint64_t kCapabilitiesOnFiles = capability_set(CAP_CHOWN, CAP_DAC_OVERRIDE, CAP_FOWNER, CAP_FSETID, CAP_MKNOD);
-constexpr std::uint64_t kCapabilitiesOfDocker =
-    kCapabilitiesOnFiles | capability_set(CAP_KILL, CAP_SETGID, CAP_SETUID, CAP_SETPCAP, CAP_NET_BIND_SERVICE, CAP_NET_RAW,
-                                          CAP_SYS_CHROOT, CAP_AUDIT_WRITE, CAP_SETFCAP);
-
-}  // namespace
 
 Credentials Credentials::of(Owner owner, std::vector<std::uint32_t> groups) {
   std::ranges::sort(groups);
@@ -29,6 +14,11 @@ Credentials Credentials::of(Owner owner, std::vector<std::uint32_t> groups) {
           .group = Ids::all(owner.gid),
           .groups = std::move(groups),
           .capabilities = {.permitted = granted, .effective = granted, .bounding = kCapabilitiesOfDocker}};
+}
+
+void Credentials::set_bounding(std::uint64_t bounding) {
+  const std::uint64_t granted = user.real == 0 ? bounding : 0;
+  capabilities = {.permitted = granted, .effective = granted, .bounding = bounding};
 }
 
 bool Credentials::is_in_group(std::uint32_t gid) const {

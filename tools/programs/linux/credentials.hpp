@@ -3,6 +3,7 @@
 // An ordinary account can map only one user into a namespace. So all threads really are that user, and these are simulated.
 #pragma once
 
+#include <linux/capability.h>
 #include <sys/types.h>
 
 #include <cstdint>
@@ -44,6 +45,17 @@ struct Capabilities {
 
 constexpr std::uint64_t capability_bit(std::uint64_t capability) { return std::uint64_t{1} << capability; }
 
+template <class... Capability>
+constexpr std::uint64_t capability_set(Capability... capabilities) {
+  return (capability_bit(static_cast<std::uint64_t>(capabilities)) | ...);
+}
+
+inline constexpr std::uint64_t kCapabilitiesOnFiles =
+    capability_set(CAP_CHOWN, CAP_DAC_OVERRIDE, CAP_FOWNER, CAP_FSETID, CAP_MKNOD);
+inline constexpr std::uint64_t kCapabilitiesOfDocker =
+    kCapabilitiesOnFiles | capability_set(CAP_KILL, CAP_SETGID, CAP_SETUID, CAP_SETPCAP, CAP_NET_BIND_SERVICE, CAP_NET_RAW,
+                                          CAP_SYS_CHROOT, CAP_AUDIT_WRITE, CAP_SETFCAP);
+
 /// The defaults are those of each thread of a host without an image.
 struct Credentials {
   Ids user = Ids::all(kUserId);
@@ -55,6 +67,8 @@ struct Credentials {
 
   /// As Docker starts a process.
   static Credentials of(Owner owner, std::vector<std::uint32_t> groups);
+  /// For such a process, with another bounding set than kCapabilitiesOfDocker.
+  void set_bounding(std::uint64_t bounding);
 
   bool is_capable(unsigned capability) const { return (capabilities.effective & capability_bit(capability)) != 0; }
   bool is_in_group(std::uint32_t gid) const;

@@ -35,7 +35,7 @@ void wake_one(Call& call, Ptr<std::uint32_t> word) {
 
 void mark_owner_dead(Call& call, Ptr<std::uint32_t> word) {
   const std::uint32_t value = call.memory.read(word);
-  if ((value & FUTEX_TID_MASK) != static_cast<std::uint32_t>(call.thread.tid())) return;
+  if ((value & FUTEX_TID_MASK) != static_cast<std::uint32_t>(call.thread.vtid)) return;
   const std::uint32_t waiters = value & FUTEX_WAITERS;
   call.memory.write(word, waiters | FUTEX_OWNER_DIED);
   if (waiters != 0) wake_one(call, word);

@@ -5,6 +5,8 @@
 #include "tools/programs/linux/async_io.hpp"
 #include "tools/programs/linux/host_files.hpp"
 #include "tools/programs/linux/network.hpp"
+#include "tools/programs/linux/pid_namespace.hpp"
+#include "tools/programs/linux/terminal.hpp"
 #include "tools/programs/linux/traps.hpp"
 
 namespace sim::kernel {
@@ -12,34 +14,16 @@ namespace sim::kernel {
 class Host {
  public:
   /// `undo_dir` is as for Volume.
-  Host(Kernel& kernel, IpAddress address, std::string undo_dir, const Mounts& mounts)
-      : inodes(kernel, mounts),
-        permissions(kernel, inodes, mounts),
-        shared(kernel, inodes, permissions, mounts.shared),
-        disk(kernel.settings.seed, std::move(undo_dir), inodes, kernel.processes),
-        async_io(disk),
-        network(address, kernel.clock, kernel.processes, kernel.descriptors),
-        procfs(kernel, inodes, network.sockets),
-        files(inodes, permissions, shared, disk, procfs),
-        traps(kernel),
-        kernel_(kernel) {
-    kernel.host = this;
-    kernel.files = &files;
-    kernel.descriptors.set_kind_of_device(inodes.real_device(Device::disk), FileKind::volume);
-    kernel.descriptors.set_kind_of_device(inodes.real_device(Device::proc), FileKind::proc);
-  }
+  Host(Kernel& kernel, IpAddress address, std::string undo_dir, const Mounts& mounts);
   Host(const Host&) = delete;
   Host& operator=(const Host&) = delete;
   ~Host() { kernel_.host = nullptr; }
 
   /// What they have written stays.
-  void kill_all() {
-    kernel_.kill_all();
-    async_io.clear();
-    network.clear();
-    disk.forget_processes();
-    traps.forget_processes();
-  }
+  void kill_all();
+  /// These two surround the start of a container's process 1.
+  void begin_pid_namespace();
+  void note_new_proc();
 
   Inodes inodes;
   Permissions permissions;
@@ -50,6 +34,7 @@ class Host {
   Procfs procfs;
   HostFiles files;
   Traps traps;
+  Terminal terminal;
   /// What a process writes to a file of the kind `report`.
   std::function<void(const Process&, std::string_view bytes)> on_report;
   /// The same for the kind `control`.
@@ -59,6 +44,7 @@ class Host {
 
  private:
   Kernel& kernel_;
+  std::optional<PidNamespace> pid_namespace_;
 };
 
 }  // namespace sim::kernel

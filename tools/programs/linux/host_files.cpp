@@ -40,7 +40,7 @@ Request without_direct(const Call& call, OpenHow how) {
   return how.flags_index ? call.request.with(*how.flags_index, how.flags & ~O_DIRECT) : call.request;
 }
 
-/// Images log to /proc/1/fd/1, but here their main process is not process 1.
+/// Images log to /proc/1/fd/1, but without a PidNamespace their main process is not process 1.
 Outcome open_log(Call& call, FileName name) {
   const StackScratch path(call.thread, path_in_proc(call.process.task, "fd/2") + '\0');
   return returns(call.execute(call.request.with(name.path.index, path.pointer())));
@@ -106,7 +106,8 @@ Outcome HostFiles::chdir(Call& call, FileName name) {
 Outcome HostFiles::open(Call& call, FileName name, OpenHow how) {
   std::optional<Found> found = look_up(call, name);
   const bool is_unnamed = (how.flags & O_TMPFILE) == O_TMPFILE;
-  if (found && found->is_output_of_init && call.kernel.settings.is_container()) return open_log(call, name);
+  const bool lacks_init = call.kernel.settings.is_container() && !call.kernel.settings.has_pid_namespace();
+  if (found && found->is_output_of_init && lacks_init) return open_log(call, name);
   if (found && !is_unnamed) return open_existing(call, *found, how);
   if ((how.flags & O_CREAT) != 0 || is_unnamed) return create_file(call, name, how);
   if (const std::optional<long> fd = execute_on_provided(call, name, call.request)) return returns(*fd);
@@ -120,7 +121,7 @@ Outcome HostFiles::open_existing(Call& call, Found& found, OpenHow how) {
   vet(call, found);
   const int rights = rights_to_open(found, how.flags);
   permissions_.require(call.thread.credentials, found, rights);
-  if (rights != F_OK && S_ISFIFO(found.status.st_mode)) shared_.vet(found);
+  if (rights != F_OK && S_ISFIFO(found.status.st_mode)) shared_.open_pipe(found, (rights & W_OK) != 0);
   if ((rights & W_OK) != 0 && S_ISREG(found.status.st_mode)) before_change(found);
   const bool is_named_pipe = inodes_.is_named_pipe(found.status);
   if (is_named_pipe && (how.flags & (O_NONBLOCK | O_PATH)) == 0 && (how.flags & O_ACCMODE) != O_RDWR) return open_fifo(call, how);
@@ -193,6 +194,7 @@ Outcome HostFiles::show_status(Call& call, FileName name, StatBuffer buffer, con
   if (device == Device::disk) shown.st_blocks = std::max(shown.st_blocks, disk_.reserved_bytes(real.st_ino) / S_BLKSIZE);
   const FileKind kind = call.kernel.descriptors.kind_of(real);
   if (kind == FileKind::timer || kind == FileKind::signals) shown.st_mode &= ~static_cast<mode_t>(S_IFMT);
+  if (call.host().terminal.is_one_of_its(FileId::of(real))) Terminal::disguise(shown);
   write_status(call.memory, buffer, shown, device == Device::user_files ? shown.st_mtim : inodes_.birth_of(FileId::of(real)));
   return returns(0);
 }
@@ -215,6 +217,12 @@ Outcome HostFiles::statfs(Call& call, FileName name, Ptr<struct statfs> buffer) 
     shown.f_ffree = shown.f_blocks;
     shown.f_bfree = is_ext4 ? static_cast<fsblkcnt_t>(disk_.free_bytes() / kPageBytes) : shown.f_blocks;
     shown.f_bavail = shown.f_bfree;
+  }
+  const struct statfs real = call.memory.read(buffer);
+  if (call.kernel.settings.docker && (device == Device::shm || device == Device::run)) {  // these have sizes of their own
+    shown.f_blocks = real.f_blocks;
+    shown.f_bfree = real.f_bfree;
+    shown.f_bavail = real.f_bavail;
   }
   call.memory.write(buffer, shown);
   return returns(0);

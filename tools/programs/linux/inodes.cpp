@@ -38,6 +38,13 @@ Inodes::Inodes(const Kernel& kernel, const Mounts& mounts)
   add(Fd(eventfd(0, EFD_CLOEXEC)), Device::anonymous);
 }
 
+// The real kernel may give the new one the number of the old one.
+void Inodes::replace_proc(dev_t real) {
+  std::erase_if(inodes_, [&](const auto& entry) { return device_of(entry.first.device) == Device::proc; });
+  std::erase_if(devices_, [](const auto& entry) { return entry.second == Device::proc; });
+  devices_[real] = Device::proc;
+}
+
 Device Inodes::device_of(dev_t real) const {
   const auto found = devices_.find(real);
   return found == devices_.end() ? Device::user_files : found->second;

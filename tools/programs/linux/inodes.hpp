@@ -53,6 +53,7 @@ class Inodes {
   /// Of a file's content or status, with the number that programs see.
   std::function<void(ino_t)> on_change;
 
+  void replace_proc(dev_t real);
   Device device_of(dev_t real) const;
   dev_t real_device(Device device) const;
   bool is_named_pipe(const struct stat& status) const {

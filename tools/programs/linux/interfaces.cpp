@@ -21,7 +21,7 @@ sockaddr sockaddr_of(std::uint32_t address) {
   return out;
 }
 
-Outcome list_interfaces(Call& call, IpAddress own, Ptr<ifconf> argument) {
+Outcome list_interfaces(Call& call, const Attachment& own, Ptr<ifconf> argument) {
   ifconf list = call.memory.read(argument);
   const Ptr<ifreq> entries = remote<ifreq>(list.ifc_req);
   std::size_t count = 0;
@@ -49,8 +49,8 @@ bool describe(const Interface& interface, unsigned request, ifreq& entry) {
     case SIOCGIFFLAGS: entry.ifr_flags = static_cast<short>(interface.flags()); return true;
     case SIOCGIFADDR:
     case SIOCGIFDSTADDR: entry.ifr_addr = sockaddr_of(interface.address); return true;
-    case SIOCGIFBRDADDR: entry.ifr_addr = sockaddr_of(interface.is_loopback ? 0 : interface.broadcast()); return true;
-    case SIOCGIFNETMASK: entry.ifr_addr = sockaddr_of(Interface::kNetmask); return true;
+    case SIOCGIFBRDADDR: entry.ifr_addr = sockaddr_of(interface.is_loopback ? 0 : interface.subnet.broadcast()); return true;
+    case SIOCGIFNETMASK: entry.ifr_addr = sockaddr_of(interface.subnet.netmask()); return true;
     case SIOCGIFMTU: entry.ifr_mtu = interface.mtu(); return true;
     case SIOCGIFMETRIC: entry.ifr_metric = 0; return true;
     case SIOCGIFTXQLEN: entry.ifr_qlen = Interface::kQueueLength; return true;
@@ -75,12 +75,17 @@ std::array<unsigned char, 6> Interface::hardware_address() const {
   return {0x02, 0x42, byte(24), byte(16), byte(8), byte(0)};
 }
 
-std::array<Interface, 2> interfaces_of(IpAddress own) {
-  return {{{.index = 1, .name = "lo", .address = own.loopback().value, .is_loopback = true},
-           {.index = 2, .name = "eth0", .address = own.value}}};
+std::vector<Interface> interfaces_of(const Attachment& own) {
+  std::vector<Interface> all{{.index = 1, .name = "lo", .address = INADDR_LOOPBACK, .is_loopback = true}};
+  for (const Ethernet& ethernet : own.interfaces) {
+    const auto before = static_cast<int>(all.size());
+    all.push_back(
+        {.index = before + 1, .name = "eth" + std::to_string(before - 1), .address = ethernet.address, .subnet = ethernet.subnet});
+  }
+  return all;
 }
 
-std::optional<Outcome> answer_interface_ioctl(Call& call, IpAddress own, unsigned request, std::uint64_t argument) {
+std::optional<Outcome> answer_interface_ioctl(Call& call, const Attachment& own, unsigned request, std::uint64_t argument) {
   constexpr unsigned kLastRequest = 0x89ff;
   if (request < SIOCGIFNAME || request > kLastRequest) return std::nullopt;
   if (request == SIOCGIFCONF) return list_interfaces(call, own, {argument});

@@ -55,11 +55,19 @@ std::string Kernel::random_bytes(std::size_t size) {
 
 // ---- births ---------------------------------------------------------------------------------------------------------
 
+bool Kernel::lacks_init() {
+  const Process* const init = processes.find(kInit);
+  return settings.has_pid_namespace() && (init == nullptr || !init->is_alive());
+}
+
 Process* Kernel::start(cli::Spawn plan, cli::Spawned& spawned) {
   plan.limits.insert(plan.limits.begin(), {{.resource = RLIMIT_CORE, .soft = 0},
                                            {.resource = RLIMIT_NOFILE, .soft = 4096},
                                            {.resource = RLIMIT_DATA, .soft = RLIM_INFINITY}});
-  spawned = processes.tracer().spawn(std::move(plan), filter_for(settings));
+  const bool is_init = lacks_init();
+  if (is_init) host->begin_pid_namespace();
+  spawned = processes.tracer().spawn(std::move(plan), filter_for(settings), is_init);
+  if (is_init) host->note_new_proc();
   if (!spawned) return nullptr;
   if (!spawned.fixed_addresses) findings.remark("has other addresses in each run, because personality() is refused here");
   Thread& thread = processes.adopt(spawned.pid);
@@ -115,6 +123,11 @@ void Kernel::deliver(Thread& thread, int signal) {
   if (signal == SIGCHLD) hide_times_of_child(thread);
   if (signal >= SIGSTOP && signal <= SIGTTOU && !Signals::is_caught(thread, signal)) return;
   if (on_signal) on_signal(thread, signal);
+  // A fault ends process 1 too, but Linux spares one that is traced.
+  if (thread.process->is_init() && Signals::is_fault(thread, signal) && !Signals::is_caught(thread, signal)) {
+    thread.process->fatal_signal = signal;
+    return processes.kill(*thread.process);
+  }
   thread.deliver(signal);
 }
 

@@ -58,6 +58,7 @@ class Kernel final : Processes::Observer {
   std::function<void(const Process&, int wait_status)> on_end;
 
  private:
+  bool lacks_init();
   void prepare_program(Thread& thread, const Filter* filter);
   void thread_ended(const Thread& thread) override;
   void process_ended(const Process& process, int wait_status) override;

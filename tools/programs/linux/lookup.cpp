@@ -39,7 +39,7 @@ bool is_in_proc(const Fd& file) {
 
 /// One name after the other, as the kernel would for that thread.
 std::optional<Found> walk(const Call& call, Fd place, std::string path, bool follows) {
-  const std::string process = std::to_string(call.process.pid);
+  const std::string process = std::to_string(call.process.vpid);
   bool is_output_of_init = false;
   for (int links = 0; place && links <= kMaxLinks;) {
     if (path.starts_with('/')) place = open_path(AT_FDCWD, "/", 0);
@@ -52,12 +52,14 @@ std::optional<Found> walk(const Call& call, Fd place, std::string path, bool fol
     const std::string name = path.substr(0, path.find('/'));
     const std::string rest = path.substr(name.size());
     Fd next = open_path(place.get(), name, O_NOFOLLOW);
-    std::string target = rest.empty() && !follows ? "" : read_link(next);
-    if (!target.empty() && is_in_proc(place)) {
+    const bool is_followed = follows || !rest.empty();
+    std::string target = is_followed ? read_link(next) : "";
+    const bool names_caller = is_followed && next && (name == "self" || name == "thread-self");  // this process may have no entry
+    if ((!target.empty() || names_caller) && is_in_proc(place)) {
       if (name == "self") {
         target = process;
       } else if (name == "thread-self") {
-        target = process + "/task/" + std::to_string(call.thread.tid());
+        target = process + "/task/" + std::to_string(call.thread.vtid);
       } else if (!target.starts_with("self/")) {  // it stands for an open file, to which its text need not lead
         next = open_path(place.get(), name, 0);
         is_output_of_init = (name == "1" || name == "2") && read_link(place.proc_path()) == "/proc/1/fd";
@@ -89,12 +91,15 @@ std::optional<Found> look_up_path(const Call& call, int folder, const std::strin
   if (path.empty()) return std::nullopt;
   // Servers read their own statistics many times a second. Without a further link, that needs no walk.
   if (constexpr std::string_view kSelf = "/proc/self/"; path.starts_with(kSelf) && path.find("..") == std::string::npos) {
-    const std::string own = path_in_proc(call.process.pid, path.substr(kSelf.size()));
+    const std::string own = path_in_guest_proc(call.process.vpid, path.substr(kSelf.size()));
     if (Fd file = resolve(-1, own, follows, RESOLVE_NO_SYMLINKS)) return found_as(std::move(file));
   }
   Fd start = path.starts_with('/') ? Fd() : folder_of(call, folder);
   Fd file = resolve(start ? start.get() : -1, path, follows, RESOLVE_NO_MAGICLINKS);
   // That is right unless the way leads through /proc/self, as from /dev/fd or /dev/stdout.
+  // In a PidNamespace that link leads nowhere, so any link may be the reason why a file is missing.
+  if (!file && errno == ENOENT && call.kernel.settings.has_pid_namespace())
+    resolve(start.get(), path, follows, RESOLVE_NO_SYMLINKS);
   const bool may_be_wrong =
       file ? is_in_proc(file) : errno == ELOOP || path.find("self") != std::string::npos || path.find("fd/") != std::string::npos;
   if (may_be_wrong) return walk(call, start ? std::move(start) : open_path(AT_FDCWD, "/", 0), path, follows);

@@ -10,8 +10,6 @@ namespace sim::kernel {
 
 namespace {
 
-constexpr unsigned char kPrefixBits = 8;
-
 /// One message of netlink.
 class Message {
  public:
@@ -47,15 +45,15 @@ Message link_of(const Interface& interface) {
       .add(IFLA_BROADCAST, std::string(interface.hardware_address().size(), interface.is_loopback ? '\0' : '\xff'));
 }
 
-std::vector<Message> addresses_of(IpAddress own, int family) {
+std::vector<Message> addresses_of(const Attachment& own, int family) {
   std::vector<Message> messages;
   for (const Interface& interface : interfaces_of(own)) {
     if (family == AF_INET6) break;
     const unsigned char scope = interface.is_loopback ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE;
-    Message& message = messages.emplace_back(
-        RTM_NEWADDR, ifaddrmsg{AF_INET, kPrefixBits, IFA_F_PERMANENT, scope, static_cast<unsigned>(interface.index)});
+    Message& message = messages.emplace_back(RTM_NEWADDR, ifaddrmsg{AF_INET, interface.subnet.prefix_bits, IFA_F_PERMANENT, scope,
+                                                                    static_cast<unsigned>(interface.index)});
     message.add_address(IFA_ADDRESS, interface.address).add_address(IFA_LOCAL, interface.address);
-    if (!interface.is_loopback) message.add_address(IFA_BROADCAST, interface.broadcast());
+    if (!interface.is_loopback) message.add_address(IFA_BROADCAST, interface.subnet.broadcast());
     message.add(IFA_LABEL, std::string(interface.name) + '\0');
   }
   if (family != AF_INET)
@@ -64,27 +62,37 @@ std::vector<Message> addresses_of(IpAddress own, int family) {
   return messages;
 }
 
-std::vector<Message> routes_of(IpAddress own, int family) {
-  if (family == AF_INET6) return {};
-  const Interface ethernet = interfaces_of(own).back();
-  Message standard(RTM_NEWROUTE, rtmsg{AF_INET, 0, 0, 0, RT_TABLE_MAIN, RTPROT_BOOT, RT_SCOPE_UNIVERSE, RTN_UNICAST, 0});
-  Message cluster(RTM_NEWROUTE, rtmsg{AF_INET, kPrefixBits, 0, 0, RT_TABLE_MAIN, RTPROT_KERNEL, RT_SCOPE_LINK, RTN_UNICAST, 0});
-  standard.add_address(RTA_GATEWAY, ethernet.gateway()).add(RTA_OIF, bytes_of(ethernet.index));
-  cluster.add_address(RTA_DST, ethernet.network())
-      .add_address(RTA_PREFSRC, ethernet.address)
-      .add(RTA_OIF, bytes_of(ethernet.index));
-  return {standard, cluster};
+std::vector<Message> routes_of(const Attachment& own, int family) {
+  std::vector<Message> routes;
+  for (const Interface& interface : interfaces_of(own)) {
+    if (family == AF_INET6 || interface.is_loopback) continue;
+    const Subnet& subnet = interface.subnet;
+    if (routes.empty()) {
+      routes.emplace_back(RTM_NEWROUTE, rtmsg{AF_INET, 0, 0, 0, RT_TABLE_MAIN, RTPROT_BOOT, RT_SCOPE_UNIVERSE, RTN_UNICAST, 0})
+          .add_address(RTA_GATEWAY, subnet.gateway)
+          .add(RTA_OIF, bytes_of(interface.index));
+    }
+    routes
+        .emplace_back(RTM_NEWROUTE,
+                      rtmsg{AF_INET, subnet.prefix_bits, 0, 0, RT_TABLE_MAIN, RTPROT_KERNEL, RT_SCOPE_LINK, RTN_UNICAST, 0})
+        .add_address(RTA_DST, subnet.network)
+        .add_address(RTA_PREFSRC, interface.address)
+        .add(RTA_OIF, bytes_of(interface.index));
+  }
+  return routes;
 }
 
 /// Nothing: no such list is simulated.
-std::optional<std::vector<Message>> dump(IpAddress own, std::uint16_t type, int family) {
+std::optional<std::vector<Message>> dump(const Attachment& own, std::uint16_t type, int family) {
   if (type == RTM_GETADDR) return addresses_of(own, family);
   if (type == RTM_GETROUTE) return routes_of(own, family);
   if (type != RTM_GETLINK) return std::nullopt;
-  return std::vector{link_of(interfaces_of(own).front()), link_of(interfaces_of(own).back())};
+  std::vector<Message> links;
+  for (const Interface& interface : interfaces_of(own)) links.push_back(link_of(interface));
+  return links;
 }
 
-std::optional<Message> single_link(IpAddress own, std::string_view body) {
+std::optional<Message> single_link(const Attachment& own, std::string_view body) {
   ifinfomsg asked{};
   body.copy(reinterpret_cast<char*>(&asked), sizeof asked);
   for (const Interface& interface : interfaces_of(own)) {
@@ -97,7 +105,7 @@ std::optional<Message> single_link(IpAddress own, std::string_view body) {
 
 }  // namespace
 
-std::vector<std::string> answer_netlink(IpAddress own, std::string_view request, std::uint32_t port) {
+std::vector<std::string> answer_netlink(const Attachment& own, std::string_view request, std::uint32_t port) {
   nlmsghdr header{};
   if (request.copy(reinterpret_cast<char*>(&header), sizeof header) < sizeof header) return {};
   const std::string_view body = request.substr(sizeof header);

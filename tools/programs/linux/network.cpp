@@ -2,11 +2,15 @@
 
 #include "tools/programs/linux/network.hpp"
 
+#include "tools/programs/linux/icmp.hpp"
+
 namespace sim::kernel {
 
 void Network::receive(const Segment& segment) {
   if (segment.kind == Packet::datagram) {
     receive_udp(sockets, {segment.from, segment.to, segment.data});
+  } else if (is_connectionless(segment.kind)) {
+    receive_icmp(sockets, segment);
   } else {
     tcp.receive(segment);
   }

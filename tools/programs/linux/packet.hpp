@@ -8,7 +8,7 @@
 
 namespace sim::kernel {
 
-/// All but a datagram belong to a TCP connection.
+/// Those before `datagram` belong to a TCP connection. Digests have their numbers.
 enum class Packet : std::uint8_t {
   open,  ///< asks for a port
   accept,
@@ -22,8 +22,16 @@ enum class Packet : std::uint8_t {
   keep_alive,
   alive,
   datagram,
+  echo,  ///< these two are of ICMP
+  echo_reply,
+  open_file,  ///< as `open`, for a Unix socket on a shared volume. `data` is its shared name, and `number` is the Owner who asks
 };
-SIM_DESCRIBE_ENUM(Packet, open, accept, refuse, data, window, fin, close, reset, timed_out, keep_alive, alive, datagram)
+SIM_DESCRIBE_ENUM(Packet, open, accept, refuse, data, window, fin, close, reset, timed_out, keep_alive, alive, datagram, echo,
+                  echo_reply, open_file)
+
+constexpr bool is_connectionless(Packet packet) {
+  return packet == Packet::datagram || packet == Packet::echo || packet == Packet::echo_reply;
+}
 
 /// Hosts reach each other by IPv4. Of IPv6 they have only :: and ::1, as a container on Docker's default network.
 struct IpAddress {
@@ -54,7 +62,8 @@ struct Segment {
   std::int64_t stream = 0;  ///< names a connection. The host chooses odd numbers, and the engine's node even ones
   std::int64_t number = 0;
   std::string data{};
-  SIM_DESCRIBE(Segment, kind, from, to, stream, number, data)
+  bool is_of_init = false;  ///< open: process 1 or a descendant asks, and no health check or test command
+  SIM_DESCRIBE(Segment, kind, from, to, stream, number, data, is_of_init)
 };
 
 }  // namespace sim::kernel

@@ -29,18 +29,22 @@ std::string proc_net_dev(const Procfs::Source& source) {
       "Inter-|   Receive                                                |  Transmit\n"
       " face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop fifo colls carrier "
       "compressed\n";
-  for (const Interface& interface : interfaces_of(source.sockets.address()))
+  for (const Interface& interface : interfaces_of(source.sockets.attachment()))
     text += fmt::format("{:>6}: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n", interface.name);
   return text;
 }
 
 std::string proc_net_route(const Procfs::Source& source) {
-  const Interface ethernet = interfaces_of(source.sockets.address()).back();
-  return fmt::format(
-      "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n"
-      "{0}\t00000000\t{1:08X}\t0003\t0\t0\t0\t00000000\t0\t0\t0\n"
-      "{0}\t{2:08X}\t00000000\t0001\t0\t0\t0\t{3:08X}\t0\t0\t0\n",
-      ethernet.name, htonl(ethernet.gateway()), htonl(ethernet.network()), htonl(Interface::kNetmask));
+  std::string routes;
+  for (const Interface& interface : interfaces_of(source.sockets.attachment())) {
+    if (interface.is_loopback) continue;
+    const Subnet& subnet = interface.subnet;
+    if (routes.empty())
+      routes = fmt::format("{}\t00000000\t{:08X}\t0003\t0\t0\t0\t00000000\t0\t0\t0\n", interface.name, htonl(subnet.gateway));
+    routes += fmt::format("{}\t{:08X}\t00000000\t0001\t0\t0\t0\t{:08X}\t0\t0\t0\n", interface.name, htonl(subnet.network),
+                          htonl(subnet.netmask()));
+  }
+  return "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n" + routes;
 }
 
 std::string proc_net_sockets(const Procfs::Source& source) {

@@ -21,6 +21,14 @@ constexpr std::size_t kMaxThreads = 4096;
 constexpr std::size_t kMaxProcessesOfProgram = 256;
 constexpr std::size_t kMaxProcessesOfHost = 1024;
 
+/// Such a field of /proc/PID/status has an id for each namespace.
+pid_t innermost_id(std::string_view status, std::string_view name) {
+  const std::size_t line = status.find(std::string("\n").append(name).append(":"));
+  if (line == std::string_view::npos) throw Unsupported{guest::end_by_lost_track(ESRCH)};
+  const std::size_t last = status.rfind('\t', status.find('\n', line + 1));
+  return static_cast<pid_t>(std::strtol(status.data() + last, nullptr, 10));
+}
+
 }  // namespace
 
 std::uint64_t status_field(std::string_view status, std::string_view name, int base) {
@@ -31,6 +39,7 @@ std::uint64_t status_field(std::string_view status, std::string_view name, int b
 
 Processes::Processes(const Settings& settings, long first_id, const Clock& clock, Findings& findings, Observer& observer)
     : is_host_(settings.is_host()),
+      is_nested_(settings.has_pid_namespace()),
       next_id_(first_id),
       clock_(clock),
       findings_(findings),
@@ -41,19 +50,19 @@ Processes::Processes(const Settings& settings, long first_id, const Clock& clock
 
 Process* Processes::find(long id) {
   for (Process& process : processes_) {
-    if (process.state != Process::State::reaped && (process.id == id || process.pid == id)) return &process;
+    if (process.state != Process::State::reaped && (process.id == id || process.vpid == id)) return &process;
   }
   return nullptr;
 }
 
 Thread* Processes::find_thread(long id) {
   for (Thread& thread : threads_) {
-    if (!thread.has_ended() && (thread.id == id || thread.tid() == id)) return &thread;
+    if (!thread.has_ended() && (thread.id == id || thread.vtid == id)) return &thread;
   }
   return nullptr;
 }
 
-Thread* Processes::main_thread(const Process& process) { return process.is_alive() ? find_thread(process.pid) : nullptr; }
+Thread* Processes::main_thread(const Process& process) { return process.is_alive() ? find_thread(process.vpid) : nullptr; }
 
 std::size_t Processes::count_threads(const Process& process) const {
   const auto is_its = [&](const Thread& thread) { return thread.process == &process && !thread.has_ended(); };
@@ -61,9 +70,19 @@ std::size_t Processes::count_threads(const Process& process) const {
 }
 
 pid_t Processes::real_id(long id) {
-  if (const Thread* thread = find_thread(id)) return thread->tid();
+  if (const Thread* thread = find_thread(id)) return thread->vtid;
   const Process* process = find(id);
-  return process == nullptr ? 0 : process->pid;
+  return process == nullptr ? 0 : process->vpid;
+}
+
+pid_t Processes::vpid_of(pid_t tid) const {
+  return is_nested_ ? innermost_id(read_text(path_in_proc(tid, "status")), "NSpid") : tid;
+}
+
+void Processes::read_groups(Process& process) const {
+  const std::string status = is_nested_ ? read_text(path_in_proc(process.pid, "status")) : "";
+  process.group = is_nested_ ? innermost_id(status, "NSpgid") : getpgid(process.pid);
+  process.session = is_nested_ ? innermost_id(status, "NSsid") : getsid(process.pid);
 }
 
 // ---- births ---------------------------------------------------------------------------------------------------------
@@ -71,8 +90,10 @@ pid_t Processes::real_id(long id) {
 Process& Processes::add_process(pid_t pid, const Process* parent) {
   Process& process = processes_.emplace_back();
   process.pid = pid;
-  process.id = is_host_ ? pid : next_id_;
-  process.parent = parent == nullptr ? kInit : parent->id;
+  process.vpid = vpid_of(pid);
+  process.id = is_host_ ? process.vpid : next_id_;
+  const long tracer = is_nested_ ? 0 : kInit;
+  process.parent = parent == nullptr ? tracer : parent->id;
   process.born_at = clock_.read(ClockKind::monotonic);
   process.handle = Fd(syscall(SYS_pidfd_open, pid, 0));
   if (!process.handle) findings_.give_up(guest::end_by_lost_track(errno));
@@ -84,7 +105,8 @@ Process& Processes::add_process(pid_t pid, const Process* parent) {
 
 Thread& Processes::add_thread(pid_t tid, Process& process) {
   Thread& thread = threads_.emplace_back(tracer_, tid);
-  thread.id = is_host_ ? tid : next_id_++;
+  thread.vtid = tid == process.pid ? process.vpid : vpid_of(tid);
+  thread.id = is_host_ ? thread.vtid : next_id_++;
   thread.number = ++threads_born_;
   thread.process = &process;
   return thread;
@@ -118,6 +140,7 @@ void Processes::end_siblings_of(Thread& thread) {
     observer_.thread_ended(other);
   }
   thread.id = thread.process->id;
+  thread.vtid = thread.process->vpid;
 }
 
 // ---- ends -----------------------------------------------------------------------------------------------------------
@@ -139,7 +162,7 @@ void Processes::on_end(Tracer::Report report) {
   process.unreported_status.reset();
   observer_.thread_ended(*ended);
   reparent_children_of(process);
-  observer_.process_ended(process, report.status);
+  observer_.process_ended(process, process.fatal_signal.value_or(report.status));
   note_if_reaped(process);
 }
 
@@ -147,7 +170,7 @@ void Processes::on_end(Tracer::Report report) {
 void Processes::reparent_children_of(const Process& process) {
   for (Process& child : processes_) {
     if (child.parent != process.id || child.state == Process::State::reaped) continue;
-    const std::string status = read_text(path_in_proc(child.pid, "status"));
+    const std::string status = read_text(path_in_guest_proc(child.vpid, "status"));
     const Process* parent = find(static_cast<long>(status_field(status, "PPid")));
     child.parent = parent == nullptr ? kInit : parent->id;
     if (child.is_alive()) continue;

@@ -16,7 +16,7 @@
 
 namespace sim::kernel {
 
-/// Orphans go to the tracer, which a guest sees as process 1.
+/// Orphans go to the tracer, which a guest sees as process 1, unless it has a PidNamespace.
 inline constexpr long kInit = 1;
 
 /// What a child gets from its parent, and keeps across exec.
@@ -32,8 +32,9 @@ struct Inheritance {
 struct Process : Inheritance {
   enum class State : std::uint8_t { running, stopped, exiting, zombie, reaped };
 
-  pid_t pid = 0;
-  long id = 0;  ///< the process id that the guest sees. In a host's namespace it is the real one, which repeats there
+  pid_t pid = 0;   ///< for the calls of the tracer
+  pid_t vpid = 0;  ///< for those of the guest. It differs in a PidNamespace
+  long id = 0;     ///< the process id that the guest sees. On a host it is `vpid`, which repeats there
   long parent = 0;
   Fd handle{};  ///< a pidfd
   State state = State::running;
@@ -41,7 +42,9 @@ struct Process : Inheritance {
   std::int64_t born_at = 0;
   std::int64_t cpu_time = 0;  ///< virtual, as in Clock
   std::int64_t cpu_time_of_children = 0;
+  std::optional<int> fatal_signal{};  ///< SIGKILL has stood in for it
 
+  bool is_init() const { return id == kInit; }
   bool is_alive() const { return state != State::zombie && state != State::reaped; }
 };
 
@@ -54,6 +57,7 @@ struct Thread : TracedThread {
     std::uint64_t instructions = 0;  ///< that it runs after its call, before it is held
   };
 
+  pid_t vtid = 0;            ///< as Process::vpid
   long id = 0;               ///< the thread id that the guest sees
   std::uint64_t number = 0;  ///< counts the threads of a guest, and is never used again
   Process* process = nullptr;
@@ -92,13 +96,16 @@ class Processes {
   /// In the order of their births. Some may have ended since the last purge().
   std::list<Thread>& threads() { return threads_; }
   std::list<Process>& all() { return processes_; }
-  /// By an id that the guest sees, or by a real one: C libraries learn those from clone. A zombie is found too.
+  /// By an id that the guest sees, or by a `vpid`: C libraries learn those from clone. A zombie is found too.
   Process* find(long id);
   Thread* find_thread(long id);
   Thread* main_thread(const Process& process);
   std::size_t count_threads(const Process& process) const;
-  /// The real id of a thread or a process; 0 if it is none of this guest.
+  /// The `vpid` of a thread or a process; 0 if it is none of this guest.
   pid_t real_id(long id);
+
+  /// For a process that has changed its group or its session on a host.
+  void read_groups(Process& process) const;
 
   /// For a process that the tracer has started.
   Thread& adopt(pid_t pid);
@@ -119,11 +126,13 @@ class Processes {
  private:
   Thread& add_thread(pid_t tid, Process& process);
   Process& add_process(pid_t pid, const Process* parent);
+  pid_t vpid_of(pid_t tid) const;
   void on_end(Tracer::Report report);
   void reparent_children_of(const Process& process);
   void note_if_reaped(Process& process);
 
   bool is_host_;
+  bool is_nested_;  // in a PidNamespace
   long next_id_;
   const Clock& clock_;
   Findings& findings_;

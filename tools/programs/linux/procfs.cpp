@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "tools/programs/linux/hardware.hpp"
+#include "tools/programs/linux/real_files.hpp"
 
 namespace sim::kernel {
 
@@ -191,21 +192,56 @@ Path parse_path(const std::string& path) {
   return parsed;
 }
 
+/// As in fstab(5).
+std::string with_octal_escapes(const std::string& path) {
+  std::string text;
+  for (const char c : path)
+    text += std::string_view(" \t\n\\").find(c) == std::string_view::npos ? std::string(1, c) : fmt::format("\\{:03o}", int{c});
+  return text;
+}
+
 }  // namespace
 
 std::string Procfs::general_name(const std::string& path) { return "/proc/" + parse_path(path).general; }
 
-bool Procfs::shows(const std::string& path) {
+void Procfs::describe_container(const Mounts& mounts, const std::vector<Sysctl>& sysctls) {
+  of_container_ = {{"sys/net/ipv4/tcp_keepalive_intvl", "75\n"}, {"sys/net/ipv4/tcp_keepalive_probes", "9\n"}};
+  for (const auto& [name, value] : sysctls) {
+    std::string path = "sys/" + name;
+    std::ranges::replace(path, '.', '/');
+    of_container_[path] = value + "\n";
+  }
+  std::map<std::string, std::string> types{{"/", "overlay"}, {"/proc", "proc"}, {"/dev", "tmpfs"}, {"/dev/shm", "tmpfs"}};
+  for (const auto& [path, point] : mounts.mount_points) {
+    if (!path.starts_with("/dev/")) types[path] = "ext4";
+  }
+  for (const SharedMount& shared : mounts.shared) types[shared.path] = "ext4";
+  for (const std::string& path : mounts.tmpfs) types[path] = "tmpfs";
+  int id = 0;
+  for (const auto& [path, type] : types) {
+    const std::string source = type == "ext4" ? "/dev/vda1" : type;
+    const char* const access = type != "proc" && value_at(mounts.is_read_only, path) ? "ro" : "rw";
+    const std::string shown = with_octal_escapes(path);
+    const auto minor = static_cast<unsigned>(inodes_.device_of(real_files::status_of(path).value().st_dev));
+    of_container_["self/mounts"] += fmt::format("{} {} {} {},relatime 0 0\n", source, shown, type, access);
+    of_container_["self/mountinfo"] +=
+        fmt::format("{} 1 0:{} / {} {},relatime - {} {} rw\n", ++id, minor, shown, access, type, source);
+  }
+}
+
+bool Procfs::shows(const std::string& path) const {
   const std::string name = parse_path(path).general;
   const std::string folder = name + "/";
-  return name.empty() ||
-         std::ranges::any_of(kFiles, [&](const File& file) { return file.name == name || file.name.starts_with(folder); });
+  const auto is_at_or_below = [&](std::string_view file) { return file == name || file.starts_with(folder); };
+  return name.empty() || std::ranges::any_of(kFiles, is_at_or_below, &File::name) ||
+         std::ranges::any_of(of_container_, [&](const auto& file) { return is_at_or_below(file.first); });
 }
 
 const std::string* Procfs::content_of(const OpenFile& file, off_t offset) {
   if (const auto known = contents_.find(file.id()); known != contents_.end() && offset > 0) return &known->second;
   const std::string path = read_link(file.copy.proc_path());
   const Path parsed = parse_path(path);
+  if (const auto own = of_container_.find(parsed.general); own != of_container_.end()) return &own->second;
   const auto* const row = std::ranges::find(kFiles, parsed.general, &File::name);
   if (row == kFiles.end()) fail_with(path.ends_with(" (deleted)") ? ESRCH : EIO);
   if (row->is_real) return nullptr;

@@ -24,8 +24,12 @@ class Procfs {
 
   Procfs(Kernel& kernel, Inodes& inodes, Sockets& sockets) : kernel_(kernel), inodes_(inodes), sockets_(sockets) {}
 
+  /// Its mounts and sysctls show from now on.
+  void describe_container(const Mounts& mounts, const std::vector<Sysctl>& sysctls);
+  void forget_contents() { contents_.clear(); }
+
   /// `path` is absolute, and has no links.
-  static bool shows(const std::string& path);
+  bool shows(const std::string& path) const;
   /// With "self" for the number of a process, and "N" for other numbers.
   static std::string general_name(const std::string& path);
   /// For a read at that offset. Null: the kernel's content repeats. It fails for a file that is hidden.
@@ -35,7 +39,8 @@ class Procfs {
   Kernel& kernel_;
   Inodes& inodes_;
   Sockets& sockets_;
-  std::map<FileId, std::string> contents_;  // as they were when they were last read from their beginnings
+  std::map<std::string, std::string> of_container_;  // by the general name. They come before all others
+  std::map<FileId, std::string> contents_;           // as they were when they were last read from their beginnings
 };
 
 // proc_process.cpp

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/core/describe.hpp"
 #include "sim/core/ratio.hpp"
+#include "tools/programs/linux/container_options.hpp"
 #include "tools/programs/ptrace/time.hpp"
 
 namespace sim::kernel {
@@ -46,9 +48,13 @@ struct Settings {
   std::vector<SpinHint> spins{};
   bool crashes_at_calls = false;  ///< these two: whether a host can get such traps, and so must know its places
   bool preempts_at_calls = false;
-  bool shares_files = false;  ///< it has a shared volume, and so must learn of each lock
-  bool logs_calls = false;    ///< into Findings
+  bool shares_files = false;                 ///< it has a shared volume, and so must learn of each lock
+  bool logs_calls = false;                   ///< into Findings
+  bool relays_channels = false;              ///< sockets and named pipes on shared volumes reach other hosts
+  std::optional<ContainerOptions> docker{};  ///< it is run as by Docker, with or without an image
 
+  bool has_pid_namespace() const { return docker && docker->has_pid_namespace; }
+  bool has_terminal() const { return docker && docker->tty; }
   bool is_host() const { return mode == Mode::host || is_container(); }
   bool is_container() const { return mode == Mode::container; }
   /// Whether each call of a program, even one that passes, may be the end of its thread's turn.

@@ -57,22 +57,36 @@ struct Locks {
   SIM_DESCRIBE(Locks, records, whole)
 };
 
+/// Those of a named pipe that the host's programs now hold.
+struct PipeEnds {
+  bool has_reader = false;
+  bool has_writer = false;
+  bool is_full = false;  ///< its readers have not taken all that was sent to them
+  SIM_DESCRIBE(PipeEnds, has_reader, has_writer, is_full)
+};
+/// What was written to a named pipe, for the readers of one host.
+struct Piped {
+  std::uint32_t to = 0;
+  std::string bytes{};
+  SIM_DESCRIBE(Piped, to, bytes)
+};
+
 struct Change {
   std::string volume{};
   std::string path{};  ///< from the volume's root: empty, or with a slash at first
-  std::variant<Created, Linked, Renamed, Removed, Written, Attributes, Locks> what{};
+  std::variant<Created, Linked, Renamed, Removed, Written, Attributes, Locks, PipeEnds, Piped> what{};
   SIM_DESCRIBE(Change, volume, path, what)
 
   bool is_of_name() const {
-    return !std::holds_alternative<Written>(what) && !std::holds_alternative<Attributes>(what) &&
-           !std::holds_alternative<Locks>(what);
+    return std::holds_alternative<Created>(what) || std::holds_alternative<Linked>(what) || std::holds_alternative<Renamed>(what) ||
+           std::holds_alternative<Removed>(what);
   }
 };
 
 /// Those of one step.
 struct Changes {
   std::uint32_t host = 0;         ///< its address
-  std::vector<Change> changes{};  ///< none: its processes have ended, and their locks with them
+  std::vector<Change> changes{};  ///< none: its processes have ended, and their locks and pipes with them
   SIM_DESCRIBE(Changes, host, changes)
 };
 

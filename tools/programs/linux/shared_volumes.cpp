@@ -59,8 +59,9 @@ bool make_entry(const std::string& path, const shared::Created& created) {
 
 }  // namespace
 
-SharedVolumes::SharedVolumes(Kernel& kernel, Inodes& inodes, Permissions& permissions, std::vector<SharedMount> mounts)
-    : kernel_(kernel), inodes_(inodes), permissions_(permissions), mounts_(std::move(mounts)) {
+SharedVolumes::SharedVolumes(Kernel& kernel, Inodes& inodes, Permissions& permissions, std::vector<SharedMount> mounts,
+                             std::uint32_t host)
+    : kernel_(kernel), inodes_(inodes), permissions_(permissions), mounts_(std::move(mounts)), host_(host) {
   std::ranges::sort(mounts_, std::greater(), &SharedMount::path);  // an inner one comes first
   inodes.on_change = [this](ino_t number) {
     if (tracked_.contains(number)) dirty_.insert(number);
@@ -129,10 +130,58 @@ void SharedVolumes::note_removal(const FolderAndName& entry) {
   if (is_shared(entry.folder.status)) report(entry.path(), shared::Removed{});
 }
 
-void SharedVolumes::vet(const Found& file) const {
-  if (!foreign_channels_.contains(file.id())) return;
+void SharedVolumes::require_relays(const Found& file) const {
+  if (kernel_.settings.relays_channels || !foreign_channels_.contains(file.id())) return;
   throw Unsupported{"uses " + file.path() +
-                    " of another node, but sockets and named pipes on a shared volume are not simulated: use TCP"};
+                    R"( of another node, but sockets and named pipes on a shared volume need "behaviour": "linux" or "docker")"};
+}
+
+SharedPipe& SharedVolumes::pipe_of(const Found& file) {
+  const ino_t number = inodes_.number_of(file.id());
+  if (!pipes_.contains(number)) pipes_.emplace(number, SharedPipe(reopen(file.file, O_PATH)));
+  return pipes_.at(number);
+}
+
+void SharedVolumes::open_pipe(const Found& pipe, bool for_writing) {
+  require_relays(pipe);
+  if (kernel_.settings.relays_channels && is_shared(pipe.status)) pipe_of(pipe).note_open(for_writing);
+}
+
+std::optional<std::uint32_t> SharedVolumes::host_of_socket(const Found& socket) const {
+  require_relays(socket);
+  const auto maker = foreign_channels_.find(socket.id());
+  if (maker == foreign_channels_.end() || maker->second == host_ || !S_ISSOCK(socket.status.st_mode)) return std::nullopt;
+  return maker->second;
+}
+
+std::string SharedVolumes::shared_name_of(const Found& file) const {
+  return mount_of(file.path()).volume + '\0' + within_volume(file.path());
+}
+
+std::string SharedVolumes::path_of(const std::string& shared_name) const {
+  const std::size_t end = shared_name.find('\0');
+  const auto mount = std::ranges::find(mounts_, shared_name.substr(0, end), &SharedMount::volume);
+  return mount == mounts_.end() ? "" : mount->path + shared_name.substr(end + 1);
+}
+
+// What was written comes first, or its reader would meet the end of the file.
+void SharedVolumes::report_pipes() {
+  for (auto& [number, pipe] : pipes_) {
+    std::optional<shared::Piped> written = pipe.take_written();
+    const std::optional<shared::PipeEnds> ends = pipe.take_ends(kernel_.processes);
+    if (!written && !ends) continue;
+    const std::string path = name_of(*found_as(reopen(pipe.file(), O_PATH)));
+    if (path.empty())
+      kernel_.findings.remark("uses a named pipe of a shared volume after it was deleted, which no other node sees");
+    if (written && !path.empty()) report(path, *std::move(written));
+    if (ends && !path.empty()) report(path, *ends);
+  }
+  std::erase_if(pipes_, [](const auto& entry) { return entry.second.is_idle(); });
+}
+
+void SharedVolumes::begin_step() {
+  populate_from_image();
+  for (auto& [number, pipe] : pipes_) pipe.stand_in_for_others();
 }
 
 void SharedVolumes::report_tree(const std::string& folder) {
@@ -203,12 +252,14 @@ std::vector<shared::Change> SharedVolumes::take_changes() {
     if (!path.empty()) report(path, *std::move(locks));
   }
   forget_needless_locks();
+  report_pipes();
   return std::exchange(changes_, {});
 }
 
 void SharedVolumes::forget_processes() {
   mapped_.clear();
   for (auto& [number, locked] : locked_) locked.locks.take_change();
+  for (auto& [number, pipe] : pipes_) pipe.forget_processes();
 }
 
 void SharedVolumes::forget_needless_locks() {
@@ -218,15 +269,18 @@ void SharedVolumes::forget_needless_locks() {
 
 // ---- changes of the others ------------------------------------------------------------------------------------------
 
-bool SharedVolumes::has_foreign_locks() const {
-  return std::ranges::any_of(locked_, [](const auto& entry) { return entry.second.locks.has_foreign(); });
+// A holder that is killed wakes nobody.
+std::int64_t SharedVolumes::next_look() const {
+  if (std::ranges::any_of(pipes_, [](const auto& entry) { return entry.second.has_work(); })) return 0;
+  const bool has_foreign_locks = std::ranges::any_of(locked_, [](const auto& entry) { return entry.second.locks.has_foreign(); });
+  return has_foreign_locks || !pipes_.empty() ? kSecond / 10 : kNever;
 }
 
 void SharedVolumes::note_write_above(const std::string& path) {
   if (const auto folder = status_of(std::string(parent_of(path)))) inodes_.note_write(FileId::of(*folder));
 }
 
-bool SharedVolumes::repeat_on_name(const std::string& root, const shared::Change& change) {
+bool SharedVolumes::repeat_on_name(std::uint32_t host, const std::string& root, const shared::Change& change) {
   const std::string path = root + change.path;
   note_write_above(path);
   if (const auto* linked = std::get_if<shared::Linked>(&change.what)) return link((root + linked->from).c_str(), path.c_str()) == 0;
@@ -237,7 +291,7 @@ bool SharedVolumes::repeat_on_name(const std::string& root, const shared::Change
   const auto* created = std::get_if<shared::Created>(&change.what);
   if (created == nullptr) return remove(path.c_str()) == 0;
   if (!make_entry(path, *created)) return false;
-  if (S_ISSOCK(created->mode) || S_ISFIFO(created->mode)) foreign_channels_.insert(FileId::of(*status_of(path)));
+  if (S_ISSOCK(created->mode) || S_ISFIFO(created->mode)) foreign_channels_[FileId::of(*status_of(path))] = host;
   return true;
 }
 
@@ -246,6 +300,14 @@ bool SharedVolumes::repeat_on_file(std::uint32_t host, const std::string& path, 
   if (!file) return false;
   if (const auto* locks = std::get_if<shared::Locks>(&change.what)) {
     locks_of(file->file, file->id()).set(host, *locks);
+    return true;
+  }
+  if (const auto* ends = std::get_if<shared::PipeEnds>(&change.what)) {
+    pipe_of(*file).set_ends(host, *ends);
+    return true;
+  }
+  if (const auto* piped = std::get_if<shared::Piped>(&change.what)) {
+    if (piped->to == host_) pipe_of(*file).receive(piped->bytes);
     return true;
   }
   if (const auto* attributes = std::get_if<shared::Attributes>(&change.what)) {
@@ -265,6 +327,7 @@ void SharedVolumes::apply(const shared::Changes& changes) {
   const std::set<ino_t> own = dirty_;
   if (changes.changes.empty()) {
     for (auto& [number, locked] : locked_) locked.locks.set(changes.host, {});
+    for (auto& [number, pipe] : pipes_) pipe.set_ends(changes.host, {});
   }
   for (const shared::Change& change : changes.changes) {
     const auto mount = std::ranges::find(mounts_, change.volume, &SharedMount::volume);
@@ -274,8 +337,8 @@ void SharedVolumes::apply(const shared::Changes& changes) {
       std::error_code is_mounted;
       for (const std::string& path : paths_in(mount->path)) std::filesystem::remove_all(path, is_mounted);
     }
-    const bool is_done =
-        change.is_of_name() ? repeat_on_name(mount->path, change) : repeat_on_file(changes.host, mount->path + change.path, change);
+    const bool is_done = change.is_of_name() ? repeat_on_name(changes.host, mount->path, change)
+                                             : repeat_on_file(changes.host, mount->path + change.path, change);
     if (!is_done)
       kernel_.findings.remark("misses changes of the volume " + change.volume + ", in which another node has other mounts");
   }

@@ -120,6 +120,7 @@ bool Signals::take_effect(Process& process, int signal) {
     processes_.kill(process);
     return true;
   }
+  if (process.is_init() && !is_expected(*main, signal)) return true;
   if (signal == SIGCONT && process.state == Process::State::stopped) {
     process.state = Process::State::running;
     report_to_parent(process, kContinuedStatus);
@@ -142,6 +143,18 @@ void Signals::report_to_parent(Process& process, int wait_status) {
 // ---- receiving ------------------------------------------------------------------------------------------------------
 
 bool Signals::is_caught(const Thread& thread, int signal) { return (state_of(thread).caught & signal_bit(signal)) != 0; }
+
+bool Signals::is_expected(const Thread& thread, int signal) {
+  const SignalState state = state_of(thread);
+  return ((state.caught | state.blocked) & signal_bit(signal)) != 0;
+}
+
+bool Signals::is_fault(const Thread& thread, int signal) {
+  constexpr SignalSet kFaults =
+      signal_bit(SIGILL) | signal_bit(SIGTRAP) | signal_bit(SIGBUS) | signal_bit(SIGFPE) | signal_bit(SIGSEGV) | signal_bit(SIGSYS);
+  siginfo_t info{};
+  return (signal_bit(signal) & kFaults) != 0 && ptrace(PTRACE_GETSIGINFO, thread.tid(), nullptr, &info) == 0 && info.si_code > 0;
+}
 
 void Signals::update() {
   for (const long id : asynchronous_) {

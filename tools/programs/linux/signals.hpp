@@ -44,11 +44,15 @@ class Signals {
   /// From outside, or from the simulated kernel.
   void send(Process& process, int signal);
   void send(Thread& thread, int signal);
-  /// Carries out what the kernel would not do for a traced process: SIGKILL at a fixed place, and job control. Returns whether
-  /// the signal needs no sending any more.
+  /// Carries out what the kernel would not do for a traced process: SIGKILL at a fixed place, job control, and that process 1
+  /// ignores what it does not expect. Returns whether the signal needs no sending any more.
   bool take_effect(Process& process, int signal);
 
   static bool is_caught(const Thread& thread, int signal);
+  /// It is caught or blocked.
+  static bool is_expected(const Thread& thread, int signal);
+  /// Whether an instruction has raised the signal that is about to be delivered.
+  static bool is_fault(const Thread& thread, int signal);
 
   /// Between two turns.
   void update();

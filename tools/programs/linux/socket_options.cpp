@@ -200,6 +200,8 @@ bool SocketOptions::knows(int level, int name) const { return has_level(level) &
 void SocketOptions::set(int level, int name, std::string_view value) {
   std::string stored = stored_form(*find_option(level, name), value);
   values_[{level, name}] = std::move(stored);
+  const auto lingering = value_in<struct linger>(get(SOL_SOCKET, SO_LINGER));
+  resets_on_close_ = lingering.l_onoff != 0 && lingering.l_linger == 0;
   keep_alive_.reset();
   if (protocol_ != Protocol::tcp || !is_on(SOL_SOCKET, SO_KEEPALIVE)) return;
   keep_alive_ =
@@ -226,11 +228,6 @@ int SocketOptions::number(int level, int name) const {
 std::int64_t SocketOptions::timeout(int name) const {
   const std::int64_t span = nanoseconds_of(value_in<timeval>(get(SOL_SOCKET, name)));
   return span == 0 ? kNever : span;
-}
-
-bool SocketOptions::resets_on_close() const {
-  const auto value = value_in<struct linger>(get(SOL_SOCKET, SO_LINGER));
-  return value.l_onoff != 0 && value.l_linger == 0;
 }
 
 }  // namespace sim::kernel

@@ -8,7 +8,7 @@
 
 namespace sim::kernel {
 
-enum class Protocol : std::uint8_t { tcp, udp, netlink };
+enum class Protocol : std::uint8_t { tcp, udp, netlink, icmp };
 
 /// Nothing: the option has its effect, or only tunes speed.
 std::optional<std::string_view> name_of_inert_option(int level, int name);
@@ -29,7 +29,7 @@ class SocketOptions {
   /// SO_RCVTIMEO or SO_SNDTIMEO, in nanoseconds; kNever for none.
   std::int64_t timeout(int name) const;
   /// SO_LINGER with the time 0.
-  bool resets_on_close() const;
+  bool resets_on_close() const { return resets_on_close_; }
 
   struct KeepAlive {
     std::int64_t idle;  ///< both in nanoseconds
@@ -42,6 +42,7 @@ class SocketOptions {
   Protocol protocol_;
   int family_;
   std::optional<KeepAlive> keep_alive_;
+  bool resets_on_close_ = false;
   std::map<std::pair<int, int>, std::string> values_;  // by level and name
 };
 

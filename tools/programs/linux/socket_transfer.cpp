@@ -9,6 +9,7 @@
 #include <csignal>
 
 #include "tools/programs/linux/host.hpp"
+#include "tools/programs/linux/icmp.hpp"
 #include "tools/programs/linux/interfaces.hpp"
 #include "tools/programs/linux/name_server.hpp"
 #include "tools/programs/linux/socket_calls.hpp"
@@ -44,8 +45,9 @@ std::vector<std::string> control_messages_of(const Call& call, const Socket& soc
   constexpr int kHops = 64;
   const SocketOptions& options = socket.options;
   const IpAddress to = datagram.to.address;
-  const auto [loopback, ethernet] = interfaces_of(call.host().network.sockets.address());
-  const int index = to.is_loopback() ? loopback.index : ethernet.index;
+  const std::vector<Interface> interfaces = interfaces_of(call.host().network.sockets.attachment());
+  const auto arrival = std::ranges::find(interfaces, to.value, &Interface::address);
+  const int index = (arrival == interfaces.end() ? interfaces.front() : *arrival).index;
   const std::int64_t now = call.kernel.clock.read(ClockKind::realtime);
   std::vector<std::string> messages;
   const auto add_if = [&](int level, int option, int type, const auto& value) {
@@ -134,7 +136,7 @@ Outcome write_datagram(Call& call, const OpenFile& file, Socket& socket, const T
   Sockets& sockets = call.host().network.sockets;
   const std::string data = transfer.buffers(call.memory).gather(0, kTooLongForDatagram);
   if (socket.protocol == Protocol::netlink) {
-    for (std::string& answer : answer_netlink(sockets.address(), data, socket.own.address.value))
+    for (std::string& answer : answer_netlink(sockets.attachment(), data, socket.own.address.value))
       post_datagram(socket, {.data = std::move(answer)});
     return returns_size(data.size());
   }
@@ -145,12 +147,16 @@ Outcome write_datagram(Call& call, const OpenFile& file, Socket& socket, const T
   const bool names_receiver = address.address && address.size != 0;
   if (!names_receiver && socket.state != State::connected) return fails(EDESTADDRREQ);
   const Endpoint to = names_receiver ? read_destination(call, socket, address) : socket.peer;
-  if (names_receiver && to.port == 0) return fails(EINVAL);
+  if (names_receiver && to.port == 0 && socket.protocol == Protocol::udp) return fails(EINVAL);
   check_reachable(call, socket, to.address);
   if (socket.error != 0) return fails(take_error(socket, file));
   if (socket.is_shut_down) return fails(EPIPE);
-  if (to == kNameServer && call.kernel.settings.is_container()) {
-    if (std::optional<std::string> answer = answer_dns_query(data, read_text("/etc/hosts"), call.kernel.findings))
+  if (socket.protocol == Protocol::icmp) {
+    send_echo(sockets, socket, to.address, data);
+    return returns_size(data.size());
+  }
+  if (to == kNameServer && (call.kernel.settings.is_container() || call.kernel.settings.docker)) {
+    if (std::optional<std::string> answer = answer_dns_query(call.kernel, data))
       post_datagram(socket, {.from = to, .to = socket.own, .data = *std::move(answer)});
     return returns_size(data.size());
   }

@@ -180,9 +180,20 @@ std::shared_ptr<Socket> Sockets::receiver_of(Protocol protocol, Endpoint from, E
 
 // ---- packets --------------------------------------------------------------------------------------------------------
 
+bool Sockets::is_local(IpAddress address) const {
+  if (address.is_any() || address.is_loopback()) return true;
+  return !address.is_v6 && std::ranges::count(attachment_.interfaces, address.value, &Ethernet::address) > 0;
+}
+
+bool Sockets::is_in_cluster(IpAddress address) const {
+  const auto has_it = [&](const Subnet& subnet) { return subnet.contains(address.value); };
+  return !address.is_v6 && !attachment_.interfaces.empty() && std::ranges::any_of(attachment_.subnets, has_it);
+}
+
 IpAddress Sockets::source_for(const Socket& socket, IpAddress destination) const {
   if (!socket.own.address.is_any() && !socket.own.address.is_group()) return socket.own.address;
-  return destination.is_loopback() ? destination.loopback() : address_;
+  const Ethernet* const route = attachment_.route_to(destination.value);
+  return destination.is_loopback() || route == nullptr ? destination.loopback() : IpAddress{route->address};
 }
 
 void Sockets::send(Segment segment) {

@@ -9,8 +9,8 @@
 #include <memory>
 #include <vector>
 
+#include "tools/programs/linux/attachment.hpp"
 #include "tools/programs/linux/descriptors.hpp"
-#include "tools/programs/linux/packet.hpp"
 #include "tools/programs/linux/socket_options.hpp"
 
 namespace sim::kernel {
@@ -27,11 +27,13 @@ struct Socket : std::enable_shared_from_this<Socket> {
   FileId file{};  ///< none until it is accepted
   Endpoint own{};
   Endpoint peer{};
-  Endpoint bound{};  ///< what bind was asked for
-  int error = 0;     ///< for the next call
+  Endpoint bound{};     ///< what bind was asked for
+  int error = 0;        ///< for the next call
+  bool is_raw = false;  ///< of ICMP: it reads IP headers too
 
   // Only for TCP.
   std::int64_t stream = 0;
+  bool is_within_host = false;      ///< both ends of its connection are
   bool is_connect_pending = false;  ///< no call of connect has reported how it ended
   bool is_used_up = false;          ///< its Unix socket cannot connect or listen again
   bool is_shut_down = false;        ///< so a hang-up does not mean that it is closed
@@ -48,9 +50,10 @@ struct Socket : std::enable_shared_from_this<Socket> {
 class Sockets {
  public:
   Sockets(IpAddress address, const Clock& clock, Descriptors& descriptors)
-      : address_(address), clock_(clock), descriptors_(descriptors) {}
+      : attachment_(Attachment::of_host(address)), clock_(clock), descriptors_(descriptors) {}
 
-  IpAddress address() const { return address_; }
+  const Attachment& attachment() const { return attachment_; }
+  void set_attachment(Attachment attachment) { attachment_ = std::move(attachment); }
   /// `fd` is a copy of the program's descriptor.
   void attach(const std::shared_ptr<Socket>& socket, int fd);
   Socket& of(const OpenFile& file) { return *by_file_.at(file.id()); }
@@ -74,8 +77,8 @@ class Sockets {
 
   // ---- packets
 
-  bool is_local(IpAddress address) const { return address == address_ || address.is_any() || address.is_loopback(); }
-  bool is_in_cluster(IpAddress address) const { return !address.is_v6 && address.value >> 24U == address_.value >> 24U; }
+  bool is_local(IpAddress address) const;
+  bool is_in_cluster(IpAddress address) const;
   /// The address from which that socket would send.
   IpAddress source_for(const Socket& socket, IpAddress destination) const;
   void send(Segment segment);
@@ -109,7 +112,7 @@ class Sockets {
   void require_free(const Claim& wanted, const Socket& asker);
   void forget_closed();
 
-  IpAddress address_;
+  Attachment attachment_;
   const Clock& clock_;
   Descriptors& descriptors_;
   std::map<FileId, std::shared_ptr<Socket>> by_file_;

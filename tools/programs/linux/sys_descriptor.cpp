@@ -87,8 +87,12 @@ Outcome sys_flock(Call& call, int fd, int operation) {
 Outcome sys_ioctl(Call& call, int fd, unsigned request, uint64_t argument) {
   if (request == FIOSETOWN || request == SIOCSPGRP) return expect_sigio(call, call.memory.read(Ptr<int>{argument}));
   const OpenFile file = call.file(fd);
+  if (Terminal& terminal = call.host().terminal; terminal.is_one_of_its(file.id()))
+    return terminal.control(call, request, argument).value_or(passes());
+  // Only the filter of a host with a terminal stops at these.
+  if (request == FIONBIO || request == FIOCLEX || request == FIONCLEX) return passes();
   if (S_ISSOCK(file.status.st_mode)) {
-    if (const auto outcome = answer_interface_ioctl(call, call.host().network.sockets.address(), request, argument))
+    if (const auto outcome = answer_interface_ioctl(call, call.host().network.sockets.attachment(), request, argument))
       return *outcome;
   }
   if (file.kind == FileKind::socket) return control_socket(call, fd, file, request, {argument});

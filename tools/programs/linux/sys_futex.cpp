@@ -59,7 +59,7 @@ bool operate_on(Call& call, Ptr<uint32_t> word, uint32_t encoded) {
 
 // No thread has a priority here. So such a lock is a plain one, whose word is the id of its owner.
 Outcome lock_with_priority(Call& call, Ptr<uint32_t> word, std::optional<Deadline> deadline) {
-  const auto self = static_cast<uint32_t>(call.thread.tid());
+  const auto self = static_cast<uint32_t>(call.thread.vtid);
   const uint32_t value = call.memory.read(word);
   const uint32_t owner = value & FUTEX_TID_MASK;
   if (owner == self) return fails(EDEADLK);
@@ -79,7 +79,7 @@ Outcome lock_with_priority(Call& call, Ptr<uint32_t> word, std::optional<Deadlin
 }
 
 Outcome unlock_with_priority(Call& call, Ptr<uint32_t> word) {
-  if ((call.memory.read(word) & FUTEX_TID_MASK) != static_cast<uint32_t>(call.thread.tid())) return fails(EPERM);
+  if ((call.memory.read(word) & FUTEX_TID_MASK) != static_cast<uint32_t>(call.thread.vtid)) return fails(EPERM);
   call.memory.write(word, 0);
   return returns(0);
 }

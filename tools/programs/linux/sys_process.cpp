@@ -25,7 +25,7 @@ struct Awaited {
   bool includes(const Process& parent, const Process& child) const {
     if (child.parent != parent.id || child.state == Process::State::reaped) return false;
     if (by == By::group) return child.group == id;
-    return by == By::any || child.id == id || child.pid == id;
+    return by == By::any || child.id == id || child.vpid == id;
   }
   bool finds_change_in(const Process& child) const {
     if (child.state == Process::State::zombie) return (options & WEXITED) != 0;
@@ -86,9 +86,7 @@ Process& process_or_caller(Call& call, pid_t id) {
 Outcome regroup_by_kernel(Call& call, pid_t id) {
   const long result = call.execute();
   if (result < 0) return returns(result);
-  Process& process = process_or_caller(call, id);
-  process.group = getpgid(process.pid);
-  process.session = getsid(process.pid);
+  call.kernel.processes.read_groups(process_or_caller(call, id));
   return returns(result);
 }
 
@@ -136,7 +134,7 @@ Outcome sys_wait4(Call& call, pid_t id, Ptr<int> status, int options, Ptr<rusage
   Process& child = *std::get<Process*>(found);
   if (child.is_alive()) {
     call.memory.write_optional(status, take_stop_status(child, options));
-  } else if (const long result = call.execute(Request::of(SYS_wait4, child.pid, status, WNOHANG | __WALL, 0)); result < 0) {
+  } else if (const long result = call.execute(Request::of(SYS_wait4, child.vpid, status, WNOHANG | __WALL, 0)); result < 0) {
     return returns(result);
   }
   report_usage(call, child, usage);
@@ -162,7 +160,7 @@ Outcome sys_waitid(Call& call, int type, pid_t id, Ptr<siginfo_t> info, int opti
     shown.si_code = WIFSTOPPED(status) ? CLD_STOPPED : CLD_CONTINUED;
     shown.si_status = WIFSTOPPED(status) ? WSTOPSIG(status) : SIGCONT;
   } else {
-    const long result = call.execute(Request::of(SYS_waitid, int{P_PID}, child.pid, info, options | WNOHANG | __WALL, 0));
+    const long result = call.execute(Request::of(SYS_waitid, int{P_PID}, child.vpid, info, options | WNOHANG | __WALL, 0));
     if (result < 0) return returns(result);
     if (info) shown = call.memory.read(info);
   }

@@ -10,11 +10,12 @@ namespace sim::kernel {
 
 namespace {
 
-/// The kernel sends it in the caller's name, so that a handler sees who did. `request` has real ids. A null `thread` is any.
+/// The kernel sends it in the caller's name, so that a handler sees who did. `request` has each `vpid`. A null `thread` is any.
 long send_signal(Call& call, const Request& request, Process& process, Thread* thread, int signal) {
   Signals& signals = call.kernel.signals;
   const bool is_for_zombie = thread != nullptr && thread->has_exited;
   if (is_for_zombie && (signal == SIGKILL || signal == SIGSTOP)) return 0;  // any other stays pending for ever
+  if (process.is_init() && signal == SIGKILL) return 0;                     // only a process outside of its namespace can kill it
   if (signals.take_effect(process, signal)) return 0;
   const long result = call.execute(request);
   if (signal != 0 && thread != nullptr) signals.note(*thread);
@@ -32,7 +33,7 @@ Process* process_named(Call& call, pid_t id) {
   return thread != nullptr ? thread->process : call.kernel.processes.find(id);
 }
 
-/// A host has one process that it does not trace: process 1, which ignores all signals.
+/// Without a PidNamespace, process 1 of a host is the tracer, which ignores all signals.
 Outcome to_unknown_process(const Call& call, pid_t id) {
   return call.kernel.settings.is_host() && id == kInit ? returns(0) : fails(ESRCH);
 }
@@ -45,11 +46,12 @@ Outcome signal_process(Call& call, Process& process, const Request& request, int
 Outcome signal_group(Call& call, pid_t id, int signal) {
   const auto is_meant = [&](const Process& process) {
     if (process.state == Process::State::reaped) return false;
-    return id == -1 ? &process != &call.process : process.group == (id == 0 ? call.process.group : -id);
+    if (id == -1) return &process != &call.process && !process.is_init();
+    return process.group == (id == 0 ? call.process.group : -id);
   };
   long result = -ESRCH;
   const auto send_to = [&](Process& process) {
-    result = send_signal(call, call.request.with(0, process.pid), process, nullptr, signal);
+    result = send_signal(call, call.request.with(0, process.vpid), process, nullptr, signal);
   };
   for (Process& process : call.kernel.processes.all()) {
     if (is_meant(process) && &process != &call.process) send_to(process);
@@ -74,7 +76,7 @@ Outcome sys_kill(Call& call, pid_t id, int signal) {
 Outcome sys_rt_sigqueueinfo(Call& call, pid_t process, int signal) {
   Process* const target = process_named(call, process);
   if (target == nullptr) return to_unknown_process(call, process);
-  return signal_process(call, *target, call.request.with(0, target->pid), signal);
+  return signal_process(call, *target, call.request.with(0, target->vpid), signal);
 }
 
 Outcome sys_pidfd_send_signal(Call& call, int fd, int signal) {
@@ -85,14 +87,14 @@ Outcome sys_pidfd_send_signal(Call& call, int fd, int signal) {
 Outcome sys_tkill(Call& call, pid_t thread, int signal) {
   Thread* const target = call.kernel.processes.find_thread(thread);
   if (target == nullptr) return fails(thread <= 0 ? EINVAL : ESRCH);
-  return returns(send_signal(call, call.request.with(0, target->tid()), *target->process, target, signal));
+  return returns(send_signal(call, call.request.with(0, target->vtid), *target->process, target, signal));
 }
 
 Outcome sys_tgkill(Call& call, pid_t process, pid_t thread, int signal) {
   Thread* const target = call.kernel.processes.find_thread(thread);
   if (target == nullptr || target->process != call.kernel.processes.find(process))
     return fails(process <= 0 || thread <= 0 ? EINVAL : ESRCH);
-  const Request request = call.request.with(0, target->process->pid).with(1, target->tid());
+  const Request request = call.request.with(0, target->process->vpid).with(1, target->vtid);
   return returns(send_signal(call, request, *target->process, target, signal));
 }
 

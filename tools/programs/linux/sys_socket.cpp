@@ -26,6 +26,9 @@ Protocol protocol_of(Call& call, int domain, int type, int protocol) {
   if (is_internet && type == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP)) return Protocol::tcp;
   if (is_internet && type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP)) return Protocol::udp;
   if (domain == AF_NETLINK && (type == SOCK_RAW || type == SOCK_DGRAM) && protocol == NETLINK_ROUTE) return Protocol::netlink;
+  const bool may_be_raw = type == SOCK_RAW && call.thread.credentials.is_capable(CAP_NET_RAW);
+  const bool is_for_ping = domain == AF_INET && protocol == IPPROTO_ICMP && (type == SOCK_DGRAM || may_be_raw);
+  if (is_for_ping && call.kernel.settings.docker) return Protocol::icmp;
   if (domain == AF_PACKET || (is_internet && type == SOCK_RAW)) fail_with(EPERM);  // as for any user but root
   call.kernel.findings.note_missing("a socket of the family " + std::to_string(domain) + " with the protocol " +
                                     std::to_string(protocol));
@@ -68,7 +71,22 @@ Outcome bind_unix(Call& call, Ptr<sockaddr> address, socklen_t size) {
 
 // ---- connect
 
-Outcome connect_unix(Call& call, const OpenFile& file, Ptr<sockaddr> address, socklen_t size) {
+/// No virtual time passes until the other host has answered, so even a socket that does not block waits for that.
+Outcome connect_to_other_host(Call& call, int fd, const Found& target, std::uint32_t host) {
+  Tcp& tcp = call.host().network.tcp;
+  const Credentials& who = call.thread.credentials;
+  const std::shared_ptr<Socket> socket =
+      tcp.connect_to_file(host, call.host().shared.shared_name_of(target), {.uid = who.user.effective, .gid = who.group.effective});
+  const auto finish_wait = [&tcp, socket, fd](Call& again, WaitEnd) {
+    tcp.join_to_file(*socket, again.file(fd).fd);
+    return returns(0);
+  };
+  return call.block({.condition = [socket] { return socket->state != State::connecting; },
+                     .on_signal = Wait::OnSignal::ignore,
+                     .then = finish_wait});
+}
+
+Outcome connect_unix(Call& call, int fd, const OpenFile& file, Ptr<sockaddr> address, socklen_t size) {
   // A folder of the user's machine may have the socket of a real server.
   if (const std::optional<std::string> name = path_of_socket(call, address, size)) {
     const StackScratch path(call.thread, *name);
@@ -78,7 +96,10 @@ Outcome connect_unix(Call& call, const OpenFile& file, Ptr<sockaddr> address, so
       return fails(ECONNREFUSED);
     }
     if (target) call.host().permissions.require(call.thread.credentials, *target, W_OK);
-    if (target) call.host().shared.vet(*target);
+    if (const std::optional<std::uint32_t> host = target ? call.host().shared.host_of_socket(*target) : std::nullopt) {
+      if (socket_option<int>(file, SO_TYPE) == SOCK_STREAM) return connect_to_other_host(call, fd, *target, *host);
+      throw Unsupported{"uses " + target->path() + " of another node, but only stream sockets on a shared volume are simulated"};
+    }
   }
   const long result = execute_without_waiting(call, file, call.request);
   const bool finds_backlog_full = result == -EAGAIN && patience_with(call, file, Direction::write) != 0;
@@ -113,7 +134,7 @@ Outcome connect_tcp(Call& call, int fd, OpenFile file, Socket& socket, AddressBu
     return fails(ENETUNREACH);
   }
   file = renew(call, fd, std::move(file), socket);
-  network.tcp.connect(socket, file.fd, to);
+  network.tcp.connect(socket, file.fd, to, call.process.task == kInit);
   return report_connect(call, std::move(file), socket, true);
 }
 
@@ -140,6 +161,8 @@ Outcome sys_socket(Call& call, int domain, int type, int protocol) {
   socket->own.address.is_v6 = domain == AF_INET6;
   if (domain == AF_NETLINK) socket->own.address.value = static_cast<uint32_t>(call.process.id);  // its port
   socket->bound = socket->own;
+  socket->is_raw = (type & kTypeBits) == SOCK_RAW;
+  if (socket->protocol == Protocol::tcp) call.host().network.tcp.set_defaults(*socket);
   call.host().network.sockets.attach(socket, Descriptors::copy_of(call.process, static_cast<int>(fd)).get());
   return returns(fd);
 }
@@ -168,10 +191,10 @@ Outcome sys_listen(Call& call, int fd, int backlog) {
 
 Outcome sys_connect(Call& call, int fd, Ptr<sockaddr> address, socklen_t size) {
   OpenFile file = call.file(fd);
-  if (file.kind != FileKind::socket) return connect_unix(call, file, address, size);
+  if (file.kind != FileKind::socket) return connect_unix(call, fd, file, address, size);
   Socket& socket = socket_of(call, fd, file);
   if (socket.protocol == Protocol::netlink) return returns(0);
-  if (socket.protocol == Protocol::udp) return connect_datagrams(call, socket, {.address = address, .size = size});
+  if (socket.protocol != Protocol::tcp) return connect_datagrams(call, socket, {.address = address, .size = size});
   return connect_tcp(call, fd, std::move(file), socket, {.address = address, .size = size});
 }
 

@@ -8,6 +8,7 @@
 #include <array>
 
 #include "tools/programs/linux/handlers.hpp"
+#include "tools/programs/linux/host.hpp"
 #include "tools/programs/linux/socket_calls.hpp"
 
 namespace sim::kernel {
@@ -16,9 +17,11 @@ namespace {
 
 constexpr uint32_t kSegmentBytes = 1448;
 
-Outcome get_peer_credentials(Call& call, Ptr<ucred> value, Ptr<socklen_t> size) {
+Outcome get_peer_credentials(Call& call, const OpenFile& file, Ptr<ucred> value, Ptr<socklen_t> size) {
   if (const long result = call.execute(); result != 0 || call.memory.read(size) != sizeof(ucred)) return returns(result);
   const pid_t id = call.memory.read(value).pid;
+  if (const std::optional<Owner> foreign = id == 0 ? call.host().network.tcp.foreign_peer_of(file.fd) : std::nullopt)
+    call.memory.write(value, {.pid = 0, .uid = foreign->uid, .gid = foreign->gid});
   if (const Thread* peer = call.kernel.processes.find_thread(id))
     call.memory.write(value, {.pid = id, .uid = peer->credentials.user.effective, .gid = peer->credentials.group.effective});
   return returns(0);
@@ -76,7 +79,7 @@ Outcome unknown_option(Call& call, int level, int name, int error) {
 Outcome sys_getsockopt(Call& call, int fd, int level, int name, Ptr<char> value, Ptr<socklen_t> size) {
   const OpenFile file = call.file(fd);
   const bool asks_for_user = level == SOL_SOCKET && name == SO_PEERCRED && call.kernel.settings.is_container();
-  if (file.kind != FileKind::socket) return asks_for_user ? get_peer_credentials(call, value.as<ucred>(), size) : passes();
+  if (file.kind != FileKind::socket) return asks_for_user ? get_peer_credentials(call, file, value.as<ucred>(), size) : passes();
   Socket& socket = socket_of(call, fd, file);
   const auto room = static_cast<int>(call.memory.read(size));
   if (room < 0) return fails(EINVAL);

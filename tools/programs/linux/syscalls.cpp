@@ -43,6 +43,7 @@ Filter make_filter(const Settings& settings) {
       continue;
     }
     if (settings.shares_files && syscall.number == SYS_fcntl) continue;
+    if (settings.has_terminal() && syscall.number == SYS_ioctl) continue;
     const Treatment& treatment = syscall.treatment(settings.mode);
     const bool is_needed = treatment.handler != nullptr && !is_exec(syscall.number);
     if (stops_at_all_calls ? syscall.is_never_preempted : !is_needed) {
@@ -91,9 +92,10 @@ bool stops_only_to_close(const Settings& settings, long number) {
 
 const Filter& filter_for(const Settings& settings) {
   static std::mutex mutex;
-  static std::map<std::tuple<Mode, bool, bool, bool>, Filter> filters;
+  static std::map<std::tuple<Mode, bool, bool, bool, bool>, Filter> filters;
   const std::lock_guard lock(mutex);
-  const std::tuple key(settings.mode, settings.stops_at_all_calls(), settings.preempts_at_calls, settings.shares_files);
+  const std::tuple key(settings.mode, settings.stops_at_all_calls(), settings.preempts_at_calls, settings.shares_files,
+                       settings.has_terminal());
   if (!filters.contains(key)) filters.emplace(key, make_filter(settings));
   return filters.at(key);
 }

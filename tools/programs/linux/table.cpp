@@ -170,7 +170,7 @@ constexpr auto kTable = std::to_array<Syscall>({
     ROW(setitimer).simulated(typed<sys_setitimer>).in_programs(),
     ROW(getpid).in_programs(typed<sys_getpid>),
     ROW(sendfile).simulated(typed<sys_sendfile>).in_programs(as_on_old_kernel),
-    ROW(socket).partial(typed<sys_socket>, "there are only Unix sockets, TCP, UDP, and netlink for links, addresses and routes"),
+    ROW(socket).partial(typed<sys_socket>, "there are only Unix sockets, TCP, UDP, netlink for links, addresses and routes, and ping in containers"),
     ROW(connect).simulated(typed<sys_connect>).in_programs(typed<refuse_network>).in_isolated(typed<isolated_connect>),
     ROW(accept).simulated(typed<sys_accept>).in_programs(),
     ROW(sendto).partial(typed<sys_sendto>, kSendFlags).in_programs().in_isolated(typed<isolated_sendto>),

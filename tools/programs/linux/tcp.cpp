@@ -4,10 +4,13 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 
 #include <array>
+#include <bit>
 #include <cassert>
+#include <cstdlib>
 
 #include "tools/programs/linux/unix_sockets.hpp"
 
@@ -19,7 +22,6 @@ using State = Socket::State;
 
 /// The two ends of a connection within the host have streams that differ in this bit.
 constexpr std::int64_t kOtherEnd = 2;
-constexpr int kMaxBacklog = 4096;  // net.core.somaxconn
 constexpr int kSynRetries = 6;
 /// The longest that Linux delays an acknowledgement.
 constexpr std::int64_t kMaxAckDelay = 200 * kMillisecond;
@@ -30,6 +32,9 @@ std::array<char, 1U << 16U>& scratch() {
 }
 
 std::int64_t user_timeout_of(const Socket& socket) { return socket.options.number(IPPROTO_TCP, TCP_USER_TIMEOUT) * kMillisecond; }
+
+/// The engine's node chooses even numbers.
+bool is_opened_here(std::int64_t stream) { return stream % 2 != 0; }
 
 }  // namespace
 
@@ -49,8 +54,22 @@ void Tcp::clear() {
   connections_.clear();
   unaccepted_.clear();
   retries_.clear();
+  asking_for_files_.clear();
+  abortive_.clear();
   listeners_.clear();
   loopback_connections_ = 0;
+}
+
+void Tcp::configure(const Sysctl& sysctl) {
+  const auto value = static_cast<int>(std::clamp(std::atol(sysctl.value.c_str()), 1L, long{INT16_MAX}));
+  if (sysctl.name == "net.core.somaxconn") max_backlog_ = value;
+  if (sysctl.name == "net.ipv4.tcp_keepalive_time") defaults_[TCP_KEEPIDLE] = value;
+  if (sysctl.name == "net.ipv4.tcp_keepalive_intvl") defaults_[TCP_KEEPINTVL] = value;
+  if (sysctl.name == "net.ipv4.tcp_keepalive_probes") defaults_[TCP_KEEPCNT] = std::min(value, int{INT8_MAX});
+}
+
+void Tcp::set_defaults(Socket& socket) const {
+  for (const auto& [name, value] : defaults_) socket.options.set(IPPROTO_TCP, name, bytes_of(value));
 }
 
 // ---- what programs do -----------------------------------------------------------------------------------------------
@@ -61,7 +80,7 @@ void Tcp::listen(Socket& socket, int fd, int backlog) {
   if (is_new && socket.own.port == 0) sockets_.bind_anywhere(socket);
   if (is_new) sockets_.check_port(socket);
   if (is_new) give_name(fd, socket.name());
-  if (::listen(fd, backlog < 0 ? kMaxBacklog : std::min(backlog, kMaxBacklog)) != 0) fail_with(errno);
+  if (::listen(fd, backlog < 0 ? max_backlog_ : std::min(backlog, max_backlog_)) != 0) fail_with(errno);
   socket.state = State::listening;
   if (!is_new) return;
   listeners_.push_back({.name = socket.name(), .at = socket.own});
@@ -104,22 +123,30 @@ std::optional<std::vector<Endpoint>> Tcp::take_remaining_listeners() {
 Tcp::Connection& Tcp::add(const std::shared_ptr<Socket>& socket, Fd far) {
   Connection& connection = connections_[socket->stream];
   connection = {.socket = socket, .far = std::move(far), .last_heard = clock_.now()};
-  if (sockets_.is_local(socket->peer.address)) ++loopback_connections_;
+  if (socket->is_within_host) ++loopback_connections_;
   watch(connection);
   return connection;
 }
 
-void Tcp::connect(Socket& socket, int fd, Endpoint to) {
+// Returns the far end.
+Fd Tcp::join_to_door(int fd) {
+  if (const int error = connect_to_name(fd, "door"); error != 0) fail_with(error);
+  Fd far(accept4(door_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+  if (!far) throw std::system_error(errno, std::generic_category(), "it has no room for a connection");
+  set_buffer(far.get());
+  return far;
+}
+
+void Tcp::connect(Socket& socket, int fd, Endpoint to, bool is_of_init) {
   if (socket.own.port == 0) sockets_.bind_anywhere(socket);
   const Endpoint from{sockets_.source_for(socket, to.address), socket.own.port};
   const auto is_twin = [&](const auto& entry) { return entry.second.socket->own == from && entry.second.socket->peer == to; };
   if (socket.bound.port != 0 && std::ranges::any_of(connections_, is_twin)) fail_with(EADDRNOTAVAIL);
   socket.own = from;
   socket.peer = to;
-  if (const int error = connect_to_name(fd, "door"); error != 0) fail_with(error);
-  Fd far(accept4(door_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
-  if (!far) throw std::system_error(errno, std::generic_category(), "it has no room for a connection");
-  set_buffer(far.get());
+  const bool may_be_for_sidecar = sockets_.attachment().is_shared && sockets_.receiver_of(Protocol::tcp, from, to) == nullptr;
+  socket.is_within_host = sockets_.is_local(to.address) && !may_be_for_sidecar;
+  Fd far = join_to_door(fd);
   // It must not be writable before it is connected, so it is filled.
   while (send(fd, scratch().data(), scratch().size(), MSG_DONTWAIT) > 0) {
   }
@@ -129,7 +156,33 @@ void Tcp::connect(Socket& socket, int fd, Endpoint to) {
   socket.stream = 4 * opened_++ + 1;
   Connection& connection = add(socket.shared_from_this(), std::move(far));
   connection.unanswered_since = clock_.now();
-  emit(connection, Packet::open);
+  send_segment({.kind = Packet::open, .from = from, .to = to, .stream = socket.stream, .is_of_init = is_of_init},
+               socket.is_within_host);
+}
+
+std::shared_ptr<Socket> Tcp::connect_to_file(std::uint32_t host, std::string shared_name, Owner caller) {
+  auto socket = std::make_shared<Socket>(Protocol::tcp, AF_UNIX);
+  socket->state = State::connecting;
+  socket->stream = 4 * opened_++ + 1;
+  asking_for_files_[socket->stream] = socket;
+  sockets_.to_other_hosts({.kind = Packet::open_file,
+                           .to = {.address = {host}},
+                           .stream = socket->stream,
+                           .number = std::bit_cast<std::int64_t>(caller),
+                           .data = std::move(shared_name)});
+  return socket;
+}
+
+void Tcp::join_to_file(const Socket& socket, int fd) {
+  const auto found = connections_.find(socket.stream);
+  if (found == connections_.end()) fail_with(ECONNREFUSED);
+  found->second.far = join_to_door(fd);
+  hand_over(found->second);
+}
+
+std::optional<Owner> Tcp::foreign_peer_of(int fd) const {
+  const auto found = connections_.find(std::atoll(name_of_peer(fd).c_str()));
+  return found == connections_.end() ? std::nullopt : found->second.foreign_peer;
 }
 
 Socket& Tcp::accepted(int fd) {
@@ -148,23 +201,27 @@ void Tcp::shut_down_reading(const Socket& socket) {
 
 // ---- sending --------------------------------------------------------------------------------------------------------
 
-void Tcp::send_segment(Segment segment) {
-  if (sockets_.is_local(segment.to.address)) segment.stream ^= kOtherEnd;
-  sockets_.send(std::move(segment));
+void Tcp::send_segment(Segment segment, bool is_within_host) {
+  if (!is_within_host) return sockets_.to_other_hosts(std::move(segment));
+  segment.stream ^= kOtherEnd;
+  sockets_.loopback.push_back(std::move(segment));
 }
 
 void Tcp::emit(const Connection& connection, Packet kind, std::int64_t number, std::string data) {
   if (connection.is_gone) return;
   const Socket& socket = *connection.socket;
   send_segment(
-      {.kind = kind, .from = socket.own, .to = socket.peer, .stream = socket.stream, .number = number, .data = std::move(data)});
+      {.kind = kind, .from = socket.own, .to = socket.peer, .stream = socket.stream, .number = number, .data = std::move(data)},
+      socket.is_within_host);
 }
 
-void Tcp::reply(const Segment& to, Packet kind) { send_segment({.kind = kind, .from = to.to, .to = to.from, .stream = to.stream}); }
+void Tcp::reply(const Segment& to, Packet kind) {
+  send_segment({.kind = kind, .from = to.to, .to = to.from, .stream = to.stream}, is_opened_here(to.stream));
+}
 
 bool Tcp::is_loopback(std::int64_t stream) const {
   const auto found = connections_.find(stream);
-  return found != connections_.end() && sockets_.is_local(found->second.socket->peer.address);
+  return found != connections_.end() && found->second.socket->is_within_host;
 }
 
 // An epoll always reports a hang-up. With a closed window that must wait, so then the socket is not watched at all.
@@ -189,7 +246,7 @@ void Tcp::end(Connection& connection, int error) {
     const Fd copy = Descriptors::copy_of(*holder, socket->holder.fd);
     if (copy && FileId::of(copy.get()) == socket->file) send(copy.get(), "!", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
   }
-  if (sockets_.is_local(socket->peer.address)) --loopback_connections_;
+  if (socket->is_within_host) --loopback_connections_;
   socket->error = error;
   socket->state = State::ended;
   connections_.erase(socket->stream);
@@ -317,17 +374,51 @@ void Tcp::open(const Segment& segment, int attempts) {
   socket->own = segment.to;
   socket->peer = segment.from;
   socket->stream = segment.stream;
+  socket->is_within_host = is_opened_here(segment.stream);
   unaccepted_[segment.stream] = socket;
   emit(add(socket, std::move(far)), Packet::accept);
 }
 
+void Tcp::open_file(const Segment& segment) {
+  Fd far = unix_socket(SOCK_STREAM);
+  set_buffer(far.get());
+  give_name(far.get(), std::to_string(segment.stream));
+  if (connect_to_path(far.get(), real_path_of(segment.data)) != 0) return reply(segment, Packet::refuse);
+  const auto socket = std::make_shared<Socket>(Protocol::tcp, AF_UNIX);
+  socket->state = State::connected;
+  socket->stream = segment.stream;
+  Connection& connection = add(socket, std::move(far));
+  connection.foreign_peer = std::bit_cast<Owner>(segment.number);
+  emit(connection, Packet::accept);
+}
+
+// tcp_close() of Linux resets a connection with unread data.
+bool Tcp::is_abortive(Connection& connection) const {
+  if (int unread = 0; connection.may_have_unread)
+    connection.may_have_unread = ioctl(connection.far.get(), TIOCOUTQ, &unread) == 0 && unread > 0;
+  const Socket& socket = *connection.socket;
+  return connection.may_have_unread || socket.options.resets_on_close() || unaccepted_.contains(socket.stream);
+}
+
+std::optional<std::vector<std::int64_t>> Tcp::take_abortive() {
+  std::vector<std::int64_t> streams;
+  for (auto& [stream, connection] : connections_) {
+    if (!connection.socket->is_within_host && is_abortive(connection)) streams.push_back(stream);
+  }
+  if (streams == abortive_) return std::nullopt;
+  abortive_ = streams;
+  return streams;
+}
+
 void Tcp::hand_over(Connection& connection) {
+  if (!connection.far) return;  // join_to_file() follows
   std::string& inbox = connection.inbox;
   if (!inbox.empty()) {
     const ssize_t taken =
         connection.is_reading_shut ? std::ssize(inbox) : send(connection.far.get(), inbox.data(), inbox.size(), MSG_NOSIGNAL);
     if (taken < 0 && errno != EAGAIN) return closed_by_program(connection, true);
     inbox.erase(0, static_cast<std::size_t>(std::max<ssize_t>(taken, 0)));
+    connection.may_have_unread = true;
     connection.unreported += std::max<ssize_t>(taken, 0);
   }
   if (connection.unreported >= kWindow / 4) emit(connection, Packet::window, std::exchange(connection.unreported, 0));
@@ -337,6 +428,13 @@ void Tcp::hand_over(Connection& connection) {
 
 void Tcp::receive(const Segment& segment) {
   if (segment.kind == Packet::open) return open(segment, 0);
+  if (segment.kind == Packet::open_file) return open_file(segment);
+  if (const auto asking = asking_for_files_.extract(segment.stream)) {
+    const std::shared_ptr<Socket>& socket = asking.mapped();
+    socket->state = segment.kind == Packet::accept ? State::connected : State::ended;
+    if (segment.kind == Packet::accept) connections_[segment.stream] = {.socket = socket, .last_heard = clock_.now()};
+    return;
+  }
   retries_.erase(segment.stream);  // it has given up
   const auto found = connections_.find(segment.stream);
   if (found == connections_.end()) return;

@@ -2,7 +2,7 @@
 //
 // This process holds the far end of each connection's Unix socket. After each turn it collects what was written there, and makes
 // packets of it. The engine's connections (sim/node/connection.hpp) carry those, in order and with retransmissions. Windows,
-// half-closing and the timers are here.
+// half-closing and the timers are here. A connection to another host's Unix socket travels in the same way.
 #pragma once
 
 #include <functional>
@@ -22,10 +22,21 @@ class Tcp {
   /// In the watcher, a connection has its stream as its key.
   Tcp(Sockets& sockets, const Watcher& watcher, const Clock& clock, Processes& processes);
 
+  /// One that TCP does not know has no effect.
+  void configure(const Sysctl& sysctl);
+  /// Gives a new socket the options that sysctls have changed.
+  void set_defaults(Socket& socket) const;
+
   // `fd` is a copy of the program's descriptor. These fail as the calls do.
   void listen(Socket& socket, int fd, int backlog);
   /// It begins, and the socket becomes writable when it is over.
-  void connect(Socket& socket, int fd, Endpoint to);
+  void connect(Socket& socket, int fd, Endpoint to, bool is_of_init);
+  /// Asks a host for a connection to its Unix socket. The result is `connecting` until it has answered.
+  std::shared_ptr<Socket> connect_to_file(std::uint32_t host, std::string shared_name, Owner caller);
+  /// Once that is connected, this joins the program's Unix socket to it.
+  void join_to_file(const Socket& socket, int fd);
+  /// Of the other end of a Unix socket, if that is on another host.
+  std::optional<Owner> foreign_peer_of(int fd) const;
   /// For a descriptor that accept has returned.
   Socket& accepted(int fd);
   void shut_down_reading(const Socket& socket);
@@ -33,6 +44,9 @@ class Tcp {
   void stop_listening(Socket& socket, int fd);
   /// Where it still listens, if a listener has gone since the last call.
   std::optional<std::vector<Endpoint>> take_remaining_listeners();
+
+  /// The streams that a kill would reset, if these have changed since the last call.
+  std::optional<std::vector<std::int64_t>> take_abortive();
 
   void receive(const Segment& segment);
   /// The watcher has reported these events.
@@ -47,6 +61,7 @@ class Tcp {
   void clear();
 
   std::function<void(Endpoint)> on_listening;
+  std::function<std::string(const std::string& shared_name)> real_path_of;
 
  private:
   struct Connection {
@@ -60,6 +75,8 @@ class Tcp {
     bool fin_received = false;
     bool closes_first = false;
     bool is_reading_shut = false;
+    bool may_have_unread = false;
+    std::optional<Owner> foreign_peer{};
     bool is_gone = false;  // the other end: nothing is sent to it any more
     std::int64_t last_heard = 0;
     int probes = 0;  // of keep-alive, without an answer
@@ -83,7 +100,10 @@ class Tcp {
   Connection& add(const std::shared_ptr<Socket>& socket, Fd far);
   void emit(const Connection& connection, Packet kind, std::int64_t number = 0, std::string data = {});
   void reply(const Segment& to, Packet kind);
-  void send_segment(Segment segment);
+  void send_segment(Segment segment, bool is_within_host);
+  Fd join_to_door(int fd);
+  void open_file(const Segment& segment);
+  bool is_abortive(Connection& connection) const;
   void open(const Segment& segment, int attempts);
   void hand_over(Connection& connection);
   void watch(Connection& connection);
@@ -100,12 +120,16 @@ class Tcp {
   Fd door_;       // a socket that connects is joined to this listener
   Fd unnamed_{};  // for is_closed()
   std::vector<Listener> listeners_;
+  int max_backlog_ = 4096;       // net.core.somaxconn
+  std::map<int, int> defaults_;  // by the name of an option
+  std::vector<std::int64_t> abortive_;
   std::int64_t opened_ = 0;
   std::size_t loopback_connections_ = 0;
   std::size_t timeouts_ = 0;
-  std::map<std::int64_t, Connection> connections_;              // by stream
-  std::map<std::int64_t, std::shared_ptr<Socket>> unaccepted_;  // by stream
-  std::map<std::int64_t, Retry> retries_;                       // by stream
+  std::map<std::int64_t, Connection> connections_;                    // by stream
+  std::map<std::int64_t, std::shared_ptr<Socket>> unaccepted_;        // by stream
+  std::map<std::int64_t, std::shared_ptr<Socket>> asking_for_files_;  // by stream
+  std::map<std::int64_t, Retry> retries_;                             // by stream
 };
 
 }  // namespace sim::kernel

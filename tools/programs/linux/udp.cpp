@@ -55,6 +55,8 @@ void send_udp(Sockets& sockets, Socket& socket, Endpoint to, std::string data) {
   if (to.address.is_group()) return;
   if (!sockets.is_local(to.address))
     return sockets.send({.kind = Packet::datagram, .from = from, .to = to, .data = std::move(data)});
+  if (sockets.attachment().is_shared && sockets.receiver_of(Protocol::udp, from, to) == nullptr)
+    return sockets.to_other_hosts({.kind = Packet::datagram, .from = from, .to = to, .data = std::move(data)});
   // Only on loopback does ICMP say that a port is closed.
   if (receive_udp(sockets, {from, to, std::move(data)}) || socket.state != Socket::State::connected || socket.peer != to) return;
   socket.error = ECONNREFUSED;

@@ -2,6 +2,7 @@
 
 #include "tools/programs/linux/unix_sockets.hpp"
 
+#include <fcntl.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
@@ -26,6 +27,14 @@ bool give_name(int fd, const std::string& name) { return ::bind(fd, AbstractAddr
 
 int connect_to_name(int fd, const std::string& name) {
   return connect(fd, AbstractAddress(name).get(), sizeof(sockaddr_un)) == 0 ? 0 : errno;
+}
+
+// The path may be longer than an address.
+int connect_to_path(int fd, const std::string& path) {
+  const Fd file(open(path.c_str(), O_PATH | O_CLOEXEC));
+  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+  file.proc_path().copy(address.sun_path, sizeof address.sun_path - 1);
+  return connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0 ? 0 : errno;
 }
 
 // A datagram counts against the buffer of its sender until it is read, so each has a sender of its own.
@@ -56,7 +65,7 @@ void set_buffer(int fd) {
 
 std::set<ino_t> inodes_of_unix_sockets() {
   std::set<ino_t> inodes;
-  std::istringstream lines(read_text("/proc/self/net/unix"));
+  std::istringstream lines(read_text(guest::own_proc() + "self/net/unix"));
   for (std::string line; std::getline(lines, line);) {
     if (ino_t inode = 0; std::sscanf(line.c_str(), "%*s %*s %*s %*s %*s %*s %lu", &inode) == 1) inodes.insert(inode);
   }

@@ -14,6 +14,7 @@ namespace sim::kernel {
 bool give_name(int fd, const std::string& name);
 /// Returns 0 or an errno.
 int connect_to_name(int fd, const std::string& name);
+int connect_to_path(int fd, const std::string& path);
 int send_to_name(const std::string& name, std::string_view bytes);
 std::string name_of_peer(int fd);
 /// It throws if this process has no descriptor left.

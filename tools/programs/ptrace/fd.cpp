@@ -24,6 +24,11 @@ std::shared_mutex& births() {
   return lock;
 }
 
+std::string& own_proc() {
+  static std::string folder = "/proc/";
+  return folder;
+}
+
 Fd::~Fd() {
   if (fd_ < 0) return;
   const int error = errno;  // the caller may still look at that of an earlier call
@@ -69,6 +74,8 @@ std::string read_link(const std::string& path) { return read_link_at(AT_FDCWD, p
 
 std::string read_link(const Fd& link) { return read_link_at(link.get(), ""); }
 
-std::string path_in_proc(long id, const std::string& name) { return "/proc/" + std::to_string(id) + "/" + name; }
+std::string path_in_proc(long id, const std::string& name) { return guest::own_proc() + std::to_string(id) + "/" + name; }
+
+std::string path_in_guest_proc(long vpid, const std::string& name) { return "/proc/" + std::to_string(vpid) + "/" + name; }
 
 }  // namespace sim::kernel

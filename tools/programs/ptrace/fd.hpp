@@ -11,6 +11,9 @@ namespace sim::guest {
 /// A birth holds this lock alone, and closing a descriptor shares it.
 std::shared_mutex& births();
 
+/// Where this process has its /proc, with a final slash. Only a PidNamespace changes it.
+std::string& own_proc();
+
 /// Owns a file descriptor.
 class Fd {
  public:
@@ -25,7 +28,7 @@ class Fd {
   int get() const { return fd_; }
   explicit operator bool() const { return fd_ >= 0; }
   /// A name by which this process can open the file again.
-  std::string proc_path() const { return "/proc/self/fd/" + std::to_string(fd_); }
+  std::string proc_path() const { return own_proc() + "self/fd/" + std::to_string(fd_); }
 
  private:
   int fd_ = -1;
@@ -51,7 +54,9 @@ std::string read_text(const std::string& path);
 std::string read_link(const std::string& path);
 /// The same for a link that was opened with O_PATH and O_NOFOLLOW.
 std::string read_link(const Fd& link);
-/// "/proc/ID/NAME", of a process or a thread.
+/// "/proc/ID/NAME", of a process or a thread, by the id that this process knows.
 std::string path_in_proc(long id, const std::string& name);
+/// The same as a guest would name it, by the id in its own namespace.
+std::string path_in_guest_proc(long vpid, const std::string& name);
 
 }  // namespace sim::kernel

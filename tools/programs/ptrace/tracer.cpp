@@ -3,6 +3,7 @@
 #include "tools/programs/ptrace/tracer.hpp"
 
 #include <linux/seccomp.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
@@ -30,6 +31,12 @@ __attribute__((no_sanitize("address", "thread", "undefined"))) const char* submi
   if (syscall(SYS_prctl, long{PR_SET_TSC}, long{PR_TSC_SIGSEGV}) != 0) return "PR_SET_TSC";
   if (syscall(SYS_seccomp, long{SECCOMP_SET_MODE_FILTER}, long{SECCOMP_FILTER_FLAG_SPEC_ALLOW}, filter) != 0) return "seccomp";
   return nullptr;
+}
+
+/// /proc shows the namespace of whoever mounts it.
+__attribute__((no_sanitize("address", "thread", "undefined"))) const char* mount_proc_and_submit(const void* filter) {
+  if (syscall(SYS_mount, "proc", "/proc", "proc", long{MS_NOSUID | MS_NODEV | MS_NOEXEC}, 0L) != 0) return "mounting /proc";
+  return submit_to_tracer(filter);
 }
 
 bool failed_to_submit(std::string_view call) {
@@ -73,14 +80,14 @@ Tracer::~Tracer() {
   if (ticker_ >= 0) syscall(SYS_timer_delete, ticker_);
 }
 
-cli::Spawned Tracer::spawn(cli::Spawn plan, const Filter& filter) {
+cli::Spawned Tracer::spawn(cli::Spawn plan, const Filter& filter, bool mounts_proc) {
   assert(is_init_ || group_ == 0);
   if (ticker_ < 0) ticker_ = new_ticker();
   const sock_fprog program{static_cast<unsigned short>(filter.code().size()), const_cast<sock_filter*>(filter.code().data())};
   plan.family = cli::Spawn::Family::session;  // Ctrl-C is not part of its run
-  plan.dies_with_thread = true;
+  plan.dies_with_thread = !is_init_;          // the end of process 1 kills all others
   plan.fixed_addresses = true;
-  plan.before_exec = submit_to_tracer;
+  plan.before_exec = mounts_proc ? mount_proc_and_submit : submit_to_tracer;
   plan.context = &program;
   std::unique_lock lock(guest::births());
   const cli::Spawned child = cli::spawn(plan);

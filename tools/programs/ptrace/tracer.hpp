@@ -44,8 +44,8 @@ class Tracer {
   Tracer& operator=(const Tracer&) = delete;
   ~Tracer();
 
-  /// The child stands before the first instruction of its program.
-  cli::Spawned spawn(cli::Spawn plan, const Filter& filter);
+  /// The child stands before the first instruction of its program. `mounts_proc`: it is the first of a new namespace.
+  cli::Spawned spawn(cli::Spawn plan, const Filter& filter, bool mounts_proc = false);
   /// Ends all processes, and tells nobody. `any_exists` is false if the id of their group may be somebody else's by now.
   void kill_all(bool any_exists);
 

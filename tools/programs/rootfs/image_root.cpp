@@ -143,6 +143,7 @@ struct MountPoint {
   std::string content{};  ///< below kStaging; empty: none
   bool is_users = false;  ///< the content is no part of the image
   bool is_tmpfs = false;
+  bool starts_empty = false;
   std::string volume{};  ///< that it shares
 };
 
@@ -192,9 +193,8 @@ class Mounter {
 
   void write_names() {
     using File = std::pair<fs::path, std::string>;
-    for (const auto& [path, text] :
-         {File{"/etc/hosts", layout_.hosts}, File{"/etc/hostname", layout_.name + "\n"},
-          File{"/etc/resolv.conf", "nameserver 127.0.0.11\noptions ndots:0\n"}, File{"/.dockerenv", ""}}) {
+    for (const auto& [path, text] : {File{"/etc/hosts", layout_.hosts}, File{"/etc/hostname", layout_.hostname() + "\n"},
+                                     File{"/etc/resolv.conf", kResolverOfDocker}, File{"/.dockerenv", ""}}) {
       fs::create_directories(resolved_in_image(path.parent_path()));
       fs::remove_all(path);
       must_succeed(write_text(path, text), "write");
@@ -209,8 +209,12 @@ class Mounter {
     for (const std::string& folder : layout_.tmpfs) points[resolved_in_image(folder)].is_tmpfs = true;
     for (const kernel::SharedMount& shared : layout_.shared) points[resolved_in_image(shared.path)].volume = shared.volume;
     if (points.contains("/")) throw std::runtime_error("nothing can be mounted at /");
+    for (const std::string& path : layout_.docker ? layout_.docker->nocopy : std::vector<std::string>()) {
+      if (const auto point = points.find(resolved_in_image(path)); point != points.end()) point->second.starts_empty = true;
+    }
     for (auto& [path, point] : points) {
-      if (!point.is_users && !point.is_tmpfs && fs::is_directory(path)) point.content = stage(path, TreeCopier::of_image());
+      if (!point.is_users && !point.is_tmpfs && !point.starts_empty && fs::is_directory(path))
+        point.content = stage(path, TreeCopier::of_image());
     }
     return points;
   }
@@ -262,6 +266,8 @@ class Mounter {
       mounts_.owners[path] = kernel::value_at(of_image, path);
       std::ranges::copy_if(of_image, std::inserter(mounts_.owners, mounts_.owners.end()), is_inside);
     }
+    for (const TmpfsOptions& tmpfs : layout_.docker ? layout_.docker->tmpfs : std::vector<TmpfsOptions>())
+      mounts_.owners[resolved_in_image(tmpfs.path)] = tmpfs.owner;
     if (!layout_.read_only.empty()) mounts_.is_read_only["/dev"] = false;
     for (const std::string& path : layout_.read_only) mounts_.is_read_only[resolved_in_image(path)] = true;
   }

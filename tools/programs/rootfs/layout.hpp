@@ -41,6 +41,23 @@ struct ImageLayer {
   SIM_DESCRIBE(ImageLayer, folder, user, owners)
 };
 
+struct TmpfsOptions {
+  std::string path{};
+  std::int64_t bytes = 0;
+  std::optional<std::uint32_t> mode{};
+  kernel::Owner owner{};
+  SIM_DESCRIBE(TmpfsOptions, path, bytes, mode, owner)
+};
+
+/// What only a host has that is run as by Docker.
+struct DockerLayout {
+  std::string hostname{};
+  std::int64_t shm_bytes = 0;
+  std::vector<TmpfsOptions> tmpfs{};
+  std::vector<std::string> nocopy{};  ///< volumes that do not begin with the files of the image
+  SIM_DESCRIBE(DockerLayout, hostname, shm_bytes, tmpfs, nocopy)
+};
+
 struct Layout {
   std::string name{};
   std::string hosts{};                 ///< the text of /etc/hosts
@@ -53,7 +70,10 @@ struct Layout {
   std::vector<std::string> read_only{};
   std::string working_dir{};
   std::optional<ImageLayer> image{};  ///< nothing: it has the programs of the user's machine
-  SIM_DESCRIBE(Layout, name, hosts, shown, folders, copies, inline_files, tmpfs, shared, read_only, working_dir, image)
+  std::optional<DockerLayout> docker{};
+  SIM_DESCRIBE(Layout, name, hosts, shown, folders, copies, inline_files, tmpfs, shared, read_only, working_dir, image, docker)
+
+  const std::string& hostname() const { return docker ? docker->hostname : name; }
 };
 
 /// The PATH of all commands.
@@ -69,6 +89,9 @@ inline constexpr const char* kSdkLibrary = "/dev/.sdk/libvoidstar.so";
 inline constexpr const char* kSdkOutput = "/dev/.sdk/sdk.jsonl";
 inline constexpr std::string_view kTestTemplates = "/opt/antithesis/test/v1";
 inline constexpr std::string_view kCoresFolder = "/dev/.cores";
+/// Process 1 of a container with `init`.
+inline constexpr const char* kInitProgram = "/dev/init";
+inline constexpr const char* kResolverOfDocker = "nameserver 127.0.0.11\noptions ndots:0\n";
 /// For Volume and ClockPage.
 inline constexpr const char* kUndoDir = "/.machine/undo";
 inline constexpr const char* kClockFile = "/dev/.clock";

@@ -89,12 +89,13 @@ void show_programs(const Layout& layout) {
   show(real("/etc"), kRealEtc);
   link_entries(kRealEtc, "/etc");
   make_file("/etc/hosts", layout.hosts);
-  make_file("/etc/hostname", layout.name + "\n");
+  make_file("/etc/hostname", layout.hostname() + "\n");
   make_file("/etc/passwd", "root:x:0:0::/root:/bin/sh\nuser:x:1000:1000::" + std::string(kHome) + ":/bin/sh\n");
   make_file("/etc/group", "root:x:0:\nuser:x:1000:\n");
-  make_file("/etc/nsswitch.conf", "hosts: files\npasswd: files\ngroup: files\nservices: files\nprotocols: files\n");
+  make_file("/etc/nsswitch.conf", std::string(layout.docker ? "hosts: files dns" : "hosts: files") +
+                                      "\npasswd: files\ngroup: files\nservices: files\nprotocols: files\n");
   make_file("/etc/host.conf", "multi on\n");
-  make_file("/etc/resolv.conf", "");
+  make_file("/etc/resolv.conf", layout.docker ? kResolverOfDocker : "");
   make_file("/etc/machine-id", std::string(32, '1') + "\n");
 }
 
@@ -137,8 +138,22 @@ kernel::Mounts build_local_root(const Layout& layout, const std::vector<Copy>& s
 }
 
 void name_host(const Layout& layout) {
-  require(sethostname(layout.name.data(), std::min<std::size_t>(layout.name.size(), 64)) == 0, "sethostname");
+  require(sethostname(layout.hostname().data(), std::min<std::size_t>(layout.hostname().size(), 64)) == 0, "sethostname");
   write_text("/proc/sys/net/unix/max_dgram_qlen", "512");  // where that fails, a queue of datagrams is short
+}
+
+void resize_tmpfs(const std::string& path, std::int64_t bytes) {
+  const std::string options = "size=" + std::to_string(bytes);
+  require(mount(nullptr, path.c_str(), nullptr, MS_REMOUNT, options.c_str()) == 0, "resizing " + path);
+}
+
+void apply_tmpfs_options(const Layout& layout) {
+  resize_tmpfs("/dev/shm", layout.docker->shm_bytes);
+  if (!layout.image) resize_tmpfs("/run", kernel::kDiskBytes);  // by default, its size is that of the real machine
+  for (const TmpfsOptions& tmpfs : layout.docker->tmpfs) {
+    resize_tmpfs(tmpfs.path, tmpfs.bytes);
+    if (tmpfs.mode) fs::permissions(tmpfs.path, static_cast<fs::perms>(*tmpfs.mode));
+  }
 }
 
 /// Links in a path are followed while the real root is still the root.
@@ -188,6 +203,7 @@ kernel::Mounts build_root(Layout layout) {
 
   kernel::Mounts mounts = layout.image ? build_image_root(layout, shown, users_umask) : build_local_root(layout, shown);
   fs::create_directories(layout.working_dir);
+  if (layout.docker) apply_tmpfs_options(layout);
   name_host(layout);
   return mounts;
 }

@@ -39,13 +39,18 @@ verdicts::Finding service_returns(const Servers& servers, NodeId) {
     if (!servers.up(id)) continue;  // a fault has left it down
     const Server& server = servers.node(id);
     if (std::optional<Failure> end = server.last_end()) {
-      end->what = fmt::format("{} still ends and is restarted: it {}", servers.name(id), end->what);
+      end->what = fmt::format("{} {}: it {}", servers.name(id),
+                              server.is_given_up() ? "is not restarted any more" : "still ends and is restarted", end->what);
       return *std::move(end);
     }
-    if (const std::optional<Unready> unready = server.why_not_ready(server.schedule().quiet))
+    if (const std::optional<Unready> unready = server.why_not_ready(server.quiet_from()))
       return server.failure(unready->kind, servers.name(id) + " " + unready->predicate);
+    if (const std::optional<Partner> lost = server.lost_partner(servers.steady_clock(id))) {
+      Failure silence = server.failure(FailureKind::not_served, servers.name(id) + " " + lost->lack());
+      return with_first_clause(std::move(silence), "without faults it does so at least every " + to_text(lost->every));
+    }
     const Config& config = server.config();
-    evidence = evidence || config.says_when_ready() || config.on_exit == OnExit::done;
+    evidence = evidence || !config.talks_to.empty() || config.says_when_ready() || config.on_exit == OnExit::done;
   }
   for (const NodeId id : clients) {
     const Client& client = *servers.other<Client>(id);
@@ -100,6 +105,10 @@ std::string pending_of(const Servers& servers) {
   for (const NodeId id : hosts_of(servers)) {
     if (!servers.up(id)) return servers.name(id) + " is down\n";
     if (servers.saved<PersistentState>(id).crash_report) return servers.name(id) + " is reporting a crash\n";
+  }
+  for (const NodeId id : servers.members()) {
+    const Server& server = servers.node(id);
+    if (server.runs() && server.health().failing_streak() > 0) return servers.name(id) + " has failed its last health check\n";
   }
   const verdicts::Finding service = service_returns(servers, {});
   if (const auto* failure = service.as<Failure>()) return failure->what + "\n";

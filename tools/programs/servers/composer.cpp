@@ -5,6 +5,7 @@
 #include <csignal>
 
 #include "tools/programs/guest/plumbing.hpp"
+#include "tools/programs/servers/claims.hpp"
 
 namespace sim::servers {
 
@@ -39,31 +40,60 @@ void Composer::start(Ctx& ctx) {
 }
 
 void Composer::begin(Ctx& ctx) {
-  start_task(ctx, Task::client,
-             fmt::format(R"(for f in {}/*/*; do [ ! -f "$f" ] || printf '%s\n' "$f"; done)", rootfs::kTestTemplates));
+  if (has_machine())
+    return start_task(ctx, Task::client,
+                      fmt::format(R"(for f in {}/*/*; do [ ! -f "$f" ] || printf '%s\n' "$f"; done)", rootfs::kTestTemplates));
+  for (const std::string& system : awaited(ctx)) {
+    for (const NodeId container : ctx.members(system)) {
+      ctx.tell(own_kernel::Direct{.to = container, .what = ctx.share(ListCommands{})});
+      ++unlisted_;
+    }
+  }
 }
 
-void Composer::hear(Ctx& ctx, const guest::event::Output& output) {
-  const std::optional<TestTemplate::Prefix> prefix = TestTemplate::prefix_of(output.line);
-  if (!prefix || !output.line.starts_with(rootfs::kTestTemplates))
-    return remark(ctx, "has not run " + guest::clipped(output.line) + ", whose name has no prefix of a test command");
-  if (prefix != TestTemplate::Prefix::helper) listed_.push_back({.path = output.line, .prefix = *prefix});
+void Composer::add_command(Ctx& ctx, const std::string& path, NodeId container) {
+  const std::optional<TestTemplate::Prefix> prefix = TestTemplate::prefix_of(path);
+  if (!prefix || !path.starts_with(rootfs::kTestTemplates))
+    return remark(ctx, "has not run " + guest::clipped(path) + ", whose name has no prefix of a test command");
+  if (prefix != TestTemplate::Prefix::helper) listed_.push_back({.path = path, .prefix = *prefix, .container = container});
+}
+
+void Composer::hear(Ctx& ctx, const guest::event::Output& output) { add_command(ctx, output.line, ctx.self()); }
+
+void Composer::on(Ctx& ctx, NodeId container, const CommandList& list) {
+  for (const std::string& path : list.paths) add_command(ctx, path, container);
+  --unlisted_;
+  if (unlisted_ == 0) begin_test(ctx);
+}
+
+void Composer::begin_test(Ctx& ctx) {
+  if (listed_.empty())
+    return give_up(ctx, fmt::format(R"(has no test commands: put them into {}/NAME with the "files" of {})", rootfs::kTestTemplates,
+                                    target()));
+  test_.emplace(std::exchange(listed_, {}), ctx.stream("commands"));
+  if (!test_->is_preparing()) end_preparation(ctx);
+  ctx.set_timer(Next{}, {});
 }
 
 void Composer::hear(Ctx& ctx, const guest::event::Exited& exited) {
-  if (exited.task == Task::client) {
-    if (listed_.empty())
-      return give_up(ctx, fmt::format(R"(has no test commands: put them into {}/NAME with the "files" of {})",
-                                      rootfs::kTestTemplates, target()));
-    test_.emplace(std::exchange(listed_, {}), ctx.stream("commands"));
-    if (!test_->is_preparing()) end_preparation(ctx);
-    return ctx.set_timer(Next{}, {});
+  if (exited.task == Task::client) return begin_test(ctx);
+  const auto command = test_->running().find(exited.task);
+  if (command == test_->running().end() || exited.wait_status == 0) return finish(ctx, exited.task);
+  fail(ctx, kTestPasses, test_failure(ctx, "ran " + name_of(command->second) + ", which ", exited.wait_status));
+}
+
+void Composer::finish(Ctx& ctx, Task task) {
+  const std::optional<TestTemplate::Command> command = test_->finish(task);
+  if (command && command->prefix == TestTemplate::Prefix::first) end_preparation(ctx);
+}
+
+// A container that a fault ends tells nobody.
+void Composer::forget_lost_commands(Ctx& ctx) {
+  const auto bridge = ctx.saved<Bridge>();
+  for (const auto& [task, command] : std::map(test_->running())) {
+    const Port& port = *bridge.port_of(command.container);
+    if (!port.is_up || port.starts != starts_.at(task)) finish(ctx, task);
   }
-  const std::optional<TestTemplate::Command> command = test_->finish(exited.task);
-  if (!command) return;
-  if (exited.wait_status != 0)
-    return fail(ctx, kTestPasses, test_failure(ctx, "ran " + name_of(*command) + ", which ", exited.wait_status));
-  if (command->prefix == TestTemplate::Prefix::first) end_preparation(ctx);
 }
 
 void Composer::end_preparation(Ctx& ctx) {
@@ -71,25 +101,41 @@ void Composer::end_preparation(Ctx& ctx) {
   if (ctx.steady_now() >= schedule().quiet) give_up(ctx, "was ready for its drivers only after faults stop: make the run longer");
 }
 
-// The servers get half of the quiet time to recover.
+// The servers get half of the quiet time to recover. That of containers is long, but mostly ends early.
 TestTemplate::Period Composer::period(Time now) const {
   if (now < schedule().quiet) return TestTemplate::Period::faults;
+  if (!has_machine() && now - schedule().quiet >= kRecovery) return TestTemplate::Period::checks;
   return now - schedule().quiet < schedule().end - now ? TestTemplate::Period::recovery : TestTemplate::Period::checks;
 }
 
-void Composer::on(Ctx& ctx, const Next&) {
-  const TestTemplate::Period now = period(ctx.steady_now());
-  for (const Task task : test_->take_doomed(now)) order(guest::order::Signal{.task = task, .signal = SIGKILL});
-  if (const std::optional<Task> task = test_->start_next(now, ctx.stream("commands"))) {
-    const TestTemplate::Command& command = test_->running().at(*task);
-    ++begun_;
-    ctx.note(enum_name(*task) + " runs " + name_of(command));
-    std::vector<std::string> variables = environment();
-    variables.push_back("TEST_COMMAND=" + command.path);
-    order(guest::order::Start{.task = *task, .line = R"(exec "$TEST_COMMAND")", .environment = std::move(variables)});
+void Composer::run(Ctx& ctx, Task task) {
+  const TestTemplate::Command& command = test_->running().at(task);
+  ++begun_;
+  if (!has_machine()) {
+    ctx.note(fmt::format("{} runs {} in {}", enum_name(task), name_of(command), ctx.name_of(command.container)));
+    starts_[task] = ctx.saved<Bridge>().port_of(command.container)->starts;
+    return ctx.tell(own_kernel::Direct{.to = command.container, .what = ctx.share(RunCommand{.task = task, .path = command.path})});
   }
+  ctx.note(enum_name(task) + " runs " + name_of(command));
+  std::vector<std::string> variables = environment();
+  variables.push_back("TEST_COMMAND=" + command.path);
+  order(guest::order::Start{.task = task, .line = R"(exec "$TEST_COMMAND")", .environment = std::move(variables)});
+}
+
+void Composer::on(Ctx& ctx, const Next&) {
+  if (!has_machine()) forget_lost_commands(ctx);
+  const TestTemplate::Period now = period(ctx.steady_now());
+  const std::map<Task, TestTemplate::Command> running = test_->running();
+  for (const Task task : test_->take_doomed(now)) {
+    if (has_machine()) {
+      order(guest::order::Signal{.task = task, .signal = SIGKILL});
+    } else {
+      ctx.tell(own_kernel::Direct{.to = running.at(task).container, .what = ctx.share(KillCommand{task})});
+    }
+  }
+  if (const std::optional<Task> task = test_->start_next(now, ctx.stream("commands"))) run(ctx, *task);
   ctx.set_timer(Next{}, ctx.jitter({}, (workload_.think > Duration{} ? workload_.think : kUsualPause) * 2));
-  step(ctx);
+  if (has_machine()) step(ctx);
 }
 
 // A command has no time limit of its own, so one that is cut off has neither passed nor failed.

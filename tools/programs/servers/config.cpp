@@ -1,11 +1,14 @@
 #include "tools/programs/servers/config.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <cctype>
 #include <charconv>
 #include <ctime>
 #include <filesystem>
+#include <map>
 #include <set>
 
 #include "sim/check/config.hpp"
@@ -13,6 +16,9 @@
 #include "tools/programs/http/request.hpp"
 #include "tools/programs/ptrace/time.hpp"
 #include "tools/programs/servers/container.hpp"
+#include "tools/programs/servers/conversations.hpp"
+#include "tools/programs/servers/docker_options.hpp"
+#include "tools/programs/servers/networks.hpp"
 
 namespace sim::servers {
 
@@ -21,11 +27,6 @@ namespace {
 bool is_assignment(const std::string& text) {
   const std::size_t equals = text.find('=');
   return equals != std::string::npos && equals > 0;
-}
-
-bool is_host_name(const std::string& text) {
-  const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-'; };
-  return !text.empty() && std::ranges::all_of(text, fits);
 }
 
 bool is_port(const std::string& text) {
@@ -37,11 +38,18 @@ bool is_port(const std::string& text) {
 bool waits_for(const check::Surroundings& around, const std::string& from, const std::string& wanted, std::set<std::string>& seen) {
   const check::Neighbour* system = around.find(from);
   if (system == nullptr || system->protocol != "servers" || !seen.insert(from).second) return false;
-  const std::vector<std::string> needs = system->settings<Config>().front().depends_on;
+  const Config config = system->settings<Config>().front();
+  std::vector<std::string> needs = config.depends_on;
+  needs.insert(needs.end(), config.starts_after.begin(), config.starts_after.end());
   return std::ranges::any_of(needs, [&](const std::string& it) { return it == wanted || waits_for(around, it, wanted, seen); });
 }
 
 }  // namespace
+
+bool is_host_name(const std::string& text) {
+  const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-'; };
+  return !text.empty() && std::ranges::all_of(text, fits);
+}
 
 rootfs::Copy copy_in(const std::string& entry) {
   const std::size_t colon = entry.rfind(':');
@@ -94,6 +102,7 @@ Config config_in(const std::string& json) {
 
 std::string Config::wrong() const {
   if (std::string why = wrong_container_setting(*this); !why.empty()) return why;
+  if (std::string why = wrong_docker_setting(*this); !why.empty()) return why;
   if (!std::ranges::all_of(env, is_assignment)) return "each entry of \"env\" is NAME=value";
   if (!std::ranges::all_of(role_lines, is_assignment)) return "each entry of \"role_lines\" is ROLE=text of a line in the log";
   if (std::ranges::any_of(files, [](const std::string& entry) { return copy_in(entry).source.empty(); }))
@@ -105,6 +114,8 @@ std::string Config::wrong() const {
   if (!std::ranges::all_of(aliases, is_host_name)) return "each entry of \"aliases\" has only letters, digits, '.', '_' and '-'";
   if (std::min(probe_every, probe_timeout) < 10_ms) return R"("probe_every" and "probe_timeout" are at least 10ms)";
   if (!std::ranges::all_of(published, is_port)) return R"(each entry of "published" is a port, as "8000")";
+  if (!std::ranges::all_of(discovers, is_port)) return R"(each entry of "discovers" is a port, as "8000")";
+  if (max_restarts > 0 && on_exit != OnExit::restart_on_failure) return R"("max_restarts" needs "on_exit": "restart-on-failure")";
   if (!published.empty() && !listens) return R"("published" needs "listens")";
   if (setup_complete && !assertions) return R"("setup_complete" needs "assertions")";
   if (retry && on_exit != OnExit::done) return R"("retry" needs "on_exit": "done")";
@@ -126,18 +137,25 @@ std::string Config::wrong() const {
 }
 
 std::string Config::wrong_references(const check::Surroundings& around) const {
-  for (const std::string& name : depends_on) {
+  std::multimap<std::string_view, std::string> named;
+  for (const std::string& name : depends_on) named.emplace("depends_on", name);
+  for (const std::string& name : starts_after) named.emplace("starts_after", name);
+  for (const std::string& entry : talks_to) named.emplace("talks_to", partner_in(entry).value_or(Partner()).topic.system);
+  for (const auto& [setting, name] : named) {
     const check::Neighbour* other = around.find(name);
-    if (other == nullptr || other->protocol != "servers") return "\"depends_on\": there is no system \"" + name + "\" of servers";
+    if (other == nullptr || other->protocol != "servers")
+      return fmt::format(R"("{}": there is no system "{}" of servers)", setting, name);
   }
   for (const check::Neighbour& other : around.systems) {
+    if (other.protocol == "servers" && other.settings<Config>().front().behaviour != behaviour)
+      return "\"behaviour\": all systems have one, and " + other.name + " has another";
     const std::string its_date = other.protocol == "servers" ? other.settings<Config>().front().date : "";
     if (!date.empty() && !its_date.empty() && epoch_of(its_date) != epoch_of(date))
       return "\"date\": all systems have one, and " + other.name + " gives another. A fault `clock` sets one node's clock";
   }
   std::set<std::string> seen;
   if (waits_for(around, around.self().name, around.self().name, seen)) return "\"depends_on\": this system would wait for itself";
-  return {};
+  return is_docker() ? wrong_network_references(around) : "";
 }
 
 }  // namespace sim::servers

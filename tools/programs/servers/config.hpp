@@ -15,8 +15,12 @@ namespace sim::servers {
 /// All commands are lines for this shell, so the command line must allow it.
 inline constexpr const char* kShell = "/bin/sh";
 
-enum class OnExit : std::uint8_t { violation, restart, done };
-SIM_DESCRIBE_ENUM(OnExit, violation, restart, done)
+enum class OnExit : std::uint8_t { violation, restart, done, restart_on_failure };
+SIM_DESCRIBE_ENUM(OnExit, violation, restart, done, restart_on_failure)
+
+/// `plain` is that of release 0.4, which stored runs have.
+enum class Behaviour : std::uint8_t { plain, linux_host, docker };
+SIM_DESCRIBE_ENUM(Behaviour, plain, linux_host, docker)
 
 enum class FileSystem : std::uint8_t { ext4, posix };
 SIM_DESCRIBE_ENUM(FileSystem, ext4, posix)
@@ -70,11 +74,41 @@ struct Config {
   std::vector<std::string> variables{};
   bool test_cases = false;
   Reuse reuse = Reuse::nothing;
+  std::vector<std::string> discovers{};
+  Behaviour behaviour = Behaviour::plain;
+  // The rest is for Behaviour::docker.
+  Duration health_interval{};
+  Duration health_timeout{};
+  std::uint32_t health_retries = 0;
+  Duration health_start_period{};
+  Duration health_start_interval{};
+  std::uint32_t max_restarts = 0;
+  Duration stop_grace_period = 10_s;
+  std::vector<std::string> starts_after{};
+  std::string hostname{};
+  std::string domainname{};
+  std::vector<std::string> container_names{};
+  std::vector<std::string> networks{};
+  std::string network_mode{};
+  std::vector<std::string> extra_hosts{};
+  bool tty = false;
+  bool stdin_open = false;
+  std::vector<std::string> ulimits{};
+  std::vector<std::string> sysctls{};
+  std::vector<std::string> cap_add{};
+  std::vector<std::string> cap_drop{};
+  std::string shm_size{};
+  std::vector<std::string> nocopy{};
+  std::vector<std::string> talks_to{};
   SIM_DESCRIBE(Config, command, setup, env, files, inline_files, folders, visible, aliases, port, listens, published, healthcheck,
                role, role_lines, probe_every, probe_timeout, depends_on, start_at, sync_at, on_exit, may_finish, retry, client,
                test, file_system, cpu_seconds, date, assertions, setup_complete, image, image_id, entrypoint, cmd, healthcheck_test,
-               user, working_dir, stop_signal, init, tmpfs, read_only, volumes, requests, variables, test_cases, reuse)
+               user, working_dir, stop_signal, init, tmpfs, read_only, volumes, requests, variables, test_cases, reuse, discovers,
+               behaviour, health_interval, health_timeout, health_retries, health_start_period, health_start_interval, max_restarts,
+               stop_grace_period, starts_after, hostname, domainname, container_names, networks, network_mode, extra_hosts, tty,
+               stdin_open, ulimits, sysctls, cap_add, cap_drop, shm_size, nocopy, talks_to)
 
+  bool is_docker() const { return behaviour == Behaviour::docker; }
   bool has_image() const { return !image.empty() || !image_id.empty(); }
   bool has_program() const { return !command.empty() || !cmd.empty() || !entrypoint.empty() || has_image(); }
   bool has_healthcheck() const { return !healthcheck.empty() || healthcheck_test.size() > 1; }
@@ -84,6 +118,7 @@ struct Config {
   static std::vector<std::string> programs() { return {kShell}; }
 };
 
+bool is_host_name(const std::string& text);
 /// Of an entry of Config::files.
 rootfs::Copy copy_in(const std::string& entry);
 /// Of an entry of Config::volumes.

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "tools/images/image.hpp"
+#include "tools/programs/servers/docker_options.hpp"
 
 namespace sim::servers {
 
@@ -37,7 +38,7 @@ void resolve_healthcheck(Config& config, const images::ImageConfig& image) {
   Words& test = config.healthcheck_test;
   if (test.empty()) {
     test = image.healthcheck.test;
-    if (image.healthcheck.timeout > Duration{} && config.probe_timeout == Config().probe_timeout)
+    if (!config.is_docker() && image.healthcheck.timeout > Duration{} && config.probe_timeout == Config().probe_timeout)
       config.probe_timeout = image.healthcheck.timeout;
   }
   if (test.size() < 2 || test.front() == "NONE") return test.clear();
@@ -45,6 +46,18 @@ void resolve_healthcheck(Config& config, const images::ImageConfig& image) {
   test.erase(test.begin());
   prepend(image.shell.empty() ? Words{kShell, "-c"} : image.shell, test);
   prepend({"CMD"}, test);
+}
+
+// Each is that of the settings, or else that of the image, or else Docker's.
+void resolve_health_times(Config& config, const images::Healthcheck& image) {
+  const auto resolve = [](Duration& own, Duration of_image, Duration of_docker) {
+    if (own == Duration{}) own = of_image == Duration{} ? of_docker : of_image;
+  };
+  resolve(config.health_interval, image.interval, 30_s);
+  resolve(config.health_timeout, image.timeout, 30_s);
+  resolve(config.health_start_period, image.start_period, {});
+  resolve(config.health_start_interval, image.start_interval, 5_s);
+  if (config.health_retries == 0) config.health_retries = image.retries == 0 ? 3 : static_cast<std::uint32_t>(image.retries);
 }
 
 bool is_healthcheck(const Words& test) {
@@ -55,7 +68,8 @@ bool is_healthcheck(const Words& test) {
 bool is_below_root(const std::string& path) { return path.starts_with('/') && on_node(path) != "/"; }
 
 std::string wrong_mount(const Config& config) {
-  if (!std::ranges::all_of(config.tmpfs, is_below_root)) return R"(each entry of "tmpfs" is an absolute path below /)";
+  const auto is_tmpfs = [&](const std::string& entry) { return is_below_root(tmpfs_path_in(config, entry)); };
+  if (!std::ranges::all_of(config.tmpfs, is_tmpfs)) return R"(each entry of "tmpfs" is an absolute path below /)";
   std::set<std::string> names;
   for (const std::string& entry : config.volumes) {
     const std::size_t colon = entry.rfind(':');
@@ -73,6 +87,7 @@ Config with_image_defaults(Config config) {
   const images::ImageConfig defaults = image == nullptr ? images::ImageConfig() : image->config;
   resolve_program(config, defaults);
   resolve_healthcheck(config, defaults);
+  if (config.is_docker()) resolve_health_times(config, defaults.healthcheck);
   if (image == nullptr) return config;
   prepend(defaults.env, config.env);
   for (const std::string& volume : defaults.volumes) config.folders.push_back("/" + volume);
@@ -109,7 +124,7 @@ std::optional<int> signal_named(std::string name) {
 std::string wrong_container_setting(const Config& config) {
   if (!is_healthcheck(config.healthcheck_test))
     return R"("healthcheck_test" is ["NONE"], ["CMD", PROGRAM, ...] or ["CMD-SHELL", COMMAND])";
-  if (!config.has_image() && (!config.user.empty() || config.init || !config.read_only.empty()))
+  if (!config.has_image() && (!config.user.empty() || (config.init && !config.is_docker()) || !config.read_only.empty()))
     return R"("user", "init" and "read_only" need an "image")";
   const Config whole = with_image_defaults(config);
   if (whole.command.empty() && whole.cmd.empty()) {

@@ -60,10 +60,10 @@ Result<FaultLine> with_targets(FaultLine line, WordSpan words, const NodesByName
 }  // namespace
 
 Result<FaultLine> read_fault_line(const std::string& line, const NodesByName& names, NodeId writer) {
-  static const std::map<std::string, FaultKind> kinds{{"kill", FaultKind::kill},           {"crash", FaultKind::crash},
-                                                      {"stop", FaultKind::stop},           {"start", FaultKind::restart},
-                                                      {"pause", FaultKind::pause},         {"resume", FaultKind::resume},
-                                                      {"partition", FaultKind::partition}, {"heal", FaultKind::heal}};
+  static const std::map<std::string, FaultKind> kinds{
+      {"kill", FaultKind::kill},           {"crash", FaultKind::crash}, {"stop", FaultKind::stop},
+      {"start", FaultKind::restart},       {"pause", FaultKind::pause}, {"resume", FaultKind::resume},
+      {"partition", FaultKind::partition}, {"heal", FaultKind::heal},   {"move", FaultKind::stop}};
   std::istringstream stream(line);
   std::string verb;
   stream >> verb;
@@ -75,6 +75,10 @@ Result<FaultLine> read_fault_line(const std::string& line, const NodesByName& na
   out.fault.kind = *kind;
   out.fault.entry = requested::kEntry;
   if (*kind == FaultKind::stop) out.fault.delay = kStopGrace;
+  if (verb == "move") {
+    out.fault.new_address = true;
+    out.lasts = Duration{};
+  }
   if (*kind == FaultKind::heal && !words.empty()) return Error{"", "heal ends all partitions, and takes no further word"};
   if (*kind == FaultKind::heal) return out;
   if (const auto last = std::ranges::find(words, "for"); last != words.end()) {

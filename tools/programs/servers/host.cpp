@@ -8,6 +8,7 @@
 #include "sim/check/finding.hpp"
 #include "tools/programs/guest/wire.hpp"
 #include "tools/programs/servers/container.hpp"
+#include "tools/programs/servers/docker_options.hpp"
 #include "tools/programs/servers/installation.hpp"
 #include "tools/programs/servers/remote.hpp"
 #include "tools/programs/servers/secrets.hpp"
@@ -18,20 +19,11 @@ namespace {
 
 namespace wire = guest::wire;
 
-constexpr std::uint32_t kFirstAddress = 0x0a000001;  // 10.0.0.1
 constexpr Duration kLatestStart = 50_ms;
 constexpr Duration kAskAgain = 200_ms;
-constexpr std::size_t kSegmentBytes = 1448;  // on Ethernet, with TCP timestamps
-
-std::uint32_t address_of(NodeId id) { return kFirstAddress + index(id); }
-
-std::string address_text(NodeId id) {
-  const std::uint32_t address = address_of(id);
-  return fmt::format("{}.{}.{}.{}", address >> 24U, address >> 16U & 255U, address >> 8U & 255U, address & 255U);
-}
 
 std::string hosts_line(const Ctx& ctx, NodeId id, const std::string& system, const std::vector<std::string>& aliases) {
-  return fmt::format("{} {} {} {}\n", address_text(id), ctx.name_of(id), system, fmt::join(aliases, " "));
+  return fmt::format("{} {} {} {}\n", address_text(address_of(id)), ctx.name_of(id), system, fmt::join(aliases, " "));
 }
 
 /// The nodes that run real programs, with their systems.
@@ -90,10 +82,13 @@ void Host::start(Ctx& ctx) {
   if (const auto left = ctx.saved<PersistentState>(); left.journal.begun() && !left.installed) keep(ctx, {});
   auto state = ctx.saved<PersistentState>();
   missing_ = state.missing;
+  has_completed_setup_ = state.has_completed_setup;
   if (!state.last_crash.empty()) {
     harm_ = {"a fault had taken it down " + std::exchange(state.last_crash, {})};
     keep(ctx, std::move(state));
   }
+  if (has_own_kernel()) take(ctx, guest::event::Abortive{});
+  if (config_.is_docker()) join_bridge(ctx);
   environment_ = make_environment(ctx);
   if (config_.has_image() && !image_layer_of(config_)) return give_up(ctx, "lacks its image " + config_.image);
   join_volumes(ctx, address_of(ctx.self()));
@@ -102,7 +97,7 @@ void Host::start(Ctx& ctx) {
 }
 
 void Host::on(Ctx& ctx, const Begin&) {
-  bool waits = false;
+  bool waits = is_paused() || !may_attach(ctx);
   for (const std::string& system : awaited(ctx)) {
     for (const NodeId id : ctx.members(system)) {
       if (ready_.contains(id)) continue;
@@ -111,15 +106,17 @@ void Host::on(Ctx& ctx, const Begin&) {
     }
   }
   if (waits) return ctx.set_timer(Begin{}, kAskAgain);
+  if (has_machine()) attach(ctx);
   begin(ctx);
-  step(ctx);
+  if (has_machine()) step(ctx);
 }
 
 void Host::on(Ctx&, NodeId from, const Ready&) { ready_.insert(from); }
 
 guest::order::Boot Host::boot_order(Ctx& ctx) const {
   guest::order::Boot boot = boot_order_alone(ctx);
-  for (const NodeId id : ctx.members("clients")) boot.layout.hosts += hosts_line(ctx, id, "", {});
+  for (const NodeId id : config_.is_docker() ? std::span<const NodeId>() : ctx.members("clients"))
+    boot.layout.hosts += hosts_line(ctx, id, "", {});
   boot.crashes_at_calls = roster_.crashes_at_calls;
   boot.preempts_at_calls = roster_.preempts;
   boot.keeps_cores = cli::inspection_of_nodes(*context_).dumps_cores;
@@ -131,7 +128,8 @@ guest::order::Boot Host::boot_order_alone(Ctx& ctx) const {
       .layout = {.name = ctx.name(), .hosts = "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n", .shown = config_.visible},
       .address = {address_of(ctx.self())},
       .follows_posix = config_.file_system == FileSystem::posix,
-      .has_sdk = config_.assertions};
+      .has_sdk = config_.assertions,
+      .has_own_kernel = has_own_kernel()};
   for (const auto& [id, system] : named_nodes(ctx, roster_)) {
     if (system.empty()) continue;
     const Config config = config_in(roster_.settings.at(system));
@@ -143,12 +141,24 @@ guest::order::Boot Host::boot_order_alone(Ctx& ctx) const {
   for (const std::string& entry : config_.inline_files) {
     if (const auto file = inline_file_in(entry)) boot.layout.inline_files.push_back(*file);
   }
-  for (const std::string& folder : config_.tmpfs) boot.layout.tmpfs.push_back(on_node(folder));
+  for (const std::string& entry : config_.tmpfs) boot.layout.tmpfs.push_back(on_node(tmpfs_path_in(config_, entry)));
   for (const std::string& path : config_.read_only) boot.layout.read_only.push_back(on_node(path));
   for (const std::string& entry : config_.volumes) boot.layout.shared.push_back(shared_mount_in(entry));
   boot.layout.working_dir = on_node(config_.working_dir);
   boot.layout.image = image_layer_of(config_);
+  if (config_.is_docker()) boot_as_container(ctx, boot);
   return boot;
+}
+
+// It has the addresses of a container that runs alone, so that an Installation does not depend on the seed.
+void Host::boot_as_container(const Ctx& ctx, guest::order::Boot& boot) const {
+  const Port alone{
+      .node = ctx.self(), .is_up = true, .addresses = networks_->free_addresses({}).value_or(std::vector<std::uint32_t>())};
+  boot.layout.hosts = networks_->hosts_file(alone);
+  boot.layout.docker = docker_layout_of(config_, networks_->hostname());
+  boot.attachment = networks_->attachment(ctx, {.ports = {alone}}, alone);
+  boot.docker = container_options_of(config_);
+  boot.docker->has_pid_namespace = is_server();
 }
 
 std::map<std::string, std::string> Host::cluster_variables(const Ctx& ctx) const {
@@ -157,10 +167,10 @@ std::map<std::string, std::string> Host::cluster_variables(const Ctx& ctx) const
   names.reserve(nodes.size());
   for (const NodeId id : nodes) names.emplace_back(ctx.name_of(id));
   const auto place = static_cast<std::size_t>(std::ranges::find(ctx.peers(), ctx.self()) - ctx.peers().begin());
-  std::map<std::string, std::string> variables{{"NODE", ctx.name()},
-                                               {"INDEX", std::to_string(place + 1)},
-                                               {"ADDRESS", address_text(ctx.self())},
-                                               {"NODES", fmt::format("{}", fmt::join(names, " "))}};
+  std::map<std::string, std::string> variables{
+      {"NODE", ctx.name()}, {"INDEX", std::to_string(place + 1)}, {"NODES", fmt::format("{}", fmt::join(names, " "))}};
+  if (!config_.is_docker()) variables["ADDRESS"] = address_text(address_of(ctx.self()));
+  if (!port_.addresses.empty()) variables["ADDRESS"] = address_text(port_.addresses.front());
   if (!names.empty()) variables["SERVER"] = names[place % names.size()];
   return variables;
 }
@@ -178,6 +188,8 @@ std::vector<std::string> Host::make_environment(const Ctx& ctx, bool describes_c
                       {"PYTHONDONTWRITEBYTECODE", "1"},
                       {"PYTHONUNBUFFERED", "1"}});
   }
+  if (config_.is_docker()) variables["HOSTNAME"] = networks_->hostname();
+  if (config_.tty) variables["TERM"] = "xterm";
   if (describes_cluster) variables.merge(cluster_variables(ctx));
   if (config_.assertions) {
     variables["ANTITHESIS_OUTPUT_DIR"] = rootfs::kSdkFolder;
@@ -241,7 +253,7 @@ void Host::step(Ctx& ctx) {
       state.journal = guest::Journal(command, ctx.choose("machine", std::uint64_t{1} << 62U), ctx.name());
     }
     input += disk_orders(state.known, disk, !fresh && !awake_);
-    input += volume_orders(ctx, state);
+    input += volume_orders(ctx, state) + network_orders(ctx);
     input += fault_orders(ctx) + std::exchange(orders_, {});
     state.known = disk;
     awake_ = true;
@@ -290,83 +302,6 @@ void Host::on(Ctx& ctx, const Flush&) {
 
 void Host::on(Ctx& ctx, NodeId, const Flushed&) {
   order(guest::order::Flushed{});
-  step(ctx);
-}
-
-// ---- the network ----------------------------------------------------------------------------------------------------
-
-void Host::take(Ctx& ctx, kernel::Segment segment) {
-  if (segment.kind == Packet::data && resets(ctx, segment.stream, "to", segment.data.size())) return;
-  send_packet(ctx, std::move(segment));
-}
-
-void Host::send_packet(Ctx& ctx, kernel::Segment segment) {
-  const Packet kind = segment.kind;
-  Bytes bytes{.packet = kind,
-              .from_port = segment.from.port,
-              .to_port = segment.to.port,
-              .window = segment.number,
-              .data = std::move(segment.data),
-              .secrets = context_->secrets};
-  if (kind == Packet::open || kind == Packet::datagram) {
-    const NodeId to{segment.to.address.value - kFirstAddress};
-    const bool exists = std::ranges::any_of(named_nodes(ctx, roster_), [&](const auto& node) { return node.first == to; });
-    if (kind == Packet::datagram) {
-      if (exists) ctx.send_at_once(to, std::move(bytes));
-      return;
-    }
-    if (!exists) return order(kernel::Segment{.kind = Packet::timed_out, .stream = segment.stream, .number = 1});
-    const tcp::Connection connection = ctx.connect(to);
-    links_[connection.number] = {connection, segment.stream};
-    connections_[segment.stream] = connection.number;
-  }
-  const auto found = connections_.find(segment.stream);
-  if (found == connections_.end()) return;
-  const tcp::Connection connection = links_.at(found->second).connection;
-  bytes.connection = connection.number;
-  if (kind != Packet::close) ctx.send_on(connection, std::move(bytes));
-  if (kind != Packet::close && kind != Packet::reset && kind != Packet::refuse) return;
-  ctx.close(connection);
-  links_.erase(connection.number);
-  connections_.erase(found);
-}
-
-void Host::on(Ctx& ctx, NodeId, const tcp::Connected& news) {
-  if (news.connection.acceptor != ctx.self()) return;
-  const auto stream = static_cast<std::int64_t>(2 * news.connection.number);
-  links_[news.connection.number] = {news.connection, stream};
-  connections_[stream] = news.connection.number;
-}
-
-void Host::on(Ctx& ctx, NodeId from, const Bytes& bytes) {
-  const auto link = links_.find(bytes.connection);
-  if (bytes.packet != Packet::datagram && link == links_.end()) return;
-  const std::int64_t stream = bytes.packet == Packet::datagram ? 0 : link->second.stream;
-  const bool is_data = bytes.packet == Packet::data;
-  if (is_data && resets(ctx, stream, "from", bytes.data.size())) return step(ctx);
-  const std::size_t piece = is_data && reads_segments(ctx) ? kSegmentBytes : bytes.data.size();
-  std::size_t offset = 0;
-  do {
-    order(kernel::Segment{.kind = bytes.packet,
-                          .from = {{address_of(from)}, bytes.from_port},
-                          .to = {{address_of(ctx.self())}, bytes.to_port},
-                          .stream = stream,
-                          .number = bytes.window,
-                          .data = bytes.data.substr(offset, piece)});
-    step(ctx);
-    offset += piece;
-  } while (offset < bytes.data.size());
-}
-
-void Host::on(Ctx& ctx, NodeId, const tcp::Disconnected& news) {
-  const auto link = links_.extract(news.connection.number);
-  if (link.empty()) return;
-  const std::int64_t stream = link.mapped().stream;
-  connections_.erase(stream);
-  const Packet packet = news.why == tcp::Why::closed      ? Packet::close
-                        : news.why == tcp::Why::timed_out ? Packet::timed_out
-                                                          : Packet::reset;
-  order(kernel::Segment{.kind = packet, .stream = stream});
   step(ctx);
 }
 

@@ -22,8 +22,11 @@
 #include "tools/host/os/program_context.hpp"
 #include "tools/programs/guest/journal.hpp"
 #include "tools/programs/servers/config.hpp"
+#include "tools/programs/servers/conversations.hpp"
+#include "tools/programs/servers/dial.hpp"
 #include "tools/programs/servers/log_excerpt.hpp"
 #include "tools/programs/servers/messages.hpp"
+#include "tools/programs/servers/networks.hpp"
 
 namespace sim::servers {
 
@@ -49,7 +52,8 @@ struct PersistentState {
   std::vector<std::string> missing{};  ///< what its programs were told is not there
   std::string last_crash{};            ///< the call at which a trap has ended its last life
   std::optional<PendingReport> crash_report{};
-  std::uint64_t letters_read = 0;  ///< those of its Mailbox that the machine knows
+  std::uint64_t letters_read = 0;    ///< those of its Mailbox that the machine knows
+  bool has_completed_setup = false;  ///< of a container, in any life
 
   static constexpr std::string_view type_name() { return "Remains"; }
   static constexpr std::string_view field_list() { return "installed"; }
@@ -80,19 +84,30 @@ struct CrashReported {
 struct Begin {
   SIM_DESCRIBE(Begin)
 };
+struct Redial {
+  std::int64_t stream = 0;
+  SIM_DESCRIBE(Redial, stream)
+};
+
+/// The address of a node that is no container. Nodes also know each other by it on shared volumes.
+inline constexpr std::uint32_t kFirstAddress = 0x0a000001;  // 10.0.0.1
+inline std::uint32_t address_of(NodeId id) { return kFirstAddress + index(id); }
+inline NodeId node_at(std::uint32_t address) { return NodeId{address - kFirstAddress}; }
 
 class Host {
  public:
   template <class... More>
-  using InboxWith =
-      Accepts<Bytes, Wake, Flush, Flushed, tcp::Connected, tcp::Disconnected, Begin, CrashReported, Ready, check::Roster, More...,
-              VolumeChanged, requested::FaultStatus, requested::PollFault, requested::FaultRepaired>;
+  using InboxWith = Accepts<Bytes, Wake, Flush, Flushed, tcp::Connected, tcp::Disconnected, Begin, CrashReported, Ready,
+                            check::Roster, More..., VolumeChanged, requested::FaultStatus, requested::PollFault,
+                            requested::FaultRepaired, own_kernel::HalfClosed, Redial>;
 
   void start(Ctx& ctx);
   void on(Ctx& ctx, const check::Roster& roster);
   void on(Ctx& ctx, NodeId from, const Bytes& bytes);
   void on(Ctx& ctx, NodeId from, const tcp::Connected& news);
   void on(Ctx& ctx, NodeId from, const tcp::Disconnected& news);
+  void on(Ctx& ctx, NodeId from, const own_kernel::HalfClosed& news);
+  void on(Ctx& ctx, const Redial& timer);
   void on(Ctx& ctx, const Wake&) { step(ctx); }
   void on(Ctx& ctx, const Flush&);
   void on(Ctx& ctx, NodeId, const Flushed&);
@@ -114,6 +129,17 @@ class Host {
   const std::vector<std::string>& environment() const { return environment_; }
   /// That of its scenario. nullptr: it has neither got a Roster nor started.
   const std::shared_ptr<ProgramContext>& context() const { return context_; }
+  /// That with which it has ended the run.
+  const std::optional<Failure>& fatal_failure() const { return fatal_failure_; }
+  /// Only of a container.
+  const Conversations& conversations() const { return conversations_; }
+  /// The servers to which its main process has a connection.
+  std::set<Topic> open_connections(const Directory& directory) const;
+  /// Those that it has looked up, and that are outside of the scenario.
+  std::vector<std::string> outside_names() const;
+  bool has_completed_setup() const { return has_completed_setup_; }
+  /// False: it only tells others what to run.
+  virtual bool has_machine() const { return true; }
 
  protected:
   /// Whether it has started with the run, and not later or again.
@@ -124,6 +150,8 @@ class Host {
   Host& operator=(const Host&) = default;
   ~Host() = default;
 
+  virtual bool is_server() const { return false; }
+  virtual bool is_paused() const { return false; }
   virtual Time earliest_start() const { return {}; }
   /// The systems that must be ready before begin().
   virtual std::vector<std::string> awaited(const Ctx& ctx) const = 0;
@@ -135,6 +163,7 @@ class Host {
   virtual void hear(Ctx& ctx, const guest::event::Exited& exited) = 0;
   virtual void hear(Ctx&, const guest::event::Listening&) {}
   virtual void hear(Ctx&, const guest::event::StoppedListening&) {}
+  virtual void hear(Ctx&, const guest::event::Commands&) {}
   virtual void read_log(const std::string&) {}
   /// A test's fault has ended, so an earlier success does not show that the service has returned.
   virtual void check_again(Ctx&) {}
@@ -186,6 +215,14 @@ class Host {
   /// Saves them at no cost: they are no write of the program.
   static void keep(Ctx& ctx, PersistentState state);
 
+  // host_bridge.cpp. These do nothing for a node that is no container.
+  /// Whether the containers have started that it must follow.
+  bool may_attach(const Ctx& ctx) const;
+  /// It gets its addresses and names, or loses them.
+  void attach(Ctx& ctx);
+  void detach(Ctx& ctx);
+  void share_listeners(Ctx& ctx, const std::vector<kernel::Endpoint>& listeners);
+
   Config config_;
   check::Roster roster_;
   std::optional<Time> last_disk_error_;  // since the server was started
@@ -195,14 +232,19 @@ class Host {
   struct Link {
     tcp::Connection connection;
     std::int64_t stream = 0;
+    // The rest is for containers.
+    kernel::Endpoint peer{};
+    bool is_of_init = false;  ///< the main process or a descendant has opened it
+    bool is_half_closed = false;
+    bool owes_answer = false;  ///< to a request of the workload `http`
   };
 
+  bool has_own_kernel() const { return is_server() && config_.behaviour != Behaviour::plain; }
   void take_context(const Ctx& ctx);
   guest::order::Boot boot_order(Ctx& ctx) const;
   std::map<std::string, std::string> cluster_variables(const Ctx& ctx) const;
   void take_all(Ctx& ctx, const guest::Step& done, const guest::Spool& spooled_log);
   static void take(Ctx&, const guest::event::DiskError&) {}
-  void take(Ctx& ctx, kernel::Segment segment);
   void take(Ctx& ctx, const guest::event::Output& output) { hear(ctx, output); }
   void take(Ctx& ctx, const guest::event::Exited& exited) {
     end_faults_of(ctx, exited.task);
@@ -211,7 +253,44 @@ class Host {
   void take(Ctx& ctx, const guest::event::Listening& listening) { hear(ctx, listening); }
   void take(Ctx& ctx, const guest::event::StoppedListening& stopped) { hear(ctx, stopped); }
   static void take(Ctx& ctx, const guest::event::Flush&) { ctx.set_timer(Flush{}, {}); }
+  void take(Ctx& ctx, const guest::event::Commands& commands) { hear(ctx, commands); }
+  void boot_as_container(const Ctx& ctx, guest::order::Boot& boot) const;
+
+  // host_network.cpp
+  void take(Ctx& ctx, kernel::Segment segment);
+  void take(Ctx& ctx, const guest::event::Abortive& abortive);
+  void add_link(Link link);
+  void close_link(Ctx& ctx, std::int64_t stream);
+  bool runs_programs(const Ctx& ctx, NodeId id) const;
+  Bytes bytes_of(kernel::Segment segment) const;
+  void send_datagram(Ctx& ctx, const kernel::Segment& segment);
+  void open_link(Ctx& ctx, const tcp::Connection& connection, const kernel::Segment& open);
+  void open_within_machine(Ctx& ctx, NodeId to, const kernel::Segment& open);
   void send_packet(Ctx& ctx, kernel::Segment segment);
+  void note_sent(const Ctx& ctx, Link& link, Bytes& bytes);
+  bool address(const Ctx& ctx, NodeId from, const Bytes& bytes, kernel::Segment& segment) const;
+  void note_received(Ctx& ctx, Link& link, const Bytes& bytes);
+
+  // host_bridge.cpp
+  void join_bridge(Ctx& ctx);
+  Bridge bridge(const Ctx& ctx) const;
+  void publish_port(Ctx& ctx);
+  void vacate_addresses(Ctx& ctx);
+  std::string network_orders(const Ctx& ctx);
+  bool is_own_address(kernel::IpAddress address) const;
+  bool is_on_link(kernel::IpAddress address) const;
+  void send_from_container(Ctx& ctx, const kernel::Segment& datagram);
+  void begin_dial(Ctx& ctx, kernel::Segment open);
+  void dial(Ctx& ctx, std::int64_t stream);
+  void lose_syn(Ctx& ctx, std::int64_t stream);
+  void end_dial(Ctx& ctx, std::int64_t stream);
+  std::shared_ptr<const Networks> networks_;
+  Port port_;
+  Bridge told_bridge_;  // as its machine knows it
+  std::vector<kernel::Ethernet> interfaces_;
+  std::map<std::int64_t, Dial> dials_;  // by stream
+  Neighbours neighbours_;
+  Conversations conversations_;
 
   // host_faults.cpp
   std::string fault_orders(Ctx& ctx);
@@ -224,7 +303,7 @@ class Host {
   // host_volumes.cpp
   void join_volumes(Ctx& ctx, std::uint32_t address);
   std::string volume_orders(Ctx& ctx, PersistentState& state) const;
-  static void take(Ctx& ctx, kernel::shared::Changes changes);
+  void take(Ctx& ctx, kernel::shared::Changes changes) const;
 
   // host_failures.cpp
   void keep_log(Ctx& ctx, const guest::Spool& earlier_lines, const std::vector<std::string>& lines);
@@ -238,6 +317,7 @@ class Host {
   struct FaultRequest {
     std::optional<Task> task{};  ///< nothing: it has exited meanwhile
     Time at{};
+    Duration grace{};  ///< of a stop
     std::optional<Duration> lasts{};
   };
   void take(Ctx& ctx, const guest::event::FaultAsked& asked);
@@ -260,6 +340,7 @@ class Host {
   bool is_first_life_ = false;
   bool awake_ = false;  // the machine has made a step in this life
   bool failed_ = false;
+  std::optional<Failure> fatal_failure_;
   std::set<NodeId> ready_;
   std::map<std::uint64_t, Link> links_;                // by the number of the connection
   std::map<std::int64_t, std::uint64_t> connections_;  // by stream

@@ -105,6 +105,16 @@ void Host::take(Ctx& ctx, const guest::event::Missing& missing) {
   keep(ctx, std::move(state));
 }
 
+// A name without a dot is that of a service which is missing.
+std::vector<std::string> Host::outside_names() const {
+  std::vector<std::string> names;
+  for (const std::string& what : missing_) {
+    if (what.starts_with(kernel::kMissingName) && what.find('.') != std::string::npos)
+      names.push_back(what.substr(kernel::kMissingName.size()));
+  }
+  return names;
+}
+
 void Host::take(Ctx& ctx, const guest::event::Crashed& crashed) {
   crash_ = crash_of(crashed);
   const std::string end = crashed.program + " " + guest::end_by_status(crashed.signal);
@@ -125,7 +135,12 @@ void Host::take(Ctx& ctx, const guest::event::Reported& reported) {
   const std::string shown = guest::clipped(masked(reported.line), kMaxLogLine);
   if (const auto* malformed = std::get_if<sdk::Malformed>(&line))
     return give_up(ctx, fmt::format("has written {} to the output for assertions; it begins: {}", malformed->why, shown));
-  if (std::holds_alternative<sdk::SetupComplete>(line)) has_completed_setup_ = true;
+  if (std::holds_alternative<sdk::SetupComplete>(line)) {
+    has_completed_setup_ = true;
+    auto state = ctx.saved<PersistentState>();
+    state.has_completed_setup = config_.is_docker();
+    keep(ctx, std::move(state));
+  }
   auto* assertion = std::get_if<check::programs::Assertion>(&line);
   if (assertion == nullptr) return ctx.note(shown);
   assertion->message = masked(assertion->message);
@@ -179,6 +194,7 @@ void Host::fail(Ctx& ctx, std::string_view claim, Failure found) {
   failed_ = true;
   found.claim = claim;
   found.what = ctx.name() + " " + found.what;
+  fatal_failure_ = found;
   ctx.tell(std::move(found));
 }
 

@@ -64,6 +64,7 @@ bool Host::reads_segments(Ctx& ctx) {
 bool Host::resets(Ctx& ctx, std::int64_t stream, std::string_view direction, std::size_t size) {
   for (const auto& [number, fault] : active_faults(ctx)) {
     if (fault.kind != FaultKind::reset || !connections_.contains(stream)) continue;
+    if (own_kernel::is_within_machine(links_.at(connections_.at(stream)).connection)) continue;
     const std::uint64_t seen = packets_seen_[number]++;
     if (seen != fault.trap->turn % kPacketsOfReset) continue;
     const NodeId peer = links_.at(connections_.at(stream)).connection.other_end(ctx.self());

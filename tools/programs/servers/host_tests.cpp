@@ -21,13 +21,26 @@ NodesByName nodes_by_name(const Ctx& ctx, const check::Roster& roster) {
   for (const NodeId id : ctx.members("clients")) names[ctx.name_of(id)].push_back(id);
   for (const auto& [system, settings] : roster.settings) {
     const Config config = config_in(settings);
+    for (std::size_t i = 0; i < std::min(config.container_names.size(), ctx.members(system).size()); ++i)
+      names[config.container_names[i]].push_back(ctx.members(system)[i]);
     for (const NodeId id : ctx.members(system)) {
       names[system].push_back(id);
       names[ctx.name_of(id)].push_back(id);
       for (const std::string& alias : config.aliases) names[alias].push_back(id);
+      if (!config.hostname.empty()) names[config.hostname].push_back(id);
     }
   }
   return names;
+}
+
+/// Each container ends by itself when its own is over.
+Duration longest_grace(const Ctx& ctx, const check::Roster& roster, const std::vector<NodeId>& nodes) {
+  Duration longest = 1_ms;
+  for (const NodeId id : nodes) {
+    const auto settings = roster.settings.find(ctx.group_of(id));
+    longest = std::max(longest, settings == roster.settings.end() ? kStopGrace : config_in(settings->second).stop_grace_period);
+  }
+  return longest;
 }
 
 /// A parent fails with its subtest, which has the message, and so comes first.
@@ -41,20 +54,24 @@ std::vector<guest::TestCase> failures_among(std::vector<guest::TestCase> cases) 
 
 // A mistake ends the run. Many programs ignore the error of a write, and would pass without their fault.
 void Host::take(Ctx& ctx, const guest::event::FaultAsked& asked) {
-  const auto line = read_fault_line(asked.line, nodes_by_name(ctx, roster_), ctx.self());
+  Result<FaultLine> line = read_fault_line(asked.line, nodes_by_name(ctx, roster_), ctx.self());
+  if (line && line->fault.new_address && !config_.is_docker())
+    line = Error{"", R"(only "behaviour": "docker" has other addresses)"};
   if (!line) {
     return fail(
         ctx, kTestPasses,
         fmt::format("wrote \"{}\" to {}: {}", guest::clipped(masked(asked.line)), guest::kFaultFile, masked(line.error().what)));
   }
-  request_ = {.task = asked.task, .at = ctx.steady_now(), .lasts = line->lasts};
-  ctx.tell(requested::BeginFault{line->fault});
+  Fault fault = line->fault;
+  if (fault.kind == FaultKind::stop) fault.delay = longest_grace(ctx, roster_, fault.target.nodes);
+  request_ = {.task = asked.task, .at = ctx.steady_now(), .grace = fault.delay, .lasts = line->lasts};
+  ctx.tell(requested::BeginFault{std::move(fault)});
 }
 
 void Host::on(Ctx& ctx, NodeId, const requested::FaultStatus& status) {
   const Time now = ctx.steady_now();
   // After its grace period, a node is up only if something else has started it again.
-  if (status.is_stopping && now - request_.at <= kStopGrace)
+  if (status.is_stopping && now - request_.at <= request_.grace)
     return ctx.set_timer(requested::PollFault{status.fault}, kPollStopEvery);
   if (request_.lasts && *request_.lasts < schedule().end - now) {
     ctx.tell(requested::EndFault{status.fault, *request_.lasts});

@@ -16,6 +16,9 @@ namespace {
 
 constexpr Duration kReadinessPoll = 200_ms;
 constexpr Duration kMinPauseAfterError = 50_ms;
+/// A container has minutes to come back. A request that has failed for so long of the quiet time is sent less often.
+constexpr Duration kLongOutage = 30_s;
+constexpr Duration kPauseInLongOutage = 2_s;
 /// A quarter of a host's window. A request fits into that window, so the client never waits for one.
 constexpr std::int64_t kWindowUpdateBytes = 64 << 10U;
 /// As net.ipv4.ip_local_port_range.
@@ -47,6 +50,8 @@ void HttpClient::on(Ctx& ctx, const check::Roster& roster) {
   const Config config = config_in(roster.settings.at(target()));
   requests_ = requests_in(config);
   resolved_ = requests_in(with_values(config, *context));
+  has_containers_ = config.is_docker();
+  explorer_ = Explorer(config.discovers);
 }
 
 void HttpClient::start(Ctx& ctx) {
@@ -58,6 +63,7 @@ void HttpClient::start(Ctx& ctx) {
   }
   ctx.save(DiskCondition{});  // so that it gets FaultRepaired
   ctx.disk().sync(ctx.disk().written());
+  if (has_containers_) ctx.tell(own_kernel::Port{.node = ctx.self()});  // so that it sees which are up
   for (const NodeId server : ctx.members(target())) ctx.set_timer(NextRound{server}, kReadinessPoll);
 }
 
@@ -75,6 +81,9 @@ void HttpClient::on(Ctx& ctx, NodeId, const requested::FaultRepaired&) {
 }
 
 void HttpClient::plan_round(Ctx& ctx, NodeId server, Duration pause) {
+  const auto has_only_failed = [](const Health& health) { return health.ended > 0 && health.failed == health.ended; };
+  const bool is_late = has_containers_ && !workload_.open_loop() && ctx.steady_now() > quiet_ + kLongOutage;
+  if (is_late && std::ranges::any_of(health_.at(server), has_only_failed)) pause = std::max(pause, kPauseInLongOutage);
   const std::optional<Duration> wait = workload_.wait(ctx.steady_now(), pause);
   if (!wait) has_left_ = true;
   if (wait) ctx.set_timer(NextRound{server}, *wait);
@@ -95,16 +104,25 @@ void HttpClient::begin(Ctx& ctx, NodeId server, std::size_t request) {
     return;
   }
   if (workload_.open_loop() && open_.size() >= workload_.in_flight) return ctx.tell(check::RequestDropped{});
+  while (request < requests_.size() && !explorer_.is_due(requests_[request], ctx.steady_now())) ++request;
+  if (request == requests_.size()) {
+    if (!workload_.open_loop()) plan_round(ctx, server, std::max(workload_.think, kMinPauseAfterError));
+    return;
+  }
   ++sent_;
   const std::string& method = requests_[request].method;
-  const Exchange exchange{
-      .connection = ctx.connect(server), .request = request, .began = ctx.steady_now(), .response = http::ResponseReader(method)};
+  const Exchange exchange{.connection = ctx.connect(server),
+                          .request = request,
+                          .began = ctx.steady_now(),
+                          .response = http::ResponseReader(method, explorer_.needs_body(requests_[request]))};
   const std::uint64_t number = exchange.connection.number;
   open_.emplace(number, exchange);
   const Value url(target() + requests_[request].target());
   ctx.observe(check::Called{.process = history_process(ctx, number), .function = method, .input = url.to_json()});
   send(ctx, exchange, {.packet = Packet::open});
   ctx.set_timer(RequestTimeout{number}, workload_.give_up_after);
+  // Docker closes a published port while its container is down.
+  if (has_containers_ && !ctx.saved<own_kernel::Bridge>().port_of(server)->is_up) complete(ctx, number, kRefused);
 }
 
 void HttpClient::send(Ctx& ctx, const Exchange& exchange, Bytes bytes) const {
@@ -112,6 +130,7 @@ void HttpClient::send(Ctx& ctx, const Exchange& exchange, Bytes bytes) const {
   bytes.from_port = static_cast<std::uint16_t>(kFirstLocalPort + bytes.connection % kLocalPorts);
   bytes.to_port = requests_[exchange.request].port;
   bytes.secrets = secrets_;
+  bytes.is_for_request = true;
   ctx.send_on(exchange.connection, std::move(bytes));
 }
 
@@ -124,7 +143,7 @@ void HttpClient::on(Ctx& ctx, NodeId from, const Bytes& bytes) {
   switch (bytes.packet) {
     case Packet::accept: return send(ctx, exchange, {.packet = Packet::data, .data = resolved_[exchange.request].wire()});
     case Packet::keep_alive: return send(ctx, exchange, {.packet = Packet::alive});
-    case Packet::refuse: return complete(ctx, bytes.connection, "a refused connection");
+    case Packet::refuse: return complete(ctx, bytes.connection, kRefused);
     case Packet::reset: return complete(ctx, bytes.connection, "a reset connection");
     case Packet::fin: exchange.response.read_end(); break;
     case Packet::data: exchange.response.read(bytes.data); break;
@@ -140,6 +159,10 @@ void HttpClient::on(Ctx& ctx, NodeId from, const Bytes& bytes) {
 void HttpClient::on(Ctx& ctx, NodeId from, const tcp::Disconnected& end) {
   const Packet packet = end.why == tcp::Why::closed ? Packet::fin : end.why == tcp::Why::refused ? Packet::refuse : Packet::reset;
   on(ctx, from, Bytes{.packet = packet, .connection = end.connection.number});
+}
+
+void HttpClient::on(Ctx& ctx, NodeId from, const own_kernel::HalfClosed& end) {
+  on(ctx, from, Bytes{.packet = Packet::fin, .connection = end.connection.number});
 }
 
 void HttpClient::on(Ctx& ctx, const RequestTimeout& timer) {
@@ -160,10 +183,21 @@ void HttpClient::complete(Ctx& ctx, std::uint64_t connection, std::string_view e
                               .outcome = succeeded ? check::Outcome::ok : if_failed,
                               .output = output.to_json()});
   if (exchange.began >= quiet_) record(exchange, succeeded, ctx.steady_now());
+  explore(exchange, error, ctx.steady_now());
 
   const NodeId server = exchange.connection.acceptor;
   if (exchange.request + 1 < requests_.size()) return begin(ctx, server, exchange.request + 1);
   if (!workload_.open_loop()) plan_round(ctx, server, succeeded ? workload_.think : std::max(workload_.think, kMinPauseAfterError));
+}
+
+// A path with a secret could be stored.
+void HttpClient::explore(const Exchange& exchange, std::string_view error, Time now) {
+  for (const http::Request& request : explorer_.learn(requests_[exchange.request], exchange.response, error == kRefused, now)) {
+    if (secrets_->masked(request.path) != request.path) continue;
+    requests_.push_back(request);
+    resolved_.push_back(request);
+    for (auto& [server, health] : health_) health.push_back({.last_failure = quiet_, .stable_since = quiet_});
+  }
 }
 
 void HttpClient::record(const Exchange& exchange, bool succeeded, Time now) {

@@ -6,10 +6,12 @@
 
 #include "sim/check/roster.hpp"
 #include "sim/check/workload.hpp"
+#include "sim/engine/own_kernel.hpp"
 #include "sim/engine/requested.hpp"
 #include "sim/node/node.hpp"
 #include "tools/programs/http/request.hpp"
 #include "tools/programs/http/response.hpp"
+#include "tools/programs/servers/explorer.hpp"
 #include "tools/programs/servers/messages.hpp"
 
 namespace sim::servers {
@@ -26,10 +28,12 @@ struct RequestTimeout {
 
 class HttpClient {
  public:
+  static constexpr std::string_view kRefused = "a refused connection";
+
   explicit HttpClient(check::Workload workload) : workload_(std::move(workload)) {}
 
-  using Inbox =
-      Accepts<check::Roster, NextRound, RequestTimeout, Ready, Bytes, tcp::Disconnected, FreshKey, requested::FaultRepaired>;
+  using Inbox = Accepts<check::Roster, NextRound, RequestTimeout, Ready, Bytes, tcp::Disconnected, FreshKey,
+                        requested::FaultRepaired, own_kernel::HalfClosed>;
   void start(Ctx& ctx);
   void on(Ctx& ctx, const check::Roster& roster);
   void on(Ctx& ctx, const NextRound& timer);
@@ -37,6 +41,7 @@ class HttpClient {
   void on(Ctx& ctx, NodeId server, const Ready&);
   void on(Ctx& ctx, NodeId, const Bytes& bytes);
   void on(Ctx& ctx, NodeId, const tcp::Disconnected& end);
+  void on(Ctx& ctx, NodeId from, const own_kernel::HalfClosed& end);
   void on(Ctx&, NodeId, const FreshKey&) {}
   void on(Ctx& ctx, NodeId, const requested::FaultRepaired&);
 
@@ -86,6 +91,7 @@ class HttpClient {
   void begin(Ctx& ctx, NodeId server, std::size_t request);
   void send(Ctx& ctx, const Exchange& exchange, Bytes bytes) const;
   void complete(Ctx& ctx, std::uint64_t connection, std::string_view error, check::Outcome if_failed = check::Outcome::fail);
+  void explore(const Exchange& exchange, std::string_view error, Time now);
   void record(const Exchange& exchange, bool succeeded, Time now);
 
   check::Workload workload_;
@@ -98,6 +104,8 @@ class HttpClient {
   std::uint64_t sent_ = 0;
   std::string last_answer_;
   bool has_left_ = false;
+  bool has_containers_ = false;
+  Explorer explorer_;
 };
 
 }  // namespace sim::servers

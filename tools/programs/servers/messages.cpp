@@ -9,7 +9,7 @@ namespace sim::servers {
 std::string_view Bytes::shown_as() const {
   static const std::vector<std::string> names = [] {
     std::vector<std::string> out;
-    for (std::uint8_t i = 0; i <= static_cast<std::uint8_t>(Packet::datagram); ++i) out.push_back(enum_name(Packet{i}));
+    for (std::uint8_t i = 0; i <= static_cast<std::uint8_t>(Packet::open_file); ++i) out.push_back(enum_name(Packet{i}));
     return out;
   }();
   return names[static_cast<std::size_t>(packet)];

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "sim/node/ctx.hpp"
 #include "tools/host/os/secrets.hpp"
@@ -23,6 +24,10 @@ struct Bytes {
   std::int64_t window = 0;
   std::string data{};
   std::shared_ptr<const cli::Secrets> secrets{};  ///< what a trace must not show of `data`. They are no part of its value
+  // These follow from the run so far. So they are no part of its digest either, which released runs have.
+  kernel::IpAddress from_address{};
+  kernel::IpAddress to_address{};
+  bool is_for_request = false;  ///< it is one of the workload `http`, or was sent while one was served
 
   static constexpr std::string_view type_name() { return "Bytes"; }
   static constexpr std::string_view field_list() { return "packet, connection, from_port, to_port, window, data"; }
@@ -47,6 +52,28 @@ struct AreYouReady {
 };
 struct Ready {
   SIM_DESCRIBE(Ready)
+};
+
+/// Between a Composer and the containers that have test commands.
+struct ListCommands {
+  SIM_DESCRIBE(ListCommands)
+};
+struct CommandList {
+  std::vector<std::string> paths{};
+  SIM_DESCRIBE(CommandList, paths)
+};
+struct RunCommand {
+  Task task{};
+  std::string path{};
+  SIM_DESCRIBE(RunCommand, task, path)
+};
+struct KillCommand {
+  Task task{};
+  SIM_DESCRIBE(KillCommand, task)
+};
+struct CommandEnded {
+  Task task{};
+  SIM_DESCRIBE(CommandEnded, task)
 };
 
 /// To the nodes that share a volume with the sender.

@@ -35,6 +35,10 @@ const Host& host_of(const Servers& servers, NodeId id) {
 
 bool has_unused_test_commands(const Servers& servers) {
   if (servers.members().empty() || !clients_of<Composer>(servers).empty()) return false;
+  const auto runs_them_all = [&](NodeId id) {
+    return servers.other<Composer>(id) != nullptr && !servers.other<Composer>(id)->has_machine();
+  };
+  if (std::ranges::any_of(servers.members("clients"), runs_them_all)) return false;
   return std::ranges::any_of(servers.node(servers.members().front()).config().files, rootfs::brings_test_commands, copy_in);
 }
 
@@ -79,6 +83,7 @@ std::string save_files(const Servers& servers) {
   std::string out;
   for (const NodeId id : hosts_of(servers)) {
     const Host& host = host_of(servers, id);
+    if (!host.has_machine()) continue;
     const std::shared_ptr<ProgramContext> context = cli::context_or_default(host.context());
     const std::string folder = cli::folder_for_nodes(*context) + "/" + servers.name(id);
     const guest::Moment now{.steady = servers.steady_clock(id).ns, .wall = servers.clock(id).ns};
@@ -120,7 +125,10 @@ check::WorkloadInfo workload(std::string name, std::string doc, check::WorkloadK
 check::SystemInfo servers() {
   check::Spec<Server> spec("servers", "real servers, unchanged, on simulated sockets and disks");
   spec.config<Config>(
-      {{"command", "the shell command that runs the server, in the foreground. The command line must allow it: `--allow /bin/sh`"},
+      {{"behaviour",
+        "linux-host: kills and pauses look to other nodes as on Linux. docker: the node is also a container, with Docker's names, "
+        "addresses, health checks and restarts. plain: neither"},
+       {"command", "the shell command that runs the server, in the foreground. The command line must allow it: `--allow /bin/sh`"},
        {"setup", "a shell command that runs before it, once for each fresh disk. What it writes is durable"},
        {"reuse", "what runs only once for all seeds, which then start from the disk that it has left"},
        {"env", "environment variables, as NAME=value"},
@@ -142,7 +150,8 @@ check::SystemInfo servers() {
        {"start_at", "it does not start before this time"},
        {"sync_at", "all that it has written becomes durable at this time, as if it had started long ago; 0s: never"},
        {"on_exit",
-        "what an exit of the command means: a violation, a restart after 1s, or (done) that exit code 0 makes the node ready"},
+        "what an exit of the command means: a violation, a restart, a restart only after a failure, or (done) that exit code 0 "
+        "makes the node ready"},
        {"may_finish", "exit code 0 is never a failure, whatever on_exit says"},
        {"retry", "with on_exit done: a failed job is started again after 1s, until it exits with 0"},
        {"client",
@@ -170,10 +179,38 @@ check::SystemInfo servers() {
         "a fault stop sends this to the main process alone; empty: the image's StopSignal, or without an image SIGTERM to the "
         "process group"},
        {"init", "as in Docker: without it, the main process of an image ignores a stop signal for which it has no handler"},
-       {"tmpfs", "folders that are empty at each start"},
+       {"tmpfs", "folders that are empty at each start. With docker, options may follow, as /run:size=1m,mode=700,uid=9"},
        {"read_only", "paths of an image's node that nobody can write"},
        {"volumes", "as NAME:PATH: all nodes that name a volume see the same files in it"},
-       {"test_cases", "its job, test or test commands are asked for their cases, and each case is a claim"}});
+       {"test_cases", "its job, test or test commands are asked for their cases, and each case is a claim"},
+       {"discovers", "ports on which the workload http also sends the GETs that the first page or an OpenAPI document names"},
+       {"health_interval", "docker: the time before each health check; 0s: the image's, or 30s"},
+       {"health_timeout", "docker: a health check that takes longer has failed; 0s: the image's, or 30s"},
+       {"health_retries", "docker: so many failures in a row make it unhealthy; 0: the image's, or 3"},
+       {"health_start_period", "docker: failures in this time after a start do not count; 0s: the image's"},
+       {"health_start_interval", "docker: the interval in the start period; 0s: the image's, or 5s"},
+       {"max_restarts", "docker: restart-on-failure gives up after so many; 0: never"},
+       {"stop_grace_period", "docker: a stop kills it after this time, unless the fault's own grace is shorter"},
+       {"starts_after", "docker: systems whose containers must have started before its first start"},
+       {"hostname", "docker: its own name, which others can look up too; empty: twelve hexadecimal digits"},
+       {"domainname", "docker: follows the hostname in /etc/hosts"},
+       {"container_names", "docker: a name for each node; empty: those of the nodes"},
+       {"networks",
+        "docker: each as NAME, and then any of subnet, ip_range, gateway, ip and alias, as back,subnet=192.0.2.0/24,ip=192.0.2.7; "
+        "empty: default"},
+       {"network_mode", "docker: none, or service:SYSTEM to share the network of its first node"},
+       {"extra_hosts", "docker: lines for its /etc/hosts, as NAME:ADDRESS"},
+       {"tty", "docker: the standard streams of its main process are a terminal"},
+       {"stdin_open", "docker: a read from stdin waits"},
+       {"ulimits", "docker: as nofile=200:300; -1 means no limit"},
+       {"sysctls", "docker: as net.core.somaxconn=777"},
+       {"cap_add", "docker: capabilities that root has besides the default ones, or ALL"},
+       {"cap_drop", "docker: capabilities that it lacks, or ALL"},
+       {"shm_size", "docker: the size of /dev/shm; empty: 64m"},
+       {"nocopy", "docker: paths of folders and volumes that do not begin with the files of the image"},
+       {"talks_to",
+        "docker: servers with which it must exchange data again after the faults, as broker:6379,every=1s. With says=BRPOP, it "
+        "must send that command"}});
   spec.costs(kCosts).watches_all().role<role_of>();
   spec.conformance(kKeepsRunning, "no server ends by itself, crashes, loops, or floods its log");
   spec.conformance(kCanBeSimulated,

@@ -26,6 +26,7 @@ class TestTemplate {
   struct Command {
     std::string path;
     Prefix prefix{};
+    NodeId container{};  ///< that has it, if it runs there
   };
   /// Where the run is.
   enum class Period : std::uint8_t { faults, recovery, checks };

@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include "tools/programs/servers/docker_options.hpp"
+
 namespace sim::servers {
 
 std::vector<std::string> unused_settings(const Config& own, const Config& of_system) {
-  std::vector<std::string> remarks;
+  std::vector<std::string> remarks = idle_docker_settings(own);
   // `simulate test` writes the lists, and its --set may add a shell command.
   if (!own.command.empty() && (!own.cmd.empty() || !own.entrypoint.empty()))
     remarks.emplace_back(R"(ran "command" in place of "entrypoint" and "cmd")");
@@ -31,9 +33,19 @@ std::vector<std::string> unused_settings(const Config& own, const Config& of_sys
   compare("cpu_seconds", &Config::cpu_seconds, kAtBoot);
   compare("assertions", &Config::assertions, kAtBoot);
   compare("test_cases", &Config::test_cases, kAtBoot);
+  compare("hostname", &Config::hostname, kAtBoot);
+  compare("tty", &Config::tty, kAtBoot);
+  compare("stdin_open", &Config::stdin_open, kAtBoot);
+  compare("ulimits", &Config::ulimits, kAtBoot);
+  compare("sysctls", &Config::sysctls, kAtBoot);
+  compare("cap_add", &Config::cap_add, kAtBoot);
+  compare("cap_drop", &Config::cap_drop, kAtBoot);
+  compare("shm_size", &Config::shm_size, kAtBoot);
+  compare("nocopy", &Config::nocopy, kAtBoot);
   // All nodes read these from the roster.
   constexpr std::string_view kNever = "has no effect";
   compare("aliases", &Config::aliases, kNever);
+  compare("container_names", &Config::container_names, kNever);
   compare("date", &Config::date, kNever);
   compare("client", &Config::client, kNever);
   compare("test", &Config::test, kNever);

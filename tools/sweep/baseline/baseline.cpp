@@ -74,6 +74,7 @@ std::vector<explore::Group> all_causes(const Baseline& baseline, const explore::
   std::vector<explore::Group> out = tally.groups();
   std::ranges::move(tally.known_groups(), std::back_inserter(out));
   if (baseline.of_rehearsal) out.push_back(*baseline.of_rehearsal);
+  out.insert(out.end(), baseline.of_round.begin(), baseline.of_round.end());
   return out;
 }
 

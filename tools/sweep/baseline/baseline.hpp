@@ -17,6 +17,7 @@ struct Baseline {
   KnownFile file{};  ///< as `--baseline` has read it
   /// The accepted failure of the run without faults that `test` makes first. It may occur in no seed of the sweep.
   std::optional<explore::Group> of_rehearsal{};
+  std::vector<explore::Group> of_round{};  ///< the same for its round of plain faults
   bool is_written = false;
   std::map<explore::GroupKey, std::string> bundles{};  ///< of the causes that `--write-baseline` has accepted
 

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <csignal>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
 #include "tools/programs/guest/wire.hpp"
+#include "tools/programs/linux/real_files.hpp"
+#include "tools/programs/rootfs/mounting.hpp"
 #include "tools/programs/rootfs/root.hpp"
 #include "tools/programs/servers/machine/core_file.hpp"
 #include "tools/programs/servers/machine/stack.hpp"
@@ -43,7 +46,9 @@ Machine::Machine(kernel::Settings settings, const order::Boot& boot, const kerne
              {.event = [this](const guest::Event& event) { report(event); },
               .log = [this](std::string line) { log(std::move(line)); }}),
       keeps_cores_(boot.keeps_cores),
+      has_own_kernel_(boot.has_own_kernel),
       tmpfs_(mounts.tmpfs) {
+  if (boot.docker) host_.network.sockets.set_attachment(boot.attachment);
   if (boot.follows_posix) host_.disk.volume.follow_posix();
   host_.network.sockets.to_other_hosts = [this](kernel::Segment segment) { report(std::move(segment)); };
   host_.network.tcp.on_listening = [this](kernel::Endpoint at) { report(event::Listening{at}); };
@@ -113,6 +118,8 @@ guest::StepReply Machine::step(const guest::StepRequest& request) {
     wake = run(request);
     wake = std::min(wake, share_changes());
     if (auto remaining = host_.network.tcp.take_remaining_listeners()) report(event::StoppedListening{*std::move(remaining)});
+    if (auto streams = has_own_kernel_ ? host_.network.tcp.take_abortive() : std::nullopt)
+      report(event::Abortive{*std::move(streams)});
   });
   if (host_.disk.begin_syncs()) report(event::Flush{});
   // They come first, because another event may be a failure that lists them.
@@ -142,8 +149,12 @@ std::int64_t Machine::run(const guest::StepRequest& request) {
   for (std::string_view orders = request.orders; !orders.empty();)
     std::visit([&](const auto& order) { apply(order); }, guest::wire::take<guest::Order>(orders));
   host_.disk.volume.advance(kernel_.clock.now());
-  host_.shared.populate_from_image();
+  host_.shared.begin_step();
   network.tcp.run_timers();
+  if (is_paused_) {
+    network.collect();
+    return network.tcp.run_timers();
+  }
   const std::int64_t wake = kernel_.scheduler.run(request.steady, [&] {
     tasks_.between_turns();
     network.collect([&](std::int64_t key) { tasks_.read_output(key); });
@@ -154,12 +165,33 @@ std::int64_t Machine::run(const guest::StepRequest& request) {
   return has_news ? kernel_.clock.now() : std::min(wake, next_timer);
 }
 
-// Returns when to look again at the locks of others: a holder that is killed wakes nobody.
+// Returns when to look at the shared volumes again.
 std::int64_t Machine::share_changes() {
   std::vector<kernel::shared::Change> changes = host_.shared.take_changes();
-  if (!changes.empty())
-    report(kernel::shared::Changes{.host = host_.network.sockets.address().value, .changes = std::move(changes)});
-  return host_.shared.has_foreign_locks() ? kernel_.clock.now() + guest::kSecond / 10 : guest::kNever;
+  if (!changes.empty()) report(kernel::shared::Changes{.host = host_.shared.host(), .changes = std::move(changes)});
+  const std::int64_t pause = host_.shared.next_look();
+  return pause == guest::kNever || is_paused_ ? guest::kNever : kernel_.clock.now() + pause;
+}
+
+void Machine::apply(const order::ListCommands&) {
+  namespace fs = std::filesystem;
+  const auto entries_of = [](const std::string& path) {
+    std::error_code absent;
+    return fs::is_directory(path, absent) ? kernel::real_files::paths_in(path) : std::vector<std::string>();
+  };
+  event::Commands commands;
+  for (const std::string& folder : entries_of(std::string(rootfs::kTestTemplates))) {
+    for (const std::string& path : entries_of(folder)) {
+      if (std::error_code absent; fs::is_regular_file(path, absent)) commands.paths.push_back(path);
+    }
+  }
+  report(commands);
+}
+
+// Docker writes the file at each start.
+void Machine::apply(const order::Attach& order) {
+  host_.network.sockets.set_attachment(order.attachment);
+  if (!order.hosts.empty() && kernel::read_text("/etc/hosts") != order.hosts) rootfs::write_text("/etc/hosts", order.hosts);
 }
 
 void Machine::apply(const kernel::Segment& segment) { host_.network.receive(segment); }
@@ -179,7 +211,7 @@ void Machine::apply(const order::Start& order) {
 void Machine::clear_memory_of_server() {
   if (!has_started_server_) return;
   rootfs::clear_folders(tmpfs_);
-  if (kernel_.settings.is_container()) rootfs::clear_shared_memory();
+  if (kernel_.settings.is_container() || kernel_.settings.docker) rootfs::clear_shared_memory();
 }
 
 void Machine::apply(const order::SaveSnapshot&) {
@@ -200,6 +232,7 @@ void Machine::apply(const order::DumpCores&) {
 }
 
 void Machine::apply(const order::KillAll&) {
+  is_paused_ = false;
   host_.kill_all();
   host_.shared.forget_processes();
   tasks_.clear();

@@ -44,6 +44,9 @@ class Machine {
   void apply(const guest::order::BeginSnapshot&) { first_files_ = list_first_files(host_.inodes); }
   void apply(const guest::order::LoadSnapshot&) { load_snapshot(host_, guest::Fd(guest::kSnapshotFd)); }
   void apply(const guest::order::SaveSnapshot&);
+  void apply(const guest::order::Attach& order);
+  void apply(const guest::order::ListCommands&);
+  void apply(const guest::order::SetPaused& order) { is_paused_ = order.is_paused; }
   void clear_memory_of_server();
   void log(std::string line);
   void offer_sdk();
@@ -61,6 +64,8 @@ class Machine {
   FaultFile fault_file_{kernel_, tasks_, [this](const guest::Event& event) { report(event); }};
   std::optional<TestRunners> test_runners_;
   bool keeps_cores_;
+  bool has_own_kernel_;
+  bool is_paused_ = false;
   std::vector<std::string> tmpfs_;
   FileVersions first_files_;
   bool has_started_server_ = false;

@@ -37,10 +37,10 @@ void serve(std::uint64_t seed, std::uint32_t cpu_seconds) {
   std::optional<guest::StepRequest> request = next_request();
   if (!request) return;
   auto boot = std::get<guest::order::Boot>(wire::decode<guest::Order>(request->orders));
-  if (boot.has_sdk) {
-    const std::filesystem::path library = std::filesystem::read_symlink("/proc/self/exe").replace_filename("libvoidstar.so");
-    boot.layout.copies.push_back({.source = library, .target = rootfs::kSdkLibrary});
-  }
+  const std::filesystem::path home = std::filesystem::read_symlink("/proc/self/exe").parent_path();
+  if (boot.has_sdk) boot.layout.copies.push_back({.source = home / "libvoidstar.so", .target = rootfs::kSdkLibrary});
+  if (boot.docker && boot.docker->init)
+    boot.layout.copies.push_back({.source = home / "faultline-init", .target = rootfs::kInitProgram});
   cli::cpu_traps();  // later, its children would take ids from the guests
   rootfs::become_init();
   const kernel::Mounts mounts = rootfs::build_root(boot.layout);
@@ -54,7 +54,9 @@ void serve(std::uint64_t seed, std::uint32_t cpu_seconds) {
                    .crashes_at_calls = boot.crashes_at_calls,
                    .preempts_at_calls = boot.preempts_at_calls,
                    .shares_files = !mounts.shared.empty(),
-                   .logs_calls = request->logs_calls},
+                   .logs_calls = request->logs_calls,
+                   .relays_channels = boot.has_own_kernel,
+                   .docker = boot.docker},
                   boot, mounts);
   machine.on_partial_reply = [](const guest::StepReply& part) {
     if (reply(part)) wire::receive_frame(STDIN_FILENO);

@@ -9,6 +9,7 @@
 
 #include "tools/host/symbols/source_lines.hpp"
 #include "tools/programs/guest/orders.hpp"
+#include "tools/programs/linux/pid_namespace.hpp"
 
 namespace sim::servers {
 
@@ -66,6 +67,7 @@ std::vector<std::string> stack_of(const kernel::Thread& thread) {
                                              .find_debuginfo = no_separate_debug_info,
                                              .section_address = nullptr,
                                              .debuginfo_path = nullptr};
+  const kernel::OwnProc for_libdw;
   const std::unique_ptr<Dwfl, void (*)(Dwfl*)> session(dwfl_begin(&kCallbacks), dwfl_end);
   if (!session || dwfl_linux_proc_report(session.get(), thread.tid()) != 0) return {};
   dwfl_report_end(session.get(), nullptr, nullptr);
@@ -78,7 +80,7 @@ std::vector<std::string> stack_of(const kernel::Thread& thread) {
 }
 
 std::filesystem::path program_of(const kernel::Thread& thread) {
-  return kernel::read_link("/proc/" + std::to_string(thread.tid()) + "/exe");
+  return kernel::read_link(kernel::path_in_proc(thread.tid(), "exe"));
 }
 
 }  // namespace sim::servers

@@ -24,11 +24,22 @@ bool is_under_test(Task task) {
   return task != Task::setup && task != Task::healthcheck && task != Task::role && task != Task::inspection;
 }
 
-/// Those that the kernel enforces. linux/sys_machine.cpp answers for all.
-std::vector<cli::ResourceLimit> real_limits() {
-  std::vector<cli::ResourceLimit> limits;
-  for (const int resource : {RLIMIT_NOFILE, RLIMIT_STACK, RLIMIT_FSIZE, RLIMIT_AS, RLIMIT_CPU, RLIMIT_NPROC})
-    limits.push_back({.resource = resource, .soft = kernel::default_limits().at(static_cast<std::size_t>(resource)).rlim_cur});
+using Limits = std::array<rlimit, RLIM_NLIMITS>;
+
+Limits limits_under(const kernel::Settings& settings) {
+  Limits limits = kernel::default_limits();
+  if (!settings.docker) return limits;
+  for (const kernel::Ulimit& ulimit : settings.docker->ulimits) limits.at(ulimit.resource) = {ulimit.soft, ulimit.hard};
+  return limits;
+}
+
+/// Those that the kernel enforces. linux/sys_machine.cpp answers for all. Real CPU time and the user's other processes must not
+/// count.
+std::vector<cli::ResourceLimit> real_limits(const Limits& shown) {
+  std::vector<cli::ResourceLimit> limits{{.resource = RLIMIT_CPU, .soft = RLIM_INFINITY},
+                                         {.resource = RLIMIT_NPROC, .soft = RLIM_INFINITY}};
+  for (const int resource : {RLIMIT_NOFILE, RLIMIT_STACK, RLIMIT_FSIZE, RLIMIT_AS})
+    limits.push_back({.resource = resource, .soft = shown.at(static_cast<std::size_t>(resource)).rlim_cur});
   return limits;
 }
 
@@ -42,9 +53,10 @@ std::optional<std::string> value_in(const std::vector<std::string>& environment,
 Tasks::Tasks(kernel::Kernel& kernel, kernel::Host& host, const rootfs::Layout& layout, Outputs outputs)
     : kernel_(kernel), host_(host), working_dir_(layout.working_dir), outputs_(std::move(outputs)) {
   if (layout.image) account_ = rootfs::account_of(layout.image->user);
+  if (account_ && kernel.settings.docker) account_->credentials.set_bounding(kernel.settings.docker->capabilities);
   kernel.on_end = [this](const Process& process, int wait_status) {
     for (auto& [task, running] : running_) {
-      if (running.root == process.id) running.wait_status = wait_status;
+      if (running.root == process.id && !running.wait_status) running.wait_status = wait_status;
     }
   };
 }
@@ -73,13 +85,19 @@ void Tasks::start(const guest::order::Start& order) {
   running.input = std::make_unique<guest::Input>();
   std::array<guest::Pipe, 2> pipes;
   const auto writer = [&](Stream stream) { return pipes.at(static_cast<std::size_t>(stream)).writer.get(); };
-  const cli::Spawn plan{
+  const bool is_main = order.task == Task::server && kernel_.settings.docker;
+  const kernel::ContainerOptions options = is_main ? *kernel_.settings.docker : kernel::ContainerOptions();
+  const bool has_input = order.task == Task::client || options.stdin_open || options.tty;
+  const Limits limits = limits_under(kernel_.settings);
+  cli::Spawn plan{
       .arguments = order.arguments.empty() ? std::vector<std::string>{kShellOfTasks, "-c", order.line} : order.arguments,
       .environment = environment_of(order),
       .folder = working_dir_,
-      .descriptors = {order.task == Task::client ? running.input->reader() : cli::Spawn::kNull,
+      .descriptors = {has_input ? running.input->reader() : cli::Spawn::kNull,
                       writer(speaks_to_node(order.task) ? Stream::to_node : Stream::to_log), writer(Stream::to_log)},
-      .limits = real_limits()};
+      .limits = real_limits(limits)};
+  if (options.init) plan.arguments.insert(plan.arguments.begin(), rootfs::kInitProgram);
+  if (options.tty) host_.terminal.attach({kernel::FileId::of(running.input->reader()), kernel::FileId::of(writer(Stream::to_log))});
   for (const Stream stream : {Stream::to_node, Stream::to_log}) {
     guest::Fd& pipe = running.outputs.at(static_cast<std::size_t>(stream)).pipe;
     pipe = std::move(pipes.at(static_cast<std::size_t>(stream)).reader);
@@ -95,7 +113,7 @@ void Tasks::start(const guest::order::Start& order) {
     thread->credentials = account_->credentials;
     host_.permissions.note_exec(*thread);
   }
-  process->limits = kernel::default_limits();
+  process->limits = limits;
   running.root = process->id;
   if (is_under_test(order.task)) host_.traps.expose(process->id);
 }
@@ -125,8 +143,7 @@ void Tasks::stop(const guest::order::Stop& order) {
   const auto found = running_.find(Task::server);
   Process* const main = found == running_.end() ? nullptr : kernel_.processes.find(found->second.root);
   if (main == nullptr || !main->is_alive()) return;
-  const kernel::SignalState state = kernel::SignalState::of(main->pid);
-  const bool is_expected = ((state.caught | state.blocked) & kernel::signal_bit(order.signal)) != 0;
+  const bool is_expected = kernel::Signals::is_expected(*kernel_.processes.main_thread(*main), order.signal);
   if (order.is_init && !is_expected && order.signal != SIGKILL)
     return log(Task::server, "faultline: the main process has no handler for the stop signal, so it ignores it, as in Docker");
   kernel_.signals.send(*main, order.signal);

@@ -22,7 +22,7 @@ void prepend_option(std::vector<std::string>& environment, const std::string& va
 /// Only `go test` links this function, and a stripped program keeps its name.
 bool is_go_test(const kernel::Process& process) {
   constexpr std::string_view kFunction = "testing/internal/testdeps.TestDeps.MatchString";
-  const guest::Fd program(open(("/proc/" + std::to_string(process.pid) + "/exe").c_str(), O_RDONLY | O_CLOEXEC));
+  const guest::Fd program(open(kernel::path_in_proc(process.pid, "exe").c_str(), O_RDONLY | O_CLOEXEC));
   const auto size = static_cast<std::size_t>(lseek(program.get(), 0, SEEK_END));
   void* const bytes = mmap(nullptr, size, PROT_READ, MAP_PRIVATE, program.get(), 0);
   if (bytes == MAP_FAILED) return false;

@@ -1,0 +1,138 @@
+#include "tools/programs/compose/round_report.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+#include "sim/core/words.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/host/report/words.hpp"
+
+namespace sim::servers::compose {
+
+namespace {
+
+using Result = Cell::Result;
+
+constexpr std::size_t kWidth = 80;
+constexpr std::size_t kLabelWidth = 11;
+constexpr std::size_t kResultWidth = 12;
+
+double seconds_of(Duration duration) { return static_cast<double>(duration.ns / (100_ms).ns) / 10; }
+
+std::string result_word(Result result) {
+  constexpr std::array kWords{"ok", "VIOLATED", "known", "not judged"};
+  return kWords.at(static_cast<std::size_t>(result));
+}
+
+std::string suffering_text(const Suffering& suffering, bool may_last) {
+  const std::string text = suffering.service + ": " + suffering.what;
+  const bool has_length = suffering.kind != Suffering::Kind::ended && !may_last;
+  return has_length ? fmt::format("{} for {:.1f}s", text, seconds_of(suffering.ended - suffering.began)) : text;
+}
+
+/// The lines of the last column.
+std::vector<std::string> story_of(const Cell& cell) {
+  Time last{};
+  for (const Suffering& suffering : cell.sufferings) last = std::max(last, suffering.ended);
+  std::vector<std::string> lines;
+  for (const Suffering& suffering : cell.sufferings) {
+    const bool may_last = cell.cause && suffering.ended + 10_s > last;
+    lines.push_back(suffering_text(suffering, may_last));
+  }
+  if (cell.cause) lines.push_back("never back: " + cell.verdict);
+  if (cell.result == Result::not_judged) lines.push_back(cell.verdict);
+  if (lines.empty()) lines.emplace_back("nobody");
+  return lines;
+}
+
+Value cell_json(const Cell& cell) {
+  constexpr std::array kResults{"ok", "violated", "known", "not-judged"};
+  Value::List suffered;
+  for (const Suffering& suffering : cell.sufferings) {
+    suffered.emplace_back(Value::Map{
+        {"service", suffering.service}, {"what", suffering.what}, {"seconds", seconds_of(suffering.ended - suffering.began)}});
+  }
+  const auto if_any = [](const std::string& text) { return text.empty() ? Value() : Value(text); };
+  return Value::Map{{"fault", enum_name(cell.fault.mishap)},
+                    {"service", cell.fault.service->name},
+                    {"seconds", seconds_of(cell.fault.lasts)},
+                    {"result", kResults.at(static_cast<std::size_t>(cell.result))},
+                    {"suffered", std::move(suffered)},
+                    {"why", if_any(cell.verdict)},
+                    {"claim", if_any(cell.cause ? cell.cause->claim : "")},
+                    {"message", if_any(cell.cause ? cell.cause->cheapest.message : "")},
+                    {"bundle", if_any(cell.bundle)}};
+}
+
+cli::JunitCase junit_case(const Cell& cell, const std::string& program) {
+  using As = cli::JunitCase::Result;
+  cli::JunitCase test{.name = cell.fault.text(), .message = cell.verdict};
+  if (cell.result == Result::ok) return test;
+  test.result = cell.result == Result::violated ? As::failure : As::skipped;
+  if (cell.result == Result::known) test.message = "a known failure: " + cell.verdict;
+  if (test.result == As::failure) test.story = cell.cause->cheapest.message + "\n\n" + cli::replay_command(program, cell.bundle);
+  return test;
+}
+
+}  // namespace
+
+RoundTable::RoundTable(const Plan& plan) {
+  for (const PlainFault& fault : plain_faults(plan)) width_ = std::max(width_, fault.text().size() + 2);
+}
+
+std::string RoundTable::heading() const {
+  return fmt::format("{:<{}}{:<{}}who suffered, and for how long\n", "fault", width_, "result", kResultWidth);
+}
+
+std::string RoundTable::row(const Cell& cell, bool has_colour) const {
+  const std::string word = fmt::format("{:<{}}", result_word(cell.result), kResultWidth);
+  const auto colour = cell.result == Result::ok ? cli::green : cell.result == Result::violated ? cli::red : cli::yellow;
+  const std::size_t indent = width_ + kResultWidth;
+  std::string out;
+  for (const std::string& line : story_of(cell)) {
+    out += out.empty() ? fmt::format("{:<{}}{}", cell.fault.text(), width_, has_colour ? colour(word) : word)
+                       : std::string(indent, ' ');
+    out += cli::wrapped(line, std::max(kWidth, indent + kWidth / 2), indent + 2, indent) + "\n";
+  }
+  return out;
+}
+
+std::string causes_text(const std::vector<Cell>& cells, const std::string& program) {
+  std::string out;
+  std::set<explore::GroupKey> shown;
+  for (const Cell& cell : cells) {
+    if (cell.result != Result::violated || !shown.insert(cell.cause->key()).second) continue;
+    std::vector<std::string> faults;
+    for (const Cell& other : cells) {
+      if (other.cause && other.cause->key() == cell.cause->key()) faults.push_back(other.fault.text());
+    }
+    const std::string title = fmt::format("{}, after {}", cell.cause->claim, fmt::join(faults, ", "));
+    out += fmt::format("{}   {}\n{:{}}{}\nreplay     {}\n\n", cli::red("VIOLATED"),
+                       cli::wrapped(title, kWidth, kLabelWidth, kLabelWidth), "", kLabelWidth,
+                       cli::wrapped_message(cell.cause->cheapest.message, kWidth - kLabelWidth, kLabelWidth),
+                       cli::replay_command(program, cell.bundle));
+  }
+  return out;
+}
+
+void add_cells(cli::Prelude& prelude, const std::vector<Cell>& cells, const std::string& program) {
+  Value::List rows;
+  cli::JunitSuite suite{.name = "round"};
+  std::vector<std::string> unjudged;
+  for (const Cell& cell : cells) {
+    rows.push_back(cell_json(cell));
+    suite.cases.push_back(junit_case(cell, program));
+    if (cell.result == Result::not_judged) unjudged.push_back(cell.fault.text());
+  }
+  prelude.members.emplace_back("round", std::move(rows));
+  prelude.suites.push_back(std::move(suite));
+  if (!unjudged.empty())
+    prelude.caveats.add_not_checked({.what = fmt::format("{}", fmt::join(unjudged, ", ")), .why = "see the round"});
+  const auto violated = std::ranges::count(cells, Result::violated, &Cell::result);
+  if (violated > 0) prelude.violation = fmt::format("after {} of the {} faults of the round", violated, cells.size());
+}
+
+}  // namespace sim::servers::compose

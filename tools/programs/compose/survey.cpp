@@ -1,0 +1,176 @@
+#include "tools/programs/compose/survey.hpp"
+
+#include <algorithm>
+
+#include "sim/core/tree.hpp"
+#include "tools/host/os/terminal.hpp"
+#include "tools/programs/compose/talk_log.hpp"
+#include "tools/programs/compose/usual_answers.hpp"
+
+namespace sim::servers::compose {
+
+namespace {
+
+/// From the last sign of progress. It also bounds the wait for a port that is never used.
+constexpr Duration kMaxStartTime = 120_s;
+/// How long the application is watched once it has started: long enough for three rare heartbeats, or just for the requests.
+constexpr Duration kLongWatch = 120_s;
+constexpr Duration kShortWatch = 20_s;
+/// A test without the nemesis starts soon, so it waits only for jobs that end so soon after all services are ready.
+constexpr Duration kJobTakes = 5_s;
+
+/// When all nodes of a service had first reached that state.
+struct Milestones {
+  std::optional<Time> ready{};
+  std::optional<Time> listening{};
+  std::optional<Time> uses_port{};  ///< one that it declares, also on loopback alone
+  std::optional<Time> finished{};
+  std::optional<Time> set_up{};
+};
+
+/// Its services count as ready without their ports, so that an unused port stops nothing. Databases have a real first start.
+Value survey_scenario(Plan plan, const Traffic& traffic) {
+  for (Value& system : tree::list_at(plan.scenario, "systems")) {
+    tree::erase(system, "config/listens");
+    tree::erase(system, "config/published");
+    if (tree::text(system, "config/reuse") == "first-start") tree::erase(system, "config/reuse");
+  }
+  plan.scenario = with_traffic(plan.scenario, traffic);
+  return without_test(plan);
+}
+
+class Surveyor {
+ public:
+  Surveyor(const Plan& plan, const cli::TestOptions& options, LiveRun& live)
+      : plan_(&plan), live_(&live), is_brief_(options.no_nemesis), milestones_(plan.services.size()) {}
+
+  void run() {
+    const cli::Waiting waiting("starting the services, and watching them without faults");
+    while (!live_->has_failed() && live_->now() < end()) {
+      live_->tick();
+      talks_.note(*plan_, *live_);
+      for (std::size_t i = 0; i < milestones_.size(); ++i) note_milestones(i);
+    }
+  }
+
+  /// Whether all services are ready, and have been without a failure.
+  bool is_sound() const {
+    const auto is_well = [&](NodeId node) { return !live_->server(node).why_not_ready({}) && !live_->server(node).last_end(); };
+    const auto all_are_well = [&](const PlannedService& service) { return std::ranges::all_of(live_->nodes(service), is_well); };
+    for (std::size_t i = 0; i < milestones_.size(); ++i) {
+      if (declares_port(i) && milestones_[i].uses_port && !still_listens(i)) return false;
+    }
+    return !live_->has_failed() && std::ranges::all_of(plan_->services, all_are_well);
+  }
+
+  /// From then on, what the application does is what it usually does.
+  Time settled() const { return std::min(started() + (live_->now() - started()) / 6, live_->now()); }
+
+  Observed observed() const {
+    Observed out{.start = started() - Time{}};
+    for (std::size_t i = 0; i < milestones_.size(); ++i) {
+      const std::string& name = plan_->services[i].name;
+      const Milestones& reached = milestones_[i];
+      if (is_job(reached)) out.finished.insert(name);
+      if (reached.listening && !reached.finished && still_listens(i)) out.listening.insert(name);
+      out.habits[name] = {.may_finish = reached.finished || !is_sound(),
+                          .has_unused_ports = is_sound() && declares_port(i) && !reached.uses_port,
+                          .reports_setup = reached.set_up.has_value()};
+    }
+    talks_.describe(*plan_, *live_, settled(), out);
+    if (is_sound()) return out;
+    for (auto& [name, habits] : out.habits) habits.partners.clear();
+    return out;
+  }
+
+ private:
+  const Value& config(std::size_t i) const { return tree::at(tree::items(plan_->scenario, "systems")[i], "config"); }
+  bool declares_port(std::size_t i) const { return tree::flag(config(i), "listens"); }
+  bool still_listens(std::size_t i) const {
+    return std::ranges::all_of(live_->nodes(plan_->services[i]), [&](NodeId node) { return live_->server(node).listens(); });
+  }
+
+  void note_milestones(std::size_t i) {
+    const std::span<const NodeId> nodes = live_->nodes(plan_->services[i]);
+    const auto note = [&](std::optional<Time>& milestone, const auto& has_reached) {
+      const auto has = [&](NodeId node) { return has_reached(live_->server(node)); };
+      if (!milestone && !nodes.empty() && std::ranges::all_of(nodes, has)) milestone = live_->now();
+    };
+    const Value::List& published = tree::items(config(i), "published");
+    const auto is_declared = [&](kernel::Endpoint listener) {
+      return published.empty() || std::ranges::count(published, Value(std::to_string(listener.port))) > 0;
+    };
+    Milestones& reached = milestones_[i];
+    note(reached.ready, [](const Server& server) { return !server.why_not_ready({}); });
+    note(reached.listening, [](const Server& server) { return server.listens(); });
+    note(reached.uses_port, [&](const Server& server) { return std::ranges::any_of(server.listeners(), is_declared); });
+    note(reached.finished, [](const Server& server) { return server.has_finished(); });
+    note(reached.set_up, [](const Server& server) { return server.has_completed_setup(); });
+  }
+
+  Time last_ready() const {
+    Time last{};
+    for (const Milestones& reached : milestones_) last = std::max(last, reached.ready.value_or(Time{}));
+    return last;
+  }
+
+  bool is_job(const Milestones& reached) const {
+    return reached.finished && (!is_brief_ || *reached.finished <= last_ready() + kJobTakes);
+  }
+
+  Time started() const {
+    Time last = last_ready();
+    for (std::size_t i = 0; i < milestones_.size(); ++i) {
+      const Milestones& reached = milestones_[i];
+      last = std::max({last, reached.listening.value_or(Time{}), reached.set_up.value_or(Time{})});
+      if (declares_port(i)) last = std::max(last, reached.uses_port.value_or(Time{}));
+      if (is_job(reached)) last = std::max(last, *reached.finished);
+    }
+    return last;
+  }
+
+  Time end() const {
+    Duration wait = is_brief_ ? kShortWatch : kLongWatch;
+    for (std::size_t i = 0; i < milestones_.size(); ++i) {
+      const Milestones& reached = milestones_[i];
+      for (const NodeId node : live_->nodes(plan_->services[i])) {
+        const Config& own = live_->server(node).config();
+        if (!reached.ready) wait = std::max(wait, kMaxStartTime + own.health_start_period + own.health_interval);
+        if (declares_port(i) && !reached.uses_port) wait = std::max(wait, kMaxStartTime);
+      }
+    }
+    return started() + wait;
+  }
+
+  const Plan* plan_;
+  LiveRun* live_;
+  bool is_brief_;
+  std::vector<Milestones> milestones_;  // as the plan's services
+  TalkLog talks_;
+};
+
+}  // namespace
+
+std::optional<Survey> survey(const Plan& plan, const cli::TestOptions& options, std::uint64_t seed, const Registry& registry) {
+  Traffic traffic = plan.traffic;
+  for (;;) {
+    std::unique_ptr<LiveRun> live = LiveRun::open(survey_scenario(plan, traffic), options.sweep, seed, registry);
+    if (!live) return std::nullopt;
+    Surveyor surveyor(plan, options, *live);
+    surveyor.run();
+    Survey out{.observed = surveyor.observed()};
+    const UsualAnswers usual(*live, surveyor.settled());
+    if (drop_harmful_probes(traffic, usual, out.observed, surveyor.is_sound())) continue;
+    out.traffic = with_usual_answers(std::move(traffic), usual, plan, *live);
+    for (const PlannedService& service : plan.services) {
+      const auto is_named_for_it = [&](const PlannedRequest& planned) {
+        return planned.is_named && planned.system == service.system;
+      };
+      if (std::ranges::any_of(out.traffic.requests, is_named_for_it)) out.observed.habits[service.name].has_unused_ports = false;
+    }
+    if (surveyor.is_sound() && serves_all(out.traffic, usual)) out.live = std::move(live);
+    return out;
+  }
+}
+
+}  // namespace sim::servers::compose
