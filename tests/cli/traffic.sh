@@ -107,6 +107,7 @@ refused() { # PATTERN OPTION...
 refused 'no service "wbe".*web' --request wbe=/
 refused 'expected SERVICE=REQUEST' --request /
 refused 'found "20", expected a status' --request 'web=/ 20'
+refused 'an empty line before the body' --request "$(printf 'web=POST /a 201\n{"a": 1}')"
 refused 'expected .METHOD' --request web=:65536/
 refused 'at most 64 KiB' --request "web=/$(printf '%065536d' 0)"
 # shellcheck disable=SC2016 # a reference

@@ -57,13 +57,15 @@ GuardedFiles& guarded_files() {
   return files;
 }
 
-/// One part of a path, which is neither hidden nor too long for a file system.
+/// One part of a path, which is neither hidden nor too long for a file system. Windows refuses some characters, and so does
+/// GitHub's upload-artifact on any system.
 std::string file_name_of(std::string_view name) {
   constexpr std::size_t longest = 200;
+  constexpr std::u32string_view unportable = U"/\\\":<>|*?\x7F";
   std::string out;
   while (!name.empty() && out.size() < longest) {
     const char32_t code = exports::take_code(name);
-    exports::append_code(out, code == '/' || code == '\\' || code < ' ' || code == 0x7FU ? U'-' : code);
+    exports::append_code(out, code < ' ' || unportable.find(code) != std::u32string_view::npos ? U'-' : code);
   }
   const std::size_t dots = std::min(out.find_first_not_of('.'), out.size());
   return out.empty() ? "_" : out.replace(0, dots, dots, '_');

@@ -26,10 +26,16 @@ bool is_status(std::string_view text) {
   return text.ends_with("xx") || text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
+/// Of a header's name (RFC 9110, section 5.6.2).
+bool is_token_character(char c) {
+  return is_visible(c) && std::string_view(R"x("(),/:;<=>?@[\]{})x").find(c) == std::string_view::npos;
+}
+
 bool is_header(std::string_view line) {
   const std::size_t colon = line.find(':');
   if (colon == 0 || colon == std::string_view::npos || line.find('\r') != std::string_view::npos) return false;
-  return std::ranges::all_of(line.substr(0, colon), is_visible);
+  // A reference to a variable, as ${.env:NAME}, may give the name or a part of it.
+  return std::ranges::all_of(line.substr(0, std::min(colon, line.find("${"))), is_token_character);
 }
 
 Error unexpected(std::string_view found, std::string_view expected) {

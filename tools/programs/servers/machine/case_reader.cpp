@@ -7,9 +7,12 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <charconv>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <utility>
+
+#include "sim/core/ascii.hpp"
 
 namespace sim::servers {
 
@@ -55,6 +58,16 @@ std::string tap_unescaped(std::string_view text) {
   return out;
 }
 
+/// Where "# SKIP" or "# TODO" begins, in any case, or else the end.
+std::size_t tap_directive_in(std::string_view text) {
+  for (std::size_t at = text.find('#'); at != std::string_view::npos; at = text.find('#', at + 1)) {
+    if (at > 0 && text[at - 1] != ' ' && text[at - 1] != '\t') continue;
+    const std::string word = ascii::to_lower(trim(text.substr(at + 1)).substr(0, 4));
+    if (word == "skip" || word == "todo") return at;
+  }
+  return text.size();
+}
+
 /// Of "NAME (1.5ms) # REASON". Only a case that is skipped or still to do has a reason.
 TestCase spec_case(std::string_view text, TestResult result) {
   constexpr std::string_view kBeforeReason = "ms) # ";
@@ -88,11 +101,20 @@ std::vector<TestCase> CaseReader::cases() const {
 }
 
 void CaseReader::read_line(std::string_view line) {
+  if (line.ends_with('\r')) line.remove_suffix(1);
   if (line.starts_with(R"({"Time":)") || line.starts_with(R"({"Action":)")) return read_go_json(line);
   read_go(go_[""], line);
   const std::size_t indent = std::min(line.find_first_not_of(' '), kMaxNameBytes);
-  is_tap_ = is_tap_ || line.starts_with("TAP version ") || line.starts_with("1..");
-  if (is_tap_) read_tap(indent, trim(line));
+  if (consume(line, "TAP version ")) {
+    read_tap_plan(0);
+    tap_.has_version = true;
+  } else if (consume(line, "1..")) {
+    std::size_t count = 0;
+    std::from_chars(line.data(), line.data() + line.size(), count);
+    read_tap_plan(count);
+  } else if (!line.starts_with("ok  \t")) {  // Go's summary of a package
+    read_tap(indent, trim(line));
+  }
   if (unexplained_.empty()) return read_spec(indent, trim(line));
   read_spec_failure(line);
 }
@@ -139,11 +161,23 @@ void CaseReader::read_go(GoPackage& package, std::string_view line) {
   add_line(package.current, trim(line));
 }
 
-// ---- Node -----------------------------------------------------------------------------------------------------------
+// ---- TAP and Node ---------------------------------------------------------------------------------------------------
 
-std::string CaseReader::nested_name(std::size_t indent, std::string_view name) {
-  suites_.erase(suites_.lower_bound(indent), suites_.end());
-  return head((suites_.empty() ? "" : suites_.rbegin()->second + "::").append(name), kMaxNameBytes);
+std::string CaseReader::nested_name(Suites& suites, std::size_t indent, std::string_view name) {
+  suites.erase(suites.lower_bound(indent), suites.end());
+  return head((suites.empty() ? "" : suites.rbegin()->second + "::").append(name), kMaxNameBytes);
+}
+
+void CaseReader::read_tap_plan(std::size_t count) {
+  const bool is_trailing = count > 0 && tap_.unplanned >= count;
+  std::size_t surplus = tap_.unplanned - (is_trailing ? count : 0);  // these came before the test began
+  for (TapPoint& point : tap_.unconfirmed) {
+    if (is_trailing && surplus == 0) add(std::move(point.test));
+    if (surplus > 0 && !point.is_subtest) --surplus;
+  }
+  tap_ = {.was_seen = true, .due = is_trailing ? 0 : count};
+  described_ = nullptr;
+  is_in_yaml_ = false;
 }
 
 void CaseReader::read_tap(std::size_t indent, std::string_view text) {
@@ -154,31 +188,54 @@ void CaseReader::read_tap(std::size_t indent, std::string_view text) {
     return;
   }
   is_in_yaml_ = text == "---" && indent > 0 && described_ != nullptr;
-  if (consume(text, "# Subtest: ")) return open_suite(indent, tap_unescaped(text));
-  const bool has_failed = consume(text, "not ");
-  if (!consume(text, "ok ") || text.find_first_of("0123456789") != 0) return;
-  text.remove_prefix(std::min(text.find(' '), text.size()));
-  consume(text, " -");
-  const std::size_t directive =
-      std::min({text.find(" # SKIP"), text.find(" # skip"), text.find(" # TODO"), text.find(" # todo"), text.size()});
-  described_ = &add({.name = nested_name(indent, tap_unescaped(trim(text.substr(0, directive)))),
-                     .result = has_failed ? TestResult::failed : TestResult::passed});
-  text.remove_prefix(directive);
-  if (!consume(text, " # ")) return;
-  described_->result = TestResult::skipped;
-  add_text(described_, text);
+  if (consume(text, "# Subtest: ")) return open_suite(tap_.suites, indent, tap_unescaped(text));
+  read_tap_point(indent, text);
 }
 
-void CaseReader::open_suite(std::size_t indent, std::string_view name) { suites_.emplace(indent, nested_name(indent, name)); }
+// [not] ok [NUMBER] [[-] NAME] [# DIRECTIVE]
+void CaseReader::read_tap_point(std::size_t indent, std::string_view text) {
+  const bool has_failed = consume(text, "not ");
+  if (text != "ok" && !text.starts_with("ok ")) return;
+  text = trim(text.substr(2));
+  std::string_view number = text.substr(0, text.find(' '));
+  if (number.find_first_not_of("0123456789") != std::string_view::npos) number = {};
+  text = trim(text.substr(number.size()));
+  if (text == "-" || text.starts_with("- ")) text.remove_prefix(1);
+  const std::size_t directive = tap_directive_in(text);
+  const std::string_view name = trim(text.substr(0, directive));
+  TestCase test{.name = nested_name(tap_.suites, indent, name.empty() ? "test " + std::string(number) : tap_unescaped(name)),
+                .result = has_failed ? TestResult::failed : TestResult::passed};
+  if (test.name.ends_with(' ')) test.name.pop_back();
+  if (directive < text.size()) {
+    test.result = TestResult::skipped;
+    add_text(&test, text.substr(directive + 1));
+  }
+
+  if (tap_.has_version || tap_.due > 0 || (tap_.was_seen && !number.empty())) {
+    described_ = &add(std::move(test));
+  } else if (tap_.unconfirmed.size() <= kMaxCases) {
+    described_ = &tap_.unconfirmed.emplace_back(TapPoint{.test = std::move(test), .is_subtest = indent > 0}).test;
+  }
+  if (indent > 0) return;
+  if (tap_.due > 0) {
+    --tap_.due;
+  } else {
+    ++tap_.unplanned;
+  }
+}
+
+void CaseReader::open_suite(Suites& suites, std::size_t indent, std::string_view name) {
+  suites.emplace(indent, nested_name(suites, indent, name));
+}
 
 void CaseReader::read_spec(std::size_t indent, std::string_view text) {
   static constexpr std::array kMarks{ResultMark{"✔ ", TestResult::passed}, ResultMark{"✖ ", TestResult::failed},
                                      ResultMark{"﹣ ", TestResult::skipped}, ResultMark{"⚠ ", TestResult::skipped}};
-  if (consume(text, "▶ ")) return open_suite(indent, text);
+  if (consume(text, "▶ ")) return open_suite(spec_suites_, indent, text);
   for (const auto& [mark, result] : kMarks) {
     if (!consume(text, mark) || unconfirmed_.size() > kMaxCases) continue;
     TestCase& test = unconfirmed_.emplace_back(spec_case(text, result));
-    test.name = nested_name(indent, test.name);
+    test.name = nested_name(spec_suites_, indent, test.name);
     return;
   }
   if (!text.starts_with("ℹ tests ")) return;

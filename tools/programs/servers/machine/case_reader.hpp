@@ -40,24 +40,40 @@ class CaseReader {
     guest::TestCase* current = nullptr;
   };
   struct JunitParser;
+  using Suites = std::map<std::size_t, std::string>;  // full names, by indent
+  struct TapPoint {
+    guest::TestCase test{};
+    bool is_subtest = false;
+  };
+  /// Other programs print "ok" too, so a test point counts only with a version line or a plan, and that may come last.
+  struct Tap {
+    bool was_seen = false;      // from then on, a point with a number always counts
+    bool has_version = false;   // and no plan yet
+    std::size_t due = 0;        // the points that a leading plan still promises
+    std::size_t unplanned = 0;  // the points that a trailing plan would cover. Neither counts subtests
+    std::deque<TapPoint> unconfirmed{};
+    Suites suites{};
+  };
 
   guest::TestCase& add(guest::TestCase test);
   void read_go_json(std::string_view line);
   void read_go(GoPackage& package, std::string_view line);
   void read_tap(std::size_t indent, std::string_view text);
+  void read_tap_plan(std::size_t count);
+  void read_tap_point(std::size_t indent, std::string_view text);
   void read_spec(std::size_t indent, std::string_view text);
   void read_spec_failure(std::string_view line);
-  void open_suite(std::size_t indent, std::string_view name);
+  static void open_suite(Suites& suites, std::size_t indent, std::string_view name);
   /// With the names of the suites around it. Those that are indented as far have ended.
-  std::string nested_name(std::size_t indent, std::string_view name);
+  static std::string nested_name(Suites& suites, std::size_t indent, std::string_view name);
 
   std::deque<guest::TestCase> cases_;  // pointers to them stay valid
   guest::TestCase surplus_;            // stands for all beyond the limit
   std::set<std::string> remarks_;
-  std::map<std::string, GoPackage> go_;        // only -json mixes the lines of several
-  std::map<std::size_t, std::string> suites_;  // full names, by indent
-  guest::TestCase* described_ = nullptr;       // by the next block of YAML in TAP
-  bool is_tap_ = false;
+  std::map<std::string, GoPackage> go_;  // only -json mixes the lines of several
+  Suites spec_suites_;
+  guest::TestCase* described_ = nullptr;  // by the next block of YAML in TAP
+  Tap tap_;
   bool is_in_yaml_ = false;
   std::vector<guest::TestCase> unconfirmed_;   // other tools print the marks of spec too, but not its summary
   std::vector<guest::TestCase*> unexplained_;  // spec prints its failures after the summary
