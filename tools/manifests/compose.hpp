@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <set>
@@ -53,7 +54,9 @@ struct Findings {
 struct Source {
   yaml::Document document;
   Variables variables;
-  std::vector<std::string> origins{};  ///< of the variables, as in tools/host/files/variables.hpp
+  std::vector<std::string> origins{};      ///< of the variables, as in tools/host/files/variables.hpp
+  std::filesystem::path project_folder{};  ///< an included project has its own
+  std::filesystem::path folder{};          ///< of relative paths: that of the project, but for an extended file its own
 };
 
 /// Where `simulate test` takes a project's variables from.
@@ -61,6 +64,12 @@ struct VariableOptions {
   std::vector<std::string> env_files{};  ///< empty: .env
   bool reads_shell = false;
 };
+/// By the shell's COMPOSE_DISABLE_ENV_FILE.
+bool is_dotenv_disabled();
+/// Absolute, and through the links of $PWD, as Go names it. Empty means the current folder.
+std::filesystem::path logical_folder(const std::filesystem::path& folder);
+/// With the home folder in place of a leading `~`.
+std::string expand_user(const std::string& path);
 
 /// A place in a compose file. Each reader gives nothing if the field is absent or empty, or wrong; then it adds an error.
 ///
@@ -102,7 +111,7 @@ struct Field {
   std::optional<double> number() const;
   std::optional<std::int64_t> bytes() const;
   std::optional<Duration> duration() const;
-  /// The path that it names, from the folder of its file.
+  /// The path that it names, from the folder of its source.
   std::optional<std::string> path() const;
 };
 
@@ -147,6 +156,8 @@ class Project {
   Draft* find(const std::string& name);
   /// Those of COMPOSE_PROFILES.
   std::vector<std::string> profiles() const;
+  /// COMPOSE_PROJECT_NAME, the last `name` of the added files, or that of the project's folder. Call add() first.
+  std::string name() const;
 
   Findings findings;
   std::vector<Draft> services;
@@ -162,16 +173,19 @@ class Project {
   Included defined_since(std::size_t first) const;
   void add_service(const std::string& name, const Field& definition, const Included& included, std::size_t first_included);
   void define(Draft& draft, const Field& definition, const std::string& name, std::size_t depth, const Included& included);
-  /// `like` has its variables.
+  /// `like` has its variables and its folders.
   const Source* open(const Field& name, const Source& like);
   Source with_variables(std::vector<std::string> origins);
-  Source first_variables(const yaml::Document& document);
+  Source first_variables(const std::filesystem::path& folder);
+  void set_default_name(const std::string& name);
 
   std::deque<Source> sources_;
   std::set<std::string> included_;
   std::vector<std::string> including_;         // the files that are being read, from the outside in
   std::map<std::string, std::size_t> places_;  // in `services`
   std::size_t definitions_ = 0;
+  std::string given_name_;    // by COMPOSE_PROJECT_NAME
+  std::string default_name_;  // by the files or the folder
 };
 
 /// Checks the services against each other, and gives them their `depends_on`.

@@ -1,6 +1,7 @@
 // The files of a compose project: overrides, `include`, `extends` and `.env`.
 #include <algorithm>
 #include <cctype>
+#include <cstdlib>
 #include <filesystem>
 #include <utility>
 
@@ -58,15 +59,36 @@ Result<std::string> read_named_file(const std::string& path) {
   return text;
 }
 
+bool is_dotenv_disabled() {
+  static const std::set<std::string> kTrue{"1", "t", "T", "true", "True", "TRUE"};  // Go's strconv.ParseBool
+  const char* value = std::getenv("COMPOSE_DISABLE_ENV_FILE");
+  return value != nullptr && kTrue.contains(value);
+}
+
+std::filesystem::path logical_folder(const std::filesystem::path& folder) {
+  std::error_code none;
+  const char* pwd = std::getenv("PWD");
+  std::filesystem::path real = cli::real_folder(folder);
+  for (const std::filesystem::path& current : {std::filesystem::path(pwd == nullptr ? "" : pwd), cli::real_folder("")}) {
+    const std::filesystem::path logical = (current / folder / "").lexically_normal().parent_path();
+    if (logical.is_absolute() && std::filesystem::equivalent(logical, real, none)) return logical;
+  }
+  return real;
+}
+
+std::string expand_user(const std::string& path) {
+  const char* home = std::getenv("HOME");
+  return path.starts_with('~') && home != nullptr ? home + ("/" + path.substr(1)) : path;
+}
+
 Source Project::with_variables(std::vector<std::string> origins) {
   dotenv::Environment environment = dotenv::read_environment(origins, {}, variable_options.has_value());
   findings.add(environment);
   return {.document = {}, .variables = std::move(environment.project), .origins = std::move(origins)};
 }
 
-Source Project::first_variables(const yaml::Document& document) {
+Source Project::first_variables(const std::filesystem::path& folder) {
   const VariableOptions options = variable_options.value_or(VariableOptions());
-  const std::filesystem::path folder = std::filesystem::path(document.file).lexically_normal().parent_path();
   std::vector<std::string> origins(options.reads_shell ? 1 : 0, "shell");
   for (const std::string& path : options.env_files) {
     if (!is_file(path)) findings.errors.push_back({"--env-file", "there is no file " + path});
@@ -74,22 +96,51 @@ Source Project::first_variables(const yaml::Document& document) {
   }
   // What the shell gives in CI may stand in this file where a bundle is replayed.
   const std::string usual = folder / ".env";
-  if (options.env_files.empty() && (options.reads_shell || is_file(usual))) origins.push_back("dotenv:" + usual);
+  const bool reads_usual = options.env_files.empty() && !(variable_options && is_dotenv_disabled());
+  if (reads_usual && (options.reads_shell || is_file(usual))) origins.push_back("dotenv:" + usual);
   Source source = with_variables(origins);
-  if (!variable_options) return source;
-  source.document = document;
-  origins.push_back("name:" +
-                    project_name_of(root_of(source, findings)["name"].text().value_or(cli::real_folder(folder).filename())));
-  return with_variables(origins);
+  source.project_folder = folder;
+  source.folder = folder;
+  if (source.variables.contains(dotenv::kProjectName)) given_name_ = project_name_of(source.variables.at(dotenv::kProjectName));
+  // Even without reads_shell, since it names the images that Compose has built in this shell.
+  const char* in_shell = variable_options ? std::getenv(dotenv::kProjectName) : nullptr;
+  if (in_shell != nullptr) given_name_ = project_name_of(in_shell);
+  return source;
 }
 
-// All files of the command line have the variables of the first.
+// Fields are interpolated when they are read, so a later file's name holds for the earlier files too.
+void Project::set_default_name(const std::string& name) {
+  const std::string old_origin = "name:" + this->name();
+  default_name_ = name;
+  if (!variable_options) return;
+  for (Source& source : sources_) {
+    const auto origin = std::ranges::find(source.origins, old_origin);
+    if (origin == source.origins.end()) {
+      source.origins.push_back("name:" + this->name());
+    } else {
+      *origin = "name:" + this->name();
+    }
+    source.variables = dotenv::read_environment(source.origins).project;
+  }
+}
+
+std::string Project::name() const { return given_name_.empty() ? default_name_ : given_name_; }
+
+// All files of the command line have the variables and the folder of the first.
 void Project::add(const yaml::Document& document) {
   const std::filesystem::path file = std::filesystem::path(document.file).lexically_normal();
   including_ = {file.string()};
-  sources_.push_back(sources_.empty() ? first_variables(document) : sources_.front());
-  sources_.back().document = document;
-  add_source(sources_.back());
+  const bool is_first = sources_.empty();
+  Source& source = sources_.emplace_back(is_first ? first_variables(file.parent_path()) : sources_.front());
+  source.document = document;
+  const Field name = root_of(source, findings)["name"];
+  const std::string stated = project_name_of((variable_options ? name.text() : name.peek()).value_or(""));
+  if (!stated.empty()) {
+    set_default_name(stated);
+  } else if (is_first) {
+    set_default_name(project_name_of(logical_folder(source.folder).filename()));
+  }
+  add_source(source);
 }
 
 Draft* Project::find(const std::string& name) {
@@ -166,7 +217,8 @@ const Source* Project::open(const Field& name, const Source& like) {
   };
   const std::string path = name.path().value_or("");
   for (const Source& known : sources_) {
-    if (known.document.file == path && known.variables == like.variables) return within_limits(known);
+    const bool is_alike = known.folder == like.folder && known.project_folder == like.project_folder;
+    if (known.document.file == path && is_alike && known.variables == like.variables) return within_limits(known);
   }
   const auto text = sources_.size() < kMostFiles ? read_named_file(path) : Error{"", "a project has at most 200 files"};
   if (!text) name.wrong(text.error().what);
@@ -175,7 +227,9 @@ const Source* Project::open(const Field& name, const Source& like) {
   if (!documents) findings.errors.push_back(documents.error());
   if (documents && documents->size() != 1) name.wrong("expected one document in " + path);
   if (!documents || documents->size() != 1) return nullptr;
-  const Source* opened = within_limits(sources_.emplace_back(Source{std::move(documents->front()), like.variables, like.origins}));
+  Source& source = sources_.emplace_back(like);
+  source.document = std::move(documents->front());
+  const Source* opened = within_limits(source);
   if (opened != nullptr) check_variables(root_of(*opened, findings));
   return opened;
 }
@@ -187,14 +241,18 @@ void Project::include(const Field& entry) {
   if (names.empty()) return;
   const std::filesystem::path beside = std::filesystem::path(names.front().path().value_or("")).parent_path();
   std::vector<std::string> origins = entry.source->origins;
-  const std::string usual = std::filesystem::path(entry["project_directory"].path().value_or(beside.string())) / ".env";
+  const std::filesystem::path folder = entry["project_directory"].path().value_or(beside.string());
+  const std::string usual = folder / ".env";
   if (!entry["env_file"] && is_file(usual)) origins.push_back("include:" + usual);
   for (const Field& file : entry["env_file"].items()) {
     const std::string path = file.path().value_or("");
+    if (path == "/dev/null") continue;  // Compose's way to ask for no file
     if (!is_file(path)) return file.wrong("there is no file " + path);
     origins.push_back((origins == entry.source->origins ? "include:" : "dotenv:") + path);
   }
-  const Source like = with_variables(std::move(origins));
+  Source like = with_variables(std::move(origins));
+  like.project_folder = folder;
+  like.folder = folder;
   for (const Field& name : names) {
     const std::string path = name.path().value_or("");
     if (std::count(including_.begin(), including_.end(), path) > 0) return name.wrong("these files include each other in a cycle");
@@ -209,7 +267,15 @@ void Project::include(const Field& entry) {
 void Project::define(Draft& draft, const Field& definition, const std::string& name, std::size_t depth, const Included& included) {
   if (const Field extends = definition["extends"]) {
     const bool long_form = extends.value->map() != nullptr;
-    const Source* source = extends["file"] ? open(extends["file"], *definition.source) : definition.source;
+    const Source* source = definition.source;
+    if (const Field file = extends["file"]) {
+      const std::filesystem::path folder = std::filesystem::path(file.path().value_or("")).parent_path();
+      source = open(file, {.document = {},
+                           .variables = source->variables,
+                           .origins = source->origins,
+                           .project_folder = source->project_folder,
+                           .folder = folder});
+    }
     if (source == nullptr) return;
     const std::string other = (long_form ? extends["service"] : extends).text().value_or("");
     const Field base = root_of(*source, findings)["services"][other];

@@ -1,6 +1,7 @@
 // The fields of a service that are simulated, as settings of `container`.
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
 
 #include "sim/core/tree.hpp"
 #include "tools/manifests/compose.hpp"
@@ -190,7 +191,8 @@ void set_own(Draft& draft, const Field& own) {
   Field last = own["oci"];
   last.earlier.clear();
   for (const Field& item : last.items()) {
-    const std::string path = item.path().value_or("");
+    const std::filesystem::path beside = std::filesystem::path(item.source->document.file).parent_path();
+    const std::string path = (beside / item.text().value_or("")).lexically_normal();
     const auto text = read_named_file(path);
     if (!text) return item.wrong(text.error().what);
     files.push_back({path, *text});

@@ -255,7 +255,7 @@ std::optional<Duration> Field::duration() const {
 std::optional<std::string> Field::path() const {
   const auto word = text();
   if (!word) return std::nullopt;
-  return (std::filesystem::path(source->document.file).parent_path() / *word).lexically_normal().string();
+  return (source->folder / expand_user(*word)).lexically_normal().string();
 }
 
 }  // namespace sim::manifests::compose

@@ -25,6 +25,7 @@
 #include "tools/host/report/words.hpp"
 #include "tools/programs/compose/defaults.hpp"
 #include "tools/programs/compose/preparation.hpp"
+#include "tools/programs/compose/project_files.hpp"
 #include "tools/programs/compose/round_report.hpp"
 #include "tools/sweep/baseline/baseline.hpp"
 #include "tools/sweep/bounds.hpp"
@@ -43,19 +44,6 @@ using servers::compose::Rehearsal;
 using servers::compose::RoundInput;
 
 bool prints_text(const SweepOptions& sweep) { return !sweep.json && !prints_baseline(sweep); }
-
-/// Those that Compose takes if none is named.
-std::vector<std::string> usual_files() {
-  std::error_code none;
-  for (const std::string stem : {"compose", "docker-compose"}) {
-    for (const char* ending : {".yaml", ".yml"}) {
-      std::vector<std::string> out{stem + ending, stem + ".override" + ending};
-      if (!std::filesystem::exists(out.back(), none)) out.pop_back();
-      if (std::filesystem::exists(out.front(), none)) return out;
-    }
-  }
-  return {"compose.yaml"};
-}
 
 std::optional<std::vector<TextFile>> read_files(const std::vector<std::string>& paths) {
   std::vector<TextFile> out;
@@ -186,9 +174,10 @@ Exit round_and_seeds(Preparation& prepared, const TestOptions& options, SweepOpt
   return lead_sweep(sweep, registry, ranks, baseline, prelude);
 }
 
-Exit lead_test(const TestOptions& options, const Registry& registry, Ranks& ranks) {
+Exit lead_test(const TestOptions& given, const Registry& registry, Ranks& ranks) {
+  const TestOptions options = servers::compose::with_project_files(given);
   const auto seeds = seeds_in("--seeds", options.sweep.seeds);
-  const auto files = read_files(options.files.empty() ? usual_files() : options.files);
+  const auto files = read_files(options.files);
   auto baseline = seeds && files ? open_baseline(options.sweep) : std::nullopt;
   if (!baseline) return Exit::usage;
   allow_program("/bin/sh");  // to name the file in this command is to allow it

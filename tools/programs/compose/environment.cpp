@@ -153,16 +153,16 @@ std::vector<std::string> remarks_on_variables(const manifests::compose::Project&
     const char* in_shell = std::getenv(name.c_str());
     return in_shell == nullptr || (variables.contains(name) && variables.at(name) == in_shell);
   });
-  std::set<std::string> of_compose{"COMPOSE_FILE", "COMPOSE_ENV_FILES", "COMPOSE_DISABLE_ENV_FILE"};
-  std::erase_if(of_compose,
-                [&](const std::string& name) { return !variables.contains(name) && std::getenv(name.c_str()) == nullptr; });
+  std::set<std::string> misplaced{"COMPOSE_ENV_FILES", "COMPOSE_DISABLE_ENV_FILE"};
+  std::erase_if(misplaced,
+                [&](const std::string& name) { return !variables.contains(name) || std::getenv(name.c_str()) != nullptr; });
   std::vector<std::string> out;
   const auto list = [&](std::string_view words, const std::set<std::string>& names) {
     if (!names.empty()) out.push_back(fmt::format("{}: {}", words, fmt::join(names, ", ")));
   };
   list("these variables have no value", project.findings.unset);
   list("Compose would take these variables from the shell, which only --shell-env does", overlooked);
-  list("these variables have no effect, so name the files on the command line", of_compose);
+  list("these variables have no effect in a file, so set them in the shell", misplaced);
   return out;
 }
 

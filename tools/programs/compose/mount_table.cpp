@@ -181,18 +181,19 @@ struct VolumeReader {
 }  // namespace
 
 fs::path path_beside(const Field& field, const std::string& path) {
-  const char* home = std::getenv("HOME");
-  const std::string expanded = path.starts_with('~') && home != nullptr ? home + ("/" + path.substr(1)) : path;
+  // Compose removes `..` before any link is followed.
+  const fs::path folder = manifests::compose::logical_folder(field.source->folder);
+  fs::path whole = (folder / manifests::compose::expand_user(path)).lexically_normal();
   std::error_code none;
-  fs::path whole = fs::absolute(fs::path(field.source->document.file).parent_path() / expanded, none);
   const fs::path real = fs::weakly_canonical(whole, none);
   if (none) return whole;
   return real.has_filename() ? real : real.parent_path();
 }
 
-// A later file may add `target` to the short form.
+// A later file may add `target` to the short form. The default context is the folder of the project, also for an extended file.
 fs::path build_context(const Field& build) {
-  fs::path context = path_beside(build.layers().front(), ".");
+  const Field first = build.layers().front();
+  fs::path context = path_beside(first, manifests::compose::logical_folder(first.source->project_folder));
   for (const Field& layer : build.layers()) {
     const Field field = layer.value->map() == nullptr ? layer : layer["context"];
     if (field) context = path_beside(field, field.text().value_or("."));

@@ -12,7 +12,8 @@ namespace sim::servers::compose {
 
 using Words = std::vector<std::string>;
 
-/// Compose splits a command as a shell does, but expands nothing. Nothing: a quote is not closed.
+/// As Compose does it, with mattn/go-shellwords: like a shell, but nothing is expanded, and the first operator ends the command.
+/// Nothing: a quote is not closed, a parenthesis is not quoted, or it ends with a backslash.
 std::optional<Words> split_command(std::string_view text);
 /// Of a command, which a later file replaces as a whole.
 Words words_in(manifests::compose::Field field);
