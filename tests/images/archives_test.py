@@ -53,6 +53,36 @@ class Archives(Case):
         self.assertEqual(image, {**image, **config, "Volumes": ["/a/b"], "ExposedPorts": ["80/tcp"]})
         self.assertEqual(self.load(config=dict.fromkeys(config))["Cmd"], [])
 
+    def test_the_case_of_a_field_does_not_matter(self):
+        image = self.load(config={"Cmd": ["first"], "cmd": ["c"], "HEALTHCHECK": {"test": ["NONE"]}, "volumes": {"/Data": {}}})
+        self.assertEqual((image["Cmd"], image["Healthcheck"]["Test"], image["Volumes"]), (["c"], ["NONE"], ["/Data"]))
+
+    def test_a_layer_without_its_last_padding(self):
+        layer = tar([file("b", "hello")])
+        pack("image.tar", [layer[:516]])
+        self.refused("damaged")
+        for length in 517, 600, 1024:
+            self.assertEqual(self.flattened(layer[:length]), {"b": "hello"})
+
+    def test_unknown_media_types_are_passed_over(self):
+        layout = Layout()
+        notes = {**layout.blob(b"<notes/>", ""), "mediaType": "application/xml"}
+        artifact = layout.blob({"config": notes, "layers": []}, "manifest.v1+json")
+        layout.write("image.tar", [notes, layout.image([[file("a", "1")]]), artifact])
+        self.assertEqual(contents(self.probe("load", "image.tar")["rootfs"]), {"a": "1"})
+
+    def test_an_archive_of_several_images(self):
+        layout = Layout()
+        descriptors = [layout.image([[file("a", text)]]) for text in "12"]
+        manifests = [layout.read(descriptor) for descriptor in descriptors]
+        saved = [{"Config": blob_name(it["config"]), "Layers": [blob_name(it["layers"][0])]} for it in manifests]
+        layout.files["manifest.json"] = json.dumps(saved).encode()
+        layout.write("image.tar", descriptors)
+        Path("image.tgz").write_bytes(compress(Path("image.tar").read_bytes(), "gzip"))
+        for path in "image.tgz", "image.tgz", "image.tar":
+            self.assertEqual({it["id"] for it in self.images(path)["images"]}, {it["config"]["digest"] for it in manifests})
+            self.assertIn("2 images for linux/amd64", self.probe("load", path, expect="error"))
+
     def test_platforms(self):
         layout = Layout()
         arm = layout.image([], architecture="arm64")
@@ -62,8 +92,7 @@ class Archives(Case):
         others = [arm, platform(absent, "s390x"), platform(absent, "amd64", "windows"), attestation,
                   platform(attestation, "unknown", "unknown")]
         for manifests, pattern in ((others, "only for linux/arm64, linux/s390x, windows/amd64$"), ([], "holds no image"),
-                                   ([arm, platform(absent, "amd64")], "manifest sha256:.* is missing"),
-                                   ([wanted, newer], "2 images for linux/amd64")):
+                                   ([arm, platform(absent, "amd64")], "manifest sha256:.* is missing")):
             layout.write("image.tar", manifests)
             self.refused(pattern)
         nested = layout.index(others + [platform(newer, "amd64", variant="v3"), platform(wanted, "amd64")])

@@ -1,7 +1,11 @@
 """Docker's commands against a mock, and what is read from a Dockerfile so that a build pulls nothing."""
+import json
 import re
+import shlex
+import subprocess
+import tarfile
 
-from support import DockerCase
+from support import ENGINES, RECORDINGS, DockerCase
 
 # A Dockerfile, and the images that its build needs.
 NEEDS = [
@@ -19,11 +23,50 @@ NEEDS = [
 ]
 
 
+def recorded_image(name):
+    path = str(RECORDINGS / f"{name}.tar")
+    with tarfile.open(path) as archive:
+        [saved] = json.load(archive.extractfile("manifest.json"))
+        image = {"file": path, "id": "sha256:" + re.search("[0-9a-f]{64}", saved["Config"])[0]}
+        if name.startswith("containerd"):
+            image["manifest_id"] = json.load(archive.extractfile("index.json"))["manifests"][0]["digest"]
+        return image | {"labels": json.load(archive.extractfile(saved["Config"]))["config"].get("Labels")}
+
+
 class Docker(DockerCase):
+    def test_the_mock_answers_as_recorded(self):
+        composed = recorded_image("containerd-26-compose")
+        # The archive of the classic store is not kept.
+        composed["id"] = re.findall("sha256:.*", (RECORDINGS / "classic-26.txt").read_text())[-1]
+        for engine in ENGINES:
+            self.mock(engine=engine, built=recorded_image(engine), composed={"shop-web": composed})
+            transcript = re.sub(r"(?m)^#.*\n", "", (RECORDINGS / f"{engine}.txt").read_text())
+            for line, expected in re.findall(r"(?ms)^\$ (.*?)\n(.*?)(?=^\$ |\Z)", transcript):
+                words = shlex.split(re.sub(r"(\{\{.*\}\})", r"'\1'", line))
+                program = words[0] if words[0] == "docker" else "/usr/bin/env" if words[0] == "env" else "/bin/" + words[0]
+                done = subprocess.run([program, *words[1:]], env=self.env, capture_output=True, text=True)
+                failure = f"stderr: {done.stderr}exit {done.returncode}" if done.returncode else ""
+                self.assertEqual((done.stdout + failure).rstrip(), expected.rstrip(), f"{engine}: {line}")
+
+    def test_the_recorded_archives(self):
+        for name in *ENGINES, "containerd-26-compose":
+            image = recorded_image(name)
+            self.mock(engine=name.removesuffix("-compose"), built=image)
+            self.assertEqual(self.build("FROM scratch")["id"], image["id"])
+            self.assertIn("has no image absent:1", self.probe("stored", "never", "absent:1", expect="absent"))
+
+    def test_the_cache_keeps_the_last_builds(self):
+        self.images(self.saved("other")["file"])
+        for number in range(7):
+            self.mock(built=self.saved(str(number)))
+            self.build("FROM scratch")
+        kept = {self.saved(name)["id"] for name in ("other", "2", "3", "4", "5", "6")}
+        self.assertEqual({image["id"] for image in self.images()["images"]}, kept)
+
     def test_an_image_is_exported_once(self):
-        for containerd in False, True:
-            image = self.saved(str(containerd))
-            self.mock(store={"app:1": image}, containerd=containerd)
+        for engine in ENGINES:
+            image = self.saved(engine)
+            self.mock(store={"app:1": image}, engine=engine)
             for pull in "never", "missing":
                 self.assertEqual(self.probe("stored", pull, "app:1")["id"], image["id"])
             self.assertEqual((len(self.calls("save")), self.calls("pull")), (1, []))
@@ -40,12 +83,12 @@ class Docker(DockerCase):
 
     def test_a_build_uses_the_builder_of_the_store(self):
         self.env.update(BUILDX_BUILDER="elsewhere", DOCKER_BUILDKIT="0")
-        for containerd in False, True:
-            self.mock(built=self.saved("built"), containerd=containerd)
+        for engine, builder in zip(ENGINES, ("rootless", "rootless", "")):
+            self.mock(built=self.saved("built"), engine=engine)
             self.build("FROM scratch AS first\nFROM missing", "A=1 2", target="first")
             [call] = self.calls("build")
             self.assertEqual((call["target"], call["build_arg"], call["name"]), ("first", ["A=1 2"], str(self.folder / "context")))
-            self.assertEqual((call["env"]["BUILDX_BUILDER"], call["env"]["DOCKER_BUILDKIT"]), ("rootless", "1"))
+            self.assertEqual((call["env"]["BUILDX_BUILDER"], call["env"]["DOCKER_BUILDKIT"]), (builder, "1"))
 
     def test_what_a_dockerfile_needs(self):
         for dockerfile, images in NEEDS:

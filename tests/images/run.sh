@@ -7,7 +7,7 @@ needs python3
 case $1 in
   archives) needs zstd xz ;;
   umoci) needs umoci ;;
-  scenarios) needs busybox && needs_namespaces ;;
+  scenarios | projects) needs busybox && needs_namespaces ;;
   buildah | podman) needs "$1" docker-registry busybox && needs_namespaces ;;
 esac
 cd "$FAULTLINE_SOURCE_DIR/tests/images"

@@ -4,7 +4,7 @@ import os
 from pathlib import Path
 
 from pack import busybox
-from support import SIMULATE, DockerCase
+from support import ENGINES, SIMULATE, DockerCase
 
 ALLOW = ("--allow", "/bin/sh")
 
@@ -48,11 +48,17 @@ class Scenarios(DockerCase):
         Path("sub/app").mkdir()  # its sources
         self.mock(store={"app": image})
         self.call(SIMULATE, "run", "sub/s.json", "--bundle", "bundle.json", *ALLOW)
-        self.images("--clear")
-        self.mock(store={"app": other})
-        self.assertIn("has changed", self.replay(2))
-        self.mock(store={"app": other, "app:old": image})
-        self.replay()
+        unrelated = self.saved("unrelated")
+        for engine in ENGINES:
+            self.images("--clear")
+            self.mock(engine=engine, store={"unrelated": unrelated, "app": other})
+            self.assertIn("has changed", self.replay(2))
+            self.assertEqual(len(self.calls("save")), 2 if engine == "containerd-26" else 1)
+            for store in {"app": other, "app:old": image}, {"renamed": image, "unrelated": unrelated}:
+                self.images("--clear")
+                self.mock(engine=engine, store=store)
+                self.replay()
+                self.assertNotIn(unrelated["id"], [entry["id"] for entry in self.images()["images"]])
 
     def test_a_run_has_one_image_for_a_system(self):
         path = self.scenario("old", faults=[{"at": "0s", "upgrade": "s", "config": {"image": "new"}}],

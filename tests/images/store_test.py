@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 
 from pack import busybox, file, pack
-from support import Case
+from support import SIMULATE, Case
 
 ENGINE = os.environ["TESTED_ENGINE"]
 
@@ -60,6 +60,25 @@ class Store(Case):
         self.assertEqual(self.probe("stored", "never", image_id), image)
         self.assertEqual(self.downloads(), downloads)
         self.assertIn("manifest unknown", self.probe("stored", "missing", name + "0", expect="error"))
+
+    def test_a_project_is_built_once(self):
+        base, _ = self.publish("base", busybox())
+        for name, text in {".env": "TOKEN=b", "key": "a", "shared/x": "c", ".dockerignore": "/key", "Dockerfile": """FROM tools
+                COPY --from=shared x /x
+                RUN --mount=type=secret,id=key --mount=type=secret,id=token test $(cat /run/secrets/[kt]* /x) = abc
+                COPY . /app
+                RUN test ! -e /app/key""", "compose.yaml": f"""
+                secrets: {{key: {{file: key}}, token: {{environment: TOKEN}}}}
+                services:
+                  tools: {{scale: 0, build: {{dockerfile_inline: "FROM {base}"}}}}
+                  web:
+                    command: sleep 1000
+                    build: {{secrets: [key, token], additional_contexts: {{shared: shared, tools: "service:tools"}}}}"""}.items():
+            Path("project", name).parent.mkdir(parents=True, exist_ok=True)
+            Path("project", name).write_text(text)
+        os.chdir("project")
+        plans = [self.call(SIMULATE, "test", "--pull", "--no-nemesis", "--seeds", "1") for _ in range(3)]
+        self.assertEqual(len({re.search(r"image (\w+), built from Dockerfile", plan)[1] for plan in plans}), 1)
 
     def test_build(self):
         base, _ = self.publish("base", busybox())

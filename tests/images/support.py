@@ -12,6 +12,8 @@ from pack import pack
 
 SIMULATE = os.environ["SIMULATE"]
 PROBE = str(Path(SIMULATE).with_name("images_probe"))
+RECORDINGS = Path(__file__).resolve().with_name("engine")
+ENGINES = ("classic-26", "containerd-26", "docker-20")
 
 
 def contents(root):
@@ -73,7 +75,7 @@ class DockerCase(Case):
         self.mock()
 
     def mock(self, **state):
-        Path("docker.json").write_text(json.dumps({"store": {}, "registry": {}, "calls": [], **state}))
+        Path("docker.json").write_text(json.dumps({"engine": "classic-26", "store": {}, "registry": {}, "calls": [], **state}))
 
     def calls(self, command):
         return [call for call in json.loads(Path("docker.json").read_text())["calls"] if call["command"] == command]

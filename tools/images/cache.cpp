@@ -205,6 +205,16 @@ bool remove_from_cache(const std::string& id) {
   return true;
 }
 
+void remove_older_versions(const std::string& source, std::size_t kept) {
+  std::vector<std::pair<fs::file_time_type, std::string>> versions;
+  for (const CacheEntry& entry : cache_entries()) {
+    std::error_code gone;
+    if (entry.source == source) versions.emplace_back(fs::last_write_time(image_folder(entry.id) + "/source", gone), entry.id);
+  }
+  std::ranges::sort(versions);
+  for (std::size_t i = 0; i + kept < versions.size(); ++i) remove_from_cache(versions[i].second);
+}
+
 void remove_leftovers() {
   for (const std::string& name : folder_names(AT_FDCWD, cache_folder())) {
     const std::string path = cache_folder() + "/" + name;

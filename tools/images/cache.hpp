@@ -48,6 +48,8 @@ struct CacheEntry {
 std::vector<CacheEntry> cache_entries();
 /// False: a process is using it.
 bool remove_from_cache(const std::string& id);
+/// Of the images with this source, only those that were added last stay, and those that a process is using.
+void remove_older_versions(const std::string& source, std::size_t kept);
 /// Removes what killed processes have left, and the aliases of images that are gone.
 void remove_leftovers();
 

@@ -32,9 +32,9 @@ void print_entries(const std::string& heading, const CacheEntries& entries) {
 Exit run_images(const ImagesOptions& options) {
   std::set<std::string> added;
   for (const std::string& path : options.paths) {
-    const auto image = images::load_image(path);
-    if (!image) images::fail("{}: {}", path, image.error().what);
-    added.insert(image->id);
+    const auto loaded = images::load_images(path);
+    if (!loaded) images::fail("{}: {}", path, loaded.error().what);
+    for (const images::Image& image : *loaded) added.insert(image.id);
   }
   CacheEntries listed;
   CacheEntries removed;

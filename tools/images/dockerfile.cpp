@@ -3,6 +3,7 @@
 #include <fnmatch.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <sstream>
 
@@ -234,28 +235,53 @@ std::optional<std::size_t> find_stage(const std::vector<Stage>& stages, std::siz
   fail("it has no stage \"{}\"{}", target, names.empty() ? "" : ", " + expected_one_of(target, names));
 }
 
-std::set<std::string> images_behind(const std::vector<Stage>& stages, std::size_t target) {
-  std::set<std::string> images;
+/// BuildKit finds a context by this form of its name.
+std::string familiar_name(std::string_view name) {
+  for (const std::string_view usual : {"docker.io/", "library/"}) {
+    if (name.starts_with(usual)) name.remove_prefix(usual.size());
+  }
+  return std::string(name.ends_with(":latest") ? name.substr(0, name.rfind(':')) : name);
+}
+
+/// An additional context replaces the image or the stage of its name. False: there is none.
+bool use_context(const std::string& word, const Build& build, BuildInputs& inputs) {
+  for (const auto& [name, context] : build.contexts) {
+    if (word.empty() || familiar_name(name) != familiar_name(word)) continue;
+    if (context.starts_with(kImageContext)) inputs.images.insert(context.substr(kImageContext.size()));
+    if (is_remote(context)) inputs.remote_contexts.insert(name);
+    return true;
+  }
+  return false;
+}
+
+BuildInputs inputs_behind(const std::vector<Stage>& stages, std::size_t target, const Build& build) {
+  BuildInputs inputs;
   std::set<std::size_t> visited;
   std::vector<std::size_t> pending{target};
   const auto need = [&](const std::string& word, std::size_t visible_stages) {
     if (const auto stage = find_stage(stages, visible_stages, word)) {
       pending.push_back(*stage);
-    } else if (word != "scratch") {
-      images.insert(word);
+    } else if (word != "scratch" && !use_context(word, build, inputs)) {
+      inputs.images.insert(word);
     }
   };
   while (!pending.empty()) {
     const std::size_t index = pending.back();
     pending.pop_back();
     if (!visited.insert(index).second) continue;
+    if (use_context(stages[index].name, build, inputs)) continue;
     need(stages[index].base, index);
     for (const std::string& source : stages[index].sources) need(source, stages.size());
   }
-  return images;
+  return inputs;
 }
 
 }  // namespace
+
+bool is_remote(std::string_view context) {
+  constexpr std::array kPrefixes{"https://", "http://", "git://", "ssh://", "github.com/", "git@"};
+  return std::ranges::any_of(kPrefixes, [&](const char* prefix) { return context.starts_with(prefix); });
+}
 
 BuildInputs inputs_of(const std::string& dockerfile, const Build& build) {
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
@@ -267,8 +293,9 @@ BuildInputs inputs_of(const std::string& dockerfile, const Build& build) {
   if (stages.empty()) fail("it has no FROM");
   const auto target = build.target.empty() ? stages.size() - 1 : find_stage(stages, stages.size(), build.target);
   if (!target) fail_for_target(stages, build.target);
-  return {.images = images_behind(stages, *target),
-          .frontend = given.contains("BUILDKIT_SYNTAX") ? given["BUILDKIT_SYNTAX"] : directives["syntax"]};
+  BuildInputs inputs = inputs_behind(stages, *target, build);
+  inputs.frontend = given.contains("BUILDKIT_SYNTAX") ? given["BUILDKIT_SYNTAX"] : directives["syntax"];
+  return inputs;
 }
 
 }  // namespace sim::images

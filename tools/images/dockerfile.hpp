@@ -9,8 +9,9 @@
 namespace sim::images {
 
 struct BuildInputs {
-  std::set<std::string> images{};  ///< of FROM, COPY --from and RUN --mount, in the stages that the target depends on
-  std::string frontend{};          ///< of `# syntax`, which only Docker obeys
+  std::set<std::string> images{};           ///< of FROM, COPY --from and RUN --mount, in the stages that the target depends on
+  std::set<std::string> remote_contexts{};  ///< the names of those that these stages use
+  std::string frontend{};                   ///< of `# syntax`, which only Docker obeys
 };
 
 /// Throws if it cannot tell. Other mistakes are left to the engine.

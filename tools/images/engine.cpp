@@ -7,13 +7,16 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <sstream>
 
 #include "tools/host/os/launcher.hpp"
 #include "tools/host/os/spawn.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/images/cache.hpp"
 #include "tools/images/dockerfile.hpp"
+#include "tools/images/ignore_file.hpp"
 #include "tools/images/limits.hpp"
+#include "tools/images/process_group.hpp"
 #include "tools/images/unpack.hpp"
 
 namespace sim::images {
@@ -35,9 +38,10 @@ struct Reply {
   std::string errors{};
 };
 
-std::string last_lines(Extent file) {
-  constexpr std::uint64_t kTailBytes = 1200;
-  file.offset = file.size - std::min(file.size, kTailBytes);
+constexpr std::uint64_t kTailBytes = 1200;
+
+std::string last_lines(Extent file, std::uint64_t max_bytes = kTailBytes) {
+  file.offset = file.size - std::min(file.size, max_bytes);
   file.size -= file.offset;
   std::string text = file.text();
   text.erase(text.find_last_not_of(" \r\n") + 1);
@@ -63,13 +67,17 @@ Reply ask(Tool tool, Command command, Output output = Output::separate, const En
   File out(checked(::memfd_create("stdout", MFD_CLOEXEC), "start", command[0]));
   File errors(checked(::memfd_create("stderr", MFD_CLOEXEC), "start", command[0]));
   ::fcntl(errors.fd(), F_SETFL, O_APPEND);  // several processes write there
+  const ProcessGroup group;
   const cli::Spawn plan{.arguments = std::move(command),
                         .environment = environment_with(changes),
-                        .descriptors = {cli::Spawn::kNull, output == Output::separate ? out.fd() : errors.fd(), errors.fd()}};
+                        .descriptors = {cli::Spawn::kNull, output == Output::separate ? out.fd() : errors.fd(), errors.fd()},
+                        .family = cli::Spawn::Family::group,
+                        .group = group.id()};
   const cli::Spawned child = cli::spawn(plan);
   if (!child) return {.errors = child.error == ENOENT ? "it is not installed" : child.why()};
-  const bool ok = cli::wait_for_end(child.pid) == 0;
-  return {.ok = ok, .out = last_lines(Extent::of(std::move(out))), .errors = last_lines(Extent::of(std::move(errors)))};
+  const bool ok = group.wait_for_success(child.pid);
+  return {
+      .ok = ok, .out = last_lines(Extent::of(std::move(out)), kMaxJsonBytes), .errors = last_lines(Extent::of(std::move(errors)))};
 }
 
 void perform(Tool tool, const Command& command, const std::string& task) {
@@ -159,10 +167,44 @@ const Image& exported(Tool tool, const std::string& id, const std::string& sourc
           "exporting " + source);
   const Image& image = unpack(path, source);
   add_alias(id, image);
+  remove_older_versions(source, kMaxCachedVersions);
   return image;
 }
 
-std::vector<std::string> missing_inputs(Tool tool, const Build& build, Pull pull) {
+/// Docker's ids of its images: those of the repository of `name` first, and in each part the newest first.
+std::vector<std::string> listed_ids(const std::string& name) {
+  const Command list_all{"image", "ls", "--quiet", "--no-trunc", "--all"};
+  Command list_repository = list_all;
+  list_repository.back() = name.substr(0, std::min(name.find('@'), name.find(':', name.rfind('/') + 1)));
+  std::vector<std::string> ids;
+  for (const Command& command : {list_repository, list_all}) {
+    std::istringstream lines(ask(Tool::docker, command).out);
+    for (std::string id; ids.size() < kMaxSearchedImages && std::getline(lines, id);) {
+      if (is_digest(id) && std::ranges::count(ids, id) == 0) ids.push_back(id);
+    }
+  }
+  return ids;
+}
+
+/// The containerd store knows no ids of configurations, so only a saved image shows its own. Null: no image has it.
+const Image* search_containerd_store(const std::string& wanted, const std::string& name) {
+  const cli::Waiting waiting("searching Docker's images for " + short_id(wanted));
+  for (const std::string& id : listed_ids(name)) {
+    if (find_cached(id) != nullptr) return nullptr;  // the classic store, which would have known the wanted id
+    if (find_by_alias(id) != nullptr) continue;      // it is cached, unlike the wanted one
+    const Scratch scratch;
+    const std::string path = scratch.path() + "/image";
+    if (!ask(Tool::docker, {"image", "save", "--output", path, id}).ok) continue;
+    const Result<std::string> found = result_of("", [&] { return read_manifest(Members(Extent::open(path))).id; });
+    if (found && *found == wanted) return &unpack(path, name);
+    if (found && *found == id) return nullptr;  // the classic store again
+  }
+  return nullptr;
+}
+
+/// Empty: the engine has all that the build needs.
+std::string missing_inputs(Tool tool, const Build& build, Pull pull) {
+  if (!fs::is_directory(build.context)) fail("the build context {} is not a folder", build.context);
   const Extent dockerfile = Extent::open(build.dockerfile);
   if (dockerfile.size > kMaxDockerfileBytes) fail("it has more than {} KiB", kMaxDockerfileBytes >> 10U);
   BuildInputs inputs = inputs_of(dockerfile.text(), build);
@@ -171,7 +213,12 @@ std::vector<std::string> missing_inputs(Tool tool, const Build& build, Pull pull
   for (const std::string& reference : inputs.images) {
     if (!stored_or_pulled_id(tool, reference, pull)) missing.push_back(reference);
   }
-  return missing;
+  for (const std::string& name : inputs.remote_contexts) {
+    if (pull == Pull::never) missing.push_back("the remote context " + name);
+  }
+  if (missing.empty()) return {};
+  return fmt::format("the build needs {}, which {} does not have; --pull downloads what is missing", fmt::join(missing, ", "),
+                     name_of(tool));
 }
 
 Environment build_environment(Tool tool) {
@@ -184,14 +231,40 @@ Environment build_environment(Tool tool) {
           {"BUILDX_NO_DEFAULT_ATTESTATIONS", "1"}};        // they give each build a new id
 }
 
-Command build_command(Tool tool, const Build& build, const std::string& id_file) {
-  Command command{"build", "--file=" + fs::absolute(build.dockerfile).string(), "--iidfile=" + id_file};
+/// The Dockerfile, or a copy of it with an extended ignore file beside it, which each engine prefers to that of the context.
+/// --ignorefile would not do: Docker lacks it, and with it Podman 4.3 misses the patterns that begin with a slash.
+std::string dockerfile_for(Tool tool, const Build& build, const Scratch& scratch) {
+  const IgnoreFiles files = tool == Tool::docker ? IgnoreFiles::dockerignore : IgnoreFiles::containerignore_first;
+  const std::optional<std::string> patterns = extended_ignore_file(build, files);
+  if (!patterns) return fs::absolute(build.dockerfile);
+  std::string copy = scratch.path() + "/Dockerfile";
+  write_at(create_file(copy), 0, Extent::open(build.dockerfile).text());
+  write_at(create_file(copy + ".dockerignore"), 0, *patterns);
+  return copy;
+}
+
+/// A value goes through the environment, since any user can read a command line.
+void add_secrets(const Build& build, Command& command, Environment& environment) {
+  for (const auto& [id, secret] : build.secrets) {
+    if (secret.file.empty()) {
+      const std::string variable = fmt::format("FAULTLINE_SECRET_{}", environment.size());
+      environment[variable] = secret.value;
+      command.push_back(fmt::format("--secret=id={},env={}", id, variable));
+    } else {
+      command.push_back(fmt::format("--secret=id={},src={}", id, secret.file));
+    }
+  }
+}
+
+/// Without the context, which comes last.
+Command build_command(Tool tool, const Build& build, const Scratch& scratch, const std::string& id_file) {
+  Command command{"build", "--file=" + dockerfile_for(tool, build, scratch), "--iidfile=" + id_file};
   // OCI's format has no HEALTHCHECK and no SHELL.
   if (tool != Tool::docker) command.insert(command.end(), {"--layers", "--force-rm", "--format=docker", "--pull=never"});
   if (!build.target.empty()) command.push_back("--target=" + build.target);
   if (!build.tag.empty()) command.push_back("--tag=" + build.tag);
   for (const std::string& arg : build.args) command.push_back("--build-arg=" + arg);
-  command.push_back(fs::absolute(build.context));
+  for (const auto& [name, context] : build.contexts) command.push_back(fmt::format("--build-context={}={}", name, context));
   return command;
 }
 
@@ -199,11 +272,17 @@ Lookup run_build(Tool tool, const Build& build) {
   const std::string& source = build.tag.empty() ? build.dockerfile : build.tag;
   const Scratch scratch;
   const std::string id_file = scratch.path() + "/id";
+  Command command = build_command(tool, build, scratch, id_file);
+  Environment environment = build_environment(tool);
+  add_secrets(build, command, environment);
+  command.push_back(fs::absolute(build.context));
   std::optional<cli::Waiting> waiting("building " + source);
-  const Reply reply = ask(tool, build_command(tool, build, id_file), Output::with_errors, build_environment(tool));
+  const Reply reply = ask(tool, command, Output::with_errors, environment);
   waiting.reset();
-  if (!reply.ok && reply.errors.find("the buildx component is missing") != std::string::npos)
-    return {.why_absent = "docker needs its plug-in buildx to build it"};
+  for (const char* phrase : {"the buildx component is missing", "unknown flag: --build-context"}) {
+    if (!reply.ok && tool == Tool::docker && reply.errors.find(phrase) != std::string::npos)
+      return {.why_absent = "docker needs its plug-in buildx to build it"};
+  }
   if (!reply.ok) fail("{} failed while building {}:\n{}", name_of(tool), source, reply.errors);
   auto id = stored_id(tool, last_lines(Extent::open(id_file)));
   if (!id && !build.tag.empty()) id = stored_id(tool, build.tag);  // the containerd store knows no ids of configurations
@@ -232,12 +311,24 @@ Result<Lookup> built_image(const Build& build, Pull pull) {
   return result_of(build.dockerfile, [&]() -> Lookup {
     if (!engine().tool) return {.why_absent = engine().why_none};
     const Tool tool = *engine().tool;
-    if (!fs::is_directory(build.context)) fail("the build context {} is not a folder", build.context);
-    if (const auto missing = missing_inputs(tool, build, pull); !missing.empty()) {
-      return {.why_absent = fmt::format("the build needs {}, which {} does not have; --pull downloads what is missing",
-                                        fmt::join(missing, ", "), name_of(tool))};
-    }
+    if (std::string why = missing_inputs(tool, build, pull); !why.empty()) return {.why_absent = std::move(why)};
     return run_build(tool, build);
+  });
+}
+
+Result<std::string> why_unbuildable(const Build& build) {
+  return result_of(build.dockerfile,
+                   [&] { return engine().tool ? missing_inputs(*engine().tool, build, Pull::never) : engine().why_none; });
+}
+
+Result<Lookup> stored_image_by_id(const std::string& id, const std::string& former_name) {
+  Result<Lookup> lookup = stored_image(id, Pull::never);
+  if (!lookup || lookup->image || engine().tool != Tool::docker) return lookup;
+  return result_of(id, [&]() -> Lookup {
+    const std::string& name = former_name.empty() ? id : former_name;
+    validate_reference(name);
+    const Image* image = search_containerd_store(id, name);
+    return image == nullptr ? *lookup : Lookup{.image = *image};
   });
 }
 

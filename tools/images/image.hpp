@@ -55,6 +55,8 @@ inline std::string short_id(const std::string& id) { return id.substr(id.find(':
 /// Of an archive of `docker save`, an OCI archive or an OCI layout. It is unpacked unless the cache has it, and stays there
 /// until this process ends.
 Result<Image> load_image(const std::string& path);
+/// The same for an archive that may have several images.
+Result<std::vector<Image>> load_images(const std::string& path);
 /// Only the first call for an id reads files. The image stays, also in the cache, until this process ends.
 Result<const Image*> cached_image(const std::string& id);
 

@@ -18,7 +18,9 @@ inline constexpr std::size_t kMaxLayers = 256;
 inline constexpr std::size_t kMaxEntries = 2'000'000;                  ///< of all layers, with the folders that they imply
 inline constexpr std::size_t kMaxNameBytes = std::size_t{512} << 20U;  ///< of all paths, and of links each time they are followed
 inline constexpr std::size_t kMaxDepth = 128;
-inline constexpr std::size_t kMaxLinksInPath = 40;  ///< as in Linux
+inline constexpr std::size_t kMaxLinksInPath = 40;      ///< as in Linux
+inline constexpr std::size_t kMaxCachedVersions = 5;    ///< of one name in an engine's store
+inline constexpr std::size_t kMaxSearchedImages = 100;  ///< in Docker's containerd store, for the id of a bundle's image
 
 inline void check_path_length(std::string_view path) {
   if (path.size() >= PATH_MAX) fail("a path is longer than {} bytes", PATH_MAX - 1);

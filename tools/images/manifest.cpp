@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <set>
 
+#include "sim/core/ascii.hpp"
 #include "sim/core/parse_json.hpp"
 #include "sim/core/sha256.hpp"
 #include "sim/core/tree.hpp"
@@ -33,6 +34,18 @@ Value json_of(const std::string& name, const std::string& text) {
   return *std::move(value);
 }
 
+/// The engines read JSON with Go, where the case of a field's name does not matter, and the last one counts.
+const Value& field_at(const Value& root, std::string_view path) {
+  static const Value kAbsent;
+  const std::size_t slash = path.find('/');
+  const std::string name = ascii::to_lower(path.substr(0, slash));
+  const Value* found = &kAbsent;
+  for (const auto& [key, member] : tree::members(root)) {
+    if (ascii::to_lower(key) == name) found = &member;
+  }
+  return slash == std::string_view::npos ? *found : field_at(*found, path.substr(slash + 1));
+}
+
 std::string string_in(const Value& value, std::string_view path) {
   if (value.text() == nullptr || value.text()->find('\0') != std::string::npos)
     fail("{}: found {:.100}, expected a string without NUL", path, value.to_json());
@@ -40,12 +53,12 @@ std::string string_in(const Value& value, std::string_view path) {
 }
 
 std::string string_at(const Value& root, std::string_view path) {
-  return tree::at(root, path).is_nil() ? "" : string_in(tree::at(root, path), path);
+  return field_at(root, path).is_nil() ? "" : string_in(field_at(root, path), path);
 }
 
 /// Docker takes a string for a list of one.
 std::vector<std::string> strings_at(const Value& root, std::string_view path) {
-  const Value& value = tree::at(root, path);
+  const Value& value = field_at(root, path);
   if (!value.is_nil() && value.list() == nullptr) return {string_in(value, path)};
   std::vector<std::string> out;
   for (const Value& item : tree::items(value)) out.push_back(string_in(item, path));
@@ -53,7 +66,7 @@ std::vector<std::string> strings_at(const Value& root, std::string_view path) {
 }
 
 std::vector<std::string> keys_at(const Value& root, std::string_view path) {
-  const Value& value = tree::at(root, path);
+  const Value& value = field_at(root, path);
   if (!value.is_nil() && value.map() == nullptr) fail("{}: found {:.100}, expected an object", path, value.to_json());
   std::vector<std::string> out;
   for (const auto& [key, member] : tree::members(value)) out.push_back(string_in(key, path));
@@ -61,13 +74,31 @@ std::vector<std::string> keys_at(const Value& root, std::string_view path) {
 }
 
 Duration duration_at(const Value& root, std::string_view path) {
-  const Value& value = tree::at(root, path);
+  const Value& value = field_at(root, path);
   const Duration duration{value.is_nil() ? 0 : tree::integer(value, "", -1)};
   if (duration.ns < 0) fail("{}: found {:.100}, expected nanoseconds", path, value.to_json());
   return std::min(duration, Duration::longest());
 }
 
-std::string platform_of(const Value& value) { return tree::text(value, "os", "?") + "/" + tree::text(value, "architecture", "?"); }
+std::string platform_of(const Value& value) {
+  return tree::text(field_at(value, "os"), "", "?") + "/" + tree::text(field_at(value, "architecture"), "", "?");
+}
+
+/// An index may list other content, and the OCI specification makes an unknown media type no error.
+bool is_manifest_or_index(const Value& descriptor) {
+  static const std::set<std::string> kTypes{
+      "", "application/vnd.oci.image.manifest.v1+json", "application/vnd.oci.image.index.v1+json",
+      "application/vnd.docker.distribution.manifest.v2+json", "application/vnd.docker.distribution.manifest.list.v2+json"};
+  return kTypes.contains(tree::text(descriptor, "mediaType"));
+}
+
+/// An artifact, such as a signature or a Helm chart, has a manifest too.
+bool is_image_manifest(const Value& document) {
+  static const std::set<std::string> kTypes{"", "application/vnd.oci.image.config.v1+json",
+                                            "application/vnd.docker.container.image.v1+json"};
+  return tree::has(document, "config") && !tree::has(document, "artifactType") &&
+         kTypes.contains(tree::text(document, "config/mediaType"));
+}
 
 /// `docker save` states digests only by the names of its files: HEX.json, sha256:HEX or blobs/sha256/HEX.
 Blob saved_blob(const std::string& name) {
@@ -80,7 +111,7 @@ class ManifestSearch {
  public:
   explicit ManifestSearch(const Members& members) : members_(members) {}
 
-  Manifest run() {
+  std::vector<Manifest> run() {
     if (!members_.has("manifest.json") && !members_.has("index.json"))
       fail(
           "found neither manifest.json nor index.json; expected the output of `docker save` (not of `docker export`), an OCI "
@@ -90,9 +121,9 @@ class ManifestSearch {
     if (by_variant_.empty() && !absent_.empty()) fail("the manifest {} is missing; save the image for {}", absent_, kPlatform);
     if (by_variant_.empty() && other_platforms_.empty()) fail("it holds no image");
     if (by_variant_.empty()) fail("it has no image for {}, only for {}", kPlatform, fmt::join(other_platforms_, ", "));
-    const auto& images = by_variant_.begin()->second;  // the lowest variant runs on the most processors
-    if (images.size() > 1) fail("it holds {} images for {}; save only one into a file", images.size(), kPlatform);
-    return images.begin()->second;
+    std::vector<Manifest> manifests;  // of the lowest variant, which runs on the most processors
+    for (const auto& [id, manifest] : by_variant_.begin()->second) manifests.push_back(manifest);
+    return manifests;
   }
 
  private:
@@ -129,6 +160,7 @@ class ManifestSearch {
       add(saved_blob(string_in(tree::at(saved, "Config"), "Config")), std::move(layers), variant);
     }
     for (const Value& descriptor : tree::items(document, "manifests")) {
+      if (!is_manifest_or_index(descriptor)) continue;
       const Value& platform = tree::at(descriptor, "platform");
       if (!platform.is_nil() && !accept(platform_of(platform))) continue;
       const Blob child = blob_of(descriptor);
@@ -138,7 +170,7 @@ class ManifestSearch {
         absent_ = child.digest;
       }
     }
-    if (!tree::has(document, "config") || tree::has(document, "artifactType")) return;
+    if (!is_image_manifest(document)) return;
     std::vector<Blob> layers;
     for (const Value& descriptor : tree::items(document, "layers")) layers.push_back(blob_of(descriptor));
     add(blob_of(tree::at(document, "config")), std::move(layers), variant);
@@ -193,10 +225,16 @@ Extent Members::open(const std::string& name) const {
   return folder_.empty() ? extents_.at(member_name(name)) : Extent::open(fs::path(folder_) / member_name(name));
 }
 
+std::vector<Manifest> read_manifests(const Members& members) {
+  std::vector<Manifest> manifests = ManifestSearch(members).run();
+  for (const Manifest& manifest : manifests) parse_config(manifest.config);  // a bad one must not get into the cache
+  return manifests;
+}
+
 Manifest read_manifest(const Members& members) {
-  Manifest manifest = ManifestSearch(members).run();
-  parse_config(manifest.config);  // a bad one must not get into the cache
-  return manifest;
+  const std::vector<Manifest> manifests = read_manifests(members);
+  if (manifests.size() > 1) fail("it holds {} images for {}; save only one into a file", manifests.size(), kPlatform);
+  return manifests.front();
 }
 
 ImageConfig parse_config(const std::string& json) {

@@ -36,6 +36,9 @@ struct Manifest {
   std::vector<std::string> diff_ids{};  ///< of each layer after decompression
 };
 
+/// Of each image, as after `docker save a b`. There is at least one.
+std::vector<Manifest> read_manifests(const Members& members);
+/// Of the only image.
 Manifest read_manifest(const Members& members);
 ImageConfig parse_config(const std::string& json);
 

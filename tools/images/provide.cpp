@@ -23,7 +23,7 @@ std::string provided_id(const cli::WantedImage& wanted) {
   if (wanted.id.empty()) fail("{}", image.error().what);
   if (!wanted.is_path) {
     // The name may have moved on, while the store still has the image.
-    const auto by_id = stored_image(wanted.id, Pull::never);
+    const auto by_id = stored_image_by_id(wanted.id, wanted.name);
     if (by_id && by_id->image && by_id->image->id == wanted.id) return wanted.id;
   }
   constexpr std::string_view kAdvice =

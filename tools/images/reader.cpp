@@ -40,7 +40,7 @@ Reader::Reader(Stream input, Format format) : input_(std::move(input)), archive_
   const auto on_read = [](archive*, void* self, const void** data) -> la_ssize_t {
     auto& reader = *static_cast<Reader*>(self);
     try {
-      const std::string_view bytes = reader.input_();
+      const std::string_view bytes = reader.next_input();
       *data = bytes.data();
       return static_cast<la_ssize_t>(bytes.size());
     } catch (...) {
@@ -49,7 +49,9 @@ Reader::Reader(Stream input, Format format) : input_(std::move(input)), archive_
     }
   };
   check(archive_read_open(archive_.get(), this, nullptr, on_read, nullptr));
-  if (format == Format::compressed) next_entry();
+  if (format == Format::tar) return;
+  next_entry();
+  data_end_ = 0;
 }
 
 Reader::Reader(const File& file) : archive_(archive_read_new(), archive_read_free) {
@@ -58,6 +60,17 @@ Reader::Reader(const File& file) : archive_(archive_read_new(), archive_read_fre
   archive_read_support_format_tar(archive_.get());
   if (archive_read_open_fd(archive_.get(), file.fd(), kBlock) != ARCHIVE_OK)
     fail("this is not a tar archive; expected the output of `docker save`, an OCI archive or an OCI layout");
+}
+
+// Go's archive/tar, and so each engine, reads a tar that ends without the padding of its last file. libarchive needs it.
+std::string_view Reader::next_input() {
+  static constexpr std::array<char, 512> kZeroBlock{};
+  const std::uint64_t padded_end = (data_end_ + kZeroBlock.size() - 1) / kZeroBlock.size() * kZeroBlock.size();
+  std::string_view bytes = input_();
+  if (bytes.empty() && input_bytes_ >= data_end_ && input_bytes_ < padded_end)
+    bytes = {kZeroBlock.data(), padded_end - input_bytes_};
+  input_bytes_ += bytes.size();
+  return bytes;
 }
 
 void Reader::check(int status) const {
@@ -77,6 +90,7 @@ std::optional<Reader::Entry> Reader::next_entry() {
   in_entry_ = status != ARCHIVE_EOF;
   if (!in_entry_) return std::nullopt;
   if (archive_entry_pathname(entry) == nullptr) fail("an entry has no name");
+  data_end_ = position() + static_cast<std::uint64_t>(archive_entry_size(entry));
   return Entry{.path = archive_entry_pathname(entry),
                .hardlink = archive_entry_hardlink(entry),
                .symlink = archive_entry_symlink(entry),

@@ -110,11 +110,14 @@ class Reader {
 
  private:
   void check(int status) const;
+  std::string_view next_input();
 
   Stream input_;
   std::exception_ptr input_failure_;  ///< it must not pass through libarchive's frames
   std::shared_ptr<archive> archive_;
   bool in_entry_ = false;
+  std::uint64_t input_bytes_ = 0;
+  std::uint64_t data_end_ = 0;  ///< of the current entry of a tar, in the input
 };
 
 }  // namespace sim::images

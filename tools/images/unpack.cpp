@@ -1,6 +1,7 @@
 #include "tools/images/unpack.hpp"
 
 #include <filesystem>
+#include <vector>
 
 #include "tools/host/os/terminal.hpp"
 #include "tools/images/cache.hpp"
@@ -50,9 +51,14 @@ void unpack_layer(const Extent& blob, const std::string& diff_id, FileTree& file
     fail("its content has the digest {}, but the configuration has the diff_id {}", digest, diff_id);
 }
 
-const Image& unpack_members(const Members& members, const std::string& source) {
-  const Manifest manifest = read_manifest(members);
-  return add_to_cache(manifest, source, [&](FileTree& files) { apply_layers(members, manifest, source, files); });
+enum class Count : std::uint8_t { one, any };
+using Images = std::vector<const Image*>;
+
+Images unpack_members(const Members& members, const std::string& source, Count count) {
+  Images images;
+  for (const Manifest& manifest : count == Count::one ? std::vector{read_manifest(members)} : read_manifests(members))
+    images.push_back(&add_to_cache(manifest, source, [&](FileTree& files) { apply_layers(members, manifest, source, files); }));
+  return images;
 }
 
 /// It changes whenever the file does.
@@ -71,6 +77,22 @@ Extent decompress_into(File file, Reader& decompressor, const std::string& sourc
     write_at(file, block.offset, block.bytes);
   }
   return Extent::of(std::move(file));
+}
+
+Images unpack_path(const std::string& path, const std::string& source, Count count) {
+  if (std::error_code none; std::filesystem::is_directory(path, none)) return unpack_members(Members(path), source, count);
+  const Extent file = Extent::open(path);
+  Reader decompressor(file.stream(), Reader::Format::compressed);
+  if (!decompressor.is_compressed()) return unpack_members(Members(file), source, count);
+
+  // The manifest may come last, and the layers in any order.
+  const std::string identity = identity_of(*file.file);
+  if (const Image* image = find_by_alias(identity)) return {image};
+  const Scratch scratch;
+  const Extent tar = decompress_into(create_file(scratch.path() + "/image.tar"), decompressor, source);
+  Images images = unpack_members(Members(tar), source, count);
+  if (images.size() == 1) add_alias(identity, *images.front());
+  return images;
 }
 
 }  // namespace
@@ -92,21 +114,14 @@ void apply_layers(const Members& members, const Manifest& manifest, const std::s
   }
 }
 
-const Image& unpack(const std::string& path, const std::string& source) {
-  if (std::error_code none; std::filesystem::is_directory(path, none)) return unpack_members(Members(path), source);
-  const Extent file = Extent::open(path);
-  Reader decompressor(file.stream(), Reader::Format::compressed);
-  if (!decompressor.is_compressed()) return unpack_members(Members(file), source);
+const Image& unpack(const std::string& path, const std::string& source) { return *unpack_path(path, source, Count::one).front(); }
 
-  // The manifest may come last, and the layers in any order.
-  const std::string identity = identity_of(*file.file);
-  if (const Image* image = find_by_alias(identity)) return *image;
-  const Scratch scratch;
-  const Extent tar = decompress_into(create_file(scratch.path() + "/image.tar"), decompressor, source);
-  const Members members(tar);
-  const Image& image = unpack_members(members, source);
-  add_alias(identity, image);
-  return image;
+Result<std::vector<Image>> load_images(const std::string& path) {
+  return result_of(path, [&] {
+    std::vector<Image> images;
+    for (const Image* image : unpack_path(path, path, Count::any)) images.push_back(*image);
+    return images;
+  });
 }
 
 Result<Image> load_image(const std::string& path) {

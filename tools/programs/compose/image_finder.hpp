@@ -6,11 +6,15 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "tools/images/engine.hpp"
 #include "tools/manifests/compose.hpp"
 
 namespace sim::servers::compose {
+
+/// As Compose finds it: COMPOSE_PROJECT_NAME, the top-level `name`, or else the name of the project's folder, each normalised.
+std::string project_name(const manifests::compose::Project& project);
 
 struct FoundImage {
   std::optional<images::Image> image{};  ///< a dry run leaves one without an id, in place of a build
@@ -24,7 +28,8 @@ class ImageFinder {
   struct Options {
     images::Pull pull = images::Pull::never;
     bool builds = true;
-    std::string why_no_engine{};  ///< if it is not empty, only --image gives an image
+    std::string why_no_engine{};                    ///< if it is not empty, only --image gives an image
+    std::string results_folder = "faultline-test";  ///< no build sees it, since each run changes it
   };
   explicit ImageFinder(Options options) : options_(std::move(options)) {}
 
@@ -35,13 +40,20 @@ class ImageFinder {
 
  private:
   FoundImage from_store(const manifests::compose::Draft& draft) const;
-  FoundImage from_build(const manifests::compose::Draft& draft, const std::string& tag);
+  FoundImage from_build(const manifests::compose::Draft& draft, manifests::compose::Project& project,
+                        const std::map<std::string, std::string>& files);
+  FoundImage from_earlier_build(const manifests::compose::Draft& draft, const manifests::compose::Project& project,
+                                const std::string& why_unbuilt) const;
+  /// Puts images in place of the contexts `service:NAME`. Returns why one is not at hand, or else nothing.
+  std::string resolve_service_contexts(images::Build& build, const manifests::compose::Field& where,
+                                       manifests::compose::Project& project, const std::map<std::string, std::string>& files);
   Result<images::Lookup> run_build(images::Build build, const std::string& inline_text) const;
   images::Pull pull_for(const manifests::compose::Draft& draft) const;
 
   Options options_;
   std::map<std::string, FoundImage> found_;               // by service
   std::map<std::vector<std::string>, FoundImage> built_;  // by the inputs of the build
+  std::set<std::string> building_;                        // the services that wait for the image of another
   std::set<std::string> unset_;
   std::set<std::string> consulted_;
 };
