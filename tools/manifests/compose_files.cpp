@@ -70,7 +70,7 @@ std::filesystem::path logical_folder(const std::filesystem::path& folder) {
   const char* pwd = std::getenv("PWD");
   std::filesystem::path real = cli::real_folder(folder);
   for (const std::filesystem::path& current : {std::filesystem::path(pwd == nullptr ? "" : pwd), cli::real_folder("")}) {
-    const std::filesystem::path logical = (current / folder / "").lexically_normal().parent_path();
+    std::filesystem::path logical = (current / folder / "").lexically_normal().parent_path();
     if (logical.is_absolute() && std::filesystem::equivalent(logical, real, none)) return logical;
   }
   return real;
