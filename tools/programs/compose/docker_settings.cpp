@@ -15,7 +15,7 @@ using manifests::compose::Draft;
 using manifests::compose::Field;
 
 /// Compose allows a list and a mapping for these fields. An entry of a mapping becomes KEY=VALUE.
-Words assignments_in(const Field& field) {
+Words entries_in(const Field& field) {
   Words entries;
   for (const Field& layer : field.layers()) {
     if (layer.value->map() == nullptr) {
@@ -38,7 +38,7 @@ void add_names(const ServiceInput& input, Service& service) {
   for (const char* key : {"hostname", "domainname"}) {
     if (const auto name = fields[key].text()) tree::put(service.config, key, *name);
   }
-  for (std::string entry : assignments_in(fields["extra_hosts"])) {
+  for (std::string entry : entries_in(fields["extra_hosts"])) {
     std::ranges::replace(entry, '=', ':');
     std::erase_if(entry, [](char c) { return c == '[' || c == ']'; });
     tree::append(service.config, "extra_hosts", entry);
@@ -117,7 +117,7 @@ void add_limits(const Field& fields, Service& service) {
     const auto bound = [&](const char* key) { return (limit.value->map() == nullptr ? limit : limit[key]).text().value_or(""); };
     tree::append(service.config, "ulimits", fmt::format("{}={}:{}", name, bound("soft"), bound("hard")));
   }
-  for (const std::string& entry : assignments_in(fields["sysctls"])) tree::append(service.config, "sysctls", entry);
+  for (const std::string& entry : entries_in(fields["sysctls"])) tree::append(service.config, "sysctls", entry);
   for (const char* key : {"cap_add", "cap_drop"}) {
     for (const Field& capability : fields[key].items()) tree::append(service.config, key, capability.text().value_or(""));
   }

@@ -37,7 +37,8 @@ void read_project(Project& project, const std::vector<cli::TextFile>& files, con
   std::vector<yaml::Document> documents;
   manifests::add_documents(documents, files, errors);
   for (const yaml::Document& document : documents) {
-    if (!tree::has(document.value, "services") && !tree::has(document.value, "include"))
+    const bool is_override = &document != documents.data();
+    if (!is_override && !tree::has(document.value, "services") && !tree::has(document.value, "include"))
       errors.push_back(document.mistake("", "this is no compose file: it has no \"services\""));
     if (errors.empty()) project.add(document);
   }

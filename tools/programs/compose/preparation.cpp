@@ -4,7 +4,8 @@
 
 #include "sim/check/failure.hpp"
 #include "sim/core/tree.hpp"
-#include "tools/host/os/heard.hpp"
+
+#include "tools/host/files/scenario_document.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/programs/compose/defaults.hpp"
 #include "tools/programs/compose/image_finder.hpp"
@@ -44,7 +45,8 @@ class Preparer {
         defaults_(defaults_of(options)),
         finder_({.pull = options.pull ? images::Pull::missing : images::Pull::never,
                  .builds = !options.dry_run,
-                 .why_no_engine = defaults_.uses_engine || options.pull ? "" : "--defaults " + options.defaults}) {}
+                 .why_no_engine = defaults_.uses_engine || options.pull ? "" : "--defaults " + options.defaults,
+                 .results_folder = options.sweep.out}) {}
 
   std::optional<Preparation> prepare() && {
     out_.plan = plan_of(*files_, *options_, &finder_);

@@ -12,15 +12,15 @@ namespace sim::servers::compose {
 namespace {
 
 /// From the last sign of progress. It also bounds the wait for a port that is never used.
-constexpr Duration kMaxStartTime = 120_s;
+constexpr Duration kMaxWait = 120_s;
 /// How long the application is watched once it has started: long enough for three rare heartbeats, or just for the requests.
 constexpr Duration kLongWatch = 120_s;
 constexpr Duration kShortWatch = 20_s;
 /// A test without the nemesis starts soon, so it waits only for jobs that end so soon after all services are ready.
-constexpr Duration kJobTakes = 5_s;
+constexpr Duration kQuickJob = 5_s;
 
 /// When all nodes of a service had first reached that state.
-struct Milestones {
+struct Stages {
   std::optional<Time> ready{};
   std::optional<Time> listening{};
   std::optional<Time> uses_port{};  ///< one that it declares, also on loopback alone
@@ -42,14 +42,14 @@ Value survey_scenario(Plan plan, const Traffic& traffic) {
 class Surveyor {
  public:
   Surveyor(const Plan& plan, const cli::TestOptions& options, LiveRun& live)
-      : plan_(&plan), live_(&live), is_brief_(options.no_nemesis), milestones_(plan.services.size()) {}
+      : plan_(&plan), live_(&live), is_brief_(options.no_nemesis), stages_(plan.services.size()) {}
 
   void run() {
     const cli::Waiting waiting("starting the services, and watching them without faults");
     while (!live_->has_failed() && live_->now() < end()) {
       live_->tick();
       talks_.note(*plan_, *live_);
-      for (std::size_t i = 0; i < milestones_.size(); ++i) note_milestones(i);
+      for (std::size_t i = 0; i < stages_.size(); ++i) note_stages(i);
     }
   }
 
@@ -57,8 +57,8 @@ class Surveyor {
   bool is_sound() const {
     const auto is_well = [&](NodeId node) { return !live_->server(node).why_not_ready({}) && !live_->server(node).last_end(); };
     const auto all_are_well = [&](const PlannedService& service) { return std::ranges::all_of(live_->nodes(service), is_well); };
-    for (std::size_t i = 0; i < milestones_.size(); ++i) {
-      if (declares_port(i) && milestones_[i].uses_port && !still_listens(i)) return false;
+    for (std::size_t i = 0; i < stages_.size(); ++i) {
+      if (declares_port(i) && stages_[i].uses_port && !still_listens(i)) return false;
     }
     return !live_->has_failed() && std::ranges::all_of(plan_->services, all_are_well);
   }
@@ -68,9 +68,9 @@ class Surveyor {
 
   Observed observed() const {
     Observed out{.start = started() - Time{}};
-    for (std::size_t i = 0; i < milestones_.size(); ++i) {
+    for (std::size_t i = 0; i < stages_.size(); ++i) {
       const std::string& name = plan_->services[i].name;
-      const Milestones& reached = milestones_[i];
+      const Stages& reached = stages_[i];
       if (is_job(reached)) out.finished.insert(name);
       if (reached.listening && !reached.finished && still_listens(i)) out.listening.insert(name);
       out.habits[name] = {.may_finish = reached.finished || !is_sound(),
@@ -90,17 +90,17 @@ class Surveyor {
     return std::ranges::all_of(live_->nodes(plan_->services[i]), [&](NodeId node) { return live_->server(node).listens(); });
   }
 
-  void note_milestones(std::size_t i) {
+  void note_stages(std::size_t i) {
     const std::span<const NodeId> nodes = live_->nodes(plan_->services[i]);
-    const auto note = [&](std::optional<Time>& milestone, const auto& has_reached) {
+    const auto note = [&](std::optional<Time>& stage, const auto& has_reached) {
       const auto has = [&](NodeId node) { return has_reached(live_->server(node)); };
-      if (!milestone && !nodes.empty() && std::ranges::all_of(nodes, has)) milestone = live_->now();
+      if (!stage && !nodes.empty() && std::ranges::all_of(nodes, has)) stage = live_->now();
     };
     const Value::List& published = tree::items(config(i), "published");
     const auto is_declared = [&](kernel::Endpoint listener) {
       return published.empty() || std::ranges::count(published, Value(std::to_string(listener.port))) > 0;
     };
-    Milestones& reached = milestones_[i];
+    Stages& reached = stages_[i];
     note(reached.ready, [](const Server& server) { return !server.why_not_ready({}); });
     note(reached.listening, [](const Server& server) { return server.listens(); });
     note(reached.uses_port, [&](const Server& server) { return std::ranges::any_of(server.listeners(), is_declared); });
@@ -110,18 +110,18 @@ class Surveyor {
 
   Time last_ready() const {
     Time last{};
-    for (const Milestones& reached : milestones_) last = std::max(last, reached.ready.value_or(Time{}));
+    for (const Stages& reached : stages_) last = std::max(last, reached.ready.value_or(Time{}));
     return last;
   }
 
-  bool is_job(const Milestones& reached) const {
-    return reached.finished && (!is_brief_ || *reached.finished <= last_ready() + kJobTakes);
+  bool is_job(const Stages& reached) const {
+    return reached.finished && (!is_brief_ || *reached.finished <= last_ready() + kQuickJob);
   }
 
   Time started() const {
     Time last = last_ready();
-    for (std::size_t i = 0; i < milestones_.size(); ++i) {
-      const Milestones& reached = milestones_[i];
+    for (std::size_t i = 0; i < stages_.size(); ++i) {
+      const Stages& reached = stages_[i];
       last = std::max({last, reached.listening.value_or(Time{}), reached.set_up.value_or(Time{})});
       if (declares_port(i)) last = std::max(last, reached.uses_port.value_or(Time{}));
       if (is_job(reached)) last = std::max(last, *reached.finished);
@@ -131,12 +131,12 @@ class Surveyor {
 
   Time end() const {
     Duration wait = is_brief_ ? kShortWatch : kLongWatch;
-    for (std::size_t i = 0; i < milestones_.size(); ++i) {
-      const Milestones& reached = milestones_[i];
+    for (std::size_t i = 0; i < stages_.size(); ++i) {
+      const Stages& reached = stages_[i];
       for (const NodeId node : live_->nodes(plan_->services[i])) {
         const Config& own = live_->server(node).config();
-        if (!reached.ready) wait = std::max(wait, kMaxStartTime + own.health_start_period + own.health_interval);
-        if (declares_port(i) && !reached.uses_port) wait = std::max(wait, kMaxStartTime);
+        if (!reached.ready) wait = std::max(wait, kMaxWait + own.health_start_period + own.health_interval);
+        if (declares_port(i) && !reached.uses_port) wait = std::max(wait, kMaxWait);
       }
     }
     return started() + wait;
@@ -145,7 +145,7 @@ class Surveyor {
   const Plan* plan_;
   LiveRun* live_;
   bool is_brief_;
-  std::vector<Milestones> milestones_;  // as the plan's services
+  std::vector<Stages> stages_;  // as the plan's services
   TalkLog talks_;
 };
 
