@@ -1,5 +1,7 @@
 #include "tools/programs/compose/live_run.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 
@@ -27,13 +29,19 @@ std::string name_of(const PlannedRequest& planned) {
   return planned.request.method + " " + planned.system + planned.request.target();
 }
 
-Value without_test(const Plan& plan) {
+Value without_test(const Plan& plan, const cli::SweepOptions& sweep) {
   Value document = plan.scenario;
+  for (const std::string& set : sweep.sets) {
+    if (!is_about_seeds(set)) set_member(document, set);  // the loader of the whole scenario reports a mistake
+  }
   tree::erase(document, "nemesis");
   tree::erase(document, "promises");
-  // Its system stays, so that `--set` means the same ones.
   for (std::size_t i = 0; i < plan.services.size(); ++i) {
-    if (plan.services[i].is_test) tree::put(tree::list_at(document, "systems")[i], "nodes", std::int64_t{0});
+    if (!plan.services[i].is_test) continue;
+    const std::string claim = plan.services[i].system + ".service-returns";
+    tree::put(document, fmt::format("systems/{}/config/start_at", i), to_text(manifests::compose::kLongestRun));
+    tree::append(document, "skip", claim);
+    tree::erase(document, "within/" + claim);
   }
   Value::List& clients = tree::list_at(document, "clients");
   std::erase_if(clients, [](const Value& group) { return tree::text(group, "workload") != "http"; });
@@ -41,23 +49,25 @@ Value without_test(const Plan& plan) {
   return document;
 }
 
-std::optional<Scenario> open_without_test(const Value& document, const cli::SweepOptions& sweep, const Registry& registry) {
-  std::vector<std::string> sets = sweep.sets;
-  std::erase_if(sets, is_about_seeds);
-  if (!cli::make_folder(sweep.out)) return std::nullopt;  // paths may be relative to it
-  return cli::open_scenario(sweep.out + "/scenario.json", document.to_json(), sets, registry);
+std::optional<Scenario> open_in_folder(const Value& document, const cli::SweepOptions& sweep, const Registry& registry) {
+  if (!cli::make_folder(sweep.out)) return std::nullopt;
+  return cli::open_scenario(sweep.out + "/scenario.json", document.to_json(), {}, registry);
 }
 
 std::unique_ptr<LiveRun> LiveRun::open(Value document, const cli::SweepOptions& sweep, std::uint64_t seed,
                                        const Registry& registry) {
   tree::put(document, "duration", to_text(manifests::compose::kLongestRun));
   tree::put(document, "quiet", "0s");
-  std::optional<Scenario> scenario = open_without_test(document, sweep, registry);
+  std::optional<Scenario> scenario = open_in_folder(document, sweep, registry);
   return scenario ? std::make_unique<LiveRun>(*std::move(scenario), seed) : nullptr;
 }
 
 LiveRun::LiveRun(Scenario scenario, std::uint64_t seed)
     : scenario_(std::move(scenario)), run_(scenario_, seed, {.claims = false, .history = false}) {}
+
+std::span<const NodeId> LiveRun::nodes(const PlannedService& service) const {
+  return service.is_test ? std::span<const NodeId>() : world().directory().members(service.system);
+}
 
 // A run would go on to its next event, however late that is. So this steps the world.
 void LiveRun::tick() {

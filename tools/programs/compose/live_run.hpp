@@ -29,10 +29,11 @@ struct Answer {
 /// "GET web:8000/orders".
 std::string name_of(const PlannedRequest& planned);
 
-/// The plan's scenario without the test, the test commands, the nemesis and the promises.
-Value without_test(const Plan& plan);
-/// For such a document. It gets those of the user's `--set` that still apply. Nothing: a mistake, which is reported.
-std::optional<Scenario> open_without_test(const Value& document, const cli::SweepOptions& sweep, const Registry& registry);
+/// The plan's scenario without the test commands, the nemesis and the promises, and with those of the user's `--set` that still
+/// apply. Its test never starts.
+Value without_test(const Plan& plan, const cli::SweepOptions& sweep);
+/// As if it lay in the folder of results. Nothing: a mistake, which is reported.
+std::optional<Scenario> open_in_folder(const Value& document, const cli::SweepOptions& sweep, const Registry& registry);
 
 class LiveRun {
  public:
@@ -52,7 +53,8 @@ class LiveRun {
   Time now() const { return run_.world().now(); }
   World& world() { return run_.world(); }
   const World& world() const { return run_.world(); }
-  std::span<const NodeId> nodes(const PlannedService& service) const { return world().directory().members(service.system); }
+  /// None of the test.
+  std::span<const NodeId> nodes(const PlannedService& service) const;
   const Server& server(NodeId node) const { return *world().node_as<Server>(node); }
   /// By name_of() the request.
   const std::map<std::string, std::vector<Answer>>& answers() const { return answers_; }

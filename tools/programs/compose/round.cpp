@@ -42,6 +42,7 @@ class Round {
     inject(fault, watch);
     const Time repaired = live_->now();
     wait(watch, repaired + std::min(plan().patience, kFirstWait + longest_health_interval()));
+    failed_after_ = watch.is_hopeless() ? live_->now() - repaired : Duration{};
     Cell cell{.fault = fault};
     if (!watch.has_recovered()) {
       if (!accuse(cell, {at(fault, plan().faults_begin)}, input_->seed)) return std::nullopt;
@@ -80,7 +81,7 @@ class Round {
   /// False: a mistake. There is no live run either if the application does not start.
   bool start() {
     chain_.clear();
-    live_ = LiveRun::open(without_test(plan()), input_->sweep, input_->seed, input_->registry);
+    live_ = LiveRun::open(without_test(plan(), input_->sweep), input_->sweep, input_->seed, input_->registry);
     if (!live_) return false;
     while (live_->now() < plan().faults_begin) live_->tick();
     Watch watch(plan(), *live_, nullptr);
@@ -102,7 +103,7 @@ class Round {
   }
 
   void wait(Watch& watch, Time until) {
-    while (!watch.has_recovered() && !live_->has_failed() && live_->now() < until) {
+    while (!watch.has_recovered() && !watch.is_hopeless() && live_->now() < until) {
       live_->tick();
       watch.look();
     }
@@ -138,15 +139,14 @@ class Round {
   }
 
   std::optional<Trial> try_faults(const std::vector<PlainFault>& faults, std::uint64_t seed) const {
-    Value document = without_test(plan());
+    Value document = without_test(plan(), input_->sweep);
     for (const PlainFault& fault : faults) tree::append(document, "faults", fault.entry());
     // It lasts until the live run's failure, if there was one. A copy goes on for what is still missing at the end.
     const Time repaired = faults.back().at + faults.back().lasts;
-    const Duration seen_after = live_->has_failed() ? live_->now() - last_repair_ : Duration{};
-    const Duration quiet = seen_after + plan().recovery + http::kStableFor;
+    const Duration quiet = failed_after_ + plan().recovery + http::kStableFor;
     tree::put(document, "duration", to_text(repaired + quiet - Time{}));
     tree::put(document, "quiet", to_text(quiet));
-    std::optional<Scenario> scenario = open_without_test(document, input_->sweep, input_->registry);
+    std::optional<Scenario> scenario = open_in_folder(document, input_->sweep, input_->registry);
     if (!scenario) return std::nullopt;
     Trial trial{.scenario = *std::move(scenario)};
     Run run(trial.scenario, seed);
@@ -158,7 +158,6 @@ class Round {
 
   /// Gives the cell a cause if those faults violate a claim. False: a mistake.
   bool accuse(Cell& cell, const std::vector<PlainFault>& faults, std::uint64_t seed) {
-    last_repair_ = cell.fault.at + cell.fault.lasts;
     const std::optional<Trial> trial = try_faults(faults, seed);
     if (!trial || trial->report.violation() == nullptr) return trial.has_value();
     const std::vector<explore::ClaimName> claims = explore::claims_of(trial->scenario);
@@ -177,7 +176,7 @@ class Round {
   const RoundInput* input_;
   std::unique_ptr<LiveRun> live_;  // nullptr: the next fault needs a new start
   std::vector<PlainFault> chain_;  // that it has had
-  Time last_repair_{};
+  Duration failed_after_{};  // from the end of its last fault to the end of a service
   bool can_start_ = true;
 };
 

@@ -29,14 +29,14 @@ struct Stages {
 };
 
 /// Its services count as ready without their ports, so that an unused port stops nothing. Databases have a real first start.
-Value survey_scenario(Plan plan, const Traffic& traffic) {
+Value survey_scenario(Plan plan, const Traffic& traffic, const cli::SweepOptions& sweep) {
   for (Value& system : tree::list_at(plan.scenario, "systems")) {
     tree::erase(system, "config/listens");
     tree::erase(system, "config/published");
     if (tree::text(system, "config/reuse") == "first-start") tree::erase(system, "config/reuse");
   }
   plan.scenario = with_traffic(plan.scenario, traffic);
-  return without_test(plan);
+  return without_test(plan, sweep);
 }
 
 class Surveyor {
@@ -154,7 +154,7 @@ class Surveyor {
 std::optional<Survey> survey(const Plan& plan, const cli::TestOptions& options, std::uint64_t seed, const Registry& registry) {
   Traffic traffic = plan.traffic;
   for (;;) {
-    std::unique_ptr<LiveRun> live = LiveRun::open(survey_scenario(plan, traffic), options.sweep, seed, registry);
+    std::unique_ptr<LiveRun> live = LiveRun::open(survey_scenario(plan, traffic, options.sweep), options.sweep, seed, registry);
     if (!live) return std::nullopt;
     Surveyor surveyor(plan, options, *live);
     surveyor.run();

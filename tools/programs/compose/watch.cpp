@@ -34,6 +34,10 @@ void Watch::look_at_node(const PlannedService& service, NodeId node) {
     const std::string& what = server.fatal_failure()->what;
     return note(service, Kind::ended, what.substr(what.find(' ') + 1), now);
   }
+  if (server.has_finished() && service.must_run_on) {
+    has_lost_service_ = true;
+    return note(service, Kind::ended, "exited with code 0", now);
+  }
   if (server.last_end() && !server.runs()) note(service, Kind::ended, server.last_end()->what + " and was restarted", now);
   if (&service == target_ && !repaired_) return;
   if (server.health().status() == HealthMonitor::Status::unhealthy && server.health().failing_streak() > 0)
@@ -49,7 +53,7 @@ void Watch::look_at_node(const PlannedService& service, NodeId node) {
 std::string Watch::lack_of_node(const PlannedService& service, NodeId node) const {
   const Server& server = live_->server(node);
   if (server.fatal_failure()) return server.fatal_failure()->what;
-  if (server.has_finished()) return {};
+  if (server.has_finished()) return service.must_run_on ? service.name + " has ended" : "";
   const std::string subject = service.name + " ";
   if (server.last_end()) return subject + server.last_end()->what;
   if (const std::optional<Unready> unready = server.why_not_ready(*repaired_)) return subject + unready->predicate;

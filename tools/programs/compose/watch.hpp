@@ -33,7 +33,9 @@ class Watch {
 
   /// Whether all has been as without faults for a while.
   bool has_recovered() const;
-  /// What is not, as a sentence.
+  /// Whether a service has ended for good.
+  bool is_hopeless() const { return has_lost_service_ || live_->has_failed(); }
+  /// What is not as without faults, as a sentence.
   const std::string& lack() const { return lack_; }
   /// At most one for each service.
   std::vector<Suffering> sufferings() const;
@@ -52,6 +54,7 @@ class Watch {
   const PlannedService* target_;
   Time began_;
   std::optional<Time> repaired_;
+  bool has_lost_service_ = false;
   Time lacked_at_{};
   std::string lack_;
   std::map<std::string, std::size_t> answers_seen_;  // by request
