@@ -133,6 +133,11 @@ real_servers() {
     sh "$checkout/tests/servers/examples.sh" 5 redis etcd nats postgres zookeeper own counter
 }
 
+# Twelve common mistakes, and their correct twins.
+applications() {
+  FAULTLINE_SOURCE_DIR=$checkout SIMULATE=$checkout/build/release/bin/simulate sh "$checkout/tests/applications/run.sh" -- --seeds 1..3
+}
+
 other_servers() {
   install_conda_packages
   CONDA=$conda_prefix FAULTLINE_SOURCE_DIR=$checkout SIMULATE=$checkout/build/release/bin/simulate sh "$checkout/tests/servers/others.sh"

@@ -83,6 +83,11 @@ foreach(folder IN ITEMS etcd redis)
   set_tests_properties(servers.${folder} PROPERTIES LABELS long TIMEOUT 900 PROCESSORS 2)
 endforeach()
 
+# Containers beside Docker. CI's full tier also runs the benchmark of applications.
+faultline_script_test(containers.probes ${CMAKE_CURRENT_SOURCE_DIR}/containers/probes.sh)
+faultline_script_test(containers.cases ${CMAKE_CURRENT_SOURCE_DIR}/containers/cases.sh)
+set_tests_properties(containers.probes containers.cases PROPERTIES LABELS long TIMEOUT 900)
+
 # Container images: archives, the cache and the engines.
 add_executable(images_probe images/probe.cpp)
 faultline_common(images_probe EXCEPTIONS)
@@ -249,6 +254,9 @@ if(FAULTLINE_SANITIZE MATCHES fuzzer)
       target_link_libraries(fuzz_${stem} PRIVATE sim_shrink)
     elseif(stem STREQUAL "http")
       target_link_libraries(fuzz_${stem} PRIVATE tools_programs_http)
+    elseif(stem STREQUAL "discovery")
+      target_sources(fuzz_${stem} PRIVATE ../tools/programs/servers/discovery.cpp ../tools/programs/compose/health_requests.cpp)
+      target_link_libraries(fuzz_${stem} PRIVATE tools_programs_http fmt::fmt)
     elseif(stem STREQUAL "baselines")
       target_sources(fuzz_${stem} PRIVATE ../tools/drill/baseline.cpp ../tools/sweep/baseline/comments.cpp
                      ../tools/drill/baseline_file.cpp ../tools/drill/rules.cpp)

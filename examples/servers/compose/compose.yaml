@@ -4,6 +4,7 @@ services:
     command: --appendonly yes
     healthcheck:
       test: [CMD, redis-cli, ping]
+      interval: 2s
   worker:
     image: python:3
     command: python3 /app/worker.py

@@ -7,12 +7,16 @@ services:
       - ./schema.sql:/docker-entrypoint-initdb.d/schema.sql:ro
     healthcheck:
       test: [CMD, pg_isready, --host, 127.0.0.1, --username, postgres]
+      start_period: 30s
+      start_interval: 1s
     restart: always
   queue:
     image: redis:7
     command: --appendonly yes --appendfsync always
     healthcheck:
       test: [CMD, redis-cli, ping]
+      start_period: 30s
+      start_interval: 1s
     restart: always
   web:
     build: .

@@ -143,10 +143,14 @@ Exit end_after_round(const Prelude& prelude, const SweepOptions& sweep, const Re
   return why.empty() ? Exit::violated : Exit::usage;
 }
 
+bool wants_faults(const TestOptions& options) {
+  return !options.no_nemesis && std::ranges::count(options.sweep.sets, "nemesis.until=0s") == 0;
+}
+
 Exit round_and_seeds(Preparation& prepared, const TestOptions& options, SweepOptions sweep, Baseline& baseline,
                      const Registry& registry, Ranks& ranks) {
   Prelude prelude{.caveats = prepared.plan.traffic.undecided};
-  const bool has_round = servers::compose::defaults_of(options).surveys && !options.no_nemesis && !baseline.of_rehearsal;
+  const bool has_round = servers::compose::defaults_of(options).surveys && wants_faults(options) && !baseline.of_rehearsal;
   if (has_round && options.no_round) prelude.caveats.add_not_checked({.what = "the round of plain faults (--no-round)"});
   if (has_round && !options.no_round) {
     const std::optional<double> limit = seconds_of_limit(sweep.time_limit);

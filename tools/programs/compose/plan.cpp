@@ -390,12 +390,9 @@ class Planner {
   std::set<std::string> unreached_dependencies() const {
     std::set<std::string> names;
     for (const PlannedService& service : out_.services) {
-      const auto needs_it = [&](const PlannedService& other) {
-        return &other != &service && !other.is_job &&
-               (other.dependencies.contains(service.name) || other.habits.contacted.contains(service.system));
-      };
+      const auto needs_it = [&](const PlannedService& other) { return other.needs(service); };
       const auto reaches_it = [&](const PlannedService& other) { return other.habits.reached.contains(service.system); };
-      if (!service.is_job && std::ranges::any_of(out_.services, needs_it) && std::ranges::none_of(out_.services, reaches_it))
+      if (std::ranges::any_of(out_.services, needs_it) && std::ranges::none_of(out_.services, reaches_it))
         names.insert(service.name);
     }
     return names;

@@ -34,6 +34,12 @@ struct PlannedService {
   bool must_run_on = false;      ///< only because it does so without faults
   bool needs_own_image = false;  ///< of a test: its failure proves nothing if it is a stand-in
   Habits habits{};
+
+  /// Whether it runs on beside that server, and has connected to it or names it as a dependency.
+  bool needs(const PlannedService& server) const {
+    const bool has_named = dependencies.contains(server.name) && server.listens;
+    return this != &server && !is_job && !server.is_job && (has_named || habits.contacted.contains(server.system));
+  }
 };
 
 struct Plan {

@@ -49,7 +49,7 @@ class Round {
       if (!cell.cause) wait(watch, repaired + plan().patience);
     }
     if (watch.has_recovered()) {
-      note_lost_connections(cell, watch, repaired);
+      note_unheard(cell, watch, repaired);
       chain_.push_back(fault);
     } else if (!cell.cause && !accuse_after_longer_run(cell, watch)) {
       return std::nullopt;
@@ -109,15 +109,18 @@ class Round {
     }
   }
 
-  void note_lost_connections(Cell& cell, const Watch& watch, Time repaired) {
-    while (!watch.disconnected().empty() && live_->now() < repaired + kReconnectTime) live_->tick();
-    const std::vector<std::string> names = watch.disconnected();
-    if (names.empty()) return;
+  void note_unheard(Cell& cell, const Watch& watch, Time repaired) {
+    const PlannedService& target = *cell.fault.service;
+    const auto was_connected = [&](const PlannedService* service) { return service->habits.connected.contains(target.system); };
+    while (std::ranges::any_of(watch.unheard(), was_connected) && live_->now() < repaired + kReconnectTime) live_->tick();
+    std::vector<std::string> clauses;
+    for (const PlannedService* service : watch.unheard()) {
+      const char* const predicate = was_connected(service) ? "has not reconnected to" : "has not used";
+      clauses.push_back(fmt::format("{} {} {}", service->name, predicate, target.name));
+    }
+    if (clauses.empty()) return;
     cell.result = Cell::Result::not_judged;
-    cell.verdict = fmt::format(
-        "{0} has not connected to {1} again, which a lazy pool need not. A request to {0} that needs {1} "
-        "would decide (--request), and so would a test",
-        fmt::join(names, ", "), cell.fault.service->name);
+    cell.verdict = fmt::format("{}. A request that needs {} would decide", fmt::join(clauses, "; "), target.name);
   }
 
   // The application may have to be warm, or worn by the earlier faults.
@@ -176,7 +179,7 @@ class Round {
   const RoundInput* input_;
   std::unique_ptr<LiveRun> live_;  // nullptr: the next fault needs a new start
   std::vector<PlainFault> chain_;  // that it has had
-  Duration failed_after_{};  // from the end of its last fault to the end of a service
+  Duration failed_after_{};        // from the end of its last fault to the end of a service
   bool can_start_ = true;
 };
 

@@ -130,7 +130,8 @@ void add_cells(cli::Prelude& prelude, const std::vector<Cell>& cells, const std:
   prelude.members.emplace_back("round", std::move(rows));
   prelude.suites.push_back(std::move(suite));
   if (!unjudged.empty())
-    prelude.caveats.add_not_checked({.what = fmt::format("{}", fmt::join(unjudged, ", ")), .why = "see the round"});
+    prelude.caveats.add_not_checked({.what = fmt::format("{}", fmt::join(unjudged, ", ")),
+                                     .why = "the round could not judge that. Its rows say what would, as --request"});
   const auto violated = std::ranges::count(cells, Result::violated, &Cell::result);
   if (violated > 0) prelude.violation = fmt::format("after {} of the {} faults of the round", violated, cells.size());
 }

@@ -114,20 +114,20 @@ std::vector<Suffering> Watch::sufferings() const {
   return out;
 }
 
-std::vector<std::string> Watch::disconnected() const {
+std::vector<const PlannedService*> Watch::unheard() const {
   const auto is_target = [&](const Topic& topic) { return topic.system == target_->system; };
   const auto is_connected = [&](NodeId node) {
     return std::ranges::any_of(live_->server(node).open_connections(live_->world().directory()), is_target);
   };
-  std::vector<std::string> names;
+  std::vector<const PlannedService*> services;
   for (const PlannedService& service : plan_->services) {
     const Habits& habits = service.habits;
     const bool is_judged =
         habits.reached.contains(target_->system) || std::ranges::any_of(habits.partners, is_target, &Partner::topic);
-    if (&service == target_ || is_judged || !habits.connected.contains(target_->system)) continue;
-    if (std::ranges::none_of(live_->nodes(service), is_connected)) names.push_back(service.name);
+    if (is_judged || !service.needs(*target_)) continue;
+    if (std::ranges::none_of(live_->nodes(service), is_connected)) services.push_back(&service);
   }
-  return names;
+  return services;
 }
 
 }  // namespace sim::servers::compose

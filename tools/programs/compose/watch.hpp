@@ -39,9 +39,8 @@ class Watch {
   const std::string& lack() const { return lack_; }
   /// At most one for each service.
   std::vector<Suffering> sufferings() const;
-  /// Services that had an idle connection to the target and have none now. Neither their talk nor a request shows whether they
-  /// mind.
-  std::vector<std::string> disconnected() const;
+  /// Services that depend on the target and have no connection to it. Neither their talk nor a request shows whether they mind.
+  std::vector<const PlannedService*> unheard() const;
 
  private:
   void note(const PlannedService& service, Suffering::Kind kind, const std::string& what, Time began);

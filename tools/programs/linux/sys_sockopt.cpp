@@ -104,7 +104,9 @@ Outcome sys_setsockopt(Call& call, int fd, int level, int name, Ptr<char> value,
   }
   if (!socket.options.knows(level, name)) return unknown_option(call, level, name, ENOPROTOOPT);
   if (level == IPPROTO_IPV6 && name == IPV6_V6ONLY && socket.own.port != 0) return fails(EINVAL);
-  if (const auto inert = name_of_inert_option(level, name))
+  // The resolver of glibc sets it at each lookup, and a container never gets an error for it to show.
+  const bool is_of_resolver = call.kernel.settings.docker && level == IPPROTO_IP && name == IP_RECVERR;
+  if (const auto inert = name_of_inert_option(level, name); inert && !is_of_resolver)
     call.kernel.findings.note_missing(std::string("the effect of ").append(*inert));
   socket.options.set(level, name, call.memory.read_bytes(value, std::min(size, kMaxValueBytes)));
   return returns(0);
