@@ -12,7 +12,7 @@ FIXED = "FIXED" in os.environ
 def connect():
     while True:
         try:
-            connection = psycopg2.connect(host="db", user="postgres", connect_timeout=3)
+            connection = psycopg2.connect(host="db", user="postgres", connect_timeout=3, keepalives_idle=30, keepalives_interval=5)
             connection.autocommit = True
             return connection
         except psycopg2.OperationalError as error:

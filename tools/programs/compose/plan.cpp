@@ -99,6 +99,7 @@ class Planner {
     tree::put(out_.scenario, "nemesis", defaults_.nemesis(targets_, count_nodes(), kFaultsBegin + start_period_));
     add_grace_periods();
     if (!options_->crash_first_start) spare_first_starts();
+    if (defaults_.is_docker && !options_->no_nemesis) spare_calls_of_databases();
     add_times();
     add_caveats();
     return std::move(out_);
@@ -343,6 +344,24 @@ class Planner {
       if (tree::has(fault, "at") && tree::has(fault, "disk")) tree::put(fault, "at", stated_begin.value_or(to_text(begin)));
     }
     tree::append(out_.scenario, "not_simulated", "faults in the first start of a container (--crash-first-start)");
+  }
+
+  // The same holds for their later starts: PostgreSQL never starts again if it dies before it has filled its new PID file.
+  void spare_calls_of_databases() {
+    Value::List& mix = tree::list_at(out_.scenario, "nemesis/mix");
+    for (const PlannedService& service : out_.services) {
+      if (!service.reuses_first_start) continue;
+      for (Value& fault : mix) {
+        if (tree::has(fault, "at_call") && tree::at(fault, "crash").list() != nullptr)
+          std::erase(tree::list_at(fault, "crash"), Value(service.system));
+      }
+      std::erase_if(mix, [&](const Value& fault) {
+        const bool hits_only_it = tree::text(fault, "crash/of") + tree::text(fault, "kill/of") == service.system;
+        return tree::has(fault, "at_call") && (hits_only_it || tree::at(fault, "crash") == Value(Value::List()));
+      });
+      tree::append(out_.scenario, "not_simulated",
+                   "crashes that aim at the system calls of " + service.name + " (--crash-first-start)");
+    }
   }
 
   void add_grace_periods() {

@@ -47,6 +47,10 @@ verdicts::Finding service_returns(const Servers& servers, NodeId) {
       return server.failure(unready->kind, servers.name(id) + " " + unready->predicate);
     if (const std::optional<Partner> lost = server.lost_partner(servers.steady_clock(id))) {
       Failure silence = server.failure(FailureKind::not_served, servers.name(id) + " " + lost->lack());
+      const Topic server_port{.system = lost->topic.system, .port = lost->topic.port};
+      if (lost->topic.says.empty() && server.open_connections(servers.view().directory()).contains(server_port))
+        silence = with_first_clause(std::move(silence),
+                                    "it holds a silent connection, whose loss only a timeout or keep-alive would show");
       return with_first_clause(std::move(silence), "without faults it does so at least every " + to_text(lost->every));
     }
     const Config& config = server.config();
