@@ -38,7 +38,7 @@ mkdir home
 find home -exec touch -t 200101010000 {} +
 cd ci/deploy
 : >build.log
-exits 1 "$SIMULATE" test --seeds 1..6 --jobs 1
+exits 1 "$SIMULATE" test --seeds 1..6 --jobs 1 --no-round
 bug=$scratch/downloads/artifact/bug.json
 cp "$(grep -l '"kind":"bundle"' faultline-test/*.json | head -n 1)" "$bug"
 exits 0 "$SIMULATE" export "$bug" --stored --to jsonl

@@ -46,7 +46,7 @@ services:
     profiles: [test]
 END
 exits 0 "$SIMULATE" test --seeds 1..2 --exit-code-from check
-says out 'cap_add of web'
+says out 'web-1 has capabilities beyond'
 says out 'every claim holds'
 
 echo other >site/index.html
@@ -74,7 +74,7 @@ cmp edited faultline-test/scenario.json
 # Compose does not wait for a service that has only started.
 cat >compose.yaml <<'END'
 services:
-  db: {image: x, command: sh -c 'sleep 2; exec python3 -m http.server 8000', healthcheck: {test: "python3 -S -c 'import socket; socket.create_connection((\"db\", 8000))'"}}
+  db: {image: x, command: sh -c 'sleep 2; exec python3 -m http.server 8000', healthcheck: {test: "python3 -S -c 'import socket; socket.create_connection((\"db\", 8000))'", interval: 1s, retries: 9}}
   app: {image: x, command: [python3, -S, -c, "import socket; socket.create_connection(('db', 8000))"], depends_on: [db]}
 END
 exits 1 "$SIMULATE" test --seeds 1
@@ -82,14 +82,17 @@ says out 'app.keeps-running .*ConnectionRefusedError'
 sed -i 's/depends_on: .db./depends_on: {db: {condition: service_healthy}}/' compose.yaml
 exits 0 "$SIMULATE" test --seeds 1 --set nemesis.until=0s
 says out 'not checked:.*the data'
-says out 'assumed:.* app may exit with 0'
+says out 'assumed:.* app is a job'
 
-# Nobody can reach a service on loopback, or on a port that the file does not name.
-for wrong in '--bind 127.0.0.1 8000' 9000; do
-  echo "services: {web: {image: x, command: python3 -m http.server $wrong, ports: ['80:8000']}}" >compose.yaml
-  exits 1 "$SIMULATE" test --seeds 1
-  says out 'does not listen on port 8000 for other nodes'
-done
+# Nobody can reach a service on loopback. A port that it does not use at all is a remark.
+echo "services: {web: {image: x, command: python3 -m http.server --bind 127.0.0.1 8000, ports: ['80:8000']}}" >compose.yaml
+exits 1 "$SIMULATE" test --seeds 1
+says out 'does not listen on port 8000 for other nodes'
+sed -i 's/--bind 127.0.0.1 8000/9000/' compose.yaml
+exits 0 "$SIMULATE" test --seeds 1
+says out 'web does not use the ports'
+exits 1 "$SIMULATE" test --seeds 1 --request web=/
+says out 'does not listen on port 8000 for other nodes'
 
 # A slow start is allowed by its start period, and a secret outlasts power losses.
 echo word >password

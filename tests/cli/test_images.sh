@@ -46,7 +46,7 @@ services:
     image: x
     volumes_from: ["plain:ro"]
     working_dir: /said
-    entrypoint: [sh, -exc, 'test "$$(cat * | tr "\n" /)" = "own/alone/entry say cmd/entry a b  c/"; ! touch new']
+    entrypoint: [sh, -exc, 'test "$$(sort * | tr "\n" /)" = "alone/entry a b  c/entry say cmd/own/"; ! touch new']
 volumes: {said: }
 END
 calm 0 --exit-code-from check
@@ -110,7 +110,7 @@ services:
   last: {<<: *client, depends_on: [app]}
 END
 calm 0
-grep -q '"at": "17s"' faultline-test/scenario.json || fail "the faults do not wait for the image's start period"
+grep -q '"at": "20s"' faultline-test/scenario.json || fail "the faults do not wait for the checks of the image's start period"
 pack '{"Cmd": ["sh", "-c", "sleep 9; exec httpd -f"]}'
 calm 2
 says err 'depends_on.db: .*neither it nor its image has a health check'
@@ -145,11 +145,15 @@ says out 'init.test-passes'
 setting init retry true
 
 # ---- a service that may need what is not simulated is not blamed
-printf 'services:\n  app: {image: x, command: "false", extra_hosts: ["a=10.1.1.1"]}\n' >compose.yaml
+printf 'services:\n  app: {image: x, command: "false", privileged: true}\n' >compose.yaml
 calm 3
-says err 'app may need what is not simulated: extra_hosts'
-sed -i 's/, extra_hosts.*/}/' compose.yaml
+says err 'app may need what is not simulated: privileged'
+sed -i 's/, privileged.*/}/' compose.yaml
 calm 1
+
+printf 'services:\n  app: {image: x, command: sleep 1000}\n  check: {image: y, command: "false"}\n' >compose.yaml
+exits 3 "$SIMULATE" test --image app=../i.tar --exit-code-from check --no-nemesis --seeds 1
+says err 'check ran as a local program.*--pull'
 
 exits 2 "$SIMULATE" test --image app=missing.tar
 says err 'missing.tar'
@@ -170,15 +174,15 @@ services:
 END
 exits 0 "$SIMULATE" test --seeds 1 --no-nemesis --exit-code-from check --image "web=$scratch/i.tar" --image "check=$scratch/i.tar"
 says out 'Faultline sent [0-9]'
-grep -q '"web.service-returns": "30s"' faultline-test/scenario.json || fail "a test gives web more time to recover"
+grep -q '"web.service-returns": "370s"' faultline-test/scenario.json || fail "a test changes the time in which web must recover"
 sed -i 's/check: {/&user: stranger, /' compose.yaml
 tested 3 --no-nemesis --exit-code-from check
 says out 'has no user stranger'
 
-# A health check gets less time than its file asks for, and the report says so.
+# With the defaults of 0.4, a health check gets less time than its file asks for, and the report says so.
 cat >compose.yaml <<'END'
 services:
   web: {image: x, command: httpd -f, healthcheck: {test: "true", timeout: 30s}}
 END
-calm 0
+calm 0 --defaults 0.4
 says out 'healthcheck.timeout beyond 10s of web'

@@ -32,16 +32,18 @@ END
 # ---- a worker that stays up, and never connects again
 with_worker 'consume; while :; do sleep 1000; done'
 tested 1 --junit junit.xml
-row 'kill broker +VIOLATED +worker: silent towards broker$'
+row 'kill broker +VIOLATED +never back: worker-1 no longer talks'
 row 'pause broker +ok +worker: silent towards broker for 1[0-9]\.[0-9]s'
 row 'kill worker +ok +nobody'
 says out 'worker-1 no longer talks to broker:5000'
-says out 'verdict    violation after 3 of the 10 faults'
+says out 'verdict violation after 3 of the 10 faults'
 says junit.xml '<testsuite name="round" tests="10" failures="3"'
 bundle=faultline-test/round-move-broker-1.json
-exits 1 "$SIMULATE" replay "$bundle" --allow /bin/sh --json
-python3 -c 'import json
-assert [fault["text"].split()[0] for fault in json.load(open("out"))["faults"]][::2] == ["stop"]' || fail "$bundle has other faults: $(cat out)"
+exits 1 "$SIMULATE" replay "$bundle" --allow /bin/sh
+says out 'replay confirmed'
+python3 -c 'import json, sys
+[fault] = json.load(open(sys.argv[1]))["scenario"]["faults"]
+assert fault["stop"] == "broker" and fault["new_address"], fault' "$bundle"
 
 tested 1 --json --seeds 1
 python3 -c 'import json

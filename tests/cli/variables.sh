@@ -68,7 +68,7 @@ time.sleep(99)
 END
 cat >compose.yaml <<'END'
 services:
-  db: {image: example.com/db, command: sleep 99, healthcheck: {test: 'echo "checks ${PW}"'}}
+  db: {image: example.com/db, command: sleep 99, healthcheck: {test: 'echo "checks ${PW}"', interval: 1s}}
   web: {image: example.com/web, command: python3 -S /app/talk.py $ARGS, env_file: .env, volumes: [".:/app"]}
 END
 exits 1 "$SIMULATE" test --junit faultline-test/junit.xml

@@ -61,7 +61,7 @@ writes_as as-0.3.0.json --defaults 0.3.0
 writes_as "$released/40c3eba1/inputs/real-scenario.json" "$released/40c3eba1/inputs/real-compose.yaml" --defaults 0.3
 export XDG_CACHE_HOME="$scratch/cache"
 inputs=$released/6dc60fee/inputs
-writes_as "$inputs/image-scenario.json" "$inputs/porter.yaml" --image "porter=$inputs/porter.tar.gz"
+writes_as "$inputs/image-scenario.json" "$inputs/porter.yaml" --image "porter=$inputs/porter.tar.gz" --defaults 0.4
 
 # The other defaults of 0.3.0: no engine, no probe, no date, no assertions, no second attempt of a job, and no reused disk.
 cd "$scratch/visits"

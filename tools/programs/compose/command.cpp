@@ -154,7 +154,7 @@ Exit round_and_seeds(Preparation& prepared, const TestOptions& options, SweepOpt
   if (has_round && options.no_round) prelude.caveats.add_not_checked({.what = "the round of plain faults (--no-round)"});
   if (has_round && !options.no_round) {
     const std::optional<double> limit = seconds_of_limit(sweep.time_limit);
-    if (!limit || !all_writable({sweep.junit})) return Exit::usage;
+    if (!limit) return Exit::usage;
     const double begun = wall_seconds();
     const auto cells = shown_round(prepared, {.plan = prepared.plan,
                                               .sweep = options.sweep,

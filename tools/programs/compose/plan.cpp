@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "sim/core/tree.hpp"
+#include "tools/images/engine.hpp"
 #include "tools/manifests/compose_links.hpp"
 #include "tools/programs/compose/defaults.hpp"
 #include "tools/programs/compose/environment.hpp"
@@ -253,6 +254,11 @@ class Planner {
     return defaults_.retries_jobs && draft.job && draft.name != options_->exit_code_from;
   }
 
+  /// False: the user has chosen local programs throughout.
+  bool uses_images() const {
+    return std::ranges::any_of(images_, [](const auto& found) { return found.second.image.has_value(); }) || images::has_engine();
+  }
+
   PlannedService described(const Draft& draft, const Service& service) const {
     const auto& image = images_.at(draft.name).image;
     PlannedService out{.name = draft.name,
@@ -269,8 +275,8 @@ class Planner {
                        .is_test = draft.name == options_->exit_code_from,
                        .listens = tree::flag(service.config, "listens"),
                        .must_run_on = service.must_run_on,
-                       .needs_own_image = defaults_.is_docker,
                        .habits = habits_of(draft.name)};
+    out.needs_own_image = defaults_.is_docker && out.is_test && out.is_stand_in && uses_images();
     out.retries_only_after_faults = is_retried(draft) && tree::text(draft.settings, "restart", "no") == "no";
     out.reuses_first_start = defaults_.reuses_disks && image && creates_database(*image) && tree::flag(service.config, "listens") &&
                              !options_->crash_first_start;

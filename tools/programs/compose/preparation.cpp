@@ -90,7 +90,8 @@ class Preparer {
     Plan bare = out_.plan;
     out_.plan = with_requests(bare);
     const bool has_more_claims = has_test(bare) || !bare.traffic.promises.is_nil() || (out_.live && out_.live->has_assertions());
-    if (out_.live && !has_more_claims) return true;
+    // Without the nemesis the survey is short, and the rehearsal is just the first seed.
+    if (out_.live && !has_more_claims && !options_->no_nemesis) return true;
     return rehearse_plan() && (!has_test(bare) || spare_what_the_test_changes(bare)) && spare_the_test(bare);
   }
 

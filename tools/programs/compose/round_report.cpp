@@ -40,7 +40,8 @@ std::vector<std::string> story_of(const Cell& cell) {
   std::vector<std::string> lines;
   for (const Suffering& suffering : cell.sufferings) {
     const bool may_last = cell.cause && suffering.ended + 10_s > last;
-    lines.push_back(suffering_text(suffering, may_last));
+    const bool is_in_verdict = cell.cause && cell.verdict.starts_with(suffering.service + "-");
+    if (!is_in_verdict) lines.push_back(suffering_text(suffering, may_last));
   }
   if (cell.cause) lines.push_back("never back: " + cell.verdict);
   if (cell.result == Result::not_judged) lines.push_back(cell.verdict);

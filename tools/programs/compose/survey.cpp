@@ -30,7 +30,9 @@ struct Stages {
 
 /// Its services count as ready without their ports, so that an unused port stops nothing. Databases have a real first start.
 Value survey_scenario(Plan plan, const Traffic& traffic, const cli::SweepOptions& sweep) {
-  for (Value& system : tree::list_at(plan.scenario, "systems")) {
+  for (std::size_t i = 0; i < plan.services.size(); ++i) {
+    Value& system = tree::list_at(plan.scenario, "systems")[i];
+    if (plan.services[i].retries_only_after_faults) tree::erase(system, "config/retry");
     tree::erase(system, "config/listens");
     tree::erase(system, "config/published");
     if (tree::text(system, "config/reuse") == "first-start") tree::erase(system, "config/reuse");
@@ -53,15 +55,17 @@ class Surveyor {
     }
   }
 
-  /// Whether all services are ready, and have been without a failure.
-  bool is_sound() const {
-    const auto is_well = [&](NodeId node) { return !live_->server(node).why_not_ready({}) && !live_->server(node).last_end(); };
-    const auto all_are_well = [&](const PlannedService& service) { return std::ranges::all_of(live_->nodes(service), is_well); };
+  /// The services that have ended, are not ready, or listen only on loopback.
+  std::set<std::string> failed() const {
+    std::set<std::string> names;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
-      if (declares_port(i) && stages_[i].uses_port && !still_listens(i)) return false;
+      const auto is_unwell = [&](NodeId node) { return live_->server(node).why_not_ready({}) || live_->server(node).last_end(); };
+      const bool is_unreachable = declares_port(i) && stages_[i].uses_port && !still_listens(i);
+      if (is_unreachable || std::ranges::any_of(live_->nodes(plan_->services[i]), is_unwell)) names.insert(plan_->services[i].name);
     }
-    return !live_->has_failed() && std::ranges::all_of(plan_->services, all_are_well);
+    return names;
   }
+  bool is_sound() const { return !live_->has_failed() && failed().empty(); }
 
   /// From then on, what the application does is what it usually does.
   Time settled() const { return std::min(started() + (live_->now() - started()) / 6, live_->now()); }
@@ -160,7 +164,8 @@ std::optional<Survey> survey(const Plan& plan, const cli::TestOptions& options, 
     surveyor.run();
     Survey out{.observed = surveyor.observed()};
     const UsualAnswers usual(*live, surveyor.settled());
-    if (drop_harmful_probes(traffic, usual, out.observed, surveyor.is_sound())) continue;
+    if (drop_harmful_links(traffic, usual, surveyor.failed())) continue;
+    if (drop_harmful_probes(traffic, usual, out.observed, surveyor.failed())) continue;
     out.traffic = with_usual_answers(std::move(traffic), usual, plan, *live);
     for (const PlannedService& service : plan.services) {
       const auto is_named_for_it = [&](const PlannedRequest& planned) {

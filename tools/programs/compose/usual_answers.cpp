@@ -89,7 +89,19 @@ std::vector<PlannedRequest> UsualAnswers::found_beside(const PlannedRequest& pla
   return found;
 }
 
-bool drop_harmful_probes(Traffic& traffic, const UsualAnswers& usual, const Observed& observed, bool is_sound) {
+bool drop_harmful_links(Traffic& traffic, const UsualAnswers& usual, const std::set<std::string>& failed) {
+  bool has_dropped = false;
+  for (PlannedRequest& planned : traffic.requests) {
+    if (!planned.discovers || !failed.contains(planned.service) || usual.found_beside(planned).size() <= 1) continue;
+    planned.discovers = false;
+    has_dropped = true;
+    traffic.leave_out("the other paths of " + port_of(planned), planned.service + " has failed in a run with them");
+  }
+  return has_dropped;
+}
+
+bool drop_harmful_probes(Traffic& traffic, const UsualAnswers& usual, const Observed& observed,
+                         const std::set<std::string>& failed) {
   const auto is_foreign = [&](const PlannedRequest& planned) {
     return !planned.is_named && usual.of(planned).was_accepted && !usual.of(planned).speaks_http;
   };
@@ -101,24 +113,22 @@ bool drop_harmful_probes(Traffic& traffic, const UsualAnswers& usual, const Obse
       return is_in_trouble(other) && observed.habits.at(other.service).contacted.contains(probe.system);
     });
   };
+  const auto is_at_failed = [&](const PlannedRequest& probe) { return is_foreign(probe) && failed.contains(probe.service); };
+  // Where such a server has failed, the others may only have missed it.
+  const bool has_culprit = std::ranges::any_of(traffic.requests, is_at_failed);
+  const auto is_suspect = [&](const PlannedRequest& probe) {
+    return has_culprit ? is_at_failed(probe) : is_foreign(probe) && (!failed.empty() || troubles_another(probe));
+  };
   std::vector<PlannedRequest> kept;
   for (const PlannedRequest& planned : traffic.requests) {
-    if (is_foreign(planned) && (!is_sound || troubles_another(planned))) {
+    if (is_suspect(planned)) {
       traffic.leave_out(port_of(planned), why_unreliable(planned, usual.of(planned)));
     } else {
       kept.push_back(planned);
     }
   }
-  bool has_dropped = kept.size() < traffic.requests.size();
+  const bool has_dropped = kept.size() < traffic.requests.size();
   traffic.requests = std::move(kept);
-  if (has_dropped || is_sound) return has_dropped;
-
-  for (PlannedRequest& planned : traffic.requests) {
-    if (!planned.discovers || usual.found_beside(planned).size() <= 1) continue;
-    planned.discovers = false;
-    has_dropped = true;
-    traffic.leave_out(fmt::format("the other paths of {}", port_of(planned)), "the application has failed in a run with them");
-  }
   return has_dropped;
 }
 

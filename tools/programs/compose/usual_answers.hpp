@@ -33,9 +33,12 @@ class UsualAnswers {
   std::map<std::string, UsualAnswer> answers_;  // by name_of() the request
 };
 
-/// A probe may harm a server of another protocol, and a link may do anything. So if something is wrong, this removes such
-/// requests, and the application gets another start. False: it has removed nothing.
-bool drop_harmful_probes(Traffic& traffic, const UsualAnswers& usual, const Observed& observed, bool is_sound);
+// A link may do anything, and a probe may harm a server of another protocol. So if something is wrong, these two remove such
+// requests, and the application gets another start. False: it has removed nothing.
+bool drop_harmful_links(Traffic& traffic, const UsualAnswers& usual, const std::set<std::string>& failed);
+bool drop_harmful_probes(Traffic& traffic, const UsualAnswers& usual, const Observed& observed,
+                         const std::set<std::string>& failed);
+
 /// With the requests that the services have named, and without the probes that are not answered reliably.
 Traffic with_usual_answers(Traffic traffic, const UsualAnswers& usual, const Plan& plan, const LiveRun& live);
 /// Whether each request gets what it must.
