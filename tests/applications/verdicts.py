@@ -3,8 +3,8 @@
 
     verdicts.py SIMULATE IMAGES [NAME...] [--only mistake|twin] [-- OPTION...]
 
-A mistake counts as found if the exit code is 1, and a twin as spared if it is 0. If there is a round, it must name the fault and the
-sufferer of applications.tsv. The exit code is 1 if a run has another result, and 77 if a package is missing.
+A mistake counts as found if the exit code is 1, and a twin as spared if it is 0. If there is a round, it must name the fault and
+the sufferer of applications.tsv. The exit code is 1 if a run has another result, and 77 if a package is missing.
 """
 import argparse
 import os
@@ -41,7 +41,8 @@ def judge(row, variant, command, options):
                                 env={**os.environ, "FAULTLINE_ENGINE": "none"})
         is_right = result.returncode == 0 if variant == "twin" else result.returncode == 1 and round_names(row, Path(out))
     verdict = "".join(re.findall(r"(?m)^verdict +(.*)", result.stdout))
-    print(f"{row['name']:<17} {variant:<8} {'right' if is_right else 'WRONG'}  {cpu_seconds() - before:5.0f} CPU s  {verdict}", flush=True)
+    seconds = cpu_seconds() - before
+    print(f"{row['name']:<17} {variant:<8} {'right' if is_right else 'WRONG'}  {seconds:5.0f} CPU s  {verdict}", flush=True)
     if not is_right:
         print(result.stdout + result.stderr, file=sys.stderr)
     return is_right
@@ -64,7 +65,8 @@ def main():
         if archives is None:
             return images.SKIPPED
         options = [f"--image={service}={archive}" for service, archive in archives.items()] + sys.argv[end + 1:]
-        results += [judge(row, variant, [args.simulate, "test"], options) for variant in ([args.only] if args.only else ["mistake", "twin"])]
+        for variant in [args.only] if args.only else ["mistake", "twin"]:
+            results.append(judge(row, variant, [args.simulate, "test"], options))
     return 0 if all(results) else 1
 
 

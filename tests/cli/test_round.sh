@@ -76,9 +76,11 @@ says out 'dependencies that no request has reached (--request): db'
 
 # ---- requests come from links, from OpenAPI and from the health check
 mkdir www
-echo '<a href="/linked">a</a> <a href="/logout">b</a> <a href="http://elsewhere.test/">c</a>' >www/index.html
+echo '<a href="/linked">a</a> <a href="/logout">b</a> <a href="/item/7">d</a> <a href="http://elsewhere.test/">c</a>' >www/index.html
 echo '{"paths": {"/listed": {"get": {}}, "/item/{id}": {"get": {}}}}' >www/openapi.json
 touch www/linked www/listed www/health www/logout
+mkdir www/item
+touch www/item/7
 cat >compose.yaml <<'END'
 services:
   web:
@@ -91,6 +93,18 @@ tested 1 --patience 20s
 [ "$(sed -n 's/^request *web=GET :80\([^ ]*\).*/\1/p' out | sort | xargs)" = '/ /health /linked /listed' ] || fail "$(cat out)"
 says out 'fails GET :80/listed with status 404'
 row 'pause web +ok'
+
+# ---- a sidecar serves the published port; a service that shows no sign of work is not judged
+cat >compose.yaml <<'END'
+services:
+  app: {image: x, init: true, command: sleep 99999, ports: ["80:80"]}
+  front: {image: x, init: true, network_mode: "service:app"}
+  idle: {image: x, init: true, command: sleep 99999}
+END
+tested 1 --request app=/ --patience 20s
+row 'kill app +VIOLATED' # as under Docker, a sidecar does not get the new network of a container that has started again
+row 'kill front +ok +app: a refused connection'
+row 'kill idle +not judged +idle runs'
 
 # ---- an outside name, and its mock
 echo 'services:

@@ -11,14 +11,15 @@
 
 namespace sim::servers::compose {
 
-/// Of one service. The sets hold systems.
+/// Of one service. The strings are systems.
 struct Habits {
-  bool may_finish = true;  ///< false: it has run on for the whole time
-  bool has_unused_ports = false;
+  bool may_finish = true;             ///< false: it has run on for the whole time
+  bool ignores_ports = false;         ///< its own processes listen on none that the file gives it
+  bool is_served = false;             ///< a request to it has an answer, if only from a sidecar
   bool reports_setup = false;         ///< by an SDK of Antithesis
   std::vector<Partner> partners{};    ///< with which it talks regularly, without being asked
   std::set<std::string> contacted{};  ///< at any time
-  std::set<std::string> connected{};  ///< at the end
+  std::set<Topic> connected{};        ///< at the end
   std::set<std::string> reached{};    ///< while it served a request
 };
 

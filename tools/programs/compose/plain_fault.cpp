@@ -20,14 +20,14 @@ Config config_of(const Plan& plan, const PlannedService& service) {
   return config_in(tree::at(tree::items(plan.scenario, "systems")[place], "config").to_json());
 }
 
-PlainFault cut_around(const Plan& plan, const PlannedService& service) {
-  PlainFault cut{.mishap = Mishap::cut_off, .service = &service};
+PlainFault fault_at(const Plan& plan, const PlannedService& service) {
+  PlainFault fault{.service = &service};
   for (const PlannedService& other : plan.services) {
     if (other.is_job) continue;
     const bool shares_network = &other == &service || config_of(plan, other).network_mode == "service:" + service.system;
-    (shares_network ? cut.side : cut.others).push_back(other.system);
+    (shares_network ? fault.side : fault.others).push_back(other.system);
   }
-  return cut;
+  return fault;
 }
 
 std::vector<NodeId> nodes_of(const std::vector<std::string>& systems, const World& world) {
@@ -60,11 +60,13 @@ std::vector<PlainFault> plain_faults(const Plan& plan) {
   for (const PlannedService& service : plan.services) {
     if (service.is_job) continue;
     const Config config = config_of(plan, service);
-    for (const Mishap mishap : {Mishap::kill, Mishap::stop, Mishap::pause})
-      faults.push_back({.mishap = mishap, .service = &service});
-    PlainFault cut = cut_around(plan, service);
-    if (config.network_mode.empty() && !cut.others.empty()) faults.push_back(std::move(cut));
-    if (can_move(config)) faults.push_back({.mishap = Mishap::move, .service = &service});
+    PlainFault fault = fault_at(plan, service);
+    for (const Mishap mishap : {Mishap::kill, Mishap::stop, Mishap::pause, Mishap::cut_off, Mishap::move}) {
+      if (mishap == Mishap::cut_off && (!config.network_mode.empty() || fault.others.empty())) continue;
+      if (mishap == Mishap::move && !can_move(config)) continue;
+      fault.mishap = mishap;
+      faults.push_back(fault);
+    }
   }
   const auto clients_of = [&](const PlainFault& fault) {
     const auto is_client = [&](const PlannedService& other) { return other.habits.contacted.contains(fault.service->system); };

@@ -16,7 +16,7 @@ SIM_DESCRIBE_ENUM(Mishap, kill, stop, pause, cut_off, move)
 struct PlainFault {
   Mishap mishap{};
   const PlannedService* service = nullptr;
-  std::vector<std::string> side{};    ///< of a cut: the systems that share its network
+  std::vector<std::string> side{};    ///< the systems that share its network, with its own
   std::vector<std::string> others{};  ///< and all others
   Time at{};                          ///< these two are set when it has happened
   Duration lasts{};

@@ -294,7 +294,8 @@ class Planner {
   }
 
   void add_habits(const PlannedService& service, Value& config) {
-    if (service.habits.has_unused_ports) assume(service.name + " does not use the ports that the file gives it");
+    if (service.habits.ignores_ports && !service.habits.is_served)
+      assume(service.name + " does not use the ports that the file gives it");
     if (service.is_job) return;
     if (service.habits.reports_setup) tree::put(config, "setup_complete", true);
     for (const Partner& partner : service.habits.partners) tree::append(config, "talks_to", partner.text());
@@ -417,7 +418,8 @@ class Planner {
     for (const PlannedService& service : out_.services) {
       const auto needs_it = [&](const PlannedService& other) { return other.needs(service); };
       const auto reaches_it = [&](const PlannedService& other) { return other.habits.reached.contains(service.system); };
-      if (std::ranges::any_of(out_.services, needs_it) && std::ranges::none_of(out_.services, reaches_it))
+      if (!service.habits.is_served && std::ranges::any_of(out_.services, needs_it) &&
+          std::ranges::none_of(out_.services, reaches_it))
         names.insert(service.name);
     }
     return names;

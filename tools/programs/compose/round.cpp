@@ -49,7 +49,7 @@ class Round {
       if (!cell.cause) wait(watch, repaired + plan().patience);
     }
     if (watch.has_recovered()) {
-      note_unheard(cell, watch, repaired);
+      note_doubts(cell, watch, repaired);
       chain_.push_back(fault);
     } else if (!cell.cause && !accuse_after_longer_run(cell, watch)) {
       return std::nullopt;
@@ -109,43 +109,37 @@ class Round {
     }
   }
 
-  void note_unheard(Cell& cell, const Watch& watch, Time repaired) {
-    const PlannedService& target = *cell.fault.service;
-    const auto was_connected = [&](const PlannedService* service) { return service->habits.connected.contains(target.system); };
-    while (std::ranges::any_of(watch.unheard(), was_connected) && live_->now() < repaired + kReconnectTime) live_->tick();
-    std::vector<std::string> clauses;
-    for (const PlannedService* service : watch.unheard()) {
-      const char* const predicate = was_connected(service) ? "has not reconnected to" : "has not used";
-      clauses.push_back(fmt::format("{} {} {}", service->name, predicate, target.name));
-    }
-    if (clauses.empty()) return;
-    cell.result = Cell::Result::not_judged;
-    cell.verdict = fmt::format("{}. A request that needs {} would decide", fmt::join(clauses, "; "), target.name);
+  void note_doubts(Cell& cell, const Watch& watch, Time repaired) {
+    while (watch.lacks_connection() && live_->now() < repaired + kReconnectTime) live_->tick();
+    cell.verdict = fmt::format("{}", fmt::join(watch.doubts(), ". "));
+    if (!cell.verdict.empty()) cell.result = Cell::Result::not_judged;
   }
 
-  // The application may have to be warm, or worn by the earlier faults.
+  // The application may have to be warm, or worn by the earlier faults. But it may also just have run for too long.
   bool accuse_after_longer_run(Cell& cell, const Watch& watch) {
+    const Time repaired = cell.fault.at + cell.fault.lasts;
+    const std::optional<Trial> control = try_faults({}, repaired, input_->seed);
+    if (!control) return false;
+    if (const ClaimReport* violation = control->report.violation()) {
+      cell.result = Cell::Result::not_judged;
+      cell.verdict = fmt::format("after so long a run, {} without any fault too", violation->failure->what);
+      return true;
+    }
     const Time warm = chain_.empty() ? cell.fault.at : chain_.front().at;
     if (!accuse(cell, {at(cell.fault, warm)}, input_->seed + 1)) return false;
     std::vector<PlainFault> chain = chain_;
     chain.push_back(cell.fault);
-    // But work that has run out, or a service that has done its work, is no consequence of them.
-    const auto may_be_done = [](const Suffering& suffering) {
-      return suffering.kind == Suffering::Kind::silent || suffering.what.starts_with("exited with code 0");
-    };
-    const bool is_harmed = !std::ranges::all_of(watch.sufferings(), may_be_done);
-    if (!cell.cause && is_harmed && !accuse(cell, chain, input_->seed)) return false;
+    if (!cell.cause && !accuse(cell, chain, input_->seed)) return false;
     if (cell.cause) return true;
     cell.result = Cell::Result::not_judged;
-    cell.verdict = fmt::format("{} after the earlier faults, but not after this one alone. More seeds may decide", watch.lack());
+    cell.verdict = fmt::format("{} after the earlier faults, but not in a new run. More seeds may decide", watch.lack());
     return true;
   }
 
-  std::optional<Trial> try_faults(const std::vector<PlainFault>& faults, std::uint64_t seed) const {
+  std::optional<Trial> try_faults(const std::vector<PlainFault>& faults, Time repaired, std::uint64_t seed) const {
     Value document = without_test(plan(), input_->sweep);
     for (const PlainFault& fault : faults) tree::append(document, "faults", fault.entry());
     // It lasts until the live run's failure, if there was one. A copy goes on for what is still missing at the end.
-    const Time repaired = faults.back().at + faults.back().lasts;
     const Duration quiet = failed_after_ + plan().recovery + http::kStableFor;
     tree::put(document, "duration", to_text(repaired + quiet - Time{}));
     tree::put(document, "quiet", to_text(quiet));
@@ -161,7 +155,7 @@ class Round {
 
   /// Gives the cell a cause if those faults violate a claim. False: a mistake.
   bool accuse(Cell& cell, const std::vector<PlainFault>& faults, std::uint64_t seed) {
-    const std::optional<Trial> trial = try_faults(faults, seed);
+    const std::optional<Trial> trial = try_faults(faults, faults.back().at + faults.back().lasts, seed);
     if (!trial || trial->report.violation() == nullptr) return trial.has_value();
     const std::vector<explore::ClaimName> claims = explore::claims_of(trial->scenario);
     const bool is_known = input_->known.has(trial->outcome, claims);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "sim/core/words.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -20,7 +21,11 @@ constexpr std::size_t kWidth = 80;
 constexpr std::size_t kLabelWidth = 11;
 constexpr std::size_t kResultWidth = 12;
 
-double seconds_of(Duration duration) { return static_cast<double>(duration.ns / (100_ms).ns) / 10; }
+/// To a tenth.
+double seconds_of(Duration duration) {
+  const std::int64_t tenths = duration.ns / (100_ms).ns;
+  return static_cast<double>(tenths) / 10;
+}
 
 std::string result_word(Result result) {
   constexpr std::array kWords{"ok", "VIOLATED", "known", "not judged"};
@@ -47,6 +52,29 @@ std::vector<std::string> story_of(const Cell& cell) {
   if (cell.result == Result::not_judged) lines.push_back(cell.verdict);
   if (lines.empty()) lines.emplace_back("nobody");
   return lines;
+}
+
+/// The table needs most of the screen. The last lines of a quoted log have its error, and the replay has all.
+std::string with_short_log(const std::string& message) {
+  constexpr std::size_t kMaxLines = 6;
+  constexpr std::string_view kQuoted = "\n  ";
+  std::vector<std::size_t> lines;
+  for (std::size_t at = message.find(kQuoted); at != std::string::npos; at = message.find(kQuoted, at + 1)) lines.push_back(at);
+  if (lines.size() <= kMaxLines + 1) return message;
+  const std::size_t left_out = lines.size() - kMaxLines;
+  return fmt::format("{}{}... {} lines, which the replay shows ...{}", message.substr(0, lines.front()), kQuoted, left_out,
+                     message.substr(lines[left_out]));
+}
+
+/// For the first fault that has led to a cause.
+std::string advice_on(const PlainFault& fault) {
+  if (fault.mishap == Mishap::kill && fault.side.size() > 1)
+    return fmt::format("under Docker, a sidecar of {} has no network after this, until it is restarted too", fault.service->name);
+  if (fault.mishap != Mishap::move) return {};
+  return fmt::format(
+      "something may keep the old address of {}. Look its name up for each new connection. nginx needs "
+      "`resolver 127.0.0.11 valid=10s`, and a variable in proxy_pass",
+      fault.service->name);
 }
 
 Value cell_json(const Cell& cell) {
@@ -110,11 +138,12 @@ std::string causes_text(const std::vector<Cell>& cells, const std::string& progr
     for (const Cell& other : cells) {
       if (other.cause && other.cause->key() == cell.cause->key()) faults.push_back(other.fault.text());
     }
-    const std::string title = fmt::format("{}, after {}", cell.cause->claim, fmt::join(faults, ", "));
-    out += fmt::format("{}   {}\n{:{}}{}\nreplay     {}\n\n", cli::red("VIOLATED"),
-                       cli::wrapped(title, kWidth, kLabelWidth, kLabelWidth), "", kLabelWidth,
-                       cli::wrapped_message(cell.cause->cheapest.message, kWidth - kLabelWidth, kLabelWidth),
-                       cli::replay_command(program, cell.bundle));
+    const auto indented = [](const std::string& text) { return cli::wrapped(text, kWidth, kLabelWidth, kLabelWidth) + "\n"; };
+    const std::string margin(kLabelWidth, ' ');
+    out += cli::red("VIOLATED") + "   " + indented(fmt::format("{}, after {}", cell.cause->claim, fmt::join(faults, ", ")));
+    out += margin + cli::wrapped_message(with_short_log(cell.cause->cheapest.message), kWidth - kLabelWidth, kLabelWidth) + "\n";
+    if (const std::string advice = advice_on(cell.fault); !advice.empty()) out += "advice     " + indented(advice);
+    out += "replay     " + cli::replay_command(program, cell.bundle) + "\n\n";
   }
   return out;
 }
@@ -131,8 +160,7 @@ void add_cells(cli::Prelude& prelude, const std::vector<Cell>& cells, const std:
   prelude.members.emplace_back("round", std::move(rows));
   prelude.suites.push_back(std::move(suite));
   if (!unjudged.empty())
-    prelude.caveats.add_not_checked({.what = fmt::format("{}", fmt::join(unjudged, ", ")),
-                                     .why = "the round could not judge that. Its rows say what would, as --request"});
+    prelude.caveats.add_not_checked({.what = fmt::format("{}", fmt::join(unjudged, ", ")), .why = "see the round"});
   const auto violated = std::ranges::count(cells, Result::violated, &Cell::result);
   if (violated > 0) prelude.violation = fmt::format("after {} of the {} faults of the round", violated, cells.size());
 }

@@ -57,7 +57,7 @@ Duration time_to_health(const Draft& draft, const images::Healthcheck& of_image)
 }
 
 void add_ports(const Draft& draft, const Habits& habits, Service& service) {
-  if (habits.has_unused_ports) {
+  if (habits.ignores_ports) {
     if (service.listens) tree::put(service.config, "listens", true);
     return;
   }

@@ -78,7 +78,7 @@ class Surveyor {
       if (is_job(reached)) out.finished.insert(name);
       if (reached.listening && !reached.finished && still_listens(i)) out.listening.insert(name);
       out.habits[name] = {.may_finish = reached.finished || !is_sound(),
-                          .has_unused_ports = is_sound() && declares_port(i) && !reached.uses_port,
+                          .ignores_ports = is_sound() && declares_port(i) && !reached.uses_port,
                           .reports_setup = reached.set_up.has_value()};
     }
     talks_.describe(*plan_, *live_, settled(), out);
@@ -167,11 +167,10 @@ std::optional<Survey> survey(const Plan& plan, const cli::TestOptions& options, 
     if (drop_harmful_links(traffic, usual, surveyor.failed())) continue;
     if (drop_harmful_probes(traffic, usual, out.observed, surveyor.failed())) continue;
     out.traffic = with_usual_answers(std::move(traffic), usual, plan, *live);
-    for (const PlannedService& service : plan.services) {
-      const auto is_named_for_it = [&](const PlannedRequest& planned) {
-        return planned.is_named && planned.system == service.system;
-      };
-      if (std::ranges::any_of(out.traffic.requests, is_named_for_it)) out.observed.habits[service.name].has_unused_ports = false;
+    for (const PlannedRequest& planned : out.traffic.requests) {
+      Habits& habits = out.observed.habits[planned.service];
+      habits.is_served = habits.is_served || usual.of(planned).speaks_http;
+      if (!usual.of(planned).was_accepted) habits.ignores_ports = false;  // the user has named it, and so needs that port
     }
     if (surveyor.is_sound() && serves_all(out.traffic, usual)) out.live = std::move(live);
     return out;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 
 #include "sim/core/ascii.hpp"
 
@@ -36,6 +37,13 @@ bool asks_for_work(const Topic& topic) {
   return std::ranges::any_of(kWords, [&](const char* word) { return command.find(word) != std::string::npos; });
 }
 
+bool are_twins(const Server& one, const Server& other) {
+  const auto program = [](const Server& server) {
+    return std::tie(server.config().image_id, server.config().cmd, server.config().command);
+  };
+  return program(one) == program(other) && one.runs() == other.runs() && one.listens() == other.listens();
+}
+
 }  // namespace
 
 void TalkLog::note(const Plan& plan, const LiveRun& live) {
@@ -43,7 +51,7 @@ void TalkLog::note(const Plan& plan, const LiveRun& live) {
     for (const NodeId node : live.nodes(service)) {
       std::map<Topic, Talk>& talks = talks_[node];
       for (const auto& [topic, activity] : live.server(node).conversations().all()) {
-        if (!topic.says.empty() && !asks_for_work(topic)) continue;
+        if (!topic.says.empty() && topic.says != kSubscription && !asks_for_work(topic)) continue;
         Talk& talk = talks[topic];
         if (activity.count != talk.last.count) talk.beats.push_back(activity.beats.back());
         if (activity.for_requests != talk.last.for_requests) talk.for_requests.push_back(live.now());
@@ -90,27 +98,46 @@ bool TalkLog::lives_on_backlog(const Plan& plan, const LiveRun& live, const Obse
   return has_job && talkers == 1;
 }
 
+// Replicas may take turns, and so may services that run the same program. So only what all of them do counts.
+std::vector<Partner> TalkLog::common_partners(const Plan& plan, const LiveRun& live, NodeId node, Time settled) const {
+  std::vector<Partner> partners = steady_partners(live, node, settled);
+  for (const PlannedService& service : plan.services) {
+    for (const NodeId other : live.nodes(service)) {
+      const bool is_replica = std::ranges::count(live.nodes(service), node) > 0;
+      if (!is_replica && !are_twins(live.server(node), live.server(other))) continue;
+      const std::vector<Partner> its = steady_partners(live, other, settled);
+      // A twin with other variables may have another job, in which it never meets that server.
+      const auto lacks = [&](const Partner& partner) {
+        const bool knows_server =
+            is_replica || talks_.at(other).contains({.system = partner.topic.system, .port = partner.topic.port});
+        return knows_server && std::ranges::count(its, partner.topic, &Partner::topic) == 0;
+      };
+      std::erase_if(partners, lacks);
+      for (Partner& partner : partners) {
+        if (const auto same = std::ranges::find(its, partner.topic, &Partner::topic); same != its.end())
+          partner.every = std::max(partner.every, same->every);
+      }
+    }
+  }
+  return partners;
+}
+
 void TalkLog::describe(const Plan& plan, const LiveRun& live, Time settled, Observed& observed) const {
   for (const PlannedService& service : plan.services) {
     if (live.nodes(service).empty()) continue;
     Habits& habits = observed.habits[service.name];
-    habits.partners = steady_partners(live, live.nodes(service).front(), settled);
+    habits.partners = common_partners(plan, live, live.nodes(service).front(), settled);
     for (const NodeId node : live.nodes(service)) {
       for (const auto& [topic, talk] : talks_.at(node)) {
         habits.contacted.insert(topic.system);
         if (count_since(talk.for_requests, settled) > 0) habits.reached.insert(topic.system);
       }
-      for (const Topic& topic : live.server(node).open_connections(live.world().directory())) habits.connected.insert(topic.system);
-      // Replicas may take turns, so only what all of them do counts.
-      const std::vector<Partner> own = steady_partners(live, node, settled);
-      const auto has_too = [&](const Partner& partner) { return std::ranges::count(own, partner.topic, &Partner::topic) > 0; };
-      std::erase_if(habits.partners, std::not_fn(has_too));
-      for (Partner& partner : habits.partners)
-        partner.every = std::max(partner.every, std::ranges::find(own, partner.topic, &Partner::topic)->every);
+      habits.connected.merge(live.server(node).open_connections(live.world().directory()));
     }
     const auto has_backlog = [&](const Partner& partner) { return lives_on_backlog(plan, live, observed, partner.topic, settled); };
     if (std::ranges::any_of(habits.partners, has_backlog))
-      std::erase_if(habits.partners, [&](const Partner& partner) { return partner.topic.says.empty() || !has_backlog(partner); });
+      std::erase_if(habits.partners,
+                    [&](const Partner& partner) { return !asks_for_work(partner.topic) || !has_backlog(partner); });
   }
 }
 

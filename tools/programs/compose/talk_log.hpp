@@ -23,6 +23,7 @@ class TalkLog {
     std::vector<Time> for_requests{};
   };
   std::vector<Partner> steady_partners(const LiveRun& live, NodeId node, Time settled) const;
+  std::vector<Partner> common_partners(const Plan& plan, const LiveRun& live, NodeId node, Time settled) const;
   bool lives_on_backlog(const Plan& plan, const LiveRun& live, const Observed& observed, const Topic& topic, Time settled) const;
 
   std::map<NodeId, std::map<Topic, Talk>> talks_;

@@ -13,6 +13,12 @@ constexpr Duration kSettleTime = 5_s;
 
 using Kind = Suffering::Kind;
 
+/// Whether its regular talk or its answers would change if it could not use that server.
+bool shows_use(const PlannedService& client, const PlannedService& server) {
+  const auto is_server = [&](const Partner& partner) { return partner.topic.system == server.system; };
+  return client.habits.reached.contains(server.system) || std::ranges::any_of(client.habits.partners, is_server);
+}
+
 }  // namespace
 
 Watch::Watch(const Plan& plan, const LiveRun& live, const PlannedService* target)
@@ -61,7 +67,7 @@ std::string Watch::lack_of_node(const PlannedService& service, NodeId node) cons
   if (service.listens && !server.listens()) return subject + "does not listen";
   const std::vector<Partner>& partners = service.habits.partners;
   for (const Partner& partner : partners) {
-    if (!server.conversations().goes_on(partner, partners, *repaired_, live_->now())) return subject + partner.lack();
+    if (server.conversations().going_on(partner, partners, *repaired_, live_->now()) == nullptr) return subject + partner.lack();
   }
   return {};
 }
@@ -114,20 +120,58 @@ std::vector<Suffering> Watch::sufferings() const {
   return out;
 }
 
-std::vector<const PlannedService*> Watch::unheard() const {
-  const auto is_target = [&](const Topic& topic) { return topic.system == target_->system; };
-  const auto is_connected = [&](NodeId node) {
-    return std::ranges::any_of(live_->server(node).open_connections(live_->world().directory()), is_target);
-  };
-  std::vector<const PlannedService*> services;
-  for (const PlannedService& service : plan_->services) {
-    const Habits& habits = service.habits;
-    const bool is_judged =
-        habits.reached.contains(target_->system) || std::ranges::any_of(habits.partners, is_target, &Partner::topic);
-    if (is_judged || !service.needs(*target_)) continue;
-    if (std::ranges::none_of(live_->nodes(service), is_connected)) services.push_back(&service);
+std::set<Topic> Watch::connections_of(const PlannedService& service) const {
+  std::set<Topic> topics;
+  for (const NodeId node : live_->nodes(service)) topics.merge(live_->server(node).open_connections(live_->world().directory()));
+  return topics;
+}
+
+// Where its talk or a request shows that it still uses the target, only a subscription matters.
+std::optional<Topic> Watch::lost_connection(const PlannedService& client) const {
+  const std::set<Topic> open = connections_of(client);
+  for (const Topic& topic : client.habits.connected) {
+    const bool matters = topic.says == kSubscription || !shows_use(client, *target_);
+    if (topic.system == target_->system && matters && !open.contains(topic)) return topic;
   }
-  return services;
+  return std::nullopt;
+}
+
+bool Watch::lacks_connection() const {
+  return std::ranges::any_of(plan_->services,
+                             [&](const PlannedService& client) { return client.needs(*target_) && lost_connection(client); });
+}
+
+std::string Watch::doubt_about(const PlannedService& client) const {
+  const std::string& server = target_->name;
+  const std::vector<Partner>& partners = client.habits.partners;
+  for (const Partner& partner : partners) {
+    const Conversations& talk = live_->server(live_->nodes(client).front()).conversations();
+    const Topic* const now = talk.going_on(partner, partners, *repaired_, live_->now());
+    if (partner.topic.system == target_->system && now != nullptr && now->system != target_->system)
+      return fmt::format("{} talks to {} in place of {}. If that is no failover, a test would show it", client.name, now->system,
+                         server);
+  }
+  const std::optional<Topic> lost = lost_connection(client);
+  if (lost && lost->says == kSubscription)
+    return fmt::format("{} has not subscribed at {} again. Regular messages for it would decide", client.name, server);
+  const bool is_connected = std::ranges::count(connections_of(client), target_->system, &Topic::system) > 0;
+  if (!lost && (is_connected || shows_use(client, *target_))) return {};
+  return fmt::format("{0} has {1} to {2}. A request that needs {2} would decide", client.name,
+                     lost ? "not reconnected" : "no connection", server);
+}
+
+std::vector<std::string> Watch::doubts() const {
+  std::vector<std::string> sentences;
+  for (const PlannedService& client : plan_->services) {
+    std::string doubt = client.needs(*target_) && !live_->nodes(client).empty() ? doubt_about(client) : "";
+    if (!doubt.empty()) sentences.push_back(std::move(doubt));
+  }
+  const Habits& habits = target_->habits;
+  const bool has_healthcheck = live_->server(live_->nodes(*target_).front()).config().has_healthcheck();
+  const bool is_connected = !connections_of(*target_).empty();
+  if (!target_->listens && !habits.is_served && !has_healthcheck && habits.partners.empty() && !is_connected)
+    sentences.push_back(target_->name + " runs, but shows no sign of work. A health check would decide");
+  return sentences;
 }
 
 }  // namespace sim::servers::compose

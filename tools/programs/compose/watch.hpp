@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -39,14 +40,19 @@ class Watch {
   const std::string& lack() const { return lack_; }
   /// At most one for each service.
   std::vector<Suffering> sufferings() const;
-  /// Services that depend on the target and have no connection to it. Neither their talk nor a request shows whether they mind.
-  std::vector<const PlannedService*> unheard() const;
+  /// What silence leaves open, each as a sentence with what would decide it.
+  std::vector<std::string> doubts() const;
+  /// Whether a connection to the target is missing that was there without faults.
+  bool lacks_connection() const;
 
  private:
   void note(const PlannedService& service, Suffering::Kind kind, const std::string& what, Time began);
   void look_at_node(const PlannedService& service, NodeId node);
   void look_at_answers(const PlannedService& service, const PlannedRequest& planned);
   std::string lack_of_node(const PlannedService& service, NodeId node) const;
+  std::set<Topic> connections_of(const PlannedService& service) const;
+  std::optional<Topic> lost_connection(const PlannedService& client) const;
+  std::string doubt_about(const PlannedService& client) const;
 
   const Plan* plan_;
   const LiveRun* live_;

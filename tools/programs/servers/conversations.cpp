@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/core/ascii.hpp"
 #include "tools/programs/http/request.hpp"
 #include "tools/programs/servers/options_text.hpp"
 
@@ -38,6 +39,8 @@ std::string Partner::text() const {
 }
 
 std::string Partner::lack() const {
+  if (topic.says == kSubscription)
+    return fmt::format("no longer gets what it has subscribed to at {}:{}", topic.system, topic.port);
   const std::string verb = topic.says.empty() ? "talks" : "sends " + topic.says;
   return fmt::format("no longer {} to {}:{}", verb, topic.system, topic.port);
 }
@@ -75,6 +78,16 @@ std::string command_in(std::string_view data) {
   return {};
 }
 
+bool subscribes(std::string_view data) {
+  constexpr std::size_t kMaxBytes = 1'024;  // a handshake may come first
+  constexpr std::size_t kQueryAt = 5;
+  if (data.starts_with("SUBSCRIBE ") || data.starts_with("PSUBSCRIBE ")) return true;
+  if (!data.starts_with('*') && !data.starts_with('Q')) return false;
+  const std::string text = ascii::to_lower(data.substr(0, kMaxBytes));
+  if (data.starts_with('Q')) return text.find("listen ") == kQueryAt;
+  return text.find("\nsubscribe\r") != std::string::npos || text.find("\npsubscribe\r") != std::string::npos;
+}
+
 Conversations::Activity* Conversations::note(Topic topic, Time now) {
   if (activities_.size() >= kMaxTopics && !topic.says.empty() && !activities_.contains(topic)) return nullptr;
   Activity& activity = activities_[std::move(topic)];
@@ -92,17 +105,19 @@ void Conversations::note_sent(const std::string& system, std::uint16_t port, std
     activity->for_requests += is_for_request ? 1 : 0;
 }
 
-void Conversations::note_received(const std::string& system, std::uint16_t port, Time now) {
+void Conversations::note_received(const std::string& system, std::uint16_t port, bool has_subscribed, Time now) {
   note({.system = system, .port = port}, now);
+  if (has_subscribed) note({.system = system, .port = port, .says = kSubscription}, now);
 }
 
-bool Conversations::goes_on(const Partner& partner, const std::vector<Partner>& partners, Time since, Time now) const {
-  return std::ranges::any_of(activities_, [&](const auto& entry) {
-    const Topic& topic = entry.first;
-    if (topic.port != partner.topic.port || topic.says != partner.topic.says) return false;
-    const bool may_stand_in = topic == partner.topic || std::ranges::count(partners, topic, &Partner::topic) == 0;
-    return may_stand_in && is_steady(entry.second, partner, since, now);
-  });
+const Topic* Conversations::going_on(const Partner& partner, const std::vector<Partner>& partners, Time since, Time now) const {
+  const Topic* stand_in = nullptr;
+  for (const auto& [topic, activity] : activities_) {
+    if (topic.port != partner.topic.port || topic.says != partner.topic.says || !is_steady(activity, partner, since, now)) continue;
+    if (topic == partner.topic) return &topic;
+    if (std::ranges::count(partners, topic, &Partner::topic) == 0) stand_in = &topic;
+  }
+  return stand_in;
 }
 
 }  // namespace sim::servers

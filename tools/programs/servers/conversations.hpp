@@ -17,6 +17,9 @@
 
 namespace sim::servers {
 
+/// As Topic::says, it stands for the data that arrives on a connection which has subscribed.
+inline constexpr const char* kSubscription = "SUBSCRIBE";
+
 struct Topic {
   std::string system{};
   std::uint16_t port = 0;
@@ -54,12 +57,12 @@ class Conversations {
   };
 
   void note_sent(const std::string& system, std::uint16_t port, std::string_view data, bool is_for_request, Time now);
-  void note_received(const std::string& system, std::uint16_t port, Time now);
+  void note_received(const std::string& system, std::uint16_t port, bool has_subscribed, Time now);
 
   const std::map<Topic, Activity>& all() const { return activities_; }
-  /// Whether it goes on, judged by the exchanges from `since` on. Another server on the same port may have taken over, unless that
-  /// is one of `partners` anyway.
-  bool goes_on(const Partner& partner, const std::vector<Partner>& partners, Time since, Time now) const;
+  /// With whom it goes on, judged by the exchanges from `since` on. Another server on the same port may have taken over, unless
+  /// that is one of `partners` anyway. nullptr: with nobody.
+  const Topic* going_on(const Partner& partner, const std::vector<Partner>& partners, Time since, Time now) const;
 
  private:
   Activity* note(Topic topic, Time now);
@@ -69,5 +72,7 @@ class Conversations {
 
 /// The first word of a command in a text protocol such as those of Redis, SQL, HTTP and NATS. Empty: there is none.
 std::string command_in(std::string_view data);
+/// Whether it has SUBSCRIBE or PSUBSCRIBE of Redis, or LISTEN of PostgreSQL.
+bool subscribes(std::string_view data);
 
 }  // namespace sim::servers

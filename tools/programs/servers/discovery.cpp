@@ -18,9 +18,19 @@ void add_link(std::vector<std::string>& paths, std::string_view link) {
   paths.push_back(std::move(path));
 }
 
+/// "/orders/17" and "/view?token=b74b" name data, which a restart may take away. "/v1/orders" does not.
+bool names_data(std::string_view link) {
+  const std::string path = path_of_link(link);
+  for (std::size_t at = path.find_first_of("0123456789"); at != std::string::npos; at = path.find_first_of("0123456789", at + 1)) {
+    const bool is_version = path.compare(at - 1, 1, "v") == 0 && at >= 2 && path[at - 2] == '/';
+    if (!is_version) return true;
+  }
+  return false;
+}
+
 void add_strings(std::vector<std::string>& paths, const Value& value) {
   const std::string* const text = value.text();
-  if (text != nullptr && (text->starts_with('/') || text->starts_with("http://"))) add_link(paths, *text);
+  if (text != nullptr && (text->starts_with('/') || text->starts_with("http://")) && !names_data(*text)) add_link(paths, *text);
   for (const Value& item : tree::items(value)) add_strings(paths, item);
   for (const auto& [key, member] : tree::members(value)) add_strings(paths, member);
 }
@@ -70,7 +80,8 @@ std::vector<std::string> paths_in_page(std::string_view body) {
   for (std::size_t at = lower.find(kAttribute); at != std::string::npos; at = lower.find(kAttribute, at + 1)) {
     std::string_view value = body.substr(at + kAttribute.size(), kMaxPathBytes * 2);
     if (value.starts_with('"') || value.starts_with('\'')) value.remove_prefix(1);
-    add_link(paths, value.substr(0, value.find_first_of("\"' >")));
+    const std::string_view link = value.substr(0, value.find_first_of("\"' >"));
+    if (!names_data(link)) add_link(paths, link);
   }
   return paths;
 }

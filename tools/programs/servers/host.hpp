@@ -133,7 +133,7 @@ class Host {
   const std::optional<Failure>& fatal_failure() const { return fatal_failure_; }
   /// Only of a container.
   const Conversations& conversations() const { return conversations_; }
-  /// The servers to which its main process has a connection.
+  /// The servers to which its main process has a connection. One that has subscribed is there a second time, with kSubscription.
   std::set<Topic> open_connections(const Directory& directory) const;
   /// Those that it has looked up, and that are outside of the scenario.
   std::vector<std::string> outside_names() const;
@@ -236,6 +236,7 @@ class Host {
     kernel::Endpoint peer{};
     bool is_of_init = false;  ///< the main process or a descendant has opened it
     bool is_half_closed = false;
+    bool has_subscribed = false;
     bool owes_answer = false;  ///< to a request of the workload `http`
   };
 

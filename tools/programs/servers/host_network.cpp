@@ -27,7 +27,9 @@ std::set<Topic> Host::open_connections(const Directory& directory) const {
   std::set<Topic> topics;
   for (const auto& [number, link] : links_) {
     if (!link.is_of_init || link.is_half_closed || dials_.contains(link.stream)) continue;
-    topics.insert({.system = directory.systems[directory.system_of[index(link.connection.acceptor)]].name, .port = link.peer.port});
+    const std::string& system = directory.systems[directory.system_of[index(link.connection.acceptor)]].name;
+    topics.insert({.system = system, .port = link.peer.port});
+    if (link.has_subscribed) topics.insert({.system = system, .port = link.peer.port, .says = kSubscription});
   }
   return topics;
 }
@@ -107,6 +109,7 @@ void Host::send_packet(Ctx& ctx, kernel::Segment segment) {
 void Host::note_sent(const Ctx& ctx, Link& link, Bytes& bytes) {
   link.owes_answer = false;
   if (!link.is_of_init) return;
+  link.has_subscribed = link.has_subscribed || subscribes(bytes.data);
   bytes.is_for_request = std::ranges::any_of(links_, [](const auto& entry) { return entry.second.owes_answer; });
   conversations_.note_sent(ctx.group_of(link.connection.acceptor), link.peer.port, bytes.data, bytes.is_for_request,
                            ctx.steady_now());
@@ -145,7 +148,8 @@ void Host::note_received(Ctx& ctx, Link& link, const Bytes& bytes) {
   if (bytes.packet == Packet::fin) link.is_half_closed = true;
   if (bytes.packet != Packet::data) return;
   if (bytes.is_for_request) link.owes_answer = true;
-  if (link.is_of_init) conversations_.note_received(ctx.group_of(link.connection.acceptor), link.peer.port, ctx.steady_now());
+  if (link.is_of_init)
+    conversations_.note_received(ctx.group_of(link.connection.acceptor), link.peer.port, link.has_subscribed, ctx.steady_now());
 }
 
 void Host::on(Ctx& ctx, NodeId from, const Bytes& bytes) {

@@ -8,6 +8,7 @@
 #include "sim/check/dropped.hpp"
 #include "sim/check/finding.hpp"
 #include "sim/node/disk_condition.hpp"
+#include "tools/programs/servers/networks.hpp"
 #include "tools/programs/servers/secrets.hpp"
 
 namespace sim::servers {
@@ -28,6 +29,15 @@ constexpr std::uint64_t kLocalPorts = 28232;
 /// Requests may overlap, so each is a process of the history. No other client has these numbers.
 std::uint64_t history_process(const Ctx& ctx, std::uint64_t connection) {
   return index(ctx.self()) - index(ctx.peers().front()) + connection * ctx.peers().size();
+}
+
+/// A sidecar may serve a port that the container publishes.
+NodeId listener_at(Ctx& ctx, NodeId container, std::uint16_t port) {
+  const Bridge bridge = ctx.saved<Bridge>();
+  for (const Port* sharer : sharers_of(bridge, *bridge.port_of(container))) {
+    if (std::ranges::count(sharer->listening, port) > 0) return sharer->node;
+  }
+  return container;
 }
 
 std::vector<http::Request> requests_in(const Config& config) {
@@ -111,7 +121,8 @@ void HttpClient::begin(Ctx& ctx, NodeId server, std::size_t request) {
   }
   ++sent_;
   const std::string& method = requests_[request].method;
-  const Exchange exchange{.connection = ctx.connect(server),
+  const Exchange exchange{.server = server,
+                          .connection = ctx.connect(has_containers_ ? listener_at(ctx, server, requests_[request].port) : server),
                           .request = request,
                           .began = ctx.steady_now(),
                           .response = http::ResponseReader(method, explorer_.needs_body(requests_[request]))};
@@ -185,7 +196,7 @@ void HttpClient::complete(Ctx& ctx, std::uint64_t connection, std::string_view e
   if (exchange.began >= quiet_) record(exchange, succeeded, ctx.steady_now());
   explore(exchange, error, ctx.steady_now());
 
-  const NodeId server = exchange.connection.acceptor;
+  const NodeId server = exchange.server;
   if (exchange.request + 1 < requests_.size()) return begin(ctx, server, exchange.request + 1);
   if (!workload_.open_loop()) plan_round(ctx, server, succeeded ? workload_.think : std::max(workload_.think, kMinPauseAfterError));
 }
@@ -201,7 +212,7 @@ void HttpClient::explore(const Exchange& exchange, std::string_view error, Time 
 }
 
 void HttpClient::record(const Exchange& exchange, bool succeeded, Time now) {
-  Health& health = health_.at(exchange.connection.acceptor)[exchange.request];
+  Health& health = health_.at(exchange.server)[exchange.request];
   ++health.ended;
   if (!succeeded) {
     ++health.failed;

@@ -71,6 +71,7 @@ class HttpClient {
  private:
   /// A request that is open.
   struct Exchange {
+    NodeId server{};  // a sidecar of it may have the connection
     tcp::Connection connection;
     std::size_t request = 0;
     Time began{};

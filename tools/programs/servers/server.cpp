@@ -223,7 +223,9 @@ void Server::on(Ctx& ctx, const GraceOver&) {
 }
 
 std::optional<Partner> Server::lost_partner(Time now) const {
-  const auto is_lost = [&](const Partner& partner) { return !conversations().goes_on(partner, partners_, quiet_from(), now); };
+  const auto is_lost = [&](const Partner& partner) {
+    return conversations().going_on(partner, partners_, quiet_from(), now) == nullptr;
+  };
   const auto lost = std::ranges::find_if(partners_, is_lost);
   return lost == partners_.end() || done_ ? std::nullopt : std::optional(*lost);
 }
