@@ -8,11 +8,11 @@ packages=(g++ cmake ninja-build make ccache catch2 libfmt-dev nlohmann-json3-dev
           etcd-server python3-etcd3 redis-server python3-redis valgrind gdb libraft-dev
           postgresql python3-psycopg2 python3-flask python3-pytest patch)
 packages_of_full_tier=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user-static nginx-light haproxy chromium
-  golang-github-rabbitmq-amqp091-go-dev libpostgresql-jdbc-java npm python3-celery python3-pika rabbitmq-server
                        nats-server golang-github-nats-io-go-nats-dev zookeeper python3-kazoo
                        libpython3.11-testsuite rabbitmq-server patroni mariadb-server galera-4 rsync go-dqlite mosquitto
                        mosquitto-clients apache2 caddy prometheus influxdb beanstalkd unbound gunicorn memcached etcd-client
-                       python3-etcd debootstrap debian-archive-keyring)
+                       python3-etcd debootstrap debian-archive-keyring
+                       golang-github-rabbitmq-amqp091-go-dev libpostgresql-jdbc-java python3-celery python3-pika)
 # Programs that Debian lacks. Nodes see what is below /opt.
 conda_packages=(mongodb temporalio-cli pymongo valkey-server docker-compose)
 conda_prefix=/opt/faultline-servers
