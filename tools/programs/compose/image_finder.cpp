@@ -39,7 +39,7 @@ const Draft* builder_of(const Draft& draft, const Project& project) {
 /// Without `image`, the tag is not Compose's, so that no image of a deployment is replaced.
 std::string tag_for(const Draft& draft, const Project& project) {
   if (!reference_of(draft).empty()) return reference_of(draft);
-  std::string tag = "faultline-" + project_name(project) + "-" + draft.name;
+  std::string tag = "faultline-" + project.name() + "-" + draft.name;
   for (char& c : tag) {
     const auto byte = static_cast<unsigned char>(c);
     c = std::isalnum(byte) != 0 ? static_cast<char>(std::tolower(byte)) : '-';
@@ -149,8 +149,6 @@ FoundImage from_file(const std::string& path, Project& project) {
 
 }  // namespace
 
-std::string project_name(const Project& project) { return project.name(); }
-
 const FoundImage& ImageFinder::find(const Draft& draft, Project& project, const std::map<std::string, std::string>& files) {
   // Each reading of the project lists the variables that the builds have used.
   project.findings.unset.insert(unset_.begin(), unset_.end());
@@ -216,7 +214,7 @@ FoundImage ImageFinder::from_earlier_build(const Draft& draft, const Project& pr
   // Compose 1, podman-compose and COMPOSE_COMPATIBILITY have the second separator.
   for (const char* separator : {"-", "_"}) {
     if (stored.image || !reference_of(draft).empty()) break;
-    const std::string name = project_name(project) + separator + ascii::to_lower(draft.name);
+    const std::string name = project.name() + separator + ascii::to_lower(draft.name);
     auto lookup = images::stored_image(name, images::Pull::never);  // it fails if that is no valid name, and so none of Compose
     if (lookup) stored = {.image = std::move(lookup->image), .name = name, .origin = name + ", which Compose has built"};
   }

@@ -13,9 +13,6 @@
 
 namespace sim::servers::compose {
 
-/// As Compose finds it: COMPOSE_PROJECT_NAME, the top-level `name`, or else the name of the project's folder, each normalised.
-std::string project_name(const manifests::compose::Project& project);
-
 struct FoundImage {
   std::optional<images::Image> image{};  ///< a dry run leaves one without an id, in place of a build
   std::string name{};                    ///< for the setting `image`

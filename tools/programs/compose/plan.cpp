@@ -181,7 +181,7 @@ class Planner {
     std::map<std::string, MountTable> tables;
     std::set<std::string> running;
     Mounts mounts(options_->sweep.out, defaults_.is_docker);
-    const std::string project = project_name(*project_);
+    const std::string project = project_->name();
     for (const Draft* draft : start_order(*project_)) {
       running.insert(draft->name);
       if (const auto& image = images_.at(draft->name).image) image_volumes[draft->name] = image->config.volumes;

@@ -4,7 +4,6 @@
 
 #include "sim/check/failure.hpp"
 #include "sim/core/tree.hpp"
-
 #include "tools/host/files/scenario_document.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/programs/compose/defaults.hpp"
@@ -137,8 +136,7 @@ class Preparer {
     if (!quiet || quiet->report.verdict() != "ok") return quiet.has_value();
     cli::complain(
         "the test fails beside Faultline's own `GET /` requests and passes without them, so they are left out. If the service "
-        "should "
-        "bear them, it has a bug: --request SERVICE=/ keeps them");
+        "should bear them, it has a bug: --request SERVICE=/ keeps them");
     std::erase_if(quiet_plan.traffic.requests, std::not_fn(&PlannedRequest::is_named));
     for (PlannedService& service : quiet_plan.services) service.habits = {};
     out_ = {.plan = std::move(quiet_plan), .rehearsal = std::move(quiet)};

@@ -29,6 +29,10 @@ struct Trial {
   explore::Outcome outcome{};
 };
 
+Cell unjudged_cell(const PlainFault& fault, std::string why) {
+  return {.fault = fault, .result = Cell::Result::not_judged, .verdict = std::move(why)};
+}
+
 class Round {
  public:
   Round(const RoundInput& input, std::unique_ptr<LiveRun> live) : input_(&input), live_(std::move(live)) {}
@@ -37,7 +41,7 @@ class Round {
   std::optional<Cell> play(PlainFault fault) {
     const cli::Waiting waiting(fault.text());
     if (!live_ && can_start_ && !start()) return std::nullopt;
-    if (!live_) return Cell{.fault = fault, .result = Cell::Result::not_judged, .verdict = "the application has not started"};
+    if (!live_) return unjudged_cell(fault, "the application has not started");
     Watch watch(plan(), *live_, fault.service);
     inject(fault, watch);
     const Time repaired = live_->now();
@@ -186,9 +190,7 @@ std::optional<std::vector<Cell>> play_round(const RoundInput& input, std::unique
   std::vector<Cell> cells;
   for (const PlainFault& fault : plain_faults(input.plan)) {
     const bool has_time = cli::wall_seconds() - begun < input.seconds;
-    std::optional<Cell> cell =
-        has_time ? round.play(fault)
-                 : Cell{.fault = fault, .result = Cell::Result::not_judged, .verdict = "no time is left (--time-limit)"};
+    std::optional<Cell> cell = has_time ? round.play(fault) : unjudged_cell(fault, "no time is left (--time-limit)");
     if (!cell) return std::nullopt;
     show(cells.emplace_back(*std::move(cell)));
   }

@@ -10,10 +10,10 @@
 namespace sim::servers::compose {
 
 struct UsualAnswer {
-  std::set<int> statuses{};  ///< these three are of the time in which the application has settled
+  std::set<int> statuses{};  ///< these two are of the time in which the application has settled
   std::string error{};
+  std::string last{};  ///< as Answer::text(). This and the rest are of any time
   bool has_timed_out = false;
-  std::string last{};  ///< as Answer::text(), at any time
   bool speaks_http = false;
   bool was_accepted = false;  ///< one of its connections
 

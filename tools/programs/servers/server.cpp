@@ -59,18 +59,18 @@ const Installation* Server::installation(Ctx& ctx) const {
   // A node that has lost its disk must not get the same random ids again: its peers may fail on new ones.
   if (config_.reuse == Reuse::nothing || !is_first_life()) return nullptr;
   // A container's address depends on the seed.
-  const auto start_order = [&](const Ctx& of, Task task) {
-    guest::Order start = this->start_order(of, task);
+  const auto start_without_address = [&](Task task) {
+    guest::Order start = start_order(ctx, task);
     if (config_.is_docker())
       std::erase_if(std::get<guest::order::Start>(start).environment,
                     [](const std::string& variable) { return variable.starts_with("ADDRESS="); });
     return start;
   };
   Recipe recipe{.boot = boot_order_alone(ctx), .cpu_seconds = config_.cpu_seconds};
-  if (!config_.setup.empty()) recipe.setup = start_order(ctx, Task::setup);
+  if (!config_.setup.empty()) recipe.setup = start_without_address(Task::setup);
   if (config_.reuse == Reuse::first_start) {
-    recipe.server = start_order(ctx, Task::server);
-    if (config_.has_healthcheck()) recipe.healthcheck = start_order(ctx, Task::healthcheck);
+    recipe.server = start_without_address(Task::server);
+    if (config_.has_healthcheck()) recipe.healthcheck = start_without_address(Task::healthcheck);
     recipe.stop = stop_order();
     recipe.ports = ready_ports(config_);
   }
@@ -318,8 +318,11 @@ void Server::restart(Ctx& ctx, int wait_status, bool is_by_policy) {
   ctx.note("the server " + guest::end_by_status(wait_status) + ", and is restarted");
   ctx.mark("restarted");
   if (!is_periodic_job) {
-    if (config_.is_docker()) ctx.cancel_timer(Settled{});
-    if (!config_.is_docker()) ctx.set_timer(Settled{}, kSettles);
+    if (config_.is_docker()) {
+      ctx.cancel_timer(Settled{});  // its next start sets it, after the back-off
+    } else {
+      ctx.set_timer(Settled{}, kSettles);
+    }
     const char* const excuse = is_by_policy ? "which its settings allow" : "since its disk had failed earlier";
     if (!may_stop(ctx)) remark(ctx, guest::end_by_status(wait_status) + " by itself, and was restarted, " + excuse);
   }
