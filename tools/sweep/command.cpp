@@ -23,6 +23,7 @@
 #include "tools/sweep/crew.hpp"
 #include "tools/sweep/failure_bundle.hpp"
 #include "tools/sweep/options.hpp"
+#include "tools/sweep/prelude.hpp"
 #include "tools/sweep/reasons.hpp"
 #include "tools/sweep/roles.hpp"
 #include "tools/sweep/seed_task.hpp"
@@ -169,7 +170,7 @@ Exit lead(const Scenario& scenario, const SweepOptions& options, const SweepBoun
   const unsigned jobs = options.jobs == 0 ? default_jobs() : options.jobs;
   Swept swept = sweep(scenario, bounds, jobs, ranks, earlier ? without_earlier(baseline.known(), *earlier) : baseline.known());
   SweepReport report{scenario, options, bounds.seeds, swept, swept.tally.groups(), {}, earlier};
-  report.prelude = prelude;
+  report.prelude = &prelude;
   if (!options.baseline.empty() || !options.write_baseline.empty()) report.baseline = &baseline;
   Exit kept = options.out.empty() ? Exit::ok : keep_bundles(report);
   if (!options.write_baseline.empty()) kept = std::max(kept, accept_failures(report, swept, baseline));

@@ -21,10 +21,16 @@
 #include "tools/sweep/baseline/report.hpp"
 #include "tools/sweep/causes_text.hpp"
 #include "tools/sweep/places.hpp"
+#include "tools/sweep/prelude.hpp"
 
 namespace sim::cli {
 
 namespace {
+
+const Prelude& prelude_of(const SweepReport& report) {
+  static const Prelude kNone;
+  return report.prelude == nullptr ? kNone : *report.prelude;
+}
 
 constexpr std::size_t kSeedsShown = 10;
 
@@ -145,7 +151,7 @@ check::Caveats unjudged_claims(const Scenario& scenario, const explore::Tally& t
 
 check::Caveats sweep_caveats(const SweepReport& report) {
   const explore::Tally& tally = report.swept.tally;
-  check::Caveats out = report.prelude.caveats;
+  check::Caveats out = prelude_of(report).caveats;
   out.add(caveats_of_seeds(report.scenario, tally));
   if (const explore::SeedCount left_out = tally.left_out(); left_out.seeds > 0) {
     out.add_not_checked({.what = "some faults",
@@ -226,7 +232,8 @@ std::string outcome_text(const SweepReport& report) {
   const std::string verdict = verdict_in(report);
   std::string out = "verdict    ";
   if (verdict == "violation") {
-    out += red("violation") + (report.prelude.violation.empty() ? "" : " " + report.prelude.violation + ", and");
+    const std::string& earlier = prelude_of(report).violation;
+    out += red("violation") + (earlier.empty() ? "" : " " + earlier + ", and");
     out += fmt::format(" in {} of {} ({})", grouped(tally.failed()), plural(tally.seeds(), "seed"),
                        share(tally.failed(), tally.seeds()));
   } else if (verdict == "not-reached") {
@@ -351,10 +358,10 @@ std::string verdict_of(const Scenario& scenario, const Swept& swept) {
 }
 
 std::string verdict_in(const SweepReport& report) {
-  if (!report.prelude.violation.empty()) return "violation";
+  if (!prelude_of(report).violation.empty()) return "violation";
   const std::string verdict = verdict_of(report.scenario, report.swept);
   check::Caveats caveats = after_caveats(report.earlier, report.swept);
-  caveats.add(report.prelude.caveats);
+  caveats.add(prelude_of(report).caveats);
   return verdict == "ok" && caveats.undecided() != nullptr ? "undecided" : verdict;
 }
 
@@ -442,7 +449,7 @@ std::string sweep_json(const SweepReport& report) {
   };
   if (report.scenario.has(&check::SystemTraits::has_foreign_clients)) out.emplace_back("requests", count(tally.requests()));
   if (Value::List places = places_json(tally); !places.empty()) out.emplace_back("places", std::move(places));
-  out.insert(out.end(), report.prelude.members.begin(), report.prelude.members.end());
+  std::ranges::copy(prelude_of(report).members, std::back_inserter(out));
   return json_report(sweep_caveats(report).added_to(std::move(out)));
 }
 
@@ -466,7 +473,7 @@ std::string sweep_junit(const SweepReport& report) {
     if (holds) suite.cases.push_back({.name = it.claim.name});
     if (!holds && is_test_case(it.claim.name)) suite.cases.push_back(failed_or_skipped(report, it));
   }
-  return claims_junit_xml(suite, sweep_caveats(report), report.prelude.suites);
+  return claims_junit_xml(suite, sweep_caveats(report), prelude_of(report).suites);
 }
 
 }  // namespace sim::cli

@@ -8,13 +8,13 @@
 
 #include "tools/sweep/after.hpp"
 #include "tools/sweep/options.hpp"
-#include "tools/sweep/prelude.hpp"
 #include "tools/sweep/reasons.hpp"
 #include "tools/sweep/sweep.hpp"
 
 namespace sim::cli {
 
 struct Baseline;
+struct Prelude;
 
 /// The data of a report. For the same seeds, only `swept.wall` differs between sweeps.
 struct SweepReport {
@@ -29,7 +29,7 @@ struct SweepReport {
   std::map<std::uint64_t, Value> first_differences{};  ///< by each seed that did not repeat for its bundle
   const Baseline* baseline = nullptr;                  ///< nullptr: none is read or written
   bool search_crashed = false;                         ///< the one for the next decisive events
-  Prelude prelude{};
+  const Prelude* prelude = nullptr;                    ///< nullptr: nothing came before the seeds
 };
 
 /// Full names of the required `sometimes` claims that no seed reached.

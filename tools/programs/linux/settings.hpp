@@ -8,7 +8,7 @@
 
 #include "sim/core/describe.hpp"
 #include "sim/core/ratio.hpp"
-#include "tools/programs/linux/container_options.hpp"
+#include "tools/programs/linux/detail/container_options.hpp"
 #include "tools/programs/ptrace/time.hpp"
 
 namespace sim::kernel {

@@ -1,7 +1,7 @@
 // The settings that only "behaviour": "docker" has, as a machine takes them.
 #pragma once
 
-#include "tools/programs/linux/container_options.hpp"
+#include "tools/programs/linux/detail/container_options.hpp"
 #include "tools/programs/servers/config.hpp"
 
 namespace sim::servers {
