@@ -123,9 +123,11 @@ std::optional<std::vector<Cell>> shown_round(Preparation& prepared, const RoundI
   }
   std::ofstream file(path, std::ios::app);
   if (prints_text(input.sweep)) print(bold(table.heading()));
+  std::string above;
   return play_round(input, std::move(prepared.live), [&](const Cell& cell) {
-    file << visible(table.row(cell, false)) << std::flush;
-    if (prints_text(input.sweep)) print(table.row(cell, true));
+    file << visible(table.row(cell, above, false)) << std::flush;
+    if (prints_text(input.sweep)) print(table.row(cell, above, true));
+    above = cell.verdict;
     std::fflush(stdout);
   });
 }

@@ -99,8 +99,10 @@ class Planner {
     if (!errors().empty()) return {.errors = errors()};
     tree::put(out_.scenario, "nemesis", defaults_.nemesis(targets_, count_nodes(), kFaultsBegin + start_period_));
     add_grace_periods();
-    if (!options_->crash_first_start) spare_first_starts();
-    if (defaults_.is_docker && !options_->no_nemesis) spare_calls_of_databases();
+    if (!options_->crash_first_start) {
+      spare_first_starts();
+      if (defaults_.is_docker && !options_->no_nemesis) spare_calls_of_databases();
+    }
     add_times();
     add_caveats();
     return std::move(out_);
@@ -357,7 +359,8 @@ class Planner {
   void spare_calls_of_databases() {
     Value::List& mix = tree::list_at(out_.scenario, "nemesis/mix");
     for (const PlannedService& service : out_.services) {
-      if (!service.reuses_first_start) continue;
+      const bool is_database = tree::has(services_.at(service.name).config, "reuse");
+      if (!is_database) continue;
       for (Value& fault : mix) {
         if (tree::has(fault, "at_call") && tree::at(fault, "crash").list() != nullptr)
           std::erase(tree::list_at(fault, "crash"), Value(service.system));

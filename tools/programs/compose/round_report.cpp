@@ -39,7 +39,7 @@ std::string suffering_text(const Suffering& suffering, bool may_last) {
 }
 
 /// The lines of the last column.
-std::vector<std::string> story_of(const Cell& cell) {
+std::vector<std::string> story_of(const Cell& cell, const std::string& above) {
   Time last{};
   for (const Suffering& suffering : cell.sufferings) last = std::max(last, suffering.ended);
   std::vector<std::string> lines;
@@ -49,7 +49,7 @@ std::vector<std::string> story_of(const Cell& cell) {
     if (!is_in_verdict) lines.push_back(suffering_text(suffering, may_last));
   }
   if (cell.cause) lines.push_back("never back: " + cell.verdict);
-  if (cell.result == Result::not_judged) lines.push_back(cell.verdict);
+  if (cell.result == Result::not_judged) lines.push_back(cell.verdict == above ? "as above" : cell.verdict);
   if (lines.empty()) lines.emplace_back("nobody");
   return lines;
 }
@@ -116,12 +116,12 @@ std::string RoundTable::heading() const {
   return fmt::format("{:<{}}{:<{}}who suffered, and for how long\n", "fault", width_, "result", kResultWidth);
 }
 
-std::string RoundTable::row(const Cell& cell, bool has_colour) const {
+std::string RoundTable::row(const Cell& cell, const std::string& above, bool has_colour) const {
   const std::string word = fmt::format("{:<{}}", result_word(cell.result), kResultWidth);
   const auto colour = cell.result == Result::ok ? cli::green : cell.result == Result::violated ? cli::red : cli::yellow;
   const std::size_t indent = width_ + kResultWidth;
   std::string out;
-  for (const std::string& line : story_of(cell)) {
+  for (const std::string& line : story_of(cell, above)) {
     out += out.empty() ? fmt::format("{:<{}}{}", cell.fault.text(), width_, has_colour ? colour(word) : word)
                        : std::string(indent, ' ');
     out += cli::wrapped(line, std::max(kWidth, indent + kWidth / 2), indent + 2, indent) + "\n";

@@ -14,7 +14,8 @@ class RoundTable {
   explicit RoundTable(const Plan& plan);
 
   std::string heading() const;
-  std::string row(const Cell& cell, bool has_colour) const;
+  /// `above`: the verdict of the row before, which is not repeated.
+  std::string row(const Cell& cell, const std::string& above, bool has_colour) const;
 
  private:
   std::size_t width_ = 0;  // of the first column
