@@ -95,7 +95,8 @@ def answer_of_faultline(run, options, folder):
     done = run(sys.argv[1], "run", path, "--allow", "/bin/sh", "--trace", "trace.jsonl")
     assert done.returncode == 0, done
     records = map(json.loads, (folder / "trace.jsonl").read_text().splitlines())
-    log = "".join(record["text"].removeprefix("setup:") for record in records if record.get("kind") == "note")
+    notes = [record["text"] for record in records if record.get("kind") == "note"]
+    log = "".join(note.removeprefix("setup:") for note in notes if not note.startswith("its address is "))
     _, variables, arguments = (part.split("\0")[:-1] for part in bytes.fromhex(log).decode().split("first\0"))
     return (sorted(variables), arguments), ""
 
