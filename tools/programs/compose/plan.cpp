@@ -68,6 +68,10 @@ bool creates_database(const images::Image& image) {
   return !image.config.cmd.empty() && kServers.contains(image.config.cmd.front());
 }
 
+bool is_rabbitmq(const images::Image& image) {
+  return !image.config.cmd.empty() && image.config.cmd.front().ends_with("rabbitmq-server");
+}
+
 /// What `--set` gives to nemesis.at, if that leaves any time for a start.
 std::optional<std::string> stated_begin_of_faults(const cli::TestOptions& options) {
   std::optional<std::string> begin;
@@ -101,7 +105,7 @@ class Planner {
     add_grace_periods();
     if (!options_->crash_first_start) {
       spare_first_starts();
-      if (defaults_.is_docker && !options_->no_nemesis) spare_calls_of_databases();
+      if (defaults_.is_docker && !options_->no_nemesis) spare_insides_of_stock_servers();
     }
     add_times();
     add_caveats();
@@ -355,23 +359,29 @@ class Planner {
     tree::append(out_.scenario, "not_simulated", "faults in the first start of a container (--crash-first-start)");
   }
 
-  // The same holds for their later starts: PostgreSQL never starts again if it dies before it has filled its new PID file.
-  void spare_calls_of_databases() {
+  // The same holds for their later starts. PostgreSQL never starts again if it dies before it has filled its new PID file, and
+  // RabbitMQ ends if its epmd is preempted before it listens.
+  void spare_insides_of_stock_servers() {
     Value::List& mix = tree::list_at(out_.scenario, "nemesis/mix");
     for (const PlannedService& service : out_.services) {
-      const bool is_database = tree::has(services_.at(service.name).config, "reuse");
-      if (!is_database) continue;
+      if (!is_stock_server(service)) continue;
       for (Value& fault : mix) {
         if (tree::has(fault, "at_call") && tree::at(fault, "crash").list() != nullptr)
           std::erase(tree::list_at(fault, "crash"), Value(service.system));
       }
       std::erase_if(mix, [&](const Value& fault) {
         const bool hits_only_it = tree::text(fault, "crash/of") + tree::text(fault, "kill/of") == service.system;
-        return tree::has(fault, "at_call") && (hits_only_it || tree::at(fault, "crash") == Value(Value::List()));
+        const bool aims_at_call = tree::has(fault, "at_call") && (hits_only_it || tree::at(fault, "crash") == Value(Value::List()));
+        return aims_at_call || tree::text(fault, "preempt/of") == service.system;
       });
-      tree::append(out_.scenario, "not_simulated",
-                   "crashes that aim at the system calls of " + service.name + " (--crash-first-start)");
+      tree::append(out_.scenario, "not_simulated", "faults that aim at the code of " + service.name + " (--crash-first-start)");
     }
+  }
+
+  bool is_stock_server(const PlannedService& service) const {
+    const auto& image = images_.at(service.name).image;
+    const bool is_database = tree::has(services_.at(service.name).config, "reuse");
+    return is_database || (image && service.listens && is_rabbitmq(*image));
   }
 
   void add_grace_periods() {
