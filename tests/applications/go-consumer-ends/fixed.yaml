@@ -2,3 +2,5 @@
 services:
   worker:
     restart: always
+  broker:
+    tmpfs: /var/lib/rabbitmq  # see README.md
