@@ -56,7 +56,7 @@ long execute(char** arguments, char** environment) {
   const char* folder = search_path_in(environment);
   while (true) {
     const long folder_bytes = length_until(folder, ':');
-    char path[PATH_MAX];
+    static char path[PATH_MAX];  // a compiler may fill a local one with memset
     if (folder_bytes + name_bytes + 1 >= PATH_MAX) return -ENAMETOOLONG;
     for (long i = 0; i < folder_bytes; ++i) path[i] = folder[i];
     path[folder_bytes] = '/';
