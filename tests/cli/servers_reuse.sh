@@ -4,7 +4,7 @@
 set -eu
 # shellcheck source=tests/servers/common.sh
 . "$FAULTLINE_SOURCE_DIR/tests/servers/common.sh"
-needs python3 busybox
+needs python3 busybox jq
 needs_namespaces
 
 # reusing WHAT NODES CONFIG [MEMBERS]: as `scenario`, with the scripts of this test.
