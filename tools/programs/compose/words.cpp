@@ -1,7 +1,6 @@
 #include "tools/programs/compose/words.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "tools/host/report/words.hpp"
 #include "tools/programs/compose/environment.hpp"
@@ -20,7 +19,9 @@ std::optional<std::string> take_substitution(std::string_view& text, char closin
     } else if (text[i] == '(' && closing == ')') {
       break;
     } else if (text[i] == closing) {
-      return std::string(std::exchange(text, text.substr(i + 1)).substr(0, i + 1));
+      std::string taken(text.substr(0, i + 1));
+      text.remove_prefix(i + 1);
+      return taken;
     }
   }
   return std::nullopt;
@@ -63,7 +64,8 @@ std::optional<Words> split_command(std::string_view text) {
     const char c = text.front();
     text.remove_prefix(1);
     if (quote == 0 && is_one_of(c, " \t\n\r")) {
-      if (in_word) words.push_back(std::exchange(word, {}));
+      if (in_word) words.push_back(word);
+      word.clear();
       in_word = false;
       continue;
     }

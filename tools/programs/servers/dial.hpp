@@ -19,7 +19,7 @@ struct Dial {
   kernel::Segment open{};
   Time began{};
   std::optional<NodeId> callee{};         ///< to which a connection of the engine is under way
-  std::optional<Time> resolving_since{};  ///< it has asked in vain who has the address
+  std::optional<Time> resolving_since{};  ///< its ARP requests have had no reply
 
   /// The timeout begins at 1 s, and doubles.
   Time next_syn(Time now) const {
