@@ -1,7 +1,7 @@
 # What other projects link.
 
 # The libraries that only tools need, and the systems that link them themselves.
-set(of_tools "^(tools_|viz_|sim_(history|export|shrink)$)|_settings$")
+set(of_tools "^(tools_|viz_|sim_(history|export|shrink|explain)$)|_settings$")
 
 # Takes the libraries of the tools that FAULTLINE_TOOLS does not ask for out of the caller's `linked`, and sets its `viewer`.
 function(faultline_link_tools)

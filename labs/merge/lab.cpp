@@ -53,9 +53,11 @@ struct DoorPhone {
     if (leave && count.total() > 10 && ctx.choose("leaves", 2) == 0) {
       count.leave(ctx);
       ctx.tell(Guest{-1});
+      ctx.note("counts a guest who leaves");
     } else {
       count.come(ctx);
       ctx.tell(Guest{+1});
+      ctx.note("counts a guest who comes");
     }
     if (--taps > 0) ctx.set_timer(Tap{}, ctx.jitter(50_ms, 300_ms));
   }
@@ -93,6 +95,7 @@ struct ListPhone {
     if (add) list.add(ctx, item);
     if (!add) list.remove(ctx, item);
     ctx.tell(Edit{item, add});
+    ctx.note((add ? "adds " : "removes ") + item);
     if (--shopping.taps > 0) ctx.set_timer(Tap{}, ctx.jitter(shopping.pause / 2, shopping.pause * 3 / 2));
   }
   void on(sim::Ctx& ctx, const Share&) {

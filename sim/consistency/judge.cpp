@@ -1,11 +1,13 @@
 #include "sim/consistency/judge.hpp"
 
 #include <algorithm>
+#include <optional>
 
 #include "sim/consistency/linearizability_blame.hpp"
 #include "sim/consistency/linearizability_core.hpp"
 #include "sim/consistency/linearizability_search.hpp"
 #include "sim/consistency/processes.hpp"
+#include "sim/core/scan.hpp"
 
 namespace sim::check {
 
@@ -64,6 +66,34 @@ std::string places(const History& history, const std::vector<std::size_t>& core)
   }
   if (core.size() > most) out += " and " + std::to_string(core.size() - most) + " more";
   return out;
+}
+
+/// Whether what a read has returned has what an append or an add has put there. "+2" is not within "+21".
+bool has_element(const Value& whole, const Value& element) {
+  if (whole.list() != nullptr) return std::ranges::count(*whole.list(), element) > 0;
+  if (whole.text() == nullptr || element.text() == nullptr || element.text()->empty()) return whole == element;
+  const std::string& text = *whole.text();
+  const std::string& part = *element.text();
+  const auto splits_number = [&](std::size_t at) {
+    return at > 0 && at < text.size() && scan::is_digit(text[at - 1]) && scan::is_digit(text[at]);
+  };
+  for (std::size_t at = text.find(part); at != std::string::npos; at = text.find(part, at + 1)) {
+    if (!splits_number(at) && !splits_number(at + part.size())) return true;
+  }
+  return false;
+}
+
+/// The last operation of the core that has added something before the read began, and that the read lacks.
+std::optional<std::size_t> missing_from(const History& history, const std::vector<std::size_t>& core, const Operation& read) {
+  std::optional<std::size_t> missing;
+  for (const std::size_t i : core) {
+    const Operation& op = history.operations[i];
+    const bool has_added = (op.f == "append" || op.f == "add") && op.outcome == Outcome::ok && op.returned < read.invoked;
+    const bool is_collection = read.output.integer() == nullptr;  // a counter has no elements
+    if (!has_added || !is_collection || has_element(read.output, op.input)) continue;
+    if (!missing || op.returned > history.operations[*missing].returned) missing = i;
+  }
+  return missing;
 }
 
 using detail::Placed;
@@ -199,7 +229,11 @@ std::string explain(const History& history, const std::vector<std::size_t>& core
   const auto told = [&](std::size_t i) {
     return named(history.operations[i]) + " had " + ended(history.operations[i]) + when(history, i);
   };
-  if (after != none) {
+  if (const auto missing = is_read(culprit) ? missing_from(history, core, culprit) : std::nullopt) {
+    out += ", which lacks " + shown(history.operations[*missing].input) + ", though " + told(*missing);
+    before = *missing;
+    after = none;
+  } else if (after != none) {
     const Operation& op = history.operations[after];
     out += ", but after it " + named(op) + " " + ended(op) + when(history, after);
   } else if (before != none) {

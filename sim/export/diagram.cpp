@@ -9,6 +9,7 @@ namespace sim::exports {
 
 namespace {
 
+constexpr std::size_t kMaxLabelLetters = 48;
 constexpr std::int64_t kLetter10 = 65;       // width of a letter of 10.5 pixels, in tenths
 constexpr std::int64_t kLabelLetter10 = 60;  // width of a letter of 10 pixels, in tenths
 
@@ -224,11 +225,12 @@ class Plot {
     if (m.late) classes += " late";
     // If the end of the range cuts an arrow, it has no head.
     const bool whole = m.fate == MessageFate::delivered && s_.covers(m.ended);
-    std::string more = attribute("data-m", number(i)) + label_for_script(timeline_.text(m.type));
+    const std::string label = shortened(timeline_.name_of(m), kMaxLabelLetters);
+    std::string more = attribute("data-m", number(i)) + label_for_script(label);
     if (whole) more += attribute("marker-end", "url(#h" + color + ")");
     out_ += line(classes, x0, y0, x1, y1, more);
     end("line", message_text(timeline_, m));
-    if (d_.labels && !d_.scripted) label_message(timeline_.text(m.type), "label f" + color, {x0, x1}, {y0, y1});
+    if (d_.labels && !d_.scripted) label_message(label, "label f" + color, {x0, x1}, {y0, y1});
   }
 
   /// Puts the label on a free place along the arrow. If there is none, there is no label.

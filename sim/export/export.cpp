@@ -11,7 +11,8 @@ std::uint64_t usual_limit(ExportFormat format) {
     case ExportFormat::mermaid: return 300;
     case ExportFormat::svg: return 2'000;
     case ExportFormat::html: return 10'000;
-    case ExportFormat::csv: return 0;
+    case ExportFormat::csv:
+    case ExportFormat::pcap: return 0;
   }
   return 0;
 }
@@ -30,6 +31,7 @@ std::string export_timeline(const Timeline& timeline, ExportFormat format, const
     case ExportFormat::svg: notice = exports::write_svg(selection, most, writer); break;
     case ExportFormat::html: notice = exports::write_html(selection, most, options.embed, writer); break;
     case ExportFormat::csv: notice = exports::write_csv(selection, writer); break;
+    case ExportFormat::pcap: notice = exports::write_pcap(selection, writer); break;
   }
   writer.flush();
   return notice;

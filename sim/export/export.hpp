@@ -20,8 +20,9 @@ enum class ExportFormat : std::uint8_t {
   svg,       ///< a space-time diagram
   html,      ///< one self-contained page with the claims and a diagram that reacts to the pointer
   csv,       ///< one event, message or note per line, for spreadsheets and data frames
+  pcap,      ///< the packets of real servers as pcapng, for Wireshark
 };
-SIM_DESCRIBE_ENUM(ExportFormat, perfetto, shiviz, mermaid, svg, html, csv)
+SIM_DESCRIBE_ENUM(ExportFormat, perfetto, shiviz, mermaid, svg, html, csv, pcap)
 
 /// The part of a timeline to write.
 struct ExportOptions {
@@ -36,7 +37,7 @@ struct ExportOptions {
 std::uint64_t usual_limit(ExportFormat format);
 
 /// Writes a timeline, piece by piece. Returns a notice about omitted parts, in one sentence. Empty: nothing was omitted. All
-/// formats except csv and shiviz also contain the notice.
+/// formats except csv, shiviz and pcap also contain the notice.
 std::string export_timeline(const Timeline& timeline, ExportFormat format, const ExportOptions& options,
                             const std::function<void(std::string_view)>& out);
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sim/export/parts.hpp"
+#include "sim/trace/packets.hpp"
 
 namespace sim::exports {
 
@@ -25,6 +26,7 @@ constexpr std::string_view kPageStyle =
     ".what b{display:block}.what pre{margin:.2rem 0;white-space:pre-wrap;font:inherit}.what a{display:block;cursor:pointer}"
     "table{border-collapse:collapse;font-size:.9rem;margin-bottom:.6rem}"
     "td,th{text-align:left;vertical-align:top;padding:.15rem 1rem .15rem 0;border-bottom:1px solid var(--grid)}"
+    ".story td{border:0;padding:0 1rem 0 0;overflow-wrap:anywhere}.story td:not(:last-child){white-space:nowrap}"
     "td.bad{color:var(--bad);font-weight:bold}td.good{color:var(--good)}"
     "[data-e],[data-m]{cursor:pointer}.m:hover{stroke-width:3}"
     ".picked .m,.picked .e,.picked .op{opacity:.5}#labels{pointer-events:none}#labels "
@@ -90,6 +92,7 @@ class Page {
     } else {
       out_ += "<h1>" + xml(timeline_.scenario) + ", seed " + number(timeline_.seed) + "</h1>\n";
       write_summary();
+      write_story();
       write_decisive();
       write_diagram();
       write_claims();
@@ -124,7 +127,7 @@ class Page {
                                        [](const Timeline::Claim& claim) { return claim.status == "violated"; });
     if (violated == timeline_.claims.end()) return;
     out_ += "<p class=\"warn\">Violated: " + xml(violated->name) +
-            (violated->message.empty() ? "" : ": " + xml(violated->message)) + "</p>\n";
+            (violated->message.empty() ? "" : ": " + xml(violated->headline())) + "</p>\n";
   }
 
   void write_summary() {
@@ -156,6 +159,21 @@ class Page {
 
   void go(std::uint32_t event, std::string_view text) {
     out_ += event != 0 && s_.has(event) ? "<a href=\"#plot\" data-go=\"" + number(event) + "\">" + xml(text) + "</a>" : xml(text);
+  }
+
+  void write_story() {
+    using Line = Timeline::Story::Line;
+    if (timeline_.story.lines.empty()) return;
+    out_ += "<table class=\"story\"><tr><th>event</th><th>time</th><th>node</th><th>what happens</th></tr>\n";
+    for (const Line& line : timeline_.story.lines) {
+      const bool is_fault = line.kind == Line::Kind::fault || line.kind == Line::Kind::lost_message;
+      out_ += "<tr><td>";
+      go(timeline_.number_here(line.event), number(line.event));
+      out_ += "</td><td>" + clock(line.at) + "</td><td>" + xml(line.node) + (is_fault ? "</td><td class=\"warn\">" : "</td><td>") +
+              xml(line.text) + "</td></tr>\n";
+    }
+    out_ += "</table>\n";
+    if (!timeline_.story.left_out.empty()) out_ += "<p class=\"sum\">Left out: " + xml(timeline_.story.left_out) + ".</p>\n";
   }
 
   /// The most decisive event has the class "first". The page opens there.
@@ -220,7 +238,7 @@ class Page {
     for (std::size_t i = 0; i < s_.events.size(); ++i) {
       const std::uint32_t n = s_.events[i];
       const Timeline::Event& event = timeline_.event(n);
-      const std::string_view value = i < with_values_ ? timeline_.value_of(n) : std::string_view();
+      const std::string value = i < with_values_ ? packets::without_bytes(timeline_.value_of(n)) : "";
       std::string line = i == 0 ? "[" : ",\n[";
       line += number(n) + "," + number(event.cause) + "," + json(clock(event.at) + ", " + timeline_.describe(n)) + "," +
               (value.empty() ? "null" : valid(value));

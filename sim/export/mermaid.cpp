@@ -129,7 +129,7 @@ class SequenceDiagram {
       const Timeline::Message& m = timeline_.messages[i];
       if (!s_.between_shown(m) || !s_.covers(m.ended)) continue;
       const bool lost = m.fate != MessageFate::delivered;
-      std::string text = timeline_.text(m.type).empty() ? "message" : timeline_.text(m.type);
+      std::string text = timeline_.text(m.type).empty() ? "message" : timeline_.name_of(m);
       text += (lost ? ", lost (" + enum_name(m.fate) + "), " : ", ") + clock(m.ended);
       if (m.again) text += ", duplicate";
       if (m.late) text += ", late";

@@ -115,7 +115,7 @@ std::string clock(Time at) {
 const std::string& name_of(const Timeline& timeline, std::uint32_t node) { return timeline.nodes[node].name; }
 
 std::string message_text(const Timeline& timeline, const Timeline::Message& m) {
-  std::string out = timeline.text(m.type) + " from " + name_of(timeline, m.from) + " to " + name_of(timeline, m.to) + ", sent " +
+  std::string out = timeline.name_of(m) + " from " + name_of(timeline, m.from) + " to " + name_of(timeline, m.to) + ", sent " +
                     clock(m.sent) + (m.fate == MessageFate::delivered ? ", arrived " : ", lost ") + clock(m.ended);
   const std::string why = timeline.explain(m);
   return why.empty() ? out : out + ": " + why;

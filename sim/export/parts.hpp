@@ -105,6 +105,7 @@ std::string write_mermaid(const Selection& selection, std::uint64_t most, Writer
 std::string write_svg(const Selection& selection, std::uint64_t most, Writer& out);
 std::string write_html(const Selection& selection, std::uint64_t most, bool embed, Writer& out);
 std::string write_csv(const Selection& selection, Writer& out);
+std::string write_pcap(const Selection& selection, Writer& out);
 
 /// The layout of a space-time diagram, for svg and html. Lengths are in pixels.
 struct Diagram {

@@ -249,6 +249,7 @@ class PerfettoExport {
     }
     if (const std::string_view value = timeline_.value_of(n); !value.empty()) args.raw("value", valid(value));
     if (event.kind == RecordKind::deliver) name = type_of(event.type);
+    if (const auto label = timeline_.labels.find(n); label != timeline_.labels.end()) name = label->second;
     if (event.kind == RecordKind::timer) name += " " + timeline_.text(event.type);
     slice(name, enum_name(event.kind), at, ns, args);
     if (event.kind == RecordKind::deliver) {

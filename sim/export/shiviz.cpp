@@ -89,7 +89,7 @@ std::string write_shiviz(const Selection& s, Writer& out) {
   for (const std::uint32_t i : s.messages) {
     const Timeline::Message& m = timeline.messages[i];
     if (m.fate != MessageFate::delivered)
-      asides.emplace(m.cause, timeline.text(m.type) + " to " + name_of(timeline, m.to) + " is lost (" + enum_name(m.fate) + ")");
+      asides.emplace(m.cause, timeline.name_of(m) + " to " + name_of(timeline, m.to) + " is lost (" + enum_name(m.fate) + ")");
   }
   VectorClocks clocks(s);
   for (std::uint32_t n = s.events.empty() ? 1 : s.events.front(); !s.events.empty() && n <= s.events.back(); ++n) {

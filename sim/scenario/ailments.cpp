@@ -139,7 +139,9 @@ std::string ailments_text(const World& world, const Scenario& scenario) {
   const Patients patients(world, core);
   const std::string ailing = patients.text();
   std::string out = ailing.empty() ? "no fault is active" : "still affected: " + ailing;
-  if (world.network().greatest_loss() >= Ratio::one()) out += "; the scenario has links that lose every message";
+  const Ratio loss = world.network().greatest_loss();
+  if (loss > Ratio{})
+    out += "; the scenario has links that lose " + (loss < Ratio::one() ? to_text(loss) + " of the messages" : "every message");
   for (const SystemPlan& system : scenario.systems) {
     const std::vector<NodeId>& all = system.members;
     const auto in_core = [&](NodeId id) { return std::find(core.begin(), core.end(), id) != core.end(); };

@@ -51,6 +51,10 @@ inline constexpr std::array kScenario{
           "the duration."},
     Field{"ends_when_decided", "boolean",
           "For real servers: the run ends before its duration once service has returned and all tests are done. Default: false."},
+    Field{
+        "stored_packets", "labels|beginnings|bytes",
+        "What a bundle holds of each packet of real servers: a label without arguments, its whole label and first 96 bytes, or all "
+        "of its bytes. Default: beginnings."},
     Field{"storm_limit", "count",
           "After so many events of a storm (messages that multiply, or a loop in which no time passes), the run ends undecided. "
           "Default: 1000000, and at least 10000."},

@@ -17,6 +17,7 @@
 #include "sim/scenario/references.hpp"
 #include "sim/scenario/step_results.hpp"
 #include "sim/scenario/unknown_protocol.hpp"
+#include "sim/trace/packets.hpp"
 
 namespace sim {
 
@@ -288,6 +289,8 @@ void read_plan(const Object& object, Scenario& scenario) {
   if (const Value* swarm = object.find("swarm"); swarm != nullptr) reading::read_swarm(*swarm, scenario, errors);
   if (const Value* maybe = object.find("maybe"); maybe != nullptr) reading::read_maybe(*maybe, scenario, errors);
   object.read("draws", scenario.draws);
+  packets::Detail stored_packets{};  // only the writer of bundles needs it, and takes it from the document
+  object.read("stored_packets", stored_packets);
   bool atlas = true;
   object.read("atlas", atlas);
   std::string core;

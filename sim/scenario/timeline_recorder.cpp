@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "sim/check/workload.hpp"
+#include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/core/words.hpp"
 #include "sim/scenario/arrivals.hpp"
+#include "sim/scenario/evidence.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/trace_line.hpp"
 #include "sim/trace/format.hpp"
@@ -46,6 +48,7 @@ void observe_into(TimelineBuilder& builder, const check::Called& op, const Recor
 }
 
 void observe_into(TimelineBuilder& builder, const check::Returned& op, const Record& at) {
+  if (op.found) builder.note_found(op.process);
   builder.end_operation(op.process, at.event, at.at, enum_name(op.outcome), op.value);
 }
 
@@ -75,10 +78,52 @@ E enum_of(const std::string& name) {
   return E{};
 }
 
-Timeline::Claim claim_of(const ClaimReport& report) {
-  return {report.name,    report.kind, enum_name(report.status),
-          report.message, report.at,   static_cast<std::uint32_t>(index(report.event)),
-          report.node};
+Timeline::Claim claim_of(const ClaimReport& report, const Run* run) {
+  Timeline::Claim claim{.name = report.name,
+                        .kind = report.kind,
+                        .status = enum_name(report.status),
+                        .message = report.message,
+                        .at = report.at,
+                        .event = static_cast<std::uint32_t>(index(report.event)),
+                        .node = report.node};
+  if (report.status != ClaimStatus::violated || report.failure == nullptr) return claim;
+  claim.nodes = report.failure->nodes;
+  if (std::string summary = summary_of(report); summary != report.message) claim.summary = std::move(summary);
+  if (run != nullptr) claim.conflicts = conflicts_of(*run, report);
+  return claim;
+}
+
+std::string claim_line_of(const Timeline::Claim& claim) {
+  Value line = Value::Map{{"event", Value(std::int64_t{claim.event})},
+                          {"t", Value(claim.at.ns)},
+                          {"kind", "claim"},
+                          {"claim", Value(claim.name)},
+                          {"of", Value(claim.kind)},
+                          {"status", Value(claim.status)}};
+  if (!claim.message.empty()) tree::put(line, "text", claim.message);
+  if (!claim.node.empty()) tree::put(line, "node", claim.node);
+  if (!claim.summary.empty()) tree::put(line, "summary", claim.summary);
+  for (const std::string& node : claim.nodes) tree::append(line, "nodes", node);
+  for (const Timeline::Conflict& conflict : claim.conflicts) {
+    tree::append(line, "conflicts",
+                 Value::Map{{"event", std::int64_t{conflict.event}}, {"operation", static_cast<std::int64_t>(conflict.number)}});
+  }
+  return line.to_json() + "\n";
+}
+
+std::string ending_of(const Report& report, const Run* run) {
+  std::string out;
+  for (const ClaimReport& claim : report.claims) out += claim_line_of(claim_of(claim, run));
+  const auto last = static_cast<std::int64_t>(report.counters.events);
+  const Value::Map end{{"event", Value(last)}, {"t", Value(report.virtual_time.ns)}, {"kind", "end"}};
+  return out + Value(report.caveats.empty() ? end : report.caveats.added_to(end)).to_json() + "\n";
+}
+
+/// Headers up to release 0.4.0 do not say which nodes have packets.
+bool has_only_real_servers(const Value& scenario) {
+  const Value::List& systems = tree::items(scenario, "systems");
+  const auto is_real = [](const Value& system) { return tree::text(system, "protocol") == "servers"; };
+  return !systems.empty() && std::ranges::all_of(systems, is_real);
 }
 
 void add_caveats(Timeline& timeline, const check::Caveats& caveats) {
@@ -122,6 +167,11 @@ std::vector<Timeline::Node> timeline_nodes(const Scenario& scenario) {
     for (const NodeId id : system.members) {
       out[index(id)].system = system.name;
       out[index(id)].epoch = system.protocol->epoch_name;
+      out[index(id)].has_packets = system.protocol->traits.has_real_files;
+    }
+    for (const ClientPlan& group : scenario.clients) {
+      if (group.workload.target != system.name) continue;
+      for (const NodeId id : group.members) out[index(id)].has_packets = system.protocol->traits.has_real_files;
     }
   }
   for (const Zone& zone : scenario.zones) {
@@ -143,6 +193,7 @@ std::string trace_header(const Scenario& scenario, std::uint64_t seed, std::stri
     Value::Map one{{"name", Value(node.name)}, {"system", Value(node.system)}};
     if (!node.zone.empty()) one.emplace_back("zone", Value(node.zone));
     if (!node.epoch.empty()) one.emplace_back("epoch", Value(node.epoch));
+    if (node.has_packets) one.emplace_back("packets", true);
     nodes.emplace_back(std::move(one));
   }
   const auto number = [](std::uint64_t n) { return Value(static_cast<std::int64_t>(n)); };
@@ -157,23 +208,9 @@ std::string trace_header(const Scenario& scenario, std::uint64_t seed, std::stri
   return Value(std::move(out)).to_json();
 }
 
-std::string trace_ending(const Report& report) {
-  std::string out;
-  const auto last = static_cast<std::int64_t>(report.counters.events);
-  for (const ClaimReport& claim : report.claims) {
-    Value::Map line{{"event", Value(static_cast<std::int64_t>(index(claim.event)))},
-                    {"t", Value(claim.at.ns)},
-                    {"kind", "claim"},
-                    {"claim", Value(claim.name)},
-                    {"of", Value(claim.kind)},
-                    {"status", Value(enum_name(claim.status))}};
-    if (!claim.message.empty()) line.emplace_back("text", Value(claim.message));
-    if (!claim.node.empty()) line.emplace_back("node", Value(claim.node));
-    out += Value(std::move(line)).to_json() + "\n";
-  }
-  const Value::Map end{{"event", Value(last)}, {"t", Value(report.virtual_time.ns)}, {"kind", "end"}};
-  return out + Value(report.caveats.empty() ? end : report.caveats.added_to(end)).to_json() + "\n";
-}
+std::string trace_ending(const Report& report) { return ending_of(report, nullptr); }
+
+std::string trace_ending(const Run& run, const Report& report) { return ending_of(report, &run); }
 
 // ---- of a run -------------------------------------------------------------------------------------------------------
 
@@ -190,7 +227,7 @@ void TimelineRecorder::write(const Record& record) {
 }
 
 Timeline TimelineRecorder::finish(const Run& run, const Report& report) && {
-  for (const ClaimReport& claim : report.claims) builder_.add_claim(claim_of(claim));
+  for (const ClaimReport& claim : report.claims) builder_.add_claim(claim_of(claim, &run));
   Timeline out = std::move(builder_).finish(run.world().now());
   out.scenario = run.scenario().name;
   out.seed = report.seed;
@@ -215,7 +252,8 @@ Result<TraceReader> TraceReader::begin(std::string_view header, TimelineBuilder:
     all.push_back({.name = text_of(node, "name"),
                    .system = text_of(node, "system"),
                    .zone = text_of(node, "zone"),
-                   .epoch = text_of(node, "epoch")});
+                   .epoch = text_of(node, "epoch"),
+                   .has_packets = tree::flag(node, "packets") || has_only_real_servers(*scenario)});
     names.emplace(all.back().name, NodeId{static_cast<std::uint32_t>(all.size() - 1)});
   }
   TraceReader out{TimelineBuilder(std::move(all), options)};
@@ -366,8 +404,21 @@ std::optional<Error> TraceReader::claim_line(const TraceLine& line) {
   const std::uint64_t event = line.number("event");
   if (event > (part_ ? part_->of : last_event_))
     return Error{"/event", "found event " + std::to_string(event) + ", beyond the last"};
-  builder_.add_claim({line.text("claim"), line.text("of"), line.text("status"), line.text("text"),
-                      Time{static_cast<std::int64_t>(line.number("t"))}, static_cast<std::uint32_t>(event), line.text("node")});
+  Timeline::Claim claim{.name = line.text("claim"),
+                        .kind = line.text("of"),
+                        .status = line.text("status"),
+                        .message = line.text("text"),
+                        .at = Time{static_cast<std::int64_t>(line.number("t"))},
+                        .event = static_cast<std::uint32_t>(event),
+                        .node = line.text("node"),
+                        .summary = line.text("summary")};
+  const Value nodes = line.value("nodes");
+  for (const Value& node : tree::items(nodes)) claim.nodes.push_back(tree::text(node, ""));
+  const Value conflicts = line.value("conflicts");
+  for (const Value& conflict : tree::items(conflicts))
+    claim.conflicts.push_back(
+        {.event = static_cast<std::uint32_t>(number_of(conflict, "event")), .number = number_of(conflict, "operation")});
+  builder_.add_claim(std::move(claim));
   return std::nullopt;
 }
 
@@ -385,7 +436,7 @@ void TraceReader::observe(const TraceLine& line, const Record& record) {
   } else if (type == "Called") {
     observe_into(builder_, check::Called{process, text_of(value, "function"), text_of(value, "input")}, record);
   } else if (type == "Returned") {
-    observe_into(builder_, check::Returned{process, outcome(), false, text_of(value, "value")}, record);
+    observe_into(builder_, check::Returned{process, outcome(), tree::flag(value, "found"), text_of(value, "value")}, record);
   } else if (type == "Answered") {
     observe_into(builder_, check::Answered{process, outcome(), text_of(value, "output")}, record);
   }

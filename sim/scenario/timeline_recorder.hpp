@@ -27,7 +27,8 @@ struct TracePart {
 std::string trace_header(const Scenario& scenario, std::uint64_t seed, std::string_view version, const TracePart* part = nullptr);
 /// The last lines of a trace, with their line breaks: the results of the claims, and the end time of the run.
 std::string trace_ending(const Report& report);
-inline std::string trace_ending(const Run& /*run*/, const Report& report) { return trace_ending(report); }
+/// The same, with the operations that conflict.
+std::string trace_ending(const Run& run, const Report& report);
 
 /// Records a run from its beginning (World::watch).
 class TimelineRecorder final : public Sink {

@@ -6,7 +6,11 @@
 #include <string>
 #include <utility>
 
+#include "sim/core/numerals.hpp"
+#include "sim/core/tree.hpp"
+#include "sim/core/unsynced_files.hpp"
 #include "sim/core/utf8.hpp"
+#include "sim/node/disk_condition.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/trace/jsonl.hpp"
 
@@ -48,13 +52,27 @@ Value by_node(const Value& value) {
   return named;
 }
 
+Value unsynced_tree(const Disk& disk) {
+  Value files = Value::Map{};
+  const auto* unsynced = disk.saved(kPayloadType<UnsyncedFiles>).as<UnsyncedFiles>();
+  if (unsynced == nullptr) return files;
+  for (const UnsyncedFile& file : unsynced->files) {
+    tree::slot(files, exports::valid(file.path)) =
+        Value::Map{{"size", file.size}, {"appended", file.appended}, {"overwritten", file.overwritten}};
+  }
+  return files;
+}
+
 Value disk_tree(const Disk& disk, std::span<const std::string> names) {
   std::string text;
   disk.json(text);
-  const Value content = parsed(std::move(text), names);
+  Value content = parsed(std::move(text), names);
+  tree::erase(content, "slots/UnsyncedFiles");
   Value::Map out{{"written", Value(static_cast<std::int64_t>(disk.written()))},
                  {"synced", Value(static_cast<std::int64_t>(disk.synced()))}};
   out.insert(out.end(), content.map()->begin(), content.map()->end());
+  const bool has_real_files = static_cast<bool>(disk.saved(kPayloadType<DiskCondition>));
+  if (has_real_files) out.emplace_back("unsynced", unsynced_tree(disk));
   return Value(std::move(out));
 }
 
@@ -95,6 +113,24 @@ Value without_mutants(const Value& value) {
     if (key != "mutant") out.emplace_back(key, without_mutants(member));
   }
   return out;
+}
+
+std::string unsynced_text(const Value& file) {
+  const std::int64_t size = tree::integer(file, "size");
+  const std::int64_t appended = tree::integer(file, "appended");
+  const std::int64_t overwritten = tree::integer(file, "overwritten");
+  const auto bytes = [](std::int64_t count) { return plural(static_cast<std::uint64_t>(count), "byte"); };
+  std::string text = appended == 0 ? "" : "the last " + bytes(appended) + " of " + grouped(static_cast<std::uint64_t>(size));
+  if (overwritten > 0) text += (text.empty() ? "" : ", and ") + bytes(overwritten) + " in pages that were overwritten";
+  return text.empty() ? "its truncation to " + bytes(size) : text;
+}
+
+std::vector<Difference> without_bookkeeping(std::vector<Difference> changes, const Value& state) {
+  const auto is_bookkeeping = [](const Difference& change) {
+    return change.path.starts_with("/disk/") && !change.path.starts_with("/disk/unsynced");
+  };
+  if (tree::has(state, "disk/unsynced")) std::erase_if(changes, is_bookkeeping);
+  return changes;
 }
 
 Value payload_value(const World& world, const Payload& what) {

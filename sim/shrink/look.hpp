@@ -13,8 +13,15 @@ namespace sim {
 /// A node as a tree with three members:
 /// - "status": up, paused or down;
 /// - "state": its own fields, for a node that is down as they were when it crashed;
-/// - "disk": "written" and "synced" (numbers of writes), "slots", "logs" and "files".
+/// - "disk": "written" and "synced" (numbers of writes), "slots", "logs" and "files". For a real server these are only the
+///   bookkeeping of its node, and "unsynced" has its files, if the scenario's ProgramContext lists them.
 Value node_state(const Run& run, NodeId node);
+
+/// A member of "unsynced" in words: "the last 38 bytes of 2,451".
+std::string unsynced_text(const Value& file);
+
+/// Changes of a node_state(), without the counts of writes if that is of a real server.
+std::vector<Difference> without_bookkeeping(std::vector<Difference> changes, const Value& state);
 
 /// A message or a timer as a tree, with the names of nodes. Nil for an empty payload.
 Value payload_value(const World& world, const Payload& what);

@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "sim/scenario/tolerances.hpp"
 #include "sim/shrink/document.hpp"
 #include "sim/shrink/infection.hpp"
 #include "sim/shrink/price.hpp"
@@ -32,6 +33,11 @@ RunSize size_of(const Run& run, const Report& report) {
 
 std::string cause_in(const ClaimReport& violation, const Scenario& scenario) {
   return explore::signature_of(*violation.failure, scenario.node_names).cause;
+}
+
+bool all_tolerate(const Scenario& scenario, check::FaultClass kind) {
+  return std::ranges::all_of(reading::tolerances_of(scenario),
+                             [&](const check::FaultTolerance& tolerance) { return tolerance.faults.contains({kind}); });
 }
 
 /// Shrinks one run. Of its scenario, only the length may change. Ends when `until` thousandths of the budget are used.
@@ -277,6 +283,15 @@ bool ShrinkSearch::go_on() {
   return !stopped_;
 }
 
+std::optional<Scenario> ShrinkSearch::load(const Value& document) const {
+  std::optional<Scenario> scenario = load_scenario(document, *registry_).scenario;
+  const auto count_of = [](const SystemPlan& system) { return system.members.size(); };
+  const bool has_lost_nodes =
+      scenario && !std::ranges::equal(scenario->systems, current().scenario.systems, {}, count_of, count_of);
+  if (has_lost_nodes && options_->keeps_nodes) scenario.reset();
+  return scenario;
+}
+
 bool ShrinkSearch::attempt(ShrinkCase candidate, std::uint64_t most) { return go_on() && take(std::move(candidate), most); }
 
 bool ShrinkSearch::take(ShrinkCase candidate, std::uint64_t most) {
@@ -309,10 +324,10 @@ std::optional<FailingCase> ShrinkSearch::if_failing(const ShrinkCase& candidate,
 }
 
 Trial ShrinkSearch::attempt_changed(const Value& document, std::uint64_t most) {
-  Loaded loaded = load_scenario(document, *registry_);
+  std::optional<Scenario> scenario = load(document);
   work_ += kBuilding;
-  if (!loaded.scenario || !go_on()) return Trial::invalid;
-  std::optional<FailingCase> found = if_failing({*std::move(loaded.scenario), current().seed, {}}, std::max(most, size().events));
+  if (!scenario || !go_on()) return Trial::invalid;
+  std::optional<FailingCase> found = if_failing({*std::move(scenario), current().seed, {}}, std::max(most, size().events));
   if (!found) return Trial::holds;
   if (found->size.events > most) return found->size == size() ? Trial::no_effect : Trial::holds;
   current_ = *std::move(found);
@@ -320,10 +335,11 @@ Trial ShrinkSearch::attempt_changed(const Value& document, std::uint64_t most) {
 }
 
 bool ShrinkSearch::attempt_seeds(const Value& document, std::uint64_t first, std::uint64_t runs, std::uint64_t most) {
-  Loaded loaded = load_scenario(document, *registry_);
-  if (!loaded.scenario) return false;
+  if (keeps_seed()) return false;
+  std::optional<Scenario> scenario = load(document);
+  if (!scenario) return false;
   const std::uint64_t enough = work_ + runs * (kBuilding + size().events) - kBuilding;
-  for (ShrinkCase it{*std::move(loaded.scenario), first, {}}; work_ < enough && go_on(); ++it.seed) {
+  for (ShrinkCase it{*std::move(scenario), first, {}}; work_ < enough && go_on(); ++it.seed) {
     if (std::optional<FailingCase> found = if_failing(it, most)) {
       current_ = *std::move(found);
       return true;
@@ -334,8 +350,8 @@ bool ShrinkSearch::attempt_seeds(const Value& document, std::uint64_t first, std
 
 bool ShrinkSearch::attempt_same(const Value& document, std::uint64_t most) {
   if (stopped_) return false;
-  const Loaded loaded = load_scenario(document, *registry_);
-  return loaded.scenario && attempt(ShrinkCase{*loaded.scenario, current().seed, current().decisions}, most);
+  const std::optional<Scenario> scenario = load(document);
+  return scenario && attempt(ShrinkCase{*scenario, current().seed, current().decisions}, most);
 }
 
 bool ShrinkSearch::holds_usually(const Value& document) {
@@ -350,6 +366,7 @@ bool ShrinkSearch::holds_usually(const Value& document) {
 
 std::vector<FailingCase> ShrinkSearch::others(std::uint64_t seeds, std::uint64_t until) {
   std::vector<FailingCase> out;
+  if (keeps_seed()) return out;
   for (ShrinkCase it{current().scenario, 1, {}}; it.seed <= seeds && spent() < until && go_on(); ++it.seed) {
     const auto size = size_if_failing(it, claim_, 2 * current_.size.events, work_);
     // If there are few random choices, many seeds give the same run.
@@ -373,6 +390,9 @@ Result<Shrunk> shrink(ShrinkCase failing, const Registry& registry, const Shrink
   out.before = size_of(run, report);
   WantedClaim claim{violation->name, violation->kind};
   if (!options.any_cause) claim.cause = cause_in(*violation, failing.scenario);
+  claim.violated_at = violation->at;
+  claim.may_lose_messages = report.counters.lost > 0 || all_tolerate(failing.scenario, check::FaultClass::loss);
+  claim.may_stall_timers = all_tolerate(failing.scenario, check::FaultClass::pause);
   std::uint64_t work = 0;
   out.also_without_mutants =
       explore::has_mutants(failing.scenario) && fails_without_mutants(failing, claim, run.world().now(), work);

@@ -2,8 +2,8 @@
 //
 // There are three stages, and each candidate is judged by a run. The first simplifies the scenario: fewer clients, nodes and
 // faults, a simpler network, other seeds. The second leaves out faults that the seed planned. The third leaves out single timers
-// and messages. The result is a scenario, a seed and decisions, as in a bundle. It is deterministic: the same case and budget
-// give the same result.
+// and messages, as far as the systems tolerate that. The result is a scenario, a seed and decisions, as in a bundle. It is
+// deterministic: the same case and budget give the same result.
 #pragma once
 
 #include <cstdint>
@@ -63,6 +63,8 @@ struct ShrinkOptions {
   bool fair = false;
   /// true: any violation of the claim will do, which may give a smaller run. Otherwise it must have the same signature.
   bool any_cause = false;
+  bool keeps_nodes = false;  ///< each system keeps its number of nodes
+  bool keeps_seed = false;
 };
 
 /// The result of shrinking.

@@ -33,14 +33,16 @@ std::uint64_t group_of(const Directory& directory, const Omission& it, NodeId to
 /// client may stop to ask.
 class Editable {
  public:
-  Editable(const Run& run, const WantedClaim& claim) : run_(&run), liveness_(claim.of_liveness()) {}
+  Editable(const Run& run, const WantedClaim& claim) : run_(&run), claim_(&claim) {}
   bool operator()(const Omission& it, Time at) const {
-    return !liveness_ || (at < run_->quiet_from() && !(it.kind == Omission::Kind::timer && run_->scenario().is_client(it.node)));
+    if (claim_->of_liveness() && at >= run_->quiet_from()) return false;
+    if (it.kind != Omission::Kind::timer) return claim_->may_lose_messages;
+    return run_->scenario().is_client(it.node) ? !claim_->of_liveness() : claim_->may_stall_timers;
   }
 
  private:
   const Run* run_;
-  bool liveness_;
+  const WantedClaim* claim_;
 };
 
 /// Leaves out the events in a list, and records all events.
@@ -201,9 +203,9 @@ bool ShrinkSearch::attempt_alike(const Scenario& scenario, std::uint64_t seed, c
 }
 
 bool ShrinkSearch::attempt_alike(const Value& document, const Pattern& pattern, std::uint64_t most) {
-  const Loaded loaded = load_scenario(document, *registry_);
-  return loaded.scenario && (attempt_alike(*loaded.scenario, current().seed, pattern, true, most) ||
-                             attempt_alike(*loaded.scenario, current().seed, pattern, false, most));
+  const std::optional<Scenario> scenario = load(document);
+  return scenario && (attempt_alike(*scenario, current().seed, pattern, true, most) ||
+                      attempt_alike(*scenario, current().seed, pattern, false, most));
 }
 
 void shrink_faults(ShrinkSearch& search) {

@@ -189,6 +189,7 @@ void polish(ShrinkSearch& search, Freedom freedom, std::uint64_t until) {
                search.size() != size && (!move.risky || search.holds_usually(document));
       });
     }
+    if (search.keeps_seed()) continue;
     const Pattern pattern = search.happenings().pattern;
     for (std::uint64_t seed = 1; seed <= kSeeds && search.size().events == before && !over(); ++seed)
       works([&](std::uint64_t most) { return search.attempt_alike(seed, pattern, most); });

@@ -36,6 +36,10 @@ struct WantedClaim {
   bool by_faults = false;
   /// The cause of its signature. Empty: any.
   std::string cause{};
+  /// A message that is left out is lost, and a timer is late without end. Beyond what the systems tolerate, that is another bug.
+  bool may_lose_messages = true;
+  bool may_stall_timers = true;
+  Time violated_at = Time::max();  ///< in the original run
   /// The claim is judged at the end. It fails as soon as the history so far is invalid.
   bool at_end() const { return kind == "history"; }
   /// Liveness of the clients, which belongs to no spec.
@@ -121,6 +125,7 @@ class ShrinkSearch {
   std::uint64_t most_events() const {
     return size().events * (claim_.name == kStepsClaim || explore::is_opaque(current().scenario) ? 10 : 1);
   }
+  bool keeps_seed() const { return options_->keeps_seed; }
   void begin_stage(std::string_view name) { stage_ = name; }
 
   /// Whether the candidate fails by the claim within `most` events. If so, it becomes the current one.
@@ -154,6 +159,8 @@ class ShrinkSearch {
 
  private:
   bool go_on();
+  /// Nothing: it is no scenario, or it lacks nodes that must stay.
+  std::optional<Scenario> load(const Value& document) const;
   /// The candidate and its size, if it fails within `most` events. For a wrong history, it ends there.
   std::optional<FailingCase> if_failing(const ShrinkCase& candidate, std::uint64_t most);
   bool take(ShrinkCase candidate, std::uint64_t most);

@@ -42,6 +42,32 @@ std::string_view Timeline::value_of(std::uint32_t number) const {
   return std::string_view(values).substr(first, values_end[number - 1] - first);
 }
 
+std::string_view Timeline::value_of(const Message& message) const {
+  if (message.event != 0) return value_of(message.event);
+  const auto lost = lost_messages.find({message.from, message.number});
+  return lost == lost_messages.end() ? std::string_view() : lost->second.value;
+}
+
+std::string_view Timeline::label_of(const Message& message) const {
+  if (message.event != 0) {
+    const auto label = labels.find(message.event);
+    return label == labels.end() ? std::string_view() : label->second;
+  }
+  const auto lost = lost_messages.find({message.from, message.number});
+  return lost == lost_messages.end() ? std::string_view() : lost->second.label;
+}
+
+std::string Timeline::name_of(const Message& message) const {
+  const std::string_view label = label_of(message);
+  return label.empty() ? text(message.type) : std::string(label);
+}
+
+std::uint32_t Timeline::number_here(std::uint64_t in_run) const {
+  if (numbers.empty()) return in_run <= events.size() ? static_cast<std::uint32_t>(in_run) : 0;
+  const auto found = std::lower_bound(numbers.begin(), numbers.end(), in_run);
+  return found != numbers.end() && *found == in_run ? static_cast<std::uint32_t>(found - numbers.begin()) + 1 : 0;
+}
+
 std::uint32_t Timeline::last_until(Time at) const {
   const auto it = std::upper_bound(events.begin(), events.end(), at, [](Time t, const Event& e) { return t < e.at; });
   return static_cast<std::uint32_t>(it - events.begin());
@@ -102,8 +128,9 @@ std::string Timeline::describe(std::uint32_t number) const {
   switch (event.kind) {
     case RecordKind::start: return name + (event.cause == 0 ? " starts" : " starts again");
     case RecordKind::deliver: {
-      const std::uint32_t from = messages[event.message].from;
-      return name + " gets " + text(event.type) + (from == event.node ? " from itself" : " from " + nodes[from].name);
+      const Message& message = messages[event.message];
+      return name + " gets " + name_of(message) +
+             (message.from == event.node ? " from itself" : " from " + nodes[message.from].name);
     }
     case RecordKind::timer: return name + ": timer " + text(event.type);
     default: return name + ": disk synced";

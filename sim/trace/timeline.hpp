@@ -47,6 +47,7 @@ struct Timeline {
     Time end = kOpen;   ///< the time when it ends; kOpen: it exists until the run ends
     /// The node whose host it runs on, if it is a further process there. kNone: the host is its own.
     std::uint32_t host = kNone;
+    bool has_packets = false;  ///< it runs real programs on sockets. Its timers, and its messages without a label, are Faultline's
     friend bool operator==(const Node&, const Node&) = default;
   };
   /// Event number n is events[n - 1].
@@ -134,6 +135,7 @@ struct Timeline {
     std::string input;     ///< "key 3", "key 3 = 7"; JSON if it is not an operation of a store
     std::string output;
     std::string outcome;  ///< ok, fail or info (unknown)
+    bool found = false;   ///< of a store: a read has found a value, or the comparison of a cas has held
   };
   /// A note or a mark, in their order.
   struct Aside {
@@ -149,6 +151,11 @@ struct Timeline {
     DiskLoss cause{};
     std::string what;
   };
+  /// An operation that no order of the history explains, together with others.
+  struct Conflict {
+    std::uint32_t event = 0;   ///< in which it begins
+    std::uint64_t number = 0;  ///< by which the violation's message names it
+  };
   /// The result of a claim in the run.
   struct Claim {
     std::string name;
@@ -158,6 +165,30 @@ struct Timeline {
     Time at{};
     std::uint32_t event = 0;  ///< 0: it does not belong to a single event
     std::string node;         ///< empty: it does not belong to a single node
+    // These are of a violation, and traces up to release 0.4.0 lack them.
+    std::string summary{};             ///< the message without its quotation of a log. Empty: it has none
+    std::vector<std::string> nodes{};  ///< that it is about
+    std::vector<Conflict> conflicts{};
+
+    const std::string& headline() const { return summary.empty() ? message : summary; }
+  };
+  /// What is known of a message that has no event.
+  struct LostMessage {
+    std::string label;
+    std::string value;  ///< JSON, if it was kept
+  };
+  /// What has led to the violation, as sim/explain tells it.
+  struct Story {
+    struct Line {
+      enum class Kind : std::uint8_t { fault, lost_message, role, operation, message, timer, log };
+      Kind kind{};
+      std::uint64_t event = 0;  ///< its number in the run
+      Time at{};
+      std::string node;  ///< empty for a fault
+      std::string text;
+    };
+    std::vector<Line> lines;  ///< in the order of time
+    std::string left_out;     ///< "212 messages and 3 faults". Empty: nothing
   };
   /// The share of runs with the violation, if the run continues from this moment with other random choices (`simulate why`).
   struct Risk {
@@ -209,6 +240,11 @@ struct Timeline {
   std::vector<std::uint64_t> values_end;
   std::vector<RoleDetail> role_details{};
   std::vector<Loss> losses{};  ///< each is among `asides` too, in words
+  /// Of the packets of real servers, as "POST /orders", by the event that delivers them.
+  std::map<std::uint32_t, std::string> labels{};
+  /// By sender and Message::number. Only those with a label or a value.
+  std::map<std::pair<std::uint32_t, std::uint32_t>, LostMessage> lost_messages{};
+  Story story{};  ///< empty until somebody has told it
 
   const std::string& text(std::uint16_t i) const { return texts[i]; }
   const Event& event(std::uint32_t number) const { return events[number - 1]; }
@@ -217,6 +253,14 @@ struct Timeline {
   std::span<const std::uint32_t> effects_of(std::uint32_t number) const;
   /// JSON of the event's message or timer. Empty if there is none, or if it was not kept.
   std::string_view value_of(std::uint32_t number) const;
+  /// The same of a message, also of a lost one.
+  std::string_view value_of(const Message& message) const;
+  /// What a packet of real servers says. Empty: it is another message.
+  std::string_view label_of(const Message& message) const;
+  /// Its label, or else its type.
+  std::string name_of(const Message& message) const;
+  /// The reverse of number_in_run(). 0: that event was left out.
+  std::uint32_t number_here(std::uint64_t in_run) const;
   /// The number of the last event at or before an instant. 0: there is none.
   std::uint32_t last_until(Time at) const;
   /// The role of a node directly after an event, as an index into `roles`. kNone: none yet.
@@ -265,6 +309,8 @@ class TimelineBuilder final : public Sink {
   /// history.
   void begin_operation(std::uint64_t process, NodeId node, EventId event, Time at, std::string function, std::string input);
   void end_operation(std::uint64_t process, EventId event, Time at, std::string outcome, std::string output);
+  /// Sets Operation::found. Call it before end_operation().
+  void note_found(std::uint64_t process);
   void add_claim(Timeline::Claim claim);
   /// `role` is the record that was written last.
   void add_role_detail(const Record& role, std::string text, std::vector<NodeId> waits_for);
@@ -288,6 +334,7 @@ class TimelineBuilder final : public Sink {
   void end_node(const Record& record);
   void add_event(const Record& record, std::uint16_t type);
   void add_message(const Record& record, std::uint16_t type);
+  void add_contents(const Record& record, std::string_view type, std::string_view value);
   void add_note(const Record& record);
   void add_fault(const Record& record);
   void add_ailing(const FaultRecord::Ailing& change, const Record& record);

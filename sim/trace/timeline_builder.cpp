@@ -3,6 +3,7 @@
 #include <numeric>
 #include <tuple>
 
+#include "sim/trace/packets.hpp"
 #include "sim/trace/timeline.hpp"
 
 namespace sim {
@@ -130,26 +131,45 @@ void TimelineBuilder::add_claim(Timeline::Claim claim) {
   // Traces of 0.4.0 and before have no event for a violation that only the whole run shows.
   const bool has_no_event = claim.event == 0 && claim.status == "violated" && claim.at <= options_.until;
   claim.event = has_no_event ? static_cast<std::uint32_t>(out_.events.size()) : kept_as(EventId{claim.event});
+  for (Timeline::Conflict& conflict : claim.conflicts) conflict.event = kept_as(EventId{conflict.event});
+  std::erase_if(claim.conflicts, [](const Timeline::Conflict& conflict) { return conflict.event == 0; });
   out_.claims.push_back(std::move(claim));
 }
 
 void TimelineBuilder::write(const Record& record) {
   if (!wanted(record)) return;
   add(renumbered(record), type_of(record.what));
-  if (!options_.values || record.kind > RecordKind::fault) return;
-  if (record.what != nullptr && *record.what && record.at >= options_.values_from) {
-    const std::size_t begin = out_.values.size();
-    record.what->json(out_.values);
-    name_nodes(out_.values, names_, begin);
-  }
-  out_.values_end.push_back(out_.values.size());
+  if (record.kind > RecordKind::drop) return;
+  const bool keeps_value = options_.values && record.at >= options_.values_from;
+  const bool may_be_packet = travels(record.kind) && out_.nodes[index(record.node)].has_packets;
+  if (!options_.values && !may_be_packet) return;
+  if (record.what == nullptr || !*record.what || (!keeps_value && !may_be_packet)) return add_contents(record, {}, {});
+  std::string value;
+  record.what->json(value);
+  name_nodes(value, names_);
+  add_contents(record, record.what->name(), value);
 }
 
 void TimelineBuilder::write(const Line& line) {
   if (!wanted(line.record)) return;
   add(renumbered(line.record), intern(line.type));
-  if (!options_.values || line.record.kind > RecordKind::fault) return;
-  if (line.record.at >= options_.values_from) out_.values += line.value;
+  if (line.record.kind <= RecordKind::drop) add_contents(line.record, line.type, line.value);
+}
+
+// For the event or the lost message that was added last.
+void TimelineBuilder::add_contents(const Record& record, std::string_view type, std::string_view value) {
+  const bool may_be_packet = travels(record.kind) && out_.nodes[index(record.node)].has_packets;
+  std::string label = may_be_packet ? packets::label_of(type, value) : "";
+  const std::string_view kept = options_.values && record.at >= options_.values_from ? value : "";
+  if (record.kind == RecordKind::drop) {
+    const Timeline::Message& lost = out_.messages.back();
+    if (!label.empty() || !kept.empty())
+      out_.lost_messages[{lost.from, lost.number}] = {.label = std::move(label), .value = std::string(kept)};
+    return;
+  }
+  if (!label.empty()) out_.labels.emplace(static_cast<std::uint32_t>(out_.events.size()), std::move(label));
+  if (!options_.values) return;
+  out_.values += kept;
   out_.values_end.push_back(out_.values.size());
 }
 
@@ -328,6 +348,11 @@ void TimelineBuilder::begin_operation(std::uint64_t process, NodeId node, EventI
                              .input = std::move(input),
                              .output = {},
                              .outcome = "info"});
+}
+
+void TimelineBuilder::note_found(std::uint64_t process) {
+  const auto open = open_operations_.find(process);
+  if (open != open_operations_.end()) out_.operations[open->second].found = true;
 }
 
 void TimelineBuilder::end_operation(std::uint64_t process, EventId event, Time at, std::string outcome, std::string output) {

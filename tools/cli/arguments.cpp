@@ -177,6 +177,22 @@ void warn_unless_aware_of_ranks(const CLI::App& app) {
   if (!aware.contains(name)) warn_of_unshared_work("`" + name + "` is not shared between ranks");
 }
 
+/// "N (default 8)" for CLI11's "N:UINT in [1 - 4096]=8". The error of a wrong number names the range.
+class PlainFormatter final : public CLI::Formatter {
+ public:
+  std::string make_option_opts(const CLI::Option* option) const override {
+    std::string text = CLI::Formatter::make_option_opts(option);
+    for (const char* range : {":UINT in [", ":INT in [", ":FLOAT in ["}) {
+      if (const std::size_t begin = text.find(range); begin != std::string::npos)
+        text.erase(begin, text.find(']', begin) + 1 - begin);
+    }
+    const std::string usual = option->get_default_str();
+    if (const std::size_t begin = usual.empty() ? std::string::npos : text.find("=" + usual); begin != std::string::npos)
+      text.replace(begin, usual.size() + 1, " (default " + usual + ")");
+    return text;
+  }
+};
+
 /// Newer versions of CLI11 would wrap descriptions and examples anew, and drop their indentation. The commands share this
 /// formatter.
 template <class Formatter>
@@ -202,6 +218,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
   hide_launcher_variables();
   launched_call().words.assign(argv, argv + argc);
   CLI::App app{kIntroduction + first_tutorial() + "\n", "simulate"};
+  app.formatter(std::make_shared<PlainFormatter>());
   keep_lines_of_help(*app.get_formatter());
   app.require_subcommand(0, 1);  // with no command, the help is printed
   app.set_version_flag("--version", "simulate " + std::string(kVersion) +

@@ -9,6 +9,7 @@
 #include "sim/core/names.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/unknown_protocol.hpp"
+#include "tools/describe/overview.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/report.hpp"
@@ -40,8 +41,8 @@ std::string claims_of(const check::SystemInfo& system, std::string_view wanted, 
     std::string note = enum_name(claim.kind);
     if (claim.kind == check::ClaimKind::eventually)
       note += (claim.usual ? ", usually within " : ", within ") + to_text(claim.within);
-    if (claim.kind == check::ClaimKind::always && claim.usual) note += ", in time";
-    if (claim.patient) note += ", patient";
+    if (claim.kind == check::ClaimKind::always && claim.usual) note += ", with a time limit";
+    if (claim.patient) note += ", and waits longer for a slow run";
     out += entry(system.name + "." + claim.name, note, claim.doc);
   }
   return out.empty() && (wanted != "promise" || system.histories.empty()) ? "" : fmt::format("\n{}\n{}", title, out);
@@ -211,16 +212,22 @@ std::string description_json(const check::SystemInfo& system) {
          "\n";
 }
 
-}  // namespace
-
-Exit describe_system(const std::string& name, bool json, const Registry& registry) {
+Exit print_about(const std::string& name, const Registry& registry, std::string (*text_of)(const check::SystemInfo&)) {
   const check::SystemInfo* system = registry.find(name);
   if (system == nullptr) {
     complain(unknown_protocol_text(name, registry));
     return Exit::usage;
   }
-  print(json ? description_json(*system) : description(*system));
+  print(text_of(*system));
   return Exit::ok;
 }
+
+}  // namespace
+
+Exit describe_system(const std::string& name, bool json, const Registry& registry) {
+  return print_about(name, registry, json ? description_json : description);
+}
+
+Exit introduce_system(const std::string& name, const Registry& registry) { return print_about(name, registry, overview_text); }
 
 }  // namespace sim::cli

@@ -8,6 +8,10 @@
 
 namespace sim::cli {
 
+/// With all details.
 Exit describe_system(const std::string& name, bool json, const Registry& registry);
+
+/// On one screen.
+Exit introduce_system(const std::string& name, const Registry& registry);
 
 }  // namespace sim::cli

@@ -1,4 +1,4 @@
-// Dependence: the events that a violation depends on.
+// Dependence: the events that a violation depends on, for programs that explain a run themselves.
 #pragma once
 
 #include <cstdint>

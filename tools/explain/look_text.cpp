@@ -6,6 +6,10 @@
 #include <utility>
 
 #include "sim/core/numerals.hpp"
+#include "sim/core/scan.hpp"
+#include "sim/core/tree.hpp"
+#include "sim/shrink/look.hpp"
+#include "sim/trace/packets.hpp"
 #include "tools/host/os/terminal.hpp"
 
 namespace sim::cli {
@@ -78,6 +82,7 @@ std::string what_text(const Value& line) {
   std::string type = text_of(line, "type");
   const Value* value = line.find("value");
   if (value == nullptr || value->map() == nullptr || value->map()->empty()) return type;
+  if (packets::is_packet(*value) && tree::has(*value, "label")) return tree::text(*value, "label");
   constexpr std::size_t two_lines = 2 * (kColumns - kWhat) - 4;
   return type + " " + fitted(two_lines - type.size(), [&](int depth) { return members_text(*value->map(), depth); });
 }
@@ -187,6 +192,27 @@ std::string_view short_path(std::string_view path) {
   return path.empty() ? "all" : path;
 }
 
+/// "ballot.round goes from 3 to 4", "promisers gains n1", "Acceptor.value on disk is set to v2".
+std::string change_text(const Difference& change) {
+  constexpr std::size_t kWidth = 30;
+  std::string_view path = short_path(change.path);
+  const bool is_on_disk = path.starts_with("disk/");
+  for (const std::string_view prefix : {"state/", "disk/", "slots/"}) {
+    if (path.starts_with(prefix)) path.remove_prefix(prefix.size());
+  }
+  const std::size_t slash = path.rfind('/');
+  const bool is_element = slash != std::string_view::npos && std::ranges::all_of(path.substr(slash + 1), scan::is_digit);
+  const bool is_one_sided = !change.left || !change.right;
+  std::string name(is_element && is_one_sided ? path.substr(0, slash) : path);
+  std::ranges::replace(name, '/', '.');
+  if (is_on_disk) name += " on disk";
+  const std::string before = side_text(change.left, kWidth);
+  const std::string after = side_text(change.right, kWidth);
+  if (!is_one_sided) return fmt::format("{} goes from {} to {}", name, before, after);
+  if (is_element) return change.right ? name + " gains " + after : name + " loses " + before;
+  return change.right ? name + " is set to " + after : name + " is removed";
+}
+
 }  // namespace
 
 std::string clock_text(Time t) { return fmt::format("{:.6f}s", static_cast<double>(t.ns) / 1e9); }
@@ -254,13 +280,8 @@ std::string differences_text(const std::vector<Difference>& all, std::size_t ind
 }
 
 std::string changes_text(const std::vector<Difference>& all, std::size_t most) {
-  constexpr std::size_t width = 30;
   std::string out;
-  for (std::size_t i = 0; i < std::min(all.size(), most); ++i) {
-    std::string_view path = short_path(all[i].path);
-    if (path.starts_with("state/")) path.remove_prefix(6);
-    out += fmt::format("{}{} {} -> {}", i == 0 ? "" : ", ", path, side_text(all[i].left, width), side_text(all[i].right, width));
-  }
+  for (std::size_t i = 0; i < std::min(all.size(), most); ++i) out += (i == 0 ? "" : ", ") + change_text(all[i]);
   if (all.size() > most) out += fmt::format(", and {} more", all.size() - most);
   return out;
 }
@@ -272,6 +293,12 @@ std::string tree_text(const Value& tree, std::size_t indent) {
 }
 
 std::string disk_text(const Value& disk) {
+  if (const Value* unsynced = disk.find("unsynced")) {
+    if (unsynced->map()->empty()) return "disk       the content of all files is synced\n";
+    std::string out = "disk       " + yellow("not synced") + ", so a power loss may take:\n";
+    for (const auto& [path, file] : *unsynced->map()) out += fmt::format("  {}\n    {}\n", path, unsynced_text(file));
+    return out;
+  }
   const std::uint64_t written = number_of(disk, "written");
   const std::uint64_t synced = number_of(disk, "synced");
   if (written == 0) return "disk       never written\n";

@@ -1,4 +1,4 @@
-// The story of a run of which only the events are known: a trace, or the stored run of a bundle.
+// The story of a run as a file.
 #pragma once
 
 #include <cstddef>
@@ -8,8 +8,8 @@
 
 namespace sim::cli {
 
-/// One line for each message, timer, fault, new role and operation, and then the violation. Of more than `most` lines it keeps the
-/// first ones, the faults, the causes of the violation, and the last ones.
+/// A line for each message, timer, fault, new role, operation and line of a log, and then the violation. No line is cut or wrapped.
+/// Of more than `most` lines it keeps those with the most bearing on the violation.
 std::string timeline_story(const Timeline& timeline, std::size_t most);
 
 }  // namespace sim::cli

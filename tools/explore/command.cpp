@@ -161,7 +161,7 @@ std::string exploration_json(const Exploration& it, const Value& message, const 
 }
 
 Exit report_counterexample(const ExploreOptions& options, const Exploration& it) {
-  constexpr std::size_t kLines = 80;
+  constexpr std::size_t kLines = 80;  // each step of a shortest run is needed
   const states::Counterexample& found = *it.searched.counterexample;
   Run run(found.scenario, options.seed, {.decisions = found.decisions});
   const std::string story = story_text(run, kLines);

@@ -3,17 +3,20 @@
 
 #include <fmt/format.h>
 
+#include <unistd.h>
 #include <algorithm>
 #include <functional>
 #include <utility>
 
 #include "sim/core/words.hpp"
+#include "sim/explain/recording.hpp"
+#include "sim/explain/teller.hpp"
 #include "sim/export/otlp.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/shrink/why.hpp"
 #include "sim/spans/recorder.hpp"
 #include "sim/trace/jsonl.hpp"
-#include "tools/explain/story.hpp"
+#include "sim/trace/packets.hpp"
 #include "tools/explain/timeline_story.hpp"
 #include "tools/export/command.hpp"
 #include "tools/host/files/source.hpp"
@@ -62,7 +65,8 @@ std::optional<Wanted> wanted_of(const ExportArguments& arguments) {
     complain(fmt::format("--to: unknown format \"{}\", {}", arguments.to, expected_one_of(arguments.to, formats)));
     return std::nullopt;
   }
-  const bool part = !arguments.from.empty() || !arguments.until.empty() || !arguments.nodes.empty() || arguments.most;
+  const bool part =
+      !arguments.from.empty() || !arguments.until.empty() || !arguments.nodes.empty() || (arguments.most && arguments.to != kStory);
   if (!out.format && part) {
     complain(
         fmt::format("--to {}: it is the whole run; --from, --until, --node and --most are for the other formats", arguments.to));
@@ -110,22 +114,24 @@ Exit write_trace(RunSource& source, OutputFile& file) {
   JsonlWriter writer(trace_header(run.scenario(), source.seed, kVersion), run.world().directory().node_names, write);
   const Report report = run_watched(run, writer);
   writer.finish();
-  file.write(trace_ending(report));
+  file.write(trace_ending(run, report));
   return Exit::ok;
 }
 
-Exit write_story(RunSource& source, OutputFile& file) {
+Exit write_story(RunSource& source, std::optional<std::uint64_t> most, OutputFile& file) {
+  std::optional<Timeline> timeline;
   if (source.trace) {
-    const auto timeline = read_trace(source, [](std::string_view) {});
+    timeline = read_trace(source, [](std::string_view) {});
     if (!timeline) return Exit::usage;
-    file.write((timeline->notice.empty() ? "" : wrapped(timeline->notice, 80, 0, 0) + "\n\n") +
-               timeline_story(*timeline, kStoryLines));
-    return Exit::ok;
+  } else {
+    Run run = run_of(source);
+    TimelineRecorder recorder(run.scenario(), {.values = story::needs_fields(run.scenario())});
+    const Report report = run_watched(run, recorder);
+    timeline = std::move(recorder).finish(run, report);
+    timeline->notice = source.notice;
   }
-  if (!source.notice.empty()) file.write(wrapped(source.notice, 80, 0, 0) + "\n\n");
-  Run run = run_of(source);
-  file.write(story_text(run, kStoryLines));
-  if (const Report report = run.report(); report.violation() != nullptr) file.write("\n" + violation_text(*report.violation()));
+  if (!timeline->notice.empty()) file.write(wrapped(timeline->notice, 80, 0, 0) + "\n\n");
+  file.write(timeline_story(*timeline, most == 0U ? SIZE_MAX : most.value_or(kStoryLines)));
   return Exit::ok;
 }
 
@@ -160,6 +166,19 @@ void add_reasons(const RunSource& source, Time until, Timeline& timeline) {
   explore::tell(*reasons, timeline);
 }
 
+/// Why the timeline makes no capture. Empty: it does.
+std::string obstacle_to_capture(const Timeline& timeline, const std::string& out) {
+  if (std::ranges::none_of(timeline.nodes, &Timeline::Node::has_packets))
+    return "this run has no packets, since it has no real servers. --to jsonl has its messages";
+  for (std::uint32_t event = 1; event <= timeline.events.size(); ++event) {
+    if (packets::is_reduced(timeline.value_of(event))) {
+      return "this stored run lacks the bytes of its packets. --today runs a bundle again, which needs its programs. "
+             "A new bundle has them with \"stored_packets\": \"bytes\", or with `simulate test --store-packets`";
+    }
+  }
+  return out == "-" && isatty(STDOUT_FILENO) != 0 ? "a capture is binary: say --out FILE, or pipe it to `tshark -r -`" : "";
+}
+
 Exit write_timeline(const ExportArguments& arguments, Wanted& wanted, RunSource& source, OutputFile& file) {
   std::optional<Timeline> timeline;
   bool violated = false;
@@ -177,6 +196,11 @@ Exit write_timeline(const ExportArguments& arguments, Wanted& wanted, RunSource&
     timeline->notice = source.notice;
     violated = report.violation() != nullptr;
   }
+  if (const std::string why = wanted.format == ExportFormat::pcap ? obstacle_to_capture(*timeline, arguments.out) : "";
+      !why.empty()) {
+    complain("--to pcap: " + why);
+    return Exit::usage;
+  }
   std::vector<std::string> names;
   for (const Timeline::Node& node : timeline->nodes) names.push_back(node.name);
   for (const std::string& name : arguments.nodes) {
@@ -191,9 +215,12 @@ Exit write_timeline(const ExportArguments& arguments, Wanted& wanted, RunSource&
   const bool has_place =
       wanted.format == ExportFormat::html || wanted.format == ExportFormat::svg || wanted.format == ExportFormat::perfetto;
   if (has_place && violated) add_reasons(source, wanted.part.to, *timeline);
+  if (wanted.format == ExportFormat::html && story::first_violated(*timeline) != nullptr)
+    timeline->story = story::story_for_window(*timeline);
   const std::string notice =
       export_timeline(*timeline, *wanted.format, wanted.part, [&](std::string_view text) { file.write(text); });
-  if (!notice.empty()) complain(fmt::format("{}: {} --most, --from, --until and --node choose others.", arguments.to, notice));
+  const char* const remedy = wanted.format == ExportFormat::pcap ? "" : " --most, --from, --until and --node choose others.";
+  if (!notice.empty()) complain(fmt::format("{}: {}{}", arguments.to, notice, remedy));
   return Exit::ok;
 }
 
@@ -211,7 +238,7 @@ Exit export_run(const ExportArguments& arguments, const Registry& registry) {
   }
   const Exit result = wanted->format           ? write_timeline(arguments, *wanted, *source, *file)
                       : arguments.to == kOtlp  ? write_spans(*source, *file)
-                      : arguments.to == kStory ? write_story(*source, *file)
+                      : arguments.to == kStory ? write_story(*source, arguments.most, *file)
                                                : write_trace(*source, *file);
   if (result != Exit::ok) return result;
   if (const std::string why = file->commit(); !why.empty()) {

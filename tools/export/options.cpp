@@ -11,7 +11,7 @@ void add_export(CLI::App& app, const Registry& registry, Action& chosen) {
   auto arguments = std::make_shared<ExportArguments>();
   CLI::App* command = app.add_subcommand("export", "Write a run as a picture, a web page, or a file for another tool");
   command->add_option("FILE", arguments->path, "A scenario, a bundle or a trace, or - for standard input")->required();
-  command->add_option("--to", arguments->to, "html, story, svg, mermaid, perfetto, shiviz, csv, otlp or jsonl")
+  command->add_option("--to", arguments->to, "html, story, svg, mermaid, perfetto, shiviz, csv, pcap, otlp or jsonl")
       ->required()
       ->type_name("FORMAT");
   command->add_option("--out", arguments->out, "Where to write it. Default: standard output")->type_name("FILE");
@@ -34,12 +34,13 @@ void add_export(CLI::App& app, const Registry& registry, Action& chosen) {
   command->footer(
       "\nFormats:\n"
       "  html      a web page to explore the run\n"
-      "  story     the run as short lines of text, for a run of a few dozen events\n"
+      "  story     the run as lines of text: the 400 that bear most on its violation\n"
       "  svg       a diagram: one line for each node, one arrow for each message\n"
       "  mermaid   a sequence diagram for Markdown\n"
       "  perfetto  for ui.perfetto.dev\n"
       "  shiviz    for bestchai.bitbucket.io/shiviz\n"
       "  csv       for spreadsheets and data frames\n"
+      "  pcap      the packets of real servers, for Wireshark and tshark\n"
       "  otlp      the requests of services as OpenTelemetry traces\n"
       "  jsonl     the trace itself, always of the whole run\n\n"
       "Exit codes:\n  0  written, even if the run violates a claim\n  2  bad input\n"

@@ -38,7 +38,7 @@ constexpr std::uint64_t kEvents = 4'000'000;  // most events of one run
 constexpr std::uint64_t kStates = 4'000'000;  // most states of one search
 constexpr std::size_t kStoryLines = 20;
 constexpr std::size_t kStoryColumns = 100;
-constexpr std::size_t kExcerptLines = 12;  // more never fit a screen
+constexpr std::size_t kExcerptLines = 18;  // more never fit a screen
 constexpr double kShrinkSeconds = 14;      // of processor time, if the nodes are programs
 constexpr const char* kRunsToItsEnd = "the program runs to its end";
 

@@ -2,8 +2,11 @@
 #include <fmt/format.h>
 
 #include "sim/core/tree.hpp"
+#include "sim/explain/recording.hpp"
 #include "sim/scenario/lenient_json.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/scenario/timeline_recorder.hpp"
+#include "tools/explain/telling.hpp"
 #include "tools/host/files/bundle.hpp"
 #include "tools/host/files/bundle_inputs.hpp"
 #include "tools/host/files/crash_report.hpp"
@@ -117,8 +120,13 @@ Exit replay_bundle(const ReplayOptions& options, const Registry& registry) {
 
   const double begun = wall_seconds();
   Run run = prepared([&] { return opened->run(); });
+  // A second run of real servers would cost more than to record the first.
+  std::optional<TimelineRecorder> recorder;
+  if (!options.json && !story::needs_fields(opened->scenario))
+    run.world().watch(&recorder.emplace(run.scenario(), TimelineBuilder::Options{}));
   PartitionLog partitions;
   const std::vector<MeasureReport> services = finish_traced(run, partitions);
+  run.world().watch(nullptr);
   Report report = run.report();
   report.measures = run.measures();
   report.measures.insert(report.measures.end(), services.begin(), services.end());
@@ -128,9 +136,15 @@ Exit replay_bundle(const ReplayOptions& options, const Registry& registry) {
 
   const Bundle& bundle = opened->bundle;
   const bool same = bundle.same_events(run.world());
+  std::string story;
+  if (!options.json && report.violation() != nullptr) {
+    const Timeline timeline =
+        recorder ? (*std::move(recorder)).finish(run, report) : story::record_again(opened->scenario, opened->decisions, report);
+    story = "\n" + story_rows(story_for_screen(timeline));
+  }
   print(options.json      ? with_replay(report_json(opened->scenario, report, wall), *opened, same) + "\n"
-        : options.verbose ? report_text(opened->scenario, report, wall)
-                          : summary_text(opened->scenario, report, wall));
+        : options.verbose ? report_text(opened->scenario, report, wall) + story
+                          : summary_text(opened->scenario, without_quoted_log(report), wall, story));
   if (!options.json) print("replay     " + comparison(*opened, report, same) + "\n" + versions_line(bundle));
   if (!options.json && !opened->changed_files.empty()) print("files      " + first_changes(opened->changed_files) + "\n");
   const bool passes_by_chance = !bundle.first_difference.empty() && !bundle.claim.empty() && report.violation() == nullptr;

@@ -37,6 +37,7 @@ bool ask_for_inspection(const Scenario& scenario, const ReplayOptions& options) 
   ProgramContext& context = *context_or_default(scenario.program_context);
   context.inspection = NodeInspection{.node = options.node, .command = options.exec, .dumps_cores = options.core};
   context.keeps_logs = !options.until.empty();
+  context.lists_unsynced = true;
   return mistake.empty();
 }
 

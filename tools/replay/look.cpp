@@ -5,6 +5,8 @@
 #include <filesystem>
 #include <map>
 
+#include "sim/core/numerals.hpp"
+#include "sim/core/tree.hpp"
 #include "sim/core/words.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/shrink/look.hpp"
@@ -131,11 +133,19 @@ std::string node_text(const Run& run, const Seen& seen, Time now) {
   if (index(seen.last) == 0) {
     out += "last event none yet\n";
   } else {
-    out += "last event\n" + event_text(seen.event) + "changed by it" + (seen.changes.empty() ? ": nothing\n" : "\n");
-    out += differences_text(seen.changes, 2, "->", kMostChanges);
+    const std::vector<Difference> changes = without_bookkeeping(seen.changes, seen.state);
+    out += "last event\n" + event_text(seen.event) + "changed by it" + (changes.empty() ? ": nothing\n" : "\n");
+    out += differences_text(changes, 2, "->", kMostChanges);
   }
   out += status == "down" ? "state, lost in the crash\n" : "state\n";
   return out + tree_text(*seen.state.find("state"), 2) + timers_text(seen.timers, now) + disk_text(*seen.state.find("disk"));
+}
+
+std::uint64_t unsynced_bytes(const Value& disk) {
+  std::int64_t sum = 0;
+  for (const auto& [path, file] : tree::members(disk, "unsynced"))
+    sum += tree::integer(file, "appended") + tree::integer(file, "overwritten");
+  return static_cast<std::uint64_t>(sum);
 }
 
 std::string table_text(const Run& run, const std::vector<Seen>& all) {
@@ -154,10 +164,12 @@ std::string table_text(const Run& run, const std::vector<Seen>& all) {
     const std::string status = *seen.state.find("status")->text();
     std::string role = status == "down" ? "(" + seen.role + ")" : seen.role;
     if (seen.role.empty()) role = "-";
-    table.rows.push_back(
-        {{std::string(name_of(run, seen.node)), std::string(system_of(run, seen.node)), status == "up" ? status : yellow(status),
-          role, grouped(bytes("written")), grouped(bytes("written") - bytes("synced")), std::to_string(seen.timers.list()->size()),
-          index(seen.last) == 0 ? "-" : grouped(index(seen.last))}});
+    const bool is_real = tree::has(disk, "unsynced");
+    const std::string written = is_real ? "-" : grouped(bytes("written"));
+    const std::string unsynced = is_real ? plural(unsynced_bytes(disk), "byte") : grouped(bytes("written") - bytes("synced"));
+    table.rows.push_back({{std::string(name_of(run, seen.node)), std::string(system_of(run, seen.node)),
+                           status == "up" ? status : yellow(status), role, written, unsynced,
+                           std::to_string(seen.timers.list()->size()), index(seen.last) == 0 ? "-" : grouped(index(seen.last))}});
   }
   return "\n" + table.text();
 }

@@ -7,6 +7,7 @@
 #include "sim/core/utf8.hpp"
 #include "sim/scenario/trace_line.hpp"
 #include "sim/trace/jsonl.hpp"
+#include "sim/trace/packets.hpp"
 
 namespace sim::cli {
 
@@ -69,7 +70,7 @@ void StoredEvents::compare(const Record& event, std::span<const std::string> nam
   if (expected_.empty() || expected_.front().event != index(event.event)) return;
   std::string line;
   append_line(line, event, names);
-  if (exports::valid(line) != expected_.front().text) return;
+  if (!packets::is_same_line(expected_.front().text, exports::valid(line))) return;
   expected_.pop_front();
   ++matches_;
 }

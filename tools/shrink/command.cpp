@@ -1,14 +1,19 @@
 // simulate shrink.
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
 
+#include "sim/core/numerals.hpp"
+#include "sim/explain/recording.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/scenario/timeline_recorder.hpp"
 #include "sim/shrink/price.hpp"
 #include "sim/shrink/shrink.hpp"
 #include "tools/explain/infection_text.hpp"
 #include "tools/explain/story.hpp"
+#include "tools/explain/telling.hpp"
 #include "tools/host/files/bundle.hpp"
 #include "tools/host/files/crash_report.hpp"
 #include "tools/host/os/exit.hpp"
@@ -17,6 +22,7 @@
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/running.hpp"
+#include "tools/host/report/screen.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/shrink/command.hpp"
 #include "tools/sweep/bounds.hpp"
@@ -25,8 +31,6 @@
 namespace sim::cli {
 
 namespace {
-
-constexpr std::size_t kStoryLines = 60;
 
 /// Shows the progress. Stops when the time is up or at Ctrl-C.
 class ShrinkProgress final : public ShrinkWatcher {
@@ -72,37 +76,53 @@ std::optional<std::string> place_of(const ShrinkArguments& arguments) {
   return all_writable({out}) ? std::optional(out) : std::nullopt;
 }
 
-std::string size_row(std::string_view name, std::uint64_t before, std::uint64_t after) {
-  return fmt::format("{:<11}{:>14} -> {}\n", name, grouped(before), bold(grouped(after)));
+std::string labelled_lines(std::string_view label, const std::string& text) {
+  return fmt::format("{:<{}}{}\n", label, kLabelColumns, wrapped(text, kScreenColumns, kLabelColumns, kLabelColumns));
 }
 
-/// Several systems get a row each: their sum would count services and stores among the nodes.
-std::string node_rows(const Scenario& original, const Shrunk& shrunk) {
-  if (original.systems.size() == 1) return size_row("nodes", shrunk.before.nodes, shrunk.after.nodes);
-  const std::vector<SystemPlan>& left = shrunk.smallest.scenario.systems;
-  std::string out;
+std::string size_text(const RunSize& size) {
+  std::string text = fmt::format("{}, {}", plural(size.events, "event"), plural(size.faults, "fault"));
+  if (size.clients > 0) text += ", " + plural(size.clients, "client");
+  return text + ", " + brief(size.virtual_time);
+}
+
+/// "raft has 3 nodes, not 5", for each system that has lost some.
+std::vector<std::string> removed_nodes(const Scenario& original, const Scenario& smallest) {
+  std::vector<std::string> sentences;
   for (const SystemPlan& system : original.systems) {
-    const auto same = std::find_if(left.begin(), left.end(), [&](const SystemPlan& it) { return it.name == system.name; });
-    out += size_row(system.name, system.members.size(), same == left.end() ? 0 : same->members.size());
+    const auto same = std::ranges::find(smallest.systems, system.name, &SystemPlan::name);
+    const std::size_t left = same == smallest.systems.end() ? 0 : same->members.size();
+    if (left < system.members.size())
+      sentences.push_back(fmt::format("{} has {}, not {}", system.name, plural(left, "node"), system.members.size()));
+  }
+  return sentences;
+}
+
+/// What may have made it the run of another bug.
+std::string changes_lines(const OpenedBundle& original, const ShrinkCase& smallest) {
+  std::string out;
+  if (const std::vector<std::string> removed = removed_nodes(original.scenario, smallest.scenario); !removed.empty())
+    out += labelled_lines("nodes", fmt::format("{}. --keep-nodes forbids that", fmt::join(removed, "; ")));
+  if (smallest.seed != original.bundle.seed)
+    out += labelled_lines("seed", fmt::format("{}, not {}. --keep-seed forbids that", smallest.seed, original.bundle.seed));
+  const std::vector<Omission>& omissions = smallest.decisions.omissions;
+  const auto timers = static_cast<std::size_t>(std::ranges::count(omissions, Omission::Kind::timer, &Omission::kind));
+  if (!omissions.empty()) {
+    out += labelled_lines("omitted", fmt::format("{} that the seed would deliver, and {} that it would fire",
+                                                 plural(omissions.size() - timers, "message"), plural(timers, "timer")));
   }
   return out;
 }
 
-std::string table_text(const Scenario& original, const Shrunk& shrunk) {
-  const RunSize& before = shrunk.before;
-  const RunSize& after = shrunk.after;
-  return node_rows(original, shrunk) + size_row("clients", before.clients, after.clients) +
-         size_row("events", before.events, after.events) + size_row("deliveries", before.delivered, after.delivered) +
-         size_row("timers", before.timers, after.timers) + size_row("faults", before.faults, after.faults) +
-         fmt::format("{:<11}{:>14} -> {}\n", "time", brief(before.virtual_time), bold(brief(after.virtual_time)));
-}
-
-std::string shrunk_json(const Shrunk& shrunk, const Report& report, const Value& bundle, double wall) {
+std::string shrunk_json(const OpenedBundle& original, const Shrunk& shrunk, const Report& report, const Value& bundle,
+                        double wall) {
   return json_report(caveats_of(shrunk.smallest.scenario)
                          .added_to({{"claim", Value(shrunk.claim)},
                                     {"message", Value(report.violation()->message)},
                                     {"before", size_json(shrunk.before)},
                                     {"after", size_json(shrunk.after)},
+                                    {"seed_before", count(original.bundle.seed)},
+                                    {"seed_after", count(shrunk.smallest.seed)},
                                     {"omitted", count(shrunk.smallest.decisions.omissions.size())},
                                     {"runs", count(shrunk.runs)},
                                     {"complete", Value(shrunk.complete)},
@@ -110,29 +130,24 @@ std::string shrunk_json(const Shrunk& shrunk, const Report& report, const Value&
                                     {"bundle", bundle}}));
 }
 
-/// `replay` is the command that runs the result again. Empty: the bundle could not be written. `limit` is the time that
-/// shrinking had, in seconds. The search for the decisive event gets a tenth of it more.
-std::string shrunk_text(const Scenario& original, const Shrunk& shrunk, const Report& report, const std::string& replay,
-                        double wall, double limit) {
-  const ShrinkCase& it = shrunk.smallest;
-  Run run(it.scenario, it.seed, {.decisions = it.decisions});
-  std::string out = fmt::format("{}  seed {}\n\n", bold(it.scenario.name), it.seed);
-  out += infection_line(it);
-  Patience patience;
+/// The search gets a tenth of the time that shrinking had, which is `limit` seconds. It adds the events to `decisive`.
+std::string decisive_lines(const ShrinkCase& smallest, double limit, unsigned jobs, std::vector<EventId>& decisive) {
+  Patience patience{.jobs = jobs};
   patience.seconds = std::clamp(limit / 10, 1.0, patience.seconds);
-  std::vector<EventId> named{infection_event(it)};
-  if (const auto reasons = reasons_of(it, patience)) {
-    out += "decisive   " + wrapped(decisive_text(it, *reasons), 80, 11, 11) + "\n";
-    named.push_back(decisive_events(it, *reasons).strongest);
+  std::string out = infection_line(smallest);
+  decisive.push_back(infection_event(smallest));
+  if (const auto reasons = reasons_of(smallest, patience)) {
+    out += labelled_lines("decisive", decisive_text(smallest, *reasons));
+    decisive.push_back(decisive_events(smallest, *reasons).strongest);
   }
-  out += story_text(run, kStoryLines, 80, named);
-  out += "\nverdict    " + violation_text(*report.violation());
-  out += fmt::format("omitted    {} of this seed's messages and timers\n\n", grouped(it.decisions.omissions.size()));
-  out += table_text(original, shrunk);
-  out += fmt::format(
-      "shrunk     {} runs in {:.1f} s; {}\n", grouped(shrunk.runs), wall,
-      shrunk.complete ? "none of what is left can go" : yellow("stopped before its end: more runs may make it smaller"));
-  return replay.empty() ? out : out + "reproduce  " + replay + "\n";
+  return out;
+}
+
+std::string effort_lines(const Shrunk& shrunk, double wall) {
+  return labelled_lines("before", size_text(shrunk.before)) + labelled_lines("after", size_text(shrunk.after)) +
+         fmt::format(
+             "shrunk     {} in {:.1f} s; {}\n", plural(shrunk.runs, "run"), wall,
+             shrunk.complete ? "none of what is left can go" : yellow("stopped before its end: more runs may make it smaller"));
 }
 
 }  // namespace
@@ -161,9 +176,13 @@ Exit shrink_bundle(const ShrinkArguments& arguments, const Registry& registry) {
   const double begun = wall_seconds();
   auto shrunk = [&] {
     ShrinkProgress progress(*seconds);
-    return shrink(
-        {opened->scenario, opened->bundle.seed, opened->decisions}, registry,
-        {.runs = arguments.runs, .work = work_for(opened->scenario), .watcher = &progress, .any_cause = arguments.any_cause});
+    return shrink({opened->scenario, opened->bundle.seed, opened->decisions}, registry,
+                  {.runs = arguments.runs,
+                   .work = work_for(opened->scenario),
+                   .watcher = &progress,
+                   .any_cause = arguments.any_cause,
+                   .keeps_nodes = arguments.keep_nodes,
+                   .keeps_seed = arguments.keep_seed});
   }();
   if (!shrunk) {
     complain(fmt::format("{}: {}: there is nothing to shrink", arguments.path, shrunk.error().what));
@@ -172,16 +191,27 @@ Exit shrink_bundle(const ShrinkArguments& arguments, const Registry& registry) {
   const double wall = wall_seconds() - begun;
   const ShrinkCase& it = shrunk->smallest;
   Run run(it.scenario, it.seed, {.decisions = it.decisions});
+  TimelineRecorder recorder(run.scenario(), {.values = story::needs_fields(it.scenario)});
+  run.world().watch(&recorder);
   finish(run);
+  run.world().watch(nullptr);
   const Report report = run.report();
   const std::string why = write_file(*out, bundle_at(*out, it.scenario, report, it.decisions));
   if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", *out, why));
   const Exit exit = why.empty() ? Exit::ok : Exit::usage;
   if (*out == "-") return exit;  // the bundle itself is the output
   const bool kept = why.empty();
-  print(arguments.json
-            ? shrunk_json(*shrunk, report, kept ? Value(*out) : Value(), wall)
-            : shrunk_text(opened->scenario, *shrunk, report, kept ? replay_command(arguments.program, *out) : "", wall, *seconds));
+  if (arguments.json) {
+    print(shrunk_json(*opened, *shrunk, report, kept ? Value(*out) : Value(), wall));
+    return exit;
+  }
+  std::vector<EventId> decisive;
+  std::string text = fmt::format("{}  seed {}\n\n", bold(it.scenario.name), it.seed);
+  text += effort_lines(*shrunk, wall) + changes_lines(*opened, it) + decisive_lines(it, *seconds, arguments.jobs, decisive);
+  text += "\n" + story_rows(story_for_screen(std::move(recorder).finish(run, report), decisive));
+  text += "verdict    " + violation_text(*without_quoted_log(report).violation());
+  if (kept) text += "reproduce  " + replay_command(arguments.program, *out) + "\n";
+  print(text);
   return exit;
 }
 

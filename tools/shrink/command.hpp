@@ -19,6 +19,9 @@ struct ShrinkArguments {
   std::string time_limit;  ///< a duration in wall-clock time; empty: no limit
   bool json = false;
   bool any_cause = false;
+  bool keep_nodes = false;
+  bool keep_seed = false;
+  unsigned jobs = 0;  ///< of the search for the decisive event; 0: one for each core
 };
 
 extern "C" Exit shrink_bundle(const ShrinkArguments& arguments, const Registry& registry);

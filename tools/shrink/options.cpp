@@ -11,7 +11,7 @@ void add_shrink(CLI::App& app, const std::string& program, const Registry& regis
   auto arguments = std::make_shared<ShrinkArguments>();
   arguments->program = program;
   arguments->runs = ShrinkOptions{}.runs;
-  CLI::App* command = app.add_subcommand("shrink", "Make a failing run as small as possible, and list its events");
+  CLI::App* command = app.add_subcommand("shrink", "Make a failing run as small as possible, and tell its story");
   command->add_option("BUNDLE", arguments->path, "A bundle: a file that `simulate run --bundle` wrote")->required();
   command->add_option("--out", arguments->out, "Where to write the small bundle. Default: bug.min.json for bug.json")
       ->type_name("FILE");
@@ -23,6 +23,12 @@ void add_shrink(CLI::App& app, const std::string& program, const Registry& regis
       ->type_name("TIME");
   command->add_flag("--any-cause", arguments->any_cause,
                     "Accept any violation of the same claim. The run may get smaller, and show another bug");
+  command->add_flag("--keep-nodes", arguments->keep_nodes, "Remove no node. With fewer nodes, a correct protocol may fail too");
+  command->add_flag("--keep-seed", arguments->keep_seed, "Try no other seed. The run may stay longer");
+  command
+      ->add_option("-j,--jobs", arguments->jobs, "Number of threads that look for the decisive event. Default: one for each core")
+      ->check(CLI::Range(1U, 4096U))
+      ->type_name("N");
   command->add_flag("--json", arguments->json, "Print the result as one JSON object");
   command->footer(
       "\nExit codes:\n  0  done\n  2  bad input, or the bundle has no violation\n"

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "sim/core/numerals.hpp"
+#include "tools/explain/telling.hpp"
 #include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/screen.hpp"
@@ -38,7 +39,12 @@ std::string full_cause_text(const SweepReport& report, std::size_t i) {
   const explore::Group& group = report.groups[i];
   const explore::Outcome& best = group.cheapest;
   const std::string bundle = bundle_of_group(report, i);
-  std::string out = cause_title(group) + detail_lines(best.message);
+  std::string out = cause_title(group);
+  if (const auto story = report.stories.find(best.seed); story != report.stories.end()) {
+    out += detail_lines(report.options.verbose ? best.message : report.summaries.at(best.seed)) + story_rows(story->second);
+  } else {
+    out += detail_lines(best.message);
+  }
   out += verbatim_line(
       fmt::format("cheapest: seed {}, {}{}", best.seed, plural(best.events, "event"), bundle.empty() ? "" : ", kept in"));
   if (!bundle.empty()) out += verbatim_line(bundle);

@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "sim/scenario/run.hpp"
+#include "tools/explain/telling.hpp"
 #include "tools/host/files/bundle.hpp"
 #include "tools/host/files/crash_report.hpp"
 #include "tools/host/files/scenario_file.hpp"
@@ -79,6 +80,15 @@ bool has_claim(const Scenario& scenario, const std::string& name) {
   return std::any_of(claims.begin(), claims.end(), [&](const explore::ClaimName& claim) { return claim.name == name; });
 }
 
+/// For real servers, a replay or a shrunk run takes long, and the machine of a CI job may be gone.
+void add_story(SweepReport& report, std::uint64_t seed, std::string_view bundle) {
+  if (!report.scenario.has(&check::SystemTraits::has_real_files)) return;
+  std::optional<StoredStory> stored = story_in_bundle(bundle);
+  if (!stored) return;
+  report.summaries[seed] = std::move(stored->headline);
+  report.stories[seed] = std::move(stored->story);
+}
+
 /// Runs the cheapest seed of the group again, saves it as a bundle, and adds that to the report.
 Exit keep_bundle(SweepReport& report, const explore::Group& group) {
   const explore::Outcome& cheapest = group.cheapest;
@@ -86,6 +96,7 @@ Exit keep_bundle(SweepReport& report, const explore::Group& group) {
   const std::string path = failure_bundle_path(report.options.out, group.claim, cheapest.seed);
   const CheckedBundle bundle = failure_bundle_at(path, report.scenario, cheapest, frequency);
   if (!bundle.repeats()) report.first_differences[cheapest.seed] = bundle.first_difference;
+  add_story(report, cheapest.seed, bundle.text);
   const std::string why = write_file(path, bundle.text);
   report.bundles.push_back(why.empty() ? path : "");
   if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));

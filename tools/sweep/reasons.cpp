@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
 #include <map>
 #include <memory>
@@ -78,31 +79,36 @@ class Departures final : public Sink {
     if (!travels(record.kind) || record.peer != node_ || record.node == node_) return;
     if (record.event != event_ && record.sent != at_) return;
     sender_ = record.cause;
-    std::vector<std::string>& ways = by_type_[std::string(record.what->name())];
+    Ways& ways = by_type_[std::string(record.what->name())];
     const std::string& to = world_->directory().node_names[index(record.node)];
-    if (record.kind == RecordKind::deliver) ways.push_back(to + " after " + brief(record.at - at_));
-    if (record.kind == RecordKind::drop) ways.push_back(to + " never");
+    if (record.kind == RecordKind::deliver) ways.arrivals.push_back(to + " after " + brief(record.at - at_));
+    if (record.kind == RecordKind::drop) ways.losses.push_back(to);
   }
   /// The event whose handler sent them. 0: no message left.
   EventId sender() const { return sender_; }
-  /// "RequestVote reaches n1 after 12ms, n2 never". If no message left: "ElectionTimeout fires after 171ms", or nothing.
+  /// "RequestVote reaches n1 after 12ms; RequestVote to n2 is lost". If no message left: "ElectionTimeout fires after 171ms", or
+  /// nothing.
   std::string text() const {
-    std::string out;
+    std::vector<std::string> parts;
     for (const auto& [type, ways] : by_type_) {
-      std::string all;
-      for (const std::string& way : ways) all += (all.empty() ? "" : ", ") + way;
-      if (!all.empty()) out += fmt::format("{}{} reaches {}", out.empty() ? "" : "; ", type, all);
+      if (!ways.arrivals.empty()) parts.push_back(fmt::format("{} reaches {}", type, fmt::join(ways.arrivals, ", ")));
+      if (!ways.losses.empty()) parts.push_back(fmt::format("{} to {} is lost", type, fmt::join(ways.losses, ", ")));
     }
-    return out.empty() ? timers_ : out;
+    return parts.empty() ? timers_ : fmt::format("{}", fmt::join(parts, "; "));
   }
 
  private:
+  struct Ways {
+    std::vector<std::string> arrivals;
+    std::vector<std::string> losses;
+  };
+
   const World* world_;
   EventId event_;
   NodeId node_;
   Time at_;
   EventId sender_{};
-  std::map<std::string, std::vector<std::string>> by_type_;
+  std::map<std::string, Ways> by_type_;
   std::string timers_;
 };
 
@@ -176,7 +182,7 @@ std::string operation_words(const Value& aside) {
                      writes ? " " + short_text(*written, most) : "");
 }
 
-/// "event 84 at 0.288616s: n1 gets Vote from n3; n1 is leader now; AppendEntries reaches n2 never".
+/// "event 84 at 0.288616s: n1 gets Vote from n3; n1 is leader now; AppendEntries to n2 is lost".
 std::string headline(const World& world, const Told& told) {
   const Look& look = told.looks.front();
   std::string out = event_sentence(look.event);
@@ -208,8 +214,8 @@ Decisive decisive_events(const ShrinkCase& of, const explore::Reasons& reasons, 
   for (const Told& told : look_at(of, causality, reasons, most)) {
     const Value& event = told.looks.front().event;
     const auto number = static_cast<std::uint64_t>(*event.find("event")->integer());
-    out.lines.push_back(fmt::format("{} ({} % -> {} %{})", headline(run.world(), told), told.turn.before.percent(),
-                                    told.turn.after.percent(), told.condition()));
+    out.lines.push_back(fmt::format("{} (the risk of failure rises from {} % to {} %{})", headline(run.world(), told),
+                                    told.turn.before.percent(), told.turn.after.percent(), told.condition()));
     out.events.push_back(count(number));
     if (!reasons.turns.empty() && told.turn.event == reasons.turns.front().event) out.strongest = EventId{number};
   }

@@ -41,7 +41,7 @@ std::vector<Told> look_at(const ShrinkCase& of, const Causality& causality, cons
 
 /// The decisive events, for a report with another subject.
 struct Decisive {
-  std::vector<std::string> lines;  ///< "event 84 at 0.288616s: n1 gets Vote from n3; n1 is leader now (23 % -> 100 %)"
+  std::vector<std::string> lines;  ///< "event 84 at 0.288616s: n1 gets Vote from n3; n1 is leader now (the risk ...)"
   Value::List events;              ///< their numbers
   EventId strongest{};             ///< the one at which the curve rose most; 0: it rose at none
 

@@ -6,6 +6,7 @@
 
 #include "sim/core/numerals.hpp"
 #include "sim/core/tree.hpp"
+#include "sim/explain/layout.hpp"
 #include "sim/scenario/blind_spots.hpp"
 #include "sim/scenario/judges/early_end.hpp"
 #include "sim/scenario/judges/judges.hpp"
@@ -459,6 +460,8 @@ std::string sweep_junit(const SweepReport& report) {
     suite.properties.push_back({.name = "requests", .value = std::to_string(report.swept.tally.requests())});
   for (const explore::Group& group : report.groups) {
     std::string story = command_for(report, group.cheapest.seed);
+    if (const auto told = report.stories.find(group.cheapest.seed); told != report.stories.end())
+      story += "\n\n" + story::text_of(told->second, story::kAnyWidth);
     if (const Value difference = first_difference_in(report, group); !difference.is_nil())
       story += "\n" + difference_warning(difference);
     suite.cases.push_back({group.claim, JunitCase::Result::failure, group.cheapest.message, story});

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/trace/timeline.hpp"
 #include "tools/sweep/after.hpp"
 #include "tools/sweep/options.hpp"
 #include "tools/sweep/reasons.hpp"
@@ -30,6 +31,8 @@ struct SweepReport {
   const Baseline* baseline = nullptr;                  ///< nullptr: none is read or written
   bool search_crashed = false;                         ///< the one for the next decisive events
   const Prelude* prelude = nullptr;                    ///< nullptr: nothing came before the seeds
+  std::map<std::uint64_t, std::string> summaries{};    ///< by the seed of each bundle of real servers: its message, without a log
+  std::map<std::uint64_t, Timeline::Story> stories{};  ///< the same
 };
 
 /// Full names of the required `sometimes` claims that no seed reached.

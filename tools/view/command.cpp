@@ -20,6 +20,7 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/guard.hpp"
 #include "tools/host/os/outputs.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/lab/lab.hpp"
 #include "tools/lab/progress.hpp"
@@ -116,6 +117,11 @@ std::string settings_path() {
   return home == nullptr || *home == '\0' ? std::string() : std::string(home) + "/.config/faultline/view.ini";
 }
 
+std::shared_ptr<const Scenario> for_inspection(Scenario scenario) {
+  context_or_default(scenario.program_context)->lists_unsynced = true;
+  return std::make_shared<const Scenario>(std::move(scenario));
+}
+
 Result<viz::Wish> wish_of(std::string path, const std::vector<std::string>& sets, std::uint64_t seed, const Registry& registry) {
   if (fs::is_directory(path)) {
     const auto first = first_run(path);
@@ -128,14 +134,13 @@ Result<viz::Wish> wish_of(std::string path, const std::vector<std::string>& sets
   if (document.ok() && has_kind(*document, "bundle")) {
     auto opened = open_bundle(path, *text, registry);
     if (!opened) return Error{path, "this bundle cannot be opened"};
-    return viz::Wish{std::make_shared<const Scenario>(std::move(opened->scenario)), opened->bundle.seed,
-                     std::move(opened->decisions)};
+    return viz::Wish{for_inspection(std::move(opened->scenario)), opened->bundle.seed, std::move(opened->decisions)};
   }
   const Converted whole = scenario_document(path, *text, sets, registry);
   if (!whole.errors.empty()) return whole.errors.front();
   Loaded loaded = load_scenario(whole.scenario, registry);
   if (!loaded.scenario) return loaded.errors.front();
-  return viz::Wish{std::make_shared<const Scenario>(*std::move(loaded.scenario)), seed, {}};
+  return viz::Wish{for_inspection(*std::move(loaded.scenario)), seed, {}};
 }
 
 std::string save_branch(const viz::Branch& branch, const std::string& path) {
@@ -199,8 +204,7 @@ viz::Door door_of(const Registry& registry) {
 viz::Wish wish_of(RunSource& source) {
   viz::Wish wish{nullptr, source.seed, {}};
   if (source.bundle) wish.decisions = source.bundle->decisions;
-  wish.scenario =
-      std::make_shared<const Scenario>(source.bundle ? std::move(source.bundle->scenario) : *std::move(source.scenario));
+  wish.scenario = for_inspection(source.bundle ? std::move(source.bundle->scenario) : *std::move(source.scenario));
   return wish;
 }
 

@@ -43,8 +43,9 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
       ->capture_default_str();
   command
       ->add_option("--panel", options->panel,
-                   "The panel to show on the right. request: the waterfall of the selected\nrequest, or of the slowest")
-      ->check(CLI::IsMember({"event", "state", "history", "claims", "find", "log", "cluster", "hand", "request"}))
+                   "The panel to show. story: what led to the violation. log: a table of messages,\nlog lines and faults. request: "
+                   "the waterfall of the selected request, or of the slowest")
+      ->check(CLI::IsMember({"event", "state", "history", "claims", "find", "log", "story", "cluster", "hand", "request"}))
       ->type_name("PANEL");
   command
       ->add_option("--curves", options->curves,

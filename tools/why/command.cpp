@@ -157,8 +157,8 @@ std::string reasons_text(const OpenedBundle& opened, const Survey& survey, const
     if (told.empty()) out += "decisive   " + wrapped(no_event_text(reasons), 80, 11, 11) + "\n";
   }
   for (const Told& one : told) {
-    out += fmt::format("\nfrom {} % to {} %{}\n", one.turn.before.percent(), bold(std::to_string(one.turn.after.percent())),
-                       one.condition());
+    out += fmt::format("\nthe risk rises from {} % to {} %{}\n", one.turn.before.percent(),
+                       bold(std::to_string(one.turn.after.percent())), one.condition());
     for (const Look& look : one.looks) out += step_text(survey, look);
     if (!one.departures.empty()) out += under_event(one.departures);
   }

@@ -147,10 +147,16 @@ std::string set_panel(Ui& ui, const ViewOptions& options) {
     show_request(ui);
     return ui.request == 0 ? "--panel request: " + ui.notice : "";
   }
+  if (options.panel == "story" && ui.timeline()->violation() == nullptr) return "--panel story: this run violates no claim";
+  if (options.panel == "story" || options.panel == "log") {
+    ui.table.is_open = true;
+    ui.table.rows = options.panel == "log" ? Table::Rows::all : Table::Rows::story;
+    return {};
+  }
   constexpr const char* names[kTabs] = {"event", "state", "history", "claims", "find", "log", "cluster", "hand"};
   const auto found = std::find(std::begin(names), std::end(names), options.panel);
   if (found == std::end(names))
-    return "--panel " + options.panel + ": expected event, state, history, claims, find, log, cluster, hand or request";
+    return "--panel " + options.panel + ": expected event, state, history, claims, find, log, story, cluster, hand or request";
   ui.tab = static_cast<Tab>(found - std::begin(names));
   return {};
 }

@@ -109,7 +109,7 @@ bool disturbed(const sim::Timeline::Message& message) {
 }
 
 std::string describe_lost(const sim::Timeline& timeline, const sim::Timeline::Message& message) {
-  std::string out = timeline.text(message.type);
+  std::string out = timeline.name_of(message);
   out.append(" from ").append(timeline.nodes[message.from].name).append(" to ").append(timeline.nodes[message.to].name);
   return out.append(" is lost (").append(sim::enum_name(message.fate)).append(")");
 }
@@ -141,7 +141,7 @@ bool Filter::shows(const sim::Timeline& timeline, const sim::Timeline::Message& 
   sim::Timeline::Message unblamed = message;
   unblamed.fault = sim::Timeline::kNone;
   const std::string words = describe_lost(timeline, message) + ", " + timeline.explain(unblamed);
-  return matches_query(text, words, contents != nullptr ? contents->fields_of(message) : std::string_view());
+  return matches_query(text, words, contents != nullptr ? contents->fields_of(message) : timeline.value_of(message));
 }
 
 // -- Steps --

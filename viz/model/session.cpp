@@ -250,6 +250,7 @@ Inspection Branch::inspect(std::uint32_t node, std::uint32_t event) {
   out.message = std::move(look.event);
   out.asides = std::move(look.asides);
   out.state = sim::node_state(run, NodeId{node});
+  out.changes = sim::without_bookkeeping(std::move(out.changes), out.state);
   out.timers = sim::node_timers(run, NodeId{node});
   out.role = sim::node_role(run, NodeId{node});
   return out;
@@ -292,7 +293,7 @@ std::string names_of(const Timeline& timeline, const std::vector<std::uint32_t>&
 
 std::string message_text(const Timeline& timeline, std::uint32_t message) {
   const Timeline::Message& m = timeline.messages[message];
-  return timeline.text(m.type) + " from " + timeline.nodes[m.from].name + " to " + timeline.nodes[m.to].name;
+  return timeline.name_of(m) + " from " + timeline.nodes[m.from].name + " to " + timeline.nodes[m.to].name;
 }
 
 /// The first event that is different in the fork.

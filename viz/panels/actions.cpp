@@ -4,6 +4,7 @@
 #include <charconv>
 #include <string>
 
+#include "sim/trace/packets.hpp"
 #include "viz/model/actors.hpp"
 #include "viz/model/pools.hpp"
 #include "viz/panels/acting.hpp"
@@ -54,6 +55,8 @@ void begin_view(Ui& ui, std::size_t i) {
   const sim::Timeline& timeline = branch.timeline();
   ui.views[i].index.emplace(timeline);
   ui.colours.learn(timeline);
+  ui.views[i].lacks_payloads = std::ranges::any_of(
+      timeline.labels, [&](const auto& label) { return sim::packets::is_reduced(timeline.value_of(label.first)); });
   if (!ui.views[i].actor.empty()) return void(ui.views[i].arranged = true);  // see follow_actor()
   ui.views[i].lanes = Lanes::of(timeline);
   ui.views[i].logs = logs_of(timeline);
@@ -80,8 +83,11 @@ void begin_view(Ui& ui, std::size_t i) {
   if (ui.session->branch(0).measured()) ui.session->branch(i).measure();
   const sim::Timeline::Claim* violated = timeline.violation();
   if (i == 0) {
-    // The violation is selected until its reasons are known.
-    if (violated != nullptr) select(ui, 0, violated->event);
+    if (violated != nullptr) {
+      select(ui, 0, violated->event);
+      ui.table.is_open = true;
+      ui.table.rows = Table::Rows::story;
+    }
     frame_first_picture(ui);
     ui.steered = false;
     return;
@@ -153,8 +159,8 @@ void take_reasons(Ui& ui, bool all) {
     if (!inquiry->reasons()) continue;
     Branch& branch = ui.session->branch(i);
     branch.explain(*inquiry->reasons());
-    const auto* most = branch.timeline().most_decisive();
-    if (i == 0 && !ui.steered && most != nullptr) show_decisive(ui, *most);
+    if (i == 0 && !ui.steered && !branch.timeline().decisive.empty())
+      say(ui, "W goes to the events that made the violation likely");
   }
 }
 
@@ -347,6 +353,14 @@ void next_decisive(Ui& ui) {
   }
   const auto next = std::find_if(all.begin(), all.end(), [&](const auto& one) { return one.event > ui.focus.event(); });
   show_decisive(ui, next == all.end() ? all.front() : *next);
+}
+
+void show_tab(Ui& ui, Tab tab) {
+  if (tab == Tab::log) {
+    ui.table.is_open = !ui.table.is_open;
+  } else {
+    ui.tab = tab;
+  }
 }
 
 void show_request(Ui& ui) {

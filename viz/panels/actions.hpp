@@ -57,6 +57,7 @@ void next_bookmark(Ui& ui, int direction);
 void go_to_violation(Ui& ui);
 /// Selects the next decisive event after the focus. After the last one, it selects the first.
 void next_decisive(Ui& ui);
+void show_tab(Ui& ui, Tab tab);
 /// Shows the request of the focused event as a waterfall; if it has none, the slowest.
 void show_request(Ui& ui);
 void set_light(Ui& ui, bool light);

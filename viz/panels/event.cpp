@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <string>
 
+#include "sim/core/tree.hpp"
+#include "sim/trace/packets.hpp"
 #include "viz/model/clocks.hpp"
 #include "viz/model/strikes.hpp"
 #include "viz/panels/actions.hpp"
@@ -33,7 +35,7 @@ void draw_basics(Ui& ui, const sim::Timeline& timeline) {
   ImGui::PopFont();
   for (const sim::Timeline::Claim& claim : timeline.claims) {
     if (claim.event != number || claim.status != "violated") continue;
-    wrapped(ui.theme->bad, claim.name + " is violated here. " + sentence(timeline, claim.message));
+    wrapped(ui.theme->bad, claim.name + " is violated here. " + sentence(timeline, claim.headline()));
   }
   for (const sim::Timeline::Decisive& decisive : timeline.decisive) {
     if (decisive.event == number) wrapped(ui.theme->bad, "Decisive: the risk of the failure is " + decisive.text() + ".");
@@ -60,7 +62,8 @@ void draw_message(Ui& ui, const sim::Timeline& timeline) {
   if (ui.message == kNone) return;
   const sim::Timeline::Message& message = timeline.messages[ui.message];
   heading(ui, "Message");
-  field(ui, "type", timeline.text(message.type));
+  const std::string_view label = timeline.label_of(message);
+  field(ui, label.empty() ? "type" : "says", timeline.name_of(message));
   field(ui, "route", timeline.nodes[message.from].name + " " + arrow(ui) + " " + timeline.nodes[message.to].name);
   field(ui, "sent", sim::to_text(message.sent));
   if (message.fate == sim::MessageFate::delivered) {
@@ -83,7 +86,14 @@ void draw_content(Ui& ui, const sim::Timeline& timeline) {
   if (value == nullptr || (deliver && ui.message != event.message)) return;
   if (value->map() != nullptr && value->map()->empty()) return;
   heading(ui, deliver ? "What it carries" : "Timer");
-  draw_tree(ui, *value, "", {});
+  if (!sim::packets::is_packet(*value)) return draw_tree(ui, *value, "", {});
+  field(ui, "ports", brief(sim::tree::at(*value, "from_port")) + " " + arrow(ui) + " " + brief(sim::tree::at(*value, "to_port")));
+  if (!sim::tree::has(*value, "size")) return;
+  field(ui, "bytes", brief(sim::tree::at(*value, "size")));
+  push_font(ui.fonts.mono);
+  wrapped(ui.theme->text, sim::packets::text_of(*value));
+  ImGui::PopFont();
+  if (!sim::packets::bytes_of(*value)) wrapped(ui.theme->unsure, "The stored run has no more of it. --today runs it again.");
 }
 
 /// A switch at the right end of the last heading.
@@ -136,7 +146,7 @@ void draw_lost(Ui& ui, const sim::Timeline& timeline) {
     if (!titled) heading(ui, "Sent and lost");
     titled = true;
     const auto index = static_cast<std::uint32_t>(row - timeline.messages.begin());
-    const std::string words = timeline.text(row->type) + " " + arrow(ui) + " " + timeline.nodes[row->to].name;
+    const std::string words = timeline.name_of(*row) + " " + arrow(ui) + " " + timeline.nodes[row->to].name;
     if (link(ui, ("lost/" + std::to_string(index)).c_str(), words)) ui.message = index;
     wrapped(ui.theme->bad, timeline.explain(*row));
   }

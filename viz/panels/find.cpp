@@ -28,8 +28,7 @@ void draw_words(Ui& ui) {
   const bool focus = std::exchange(ui.find_typing, false);
   if (focus) ImGui::SetKeyboardFocusHere();
   const float clear = ui.filter.everything() ? 0 : ui.em(64);
-  if (input(ui, "find/text", ui.filter.text, "a type, a field or a role: term 2, or leader",
-            ImGui::GetContentRegionAvail().x - clear)) {
+  if (input(ui, "find/text", ui.filter.text, "term 2, or leader, or -PING to hide", ImGui::GetContentRegionAvail().x - clear)) {
     ui.found.fresh = false;
     ui.found.wait_until = ImGui::GetTime() + kPause;
   }
@@ -116,6 +115,8 @@ void draw_results(Ui& ui, const sim::Timeline& timeline) {
   if (!ui.filter.text.empty() && contents != nullptr && contents->event_fields.size() < timeline.events.size())
     wrapped(ui.theme->unsure, "Fields are searched only up to event " + grouped(contents->event_fields.size()) + ": they fill " +
                                   grouped(Contents::kMaxFieldBytes >> 20U) + " MiB.");
+  if (!ui.filter.text.empty() && ui.views[ui.active].lacks_payloads)
+    wrapped(ui.theme->unsure, "This stored run has only a part of each packet. --today runs it again, with all of them.");
   const float height = std::max(ImGui::GetContentRegionAvail().y, ui.em(160));
   ImGui::BeginChild("found", ImVec2(0, height));
   const float column = clock_width(timeline.end) + ui.em(12);

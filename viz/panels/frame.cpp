@@ -1,6 +1,8 @@
 // The frame: the places of all panels.
 #include <algorithm>
 
+#include <cmath>
+
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
@@ -55,7 +57,7 @@ void draw_tabs(Ui& ui) {
     const ImVec2 at = ImGui::GetCursorScreenPos();
     const float width = std::max(text_width(plain, kTabNames[i]) + padding, 1.0F);
     const std::string name = std::string("tab/") + kTabNames[i];
-    if (ImGui::InvisibleButton(name.c_str(), ImVec2(width, height))) ui.tab = static_cast<Tab>(i);
+    if (ImGui::InvisibleButton(name.c_str(), ImVec2(width, height))) show_tab(ui, static_cast<Tab>(i));
     ui.mark(name);
     const bool on = ui.tab == static_cast<Tab>(i);
     if (!on && ImGui::IsItemHovered()) list.AddRectFilled(at, ImVec2(at.x + width, at.y + height), ui.theme->raised);
@@ -71,12 +73,12 @@ void draw_tabs(Ui& ui) {
 
 void draw_tab(Ui& ui) {
   switch (ui.tab) {
+    case Tab::log:
     case Tab::event: return draw_event(ui);
     case Tab::state: return draw_state(ui);
     case Tab::history: return draw_history(ui);
     case Tab::claims: return draw_claims(ui);
     case Tab::find: return draw_find(ui);
-    case Tab::log: return draw_notes(ui);
     case Tab::cluster: return draw_cluster(ui);
     case Tab::hand: return draw_by_hand(ui);
   }
@@ -105,7 +107,25 @@ void draw_splitter(Ui& ui, ImVec2 from, ImVec2 to) {
   if (ImGui::IsItemActive()) ui.side -= ImGui::GetIO().MouseDelta.x / ui.fonts.scale;
 }
 
+/// Takes the lower part of the rectangle, and returns the height at which it begins.
+float draw_table_pane(Ui& ui, ImVec2 from, ImVec2 to) {
+  const float height = std::max(to.y - from.y, 1.0F);
+  const float top = to.y - std::round(height * ui.table.share);
+  {
+    const Pane pane("table-splitter", ImVec2(from.x, top), ImVec2(to.x, top + ui.em(kSplitter)), ui.theme->background,
+                    ImVec2(0, 0));
+    ImGui::InvisibleButton("table/splitter", ImVec2(to.x - from.x, ui.em(kSplitter)));
+    ui.mark("table/splitter");
+    if (ImGui::IsItemHovered() || ImGui::IsItemActive()) ImGui::SetMouseCursor(ImGuiMouseCursor_ResizeNS);
+    if (ImGui::IsItemActive()) ui.table.share = std::clamp(ui.table.share - ImGui::GetIO().MouseDelta.y / height, 0.15F, 0.7F);
+  }
+  const Pane pane("table", ImVec2(from.x, top + ui.em(kSplitter)), to, ui.theme->panel, ImVec2(ui.em(12), ui.em(6)));
+  draw_table(ui);
+  return top;
+}
+
 void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
+  if (ui.table.is_open && ui.request == 0) to.y = draw_table_pane(ui, from, to);
   if (ui.request != 0) {
     const float top = to.y - std::min(request_height(ui), (to.y - from.y) / 2);
     const Pane pane("request", ImVec2(from.x, top), to, ui.theme->panel, ImVec2(ui.em(12), ui.em(6)), true);

@@ -47,7 +47,7 @@ std::string span_text(sim::Time begin, sim::Time end) {
 
 void on_message(Lines& lines, const sim::Timeline& timeline, const sim::Timeline::Message& message, const Ui& ui) {
   const std::string& from = timeline.nodes[message.from].name;
-  lines.title(timeline.text(message.type) + ", " + from + " " + arrow(ui) + " " + timeline.nodes[message.to].name);
+  lines.title(timeline.name_of(message) + ", " + from + " " + arrow(ui) + " " + timeline.nodes[message.to].name);
   if (message.fate == sim::MessageFate::delivered) {
     lines.pale("sent at " + clock_text(message.sent) + ", in flight for " + sim::to_text(message.ended - message.sent));
   } else {

@@ -49,8 +49,6 @@ void take_escape(Ui& ui) {
   }
 }
 
-void show_tab(Ui& ui, Tab tab) { ui.tab = tab; }
-
 void toggle(bool& on) { on = !on; }
 
 void toggle_request(Ui& ui) {
@@ -226,7 +224,7 @@ const std::vector<KeyGroup>& key_groups() {
                                                  {"L", "light or dark"},
                                                  {"(  )", "smaller, larger letters"}}},
                                                {"Panels",
-                                                {{"1 .. 8", "the panels on the right"},
+                                                {{"1 .. 8", "the panels; 6: story, messages, logs"},
                                                  {"K  I", "hide or show curves; lifelines"},
                                                  {"E", "a request as a waterfall"},
                                                  {"F, /", "find; Enter goes to the next hit"},

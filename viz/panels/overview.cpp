@@ -36,21 +36,20 @@ void draw_outcome(Ui& ui, const sim::Timeline& timeline) {
   };
   if (violated != nullptr) {
     wrapped(ui.theme->bad, violated->name + " is violated at " + clock_text(violated->at) + ".");
-    wrapped(ui.theme->text, sentence(timeline, violated->message));
+    wrapped(ui.theme->text, sentence(timeline, violated->headline()));
     if (button(ui, "overview/violation", "Go there", "The first violation (V)", true, true)) go_to_violation(ui);
     return;
   }
   const auto bad = count("violated");
   const auto holds = count("holds");
   if (bad > 0) wrapped(ui.theme->bad, std::to_string(bad) + (bad == 1 ? " claim is violated." : " claims are violated."));
-  wrapped(ui.theme->text, std::to_string(holds) + (holds == 1 ? " claim holds, " : " claims hold, ") +
-                              std::to_string(count("reached")) + " of " + std::to_string(count("reached") + count("not-reached")) +
-                              " \"sometimes\" claims are reached.");
+  std::string counts = std::to_string(holds) + (holds == 1 ? " claim holds." : " claims hold.");
+  if (const auto goals = count("reached") + count("not-reached"); goals > 0)
+    counts += " The run meets " + std::to_string(count("reached")) + " of " + std::to_string(goals) + " coverage goals.";
+  wrapped(ui.theme->text, counts);
   if (timeline.undecided) wrapped(ui.theme->unsure, "The verdict is undecided: something that was asked for was not checked.");
-  if (!timeline.not_checked.empty() || !timeline.assumed.empty()) {
-    wrapped(ui.theme->dim, "Not checked: " + std::to_string(timeline.not_checked.size()) +
-                               ". Assumed: " + std::to_string(timeline.assumed.size()) + ". They stand above the claims.");
-  }
+  if (!timeline.not_checked.empty() || !timeline.assumed.empty())
+    wrapped(ui.theme->dim, "The panel Claims says what this run has not checked, and what it assumes.");
   if (link(ui, "overview/claims", "All claims")) ui.tab = Tab::claims;
 }
 

@@ -14,6 +14,7 @@ namespace viz {
 namespace {
 
 constexpr float kPixelsPerLabelledArrow = 10;
+constexpr float kMaxLabelPixels = 260;
 constexpr float kPixelsPerCaption = 18;
 
 /// Draws one scene.
@@ -432,9 +433,10 @@ class Plot {
     const bool captioned = in_.captions != nullptr && !in_.captions->empty() && fit(lines.size(), kPixelsPerCaption);
     std::map<std::string, std::vector<ArrowLine>> labelled;
     for (const ArrowLine& line : lines) {
-      const std::string& type = in_.timeline->text(line.type);
-      std::string words = type;
-      if (captioned && !(*in_.captions)[line.message].empty()) words += " " + (*in_.captions)[line.message];
+      const std::string_view label = in_.timeline->label_of(in_.timeline->messages[line.message]);
+      const std::string type = label.empty() ? in_.timeline->text(line.type) : std::string(label.substr(0, label.find(' ')));
+      std::string words = label.empty() ? type : std::string(fitting_part(ImGui::GetFont(), label, kMaxLabelPixels));
+      if (label.empty() && captioned && !(*in_.captions)[line.message].empty()) words += " " + (*in_.captions)[line.message];
       std::vector<ArrowLine>& alike = labelled[words];
       if (std::ranges::any_of(alike, [&](const ArrowLine& other) { return share_an_end(line, other); })) continue;
       if (arrow_label(line, words) || arrow_label(line, type)) alike.push_back(line);

@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <string>
 
+#include "sim/core/tree.hpp"
+#include "sim/shrink/look.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
@@ -54,6 +56,15 @@ void draw_timers(const Ui& ui, const Inspection& seen, sim::Time now) {
   }
 }
 
+void draw_unsynced(const Ui& ui, const sim::Value& files) {
+  heading(ui, "Not synced");
+  if (sim::tree::members(files).empty()) text(ui.theme->dim, "nothing: a power loss would keep the data of each file");
+  for (const auto& [path, file] : sim::tree::members(files)) {
+    wrapped(ui.theme->text, path);
+    wrapped(ui.theme->unsure, "    " + sim::unsynced_text(file));
+  }
+}
+
 }  // namespace
 
 const Inspection* inspected(Ui& ui, std::uint32_t node) {
@@ -99,7 +110,10 @@ void draw_state(Ui& ui) {
     select(ui, ui.active, seen->last);
     return;
   }
+  const bool has_real_files = sim::tree::has(seen->state, "disk/unsynced");
+  if (has_real_files) draw_unsynced(ui, sim::tree::at(seen->state, "disk/unsynced"));
   for (const char* part : {"state", "disk"}) {
+    if (has_real_files && part[0] == 'd') continue;  // it has only the simulator's own records
     const sim::Value* value = seen->state.find(part);
     if (value == nullptr || value->is_nil()) continue;
     heading(ui, part[0] == 's' ? "State" : "Disk");

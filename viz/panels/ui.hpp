@@ -13,6 +13,7 @@
 #include "viz/model/by_hand.hpp"
 #include "viz/model/contents_reader.hpp"
 #include "viz/model/door.hpp"
+#include "viz/model/journal.hpp"
 #include "viz/model/scene.hpp"
 #include "viz/panels/input.hpp"
 #include "viz/panels/inquiry.hpp"
@@ -22,7 +23,7 @@ namespace viz {
 
 inline constexpr std::uint32_t kNone = sim::Timeline::kNone;
 
-/// The panels on the right. One of them is visible.
+/// The panels on the right. One of them is visible. `log` opens the table instead.
 enum class Tab : std::uint8_t { event, state, history, claims, find, log, cluster, hand };
 inline constexpr std::size_t kTabs = 8;
 inline constexpr const char* kTabNames[kTabs] = {"Event", "State", "History", "Claims", "Find", "Log", "Cluster", "By hand"};
@@ -55,9 +56,12 @@ struct View {
   std::map<std::uint32_t, OperationNote> notes{};   ///< by operation of the timeline
   std::unique_ptr<Inquiry> inquiry{};               ///< set while the reasons of its failure are searched for
   ContentsReader reader{};
-  bool wants_subject = false;           ///< the next subject is followed as soon as the reader has finished
-  std::vector<std::string> captions{};  ///< by message, in a short run
-  bool inquiry_skipped = false;         ///< because of Ui::max_events_to_explain
+  bool wants_subject = false;                   ///< the next subject is followed as soon as the reader has finished
+  std::vector<std::string> captions{};          ///< by message, in a short run
+  std::optional<sim::Timeline::Story> story{};  ///< these two are made when the table needs them
+  std::unique_ptr<Journal> journal{};
+  bool lacks_payloads = false;   ///< it is a stored run with only a part of each packet
+  bool inquiry_skipped = false;  ///< because of Ui::max_events_to_explain
 };
 
 /// A saved place in a run.
@@ -136,6 +140,14 @@ struct Curves {
   std::vector<std::string> shown;  ///< in the last frame
 };
 
+/// The table below the lanes and the panels.
+struct Table {
+  enum class Rows : std::uint8_t { story, all, logs };
+  bool is_open = false;
+  Rows rows = Rows::all;
+  float share = 0.36F;  ///< of the window's height
+};
+
 struct Ui {
   const Door* door = nullptr;
   std::unique_ptr<Session> session;  ///< nullptr: only the picker is shown
@@ -162,7 +174,7 @@ struct Ui {
 
   Tab tab = Tab::event;
   std::optional<std::uint32_t> node;  ///< the node whose state is shown; empty: the node of the focused event
-  std::uint32_t log_node = kNone;     ///< the node whose notes are listed; kNone: all
+  Table table;
   bool help = false;
   bool quit = false;
   bool find_typing = false;  ///< in this frame, the search field gets the keyboard

@@ -1,5 +1,7 @@
 #include "protocols/transactions/saga/claims.hpp"
 
+#include "protocols/transactions/saga/tracker.hpp"
+
 #include <algorithm>
 
 namespace protocols::saga {
@@ -55,7 +57,10 @@ std::optional<Touched> touched(const Cluster& cluster, sim::NodeId changed) {
   return std::nullopt;
 }
 
-std::string order_text(OrderId order) { return "order " + std::to_string(order); }
+/// The viewer knows it by its name, and messages by its number.
+std::string order_text(const Cluster& cluster, OrderId order) {
+  return order_name(cluster.view().directory(), order) + " (number " + std::to_string(order) + ")";
+}
 
 std::string step_text(const Cluster& cluster, OrderId order, std::size_t step) {
   const auto standing = standing_of(cluster, order, step);
@@ -75,7 +80,8 @@ Violation AllOrNothing::operator()(const Cluster& cluster, sim::NodeId changed) 
     const auto standing = standing_of(cluster, order, step);
     const bool right = *approved ? standing == Standing::settled : !standing || !in_effect(*standing);
     if (!right)
-      return order_text(order) + (*approved ? " is approved, but " : " is refused, but ") + step_text(cluster, order, step);
+      return order_text(cluster, order) + (*approved ? " is approved, but " : " is refused, but ") +
+             step_text(cluster, order, step);
   }
   return {};
 }
@@ -86,7 +92,7 @@ Violation no_step_after_end(const Cluster& cluster, sim::NodeId changed) {
   const auto approved = outcome_of(cluster, touch->order);
   const auto standing = standing_of(cluster, touch->order, touch->step);
   if (!approved || *approved || !standing || !in_effect(*standing)) return {};
-  return order_text(touch->order) + " was refused, and now " + step_text(cluster, touch->order, touch->step);
+  return order_text(cluster, touch->order) + " was refused, and now " + step_text(cluster, touch->order, touch->step);
 }
 
 Violation reverse_order(const Cluster& cluster, sim::NodeId changed) {
@@ -95,7 +101,7 @@ Violation reverse_order(const Cluster& cluster, sim::NodeId changed) {
   for (std::size_t later = touch->step + 1; later < steps(cluster); ++later) {
     const auto standing = standing_of(cluster, touch->order, later);
     if (standing && in_effect(*standing))
-      return order_text(touch->order) + " undoes step " + std::to_string(touch->step + 1) + ", but " +
+      return order_text(cluster, touch->order) + " undoes step " + std::to_string(touch->step + 1) + ", but " +
              step_text(cluster, touch->order, later);
   }
   return {};
@@ -111,7 +117,8 @@ Violation StepsInOrder::operator()(const Cluster& cluster, sim::NodeId changed) 
     if (step_of(cluster, touch->order, step).service == nullptr) continue;
     const auto standing = standing_of(cluster, touch->order, step);
     if (!standing || !in_effect(*standing))
-      return cluster.name(changed) + " hears of " + order_text(touch->order) + ", but " + step_text(cluster, touch->order, step);
+      return cluster.name(changed) + " hears of " + order_text(cluster, touch->order) + ", but " +
+             step_text(cluster, touch->order, step);
   }
   return {};
 }
@@ -121,7 +128,7 @@ Violation pivot_is_final(const Cluster& cluster, sim::NodeId changed) {
   if (!touch || standing_of(cluster, touch->order, touch->step) != Standing::released) return {};
   for (std::size_t step = 0; step < steps(cluster); ++step) {
     if (standing_of(cluster, touch->order, step) == Standing::settled)
-      return order_text(touch->order) + " undoes step " + std::to_string(touch->step + 1) +
+      return order_text(cluster, touch->order) + " undoes step " + std::to_string(touch->step + 1) +
              " after the last step has succeeded: " + step_text(cluster, touch->order, step);
   }
   return {};
@@ -145,7 +152,7 @@ Violation RefusedForReason::operator()(const Cluster& cluster, sim::NodeId chang
   const sim::Duration waited = cluster.now() - begun->second;
   const sim::Duration expected = node.config.timeout * node.config.attempts;
   if (waited >= expected / 10 * 9) return {};
-  return order_text(order) + " is refused after " + to_text(waited) + ", but no service has refused it, and " +
+  return order_text(cluster, order) + " is refused after " + to_text(waited) + ", but no service has refused it, and " +
          std::to_string(node.config.attempts) + " attempts take " + to_text(expected);
 }
 
@@ -174,8 +181,8 @@ Violation StepsEndInTime::look_at(const Cluster& cluster, sim::NodeId id, bool h
     const sim::Time due = std::max(begun.at, seen.stood_still) + most;
     seen.due = std::min(seen.due, due);
     if (now <= due) continue;
-    return cluster.name(id) + " still waits for step " + std::to_string(begun.step) + " of " + order_text(order) + " after " +
-           to_text(now - begun.at) + ", but its attempts take " + to_text(most - kSoon);
+    return cluster.name(id) + " still waits for step " + std::to_string(begun.step) + " of " + order_text(cluster, order) +
+           " after " + to_text(now - begun.at) + ", but its attempts take " + to_text(most - kSoon);
   }
   return {};
 }
@@ -223,8 +230,8 @@ Violation WaitsLonger::operator()(const Cluster& cluster, sim::NodeId changed) {
     }
     const sim::Duration passed = cluster.now() - attempts.first;
     if (passed * 2 >= expected) continue;
-    return cluster.name(changed) + " gets the same command for " + order_text(told.order) + " " + std::to_string(attempts.count) +
-           " times in " + to_text(passed) + ", expected " + to_text(expected) + " or more";
+    return cluster.name(changed) + " gets the same command for " + order_text(cluster, told.order) + " " +
+           std::to_string(attempts.count) + " times in " + to_text(passed) + ", expected " + to_text(expected) + " or more";
   }
   return {};
 }
@@ -251,10 +258,10 @@ Violation EverySagaEnds::operator()(const Cluster& cluster, sim::NodeId) {
   }
   while (!open_->empty()) {
     const OrderId order = open_->back();
-    if (running(order)) return order_text(order) + " still runs";
+    if (running(order)) return order_text(cluster, order) + " still runs";
     for (std::size_t step = 0; step < steps(cluster); ++step) {
       if (standing_of(cluster, order, step) == Standing::held)
-        return order_text(order) + " runs nowhere, but " + step_text(cluster, order, step);
+        return order_text(cluster, order) + " runs nowhere, but " + step_text(cluster, order, step);
     }
     open_->pop_back();
   }
@@ -271,8 +278,8 @@ Violation ToldIsTrue::judge(const Cluster& cluster, const Known& known) {
     const auto standing = standing_of(cluster, order, step);
     const bool right = *known.approved ? standing == Standing::settled : !standing || !in_effect(*standing);
     if (!right)
-      return "a client was told that " + order_text(order) + (*known.approved ? " is approved, but " : " is refused, but ") +
-             step_text(cluster, order, step);
+      return "a client was told that " + order_text(cluster, order) +
+             (*known.approved ? " is approved, but " : " is refused, but ") + step_text(cluster, order, step);
   }
   return {};
 }
@@ -286,15 +293,16 @@ Violation ToldIsTrue::unavailable(const Cluster& cluster, sim::NodeId changed) {
   for (const std::string& service : cluster.node(cluster.members().front()).config.services) {
     if (cluster.members(service).empty()) return {};
   }
-  return "a client was told that " + order_text(client->state().order.order) + " was not even tried, but all services are there";
+  return "a client was told that " + order_text(cluster, client->state().order.order) +
+         " was not even tried, but all services are there";
 }
 
 Violation ToldIsTrue::operator()(const Cluster& cluster, sim::NodeId changed) {
   if (Violation wrong = unavailable(cluster, changed)) return wrong;
   if (const Known* known = customers_.look(cluster, changed); known != nullptr) {
     if (customers_.changed_mind())
-      return "a client is told that " + order_text(known->order.order) + (*known->approved ? " is approved" : " is refused") +
-             ", and was told the opposite before";
+      return "a client is told that " + order_text(cluster, known->order.order) +
+             (*known->approved ? " is approved" : " is refused") + ", and was told the opposite before";
     affected_.heard(known->order.order);
     return judge(cluster, *known);
   }
@@ -316,9 +324,9 @@ Violation AsOrdered::operator()(const Cluster& cluster, sim::NodeId changed) {
   if (known == nullptr || entry == service->entries.end() || !in_effect(entry->second.standing)) return {};
   const std::uint64_t account = known->order.account % service->config.accounts;
   if (entry->second.account == account && entry->second.amount == known->order.amount) return {};
-  return order_text(entry->first) + " is for " + std::to_string(known->order.amount) + " of account " + std::to_string(account) +
-         ", but " + cluster.name(changed) + " takes " + std::to_string(entry->second.amount) + " of account " +
-         std::to_string(entry->second.account);
+  return order_text(cluster, entry->first) + " is for " + std::to_string(known->order.amount) + " of account " +
+         std::to_string(account) + ", but " + cluster.name(changed) + " takes " + std::to_string(entry->second.amount) +
+         " of account " + std::to_string(entry->second.account);
 }
 
 void Conserved::take(Seen& seen, OrderId order, const Entry& entry) {
@@ -346,7 +354,8 @@ Violation Conserved::operator()(const sim::check::Cluster<Service>& cluster, sim
     const auto available = static_cast<std::int64_t>(service.available[account]);
     if (available >= 0 && seen.out[account] >= 0 && available + seen.out[account] == balance) continue;
     return "account " + std::to_string(account) + " had " + std::to_string(balance) + "; now " + std::to_string(available) +
-           " are available and " + std::to_string(seen.out[account]) + " are held or sold, after " + order_text(service.changed);
+           " are available and " + std::to_string(seen.out[account]) + " are held or sold, after " +
+           order_text(cluster, service.changed);
   }
   return {};
 }
@@ -359,7 +368,7 @@ Violation DecisionsStay::operator()(const sim::check::Cluster<Service>& cluster,
   const auto judge = [&](OrderId order, Standing before) -> Violation {
     const auto entry = service.entries.find(order);
     if (entry != service.entries.end() && (entry->second.standing == before || before == Standing::held)) return {};
-    return cluster.name(changed) + " had " + std::string(sim::enum_name(before)) + " " + order_text(order) + ", and " +
+    return cluster.name(changed) + " had " + std::string(sim::enum_name(before)) + " " + order_text(cluster, order) + ", and " +
            (entry == service.entries.end() ? "has forgotten it"
                                            : "now has it as " + std::string(sim::enum_name(entry->second.standing)));
   };
@@ -395,7 +404,7 @@ Violation RefusalNeedsReason::operator()(const sim::check::Cluster<Service>& clu
   if (found == service.entries.end() || found->second.standing != Standing::refused) return {};
   const Entry& entry = found->second;
   if (service.available[entry.account] < entry.amount) return {};
-  return order_text(found->first) + " is refused, but account " + std::to_string(entry.account) + " has " +
+  return order_text(cluster, found->first) + " is refused, but account " + std::to_string(entry.account) + " has " +
          std::to_string(service.available[entry.account]) + " and it asks for " + std::to_string(entry.amount);
 }
 

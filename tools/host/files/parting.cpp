@@ -10,6 +10,7 @@
 #include "sim/core/utf8.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/trace/jsonl.hpp"
+#include "sim/trace/packets.hpp"
 
 namespace sim::cli {
 
@@ -44,7 +45,7 @@ class Comparer final : public Sink {
     append_line(line, record, world_->directory().node_names);
     if (!shows_a_deed(line) || static_cast<std::int64_t>(index(record.event)) < first_) return;
     line = exports::valid(line);  // as the stored lines are
-    if (next_ < stored_.size() && line == stored_[next_]) {
+    if (next_ < stored_.size() && packets::is_same_line(stored_[next_], line)) {
       ++next_;
       return;
     }

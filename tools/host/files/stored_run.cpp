@@ -5,6 +5,7 @@
 #include "sim/core/utf8.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
 #include "sim/trace/jsonl.hpp"
+#include "sim/trace/packets.hpp"
 #include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/packed.hpp"
 #include "tools/host/os/version.hpp"
@@ -25,8 +26,9 @@ constexpr std::string_view kEncoding = "zstd+base64";
 /// Keeps all lines of a range of events, and the outline of the run before it.
 class Excerpt final : public Sink {
  public:
-  Excerpt(const Report& report, std::span<const std::string> names)
-      : names_(names.begin(), names.end()), part_{1, report.counters.events, report.counters.events} {
+  Excerpt(const Report& report, const Run& run) : Excerpt(run) {
+    follows_ = false;
+    part_ = {1, report.counters.events, report.counters.events};
     goal_ = goal_of(report);
     if (part_.of <= kMostStoredEvents) return;
     part_.last = goal_;
@@ -34,7 +36,11 @@ class Excerpt final : public Sink {
   }
 
   /// For a run whose length is not known: it keeps the newest events, until end_at().
-  explicit Excerpt(std::span<const std::string> names) : names_(names.begin(), names.end()), part_{1, 0, 0}, follows_(true) {}
+  explicit Excerpt(const Run& run)
+      : run_(&run),
+        names_(run.world().directory().node_names.begin(), run.world().directory().node_names.end()),
+        detail_(packets::stored_detail(run.scenario().source)),
+        part_{1, 0, 0} {}
 
   void end_at(const Report& report) {
     part_.last = part_.of = report.counters.events;
@@ -52,6 +58,7 @@ class Excerpt final : public Sink {
     }
     scratch_.clear();
     append_line(scratch_, record, names_);
+    if (travels(record.kind)) packets::reduce(scratch_, detail_);
     lines_.push_back({event, outlines(record.kind), scratch_});
     bytes_ += scratch_.size();
     if (bytes_ > kMostStoredText) shorten(kMostStoredText);
@@ -73,11 +80,12 @@ class Excerpt final : public Sink {
   /// Whether it has the outline, and the event that matters most.
   bool useful() const { return outline_.size() <= kMostStoredText && (goal_ == 0 || part_.first <= goal_); }
 
-  std::string text(const Scenario& scenario, const Report& report) const {
+  std::string text(const Report& report) const {
     const bool whole = part_.first == 1 && part_.last == part_.of;
     // As --trace writes it. Each piece is made valid alone, so that the text is never held twice.
-    std::string out = exports::valid(trace_header(scenario, report.seed, kVersion, whole ? nullptr : &part_) + "\n" + outline_);
-    const std::string ending = exports::valid(trace_ending(report));
+    std::string out =
+        exports::valid(trace_header(run_->scenario(), report.seed, kVersion, whole ? nullptr : &part_) + "\n" + outline_);
+    const std::string ending = exports::valid(trace_ending(*run_, report));
     out.reserve(out.size() + bytes_ + ending.size());
     for (const Line& line : lines_) out += exports::valid(line.text);
     out += ending;
@@ -101,9 +109,11 @@ class Excerpt final : public Sink {
     bool outline;
     std::string text;
   };
+  const Run* run_;
   std::vector<std::string> names_;
+  packets::Detail detail_;
   TracePart part_;
-  bool follows_ = false;
+  bool follows_ = true;
   std::uint64_t goal_ = 0;  // the violation, or the last event
   std::string outline_;
   std::string scratch_;  // a copy of it has no spare capacity
@@ -111,9 +121,9 @@ class Excerpt final : public Sink {
   std::size_t bytes_ = 0;  // of lines_
 };
 
-Result<StoredRun> packed_run(Excerpt& excerpt, const Scenario& scenario, const Report& report) {
+Result<StoredRun> packed_run(Excerpt& excerpt, const Report& report) {
   while (excerpt.useful()) {
-    const std::string text = excerpt.text(scenario, report);
+    const std::string text = excerpt.text(report);
     std::string packed = packed_text(text);
     if (packed.size() <= kMostPacked && text.size() <= 2 * kMostStoredText) return StoredRun{hex(report.digest), std::move(packed)};
     if (excerpt.bytes() == 0) break;
@@ -137,27 +147,27 @@ Error another_run() { return {std::string(StoredRun::kOtherDigest), "a second ru
 Result<StoredRun> StoredRun::record(const Scenario& scenario, const Report& report, const Decisions& decisions) {
   // The report has the verdicts and says where the run ends, so no claim is checked again.
   Run run(scenario, report.seed, {.claims = false, .history = false, .decisions = decisions});
-  Excerpt excerpt(report, run.world().directory().node_names);
+  Excerpt excerpt(report, run);
   run.world().watch(&excerpt);
   advance(run, report.counters.events);
   if (run.world().now() < Time{} + report.virtual_time) run.step();  // messages can be lost after the last event
   run.world().watch(nullptr);
   if (run.world().trace_digest() != report.digest) return another_run();
-  return packed_run(excerpt, run.scenario(), report);
+  return packed_run(excerpt, report);
 }
 
 Result<StoredRun> StoredRun::record_judged(const Scenario& scenario, const Report& report) {
   Run run(scenario, report.seed);
-  Excerpt excerpt(report, run.world().directory().node_names);
+  Excerpt excerpt(report, run);
   if (!is_same_run(finish_into(excerpt, run), report)) return another_run();
-  return packed_run(excerpt, run.scenario(), report);
+  return packed_run(excerpt, report);
 }
 
 std::pair<Report, Result<StoredRun>> StoredRun::record(Run& run) {
-  Excerpt excerpt(run.world().directory().node_names);
+  Excerpt excerpt(run);
   const Report report = finish_into(excerpt, run);
   excerpt.end_at(report);
-  return {report, packed_run(excerpt, run.scenario(), report)};
+  return {report, packed_run(excerpt, report)};
 }
 
 Result<StoredRun> StoredRun::read(const Value& member) {

@@ -44,6 +44,7 @@ struct ProgramContext {
   bool remembers_steps = false;
   bool halts_programs = false;  ///< a step of a program does nothing. For an event that is taken back afterwards
   bool keeps_logs = false;      ///< the whole log of each server is kept, so that it can be saved
+  bool lists_unsynced = false;  ///< the disk of each server shows its UnsyncedFiles, which costs some calls in each step
   /// For cli::kNodeFiles. Without them, the command line's count.
   std::optional<std::string> folder_for_nodes{};
   std::optional<cli::NodeInspection> inspection{};

@@ -1,36 +1,47 @@
 #include "tools/host/os/secrets.hpp"
 
-#include <algorithm>
-#include <array>
-#include <cctype>
-#include <mutex>
-#include <sstream>
+#include <fmt/format.h>
 
+#include <algorithm>
+#include <mutex>
+
+#include "sim/core/base64.hpp"
+#include "sim/core/scan.hpp"
 #include "sim/core/value.hpp"
+#include "tools/host/os/credentials.hpp"
 
 namespace sim::cli {
 
 namespace {
 
-/// Shorter values, such as 1, true or 5432, stand all over a log by chance.
-constexpr std::size_t kMinMasked = 6;
-constexpr std::size_t kMinMaskedPassword = 3;
+constexpr std::size_t kMinMaskBytes = 3;
+/// pytest and others cut the middle out of a long string. A shorter part beside the dots may be there by chance.
+constexpr std::size_t kMinCutPart = 6;
 constexpr std::size_t kMaxCutPart = 128;
+constexpr std::string_view kDots = "...";
 
-bool names_password(std::string name) {
-  for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  constexpr std::array kEndings{"PASSWORD", "PASSWD", "PASS", "PWD", "PW", "SECRET", "TOKEN", "KEY"};
-  return std::ranges::any_of(kEndings, [&](const char* ending) { return name.ends_with(ending); });
+std::size_t pair_at(std::string_view text, std::size_t at) {
+  return std::size_t{static_cast<unsigned char>(text[at])} << 8U | static_cast<unsigned char>(text[at + 1]);
 }
 
-/// Of scheme://user:password@host, which a client sends alone.
-std::string password_in_url(const std::string& url) {
-  const std::size_t scheme = url.find("://");
-  const std::size_t at = url.rfind('@');
-  if (scheme == std::string::npos || at == std::string::npos) return {};
-  const std::size_t colon = url.find(':', scheme + 1);
-  return colon < at ? url.substr(colon + 1, at - colon - 1) : "";
+std::string percent_encoded(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    const bool is_unreserved = scan::is_digit(c) || scan::is_lower(c) || scan::is_upper(c) || scan::contains("-._~", {&c, 1});
+    out += is_unreserved ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
+  }
+  return out;
 }
+
+/// The letters of base64 that depend only on the credential, if so many other bytes of their group of three come before it.
+std::string within_base64(const std::string& credential, std::size_t bytes_before) {
+  constexpr std::size_t kBitsOfLetter = 6;
+  const std::size_t first = (8 * bytes_before + kBitsOfLetter - 1) / kBitsOfLetter;
+  const std::size_t end = 8 * (bytes_before + credential.size()) / kBitsOfLetter;
+  return to_base64(std::string(bytes_before, ' ') + credential).substr(first, end - first);
+}
+
+bool is_in_word(std::string_view text, std::size_t at) { return at < text.size() && (scan::is_alnum(text[at]) || text[at] == '_'); }
 
 }  // namespace
 
@@ -41,23 +52,25 @@ Secrets::Values Secrets::values_of(const Source& source, const std::function<Val
   return known;
 }
 
-void Secrets::add_mask(const std::string& name, const std::string& text, std::size_t min_size) {
-  if (text.size() < min_size) return;
-  const std::string json = Value(text).to_json();
-  masks_[text[0]].emplace(text, name);
-  masks_[json[1]].emplace(json.substr(1, json.size() - 2), name);
-  // pytest and others cut the middle out of a long string.
-  for (std::size_t size = kMinMasked; size < std::min(text.size(), kMaxCutPart); ++size) {
-    masks_[text[0]].emplace(text.substr(0, size) + "...", name);
-    masks_['.'].emplace("..." + text.substr(text.size() - size), name);
-  }
+void Secrets::add_mask(const std::string& name, const std::string& text) {
+  constexpr std::size_t kMaxWordBytes = 10;
+  const bool is_plain = std::ranges::all_of(text, scan::is_lower) || std::ranges::all_of(text, scan::is_digit);
+  const Mask fresh{.text = text, .name = name, .is_word = is_plain && text.size() <= kMaxWordBytes};
+  const Mask& mask = masks_.emplace(text.substr(0, kMinMaskBytes), fresh)->second;
+  first_pairs_.set(pair_at(text, 0));
+  for (std::size_t size = kMinCutPart; size < std::min(text.size(), kMaxCutPart); ++size)
+    by_end_.emplace(text.substr(text.size() - size, kMinCutPart), &mask);
 }
 
-void Secrets::hide(const std::string& name, const std::string& value) {
+void Secrets::hide(const std::string& name, const std::string& credential) {
   const std::unique_lock lock(mutex_);
-  std::istringstream lines(value);  // a log is masked line by line
-  for (std::string line; std::getline(lines, line);) add_mask(name, line, names_password(name) ? kMinMaskedPassword : kMinMasked);
-  add_mask(name, password_in_url(value), kMinMaskedPassword);
+  if (credential.size() < kMinMaskBytes || shown_.contains(credential) || !hidden_.emplace(name, credential).second) return;
+  const std::string json = Value(credential).to_json();
+  std::set<std::string> spellings{credential, json.substr(1, json.size() - 2), percent_encoded(credential)};
+  if (credential.size() >= kMinCutPart) {
+    for (const std::size_t bytes_before : {0U, 1U, 2U}) spellings.insert(within_base64(credential, bytes_before));
+  }
+  for (const std::string& spelling : spellings) add_mask(name, spelling);
 }
 
 void Secrets::show(const std::string& word) {
@@ -65,22 +78,77 @@ void Secrets::show(const std::string& word) {
   shown_.insert(word);
 }
 
+// The longest credential that begins there, or its beginning if dots follow.
+Secrets::Hit Secrets::hidden_at(std::string_view text, std::size_t at) const {
+  Hit longest{.begin = at, .end = at};
+  const std::string_view rest = text.substr(at);
+  const auto [first, last] = masks_.equal_range(rest.substr(0, kMinMaskBytes));
+  for (auto entry = first; entry != last; ++entry) {
+    const Mask& mask = entry->second;
+    const auto size = static_cast<std::size_t>(std::ranges::mismatch(rest, mask.text).in1 - rest.begin());
+    const bool is_cut = size >= kMinCutPart && rest.substr(size).starts_with(kDots);
+    const bool is_within_word = mask.is_word && ((at > 0 && is_in_word(text, at - 1)) || is_in_word(rest, size));
+    if ((size < mask.text.size() && !is_cut) || is_within_word || shown_.contains(mask.text)) continue;
+    if (at + size > longest.end) longest = {.begin = at, .end = at + size, .mask = &mask};
+  }
+  return longest;
+}
+
+// The longest end of a credential that begins there.
+Secrets::Hit Secrets::end_after_dots(std::string_view text, std::size_t at) const {
+  Hit longest{.begin = at, .end = at};
+  const std::string_view rest = text.substr(at);
+  const auto [first, last] = by_end_.equal_range(rest.substr(0, kMinCutPart));
+  for (auto entry = first; entry != last; ++entry) {
+    const Mask& mask = *entry->second;
+    for (std::size_t size = kMinCutPart; size <= std::min(rest.size(), kMaxCutPart); ++size) {
+      const bool is_longer = at + size > longest.end;
+      if (is_longer && mask.text.ends_with(rest.substr(0, size)) && !shown_.contains(mask.text))
+        longest = {.begin = at, .end = at + size, .mask = &mask};
+    }
+  }
+  return longest;
+}
+
+// In their order. They do not overlap, though credentials may: the later one then keeps only its rest.
+std::vector<Secrets::Hit> Secrets::hits_in(std::string_view text) const {
+  std::vector<Hit> hits;
+  const auto add = [&](Hit hit) {
+    const std::size_t covered = hits.empty() ? 0 : hits.back().end;
+    const bool names_form = !hits.empty() && hits.back().mask == nullptr && hits.back().begin == hit.begin && covered == hit.end;
+    if (names_form) hits.back().mask = hit.mask;
+    hit.begin = std::max(hit.begin, covered);
+    if (hit.begin < hit.end) hits.push_back(hit);
+  };
+  for (std::size_t at = 0; at + 1 < text.size(); ++at) {
+    if (first_pairs_[pair_at(text, at)]) add(hidden_at(text, at));
+    const bool follows_dots = at >= kDots.size() && text[at - 1] == '.' && text[at] != '.' && text.substr(0, at).ends_with(kDots);
+    if (follows_dots) add(end_after_dots(text, at));
+    if (!credentials::is_mark(text[at]) || (!hits.empty() && at < hits.back().end)) continue;
+    if (const auto span = credentials::marked_at(text, at)) add({.begin = span->begin, .end = span->end});
+  }
+  return hits;
+}
+
 std::string Secrets::masked(std::string_view text, std::size_t max_size) const {
   const std::shared_lock lock(mutex_);
-  if (masks_.empty()) return std::string(text.substr(0, max_size));
   std::string out;
-  std::size_t hidden_until = 0;  // values may overlap
-  for (std::size_t i = 0; i < text.size() && out.size() < max_size; ++i) {
-    if (const auto candidates = masks_.find(text[i]); candidates != masks_.end()) {
-      for (const auto& [value, name] : candidates->second) {
-        if (i + value.size() <= hidden_until || !text.substr(i).starts_with(value) || shown_.contains(value)) continue;
-        out.append("${").append(name).append("}");
-        hidden_until = i + value.size();
-      }
-    }
-    if (i >= hidden_until) out += text[i];
+  std::size_t copied = 0;
+  for (const Hit& hit : hits_in(text)) {
+    out += text.substr(copied, hit.begin - copied);
+    out += hit.mask == nullptr ? "***" : "${" + hit.mask->name + "}";
+    copied = hit.end;
   }
-  return out.substr(0, max_size);
+  out += text.substr(copied);
+  out.resize(std::min(out.size(), max_size));
+  return out;
+}
+
+std::string Secrets::starred(std::string_view bytes) const {
+  const std::shared_lock lock(mutex_);
+  std::string out(bytes);
+  for (const Hit& hit : hits_in(bytes)) out.replace(hit.begin, hit.end - hit.begin, hit.end - hit.begin, '*');
+  return out;
 }
 
 }  // namespace sim::cli

@@ -19,6 +19,8 @@ std::vector<ListedFault> listed_faults(const Scenario& scenario, const Report& r
 
 /// Whole lines, each with its label.
 std::string system_line(const Scenario& scenario, const SystemPlan& system);
+/// "4 kv clients of store".
+std::string clients_text(const ClientPlan& group);
 std::string clients_line(const ClientPlan& group);
 std::string network_lines(const Scenario& scenario);
 std::string operations_line(const Scenario& scenario, const Report& report);

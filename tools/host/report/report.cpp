@@ -272,18 +272,22 @@ std::vector<ListedFault> listed_faults(const Scenario& scenario, const Report& r
 
 std::string system_line(const Scenario& scenario, const SystemPlan& system) {
   return fmt::format(
-      "cluster    {} {} of {} ({}), fsync {}{}\n", bold(system.name), system.members.size(), system.protocol->name,
+      "cluster    {}: {} ({}), fsync {}{}\n", bold(system.name), plural(system.members.size(), system.protocol->name + " node"),
       names_of(scenario, system.members), latency_text(system.fsync),
       system.mutant.empty() ? "" : ", " + yellow(system.mutant_hidden ? "a hidden mutant" : "mutant " + system.mutant));
+}
+
+std::string clients_text(const ClientPlan& group) {
+  return fmt::format("{} of {}", plural(group.members.size(), group.kind->name + " client"), group.workload.target);
 }
 
 std::string clients_line(const ClientPlan& group) {
   const check::Workload& w = group.workload;
   if (const std::size_t steps = w.has_steps() ? w.arrivals.recording->arrivals.size() : 0; steps > 0)
-    return fmt::format("clients    1 x {} on {}, {}{}\n", group.kind->name, w.target, plural(steps, "step"), presence_text(group));
-  std::string loop = w.interval == Duration{} ? "closed loop" : "open loop, one every " + to_text(w.interval);
+    return fmt::format("clients    {}, {}{}\n", clients_text(group), plural(steps, "step"), presence_text(group));
+  std::string loop = w.interval == Duration{} ? "each awaits its answer" : "each sends every " + to_text(w.interval);
   if (w.arrivals) loop = grouped(w.arrivals.recording->arrivals.size()) + " recorded arrivals";
-  std::string out = fmt::format("clients    {} x {} on {}, {}", group.members.size(), group.kind->name, w.target, loop);
+  std::string out = fmt::format("clients    {}, {}", clients_text(group), loop);
   if (w.kind != check::WorkloadKind::own) out += ", " + plural(w.keys, "key", Digits::plain);
   out += presence_text(group) + "\n";
   if (w.arrivals && !w.arrivals.recording->source.empty())

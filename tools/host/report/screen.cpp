@@ -45,7 +45,8 @@ std::string counts_text(const std::vector<ClaimCounts::As>& results) {
   add(undecided, "undecided", yellow);
   add(holds, in(holds) == 1 ? "holds" : "hold", green);
   add(not_judged, "not judged", yellow);
-  if (const auto all = in(reached) + in(not_reached); all > 0) out += fmt::format(", {} of {} reached", in(reached), all);
+  if (const auto all = in(reached) + in(not_reached); all > 0)
+    out += fmt::format(", {} of {} coverage goals met", in(reached), all);
   return out.substr(2);
 }
 

@@ -30,7 +30,7 @@ std::string clipped(std::string_view text, std::size_t columns);
 /// Text as at most `lines` lines that begin at column `indent`. The first one is meant to follow a label.
 std::string clipped_lines(std::string_view text, std::size_t lines, std::size_t indent);
 
-/// Counts claims by their system and result: "raft  31 hold, 4 of 9 reached".
+/// Counts claims by their system and result: "raft  31 hold, 4 of 9 coverage goals met".
 class ClaimCounts {
  public:
   enum class As : unsigned char { violated, undecided, holds, not_judged, reached, not_reached, known };

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "sim/core/numerals.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/junit.hpp"
@@ -36,7 +37,8 @@ std::string cluster_summary(const Scenario& scenario) {
   }
   std::string mutants;
   for (const SystemPlan& system : scenario.systems) {
-    out += fmt::format(", {} {}", system.name, system.members.size());
+    out +=
+        fmt::format(", {} ({})", system.name, out.empty() ? plural(system.members.size(), "node") : grouped(system.members.size()));
     if (!system.mutant.empty()) mutants += ", " + (system.mutant_hidden ? "a hidden one" : system.mutant) + " in " + system.name;
   }
   out = labelled("cluster", clipped(fmt::format("{} systems: {}", scenario.systems.size(), out.substr(2)), kAfterLabel));
@@ -49,8 +51,7 @@ std::string clients_summary(const Scenario& scenario) {
   std::string line = clients_line(scenario.clients.front());
   if (scenario.clients.size() == 1 && (replays || line.size() <= kScreenColumns)) return line;
   std::string out;
-  for (const ClientPlan& group : scenario.clients)
-    out += fmt::format(", {} x {} on {}", group.members.size(), group.kind->name, group.workload.target);
+  for (const ClientPlan& group : scenario.clients) out += ", " + clients_text(group);
   return labelled("clients", clipped(out.substr(2), kAfterLabel));
 }
 

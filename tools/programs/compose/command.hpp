@@ -35,6 +35,7 @@ struct TestOptions {
   std::string defaults = "0.5";  ///< a release
   bool no_round = false;
   std::string patience{};  ///< empty: the default
+  bool store_packets = false;
 };
 
 extern "C" Exit test_compose(const TestOptions& options, const Registry& registry);

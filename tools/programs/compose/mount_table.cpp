@@ -127,6 +127,7 @@ void add_grant(MountTable& table, const Field& grant, const Field& section, cons
     if (!declared.source->variables.contains(*variable)) return declared["environment"].wrong("this variable has no value");
     mount = {.kind = Mount::Kind::text, .source = std::string(dotenv::kProjectReference) + *variable + "}"};
   }
+  mount.is_secret = folder == rootfs::kSecrets;
   if (mount.kind == Mount::Kind::text) mount.mode = mode_in(grant["mode"]);
   if (mount.kind == Mount::Kind::text && (grant["uid"] || grant["gid"])) mount.unsimulated.insert("the owner of " + name);
   put_mount(table, grant, folder / grant["target"].text().value_or(name), std::move(mount));

@@ -7,6 +7,7 @@
 
 #include "sim/core/tree.hpp"
 #include "tools/programs/compose/service.hpp"
+#include "tools/programs/rootfs/layout.hpp"
 
 namespace sim::servers::compose {
 
@@ -93,6 +94,7 @@ void Mounts::apply_storage(const std::string& target, const Mount& mount, bool i
 
 void Mounts::apply_options(const std::string& target, const Mount& mount, Service& service) const {
   service.gaps.insert(mount.unsimulated.begin(), mount.unsimulated.end());
+  if (mount.is_secret && fs::path(target).parent_path() != rootfs::kSecrets) tree::append(service.config, "secrets", target);
   if (!is_docker_ && mount.nocopy) service.gaps.insert("volume.nocopy");
   if (!is_docker_ && !mount.tmpfs_options.empty()) service.gaps.insert("tmpfs options");
   std::error_code none;

@@ -23,7 +23,8 @@ struct Mount {
   std::uint32_t mode = 0;               ///< of a text
   std::set<std::string> unsimulated{};  ///< its options
   std::string tmpfs_options{};          ///< as "size=1m,mode=700"
-  bool nocopy = false;                  ///< it does not begin with the files of the image
+  bool is_secret = false;
+  bool nocopy = false;  ///< it does not begin with the files of the image
 };
 /// By target, so a folder comes before what is mounted into it.
 using MountTable = std::map<std::string, Mount>;

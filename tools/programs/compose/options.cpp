@@ -79,6 +79,8 @@ void add_test(CLI::App& app, const std::string& program, const Registry& registr
   command->add_option("--out", sweep.out, "The folder for the scenario, and for a bundle of each failure")
       ->type_name("DIR")
       ->capture_default_str();
+  command->add_flag("--store-packets", options->store_packets,
+                    "Let bundles hold the bytes of packets, and not only labels\nsuch as POST /orders or SELECT");
   command->add_option("--baseline", sweep.baseline, "Accept the causes of failure that this file lists")->type_name("FILE");
   command->add_option("--write-baseline", sweep.write_baseline, "Accept all causes of failure, and list them in this file")
       ->type_name("FILE");

@@ -93,6 +93,7 @@ class Planner {
     find_images(finder);
     if (!errors().empty()) return {.errors = errors()};
     tree::put(out_.scenario, "name", name);
+    tree::put(out_.scenario, "stored_packets", options_->store_packets ? "bytes" : "labels");
     read_services();
     fit_start_period();
     for (const Draft& draft : project_->services) {

@@ -8,6 +8,7 @@
 #include "sim/check/failure.hpp"
 #include "sim/check/limit.hpp"
 #include "sim/core/tree.hpp"
+#include "tools/explain/telling.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/heard.hpp"
@@ -208,22 +209,29 @@ bool write_output(const std::string& path, const std::string& text) {
   return why.empty();
 }
 
-/// False: it cannot be written, which is reported.
-bool keep_violation(const Scenario& scenario, const Report& report, const std::string& folder) {
-  const std::string path = cli::failure_bundle_path(folder, report.violation()->name + "-without-faults", report.seed);
-  const cli::CheckedBundle bundle = cli::checked_bundle_at(path, scenario, report, std::nullopt);
-  if (!write_output(path, bundle.text)) return false;
-  cli::complain("the run is kept in " + path);
-  if (!bundle.repeats()) cli::complain(bundle.warning());
-  return true;
-}
+struct KeptViolation {
+  std::string path;
+  cli::CheckedBundle bundle;
+
+  KeptViolation(const Scenario& scenario, const Report& report, const std::string& folder)
+      : path(cli::failure_bundle_path(folder, report.violation()->name + "-without-faults", report.seed)),
+        bundle(cli::checked_bundle_at(path, scenario, report, std::nullopt)) {}
+
+  /// False: it cannot be written, which is reported.
+  bool write() const {
+    if (!write_output(path, bundle.text)) return false;
+    cli::complain("the run is kept in " + path);
+    if (!bundle.repeats()) cli::complain(bundle.warning());
+    return true;
+  }
+};
 
 /// Lets the sweep follow a failure that is known, or that `--write-baseline` is about to list.
 cli::Exit accept_violation(const Rehearsal& rehearsal, const cli::SweepOptions& sweep, cli::Baseline& baseline) {
   const std::vector<explore::ClaimName> claims = explore::claims_of(rehearsal.scenario);
   baseline.of_rehearsal = explore::group_of_one(rehearsal.outcome, claims);
   if (baseline.known().has(rehearsal.outcome, claims)) return cli::Exit::ok;
-  return keep_violation(rehearsal.scenario, rehearsal.report, sweep.out) ? cli::Exit::ok : cli::Exit::usage;
+  return KeptViolation(rehearsal.scenario, rehearsal.report, sweep.out).write() ? cli::Exit::ok : cli::Exit::usage;
 }
 
 }  // namespace
@@ -326,12 +334,16 @@ cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::Swe
   const std::string command = cli::run_command(call);
   if (cli::refusal_in(report.remarks).empty())
     cli::complain(std::string(is_violated ? "it fails without any fault" : "it cannot be simulated") + ", so no seeds are swept");
+  std::optional<KeptViolation> kept;
+  if (is_violated) kept.emplace(scenario, first_report, sweep.out);
+  const std::optional<cli::StoredStory> told = kept ? cli::story_in_bundle(kept->bundle.text) : std::nullopt;
+  const std::string last_lines = (told ? cli::story_rows(told->story) : "") + "reproduce  " + command + "\n";
   if (!cli::prints_baseline(sweep))
     cli::print(sweep.json ? cli::report_json(scenario, report, wall) + "\n"
-                          : cli::summary_text(scenario, report, wall, "reproduce  " + command + "\n"));
+                          : cli::summary_text(scenario, report, wall, last_lines));
   if (!advice.empty()) cli::complain(advice);
   const bool has_junit = sweep.junit.empty() || write_output(sweep.junit, cli::report_junit(scenario, report, command));
-  const bool has_bundle = !is_violated || keep_violation(scenario, first_report, sweep.out);
+  const bool has_bundle = !kept || kept->write();
   return has_junit && has_bundle ? cli::exit_of(report) : cli::Exit::usage;
 }
 

@@ -169,7 +169,9 @@ class Round {
     if (is_known) return true;
     const std::string stem = fmt::format("round-{}-{}", enum_name(cell.fault.mishap), cell.fault.service->name);
     cell.bundle = cli::failure_bundle_path(input_->sweep.out, stem, seed);
-    const std::string why = cli::write_file(cell.bundle, cli::bundle_at(cell.bundle, trial->scenario, trial->report));
+    const std::string bundle = cli::bundle_at(cell.bundle, trial->scenario, trial->report);
+    cell.told = cli::story_in_bundle(bundle);
+    const std::string why = cli::write_file(cell.bundle, bundle);
     if (!why.empty()) cli::complain(fmt::format("{}: cannot write it: {}", cell.bundle, why));
     return why.empty();
   }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/shrink/tally.hpp"
+#include "tools/explain/telling.hpp"
 #include "tools/programs/compose/plain_fault.hpp"
 #include "tools/programs/compose/watch.hpp"
 
@@ -26,6 +27,7 @@ struct Cell {
   // These are for a violation.
   std::optional<explore::Group> cause{};
   std::string bundle{};
+  std::optional<cli::StoredStory> told{};
 };
 
 struct RoundInput {

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "sim/core/words.hpp"
+#include "sim/explain/layout.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/words.hpp"
 
@@ -54,18 +55,6 @@ std::vector<std::string> story_of(const Cell& cell, const std::string& above) {
   return lines;
 }
 
-/// The table needs most of the screen. The last lines of a quoted log have its error, and the replay has all.
-std::string with_short_log(const std::string& message) {
-  constexpr std::size_t kMaxLines = 6;
-  constexpr std::string_view kQuoted = "\n  ";
-  std::vector<std::size_t> lines;
-  for (std::size_t at = message.find(kQuoted); at != std::string::npos; at = message.find(kQuoted, at + 1)) lines.push_back(at);
-  if (lines.size() <= kMaxLines + 1) return message;
-  const std::size_t left_out = lines.size() - kMaxLines;
-  return fmt::format("{}{}... {} lines, which the replay shows ...{}", message.substr(0, lines.front()), kQuoted, left_out,
-                     message.substr(lines[left_out]));
-}
-
 /// For the first fault that has led to a cause.
 std::string advice_on(const PlainFault& fault) {
   if (fault.mishap == Mishap::kill && fault.side.size() > 1)
@@ -102,7 +91,9 @@ cli::JunitCase junit_case(const Cell& cell, const std::string& program) {
   if (cell.result == Result::ok) return test;
   test.result = cell.result == Result::violated ? As::failure : As::skipped;
   if (cell.result == Result::known) test.message = "a known failure: " + cell.verdict;
-  if (test.result == As::failure) test.story = cell.cause->cheapest.message + "\n\n" + cli::replay_command(program, cell.bundle);
+  if (test.result != As::failure) return test;
+  test.story = cell.cause->cheapest.message + "\n\n" + cli::replay_command(program, cell.bundle);
+  if (cell.told) test.story += "\n\n" + story::text_of(cell.told->story, story::kAnyWidth);
   return test;
 }
 
@@ -141,7 +132,9 @@ std::string causes_text(const std::vector<Cell>& cells, const std::string& progr
     const auto indented = [](const std::string& text) { return cli::wrapped(text, kWidth, kLabelWidth, kLabelWidth) + "\n"; };
     const std::string margin(kLabelWidth, ' ');
     out += cli::red("VIOLATED") + "   " + indented(fmt::format("{}, after {}", cell.cause->claim, fmt::join(faults, ", ")));
-    out += margin + cli::wrapped_message(with_short_log(cell.cause->cheapest.message), kWidth - kLabelWidth, kLabelWidth) + "\n";
+    const std::string& message = cell.told ? cell.told->headline : cell.cause->cheapest.message;
+    out += margin + cli::wrapped_message(message, kWidth - kLabelWidth, kLabelWidth) + "\n";
+    if (cell.told) out += cli::story_rows(cell.told->story);
     if (const std::string advice = advice_on(cell.fault); !advice.empty()) out += "advice     " + indented(advice);
     out += "replay     " + cli::replay_command(program, cell.bundle) + "\n\n";
   }

@@ -21,7 +21,7 @@ class RoundTable {
   std::size_t width_ = 0;  // of the first column
 };
 
-/// Each cause of a bad cell once, with its message and the command that replays it.
+/// Each cause of a bad cell once, with its message, its story and the command that replays it.
 std::string causes_text(const std::vector<Cell>& cells, const std::string& program);
 /// Adds the cells to what the report of the seeds begins with.
 void add_cells(cli::Prelude& prelude, const std::vector<Cell>& cells, const std::string& program);

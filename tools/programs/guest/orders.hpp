@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "sim/core/unsynced_files.hpp"
 #include "tools/programs/guest/test_case.hpp"
 #include "tools/programs/linux/attachment.hpp"
 #include "tools/programs/linux/settings.hpp"
@@ -46,11 +47,12 @@ struct Boot {
   bool preempts_at_calls = false;
   bool has_sdk = false;         ///< the library and the output file of Antithesis's SDKs are there
   bool keeps_cores = false;     ///< of processes that crash
+  bool lists_unsynced = false;  ///< UnsyncedFiles is an event, after each step that has changed them
   bool has_own_kernel = false;  ///< as in sim/engine/own_kernel.hpp
   std::optional<kernel::ContainerOptions> docker{};
   kernel::Attachment attachment{};  ///< of a container, until its first Attach
   SIM_DESCRIBE(Boot, layout, address, epoch, follows_posix, crashes_at_calls, preempts_at_calls, has_sdk, keeps_cores,
-               has_own_kernel, docker, attachment)
+               lists_unsynced, has_own_kernel, docker, attachment)
 };
 /// The addresses of a container, or those of others, have changed.
 struct Attach {
@@ -250,7 +252,7 @@ struct TestCases {
 using Event =
     std::variant<kernel::Segment, event::Output, event::Exited, event::Listening, event::Flush, event::Missing, event::DiskError,
                  event::NewPlace, event::Struck, event::Lost, event::Crashed, event::Reported, kernel::shared::Changes,
-                 event::FaultAsked, event::TestCases, event::StoppedListening, event::Abortive, event::Commands>;
+                 event::FaultAsked, event::TestCases, event::StoppedListening, event::Abortive, event::Commands, UnsyncedFiles>;
 
 /// One step of a host.
 struct StepRequest {

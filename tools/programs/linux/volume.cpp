@@ -158,6 +158,27 @@ void Volume::finish(const Flush& flush) {
   finish_entries(flush);
 }
 
+std::vector<UnsyncedFile> Volume::unsynced() const {
+  std::vector<UnsyncedFile> files;
+  for (const auto& [inode, tracked] : tracked_) {
+    const struct stat status = status_of(tracked.file);
+    if ((tracked.undos.empty() && tracked.unwritten.empty()) || status.st_nlink == 0) continue;
+    off_t durable_size = status.st_size;
+    std::set<off_t> pages;
+    for (const auto& [page, content] : tracked.unwritten) pages.insert(page);
+    for (const Undo& undo : tracked.undos) {
+      durable_size = std::min(durable_size, undo.least_size);
+      for (const auto& [page, content] : undo.pages) pages.insert(page);
+    }
+    UnsyncedFile file{
+        .path = read_link(tracked.file.proc_path()), .size = status.st_size, .appended = status.st_size - durable_size};
+    for (const off_t page : pages) file.overwritten += std::clamp<off_t>(durable_size - page, 0, kPageBytes);
+    files.push_back(std::move(file));
+  }
+  std::ranges::sort(files, {}, &UnsyncedFile::path);
+  return files;
+}
+
 // ---- losses ---------------------------------------------------------------------------------------------------------
 
 Volume::Undo Volume::merge_undos(Tracked& tracked) {

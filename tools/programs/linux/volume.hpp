@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "sim/core/random.hpp"
+#include "sim/core/unsynced_files.hpp"
 #include "tools/programs/ptrace/fd.hpp"
 #include "tools/programs/ptrace/time.hpp"
 
@@ -88,6 +89,9 @@ class Volume {
   Copies lose_power(Rng& rng);
   /// What these two have taken since the last call, one phrase for each file or name.
   std::vector<std::string> take_losses() { return std::exchange(losses_, {}); }
+
+  /// The files whose content a power loss could change now, by their paths.
+  std::vector<UnsyncedFile> unsynced() const;
 
   /// The room of deleted files that only this object keeps.
   off_t hidden_bytes() const;

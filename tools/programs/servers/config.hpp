@@ -100,13 +100,14 @@ struct Config {
   std::string shm_size{};
   std::vector<std::string> nocopy{};
   std::vector<std::string> talks_to{};
+  std::vector<std::string> secrets{};
   SIM_DESCRIBE(Config, command, setup, env, files, inline_files, folders, visible, aliases, port, listens, published, healthcheck,
                role, role_lines, probe_every, probe_timeout, depends_on, start_at, sync_at, on_exit, may_finish, retry, client,
                test, file_system, cpu_seconds, date, assertions, setup_complete, image, image_id, entrypoint, cmd, healthcheck_test,
                user, working_dir, stop_signal, init, tmpfs, read_only, volumes, requests, variables, test_cases, reuse, discovers,
                behaviour, health_interval, health_timeout, health_retries, health_start_period, health_start_interval, max_restarts,
                stop_grace_period, starts_after, hostname, domainname, container_names, networks, network_mode, extra_hosts, tty,
-               stdin_open, ulimits, sysctls, cap_add, cap_drop, shm_size, nocopy, talks_to)
+               stdin_open, ulimits, sysctls, cap_add, cap_drop, shm_size, nocopy, talks_to, secrets)
 
   bool is_docker() const { return behaviour == Behaviour::docker; }
   bool has_image() const { return !image.empty() || !image_id.empty(); }

@@ -120,6 +120,7 @@ guest::order::Boot Host::boot_order(Ctx& ctx) const {
   boot.crashes_at_calls = roster_.crashes_at_calls;
   boot.preempts_at_calls = roster_.preempts;
   boot.keeps_cores = cli::inspection_of_nodes(*context_).dumps_cores;
+  boot.lists_unsynced = context_->lists_unsynced;
   return boot;
 }
 
@@ -223,6 +224,11 @@ void Host::order(const guest::Order& order) { wire::put(orders_, order); }
 
 void Host::keep(Ctx& ctx, PersistentState state) {
   ctx.save(std::move(state));
+  ctx.disk().sync(ctx.disk().written());
+}
+
+void Host::take(Ctx& ctx, UnsyncedFiles files) {
+  ctx.save(std::move(files));
   ctx.disk().sync(ctx.disk().written());
 }
 

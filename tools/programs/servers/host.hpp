@@ -255,6 +255,7 @@ class Host {
   void take(Ctx& ctx, const guest::event::StoppedListening& stopped) { hear(ctx, stopped); }
   static void take(Ctx& ctx, const guest::event::Flush&) { ctx.set_timer(Flush{}, {}); }
   void take(Ctx& ctx, const guest::event::Commands& commands) { hear(ctx, commands); }
+  static void take(Ctx& ctx, UnsyncedFiles files);
   void boot_as_container(const Ctx& ctx, guest::order::Boot& boot) const;
 
   // host_network.cpp

@@ -100,6 +100,7 @@ void Host::send_packet(Ctx& ctx, kernel::Segment segment) {
   Link& link = links_.at(found->second);
   Bytes bytes = bytes_of(std::move(segment));
   bytes.connection = link.connection.number;
+  bytes.is_from_opener = link.connection.opener == ctx.self();
   if (bytes.packet == Packet::data && config_.is_docker()) note_sent(ctx, link, bytes);
   if (bytes.packet != Packet::close) ctx.send_on(link.connection, std::move(bytes));
   if (is_last) close_link(ctx, stream);

@@ -141,6 +141,7 @@ void HttpClient::send(Ctx& ctx, const Exchange& exchange, Bytes bytes) const {
   bytes.from_port = static_cast<std::uint16_t>(kFirstLocalPort + bytes.connection % kLocalPorts);
   bytes.to_port = requests_[exchange.request].port;
   bytes.secrets = secrets_;
+  bytes.is_from_opener = true;
   bytes.is_for_request = true;
   ctx.send_on(exchange.connection, std::move(bytes));
 }

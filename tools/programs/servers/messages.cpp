@@ -4,6 +4,10 @@
 
 #include <cassert>
 
+#include "sim/core/base64.hpp"
+#include "sim/trace/packets.hpp"
+#include "tools/programs/guest/plumbing.hpp"
+#include "tools/programs/servers/packet_label.hpp"
 namespace sim::servers {
 
 std::string_view Bytes::shown_as() const {
@@ -21,13 +25,15 @@ std::uint64_t Bytes::wire_bytes() const {
 }
 
 void json_into(std::string& out, const Bytes& bytes) {
-  constexpr std::size_t most_shown = 96;
   out += fmt::format(R"({{"from_port":{},"to_port":{})", bytes.from_port, bytes.to_port);
+  if (bytes.connection != 0) out += fmt::format(R"(,"connection":{})", bytes.connection);
   if (!bytes.data.empty()) {
     assert(bytes.secrets);
-    std::string shown = bytes.secrets->masked(bytes.data, most_shown);
-    for (char& c : shown) c = c >= ' ' && c <= '~' ? c : '.';  // as tcpdump -A
-    out += fmt::format(R"(,"size":{},"data":{})", bytes.data.size(), Value(shown).to_json());
+    const auto shown = [&](std::string_view text) { return Value(packets::printable(bytes.secrets->masked(text))).to_json(); };
+    const PacketLabel label = label_of_packet(bytes.data, bytes.is_from_opener ? Direction::request : Direction::reply);
+    out += fmt::format(R"(,"size":{},"label":{},"command":{},"data":{},"bytes":"{}")", bytes.data.size(),
+                       shown(guest::clipped(bytes.secrets->masked(label.text), kMaxLabelBytes)), shown(label.command),
+                       shown(bytes.data), to_base64(bytes.secrets->starred(bytes.data)));
   }
   out += '}';
 }

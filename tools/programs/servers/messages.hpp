@@ -27,6 +27,7 @@ struct Bytes {
   // These follow from the run so far. So they are no part of its digest either, which released runs have.
   kernel::IpAddress from_address{};
   kernel::IpAddress to_address{};
+  bool is_from_opener = false;  ///< of the connection. So it is a request, and no reply
   bool is_for_request = false;  ///< it is one of the workload `http`, or was sent while one was served
 
   static constexpr std::string_view type_name() { return "Bytes"; }
@@ -43,7 +44,7 @@ struct Bytes {
   std::string_view shown_as() const;
   std::uint64_t wire_bytes() const;
 };
-/// Traces show the ports, the size and the beginning of the data.
+/// As sim/trace/packets.hpp describes it, without credentials.
 void json_into(std::string& out, const Bytes& bytes);
 
 /// From a node that waits for another one, as Compose or a test harness would.

@@ -210,7 +210,8 @@ check::SystemInfo servers() {
        {"nocopy", "docker: paths of folders and volumes that do not begin with the files of the image"},
        {"talks_to",
         "docker: servers with which it must exchange data again after the faults, as broker:6379,every=1s. With says=BRPOP, it "
-        "must send that command"}});
+        "must send that command"},
+       {"secrets", "paths on the node of files whose content is masked in logs and packets, besides those in /run/secrets"}});
   spec.costs(kCosts).watches_all().role<role_of>();
   spec.conformance(kKeepsRunning, "no server ends by itself, crashes, loops, or floods its log");
   spec.conformance(kCanBeSimulated,

@@ -48,6 +48,7 @@ Machine::Machine(kernel::Settings settings, const order::Boot& boot, const kerne
       keeps_cores_(boot.keeps_cores),
       has_own_kernel_(boot.has_own_kernel),
       tmpfs_(mounts.tmpfs) {
+  if (boot.lists_unsynced) unsynced_.emplace();
   if (boot.docker) host_.network.sockets.set_attachment(boot.attachment);
   if (boot.follows_posix) host_.disk.volume.follow_posix();
   host_.network.sockets.to_other_hosts = [this](kernel::Segment segment) { report(std::move(segment)); };
@@ -93,6 +94,13 @@ void Machine::report_losses(bool by_power_loss) {
   if (!losses.empty()) report(event::Lost{.by_power_loss = by_power_loss, .what = std::move(losses)});
 }
 
+void Machine::report_unsynced() {
+  UnsyncedFiles now{host_.disk.volume.unsynced()};
+  if (now == *unsynced_) return;
+  unsynced_ = now;
+  report(std::move(now));
+}
+
 void Machine::report(const guest::Event& event) {
   if (const auto* exited = std::get_if<event::Exited>(&event); exited != nullptr && test_runners_)
     report(test_runners_->finish(*exited));
@@ -120,6 +128,7 @@ guest::StepReply Machine::step(const guest::StepRequest& request) {
     if (auto remaining = host_.network.tcp.take_remaining_listeners()) report(event::StoppedListening{*std::move(remaining)});
     if (auto streams = has_own_kernel_ ? host_.network.tcp.take_abortive() : std::nullopt)
       report(event::Abortive{*std::move(streams)});
+    if (unsynced_) report_unsynced();
   });
   if (host_.disk.begin_syncs()) report(event::Flush{});
   // They come first, because another event may be a failure that lists them.

@@ -52,6 +52,7 @@ class Machine {
   void offer_sdk();
   void note_signal(kernel::Thread& thread, int signal);
   void report_losses(bool by_power_loss);
+  void report_unsynced();
   std::int64_t run(const guest::StepRequest& request);
   void report(const guest::Event& event);
 
@@ -64,6 +65,7 @@ class Machine {
   FaultFile fault_file_{kernel_, tasks_, [this](const guest::Event& event) { report(event); }};
   std::optional<TestRunners> test_runners_;
   bool keeps_cores_;
+  std::optional<UnsyncedFiles> unsynced_;  // as last reported. Nothing: nobody wants them
   bool has_own_kernel_;
   bool is_paused_ = false;
   std::vector<std::string> tmpfs_;
