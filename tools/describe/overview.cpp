@@ -6,7 +6,7 @@
 
 #include "sim/core/numerals.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/scenario/lenient_json.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/terminal.hpp"
