@@ -15,6 +15,17 @@ std::string_view take_token(std::string_view& text) {
   return scan::trimmed(scan::take_while(text, [](char c) { return scan::is_alnum(c) || c == '.' || c == '-' || c == '_'; }), ".-");
 }
 
+/// What a read has returned may be all that the store holds, and points at nothing.
+std::string without_long_quotations(std::string_view text) {
+  constexpr std::size_t kMaxBytes = 40;
+  std::string kept;
+  for (bool is_quoted = false; !text.empty(); is_quoted = !is_quoted) {
+    const std::string_view part = scan::take(text, scan::before(text, "\"").size() + 1);
+    if (!is_quoted || part.size() <= kMaxBytes || scan::contains(part, " ")) kept += part;
+  }
+  return kept;
+}
+
 std::vector<std::string_view> parts_of_name(std::string_view name) {
   std::vector<std::string_view> parts;
   while (!name.empty()) parts.push_back(scan::take_word(name));
@@ -24,6 +35,8 @@ std::vector<std::string_view> parts_of_name(std::string_view name) {
 }  // namespace
 
 void Clues::add(std::string_view text) {
+  const std::string shortened = without_long_quotations(text);
+  text = shortened;
   for (std::string_view before; !text.empty();) {
     const std::string_view word = take_token(text);
     if (word.empty()) continue;

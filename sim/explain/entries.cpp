@@ -50,7 +50,11 @@ class EntryLister {
       if (change.fault == Timeline::kNone || change.text.empty()) continue;
       const Timeline::Fault& fault = timeline_.faults[change.fault];
       const bool has_missed = fault.nodes.empty() && fault.type() != FaultKind::heal;
-      if (!has_missed) add(EntryKind::fault, change.event, Timeline::kNone, i);
+      // Several faults with one trigger strike together.
+      const bool repeats = !entries_.empty() && entries_.back().kind == EntryKind::fault &&
+                           entries_.back().at == timeline_.event(change.event).at &&
+                           timeline_.fault_events[entries_.back().item].text == change.text;
+      if (!has_missed && !repeats) add(EntryKind::fault, change.event, Timeline::kNone, i);
     }
     for (std::size_t i = 0; i < timeline_.losses.size(); ++i) {
       const Timeline::Loss& loss = timeline_.losses[i];

@@ -44,12 +44,12 @@ class EntryWriter {
   }
 
   std::string delivery(const Timeline::Message& message) const {
-    // So late a message is a surprise, whatever has delayed it.
-    constexpr std::int64_t kUsualFlights = 10;
+    // So late a message is a surprise, whatever has delayed it. The usual flight may be that within a host.
+    const Duration surprising = std::max<Duration>(timeline_.usual_flight, 2_ms) * 10;
     const Duration took = message.ended - message.sent;
     std::string sender = message.from == message.to ? "itself" : timeline_.nodes[message.from].name;
     if (message.again) sender += ", a duplicate";
-    if (message.from != message.to && (message.late || took.ns / kUsualFlights > timeline_.usual_flight.ns) && took >= 1_ms)
+    if (message.from != message.to && (message.late || took > surprising) && took >= 1_ms)
       sender += ", " + to_text(took / 1'000'000 * 1'000'000) + " late";
     return with_fields("from " + sender + ": " + timeline_.name_of(message), " ");
   }

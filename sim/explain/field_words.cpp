@@ -117,7 +117,11 @@ std::string FieldWords::elements_of(const Value::List& list, std::size_t max_ele
     next = i + 1;
   }
   if (next < list.size()) text += kGaveWay;
-  return "[" + text + "]" + (shown.size() < list.size() ? " (" + grouped(list.size()) + " in all)" : "");
+  if (shown.size() == list.size()) return "[" + text + "]";
+  text = "[" + text + "] (" + grouped(list.size()) + " in all)";
+  constexpr std::size_t kMaxShortList = 4;
+  std::string whole = list.size() <= kMaxShortList ? elements_of(list, list.size()) : "";
+  return !whole.empty() && whole.size() <= text.size() ? whole : text;
 }
 
 std::string FieldWords::members_of(const Value& fields, std::size_t max_elements) const {

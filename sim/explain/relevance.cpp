@@ -47,8 +47,9 @@ struct Facts {
   std::uint32_t text = 0;  ///< the same for entries that say the same
   std::uint32_t topic = 0;
   std::vector<std::uint32_t> clues{};
-  int distance = kUnrelated;  ///< the number of lines between it and the violation, along causes
-  bool is_on_way = false;     ///< it carries a conflicting operation, or its answer
+  int distance = kUnrelated;    ///< the number of lines between it and the violation, along causes
+  bool is_last_packet = false;  ///< one of the last few of a node that the violation names
+  bool is_on_way = false;       ///< it carries a conflicting operation, or its answer
 };
 
 class Numbering {
@@ -86,7 +87,10 @@ class Weigher {
     for (std::size_t i = 0; i < entries_.size(); ++i) read(i, words);
     texts_of_calm_.resize(texts_.size());
     for (std::size_t i = 0; i < calm_entries_; ++i) texts_of_calm_[facts_[i].text] = true;
+    texts_after_calm_.resize(texts_.size());
+    for (std::size_t i = calm_entries_; i < entries_.size(); ++i) texts_after_calm_[facts_[i].text] = true;
     measure_distances();
+    mark_last_packets();
     mark_ways();
     weigh_logs();
     return passages();
@@ -183,6 +187,17 @@ class Weigher {
     return operations;
   }
 
+  void mark_last_packets() {
+    constexpr int kLastPackets = 3;
+    int left = kLastPackets;
+    for (std::size_t i = entries_.size(); i-- > 0 && left > 0;) {
+      const Entry& entry = entries_[i];
+      facts_[i].is_last_packet =
+          entry.kind == EntryKind::message && timeline_.nodes[entry.node].has_packets && involves_named_node(entry);
+      if (facts_[i].is_last_packet) --left;
+    }
+  }
+
   void mark_ways() {
     std::set<std::uint32_t> events;
     for (const Timeline::Operation* operation : conflicts()) {
@@ -265,7 +280,7 @@ class Weigher {
     const Timeline::FaultEvent& change = timeline_.fault_events[entry.item];
     const auto rank = static_cast<std::size_t>(std::ranges::find(scene_.faults, change.fault) - scene_.faults.begin());
     const int points =
-        rank < Scene::kMaxSuspects ? 108 - 10 * static_cast<int>(rank) : 62 - 4 * static_cast<int>(std::min<std::size_t>(rank, 15));
+        rank < Scene::kMaxSuspects ? 108 - 10 * static_cast<int>(rank) : 66 - 3 * static_cast<int>(std::min<std::size_t>(rank, 20));
     // The line of its beginning says how long it lasts.
     return change.phase == FaultPhase::ends ? points - 26 : points;
   }
@@ -285,18 +300,35 @@ class Weigher {
     return was_served ? 40 + points_for_nearness(entry.at) : points_of_event(i) - (is_last_word ? 6 : 24);
   }
 
+  /// The lines of an operation say most of what its client sends and gets. The last operation shows the violation.
+  int points_on_way(std::size_t i) const {
+    const Entry& entry = entries_[i];
+    const Timeline::Message& message = timeline_.messages[entry.item];
+    if (timeline_.nodes[message.to].system == "clients") return 20;
+    const bool is_request = timeline_.nodes[message.from].system == "clients";
+    const bool is_of_last =
+        std::ranges::all_of(conflicts(), [&](const auto* operation) { return operation->begin_event < entry.event; });
+    return (is_request ? 64 : 76) + (is_of_last && !is_request ? 20 : 0) - std::min(facts_[i].distance, 8);
+  }
+
+  /// What it has said only before the first fault may be what it forgets afterwards, such as a subscription.
+  int points_of_packet_in_stall(std::size_t i) const {
+    const bool is_its_own = scene_.is_named[timeline_.messages[entries_[i].item].from];
+    if (is_its_own && i < calm_entries_ && !texts_after_calm_[facts_[i].text]) return 78;
+    if (facts_[i].is_last_packet) return 74;
+    return (texts_of_calm_[facts_[i].text] ? 32 : 48) + points_for_nearness(entries_[i].at);
+  }
+
   /// For a message, a timer or a note.
   int points_of_event(std::size_t i) const {
     const Entry& entry = entries_[i];
     const Facts& facts = facts_[i];
     const int clues = points_for_clues(i);
     const bool is_packet = timeline_.nodes[entry.node].has_packets;
-    // An operation crosses a real server in a few packets. All else there is background.
-    if (facts.is_on_way) return (is_packet ? 66 : 74) + clues - std::min(facts.distance, 8);
-    if (scene_.is_stall && involves_named_node(entry) && facts.distance < kUnrelated) {
-      const int points = is_packet ? 50 + points_for_nearness(entry.at) : std::max(78 - 3 * facts.distance, Passage::kMinPoints);
-      return points + clues - (entry.kind == EntryKind::timer ? 10 : 0);
-    }
+    if (facts.is_on_way) return points_on_way(i) + clues;
+    if (scene_.is_stall && involves_named_node(entry) && is_packet) return points_of_packet_in_stall(i) + clues;
+    if (scene_.is_stall && involves_named_node(entry) && facts.distance < kUnrelated)
+      return std::max(78 - 3 * facts.distance, Passage::kMinPoints) + clues - (entry.kind == EntryKind::timer ? 10 : 0);
     if (facts.distance >= kUnrelated) return clues == 0 ? 0 : 30 + clues;
     if (is_packet) {
       const bool is_of_failing_node = conflicts().empty() && involves_named_node(entry);
@@ -363,7 +395,12 @@ class Weigher {
     std::map<std::pair<std::size_t, std::uint32_t>, std::vector<std::uint32_t>> alike;  // by period and text
     std::vector<Passage> all;
     const auto alone = [&](std::uint32_t i) {
-      return Passage{.first = i, .count = 1, .until = entries_[i].at, .topic = facts_[i].topic, .points = points_of(i)};
+      return Passage{.first = i,
+                     .count = 1,
+                     .until = entries_[i].at,
+                     .topic = facts_[i].topic,
+                     .text = facts_[i].text,
+                     .points = points_of(i)};
     };
     for (std::uint32_t i = 0; i < entries_.size(); ++i) {
       const auto period =
@@ -394,11 +431,12 @@ class Weigher {
   std::span<const Entry> entries_;
   const Scene& scene_;
   std::set<std::uint32_t> decisive_;
-  std::vector<Facts> facts_;          // by entry
-  std::vector<int> log_points_;       // the same
-  std::size_t calm_entries_ = 0;      // before the first fault. 0: there is none
-  std::vector<bool> texts_of_calm_;   // by Facts::text
-  std::vector<Time> turning_points_;  // ascending
+  std::vector<Facts> facts_;            // by entry
+  std::vector<int> log_points_;         // the same
+  std::size_t calm_entries_ = 0;        // before the first fault. 0: there is none
+  std::vector<bool> texts_of_calm_;     // by Facts::text
+  std::vector<bool> texts_after_calm_;  // the same
+  std::vector<Time> turning_points_;    // ascending
   Numbering texts_;
   Numbering topics_;
   Numbering clues_;

@@ -25,6 +25,7 @@ struct Passage {
   std::uint32_t count = 1;
   Time until{};             ///< of its last entry
   std::uint32_t topic = 0;  ///< the same for passages of one kind between the same nodes, of which a few are enough
+  std::uint32_t text = 0;   ///< the same for those that say the same
   int points = 0;
 };
 

@@ -14,12 +14,16 @@ namespace {
 
 void find_conflicts(const Timeline& timeline, Scene& scene) {
   // What a read has returned may be all that the store holds.
-  constexpr std::size_t kMaxClueBytes = 80;
-  for (const Timeline::Conflict& conflict : scene.violation->conflicts) {
+  constexpr std::size_t kMaxClueBytes = 40;
+  // Of more, most only explain that value. The message names the others by their times.
+  constexpr std::size_t kMaxConflicts = 4;
+  const Timeline::Claim& violation = *scene.violation;
+  for (const Timeline::Conflict& conflict : violation.conflicts) {
     const auto found = std::ranges::find(timeline.operations, conflict.event, &Timeline::Operation::begin_event);
-    scene.conflicts.push_back(found == timeline.operations.end() ? Timeline::kNone
-                                                                 : static_cast<std::uint32_t>(found - timeline.operations.begin()));
-    if (found == timeline.operations.end()) continue;
+    const bool matters = found != timeline.operations.end() && (violation.conflicts.size() <= kMaxConflicts ||
+                                                                scan::contains(violation.message, " " + to_text(found->end)));
+    scene.conflicts.push_back(matters ? static_cast<std::uint32_t>(found - timeline.operations.begin()) : Timeline::kNone);
+    if (!matters) continue;
     scene.last_event = std::max({scene.last_event, found->begin_event, found->end_event});
     scene.moments.push_back(found->end_event == 0 ? found->begin : found->end);
     for (const std::string& text : {found->input, found->output}) {
@@ -90,6 +94,7 @@ void rank_faults(const Timeline& timeline, std::span<const Entry> entries, Scene
     const auto is_named = [&](std::uint32_t node) { return node < scene.is_named.size() && scene.is_named[node]; };
     if (std::ranges::any_of(fault.nodes, is_named) || std::ranges::any_of(fault.others, is_named)) distance = distance / 2;
     if (has_lost_data(timeline, fault)) distance = distance / 4;
+    if (fault.begin == Time{} && fault.type() != FaultKind::partition) distance = distance + 1_s;  // it is near to everything
     by_distance.emplace(distance, *number);
   }
   for (const auto& [distance, number] : by_distance) scene.faults.push_back(number);

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "sim/core/numerals.hpp"
+#include "sim/core/scan.hpp"
 #include "sim/explain/entry_words.hpp"
 
 namespace sim::story {
@@ -16,6 +18,9 @@ using Line = Timeline::Story::Line;
 constexpr int kRepetition = 7;
 /// A log tells one thing in several lines.
 constexpr int kRepetitionOfLog = 3;
+
+/// For a line that says the same as one that is shown, at another time.
+constexpr int kSameText = 22;
 
 /// With three digits, as "1.53s".
 std::string rounded_text(Duration duration) {
@@ -47,9 +52,19 @@ class Teller::Draft {
   /// False: there is no room for it.
   bool try_to_add(const Passage& passage) {
     add(passage);
-    if (room_.is_for_file ? chosen_.size() <= room_.rows : rows_of(story(), room_.columns).size() <= room_.rows) return true;
+    if (fits()) return true;
     chosen_.erase(passage.first);
     return false;
+  }
+
+  /// Gives the fields back to the lines that had to spare some, the later lines first.
+  void use_free_rows() {
+    for (auto line = chosen_.rbegin(); line != chosen_.rend() && !room_.is_for_file; ++line) {
+      const Passage& passage = line->second;
+      const std::string before = text_of(passage);
+      texts_[passage.first] = text_in_rows(passage, kMaxRowsOfLine);
+      if (!fits()) texts_[passage.first] = before;
+    }
   }
 
   Timeline::Story story() {
@@ -77,6 +92,7 @@ class Teller::Draft {
 
  private:
   static constexpr std::size_t kKinds = static_cast<std::size_t>(Line::Kind::log) + 1;
+  static constexpr std::size_t kMaxRowsOfLine = 4;
   using Counts = std::array<std::size_t, kKinds>;
 
   /// An operation and a fault count once.
@@ -96,18 +112,23 @@ class Teller::Draft {
     return enumerated(parts);
   }
 
-  const std::string& text_of(const Passage& passage) {
+  bool fits() { return (room_.is_for_file ? chosen_.size() : rows_of(story(), room_.columns).size()) <= room_.rows; }
+
+  std::string text_in_rows(const Passage& passage, std::size_t rows) const {
     constexpr std::size_t kPlaceWidth = 22;
-    const auto [known, is_new] = texts_.try_emplace(passage.first);
-    if (!is_new) return known->second;
     const Entry& entry = teller_.entries_[passage.first];
     const std::size_t width = room_.columns - std::min(room_.columns / 2, kPlaceWidth);
-    const std::size_t rows = passage.points >= Passage::kEssential ? 3 : 2;
     // Rows break at blanks, so they are not full.
     const std::size_t max_bytes = room_.is_for_file ? kWhole : rows * (width - width / 10);
-    known->second = words_of(timeline_, entry, fields_of(timeline_, entry), teller_.field_words_, max_bytes) + conflict_text(entry);
-    if (passage.count > 1)
-      known->second += " (" + grouped(passage.count) + " times until " + rounded_text(passage.until - Time{}) + ")";
+    std::string text =
+        words_of(timeline_, entry, fields_of(timeline_, entry), teller_.field_words_, max_bytes) + conflict_text(entry);
+    if (passage.count > 1) text += " (" + grouped(passage.count) + " times until " + rounded_text(passage.until - Time{}) + ")";
+    return text;
+  }
+
+  const std::string& text_of(const Passage& passage) {
+    const auto [known, is_new] = texts_.try_emplace(passage.first);
+    if (is_new) known->second = text_in_rows(passage, passage.points >= Passage::kEssential ? 3 : 2);
     return known->second;
   }
 
@@ -129,6 +150,7 @@ class Teller::Draft {
       const Entry& end = teller_.entries_[other.first];
       return end.kind == EntryKind::fault && end.event == fault.end_event;
     };
+    if (scan::contains(fault.text, " for ")) return {};  // it says so itself
     const bool has_ended = fault.end_event > entry.event && fault.end_event <= teller_.scene_.last_event;
     return has_ended && std::ranges::none_of(chosen_, is_its_end) ? ", for " + rounded_text(fault.end - entry.at) : "";
   }
@@ -171,9 +193,11 @@ Timeline::Story Teller::tell(const Room& room) const {
   std::ranges::stable_sort(candidates, std::greater(), &Passage::points);
   candidates.resize(std::min(candidates.size(), std::max(kMaxCandidates, room.rows)));
   std::map<std::uint32_t, int> penalties;  // by topic
+  std::set<std::uint32_t> said;            // of real servers, by Passage::text
   const auto points_left = [&](const Passage& passage) {
     const auto penalty = penalties.find(passage.topic);
-    return passage.points - (penalty == penalties.end() || passage.points >= Passage::kEssential ? 0 : penalty->second);
+    const int points = passage.points - (said.contains(passage.text) ? kSameText : 0);
+    return points - (penalty == penalties.end() || passage.points >= Passage::kEssential ? 0 : penalty->second);
   };
   for (int misfits = 0; !candidates.empty() && misfits < kMaxMisfits;) {
     const auto best = std::ranges::max_element(candidates, {}, points_left);
@@ -186,9 +210,11 @@ Timeline::Story Teller::tell(const Room& room) const {
       ++misfits;
     } else if (kind != EntryKind::fault) {
       penalties[best->topic] += kind == EntryKind::log ? kRepetitionOfLog : kRepetition;
+      if (is_background && kind != EntryKind::role) said.insert(best->text);
     }
     candidates.erase(best);
   }
+  draft.use_free_rows();
   return draft.story();
 }
 

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <optional>
+#include <tuple>
 #include <vector>
 
 #include "sim/core/numerals.hpp"
@@ -16,21 +19,21 @@ namespace sim::cli {
 
 namespace {
 
-/// The shortest stock scenario that is about this protocol, and that holds. Empty: there is none.
+/// The plainest stock scenario that is about this protocol, and that holds. Empty: there is none.
 std::string simplest_scenario(const std::string& protocol) {
-  std::string simplest;
-  std::size_t least_bytes = SIZE_MAX;
+  using Rank = std::tuple<bool, bool, std::size_t, std::string>;
+  std::optional<Rank> best;
   for (const std::string& name : stock_scenarios()) {
     const Result<std::string> text = read_file(stock_folder() + "/" + name + ".json");
-    if (!text || text->size() >= least_bytes || text->find('"' + protocol + '"') == std::string::npos) continue;
+    if (!text || text->find('"' + protocol + '"') == std::string::npos) continue;
     const Result<Value> scenario = parse_lenient_json(*text);
     if (!scenario || tree::has(*scenario, "expect") || tree::has(*scenario, "explore")) continue;
     const Value::List& systems = tree::items(*scenario, "systems");
     if (systems.empty() || tree::text(systems.front(), "protocol") != protocol) continue;
-    simplest = name;
-    least_bytes = text->size();
+    Rank rank{!name.ends_with("/first"), tree::has(systems.front(), "config"), text->size(), name};
+    if (!best || rank < *best) best = std::move(rank);
   }
-  return simplest;
+  return best ? std::get<std::string>(*best) : "";
 }
 
 /// As many of the names as fit in a few lines, and the number of the others.
