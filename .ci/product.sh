@@ -141,6 +141,7 @@ applications() {
 other_servers() {
   install_conda_packages
   CONDA=$conda_prefix FAULTLINE_SOURCE_DIR=$checkout SIMULATE=$checkout/build/release/bin/simulate sh "$checkout/tests/servers/others.sh"
+  FAULTLINE_SOURCE_DIR=$checkout SIMULATE=$checkout/build/release/bin/simulate sh "$checkout/tests/servers/capture.sh" amqp
 }
 
 variables_of_compose() {

@@ -8,7 +8,6 @@
 
 #include "sim/core/numerals.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/core/unsynced_files.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/node/disk_condition.hpp"
 #include "sim/scenario/json.hpp"
@@ -52,13 +51,13 @@ Value by_node(const Value& value) {
   return named;
 }
 
-Value unsynced_tree(const Disk& disk) {
+/// By path. The state of a real server has them as a list.
+Value unsynced_tree(const Value& list) {
   Value files = Value::Map{};
-  const auto* unsynced = disk.saved(kPayloadType<UnsyncedFiles>).as<UnsyncedFiles>();
-  if (unsynced == nullptr) return files;
-  for (const UnsyncedFile& file : unsynced->files) {
-    tree::slot(files, exports::valid(file.path)) =
-        Value::Map{{"size", file.size}, {"appended", file.appended}, {"overwritten", file.overwritten}};
+  for (Value file : tree::items(list)) {
+    const std::string path = tree::text(file, "path");
+    tree::erase(file, "path");
+    tree::slot(files, path) = std::move(file);
   }
   return files;
 }
@@ -66,13 +65,10 @@ Value unsynced_tree(const Disk& disk) {
 Value disk_tree(const Disk& disk, std::span<const std::string> names) {
   std::string text;
   disk.json(text);
-  Value content = parsed(std::move(text), names);
-  tree::erase(content, "slots/UnsyncedFiles");
+  const Value content = parsed(std::move(text), names);
   Value::Map out{{"written", Value(static_cast<std::int64_t>(disk.written()))},
                  {"synced", Value(static_cast<std::int64_t>(disk.synced()))}};
   out.insert(out.end(), content.map()->begin(), content.map()->end());
-  const bool has_real_files = static_cast<bool>(disk.saved(kPayloadType<DiskCondition>));
-  if (has_real_files) out.emplace_back("unsynced", unsynced_tree(disk));
   return Value(std::move(out));
 }
 
@@ -115,6 +111,8 @@ Value without_mutants(const Value& value) {
   return out;
 }
 
+bool has_real_files(const Value& state) { return tree::at(state, "disk").find("unsynced") != nullptr; }
+
 std::string unsynced_text(const Value& file) {
   const std::int64_t size = tree::integer(file, "size");
   const std::int64_t appended = tree::integer(file, "appended");
@@ -129,7 +127,7 @@ std::vector<Difference> without_bookkeeping(std::vector<Difference> changes, con
   const auto is_bookkeeping = [](const Difference& change) {
     return change.path.starts_with("/disk/") && !change.path.starts_with("/disk/unsynced");
   };
-  if (tree::has(state, "disk/unsynced")) std::erase_if(changes, is_bookkeeping);
+  if (has_real_files(state)) std::erase_if(changes, is_bookkeeping);
   return changes;
 }
 
@@ -148,7 +146,12 @@ Value node_state(const Run& run, NodeId node) {
   world.node(node).json(text);
   Value state = parsed(std::move(text), names);
   if (run.scenario().hides_mutant()) state = without_mutants(state);
-  return Value(Value::Map{{"status", Value(status)}, {"state", by_node(state)}, {"disk", disk_tree(world.disk(node), names)}});
+  Value disk = disk_tree(world.disk(node), names);
+  if (world.disk(node).saved(kPayloadType<DiskCondition>) && tree::has(state, "unsynced")) {
+    tree::put(disk, "unsynced", world.up(node) ? unsynced_tree(tree::at(state, "unsynced")) : Value());
+    tree::erase(state, "unsynced");
+  }
+  return Value(Value::Map{{"status", Value(status)}, {"state", by_node(state)}, {"disk", std::move(disk)}});
 }
 
 std::string_view node_role(const Run& run, NodeId node) {

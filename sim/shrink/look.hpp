@@ -17,6 +17,8 @@ namespace sim {
 ///   bookkeeping of its node, and "unsynced" has its files, if the scenario's ProgramContext lists them.
 Value node_state(const Run& run, NodeId node);
 
+/// Whether it is the node_state() of a real server. Its "disk" has "unsynced", which is nil while the node is down.
+bool has_real_files(const Value& state);
 /// A member of "unsynced" in words: "the last 38 bytes of 2,451".
 std::string unsynced_text(const Value& file);
 

@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "sim/explain/layout.hpp"
+#include "sim/explain/teller.hpp"
 #include "sim/export/export.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
 
@@ -52,6 +54,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   const sim::Timeline timeline = std::move(*reader).finish();
   walk(timeline);
+  constexpr sim::story::Room kRoom{.rows = 12};
+  const sim::Timeline::Story story = sim::story::Teller(timeline).tell(kRoom);
+  demand(story.lines.empty() || sim::story::rows_of(story, kRoom.columns).size() <= kRoom.rows);
   for (std::size_t i = 0; i < sim::enum_names<sim::ExportFormat>().size(); ++i) {
     std::size_t written = 0;
     sim::export_timeline(timeline, static_cast<sim::ExportFormat>(i), {}, [&](std::string_view piece) { written += piece.size(); });

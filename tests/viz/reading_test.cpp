@@ -28,6 +28,47 @@ TEST_CASE("a query matches all digits of a number, and values before names", "[v
   }
 }
 
+TEST_CASE("a query excludes with a minus, and searches all the data of a packet", "[viz]") {
+  const std::string_view packet =
+      R"({"from_port":1,"to_port":2,"size":9,"label":"SET a","data":"Qorder-4711 -5","bytes":"UXRlYQ"})";
+  for (const char* query : {"order-4711", "-PING", "SET -PING", "set, -ping", "4711 -5"}) {
+    INFO(query);
+    CHECK(viz::matches_query(query, "n1 gets SET a", packet));
+  }
+  for (const char* query : {"-SET", "n1 -order", "UXRlYQ"}) {
+    INFO(query);
+    CHECK_FALSE(viz::matches_query(query, "n1 gets SET a", packet));
+  }
+}
+
+TEST_CASE("a failure opens at its violation with its story, and the table follows the focus", "[viz]") {
+  viz::Pilot pilot(viz::test_session("scenarios/mutants/raft-vote-not-persisted.json", 3));
+  open_with(pilot, {});
+  const std::uint32_t violation = pilot.ui.timeline()->violation()->event;
+  CHECK(pilot.ui.focus.event() == violation);
+  REQUIRE(pilot.ui.table.is_open);
+  const std::vector<sim::Timeline::Story::Line> story = pilot.ui.views[0].story.value().lines;
+  CHECK(std::ranges::count(story, "crash n4", &sim::Timeline::Story::Line::text) == 1);
+  pilot.click("story/" + std::to_string(story.size() - 2));
+  CHECK(pilot.ui.focus.event() == story[story.size() - 2].event);
+
+  pilot.click("table/Everything");
+  pilot.wait();
+  const viz::Journal& journal = *pilot.ui.views[0].journal;
+  viz::select(pilot.ui, 0, violation / 2);
+  pilot.wait();
+  const std::size_t row = journal.row_of(violation / 2) + 1;
+  pilot.click("row/" + std::to_string(row));
+  CHECK(pilot.ui.focus.event() == journal.line(row).event);
+
+  const std::size_t all = journal.size();
+  pilot.ui.filter.text = "-Append";
+  pilot.wait();
+  CHECK(journal.size() < all / 2);
+  pilot.click("table/close");
+  CHECK_FALSE(pilot.ui.table.is_open);
+}
+
 TEST_CASE("the search finds fields of messages and changes of role", "[viz]") {
   viz::Pilot pilot(viz::test_session("scenarios/raft/partition.json", 8));
   open_with(pilot, {.find = "gets RequestVote, term 2"});

@@ -294,6 +294,7 @@ std::string tree_text(const Value& tree, std::size_t indent) {
 
 std::string disk_text(const Value& disk) {
   if (const Value* unsynced = disk.find("unsynced")) {
+    if (unsynced->is_nil()) return "disk       what is not synced is known only while the node is up\n";
     if (unsynced->map()->empty()) return "disk       the content of all files is synced\n";
     std::string out = "disk       " + yellow("not synced") + ", so a power loss may take:\n";
     for (const auto& [path, file] : *unsynced->map()) out += fmt::format("  {}\n    {}\n", path, unsynced_text(file));

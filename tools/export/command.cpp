@@ -217,8 +217,9 @@ Exit write_timeline(const ExportArguments& arguments, Wanted& wanted, RunSource&
   if (has_place && violated) add_reasons(source, wanted.part.to, *timeline);
   if (wanted.format == ExportFormat::html && story::first_violated(*timeline) != nullptr)
     timeline->story = story::story_for_window(*timeline);
+  const auto write = wanted.format == ExportFormat::pcap ? &OutputFile::write_bytes : &OutputFile::write;
   const std::string notice =
-      export_timeline(*timeline, *wanted.format, wanted.part, [&](std::string_view text) { file.write(text); });
+      export_timeline(*timeline, *wanted.format, wanted.part, [&](std::string_view text) { (file.*write)(text); });
   const char* const remedy = wanted.format == ExportFormat::pcap ? "" : " --most, --from, --until and --node choose others.";
   if (!notice.empty()) complain(fmt::format("{}: {}{}", arguments.to, notice, remedy));
   return Exit::ok;

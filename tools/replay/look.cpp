@@ -164,9 +164,10 @@ std::string table_text(const Run& run, const std::vector<Seen>& all) {
     const std::string status = *seen.state.find("status")->text();
     std::string role = status == "down" ? "(" + seen.role + ")" : seen.role;
     if (seen.role.empty()) role = "-";
-    const bool is_real = tree::has(disk, "unsynced");
+    const bool is_real = has_real_files(seen.state);
     const std::string written = is_real ? "-" : grouped(bytes("written"));
-    const std::string unsynced = is_real ? plural(unsynced_bytes(disk), "byte") : grouped(bytes("written") - bytes("synced"));
+    std::string unsynced = is_real ? "-" : grouped(bytes("written") - bytes("synced"));
+    if (is_real && !tree::at(disk, "unsynced").is_nil()) unsynced = plural(unsynced_bytes(disk), "byte");
     table.rows.push_back({{std::string(name_of(run, seen.node)), std::string(system_of(run, seen.node)),
                            status == "up" ? status : yellow(status), role, written, unsynced,
                            std::to_string(seen.timers.list()->size()), index(seen.last) == 0 ? "-" : grouped(index(seen.last))}});

@@ -58,6 +58,7 @@ void draw_timers(const Ui& ui, const Inspection& seen, sim::Time now) {
 
 void draw_unsynced(const Ui& ui, const sim::Value& files) {
   heading(ui, "Not synced");
+  if (files.is_nil()) return text(ui.theme->dim, "known only while the node is up");
   if (sim::tree::members(files).empty()) text(ui.theme->dim, "nothing: a power loss would keep the data of each file");
   for (const auto& [path, file] : sim::tree::members(files)) {
     wrapped(ui.theme->text, path);
@@ -110,7 +111,7 @@ void draw_state(Ui& ui) {
     select(ui, ui.active, seen->last);
     return;
   }
-  const bool has_real_files = sim::tree::has(seen->state, "disk/unsynced");
+  const bool has_real_files = sim::has_real_files(seen->state);
   if (has_real_files) draw_unsynced(ui, sim::tree::at(seen->state, "disk/unsynced"));
   for (const char* part : {"state", "disk"}) {
     if (has_real_files && part[0] == 'd') continue;  // it has only the simulator's own records

@@ -58,7 +58,8 @@ std::optional<Touched> touched(const Cluster& cluster, sim::NodeId changed) {
 }
 
 /// The viewer knows it by its name, and messages by its number.
-std::string order_text(const Cluster& cluster, OrderId order) {
+template <class AnyNode>
+std::string order_text(const sim::check::Cluster<AnyNode>& cluster, OrderId order) {
   return order_name(cluster.view().directory(), order) + " (number " + std::to_string(order) + ")";
 }
 

@@ -8,13 +8,16 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
+#include <set>
 #include <sstream>
 
 #include "sim/core/digest.hpp"
+#include "sim/core/scan.hpp"
 #include "sim/core/tree.hpp"
 #include "tools/host/files/scenario_document.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/files/server_paths.hpp"
+#include "tools/host/os/credentials.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/heard.hpp"
 #include "tools/host/os/outputs.hpp"
@@ -180,6 +183,20 @@ Exit round_and_seeds(Preparation& prepared, const TestOptions& options, SweepOpt
   return lead_sweep(sweep, registry, ranks, baseline, prelude);
 }
 
+/// A scenario needs the values that the compose file spells out, and each bundle has its scenario.
+void warn_of_spelt_credentials(const Value& scenario) {
+  std::set<std::string> names;
+  for (const Value& system : tree::items(scenario, "systems")) {
+    for (const Value& entry : tree::items(system, "config/env")) {
+      const std::string_view name = scan::before(*entry.text(), "=");
+      const auto is_spelt = [](const std::string& credential) { return !scan::contains(credential, "${"); };
+      if (std::ranges::any_of(credentials::in_variable(name, scan::after(*entry.text(), "=")), is_spelt)) names.emplace(name);
+    }
+  }
+  if (!names.empty())
+    complain(fmt::format("bundles have the value of {}, as the compose file does. .env keeps a value out", fmt::join(names, ", ")));
+}
+
 Exit lead_test(const TestOptions& given, const Registry& registry, Ranks& ranks) {
   const TestOptions options = servers::compose::with_project_files(given);
   const auto seeds = seeds_in("--seeds", options.sweep.seeds);
@@ -208,9 +225,10 @@ Exit lead_test(const TestOptions& given, const Registry& registry, Ranks& ranks)
     return Exit::ok;
   }
   const Exit calm = rehearsal ? judge_rehearsal(plan, *rehearsal, sweep, *baseline, registry) : Exit::ok;
-  if (calm == Exit::ok) return round_and_seeds(*prepared, options, sweep, *baseline, registry, ranks);
-  if (!sweep.write_baseline.empty()) complain(sweep.write_baseline + ": not written: no seeds were swept");
-  return calm;
+  if (calm != Exit::ok && !sweep.write_baseline.empty()) complain(sweep.write_baseline + ": not written: no seeds were swept");
+  const Exit exit = calm == Exit::ok ? round_and_seeds(*prepared, options, sweep, *baseline, registry, ranks) : calm;
+  if (exit == Exit::violated) warn_of_spelt_credentials(plan.scenario);
+  return exit;
 }
 
 }  // namespace

@@ -6,12 +6,12 @@
 #include <variant>
 #include <vector>
 
-#include "sim/core/unsynced_files.hpp"
 #include "tools/programs/guest/test_case.hpp"
 #include "tools/programs/linux/attachment.hpp"
 #include "tools/programs/linux/settings.hpp"
 #include "tools/programs/linux/shared_change.hpp"
 #include "tools/programs/linux/trap.hpp"
+#include "tools/programs/linux/unsynced_files.hpp"
 #include "tools/programs/rootfs/layout.hpp"
 
 namespace sim::guest {

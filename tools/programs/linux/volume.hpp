@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "sim/core/random.hpp"
-#include "sim/core/unsynced_files.hpp"
+#include "tools/programs/linux/unsynced_files.hpp"
 #include "tools/programs/ptrace/fd.hpp"
 #include "tools/programs/ptrace/time.hpp"
 

@@ -227,11 +227,6 @@ void Host::keep(Ctx& ctx, PersistentState state) {
   ctx.disk().sync(ctx.disk().written());
 }
 
-void Host::take(Ctx& ctx, UnsyncedFiles files) {
-  ctx.save(std::move(files));
-  ctx.disk().sync(ctx.disk().written());
-}
-
 void Host::remark(Ctx& ctx, const std::string& predicate) const {
   auto state = ctx.saved<PersistentState>();
   if (std::ranges::count(state.remarks, predicate) > 0) return;

@@ -144,6 +144,8 @@ class Host {
  protected:
   /// Whether it has started with the run, and not later or again.
   bool is_first_life() const { return is_first_life_; }
+  /// Empty unless ProgramContext::lists_unsynced.
+  const std::vector<UnsyncedFile>& unsynced() const { return unsynced_; }
   Host() = default;
   explicit Host(Config config) : config_(std::move(config)) {}
   Host(const Host&) = default;
@@ -255,7 +257,7 @@ class Host {
   void take(Ctx& ctx, const guest::event::StoppedListening& stopped) { hear(ctx, stopped); }
   static void take(Ctx& ctx, const guest::event::Flush&) { ctx.set_timer(Flush{}, {}); }
   void take(Ctx& ctx, const guest::event::Commands& commands) { hear(ctx, commands); }
-  static void take(Ctx& ctx, UnsyncedFiles files);
+  void take(Ctx&, UnsyncedFiles unsynced) { unsynced_ = std::move(unsynced.files); }
   void boot_as_container(const Ctx& ctx, guest::order::Boot& boot) const;
 
   // host_network.cpp
@@ -344,6 +346,7 @@ class Host {
   bool failed_ = false;
   std::optional<Failure> fatal_failure_;
   std::set<NodeId> ready_;
+  std::vector<UnsyncedFile> unsynced_;
   std::map<std::uint64_t, Link> links_;                // by the number of the connection
   std::map<std::int64_t, std::uint64_t> connections_;  // by stream
 };

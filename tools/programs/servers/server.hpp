@@ -90,10 +90,10 @@ class Server : public Host {
   const std::optional<Failure>& last_end() const { return last_end_; }
 
   static constexpr std::string_view type_name() { return "Server"; }
-  static constexpr std::string_view field_list() { return "role, listens, healthy_at"; }
+  static constexpr std::string_view field_list() { return "role, listens, healthy_at, unsynced"; }
   template <class Visitor>
   void fields(Visitor&& visitor) const {
-    visitor(role_, listens_, healthy_at_);
+    visitor(role_, listens_, healthy_at_, unsynced());
   }
   friend bool operator==(const Server& a, const Server& b) {
     return a.role_ == b.role_ && a.listens_ == b.listens_ && a.healthy_at_ == b.healthy_at_ && a.running_ == b.running_;

@@ -1,4 +1,4 @@
-// UnsyncedFiles: what a power loss could take from the disk of a real server. Its node saves them, for those who look at it.
+// UnsyncedFiles: what a power loss could take from the disk of a real server. It is only for those who look at its node.
 #pragma once
 
 #include <cstdint>
