@@ -364,6 +364,7 @@ class Weigher {
       case EntryKind::invocation: return points_of_operation(i);
       case EntryKind::lost: return points_of_loss(i);
       case EntryKind::role:
+        if (decisive_.contains(entry.event)) return Passage::kEssential + 10;
         if (!timeline_.nodes[entry.node].has_packets) return points_of_event(i) + (involves_named_node(entry) ? 6 : 0);
         return (i < calm_entries_ ? 50 : 70) + points_for_nearness(entry.at);
       case EntryKind::log:

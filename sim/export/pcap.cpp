@@ -9,10 +9,10 @@
 #include <tuple>
 
 #include "sim/core/numerals.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/export/parts.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/trace/packets.hpp"
 
 namespace sim::exports {

@@ -31,6 +31,7 @@ const sidebar = [
     page('Write your own lab', '/labs/own-lab'),
   ]),
   group('Guides', [
+    page('Read the story of a failure', '/guides/read-a-story'),
     page('Debug a seed', '/guides/debug-a-seed'),
     page('The viewer', '/guides/viewer'),
     page('Direct a run', '/guides/direct-a-run'),

@@ -7,7 +7,7 @@ cd "$scratch"
 
 exits 0 "$SIMULATE" list
 says out 'actors Actors with mailboxes'
-exits 0 "$SIMULATE" describe actors
+exits 0 "$SIMULATE" describe actors --verbose
 for claim in pair-order one-live-entity messages-accounted; do says out "$claim"; done
 
 savina() {

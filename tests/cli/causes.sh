@@ -22,7 +22,7 @@ has_causes masked.json 1..20 "$exited: the id is empty" "$exited: too many start
 
 exits 1 "$SIMULATE" run shrink-uuid.json --allow /bin/sh --bundle long.json
 exits 0 "$SIMULATE" shrink long.json --allow /bin/sh --out short.json
-says out 'faults 8 -> 2'
+says out 'before [0-9]* events, 8 faults.* after [0-9]* events, 2 faults'
 
 # The error is in neither end of the log, and some seeds have another one before it.
 cat >probe.py <<'END'

@@ -25,5 +25,5 @@ END
 exits 1 "$SIMULATE" run s.json --allow ./node --bundle b.json
 exits 4 "$SIMULATE" shrink b.json --allow ./node
 [ "$(grep -c 'n1 is not deterministic: with the same inputs, its step 1 ' err)" -eq 1 ] || fail "not one message: $(cat err)"
-says out 'maelstrom.converges.* shrunk [0-9]* runs'
+says out 'shrunk [0-9]* runs.* maelstrom.converges'
 finish

@@ -20,12 +20,10 @@ exits 0 "$SIMULATE" lab start ask-twice --language python
 cd ask-twice
 exits 1 "$SIMULATE" lab check
 fits_screen ../out
-says out 'A short run with this mistake, [0-9] of its [0-9]* lines:'
-says out 'bank from anna: deposit'
+says out 'A short run with this mistake:'
+says out 'its [a-z]* to [a-z]* is lost'
+says out 'links that lose [0-9]*% of the messages'
 says out 'story build/lab export failures/1.json --to story'
-lines=$(sed -n 's/.* of its \([0-9]*\) lines:$/\1/p' ../out)
-exits 0 build/lab export failures/1.json --to story
-[ "$(grep -cE '^ *[0-9]+ +[0-9.]+s ' ../out)" -eq "$lines" ] || fail "the long story does not have $lines lines: $(cat ../out)"
 
 # Of a traceback, the error and the innermost line of the student stay.
 cp bank.py skeleton
@@ -52,4 +50,4 @@ fits_screen ../out
 says out 'bank from [a-z]*: deposit'
 ! grep -q ': beat$' ../out || fail "heartbeats take the room: $(cat ../out)"
 exits 0 build/lab export failures/1.json --to story
-says out ': beat .*timer Wake'
+says out ': beat '

@@ -138,7 +138,8 @@ grep -q '"decisive":\[[0-9]' "$scratch/out" || fail "--json has no decisive even
 # noticed.
 "$SIMULATE" run scenarios/mutants/paxos-ballot-reused.json --seed 2 --bundle "$scratch/far.json" >/dev/null || true
 looked 0 "$scratch/far.json" --follow violation
-says "^decisive   event [0-9,]* at [0-9.]*s: crash n1 (leader) (0 % -> [0-9]* % if no other"
+says "^decisive   event [0-9,]* at [0-9.]*s: crash n1 (leader) (the risk of failure$"
+says "^ *rises from 0 % to [0-9]* % if no other"
 decisive=$(sed -n 's/^           event \([0-9,]*\) at [0-9.]*s: timer ElectionTimeout at n1.*/\1/p' "$scratch/out")
 says "^what led to event $decisive\$"
 

@@ -51,7 +51,7 @@ says out 'confirmed'
 exits 0 "$SIMULATE" replay "$bundle" --until violation --show n0 --show n1 --allow ./node
 says out 'stderr.*request 2'
 exits 0 "$SIMULATE" shrink "$bundle" --allow ./node --runs 150 --out small.json
-says out 'nodes 2 -> [12] services 4 ->'
+says out 'nodes .*services has [0-3] nodes*, not 4. --keep-nodes forbids that'
 [ "$(sed 's/.*"events":\([0-9]*\),.*/\1/' small.json)" -lt 25 ] || fail "the shrunk run is long: $(cat out)"
 exits 0 "$SIMULATE" why small.json --allow ./node
 says out 'unique-ids'

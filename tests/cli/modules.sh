@@ -44,9 +44,9 @@ says err 'raft.so is stale'
 # A build tree makes it, and says so. A shell that asks for completions starts no build.
 printf 'cp "%s/lib/faultline/raft.so" "%s/copy/lib/faultline"\n' "$FAULTLINE_BUILD_DIR" "$scratch" >"$scratch/copy/build-on-demand.sh"
 exits 0 "$scratch/copy/bin/simulate" completion --words run scenarios/raft/partition.json --set systems.0.config.
-exits 0 "$scratch/copy/bin/simulate" describe raft
+exits 0 "$scratch/copy/bin/simulate" describe raft --verbose
 says err 'building the module raft on demand'
-exits 0 "$scratch/copy/bin/simulate" describe raft
+exits 0 "$scratch/copy/bin/simulate" describe raft --verbose
 [ ! -s "$scratch/err" ] || fail "it is built twice"
 says out 'claims (what a client.*raft.election-safety.*conformance checks.*raft.messages-are-small'
 

@@ -71,5 +71,5 @@ digest_of() {
 quick --seed 5 --verify | grep -q "^deterministic two runs of .* events, seed 5, were equal" || fail "--verify"
 
 # What --set changes is what runs; a scenario comes from a pipe as well.
-quick --set systems.0.nodes=3 | grep -q "^cluster    store 3 of raft" || fail "--set systems.0.nodes=3"
+quick --set systems.0.nodes=3 | grep -q "^cluster    store: 3 raft nodes" || fail "--set systems.0.nodes=3"
 "$SIMULATE" run - --set duration=1s --set 'faults=[]' <"$partition" | grep -q "^verdict    every claim holds" || fail "a scenario from a pipe"

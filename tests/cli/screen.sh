@@ -1,5 +1,5 @@
 #!/bin/sh
-# The reports of run, replay and sweep fit one screen, and their counts are those of --verbose.
+# The reports of run and sweep, and the story of a replay, fit one screen, and their counts are those of --verbose.
 set -eu
 
 scratch=$(mktemp -d)
@@ -33,7 +33,10 @@ grep -q '^verdict    every claim holds$' "$scratch/short" || fail "the line verd
 fits 24 run raft/nemesis
 fits 24 run mutants/raft-votes-not-voters
 "$SIMULATE" run mutants/raft-votes-not-voters --bundle "$scratch/bug.json" >/dev/null || [ $? -eq 1 ]
-fits 25 replay "$scratch/bug.json"
+"$SIMULATE" replay "$scratch/bug.json" >"$scratch/replayed" || [ $? -eq 1 ]
+[ "$(sed -n '/^verdict/,$p' "$scratch/replayed" | wc -l)" -le 24 ] || fail "the verdict and the story of a replay do not fit a screen"
+[ "$(sed '/^event  *time/,$d' "$scratch/replayed" | wc -l)" -le 24 ] || fail "the report of a replay does not fit a screen"
+! grep -E '^.{81}' "$scratch/replayed" || fail "a replay is wider than 80 columns"
 fits 24 sweep raft/partition --seeds 1..3
 fits 24 sweep mutants/raft-heartbeat-race --seeds 1..8
 fits 29 sweep mutants/raft-heartbeat-race --seeds 1..25 # a second cause is never left out

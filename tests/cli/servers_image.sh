@@ -44,7 +44,7 @@ logged NXDOMAIN
 
 printf 'DB_PASSWORD=app\nOTHER_PASSWORD=hidden-value\n' >.env
 shell 'echo $A $B ${B%ue}... ...${B#hi}' '"variables": ["dotenv:.env"], "env": ["A=${.env:DB_PASSWORD}", "B=${.env:OTHER_PASSWORD}"]'
-logged '^app ${OTHER_PASSWORD} ${OTHER_PASSWORD} ${OTHER_PASSWORD}$'
+logged '^app ${OTHER_PASSWORD} ${OTHER_PASSWORD}\.\.\. \.\.\.${OTHER_PASSWORD}$'
 
 # Mounts. Nothing else of the user's is there, and no link of the image leads to it.
 mkdir source

@@ -92,7 +92,7 @@ exits 0 "$SIMULATE" run s.json --allow /bin/sh --set nemesis.until=0s --verify
 exits 1 "$SIMULATE" replay "$bundle" --allow /bin/sh
 says out 'confirmed: the digest'
 exits 0 "$SIMULATE" shrink "$bundle" --allow /bin/sh --out small.json
-says out 'faults [0-9]* -> 2 '
+says out 'after [0-9]* events, 2 faults'
 
 exits 0 "$SIMULATE" replay small.json --allow /bin/sh --until violation --files at
 grep -q 'state is lost' at/n1/log || fail "the log is not saved"

@@ -49,10 +49,10 @@ shrunk 0 "$bundle"
 [ ! -s "$scratch/err" ] || fail "shrink complains: $(cat "$scratch/err")"
 cmp -s "$bundle" "$scratch/original" || fail "the bundle itself was changed"
 if grep -v "^reproduce" "$scratch/out" | grep -E '^.{81}'; then fail "a line of more than 80 columns"; fi
-[ "$(wc -l <"$scratch/out")" -le 80 ] || fail "the story is longer than a screen: $(wc -l <"$scratch/out") lines"
-sed -n 3p "$scratch/out" | grep -q "^mutant     first acts in event" || fail "the story does not begin with the mutant: $(cat "$scratch/out")"
+[ "$(sed -n '/^event  *time/,$p' "$scratch/out" | wc -l)" -le 24 ] || fail "the story is longer than a screen: $(wc -l <"$scratch/out") lines"
+grep -q "^mutant     first acts in event" "$scratch/out" || fail "the mutant is not told: $(cat "$scratch/out")"
 for word in "is leader now" "^verdict    violation of raft.election-safety" "were both elected leader of term" \
-  "^deliveries .* -> " "^shrunk .* none of what is left can go" "^reproduce .* replay $small"; do
+  "^after  *[0-9]* events" "^nodes  *store has [0-9] nodes, not 5" "^seed  *[0-9]*, not 1" "^shrunk .* none of what is left can go" "^reproduce .* replay $small"; do
   grep -q -e "$word" "$scratch/out" || fail "nothing says \"$word\": $(cat "$scratch/out")"
 done
 
@@ -118,3 +118,13 @@ sed 's/"digest":"[0-9a-f]*"/"digest":"0123456789abcdef"/' "$bundle" >"$scratch/t
 refused 4 "the bundle's 0123456789abcdef" "$scratch/tampered.json"
 "$SIMULATE" run scenarios/raft/partition.json --set duration=1s --set 'faults=[]' --bundle "$scratch/sound.json" >"$scratch/report"
 refused 2 'violates no claim: there is nothing to shrink' "$scratch/sound.json"
+
+# The nodes and the seed stay on request.
+shrunk 0 "$bundle" --keep-nodes --keep-seed --runs 3000 -j 1 --json --out "$scratch/kept.json"
+grep -q '"after":{"nodes":5,.*"seed_before":1,"seed_after":1,' "$scratch/out" || fail "nodes or the seed are gone: $(cat "$scratch/out")"
+
+# The bully algorithm does not tolerate loss, so no message may be left out.
+"$SIMULATE" sweep mutants/election-no-answer --stop-after 1 --out "$scratch/bully" >/dev/null || [ $? -eq 1 ]
+shrunk 0 "$scratch"/bully/*.json --runs 3000 --out "$scratch/bully.json"
+"$SIMULATE" export "$scratch/bully.json" --to jsonl >"$scratch/bully.jsonl"
+! grep '"kind":"drop".*"text":"omitted"' "$scratch/bully.jsonl" || fail "shrinking has lost a message"

@@ -135,7 +135,7 @@ refused 'those of one client' --set clients.0.count=2
 refused 'expected a list of steps' --set 'clients.0.steps=[]'
 scenario "$(three raft)" "$(yes "$get," | head -n 10000) $get"
 refused 'at most 10000'
-exits 0 "$SIMULATE" describe raft
+exits 0 "$SIMULATE" describe raft --verbose
 says out '{"f":"cas","key":0,"old":"0","value":"1"}'
 
 # ---- the other stores

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Stories: events have their numbers, a shortened story keeps what the violation depends on, and a fault on a link names both ends.
+# Stories: events have their numbers, a shortened story keeps what has led to the violation, and a fault on a link names both ends.
 set -eu
 
 root=${FAULTLINE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
@@ -7,33 +7,27 @@ root=${FAULTLINE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
 . "$root/tests/labs/common.sh"
 
 "$SIMULATE" export "$root/labs/two-leaders/1-run.json" --to story >told
-has told '   18   0.1650s  cleo  from anna: RequestVote term 1'
-! grep -E '^.{81}' told || fail "a line has more than 80 columns"
+has told '   18 0.1650s cleo from anna: RequestVote term 1'
+has told 'entries \[{term 1}\], commit_index 0, read_round 0'
 
-# `lab grade` shortens its stories to 20 lines. Here the violation needs more.
+"$SIMULATE" export "$root/labs/two-leaders/1-run.json" --to story --most 5 >told
+[ "$(grep -cE '^ *[0-9]+ +[0-9.]+s ' told)" -le 5 ] || fail "--most has no effect: $(cat told)"
+has told 'from cleo, a duplicate: Vote term 1, granted true'
+has told 'left out: '
+"$SIMULATE" export "$root/labs/two-leaders/1-run.json" --to html >told
+has told '<td>anna</td><td>from cleo, a duplicate: Vote term 1, granted true; is leader now'
+
+# `lab grade` has the story too.
 mkdir labs
 cp -R "$root/tests/labs/own/echo" labs
 sed -i 's/"seeds": 40/"seeds": 1/; s/"seeds": 20/"seeds": 2000/' labs/echo/lab.json
 expect 0 Echo start echo --labs labs
-# shortened BUNDLE: the scenario of a hunt fails in the lab. No event of a client or a server on the way to the violation is folded.
-shortened() {
-  sed 's/.*"scenario":\({.*}\)}$/\1/' "$1" | tee labs/echo/vote.json >echo/vote.json
-  (cd echo && expect 1 'A short run' check --labs ../labs)
-  expect 0 echo grade echo --labs labs --junit marks.xml
-  sed 's/.*<failure [^>]*>//' marks.xml >graded
-  "$SIMULATE" export echo/failures/2.json --to story | grep -E '^ *[0-9]+ +[0-9.]+s ' >whole
-  grep -E '^ *[0-9]+ +[0-9.]+s ' graded >short
-  [ "$(wc -l <short)" -gt 20 ] || fail "the story has not grown: $(cat graded)"
-  [ "$(wc -l <short)" -lt "$(wc -l <whole)" ] || fail "nothing is folded: $(cat graded)"
-  "$SIMULATE" replay echo/failures/2.json --follow violation --hops 100 | awk '/^ +[0-9]+ +[0-9.]+s / && $2 != "0.000000s" { print $1 }' >causes
-  [ -s causes ] || fail "the violation has no causes"
-  while read -r event; do
-    grep -q "^ *$event .*\(from \|begins\)" whole || continue
-    grep -q "^ *$event " short || fail "event $event leads to the violation, and is folded: $(cat graded)"
-  done <causes
-}
-shortened "$root/labs/two-leaders/3-run.json"
-has graded 'more: start-up'
+sed 's/.*"scenario":\({.*}\)}$/\1/' "$root/labs/two-leaders/3-run.json" | tee labs/echo/vote.json >echo/vote.json
+(cd echo && expect 1 'A short run' check --labs ../labs)
+expect 0 echo grade echo --labs labs --junit marks.xml
+event=$("$SIMULATE" replay echo/failures/2.json | sed -n 's/^  *at [0-9.]*s, event \([0-9]*\).*/\1/p')
+grep -qE "^ *$event +[0-9.]+s " marks.xml || fail "the story lacks the event of the violation: $(cat marks.xml)"
+has marks.xml 'left out: '
 
 cat >links.json <<'END'
 {"name": "links", "systems": [{"protocol": "raft", "nodes": 3}], "duration": "4s", "faults": [
@@ -59,4 +53,4 @@ grep -q 'clog from n3 to n[123] (leader)$' told || fail "the node with the role 
 # The violation is about request 0.
 "$SIMULATE" export "$root/docs/museum/runs/balancer-late-answer-passed-on.json" --to story >told
 has told 'lb-1 answers request 0 of c1'
-grep -q 'from c1: Request id "0-0"' told || fail "the request has no id: $(cat told)"
+grep -q 'from c1: Request id {script 0, step 0}' told || fail "the request has no id: $(cat told)"

@@ -97,6 +97,9 @@ status=0
 [ "$(grep -c "^ok  $partition" "$scratch/out")" -eq 2 ] || fail "validate does not go on after a bad file"
 
 "$SIMULATE" list | grep -q "^raft " || fail "list does not know raft"
-"$SIMULATE" describe raft | grep -q "raft.election-safety" || fail "describe raft does not tell its claims"
+"$SIMULATE" describe raft >"$scratch/overview"
+[ "$(wc -l <"$scratch/overview")" -le 24 ] || fail "describe raft does not fit a screen"
+"$SIMULATE" validate "$(sed -n 's/^run it  *simulate run //p' "$scratch/overview")" >/dev/null || fail "describe raft names no scenario"
+"$SIMULATE" describe raft --verbose | grep -q "raft.election-safety" || fail "describe raft does not tell its claims"
 "$SIMULATE" describe raft --json | grep -q '^{"name":"raft",.*"mutants":\[{' || fail "describe --json"
 "$SIMULATE" schema | grep -q '"\$schema":"https://json-schema.org/draft/2020-12/schema"' || fail "schema"

@@ -28,7 +28,7 @@ cd "$scratch/env-file"
 exits 0 "$SIMULATE" test --dry-run
 grep -q '"discovery.type=' faultline-test/scenario.json || fail "a name with a dot is lost"
 exits 0 "$SIMULATE" replay faultline-test/scenario.json --allow /bin/sh --until 4s --exec 'echo "$URL,$TWO,$DBPW" | tr "a-z\n" A-Z+'
-says out 'POSTGRES://SHOP:SESAME@DB,ONE+TWO,SESAME'
+says out 'POSTGRES://SHOP:\*\*\*@DB,ONE+TWO,SESAME'
 for line in 'two words=SWORD' 'A="SWORD' 'A=SWORD${' 'A=${NONE:?SWORD}' "A=$(printf '%0131073d' 0)"; do
   printf 'B="1\n2"\n%s\n' "$line" >app.env
   exits 2 "$SIMULATE" test --dry-run

@@ -20,7 +20,7 @@ small=docs/museum/runs/raft-votes-not-voters.json
 grep -v '^tried' "$scratch/first" >"$scratch/one.told"
 grep -v '^tried' "$scratch/two" >"$scratch/two.told"
 cmp "$scratch/one.told" "$scratch/two.told" || fail "two threads tell something else than one"
-grep -q '^from .* to 100 %$' "$scratch/one" || fail "no event made it certain: $(cat "$scratch/one")"
+grep -q '^the risk rises from .* to 100 %$' "$scratch/one" || fail "no event made it certain: $(cat "$scratch/one")"
 tr -s ' \n' ' ' <"$scratch/one" | grep -q 'RequestVote reaches [^;]*n2 after [^;]*n2 after' || fail "the request that arrived twice is not told: $(cat "$scratch/one")"
 "$SIMULATE" why "$small" --json >"$scratch/json"
 grep -q '"claim":"raft.election-safety"' "$scratch/json" && grep -q '"decisive":\[{"event":' "$scratch/json" || fail "the JSON lacks something"

@@ -15,7 +15,7 @@ echo '{"name": "own", "systems": [{"protocol": "counter", "nodes": 1}], "duratio
 exits 2 "$simulate" run own.json
 exits 0 "$simulate" run own.json --load "$module"
 exits 0 "$simulate" sweep own.json --seeds 1..8 --load "$module"
-exits 0 "$simulate" describe counter --load "$module"
+exits 0 "$simulate" describe counter --verbose --load "$module"
 says out 'conformance checks.*counter.steps-as-set.*counts-twice'
 exits 1 "$simulate" run own.json --load "$module" --set systems.0.mutant=counts-twice --bundle bug.json
 says out 'counter.steps-as-set.*the step was 2'

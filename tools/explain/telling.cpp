@@ -52,11 +52,12 @@ std::string story_rows(const Timeline::Story& story, std::size_t columns) {
 }
 
 Timeline::Story story_for_screen(const Timeline& timeline, std::span<const EventId> decisive) {
-  constexpr std::size_t kMaxMessageRows = 5;
+  constexpr std::size_t kMaxMessageRows = 4;
   const Timeline::Claim* violation = story::first_violated(timeline);
   const std::string message = violation == nullptr ? "" : violation->headline();
   const std::size_t message_rows = 1 + lines_in(wrapped_message(message, kScreenColumns - kLabelColumns, 0));
-  const std::size_t verdict_rows = 1 + std::min(message_rows, kMaxMessageRows);
+  // The verdict has two rows before its message, and a command follows.
+  const std::size_t verdict_rows = 3 + std::min(message_rows, kMaxMessageRows);
   return story::Teller(timeline, decisive).tell({.rows = kScreenLines - verdict_rows, .columns = story_columns()});
 }
 

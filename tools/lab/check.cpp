@@ -142,7 +142,6 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
   if (!prepare(*here)) return Exit::violated;
   const Work work = work_in(here->folder, here->lab, registry);
   print(heading(here->lab));
-  std::size_t solved_rows = 0;
   bool solved = true;
   std::set<std::string> assumed;
   for (std::size_t i = 0; i <= last && solved; ++i) {
@@ -157,8 +156,7 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
     const std::string line = stage_line(i, stage, state_of(stage, verdict));
     const std::string caveats = caveats_text(with_new_assumptions(verdict.caveats, assumed));
     // A failure needs the whole screen, so its caveats stand above it and may scroll away.
-    print(solved ? line + caveats : caveats + line + failure_screen(*here, i, verdict.failure, keep, solved_rows));
-    solved_rows += 1 + screen_rows(caveats);
+    print(solved ? line + caveats : caveats + line + failure_screen(*here, i, verdict.failure, keep));
   }
   if (solved && last + 1 >= here->lab.required().size()) print(closing_text(*here, last));
   return solved ? Exit::ok : Exit::violated;

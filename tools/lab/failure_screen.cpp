@@ -30,10 +30,10 @@ std::vector<std::string> own_files(const Here& here) {
   return out;
 }
 
-constexpr std::size_t kFailureRows = 20;    // of 24: the title takes two, the line of the stage one, and the next prompt one
-constexpr std::size_t kLabelWidth = 16;     // as in labelled()
-constexpr std::size_t kMessageRows = 6;     // if a story needs room too
-constexpr std::size_t kLeastStoryRows = 7;  // with its heading: solved stages scroll away before it gets less
+constexpr std::size_t kFailureRows = 20;      // of 24: the title takes two, the line of the stage one, and the next prompt one
+constexpr std::size_t kLabelWidth = 16;       // as in labelled()
+constexpr std::size_t kMessageRows = 5;       // if a story needs room too
+constexpr std::size_t kStoryScreenRows = 23;  // with the next prompt, a screen
 
 std::size_t rows_left(std::size_t all, std::size_t used) { return all - std::min(all, used); }
 
@@ -91,10 +91,8 @@ std::string happened_text(const Here& here, const Failure& failure, std::size_t 
 
 /// The longest excerpt that fits, with its heading. Empty: none does.
 std::string excerpt_text(const Failure& failure, std::size_t rows) {
-  for (std::size_t lines = failure.excerpts.size(); lines > 0; --lines) {
-    const std::string part =
-        lines == failure.story_lines ? "" : fmt::format(", {} of its {} lines", lines, grouped(failure.story_lines));
-    std::string text = fmt::format("\n     A short run with this mistake{}:\n{}", part, failure.excerpts[lines - 1]);
+  for (auto excerpt = failure.excerpts.rbegin(); excerpt != failure.excerpts.rend(); ++excerpt) {
+    std::string text = "     A short run with this mistake:\n" + *excerpt;
     if (screen_rows(text) <= rows) return text;
   }
   return {};
@@ -114,18 +112,19 @@ std::size_t screen_rows(std::string_view text) {
 }
 
 std::string failure_screen(const Here& here, std::size_t number, const Failure& failure, const std::string& kept,
-                           std::size_t solved_rows) {
+                           std::size_t /*solved_rows*/) {
   const FullStage& stage = here.lab.stages[number];
   const std::string expected = "\n" + labelled("expected", failure.promise);
   const std::string commands = stage.run.empty() ? run_commands(here.lab, failure, kept) : hunt_commands(here.lab, stage);
-  const std::string next_steps = commands + task_text(here, number, failure.claim);
-  const std::size_t free = rows_left(kFailureRows, screen_rows(expected + next_steps));
-  const std::size_t message_rows = failure.excerpts.empty() ? free : std::min(free, kMessageRows);
-  const std::string facts = expected + happened_text(here, failure, message_rows) + next_steps;
-
-  const std::size_t room = rows_left(kFailureRows, screen_rows(facts));
-  const std::size_t story_rows = std::max(rows_left(room, solved_rows), std::min(room, kLeastStoryRows));
-  return facts + excerpt_text(failure, story_rows);
+  const std::string task = task_text(here, number, failure.claim);
+  if (failure.excerpts.empty())
+    return expected + happened_text(here, failure, rows_left(kFailureRows, screen_rows(expected + commands + task))) + commands +
+           task;
+  // The student knows the task, so that may scroll away.
+  const std::string facts = expected + happened_text(here, failure, kMessageRows);
+  const std::size_t story_rows =
+      rows_left(kStoryScreenRows + 1, screen_rows(facts + commands));  // `facts` begins with an empty row
+  return "\n" + task + facts + excerpt_text(failure, story_rows) + commands;
 }
 
 }  // namespace sim::cli::lab

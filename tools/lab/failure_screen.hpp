@@ -13,10 +13,9 @@ namespace sim::cli::lab {
 /// The number of rows that a text takes on that screen. A long line takes several.
 std::size_t screen_rows(std::string_view text);
 
-/// The text below the line of stage `number`, which counts from 0. What was expected, what happened, the commands and the task
-/// come first, and the story gets the rest. `kept` is the file of the short run. The stages before have taken `solved_rows`; if
-/// these leave too little for a story, they scroll away.
+/// The text below the line of stage `number`, which counts from 0. What was expected, what happened, the story and the commands
+/// fit the last screen. `kept` is the file of the short run. `solved_rows` has no effect.
 std::string failure_screen(const Here& here, std::size_t number, const Failure& failure, const std::string& kept,
-                           std::size_t solved_rows);
+                           std::size_t solved_rows = 0);
 
 }  // namespace sim::cli::lab

@@ -140,7 +140,7 @@ Exit replay_bundle(const ReplayOptions& options, const Registry& registry) {
   if (!options.json && report.violation() != nullptr) {
     const Timeline timeline =
         recorder ? (*std::move(recorder)).finish(run, report) : story::record_again(opened->scenario, opened->decisions, report);
-    story = "\n" + story_rows(story_for_screen(timeline));
+    story = story_rows(story_for_screen(timeline));
   }
   print(options.json      ? with_replay(report_json(opened->scenario, report, wall), *opened, same) + "\n"
         : options.verbose ? report_text(opened->scenario, report, wall) + story

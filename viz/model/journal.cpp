@@ -1,4 +1,4 @@
-#include "viz/model/journal.hpp"
+#include "viz/model/detail/journal.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -38,6 +38,7 @@ void forget_run(Ui& ui, std::size_t branch) {
   ui.trail.clear();
   ui.inspection.reset();
   ui.node.reset();
+  ui.log_node = kNone;
   ui.found.fresh = false;
   ui.request = 0;
 }

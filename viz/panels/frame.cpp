@@ -73,12 +73,12 @@ void draw_tabs(Ui& ui) {
 
 void draw_tab(Ui& ui) {
   switch (ui.tab) {
-    case Tab::log:
     case Tab::event: return draw_event(ui);
     case Tab::state: return draw_state(ui);
     case Tab::history: return draw_history(ui);
     case Tab::claims: return draw_claims(ui);
     case Tab::find: return draw_find(ui);
+    case Tab::log: return draw_notes(ui);
     case Tab::cluster: return draw_cluster(ui);
     case Tab::hand: return draw_by_hand(ui);
   }

@@ -65,6 +65,8 @@ void draw_history(Ui& ui);
 void draw_claims(Ui& ui);
 void draw_find(Ui& ui);
 void draw_table(Ui& ui);
+/// The same with only the logs.
+void draw_notes(Ui& ui);
 /// Selects the next result of the search after the focus. After the last one, it selects the first.
 void go_to_next_found(Ui& ui);
 void draw_picker(Ui& ui);

@@ -24,6 +24,18 @@ void draw_choice_of_rows(Ui& ui, const sim::Timeline& timeline) {
   if (chip(ui, "table/close", "Close (6)", false, ui.theme->accent)) ui.table.is_open = false;
 }
 
+void draw_choice_of_node(Ui& ui, const sim::Timeline& timeline, const SceneIndex& index) {
+  constexpr int kMaxNodes = 24;
+  int shown = 0;
+  for (std::uint32_t node = 0; node < timeline.nodes.size() && shown < kMaxNodes; ++node) {
+    if (index.notes_of(node).empty()) continue;
+    if (shown++ > 0) ImGui::SameLine(0, ui.em(5));
+    const std::string& name = timeline.nodes[node].name;
+    const bool on = ui.log_node == node;
+    if (chip(ui, ("log/node/" + name).c_str(), name, on, ui.theme->accent)) ui.log_node = on ? kNone : node;
+  }
+}
+
 void draw_violation(const Ui& ui, const sim::Timeline& timeline) {
   const sim::Timeline::Claim* violation = timeline.violation();
   if (violation == nullptr) return;
@@ -106,6 +118,7 @@ void draw_journal(Ui& ui, const Columns& columns, const sim::Timeline& timeline)
   if (!has_labels && ui.table.rows == Table::Rows::all) view.reader.request(*ui.branch());
   Filter filter = filter_for(ui, ui.active);
   filter.contents = view.reader.contents();
+  if (ui.table.rows == Table::Rows::logs && ui.log_node != kNone) filter.nodes = {ui.log_node};
   const Journal::Rows rows = ui.table.rows == Table::Rows::logs ? Journal::Rows::logs : Journal::Rows::all;
   if (ImGui::GetTime() >= ui.found.wait_until && journal.choose(rows, filter)) view.followed["table"] = kNone;
   if (journal.size() == 0) return wrapped(ui.theme->dim, filter.everything() ? "This run has none." : "Find hides all of them.");
@@ -128,11 +141,12 @@ void draw_journal(Ui& ui, const Columns& columns, const sim::Timeline& timeline)
 
 void draw_table(Ui& ui) {
   const sim::Timeline* timeline = ui.timeline();
-  if (timeline == nullptr) return;
+  if (timeline == nullptr || !ui.views[ui.active].index) return;
   if (ui.table.rows == Table::Rows::story && timeline->violation() == nullptr) ui.table.rows = Table::Rows::all;
   const Table::Rows before = ui.table.rows;
   draw_choice_of_rows(ui, *timeline);
   draw_violation(ui, *timeline);
+  if (ui.table.rows == Table::Rows::logs) draw_choice_of_node(ui, *timeline, *ui.views[ui.active].index);
   if (ui.table.rows != before) ui.views[ui.active].followed["table"] = kNone;
   ImGui::BeginChild(ui.table.rows == Table::Rows::story ? "story" : "rows");
   const Columns columns(ui, *timeline);
@@ -142,6 +156,11 @@ void draw_table(Ui& ui) {
     draw_journal(ui, columns, *timeline);
   }
   ImGui::EndChild();
+}
+
+void draw_notes(Ui& ui) {
+  ui.table.rows = Table::Rows::logs;
+  draw_table(ui);
 }
 
 }  // namespace viz

@@ -12,8 +12,8 @@
 #include "imgui.h"
 #include "viz/model/by_hand.hpp"
 #include "viz/model/contents_reader.hpp"
+#include "viz/model/detail/journal.hpp"
 #include "viz/model/door.hpp"
-#include "viz/model/journal.hpp"
 #include "viz/model/scene.hpp"
 #include "viz/panels/input.hpp"
 #include "viz/panels/inquiry.hpp"
@@ -58,10 +58,10 @@ struct View {
   ContentsReader reader{};
   bool wants_subject = false;                   ///< the next subject is followed as soon as the reader has finished
   std::vector<std::string> captions{};          ///< by message, in a short run
+  bool inquiry_skipped = false;                 ///< because of Ui::max_events_to_explain
   std::optional<sim::Timeline::Story> story{};  ///< these two are made when the table needs them
   std::unique_ptr<Journal> journal{};
-  bool lacks_payloads = false;   ///< it is a stored run with only a part of each packet
-  bool inquiry_skipped = false;  ///< because of Ui::max_events_to_explain
+  bool lacks_payloads = false;  ///< it is a stored run with only a part of each packet
 };
 
 /// A saved place in a run.
@@ -174,7 +174,7 @@ struct Ui {
 
   Tab tab = Tab::event;
   std::optional<std::uint32_t> node;  ///< the node whose state is shown; empty: the node of the focused event
-  Table table;
+  std::uint32_t log_node = kNone;     ///< the node whose log the table lists; kNone: all
   bool help = false;
   bool quit = false;
   bool find_typing = false;  ///< in this frame, the search field gets the keyboard
@@ -202,6 +202,7 @@ struct Ui {
   std::map<std::string, ImVec4, std::less<>>* places = nullptr;
   /// The reasons of a failure are not searched for in a run with more events.
   std::size_t max_events_to_explain = SIZE_MAX;
+  Table table;
   /// Gives a name to the item that was drawn last.
   void mark(std::string_view name) const;
 
