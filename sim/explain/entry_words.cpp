@@ -59,6 +59,7 @@ class EntryWriter {
     const std::string_view label = timeline_.label_of(message);
     std::string lead = "its " + (label.empty() ? timeline_.text(message.type) : "packet") + " to " + receiver + " is lost";
     if (message.fate == MessageFate::cut) lead += " (cut off)";
+    if (message.fate == MessageFate::omitted) lead += " (omitted)";
     if (message.fate == MessageFate::corrupt) lead += " (corrupt)";
     if (message.fate == MessageFate::down) lead += label.empty() ? " (" + receiver + " is down)" : " (nobody takes it)";
     return label.empty() ? with_fields(lead, ": ") : lead + ": " + std::string(label);
@@ -81,7 +82,8 @@ class EntryWriter {
     if (max_bytes_ == kWhole) return "log: " + aside.text;
     if (aside.text.starts_with(' ') || aside.text.starts_with('\t')) return "log:   " + std::string(scan::trimmed(aside.text));
     const verdicts::LogLine line = verdicts::read_log_line(aside.text);
-    if (line.message.empty()) return "log: " + aside.text;
+    constexpr std::size_t kMinPrefixBytes = 5;  // less is neither a time nor a level, as in "1 failed"
+    if (line.message.empty() || line.message.size() + kMinPrefixBytes > aside.text.size()) return "log: " + aside.text;
     const bool says_so = scan::contains_any(ascii::to_lower(line.message), {"error", "fatal", "panic", "exception"});
     const bool needs_level = line.level >= verdicts::LogLine::Level::error && !says_so;
     return (needs_level ? "log: error: " : "log: ") + line.message;

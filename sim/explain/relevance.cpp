@@ -11,6 +11,7 @@
 #include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/explain/entry_words.hpp"
+#include "sim/trace/packets.hpp"
 
 namespace sim::story {
 
@@ -90,6 +91,7 @@ class Weigher {
     texts_after_calm_.resize(texts_.size());
     for (std::size_t i = calm_entries_; i < entries_.size(); ++i) texts_after_calm_[facts_[i].text] = true;
     measure_distances();
+    mark_news();
     mark_last_packets();
     mark_ways();
     weigh_logs();
@@ -187,6 +189,14 @@ class Weigher {
     return operations;
   }
 
+  void mark_news() {
+    for (std::size_t i = calm_entries_; i < entries_.size() && calm_entries_ > 0; ++i) {
+      if (entries_[i].kind != EntryKind::message || texts_of_calm_[facts_[i].text]) continue;
+      news_.insert(entries_[i].event);
+      news_.insert(timeline_.event(entries_[i].event).cause);
+    }
+  }
+
   void mark_last_packets() {
     constexpr int kLastPackets = 3;
     int left = kLastPackets;
@@ -276,11 +286,25 @@ class Weigher {
     }
   }
 
+  int points_by_rank(std::uint32_t fault) const {
+    const auto rank = static_cast<std::size_t>(std::ranges::find(scene_.faults, fault) - scene_.faults.begin());
+    return rank < Scene::kMaxSuspects ? 108 - 10 * static_cast<int>(rank)
+                                      : 66 - 3 * static_cast<int>(std::min<std::size_t>(rank, 20));
+  }
+
+  /// It counts as much as the last crash of its node.
+  int points_of_disk_loss(const Entry& entry) const {
+    for (std::size_t fault = timeline_.faults.size(); fault-- > 0;) {
+      const Timeline::Fault& crash = timeline_.faults[fault];
+      if (crash.type() == FaultKind::crash && crash.hits(entry.node) && crash.begin <= entry.at)
+        return points_by_rank(static_cast<std::uint32_t>(fault)) - 4;
+    }
+    return 60 + points_for_nearness(entry.at);
+  }
+
   int points_of_fault(const Entry& entry) const {
     const Timeline::FaultEvent& change = timeline_.fault_events[entry.item];
-    const auto rank = static_cast<std::size_t>(std::ranges::find(scene_.faults, change.fault) - scene_.faults.begin());
-    const int points =
-        rank < Scene::kMaxSuspects ? 108 - 10 * static_cast<int>(rank) : 66 - 3 * static_cast<int>(std::min<std::size_t>(rank, 20));
+    const int points = points_by_rank(change.fault);
     // The line of its beginning says how long it lasts.
     return change.phase == FaultPhase::ends ? points - 26 : points;
   }
@@ -319,6 +343,21 @@ class Weigher {
     return (texts_of_calm_[facts_[i].text] ? 32 : 48) + points_for_nearness(entries_[i].at);
   }
 
+  /// Whether it only opens or closes a connection.
+  bool is_of_connection(const Entry& entry) const {
+    const Timeline::Message* message = message_of(timeline_, entry);
+    return message != nullptr && packets::is_about_connection(timeline_.label_of(*message));
+  }
+
+  /// An answer that no calm run has is news, and so is its request. If operations conflict, all else is background.
+  int points_of_packet(std::size_t i) const {
+    const Entry& entry = entries_[i];
+    const int points = points_for_nearness(entry.at) - 2 * std::min(facts_[i].distance, 10) - (is_of_connection(entry) ? 16 : 0);
+    if (!conflicts().empty()) return 22 + points;
+    const bool is_news = entry.kind == EntryKind::message && news_.contains(entry.event);
+    return 40 + points + (involves_named_node(entry) ? 8 : 0) + (is_news ? 20 : 0);
+  }
+
   /// For a message, a timer or a note.
   int points_of_event(std::size_t i) const {
     const Entry& entry = entries_[i];
@@ -330,11 +369,7 @@ class Weigher {
     if (scene_.is_stall && involves_named_node(entry) && facts.distance < kUnrelated)
       return std::max(78 - 3 * facts.distance, Passage::kMinPoints) + clues - (entry.kind == EntryKind::timer ? 10 : 0);
     if (facts.distance >= kUnrelated) return clues == 0 ? 0 : 30 + clues;
-    if (is_packet) {
-      const bool is_of_failing_node = conflicts().empty() && involves_named_node(entry);
-      return (is_of_failing_node ? 52 : 30) - 3 * std::min(facts.distance, 10) + points_for_nearness(entry.at) + clues -
-             (is_routine(i) ? 8 : 0);
-    }
+    if (is_packet) return points_of_packet(i) + clues;
     const int points = std::max(76 - 2 * facts.distance, Passage::kMinPoints + 3) + clues;
     const Timeline::Message* message = message_of(timeline_, entry);
     const bool is_disturbed = message != nullptr && (message->again || message->late);
@@ -343,13 +378,15 @@ class Weigher {
 
   int points_of_loss(std::size_t i) const {
     const Entry& entry = entries_[i];
+    // Both ends of a connection may close it at once.
+    if (is_of_connection(entry) && timeline_.messages[entry.item].fate == MessageFate::down) return 0;
     if (timeline_.nodes[entry.node].has_packets)
       return (involves_named_node(entry) ? 40 : 26) + points_for_nearness(entry.at) + points_for_clues(i);
     if (facts_[i].distance >= kUnrelated) return 0;
     const MessageFate fate = timeline_.messages[entry.item].fate;
     // The line of a fault explains the others, and shrinking leaves out all that it can.
     int points = (fate == MessageFate::loss || fate == MessageFate::corrupt ? 80 : 62) - 2 * std::min(facts_[i].distance, 12);
-    if (scene_.is_stall && involves_named_node(entry)) points += 16;
+    if (scene_.is_stall) points += involves_named_node(entry) ? 12 : -20;
     return points + points_for_clues(i);
   }
 
@@ -359,7 +396,7 @@ class Weigher {
     if (is_event && decisive_.contains(entry.event)) return Passage::kEssential + 20;
     switch (entry.kind) {
       case EntryKind::fault: return points_of_fault(entry);
-      case EntryKind::disk_loss: return 50 + 2 * points_for_nearness(entry.at) + (involves_named_node(entry) ? 20 : 0);
+      case EntryKind::disk_loss: return points_of_disk_loss(entry);
       case EntryKind::response:
       case EntryKind::invocation: return points_of_operation(i);
       case EntryKind::lost: return points_of_loss(i);
@@ -421,6 +458,10 @@ class Weigher {
       passage.count = static_cast<std::uint32_t>(members.size());
       passage.until = entries_[members.back()].at;
       passage.points = std::max(passage.points, points_of(members.back()));
+      // What arrives again and again in a stall has no effect, which may be the bug.
+      const Entry& first = entries_[passage.first];
+      if (scene_.is_stall && first.kind == EntryKind::message && involves_named_node(first) && !texts_of_calm_[key.second])
+        passage.points += 16;
     }
     std::ranges::sort(all, {}, &Passage::first);
     return all;
@@ -432,6 +473,7 @@ class Weigher {
   std::span<const Entry> entries_;
   const Scene& scene_;
   std::set<std::uint32_t> decisive_;
+  std::set<std::uint32_t> news_;        // the events of messages that nobody has sent before the first fault, and their causes
   std::vector<Facts> facts_;            // by entry
   std::vector<int> log_points_;         // the same
   std::size_t calm_entries_ = 0;        // before the first fault. 0: there is none

@@ -210,7 +210,7 @@ Timeline::Story Teller::tell(const Room& room) const {
       ++misfits;
     } else if (kind != EntryKind::fault) {
       penalties[best->topic] += kind == EntryKind::log ? kRepetitionOfLog : kRepetition;
-      if (is_background && kind != EntryKind::role) said.insert(best->text);
+      if (is_background && kind != EntryKind::role && kind != EntryKind::disk_loss) said.insert(best->text);
     }
     candidates.erase(best);
   }

@@ -78,6 +78,7 @@ class CaptureFile {
     constexpr std::size_t kHeaderBytes = 20;
     constexpr std::uint16_t kDoNotFragment = 0x4000;
     constexpr std::uint8_t kTimeToLive = 64;
+    is_empty_ = false;
     const std::size_t size = segment.text().size();
     const auto number = static_cast<std::uint8_t>(protocol);
     const std::string addresses = Octets().u32(address_of(from)).u32(address_of(to)).text();
@@ -89,6 +90,8 @@ class CaptureFile {
           Octets().u32(0).u64(static_cast<std::uint64_t>(at.ns)).u32(packet.size()).u32(packet.size()).padded(packet));
   }
 
+  bool is_empty() const { return is_empty_; }
+
  private:
   enum class Block : std::uint32_t { interface = 1, name_resolution = 4, packet = 6, section_header = 0x0a0d0d0a };
 
@@ -98,6 +101,7 @@ class CaptureFile {
   }
 
   Writer& out_;
+  bool is_empty_ = true;
 };
 
 /// Turns the messages of a run into packets.
@@ -212,6 +216,7 @@ std::string write_pcap(const Selection& selection, Writer& out) {
   CaptureFile file(timeline, shortened(joined(title_of(selection) + ".", selection.notice), 1'000), out);
   Capturer capturer(timeline, file);
   for (const Timeline::Message* message : arrived) capturer.see(*message);
+  if (file.is_empty()) return joined(selection.notice, "No packet arrives in this part of the run.");
   if (capturer.others() == 0) return selection.notice;
   return joined(selection.notice, "It lacks " + plural(capturer.others(), "packet") + " of Unix sockets or ICMP.");
 }

@@ -56,6 +56,10 @@ Detail stored_detail(const Value& scenario) {
   return name == enum_name(Detail::bytes) ? Detail::bytes : Detail::beginnings;
 }
 
+bool is_about_connection(std::string_view label) {
+  return scan::starts_with_any(label, {"new connection ", "connection "}) || label.ends_with("(FIN)") || label.ends_with("(RST)");
+}
+
 bool is_packet(const Value& value) { return tree::has(value, "from_port") && tree::has(value, "to_port"); }
 
 void reduce(std::string& line, Detail detail) {

@@ -39,6 +39,9 @@ bool is_same_line(std::string_view stored, std::string_view today);
 /// What a message of that type and JSON says: "POST /orders", "end of the connection (FIN)". Empty: it is Faultline's own.
 std::string label_of(std::string_view type, std::string_view value);
 
+/// Whether it is the label of a packet without data, which opens or closes a connection.
+bool is_about_connection(std::string_view label);
+
 bool is_packet(const Value& value);
 
 /// Nothing: the trace does not have all of them.

@@ -56,7 +56,7 @@ grep -q 'name="test_worker_keeps_orders"' r.xml || fail "a test is renamed: $(ca
 grep -q '"label":"GET /orders"' stored || fail "a request has no label"
 grep -q 'amqp://shop:.*@broker/orders' stored || fail "more than the password of a URL is masked"
 ! grep -e 4111-private -e '"bytes"' -e '"label":"[^"]*customer' stored || fail "the bundle has the data of packets"
-says err 'the value of SPELT_PASSWORD'
+says err 'the value of SPELT_PASSWORD, as the'
 
 tested whole --store-packets
 grep -q 4111-private stored || fail "the bundle lacks the data of packets"

@@ -124,7 +124,7 @@ shrunk 0 "$bundle" --keep-nodes --keep-seed --runs 3000 -j 1 --json --out "$scra
 grep -q '"after":{"nodes":5,.*"seed_before":1,"seed_after":1,' "$scratch/out" || fail "nodes or the seed are gone: $(cat "$scratch/out")"
 
 # The bully algorithm does not tolerate loss, so no message may be left out.
-"$SIMULATE" sweep mutants/election-no-answer --stop-after 1 --out "$scratch/bully" >/dev/null || [ $? -eq 1 ]
+"$SIMULATE" sweep mutants/election-no-second-election --stop-after 1 --out "$scratch/bully" >/dev/null || [ $? -eq 1 ]
 shrunk 0 "$scratch"/bully/*.json --runs 3000 --out "$scratch/bully.json"
 "$SIMULATE" export "$scratch/bully.json" --to jsonl >"$scratch/bully.jsonl"
 ! grep '"kind":"drop".*"text":"omitted"' "$scratch/bully.jsonl" || fail "shrinking has lost a message"

@@ -8,7 +8,7 @@ root=${FAULTLINE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
 
 "$SIMULATE" export "$root/labs/two-leaders/1-run.json" --to story >told
 has told '   18 0.1650s cleo from anna: RequestVote term 1'
-has told 'entries \[{term 1}\], commit_index 0, read_round 0'
+has told 'entries [{term 1}], commit_index 0, read_round 0'
 
 "$SIMULATE" export "$root/labs/two-leaders/1-run.json" --to story --most 5 >told
 [ "$(grep -cE '^ *[0-9]+ +[0-9.]+s ' told)" -le 5 ] || fail "--most has no effect: $(cat told)"

@@ -26,7 +26,6 @@ TEST_CASE("a packet of HTTP says its request or its status", "[servers]") {
 TEST_CASE("a packet of Redis says its commands", "[servers]") {
   CHECK(labels("*3\r\n$4\r\nSADD\r\n$7\r\nnumbers\r\n$2\r\n50\r\n") == "SADD numbers 50 | SADD");
   CHECK(labels(":1\r\n", Direction::reply).starts_with("(integer) 1 | "));
-  CHECK(labels("*2\r\n$4\r\nAUTH\r\n$9\r\nswordfish\r\n").find("swordfish") == std::string::npos);
 }
 
 TEST_CASE("a packet of PostgreSQL says its statement or its error", "[servers]") {

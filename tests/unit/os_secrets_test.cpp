@@ -24,6 +24,9 @@ TEST_CASE("a variable has a credential by its form", "[secrets]") {
   CHECK(has(in_variable("DSN", "root:apricot@tcp(db:3306)/app"), "apricot"));
   CHECK(has(in_variable("CONNECTION", "Server=db;Password=apricot"), "apricot"));
   CHECK(has(in_variable("STRIPE", "sk_live_4eC39HqLyjWDarjtT1zdp7dc"), "sk_live_4eC39HqLyjWDarjtT1zdp7dc"));
+  CHECK(has(in_variable("GIT_URL", "https://apricot@git/x.git"), "apricot"));
+  CHECK(has(in_variable("API_KEYS", "apricot,bilberry"), "bilberry"));
+  CHECK(in_variable("GIT_SHA", "6dc60fee9a1b3c5d7e9f0a2b4c6d8e0f1a3b5c7d").empty());
   CHECK(in_variable("API", "http://api:8080/users/@me").empty());
 }
 
@@ -36,4 +39,25 @@ TEST_CASE("a text loses its credentials, and keeps its words", "[secrets]") {
   CHECK(secrets.masked("postgres://me:apricot@db/x?password=plum&ssl=on") == "postgres://me:***@db/x?password=***&ssl=on");
   CHECK(secrets.masked("invalid password: try again") == "invalid password: try again");
   CHECK(secrets.starred("Authorization: Bearer x\r\nHost: a") == "Authorization: ********\r\nHost: a");
+}
+
+TEST_CASE("a credential is found as Python prints it", "[secrets]") {
+  sim::cli::Secrets secrets;
+  secrets.hide("PW", "it's\\\xc3\xa4\"x");
+  CHECK(secrets.masked("'it\\'s\\\\\xc3\xa4\"x' b'it\\'s\\\\\\xc3\\xa4\"x'") == "'${PW}' b'${PW}'");
+}
+
+TEST_CASE("a command of Redis loses its passwords", "[secrets]") {
+  const sim::cli::Secrets secrets;
+  const auto command = [](const Words& words) {
+    std::string text = "*" + std::to_string(words.size()) + "\r\n";
+    for (const std::string& word : words) text += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+    return text;
+  };
+  CHECK(secrets.starred(command({"HELLO", "2", "AUTH", "me", "plum", "SETNAME"})) ==
+        command({"HELLO", "2", "AUTH", "**", "****", "SETNAME"}));
+  CHECK(secrets.starred(command({"auth", "plum"}) + command({"GET", "a"})) == command({"auth", "****"}) + command({"GET", "a"}));
+  CHECK(secrets.starred(command({"CONFIG", "SET", "masterauth", "plum"})) == command({"CONFIG", "SET", "masterauth", "****"}));
+  CHECK(secrets.starred(command({"ACL", "SETUSER", "me", "on", ">plum"})) == command({"ACL", "SETUSER", "me", "on", "*****"}));
+  CHECK(secrets.starred("AUTH plum\r\n") == "AUTH ****\r\n");
 }

@@ -89,6 +89,9 @@ std::optional<Span> password_of_url(std::string_view text, std::size_t at) {
   authority = scan::take_while(authority, [](char c) { return static_cast<unsigned char>(c) > ' ' && c != '"'; });
   const std::size_t colon = authority.find_first_of(":/");
   const std::size_t first_at = authority.find('@');
+  // Without a password, the user of a web address is a token.
+  const bool is_of_web = text.substr(0, at).ends_with("http") || text.substr(0, at).ends_with("https");
+  if (is_of_web && first_at < colon) return Span{.begin = begin, .end = begin + first_at};
   if (first_at == scan::kNowhere || colon > first_at || authority[colon] != ':') return std::nullopt;
   std::string_view after_port = authority.substr(colon + 1);
   const bool has_port = !scan::take_while(after_port, scan::is_digit).empty();
@@ -146,6 +149,38 @@ std::optional<Span> password_of_statement(std::string_view text, std::size_t at)
   const std::string before = ascii::to_lower(text.substr(at - std::min(at, kLookBack), std::min(at, kLookBack)));
   if (!before.ends_with("password ") && !before.ends_with("identified by ")) return std::nullopt;
   return value_from(text, at);
+}
+
+/// An argument of a command of Redis: after AUTH, after a name such as `masterauth`, or a password of ACL SETUSER. `at` is the $ of
+/// its length.
+std::optional<Span> argument_of_redis(std::string_view text, std::size_t at) {
+  constexpr std::size_t kLookBack = 256;
+  constexpr std::string_view kEnd = "\r\n";
+  std::string_view before = text.substr(at - std::min(at, kLookBack), std::min(at, kLookBack));
+  std::string_view rest = text.substr(at + 1);
+  const std::size_t digits = scan::take_while(rest, scan::is_digit).size();
+  if (!before.ends_with(kEnd) || digits == 0 || !rest.starts_with(kEnd)) return std::nullopt;
+  const std::size_t begin = at + 1 + digits + kEnd.size();
+  const Span value{.begin = begin, .end = std::min(text.find(kEnd, begin), text.size())};
+  const auto take_last_line = [&] {
+    before.remove_suffix(std::min(kEnd.size(), before.size()));
+    const std::string_view line = before.substr(before.rfind('\n') + 1);
+    before.remove_suffix(line.size());
+    return ascii::to_lower(line);
+  };
+  const bool is_of_user = text.substr(begin).starts_with(">") && scan::contains(ascii::to_lower(before), "setuser\r\n");
+  const std::string last = take_last_line();
+  const bool follows_argument = take_last_line().starts_with('$');
+  const bool follows_auth = last == "auth" || take_last_line() == "auth";
+  if (follows_argument && (follows_auth || is_of_user || naming_of(last) == Naming::secret)) return value;
+  return std::nullopt;
+}
+
+/// AUTH as an inline command of Redis. `at` is its last letter.
+std::optional<Span> inline_auth(std::string_view text, std::size_t at) {
+  constexpr std::string_view kCommand = "AUTH ";
+  if (at + 2 != kCommand.size() || !text.starts_with(kCommand) || !text.ends_with('\n')) return std::nullopt;
+  return rest_of_line(text, kCommand.size());
 }
 
 /// Each begins with the base64 of `{"`. `at` is its third letter.
@@ -216,6 +251,10 @@ std::optional<Span> marked_at(std::string_view text, std::size_t at) {
   std::optional<Span> span;
   if (text[at] == 'J') {
     span = web_token(text, at);
+  } else if (text[at] == 'H') {
+    span = inline_auth(text, at);
+  } else if (text[at] == '$') {
+    span = argument_of_redis(text, at);
   } else if (text[at] == '\'') {
     span = password_of_statement(text, at);
   } else {
@@ -244,6 +283,7 @@ bool looks_generated(std::string_view token) {
 }
 
 std::vector<std::string> in_secret(std::string_view value) {
+  constexpr std::size_t kMinElementBytes = 6;  // of a list of keys
   std::vector<std::string> found;
   while (!value.empty()) {  // a log is masked line by line
     const std::string_view line = scan::trimmed(scan::take_line(value));
@@ -253,6 +293,11 @@ std::vector<std::string> in_secret(std::string_view value) {
     const std::size_t separator = line.find_first_of(":/ ");
     const bool is_pair = separator != scan::kNowhere && separator == line.find_last_of(":/ ");
     if (is_pair) found.emplace_back(line.substr(separator + 1));
+    for (std::string_view list = scan::contains(line, ",") ? line : ""; !list.empty();) {
+      const std::string_view element = scan::before(list, ",");
+      scan::take(list, element.size() + 1);
+      if (element.size() >= kMinElementBytes) found.emplace_back(scan::trimmed(element));
+    }
   }
   return found;
 }
@@ -261,7 +306,10 @@ std::vector<std::string> in_variable(std::string_view name, std::string_view val
   const bool is_private_key = scan::contains(value, "PRIVATE KEY-----");
   const bool is_path = scan::starts_with_any(value, {"/", "./"}) && !looks_generated(value);
   if (is_private_key || (naming_of(name) != Naming::ordinary && !is_switch(value) && !is_path)) return in_secret(value);
-  return parts_of(value);
+  const std::vector<std::string> words = words_of_name(name);
+  const bool is_identifier =
+      !words.empty() && is_one_of(words.back(), {"id", "uuid", "sha", "commit", "revision", "version", "tag"});
+  return is_identifier && !scan::contains(value, ":") ? std::vector<std::string>() : parts_of(value);
 }
 
 }  // namespace sim::credentials

@@ -15,10 +15,11 @@ struct Span {
 };
 
 /// Whether a form of credential can have this character as its mark. Most of a text needs no further look.
-constexpr bool is_mark(char c) { return c == ':' || c == '=' || c == '\'' || c == 'J'; }
+constexpr bool is_mark(char c) { return c == ':' || c == '=' || c == '\'' || c == 'J' || c == 'H' || c == '$'; }
 
 /// The credential that the mark at `at` belongs to: the password of a URL, the value after `password=` or in a header such as
-/// Authorization, the password of an SQL statement, or a JSON Web Token. It reads only a bounded part of the text before the mark.
+/// Authorization, the password of an SQL statement or a Redis command, or a JSON Web Token. It reads only a bounded part of the
+/// text before the mark.
 std::optional<Span> marked_at(std::string_view text, std::size_t at);
 
 /// Whether it looks like a generated key, and not like a word, a number or a name.

@@ -33,6 +33,17 @@ std::string percent_encoded(std::string_view text) {
   return out;
 }
 
+/// As Python's repr() writes it between single quotes.
+std::string python_spelling(std::string_view text, bool as_bytes) {
+  std::string out;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (c == '\\' || (c == '\'' && scan::contains(text, "\""))) out += '\\';
+    out += as_bytes && byte >= 0x80U ? fmt::format("\\x{:02x}", byte) : std::string(1, c);
+  }
+  return out;
+}
+
 /// The letters of base64 that depend only on the credential, if so many other bytes of their group of three come before it.
 std::string within_base64(const std::string& credential, std::size_t bytes_before) {
   constexpr std::size_t kBitsOfLetter = 6;
@@ -66,7 +77,8 @@ void Secrets::hide(const std::string& name, const std::string& credential) {
   const std::unique_lock lock(mutex_);
   if (credential.size() < kMinMaskBytes || shown_.contains(credential) || !hidden_.emplace(name, credential).second) return;
   const std::string json = Value(credential).to_json();
-  std::set<std::string> spellings{credential, json.substr(1, json.size() - 2), percent_encoded(credential)};
+  std::set<std::string> spellings{credential, json.substr(1, json.size() - 2), percent_encoded(credential),
+                                  python_spelling(credential, false), python_spelling(credential, true)};
   if (credential.size() >= kMinCutPart) {
     for (const std::size_t bytes_before : {0U, 1U, 2U}) spellings.insert(within_base64(credential, bytes_before));
   }

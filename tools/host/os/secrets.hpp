@@ -28,7 +28,7 @@ class Secrets {
   /// It calls `read` once for a source, so all runs of the scenario get the same values.
   Values values_of(const Source& source, const std::function<Values()>& read);
 
-  /// From now on this credential is hidden, also in JSON, in a URL and in base64. One of under 3 bytes is not.
+  /// From now on this credential is hidden, also in JSON, in Python's repr(), in a URL and in base64. One of under 3 bytes is not.
   void hide(const std::string& name, const std::string& credential);
   /// This word is never hidden, even if it is a credential.
   void show(const std::string& word);

@@ -189,8 +189,12 @@ void warn_of_spelt_credentials(const Value& scenario) {
   for (const Value& system : tree::items(scenario, "systems")) {
     for (const Value& entry : tree::items(system, "config/env")) {
       const std::string_view name = scan::before(*entry.text(), "=");
-      const auto is_spelt = [](const std::string& credential) { return !scan::contains(credential, "${"); };
-      if (std::ranges::any_of(credentials::in_variable(name, scan::after(*entry.text(), "=")), is_spelt)) names.emplace(name);
+      std::string spelt;
+      for (std::string_view rest = scan::after(*entry.text(), "="); !rest.empty();) {
+        spelt += scan::take(rest, rest.find("${"));
+        scan::take(rest, scan::before(rest, "}").size() + 1);
+      }
+      if (!credentials::in_variable(name, spelt).empty()) names.emplace(name);
     }
   }
   if (!names.empty())

@@ -29,11 +29,13 @@ void json_into(std::string& out, const Bytes& bytes) {
   if (bytes.connection != 0) out += fmt::format(R"(,"connection":{})", bytes.connection);
   if (!bytes.data.empty()) {
     assert(bytes.secrets);
-    const auto shown = [&](std::string_view text) { return Value(packets::printable(bytes.secrets->masked(text))).to_json(); };
-    const PacketLabel label = label_of_packet(bytes.data, bytes.is_from_opener ? Direction::request : Direction::reply);
+    const auto shown = [](std::string_view text) { return Value(packets::printable(text)).to_json(); };
+    const std::string starred = bytes.secrets->starred(bytes.data);
+    const PacketLabel label = label_of_packet(starred, bytes.is_from_opener ? Direction::request : Direction::reply);
+    // The parts of a label may give a credential away that its bytes do not.
     out += fmt::format(R"(,"size":{},"label":{},"command":{},"data":{},"bytes":"{}")", bytes.data.size(),
                        shown(guest::clipped(bytes.secrets->masked(label.text), kMaxLabelBytes)), shown(label.command),
-                       shown(bytes.data), to_base64(bytes.secrets->starred(bytes.data)));
+                       shown(bytes.secrets->masked(bytes.data)), to_base64(starred));
   }
   out += '}';
 }

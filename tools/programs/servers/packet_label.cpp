@@ -138,11 +138,9 @@ class RespReader {
   std::string_view rest_;
 };
 
-Label redis_request(std::vector<std::string> words) {
+Label redis_request(const std::vector<std::string>& words) {
   const std::string command = words.empty() ? "" : as_keyword(words.front());
   if (command.empty()) return std::nullopt;
-  const auto auth = std::ranges::find(words, "AUTH", as_keyword);
-  if (auth != words.end() && scan::is_one_of(command, {"AUTH", "HELLO", "MIGRATE"})) std::fill(auth + 1, words.end(), "***");
   return PacketLabel{.text = fmt::format("{}", fmt::join(words, " ")), .command = command};
 }
 
