@@ -113,7 +113,8 @@ class EntryLister {
         if (!is_own_timer) add(EntryKind::timer, number, event.node, 0);
       } else {
         const bool follows_fault = event.cause != 0 && timeline_.event(event.cause).kind == RecordKind::fault;
-        if (event.at > Time{} && !follows_fault) add(EntryKind::start, number, event.node, 0);
+        const bool is_violation = timeline_.violation() != nullptr && timeline_.violation()->event == number;
+        if ((event.at > Time{} && !follows_fault) || is_violation) add(EntryKind::start, number, event.node, 0);
       }
     }
   }

@@ -75,9 +75,10 @@ Value FieldWords::without_unused(const Usages& usages, const std::string& path, 
     const auto usage = usages.find(inner);
     const bool is_own_number = path.empty() && (member.integer() != nullptr || member.boolean() != nullptr);
     const bool is_used = usage == usages.end() || usage->second.is_filled || is_own_number || clues_->names_field(key);
-    Value rest = without_unused(usages, inner, member);
+    const bool is_id = path.empty() && key == "id";  // the first one may be all zeros
+    Value rest = is_id ? member : without_unused(usages, inner, member);
     const bool is_emptied = is_struct(member) && !is_struct(rest);
-    if (is_used && !is_emptied && !is_message_id(key)) members.emplace_back(key, std::move(rest));
+    if ((is_used || is_id) && !is_emptied && !is_message_id(key)) members.emplace_back(key, std::move(rest));
   }
   return members;
 }

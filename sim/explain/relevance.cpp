@@ -49,6 +49,7 @@ struct Facts {
   std::uint32_t topic = 0;
   std::vector<std::uint32_t> clues{};
   int distance = kUnrelated;    ///< the number of lines between it and the violation, along causes
+  bool is_bare = false;         ///< a message without fields
   bool is_last_packet = false;  ///< one of the last few of a node that the violation names
   bool is_on_way = false;       ///< it carries a conflicting operation, or its answer
 };
@@ -116,6 +117,7 @@ class Weigher {
         clues = scene_.clues.in_field("", *fields);
         for (const char* id : {"msg_id", "in_reply_to"}) tree::erase(*fields, id);
         text = fields->to_json();
+        facts_[i].is_bare = message != nullptr && tree::members(*fields).empty();
       }
     } else {
       text = message != nullptr ? timeline_.name_of(*message) : words_of(timeline_, entry, {}, words, kMaxTextBytes);
@@ -324,6 +326,11 @@ class Weigher {
     return was_served ? 40 + points_for_nearness(entry.at) : points_of_event(i) - (is_last_word ? 6 : 24);
   }
 
+  bool is_answer_of_server(std::size_t i) const {
+    const Timeline::Node& receiver = timeline_.nodes[entries_[i].node];
+    return facts_[i].is_on_way && receiver.has_packets && receiver.system == "clients";
+  }
+
   /// The lines of an operation say most of what its client sends and gets. The last operation shows the violation.
   int points_on_way(std::size_t i) const {
     const Entry& entry = entries_[i];
@@ -393,7 +400,10 @@ class Weigher {
   int points_of(std::size_t i) const {
     const Entry& entry = entries_[i];
     const bool is_event = entry.kind <= EntryKind::fault;
+    if (entry.kind == EntryKind::message && is_answer_of_server(i)) return points_on_way(i);
     if (is_event && decisive_.contains(entry.event)) return Passage::kEssential + 20;
+    const bool is_heartbeat = scene_.is_stall && facts_[i].is_bare && (is_routine(i) || entry.kind == EntryKind::lost);
+    if (is_heartbeat) return 0;
     switch (entry.kind) {
       case EntryKind::fault: return points_of_fault(entry);
       case EntryKind::disk_loss: return points_of_disk_loss(entry);
@@ -421,9 +431,9 @@ class Weigher {
     const Entry& entry = entries_[i];
     const bool is_operation = entry.kind == EntryKind::response || entry.kind == EntryKind::invocation;
     if (is_operation && std::ranges::count(scene_.conflicts, entry.item) > 0) return true;
-    const bool has_clue_among_many =
-        entry.node != Timeline::kNone && timeline_.nodes[entry.node].has_packets && points_for_clues(i) > 0;
-    return entry.kind == EntryKind::fault || entry.kind == EntryKind::disk_loss || facts_[i].is_on_way || has_clue_among_many ||
+    const bool is_of_server = entry.node != Timeline::kNone && timeline_.nodes[entry.node].has_packets;
+    const bool stands_out = is_of_server && (entry.kind == EntryKind::role || points_for_clues(i) > 0);
+    return entry.kind == EntryKind::fault || entry.kind == EntryKind::disk_loss || facts_[i].is_on_way || stands_out ||
            (decisive_.contains(entry.event) && !is_log_of_program(entry));
   }
 

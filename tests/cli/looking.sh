@@ -148,14 +148,14 @@ says "^decisive   event [0-9,]* at [0-9.]*s: "
 says "^ *\.\.\. [0-9,]* earlier"
 says "^ .* $violator *Vote term [0-9]*, granted true"
 says "from n[0-9], sent at [0-9.]*s in event [0-9,]*"
-says "role candidate -> leader"
+says "role goes from candidate to leader"
 [ "$(grep -c '^ *[0-9,]*  *[0-9.]*s  ' "$scratch/out")" -eq 2 ] || fail "--hops 2 shows $(cat "$scratch/out")"
 looked 0 "$bundle" --follow 1 --hops 5
 says "^ *1  *0.000000s  n1 *starts"
 if grep -q earlier "$scratch/out"; then fail "something is earlier than the first event"; fi
 looked 0 "$bundle" --follow "${crash% *}"
 says "  crash ${crash#* }"
-says "${crash#* }: status up -> down"
+says "${crash#* }: status goes from up to down"
 
 # What cannot be looked at.
 looked 2 "$bundle" --until soon

@@ -132,11 +132,11 @@ TEST_CASE("notes stand in their lanes and in the log, where a click selects thei
   CHECK(std::ranges::count(pilot.ui.views[0].scene.notes, number, &viz::NoteTick::aside) == 1);
 
   pilot.type("6");
-  const std::string line = "log/" + std::to_string(number);
+  pilot.click("table/Logs");
   pilot.click("log/node/n1");
-  CHECK_FALSE(pilot.sees(line));
+  CHECK(pilot.ui.views[0].journal->line(0).node == "n1");
   pilot.click("log/node/n2");
-  pilot.click(line);
+  pilot.click("row/0");
   CHECK(pilot.ui.focus.event() == note->event);
 }
 
@@ -222,7 +222,7 @@ TEST_CASE("a claim's badge goes to where it was violated, and so does V", "[viz]
   CHECK(pilot.ui.focus.event() == violated->event);
 }
 
-TEST_CASE("a broken run begins at its most decisive event once that is known, and W walks through all", "[viz]") {
+TEST_CASE("a broken run stays at its violation once its decisive events are known, and W walks through them", "[viz]") {
   Pilot pilot(viz::test_session(kExplained, 1));
   const sim::Timeline& timeline = *pilot.ui.timeline();
   CHECK(pilot.ui.focus.event() == timeline.violation()->event);
@@ -230,7 +230,7 @@ TEST_CASE("a broken run begins at its most decisive event once that is known, an
   viz::take_reasons(pilot.ui, true);
   pilot.wait();
   REQUIRE(timeline.decisive.size() > 1);
-  CHECK(pilot.ui.focus.event() == timeline.most_decisive()->event);
+  CHECK(pilot.ui.focus.event() == timeline.violation()->event);
   CHECK(pilot.ui.views[0].scene.risk_height > 0);
 
   select(pilot, 1);

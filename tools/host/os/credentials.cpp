@@ -53,8 +53,9 @@ Naming naming_of_word(std::string_view word, std::string_view qualifier) {
   }
   if (word.ends_with("token"))
     return is_one_of(qualifier, {"access", "auth", "api", "refresh", "session", "bearer"}) ? Naming::secret : Naming::suspect;
-  return is_one_of(word, {"pass", "pw", "auth", "salt", "pepper", "pin", "psk", "signature", "sig"}) ? Naming::suspect
-                                                                                                     : Naming::ordinary;
+  return is_one_of(word, {"pass", "pw", "auth", "salt", "pepper", "pin", "psk", "signature", "sig", "cert", "pem"})
+             ? Naming::suspect
+             : Naming::ordinary;
 }
 
 Naming naming_of(std::string_view name) {
