@@ -128,7 +128,7 @@ std::string FieldWords::elements_of(const Value::List& list, std::size_t max_ele
 std::string FieldWords::members_of(const Value& fields, std::size_t max_elements) const {
   std::string text;
   for (const auto& [key, member] : tree::members(fields))
-    text += (text.empty() ? "" : ", ") + key + " " + words_of(member, max_elements);
+    text += (text.empty() ? "" : ", ") + key + (scan::has_letter(key) ? " " : ": ") + words_of(member, max_elements);
   return text;
 }
 

@@ -148,8 +148,8 @@ std::string set_panel(Ui& ui, const ViewOptions& options) {
     return ui.request == 0 ? "--panel request: " + ui.notice : "";
   }
   if (options.panel == "story" && ui.timeline()->violation() == nullptr) return "--panel story: this run violates no claim";
-  if (options.panel == "story" || options.panel == "log") {
-    ui.table.is_open = true;
+  ui.table.is_open = options.panel == "story" || options.panel == "log";
+  if (ui.table.is_open) {
     ui.table.rows = options.panel == "log" ? Table::Rows::all : Table::Rows::story;
     return {};
   }
