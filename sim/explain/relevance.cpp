@@ -6,35 +6,13 @@
 #include <string>
 
 #include "sim/check/log_line.hpp"
-#include "sim/core/parse_json.hpp"
 #include "sim/core/scan.hpp"
-#include "sim/core/tree.hpp"
-#include "sim/core/utf8.hpp"
-#include "sim/explain/entry_words.hpp"
+#include "sim/explain/facts.hpp"
 #include "sim/trace/packets.hpp"
 
 namespace sim::story {
 
 namespace {
-
-/// The distance of what cannot have led to the violation.
-constexpr int kUnrelated = 1'000;
-/// What is said more often is routine, such as a heartbeat.
-constexpr std::uint32_t kOften = 4;
-/// Only so many messages and timers before the violation are read, since their JSON costs more than their simulation.
-constexpr std::size_t kMaxReadEntries = 100'000;
-
-/// With one # for each word that has a digit, so that lines which differ only in numbers and ids are the same.
-std::string without_numbers(std::string_view text) {
-  std::string out;
-  while (!text.empty()) {
-    out += scan::take_while(text, [](char c) { return !scan::is_alnum(c); });
-    const std::string_view word = scan::take_while(text, scan::is_alnum);
-    const bool is_status = word.size() == 3 && out.size() < 2 && scan::is_digit(word.front());  // of HTTP
-    out += scan::has_digit(word) && !is_status ? "#" : word;
-  }
-  return out;
-}
 
 bool is_indented(std::string_view line) { return scan::starts_with_any(line, {" ", "\t"}); }
 
@@ -43,39 +21,14 @@ bool is_frame_of_library(std::string_view line) {
                                    "node:", "java.base/", "/go/pkg/", "<frozen", " in libc.", "^^^"});
 }
 
-/// What is known of an entry before its points are.
-struct Facts {
-  std::uint32_t text = 0;  ///< the same for entries that say the same
-  std::uint32_t topic = 0;
-  std::vector<std::uint32_t> clues{};
-  int distance = kUnrelated;    ///< the number of lines between it and the violation, along causes
-  bool is_bare = false;         ///< a message without fields
-  bool is_last_packet = false;  ///< one of the last few of a node that the violation names
-  bool is_on_way = false;       ///< it carries a conflicting operation, or its answer
-};
-
-class Numbering {
- public:
-  std::uint32_t number_of(std::string text) {
-    const auto [place, is_new] = numbers_.try_emplace(std::move(text), static_cast<std::uint32_t>(counts_.size()));
-    if (is_new) counts_.push_back(0);
-    ++counts_[place->second];
-    return place->second;
-  }
-  std::uint32_t count_of(std::uint32_t number) const { return counts_[number]; }
-  std::size_t size() const { return counts_.size(); }
-
- private:
-  std::map<std::string, std::uint32_t> numbers_;
-  std::vector<std::uint32_t> counts_;
-};
-
 class Weigher {
  public:
   Weigher(const Timeline& timeline, std::span<const Entry> entries, const Scene& scene, std::span<const std::uint32_t> decisive)
-      : timeline_(timeline), entries_(entries), scene_(scene), decisive_(decisive.begin(), decisive.end()), facts_(entries.size()) {
-    const auto first_fault = std::ranges::find(entries, EntryKind::fault, &Entry::kind);
-    calm_entries_ = first_fault == entries.end() ? 0 : static_cast<std::size_t>(first_fault - entries.begin());
+      : timeline_(timeline),
+        entries_(entries),
+        scene_(scene),
+        conflicts_(operations_in_conflict(timeline, scene)),
+        decisive_(decisive.begin(), decisive.end()) {
     if (scene.violation != nullptr && !scene.is_stall) decisive_.insert(scene.violation->event);
     turning_points_ = scene.moments;
     for (const std::uint32_t suspect : scene.suspects()) {
@@ -86,143 +39,12 @@ class Weigher {
   }
 
   std::vector<Passage> weigh(FieldWords& words) {
-    for (std::size_t i = 0; i < entries_.size(); ++i) read(i, words);
-    texts_of_calm_.resize(texts_.size());
-    for (std::size_t i = 0; i < calm_entries_; ++i) texts_of_calm_[facts_[i].text] = true;
-    texts_after_calm_.resize(texts_.size());
-    for (std::size_t i = calm_entries_; i < entries_.size(); ++i) texts_after_calm_[facts_[i].text] = true;
-    measure_distances();
-    mark_news();
-    mark_last_packets();
-    mark_ways();
+    facts_ = facts_of(timeline_, entries_, scene_, decisive_, words);
     weigh_logs();
     return passages();
   }
 
  private:
-  // ---- facts ----
-
-  void read(std::size_t i, FieldWords& words) {
-    const Entry& entry = entries_[i];
-    const Timeline::Message* message = message_of(timeline_, entry);
-    std::string topic = std::to_string(static_cast<int>(entry.kind)) + " " + std::to_string(entry.node);
-    if (message != nullptr) topic += " " + std::to_string(message->from) + " " + std::to_string(message->to);
-    std::string text;
-    std::set<std::string> clues;
-    if (entry.kind == EntryKind::timer || (message != nullptr && timeline_.label_of(*message).empty())) {
-      topic += " " + type_of(timeline_, entry);
-      Result<Value> fields = parse_json(exports::valid(i + kMaxReadEntries < entries_.size() ? "" : fields_of(timeline_, entry)));
-      if (fields) {
-        words.see(type_of(timeline_, entry), *fields);
-        clues = scene_.clues.in_field("", *fields);
-        for (const char* id : {"msg_id", "in_reply_to"}) tree::erase(*fields, id);
-        text = fields->to_json();
-        facts_[i].is_bare = message != nullptr && tree::members(*fields).empty();
-      }
-    } else {
-      text = message != nullptr ? timeline_.name_of(*message) : words_of(timeline_, entry, {}, words, kMaxTextBytes);
-      clues = entry.kind == EntryKind::role ? role_clues(timeline_.roles[entry.item]) : scene_.clues.in_text(text);
-      const bool has_many_forms = entry.node != Timeline::kNone && timeline_.nodes[entry.node].has_packets;
-      if (has_many_forms || entry.kind == EntryKind::role) text = without_numbers(text);
-      if (entry.kind == EntryKind::lost) text.clear();  // TCP sends it again, and all that follows it
-    }
-    if (message != nullptr && message->again) text += " again";
-    facts_[i].text = texts_.number_of(topic + " " + text);
-    facts_[i].topic = topics_.number_of(std::move(topic));
-    for (const std::string& clue : clues) facts_[i].clues.push_back(clues_.number_of(clue));
-  }
-
-  std::set<std::string> role_clues(const Timeline::Role& role) const {
-    const Value epoch(static_cast<std::int64_t>(role.epoch));
-    return scene_.clues.in_field(timeline_.nodes[role.node].epoch, epoch);
-  }
-
-  bool is_routine(std::size_t i) const { return texts_.count_of(facts_[i].text) > kOften; }
-
-  // Backwards from the violation: to the event that has sent a message or set a timer, and to the earlier events of a node. Only
-  // a line that is no routine lengthens the way.
-  void measure_distances() {
-    // A claim about states sees all nodes, also those that its message does not name.
-    constexpr int kOfUnnamedNode = 8;
-    std::vector<int> costs(timeline_.events.size() + 1);
-    for (std::size_t i = 0; i < entries_.size(); ++i) {
-      const bool is_event = entries_[i].kind == EntryKind::message || entries_[i].kind == EntryKind::timer;
-      if (is_event && !is_routine(i)) costs[entries_[i].event] = 1;
-    }
-    std::vector<int> of_event(costs.size(), kUnrelated);
-    for (const std::uint32_t event : decisive_) of_event[event] = 0;
-    for (const Timeline::Operation* operation : conflicts()) {
-      of_event[operation->begin_event] = 0;
-      of_event[operation->end_event] = 0;
-    }
-    std::vector<int> of_node(timeline_.nodes.size(), kUnrelated);
-    for (std::size_t node = 0; node < of_node.size() && conflicts().empty(); ++node)
-      of_node[node] = scene_.is_named[node] ? 0 : kOfUnnamedNode;
-    std::size_t next = entries_.size();
-    for (std::uint32_t number = scene_.last_event; number > 0; --number) {
-      const Timeline::Event& event = timeline_.event(number);
-      int& distance = of_event[number];
-      if (event.node != Timeline::kNone) distance = std::min(distance, of_node[event.node]);
-      for (; next > 0 && entries_[next - 1].event >= number; --next) {
-        const Entry& entry = entries_[next - 1];
-        if (entry.kind == EntryKind::lost) {
-          facts_[next - 1].distance = std::min(of_node[timeline_.messages[entry.item].to], of_node[entry.node] + 1);
-        } else {
-          facts_[next - 1].distance = distance;
-        }
-      }
-      if (event.node == Timeline::kNone || distance >= kUnrelated) continue;
-      of_node[event.node] = distance + costs[number];
-      of_event[event.cause] = std::min(of_event[event.cause], distance + costs[number]);
-    }
-    // What a stalled node asks for in vain has no effect on it, and is half of its story.
-    for (std::size_t i = 0; i < entries_.size() && scene_.is_stall; ++i) {
-      const Timeline::Message* message = message_of(timeline_, entries_[i]);
-      if (message != nullptr && scene_.is_named[message->from])
-        facts_[i].distance = std::min(facts_[i].distance, of_event[message->cause]);
-    }
-  }
-
-  std::vector<const Timeline::Operation*> conflicts() const {
-    std::vector<const Timeline::Operation*> operations;
-    for (const std::uint32_t number : scene_.conflicts) {
-      if (number != Timeline::kNone) operations.push_back(&timeline_.operations[number]);
-    }
-    return operations;
-  }
-
-  void mark_news() {
-    for (std::size_t i = calm_entries_; i < entries_.size() && calm_entries_ > 0; ++i) {
-      if (entries_[i].kind != EntryKind::message || texts_of_calm_[facts_[i].text]) continue;
-      news_.insert(entries_[i].event);
-      news_.insert(timeline_.event(entries_[i].event).cause);
-    }
-  }
-
-  void mark_last_packets() {
-    constexpr int kLastPackets = 3;
-    int left = kLastPackets;
-    for (std::size_t i = entries_.size(); i-- > 0 && left > 0;) {
-      const Entry& entry = entries_[i];
-      facts_[i].is_last_packet =
-          entry.kind == EntryKind::message && timeline_.nodes[entry.node].has_packets && involves_named_node(entry);
-      if (facts_[i].is_last_packet) --left;
-    }
-  }
-
-  void mark_ways() {
-    std::set<std::uint32_t> events;
-    for (const Timeline::Operation* operation : conflicts()) {
-      for (std::uint32_t event = operation->end_event; event > operation->begin_event; event = timeline_.event(event).cause)
-        events.insert(event);
-      for (const std::uint32_t effect : timeline_.effects_of(operation->begin_event)) {
-        if (timeline_.event(effect).kind == RecordKind::deliver) events.insert(effect);
-      }
-    }
-    for (std::size_t i = 0; i < entries_.size(); ++i)
-      facts_[i].is_on_way = entries_[i].kind == EntryKind::message && events.contains(entries_[i].event);
-  }
-
   // ---- points ----
 
   /// A value that is all over the run points at nothing.
@@ -230,8 +52,7 @@ class Weigher {
     constexpr std::uint32_t kRare = 12;
     constexpr std::uint32_t kCommon = 40;
     int points = 0;
-    for (const std::uint32_t clue : facts_[i].clues) {
-      const std::uint32_t count = clues_.count_of(clue);
+    for (const std::uint32_t count : facts_[i].clue_counts) {
       if (count <= kCommon) points += count <= kRare ? 16 : 10;
     }
     return std::min(points, 24);
@@ -245,11 +66,7 @@ class Weigher {
     return nearest <= 6_s ? 8 : 0;
   }
 
-  bool involves_named_node(const Entry& entry) const {
-    const Timeline::Message* message = message_of(timeline_, entry);
-    if (message != nullptr) return scene_.is_named[message->from] || scene_.is_named[message->to];
-    return entry.node != Timeline::kNone && scene_.is_named[entry.node];
-  }
+  bool involves_named_node(const Entry& entry) const { return story::involves_named_node(timeline_, scene_, entry); }
 
   bool is_log_of_program(const Entry& entry) const {
     return entry.kind == EntryKind::log && timeline_.nodes[entry.node].has_packets;
@@ -274,13 +91,13 @@ class Weigher {
       }
       const bool is_error =
           verdicts::report_begun_by(text) != verdicts::CrashReport::none || verdicts::tells_of_error(verdicts::read_log_line(text));
-      const bool is_news = !texts_of_calm_[facts_[i].text] && (calm_entries_ > 0 || !is_routine(i));
+      const bool is_news = !facts_[i].is_said_in_calm && (facts_.front().is_in_calm || !facts_[i].is_routine);
       log_points_[i] = 18 + (is_news ? 20 : 0) + (is_error ? 22 : 0) + (involves_named_node(entry) ? 12 : 0) +
                        points_for_nearness(entry.at) + points_for_clues(i);
       of_error[entry.node] = log_points_[i];
       is_in_library[entry.node] = false;
     }
-    int last_lines = scene_.is_stall || !conflicts().empty() ? 0 : kLastLines;
+    int last_lines = scene_.is_stall || !conflicts_.empty() ? 0 : kLastLines;
     for (std::size_t i = entries_.size(); i-- > 0 && last_lines > 0;) {
       if (!is_log_of_program(entries_[i]) || !involves_named_node(entries_[i]) || log_points_[i] == 0) continue;
       log_points_[i] += 4 * last_lines;
@@ -322,7 +139,7 @@ class Weigher {
     }
     const bool is_stuck = scene_.is_stall && operation.outcome != "ok" && (operation.end_event != 0 || involves_named_node(entry));
     if (is_stuck) return is_last_word ? 70 + points_for_nearness(entry.at) : 0;
-    const bool was_served = scene_.is_stall && is_last_word && is_routine(i);
+    const bool was_served = scene_.is_stall && is_last_word && facts_[i].is_routine;
     return was_served ? 40 + points_for_nearness(entry.at) : points_of_event(i) - (is_last_word ? 6 : 24);
   }
 
@@ -338,16 +155,16 @@ class Weigher {
     if (timeline_.nodes[message.to].system == "clients") return 20;
     const bool is_request = timeline_.nodes[message.from].system == "clients";
     const bool is_of_last =
-        std::ranges::all_of(conflicts(), [&](const auto* operation) { return operation->begin_event < entry.event; });
+        std::ranges::all_of(conflicts_, [&](const auto* operation) { return operation->begin_event < entry.event; });
     return (is_request ? 64 : 76) + (is_of_last && !is_request ? 20 : 0) - std::min(facts_[i].distance, 8);
   }
 
   /// What it has said only before the first fault may be what it forgets afterwards, such as a subscription.
   int points_of_packet_in_stall(std::size_t i) const {
     const bool is_its_own = scene_.is_named[timeline_.messages[entries_[i].item].from];
-    if (is_its_own && i < calm_entries_ && !texts_after_calm_[facts_[i].text]) return 78;
+    if (is_its_own && facts_[i].is_in_calm && !facts_[i].is_said_after_calm) return 78;
     if (facts_[i].is_last_packet) return 74;
-    return (texts_of_calm_[facts_[i].text] ? 32 : 48) + points_for_nearness(entries_[i].at);
+    return (facts_[i].is_said_in_calm ? 32 : 48) + points_for_nearness(entries_[i].at);
   }
 
   /// Whether it only opens or closes a connection.
@@ -356,13 +173,12 @@ class Weigher {
     return message != nullptr && packets::is_about_connection(timeline_.label_of(*message));
   }
 
-  /// An answer that no calm run has is news, and so is its request. If operations conflict, all else is background.
+  /// If operations conflict, all else is background.
   int points_of_packet(std::size_t i) const {
     const Entry& entry = entries_[i];
     const int points = points_for_nearness(entry.at) - 2 * std::min(facts_[i].distance, 10) - (is_of_connection(entry) ? 16 : 0);
-    if (!conflicts().empty()) return 22 + points;
-    const bool is_news = entry.kind == EntryKind::message && news_.contains(entry.event);
-    return 40 + points + (involves_named_node(entry) ? 8 : 0) + (is_news ? 20 : 0);
+    if (!conflicts_.empty()) return 22 + points;
+    return 40 + points + (involves_named_node(entry) ? 8 : 0) + (facts_[i].is_news ? 20 : 0);
   }
 
   /// For a message, a timer or a note.
@@ -373,14 +189,14 @@ class Weigher {
     const bool is_packet = timeline_.nodes[entry.node].has_packets;
     if (facts.is_on_way) return points_on_way(i) + clues;
     if (scene_.is_stall && involves_named_node(entry) && is_packet) return points_of_packet_in_stall(i) + clues;
-    if (scene_.is_stall && involves_named_node(entry) && facts.distance < kUnrelated)
+    if (scene_.is_stall && involves_named_node(entry) && facts.distance < Facts::kUnrelated)
       return std::max(78 - 3 * facts.distance, Passage::kMinPoints) + clues - (entry.kind == EntryKind::timer ? 10 : 0);
-    if (facts.distance >= kUnrelated) return clues == 0 ? 0 : 30 + clues;
+    if (facts.distance >= Facts::kUnrelated) return clues == 0 ? 0 : 30 + clues;
     if (is_packet) return points_of_packet(i) + clues;
     const int points = std::max(76 - 2 * facts.distance, Passage::kMinPoints + 3) + clues;
     const Timeline::Message* message = message_of(timeline_, entry);
     const bool is_disturbed = message != nullptr && (message->again || message->late);
-    return points + (is_disturbed ? 8 : 0) - (is_routine(i) ? 20 : 0) - (entry.kind == EntryKind::timer ? 8 : 0);
+    return points + (is_disturbed ? 8 : 0) - (facts_[i].is_routine ? 20 : 0) - (entry.kind == EntryKind::timer ? 8 : 0);
   }
 
   int points_of_loss(std::size_t i) const {
@@ -389,7 +205,7 @@ class Weigher {
     if (is_of_connection(entry) && timeline_.messages[entry.item].fate == MessageFate::down) return 0;
     if (timeline_.nodes[entry.node].has_packets)
       return (involves_named_node(entry) ? 40 : 26) + points_for_nearness(entry.at) + points_for_clues(i);
-    if (facts_[i].distance >= kUnrelated) return 0;
+    if (facts_[i].distance >= Facts::kUnrelated) return 0;
     const MessageFate fate = timeline_.messages[entry.item].fate;
     // The line of a fault explains the others, and shrinking leaves out all that it can.
     int points = (fate == MessageFate::loss || fate == MessageFate::corrupt ? 80 : 62) - 2 * std::min(facts_[i].distance, 12);
@@ -402,7 +218,7 @@ class Weigher {
     const bool is_event = entry.kind <= EntryKind::fault;
     if (entry.kind == EntryKind::message && is_answer_of_server(i)) return points_on_way(i);
     if (is_event && decisive_.contains(entry.event)) return Passage::kEssential + 20;
-    const bool is_heartbeat = scene_.is_stall && facts_[i].is_bare && (is_routine(i) || entry.kind == EntryKind::lost);
+    const bool is_heartbeat = scene_.is_stall && facts_[i].is_bare && (facts_[i].is_routine || entry.kind == EntryKind::lost);
     if (is_heartbeat) return 0;
     switch (entry.kind) {
       case EntryKind::fault: return points_of_fault(entry);
@@ -413,7 +229,7 @@ class Weigher {
       case EntryKind::role:
         if (decisive_.contains(entry.event)) return Passage::kEssential + 10;
         if (!timeline_.nodes[entry.node].has_packets) return points_of_event(i) + (involves_named_node(entry) ? 6 : 0);
-        return (i < calm_entries_ ? 50 : 70) + points_for_nearness(entry.at);
+        return (facts_[i].is_in_calm ? 50 : 70) + points_for_nearness(entry.at);
       case EntryKind::log:
         if (is_log_of_program(entry)) return log_points_[i];
         return decisive_.contains(entry.event) ? Passage::kEssential : points_of_event(i) + 8;
@@ -470,29 +286,22 @@ class Weigher {
       passage.points = std::max(passage.points, points_of(members.back()));
       // What arrives again and again in a stall has no effect, which may be the bug.
       const Entry& first = entries_[passage.first];
-      if (scene_.is_stall && first.kind == EntryKind::message && involves_named_node(first) && !texts_of_calm_[key.second])
+      if (scene_.is_stall && first.kind == EntryKind::message && involves_named_node(first) &&
+          !facts_[passage.first].is_said_in_calm)
         passage.points += 16;
     }
     std::ranges::sort(all, {}, &Passage::first);
     return all;
   }
 
-  static constexpr std::size_t kMaxTextBytes = 200;
-
   const Timeline& timeline_;
   std::span<const Entry> entries_;
   const Scene& scene_;
+  std::vector<const Timeline::Operation*> conflicts_;
   std::set<std::uint32_t> decisive_;
-  std::set<std::uint32_t> news_;        // the events of messages that nobody has sent before the first fault, and their causes
-  std::vector<Facts> facts_;            // by entry
-  std::vector<int> log_points_;         // the same
-  std::size_t calm_entries_ = 0;        // before the first fault. 0: there is none
-  std::vector<bool> texts_of_calm_;     // by Facts::text
-  std::vector<bool> texts_after_calm_;  // the same
-  std::vector<Time> turning_points_;    // ascending
-  Numbering texts_;
-  Numbering topics_;
-  Numbering clues_;
+  std::vector<Facts> facts_;          // by entry
+  std::vector<int> log_points_;       // the same
+  std::vector<Time> turning_points_;  // ascending
 };
 
 }  // namespace

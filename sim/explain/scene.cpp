@@ -138,4 +138,18 @@ Scene scene_of(const Timeline& timeline, std::span<const Entry> entries) {
   return scene;
 }
 
+std::vector<const Timeline::Operation*> operations_in_conflict(const Timeline& timeline, const Scene& scene) {
+  std::vector<const Timeline::Operation*> operations;
+  for (const std::uint32_t number : scene.conflicts) {
+    if (number != Timeline::kNone) operations.push_back(&timeline.operations[number]);
+  }
+  return operations;
+}
+
+bool involves_named_node(const Timeline& timeline, const Scene& scene, const Entry& entry) {
+  if (const Timeline::Message* message = message_of(timeline, entry))
+    return scene.is_named[message->from] || scene.is_named[message->to];
+  return entry.node != Timeline::kNone && scene.is_named[entry.node];
+}
+
 }  // namespace sim::story

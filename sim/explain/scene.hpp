@@ -34,4 +34,9 @@ const Timeline::Claim* first_violated(const Timeline& timeline);
 
 Scene scene_of(const Timeline& timeline, std::span<const Entry> entries);
 
+std::vector<const Timeline::Operation*> operations_in_conflict(const Timeline& timeline, const Scene& scene);
+
+/// Whether it is at a node that the violation names, or is a message of one.
+bool involves_named_node(const Timeline& timeline, const Scene& scene, const Entry& entry);
+
 }  // namespace sim::story
