@@ -16,6 +16,9 @@ namespace {
 
 bool is_indented(std::string_view line) { return scan::starts_with_any(line, {" ", "\t"}); }
 
+/// As test runners put them between the parts of a report.
+bool is_heading(std::string_view line) { return scan::starts_with_any(line, {"=====", "-----", "_____"}); }
+
 bool is_frame_of_library(std::string_view line) {
   return scan::contains_any(line, {"/usr/lib/", "/usr/share/", "/usr/local/", "site-packages", "node_modules",
                                    "node:", "java.base/", "/go/pkg/", "<frozen", " in libc.", "^^^"});
@@ -83,6 +86,7 @@ class Weigher {
       const Entry& entry = entries_[i];
       if (!is_log_of_program(entry)) continue;
       const std::string& text = timeline_.asides[entry.item].text;
+      if (is_heading(text)) continue;
       if (is_indented(text)) {
         const bool is_frame = scan::has_digit(text) && scan::contains(text, "/");  // otherwise the source of the last frame
         if (is_frame || is_frame_of_library(text)) is_in_library[entry.node] = is_frame_of_library(text);
