@@ -75,7 +75,9 @@ function(faultline_catch_tests name)
   faultline_has_long_case(has_long_case ${sources})
   if(has_long_case)
     catch_discover_tests(${name} ${alike} TEST_SPEC "~[long]" PROPERTIES ${properties} LABELS ${name})
-    catch_discover_tests(${name} ${alike} TEST_SPEC "[long]" PROPERTIES ${properties} LABELS long)
+    math(EXPR long_timeout "3 * ${faultline_timeout}")  # as long scripts have
+    catch_discover_tests(${name} ${alike} TEST_SPEC "[long]" PROPERTIES TIMEOUT ${long_timeout} SKIP_REGULAR_EXPRESSION
+                         ${faultline_skipped_case} LABELS long)
   else()
     catch_discover_tests(${name} ${alike} PROPERTIES ${properties} LABELS ${name})
   endif()
