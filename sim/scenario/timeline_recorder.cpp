@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/check/failure.hpp"
 #include "sim/check/workload.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"

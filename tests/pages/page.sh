@@ -41,9 +41,9 @@ lab() {
 }
 END
 
-# Figures that depend on the machine, in what is shown and in what is printed.
+# Figures and lines of progress that depend on the machine, in what is shown and in what is printed.
 steady() {
-  sed -E -e 's/[0-9.,]+ of wall clock(: [0-9.,]+x)?/TIME/' -e 's/in [0-9.,]+ (s|ms)\>/in TIME/g' -e 's/[0-9.,]+ seeds a second/SPEED/' \
+  sed -E -e '/^still running: /d' -e 's/[0-9.,]+ of wall clock(: [0-9.,]+x)?/TIME/' -e 's/in [0-9.,]+ (s|ms)\>/in TIME/g' -e 's/[0-9.,]+ seeds a second/SPEED/' \
     -e 's/[[:space:]]+$//' "$1"
 }
 

@@ -7,7 +7,7 @@
 namespace sim::cli {
 
 std::string timeline_story(const Timeline& timeline, std::size_t most) {
-  const std::string text = story::text_of(story::Teller(timeline).tell({.rows = most, .is_for_file = true}), story::kAnyWidth);
+  std::string text = story::text_of(story::Teller(timeline).tell({.rows = most, .is_for_file = true}), story::kAnyWidth);
   const Timeline::Claim* violated = story::first_violated(timeline);
   if (violated == nullptr) return text;
   ClaimReport report;
