@@ -43,8 +43,8 @@ END
 
 # Figures and lines of progress that depend on the machine, in what is shown and in what is printed.
 steady() {
-  sed -E -e '/^still running: /d' -e 's/[0-9.,]+ of wall clock(: [0-9.,]+x)?/TIME/' -e 's/in [0-9.,]+ (s|ms)\>/in TIME/g' -e 's/[0-9.,]+ seeds a second/SPEED/' \
-    -e 's/[[:space:]]+$//' "$1"
+  sed -E -e 's/[0-9.,]+ of wall clock(: [0-9.,]+x)?/TIME/' -e 's/in [0-9.,]+ (s|ms)\>/in TIME/g' -e 's/[0-9.,]+ seeds a second/SPEED/' \
+    -e 's/[[:space:]]+$//' -e '/^still running: /d' "$1"
 }
 
 # What is shown comes in pieces, parted by (...). Each must be printed as it is, somewhere behind the one before.
@@ -78,7 +78,7 @@ compare() { # SHOWN PRINTED
 judge_output() { # NUMBER
   [ -n "$update" ] || { compare "$scratch/block" "$scratch/out"; return; }
   compare "$scratch/block" "$scratch/out" >/dev/null && return
-  sed -E 's/[[:space:]]+$//' "$scratch/out" >"$scratch/trimmed"
+  sed -E -e 's/[[:space:]]+$//' -e '/^still running: /d' "$scratch/out" >"$scratch/trimmed"
   awk -f "$here/renew.awk" "$scratch/trimmed" "$scratch/block" "$scratch/printed" "$scratch/shown" >"$scratch/new" &&
     mv "$scratch/new" "$scratch/renewed.$1"
 }
