@@ -28,7 +28,7 @@ exits 1 store run faults.json --seed 2 --set systems.0.mutant=ack-before-sync --
 exits 0 store replay bug.json --until 3s --show n1
 says out last_applied
 exits 0 store shrink bug.json
-says out 'nodes 3 -> 1'
+says out 'has 1 node, not 3'
 exits 1 store replay bug.min.json
 says out 'violation of libraft.linearizable-kv.*confirmed'
 exits 0 store why bug.min.json --events 200000
