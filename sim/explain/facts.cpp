@@ -158,7 +158,7 @@ class FactFinder {
       of_node[event.node] = distance + costs[number];
       of_event[event.cause] = std::min(of_event[event.cause], distance + costs[number]);
     }
-    // What a stalled node asks for in vain has no effect on it, and is half of its story.
+    // The unanswered requests of a stalled node do not affect it, but explain its stall.
     for (std::size_t i = 0; i < entries_.size() && scene_.is_stall; ++i) {
       const Timeline::Message* message = message_of(timeline_, entries_[i]);
       if (message != nullptr && scene_.is_named[message->from])
