@@ -132,11 +132,15 @@ check::Caveats caveats_of(const Scenario& scenario, const Report& report) {
   if (!report.judged()) out.add_not_checked({.what = "everything", .why = "no claim was judged", .asked_for = true});
   const std::size_t faults = left_out(scenario.plan, report.seed, scenario.faults_stop, scenario.node_names).size();
   if (report.spared) out.add_not_checked(spared_messages());
-  if (faults > 0) out.add_not_checked({.what = plural(faults, "fault", Digits::plain), .why = "planned, but left out of this run"});
+  if (faults > 0) out.add_not_checked(faults_left_out(faults));
   const auto runs_with = [&](const std::string& mark) { return std::ranges::count(report.marks, mark, &Mark::name) > 0 ? 1U : 0U; };
   // A fault that missed may be the cause of a violation too, such as an unmet expectation.
   out.add(unmatched_faults(scenario.plan, Time{} + report.virtual_time, 1, runs_with));
   return out;
+}
+
+check::Caveat faults_left_out(std::size_t count) {
+  return {.what = plural(count, "fault", Digits::plain), .why = "planned, but left out of this run"};
 }
 
 void add_faults_without_target(const World& world, check::Caveats& caveats) {

@@ -29,6 +29,9 @@ check::Caveat spared_messages();
 check::Caveats caveats_of(const Scenario& scenario);
 /// The same with those of one run: the claims that it could not judge, and the faults that were left out.
 check::Caveats caveats_of(const Scenario& scenario, const Report& report);
+/// For so many faults that a seed has planned, and that its run leaves out.
+check::Caveat faults_left_out(std::size_t count);
+
 /// The faults that have hit nobody. One may name a node that the run adds, and whether that is there in time can depend on the
 /// seed.
 void add_faults_without_target(const World& world, check::Caveats& caveats);

@@ -156,7 +156,7 @@ check::Caveats test_caveats(const MaelstromResults& results) {
   constexpr std::size_t most_named = 3;
   check::Caveats out = results.report.caveats;
   if (results.left_out.size() <= most_named)  // their number says no more than their names
-    std::erase_if(out.not_checked, [](const check::Caveat& it) { return it.why.starts_with("planned, but left out"); });
+    std::erase(out.not_checked, faults_left_out(results.left_out.size()));
   for (std::size_t i = 0; i < std::min(results.left_out.size(), most_named); ++i) {
     const LeftOut& it = results.left_out[i];
     const std::string what = it.fault == "the nemesis" ? "a further fault at a random time (--nemesis-interval)"
