@@ -19,6 +19,7 @@ dependencies:
   - zstd
   - elfutils
   - libseccomp
+  - libcapstone=5
   - expat
   - yaml
   - libarchive=*=lgpl*  # the other build links a library under the GPL

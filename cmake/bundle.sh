@@ -51,8 +51,8 @@ look_in() {
   for file; do patchelf --force-rpath --set-rpath "$folders" "$file"; done
 }
 
-# These two are opened at run time: libyaml by Faultline, and SDL 3 by the SDL 2 that Dear ImGui links.
-with_needed "$home" libyaml-0.so.2 libSDL3.so.0
+# These are opened at run time: libyaml and Capstone by Faultline, and SDL 3 by the SDL 2 that Dear ImGui links.
+with_needed "$home" libyaml-0.so.2 libcapstone.so.5 libSDL3.so.0
 for file in "$prefix/bin/simulate" "$home"/*.so "$home/faultline-machine"; do
   # shellcheck disable=SC2046 # names of libraries have no spaces
   with_needed "$home" $(patchelf --print-needed "$file")

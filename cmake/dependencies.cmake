@@ -84,12 +84,9 @@ faultline_needs(FAULTLINE_HAS_ZLIB "zlib (zlib1g-dev, zlib-devel)")
 # For the symbols and lines of users' programs.
 faultline_c_library(dw elfutils/libdw.h libdw.so.1 libelf.so.1)
 faultline_needs(FAULTLINE_HAS_DW "libdw of elfutils (libdw-dev, elfutils-devel)")
-# For the filter of traced programs. Only x86-64 traces any.
-set(seccomp "")
-if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-  faultline_c_library(seccomp seccomp.h libseccomp.so.2)
-  faultline_needs(FAULTLINE_HAS_SECCOMP "libseccomp (libseccomp-dev, libseccomp-devel)")
-endif()
+# For the filter of traced programs.
+faultline_c_library(seccomp seccomp.h libseccomp.so.2)
+faultline_needs(FAULTLINE_HAS_SECCOMP "libseccomp (libseccomp-dev, libseccomp-devel)")
 if(FAULTLINE_TESTS)
   # Its CMake file accepts only the same major version.
   find_package(Catch2 QUIET)
@@ -104,7 +101,18 @@ if(CMAKE_THREAD_LIBS_INIT)
   list(APPEND libc_parts pthread rt resolv)
 endif()
 
+# The folder of tools/host/os/processor that is built.
+set(FAULTLINE_PROCESSOR other)
+if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
+  set(FAULTLINE_PROCESSOR ${CMAKE_SYSTEM_PROCESSOR})
+endif()
+set(processor_folder ${PROJECT_SOURCE_DIR}/tools/host/os/processor/${FAULTLINE_PROCESSOR})
+
 # ---- What one tool needs.
+if(FAULTLINE_PROCESSOR STREQUAL "x86_64")
+  faultline_c_library(capstone capstone/capstone.h)  # it is opened at run time
+  faultline_wants(FAULTLINE_HAS_CAPSTONE capstone "real programs have other runs on a machine where cpuid or rdtsc does not trap")
+endif()
 faultline_c_library(protozero protozero/pbf_reader.hpp)
 faultline_wants(FAULTLINE_HAS_PROTOZERO protozero "traces in protobuf are refused")
 faultline_c_library(yaml yaml.h)  # it is opened at run time

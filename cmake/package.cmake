@@ -30,7 +30,13 @@ set(CPACK_INSTALL_CMAKE_PROJECTS ${PROJECT_BINARY_DIR} faultline ALL /)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS libyaml-0-2)  # opened at run time, so shlibdeps does not see it
+# These are opened at run time, so shlibdeps does not see them.
+set(CPACK_DEBIAN_PACKAGE_DEPENDS libyaml-0-2)
+if(FAULTLINE_HAS_CAPSTONE)
+  file(STRINGS ${FAULTLINE_CAPSTONE_HEADERS}/capstone/capstone.h major REGEX "^#define CS_API_MAJOR ")
+  string(REGEX MATCH "[0-9]+" major "${major}")
+  string(APPEND CPACK_DEBIAN_PACKAGE_DEPENDS ", libcapstone${major}")
+endif()
 # For labs, and for programs with their own protocols, whose `view` links the viewer's libraries.
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS
     "g++, cmake, ninja-build, libfmt-dev, nlohmann-json3-dev, libcli11-dev, libzstd-dev, fonts-dejavu-core, \

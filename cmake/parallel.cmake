@@ -35,7 +35,8 @@ endforeach()
 
 # ---- OpenMP. Programs link the runtime in place of libgomp and libtsan.
 faultline_runtime(faultline_omp_runtime faultline-omp tools/parallel/openmp/runtime)
-faultline_arrows(tools/parallel/openmp/runtime sim/core protocols/compute/openmp)
+target_sources(faultline_omp_runtime PRIVATE ${processor_folder}/bare/threads.cpp)
+faultline_arrows(tools/parallel/openmp/runtime sim/core protocols/compute/openmp tools/host/os)  # only processor/bare.hpp
 target_compile_options(faultline_omp_runtime PRIVATE -fvisibility=hidden)
 faultline_optimise(faultline_omp_runtime -O3)
 # A program has its own, instrumented copies of the standard templates. The runtime must not call those.

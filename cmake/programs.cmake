@@ -1,16 +1,18 @@
 # tools/programs: users' programs under a seed.
 
 # ---- The tracer, and the Linux that programs meet.
-faultline_library(tools_programs_ptrace FOLDER tools/programs/ptrace EXCEPTIONS LIBRARIES ${seccomp}
-                  SEES sim/core tools/host/os tools/host/symbols)
-if(seccomp)
-  target_include_directories(tools_programs_ptrace SYSTEM PRIVATE ${FAULTLINE_SECCOMP_HEADERS})
-endif()
+faultline_library(tools_programs_ptrace FOLDER tools/programs/ptrace EXCEPTIONS LIBRARIES ${seccomp} SEES sim/core tools/host/os)
+target_include_directories(tools_programs_ptrace SYSTEM PRIVATE ${FAULTLINE_SECCOMP_HEADERS})
 faultline_library(tools_programs_linux FOLDER tools/programs/linux EXCEPTIONS LIBRARIES fmt::fmt ${libc_parts}
-                  SEES sim/core tools/host/os tools/programs/ptrace)
+                  SEES sim/core tools/host/os tools/host/symbols tools/programs/ptrace)
 set(linux sim/core tools/host/os tools/programs/ptrace tools/programs/linux)
 faultline_library(tools_programs_rootfs FOLDER tools/programs/rootfs EXCEPTIONS SEES ${linux})
-faultline_library(tools_programs_guest FOLDER tools/programs/guest EXCEPTIONS LIBRARIES fmt::fmt SEES ${linux} tools/programs/rootfs)
+set(not_built "")
+if(NOT FAULTLINE_PROCESSOR STREQUAL "x86_64")
+  set(not_built former.cpp)
+endif()
+faultline_library(tools_programs_guest FOLDER tools/programs/guest EXCEPTIONS EXCEPT ${not_built} LIBRARIES fmt::fmt
+                  SEES ${linux} tools/programs/rootfs)
 faultline_arrows(tools/programs/guest sim/check)  # only the headers of remarks
 set(guest tools/programs/ptrace tools/programs/linux tools/programs/rootfs tools/programs/guest)
 list(TRANSFORM guest REPLACE "/" "_" OUTPUT_VARIABLE guest_libraries)
@@ -43,7 +45,7 @@ file(GLOB images CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/tools/programs
 foreach(image IN LISTS images)
   configure_file(tools/programs/compose/${image} lib/faultline/${image} COPYONLY)
 endforeach()
-if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+if(NOT FAULTLINE_PROCESSOR STREQUAL "other")
   faultline_library(tools_programs_servers_machine FOLDER tools/programs/servers/machine EXCEPTIONS EXCEPT init.cpp main.cpp voidstar.cpp
                     LIBRARIES ${dw} ${expat} nlohmann_json::nlohmann_json SEES sim/core tools/host/os tools/host/symbols ${guest})
   target_include_directories(tools_programs_servers_machine SYSTEM PRIVATE ${FAULTLINE_DW_HEADERS})
@@ -61,7 +63,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_dependencies(module_servers faultline-machine)
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES faultline-machine)
   # Users' programs load it, so it depends on no other library.
-  add_library(voidstar MODULE EXCLUDE_FROM_ALL tools/programs/servers/machine/voidstar.cpp)
+  add_library(voidstar MODULE EXCLUDE_FROM_ALL tools/programs/servers/machine/voidstar.cpp ${processor_folder}/bare/system_call.cpp)
   faultline_common(voidstar EXCEPTIONS)
   target_compile_options(voidstar PRIVATE -fno-sanitize=all -fno-stack-protector -fno-exceptions)
   target_link_options(voidstar PRIVATE -fno-sanitize=all -nostdlib)
@@ -69,7 +71,9 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_dependencies(faultline-machine voidstar)
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES voidstar)
   # It runs in users' images, so it is static and has no C library. The project's own flags would need one.
-  add_executable(faultline-init EXCLUDE_FROM_ALL tools/programs/servers/machine/init.cpp)
+  add_executable(faultline-init EXCLUDE_FROM_ALL tools/programs/servers/machine/init.cpp ${processor_folder}/bare/system_call.cpp
+                 ${processor_folder}/bare/start.cpp)
+  target_include_directories(faultline-init PRIVATE ${PROJECT_SOURCE_DIR})
   target_compile_options(faultline-init PRIVATE -fno-sanitize=all -fno-stack-protector -fno-exceptions -fno-builtin -fno-lto)
   target_link_options(faultline-init PRIVATE -fno-sanitize=all -nostdlib -static)
   set_target_properties(faultline-init PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib/faultline SKIP_BUILD_RPATH ON

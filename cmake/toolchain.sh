@@ -6,7 +6,7 @@
 
 needed_packages='g++ cmake ninja-build catch2 libfmt-dev nlohmann-json3-dev libcli11-dev libzstd-dev libdw-dev libseccomp-dev zlib1g-dev'
 # Without one of these the build is slower, or one tool says what it lacks.
-optional_packages='libyaml-dev libprotozero-dev libarchive-dev libssl-dev libexpat1-dev
+optional_packages='libyaml-dev libprotozero-dev libarchive-dev libssl-dev libexpat1-dev libcapstone-dev
   ccache pkg-config libimgui-dev libglfw3-dev libgl-dev libpng-dev libstb-dev fonts-dejavu-core'
 
 toolchain=${FAULTLINE_TOOLCHAIN:-auto}

@@ -19,7 +19,13 @@ function(faultline_command folder)
 endfunction()
 
 # ---- The host: all that `simulate run` needs.
-faultline_room(host/os LIBRARIES ${zstd} ${libc_parts} EXTRA ${generated}/version.cpp SEES sim/core)
+file(GLOB of_processor CONFIGURE_DEPENDS ${processor_folder}/*.cpp)
+set_source_files_properties(${of_processor} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+faultline_room(host/os EXCEPT processor/ LIBRARIES ${zstd} ${libc_parts} EXTRA ${generated}/version.cpp ${of_processor} SEES sim/core)
+if(FAULTLINE_HAS_CAPSTONE)
+  target_include_directories(tools_host_os SYSTEM PRIVATE ${FAULTLINE_CAPSTONE_HEADERS})
+  set_source_files_properties(${processor_folder}/decoder.cpp PROPERTIES COMPILE_DEFINITIONS FAULTLINE_HAS_CAPSTONE)
+endif()
 faultline_arrows(tools/host/os sim/check)  # only the headers of remarks
 add_dependencies(tools_host_os faultline_stamp)
 set_source_files_properties(${generated}/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
@@ -45,7 +51,7 @@ faultline_tool(checkers OBJECTS sim_consistency_other USES host)
 faultline_tool(arrivals OBJECTS tools_host_files_arrivals USES host)
 
 # A module of its own, so that only the commands that read binaries load libdw.
-faultline_room(host/symbols LIBRARIES ${dw} SEES sim/core)
+faultline_room(host/symbols LIBRARIES ${dw} SEES sim/core tools/host/os)
 target_include_directories(tools_host_symbols SYSTEM PRIVATE ${FAULTLINE_DW_HEADERS})
 faultline_tool(symbols OBJECTS tools_host_symbols USES host LIBRARIES ${dw})
 

@@ -31,6 +31,7 @@ requirements:
     - glfw
     - imgui
     - libarchive
+    - libcapstone
     - libgl-devel
     - libgomp
     - libpng
@@ -45,6 +46,7 @@ requirements:
     - cli11
     - nlohmann_json
     - ${{ pin_compatible("imgui", upper_bound="x.x.x") }}
+    - ${{ pin_compatible("libcapstone", upper_bound="x") }}
     - libgomp
     - libseccomp
 

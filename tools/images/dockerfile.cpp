@@ -9,6 +9,7 @@
 
 #include "sim/core/ascii.hpp"
 #include "sim/core/words.hpp"
+#include "tools/host/os/processor/processor.hpp"
 #include "tools/images/failure.hpp"
 
 namespace sim::images {
@@ -198,8 +199,9 @@ void add_sources(const Words& words, const Variables& scope, Stage& stage) {
 }
 
 std::vector<Stage> stages_of(const std::vector<Words>& instructions, const Variables& given) {
-  Variables global{{"TARGETPLATFORM", "linux/amd64"}, {"TARGETOS", "linux"}, {"TARGETARCH", "amd64"},
-                   {"BUILDPLATFORM", "linux/amd64"},  {"BUILDOS", "linux"},  {"BUILDARCH", "amd64"}};
+  const std::string architecture(processor::kIdentity.architecture);
+  Variables global{{"TARGETPLATFORM", "linux/" + architecture}, {"TARGETOS", "linux"}, {"TARGETARCH", architecture},
+                   {"BUILDPLATFORM", "linux/" + architecture},  {"BUILDOS", "linux"},  {"BUILDARCH", architecture}};
   Variables local;
   std::vector<Stage> stages;
   for (Words words : instructions) {

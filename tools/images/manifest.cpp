@@ -11,6 +11,7 @@
 #include "sim/core/parse_json.hpp"
 #include "sim/core/sha256.hpp"
 #include "sim/core/tree.hpp"
+#include "tools/host/os/processor/processor.hpp"
 #include "tools/images/limits.hpp"
 
 namespace sim::images {
@@ -19,7 +20,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr std::string_view kPlatform = "linux/amd64";
+std::string own_platform() { return fmt::format("linux/{}", processor::kIdentity.architecture); }
 
 std::string member_name(const fs::path& path) {
   check_path_length(path.native());
@@ -118,9 +119,9 @@ class ManifestSearch {
           "archive or an OCI layout");
     if (members_.has("manifest.json")) visit({.name = "manifest.json"}, "");
     if (by_variant_.empty() && members_.has("index.json")) visit({.name = "index.json"}, "");
-    if (by_variant_.empty() && !absent_.empty()) fail("the manifest {} is missing; save the image for {}", absent_, kPlatform);
+    if (by_variant_.empty() && !absent_.empty()) fail("the manifest {} is missing; save the image for {}", absent_, own_platform());
     if (by_variant_.empty() && other_platforms_.empty()) fail("it holds no image");
-    if (by_variant_.empty()) fail("it has no image for {}, only for {}", kPlatform, fmt::join(other_platforms_, ", "));
+    if (by_variant_.empty()) fail("it has no image for {}, only for {}", own_platform(), fmt::join(other_platforms_, ", "));
     std::vector<Manifest> manifests;  // of the lowest variant, which runs on the most processors
     for (const auto& [id, manifest] : by_variant_.begin()->second) manifests.push_back(manifest);
     return manifests;
@@ -147,8 +148,8 @@ class ManifestSearch {
 
   bool accept(const std::string& platform) {
     const bool is_artifact = platform == "unknown/unknown" || platform == "?/?";  // such as an attestation
-    if (platform != kPlatform && !is_artifact) other_platforms_.insert(platform);
-    return platform == kPlatform;
+    if (platform != own_platform() && !is_artifact) other_platforms_.insert(platform);
+    return platform == own_platform();
   }
 
   /// The list of `docker save`, an index or a manifest.
@@ -233,7 +234,7 @@ std::vector<Manifest> read_manifests(const Members& members) {
 
 Manifest read_manifest(const Members& members) {
   const std::vector<Manifest> manifests = read_manifests(members);
-  if (manifests.size() > 1) fail("it holds {} images for {}; save only one into a file", manifests.size(), kPlatform);
+  if (manifests.size() > 1) fail("it holds {} images for {}; save only one into a file", manifests.size(), own_platform());
   return manifests.front();
 }
 

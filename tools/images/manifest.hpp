@@ -1,4 +1,4 @@
-// Manifest: finds the image for linux/amd64 in an archive or a folder.
+// Manifest: finds the image for this machine's platform in an archive or a folder.
 #pragma once
 
 #include <map>

@@ -19,6 +19,7 @@
 #include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/heard.hpp"
+#include "tools/host/os/processor/processor.hpp"
 #include "tools/host/os/program_context.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/os/version.hpp"
@@ -50,6 +51,24 @@ std::string versions_text(const Bundle& bundle) {
 
 bool runs_programs(const Scenario& scenario) {
   return std::ranges::any_of(scenario.systems, [](const SystemPlan& system) { return system.protocol->programs != nullptr; });
+}
+
+/// The protocol of a lab starts a program that no scenario names.
+bool may_start_programs(const Scenario& scenario) { return runs_programs(scenario) || !all_allowed_programs().empty(); }
+
+Value host_of(const Scenario& scenario) { return this_host(context_or_default(scenario.program_context)->former_machine); }
+
+/// Programs under the tracer make other system calls on another processor. Those of MPI and OpenMP are not traced.
+std::optional<Error> other_processor(const Bundle& bundle, const Registry& registry) {
+  const std::string name = other_processor_of(bundle.host);
+  const auto is_traced = [&](const Value& system) {
+    const check::SystemInfo* const protocol = registry.find(tree::text(system, "protocol"));
+    return protocol != nullptr && protocol->admit != nullptr;
+  };
+  if (name.empty() || !std::ranges::any_of(tree::items(bundle.scenario, "systems"), is_traced)) return std::nullopt;
+  return Error{"/host/processor", fmt::format("its programs ran on {0}, and this machine has {1}, where they are other files with "
+                                              "other runs. Replay it on {0}, or sweep its scenario here",
+                                              name, processor::kIdentity.name)};
 }
 
 /// What the user can still do with a bundle whose run cannot be repeated.
@@ -117,9 +136,7 @@ class BundleWriter {
     out.emplace_back("scenario", with_needed_arrivals(portable_));
     out.emplace_back("format", Value(kRunFormat));
     if (!built_commit().empty()) out.emplace_back("commit", Value(built_commit()));
-    // The protocol of a lab starts a program that no scenario names.
-    if (runs_programs(scenario_) || has_remark(report.remarks, verdicts::Remark::Kind::missing_trap))
-      out.emplace_back("host", this_host());
+    if (may_start_programs(scenario_)) out.emplace_back("host", host_of(scenario_));
     if (!inputs_.is_nil()) out.emplace_back("inputs", inputs_);
     if (!first_difference.is_nil()) out.emplace_back("first_difference", first_difference);
     if (run) {
@@ -220,6 +237,10 @@ Result<Bundle> read_bundle(const Value& document) {
 
 std::optional<OpenedBundle> load_bundle(const std::string& path, const Bundle& bundle, const Registry& registry,
                                         std::vector<Error>& errors) {
+  if (const std::optional<Error> error = other_processor(bundle, registry)) {
+    errors.push_back(*error);
+    return std::nullopt;
+  }
   Bundle attached = bundle;
   std::vector<Error> missing;
   std::vector<std::string> changes;
@@ -238,6 +259,8 @@ std::optional<OpenedBundle> load_bundle(const std::string& path, const Bundle& b
     loaded.scenario->liveness = LivenessRule::scaled;
     tree::put(loaded.scenario->source, "liveness", "scaled");
   }
+  if (may_start_programs(*loaded.scenario))
+    context_or_default(loaded.scenario->program_context)->former_machine = former_machine_of(bundle.host, !bundle.patient);
   Decisions decisions;
   if (!bundle.decisions.is_nil()) {
     auto read = read_decisions(bundle.decisions, *loaded.scenario, "/decisions");
@@ -281,7 +304,8 @@ bool confirmed(const OpenedBundle& opened, const World& today) {
   if (is_same) return true;
   const bool insists = !bundle.digest.empty();
   const bool has_programs = runs_programs(opened.scenario);
-  std::vector<std::string> changes = has_programs ? changes_of_host(bundle.host, this_host()) : std::vector<std::string>{};
+  std::vector<std::string> changes =
+      has_programs ? changes_of_host(bundle.host, host_of(opened.scenario)) : std::vector<std::string>{};
   const auto has_variables = [](const Value& system) { return tree::has(system, "config/variables"); };
   if (has_programs && std::ranges::any_of(tree::items(bundle.scenario, "systems"), has_variables))
     changes.emplace_back("a variable may have another value now: the bundle has only their names");

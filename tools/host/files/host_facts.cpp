@@ -10,13 +10,16 @@
 
 #include "sim/core/tree.hpp"
 #include "tools/host/os/cpu_traps.hpp"
+#include "tools/host/os/processor/processor.hpp"
 
 namespace sim::cli {
 
 namespace {
 
 /// Raise it with each release in which a corrected system call can change a run.
-constexpr std::int64_t kRevisionOfCalls = 2;
+constexpr std::int64_t kRevisionOfCalls = 3;
+/// The last one in which programs see the real processor.
+constexpr std::int64_t kRevisionOfFormerMachines = 2;
 /// No node may open more, so a higher limit makes no difference.
 constexpr rlim_t kMaxOpenFiles = 16384;
 
@@ -27,10 +30,10 @@ struct Fact {
 };
 
 constexpr std::array<Fact, 7> kFacts{{
-    {"cpu", "the CPU", "programs choose their code by its features"},
-    {"cpuid_traps", "whether cpuid traps", "where it does not, programs find rdrand, which no seed controls"},
-    {"rdtsc_traps", "whether rdtsc traps", "where it does not, programs read the real time"},
-    {"breakpoints_trap", "whether breakpoints trap", "where they do not, a thread that spins never gives way"},
+    {"cpu", "the CPU", "rdrand, approximate results and the size of a signal's frame depend on it"},
+    {"cpu_suffices", "whether the CPU has all features of the simulated one", "programs choose their code by them"},
+    {"cpuid_traps", "whether cpuid traps", "where it does not, code that is made at run time sees the real processor"},
+    {"rdtsc_traps", "whether the counter traps", "where it does not, code that is made at run time reads the real time"},
     {"single_steps_trap", "whether single steps trap", "where they do not, no thread is preempted between calls"},
     {"kernel", "the kernel", "it carries out the system calls that are not simulated"},
     {"open_files", "the hard limit of open files", "a node cannot open more"},
@@ -47,19 +50,35 @@ std::string cpu_info(std::string_view key) {
 
 }  // namespace
 
-Value this_host() {
+Value this_host(const std::optional<FormerMachine>& former) {
   utsname system{};
   uname(&system);
   rlimit files{};
   getrlimit(RLIMIT_NOFILE, &files);
-  return Value::Map{{"calls", kRevisionOfCalls},
+  return Value::Map{{"calls", former ? kRevisionOfFormerMachines : kRevisionOfCalls},
+                    {"processor", std::string(processor::kIdentity.name)},
                     {"cpu", cpu_info("model name")},
-                    {"cpuid_traps", cpu_traps().cpuid},
-                    {"rdtsc_traps", cpu_traps().rdtsc},
+                    {"cpu_suffices", processor::has_simulated_features()},
+                    {"cpuid_traps", former ? former->trapped_cpuid : cpu_traps().cpuid},
+                    {"rdtsc_traps", former ? former->trapped_counter : cpu_traps().counter},
                     {"breakpoints_trap", cpu_traps().breakpoint},
                     {"single_steps_trap", cpu_traps().single_step},
                     {"kernel", std::string(system.release)},
                     {"open_files", static_cast<std::int64_t>(std::min(files.rlim_max, kMaxOpenFiles))}};
+}
+
+// What a bundle does not say is taken to be as here. No machine is known that traps cpuid and not the counter.
+std::optional<FormerMachine> former_machine_of(const Value& stored, bool is_released) {
+  const std::int64_t* const revision = tree::at(stored, "calls").integer();
+  if (revision == nullptr ? !is_released : *revision > kRevisionOfFormerMachines) return std::nullopt;
+  const bool trapped_cpuid = tree::flag(stored, "cpuid_traps", cpu_traps().cpuid);
+  return FormerMachine{.trapped_cpuid = trapped_cpuid,
+                       .trapped_counter = tree::flag(stored, "rdtsc_traps", trapped_cpuid || cpu_traps().counter)};
+}
+
+std::string other_processor_of(const Value& stored) {
+  std::string name = tree::text(stored, "processor", "x86-64");  // the releases have traced programs on no other
+  return name == processor::kIdentity.name ? "" : name;
 }
 
 std::vector<std::string> changes_of_host(const Value& stored, const Value& current) {
@@ -74,11 +93,7 @@ std::vector<std::string> changes_of_host(const Value& stored, const Value& curre
     if (!then.is_nil() && then != now)
       out.push_back(fmt::format("{} differs: {} then, {} now; {}", fact.name, then.to_json(), now.to_json(), fact.effect));
   }
-  const auto traps = [](const Value& host) { return tree::flag(host, "cpuid_traps"); };
-  if (!traps(stored) && !traps(current))
-    out.emplace_back("cpuid does not trap on this machine, so a program may use rdrand, which no seed controls");
-  if (!tree::flag(current, "rdtsc_traps", true) && !tree::flag(stored, "rdtsc_traps"))
-    out.emplace_back("rdtsc does not trap on this machine, so a program may read the real time");
+  for (const std::string& assumption : missing_cpu_traps()) out.push_back("this run has assumed that " + assumption);
   return out;
 }
 

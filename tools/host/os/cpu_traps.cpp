@@ -1,18 +1,16 @@
 #include "tools/host/os/cpu_traps.hpp"
 
-#ifdef __x86_64__
-
-#include <asm/prctl.h>
+#include <fmt/format.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
-#include <sys/user.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <csignal>
-#include <cstddef>
+
+#include "tools/host/os/processor/processor.hpp"
 
 namespace sim::cli {
 
@@ -20,12 +18,11 @@ namespace {
 
 // What the child does. It is a copy of a process with threads, so it makes only system calls.
 void read_counter() {
-  if (syscall(SYS_prctl, long{PR_SET_TSC}, long{PR_TSC_SIGSEGV}) == 0) asm volatile("rdtsc" ::: "rax", "rdx");
+  if (syscall(SYS_prctl, long{PR_SET_TSC}, long{PR_TSC_SIGSEGV}) == 0) processor::try_query(processor::Query::counter);
 }
 
 void ask_processor() {
-  unsigned leaf = 0;
-  if (syscall(SYS_arch_prctl, long{ARCH_SET_CPUID}, 0L) == 0) asm volatile("cpuid" : "+a"(leaf)::"rbx", "rcx", "rdx");
+  if (processor::trap_cpuid(true)) processor::try_query(processor::Query::cpuid);
 }
 
 __attribute__((noinline)) void reach_breakpoint() { asm volatile(""); }
@@ -46,10 +43,7 @@ class TrialChild {
   }
 
   void set_breakpoint(void (*function)()) const {
-    constexpr std::size_t kControlRegister = 7;
-    if (!is_stopped_) return;
-    ptrace(PTRACE_POKEUSER, pid_, offsetof(user, u_debugreg), function);
-    ptrace(PTRACE_POKEUSER, pid_, offsetof(user, u_debugreg) + kControlRegister * sizeof(long), 1L);
+    if (is_stopped_) processor::set_hardware_breakpoints(pid_, {reinterpret_cast<std::uintptr_t>(function)});
   }
 
   /// Resumes it in that way.
@@ -90,40 +84,40 @@ bool breakpoint_traps() {
   return child.stops_with(SIGTRAP);
 }
 
+CpuTraps tried_traps() {
+  if (!processor::kIdentity.is_traced) return {};
+  const CpuTraps traps{.counter = TrialChild(read_counter).stops_with(SIGSEGV),
+                       .cpuid = TrialChild(ask_processor).stops_with(SIGSEGV),
+                       .breakpoint = breakpoint_traps(),
+                       .single_step = TrialChild(reach_breakpoint).stops_with(SIGTRAP, PTRACE_SINGLESTEP)};
+  if (traps.lets_queries_pass()) processor::has_decoder();  // a machine has other files later
+  return traps;
+}
+
+std::string assumption_about(std::string_view instruction) {
+  if (processor::has_decoder())
+    return fmt::format("no code that is made at run time, as by a JVM, uses {}, which does not trap on this machine", instruction);
+  return fmt::format("no program uses {}, which does not trap on this machine. With libcapstone, Faultline would replace it",
+                     instruction);
+}
+
 }  // namespace
 
+bool CpuTraps::lets_queries_pass() const { return !counter || (processor::kIdentity.has_cpuid && !cpuid); }
+
 const CpuTraps& cpu_traps() {
-  static const CpuTraps traps{.rdtsc = TrialChild(read_counter).stops_with(SIGSEGV),
-                              .cpuid = TrialChild(ask_processor).stops_with(SIGSEGV),
-                              .breakpoint = breakpoint_traps(),
-                              .single_step = TrialChild(reach_breakpoint).stops_with(SIGTRAP, PTRACE_SINGLESTEP)};
+  static const CpuTraps traps = tried_traps();
   return traps;
 }
 
 std::vector<std::string> missing_cpu_traps() {
+  if (!processor::kIdentity.is_traced) return {};  // a run says that by itself
   const CpuTraps& traps = cpu_traps();
   std::vector<std::string> out;
-  if (!traps.rdtsc) out.emplace_back("no program uses rdtsc, which does not trap on this machine");
-  if (!traps.cpuid) out.emplace_back("no program uses rdrand, since cpuid does not trap on this machine");
-  if (!traps.breakpoint) out.emplace_back("no thread spins, since breakpoints do not trap on this machine");
+  if (!traps.counter) out.push_back(assumption_about(processor::kIdentity.counter));
+  if (processor::kIdentity.has_cpuid && !traps.cpuid) out.push_back(assumption_about("cpuid"));
   if (!traps.single_step) out.emplace_back("no thread spins, since single steps do not trap on this machine");
   return out;
 }
 
 }  // namespace sim::cli
-
-#else
-
-namespace sim::cli {
-
-const CpuTraps& cpu_traps() {
-  static const CpuTraps none;
-  return none;
-}
-
-// Nothing is traced here, which a run says by itself.
-std::vector<std::string> missing_cpu_traps() { return {}; }
-
-}  // namespace sim::cli
-
-#endif

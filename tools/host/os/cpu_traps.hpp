@@ -8,17 +8,17 @@
 namespace sim::cli {
 
 struct CpuTraps {
-  bool rdtsc = false;
+  bool counter = false;
   bool cpuid = false;
   bool breakpoint = false;  ///< by a debug register
   bool single_step = false;
 
-  /// Whether a thread that spins can be told from one that computes.
-  bool find_spins() const { return breakpoint && single_step; }
+  /// Whether the code of programs must be searched for instructions that do not trap.
+  bool lets_queries_pass() const;
 };
 
 /// The first call tries each trap in a child process. Make it before a guest starts: for a moment, the child holds every
-/// descriptor. Without ptrace, no trap works.
+/// descriptor. It also loads the decoder, if that is needed. Without ptrace, no trap works.
 const CpuTraps& cpu_traps();
 
 /// For each trap that does not work here, a sentence with what a run then assumes.

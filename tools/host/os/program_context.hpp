@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sim/check/remark.hpp"
+#include "tools/host/os/detail/former_machine.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/secrets.hpp"
 
@@ -52,6 +53,7 @@ struct ProgramContext {
   std::function<void(const verdicts::Remark&)> listener{};
   std::shared_ptr<cli::Secrets> secrets = std::make_shared<cli::Secrets>();
   std::shared_ptr<cli::InternedStrings> roles = std::make_shared<cli::InternedStrings>();
+  std::optional<cli::FormerMachine> former_machine{};  ///< of the bundle that has the scenario
 
   /// Whether it may run: by an allowed path, or by another path of the same file.
   bool allows(const std::string& program) const;

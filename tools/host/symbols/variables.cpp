@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 
+#include "tools/host/os/processor/processor.hpp"
 #include "tools/host/symbols/functions.hpp"
 
 namespace sim::cli {
@@ -38,14 +39,14 @@ const char* name_if_larger(Dwarf_Die& entry, std::uint64_t offset) {
 
 /// The offset of the byte from the beginning of a variable, if that lies in the frame.
 std::optional<std::uint64_t> offset_in(Dwarf_Die& variable, const FrameByte& byte) {
-  constexpr unsigned kStackPointer = DW_OP_breg7;  // of x86-64, for a frame that is aligned
+  const unsigned stack_pointer = DW_OP_breg0 + processor::kIdentity.dwarf_stack_pointer;  // for a frame that is aligned
   Dwarf_Attribute attribute;
   Dwarf_Op* steps = nullptr;
   std::size_t count = 0;
   if (dwarf_attr(&variable, DW_AT_location, &attribute) == nullptr) return std::nullopt;
   if (dwarf_getlocation_addr(&attribute, byte.call, &steps, &count, 1) != 1 || count != 1) return std::nullopt;
   if (steps->atom == DW_OP_fbreg) return 0 - byte.below_top - steps->number;
-  if (steps->atom == kStackPointer) return byte.above_bottom - steps->number;
+  if (steps->atom == stack_pointer) return byte.above_bottom - steps->number;
   return std::nullopt;
 }
 

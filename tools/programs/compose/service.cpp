@@ -4,12 +4,19 @@
 #include <algorithm>
 
 #include "sim/core/tree.hpp"
+#include "tools/host/os/processor/processor.hpp"
 #include "tools/programs/compose/docker_settings.hpp"
 #include "tools/programs/compose/environment.hpp"
 
 namespace sim::servers::compose {
 
 namespace {
+
+bool is_own_platform(std::string_view platform) {
+  if (platform.starts_with("linux/")) platform.remove_prefix(std::string_view("linux/").size());
+  if (platform == "arm64/v8") platform = "arm64";  // its lowest variant
+  return platform == "linux" || platform == processor::kIdentity.architecture || platform == processor::kIdentity.machine;
+}
 
 using manifests::compose::Draft;
 using manifests::compose::Field;
@@ -110,8 +117,7 @@ void note_unsimulated(const Field& fields, const std::set<std::string>& also_rea
   for (const std::string& key : fields["deploy"].keys()) {
     if (key != "replicas" && key != "restart_policy") service.unsimulated.insert("deploy." + key);
   }
-  static const std::set<std::string> kPlatforms{"linux", "linux/amd64", "linux/x86_64", "amd64"};
-  if (!kPlatforms.contains(fields["platform"].text().value_or("linux"))) service.unsimulated.insert("platform");
+  if (!is_own_platform(fields["platform"].text().value_or("linux"))) service.unsimulated.insert("platform");
   static const std::set<std::string> kPolicies{"missing", "if_not_present", "never", "build"};
   if (!kPolicies.contains(fields["pull_policy"].text().value_or("missing"))) service.unsimulated.insert("pull_policy");
 }

@@ -1,5 +1,4 @@
-#ifdef __x86_64__
-
+// The build has this file only for x86-64, whose registers the releases have in their interface.
 #include "tools/programs/guest/former.hpp"
 
 #include <sys/ptrace.h>
@@ -17,6 +16,9 @@ namespace sim::guest {
 
 namespace {
 
+constexpr std::array kArgumentRegisters{&user_regs_struct::rdi, &user_regs_struct::rsi, &user_regs_struct::rdx,
+                                        &user_regs_struct::r10, &user_regs_struct::r8,  &user_regs_struct::r9};
+
 kernel::Ptr<char> at_address(long address) { return {static_cast<std::uint64_t>(address)}; }
 
 OwnFiles::Caller caller_of(const Thread& t) { return {t.process->pid, t.tid, t.process->own_folder}; }
@@ -25,9 +27,9 @@ OwnFiles::Caller caller_of(const Thread& t) { return {t.process->pid, t.tid, t.p
 
 Fd Process::copy_of(long fd) const { return Fd(syscall(SYS_pidfd_getfd, handle.get(), fd, 0)); }
 
-long Thread::argument(std::size_t n) const { return static_cast<long>(regs.*kernel::kArgumentRegisters.at(n)); }
+long Thread::argument(std::size_t n) const { return static_cast<long>(regs.*kArgumentRegisters.at(n)); }
 
-void Thread::set_argument(std::size_t n, long value) { regs.*kernel::kArgumentRegisters.at(n) = static_cast<std::uint64_t>(value); }
+void Thread::set_argument(std::size_t n, long value) { regs.*kArgumentRegisters.at(n) = static_cast<std::uint64_t>(value); }
 
 void Thread::load_registers() { ptrace(PTRACE_GETREGS, tid, nullptr, &regs); }
 
@@ -95,5 +97,3 @@ bool any_ready(std::vector<pollfd>& files) {
 }
 
 }  // namespace sim::guest
-
-#endif

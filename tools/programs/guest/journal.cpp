@@ -213,6 +213,7 @@ Step Journal::step(Moment now, std::string input) {
   // Only the memo must tell the kinds of files and of time apart. The journal's digest has the results, and stays if they do.
   Digest variant = d;
   variant.add(std::uint64_t{origin_->command.own_files}, std::uint64_t{origin_->command.real_time});
+  variant.add(std::string_view(wire::encode(context.former_machine)));
   const std::uint64_t key = variant.value();
   auto next = std::make_shared<Head>();
   Step out;

@@ -262,7 +262,8 @@ struct StepRequest {
   std::vector<kernel::SpinHint> spins{};  ///< only in the first
   std::string orders{};                   ///< one after the other, as wire.hpp writes them
   bool logs_calls = false;
-  SIM_DESCRIBE(StepRequest, steady, wall, core, spins, orders, logs_calls)
+  std::optional<cli::FormerMachine> former{};
+  SIM_DESCRIBE(StepRequest, steady, wall, core, spins, orders, logs_calls, former)
 };
 
 }  // namespace sim::guest

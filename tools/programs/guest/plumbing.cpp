@@ -87,13 +87,6 @@ std::string clipped(std::string_view text, std::size_t max_bytes) {
   return std::string(text.substr(0, max_bytes)) + "...";
 }
 
-#ifndef __x86_64__
-std::unique_ptr<Guest> start_traced(const Command&, std::uint64_t, std::string& why_not) {
-  why_not = "programs are traced only on x86-64";
-  return nullptr;
-}
-#endif
-
 std::unique_ptr<Guest> start(const Command& command, std::uint64_t seed) {
   static std::once_flag once;
   std::call_once(once, prepare_this_process);

@@ -1,10 +1,10 @@
-#ifdef __x86_64__
-
 #include "tools/programs/guest/traced.hpp"
 
 #include <atomic>
 #include <system_error>
 
+#include "tools/host/os/processor/processor.hpp"
+#include "tools/host/os/program_context.hpp"
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/guest/start_cost.hpp"
 #include "tools/programs/rootfs/own_file_system.hpp"
@@ -29,7 +29,8 @@ kernel::Settings settings_of(const Command& command, std::uint64_t seed) {
           .cpu_seconds = command.cpu_seconds,
           .call_takes = command.call_takes,
           .preemption = {command.preemption},
-          .logs_calls = command.logs_calls};
+          .logs_calls = command.logs_calls,
+          .former = cli::context_or_default(command.context)->former_machine};
 }
 
 }  // namespace
@@ -141,6 +142,10 @@ Step Traced::step(Moment now, std::string_view input) {
 bool Traced::belongs_to_this_thread() const { return owner_ == number_of_this_thread(); }
 
 std::unique_ptr<Guest> start_traced(const Command& command, std::uint64_t seed, std::string& why_not) {
+  if (!processor::kIdentity.is_traced) {
+    why_not = "programs are traced only on x86-64 and arm64";
+    return nullptr;
+  }
   auto guest = std::make_unique<Traced>(command, seed);
   why_not = guest->launch(command);
   if (!why_not.empty()) return nullptr;
@@ -148,5 +153,3 @@ std::unique_ptr<Guest> start_traced(const Command& command, std::uint64_t seed, 
 }
 
 }  // namespace sim::guest
-
-#endif

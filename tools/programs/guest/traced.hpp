@@ -1,4 +1,4 @@
-// Traced: a guest that follows its seed. Only for x86-64.
+// Traced: a guest that follows its seed.
 //
 // It is a program in a Kernel of its own (linux/kernel.hpp), with lines on its standard streams. With Command::preemption or
 // call_takes, it stops at all calls but those that manage memory. Before any of them a thread may lose the processor, also for some

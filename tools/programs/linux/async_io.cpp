@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/async_io.hpp"
 #include "tools/programs/linux/host.hpp"
 
@@ -69,5 +67,3 @@ void AsyncIo::submit(Call& call, const std::shared_ptr<Context>& context, Ptr<io
 }
 
 }  // namespace sim::kernel
-
-#endif

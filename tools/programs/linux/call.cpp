@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/call.hpp"
 
 #include <sys/syscall.h>
@@ -57,5 +55,3 @@ Turn finish(Thread& thread, const Outcome& outcome) {
 long result_or_errno(long result) { return result < 0 ? -errno : result; }
 
 }  // namespace sim::kernel
-
-#endif

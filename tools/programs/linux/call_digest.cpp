@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/call_digest.hpp"
 
 #include <sys/socket.h>
@@ -48,7 +46,7 @@ CallDigest digest_of_call(const Thread& thread, std::int64_t now) {
   digest.add(static_cast<std::uint64_t>(now));
   digest.add(thread.number);
   digest.add(static_cast<std::uint64_t>(thread.request().number));
-  digest.add(std::uint64_t{thread.registers().rip});
+  digest.add(thread.registers().pc());
   digest.add(std::string_view(bytes_written_by(thread)));
   if (thread.request().number == SYS_exit_group) digest.add(thread.request().arguments[0]);
   return {.program = executable_of(thread), .digest = digest.value()};
@@ -59,5 +57,3 @@ CallDigest digest_of_effect(const Thread& thread, std::int64_t effect) {
 }
 
 }  // namespace sim::kernel
-
-#endif

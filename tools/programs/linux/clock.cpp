@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/clock.hpp"
 
 #include <algorithm>
@@ -99,5 +97,3 @@ std::int64_t Clock::left(Deadline deadline) const {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/descriptors.hpp"
 #include "tools/programs/ptrace/linux_abi.hpp"
 
@@ -141,7 +139,7 @@ void Descriptors::forget(const Process& process) {
 
 // Those numbers are forgotten for all processes, because some may share a table.
 void Descriptors::before_closing(const Request& request) {
-  const bool duplicates = request.number == SYS_dup2 || request.number == SYS_dup3;
+  const bool duplicates = request.number != SYS_close && request.number != SYS_close_range;
   const auto first = static_cast<unsigned>(request.arguments[duplicates ? 1 : 0]);
   const auto last = request.number == SYS_close_range ? static_cast<unsigned>(request.arguments[1]) : first;
   if (first <= last) kept_.erase(kept_.lower_bound({first, 0}), kept_.upper_bound({last, LONG_MAX}));
@@ -188,5 +186,3 @@ bool Descriptors::poll(std::span<pollfd> files) {
 }
 
 }  // namespace sim::kernel
-
-#endif

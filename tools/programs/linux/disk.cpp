@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/disk.hpp"
 
 #include <unistd.h>
@@ -174,5 +172,3 @@ void Disk::lose_power(std::int64_t when) {
 }
 
 }  // namespace sim::kernel
-
-#endif

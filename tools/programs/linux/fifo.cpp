@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/fifo.hpp"
 
 #include <sys/syscall.h>
@@ -14,8 +12,9 @@ bool lacks_writer(int reader) {
 }
 
 Outcome open_fifo(Call& call, OpenHow how) {
-  const Request request = how.flags_index ? call.request.with(*how.flags_index, how.flags | O_NONBLOCK)
-                                          : Request::of(SYS_open, call.request.arguments[0], how.flags | O_NONBLOCK, how.mode);
+  const Request request = how.flags_index
+                              ? call.request.with(*how.flags_index, how.flags | O_NONBLOCK)
+                              : Request::of(SYS_openat, AT_FDCWD, call.request.arguments[0], how.flags | O_NONBLOCK, how.mode);
   const long fd = call.execute(request);
   if (fd == -ENXIO) return call.retry_later();  // no reader
   if (fd < 0) return returns(fd);
@@ -35,5 +34,3 @@ Outcome open_fifo(Call& call, OpenHow how) {
 }
 
 }  // namespace sim::kernel
-
-#endif

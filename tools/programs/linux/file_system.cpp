@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/file_system.hpp"
 
 #include <dirent.h>
@@ -94,5 +92,3 @@ Outcome FileSystem::open(Call& call, FileName name, OpenHow how) {
 }
 
 }  // namespace sim::kernel
-
-#endif

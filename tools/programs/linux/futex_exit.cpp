@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/futex_exit.hpp"
 
 #include <linux/futex.h>
@@ -86,5 +84,3 @@ void release_futexes_at_exit(Call& call) {
 }
 
 }  // namespace sim::kernel
-
-#endif

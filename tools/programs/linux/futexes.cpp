@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/futexes.hpp"
 
 #include "tools/programs/linux/hardware.hpp"
@@ -61,5 +59,3 @@ void Futexes::thread_ended(const Thread& ended) {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/host.hpp"
 
 #include "tools/programs/linux/real_files.hpp"
@@ -50,5 +48,3 @@ void Host::note_new_proc() {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/host_files.hpp"
 
 #include <dirent.h>
@@ -442,5 +440,3 @@ Outcome HostFiles::set_times(Call& call, FileName name, const FileTimes& times) 
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/icmp.hpp"
 
 #include <netinet/ip.h>
@@ -61,5 +59,3 @@ void receive_icmp(Sockets& sockets, const Segment& segment) {
 }
 
 }  // namespace sim::kernel
-
-#endif

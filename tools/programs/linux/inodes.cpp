@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/inodes.hpp"
 
 #include <sys/eventfd.h>
@@ -150,5 +148,3 @@ void Inodes::restore(const Superblock& saved) {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/interfaces.hpp"
 
 #include <arpa/inet.h>
@@ -101,5 +99,3 @@ std::optional<Outcome> answer_interface_ioctl(Call& call, const Attachment& own,
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,11 +1,8 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/kernel.hpp"
 
 #include <csignal>
 #include <system_error>
 
-#include "tools/host/os/cpu_traps.hpp"
 #include "tools/programs/linux/host.hpp"
 #include "tools/programs/linux/syscalls.hpp"
 #include "tools/programs/ptrace/image.hpp"
@@ -30,6 +27,7 @@ Kernel::Kernel(Settings chosen, Console* standard_streams)
       descriptors(console),
       signals(processes, descriptors),
       timers(clock, processes, descriptors, signals),
+      portability(settings, clock, findings),
       scheduler(*this) {}
 
 void Kernel::guard(const std::function<void()>& work) {
@@ -79,12 +77,13 @@ Process* Kernel::start(cli::Spawn plan, cli::Spawned& spawned) {
 void Kernel::prepare_program(Thread& thread, const Filter* filter) {
   constexpr std::size_t kAuxiliaryRandomBytes = 16;
   if (on_exec) on_exec(*thread.process);
-  const std::string random = random_bytes(kAuxiliaryRandomBytes);
-  const bool trap_is_accepted = prepare_image(thread, {.clock = clock.page(), .random_bytes = random, .filter = filter});
-  const bool hides_rdrand = trap_is_accepted && cli::cpu_traps().cpuid;
-  if (!hides_rdrand && names_random_device(thread))
-    findings.remark(
-        "uses std::random_device, and this processor cannot hide its own random numbers: use getrandom() or /dev/urandom");
+  NewImage image(thread);
+  portability.arrange(thread, image);
+  image.map_clock_page(clock.page());
+  if (filter != nullptr) image.add_filter(*filter);
+  image.set_random_bytes(random_bytes(kAuxiliaryRandomBytes));
+  thread.process->auxiliary_vector = image.finish();
+  portability.prepare_code(thread);
 }
 
 Thread& Kernel::add_child_of(Thread& parent) {
@@ -119,7 +118,7 @@ void Kernel::finish_exec(Thread& thread) {
 
 // A signal that would stop the process has had its effect when it was sent, unless it is caught.
 void Kernel::deliver(Thread& thread, int signal) {
-  if (signal == SIGSEGV && emulate_instruction(thread, clock.page(), processes.tracer().core())) return;
+  if (Portability::query_of(thread, signal)) return portability.answer_query(thread);
   if (signal == SIGCHLD) hide_times_of_child(thread);
   if (signal >= SIGSTOP && signal <= SIGTTOU && !Signals::is_caught(thread, signal)) return;
   if (on_signal) on_signal(thread, signal);
@@ -161,5 +160,3 @@ void Kernel::kill_all() {
 }
 
 }  // namespace sim::kernel
-
-#endif

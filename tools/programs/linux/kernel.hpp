@@ -1,4 +1,4 @@
-// Kernel: the Linux of one guest. Only for x86-64.
+// Kernel: the Linux of one guest.
 //
 // The real kernel does all that cannot differ between two runs. A seccomp filter stops the programs at the other system calls, and
 // the handlers of the table (syscalls.hpp) carry those out with the parts that are here. A step is a function of the seed and of
@@ -6,6 +6,7 @@
 #pragma once
 
 #include "tools/programs/linux/futexes.hpp"
+#include "tools/programs/linux/portability.hpp"
 #include "tools/programs/linux/scheduler.hpp"
 #include "tools/programs/linux/timers.hpp"
 
@@ -47,6 +48,7 @@ class Kernel final : Processes::Observer {
   Signals signals;
   Futexes futexes;
   Timers timers;
+  Portability portability;
   Scheduler scheduler;
 
   // The owner sets these before the first start.

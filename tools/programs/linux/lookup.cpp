@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/lookup.hpp"
 
 #include <linux/magic.h>
@@ -146,5 +144,3 @@ std::optional<FolderAndName> look_up_entry(const Call& call, const FileName& nam
 }
 
 }  // namespace sim::kernel
-
-#endif

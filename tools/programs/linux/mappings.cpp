@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/mappings.hpp"
 
 #include <sys/sysmacros.h>
@@ -32,6 +30,24 @@ std::vector<Mapping> parse_mappings(const std::string& maps) {
   return mappings;
 }
 
+std::vector<Mapping> as_on_every_kernel(const std::vector<Mapping>& mappings) {
+  const auto continues = [](const Mapping& first, const Mapping& second) {
+    const bool follows_in_file = first.file.inode == 0 || first.offset + (first.end - first.start) == second.offset;
+    return first.end == second.start && first.permissions == second.permissions && first.file == second.file &&
+           first.path == second.path && follows_in_file;
+  };
+  std::vector<Mapping> shown;
+  for (const Mapping& mapping : mappings) {
+    if (mapping.is_of_kernel()) continue;
+    if (!shown.empty() && continues(shown.back(), mapping)) {
+      shown.back().end = mapping.end;
+    } else {
+      shown.push_back(mapping);
+    }
+  }
+  return shown;
+}
+
 std::optional<Mapping> mapping_at(const TracedThread& thread, std::uint64_t address) {
   for (Mapping& mapping : parse_mappings(thread.proc_file("maps"))) {
     if (mapping.start <= address && address < mapping.end) return std::move(mapping);
@@ -49,5 +65,3 @@ std::string describe_address(const TracedThread& thread, std::uint64_t address) 
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/name_server.hpp"
 
 #include <arpa/inet.h>
@@ -114,5 +112,3 @@ std::optional<std::string> answer_dns_query(Kernel& kernel, std::string_view que
 }
 
 }  // namespace sim::kernel
-
-#endif

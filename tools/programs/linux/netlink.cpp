@@ -1,6 +1,4 @@
 // The answers of NETLINK_ROUTE about a host's links, addresses and routes.
-#ifdef __x86_64__
-
 #include <arpa/inet.h>
 #include <linux/rtnetlink.h>
 
@@ -128,5 +126,3 @@ std::vector<std::string> answer_netlink(const Attachment& own, std::string_view 
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/network.hpp"
 
 #include "tools/programs/linux/icmp.hpp"
@@ -49,5 +47,3 @@ void Network::clear() {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/permissions.hpp"
 
 #include <linux/capability.h>
@@ -179,5 +177,3 @@ void Permissions::chown(const Credentials& who, Found& file, Owner wanted) {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/pid_namespace.hpp"
 
 #include <fcntl.h>
@@ -40,5 +38,3 @@ OwnProc::~OwnProc() {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,6 +1,4 @@
 // The files of /proc/net.
-#ifdef __x86_64__
-
 #include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netinet/tcp.h>
@@ -64,5 +62,3 @@ std::string proc_net_sockets(const Procfs::Source& source) {
 }
 
 }  // namespace sim::kernel
-
-#endif

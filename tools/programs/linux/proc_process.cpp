@@ -1,9 +1,8 @@
 // The files of /proc/PID. Of the real ones only that is kept which repeats.
-#ifdef __x86_64__
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
 #include <sstream>
 
@@ -46,9 +45,9 @@ struct Subject {
     if (process->state == Process::State::stopped) return "T (stopped)";
     return thread->wait && thread->wait->purpose == Wait::Purpose::call ? "S (sleeping)" : "R (running)";
   }
-  std::int64_t virtual_pages() const { return std::stoll(real_field(23)) / kPageBytes; }
+  std::int64_t virtual_pages() const { return std::stoll(real_field(23)) / getpagesize(); }
   /// What really is in memory depends on the machine's caches. This is made up.
-  std::int64_t resident_pages() const { return std::min(virtual_pages() / 4, (32 << 20U) / kPageBytes); }
+  std::int64_t resident_pages() const { return std::min<std::int64_t>(virtual_pages() / 4, (32 << 20U) / getpagesize()); }
 
   long id;
   const Thread* thread = nullptr;
@@ -57,6 +56,18 @@ struct Subject {
   std::string name = "init";
   std::vector<std::string> fields_after_name;
 };
+
+std::vector<Mapping> mappings_of(const Source& source, const Subject& subject) {
+  const std::vector<Mapping> real = parse_mappings(subject.process == nullptr ? "" : subject.real("maps"));
+  return source.kernel.settings.former ? real : as_on_every_kernel(real);
+}
+
+std::string line_of(const Source& source, const Mapping& mapping) {
+  const FileId file = mapping.file.inode == 0 ? FileId{} : source.inodes.shown(mapping.file);
+  const std::string line = fmt::format("{:08x}-{:08x} {} {:08x} {:02x}:{:02x} {} ", mapping.start, mapping.end, mapping.permissions,
+                                       mapping.offset, major(file.device), minor(file.device), file.inode);
+  return mapping.path.empty() ? line + "\n" : fmt::format("{:<72} {}\n", line, mapping.path);
+}
 
 std::string limit_text(rlim_t limit) { return limit == RLIM_INFINITY ? "unlimited" : std::to_string(limit); }
 
@@ -84,7 +95,7 @@ std::string proc_stat(const Source& source) {
     set(18, kUsualPriority + process->nice);
     set(19, process->nice);
     set(22, process->born_at / kClockTick);
-    set(23, subject.virtual_pages() * kPageBytes);
+    set(23, subject.virtual_pages() * getpagesize());
     set(24, subject.resident_pages());
     set(25, RLIM_INFINITY);
   }
@@ -108,7 +119,7 @@ std::string proc_status(const Source& source) {
     text += fmt::format("{}:\t{}\t{}\t{}\t{}\n", name, ids.real, ids.effective, ids.saved, ids.file_system);
   text += fmt::format("FDSize:\t256\nGroups:\t{}\n", fmt::join(who.groups, " "));
   const auto add_size = [&](const char* name, std::int64_t pages) {
-    text += fmt::format("{}:\t{:>8} kB\n", name, pages * kPageBytes / 1024);
+    text += fmt::format("{}:\t{:>8} kB\n", name, pages * getpagesize() / 1024);
   };
   for (const char* name : {"VmPeak", "VmSize"}) add_size(name, subject.virtual_pages());
   for (const char* name : {"VmHWM", "VmRSS", "RssAnon", "VmData"}) add_size(name, subject.resident_pages());
@@ -152,15 +163,36 @@ std::string proc_limits(const Source& source) {
 }
 
 std::string proc_maps(const Source& source) {
-  const Subject subject(source);
   std::string text;
-  for (const Mapping& mapping : parse_mappings(subject.process == nullptr ? "" : subject.real("maps"))) {
-    const FileId file = mapping.file.inode == 0 ? FileId{} : source.inodes.shown(mapping.file);
-    const std::string line = fmt::format("{:08x}-{:08x} {} {:08x} {:02x}:{:02x} {} ", mapping.start, mapping.end,
-                                         mapping.permissions, mapping.offset, major(file.device), minor(file.device), file.inode);
-    text += mapping.path.empty() ? line + "\n" : fmt::format("{:<72} {}\n", line, mapping.path);
+  for (const Mapping& mapping : mappings_of(source, Subject(source))) text += line_of(source, mapping);
+  return text;
+}
+
+// What is in memory is made up: one page of each mapping that can be written to. After fork, it is shared with the parent. Redis
+// does not start on arm64 unless it finds that.
+std::string proc_smaps(const Source& source) {
+  constexpr std::uint64_t kForkedWithoutExec = 0x40;
+  const Subject subject(source);
+  const bool shares = (std::stoull(subject.real_field(9)) & kForkedWithoutExec) != 0;
+  const auto page = static_cast<std::uint64_t>(getpagesize());
+  std::string text;
+  const auto add = [&](std::string_view name, std::uint64_t bytes) { text += fmt::format("{:<16}{:>8} kB\n", name, bytes / 1024); };
+  for (const Mapping& mapping : mappings_of(source, subject)) {
+    const std::uint64_t dirty = mapping.permissions[1] == 'w' ? page : 0;
+    text += line_of(source, mapping);
+    add("Size:", mapping.end - mapping.start);
+    add("Rss:", dirty);
+    add("Pss:", dirty);
+    add("Shared_Dirty:", shares ? dirty : 0);
+    add("Private_Dirty:", shares ? 0 : dirty);
   }
   return text;
+}
+
+std::string proc_auxv(const Source& source) {
+  const Subject subject(source);
+  if (subject.process == nullptr) return {};
+  return source.kernel.settings.former ? subject.real("auxv") : subject.process->auxiliary_vector;
 }
 
 std::string proc_fdinfo(const Source& source) {
@@ -179,5 +211,3 @@ std::string proc_cmdline(const Source& source) {
 std::string proc_comm(const Source& source) { return Subject(source).name + "\n"; }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/processes.hpp"
 #include "tools/programs/ptrace/linux_abi.hpp"
 
@@ -124,6 +122,7 @@ Thread& Processes::add_child_of(Thread& parent) {
   Thread& child = add_thread(tid, is_thread ? *parent.process : add_process(tid, parent.process));
   child.credentials = parent.credentials;
   tracer_.wait_for_birth(tid);
+  child.note_birth_from(parent);
 
   // A program that needs so many has a bug. A host may really have them.
   const Ending::Fault fault = is_host_ ? Ending::Fault::of_faultline : Ending::Fault::of_program;
@@ -223,5 +222,3 @@ void Processes::purge() {
 }
 
 }  // namespace sim::kernel
-
-#endif

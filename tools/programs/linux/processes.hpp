@@ -27,6 +27,7 @@ struct Inheritance {
   std::string own_folder{};                   ///< its current folder, if that is one of OwnFiles, which the kernel does not know
   std::array<rlimit, RLIM_NLIMITS> limits{};  ///< these two are what a host's programs see
   int nice = 0;
+  std::string auxiliary_vector{};  ///< as its program has got it. exec replaces it
 };
 
 struct Process : Inheritance {

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/procfs.hpp"
 
 #include <fmt/format.h>
@@ -114,6 +112,8 @@ constexpr auto kFiles = std::to_array<File>({
     made("self/status", proc_status),
     made("self/limits", proc_limits),
     made("self/maps", proc_maps),
+    made("self/smaps", proc_smaps),
+    made("self/auxv", proc_auxv),
     made("self/cmdline", proc_cmdline),
     made("self/comm", proc_comm),
     made("self/fdinfo/N", proc_fdinfo),
@@ -127,7 +127,6 @@ constexpr auto kFiles = std::to_array<File>({
     {"self/oom_score_adj", "0\n"},
     {"self/coredump_filter", "00000033\n"},
     real("self/environ"),
-    real("self/auxv"),
     real("self/children"),
     real("self/exe"),
     real("self/cwd"),
@@ -231,6 +230,7 @@ void Procfs::describe_container(const Mounts& mounts, const std::vector<Sysctl>&
 
 bool Procfs::shows(const std::string& path) const {
   const std::string name = parse_path(path).general;
+  if (name == "self/smaps" && kernel_.settings.former) return false;
   const std::string folder = name + "/";
   const auto is_at_or_below = [&](std::string_view file) { return file == name || file.starts_with(folder); };
   return name.empty() || std::ranges::any_of(kFiles, is_at_or_below, &File::name) ||
@@ -254,5 +254,3 @@ const std::string* Procfs::content_of(const OpenFile& file, off_t offset) {
 }
 
 }  // namespace sim::kernel
-
-#endif

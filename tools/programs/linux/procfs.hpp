@@ -49,6 +49,8 @@ std::string proc_statm(const Procfs::Source& source);
 std::string proc_status(const Procfs::Source& source);
 std::string proc_limits(const Procfs::Source& source);
 std::string proc_maps(const Procfs::Source& source);
+std::string proc_smaps(const Procfs::Source& source);
+std::string proc_auxv(const Procfs::Source& source);
 std::string proc_fdinfo(const Procfs::Source& source);
 std::string proc_cmdline(const Procfs::Source& source);
 std::string proc_comm(const Procfs::Source& source);

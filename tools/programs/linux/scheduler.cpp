@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/scheduler.hpp"
 
 #include <sys/syscall.h>
@@ -186,6 +184,7 @@ Stop Scheduler::next_stop(Thread& thread) {
   const TracedThread::Until until = thread.fork_result ? TracedThread::Until::syscall_exit : TracedThread::Until::next_stop;
   spins_.arm(thread);
   watchdog_.note_stop();
+  kernel_.portability.note_resumption();
   thread.resume(until);
   while (true) {
     Stop stop = thread.await_stop();
@@ -200,6 +199,8 @@ Stop Scheduler::next_stop(Thread& thread) {
       if (spin_) return stop;
     } else if (stop.kind == Stop::Kind::syscall && stops_only_to_close(kernel_.settings, thread.request().number)) {
       kernel_.descriptors.before_closing(thread.request());
+    } else if (kernel_.portability.absorbs(thread, stop)) {
+      watchdog_.note_stop();
     } else if (stop.kind != Stop::Kind::interrupted && stop.kind != Stop::Kind::single_step) {
       spins_.leave(thread);
       ++progress_;
@@ -371,5 +372,3 @@ Outcome Scheduler::usual_end(Thread& thread, const Wait& wait, WaitEnd end) {
 }
 
 }  // namespace sim::kernel
-
-#endif

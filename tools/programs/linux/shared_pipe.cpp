@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/shared_pipe.hpp"
 
 #include <fcntl.h>
@@ -108,5 +106,3 @@ bool SharedPipe::has_work() const {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/shared_volumes.hpp"
 
 #include <unistd.h>
@@ -347,5 +345,3 @@ void SharedVolumes::apply(const shared::Changes& changes) {
 }
 
 }  // namespace sim::kernel
-
-#endif

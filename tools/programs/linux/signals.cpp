@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/signals.hpp"
 
 #include <sys/ptrace.h>
@@ -248,5 +246,3 @@ void Signals::clear() {
 }
 
 }  // namespace sim::kernel
-
-#endif

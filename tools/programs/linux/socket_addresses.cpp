@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include <arpa/inet.h>
 #include <linux/netlink.h>
 
@@ -80,5 +78,3 @@ void write_endpoint(const Memory& memory, const Socket& socket, Endpoint endpoin
 }
 
 }  // namespace sim::kernel
-
-#endif

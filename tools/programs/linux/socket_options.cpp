@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/socket_options.hpp"
 
 #include <netinet/in.h>
@@ -231,5 +229,3 @@ std::int64_t SocketOptions::timeout(int name) const {
 }
 
 }  // namespace sim::kernel
-
-#endif

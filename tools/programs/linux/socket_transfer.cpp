@@ -1,6 +1,4 @@
 // Reads and writes of a host's sockets.
-#ifdef __x86_64__
-
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
 #include <netinet/udp.h>
@@ -250,5 +248,3 @@ Outcome write_socket(Call& call, OpenFile file, const Transfer& transfer) {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/sockets.hpp"
 
 #include <netinet/in.h>
@@ -205,5 +203,3 @@ void Sockets::send(Segment segment) {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/spins.hpp"
 
 #include <algorithm>
@@ -52,7 +50,7 @@ void Spins::set_breakpoints(Thread& thread) {
 
 // A signal could cut a long call short, such as a read of /dev/zero. So the thread must have been in user mode since the last tick.
 std::optional<Stop> Spins::look_at(Thread& thread) {
-  if (!cli::cpu_traps().find_spins()) return std::nullopt;
+  if (!cli::cpu_traps().single_step) return std::nullopt;
   const std::int64_t user_time_before = std::exchange(user_time_, user_time_of(thread.process->pid));
   ++ticks_;
   if (ticks_ == 1 || ticks_ < next_examination_ || user_time_ == user_time_before) return std::nullopt;
@@ -93,7 +91,7 @@ std::optional<Stop> Spins::examine(Thread& thread) {
 
 std::optional<Spins::Spin> Spins::spin_of(Thread& thread) {
   Episode& episode = episodes_[thread.number];
-  const std::uint64_t address = thread.registers().rip;
+  const std::uint64_t address = thread.registers().pc();
   const bool is_exact = address == episode.exact_address;
   ticks_ = 0;
   if (is_exact && register_state(thread) != episode.exact_state) {
@@ -110,12 +108,8 @@ std::optional<Spins::Spin> Spins::spin_of(Thread& thread) {
   const bool is_new = !episode.since;
   episode.misses = 0;
   if (!episode.since) episode.since = clock_.now();
-  // An instruction breakpoint strikes before its instruction. This flag lets the thread get past it.
-  constexpr std::uint64_t kResumeFlag = 0x10000;
-  thread.change_registers().eflags |= kResumeFlag;
+  thread.pass_breakpoint();
   return Spin{.address = address, .since = *episode.since, .is_exact = is_exact, .is_new = is_new};
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include <unistd.h>
 
 #include <climits>
@@ -172,5 +170,3 @@ Outcome write_stream(Call& call, OpenFile file, const Transfer& transfer) {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,6 +1,4 @@
 // The calls of native AIO. async_io.hpp has the model.
-#ifdef __x86_64__
-
 #include <sys/mman.h>
 #include <sys/syscall.h>
 
@@ -71,5 +69,3 @@ Outcome sys_io_getevents(Call& call, aio_context_t context, long min_events, lon
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,6 +1,4 @@
 // The users, groups and capabilities of a container's threads.
-#ifdef __x86_64__
-
 #include <linux/capability.h>
 #include <linux/securebits.h>
 #include <sys/prctl.h>
@@ -215,5 +213,3 @@ Outcome sys_prctl(Call& call, int option, uint64_t second, uint64_t third) {
 }
 
 }  // namespace sim::kernel
-
-#endif

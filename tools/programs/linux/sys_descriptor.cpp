@@ -1,6 +1,4 @@
 // close, locks, fcntl and ioctl.
-#ifdef __x86_64__
-
 #include <linux/sockios.h>
 #include <sys/file.h>
 #include <sys/ioctl.h>
@@ -102,5 +100,3 @@ Outcome sys_ioctl(Call& call, int fd, unsigned request, uint64_t argument) {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,6 +1,4 @@
 // Syncs, room and mappings on a host's disk. volume.hpp has the model.
-#ifdef __x86_64__
-
 #include <sys/inotify.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
@@ -66,11 +64,13 @@ Outcome sys_fallocate(Call& call, int fd, int mode, off_t offset, off_t length) 
 }
 
 Outcome sys_mmap(Call& call, uint64_t, size_t, int protection, int flags, int fd) {
-  if ((protection & PROT_WRITE) == 0 || (flags & MAP_ANONYMOUS) != 0) return passes();
-  const OpenFile file = call.file(fd);
-  if (file.kind == FileKind::volume) call.host().disk.volume.before_mapping(file.copy, file.status);
-  call.host().shared.note_mapping(file);
-  return passes();
+  if ((protection & PROT_WRITE) != 0 && (flags & MAP_ANONYMOUS) == 0) {
+    const OpenFile file = call.file(fd);
+    if (file.kind == FileKind::volume) call.host().disk.volume.before_mapping(file.copy, file.status);
+    call.host().shared.note_mapping(file);
+  }
+  Portability& portability = call.kernel.portability;
+  return portability.takes_over(call.request) ? returns(portability.carry_out(call.thread)) : passes();
 }
 
 // MS_SYNC is an fdatasync of the range.
@@ -97,5 +97,3 @@ Outcome sys_inotify_add_watch(Call& call, int, PathArgument path, uint32_t mask)
 }
 
 }  // namespace sim::kernel
-
-#endif

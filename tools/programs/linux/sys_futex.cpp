@@ -1,6 +1,4 @@
 // The operations of futex(2).
-#ifdef __x86_64__
-
 #include <linux/futex.h>
 
 #include <algorithm>
@@ -120,5 +118,3 @@ Outcome sys_futex(Call& call, Ptr<uint32_t> word, int operation, uint32_t value,
 }
 
 }  // namespace sim::kernel
-
-#endif

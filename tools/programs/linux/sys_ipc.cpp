@@ -1,6 +1,4 @@
 // System V IPC. The kernel keeps the objects, in the host's own namespace. Their waits are tried again until they succeed.
-#ifdef __x86_64__
-
 #include <sys/msg.h>
 #include <sys/sem.h>
 #include <sys/shm.h>
@@ -89,5 +87,3 @@ Outcome sys_msgctl(Call& call, int, int command, Ptr<char> buffer) {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,7 +1,5 @@
 // What a program may not do, because it has no namespaces. It has no network. An isolated one has none of the other ways besides
 // files by which two processes of one machine can talk.
-#ifdef __x86_64__
-
 #include <fcntl.h>
 #include <linux/netlink.h>
 #include <linux/sockios.h>
@@ -123,5 +121,3 @@ Outcome isolated_sendmmsg(Call& call, int, Ptr<mmsghdr> messages, unsigned count
 }
 
 }  // namespace sim::kernel
-
-#endif

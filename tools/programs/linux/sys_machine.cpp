@@ -1,6 +1,4 @@
 // What the machine says about itself, its limits and its load. It has one processor, which is never busy.
-#ifdef __x86_64__
-
 #include <sched.h>
 #include <sys/random.h>
 
@@ -104,7 +102,7 @@ Outcome sys_uname(Call& call, Ptr<utsname> names) {
   std::memcpy(shown.nodename, real.nodename, sizeof shown.nodename);
   kKernelRelease.copy(shown.release, kKernelRelease.size());
   kKernelVersion.copy(shown.version, kKernelVersion.size());
-  std::strcpy(shown.machine, "x86_64");
+  processor::kIdentity.machine.copy(shown.machine, sizeof shown.machine - 1);
   std::strcpy(shown.domainname, "(none)");
   call.memory.write(names, shown);
   return returns(0);
@@ -178,5 +176,3 @@ Outcome sys_sched_rr_get_interval(Call& call, pid_t id, Ptr<timespec> interval) 
 }
 
 }  // namespace sim::kernel
-
-#endif

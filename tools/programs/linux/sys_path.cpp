@@ -1,6 +1,4 @@
 // The many forms of the calls on files, as the few operations of a FileSystem.
-#ifdef __x86_64__
-
 #include "tools/programs/linux/file_system.hpp"
 #include "tools/programs/linux/handlers.hpp"
 
@@ -205,5 +203,3 @@ Outcome sys_lsetxattr(Call& call, PathArgument path) { return files(call).change
 Outcome sys_fsetxattr(Call& call, int fd) { return files(call).change_attribute(call, FileName::of_descriptor(fd)); }
 
 }  // namespace sim::kernel
-
-#endif

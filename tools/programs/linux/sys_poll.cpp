@@ -1,6 +1,4 @@
 // poll, select and epoll. The kernel gives their results, once it would not wait.
-#ifdef __x86_64__
-
 #include <sys/select.h>
 
 #include "tools/programs/linux/handlers.hpp"
@@ -129,5 +127,3 @@ Outcome sys_epoll_pwait2(Call& call, int fd, Ptr<epoll_event>, int count, Ptr<ti
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,6 +1,4 @@
 // Ids of processes, their groups, their ends, and the waits for those.
-#ifdef __x86_64__
-
 #include <fcntl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -210,5 +208,3 @@ Outcome with_real_id_of_priority(Call& call, int which, pid_t id) {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,6 +1,4 @@
 // Sending signals, and waiting for them. No signal leaves the guest.
-#ifdef __x86_64__
-
 #include <sys/signalfd.h>
 #include <sys/syscall.h>
 
@@ -121,5 +119,3 @@ Outcome sys_signalfd4(Call& call, int fd, Ptr<SignalSet> signals, size_t size, i
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,6 +1,4 @@
 // The calls on sockets besides transfers and options. sockets.hpp has the model. Unix sockets are the kernel's own.
-#ifdef __x86_64__
-
 #include <linux/netlink.h>
 #include <netinet/in.h>
 #include <sys/syscall.h>
@@ -256,5 +254,3 @@ Outcome sys_getpeername(Call& call, int fd, Ptr<sockaddr> address, Ptr<socklen_t
 }
 
 }  // namespace sim::kernel
-
-#endif

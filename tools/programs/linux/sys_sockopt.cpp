@@ -1,6 +1,4 @@
 // getsockopt and setsockopt. socket_options.hpp has the options that only have a value.
-#ifdef __x86_64__
-
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
@@ -113,5 +111,3 @@ Outcome sys_setsockopt(Call& call, int fd, int level, int name, Ptr<char> value,
 }
 
 }  // namespace sim::kernel
-
-#endif

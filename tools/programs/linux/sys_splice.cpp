@@ -1,6 +1,4 @@
 // The calls that move data from one descriptor of a host to another.
-#ifdef __x86_64__
-
 #include <sys/sendfile.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -122,5 +120,3 @@ Outcome sys_copy_file_range(Call& call, int in, Ptr<off_t> in_offset, int out, P
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,6 +1,4 @@
 // Clocks and sleeps.
-#ifdef __x86_64__
-
 #include "tools/programs/linux/handlers.hpp"
 
 namespace sim::kernel {
@@ -101,5 +99,3 @@ Outcome yield(Call& call, long result) {
 Outcome sys_sched_yield(Call& call) { return yield(call, 0); }
 
 }  // namespace sim::kernel
-
-#endif

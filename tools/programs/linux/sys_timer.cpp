@@ -1,6 +1,4 @@
 // alarm, interval timers, POSIX timers and timerfd.
-#ifdef __x86_64__
-
 #include <sys/timerfd.h>
 
 #include "tools/programs/linux/handlers.hpp"
@@ -130,5 +128,3 @@ Outcome sys_timerfd_gettime(Call& call, int fd, Ptr<itimerspec> current) {
 }
 
 }  // namespace sim::kernel
-
-#endif

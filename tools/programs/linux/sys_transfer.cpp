@@ -1,6 +1,4 @@
 // The calls that read and write.
-#ifdef __x86_64__
-
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -259,5 +257,3 @@ Outcome sys_sendmmsg(Call& call, int fd, Ptr<mmsghdr> messages, unsigned count, 
 }
 
 }  // namespace sim::kernel
-
-#endif

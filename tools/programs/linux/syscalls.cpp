@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/syscalls.hpp"
 
 #include <sys/syscall.h>
@@ -12,6 +10,7 @@
 
 #include "tools/host/os/spawn.hpp"
 #include "tools/programs/linux/descriptors.hpp"
+#include "tools/programs/linux/portability.hpp"
 
 namespace sim::kernel {
 
@@ -52,6 +51,7 @@ Filter make_filter(const Settings& settings) {
       passing.push_back({syscall.number, treatment.passes_if});
     }
   }
+  for (Filter::Exception& exception : passing) exception.needs = Portability::tests_to_pass(settings, exception.syscall);
   return {Filter::Action::stop, passing};
 }
 
@@ -87,15 +87,16 @@ bool is_free(const Settings& settings, long number) {
 bool stops_only_to_close(const Settings& settings, long number) {
   if (!settings.is_host()) return false;
   if (number == SYS_close) return !settings.preempts_at_calls;
-  return number == SYS_dup2 || number == SYS_dup3 || number == SYS_close_range;
+  static const std::optional<int> dup2 = number_of_syscall("dup2");
+  return number == dup2 || number == SYS_dup3 || number == SYS_close_range;
 }
 
 const Filter& filter_for(const Settings& settings) {
   static std::mutex mutex;
-  static std::map<std::tuple<Mode, bool, bool, bool, bool>, Filter> filters;
+  static std::map<std::tuple<Mode, bool, bool, bool, bool, bool, bool>, Filter> filters;
   const std::lock_guard lock(mutex);
   const std::tuple key(settings.mode, settings.stops_at_all_calls(), settings.preempts_at_calls, settings.shares_files,
-                       settings.has_terminal());
+                       settings.has_terminal(), settings.former.has_value(), StandIns::are_needed(settings));
   if (!filters.contains(key)) filters.emplace(key, make_filter(settings));
   return filters.at(key);
 }
@@ -106,5 +107,3 @@ const Filter& exec_filter() {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,4 +1,4 @@
-// The table of system calls: for each one of x86-64, what becomes of it. The filters, the caveats and the page
+// The table of system calls: for each one, what becomes of it. The filters, the caveats and the page
 // docs/reference/system-calls.md come from it.
 #pragma once
 
@@ -58,7 +58,7 @@ struct Syscall {
   const Treatment& treatment(Mode mode) const;
 };
 
-/// In the order of their numbers.
+/// Those of this processor, in the order of their numbers.
 std::span<const Syscall> all_syscalls();
 const Syscall* find_syscall(long number);
 std::string name_of_syscall(long number);

@@ -1,6 +1,4 @@
 // The tables of docs/reference/system-calls.md.
-#ifdef __x86_64__
-
 #include <algorithm>
 #include <cerrno>
 #include <map>
@@ -45,5 +43,3 @@ std::string syscalls_page() {
 }
 
 }  // namespace sim::kernel
-
-#endif

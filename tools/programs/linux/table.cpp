@@ -1,6 +1,4 @@
-// One row for each system call of x86-64. A row without anything passes everywhere.
-#ifdef __x86_64__
-
+// One row for each system call, in the order of x86-64. Other processors have only some. A row without anything passes everywhere.
 #include <fcntl.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
@@ -124,8 +122,9 @@ constexpr auto kPlainIoctl = argument_is(1, FIONBIO, FIOCLEX, FIONCLEX, TCGETS, 
 constexpr std::array kTerminalIoctl{
     ArgumentTest{.argument = 1, .value = 'T' << _IOC_TYPESHIFT, .mask = _IOC_TYPEMASK << _IOC_TYPESHIFT}};
 
-// The newest calls have their numbers, which older headers lack.
-#define ROW(name) Row(SYS_##name, #name)
+// The numbers from 424 on are the same on all processors, and an older libseccomp lacks their names. It is asked for the others.
+constexpr int kByName = -1;
+#define ROW(name) Row(kByName, #name)
 
 // clang-format off
 constexpr auto kTable = std::to_array<Syscall>({
@@ -466,29 +465,29 @@ constexpr auto kTable = std::to_array<Syscall>({
     ROW(rseq).partial(as_on_old_kernel, "glibc always asks for it, and gets ENOSYS").in_programs(),
     Row(335, "uretprobe"),
     Row(336, "uprobe"),
-    ROW(pidfd_send_signal).simulated(typed<sys_pidfd_send_signal>).in_programs(),
-    ROW(io_uring_setup).refused(ENOSYS, "its operations would bypass the simulation").in_programs(as_on_old_kernel),
-    ROW(io_uring_enter).refused(ENOSYS, "its operations would bypass the simulation"),
-    ROW(io_uring_register).refused(ENOSYS, "its operations would bypass the simulation"),
-    ROW(open_tree).absent(EPERM, kContainer).isolated_from(kMounts),
-    ROW(move_mount).absent(EPERM, kContainer).isolated_from(kMounts),
-    ROW(fsopen).absent(EPERM, kContainer).isolated_from(kMounts),
-    ROW(fsconfig).absent(EPERM, kContainer),
-    ROW(fsmount).absent(EPERM, kContainer),
-    ROW(fspick).absent(EPERM, kContainer).isolated_from(kMounts),
-    ROW(pidfd_open).in_programs(typed<with_real_id>),
-    ROW(clone3).never_preempted(),
-    ROW(close_range).in_programs(typed<sys_close>),
-    ROW(openat2).absent(ENOSYS, kOldKernel).in_programs(as_on_old_kernel),
-    ROW(pidfd_getfd).absent(EPERM, kContainer).isolated_from(kDebugger),
-    ROW(faccessat2).simulated(typed<sys_faccessat2>).free().in_isolated(),
-    ROW(process_madvise).absent(ENOSYS, kOldKernel),
-    ROW(epoll_pwait2).simulated(typed<sys_epoll_pwait2>).in_programs(),
-    ROW(mount_setattr).absent(EPERM, kContainer).isolated_from(kMounts),
-    ROW(quotactl_fd).absent(EPERM, kContainer),
-    ROW(landlock_create_ruleset).absent(ENOSYS, kOldKernel),
-    ROW(landlock_add_rule).absent(ENOSYS, kOldKernel),
-    ROW(landlock_restrict_self).absent(ENOSYS, kOldKernel),
+    Row(424, "pidfd_send_signal").simulated(typed<sys_pidfd_send_signal>).in_programs(),
+    Row(425, "io_uring_setup").refused(ENOSYS, "its operations would bypass the simulation").in_programs(as_on_old_kernel),
+    Row(426, "io_uring_enter").refused(ENOSYS, "its operations would bypass the simulation"),
+    Row(427, "io_uring_register").refused(ENOSYS, "its operations would bypass the simulation"),
+    Row(428, "open_tree").absent(EPERM, kContainer).isolated_from(kMounts),
+    Row(429, "move_mount").absent(EPERM, kContainer).isolated_from(kMounts),
+    Row(430, "fsopen").absent(EPERM, kContainer).isolated_from(kMounts),
+    Row(431, "fsconfig").absent(EPERM, kContainer),
+    Row(432, "fsmount").absent(EPERM, kContainer),
+    Row(433, "fspick").absent(EPERM, kContainer).isolated_from(kMounts),
+    Row(434, "pidfd_open").in_programs(typed<with_real_id>),
+    Row(435, "clone3").never_preempted(),
+    Row(436, "close_range").in_programs(typed<sys_close>),
+    Row(437, "openat2").absent(ENOSYS, kOldKernel).in_programs(as_on_old_kernel),
+    Row(438, "pidfd_getfd").absent(EPERM, kContainer).isolated_from(kDebugger),
+    Row(439, "faccessat2").simulated(typed<sys_faccessat2>).free().in_isolated(),
+    Row(440, "process_madvise").absent(ENOSYS, kOldKernel),
+    Row(441, "epoll_pwait2").simulated(typed<sys_epoll_pwait2>).in_programs(),
+    Row(442, "mount_setattr").absent(EPERM, kContainer).isolated_from(kMounts),
+    Row(443, "quotactl_fd").absent(EPERM, kContainer),
+    Row(444, "landlock_create_ruleset").absent(ENOSYS, kOldKernel),
+    Row(445, "landlock_add_rule").absent(ENOSYS, kOldKernel),
+    Row(446, "landlock_restrict_self").absent(ENOSYS, kOldKernel),
     Row(447, "memfd_secret").absent(ENOSYS, kOldKernel),
     Row(448, "process_mrelease").absent(ENOSYS, kOldKernel),
     Row(449, "futex_waitv").absent(ENOSYS, kOldKernel).in_programs(as_on_old_kernel),
@@ -517,12 +516,22 @@ constexpr auto kTable = std::to_array<Syscall>({
 
 #undef ROW
 
-static_assert(std::ranges::adjacent_find(kTable, std::greater_equal(), &Syscall::number) == kTable.end(), "rows are in order");
+std::vector<Syscall> rows_of_this_processor() {
+  std::vector<Syscall> rows;
+  for (Syscall row : kTable) {
+    if (row.number == kByName) row.number = number_of_syscall(std::string(row.name).c_str()).value_or(kByName);
+    if (row.number != kByName) rows.push_back(row);
+  }
+  std::ranges::sort(rows, {}, &Syscall::number);
+  assert(std::ranges::adjacent_find(rows, {}, &Syscall::number) == rows.end());
+  return rows;
+}
 
 }  // namespace
 
-std::span<const Syscall> all_syscalls() { return kTable; }
+std::span<const Syscall> all_syscalls() {
+  static const auto& rows = *new std::vector(rows_of_this_processor());  // never destroyed: one thread may exit while others run
+  return rows;
+}
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/tcp.hpp"
 
 #include <netinet/in.h>
@@ -472,5 +470,3 @@ void Tcp::receive(const Segment& segment) {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/terminal.hpp"
 
 #include <sys/ioctl.h>
@@ -65,5 +63,3 @@ void Terminal::disguise(struct stat& status) {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/timers.hpp"
 
 #include <sys/syscall.h>
@@ -118,5 +116,3 @@ void Timers::clear() {
 }
 
 }  // namespace sim::kernel
-
-#endif

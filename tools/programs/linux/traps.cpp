@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/traps.hpp"
 
 #include <fmt/format.h>
@@ -124,11 +122,9 @@ std::int64_t Traps::begin_preemption(Thread& thread) {
   const std::int64_t lasts =
       std::clamp<std::int64_t>(trap.until - kernel_.clock.now(), 0, trap.lasts) / kMicrosecond * kMicrosecond;
   const std::string where = thread.is_before_syscall() ? "before " + name_of_syscall(thread.request().number)
-                                                       : "at " + describe_address(thread, thread.registers().rip);
+                                                       : "at " + describe_address(thread, thread.registers().pc());
   on_strike(trap.fault, fmt::format("{}, thread {} for {}", where, thread.id, to_text(Duration{lasts})), "");
   return lasts;
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/udp.hpp"
 
 #include <sys/socket.h>
@@ -72,5 +70,3 @@ bool receive_udp(Sockets& sockets, const Datagram& datagram) {
 }
 
 }  // namespace sim::kernel
-
-#endif

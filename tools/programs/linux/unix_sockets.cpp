@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/unix_sockets.hpp"
 
 #include <fcntl.h>
@@ -73,5 +71,3 @@ std::set<ino_t> inodes_of_unix_sockets() {
 }
 
 }  // namespace sim::kernel
-
-#endif

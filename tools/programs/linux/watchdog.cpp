@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/linux/watchdog.hpp"
 
 #include <cstdlib>
@@ -41,15 +39,13 @@ void Watchdog::look_at(Thread& thread) {
 
   const bool creeps = is_host_ && spent_in_window_ / kBudgetsInWindow > cpu_seconds_ * kSecond;
   if (spent_ <= cpu_seconds_ * kSecond && !creeps) return;
-  if (!is_host_ && cli::cpu_traps().find_spins()) return findings_.fail(guest::end_by_loop(cpu_seconds_));
+  if (!is_host_ && cli::cpu_traps().single_step) return findings_.fail(guest::end_by_loop(cpu_seconds_));
   // It may be a long computation, or a loop that waits for another thread and was not recognised.
   thread.interrupt();
   findings_.give_up("has computed for " + std::to_string(cpu_seconds_) + " s of CPU time without waiting, last at " +
-                    describe_address(thread, thread.registers().rip) +
+                    describe_address(thread, thread.registers().pc()) +
                     ". If it only needs longer, raise cpu_seconds. If it waits for another thread or a signal, that loop needs a "
                     "sleep or a yield");
 }
 
 }  // namespace sim::kernel
-
-#endif

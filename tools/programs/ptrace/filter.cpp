@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/ptrace/filter.hpp"
 
 #include <seccomp.h>
@@ -23,10 +21,18 @@ void check_seccomp(long result) {
 
 scmp_arg_cmp comparison_of(const ArgumentTest& test) {
   if (test.kind == ArgumentTest::Kind::exceeds) return {test.argument, SCMP_CMP_GT, test.value, 0};
+  if (test.kind == ArgumentTest::Kind::is_below) return {test.argument, SCMP_CMP_LT, test.value, 0};
+  if (test.kind == ArgumentTest::Kind::differs) return {test.argument, SCMP_CMP_NE, test.value, 0};
   return {test.argument, SCMP_CMP_MASKED_EQ, test.mask, test.value};
 }
 
 }  // namespace
+
+std::optional<int> number_of_syscall(const char* name) {
+  const int number = seccomp_syscall_resolve_name(name);
+  if (number < 0) return std::nullopt;
+  return number;
+}
 
 Filter::Filter(Action usual, const std::vector<Exception>& exceptions) {
   constexpr std::uint32_t kStop = SCMP_ACT_TRACE(0U);
@@ -39,11 +45,13 @@ Filter::Filter(Action usual, const std::vector<Exception>& exceptions) {
 
   const std::uint32_t action = usual == Action::stop ? SCMP_ACT_ALLOW : kStop;
   for (const Exception& exception : exceptions) {
-    if (exception.tests.empty()) check_seccomp(seccomp_rule_add_array(context.get(), action, exception.syscall, 0, nullptr));
-    for (const ArgumentTest& test : exception.tests) {
-      const scmp_arg_cmp comparison = comparison_of(test);
-      check_seccomp(seccomp_rule_add_array(context.get(), action, exception.syscall, 1, &comparison));
-    }
+    const auto add_rule = [&](std::vector<scmp_arg_cmp> all) {
+      for (const ArgumentTest& test : exception.needs) all.push_back(comparison_of(test));
+      check_seccomp(
+          seccomp_rule_add_array(context.get(), action, exception.syscall, static_cast<unsigned>(all.size()), all.data()));
+    };
+    if (exception.tests.empty()) add_rule({});
+    for (const ArgumentTest& test : exception.tests) add_rule({comparison_of(test)});
   }
 
   const Fd file(memfd_create("filter", MFD_CLOEXEC));
@@ -55,5 +63,3 @@ Filter::Filter(Action usual, const std::vector<Exception>& exceptions) {
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -4,14 +4,18 @@
 #include <linux/filter.h>
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <vector>
 
 namespace sim::kernel {
 
+/// On this processor. Nothing: it has no such call, or libseccomp is older than the call.
+std::optional<int> number_of_syscall(const char* name);
+
 /// A test of one argument of a call.
 struct ArgumentTest {
-  enum class Kind : std::uint8_t { equals, exceeds };
+  enum class Kind : std::uint8_t { equals, differs, exceeds, is_below };
   unsigned argument = 0;
   std::uint64_t value = 0;
   Kind kind = Kind::equals;
@@ -25,6 +29,7 @@ class Filter {
   struct Exception {
     int syscall = 0;
     std::span<const ArgumentTest> tests{};
+    std::vector<ArgumentTest> needs{};  ///< all these must hold too. They are about other arguments
   };
 
   /// Calls of another architecture always stop. It throws a std::system_error if libseccomp fails.

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/ptrace/loops.hpp"
 
 #include <algorithm>
@@ -25,7 +23,7 @@ struct Visit {
 };
 
 Visit visit_of(const TracedThread& thread) {
-  return {.address = thread.registers().rip, .stack = thread.registers().rsp, .state = register_state(thread)};
+  return {.address = thread.registers().pc(), .stack = thread.registers().sp(), .state = register_state(thread)};
 }
 
 /// The outermost function of a loop is the one that few other callers share.
@@ -52,28 +50,13 @@ class TrapsUnblocked {
 };
 
 std::string code_at(const TracedThread& thread, std::uint64_t address) {
-  constexpr std::size_t kMaxPrefixBytes = 4;
-  std::string code(kMaxPrefixBytes, '\0');
-  thread.memory().try_read({address}, code.data(), code.size());
-  return code;
-}
-
-/// LOCK, XCHG with memory, or PAUSE.
-bool is_synchronizing(std::string_view code) {
-  const auto byte = [&] { return static_cast<unsigned char>(code.front()); };
-  if (code.starts_with("\xf3\x90")) return true;
-  if (byte() == 0x66) code.remove_prefix(1);
-  if (byte() == 0xf0) return true;
-  if ((byte() & 0xf0U) == 0x40) code.remove_prefix(1);  // REX
-  if (byte() != 0x86 && byte() != 0x87) return false;
-  code.remove_prefix(1);
-  return byte() < 0xc0;
+  return thread.memory().read_code(address, processor::kInstructionBytes);
 }
 
 /// With the locals of the nearest functions, where a compiler that does not optimize keeps the counter of a loop.
 std::uint64_t state_with_stack(const TracedThread& thread) {
   std::string stack(1024, '\0');
-  thread.memory().try_read({thread.registers().rsp - kRedZone}, stack.data(), stack.size());
+  thread.memory().try_read({thread.registers().sp() - kRedZone}, stack.data(), stack.size());
   Digest digest;
   digest.add(register_state(thread));
   digest.add(std::string_view(stack));
@@ -96,7 +79,7 @@ std::variant<bool, Stop> returns_unchanged(TracedThread& thread, std::uint64_t a
     Stop stop = thread.await_stop();
     if (stop.kind == Stop::Kind::tick) stop = thread.interrupt();
     if (stop.kind == Stop::Kind::interrupted) return false;
-    if (stop.kind != Stop::Kind::breakpoint || thread.registers().rip != address) return stop;
+    if (stop.kind != Stop::Kind::breakpoint || thread.registers().pc() != address) return stop;
     if (!states.insert(state_with_stack(thread)).second) return true;
   }
   return false;
@@ -125,38 +108,35 @@ std::size_t least_period(const std::vector<Visit>& visits, std::size_t period) {
 }  // namespace
 
 std::uint64_t register_state(const TracedThread& thread) {
-  constexpr std::uint64_t kTrapAndResumeFlags = 0x10100;
-  user_regs_struct registers = thread.registers();
-  registers.eflags &= ~kTrapAndResumeFlags;
-  registers.r11 &= ~kTrapAndResumeFlags;  // a system call copies the flags there
-  registers.orig_rax = 0;
-  const user_fpregs_struct vectors = thread.vector_registers();
+  const std::string vectors = thread.vector_registers();
   Digest digest;
-  digest.add(bytes_of(registers));
-  digest.add(bytes_of(vectors.st_space));
-  digest.add(bytes_of(vectors.xmm_space));
+  digest.add(bytes_of(processor::as_program_sees(thread.registers())));
+  digest.add(std::string_view(vectors).substr(processor::kAbi.vectors_from, processor::kAbi.vectors_size));
   return digest.value();
 }
 
 std::variant<bool, Stop> comes_back(TracedThread& thread) {
   const TrapsUnblocked traps(thread);
   const TracedThread::Breakpoints others = thread.breakpoints();
-  const std::uint64_t here = thread.registers().rip;
+  const std::uint64_t here = thread.registers().pc();
   if (std::ranges::count(others, here) > 0) return false;
   TracedThread::Breakpoints all = others;
   all.back() = here;
-  if (!thread.set_breakpoints(all)) return false;
+  thread.set_breakpoints(all);
   const std::variant<bool, Stop> answer = returns_unchanged(thread, here);
   thread.set_breakpoints(others);
   return answer;
 }
 
-// A counter in memory shows in the flags, whose parity has no short period.
 LoopFinding find_exact_loop(TracedThread& thread) {
   constexpr std::size_t kMaxPeriod = 2048;
   constexpr std::size_t kMinRounds = 4;
   constexpr std::size_t kMinSteps = 256;
   const TrapsUnblocked traps(thread);
+  // If it was interrupted within an atomic sequence, it first takes the way of a failed attempt.
+  for (std::size_t steps = 0; steps < processor::kAbi.max_atomic_sequence; ++steps) {
+    if (const std::optional<Stop> stop = step(thread)) return *stop;
+  }
   std::vector<Visit> visits{visit_of(thread)};
   std::size_t period = 1;
   while (visits.size() < std::max(kMinSteps, kMinRounds * period)) {
@@ -165,8 +145,10 @@ LoopFinding find_exact_loop(TracedThread& thread) {
     if (visits.back() != visits[visits.size() - 1 - period]) period = least_period(visits, period);
     if (period > kMaxPeriod) return Computation{};
   }
-  const std::optional<Visit> landmark = landmark_of(std::span(visits).first(period));
-  if (!landmark) return Computation{};
+  const std::span<const Visit> round = std::span(visits).first(period);
+  const auto counts_unseen = [&](const Visit& visit) { return processor::is_blind_update(code_at(thread, visit.address)); };
+  const std::optional<Visit> landmark = landmark_of(round);
+  if (!landmark || std::ranges::any_of(round, counts_unseen)) return Computation{};
   for (std::size_t steps = 0; steps <= period; ++steps) {
     if (visit_of(thread) == *landmark) return ExactLoop{.address = landmark->address, .state = landmark->state};
     if (const std::optional<Stop> stop = step(thread)) return *stop;
@@ -187,15 +169,15 @@ LoopFinding find_counting_loop(TracedThread& thread) {
   std::map<std::uint64_t, Instruction> instructions;
   for (std::size_t steps = 0; steps < kSteps; ++steps) {
     if (const std::optional<Stop> stop = step(thread)) return *stop;
-    Instruction& instruction = instructions[thread.registers().rip];
-    instruction.stack = std::max<std::uint64_t>(instruction.stack, thread.registers().rsp);
+    Instruction& instruction = instructions[thread.registers().pc()];
+    instruction.stack = std::max<std::uint64_t>(instruction.stack, thread.registers().sp());
     if (steps - std::exchange(instruction.last_step, steps) > kMaxGap) instruction.recurs = false;
   }
   std::optional<Visit> outermost;
   bool synchronizes = false;
   for (const auto& [address, instruction] : instructions) {
     if (!instruction.recurs || kSteps - instruction.last_step > kMaxGap) continue;
-    synchronizes = synchronizes || is_synchronizing(code_at(thread, address));
+    synchronizes = synchronizes || processor::is_synchronizing(code_at(thread, address));
     const Visit visit{.address = address, .stack = instruction.stack};
     if (!outermost || is_further_out(visit, *outermost)) outermost = visit;
   }
@@ -210,8 +192,7 @@ std::optional<Stop> run_instructions(TracedThread& thread, std::uint64_t count) 
   // To change the mask would undo what a call such as sigsuspend has yet to restore.
   if ((thread.blocked_signals() & signal_bit(SIGTRAP)) != 0) return std::nullopt;
   while (count > 0) {
-    const std::string code = code_at(thread, thread.registers().rip);
-    if (code.starts_with("\x0f\x05") || code.starts_with('\x9c')) break;  // SYSCALL and PUSHF would show the trap flag
+    if (processor::must_not_be_stepped(thread.code())) break;
     const std::optional<Stop> stop = step(thread);
     if (stop && stop->kind != Stop::Kind::breakpoint && stop->kind != Stop::Kind::interrupted) return stop;
     if (!stop) --count;
@@ -220,5 +201,3 @@ std::optional<Stop> run_instructions(TracedThread& thread, std::uint64_t count) 
 }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,5 +1,7 @@
 #include "tools/programs/ptrace/memory.hpp"
 
+#include <sys/ptrace.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <climits>
@@ -34,6 +36,27 @@ bool Memory::try_write(Ptr<char> to, const void* from, std::size_t size) const {
   const iovec here{const_cast<void*>(from), size};
   const iovec there = in_process(to, size);
   return size == 0 || process_vm_writev(tid_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
+}
+
+std::string Memory::read_code(std::uint64_t address, std::size_t size) const {
+  std::string code(size, '\0');
+  try_read({address}, code.data(), size);
+  return code;
+}
+
+// ptrace writes whole words, and aligned ones never reach into a page that is missing.
+bool Memory::try_write_code(std::uint64_t address, std::string_view bytes) const {
+  while (!bytes.empty()) {
+    const std::size_t offset = address % sizeof(long);
+    errno = 0;
+    long word = ptrace(PTRACE_PEEKTEXT, tid_, address - offset, nullptr);
+    if (errno != 0) return false;
+    const std::size_t copied = bytes.copy(reinterpret_cast<char*>(&word) + offset, sizeof word - offset);
+    if (ptrace(PTRACE_POKETEXT, tid_, address - offset, word) != 0) return false;
+    address += copied;
+    bytes.remove_prefix(copied);
+  }
+  return true;
 }
 
 std::string Memory::read_bytes(Ptr<char> from, std::size_t size) const {

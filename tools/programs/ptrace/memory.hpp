@@ -46,6 +46,10 @@ class Memory {
 
   bool try_read(Ptr<char> from, void* to, std::size_t size) const;
   bool try_write(Ptr<char> to, const void* from, std::size_t size) const;
+  /// What cannot be read is zero.
+  std::string read_code(std::uint64_t address, std::size_t size) const;
+  /// Also where the process itself may not write. Its thread must be stopped.
+  bool try_write_code(std::uint64_t address, std::string_view bytes) const;
 
   template <class T>
   T read(Ptr<T> from) const {

@@ -1,14 +1,13 @@
-#ifdef __x86_64__
-
 #include "tools/programs/ptrace/one_core.hpp"
-#include "tools/programs/ptrace/linux_abi.hpp"
 
-#include <asm/prctl.h>
 #include <sched.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include <cstdint>
+
+#include "tools/host/os/processor/processor.hpp"
+#include "tools/programs/ptrace/linux_abi.hpp"
 
 namespace sim::guest {
 
@@ -97,8 +96,6 @@ void OneCore::bind(pid_t thread, int& core) const {
   if (core >= 0) bind_to_core(thread, core);
 }
 
-void OneCore::allow_cpuid(bool allowed) { syscall(SYS_arch_prctl, ARCH_SET_CPUID, allowed ? 1L : 0L); }
+void OneCore::allow_cpuid(bool allowed) { processor::trap_cpuid(!allowed); }
 
 }  // namespace sim::guest
-
-#endif

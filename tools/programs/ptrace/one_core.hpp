@@ -1,4 +1,4 @@
-// OneCore: keeps the tracing thread and its guests on one core, in one mode of the processor. Only for x86-64.
+// OneCore: keeps the tracing thread and its guests on one core, in one mode of the processor.
 //
 // Tracer and guest never run at the same time. On two cores, each stop would wake a sleeping core, and move the caches.
 #pragma once

@@ -1,16 +1,17 @@
-#ifdef __x86_64__
-
 #include "tools/programs/ptrace/traced_thread.hpp"
 
+#include <elf.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cassert>
 #include <cerrno>
 #include <csignal>
 
+#include "tools/host/os/cpu_traps.hpp"
 #include "tools/programs/ptrace/fd.hpp"
 #include "tools/programs/ptrace/linux_abi.hpp"
 
@@ -18,17 +19,25 @@ namespace sim::kernel {
 
 namespace {
 
+using processor::kAbi;
+
 constexpr std::uint64_t kNoSyscall = ~std::uint64_t{0};
-constexpr std::uint64_t kSyscallInstructionBytes = 2;
 
-void place_request(const Request& request, user_regs_struct& registers) {
-  registers.orig_rax = static_cast<std::uint64_t>(request.number);
-  for (std::size_t i = 0; i < kArgumentRegisters.size(); ++i) registers.*kArgumentRegisters[i] = request.arguments[i];
+void place_request(const Request& request, processor::Registers& registers) {
+  registers[kAbi.syscall] = static_cast<std::uint64_t>(request.number);
+  registers[kAbi.first_argument] = request.arguments[0];
+  for (std::size_t i = 0; i < kAbi.arguments.size(); ++i) registers[kAbi.arguments[i]] = request.arguments[i];
 }
 
-bool set_debug_register(pid_t tid, std::size_t index, std::uint64_t value) {
-  return ptrace(PTRACE_POKEUSER, tid, offsetof(user, u_debugreg) + index * sizeof value, value) == 0;
+/// The thread is in user mode again, and makes the call that is in its registers by that instruction.
+void rewind_to(std::uint64_t instruction, processor::Registers& registers) {
+  registers[kAbi.pc] = instruction;
+  registers[kAbi.arguments[0]] = registers[kAbi.first_argument];
+  registers[kAbi.number] = registers[kAbi.syscall];
+  registers[kAbi.syscall] = kNoSyscall;
 }
+
+bool has_hardware_breakpoints() { return cli::cpu_traps().breakpoint; }
 
 }  // namespace
 
@@ -44,7 +53,16 @@ bool TracedThread::is_asleep() const { return proc_file("status").find("\nState:
 // ---- running --------------------------------------------------------------------------------------------------------
 
 void TracedThread::resume(Until until) {
-  if (std::exchange(registers_changed_, false)) ptrace(PTRACE_SETREGS, tid_, nullptr, &registers_);
+  // With a signal, its handler comes before the instruction.
+  if (until == Until::next_stop && is_at_software_breakpoint() && passing_ == registers_.pc() && signal_ == 0) {
+    const Stop stop = run(Until::next_instruction);
+    if (stop.kind != Stop::Kind::single_step) {
+      early_stop_ = stop;
+      return;
+    }
+  }
+  until = insert_breakpoints(until);
+  if (std::exchange(registers_changed_, false)) processor::store_registers(tid_, registers_);
   tracer_->core().bind(tid_, core_);
   may_exit_ = may_exit_ || signal_ != 0;
   const __ptrace_request how = until == Until::next_stop      ? PTRACE_CONT
@@ -54,6 +72,7 @@ void TracedThread::resume(Until until) {
 }
 
 Stop TracedThread::await_stop() {
+  if (early_stop_) return *std::exchange(early_stop_, std::nullopt);
   while (!has_ended_) {
     // The first thread of a process is reported only after the ends of all others. But to wait for one thread is much faster.
     const std::optional<Tracer::Report> report = may_exit_ ? tracer_->wait_for_any(tid_) : tracer_->wait_for(tid_);
@@ -65,7 +84,10 @@ Stop TracedThread::await_stop() {
     tid_ = report->tid;  // exec gives it the id of the first thread
     may_exit_ = false;
     load_registers();
-    return stop_of(report->status);
+    const Stop stop = stop_of(report->status);
+    inserted_.remove(memory());
+    if (stop.kind == Stop::Kind::single_step || registers_.pc() != passing_) passing_ = 0;
+    return stop;
   }
   throw ThreadEnded{};
 }
@@ -73,11 +95,17 @@ Stop TracedThread::await_stop() {
 Stop TracedThread::stop_of(int status) {
   place_ = Place::elsewhere;
   switch (status >> 16) {
-    case PTRACE_EVENT_SECCOMP: place_ = Place::before_syscall; return {Stop::Kind::syscall};
+    case PTRACE_EVENT_SECCOMP:
+      place_ = Place::before_syscall;
+      registers_[kAbi.first_argument] = registers_[kAbi.arguments[0]];
+      return {Stop::Kind::syscall};
     case PTRACE_EVENT_CLONE:
     case PTRACE_EVENT_FORK: return {Stop::Kind::clone};
     case PTRACE_EVENT_VFORK: return {Stop::Kind::vfork};
-    case PTRACE_EVENT_EXEC: breakpoints_ = {}; return {Stop::Kind::exec};
+    case PTRACE_EVENT_EXEC:
+      breakpoints_ = {};
+      inserted_.forget();
+      return {Stop::Kind::exec};
     default: break;
   }
   const int signal = WSTOPSIG(status);
@@ -86,14 +114,22 @@ Stop TracedThread::stop_of(int status) {
     return {Stop::Kind::syscall_exit};
   }
   if (signal == SIGSTOP && std::exchange(interrupt_pending_, false)) return {Stop::Kind::interrupted};
-  if (signal == SIGTRAP) {
-    siginfo_t info{};
-    ptrace(PTRACE_GETSIGINFO, tid_, nullptr, &info);
-    // The program's own int3 has SI_KERNEL. A step over a system call has TRAP_BRKPT.
-    if (info.si_code == TRAP_HWBKPT) return {Stop::Kind::breakpoint};
-    if (info.si_code == TRAP_TRACE || info.si_code == TRAP_BRKPT) return {Stop::Kind::single_step};
-  }
-  return {Stop::Kind::signal, signal};
+  const std::optional<Stop> trap = signal == SIGTRAP ? stop_of_trap() : std::nullopt;
+  return trap.value_or(Stop{Stop::Kind::signal, signal});
+}
+
+// Nothing: the trap is the program's own.
+std::optional<Stop> TracedThread::stop_of_trap() {
+  siginfo_t trap{};
+  ptrace(PTRACE_GETSIGINFO, tid_, nullptr, &trap);
+  if (trap.si_code == TRAP_HWBKPT) return Stop{Stop::Kind::breakpoint};
+  if (processor::is_single_step(trap)) return Stop{Stop::Kind::single_step};
+  const std::optional<std::uint64_t> address = processor::address_of_breakpoint(trap, registers_);
+  if (!address || !inserted_.has(*address)) return std::nullopt;
+  change_registers()[kAbi.pc] = *address;
+  if (steps_over_sequence_) return Stop{Stop::Kind::single_step};
+  pass_breakpoint();
+  return Stop{Stop::Kind::breakpoint};
 }
 
 Stop TracedThread::run(Until until) {
@@ -127,35 +163,34 @@ pid_t TracedThread::new_thread() const {
 // ---- the call at which it stands ------------------------------------------------------------------------------------
 
 void TracedThread::require_64_bit() const {
-  constexpr std::uint64_t kLongModeSegment = 0x33;
-  if (registers_.cs != kLongModeSegment) throw Unsupported{"is a 32-bit program, which cannot be simulated"};
+  if (!processor::is_64_bit(registers_)) throw Unsupported{"is a 32-bit program, which cannot be simulated"};
 }
 
 Request TracedThread::request() const {
-  Request request{.number = static_cast<long>(registers_.orig_rax)};
-  for (std::size_t i = 0; i < kArgumentRegisters.size(); ++i) request.arguments[i] = registers_.*kArgumentRegisters[i];
+  Request request{.number = static_cast<long>(registers_[kAbi.syscall])};
+  for (std::size_t i = 0; i < kAbi.arguments.size(); ++i) request.arguments[i] = registers_[kAbi.arguments[i]];
+  request.arguments[0] = registers_[kAbi.first_argument];
   return request;
 }
 
 void TracedThread::set_result(long result) {
-  if (!is_before_syscall() && static_cast<long>(registers_.rax) == result) return;
-  user_regs_struct& registers = change_registers();
-  if (is_before_syscall()) registers.orig_rax = kNoSyscall;
-  registers.rax = static_cast<std::uint64_t>(result);
+  if (!is_before_syscall() && static_cast<long>(registers_[kAbi.result]) == result) return;
+  Registers& registers = change_registers();
+  if (is_before_syscall()) registers[kAbi.syscall] = kNoSyscall;
+  registers[kAbi.result] = static_cast<std::uint64_t>(result);
 }
 
-// The kernel decides when it delivers the signal, if it finds the number of a call and this result.
+// The kernel decides when it delivers the signal, if it finds the number of a call and this result. Where a result replaces the
+// first argument, it takes that from the last call that it has made.
 long TracedThread::end_by_signal() {
   constexpr long kRestartSys = 512;
-  if (is_before_syscall()) execute({.number = -1});
+  execute(Request::of(SYS_getpid, registers_[kAbi.first_argument]));
   return -kRestartSys;
 }
 
 void TracedThread::repeat_syscall() {
   assert(place_ == Place::after_syscall);
-  user_regs_struct& registers = change_registers();
-  registers.rip -= kSyscallInstructionBytes;
-  registers.rax = std::exchange(registers.orig_rax, kNoSyscall);
+  rewind_to(registers_.pc() - kAbi.syscall_instruction.size(), change_registers());
   place_ = Place::elsewhere;
 }
 
@@ -166,17 +201,16 @@ void TracedThread::replace_request(const Request& request) {
 
 long TracedThread::execute(const Request& request) {
   assert(place_ != Place::elsewhere);
-  if (!is_before_syscall()) return execute_at(registers_.rip - kSyscallInstructionBytes, request);
-  user_regs_struct call = registers_;
+  if (!is_before_syscall()) return execute_at(registers_.pc() - kAbi.syscall_instruction.size(), request);
+  Registers call = registers_;
   place_request(request, call);
   return result_of(call, 1);
 }
 
 long TracedThread::execute_at(std::uint64_t instruction, const Request& request) {
-  user_regs_struct call = registers_;
+  Registers call = registers_;
   place_request(request, call);
-  call.rip = instruction;
-  call.rax = std::exchange(call.orig_rax, kNoSyscall);
+  rewind_to(instruction, call);
   // The thread passes through user mode, where no handler may begin.
   const SignalSet blocked = blocked_signals();
   block_signals(~SignalSet{0});
@@ -186,31 +220,33 @@ long TracedThread::execute_at(std::uint64_t instruction, const Request& request)
 }
 
 // ptrace reports the beginning of a call in the same way as its end.
-long TracedThread::result_of(const user_regs_struct& call, int syscall_stops) {
-  const user_regs_struct own = registers_;
-  if (bytes_of(call) != bytes_of(own)) change_registers() = call;
+long TracedThread::result_of(const Registers& call, int syscall_stops) {
+  const Registers own = registers_;
+  if (call != own) change_registers() = call;
   while (syscall_stops > 0) {
     if (run(Until::syscall_exit).kind == Stop::Kind::syscall_exit) --syscall_stops;
   }
-  const user_regs_struct after = std::exchange(registers_, own);
-  registers_.rax = after.rax;
-  registers_changed_ = bytes_of(after) != bytes_of(registers_);
-  return static_cast<long>(after.rax);
+  const Registers after = std::exchange(registers_, own);
+  registers_[kAbi.result] = after[kAbi.result];
+  registers_changed_ = after != registers_;
+  return static_cast<long>(after[kAbi.result]);
 }
 
 // ---- registers ------------------------------------------------------------------------------------------------------
 
-user_regs_struct& TracedThread::change_registers() {
+TracedThread::Registers& TracedThread::change_registers() {
   registers_changed_ = true;
   return registers_;
 }
 
-void TracedThread::load_registers() { ptrace(PTRACE_GETREGS, tid_, nullptr, &registers_); }
+void TracedThread::load_registers() { processor::load_registers(tid_, registers_); }
 
-user_fpregs_struct TracedThread::vector_registers() const {
-  user_fpregs_struct registers{};
-  ptrace(PTRACE_GETFPREGS, tid_, nullptr, &registers);
-  return registers;
+std::string TracedThread::vector_registers() const {
+  std::string bytes(1024, '\0');
+  iovec filled{bytes.data(), bytes.size()};
+  ptrace(PTRACE_GETREGSET, tid_, long{NT_FPREGSET}, &filled);
+  bytes.resize(filled.iov_len);
+  return bytes;
 }
 
 SignalSet TracedThread::blocked_signals() const {
@@ -221,22 +257,45 @@ SignalSet TracedThread::blocked_signals() const {
 
 void TracedThread::block_signals(SignalSet signals) const { ptrace(PTRACE_SETSIGMASK, tid_, sizeof signals, &signals); }
 
-bool TracedThread::set_breakpoints(const Breakpoints& addresses) {
-  constexpr std::size_t kControlRegister = 7;
-  if (addresses == breakpoints_) return true;
-  std::uint64_t enabled = 0;
-  for (std::size_t i = 0; i < addresses.size(); ++i) {
-    if (addresses[i] == 0) continue;
-    if (!set_debug_register(tid_, i, addresses[i])) return false;
-    enabled |= std::uint64_t{1} << (2 * i);
-  }
+// ---- breakpoints ----------------------------------------------------------------------------------------------------
+
+void TracedThread::set_breakpoints(const Breakpoints& addresses) {
+  if (addresses == breakpoints_) return;
   breakpoints_ = addresses;
-  return set_debug_register(tid_, kControlRegister, enabled);
+  if (has_hardware_breakpoints()) processor::set_hardware_breakpoints(tid_, addresses);
+}
+
+void TracedThread::pass_breakpoint() {
+  if (has_hardware_breakpoints()) return processor::pass_hardware_breakpoint(change_registers());
+  passing_ = registers_.pc();
+}
+
+bool TracedThread::is_at_software_breakpoint() const {
+  return std::ranges::count(breakpoints_, registers_.pc()) > 0 && !has_hardware_breakpoints();
+}
+
+TracedThread::Until TracedThread::insert_breakpoints(Until until) {
+  inserted_.forget();
+  steps_over_sequence_ = false;
+  // A thread that exits would leave them to the others.
+  if (until == Until::syscall_exit || (is_before_syscall() && request().number == SYS_exit)) return until;
+  if (until == Until::next_stop) {
+    if (!has_hardware_breakpoints()) inserted_.insert(memory(), breakpoints_);
+    return until;
+  }
+  if (is_at_software_breakpoint() && passing_ != registers_.pc()) {
+    inserted_.insert(memory(), std::array{registers_.pc()});
+    return until;
+  }
+  const std::vector<std::uint64_t> ends = processor::ends_of_atomic_sequence(code(kAbi.max_atomic_sequence), registers_.pc());
+  inserted_.insert(memory(), ends);
+  steps_over_sequence_ = !ends.empty();
+  return steps_over_sequence_ ? Until::next_stop : until;
 }
 
 StackScratch::StackScratch(const TracedThread& thread, std::string_view bytes) : memory_(thread.memory()) {
   constexpr std::uint64_t kAlignment = 16;
-  start_.address = (thread.registers().rsp - kRedZone - bytes.size()) / kAlignment * kAlignment;
+  start_.address = (thread.registers().sp() - kRedZone - bytes.size()) / kAlignment * kAlignment;
   before_.resize(bytes.size());
   if (!memory_.try_read(start_, before_.data(), before_.size())) fail_with(ENOMEM);
   memory_.write_bytes(start_, bytes);
@@ -245,5 +304,3 @@ StackScratch::StackScratch(const TracedThread& thread, std::string_view bytes) :
 StackScratch::~StackScratch() { memory_.try_write(start_, before_.data(), before_.size()); }
 
 }  // namespace sim::kernel
-
-#endif

@@ -1,20 +1,18 @@
 // TracedThread: one thread under ptrace. Its registers, the system call at which it stands, and calls made in its name.
 #pragma once
 
-#include <sys/user.h>
-
 #include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
 
+#include "tools/host/os/processor/processor.hpp"
 #include "tools/programs/ptrace/memory.hpp"
+#include "tools/programs/ptrace/software_breakpoints.hpp"
 #include "tools/programs/ptrace/tracer.hpp"
 
 namespace sim::kernel {
 
-inline constexpr std::array kArgumentRegisters{&user_regs_struct::rdi, &user_regs_struct::rsi, &user_regs_struct::rdx,
-                                               &user_regs_struct::r10, &user_regs_struct::r8,  &user_regs_struct::r9};
 /// The bytes below the stack pointer that a function may use.
 inline constexpr std::uint64_t kRedZone = 128;
 /// A thread that is asleep for longer waits for something that is not simulated.
@@ -74,9 +72,10 @@ struct Request {
 
 class TracedThread {
  public:
+  /// A sequence that fails whenever it is interrupted counts as one instruction.
   enum class Until : std::uint8_t { next_stop, syscall_exit, next_instruction };
-  /// Debug registers of x86.
-  using Breakpoints = std::array<std::uint64_t, 4>;
+  using Breakpoints = processor::Breakpoints;
+  using Registers = processor::Registers;
 
   TracedThread(Tracer& tracer, pid_t tid) : tracer_(&tracer), tid_(tid) {}
 
@@ -105,6 +104,8 @@ class TracedThread {
   void expect_exit() { may_exit_ = true; }
   /// After Stop::Kind::clone and vfork.
   pid_t new_thread() const;
+  /// For the new one, once it has stopped.
+  void note_birth_from(const TracedThread& parent) const { parent.inserted_.remove(memory()); }
 
   // ---- the call at which it stands
 
@@ -125,30 +126,41 @@ class TracedThread {
   void replace_request(const Request& request);
   /// Makes a call that must not wait, and returns its result. The thread's own call then counts as made, and its registers stay.
   long execute(const Request& request);
-  /// The same for a thread that stands at no call. `instruction` is the address of a `syscall`.
+  /// The same for a thread that stands at no call. `instruction` is the address of one that makes a call.
   long execute_at(std::uint64_t instruction, const Request& request);
 
   // ---- registers
 
-  const user_regs_struct& registers() const { return registers_; }
-  user_regs_struct& change_registers();
+  const Registers& registers() const { return registers_; }
+  Registers& change_registers();
   void load_registers();
-  user_fpregs_struct vector_registers() const;
+  /// As in NT_FPREGSET.
+  std::string vector_registers() const;
+  /// From its next instruction on.
+  std::string code(std::size_t size = processor::kInstructionBytes) const { return memory().read_code(registers_.pc(), size); }
   SignalSet blocked_signals() const;
   void block_signals(SignalSet signals) const;
-  /// An address of 0 is no breakpoint. False: this machine has no debug registers.
-  bool set_breakpoints(const Breakpoints& addresses);
+
+  // ---- breakpoints: those of the processor if they work, and otherwise in software
+
+  void set_breakpoints(const Breakpoints& addresses);
+  /// A breakpoint strikes before its instruction. After that, or after this call, the thread gets past it once.
+  void pass_breakpoint();
   const Breakpoints& breakpoints() const { return breakpoints_; }
 
  private:
   enum class Place : std::uint8_t { elsewhere, before_syscall, after_syscall };
 
+  /// Returns how to resume it.
+  Until insert_breakpoints(Until until);
+  bool is_at_software_breakpoint() const;
   Stop stop_of(int status);
-  long result_of(const user_regs_struct& call, int syscall_stops);
+  std::optional<Stop> stop_of_trap();
+  long result_of(const Registers& call, int syscall_stops);
 
   Tracer* tracer_;
   pid_t tid_;
-  user_regs_struct registers_{};
+  Registers registers_{};
   bool registers_changed_ = false;
   Place place_ = Place::elsewhere;
   int signal_ = 0;
@@ -156,7 +168,11 @@ class TracedThread {
   bool interrupt_pending_ = false;
   bool has_ended_ = false;
   Breakpoints breakpoints_{};
-  int core_ = -1;  // to which it is bound; -1: that of its parent
+  SoftwareBreakpoints inserted_;      // when it was last resumed
+  bool steps_over_sequence_ = false;  // by them
+  std::uint64_t passing_ = 0;         // the software breakpoint that it gets past
+  std::optional<Stop> early_stop_;    // on the way past one
+  int core_ = -1;                     // to which it is bound; -1: that of its parent
 };
 
 /// Bytes that lie below the stack of a stopped thread for a while. What was there comes back: Go's stacks lie side by side.

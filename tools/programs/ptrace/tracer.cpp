@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/ptrace/tracer.hpp"
 
 #include <linux/seccomp.h>
@@ -28,7 +26,7 @@ namespace {
 __attribute__((no_sanitize("address", "thread", "undefined"))) const char* submit_to_tracer(const void* filter) {
   if (syscall(SYS_prctl, long{PR_SET_NO_NEW_PRIVS}, 1L, 0L, 0L, 0L) != 0) return "PR_SET_NO_NEW_PRIVS";
   if (syscall(SYS_ptrace, long{PTRACE_TRACEME}, 0L, 0L, 0L) != 0) return "ptrace";
-  if (syscall(SYS_prctl, long{PR_SET_TSC}, long{PR_TSC_SIGSEGV}) != 0) return "PR_SET_TSC";
+  syscall(SYS_prctl, long{PR_SET_TSC}, long{PR_TSC_SIGSEGV});  // cli::cpu_traps() knows whether that works
   if (syscall(SYS_seccomp, long{SECCOMP_SET_MODE_FILTER}, long{SECCOMP_FILTER_FLAG_SPEC_ALLOW}, filter) != 0) return "seccomp";
   return nullptr;
 }
@@ -39,9 +37,7 @@ __attribute__((no_sanitize("address", "thread", "undefined"))) const char* mount
   return submit_to_tracer(filter);
 }
 
-bool failed_to_submit(std::string_view call) {
-  return call == "PR_SET_NO_NEW_PRIVS" || call == "ptrace" || call == "PR_SET_TSC" || call == "seccomp";
-}
+bool failed_to_submit(std::string_view call) { return call == "PR_SET_NO_NEW_PRIVS" || call == "ptrace" || call == "seccomp"; }
 
 [[noreturn]] void refuse_tracing(const char* what, int error) {
   throw TracingRefused{std::string(what) + " is refused here (" + std::generic_category().message(error) + ")"};
@@ -159,5 +155,3 @@ bool Tracer::wait_for_birth(pid_t tid) {
 }
 
 }  // namespace sim::kernel
-
-#endif

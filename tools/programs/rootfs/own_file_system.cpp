@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/rootfs/own_file_system.hpp"
 
 #include <dirent.h>
@@ -346,5 +344,3 @@ Outcome OwnFileSystem::set_times(Call& call, FileName name, const kernel::FileTi
 }
 
 }  // namespace sim::rootfs
-
-#endif

@@ -1,4 +1,4 @@
-// OwnFileSystem: the calls on files of an isolated program. Only for x86-64.
+// OwnFileSystem: the calls on files of an isolated program.
 //
 // The kernel makes only those that read the files of the user's machine, and those that reach an own file by its memfd. All changes
 // of names and of metadata happen in OwnFiles.

@@ -1,5 +1,3 @@
-#ifdef __x86_64__
-
 #include "tools/programs/rootfs/own_files.hpp"
 
 #include <dirent.h>
@@ -265,5 +263,3 @@ std::vector<OwnFiles::Entry> OwnFiles::list(const Place& folder) const {
 }
 
 }  // namespace sim::guest
-
-#endif

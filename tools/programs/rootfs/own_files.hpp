@@ -1,4 +1,4 @@
-// OwnFiles: the files of one guest, as a layer over those of the machine. Only for x86-64.
+// OwnFiles: the files of one guest, as a layer over those of the machine.
 //
 // The layer maps a path without links to a file, or to "removed". A file is a memfd of this process, which the guest opens through
 // /proc. So the kernel reads, writes, maps and locks it, nothing is ever on a disk, and nothing outlives this process. A file of

@@ -1,7 +1,5 @@
 #include "tools/programs/servers/file_saver.hpp"
 
-#ifdef __x86_64__
-
 #include <sys/stat.h>
 
 #include <cerrno>
@@ -97,5 +95,3 @@ void FileSaver::note_layout(const rootfs::Layout& layout) {
 }
 
 }  // namespace sim::servers
-
-#endif

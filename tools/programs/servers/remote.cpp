@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "tools/host/os/home.hpp"
+#include "tools/host/os/processor/processor.hpp"
 #include "tools/host/os/program_context.hpp"
 #include "tools/host/os/spawn.hpp"
 #include "tools/programs/guest/orders.hpp"
@@ -21,8 +22,6 @@
 namespace sim::servers {
 
 namespace {
-
-#ifdef __x86_64__
 
 namespace fs = std::filesystem;
 namespace wire = guest::wire;
@@ -80,7 +79,8 @@ class RemoteMachine final : public guest::Guest {
                                                                 .core = core_.settle(),
                                                                 .spins = std::exchange(spins_, {}),
                                                                 .orders = std::string(input),
-                                                                .logs_calls = logs_calls_});
+                                                                .logs_calls = logs_calls_,
+                                                                .former = context_->former_machine});
     std::optional<guest::Step> answer = ask(request);
     if (!answer) failure_ = "cannot be simulated any further: its machine has ended. Was it killed, or out of memory?";
     if (!answer) return {.end = failure_, .unsupported = true};
@@ -124,29 +124,20 @@ class RemoteMachine final : public guest::Guest {
   std::string failure_;
 };
 
-std::unique_ptr<guest::Guest> new_machine(const guest::Command& command, std::uint64_t seed) {
-  const std::string program = cli::home_folder() / "lib/faultline/faultline-machine";
-  if (std::error_code none; !fs::exists(program, none)) return std::make_unique<MissingMachine>(program);
-  return std::make_unique<RemoteMachine>(program, command, seed);
-}
-
-#else
-
-class RemoteMachine final : public guest::Guest {
+class UntracedMachine final : public guest::Guest {
  public:
   guest::Step step(guest::Moment, std::string_view) override {
-    return {.end = "cannot be simulated: real servers need Linux on x86-64", .unsupported = true};
+    return {.end = "cannot be simulated: real servers need Linux on x86-64 or arm64", .unsupported = true};
   }
 };
-
-std::unique_ptr<guest::Guest> new_machine(const guest::Command&, std::uint64_t) { return std::make_unique<RemoteMachine>(); }
-
-#endif
 
 }  // namespace
 
 std::unique_ptr<guest::Guest> start_machine(const guest::Command& command, std::uint64_t seed) {
-  return new_machine(command, seed);
+  if (!processor::kIdentity.is_traced) return std::make_unique<UntracedMachine>();
+  const std::string program = cli::home_folder() / "lib/faultline/faultline-machine";
+  if (std::error_code none; !fs::exists(program, none)) return std::make_unique<MissingMachine>(program);
+  return std::make_unique<RemoteMachine>(program, command, seed);
 }
 
 }  // namespace sim::servers

@@ -12,11 +12,12 @@
 #include <span>
 #include <string_view>
 
+#include "tools/host/os/processor/bare.hpp"
 #include "tools/parallel/openmp/runtime/team.hpp"
 
 namespace omp {
 
-/// The stubs know this layout.
+/// The stubs (sim::processor::stub_of_import) know this layout.
 struct Import {
   void* target;
   Model model;
@@ -26,7 +27,6 @@ struct Import {
 };
 static_assert(sizeof(Import) == 32 && offsetof(Import, model) == 8 && offsetof(Import, called) == 24);
 constexpr std::size_t kMostImports = 4096;
-constexpr std::size_t kStubBytes = 16;
 
 extern "C" {
 [[gnu::used]] Import faultline_imports[kMostImports];
@@ -34,75 +34,7 @@ extern "C" {
 [[gnu::used]] void faultline_run_model(const Import* import, const Call* call) {
   if (!in_library) import->model(*call);
 }
-[[gnu::visibility("hidden")]] extern char faultline_stubs[];
 }
-
-#if defined(__x86_64__)
-constexpr bool kHasStubs = true;
-constexpr std::array<std::uint64_t, 3> kAddressRelocations{R_X86_64_JUMP_SLOT, R_X86_64_GLOB_DAT, R_X86_64_64};
-// r11 is the one register that a call may lose on its way. A stub jumps, so the function sees the program's own stack. Around a
-// model, the frame has the eight vector registers, rax, a Call, and r11.
-__asm__(R"(
-  .pushsection .text
-  .p2align 4
-faultline_stubs:
-  .set faultline_stub, 0
-  .rept 4096
-  lea faultline_imports + 32 * faultline_stub(%rip), %r11
-  jmp faultline_pass
-  .p2align 4
-  .set faultline_stub, faultline_stub + 1
-  .endr
-faultline_pass:
-  .cfi_startproc
-  cmpl $0, faultline_active_teams(%rip)
-  je 1f
-  cmpq $0, 8(%r11)
-  jne 2f
-  cmpb $0, 24(%r11)
-  jne 1f
-  movb $1, 24(%r11)
-  movb $1, faultline_new_calls(%rip)
-1:
-  jmp *(%r11)
-2:
-  sub $200, %rsp
-  .cfi_adjust_cfa_offset 200
-  .set faultline_at, 0
-  .irp register, rdi, rsi, rdx, rcx, r8, r9
-  mov %\register, 136 + faultline_at(%rsp)
-  .set faultline_at, faultline_at + 8
-  .endr
-  .irp n, 0, 1, 2, 3, 4, 5, 6, 7
-  movups %xmm\n, 16 * \n(%rsp)
-  .endr
-  mov %rax, 128(%rsp)
-  mov %r11, 192(%rsp)
-  mov 200(%rsp), %rax
-  mov %rax, 184(%rsp)
-  mov %r11, %rdi
-  lea 136(%rsp), %rsi
-  call faultline_run_model
-  .irp n, 0, 1, 2, 3, 4, 5, 6, 7
-  movups 16 * \n(%rsp), %xmm\n
-  .endr
-  .set faultline_at, 0
-  .irp register, rdi, rsi, rdx, rcx, r8, r9
-  mov 136 + faultline_at(%rsp), %\register
-  .set faultline_at, faultline_at + 8
-  .endr
-  mov 128(%rsp), %rax
-  mov 192(%rsp), %r11
-  add $200, %rsp
-  .cfi_adjust_cfa_offset -200
-  jmp *(%r11)
-  .cfi_endproc
-  .popsection
-)");
-#else
-constexpr bool kHasStubs = false;
-constexpr std::array<std::uint64_t, 3> kAddressRelocations{R_AARCH64_JUMP_SLOT, R_AARCH64_GLOB_DAT, R_AARCH64_ABS64};
-#endif
 
 namespace {
 
@@ -183,16 +115,16 @@ void* stub_for(const char* name, void* target, Model model) {
   const std::span<Import> used(faultline_imports, imports_used);
   const auto same = [&](const Import& it) { return it.target == target && std::strcmp(it.name, name) == 0; };
   const auto index = static_cast<std::size_t>(std::find_if(used.begin(), used.end(), same) - used.begin());
-  if (!kHasStubs || index == kMostImports) {
+  const bool has_stubs = sim::processor::stub_of_import(0) != nullptr;
+  if (!has_stubs || index == kMostImports) {
     static bool said = false;
     if (!std::exchange(said, true))
-      log_not_checked("unseen", "calls into libraries", kHasStubs ? "only 4,096 functions are watched" : "that needs x86-64");
+      log_not_checked("unseen", "calls into libraries", has_stubs ? "only 4,096 functions are watched" : "that needs x86-64");
     return target;
   }
   if (index == imports_used)
     faultline_imports[imports_used++] = {.target = target, .model = model, .name = strdup(name), .called = false, .logged = false};
-  if constexpr (kHasStubs) return faultline_stubs + index * kStubBytes;
-  return target;
+  return sim::processor::stub_of_import(index);
 }
 
 void* replacement_for(const char* name, void* target) {
@@ -204,7 +136,8 @@ void* replacement_for(const char* name, void* target) {
 
 void redirect(const Module& module, const ElfW(Rela) & relocation) {
   const std::uint64_t type = ELF64_R_TYPE(relocation.r_info);
-  if (std::find(kAddressRelocations.begin(), kAddressRelocations.end(), type) == kAddressRelocations.end()) return;
+  const auto& wanted = sim::processor::kAddressRelocations;
+  if (std::find(wanted.begin(), wanted.end(), type) == wanted.end()) return;
   const ElfW(Sym)& symbol = at_address<const ElfW(Sym)>(module.dynamic(DT_SYMTAB))[ELF64_R_SYM(relocation.r_info)];
   if (symbol.st_shndx != SHN_UNDEF || ELF64_ST_TYPE(symbol.st_info) != STT_FUNC || relocation.r_addend != 0) return;
   void** const slot = at_address<void*>(module.base + relocation.r_offset);

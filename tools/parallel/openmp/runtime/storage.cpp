@@ -4,30 +4,17 @@
 #include <link.h>
 #include <pthread.h>
 #include <semaphore.h>
-#include <sys/auxv.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include <csignal>
 
+#include "tools/host/os/processor/bare.hpp"
+
 namespace omp {
 
 void set_thread_pointer(void* pointer) {
-#if defined(__x86_64__)
-  constexpr int kSetFs = 0x1002;
-  constexpr unsigned kCanWriteFs = 2;
-  static const bool writes_pointer = (getauxval(AT_HWCAP2) & kCanWriteFs) != 0;
-  if (writes_pointer) {
-    __asm__ volatile("wrfsbase %0" : : "r"(pointer) : "memory");
-  } else {
-    syscall(SYS_arch_prctl, kSetFs, pointer);
-  }
-#elif defined(__aarch64__)
-  __asm__ volatile("msr tpidr_el0, %0" : : "r"(pointer) : "memory");
-#else
-  static_cast<void>(pointer);
-  refuse({}, "threads are not supported on this processor");
-#endif
+  if (!sim::processor::set_thread_pointer(pointer)) refuse({}, "threads are not supported on this processor");
 }
 
 /// The blocks of all modules that were loaded at the start lie side by side.

@@ -41,9 +41,9 @@ std::string notes_of_thread(const Thread& thread, int signal) {
   elf_prstatus status{};
   status.pr_cursig = static_cast<short>(signal);
   status.pr_pid = thread.tid();
-  static_assert(sizeof status.pr_reg == sizeof(user_regs_struct));
-  std::memcpy(status.pr_reg, &thread.registers(), sizeof status.pr_reg);
-  return note(NT_PRSTATUS, bytes_of(status)) + note(NT_FPREGSET, bytes_of(thread.vector_registers()));
+  static_assert(sizeof status.pr_reg <= sizeof(processor::Registers));
+  std::memcpy(status.pr_reg, thread.registers().words.data(), sizeof status.pr_reg);
+  return note(NT_PRSTATUS, bytes_of(status)) + note(NT_FPREGSET, thread.vector_registers());
 }
 
 std::string notes_of_process(const Thread& thread, const std::vector<Mapping>& mappings) {
@@ -64,7 +64,7 @@ std::string notes_of_process(const Thread& thread, const std::vector<Mapping>& m
     paths += mapping.path + '\0';
   }
   const std::string files = std::string(bytes_of(std::array{count, kCorePage})) + ranges + paths;
-  return note(NT_PRPSINFO, bytes_of(info)) + note(NT_AUXV, thread.proc_file("auxv")) + note(NT_FILE, files);
+  return note(NT_PRPSINFO, bytes_of(info)) + note(NT_AUXV, thread.process->auxiliary_vector) + note(NT_FILE, files);
 }
 
 Elf64_Phdr append_segment(std::ofstream& file, Elf64_Word type, std::string_view bytes) {
@@ -97,7 +97,7 @@ Elf64_Ehdr core_header(std::streamoff table, std::size_t segments) {
   std::ranges::copy(std::array<unsigned char, 7>{ELFMAG0, ELFMAG1, ELFMAG2, ELFMAG3, ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
                     header.e_ident);
   header.e_type = ET_CORE;
-  header.e_machine = EM_X86_64;
+  header.e_machine = processor::kIdentity.elf_machine;
   header.e_version = EV_CURRENT;
   header.e_ehsize = sizeof header;
   header.e_phoff = static_cast<Elf64_Off>(table);

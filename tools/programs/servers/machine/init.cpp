@@ -8,20 +8,15 @@
 #include <csignal>
 #include <cstdint>
 
+#include "tools/host/os/processor/bare.hpp"
+
 namespace {
+
+using sim::processor::system_call;
 
 constexpr int kNotFound = 127;
 constexpr int kNotExecutable = 126;
 constexpr int kKilledBySignal = 128;
-
-template <class First = long, class Second = long, class Third = long>
-long system_call(long number, First first = {}, Second second = {}, Third third = {}, long fourth = 0) {
-  asm volatile("mov %4, %%r10\nsyscall"
-               : "+a"(number)
-               : "D"(first), "S"(second), "d"(third), "r"(fourth)
-               : "rcx", "r10", "r11", "memory");
-  return number;
-}
 
 [[noreturn]] void exit_with(long code) {
   while (true) system_call(SYS_exit_group, code);
@@ -86,12 +81,11 @@ void reap_children(long program) {
 
 }  // namespace
 
-/// The stack has argc, argv and envp.
-extern "C" [[noreturn]] void run_init(long* stack) {
+void faultline_start(long* stack) {
   char** const arguments = reinterpret_cast<char**>(stack + 1);
   const std::uint64_t all = ~std::uint64_t{0};
   block_signals(all);
-  const long program = system_call(SYS_fork);
+  const long program = system_call(SYS_clone, SIGCHLD);
   if (program < 0) exit_with(1);
   if (program == 0) become_program(arguments + 1, arguments + stack[0] + 1);
   while (true) {
@@ -100,12 +94,3 @@ extern "C" [[noreturn]] void run_init(long* stack) {
     reap_children(program);
   }
 }
-
-asm(R"(
-  .pushsection .text
-  .globl _start
-_start:
-  mov %rsp, %rdi
-  call run_init
-  .popsection
-)");

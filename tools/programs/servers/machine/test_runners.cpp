@@ -36,7 +36,7 @@ bool is_go_test(const kernel::Process& process) {
 void add_verbose_flag(kernel::Thread& thread) {
   using Word = std::uint64_t;
   const kernel::Memory memory = thread.memory();
-  const kernel::Ptr<Word> stack{thread.registers().rsp};
+  const kernel::Ptr<Word> stack{thread.registers().sp()};
   std::size_t count = memory.read(stack) + 2;
   while (memory.read(stack + count) != 0) ++count;
   ++count;
@@ -47,8 +47,8 @@ void add_verbose_flag(kernel::Thread& thread) {
   ++words.front();
   words.insert(words.begin() + 2, (stack + (count - 1)).address);
   std::memcpy(&words.emplace_back(), "-test.v", sizeof(Word));
-  thread.change_registers().rsp -= 2 * sizeof(Word);
-  memory.write_array(kernel::Ptr<Word>{thread.registers().rsp}, words);
+  thread.change_registers()[processor::kAbi.sp] -= 2 * sizeof(Word);
+  memory.write_array(kernel::Ptr<Word>{thread.registers().sp()}, words);
 }
 
 }  // namespace

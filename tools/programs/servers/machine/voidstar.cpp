@@ -7,17 +7,10 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "tools/host/os/processor/bare.hpp"
 #include "tools/programs/rootfs/layout.hpp"
 
-namespace {
-
-template <class First, class Second>
-long system_call(long number, First first, Second second, long third) {
-  asm volatile("syscall" : "+a"(number) : "D"(first), "S"(second), "d"(third) : "rcx", "r11", "memory");
-  return number;
-}
-
-}  // namespace
+using sim::processor::system_call;
 
 #pragma GCC visibility push(default)
 extern "C" {
@@ -26,9 +19,9 @@ extern "C" {
 void fuzz_json_data(const char* text, std::size_t size) {
   char line_break = '\n';
   const iovec parts[] = {{const_cast<char*>(text), size}, {&line_break, 1}};
-  const long fd = system_call(SYS_open, sim::rootfs::kSdkOutput, long{O_WRONLY | O_CLOEXEC}, 0);
+  const long fd = system_call(SYS_openat, AT_FDCWD, sim::rootfs::kSdkOutput, O_WRONLY | O_CLOEXEC);
   system_call(SYS_writev, fd, &parts[0], 2);
-  system_call(SYS_close, fd, 0L, 0);
+  system_call(SYS_close, fd);
 }
 
 void fuzz_flush() {}
