@@ -8,6 +8,7 @@ packages=(g++ cmake ninja-build make ccache catch2 libfmt-dev nlohmann-json3-dev
           etcd-server python3-etcd3 redis-server python3-redis valgrind gdb libraft-dev
           postgresql python3-psycopg2 python3-flask python3-pytest patch tshark python3-grpcio spin)
 packages_of_full_tier=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user-static nginx-light haproxy chromium
+                       qemu-system-x86 qemu-system-arm kmod e2fsprogs
                        nats-server golang-github-nats-io-go-nats-dev zookeeper python3-kazoo
                        libpython3.11-testsuite rabbitmq-server patroni mariadb-server galera-4 rsync go-dqlite mosquitto
                        mosquitto-clients apache2 caddy prometheus influxdb beanstalkd unbound gunicorn memcached etcd-client

@@ -41,6 +41,13 @@ with_libcxx() {
   build/libcxx/bin/simulate run raft/partition --seed 7 | grep 'digest 202cff4315316a8f'
 }
 
+# kernels_of x86_64|arm64: real programs on other kernels and processors, under QEMU.
+kernels_of() {
+  needs qemu-system-x86_64 qemu-system-aarch64 aarch64-linux-gnu-g++ depmod mke2fs busybox go
+  [[ $(id -u) -eq 0 ]] || skip "these machines are made by root"
+  sh "$checkout/tests/machines/$1.sh" "$checkout/build/release" "$PWD/build/machines"
+}
+
 without_root() {
   FAULTLINE_SOURCE_DIR=$checkout sh "$checkout/tests/install/without_root.sh"
 }

@@ -10,5 +10,5 @@ g++ -std=c++20 -pthread "$nodes/probe.cpp" -o probe
 probes ./probe
 g++ -std=c++20 -pthread "$examples/broadcast.cpp" -o node
 broadcasts ./node
-# It uses std::random_device. Either that follows the seed, or the report says that it does not.
-grep -q 'uses std::random_device' out || repeats -w broadcast --bin ./node --node-count 3 --time-limit 2
+# It uses std::random_device.
+repeats -w broadcast --bin ./node --node-count 3 --time-limit 2

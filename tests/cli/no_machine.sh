@@ -3,7 +3,7 @@
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
-[ "$(uname -m)" = x86_64 ] || skip "real servers need x86-64"
+needs_tracing
 cd "$scratch"
 mkdir bin
 cp "$FAULTLINE_BUILD_DIR/bin/simulate_linked" bin/mine

@@ -5,7 +5,6 @@ set -eu
 . "$FAULTLINE_SOURCE_DIR/tests/servers/common.sh"
 needs cc
 needs_namespaces
-traps 'a hardware breakpoint' || finish
 
 cat >spin.c <<'END'
 #include <pthread.h>

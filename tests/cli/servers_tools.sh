@@ -27,14 +27,12 @@ says out 'servers.keeps-running .* n1 exited with code 3; .* last words'
 scenario 1 '"command": "while :; do :; done", "cpu_seconds": 1'
 ran 3
 says out 'at the address 0x'
-if traps 'a hardware breakpoint'; then
-  scenario 1 '"command": "python3 -S -c \"while True: pass\"", "cpu_seconds": 1'
-  ran 1
-  says out 'keeps-running .* spins at the address 0x'
-  scenario 1 '"command": "python3 -S probe.py spins_until_alarm", "cpu_seconds": 1' '"duration": "4s"'
-  ran 0
-  logged 'the alarm has come'
-fi
+scenario 1 '"command": "python3 -S -c \"while True: pass\"", "cpu_seconds": 1'
+ran 1
+says out 'keeps-running .* spins at the address 0x'
+scenario 1 '"command": "python3 -S probe.py spins_until_alarm", "cpu_seconds": 1' '"duration": "4s"'
+ran 0
+logged 'the alarm has come'
 scenario 1 '"command": "python3 -S probe.py low_water_mark"'
 ran 1
 says out 'refused or hidden from it: .*SO_RCVLOWAT'

@@ -14,30 +14,27 @@ lacks() { ! tr -s ' \n' ' ' <out | grep -q -e "$1" || fail "\"$1\" should not be
 
 # Each trap is named in the report and in the bundle, and only if it does not work.
 scenario 1 '"command": "sleep 9"'
-while read -r trap member words; do
-  exits 0 ./without "$trap" "$SIMULATE" run s.json --allow /bin/sh --bundle bundle.json
-  says out "assumed: .*$words on this machine"
-  is bundle.json ".host.$member == false"
-  exits 0 ./without "$trap" "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2 --json
-  says out "$words"
-done <<'END'
-rdtsc rdtsc_traps rdtsc, which does not trap
-cpuid cpuid_traps cpuid does not trap
-breakpoints breakpoints_trap breakpoints do not trap
-END
+exits 0 ./without rdtsc,cpuid,breakpoints "$SIMULATE" run s.json --allow /bin/sh --bundle bundle.json
+is bundle.json '.host | (.rdtsc_traps or .cpuid_traps or .breakpoints_trap) == false'
+says out 'assumed: .*made at run time.* which does not trap on this machine'
+exits 0 ./without rdtsc "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2 --json
+says out 'made at run time'
 exits 0 "$SIMULATE" run s.json --allow /bin/sh --bundle bundle.json
-if traps 'a hardware breakpoint'; then lacks 'breakpoints do not' && is bundle.json '.host.breakpoints_trap'; fi
-if traps PR_SET_TSC; then lacks rdtsc && is bundle.json '.host.rdtsc_traps'; fi
+cc "$FAULTLINE_SOURCE_DIR/tests/support/traps.c" -o traps
+counter_traps=false
+if ./traps; then counter_traps=true && lacks 'uses rdtsc\|uses cntvct'; fi
+is bundle.json ".host.rdtsc_traps == $counter_traps"
 
-# Of two nodes, one runs a program that reads the counter, between two that do not.
+# Of two nodes, one runs a program that reads the counter in code of its own making, between two that do not.
 cat >counter.c <<'END'
 #include <unistd.h>
-#include <x86intrin.h>
+#include "processor.h"
 int main(void) {
-  const unsigned long long cycles = __rdtsc();
+  const unsigned long long cycles = read_counter_in_new_code();
   usleep(1000 + cycles % 99991);
 }
 END
+cp "$FAULTLINE_SOURCE_DIR/tests/support/processor.h" .
 cc counter.c -o counter
 scenario 2 '"command": "ls; [ $NODE = n1 ] && exec sleep 9; ./counter; ls; exit 1"'
 sed -i 's/probe.py/counter/' s.json
@@ -50,20 +47,20 @@ exits 0 "$SIMULATE" export $bundle --allow /bin/sh --to jsonl
 says err 'its seed does not repeat: .*/node/counter on n2'
 says out 'n2 exited with code 1'
 exits 4 ./without rdtsc "$SIMULATE" replay $bundle --allow /bin/sh
-says err 'did not repeat when it was stored: .*/node/counter on n2.* rdtsc does not trap'
+says err 'did not repeat when it was stored: .*/node/counter on n2.* which does not trap'
 exits 4 ./without rdtsc "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1 --out found --json
 is out '.groups[0] | .bundle != null and .first_difference.program == "/node/counter"'
 exits 1 ./without rdtsc "$SIMULATE" run s.json --allow /bin/sh --bundle bundle.json
 says err 'seed 1: it does not repeat: .*/node/counter on n2'
 is bundle.json '.run != null and .first_difference.node == "n2"'
-if traps PR_SET_TSC; then
+if $counter_traps; then
   exits 1 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1 --out found
   is $bundle '.first_difference == null'
 fi
 
 # So it is in each other command that keeps failures.
 exits 1 ./without rdtsc "$SIMULATE" soak s.json --allow /bin/sh --time-limit 1s --jobs 1 --out soaked
-says out 'assumed: .*rdtsc'
+says out 'assumed: .*does not trap'
 says err 'it does not repeat: .*/node/counter on n2'
 echo 'services: {clerk: {image: example.com/clerk, volumes: ["./counter:/app/counter"]}}' >compose.yaml
 exits 1 ./without rdtsc "$SIMULATE" test --run 'clerk=/app/counter; exit 1' --out tested
@@ -72,7 +69,7 @@ is tested/*-without-faults-1.json '.verdict == "violation" and .run != null and 
 exits 1 ./without rdtsc "$SIMULATE" maelstrom test -w echo --bin ./counter --node-count 1 --time-limit 1 --out echoed --json
 is out '."first-difference" | .node == "n0" and (.program | endswith("counter"))'
 is echoed/bundle.json ".run.digest == $(jq .digest out) and .first_difference.node == \"n0\""
-if traps PR_SET_TSC; then
+if $counter_traps; then
   exits 1 "$SIMULATE" maelstrom test -w echo --bin ./counter --node-count 1 --time-limit 1 --out echoed
   lacks 'does not repeat'
 fi
@@ -100,10 +97,10 @@ is bundle.json '.claim == "clients.progress" and .run != null and .first_differe
 # A crash in half of the runs. No event follows it, so all runs have one digest. Each bundle is that of a crash.
 cat >coin.c <<'END'
 #include <unistd.h>
-#include <x86intrin.h>
+#include "processor.h"
 int main(void) {
   sleep(1);
-  if (__builtin_parityll(__rdtsc())) return 1;
+  if (__builtin_parityll(read_counter_in_new_code())) return 1;
   pause();
 }
 END
@@ -131,16 +128,16 @@ if available /usr/bin/python3; then
   # A lab names the trap once, also if its stage fails.
   exits 0 "$SIMULATE" lab start ask-twice lab --language python
   (cd lab && exits 1 env PATH="/usr/bin:$PATH" ../without rdtsc "$SIMULATE" lab check)
-  [ "$(grep -c 'uses rdtsc' out)" -eq 1 ] || fail "the trap is not named once: $(cat out)"
+  [ "$(tr -s ' \n' ' ' <out | grep -o 'uses rdtsc\|uses cntvct' | wc -l)" -eq 1 ] || fail "the trap is not named once: $(cat out)"
   is lab/failures/1.json '.host.rdtsc_traps == false'
 fi
 
-# Without breakpoints, a node that spins cannot be told from one that waits for its own thread. That is no violation.
+# Breakpoints in software tell a node that spins from one that waits for its own thread.
 printf '#!/bin/sh\nwhile :; do :; done\n' >spinner
 chmod +x spinner
-exits 2 ./without breakpoints "$SIMULATE" maelstrom test -w echo --bin ./spinner --node-count 1 --time-limit 1 --out spun \
+exits 1 ./without breakpoints "$SIMULATE" maelstrom test -w echo --bin ./spinner --node-count 1 --time-limit 1 --out spun \
   --set systems.0.config.cpu_seconds=1
-says out 'breakpoints do not trap.* maelstrom.can-be-simulated'
+says out 'maelstrom.keeps-running .* loops'
 
 # Where no seed can run, the report is the advice.
 echo 'services: {clerk: {image: example.com/clerk, command: sleep 9}}' >compose.yaml

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "tools/host/symbols/queries.hpp"
 #include "tools/host/symbols/source_lines.hpp"
 #include "tools/host/symbols/symbols.hpp"
 #include "tools/host/symbols/variables.hpp"
@@ -29,6 +30,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (std::size_t i = 0; i < addresses.size(); i += 8) {
     sim::cli::variable_in_frame(path, {.call = addresses[i], .below_top = 20 + i, .above_bottom = i});
     sim::cli::member_of_parameter(path, addresses[i], i);
+  }
+  // A query that is to be replaced has its bytes in the file.
+  if (const auto queries = sim::cli::queries_in(path)) {
+    const std::string_view bytes(reinterpret_cast<const char*>(data), size);
+    for (const sim::cli::QueryInFile& query : *queries) {
+      if (!bytes.substr(query.patch.offset).starts_with(query.patch.original)) std::abort();
+    }
   }
   return 0;
 }

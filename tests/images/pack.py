@@ -18,6 +18,7 @@ import tarfile
 from pathlib import Path
 
 OCI = "application/vnd.oci.image."
+ARCHITECTURE = {"aarch64": "arm64"}.get(os.uname().machine, "amd64")
 FORMATS = ("oci", "layout", "docker", "docker-old")
 
 
@@ -110,7 +111,7 @@ class Layout:
     def image(self, layers, config=None, compression="", **members):
         """A layer is a list of entries, or bytes. `members` replace those of the configuration."""
         tars = [layer if isinstance(layer, bytes) else tar(layer) for layer in layers]
-        whole = {"architecture": "amd64", "os": "linux", "config": config or {},
+        whole = {"architecture": ARCHITECTURE, "os": "linux", "config": config or {},
                  "history": [{"created": "2020-01-01T00:00:00Z"} for _ in tars],  # or Buildah reuses no layer on top of it
                  "rootfs": {"type": "layers", "diff_ids": [digest(data) for data in tars]}, **members}
         kind = "layer.v1.tar" + ("+" + compression if compression else "")

@@ -9,8 +9,6 @@ needs_modules ctypes
 needs_namespaces
 cp -R "$FAULTLINE_SOURCE_DIR/tests/linux/probes" .
 
-traps 'a hardware breakpoint' || sed -i 's/^def a_thread_that_spins/def _a_thread_that_spins/' probes/times.py
-
 root_settings=
 if [ "${1:-}" = --image ]; then
   shift

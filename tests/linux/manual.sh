@@ -5,7 +5,7 @@ set -eu
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 page=$FAULTLINE_SOURCE_DIR/docs/reference/system-calls.md
 machine=$(dirname "$SIMULATE")/../lib/faultline/faultline-machine
-[ "$(uname -m)" = x86_64 ] || skip "real servers run on x86-64"
+[ "$(uname -m)" = x86_64 ] || skip "the page lists the calls of x86-64"
 
 sed '/^## /,$d' "$page" >"$scratch/page"
 "$machine" --system-calls >>"$scratch/page"

@@ -17,10 +17,14 @@ needs() {
 
 # The next two ask the system, and not Faultline. So no fault of Faultline can pass for a limit of the machine.
 needs_tracing() {
-  [ "$(uname -m)" = x86_64 ] || skip "programs are traced only on x86-64"
+  case $(uname -m) in
+    x86_64) ptrace=101 ;;
+    aarch64) ptrace=117 ;;
+    *) skip "programs are traced only on x86-64 and arm64" ;;
+  esac
   needs perl
-  # ptrace(PTRACE_TRACEME)
-  perl -e 'exit(syscall(101, 0, 0, 0, 0) != 0)' || skip "ptrace is forbidden here"
+  # PTRACE_TRACEME
+  perl -e "exit(syscall($ptrace, 0, 0, 0, 0) != 0)" || skip "ptrace is forbidden here"
   setarch -R true 2>/dev/null || skip "address randomisation cannot be switched off here"
 }
 
@@ -30,15 +34,6 @@ needs_namespaces() {
   printf '5.12\n%s\n' "$(uname -r)" | sort -C -V || skip "real servers need Linux 5.12"
   unshare --user --map-root-user --mount --net --pid --fork --mount-proc true 2>/dev/null ||
     skip "user namespaces are forbidden here (docs/project/testing.md has the options of Docker)"
-}
-
-# traps 'PR_SET_TSC'|'a hardware breakpoint': whether that works on this machine. If not, the part that asks is left out.
-traps() {
-  available cc || return 1
-  [ -f "$scratch/traps" ] || { cc "$FAULTLINE_SOURCE_DIR/tests/support/traps.c" -o "$scratch/traps.out" && "$scratch/traps.out" >"$scratch/traps"; }
-  grep -q -x -F "$1 traps" "$scratch/traps" && return 0
-  leave_out "$1 does not trap here"
-  return 1
 }
 
 # built_with LIBRARY: whether the build has this optional one. If not, the part that asks is left out.

@@ -31,9 +31,9 @@ int main(int argc, char** argv) {
   if (argc < 3) return 125;
   if (strstr(argv[1], "ptrace")) answer(SYS_ptrace, kAnyArgument, EPERM);
   if (strstr(argv[1], "namespaces")) answer(SYS_unshare, kAnyArgument, EPERM);
+  if (strstr(argv[1], "rdtsc")) answer(SYS_prctl, PR_SET_TSC, 0);
 #ifdef __x86_64__
   if (strstr(argv[1], "cpuid")) answer(SYS_arch_prctl, kSetCpuid, ENODEV);
-  if (strstr(argv[1], "rdtsc")) answer(SYS_prctl, PR_SET_TSC, 0);
   if (strstr(argv[1], "breakpoints")) answer(SYS_ptrace, PTRACE_POKEUSER, 0);
 #endif
   execvp(argv[2], argv + 2);

@@ -12,6 +12,9 @@ libc = ctypes.CDLL(None, use_errno=True)
 libc.syscall.restype = ctypes.c_long
 # Long enough for another thread or process to reach its wait, even on a busy machine.
 MOMENT = 0.2
+PROCESSORS = "x86_64", "aarch64"
+SYSCALLS = {"clone": (56, 220), "close": (3, 57), "close_range": (436, 436), "exit": (60, 93), "futex": (202, 98),
+            "io_destroy": (207, 1), "io_getevents": (208, 4), "io_setup": (206, 0), "io_submit": (209, 2), "tgkill": (234, 131)}
 
 
 def outcome(call, *arguments, **keywords):
@@ -27,7 +30,8 @@ def result(value):
     return errno.errorcode[ctypes.get_errno()] if value < 0 else value
 
 
-def syscall(number, *arguments):
+def syscall(name, *arguments):
+    number = SYSCALLS[name][PROCESSORS.index(os.uname().machine)]
     return result(libc.syscall(ctypes.c_long(number), *(ctypes.c_long(a) if isinstance(a, int) else a for a in arguments)))
 
 

@@ -8,7 +8,6 @@ import time
 
 from common import MOMENT, child, connection, exit_code, later, outcome, readable, syscall
 
-SYS_CLOSE, SYS_CLONE, SYS_CLOSE_RANGE = 3, 56, 436
 CLONE_FILES = 0x400
 
 
@@ -27,7 +26,7 @@ def _has_ended(far, patience=5):
 
 
 def _close_in_shared_table(fd):
-    pid = syscall(SYS_CLONE, CLONE_FILES | signal.SIGCHLD, 0, 0, 0, 0)
+    pid = syscall("clone", CLONE_FILES | signal.SIGCHLD, 0, 0, 0, 0)
     if pid == 0:
         os.close(fd)
         os._exit(0)
@@ -38,8 +37,8 @@ def ways_to_close():
     zero = os.open("/dev/zero", os.O_RDONLY)
     ways = {
         "close": os.close,
-        "close with an upper half": lambda fd: syscall(SYS_CLOSE, fd | 1 << 32),
-        "close_range": lambda fd: syscall(SYS_CLOSE_RANGE, fd - 1, fd + 1, 0),
+        "close with an upper half": lambda fd: syscall("close", fd | 1 << 32),
+        "close_range": lambda fd: syscall("close_range", fd - 1, fd + 1, 0),
         "dup2": lambda fd: os.dup2(zero, fd),
         "dup3": lambda fd: os.dup2(zero, fd, inheritable=False),
         "thread": lambda fd: later(os.close, fd, delay=0).join(),

@@ -143,10 +143,22 @@ def whole_file_locks():
 
 
 def mappings():
-    fd = new_file(content=bytes(8192))
-    memory = mmap.mmap(fd, 8192)
-    memory[4096:4099] = b"new"
-    yield memory.flush(4096, 4096), os.pread(fd, 3, 4096), outcome(memory.flush, 1, 1)
+    page = mmap.PAGESIZE
+    fd = new_file(content=bytes(2 * page))
+    memory = mmap.mmap(fd, 2 * page)
+    memory[page:page + 3] = b"new"
+    yield memory.flush(page, page), os.pread(fd, 3, page), outcome(memory.flush, 1, 1)
+
+
+def large_mappings():
+    """The tracer chooses their addresses."""
+    memory = mmap.mmap(-1, 3 << 20, mmap.MAP_PRIVATE)
+    memory[-3:] = b"end"
+    neighbour = mmap.mmap(new_file(content=bytes(3 << 20)), 0)
+    for size in 64 << 20, 4 << 20, 5 << 20:
+        memory.resize(size)
+        yield len(memory), memory.find(b"end"), len(neighbour)
+    yield outcome(memory.resize, 1 << 60), outcome(mmap.mmap, -1, 1 << 60), outcome(mmap.mmap, os.pipe()[0], 4 << 20)
 
 
 def copies():
@@ -156,25 +168,24 @@ def copies():
 
 
 def native_aio():
-    io_setup, io_destroy, io_getevents, io_submit = 206, 207, 208, 209
     read, write, sync, with_eventfd = 0, 1, 2, 1
     context, fd, counter = ctypes.c_ulong(), new_file(), os.eventfd(0)
-    yield syscall(io_setup, 4, ctypes.byref(context))
+    yield syscall("io_setup", 4, ctypes.byref(context))
     for opcode, data in (write, b"hello"), (sync, b""), (read, bytes(9)):
         buffer = ctypes.create_string_buffer(data, len(data) + 1)
         address = ctypes.addressof(buffer) if data else 0
         request = ctypes.create_string_buffer(struct.pack("QIIHhIQQqQII", 7, 0, 0, opcode, 0, fd, address, len(data), 0, 0,
                                                           with_eventfd, counter))
         event = ctypes.create_string_buffer(32)
-        submitted = syscall(io_submit, context.value, 1, ctypes.byref(ctypes.c_void_p(ctypes.addressof(request))))
-        yield submitted, os.eventfd_read(counter), syscall(io_getevents, context.value, 1, 1, event, 0)
+        submitted = syscall("io_submit", context.value, 1, ctypes.byref(ctypes.c_void_p(ctypes.addressof(request))))
+        yield submitted, os.eventfd_read(counter), syscall("io_getevents", context.value, 1, 1, event, 0)
         yield struct.unpack("QQqq", event.raw)[::2], buffer.value
     destroyer = later(syscall, io_destroy, context.value)
-    yield syscall(io_getevents, context.value, 1, 1, event, 0)
+    yield syscall("io_getevents", context.value, 1, 1, event, 0)
     destroyer.join()
     context.value = 0
-    syscall(io_setup, 4, ctypes.byref(context))
-    yield syscall(io_destroy, context.value), syscall(io_destroy, context.value)
+    syscall("io_setup", 4, ctypes.byref(context))
+    yield syscall("io_destroy", context.value), syscall("io_destroy", context.value)
 
 
 def special_files():

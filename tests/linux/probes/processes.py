@@ -9,7 +9,6 @@ import time
 from common import MOMENT, child, exit_code, later, libc, new_file, outcome, readable, result, syscall
 
 PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36
-SYS_EXIT, SYS_TGKILL = 60, 234
 
 
 def _address(memory):
@@ -88,14 +87,14 @@ def exec_by_a_second_thread():
 
 
 def a_semaphore_at_two_addresses():
-    fd = new_file(content=bytes(8192))
-    mine = mmap.mmap(fd, 4096, offset=4096)
+    fd = new_file(content=bytes(2 * mmap.PAGESIZE))
+    mine = mmap.mmap(fd, mmap.PAGESIZE, offset=mmap.PAGESIZE)
     libc.sem_init(_address(mine), 1, 0)
 
     def post():
-        theirs = mmap.mmap(fd, 8192)
+        theirs = mmap.mmap(fd, 0)
         time.sleep(MOMENT)
-        libc.sem_post(ctypes.c_void_p(_address(theirs).value + 4096))
+        libc.sem_post(ctypes.c_void_p(_address(theirs).value + mmap.PAGESIZE))
 
     child(post)
     return result(libc.sem_wait(_address(mine)))
@@ -116,7 +115,7 @@ def _after_the_main_thread(work, before=lambda: None):
         main = ctypes.c_ulong(libc.pthread_self())
         later(lambda: os._exit(work(main)), delay=0)
         time.sleep(MOMENT)
-        syscall(SYS_EXIT, 3)
+        syscall("exit", 3)
 
     return exit_code(child(run))
 
@@ -134,7 +133,7 @@ def the_main_thread_is_joined():
     yield _after_the_main_thread(lambda main: time.sleep(2 * MOMENT) or libc.pthread_join(main, None))
     yield _after_the_main_thread(state)
     yield _after_the_main_thread(lambda main: libc.pthread_join(main, None) or os.execv("/bin/sh", ["sh", "-c", "exit 4"]))
-    yield _after_the_main_thread(lambda main: libc.pthread_join(main, None) or syscall(SYS_EXIT, 3))
+    yield _after_the_main_thread(lambda main: libc.pthread_join(main, None) or syscall("exit", 3))
     yield _after_the_main_thread(lambda main: libc.pthread_join(main, None) or exit_code(child(lambda: 5)))
 
 
@@ -157,7 +156,7 @@ def signals_after_the_main_thread():
         os.kill(os.getpid(), number)
 
     def to_main_thread(number):
-        return syscall(SYS_TGKILL, os.getpid(), os.getpid(), number)
+        return syscall("tgkill", os.getpid(), os.getpid(), number)
 
     def awaited(main):
         libc.pthread_join(main, None)
@@ -185,16 +184,16 @@ def a_mutex_with_priority():
 
 
 def futex_calls():
-    futex, wait, wake, wake_op = 202, 0, 1, 5
+    wait, wake, wake_op = 0, 1, 5
     words = (ctypes.c_uint32 * 2)(1, 5)
     second = ctypes.addressof(words) + 4
-    yield (syscall(futex, words, wait, 0, 0), syscall(futex, words, wait, 1, struct.pack("ll", 0, 1000)),
-           syscall(futex, words, wake, 1))
-    yield syscall(futex, second + 1, wake, 1), syscall(futex, words, wait, 1, struct.pack("ll", 0, -1)), syscall(futex, words, 99)
+    yield (syscall("futex", words, wait, 0, 0), syscall("futex", words, wait, 1, struct.pack("ll", 0, 1000)),
+           syscall("futex", words, wake, 1))
+    yield syscall("futex", second + 1, wake, 1), syscall("futex", words, wait, 1, struct.pack("ll", 0, -1)), syscall("futex", words, 99)
     waiters = [later(syscall, futex, second, wait, 5, 0, delay=0) for _ in range(3)]
     time.sleep(MOMENT)
     add_two_if_five = 1 << 28 | 2 << 12 | 5
-    yield syscall(futex, words, wake_op, 1, 2, second, add_two_if_five), words[1], syscall(futex, second, wake, 9)
+    yield syscall("futex", words, wake_op, 1, 2, second, add_two_if_five), words[1], syscall("futex", second, wake, 9)
     yield [waiter.join() for waiter in waiters]
 
 
