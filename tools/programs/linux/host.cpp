@@ -1,5 +1,9 @@
 #include "tools/programs/linux/host.hpp"
 
+#include <filesystem>
+#include <fstream>
+
+#include "sim/core/digest.hpp"
 #include "tools/programs/linux/real_files.hpp"
 
 namespace sim::kernel {
@@ -21,9 +25,23 @@ Host::Host(Kernel& kernel, IpAddress address, std::string undo_dir, const Mounts
   kernel.descriptors.set_kind_of_device(inodes.real_device(Device::proc), FileKind::proc);
   network.tcp.real_path_of = [this](const std::string& shared_name) { return shared.path_of(shared_name); };
   if (kernel.settings.has_pid_namespace()) pid_namespace_.emplace();
-  if (!kernel.settings.docker) return;
-  procfs.describe_container(mounts, kernel.settings.docker->sysctls);
-  for (const Sysctl& sysctl : kernel.settings.docker->sysctls) network.tcp.configure(sysctl);
+  if (kernel.settings.docker) {
+    procfs.describe_container(mounts, kernel.settings.docker->sysctls);
+    for (const Sysctl& sysctl : kernel.settings.docker->sysctls) network.tcp.configure(sysctl);
+  }
+  if (!kernel.settings.former) complete_proc();
+}
+
+// The folder is there on every kernel, so that /dev looks the same.
+void Host::complete_proc() {
+  const std::filesystem::path folder = "/dev/.proc";
+  std::filesystem::create_directory(folder);
+  for (const auto& [path, text] : procfs.lacking_files()) {
+    const std::filesystem::path copy = folder / std::to_string(digest_of_text(path));
+    std::ofstream(copy) << text;
+    std::filesystem::permissions(copy, std::filesystem::perms{0444});
+    files.provide(path, copy);
+  }
 }
 
 void Host::kill_all() {

@@ -43,6 +43,8 @@ class Host {
   std::function<void(const Process&, FileId, const Buffers&)> on_file_write;
 
  private:
+  void complete_proc();
+
   Kernel& kernel_;
   std::optional<PidNamespace> pid_namespace_;
 };

@@ -237,6 +237,18 @@ bool Procfs::shows(const std::string& path) const {
          std::ranges::any_of(of_container_, [&](const auto& file) { return is_at_or_below(file.first); });
 }
 
+std::map<std::string, std::string> Procfs::lacking_files() const {
+  std::map<std::string, std::string> fixed = of_container_;
+  for (const File& file : kFiles) {
+    if (!file.is_real && file.make == nullptr) fixed.emplace(file.name, file.text);
+  }
+  std::map<std::string, std::string> lacking;
+  for (const auto& [name, text] : fixed) {
+    if (!name.starts_with("self/") && !real_files::status_of("/proc/" + name)) lacking.emplace("/proc/" + name, text);
+  }
+  return lacking;
+}
+
 const std::string* Procfs::content_of(const OpenFile& file, off_t offset) {
   if (const auto known = contents_.find(file.id()); known != contents_.end() && offset > 0) return &known->second;
   const std::string path = read_link(file.copy.proc_path());

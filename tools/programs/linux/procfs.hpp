@@ -30,6 +30,9 @@ class Procfs {
 
   /// `path` is absolute, and has no links.
   bool shows(const std::string& path) const;
+  /// The files that it shows and the kernel does not have, with their content. Before Linux 6.2, a namespace of users has nothing
+  /// in /proc/sys/net/core.
+  std::map<std::string, std::string> lacking_files() const;
   /// With "self" for the number of a process, and "N" for other numbers.
   static std::string general_name(const std::string& path);
   /// For a read at that offset. Null: the kernel's content repeats. It fails for a file that is hidden.
