@@ -41,5 +41,5 @@ if [ -n "${PARTS:-}" ]; then
 fi
 on linux-image-6.12-cloud-arm64 neoverse-n1 programs spins bundle_of_x86 maelstrom lab compose etcd redis probes
 # This processor also has SVE, RNDR and signed return addresses.
-on linux-image-6.12-arm64-16k max,pauth-impdef=on programs spins redis probes
+on linux-image-6.12-arm64-16k max,pauth-impdef=on programs redis probes
 on linux-image-cloud-arm64 neoverse-n1 untrapped_counter

@@ -18,7 +18,7 @@ write_programs() {
   CGO_ENABLED=0 GOCACHE=${GOCACHE:-$PWD/go-cache} go build -ldflags '-s -w' -o in-go "$from/machine.go"
   python3 -B "$source/tests/images/pack.py" image.tar --config '{"WorkingDir": "/node"}' --dir /node --busybox \
     --copy static=/bin/static >/dev/null
-  write_scenario c in-c ./in-c
+  write_scenario c in-c './in-c count'
   write_scenario go in-go ./in-go
   write_scenario python machine.py 'python3 machine.py'
   write_scenario node machine.mjs 'node machine.mjs'

@@ -31,7 +31,7 @@ namespace {
 
 constexpr const char* kIntroduction = R"(Faultline is a deterministic simulator for distributed systems.
 A seed gives the same run of a protocol on every machine, and of your own
-program on the same machine.
+program with the same files.
 
 New here? Begin with the tutorial "Break Raft":
   )";

@@ -43,7 +43,8 @@ int main(int argc, char** argv) {
   pthread_t other;
   pthread_create(&other, NULL, advance, NULL);
   while (stage < 1) continue;
-  while (stage < 2) __sync_fetch_and_add(&rounds, 1);
+  // To recognise a loop that counts takes many single steps, which are slow under emulation.
+  while (argc > 1 && stage < 2) __sync_fetch_and_add(&rounds, 1);
   printf("%lu rounds\n", rounds);
   copy_out("/proc/self/maps");
 }
