@@ -137,7 +137,7 @@ printf '#!/bin/sh\nwhile :; do :; done\n' >spinner
 chmod +x spinner
 exits 1 ./without breakpoints "$SIMULATE" maelstrom test -w echo --bin ./spinner --node-count 1 --time-limit 1 --out spun \
   --set systems.0.config.cpu_seconds=1
-says out 'maelstrom.keeps-running .* loops'
+says out 'maelstrom.keeps-running: n0 loops'
 
 # Where no seed can run, the report is the advice.
 echo 'services: {clerk: {image: example.com/clerk, command: sleep 9}}' >compose.yaml

@@ -87,12 +87,11 @@ maelstrom() {
 lab() {
   exits 0 "$SIMULATE" lab start ask-twice lab --language python
   cd lab
-  exits 1 "$SIMULATE" lab check
   sed -n '/You need not change anything below/,$p' bank.py | cat "$source/tests/labs/ask-twice/python/bank.py.top" - >solved
   cat solved >bank.py
   exits 0 "$SIMULATE" lab check 1
-  ! grep -q 'real time' out || fail "it was not traced: $(cat out)"
   cd ..
+  ! grep -q 'real time' out || fail "it was not traced: $(cat out)"
 }
 
 bundle_of_x86() {

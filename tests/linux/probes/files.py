@@ -180,7 +180,7 @@ def native_aio():
         submitted = syscall("io_submit", context.value, 1, ctypes.byref(ctypes.c_void_p(ctypes.addressof(request))))
         yield submitted, os.eventfd_read(counter), syscall("io_getevents", context.value, 1, 1, event, 0)
         yield struct.unpack("QQqq", event.raw)[::2], buffer.value
-    destroyer = later(syscall, io_destroy, context.value)
+    destroyer = later(syscall, "io_destroy", context.value)
     yield syscall("io_getevents", context.value, 1, 1, event, 0)
     destroyer.join()
     context.value = 0

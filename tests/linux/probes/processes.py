@@ -190,7 +190,7 @@ def futex_calls():
     yield (syscall("futex", words, wait, 0, 0), syscall("futex", words, wait, 1, struct.pack("ll", 0, 1000)),
            syscall("futex", words, wake, 1))
     yield syscall("futex", second + 1, wake, 1), syscall("futex", words, wait, 1, struct.pack("ll", 0, -1)), syscall("futex", words, 99)
-    waiters = [later(syscall, futex, second, wait, 5, 0, delay=0) for _ in range(3)]
+    waiters = [later(syscall, "futex", second, wait, 5, 0, delay=0) for _ in range(3)]
     time.sleep(MOMENT)
     add_two_if_five = 1 << 28 | 2 << 12 | 5
     yield syscall("futex", words, wake_op, 1, 2, second, add_two_if_five), words[1], syscall("futex", second, wake, 9)
