@@ -57,21 +57,18 @@ etcd() {
 }
 
 compose() {
-  image clerk.tar '{}' --busybox --tag example.com/clerk:1
-  exits 0 "$SIMULATE" images clerk.tar
+  image clerk.tar '{}' --busybox
   cat >compose.yaml <<'END'
 services:
   clerk:
     image: example.com/clerk:1
     platform: linux/arm64
     init: true
-    restart: always
     command: sh -c 'test "$$(uname -m)" = aarch64 && mkdir /lock && exec sleep 1000'
-    healthcheck: {test: [CMD, test, -e, /lock]}
 END
-  exits 1 "$SIMULATE" test --seeds 1..6 --out found
+  exits 1 "$SIMULATE" test --image clerk=clerk.tar --no-round --patience 10s --seeds 1 --out found
   says out 'File exists'
-  exits 1 "$SIMULATE" replay "$(find found -name '*[0-9].json' | head -n 1)" --allow /bin/sh
+  exits 1 "$SIMULATE" replay found/servers.*-1.json --allow /bin/sh
   says out 'confirmed'
 }
 
