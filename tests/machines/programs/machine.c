@@ -2,6 +2,7 @@
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/auxv.h>
@@ -16,8 +17,17 @@ enum { kMebibyte = 1 << 20 };
 const char ballast[3 * kMebibyte] = {1};
 static volatile int stage;
 static unsigned long rounds;
+static volatile sig_atomic_t handled;
 
+static void handle(int signal) { handled += signal != 0; }
+
+// The tracer's traps must cost the program none of its handlers, although this thread blocks their signals.
 static void* advance(void* unused) {
+  sigset_t all;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, NULL);
+  printf("counter: %llu, ", read_counter());
+  describe_processor();
   printf("a thread's stack: %p, its heap: %p\n", (void*)&unused, malloc(1));
   while (stage < 2) usleep(1000), ++stage;
   return unused;
@@ -37,9 +47,9 @@ int main(int argc, char** argv) {
   printf("large mappings: %p", mmap(NULL, 4 * kMebibyte, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
   printf(", %p\n", mmap(NULL, 3 * kMebibyte, PROT_READ, MAP_SHARED, open(argv[0], O_RDONLY), 0));
   printf("features: %lx %lx, a stack for signals: %ld\n", getauxval(AT_HWCAP), getauxval(AT_HWCAP2), sysconf(_SC_SIGSTKSZ));
-  printf("counter: %llu, ", read_counter());
-  describe_processor();
 
+  const int faults[] = {SIGILL, SIGTRAP, SIGSEGV};
+  for (int i = 0; i < 3; ++i) signal(faults[i], handle);
   pthread_t other;
   pthread_create(&other, NULL, advance, NULL);
   while (stage < 1) continue;
@@ -47,4 +57,7 @@ int main(int argc, char** argv) {
   while (argc > 1 && stage < 2) __sync_fetch_and_add(&rounds, 1);
   printf("%lu rounds\n", rounds);
   copy_out("/proc/self/maps");
+  fflush(stdout);
+  for (int i = 0; i < 3; ++i) raise(faults[i]);
+  return handled != 3;
 }

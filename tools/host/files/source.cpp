@@ -74,6 +74,7 @@ bool take_bundle(RunSource& source, const Bundle& bundle, const Registry& regist
     const auto needs_allow = [](const Error& error) { return error.what.ends_with("name it with --allow"); };
     if (std::all_of(errors.begin(), errors.end(), needs_allow))
       return take_stored_run(source, bundle, "; without --allow its program is not started");
+    if (first.where == "/host/processor") return take_stored_run(source, bundle, "; " + first.what);
     const std::string what = first.what.substr(0, first.what.find(", expected one of"));
     return take_stored_run(source, bundle, fmt::format("; {} cannot repeat it: {}: {}", this_version(), first.where, what));
   }

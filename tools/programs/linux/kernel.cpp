@@ -83,6 +83,7 @@ void Kernel::prepare_program(Thread& thread, const Filter* filter) {
   if (filter != nullptr) image.add_filter(*filter);
   image.set_random_bytes(random_bytes(kAuxiliaryRandomBytes));
   thread.process->auxiliary_vector = image.finish();
+  thread.process->fault_handlers = {};
   portability.prepare_code(thread);
 }
 
@@ -118,7 +119,8 @@ void Kernel::finish_exec(Thread& thread) {
 
 // A signal that would stop the process has had its effect when it was sent, unless it is caught.
 void Kernel::deliver(Thread& thread, int signal) {
-  if (Portability::query_of(thread, signal)) return portability.answer_query(thread);
+  if (Portability::query_of(thread, signal)) return portability.answer_query(thread, signal);
+  thread.process->fault_handlers.note_delivery(signal);
   if (signal == SIGCHLD) hide_times_of_child(thread);
   if (signal >= SIGSTOP && signal <= SIGTTOU && !Signals::is_caught(thread, signal)) return;
   if (on_signal) on_signal(thread, signal);

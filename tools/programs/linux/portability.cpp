@@ -47,15 +47,16 @@ void fix_auxiliary_vector(NewImage& image) {
 
 }  // namespace
 
-std::vector<ArgumentTest> Portability::tests_to_pass(const Settings& settings, long syscall) {
+void Portability::narrow(const Settings& settings, Filter::Exception& passing) {
   using Kind = ArgumentTest::Kind;
-  std::vector<ArgumentTest> tests;
-  if (syscall == SYS_mmap && StandIns::are_needed(settings)) tests.push_back({.argument = protection, .mask = PROT_EXEC});
-  if (settings.former) return tests;
-  if (syscall == SYS_mmap) tests.push_back({.argument = length, .value = kLargeMapping, .kind = Kind::is_below});
-  if (syscall == SYS_mremap) tests.push_back({.argument = kNewLengthOfMremap, .value = kLargeMapping, .kind = Kind::is_below});
-  if (syscall == SYS_prctl) tests.push_back({.argument = 0, .value = PR_GET_AUXV, .kind = Kind::differs});
-  return tests;
+  const long call = passing.syscall;
+  std::vector<ArgumentTest>& needs = passing.needs;
+  if (call == SYS_mmap && StandIns::are_needed(settings)) needs.push_back({.argument = protection, .mask = PROT_EXEC});
+  if (settings.former) return;
+  if (call == SYS_mmap) needs.push_back({.argument = length, .value = kLargeMapping, .kind = Kind::is_below});
+  if (call == SYS_mremap) needs.push_back({.argument = kNewLengthOfMremap, .value = kLargeMapping, .kind = Kind::is_below});
+  if (call == SYS_prctl) needs.push_back({.argument = 0, .value = PR_GET_AUXV, .kind = Kind::differs});
+  if (call == SYS_rt_sigaction) passing.tests = FaultHandlers::other_signals();
 }
 
 void Portability::arrange(TracedThread& thread, NewImage& image) {
@@ -67,18 +68,22 @@ void Portability::arrange(TracedThread& thread, NewImage& image) {
   fix_auxiliary_vector(image);
 }
 
-bool Portability::absorbs(TracedThread& thread, Stop stop) {
+bool Portability::absorbs(Thread& thread, Stop stop) {
   if (stop.kind == Stop::Kind::signal) {
     if (settings_.former || query_of(thread, stop.signal) != processor::Query::cpuid) return false;
     ++cpuids_in_a_row_;
     if (cpuids_in_a_row_ > kMaxCpuidsInARow) return false;
-    answer_query(thread);
+    answer_query(thread, stop.signal);
     return true;
   }
   if (stop.kind != Stop::Kind::syscall) return false;
   const Request request = thread.request();
   if (request.number == SYS_prctl && request.arguments[0] == PR_GET_AUXV && !settings_.former) {
     thread.set_result(-EINVAL);  // as before Linux 6.4. The kernel would show the vector that it has made
+    return true;
+  }
+  if (FaultHandlers::is_about_them(request) && !settings_.former) {
+    thread.process->fault_handlers.note_sigaction(thread);
     return true;
   }
   if (request.number != SYS_mmap && request.number != SYS_mremap) return false;
@@ -109,7 +114,7 @@ std::optional<processor::Query> Portability::query_of(const TracedThread& thread
   return processor::query_at(thread.code());
 }
 
-void Portability::answer_query(TracedThread& thread) const {
+void Portability::answer_query(Thread& thread, int signal) const {
   const auto read_counter = [this] {
     const guest::ClockPage& page = clock_.page();
     page->now += guest::ClockPage::kReading;
@@ -117,6 +122,7 @@ void Portability::answer_query(TracedThread& thread) const {
   };
   const processor::Answers answers{.read_counter = read_counter, .shows_real_processor = settings_.former.has_value()};
   processor::emulate(thread.code(), answers, thread.change_registers());
+  thread.process->fault_handlers.restore(thread, signal);
 }
 
 }  // namespace sim::kernel

@@ -6,7 +6,7 @@
 
 #include <vector>
 
-#include "tools/programs/linux/clock.hpp"
+#include "tools/programs/linux/processes.hpp"
 #include "tools/programs/linux/stand_ins.hpp"
 #include "tools/programs/ptrace/image.hpp"
 
@@ -17,8 +17,8 @@ class Portability {
   Portability(const Settings& settings, const Clock& clock, Findings& findings)
       : settings_(settings), clock_(clock), findings_(findings), stand_ins_(settings, findings) {}
 
-  /// What must hold for a call that the filter lets pass.
-  static std::vector<ArgumentTest> tests_to_pass(const Settings& settings, long syscall);
+  /// For a call that the filter would let pass: adds the stops that are needed here.
+  static void narrow(const Settings& settings, Filter::Exception& passing);
 
   /// After exec, before and after the image is finished.
   void arrange(TracedThread& thread, NewImage& image);
@@ -26,7 +26,7 @@ class Portability {
 
   void note_resumption() { cpuids_in_a_row_ = 0; }
   /// True: the stop is dealt with, and the thread is to go on.
-  bool absorbs(TracedThread& thread, Stop stop);
+  bool absorbs(Thread& thread, Stop stop);
 
   /// Whether a call must not be left to the kernel. carry_out() makes it, and returns its result.
   bool takes_over(const Request& request) const;
@@ -34,7 +34,7 @@ class Portability {
 
   /// For a thread that has got this signal: the query that has caused it.
   static std::optional<processor::Query> query_of(const TracedThread& thread, int signal);
-  void answer_query(TracedThread& thread) const;
+  void answer_query(Thread& thread, int signal) const;
 
  private:
   const Settings& settings_;

@@ -11,6 +11,7 @@
 
 #include "sim/core/random.hpp"
 #include "tools/programs/linux/credentials.hpp"
+#include "tools/programs/linux/fault_handlers.hpp"
 #include "tools/programs/linux/findings.hpp"
 #include "tools/programs/linux/wait.hpp"
 
@@ -27,7 +28,8 @@ struct Inheritance {
   std::string own_folder{};                   ///< its current folder, if that is one of OwnFiles, which the kernel does not know
   std::array<rlimit, RLIM_NLIMITS> limits{};  ///< these two are what a host's programs see
   int nice = 0;
-  std::string auxiliary_vector{};  ///< as its program has got it. exec replaces it
+  std::string auxiliary_vector{};  ///< as its program has got it. exec replaces these two
+  FaultHandlers fault_handlers{};
 };
 
 struct Process : Inheritance {

@@ -51,7 +51,7 @@ Filter make_filter(const Settings& settings) {
       passing.push_back({syscall.number, treatment.passes_if});
     }
   }
-  for (Filter::Exception& exception : passing) exception.needs = Portability::tests_to_pass(settings, exception.syscall);
+  for (Filter::Exception& exception : passing) Portability::narrow(settings, exception);
   return {Filter::Action::stop, passing};
 }
 

@@ -271,7 +271,8 @@ void TracedThread::pass_breakpoint() {
 }
 
 bool TracedThread::is_at_software_breakpoint() const {
-  return std::ranges::count(breakpoints_, registers_.pc()) > 0 && !has_hardware_breakpoints();
+  const std::uint64_t pc = registers_.pc();  // 0 in a new thread, whose registers are not loaded
+  return pc != 0 && std::ranges::count(breakpoints_, pc) > 0 && !has_hardware_breakpoints();
 }
 
 TracedThread::Until TracedThread::insert_breakpoints(Until until) {
