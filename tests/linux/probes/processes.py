@@ -189,7 +189,8 @@ def futex_calls():
     second = ctypes.addressof(words) + 4
     yield (syscall("futex", words, wait, 0, 0), syscall("futex", words, wait, 1, struct.pack("ll", 0, 1000)),
            syscall("futex", words, wake, 1))
-    yield syscall("futex", second + 1, wake, 1), syscall("futex", words, wait, 1, struct.pack("ll", 0, -1)), syscall("futex", words, 99)
+    yield syscall("futex", second + 1, wake, 1), syscall("futex", words, wait, 1, struct.pack("ll", 0, -1))
+    yield syscall("futex", words, 99)
     waiters = [later(syscall, "futex", second, wait, 5, 0, delay=0) for _ in range(3)]
     time.sleep(MOMENT)
     add_two_if_five = 1 << 28 | 2 << 12 | 5
