@@ -101,7 +101,7 @@ std::optional<std::uint64_t> FunctionStarts::distance_to(std::uint64_t address) 
 
 // A row of a frame begins at an instruction.
 std::optional<std::uint64_t> FunctionStarts::start_by_frames(std::uint64_t address) {
-  if (!frames_) frames_.emplace(dwarf_getcfi_elf(elf_));
+  if (!frames_) frames_.emplace(dwarf_getcfi_elf(elf_.get()));
   Dwarf_Frame* frame = nullptr;
   if (*frames_ == nullptr || dwarf_cfi_addrframe(frames_->get(), address, &frame) != 0) return std::nullopt;
   Dwarf_Addr start = 0;
@@ -111,7 +111,7 @@ std::optional<std::uint64_t> FunctionStarts::start_by_frames(std::uint64_t addre
 }
 
 std::optional<std::uint64_t> FunctionStarts::start_by_tables(std::uint64_t address) {
-  if (!ends_by_start_) ends_by_start_ = functions_of(elf_);
+  if (!ends_by_start_) ends_by_start_ = functions_of(elf_.get());
   const auto next = ends_by_start_->upper_bound(address);
   if (next == ends_by_start_->begin() || address >= std::prev(next)->second) return std::nullopt;
   return std::prev(next)->first;

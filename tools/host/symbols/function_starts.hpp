@@ -14,7 +14,8 @@ namespace sim::cli {
 
 class FunctionStarts {
  public:
-  explicit FunctionStarts(const ElfFile& file) : elf_(file.get()) {}
+  /// It maps the file, as the program that runs it does. Of a file that is only read, libdw would leak what it has read first.
+  explicit FunctionStarts(const ElfFile& file) : elf_(elf_begin(file.descriptor(), ELF_C_READ_MMAP, nullptr)) {}
 
   /// How many bytes before this address an instruction of the same function begins. Nothing: it lies in no known function.
   std::optional<std::uint64_t> distance_to(std::uint64_t address);
@@ -27,7 +28,7 @@ class FunctionStarts {
   std::optional<std::uint64_t> start_by_frames(std::uint64_t address);
   std::optional<std::uint64_t> start_by_tables(std::uint64_t address);
 
-  Elf* elf_;
+  std::unique_ptr<Elf, EndElf> elf_;
   // Each is read when it is first needed.
   std::optional<std::unique_ptr<Dwarf_CFI, EndFrames>> frames_;
   std::optional<std::map<std::uint64_t, std::uint64_t>> ends_by_start_;
