@@ -65,7 +65,7 @@ make_root() {
 }
 
 # make_kernel ARCHITECTURE METAPACKAGE: its vmlinuz and an initrd, in $work/METAPACKAGE.
-make_kernel() {
+make_kernel() (
   kernel=$work/$2
   [ ! -f "$kernel/initrd" ] || return 0
   rm -rf "$kernel"
@@ -93,7 +93,7 @@ END
   (cd "$kernel/early" && find . | busybox cpio -o -H newc 2>/dev/null) >"$kernel/initrd.new"
   rm -rf "$kernel/package" "$kernel/early"
   mv "$kernel/initrd.new" "$kernel/initrd"
-}
+)
 
 # make_job BUILD: a new folder $job, whose files a machine gets. It has the programs of that build, and our tests and examples.
 make_job() {
