@@ -62,7 +62,8 @@ void TracedThread::resume(Until until) {
     }
   }
   until = insert_breakpoints(until);
-  if (std::exchange(registers_changed_, false)) processor::store_registers(tid_, registers_);
+  if (registers_changed_) processor::store_registers(tid_, registers_);
+  registers_changed_ = false;
   tracer_->core().bind(tid_, core_);
   may_exit_ = may_exit_ || signal_ != 0;
   const __ptrace_request how = until == Until::next_stop      ? PTRACE_CONT
@@ -72,7 +73,11 @@ void TracedThread::resume(Until until) {
 }
 
 Stop TracedThread::await_stop() {
-  if (early_stop_) return *std::exchange(early_stop_, std::nullopt);
+  if (early_stop_) {
+    const Stop stop = *early_stop_;
+    early_stop_.reset();
+    return stop;
+  }
   while (!has_ended_) {
     // The first thread of a process is reported only after the ends of all others. But to wait for one thread is much faster.
     const std::optional<Tracer::Report> report = may_exit_ ? tracer_->wait_for_any(tid_) : tracer_->wait_for(tid_);
