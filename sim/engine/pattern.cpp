@@ -11,22 +11,6 @@ namespace sim {
 
 namespace {
 
-/// Fields have the values that a trace shows for them.
-bool has_values(const Payload& what, const std::string& values, const Directory& directory) {
-  std::string text;
-  what.json(text);
-  name_nodes(text, directory.node_names);
-  const Result<Value> actual = parse_json(text);
-  if (!actual) return false;  // a flipped bit has left a string that is no UTF-8
-  const Result<Value> wanted = parse_json(values);
-  assert(wanted);
-  return std::ranges::all_of(tree::members(*wanted), [&](const auto& field) {
-    std::string path = field.first;
-    std::ranges::replace(path, '.', '/');
-    return tree::at(*actual, path) == field.second;
-  });
-}
-
 /// nullptr: it is no envelope.
 const Payload* content_of(const Payload& what) {
   if (const auto* forwarded = what.as<detail::Forwarded>()) return &forwarded->what;
@@ -43,13 +27,30 @@ const Payload& unwrapped(const Payload& what) {
   return content == nullptr ? what : unwrapped(*content);
 }
 
+bool has_values(const PayloadPattern& pattern, std::string_view json) {
+  if (pattern.values.empty()) return true;
+  const Result<Value> actual = parse_json(json);
+  if (!actual) return false;  // a flipped bit has left a string that is no UTF-8
+  const Result<Value> wanted = parse_json(pattern.values);
+  assert(wanted);
+  return std::ranges::all_of(tree::members(*wanted), [&](const auto& field) {
+    std::string path = field.first;
+    std::ranges::replace(path, '.', '/');
+    return tree::at(*actual, path) == field.second;
+  });
+}
+
 bool matches(const PayloadPattern& pattern, const Payload& what, const Directory& directory) {
   const auto is_its_name = [&](const std::string& name) { return name == what.name() || name == what.type().name; };
   if (std::ranges::none_of(pattern.names, is_its_name)) {
     if (const Payload* content = content_of(what)) return matches(pattern, *content, directory);
     if (!pattern.names.empty()) return false;
   }
-  return pattern.values.empty() || has_values(what, pattern.values, directory);
+  if (pattern.values.empty()) return true;
+  std::string json;
+  what.json(json);
+  name_nodes(json, directory.node_names);
+  return has_values(pattern, json);
 }
 
 std::string pattern_text(const PayloadPattern& pattern, std::string_view noun) {

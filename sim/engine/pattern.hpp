@@ -11,6 +11,9 @@ namespace sim {
 /// The message as its sender wrote it, without the envelopes of proxies and connections.
 const Payload& unwrapped(const Payload& what);
 
+/// Whether a message, as the JSON of a trace, has the values of the pattern.
+bool has_values(const PayloadPattern& pattern, std::string_view json);
+
 /// Whether the name and the values fit. The caller counts the matches.
 bool matches(const PayloadPattern& pattern, const Payload& what, const Directory& directory);
 

@@ -212,12 +212,9 @@ class Plot {
     const std::int64_t y0 = px(d_.lanes[d_.lane_of[m.from]].middle);
     std::int64_t y1 = px(d_.lanes[d_.lane_of[m.to]].middle);
     const std::int64_t x0 = d_.x10(m.sent);
-    std::int64_t x1 = d_.x10(m.ended);
-    if (!arrives) {
-      // A lost message is often lost at once. It is drawn long enough to show its direction.
-      x1 = std::max(x1, x0 + 160);
-      y1 = y0 + (y1 - y0) * 11 / 20;
-    }
+    const std::int64_t x1 = d_.x10(m.ended);
+    // The cross of a message that a link lost is in the lane of its receiver, just short of the line.
+    if (!arrives && y1 != y0) y1 += y1 > y0 ? -px(10) : px(10);
     const std::string color = number(d_.colors[m.type]);
     std::string classes = "m t" + color;
     if (m.fate != MessageFate::delivered) classes += " lost";
@@ -422,7 +419,7 @@ int draw_legend(const Diagram& d, int width, std::string& out) {
   Legend legend(width, out);
   for (const std::uint16_t type : d.types)
     legend.arrow(timeline.text(type).empty() ? "message" : shortened(one_line(timeline.text(type)), 30), d.colors[type], "");
-  if (d.others) legend.arrow("others", kColors - 1, "");
+  if (d.others) legend.next(0, "and others");
   legend.row();
   bool lost = false;
   bool again = false;

@@ -1,7 +1,6 @@
 // The positions of all parts of a space-time diagram.
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include "sim/export/parts.hpp"
 
@@ -22,6 +21,7 @@ constexpr int kAnEvent = 20;  // maximum width of the plot per event
 constexpr int kAFlight = 40;  // maximum width for the usual latency of a message
 constexpr int kPadding = 8;   // at both ends of the plot, so that signs at the edge are complete
 constexpr int kLetter = 7;
+constexpr std::size_t kMaxTypesInLegend = 24;
 
 /// The median latency of messages.
 std::int64_t usual_flight(const Selection& s) {
@@ -67,50 +67,17 @@ void choose_messages(Diagram& d, std::uint64_t most) {
     d.notice = "Only the first " + number(std::uint64_t{d.messages.size()}) + " of " + number(wanted) + " messages are drawn.";
 }
 
-/// All messages of the timeline count, and not only the drawn ones. So a type has the colour that it has in the window.
-void choose_type_colors(Diagram& d) {
+void choose_colors(Diagram& d) {
   const Timeline& timeline = *d.selection->timeline;
+  for (const std::string& text : timeline.texts) {
+    d.colors.push_back(static_cast<int>(hue_of(text)));
+    d.role_colors.push_back(static_cast<int>(colour_of_role(text.substr(0, text.find(',')))));
+  }
   std::map<std::uint16_t, std::int64_t> counts;
-  for (const Timeline::Message& message : timeline.messages) ++counts[message.type];
-  std::vector<bool> drawn(timeline.texts.size());
-  for (const std::uint32_t i : d.messages) drawn[timeline.messages[i].type] = true;
-  d.colors.assign(timeline.texts.size(), kColors - 1);
-  int next = 0;
-  for (const std::uint16_t type : by_weight(counts, timeline)) {
-    const bool own = next < kColors - 1;
-    if (own) d.colors[type] = next++;
-    if (drawn[type] && own) d.types.push_back(type);
-    d.others = d.others || (drawn[type] && !own);
-  }
-}
-
-/// In each system, roles are ranked by their total duration. A role that an earlier system has keeps its rank.
-void choose_role_colors(Diagram& d) {
-  const Timeline& timeline = *d.selection->timeline;
-  std::map<std::string_view, std::map<std::uint16_t, std::int64_t>> played;  // by system, then by role
-  for (std::uint32_t node = 0; node < timeline.nodes.size(); ++node) {
-    const auto roles = timeline.roles_of(node);
-    for (std::size_t i = 0; i < roles.size(); ++i) {
-      const Time until = i + 1 < roles.size() ? roles[i + 1].begin : timeline.end;
-      if (roles[i].role != 0) played[timeline.nodes[node].system][roles[i].role] += (until - roles[i].begin).ns;
-    }
-  }
-  d.role_colors.assign(timeline.texts.size(), static_cast<int>(kUsualRole));
-  std::map<std::uint16_t, std::size_t> ranks;
-  for (const auto& [system, durations] : played) {
-    std::set<std::size_t> taken;
-    for (const auto& [role, duration] : durations) {
-      if (ranks.contains(role)) taken.insert(ranks[role]);
-    }
-    std::size_t next = 0;
-    for (const std::uint16_t role : by_weight(durations, timeline)) {
-      const std::string& name = timeline.text(role);
-      if (ranks.contains(role)) continue;
-      while (taken.contains(next)) ++next;
-      d.role_colors[role] = static_cast<int>(role_colour(name, next));
-      if (!role_leads(name) && !role_campaigns(name)) ranks[role] = next++;
-    }
-  }
+  for (const std::uint32_t i : d.messages) ++counts[timeline.messages[i].type];
+  d.types = by_weight(counts, timeline);
+  d.others = d.types.size() > kMaxTypesInLegend;
+  if (d.others) d.types.resize(kMaxTypesInLegend);
 }
 
 void place_faults(Diagram& d, Rows& rows) {
@@ -135,8 +102,7 @@ Diagram Diagram::of(const Selection& selection, std::uint64_t most, int widest) 
   const Timeline& timeline = *selection.timeline;
   d.width = width_for(selection, widest);
   choose_messages(d, most);
-  choose_type_colors(d);
-  choose_role_colors(d);
+  choose_colors(d);
   Rows fault_rows;
   place_faults(d, fault_rows);
 

@@ -135,10 +135,10 @@ struct Diagram {
   std::vector<std::uint32_t> messages;  ///< indices of drawn messages
   std::vector<FaultBar> faults;
   std::vector<OperationBar> operations;
-  std::vector<int> colors;           ///< by text: colour of a type, 0 to kColors - 1; the last one means "other"
-  std::vector<std::uint16_t> types;  ///< types with their own colour, the most frequent first
+  std::vector<int> colors;           ///< by text: see hue_of()
+  std::vector<std::uint16_t> types;  ///< those of the legend, the most frequent first
   bool others = false;               ///< there are more types
-  std::vector<int> role_colors;      ///< by text: see role_colour()
+  std::vector<int> role_colors;      ///< by text: see colour_of_role()
   bool labels = false;               ///< each message has a label, because there are few
   bool scripted = false;             ///< a script shows details and places labels: no <title>, and data-label for a text
   std::string notice;                ///< a sentence about omitted messages

@@ -41,7 +41,7 @@ std::map<std::string, Palette::Rgb> variables_of(const Palette& p) {
       {"unsure", p.unsure}, {"changed", p.changed}, {"bar", p.bar},       {"rate", p.rate}, {"other", p.other}, {"down", p.down},
       {"paused", p.paused}, {"cut", p.cut},         {"ailing", p.ailing}, {"past", p.past}};
   for (std::uint32_t i = 0; i < kColors; ++i) out["hue" + number(i)] = i < p.hues.size() ? p.hues[i] : p.other;
-  for (std::uint32_t i = 0; i <= kUsualRole; ++i) out["role" + number(i)] = i < p.roles.size() ? p.roles[i] : p.usual_role;
+  for (std::uint32_t i = 0; i < kRoleColours; ++i) out["role" + number(i)] = role_rgb(p, i);
   return out;
 }
 
@@ -56,7 +56,7 @@ std::string diagram_style() {
     rule(".t", "stroke:var(--hue", i);
     rule(".f", "fill:var(--hue", i);
   }
-  for (int i = 0; i <= static_cast<int>(kUsualRole); ++i) rule(".r", "fill:var(--role", i);
+  for (int i = 0; i < static_cast<int>(kRoleColours); ++i) rule(".r", "fill:var(--role", i);
   return out;
 }
 

@@ -24,6 +24,9 @@ inline constexpr std::array kScenario{
     Field{"format", "format", "The version of the file format. A newer one than the program knows is refused. Default: 1."},
     Field{"name", "text", "A short name, in kebab-case.", true},
     Field{"description", "text", "What the scenario shows, and what to look for in its report."},
+    Field{"captions", "captions", "Texts that the viewer steps through, each at a moment of the run."},
+    Field{"labels", "labels",
+          "What the viewer writes on arrows, by the name of the message. Fields are in braces: \"term {term}\"."},
     Field{"remarks", "texts", "Lines that every report lists as assumed."},
     Field{"not_simulated", "texts", "Lines that every report lists as not checked."},
     Field{"systems", "systems", "The systems that run, each a protocol and its nodes.", true},
@@ -275,6 +278,13 @@ inline constexpr std::array kCue{
     Field{"fields", "object", "The values that fields of the message must have."},
     Field{"skip", "count", "So many of the first such events do not count. Default: 0."},
     Field{"after", "latency", "The time from the event to the fault. Default: 0s, before any other event."},
+};
+
+inline constexpr std::array kCaption{
+    Field{"text", "text", "What has happened until this moment.", true},
+    Field{"at", "duration", "Its moment. With `when` the earliest time, otherwise required."},
+    Field{"when", "cue", "Its moment is the first such event after the caption before, or `after` that event."},
+    Field{"from", "duration", "Where its span begins. Default: at the moment of the caption before."},
 };
 
 inline constexpr std::array kNemesis{

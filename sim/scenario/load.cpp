@@ -11,6 +11,7 @@
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/judges/early_end.hpp"
 #include "sim/scenario/judges/storms.hpp"
+#include "sim/scenario/narration.hpp"
 #include "sim/scenario/programs.hpp"
 #include "sim/scenario/read_promises.hpp"
 #include "sim/scenario/read_steps.hpp"
@@ -502,6 +503,7 @@ Loaded load_document(const Value& document, const Registry& registry, bool store
   if (stored) std::erase_if(out.errors, [](const Error& error) { return error.what.ends_with(kFixedMembers); });
   if (const Value* promises = object.find("promises"); promises != nullptr) reading::read_promises(*promises, scenario, out.errors);
   read_claims(object, scenario);
+  if (out.errors.empty()) reading::read_narration(object, scenario);
   if (out.errors.empty()) check_early_end(scenario, out.errors);
   if (out.errors.empty()) check_unique_writes(scenario, out.errors);
   if (out.errors.empty()) reading::check_proxies(scenario, out.errors);

@@ -58,6 +58,13 @@ std::optional<std::vector<std::string>> fields_of(const PayloadPattern& pattern,
   return std::vector(fields.begin(), fields.end());
 }
 
+std::optional<Error> check_field(const std::string& path, const PayloadPattern& pattern, Entries known) {
+  const std::optional<std::vector<std::string>> fields = fields_of(pattern, known);
+  const std::string field = path.substr(0, path.find('.'));
+  if (!fields || std::ranges::count(*fields, field) > 0) return std::nullopt;
+  return Error{"", "unknown field \"" + field + "\", " + (fields->empty() ? "there are none" : expected_one_of(field, *fields))};
+}
+
 void read_field_values(const Object& object, Entries known, PayloadPattern& pattern) {
   const Value* given = object.find("fields");
   if (given == nullptr) return;
@@ -67,14 +74,13 @@ void read_field_values(const Object& object, Entries known, PayloadPattern& patt
   add_field_paths(*given, "", paths);
   pattern.values = paths.to_json();
   if (!parse_json(pattern.values)) return object.wrong("fields", "expected values that JSON can hold");
-  const std::optional<std::vector<std::string>> fields = fields_of(pattern, known);
-  if (!fields) return;
   for (const auto& [path, value] : tree::members(paths)) {
-    const std::string field = path.substr(0, path.find('.'));
-    if (std::ranges::count(*fields, field) > 0) continue;
-    object.wrong("fields",
-                 "unknown field \"" + field + "\", " + (fields->empty() ? "there are none" : expected_one_of(field, *fields)));
+    if (const auto error = check_field(path, pattern, known)) object.wrong("fields", error->what);
   }
+}
+
+bool can_have_name(const Nouns& nouns, const std::string& name) {
+  return has_entry(nouns.known, name) || std::ranges::any_of(nouns.known, &check::InboxEntry::names_itself);
 }
 
 /// Its names are the member `key`.
@@ -86,10 +92,9 @@ PayloadPattern read_pattern(const Object& object, std::string_view key, const No
       object.wrong(key,
                    "found " + names->to_json() + ", expected the name of a " + std::string(nouns.noun) + ", or a list of names");
   }
-  const bool is_open = std::ranges::any_of(nouns.known, &check::InboxEntry::names_itself);
   for (const std::string& name : pattern.names) {
     check_one_line(name, object.path(key), object.errors());
-    if (!is_open && !has_entry(nouns.known, name)) object.wrong(key, unknown_name_text(name, nouns, all));
+    if (!can_have_name(nouns, name)) object.wrong(key, unknown_name_text(name, nouns, all));
   }
   read_field_values(object, nouns.known, pattern);
   object.read("skip", pattern.skip);
@@ -157,6 +162,15 @@ void read_cue(const Object& when, const Scenario& scenario, const Vocabulary& al
   if (cue.hits_actor) target.random = 0;
 }
 
+void read_when(const Object& object, const Scenario& scenario, const Vocabulary& all, PlannedFault& planned) {
+  const Value& when = *object.find("when");
+  if (when.map() == nullptr) {
+    return object.wrong("when", "found " + when.to_json() +
+                                    R"(, expected {"sends": MESSAGE}, {"gets": MESSAGE} or {"becomes": ROLE}; a time is "at")");
+  }
+  read_cue(Object(when, object.path("when"), {format::kCue}, object.errors()), scenario, all, planned);
+}
+
 }  // namespace
 
 void read_directed(const Object& object, const Scenario& scenario, PlannedFault& planned) {
@@ -179,12 +193,25 @@ void read_directed(const Object& object, const Scenario& scenario, PlannedFault&
     if (has("count")) fault.only->count = fault.count;
     if (fault.only->count > kMaxCounted) object.wrong("count", "expected from 1 to " + std::to_string(kMaxCounted) + " messages");
   }
-  if (when == nullptr) return;
-  if (when->map() == nullptr) {
-    return object.wrong("when", "found " + when->to_json() +
-                                    R"(, expected {"sends": MESSAGE}, {"gets": MESSAGE} or {"becomes": ROLE}; a time is "at")");
+  if (when != nullptr) read_when(object, scenario, all, planned);
+}
+
+std::optional<Cue> read_observed_cue(const Object& object, const Scenario& scenario) {
+  PlannedFault planned;
+  read_when(object, scenario, vocabulary_of(scenario), planned);
+  if (planned.after_cue) object.errors().push_back({object.path("when") + "/after", R"(expected a fixed time, such as "5ms")"});
+  return planned.fault.cue;
+}
+
+std::optional<Error> check_message_fields(const std::string& message, std::span<const std::string> paths,
+                                          const Scenario& scenario) {
+  const Vocabulary all = vocabulary_of(scenario);
+  const Nouns messages{"message", all.messages};
+  if (!can_have_name(messages, message)) return Error{"", unknown_name_text(message, messages, all)};
+  for (const std::string& path : paths) {
+    if (auto error = check_field(path, {.names = {message}}, all.messages)) return error;
   }
-  read_cue(Object(*when, object.path("when"), {format::kCue}, object.errors()), scenario, all, planned);
+  return std::nullopt;
 }
 
 }  // namespace sim::reading

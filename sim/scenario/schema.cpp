@@ -302,6 +302,8 @@ std::string scenario_schema(const Registry& registry) {
       {"zones", Map{{"type", "object"}, {"additionalProperties", list_of(Map{{"type", "string"}})}}},
       {"faults", list_of(object({format::kFaultTimes, format::kFault, format::kFaultVerbs}))},
       {"cue", object({format::kCue})},
+      {"captions", list_of(object({format::kCaption}))},
+      {"labels", Map{{"type", "object"}, {"additionalProperties", type_of("text")}}},
       {"chain", list_of(object({format::kChainOnly, format::kFault, format::kFaultVerbs}))},
       {"tolerance", object({format::kTolerance})},
       {"nemesis", std::move(nemesis)},

@@ -406,6 +406,8 @@ Result<Shrunk> shrink(ShrinkCase failing, const Registry& registry, const Shrink
   claim.by_mutant = explore::has_mutants(failing.scenario) && !out.also_without_mutants;
   if (claim.of_liveness()) claim.bound = usual_bound(failing, claim, work);
   claim.by_faults = claim.of_promise() && !fails_without_faults(failing, claim, work);
+  // They tell the story of the original run, and would keep the nodes and systems that they name from being removed.
+  for (const char* member : {"captions", "labels"}) tree::erase(failing.scenario.source, member);
   ShrinkSearch search({std::move(failing), out.before}, std::move(claim), registry, options);
   if (search.claim().of_promise()) {
     shrink_promise(search);

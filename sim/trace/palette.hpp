@@ -25,6 +25,14 @@ constexpr bool role_campaigns(std::string_view role) {
   return std::find(names.begin(), names.end(), role) != names.end();
 }
 
+/// Whether this is the role of a node about which there is nothing to say.
+constexpr bool role_is_usual(std::string_view role) {
+  constexpr std::array<std::string_view, 17> names{"follower", "acceptor",   "replica", "participant", "standby", "idle",
+                                                   "outside",  "up to date", "closed",  "computing",   "running", "ready",
+                                                   "host",     "store",      "worker",  "other",       ""};
+  return std::find(names.begin(), names.end(), role) != names.end();
+}
+
 /// Colours as 0xRRGGBB.
 struct Palette {
   using Rgb = std::uint32_t;
@@ -50,9 +58,9 @@ struct Palette {
   Rgb changed;               ///< behind a value that changed at the event
   Rgb bar;                   ///< a client's operation
   Rgb rate;                  ///< a histogram of events
-  std::array<Rgb, 7> hues;   ///< types of messages, the most frequent first
-  Rgb other;                 ///< types beyond the hues
-  std::array<Rgb, 4> roles;  ///< see role_colour()
+  std::array<Rgb, 7> hues;   ///< types of messages; see hue_of()
+  Rgb other;                 ///< what has no type
+  std::array<Rgb, 4> roles;  ///< see colour_of_role()
   Rgb usual_role;            ///< the role that nodes have most of the time
   Rgb on_role;
   Rgb down;  ///< a crash
@@ -61,9 +69,39 @@ struct Palette {
   Rgb ailing;  ///< any other fault
 };
 
-/// The index of a role's colour in Palette::roles; kUsualRole for Palette::usual_role. Leaders have one colour in every protocol,
-/// and so have candidates. `rank` orders the other roles of a system by their total duration, from 0.
+/// One of `count` numbers, by a name alone (FNV-1a). So a name has the same colour in every run and every release.
+constexpr std::size_t slot_of_name(std::string_view name, std::uint32_t seed, std::size_t count) {
+  std::uint32_t hash = seed;
+  for (const char letter : name) hash = (hash ^ static_cast<unsigned char>(letter)) * 16'777'619U;
+  return (hash >> 16U) % count;
+}
+
+/// The index of a message's colour in Palette::hues. With this seed, the messages of Raft, of Paxos and of the other directed
+/// scenarios all differ.
+constexpr std::size_t hue_of(std::string_view type) { return slot_of_name(type, 67'241'622, 7); }
+
+/// The colours of roles: those of Palette::roles, then Palette::usual_role, then three hues of messages.
 inline constexpr std::size_t kUsualRole = 4;
+inline constexpr std::size_t kRoleColours = 8;
+
+/// The index of a role's colour. Leaders have one colour in every protocol, and so have candidates. With this seed, the other roles
+/// of each stock protocol differ.
+constexpr std::size_t colour_of_role(std::string_view role) {
+  constexpr std::array<std::size_t, 5> others{2, 3, 5, 6, 7};
+  if (role_leads(role)) return 0;
+  if (role_campaigns(role)) return 1;
+  return role_is_usual(role) ? kUsualRole : others[slot_of_name(role, 1333, others.size())];
+}
+
+constexpr Palette::Rgb role_rgb(const Palette& palette, std::size_t colour) {
+  if (colour < kUsualRole) return palette.roles[colour];
+  if (colour == kUsualRole) return palette.usual_role;
+  constexpr std::array<std::size_t, 3> borrowed{5, 3, 6};
+  // Halfway to white, so that a ribbon's text can be read.
+  return (palette.hues[borrowed[colour - kUsualRole - 1]] >> 1U & 0x7f7f7fU) + 0x808080U;
+}
+
+/// For programs of earlier releases, in which `rank` ordered the roles of a system by their total duration.
 constexpr std::size_t role_colour(std::string_view role, std::size_t rank) {
   if (role_leads(role)) return 0;
   if (role_campaigns(role)) return 1;

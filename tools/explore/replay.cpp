@@ -13,8 +13,8 @@ Scenario scenario_for(const Scenario& scenario, Value::List claims) {
   Value::Map members = *scenario.source.map();
   std::erase_if(members, [](const auto& member) {
     const std::string& key = member.first;
-    return key == "faults" || key == "nemesis" || key == "core" || key == "checks" || key == "requires" || key == "expect" ||
-           key == "promises" || key == "within";
+    return key == "faults" || key == "captions" || key == "nemesis" || key == "core" || key == "checks" || key == "requires" ||
+           key == "expect" || key == "promises" || key == "within";
   });
   const Value without = members;
   members.emplace_back("checks", std::move(claims));

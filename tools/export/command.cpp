@@ -20,6 +20,7 @@
 #include "tools/explain/timeline_story.hpp"
 #include "tools/export/command.hpp"
 #include "tools/host/files/source.hpp"
+#include "tools/host/files/window_svg.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -179,7 +180,32 @@ std::string obstacle_to_capture(const Timeline& timeline, const std::string& out
   return out == "-" && isatty(STDOUT_FILENO) != 0 ? "a capture is binary: say --out FILE, or pipe it to `tshark -r -`" : "";
 }
 
+void tell_omissions(const ExportArguments& arguments, const Wanted& wanted, const std::string& notice) {
+  const char* const remedy = wanted.format == ExportFormat::pcap ? "" : " --most, --from, --until and --node choose others.";
+  if (!notice.empty()) complain(fmt::format("{}: {}{}", arguments.to, notice, remedy));
+}
+
+/// Empty: this program has no viewer.
+std::optional<Exit> write_svg_of_viewer(const ExportArguments& arguments, const Wanted& wanted, RunSource& source,
+                                        OutputFile& file) {
+  const WantedSvg part{.from = arguments.from.empty() ? std::nullopt : std::optional(wanted.part.from),
+                       .until = wanted.part.to,
+                       .nodes = arguments.nodes,
+                       .max_events = arguments.most.value_or(usual_limit(ExportFormat::svg))};
+  DrawnSvg svg;
+  faultline_draw_svg(source, part, svg);
+  if (svg.status == DrawnSvg::Status::no_viewer) return std::nullopt;
+  if (svg.status == DrawnSvg::Status::refused) return Exit::usage;
+  file.write(svg.document);
+  tell_omissions(arguments, wanted, svg.notice);
+  return Exit::ok;
+}
+
 Exit write_timeline(const ExportArguments& arguments, Wanted& wanted, RunSource& source, OutputFile& file) {
+  if (wanted.format == ExportFormat::svg) {
+    if (const std::optional<Exit> result = write_svg_of_viewer(arguments, wanted, source, file)) return *result;
+    complain("svg: this program has no viewer, so it draws the diagram of --to html, without logs and fields");
+  }
   std::optional<Timeline> timeline;
   bool violated = false;
   const TimelineBuilder::Options kept{.values = true, .values_from = wanted.part.from, .until = wanted.part.to};
@@ -220,8 +246,7 @@ Exit write_timeline(const ExportArguments& arguments, Wanted& wanted, RunSource&
   const auto write = wanted.format == ExportFormat::pcap ? &OutputFile::write_bytes : &OutputFile::write;
   const std::string notice =
       export_timeline(*timeline, *wanted.format, wanted.part, [&](std::string_view text) { (file.*write)(text); });
-  const char* const remedy = wanted.format == ExportFormat::pcap ? "" : " --most, --from, --until and --node choose others.";
-  if (!notice.empty()) complain(fmt::format("{}: {}{}", arguments.to, notice, remedy));
+  tell_omissions(arguments, wanted, notice);
   return Exit::ok;
 }
 

@@ -2,6 +2,7 @@
 #include "sim/consistency/families.hpp"
 #include "tools/host/files/arrivals.hpp"
 #include "tools/host/files/image_files.hpp"
+#include "tools/host/files/window_svg.hpp"
 #include "tools/host/modules/loader.hpp"
 
 void sim::check::faultline_judge_other(const Question& question, const Recorded& recorded, const Limits& limits,
@@ -19,4 +20,9 @@ void sim::cli::faultline_inline_arrivals(Value& scenario, const std::string& pat
 void sim::cli::faultline_provide_image(const WantedImage& wanted, Result<std::string>& id) {
   static const auto provide = reinterpret_cast<decltype(&faultline_provide_image)>(tool_function("images", __func__));
   provide(wanted, id);
+}
+
+void sim::cli::faultline_draw_svg(RunSource& source, const WantedSvg& wanted, DrawnSvg& out) {
+  static const auto draw = reinterpret_cast<decltype(&faultline_draw_svg)>(tool_function("view", __func__));
+  draw(source, wanted, out);
 }

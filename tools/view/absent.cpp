@@ -1,6 +1,7 @@
 // simulate view, in a program without the libraries of the window.
 #include <fmt/format.h>
 
+#include "tools/host/files/window_svg.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/view/command.hpp"
@@ -15,5 +16,7 @@ Exit view_run(const ViewArguments& arguments, const Registry&) {
       arguments.path.empty() ? "FILE" : arguments.path));
   return Exit::usage;
 }
+
+void faultline_draw_svg(RunSource&, const WantedSvg&, DrawnSvg& out) { out.status = DrawnSvg::Status::no_viewer; }
 
 }  // namespace sim::cli

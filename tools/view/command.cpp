@@ -25,6 +25,7 @@
 #include "tools/lab/lab.hpp"
 #include "tools/lab/progress.hpp"
 #include "tools/view/command.hpp"
+#include "tools/view/diagrams.hpp"
 #include "viz/app/app.hpp"
 #include "viz/model/offers.hpp"
 
@@ -271,6 +272,11 @@ bool read_size(const std::string& text, viz::ViewOptions& into) {
 Exit view_run(const ViewArguments& arguments, const Registry& registry) {
   viz::ViewOptions options;
   if (!read_size(arguments.size, options) || !all_writable({arguments.screenshot})) return Exit::usage;
+  if (!arguments.diagram.empty() && !can_write_diagram(arguments)) return Exit::usage;
+  if (arguments.caption == viz::kAllCaptions && !arguments.screenshot.empty()) {
+    complain("--caption all: --screenshot draws one picture. Give a number, or use --diagram");
+    return Exit::usage;
+  }
   options.at = arguments.at;
   options.past = arguments.past;
   options.zoom = arguments.zoom;
@@ -283,6 +289,7 @@ Exit view_run(const ViewArguments& arguments, const Registry& registry) {
   options.fork = arguments.fork;
   options.follow = arguments.follow;
   options.why = arguments.why;
+  options.caption = arguments.caption;
   if (arguments.scale_given) options.scale = viz::Scale::time;
   if (arguments.scale == "events") options.scale = viz::Scale::events;
   options.light = arguments.light;
@@ -290,8 +297,10 @@ Exit view_run(const ViewArguments& arguments, const Registry& registry) {
   std::error_code error;
   const bool picks = arguments.path.empty() || (fs::is_directory(arguments.path, error) && !is_manifest_folder(arguments.path));
   if (picks && (arguments.seed || !arguments.sets.empty() || !arguments.beside.empty() || arguments.stored || arguments.today ||
-                !arguments.follow.empty())) {
-    complain("--stored, --today, --follow, --seed, --set and --beside are for a run: name one, or choose one in the window");
+                !arguments.follow.empty() || !arguments.diagram.empty() || !arguments.caption.empty())) {
+    complain(
+        "--stored, --today, --follow, --seed, --set, --beside, --diagram and --caption are for a run: name one, or choose one in "
+        "the window");
     return Exit::usage;
   }
   std::unique_ptr<viz::Session> session;
@@ -301,6 +310,7 @@ Exit view_run(const ViewArguments& arguments, const Registry& registry) {
     options.of_lab = is_in_lab(arguments.path);
   }
   viz::Door door = door_of(registry);
+  if (!arguments.diagram.empty()) return write_diagrams(arguments, *session, door, options);
   const bool can_show_picker = picks || arguments.screenshot.empty();
   if (can_show_picker) door.offers = picker_offers(picks ? arguments.path : "");
   const std::string why = arguments.screenshot.empty() ? viz::window(std::move(session), door, options)
@@ -308,6 +318,13 @@ Exit view_run(const ViewArguments& arguments, const Registry& registry) {
   if (why.empty()) return Exit::ok;
   complain("view: " + why);
   return Exit::usage;
+}
+
+void faultline_draw_svg(RunSource& source, const WantedSvg& wanted, DrawnSvg& out) {
+  const Registry nothing_to_open;
+  std::unique_ptr<viz::Session> session;
+  out.status = DrawnSvg::Status::refused;
+  if (add_run(source, session)) out = draw_part_as_svg(*session, door_of(nothing_to_open), wanted);
 }
 
 }  // namespace sim::cli

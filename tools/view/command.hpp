@@ -37,6 +37,9 @@ struct ViewArguments {
   std::string follow{};
   bool why = false;
   bool scale_given = false;  ///< false: a short run that is illegible over time gets the scale of events
+  std::string diagram{};     ///< file for a picture of the diagram alone
+  std::string caption{};     ///< a number, or "all"
+  std::optional<int> letters{};
 };
 
 extern "C" Exit view_run(const ViewArguments& arguments, const Registry& registry);

@@ -24,6 +24,19 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
       ->type_name("FILE");
   command->add_option("--screenshot", options->screenshot, "Draw the window into this PNG file. This needs no display")
       ->type_name("FILE");
+  CLI::Option* diagram =
+      command->add_option("--diagram", options->diagram, "Draw the diagram alone into this SVG or PNG file, for a slide or a paper")
+          ->type_name("FILE")
+          ->excludes("--screenshot");
+  CLI::Option* caption =
+      command
+          ->add_option("--caption", options->caption,
+                       "Show the scenario's caption with this number. With --diagram, all\nwrites one numbered file for each")
+          ->type_name("N|all");
+  command->add_option("--letters", options->letters, "With --diagram: the height of labels. Default: it grows with --size")
+      ->check(CLI::Range(8, 80))
+      ->type_name("PIXELS")
+      ->needs(diagram);
   command->add_option("--size", options->size, "Size of the window or the picture, in pixels")
       ->type_name("WxH")
       ->capture_default_str();
@@ -63,7 +76,7 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
           "Show one rumour, edit or order alone. n2.5: the fifth of n2. next: that\nof the selected event, or else the next")
       ->type_name("NAME");
   command->add_flag("--why", options->why,
-                    "With --screenshot: wait for the risk of the failure even if the run has\nmore than 5,000 events");
+                    "For a picture: wait for the risk of the failure even if the run has\nmore than 5,000 events");
   command
       ->add_option("--lanes", options->lanes,
                    "One lane for each of: workloads, machines, systems, hosts, or all\nprocesses; or the name of a replicated log, "
@@ -81,11 +94,14 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
       ->excludes("--stored");
   command->add_flag("--light", options->light, "Use light colours");
   command->add_flag("--keys", options->keys, "Show the list of keys");
+  for (const char* of_window : {"--panel", "--node", "--keys"}) diagram->excludes(of_window);
+  for (const char* of_span : {"--at", "--past", "--zoom", "--fork", "--follow", "--actor", "--curves"}) caption->excludes(of_span);
   command->footer(
       "\nIn the window, the key ? shows all keys.\n\n"
       "Exit codes:\n  0  the window was closed, or the picture was written\n  2  bad input, or no display\n\n"
       "Examples:\n  simulate view scenarios/raft/partition.json --seed 7\n"
-      "  simulate view scenarios/mutants/raft-votes-not-voters.json --at violation --screenshot split-brain.png");
+      "  simulate view scenarios/mutants/raft-votes-not-voters.json --at violation --screenshot split-brain.png\n"
+      "  simulate view raft/figure-8 --caption all --light --size 1920x1080 --diagram figure-8.svg");
   command->callback([&registry, &chosen, options, command] {
     options->scale_given = command->count("--scale") > 0;
     chosen = [&registry, options] { return view_run(*options, registry); };

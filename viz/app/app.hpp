@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "viz/model/axis.hpp"
@@ -30,10 +31,12 @@ struct ViewOptions {
   int height = 800;
   std::string actor{};                ///< the actor to follow
   std::vector<std::string> curves{};  ///< the names of the charts to show, or "none"; empty: the most telling ones
-  std::string follow{};  ///< the rumour, edit or order to follow, or "next": that of the selected event, or else the next
-  bool of_lab = false;   ///< without `zoom`, it opens where single messages can be read
-  bool why = false;      ///< a screenshot waits for the risk of a failure, however long the run is
+  std::string follow{};   ///< the rumour, edit or order to follow, or "next": that of the selected event, or else the next
+  bool of_lab = false;    ///< without `zoom`, it opens where single messages can be read
+  bool why = false;       ///< a screenshot waits for the risk of a failure, however long the run is
+  std::string caption{};  ///< the number of the caption to show, from 1, or kAllCaptions to begin with the first
 };
+inline constexpr std::string_view kAllCaptions = "all";
 
 /// Draws the content of the window into a PNG file. Returns the error, or an empty text.
 std::string screenshot(Session* session, const Door& door, const ViewOptions& options, const std::string& path);

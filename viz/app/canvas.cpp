@@ -65,6 +65,7 @@ Fonts make_fonts(const Door& door, float scale) {
     if (out.text == nullptr) continue;
     out.rich = true;
     out.small = add_font(door, path, kSmall * scale);
+    out.large = add_font(door, path, 21 * scale);
     // The other faces of the family are in the same folder, if they have the usual names.
     out.bold = add_font(door, replaced(path, ".ttf", "-Bold.ttf"), kText * scale);
     out.mono = add_font(door, replaced(path, "Sans", "SansMono"), kMono * scale);
@@ -72,6 +73,7 @@ Fonts make_fonts(const Door& door, float scale) {
   }
   if (out.text == nullptr) out.text = built_in(13 * scale);
   if (out.small == nullptr) out.small = out.text;
+  if (out.large == nullptr) out.large = out.text;
   if (out.bold == nullptr) out.bold = out.text;
   if (out.mono == nullptr) out.mono = out.text;
 #if IMGUI_VERSION_NUM < 19200  // later, an atlas grows by itself

@@ -7,6 +7,7 @@
 #include "viz/model/framing.hpp"
 #include "viz/model/pools.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/captions.hpp"
 #include "viz/panels/following.hpp"
 #include "viz/panels/opening.hpp"
 
@@ -300,6 +301,27 @@ std::string make_fork(Ui& ui, const std::string& wanted) {
   return {};
 }
 
+std::string set_caption(Ui& ui, const ViewOptions& options) {
+  const std::string& wanted = options.caption;
+  if (wanted.empty()) return {};
+  const std::string option = "--caption " + wanted + ": ";
+  if (!ui.session->branch(0).live()) return option + "a trace or a stored run has no captions; open its scenario";
+  const std::vector<Slide>& all = slides(ui);
+  if (all.empty()) return option + R"(this scenario has no "captions")";
+  if (wanted == kAllCaptions) {
+    step_captions(ui, 1);
+    if (!ui.slide) return option + "this run reaches none of them. Caption 1: " + all.front().missed;
+  } else {
+    const auto caption = number<std::size_t>(wanted);
+    if (!caption || *caption == 0 || *caption > all.size())
+      return option + "expected \"all\", or a number from 1 to " + std::to_string(all.size());
+    if (!all[*caption - 1].missed.empty()) return option + all[*caption - 1].missed;
+    show_slide(ui, *caption - 1);
+  }
+  if (options.scale) set_scale(ui, *options.scale);
+  return {};
+}
+
 }  // namespace
 
 std::string start(Ui& ui, const ViewOptions& options) {
@@ -318,6 +340,7 @@ std::string start(Ui& ui, const ViewOptions& options) {
   if (error.empty()) error = make_fork(ui, options.fork);
   if (error.empty()) error = set_panel(ui, options);
   if (error.empty()) error = set_actor(ui, options.actor);
+  if (error.empty()) error = set_caption(ui, options);
   read_contents(ui);
   return error;
 }

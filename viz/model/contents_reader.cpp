@@ -140,6 +140,13 @@ void ContentsReader::request(const Branch& branch) {
   if (branch.live() && pass_ == nullptr && contents_ == nullptr) pass_ = std::make_shared<Pass>(branch);
 }
 
+const Contents& ContentsReader::read_all(const Branch& branch) {
+  assert(branch.live());
+  request(branch);
+  advance(UINT64_MAX);
+  return *contents_;
+}
+
 void ContentsReader::advance(std::uint64_t events) {
   for (std::uint64_t i = 0; i < events && pass_ != nullptr; ++i) {
     if (pass_->step()) continue;

@@ -45,6 +45,18 @@ Framing frame_short_run(const sim::Timeline& timeline) {
   return {Scale::events, {0, whole(timeline, Scale::events).end}};
 }
 
+Framing frame_span(const sim::Timeline& timeline, sim::Time from, sim::Time until) {
+  const auto framed = [](Scale scale, double begin, double end) {
+    const double length = std::max(end - begin, 1.0);
+    return Framing{scale, {begin - length * 0.02, begin + length * 1.14}};
+  };
+  const std::uint32_t first = timeline.last_until(from);
+  const std::uint32_t last = timeline.last_until(until);
+  const bool too_steep = (until - from).ns / kMaxFlights > timeline.usual_flight.ns;
+  if (too_steep && last > first && last - first < kShortRun) return framed(Scale::events, first, last);
+  return framed(Scale::time, static_cast<double>(from.ns), static_cast<double>(until.ns));
+}
+
 Range readable_span(const sim::Timeline& timeline, std::uint32_t event) {
   const std::vector<sim::Time> sent = send_times(timeline);
   if (sent.empty()) return whole(timeline, Scale::time);

@@ -8,8 +8,9 @@
 
 namespace viz {
 
-/// Whether one picture can show each event of the run.
-inline bool is_short(const sim::Timeline& timeline) { return timeline.events.size() < 200; }
+/// One picture can show each of fewer events than this.
+inline constexpr std::size_t kShortRun = 200;
+inline bool is_short(const sim::Timeline& timeline) { return timeline.events.size() < kShortRun; }
 
 struct Framing {
   Scale scale{};
@@ -17,6 +18,9 @@ struct Framing {
 };
 /// All events of a short run: over time, or in columns if its messages would cover each other there.
 Framing frame_short_run(const sim::Timeline& timeline);
+
+/// A caption's span, with room beyond its end for labels and logs.
+Framing frame_span(const sim::Timeline& timeline, sim::Time from, sim::Time until);
 
 /// A span of time around an event in which single messages can be read. For event 0, it is around the first fault after the
 /// start, or else the first message.

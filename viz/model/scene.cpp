@@ -26,7 +26,7 @@ LaneRow lane_row(const Frame& frame, const FrameRow& row) {
     end = std::max(end, t.nodes[node].end);
   }
   const float x0 = begin == sim::Time{} ? 0 : frame.x_cut(place(begin));
-  const float x1 = end == sim::Timeline::kOpen ? frame.width() : frame.x_cut(place(end));
+  const float x1 = end == sim::Timeline::kOpen ? frame.right : frame.x_cut(place(end));
   return {row.node, row.client, row.y, row.middle, x0, x1};
 }
 
@@ -165,6 +165,28 @@ void add_risk(Frame& frame) {
   }
 }
 
+void set_visible_range(Frame& frame) {
+  const SceneInput& in = frame.in;
+  frame.first = ceil_of(in.axis.range.begin);
+  frame.last = floor_of(in.axis.range.end);
+  frame.right = frame.width();
+  if (!in.horizon) return;
+  const std::int64_t horizon = frame.by_time() ? in.horizon->ns : frame.timeline.last_until(*in.horizon);
+  if (horizon > frame.last) return;
+  frame.last = horizon;
+  frame.right = frame.x_cut(horizon);
+  frame.out.horizon_x = frame.right;
+}
+
+SceneInput unscaled(SceneInput input) {
+  Metrics& metrics = input.metrics;
+  for (float* length :
+       {&input.axis.width, &input.top, &input.height, &metrics.lane, &metrics.ribbon, &metrics.group, &metrics.axis, &metrics.risk})
+    *length /= input.scale;
+  input.scale = 1;
+  return input;
+}
+
 }  // namespace
 
 void add_flags(Frame& frame) {
@@ -208,6 +230,11 @@ void add_flags(Frame& frame) {
 
 Scene compose(const SceneInput& input) {
   assert(input.timeline != nullptr && input.lanes != nullptr);
+  if (input.scale != 1) {
+    Scene out = compose(unscaled(input));
+    enlarge(out, input.scale);
+    return out;
+  }
   Scene out;
   if (input.axis.width < 1 || input.axis.range.length() <= 0) return out;
   std::optional<SceneIndex> own;
@@ -217,8 +244,7 @@ Scene compose(const SceneInput& input) {
   index->sift(input.filter != nullptr ? *input.filter : Filter{});
 
   Frame frame{input, *input.timeline, *index, out, 0, 0, {}, {}, {}, {}};
-  frame.first = ceil_of(input.axis.range.begin);
-  frame.last = floor_of(input.axis.range.end);
+  set_visible_range(frame);
   out.ticks = ticks(input.axis);
   lay_out(frame, *index);
   choose_detail(frame);

@@ -38,10 +38,12 @@ struct SceneInput {
   Metrics metrics{};
   const Focus* focus = nullptr;
   const Filter* filter = nullptr;
-  SceneIndex* index = nullptr;   ///< index of the timeline, kept between frames; nullptr: a new one is built, which is slow
-  float top = 0;                 ///< pixels that the view is scrolled down
-  float height = 1;              ///< height of the visible part
-  std::optional<Detail> detail;  ///< default: the closest level that the limits allow and that shows something
+  SceneIndex* index = nullptr;         ///< index of the timeline, kept between frames; nullptr: a new one is built, which is slow
+  float top = 0;                       ///< pixels that the view is scrolled down
+  float height = 1;                    ///< height of the visible part
+  std::optional<Detail> detail;        ///< default: the closest level that the limits allow and that shows something
+  std::optional<sim::Time> horizon{};  ///< what happens after it is left out
+  float scale = 1;                     ///< of letters and marks. What has room is decided as if all were so much smaller
   static constexpr std::size_t kMostArrows = 3000;     ///< messages in sight that are drawn as arrows
   static constexpr double kMostArrowsAPixel = 1.25;    ///< of the plot's width: more would cover each other
   static constexpr std::size_t kMostBundled = 60'000;  ///< and as bundles; of more only rates are shown
@@ -109,9 +111,10 @@ struct ArrowLine {
   bool again = false;
   bool late = false;
   Kin kin{};
-  bool inside = true;  ///< both ends are at visible lanes; otherwise the end at a hidden lane is cut
+  bool inside = true;  ///< both ends are at visible lanes; otherwise the end at a hidden lane, or the horizon, cuts it
 };
-/// Messages from one lane to another that were sent in the same interval. Messages of a node to itself are not included.
+/// Messages from one lane to another that were sent in the same interval, at the place of one of them. Messages of a node to itself
+/// are not included.
 struct BundleLine {
   float x0 = 0, y0 = 0, x1 = 0, y1 = 0;
   std::uint16_t type = 0;  ///< the type of most of them, if there is one
@@ -152,6 +155,7 @@ struct OperationBar {
   std::string label;        ///< "read key 3 = 7", if there is room for it or the run is short; else empty
   bool open = false;        ///< it was never answered
   float label_end = 0;      ///< the label of a short bar may go on beside it, up to here
+  bool pending = false;     ///< it ends beyond the horizon, so its outcome is not told
 };
 /// A line through the lanes. In each of them, it separates what was before from what came after.
 struct CutLine {
@@ -209,6 +213,7 @@ struct Scene {
   std::size_t events = 0;     ///< number of events at visible lanes, drawn or folded
   std::vector<FaultLine> fault_lines{};
   std::vector<LogCells> logs{};
+  std::optional<float> horizon_x{};  ///< set if the horizon is before the right edge
 };
 
 /// Computes the scene. The cost depends on the visible part and not on the length of the run: a few milliseconds for millions of

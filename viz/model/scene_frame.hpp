@@ -44,13 +44,14 @@ struct Frame {
   std::vector<std::int32_t> row_of;              // by node: its row; -1: it is hidden
   std::vector<float> center_of;                  // by node: the position of its lane, also if that is hidden; or kNowhere
   std::vector<std::vector<std::uint32_t>> akin;  // by row: the numbers of its events that are related to the focus, ascending
+  float right = 0;                               // the right edge of the plot, or the horizon if that comes first
 
   bool by_time() const { return in.axis.scale == Scale::time; }
   float width() const { return in.axis.width; }
   /// The number of scale units in this many pixels.
   double units(double pixels) const { return pixels * in.axis.range.length() / in.axis.width; }
   float x(std::int64_t place) const { return in.axis.x(static_cast<double>(place)); }
-  float x_cut(std::int64_t place) const { return std::clamp(x(place), 0.0F, width()); }
+  float x_cut(std::int64_t place) const { return std::clamp(x(place), 0.0F, right); }
   /// The place of an event by its number.
   std::int64_t place(std::uint32_t number) const { return by_time() ? timeline.event(number).at.ns : number; }
   /// The kind of a fault, with both ends if it hits one link: "partition n1 <-> n2", "link n1 -> n2".
@@ -108,5 +109,7 @@ void add_messages(Frame& frame);                                  ///< arrows an
 void add_flags(Frame& frame);
 void add_cuts(Frame& frame);
 void add_notes(Frame& frame);
+/// Multiplies all positions and lengths.
+void enlarge(Scene& scene, float factor);
 
 }  // namespace viz

@@ -36,6 +36,9 @@ const T* nearest_of(const std::vector<T>& list, float reach, const Distance& dis
 
 template <class Line>
 const Line* nearest_line(const std::vector<Line>& list, float x, float y) {
+  // Messages that are lost at once lie on each other, and only their ends tell them apart.
+  const Line* by_end = nearest_of(list, kNear, [&](const Line& l) { return square_distance(x, y, l.x1, l.y1, l.x1, l.y1); });
+  if (by_end != nullptr) return by_end;
   return nearest_of(list, kNear, [&](const Line& l) { return square_distance(x, y, l.x0, l.y0, l.x1, l.y1); });
 }
 

@@ -6,7 +6,6 @@ namespace viz {
 
 SceneIndex::SceneIndex(const sim::Timeline& timeline)
     : timeline_(&timeline), nodes_(timeline.nodes.size()), cuts_(sim::cuts_of(timeline)) {
-  part_way_ns_ = static_cast<std::int64_t>(static_cast<double>(timeline.usual_flight.ns) * kPartWay);
   index_operations();
   index_ailments();
   notes_by_node_.resize(timeline.nodes.size());
@@ -61,9 +60,10 @@ std::int64_t SceneIndex::begin_of(const sim::Timeline::Message& message, Scale s
 }
 
 std::int64_t SceneIndex::end_of(const sim::Timeline::Message& message, Scale scale) const {
-  if (scale == Scale::events) return message.event != 0 ? std::int64_t{message.event} * 2 : begin_of(message, scale) + 1;
-  const std::int64_t ended = std::min(message.ended, timeline_->end).ns;
-  return reaches(message) ? ended : std::max(ended, message.sent.ns + part_way_ns_);
+  const sim::Time ended = std::min(message.ended, timeline_->end);
+  if (scale == Scale::time) return ended.ns;
+  if (message.event != 0) return std::int64_t{message.event} * 2;
+  return ended == message.sent ? begin_of(message, scale) : std::int64_t{timeline_->last_until(ended)} * 2;
 }
 
 std::size_t SceneIndex::begun(Scale scale, std::int64_t last) const {

@@ -19,7 +19,7 @@ namespace viz {
 /// must outlive it and must not change. The time is linear in the run's length (see tests/bench/viewer.cpp).
 ///
 /// Places are integers that increase with the position on the scale. An event's place is its time in nanoseconds or its number. A
-/// message's places are nanoseconds or half columns, because a lost message ends half a column after its cause.
+/// message's places are nanoseconds or half columns.
 class SceneIndex {
  public:
   explicit SceneIndex(const sim::Timeline& timeline);
@@ -65,9 +65,9 @@ class SceneIndex {
   /// The places on a scale where a message begins and ends.
   std::int64_t begin_of(const sim::Timeline::Message& message, Scale scale) const;
   std::int64_t end_of(const sim::Timeline::Message& message, Scale scale) const;
-  /// Whether it is drawn up to the receiver's lane. A message that a link lost is not.
+  /// Whether it is drawn up to the receiver's line. A message that a link lost ends just short of it.
   static bool reaches(const sim::Timeline::Message& message);
-  /// For a message that a link lost: the part of the way to the receiver that is drawn.
+  /// For a message that a link lost: the part of the way from the receiver's line to the edge of its lane at which it ends.
   static constexpr double kPartWay = 0.4;
 
   /// The number of messages in the filter that begin at or before `last` and end at or after `first`.
@@ -120,7 +120,6 @@ class SceneIndex {
   const sim::Timeline* timeline_;
   Filter filter_;
   bool sifted_ = false;
-  std::int64_t part_way_ns_ = 0;  // how long a lost message is drawn
   std::vector<NodeIndex> nodes_;
   std::map<std::vector<std::uint32_t>, NodeIndex> together_;
   MessageIndex messages_[2];

@@ -1,6 +1,7 @@
 #include <span>
 #include <utility>
 
+#include "sim/core/utf8.hpp"
 #include "viz/model/framing.hpp"
 #include "viz/model/scene_frame.hpp"
 
@@ -131,13 +132,19 @@ std::int64_t end_of_run(const Frame& frame) {
   return frame.by_time() ? frame.timeline.end.ns : static_cast<std::int64_t>(frame.timeline.events.size());
 }
 
+std::string_view initial_of(std::string_view name) {
+  std::string_view rest = name;
+  if (!rest.empty()) sim::exports::take_code(rest);
+  return name.substr(0, name.size() - rest.size());
+}
+
 /// From the longest to the shortest: "waiting, MPI_Recv at ring.c:14", "waiting, MPI_Recv", "waiting".
 std::vector<std::string> labels_of(const sim::Timeline& timeline, const sim::Timeline::Role& role) {
   const std::string& text = timeline.text(role.role);
   const std::size_t comma = text.find(", ");
   if (comma == std::string::npos && is_short(timeline) && !timeline.nodes[role.node].epoch.empty()) {
-    const std::string epoch = std::to_string(role.epoch);  // the colour tells the role
-    return {timeline.role_text(role), text + " " + epoch, epoch};
+    const std::string epoch = std::to_string(role.epoch);
+    return {timeline.role_text(role), text + " " + epoch, std::string(initial_of(text)) + epoch};
   }
   if (comma == std::string::npos) return {timeline.role_text(role), text};
   return {timeline.role_text(role), text.substr(0, text.find(" at ", comma + 2)), text.substr(0, comma)};
@@ -203,16 +210,26 @@ void add_logs(Frame& frame, const FrameRow& row) {
   const Contents* contents = frame.index.filter().contents.get();
   if (contents == nullptr || !contents->logs.contains(row.node)) return;
   const std::vector<LogChange>& changes = contents->logs.at(row.node);
-  for (std::size_t i = 0; i < changes.size(); ++i) {
-    const LogChange& change = changes[i];
-    if (frame.place(change.event) > frame.last) break;
-    const float x = frame.x_cut(frame.place(change.event));
-    const float room = i + 1 < changes.size() ? frame.x(frame.place(changes[i + 1].event)) - x : frame.width();
+  const auto add = [&](const LogChange& change, float x, float end) {
     frame.out.logs.push_back({.x = x,
                               .y = row.y + frame.in.metrics.ribbon,
-                              .room = room,
+                              .room = end - x,
                               .terms = change.terms,
                               .truncated = change.last_index > change.terms.size()});
+  };
+  const auto is_seen = [&](std::size_t i) { return i < changes.size() && frame.place(changes[i].event) <= frame.last; };
+  for (std::size_t i = 0; is_seen(i); ++i) {
+    const float x = frame.x_cut(frame.place(changes[i].event));
+    if (is_seen(i + 1)) {
+      add(changes[i], x, frame.x(frame.place(changes[i + 1].event)));
+    } else if (frame.out.horizon_x) {
+      // Beyond the horizon all logs stand in one column, where they can be compared.
+      constexpr float kGap = 8;
+      add(changes[i], x, frame.right);
+      add(changes[i], frame.right + kGap, frame.width() + kOverhang);
+    } else {
+      add(changes[i], x, x + frame.width());
+    }
   }
 }
 
@@ -242,9 +259,12 @@ void add_leads(Frame& frame, const std::vector<Lead>& leads, std::uint32_t most,
 
 // -- Operations --
 
+std::string say_call(const sim::Timeline::Operation& operation) {
+  return operation.input.empty() ? operation.function : operation.function + " " + operation.input;
+}
+
 std::string say(const sim::Timeline::Operation& operation) {
-  std::string out = operation.function;
-  if (!operation.input.empty()) out.append(" ").append(operation.input);
+  std::string out = say_call(operation);
   if (!operation.output.empty()) {
     out.append(operation.input.find('=') == std::string::npos ? " = " : ": ").append(operation.output);
   }
@@ -295,6 +315,8 @@ void add_bars(Frame& frame, const FrameRow& row) {
       bar.label_end = std::max(bar.x1, next < list.size() ? frame.x_cut(begin_of(next)) : frame.width());
       if (bar.count == 1 && bar.label_end - bar.x0 > kLetter * 4) bar.label = bar_label(operation, bar.label_end - bar.x0);
       if (bar.count == 1 && is_short(t)) bar.label = say_with_outcome(operation);
+      bar.pending = frame.out.horizon_x && ends[next - 1] > frame.last;
+      if (bar.pending && !bar.label.empty()) bar.label = say_call(operation);
       const Subject* subject = frame.index.filter().subject;
       if (subject == nullptr || subject->has(t, operation)) frame.out.bars.push_back(std::move(bar));
       i = next;
@@ -393,7 +415,7 @@ void add_rates(Frame& frame, const FrameRow& row, const InSight& sight) {
     const std::size_t next = gallop(i, sight.end, [&](std::size_t at) { return frame.place(node.events[at] + 1) >= behind; });
     const std::size_t next_lost = gallop(l, lost_end, [&](std::size_t at) { return lost[at] >= behind; });
     const double left = static_cast<double>(floor_of(static_cast<double>(place) / cell)) * cell;
-    const auto cut = [&](double at) { return std::clamp(frame.in.axis.x(at), 0.0F, frame.width()); };
+    const auto cut = [&](double at) { return std::clamp(frame.in.axis.x(at), 0.0F, frame.right); };
     frame.out.rates.push_back(
         {cut(left), cut(left + cell), base, 0, 0, static_cast<std::uint32_t>(next - i), static_cast<std::uint32_t>(next_lost - l)});
     i = next;

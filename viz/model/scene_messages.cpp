@@ -1,3 +1,4 @@
+#include <cmath>
 #include <optional>
 #include <utility>
 
@@ -44,7 +45,8 @@ struct MessagePlaces {
 };
 MessagePlaces places_of(const Frame& frame) {
   const int halves = frame.by_time() ? 1 : 2;
-  return {ceil_of(frame.in.axis.range.begin * halves), floor_of(frame.in.axis.range.end * halves)};
+  const std::int64_t last = frame.out.horizon_x ? frame.last * halves : floor_of(frame.in.axis.range.end * halves);
+  return {ceil_of(frame.in.axis.range.begin * halves), last};
 }
 
 float x_of_message(const Frame& frame, std::int64_t place) {
@@ -82,11 +84,36 @@ bool lanes_in_sight(const Frame& frame, const sim::Timeline::Message& message) {
 /// The part of a line that is drawn if the lane at one end is hidden.
 constexpr float kStub = 0.4F;
 
+/// The line of a message between the positions of its lanes.
+Segment segment_of(const Frame& frame, const sim::Timeline::Message& message) {
+  const Scale scale = frame.in.axis.scale;
+  return {x_of_message(frame, frame.index.begin_of(message, scale)), frame.center_of[message.from],
+          x_of_message(frame, frame.index.end_of(message, scale)), frame.center_of[message.to]};
+}
+
+/// The cross of a message that a link lost is in the receiver's lane. In any other, it would seem to be about that node.
+void stop_short(const Frame& frame, Segment& line) {
+  constexpr float kMaxGap = 10;
+  const Metrics& metrics = frame.in.metrics;
+  const float gap = std::min((metrics.lane - metrics.ribbon) / 2 * static_cast<float>(SceneIndex::kPartWay), kMaxGap);
+  if (line.y1 != line.y0) line.y1 += line.y1 > line.y0 ? -gap : gap;
+}
+
+bool is_in_flight_at_horizon(const Frame& frame, const sim::Timeline::Message& message) {
+  return frame.out.horizon_x && frame.index.end_of(message, frame.in.axis.scale) > places_of(frame).last;
+}
+
+/// What is drawn of a line. Empty: nothing of it is in sight.
+std::optional<Segment> visible_part(const Frame& frame, const Segment& line, bool in_flight) {
+  const float top = frame.in.metrics.axis;
+  if (!cut(line, 0, top, frame.width(), frame.in.height)) return std::nullopt;
+  const float right = in_flight ? frame.right : frame.width() + kOverhang;
+  return cut(line, -kOverhang, top - kOverhang, right, frame.in.height + kOverhang);
+}
+
 void add_arrow(Frame& frame, std::uint32_t m) {
   const sim::Timeline::Message& message = frame.timeline.messages[m];
-  const Scale scale = frame.in.axis.scale;
-  Segment line{x_of_message(frame, frame.index.begin_of(message, scale)), frame.center_of[message.from],
-               x_of_message(frame, frame.index.end_of(message, scale)), frame.center_of[message.to]};
+  Segment line = segment_of(frame, message);
   const bool from = frame.row_of[message.from] >= 0;
   const bool to = frame.row_of[message.to] >= 0;
   // A hidden lane has no height, so neighbours have the same position. The line then needs an artificial direction.
@@ -101,13 +128,13 @@ void add_arrow(Frame& frame, std::uint32_t m) {
       line.y0 = line.y1 - (down ? stub : -stub);
     }
   }
-  if (to && !SceneIndex::reaches(message)) line.y1 = line.y0 + (line.y1 - line.y0) * static_cast<float>(SceneIndex::kPartWay);
-  if (!cut(line, 0, frame.in.metrics.axis, frame.width(), frame.in.height)) return;
-  const auto drawn =
-      cut(line, -kOverhang, frame.in.metrics.axis - kOverhang, frame.width() + kOverhang, frame.in.height + kOverhang);
+  if (from && to && !SceneIndex::reaches(message)) stop_short(frame, line);
+  const bool in_flight = is_in_flight_at_horizon(frame, message);
+  const std::optional<Segment> drawn = visible_part(frame, line, in_flight);
   if (!drawn) return;
-  frame.out.arrows.push_back({drawn->x0, drawn->y0, drawn->x1, drawn->y1, m, message.type, message.fate, message.again,
-                              message.late, kin_of(frame, message), from && to});
+  const sim::MessageFate fate = in_flight ? sim::MessageFate::delivered : message.fate;
+  frame.out.arrows.push_back({drawn->x0, drawn->y0, drawn->x1, drawn->y1, m, message.type, fate, message.again,
+                              message.late && !in_flight, kin_of(frame, message), from && to && !in_flight});
 }
 
 /// Adds the arrows that are related to the focus, although the others are folded.
@@ -134,8 +161,9 @@ struct Bundle {
   std::uint32_t disturbed = 0;
   std::uint32_t lead = 0;  // lead of `type` over all others (majority vote of Boyer and Moore)
   std::uint16_t type = 0;
-  double length = 0;  // sum of all lengths, in places
   bool late = false;
+  std::uint32_t drawn = 0;  // the message whose line stands for all
+  double offset = 0;        // of that message from the pair's own place in the strip, as a share of the strip
 };
 
 /// What the messages of a bundle have in common.
@@ -168,16 +196,17 @@ class Bundles {
       if (!lanes_in_sight(frame_, message)) return;
       ++seen;
       if (message.from == message.to) return;
-      const std::int64_t begin = frame_.index.begin_of(message, scale);
-      const std::int64_t strip = floor_of(static_cast<double>(begin) * to_units / strip_units_) - first_strip_;
-      Bundle& bundle = at({.from = message.from, .to = message.to, .lost = message.event == 0},
-                          static_cast<std::size_t>(std::max<std::int64_t>(0, strip)));
-      ++bundle.count;
-      if (disturbed(message)) ++bundle.disturbed;
-      if (message.late) bundle.late = true;
-      if (bundle.lead == 0) bundle.type = message.type;
-      bundle.lead = bundle.type == message.type ? bundle.lead + 1 : bundle.lead - 1;
-      bundle.length += static_cast<double>(frame_.index.end_of(message, scale) - begin) * to_units;
+      const double in_strips = static_cast<double>(frame_.index.begin_of(message, scale)) * to_units / strip_units_;
+      const std::int64_t strip = std::max(floor_of(in_strips), first_strip_);
+      const Route route{.from = message.from, .to = message.to, .lost = message.event == 0};
+      const double offset = std::abs(in_strips - static_cast<double>(strip) - own_place(route));
+      join(at(route, static_cast<std::size_t>(strip - first_strip_)), {.count = 1,
+                                                                       .disturbed = disturbed(message) ? 1U : 0U,
+                                                                       .lead = 1,
+                                                                       .type = message.type,
+                                                                       .late = message.late,
+                                                                       .drawn = m,
+                                                                       .offset = offset});
     });
     frame_.out.messages = seen;
   }
@@ -209,7 +238,13 @@ class Bundles {
   static constexpr std::size_t kMostJoined = 2;
   static constexpr float kLine = 8;  // width for each line in pixels
   static constexpr std::uint32_t kDisturbedWeight = 4;
-  static constexpr float kLean = 0.15F;  // minimum share of the strip's width, so that a line shows its direction
+
+  /// From 0 to 1. Each pair prefers another part of a strip, so that lines rarely hide each other.
+  double own_place(const Route& route) const {
+    constexpr double kGoldenRatio = 0.6180339887;
+    const double turns = static_cast<double>(number_of_[route.from] * node_of_.size() + number_of_[route.to]) * kGoldenRatio;
+    return turns - static_cast<double>(floor_of(turns));
+  }
 
   /// Gives a number to each lane. Nodes that are drawn in one lane have the same.
   void number_lanes() {
@@ -239,11 +274,15 @@ class Bundles {
   }
 
   static void join(Bundle& to, const Bundle& from) {
+    if (from.count == 0) return;
+    if (to.count == 0 || from.offset < to.offset) {
+      to.drawn = from.drawn;
+      to.offset = from.offset;
+    }
     if (to.count == 0) to.type = from.type;
     to.count += from.count;
     to.disturbed += from.disturbed;
     to.late = to.late || from.late;
-    to.length += from.length;
     if (from.lead > to.lead || (from.lead == to.lead && from.type < to.type)) {
       to.lead = to.type == from.type ? to.lead + from.lead : from.lead - to.lead;
       to.type = from.type;
@@ -267,28 +306,22 @@ class Bundles {
                           [&](const Bundle& bundle) { return !pairs_[bundle.pair].lost; });
     for (auto bundle = first_left_out; bundle != group.end(); ++bundle) frame_.out.unbundled += bundle->count;
     group.erase(first_left_out, group.end());
-    // Lines are side by side in a fixed order. So none hides another, and they keep their places between frames.
+    // In a fixed order, so that the same line is on top in each frame.
     std::sort(group.begin(), group.end(), [&](const Bundle& a, const Bundle& b) { return pairs_[a.pair] < pairs_[b.pair]; });
-    for (std::size_t i = 0; i < group.size(); ++i) {
-      const float part = (static_cast<float>(i) + 0.5F) / static_cast<float>(group.size());
-      if (!draw_line(group[i], left, right, part)) frame_.out.unbundled += group[i].count;
+    for (const Bundle& bundle : group) {
+      if (!draw_line(bundle)) frame_.out.unbundled += bundle.count;
     }
   }
 
-  /// Draws a bundle within a part of its strip, from 0 to 1. False: it is not visible.
-  bool draw_line(const Bundle& bundle, float left, float right, float part) {
-    const auto [from, to, lost] = pairs_[bundle.pair];
-    const float strip = right - left;
-    const auto length = static_cast<float>(bundle.length / bundle.count / frame_.in.axis.range.length() * frame_.width());
-    const float lean = std::max(std::min(length, strip), strip * kLean);
-    const float x0 = left + (strip - lean) * part;
-    const float way = lost ? static_cast<float>(SceneIndex::kPartWay) : 1;
-    const float y0 = frame_.center_of[from];
-    const Segment line{x0, y0, x0 + lean * way, y0 + (frame_.center_of[to] - y0) * way};
-    if (!cut(line, 0, frame_.in.metrics.axis, frame_.width(), frame_.in.height)) return false;
-    const auto drawn =
-        cut(line, -kOverhang, frame_.in.metrics.axis - kOverhang, frame_.width() + kOverhang, frame_.in.height + kOverhang);
+  /// False: it is not visible.
+  bool draw_line(const Bundle& bundle) {
+    const sim::Timeline::Message& message = frame_.timeline.messages[bundle.drawn];
+    Segment line = segment_of(frame_, message);
+    if (!SceneIndex::reaches(message)) stop_short(frame_, line);
+    const bool in_flight = is_in_flight_at_horizon(frame_, message);
+    const std::optional<Segment> drawn = visible_part(frame_, line, in_flight);
     if (!drawn) return false;
+    const bool lost = pairs_[bundle.pair].lost && !in_flight;
     frame_.out.bundles.push_back(
         {drawn->x0, drawn->y0, drawn->x1, drawn->y1, bundle.type, bundle.count, bundle.disturbed, lost, bundle.late});
     return true;

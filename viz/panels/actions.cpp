@@ -132,6 +132,7 @@ void open_session(Ui& ui, std::unique_ptr<Session> session) {
   ui.found = Found();
   ui.curves.chosen.reset();
   ui.request = 0;
+  ui.slide.reset();
   ui.inspection.reset();
   ui.colours = Colours();
   ui.picker.open = ui.session == nullptr;

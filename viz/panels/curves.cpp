@@ -8,6 +8,7 @@
 #include "viz/model/framing.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
+#include "viz/panels/pen.hpp"
 #include "viz/panels/strip.hpp"
 #include "viz/panels/timeline.hpp"
 #include "viz/panels/widgets.hpp"
@@ -68,12 +69,12 @@ void draw_line(const Ui& ui, const Field& field, const std::vector<Column>& colu
       // A line along the upper edge would read as the value of that edge.
       const ImVec2 from(field.from.x + static_cast<float>(x), field.from.y);
       const ImVec2 to(field.from.x + static_cast<float>(end), field.from.y + size_of(ui.fonts.small));
-      ImGui::GetWindowDrawList()->AddRectFilled(from, to, mixed(ui.theme->plot, colour, 0.35F));
+      Pen().fill_rect(from, to, mixed(ui.theme->plot, colour, 0.35F));
       draw_text(*ImGui::GetWindowDrawList(), ui.fonts.small, from, ui.theme->text, " unbounded", to.x - from.x);
     } else if (!std::isnan(column.low)) {
       const ImVec2 from(field.from.x + static_cast<float>(x), field.y(column.high) - half);
       const ImVec2 to(field.from.x + static_cast<float>(end) + half, field.y(column.low) + half);
-      ImGui::GetWindowDrawList()->AddRectFilled(from, to, colour);
+      Pen().fill_rect(from, to, colour);
     }
     x = end;
   }
@@ -85,31 +86,31 @@ ImU32 bound_colour(const Ui& ui, const Chart::Bound& bound) {
 }
 
 void draw_bound(const Ui& ui, const Field& field, const Chart::Bound& bound) {
-  ImDrawList& list = *ImGui::GetWindowDrawList();
+  Pen pen;
   const ImU32 colour = bound_colour(ui, bound);
   const float y = field.y(bound.value);
   const float dash = ui.em(6);
   const auto dashes = static_cast<int>((field.to.x - field.from.x) / (2 * dash));
   for (int i = 0; i < dashes; ++i) {
     const float x = field.from.x + 2 * dash * static_cast<float>(i);
-    list.AddLine(ImVec2(x, y), ImVec2(x + dash, y), colour, ui.em(1.4F));
+    pen.line(ImVec2(x, y), ImVec2(x + dash, y), colour, ui.em(1.4F));
   }
 }
 
 /// The chart's name, its promise, and each line with its value at one time.
 void draw_chart_title(const Ui& ui, const Chart& chart, sim::Time at, ImVec2 from, float right) {
-  ImDrawList& list = *ImGui::GetWindowDrawList();
+  Pen pen;
   ImFont* font = ui.fonts.small;
   float x = from.x + ui.em(12);
   const auto write = [&](ImU32 colour, const std::string& words) {
-    draw_text(list, font, ImVec2(x, from.y + ui.em(3)), colour, words, right - x);
+    draw_text(pen.list(), font, ImVec2(x, from.y + ui.em(3)), colour, words, right - x);
     x += text_width(font, words) + ui.em(12);
   };
   write(ui.theme->text, chart.name);
   x = std::max(x, from.x + ui.em(kGutter));
   if (chart.bound) write(bound_colour(ui, *chart.bound), chart.bound->label);
   for (std::size_t i = 0; i < chart.lines.size() && x + ui.em(40) < right; ++i) {
-    list.AddRectFilled(ImVec2(x, from.y + ui.em(9)), ImVec2(x + ui.em(10), from.y + ui.em(12)), line_colour(ui, i));
+    pen.fill_rect(ImVec2(x, from.y + ui.em(9)), ImVec2(x + ui.em(10), from.y + ui.em(12)), line_colour(ui, i));
     x += ui.em(14);
     double value = chart.lines[i].value_at(at);
     // Lines of requests end with the run, so their last value is the one just before.
@@ -128,7 +129,7 @@ void draw_values(const Ui& ui, const Chart& chart, sim::Time at) {
 
 void draw_chart(Ui& ui, const Chart& chart, ImVec2 from, ImVec2 to) {
   const sim::Timeline& timeline = *ui.timeline();
-  ImDrawList& list = *ImGui::GetWindowDrawList();
+  Pen pen;
   const Strip strip(ui, "curve/" + chart.name, ImVec2(from.x, from.y + ui.em(kChartTitle)), to);
   std::vector<std::vector<Column>> lines;
   lines.reserve(chart.lines.size());
@@ -144,7 +145,7 @@ void draw_chart(Ui& ui, const Chart& chart, ImVec2 from, ImVec2 to) {
   const auto scale_label = [&](double value, float y) {
     const std::string words = chart.text(value);
     const float width = std::min(text_width(ui.fonts.small, words), ui.em(kGutter - 12));
-    draw_text(list, ui.fonts.small, ImVec2(field.from.x - ui.em(6) - width, y), ui.theme->dim, words, width + 1);
+    draw_text(pen.list(), ui.fonts.small, ImVec2(field.from.x - ui.em(6) - width, y), ui.theme->dim, words, width + 1);
   };
   scale_label(field.extent.high, field.from.y - ui.em(4));
   scale_label(field.extent.low, to.y - size_of(ui.fonts.small) - ui.em(1));

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "viz/panels/actions.hpp"
+#include "viz/panels/captions.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
 
@@ -138,14 +139,15 @@ void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
   {
     const Pane pane("timeline", from, ImVec2(split - ui.em(kSplitter), to.y), ui.theme->background, ImVec2(0, 0));
     const float right = split - ui.em(kSplitter);
+    const ImVec2 top(from.x, draw_caption_offer(ui, from, right));
     const float legend = to.y - ui.em(kLegend);
     const float map = legend - ui.em(kMinimap);
     float bottom = map - ui.em(6);
     if (ui.request == 0) {
-      bottom = draw_curves(ui, from, ImVec2(right, bottom));
-      bottom = draw_lifelines(ui, from, ImVec2(right, bottom));
+      bottom = draw_curves(ui, top, ImVec2(right, bottom));
+      bottom = draw_lifelines(ui, top, ImVec2(right, bottom));
     }
-    draw_timeline(ui, from, ImVec2(right, bottom));
+    draw_timeline(ui, top, ImVec2(right, bottom));
     draw_minimap(ui, ImVec2(from.x, map), ImVec2(right, legend));
     draw_legend(ui, ImVec2(from.x, legend), ImVec2(right - ui.em(kCurveMenu), to.y));
     ImGui::SetCursorScreenPos(ImVec2(right - ui.em(kCurveMenu - 6), legend + ui.em(12)));
@@ -156,6 +158,16 @@ void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
   draw_side(ui, ImVec2(split, from.y), to);
 }
 
+/// The diagram has the whole room. The panels come back when an event is selected.
+void draw_slide(Ui& ui, ImVec2 from, ImVec2 to) {
+  const float split = ui.focus.event() == 0 ? to.x : to.x - ui.em(ui.side);
+  {
+    const Pane pane("timeline", from, ImVec2(split, to.y), ui.theme->background, ImVec2(0, 0));
+    draw_diagram(ui, from, ImVec2(split, to.y));
+  }
+  if (split < to.x) draw_side(ui, ImVec2(split, from.y), to);
+}
+
 }  // namespace
 
 void draw(Ui& ui) {
@@ -163,6 +175,12 @@ void draw(Ui& ui) {
   if (!ui.wanted_actor.empty()) follow_actor(ui, std::exchange(ui.wanted_actor, {}));
   push_font(ui.fonts.text);
   const ImVec2 size = ImGui::GetIO().DisplaySize;
+  if (ui.diagram_only) {
+    const Pane pane("timeline", ImVec2(0, 0), size, ui.theme->background, ImVec2(0, 0));
+    draw_diagram(ui, ImVec2(0, 0), size);
+    return ImGui::PopFont();
+  }
+  end_captions_if_left(ui);
   const float top = ui.em(kToolbar);
   const float bottom = size.y - ui.em(kStatus);
   {
@@ -172,6 +190,8 @@ void draw(Ui& ui) {
   if (ui.session == nullptr || ui.picker.open) {
     const Pane pane("picker", ImVec2(0, top), ImVec2(size.x, bottom), ui.theme->panel, ImVec2(ui.em(24), ui.em(18)));
     draw_picker(ui);
+  } else if (ui.slide) {
+    draw_slide(ui, ImVec2(0, top), ImVec2(size.x, bottom));
   } else {
     draw_main(ui, ImVec2(0, top), ImVec2(size.x, bottom));
   }

@@ -7,9 +7,9 @@ namespace viz {
 
 namespace {
 
-class Pen {
+class IconPen {
  public:
-  Pen(ImDrawList& list, ImVec2 centre, float size, ImU32 colour)
+  IconPen(ImDrawList& list, ImVec2 centre, float size, ImU32 colour)
       : list_(list), centre_(centre), unit_(size / 16), colour_(colour) {}
 
   // All coordinates are sixteenths of the icon's size, from its centre.
@@ -32,14 +32,14 @@ class Pen {
   ImU32 colour_;
 };
 
-void draw_sun(Pen& pen) {
+void draw_sun(IconPen& pen) {
   pen.disc(0, 0, 3.2F);
   constexpr std::array<std::array<float, 2>, 8> rays = {
       {{1, 0}, {0.7F, 0.7F}, {0, 1}, {-0.7F, 0.7F}, {-1, 0}, {-0.7F, -0.7F}, {0, -1}, {0.7F, -0.7F}}};
   for (const auto& ray : rays) pen.line(ray[0] * 5, ray[1] * 5, ray[0] * 7, ray[1] * 7);
 }
 
-void draw_moon(Pen& pen) {
+void draw_moon(IconPen& pen) {
   ImDrawList& list = pen.list();
   list.PathClear();
   list.PathArcTo(pen.at(0, 0), 6 * pen.unit(), 0.6F, 4.9F, 24);
@@ -47,7 +47,7 @@ void draw_moon(Pen& pen) {
   list.PathStroke(pen.colour(), ImDrawFlags_Closed, pen.thick());
 }
 
-void draw_star(Pen& pen) {
+void draw_star(IconPen& pen) {
   constexpr std::array<std::array<float, 2>, 10> points = {{{0, -7},
                                                             {1.7F, -2.3F},
                                                             {6.7F, -2.2F},
@@ -65,14 +65,14 @@ void draw_star(Pen& pen) {
   }
 }
 
-void draw_glass(Pen& pen, bool plus) {
+void draw_glass(IconPen& pen, bool plus) {
   pen.ring(-1, -1, 5);
   pen.line(2.8F, 2.8F, 6.5F, 6.5F);
   pen.line(-3.2F, -1, 1.2F, -1);
   if (plus) pen.line(-1, -3.2F, -1, 1.2F);
 }
 
-void draw_fit(Pen& pen) {
+void draw_fit(IconPen& pen) {
   pen.line(-7, -5.5F, -7, 5.5F);
   pen.line(7, -5.5F, 7, 5.5F);
   pen.line(-5, 0, 5, 0);
@@ -80,7 +80,7 @@ void draw_fit(Pen& pen) {
   pen.tri(pen.at(5.6F, 0), pen.at(2, 3), pen.at(2, -3));
 }
 
-void draw_transport(Pen& pen, Icon icon) {
+void draw_transport(IconPen& pen, Icon icon) {
   switch (icon) {
     case Icon::back:
       pen.box(-6, -5, -4, 5);
@@ -103,14 +103,14 @@ void draw_transport(Pen& pen, Icon icon) {
   }
 }
 
-void draw_open(Pen& pen) {
+void draw_open(IconPen& pen) {
   pen.list().PathClear();
   for (const ImVec2 at : {pen.at(-7, 5.5F), pen.at(-7, -5), pen.at(-2, -5), pen.at(-0.5F, -3), pen.at(7, -3), pen.at(7, 5.5F)})
     pen.list().PathLineTo(at);
   pen.list().PathStroke(pen.colour(), ImDrawFlags_Closed, pen.thick());
 }
 
-void draw_save(Pen& pen) {
+void draw_save(IconPen& pen) {
   pen.line(0, -6.5F, 0, 1);
   pen.tri(pen.at(-3.6F, -0.5F), pen.at(3.6F, -0.5F), pen.at(0, 4));
   pen.line(-6.5F, 2.5F, -6.5F, 6.5F);
@@ -118,7 +118,7 @@ void draw_save(Pen& pen) {
   pen.line(6.5F, 6.5F, 6.5F, 2.5F);
 }
 
-void draw_cross(Pen& pen) {
+void draw_cross(IconPen& pen) {
   pen.line(-4.5F, -4.5F, 4.5F, 4.5F);
   pen.line(-4.5F, 4.5F, 4.5F, -4.5F);
 }
@@ -126,7 +126,7 @@ void draw_cross(Pen& pen) {
 }  // namespace
 
 void draw_icon(ImDrawList& list, Icon icon, ImVec2 centre, float size, ImU32 colour) {
-  Pen pen(list, centre, size, colour);
+  IconPen pen(list, centre, size, colour);
   switch (icon) {
     case Icon::open: return draw_open(pen);
     case Icon::back:

@@ -3,6 +3,7 @@
 
 #include "viz/panels/acting.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/captions.hpp"
 #include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
 
@@ -40,6 +41,8 @@ void take_escape(Ui& ui) {
     ui.help = false;
   } else if (ui.picker.open && ui.session != nullptr) {
     ui.picker.open = false;
+  } else if (ui.focus.event() == 0 && ui.slide) {
+    end_captions(ui);
   } else if (ui.focus.event() == 0 && !ui.filter.followed.empty()) {
     stop_following(ui);
   } else if (ui.focus.event() == 0 && !ui.log.empty()) {
@@ -129,6 +132,7 @@ void take_character(Ui& ui, char32_t c) {
     case 'r': return fork_here(ui, Change::Kind::reseed);
     case 'u': return undo(ui);
     case 's': return save(ui);
+    case 'y': return step_captions(ui, 1);
     case 'x': return close_branch(ui, ui.active);
     default: return;
   }
@@ -201,6 +205,7 @@ const std::vector<KeyGroup>& key_groups() {
                                                  {"<  >", "play slower, faster"},
                                                  {"V", "the first violation"},
                                                  {"W", "why: the next decisive event"},
+                                                 {"Y, Page Down", "the next caption; Page Up: back"},
                                                  {"B", "set or remove a bookmark"},
                                                  {",  .", "the previous, the next bookmark"}}},
                                                {"Forking, at the focus",

@@ -4,8 +4,10 @@
 
 #include "viz/model/pools.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/captions.hpp"
 #include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
+#include "viz/panels/pen.hpp"
 #include "viz/panels/strip.hpp"
 #include "viz/panels/timeline.hpp"
 #include "viz/panels/widgets.hpp"
@@ -17,7 +19,7 @@ namespace {
 /// The time for which lanes show the roles of their nodes: the focus, or the end of the visible range.
 sim::Time moment(const Ui& ui, const sim::Timeline& timeline) {
   if (ui.focus.event() != 0) return cursor_time(ui);
-  return Axis{ui.scale, ui.range, 1}.time_at(timeline, ui.range.end);
+  return std::min(Axis{ui.scale, ui.range, 1}.time_at(timeline, ui.range.end), horizon_of(ui).value_or(sim::Time::max()));
 }
 
 /// The last of some periods that begins at or before an instant; nullptr: there is none.
@@ -127,14 +129,14 @@ bool draw_fold(const Ui& ui, const std::string& id, ImVec2 from, ImVec2 to, cons
   return pressed;
 }
 
-void draw_triangle(const Ui& ui, ImDrawList& list, ImVec2 centre, bool folded) {
+void draw_triangle(const Ui& ui, Pen& pen, ImVec2 centre, bool folded) {
   const float r = ui.em(3.5F);
   if (folded) {
-    list.AddTriangleFilled(ImVec2(centre.x - r * 0.7F, centre.y - r), ImVec2(centre.x + r, centre.y),
-                           ImVec2(centre.x - r * 0.7F, centre.y + r), ui.theme->dim);
+    pen.fill_triangle(ImVec2(centre.x - r * 0.7F, centre.y - r), ImVec2(centre.x + r, centre.y),
+                      ImVec2(centre.x - r * 0.7F, centre.y + r), ui.theme->dim);
   } else {
-    list.AddTriangleFilled(ImVec2(centre.x - r, centre.y - r * 0.7F), ImVec2(centre.x + r, centre.y - r * 0.7F),
-                           ImVec2(centre.x, centre.y + r), ui.theme->dim);
+    pen.fill_triangle(ImVec2(centre.x - r, centre.y - r * 0.7F), ImVec2(centre.x + r, centre.y - r * 0.7F),
+                      ImVec2(centre.x, centre.y + r), ui.theme->dim);
   }
 }
 
@@ -150,21 +152,21 @@ std::string fitted(ImFont* font, const Lane& lane, const std::string& name, floa
 
 /// The name of a lane, and the role of its node.
 void draw_name(const Ui& ui, const Lane& lane, const std::string& name, const Part& part, ImVec2 from, ImVec2 to, float height) {
-  ImDrawList& list = *ImGui::GetWindowDrawList();
+  Pen pen;
   const bool two = !part.words.empty() && height >= ui.em(36);
   const float line = size_of(ui.fonts.text);
   const float top = (from.y + to.y) / 2 - (two ? line - ui.em(1) : line / 2);
   const bool inner = lane.host != kNone && ui.log.empty();
   const float left = ui.em(inner ? 24 : 12);
   const float room = ui.em(kGutter - 8) - left;
-  if (inner) list.AddLine(ImVec2(from.x + ui.em(15), from.y), ImVec2(from.x + ui.em(15), to.y), ui.theme->border, ui.em(1));
-  draw_text(list, ui.fonts.text, ImVec2(from.x + left, top), inner ? ui.theme->dim : ui.theme->text,
+  if (inner) pen.line(ImVec2(from.x + ui.em(15), from.y), ImVec2(from.x + ui.em(15), to.y), ui.theme->border, ui.em(1));
+  draw_text(pen.list(), ui.fonts.text, ImVec2(from.x + left, top), inner ? ui.theme->dim : ui.theme->text,
             fitted(ui.fonts.text, lane, name, room), room);
   if (!two) return;
   const float below = top + line + ui.em(1);
-  list.AddRectFilled(ImVec2(from.x + left, below + ui.em(4)), ImVec2(from.x + left + ui.em(7), below + ui.em(11)), part.colour,
-                     ui.em(2));
-  draw_text(list, ui.fonts.small, ImVec2(from.x + left + ui.em(12), below), ui.theme->dim, part.words, room - ui.em(12));
+  pen.fill_rect(ImVec2(from.x + left, below + ui.em(4)), ImVec2(from.x + left + ui.em(7), below + ui.em(11)), part.colour,
+                ui.em(2));
+  draw_text(pen.list(), ui.fonts.small, ImVec2(from.x + left + ui.em(12), below), ui.theme->dim, part.words, room - ui.em(12));
 }
 
 }  // namespace
@@ -172,12 +174,11 @@ void draw_name(const Ui& ui, const Lane& lane, const std::string& name, const Pa
 void draw_names(Ui& ui, const Block& block) {
   View& view = ui.views[block.branch];
   const sim::Timeline& timeline = ui.session->branch(block.branch).timeline();
-  ImDrawList& list = *ImGui::GetWindowDrawList();
+  Pen pen;
   if (view.metrics.risk > 0)
-    draw_text(list, ui.fonts.small, ImVec2(block.from.x + ui.em(12), block.from.y + ui.em(8)), ui.theme->dim, "risk of the failure",
-              ui.em(kGutter - 16));
-  list.PushClipRect(ImVec2(block.from.x, block.from.y + view.metrics.axis), ImVec2(block.from.x + ui.em(kGutter), block.to.y),
-                    true);
+    draw_text(pen.list(), ui.fonts.small, ImVec2(block.from.x + ui.em(12), block.from.y + ui.em(8)), ui.theme->dim,
+              "risk of the failure", ui.em(kGutter - 16));
+  pen.push_clip(ImVec2(block.from.x, block.from.y + view.metrics.axis), ImVec2(block.from.x + ui.em(kGutter), block.to.y));
   const sim::Time at = moment(ui, timeline);
   Wanted wanted;
   bool odd = false;
@@ -195,9 +196,9 @@ void draw_names(Ui& ui, const Block& block) {
     ui.mark(id);
     const std::uint32_t node = node_at(timeline, lane, at);
     const bool chosen = ui.node == node && block.branch == ui.active;
-    if (odd) list.AddRectFilled(from, to, mixed(ui.theme->background, ui.theme->panel, 0.6F));
+    if (odd) pen.fill_rect(from, to, mixed(ui.theme->background, ui.theme->panel, 0.6F));
     odd = !odd;
-    if (chosen || ImGui::IsItemHovered()) list.AddRectFilled(from, to, chosen ? faded(ui.theme->accent, 0.25F) : ui.theme->raised);
+    if (chosen || ImGui::IsItemHovered()) pen.fill_rect(from, to, chosen ? faded(ui.theme->accent, 0.25F) : ui.theme->raised);
     const std::string& name = lane.name.empty() ? timeline.nodes[row.node].name : lane.name;
     tip((name + (lane.system ? ": show a lane for each node" : ": show its state; the right button hides lanes")).c_str());
     choose_lanes(ui, block.branch, lane, id, wanted);
@@ -210,8 +211,8 @@ void draw_names(Ui& ui, const Block& block) {
       ui.node = node;
       ui.tab = Tab::state;
     }
-    if (host) draw_triangle(ui, list, ImVec2(from.x + ui.em(6.5F), (from.y + to.y) / 2), lane.folded);
-    if (host && !lane.folded) list.AddLine(from, ImVec2(to.x, from.y), ui.theme->border);
+    if (host) draw_triangle(ui, pen, ImVec2(from.x + ui.em(6.5F), (from.y + to.y) / 2), lane.folded);
+    if (host && !lane.folded) pen.line(from, ImVec2(to.x, from.y), ui.theme->border);
     const Subject* subject = view.index->filter().subject;
     const Part part =
         subject != nullptr ? phase_part(ui, subject->phase_at(node, timeline.last_until(at))) : part_of(ui, timeline, lane, at);
@@ -220,11 +221,12 @@ void draw_names(Ui& ui, const Block& block) {
   for (const GroupRow& row : view.scene.groups) {
     const ImVec2 from(block.from.x, block.from.y + row.y);
     const ImVec2 to(from.x + ui.em(kGutter), from.y + view.metrics.group);
-    list.AddRectFilled(from, to, ui.theme->background);
-    list.AddLine(from, ImVec2(to.x, from.y), ui.theme->border);
-    draw_text(list, ui.fonts.small, ImVec2(from.x + ui.em(12), from.y + ui.em(3)), ui.theme->dim, row.title, ui.em(kGutter - 16));
+    pen.fill_rect(from, to, ui.theme->background);
+    pen.line(from, ImVec2(to.x, from.y), ui.theme->border);
+    draw_text(pen.list(), ui.fonts.small, ImVec2(from.x + ui.em(12), from.y + ui.em(3)), ui.theme->dim, row.title,
+              ui.em(kGutter - 16));
   }
-  list.PopClipRect();
+  pen.pop_clip();
   if (wanted.host) view.lanes.fold(*wanted.host, !view.lanes.find(*wanted.host)->folded);
   if (wanted.system) {
     const Pool pool = view.lanes.pool;

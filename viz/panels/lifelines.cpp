@@ -6,6 +6,7 @@
 #include "viz/panels/actions.hpp"
 #include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
+#include "viz/panels/pen.hpp"
 #include "viz/panels/strip.hpp"
 #include "viz/panels/timeline.hpp"
 #include "viz/panels/widgets.hpp"
@@ -46,15 +47,15 @@ std::string first_few(const std::vector<std::string>& names) {
 }
 
 void draw_key(const Ui& ui, std::size_t count, ImVec2 from, float right) {
-  ImDrawList& list = *ImGui::GetWindowDrawList();
+  Pen pen;
   ImFont* font = ui.fonts.small;
-  draw_text(list, font, ImVec2(from.x + ui.em(12), from.y + ui.em(3)), ui.theme->text,
+  draw_text(pen.list(), font, ImVec2(from.x + ui.em(12), from.y + ui.em(3)), ui.theme->text,
             grouped(count) + (count == 1 ? " lifeline" : " lifelines"), ui.em(kGutter - 12));
   float x = from.x + ui.em(kGutter);
   const auto entry = [&](ImU32 colour, const std::string& words) {
     if (x + ui.em(50) > right) return;
-    list.AddRectFilled(ImVec2(x, from.y + ui.em(5)), ImVec2(x + ui.em(10), from.y + ui.em(15)), colour, ui.em(2));
-    draw_text(list, font, ImVec2(x + ui.em(14), from.y + ui.em(3)), ui.theme->dim, words, right - x - ui.em(14));
+    pen.fill_rect(ImVec2(x, from.y + ui.em(5)), ImVec2(x + ui.em(10), from.y + ui.em(15)), colour, ui.em(2));
+    draw_text(pen.list(), font, ImVec2(x + ui.em(14), from.y + ui.em(3)), ui.theme->dim, words, right - x - ui.em(14));
     x += text_width(font, words) + ui.em(26);
   };
   const Sketches& sketches = ui.branch()->sketches();
@@ -87,14 +88,14 @@ struct LifelineRow {
 
 void draw_lifeline(Ui& ui, const Strip& strip, const Lifeline& lifeline, const LifelineRow& row) {
   const auto [top, height, shared] = row;
-  ImDrawList& list = *ImGui::GetWindowDrawList();
+  Pen pen;
   ImFont* font = ui.fonts.small;
   const bool lettered = height >= size_of(font) - ui.em(1);
   const float text_y = top + (height - size_of(font)) / 2 - ui.em(0.5F);
   const float room = ui.em(kGutter - 14);
   if (lettered && !shared)
-    draw_text(list, font, ImVec2(strip.origin().x - room - ui.em(2), text_y), ui.theme->dim, tail_of(font, lifeline.name, room),
-              room);
+    draw_text(pen.list(), font, ImVec2(strip.origin().x - room - ui.em(2), text_y), ui.theme->dim,
+              tail_of(font, lifeline.name, room), room);
   const ImVec2 pointer = ImGui::GetIO().MousePos;
   float drawn_until = 0;
   for (std::size_t i = 0; i < lifeline.phases.size(); ++i) {
@@ -106,9 +107,9 @@ void draw_lifeline(Ui& ui, const Strip& strip, const Lifeline& lifeline, const L
     if (outside || right < drawn_until) continue;
     drawn_until = std::max(right, left + 1);
     const float bottom = top + (height > 4 ? height - 1 : std::max(height, 1.0F));
-    list.AddRectFilled(ImVec2(left, top), ImVec2(drawn_until, bottom), phase_colour(ui, phase));
+    pen.fill_rect(ImVec2(left, top), ImVec2(drawn_until, bottom), phase_colour(ui, phase));
     if (lettered && right - left > ui.em(34))
-      draw_text(list, font, ImVec2(left + ui.em(4), text_y), ui.theme->text, words_of(phase), right - left - ui.em(6));
+      draw_text(pen.list(), font, ImVec2(left + ui.em(4), text_y), ui.theme->text, words_of(phase), right - left - ui.em(6));
     if (!strip.hovered() || pointer.y < top || pointer.y >= top + height || pointer.x < left || pointer.x >= drawn_until) continue;
     ImGui::BeginTooltip();
     text(ui.theme->text, lifeline.name + ": " + words_of(phase));

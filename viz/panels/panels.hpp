@@ -26,6 +26,8 @@ const std::vector<KeyGroup>& key_groups();
 void draw_toolbar(Ui& ui);
 /// The branches one above the other, into a rectangle of the screen.
 void draw_timeline(Ui& ui, ImVec2 from, ImVec2 to);
+/// The caption or a title, the timeline, what is below it, and the legend.
+void draw_diagram(Ui& ui, ImVec2 from, ImVec2 to);
 /// These two take the lower part of a rectangle, and return the height at which it begins.
 float draw_curves(Ui& ui, ImVec2 from, ImVec2 to);
 float draw_lifelines(Ui& ui, ImVec2 from, ImVec2 to);

@@ -5,8 +5,10 @@
 #include <map>
 #include <string>
 
+#include "sim/trace/palette.hpp"
 #include "viz/model/framing.hpp"
 #include "viz/panels/following.hpp"
+#include "viz/panels/pen.hpp"
 #include "viz/panels/widgets.hpp"
 
 namespace viz {
@@ -20,15 +22,16 @@ constexpr float kPixelsPerCaption = 18;
 /// Draws one scene.
 class Plot {
  public:
-  Plot(ImDrawList& list, const PlotInput& in) : list_(list), in_(in), scene_(*in.scene), theme_(*in.theme) {}
+  Plot(ImDrawList& list, const PlotInput& in) : pen_(list), in_(in), scene_(*in.scene), theme_(*in.theme) {}
 
   void draw() {
-    list_.AddRectFilled(in_.origin, corner(), theme_.plot);
-    list_.PushClipRect(in_.origin, corner(), true);
+    pen_.fill_rect(in_.origin, corner(), theme_.plot);
+    pen_.push_clip(in_.origin, corner());
     // The clip area begins below the axis, so that scrolled lanes do not cover its labels.
-    list_.PushClipRect(ImVec2(in_.origin.x, in_.origin.y + in_.metrics.axis), corner(), true);
+    pen_.push_clip(ImVec2(in_.origin.x, in_.origin.y + in_.metrics.axis), corner());
     ground();
     absences();
+    horizon();
     shades();
     fault_lines();
     rates();
@@ -46,12 +49,12 @@ class Plot {
     arrow_labels();
     labels();
     dots(true);
-    list_.PopClipRect();
+    pen_.pop_clip();
     axis();
     risk();
     flags();
     focus();
-    list_.PopClipRect();
+    pen_.pop_clip();
   }
 
  private:
@@ -94,38 +97,43 @@ class Plot {
     ImFont* font = in_.fonts->small;
     for (const Label& one : labels_) {
       const float width = std::min(text_width(font, one.words), one.room);
-      list_.AddRectFilled(ImVec2(one.from.x - px(2), one.from.y), ImVec2(one.from.x + width + px(2), one.from.y + size_of(font)),
-                          faded(one.ground, 0.85F), px(2));
-      draw_text(list_, font, one.from, one.colour, one.words, one.room);
+      pen_.fill_rect(ImVec2(one.from.x - px(2), one.from.y), ImVec2(one.from.x + width + px(2), one.from.y + size_of(font)),
+                     faded(one.ground, 0.85F), px(2));
+      draw_text(pen_.list(), font, one.from, one.colour, one.words, one.room);
     }
   }
 
   void ground() {
     bool odd = false;
     for (const LaneRow& row : scene_.lanes) {
-      if (odd) list_.AddRectFilled(at(0, row.y), at(in_.size.x, row.y + in_.metrics.lane), theme_.stripe);
+      if (odd) pen_.fill_rect(at(0, row.y), at(in_.size.x, row.y + in_.metrics.lane), theme_.stripe);
       odd = !odd;
     }
     for (const GroupRow& row : scene_.groups) {
-      list_.AddRectFilled(at(0, row.y), at(in_.size.x, row.y + in_.metrics.group), theme_.background);
-      list_.AddLine(at(0, row.y), at(in_.size.x, row.y), theme_.border);
+      pen_.fill_rect(at(0, row.y), at(in_.size.x, row.y + in_.metrics.group), theme_.background);
+      pen_.line(at(0, row.y), at(in_.size.x, row.y), theme_.border);
     }
     for (const Tick& tick : scene_.ticks) {
       const ImU32 colour = tick.major ? theme_.grid : faded(theme_.grid, 0.5F);
-      list_.AddLine(at(std::floor(tick.x) + 0.5F, 0), at(std::floor(tick.x) + 0.5F, in_.size.y), colour);
+      pen_.line(at(std::floor(tick.x) + 0.5F, 0), at(std::floor(tick.x) + 0.5F, in_.size.y), colour);
     }
     if (scene_.detail == Detail::rates) return;
-    for (const LaneRow& row : scene_.lanes)
-      list_.AddLine(at(row.x0, row.middle), at(row.x1, row.middle), faded(theme_.faint, 0.45F));
+    for (const LaneRow& row : scene_.lanes) pen_.line(at(row.x0, row.middle), at(row.x1, row.middle), faded(theme_.faint, 0.45F));
   }
 
   /// Before a node begins and after it ends, its lane has the colour of the background.
   void absences() {
     for (const LaneRow& row : scene_.lanes) {
       const float bottom = row.y + in_.metrics.lane;
-      if (row.x0 > 0) list_.AddRectFilled(at(0, row.y), at(row.x0, bottom), theme_.background);
-      if (row.x1 < in_.size.x) list_.AddRectFilled(at(row.x1, row.y), at(in_.size.x, bottom), theme_.background);
+      if (row.x0 > 0) pen_.fill_rect(at(0, row.y), at(row.x0, bottom), theme_.background);
+      if (row.x1 < in_.size.x) pen_.fill_rect(at(row.x1, row.y), at(in_.size.x, bottom), theme_.background);
     }
+  }
+
+  void horizon() {
+    if (!scene_.horizon_x) return;
+    pen_.fill_rect(at(*scene_.horizon_x, 0), corner(), theme_.background);
+    pen_.line(at(*scene_.horizon_x, 0), at(*scene_.horizon_x, in_.size.y), theme_.faint, px(1));
   }
 
   void shades() {
@@ -134,9 +142,9 @@ class Plot {
       const ImU32 colour = fault_colour(theme_, fault.type());
       const bool bright = hovered(Hit::Kind::fault, shade.fault);
       const float x1 = std::max(shade.x1, shade.x0 + px(1.5F));
-      list_.AddRectFilled(at(shade.x0, shade.y0), at(x1, shade.y1), faded(colour, bright ? 0.34F : 0.20F));
+      pen_.fill_rect(at(shade.x0, shade.y0), at(x1, shade.y1), faded(colour, bright ? 0.34F : 0.20F));
       if (fault.type() == sim::FaultKind::crash) hatch(shade, colour);
-      list_.AddLine(at(shade.x0, shade.y0), at(shade.x0, shade.y1), faded(colour, 0.8F), px(1.5F));
+      pen_.line(at(shade.x0, shade.y0), at(shade.x0, shade.y1), faded(colour, 0.8F), px(1.5F));
       const float y = shade.y1 - size_of(in_.fonts->small) - px(2);
       if (!shade.label.empty())
         label(shade.x0, x1, y, mixed(colour, theme_.text, 0.35F), mixed(theme_.plot, colour, 0.2F), shade.label);
@@ -149,19 +157,19 @@ class Plot {
     const float right = std::min(shade.x1, in_.size.x);
     const float height = shade.y1 - shade.y0;
     if (right - left < px(6)) return;
-    list_.PushClipRect(at(left, shade.y0), at(right, shade.y1), true);
+    pen_.push_clip(at(left, shade.y0), at(right, shade.y1));
     const float gap = px(9);
     for (float x = std::floor((left - height) / gap) * gap; x < right; x += gap)
-      list_.AddLine(at(x, shade.y1), at(x + height, shade.y0), faded(colour, 0.35F));
-    list_.PopClipRect();
+      pen_.line(at(x, shade.y1), at(x + height, shade.y0), faded(colour, 0.35F));
+    pen_.pop_clip();
   }
 
   void rates() {
     for (const RateColumn& column : scene_.rates) {
       const float x1 = std::max(column.x1, column.x0 + 1);
       const float top = column.base - column.height;
-      list_.AddRectFilled(at(column.x0, top), at(x1, column.base), faded(theme_.rate, 0.85F));
-      if (column.lost > 0) list_.AddRectFilled(at(column.x0, top - column.lost_height), at(x1, top), theme_.bad);
+      pen_.fill_rect(at(column.x0, top), at(x1, column.base), faded(theme_.rate, 0.85F));
+      if (column.lost > 0) pen_.fill_rect(at(column.x0, top - column.lost_height), at(x1, top), theme_.bad);
     }
   }
 
@@ -173,7 +181,7 @@ class Plot {
       if (column.lost == 0 || crowded) continue;
       crossed = &column;
       const float top = column.base - column.height - column.lost_height;
-      draw_cross(list_, at((column.x0 + column.x1) / 2, top - px(4)), theme_.bad, 0.7F * in_.fonts->scale);
+      draw_cross(pen_.list(), at((column.x0 + column.x1) / 2, top - px(4)), theme_.bad, 0.7F * in_.fonts->scale);
     }
   }
 
@@ -181,8 +189,8 @@ class Plot {
     const float height = size_of(in_.fonts->small) + px(2);
     for (const FaultLine& line : scene_.fault_lines) {
       const ImU32 colour = fault_colour(theme_, in_.timeline->faults[line.fault].type());
-      list_.AddLine(at(line.x0, line.y), at(line.x1, line.y), faded(colour, 0.8F), px(2.5F));
-      list_.AddLine(at(line.x0, line.y), at(line.x0, line.y - height), colour, px(1.5F));
+      pen_.line(at(line.x0, line.y), at(line.x1, line.y), faded(colour, 0.8F), px(2.5F));
+      pen_.line(at(line.x0, line.y), at(line.x0, line.y - height), colour, px(1.5F));
       for (const float y : {line.y - height, line.y - 2 * height}) {
         if (line.y - y > in_.metrics.lane / 2 || taken(at(line.x0 + px(4), y), text_width(in_.fonts->small, line.label))) continue;
         label(line.x0, in_.size.x, y, mixed(colour, theme_.text, 0.35F), theme_.plot, line.label);
@@ -204,16 +212,21 @@ class Plot {
         colour = health_colour(theme_, *ribbon.health);
         ink = theme_.text;
       }
-      list_.AddRectFilled(at(ribbon.x0, ribbon.y0), at(std::max(ribbon.x1 - 1, ribbon.x0 + 1), ribbon.y1), colour);
+      pen_.fill_rect(at(ribbon.x0, ribbon.y0), at(std::max(ribbon.x1 - 1, ribbon.x0 + 1), ribbon.y1), colour);
       ImFont* font = in_.fonts->small;
       const float room = ribbon.y1 - ribbon.y0;
+      const bool has_letters = !ribbon.label.empty() && room >= size_of(font) - px(1);
+      if (!has_letters && ribbon.role != 0) {
+        const std::size_t look = sim::colour_of_role(role_name(in_.timeline->text(ribbon.role)));
+        draw_role_pattern(pen_, at(ribbon.x0, ribbon.y0), at(ribbon.x1 - 1, ribbon.y1), look, theme_.plot, in_.fonts->scale);
+      }
       // In a short run a brief role can be the point, as that of a breaker that is half open.
       const bool unnamed = ribbon.label.empty() && ribbon.role != 0 && colour != theme_.usual_role && ribbon.x1 - ribbon.x0 > px(8);
       if (unnamed && is_short(*in_.timeline) && scene_.logs.empty()) {
         const std::string name(role_name(in_.timeline->text(ribbon.role)));
         free_label(ribbon.x0, ribbon.y1 + px(1), ribbon.y0 + in_.metrics.lane / 2, colour, theme_.plot, name);
       }
-      if (ribbon.label.empty() || room < size_of(font) - px(1)) continue;
+      if (!has_letters) continue;
       const float y = ribbon.y0 + (room - size_of(font)) / 2 - px(0.5F);
       label(ribbon.x0, ribbon.x1, y, ink, colour, ribbon.label);
     }
@@ -226,15 +239,16 @@ class Plot {
         const auto found = in_.notes->find(bar.operation);
         if (found != in_.notes->end()) note = &found->second;
       }
+      if (bar.pending) note = nullptr;
       const bool guilty = note != nullptr && note->guilty;
-      const std::string& outcome = in_.timeline->operations[bar.operation].outcome;
+      const std::string_view outcome = bar.pending ? std::string_view("ok") : in_.timeline->operations[bar.operation].outcome;
       ImU32 fill = outcome == "fail" ? mixed(theme_.bar, theme_.plot, 0.55F) : theme_.bar;
       if (guilty) fill = mixed(theme_.bar, theme_.bad, 0.35F);
       if (hovered(Hit::Kind::operation, bar.operation)) fill = mixed(fill, theme_.text, 0.18F);
       const float x1 = std::max(bar.x1 - 1, bar.x0 + 1);
-      list_.AddRectFilled(at(bar.x0, bar.y0), at(x1, bar.y1), fill, px(3));
-      if (outcome != "ok" && bar.count == 1) list_.AddRect(at(bar.x0, bar.y0), at(x1, bar.y1), faded(theme_.unsure, 0.8F), px(3));
-      if (guilty) list_.AddRect(at(bar.x0, bar.y0), at(x1, bar.y1), theme_.bad, px(3), 0, px(1.6F));
+      pen_.fill_rect(at(bar.x0, bar.y0), at(x1, bar.y1), fill, px(3));
+      if (outcome != "ok" && bar.count == 1) pen_.rect(at(bar.x0, bar.y0), at(x1, bar.y1), faded(theme_.unsure, 0.8F), px(3));
+      if (guilty) pen_.rect(at(bar.x0, bar.y0), at(x1, bar.y1), theme_.bad, px(3), px(1.6F));
       ImFont* font = in_.fonts->small;
       if (bar.y1 - bar.y0 < size_of(font) - px(2) || bar.count > 1) continue;
       const float y = (bar.y0 + bar.y1 - size_of(font)) / 2 - px(0.5F);
@@ -257,7 +271,7 @@ class Plot {
     if (!shows_whole_past()) return;
     for (const CutLine::Place& place : scene_.cuts.back().places) {
       if (place.x < in_.size.x)
-        list_.AddRectFilled(at(std::max(place.x, 0.0F), place.y0), at(in_.size.x, place.y1), faded(theme_.plot, 0.6F));
+        pen_.fill_rect(at(std::max(place.x, 0.0F), place.y0), at(in_.size.x, place.y1), faded(theme_.plot, 0.6F));
     }
   }
 
@@ -265,14 +279,15 @@ class Plot {
   void cuts() {
     for (const CutLine& cut : scene_.cuts) {
       const ImU32 colour = cut.past ? theme_.past : theme_.text;
+      std::vector<ImVec2> points;
       for (const CutLine::Place& place : cut.places) {
         const float lean = (place.y1 - place.y0) * 0.3F;
         const bool top = &place == &cut.places.front();
         const bool bottom = &place == &cut.places.back();
-        list_.PathLineTo(at(place.x, place.y0 + (top ? 0 : lean)));
-        list_.PathLineTo(at(place.x, place.y1 - (bottom ? 0 : lean)));
+        points.push_back(at(place.x, place.y0 + (top ? 0 : lean)));
+        points.push_back(at(place.x, place.y1 - (bottom ? 0 : lean)));
       }
-      list_.PathStroke(faded(colour, 0.9F), 0, px(2));
+      pen_.polyline(points, faded(colour, 0.9F), px(2));
       const CutLine::Place& first = cut.places.front();
       const float y = first.y0 + in_.metrics.ribbon + px(2);
       if (!cut.label.empty()) label(first.x, in_.size.x, y, theme_.text, theme_.plot, cut.label);
@@ -285,7 +300,7 @@ class Plot {
     const bool roomy = in_.metrics.lane - in_.metrics.ribbon >= 4 * height;
     for (const NoteTick& note : scene_.notes) {
       const bool written = roomy && note.room > 0;
-      list_.AddLine(at(note.x, note.y - (written ? 2 * height : px(5))), at(note.x, note.y), faded(theme_.text, 0.7F), px(1));
+      pen_.line(at(note.x, note.y - (written ? 2 * height : px(5))), at(note.x, note.y), faded(theme_.text, 0.7F), px(1));
       if (!written) continue;
       const std::string& words = in_.timeline->asides[note.aside].text;
       label(note.x, note.x + note.room, note.y - 2 * height, theme_.text, theme_.plot, words.substr(0, words.find('\n')));
@@ -315,9 +330,8 @@ class Plot {
       const bool sync = stretch.kind == sim::RecordKind::sync;
       const ImU32 colour = faded(sync ? theme_.good : theme_.dim, (sync ? 0.6F : 0.32F) * weight(stretch.kin));
       const float y = std::floor(stretch.y) + 0.5F;
-      list_.AddLine(at(stretch.x0, y), at(stretch.x1, y), colour, px(sync ? 2.5F : 1));
-      if (stretch.x1 - stretch.x0 > px(16))
-        list_.AddLine(at(stretch.x0, y - px(2.5F)), at(stretch.x0, y + px(2.5F)), colour, px(1));
+      pen_.line(at(stretch.x0, y), at(stretch.x1, y), colour, px(sync ? 2.5F : 1));
+      if (stretch.x1 - stretch.x0 > px(16)) pen_.line(at(stretch.x0, y - px(2.5F)), at(stretch.x0, y + px(2.5F)), colour, px(1));
     }
   }
 
@@ -325,29 +339,40 @@ class Plot {
     for (const BundleLine& bundle : scene_.bundles) {
       const ImU32 colour = faded(in_.colours->type(theme_, in_.timeline->text(bundle.type)), in_.focused ? 0.35F : 0.55F);
       const float width = px(0.8F + 0.25F * std::log2(static_cast<float>(bundle.count)));
-      draw_arrow(list_, at(bundle.x0, bundle.y0), at(bundle.x1, bundle.y1),
+      draw_arrow(pen_.list(), at(bundle.x0, bundle.y0), at(bundle.x1, bundle.y1),
                  {.colour = colour,
                   .bad = theme_.bad,
                   .width = width,
                   .scale = in_.fonts->scale,
                   .fate = bundle.lost ? sim::MessageFate::loss : sim::MessageFate::delivered,
                   .late = bundle.late,
-                  .head = bundle.count < 2});
+                  .head = !scene_.horizon_x || bundle.x1 < *scene_.horizon_x,
+                  .shape = in_.colours->head(in_.timeline->text(bundle.type))});
     }
   }
 
+  std::string title_of(const ArrowLine& line) const {
+    const sim::Timeline& timeline = *in_.timeline;
+    const sim::Timeline::Message& message = timeline.messages[line.message];
+    const std::string why = line.inside ? timeline.explain(message) : "";
+    return timeline.name_of(message) + " from " + timeline.nodes[message.from].name + " to " + timeline.nodes[message.to].name +
+           ", sent " + clock_text(message.sent) + (why.empty() ? "" : ": " + why);
+  }
+
   void arrow(const ArrowLine& line, bool bright) {
+    if (line.x0 == line.x1 && line.y0 == line.y1) return;
     ImU32 colour = in_.colours->type(theme_, in_.timeline->text(line.type));
     const bool kin = line.kin != Kin::none;
     const float strength = bright ? 1.0F : weight(line.kin) * (kin ? 1.0F : 0.85F);
     const ImVec2 from = at(line.x0, line.y0);
     const ImVec2 to = at(line.x1, line.y1);
     const bool marked = kin && line.kin != Kin::before;
+    const Pen::Group group(pen_, [&] { return title_of(line); });
     // A halo would fill the gaps of a lost message.
     if (marked && line.kin != Kin::self && line.fate == sim::MessageFate::delivered)
-      list_.AddLine(from, to, faded(line.kin == Kin::past ? theme_.past : theme_.future, 0.30F), px(5));
-    if (line.kin == Kin::self) list_.AddLine(from, to, faded(theme_.self, 0.35F), px(5));
-    draw_arrow(list_, from, to,
+      pen_.line(from, to, faded(line.kin == Kin::past ? theme_.past : theme_.future, 0.30F), px(5));
+    if (line.kin == Kin::self) pen_.line(from, to, faded(theme_.self, 0.35F), px(5));
+    draw_arrow(pen_.list(), from, to,
                {.colour = faded(colour, strength),
                 .bad = faded(theme_.bad, std::max(strength, 0.55F)),
                 .width = px(bright || marked ? 2.0F : 1.2F),
@@ -355,7 +380,8 @@ class Plot {
                 .fate = line.fate,
                 .again = line.again,
                 .late = line.late,
-                .head = line.inside});
+                .head = line.inside,
+                .shape = in_.colours->head(in_.timeline->text(line.type))});
   }
 
   void arrows() {
@@ -431,6 +457,9 @@ class Plot {
     if (!legible()) lines.erase(unrelated, lines.end());
     if (scene_.detail != Detail::arrows || !legible()) return;
     const bool captioned = in_.captions != nullptr && !in_.captions->empty() && fit(lines.size(), kPixelsPerCaption);
+    // What has more to say than its name chooses first.
+    const auto has_fields = [&](const ArrowLine& line) { return line.kin != Kin::none || !(*in_.captions)[line.message].empty(); };
+    if (captioned) std::stable_partition(lines.begin(), lines.end(), has_fields);
     std::map<std::string, std::vector<ArrowLine>> labelled;
     for (const ArrowLine& line : lines) {
       const std::string_view label = in_.timeline->label_of(in_.timeline->messages[line.message]);
@@ -462,28 +491,27 @@ class Plot {
       const bool plain = one.kin == Kin::none || one.kin == Kin::before;
       const float strength = shows_whole_past() && one.kin == Kin::none ? 0.3F : 0.8F;
       const ImU32 many = faded(plain ? theme_.rate : one.kin == Kin::past ? theme_.past : theme_.future, strength);
-      list_.AddRectFilled(at(one.x0 - px(1), one.y - half), at(std::max(one.x1, one.x0 + 1) + px(1), one.y + half), many, half);
+      pen_.fill_rect(at(one.x0 - px(1), one.y - half), at(std::max(one.x1, one.x0 + 1) + px(1), one.y + half), many, half);
       return;
     }
     if (one.kin == Kin::past || one.kin == Kin::future)
-      list_.AddCircle(centre, px(5.5F), one.kin == Kin::past ? theme_.past : theme_.future, 20, px(1.8F));
+      pen_.circle(centre, px(5.5F), one.kin == Kin::past ? theme_.past : theme_.future, px(1.8F));
     if (one.kin == Kin::self) {
-      list_.AddCircleFilled(centre, px(7.5F), theme_.plot, 24);
-      list_.AddCircle(centre, px(7.5F), theme_.self, 24, px(2));
+      pen_.fill_circle(centre, px(7.5F), theme_.plot);
+      pen_.circle(centre, px(7.5F), theme_.self, px(2));
     }
     if (one.kind == sim::RecordKind::timer) {
-      list_.AddQuadFilled(ImVec2(centre.x, centre.y - r), ImVec2(centre.x + r, centre.y), ImVec2(centre.x, centre.y + r),
-                          ImVec2(centre.x - r, centre.y), colour);
+      pen_.fill_quad(ImVec2(centre.x, centre.y - r), ImVec2(centre.x + r, centre.y), ImVec2(centre.x, centre.y + r),
+                     ImVec2(centre.x - r, centre.y), colour);
     } else if (one.kind == sim::RecordKind::sync) {
-      list_.AddRectFilled(ImVec2(centre.x - r + 0.5F, centre.y - r + 0.5F), ImVec2(centre.x + r - 0.5F, centre.y + r - 0.5F),
-                          colour);
+      pen_.fill_rect(ImVec2(centre.x - r + 0.5F, centre.y - r + 0.5F), ImVec2(centre.x + r - 0.5F, centre.y + r - 0.5F), colour);
     } else if (one.kind == sim::RecordKind::start) {
-      list_.AddTriangleFilled(ImVec2(centre.x - r, centre.y - r * 1.3F), ImVec2(centre.x + r * 1.4F, centre.y),
-                              ImVec2(centre.x - r, centre.y + r * 1.3F), colour);
+      pen_.fill_triangle(ImVec2(centre.x - r, centre.y - r * 1.3F), ImVec2(centre.x + r * 1.4F, centre.y),
+                         ImVec2(centre.x - r, centre.y + r * 1.3F), colour);
     } else {
-      list_.AddCircleFilled(centre, r, colour, 16);
+      pen_.fill_circle(centre, r, colour);
     }
-    if (hovered(Hit::Kind::event, one.event)) list_.AddCircle(centre, px(6.5F), theme_.text, 20, px(1.5F));
+    if (hovered(Hit::Kind::event, one.event)) pen_.circle(centre, px(6.5F), theme_.text, px(1.5F));
   }
 
   void dots(bool akin) {
@@ -493,21 +521,21 @@ class Plot {
   }
 
   void axis() {
-    list_.AddRectFilled(in_.origin, at(in_.size.x, in_.metrics.axis), theme_.background);
+    pen_.fill_rect(in_.origin, at(in_.size.x, in_.metrics.axis), theme_.background);
     ImFont* font = in_.fonts->small;
     float written = 0;
     for (const Tick& tick : scene_.ticks) {
       const float x = std::floor(tick.x) + 0.5F;
-      list_.AddLine(at(x, in_.metrics.axis - px(tick.major ? 6 : 3)), at(x, in_.metrics.axis), theme_.faint);
+      pen_.line(at(x, in_.metrics.axis - px(tick.major ? 6 : 3)), at(x, in_.metrics.axis), theme_.faint);
       if (!tick.major) continue;
       // The label is beside its line, so that the first and last labels are not cut off.
       const float width = text_width(font, tick.label);
       const float left = x + px(4) + width > in_.size.x ? x - px(4) - width : x + px(4);
       if (left < written) continue;
       written = left + width + px(6);
-      list_.AddText(font, size_of(font), at(left, in_.metrics.risk + px(3)), theme_.dim, tick.label.c_str());
+      pen_.text(font, at(left, in_.metrics.risk + px(3)), theme_.dim, tick.label);
     }
-    list_.AddLine(at(0, in_.metrics.axis), at(in_.size.x, in_.metrics.axis), theme_.border);
+    pen_.line(at(0, in_.metrics.axis), at(in_.size.x, in_.metrics.axis), theme_.border);
   }
 
   float risk_y(std::uint32_t percent) const {
@@ -517,24 +545,25 @@ class Plot {
 
   void risk() {
     if (in_.metrics.risk <= 0) return;
-    list_.AddRectFilled(in_.origin, at(in_.size.x, in_.metrics.risk), theme_.plot);
+    pen_.fill_rect(in_.origin, at(in_.size.x, in_.metrics.risk), theme_.plot);
     const RiskStep* before = nullptr;
     for (const RiskStep& step : scene_.risk) {
       const float y = risk_y(step.percent);
       const bool bright = hovered(Hit::Kind::risk, static_cast<std::uint32_t>(&step - scene_.risk.data()));
-      list_.AddRectFilled(at(step.x0, y), at(step.x1, in_.metrics.risk), faded(theme_.bad, bright ? 0.5F : 0.3F));
-      if (before != nullptr) list_.AddLine(at(step.x0, risk_y(before->percent)), at(step.x0, y), theme_.bad, px(1.2F));
-      list_.AddLine(at(step.x0, y), at(step.x1, y), theme_.bad, px(1.2F));
+      pen_.fill_rect(at(step.x0, y), at(step.x1, in_.metrics.risk), faded(theme_.bad, bright ? 0.5F : 0.3F));
+      if (before != nullptr) pen_.line(at(step.x0, risk_y(before->percent)), at(step.x0, y), theme_.bad, px(1.2F));
+      pen_.line(at(step.x0, y), at(step.x1, y), theme_.bad, px(1.2F));
       before = &step;
     }
-    list_.AddLine(at(0, in_.metrics.risk), at(in_.size.x, in_.metrics.risk), theme_.border);
+    pen_.line(at(0, in_.metrics.risk), at(in_.size.x, in_.metrics.risk), theme_.border);
   }
 
   void decisive(const Flag& flag) {
     const ImVec2 centre = at(std::floor(flag.x) + 0.5F, risk_y(in_.timeline->risk_after(in_.timeline->decisive[flag.index])));
     const float r = px(hovered(Hit::Kind::flag, static_cast<std::uint32_t>(&flag - scene_.flags.data())) ? 6 : 5);
-    list_.AddCircleFilled(centre, r + px(1.5F), theme_.plot, 20);
-    list_.AddCircleFilled(centre, r, theme_.bad, 20);
+    const Pen::Group group(pen_, [&] { return "decisive: " + flag.label; });
+    pen_.fill_circle(centre, r + px(1.5F), theme_.plot);
+    pen_.fill_circle(centre, r, theme_.bad);
   }
 
   ImU32 flag_colour(const Flag& flag) const {
@@ -555,18 +584,18 @@ class Plot {
       const ImU32 colour = flag_colour(flag);
       const float x = std::floor(flag.x) + 0.5F;
       const bool violated = flag.kind == Flag::Kind::violated;
-      if (violated) list_.AddLine(at(x, in_.metrics.axis), at(x, in_.size.y), faded(colour, 0.75F), px(1.5F));
+      if (violated) pen_.line(at(x, in_.metrics.axis), at(x, in_.size.y), faded(colour, 0.75F), px(1.5F));
       if (flag.kind == Flag::Kind::mark) {
-        list_.AddCircleFilled(at(x, in_.metrics.axis - px(3)), px(1.8F), faded(colour, 0.7F), 10);
+        pen_.fill_circle(at(x, in_.metrics.axis - px(3)), px(1.8F), faded(colour, 0.7F));
         continue;
       }
       const float w = px(violated ? 5 : 3.5F);
       const float h = px(violated ? 9 : 6);
       const float y = in_.metrics.axis;
       if (flag.kind == Flag::Kind::fault_ends) {
-        list_.AddTriangle(at(x - w, y - h), at(x + w, y - h), at(x, y), colour, px(1.2F));
+        pen_.triangle(at(x - w, y - h), at(x + w, y - h), at(x, y), colour, px(1.2F));
       } else {
-        list_.AddTriangleFilled(at(x - w, y - h), at(x + w, y - h), at(x, y), colour);
+        pen_.fill_triangle(at(x - w, y - h), at(x + w, y - h), at(x, y), colour);
       }
     }
   }
@@ -574,12 +603,12 @@ class Plot {
   void focus() {
     if (scene_.focus_x < 0) return;
     const float x = std::floor(scene_.focus_x) + 0.5F;
-    list_.AddLine(at(x, 0), at(x, in_.size.y), faded(theme_.self, 0.55F), px(1));
+    pen_.line(at(x, 0), at(x, in_.size.y), faded(theme_.self, 0.55F), px(1));
     const float y = in_.metrics.risk;
-    list_.AddTriangleFilled(at(x - px(5), y), at(x + px(5), y), at(x, y + px(7)), theme_.self);
+    pen_.fill_triangle(at(x - px(5), y), at(x + px(5), y), at(x, y + px(7)), theme_.self);
   }
 
-  ImDrawList& list_;
+  Pen pen_;
   const PlotInput& in_;
   const Scene& scene_;
   const Theme& theme_;

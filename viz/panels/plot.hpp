@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 
+#include "viz/panels/pen.hpp"
 #include "viz/panels/ui.hpp"
 
 namespace viz {
@@ -36,9 +37,12 @@ struct ArrowStyle {
   bool again = false;
   bool late = false;
   bool head = true;
+  Head shape{};
 };
 void draw_arrow(ImDrawList& list, ImVec2 from, ImVec2 to, const ArrowStyle& style);
 /// The sign of a lost message.
 void draw_cross(ImDrawList& list, ImVec2 centre, ImU32 colour, float scale);
+/// Notches that tell the colour of a role (sim::colour_of_role) where its name has no room. Leaders and usual roles have none.
+void draw_role_pattern(Pen& pen, ImVec2 from, ImVec2 to, std::size_t role_colour, ImU32 ground, float scale);
 
 }  // namespace viz

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "viz/panels/actions.hpp"
+#include "viz/panels/pen.hpp"
 
 namespace viz {
 
@@ -34,19 +35,19 @@ float Strip::x(sim::Time at, std::uint32_t event) const {
 double Strip::pointed() const { return axis_.position_at(ImGui::GetIO().MousePos.x - origin_.x); }
 
 void Strip::draw_ground() const {
-  ImDrawList& list = *ImGui::GetWindowDrawList();
-  list.AddRectFilled(origin_, corner_, ui_.theme->plot);
+  Pen pen;
+  pen.fill_rect(origin_, corner_, ui_.theme->plot);
   for (const Tick& tick : ui_.views[ui_.active].scene.ticks) {
     const float at = origin_.x + std::floor(tick.x) + 0.5F;
-    if (tick.major) list.AddLine(ImVec2(at, origin_.y), ImVec2(at, corner_.y), ui_.theme->grid);
+    if (tick.major) pen.line(ImVec2(at, origin_.y), ImVec2(at, corner_.y), ui_.theme->grid);
   }
   // A band at the lower edge: shades of many faults would add up and hide the content.
   for (const sim::Timeline::Fault& fault : ui_.timeline()->faults) {
     const float left = x(fault.begin, fault.begin_event);
     const float right = x(fault.end, fault.end_event);
     if (right == origin_.x || left == origin_.x + axis_.width) continue;
-    list.AddRectFilled(ImVec2(left, corner_.y - ui_.em(3)), ImVec2(std::max(right, left + ui_.em(2)), corner_.y),
-                       faded(fault_colour(*ui_.theme, fault.type()), 0.7F));
+    pen.fill_rect(ImVec2(left, corner_.y - ui_.em(3)), ImVec2(std::max(right, left + ui_.em(2)), corner_.y),
+                  faded(fault_colour(*ui_.theme, fault.type()), 0.7F));
   }
 }
 
@@ -55,7 +56,7 @@ void Strip::draw_cursor() const {
     const float where = x(at, event);
     if (where == origin_.x || where == origin_.x + axis_.width) return;
     const float middle = std::floor(where) + 0.5F;
-    ImGui::GetWindowDrawList()->AddLine(ImVec2(middle, origin_.y), ImVec2(middle, corner_.y), colour, ui_.em(1));
+    Pen().line(ImVec2(middle, origin_.y), ImVec2(middle, corner_.y), colour, ui_.em(1));
   };
   const sim::Timeline& timeline = *ui_.timeline();
   if (const sim::Timeline::Claim* claim = timeline.violation()) upright(claim->at, claim->event, faded(ui_.theme->bad, 0.75F));

@@ -1,6 +1,7 @@
 #include "viz/panels/theme.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "sim/trace/palette.hpp"
 #include "viz/model/sketches.hpp"
@@ -146,54 +147,51 @@ void apply(const Theme& theme, float scale) {
 }
 
 void Colours::learn(const sim::Timeline& timeline) {
+  std::vector<std::int64_t> sent(timeline.texts.size());
+  std::set<std::string_view> between_nodes;
+  for (const auto& message : timeline.messages) {
+    ++sent[message.type];
+    if (message.from != message.to) between_nodes.insert(timeline.text(message.type));
+  }
   std::map<std::string, std::int64_t> counts;
-  for (const auto& message : timeline.messages) ++counts[timeline.text(message.type)];
+  for (std::size_t type = 0; type < sent.size(); ++type) {
+    if (sent[type] > 0) counts[timeline.texts[type]] += sent[type];
+  }
   append_by_weight(types_, counts);
+  for (const std::string& type : types_) {
+    if (between_nodes.contains(type) && !has_arrows(type)) choose_head(type);
+  }
+
   std::map<std::string, std::int64_t> played;
-  std::map<std::string, std::map<std::string, std::int64_t>> played_in;  // by system
   for (std::size_t i = 0; i < timeline.roles.size(); ++i) {
     const auto& role = timeline.roles[i];
     const bool last = i + 1 == timeline.roles.size() || timeline.roles[i + 1].node != role.node;
-    const std::int64_t length = ((last ? timeline.end : timeline.roles[i + 1].begin) - role.begin).ns;
-    const std::string name(role_name(timeline.text(role.role)));
-    played[name] += length;
-    played_in[timeline.nodes[role.node].system][name] += length;
+    played[std::string(role_name(timeline.text(role.role)))] +=
+        ((last ? timeline.end : timeline.roles[i + 1].begin) - role.begin).ns;
   }
   append_by_weight(roles_, played);
-  for (const auto& system : played_in) rank_roles(system.second);
 }
 
-void Colours::rank_roles(const std::map<std::string, std::int64_t>& played) {
-  std::vector<std::string> names;
-  append_by_weight(names, played);
-  std::vector<std::size_t> taken;
-  for (const std::string& name : names) {
-    const auto known = ranks_.find(name);
-    if (known != ranks_.end()) taken.push_back(known->second);
-  }
-  std::size_t next = 0;
-  for (const std::string& name : names) {
-    if (sim::role_leads(name) || sim::role_campaigns(name) || ranks_.find(name) != ranks_.end()) continue;
-    while (std::find(taken.begin(), taken.end(), next) != taken.end()) ++next;
-    ranks_.emplace(name, next++);
-  }
+void Colours::choose_head(const std::string& type) {
+  std::array<std::size_t, kHeads> users{};
+  for (const auto& taken : heads_) ++users[static_cast<std::size_t>(taken.second)];
+  const std::size_t fewest = *std::min_element(users.begin(), users.end());
+  std::size_t head = sim::hue_of(type) % kHeads;
+  while (users[head] > fewest) head = (head + 1) % kHeads;
+  heads_.emplace(type, static_cast<Head>(head));
+}
+
+Head Colours::head(std::string_view type) const {
+  const auto found = heads_.find(type);
+  return found == heads_.end() ? Head::triangle : found->second;
 }
 
 ImU32 Colours::type(const Theme& theme, std::string_view name) const {
-  const std::size_t place = place_of(types_, name);
-  return place < kHues ? theme.hues[place] : theme.other;
+  return name.empty() ? theme.other : theme.hues[sim::hue_of(name)];
 }
 
 ImU32 Colours::role(const Theme& theme, std::string_view name) const {
-  name = role_name(name);
-  const auto rank = ranks_.find(name);
-  // The palette tells three ranks apart. Further ones borrow hues of messages, made light enough for a ribbon's text.
-  constexpr std::size_t kInPalette = 3;
-  constexpr std::array<std::size_t, 3> kBorrowed{5, 3, 6};
-  if (rank != ranks_.end() && rank->second >= kInPalette)
-    return mixed(theme.hues[kBorrowed[(rank->second - kInPalette) % kBorrowed.size()]], IM_COL32_WHITE, 0.45F);
-  const std::size_t colour = sim::role_colour(name, rank == ranks_.end() ? 0 : rank->second);
-  return colour == sim::kUsualRole ? theme.usual_role : theme.roles[colour];
+  return rgb(sim::role_rgb(theme.light ? sim::kLightPalette : sim::kDarkPalette, sim::colour_of_role(role_name(name))));
 }
 
 ImU32 fault_colour(const Theme& theme, std::optional<sim::FaultKind> kind) {

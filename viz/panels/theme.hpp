@@ -38,8 +38,9 @@ struct Fonts {
   ImFont* bold = nullptr;
   ImFont* small = nullptr;
   ImFont* mono = nullptr;
-  bool rich = false;  ///< it has arrows and similar signs; the built-in font has only letters
-  float scale = 1;    ///< of all sizes: 1 is 16 pixels for text
+  bool rich = false;        ///< it has arrows and similar signs; the built-in font has only letters
+  float scale = 1;          ///< of all sizes: 1 is 16 pixels for text
+  ImFont* large = nullptr;  ///< for captions
 };
 
 /// The hues of messages, from the palette of Okabe and Ito. They also differ in lightness, so that everyone can distinguish them
@@ -90,25 +91,31 @@ ImU32 faded(ImU32 colour, float opacity);
 /// A mixture: 0 gives a, 1 gives b.
 ImU32 mixed(ImU32 a, ImU32 b, float share);
 
-/// Assigns a hue to each type of message and to each role. It depends on the name, so it is the same in all branches of a
-/// session.
+/// The heads of arrows. They tell types of messages apart without colour.
+enum class Head : std::uint8_t { triangle, open, diamond, hollow, two_open, barb, bar };
+inline constexpr std::size_t kHeads = 7;
+
+/// The looks of types of messages and of roles. A colour follows from the name alone (sim/trace/palette.hpp). A head does too,
+/// unless a more frequent type of the session has that head.
 class Colours {
  public:
-  /// Adds the types and roles of a timeline: types by their number of messages, roles by their total duration. In each system, the
-  /// longest role is the usual one, and the next two have colours of their own.
+  /// Adds the types and roles of a timeline: types by their number of messages, roles by their total duration.
   void learn(const sim::Timeline& timeline);
   ImU32 type(const Theme& theme, std::string_view name) const;
   ImU32 role(const Theme& theme, std::string_view name) const;
+  Head head(std::string_view type) const;
   /// The names, the most frequent first.
   const std::vector<std::string>& types() const { return types_; }
   const std::vector<std::string>& roles() const { return roles_; }
+  /// Whether a node has sent a message of this type to another node.
+  bool has_arrows(std::string_view type) const { return heads_.contains(type); }
 
  private:
-  void rank_roles(const std::map<std::string, std::int64_t>& played);
+  void choose_head(const std::string& type);
 
   std::vector<std::string> types_;
   std::vector<std::string> roles_;
-  std::map<std::string, std::size_t, std::less<>> ranks_;  // by role, except those that lead or try to
+  std::map<std::string, Head, std::less<>> heads_;
 };
 
 /// The colour of a fault by its kind.

@@ -5,9 +5,11 @@
 #include <string>
 
 #include "sim/shrink/price.hpp"
+#include "viz/model/arrow_labels.hpp"
 #include "viz/model/framing.hpp"
 #include "viz/model/pools.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/captions.hpp"
 #include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/strip.hpp"
@@ -40,6 +42,7 @@ Metrics metrics_for(const Ui& ui, const Lanes& lanes, float height, const sim::T
 }
 
 void draw_scrollbar(const Ui& ui, const View& view) {
+  if (ui.diagram_only) return;
   const float seen = view.size.y - view.metrics.axis;
   const float all = view.scene.content_height - view.metrics.axis;
   if (all <= seen + 1) return;
@@ -134,13 +137,14 @@ void arrange(const Ui& ui, const sim::Timeline& timeline, View& view) {
   if (const auto systems = systems_of(timeline); !fits() && systems.size() >= kMany) view.lanes = Lanes::of(timeline, systems);
 }
 
-/// The messages of a short run are labelled with their fields, unless real programs would have to run again for that.
-void make_captions(View& view, const Branch& branch) {
-  if (!view.captions.empty() || !is_short(branch.timeline()) || !branch.live() || sim::explore::is_dear(*branch.wish().scenario))
-    return;
-  view.reader.request(branch);
-  view.reader.advance(branch.timeline().events.size() + 1);
-  if (view.reader.contents() != nullptr) view.captions = captions_of(branch.timeline(), *view.reader.contents());
+/// Messages are labelled with their fields in a short run, or while a caption is shown. Real programs do not run again for that.
+void label_arrows(const Ui& ui, View& view, const Branch& branch) {
+  const bool wanted = is_short(branch.timeline()) || ui.slide.has_value();
+  if (!view.captions.empty() || !wanted || !branch.live() || sim::explore::is_dear(*branch.wish().scenario)) return;
+  const Contents& contents = view.reader.read_all(branch);
+  const sim::Narration narration = sim::narration_of(*branch.wish().scenario);
+  view.captions =
+      narration.labels.empty() ? captions_of(branch.timeline(), contents) : labels_of(branch.timeline(), contents, narration);
 }
 
 void draw_plot(Ui& ui, const Block& block) {
@@ -156,7 +160,7 @@ void draw_plot(Ui& ui, const Block& block) {
   if (ui.reveal) reveal_lane(view, *ui.reveal);
   view.scroll = std::clamp(view.scroll, 0.0F, std::max(content - view.size.y, 0.0F));
   if (!active) follow(ui, block.branch);
-  make_captions(view, branch);
+  label_arrows(ui, view, branch);
   const Filter filter = filter_for(ui, block.branch);
   SceneInput wanted = {.timeline = &branch.timeline(),
                        .lanes = &view.lanes,
@@ -167,7 +171,9 @@ void draw_plot(Ui& ui, const Block& block) {
                        .index = &*view.index,
                        .top = view.scroll,
                        .height = view.size.y,
-                       .detail = {}};
+                       .detail = {},
+                       .horizon = active ? horizon_of(ui) : std::nullopt,
+                       .scale = ui.fonts.scale};
   view.scene = compose(wanted);
   if (const Detail legible = legible_detail(view.scene, view.size.x / ui.fonts.scale); legible != view.scene.detail) {
     wanted.detail = legible;

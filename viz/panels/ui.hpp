@@ -15,6 +15,7 @@
 #include "viz/model/detail/journal.hpp"
 #include "viz/model/door.hpp"
 #include "viz/model/scene.hpp"
+#include "viz/model/slides.hpp"
 #include "viz/panels/input.hpp"
 #include "viz/panels/inquiry.hpp"
 #include "viz/panels/theme.hpp"
@@ -57,11 +58,12 @@ struct View {
   std::unique_ptr<Inquiry> inquiry{};               ///< set while the reasons of its failure are searched for
   ContentsReader reader{};
   bool wants_subject = false;                   ///< the next subject is followed as soon as the reader has finished
-  std::vector<std::string> captions{};          ///< by message, in a short run
+  std::vector<std::string> captions{};          ///< by message: the fields on its arrow
   bool inquiry_skipped = false;                 ///< because of Ui::max_events_to_explain
   std::optional<sim::Timeline::Story> story{};  ///< these two are made when the table needs them
   std::unique_ptr<Journal> journal{};
-  bool lacks_payloads = false;  ///< it is a stored run with only a part of each packet
+  bool lacks_payloads = false;                 ///< it is a stored run with only a part of each packet
+  std::optional<std::vector<Slide>> slides{};  ///< made when they are first needed
 };
 
 /// A saved place in a run.
@@ -203,6 +205,8 @@ struct Ui {
   /// The reasons of a failure are not searched for in a run with more events.
   std::size_t max_events_to_explain = SIZE_MAX;
   Table table;
+  std::optional<std::size_t> slide;  ///< an index into the slides of the first branch, while a caption is shown
+  bool diagram_only = false;         ///< a picture is drawn, without toolbar and panels
   /// Gives a name to the item that was drawn last.
   void mark(std::string_view name) const;
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 #include "sim/core/numerals.hpp"
+#include "viz/panels/pen.hpp"
 
 namespace viz {
 
@@ -208,18 +209,11 @@ std::string_view fitting_part(ImFont* font, std::string_view words, float room) 
 
 void draw_text(ImDrawList& list, ImFont* font, ImVec2 at, ImU32 colour, std::string_view words, float room) {
   if (room <= 0 || words.empty()) return;
-  const char* end = words.data() + words.size();
-  if (text_width(font, words) <= room) {
-    list.AddText(font, size_of(font), at, colour, words.data(), end);
-    return;
-  }
+  if (text_width(font, words) <= room) return Pen(list).text(font, at, colour, words);
   constexpr std::string_view dots = "...";
   const float left = room - text_width(font, dots);
   if (left <= 0) return;
-  const std::string_view part = fitting_part(font, words, left);
-  const float used = text_width(font, part);
-  list.AddText(font, size_of(font), at, colour, words.data(), words.data() + part.size());
-  list.AddText(font, size_of(font), ImVec2(at.x + used, at.y), colour, dots.data(), dots.data() + dots.size());
+  Pen(list).text(font, at, colour, std::string(fitting_part(font, words, left)).append(dots));
 }
 
 }  // namespace viz

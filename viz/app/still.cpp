@@ -1,0 +1,29 @@
+#include "viz/app/still.hpp"
+
+#include <algorithm>
+
+#include "viz/app/start.hpp"
+#include "viz/panels/actions.hpp"
+
+namespace viz {
+
+Still::Still(Session* session, const Door& door, const ViewOptions& options) {
+  // The search for reasons repeats a run hundreds of times. A window shows the run meanwhile, but a picture would have to wait.
+  constexpr std::size_t kMaxEventsToExplain = 5000;
+  ui_.door = &door;
+  ui_.theme = options.light ? &light_theme() : &dark_theme();
+  if (!options.why) ui_.max_events_to_explain = kMaxEventsToExplain;
+  open_session(ui_, std::unique_ptr<Session>(session));
+  error_ = start(ui_, options);
+  if (!error_.empty()) return;
+  const bool unexplained = std::ranges::any_of(ui_.views, &View::inquiry_skipped);
+  take_reasons(ui_, true);
+  say(ui_, unexplained ? "--why adds the risk of the failure" : "");
+}
+
+void settle(Canvas& canvas) {
+  constexpr int kFrames = 6;
+  for (int i = 0; i < kFrames; ++i) canvas.frame();
+}
+
+}  // namespace viz
