@@ -109,12 +109,13 @@ endforeach()
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/uses.txt CONTENT "${uses}")
 
 # ---- The host.
-playground_library(tools/host/os EXCEPT child crash deferred_signal ending home spawn)
+playground_library(tools/host/os EXCEPT child cpu_traps crash deferred_signal ending home spawn)
+playground_library(tools/host/os/processor/other)
 playground_library(tools/host/modules)
 playground_library(tools/host/report)
 playground_library(tools/host/files EXCEPT compressed crash_report)
 playground_library(viz/panels EXCEPT inquiry)
-playground_library(viz/app EXCEPT window screenshot raster)
+playground_library(viz/app EXCEPT diagram raster screenshot still window)
 playground_library(playground/host)
 playground_library(playground/viewer)
 
@@ -132,7 +133,7 @@ add_dependencies(host faultline_stamp host_exports)
 set_target_properties(host PROPERTIES OUTPUT_NAME faultline SUFFIX .js RUNTIME_OUTPUT_DIRECTORY ${out}
                       LINK_DEPENDS "${required};${shared};${PROJECT_SOURCE_DIR}/page.js")
 target_link_libraries(host PRIVATE viz_app viz_panels viz_model tools_host_modules tools_host_files tools_host_report tools_host_os
-                      sim_script)
+                      tools_host_os_processor_other sim_script)
 target_link_options(host PRIVATE ${linking} --no-entry -sMAIN_MODULE=2 -sENVIRONMENT=worker -sEXPORT_ES6 -sALLOW_MEMORY_GROWTH
                     -sMAXIMUM_MEMORY=2GB -sSTACK_SIZE=8MB -sINITIAL_MEMORY=64MB -sMIN_WEBGL_VERSION=2 -sMAX_WEBGL_VERSION=2
                     -sEXPORTED_RUNTIME_METHODS=FS,GL,UTF8ToString,stringToNewUTF8 -sEXPORTED_FUNCTIONS=@${required} -Wl,@${shared}

@@ -80,7 +80,7 @@ constexpr std::size_t slot_of_name(std::string_view name, std::uint32_t seed, st
 /// scenarios all differ.
 constexpr std::size_t hue_of(std::string_view type) { return slot_of_name(type, 67'241'622, 7); }
 
-/// The colours of roles: those of Palette::roles, then Palette::usual_role, then three hues of messages.
+/// The colours of roles: those of Palette::roles, then Palette::usual_role, then three that both themes share.
 inline constexpr std::size_t kUsualRole = 4;
 inline constexpr std::size_t kRoleColours = 8;
 
@@ -96,9 +96,8 @@ constexpr std::size_t colour_of_role(std::string_view role) {
 constexpr Palette::Rgb role_rgb(const Palette& palette, std::size_t colour) {
   if (colour < kUsualRole) return palette.roles[colour];
   if (colour == kUsualRole) return palette.usual_role;
-  constexpr std::array<std::size_t, 3> borrowed{5, 3, 6};
-  // Halfway to white, so that a ribbon's text can be read.
-  return (palette.hues[borrowed[colour - kUsualRole - 1]] >> 1U & 0x7f7f7fU) + 0x808080U;
+  constexpr std::array<Palette::Rgb, 3> further{0xb0a6f5, 0xf2a99b, 0xa6d65e};
+  return further[colour - kUsualRole - 1];
 }
 
 /// For programs of earlier releases, in which `rank` ordered the roles of a system by their total duration.

@@ -52,7 +52,9 @@ ImVec2 show_part(Ui& ui, const DiagramOptions::Part& part) {
   const auto length = static_cast<double>(std::max<std::int64_t>((part.until - part.from).ns, 1));
   const double events = timeline.last_until(part.until) - timeline.last_until(part.from);
   const double flights = length / static_cast<double>(std::max<std::int64_t>(timeline.usual_flight.ns, 1));
-  const double width = std::clamp(std::min(flights * kPixelsPerFlight, events * kPixelsPerEvent), kMinWidth, kMaxWidth);
+  // A short run gets room for the fields on its arrows.
+  const double wanted = is_short(timeline) ? events * kPixelsPerEvent : std::min(flights * kPixelsPerFlight, events * kPixelsPerEvent);
+  const double width = std::clamp(wanted, kMinWidth, kMaxWidth);
   const double margin = length / width * 8;  // so that the marks at its ends are whole
   ui.scale = Scale::time;
   ui.range = {static_cast<double>(part.from.ns) - margin, static_cast<double>(part.until.ns) + margin};

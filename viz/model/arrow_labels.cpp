@@ -11,6 +11,8 @@ namespace viz {
 
 namespace {
 
+constexpr std::string_view kMissingField = "?";
+
 /// Appends the values at a path, without the lists and objects around them. A name goes into each element of a list.
 void add_leaves(const sim::Value& value, std::string_view path, std::vector<std::string>& out) {
   const std::string_view step = path.substr(0, path.find('.'));
@@ -24,7 +26,7 @@ void add_leaves(const sim::Value& value, std::string_view path, std::vector<std:
     return;
   } else if (!path.empty()) {
     const sim::Value* member = value.find(step);
-    if (member == nullptr) out.emplace_back("?");
+    if (member == nullptr) out.emplace_back(kMissingField);
     if (member != nullptr) add_leaves(*member, rest, out);
   } else if (value.map() != nullptr) {
     for (const auto& member : *value.map()) add_leaves(member.second, {}, out);
@@ -52,7 +54,7 @@ std::optional<NumberedName> split_numbered_name(const std::string& text) {
   return NumberedName{.head = text.substr(0, dot), .number = text.substr(dot, end - dot), .tail = text.substr(end)};
 }
 
-/// Makes labels twice: the first pass learns which numbers tell names apart.
+/// Makes labels twice: the first pass learns which fields exist, and which numbers tell names apart.
 class Labeller {
  public:
   std::string label(const sim::ArrowLabel& form, std::string_view json) {
@@ -61,7 +63,11 @@ class Labeller {
     std::string out;
     for (const sim::ArrowLabel::Piece& piece : form.pieces) {
       out += piece.text;
-      if (!piece.field.empty()) out += field_text(*message, piece.field);
+      if (piece.field.empty()) continue;
+      const std::string field = field_text(*message, piece.field);
+      if (field != kMissingField) found_.insert(&piece);
+      if (field == kMissingField && found_.contains(&piece)) return {};  // another kind of message with the same name
+      out += field;
     }
     return out;
   }
@@ -86,6 +92,7 @@ class Labeller {
   }
 
   std::map<std::string, std::set<std::string>> numbers_;  // by the head of a name
+  std::set<const sim::ArrowLabel::Piece*> found_;
 };
 
 }  // namespace

@@ -132,10 +132,12 @@ std::int64_t end_of_run(const Frame& frame) {
   return frame.by_time() ? frame.timeline.end.ns : static_cast<std::int64_t>(frame.timeline.events.size());
 }
 
-std::string_view initial_of(std::string_view name) {
-  std::string_view rest = name;
-  if (!rest.empty()) sim::exports::take_code(rest);
-  return name.substr(0, name.size() - rest.size());
+/// A capital, since "l2" would be read as twelve.
+std::string initial_of(std::string_view name) {
+  const char32_t first = name.empty() ? U' ' : sim::exports::take_code(name);
+  std::string out;
+  sim::exports::append_code(out, first >= U'a' && first <= U'z' ? first - U'a' + U'A' : first);
+  return out;
 }
 
 /// From the longest to the shortest: "waiting, MPI_Recv at ring.c:14", "waiting, MPI_Recv", "waiting".
@@ -144,7 +146,7 @@ std::vector<std::string> labels_of(const sim::Timeline& timeline, const sim::Tim
   const std::size_t comma = text.find(", ");
   if (comma == std::string::npos && is_short(timeline) && !timeline.nodes[role.node].epoch.empty()) {
     const std::string epoch = std::to_string(role.epoch);
-    return {timeline.role_text(role), text + " " + epoch, std::string(initial_of(text)) + epoch};
+    return {timeline.role_text(role), text + " " + epoch, initial_of(text) + epoch};
   }
   if (comma == std::string::npos) return {timeline.role_text(role), text};
   return {timeline.role_text(role), text.substr(0, text.find(" at ", comma + 2)), text.substr(0, comma)};
@@ -387,6 +389,7 @@ void add_stretches(Frame& frame, const FrameRow& row, const InSight& sight) {
     frame.out.stretches.push_back({x0, x1, row.y + frame.in.metrics.lane - lift, i + 1, event.kind, frame.kin(i + 1)});
   };
   for (std::size_t i = sight.begin; i < sight.end; ++i) add(node.events[i]);
+  if (frame.out.horizon_x) return;
   // Activities that end beyond the right edge.
   for (std::size_t block = sight.end / SceneIndex::kBlock; block < node.first_causes.size(); ++block) {
     const std::uint32_t first = node.first_causes[block];

@@ -144,7 +144,7 @@ class Plot {
       const float x1 = std::max(shade.x1, shade.x0 + px(1.5F));
       pen_.fill_rect(at(shade.x0, shade.y0), at(x1, shade.y1), faded(colour, bright ? 0.34F : 0.20F));
       if (fault.type() == sim::FaultKind::crash) hatch(shade, colour);
-      pen_.line(at(shade.x0, shade.y0), at(shade.x0, shade.y1), faded(colour, 0.8F), px(1.5F));
+      if (shade.x0 > 0) pen_.line(at(shade.x0, shade.y0), at(shade.x0, shade.y1), faded(colour, 0.8F), px(1.5F));
       const float y = shade.y1 - size_of(in_.fonts->small) - px(2);
       if (!shade.label.empty())
         label(shade.x0, x1, y, mixed(colour, theme_.text, 0.35F), mixed(theme_.plot, colour, 0.2F), shade.label);
@@ -419,7 +419,9 @@ class Plot {
       const float y = line.y0 + (line.y1 - line.y0) * share - height / 2;
       if (on_cross(x, y, width)) continue;
       if (x < 0 || on_line > in_.size.x || y < in_.metrics.axis || on_ribbon(x, y) || taken(at(x, y), width)) continue;
-      const ImU32 colour = faded(in_.colours->type(theme_, in_.timeline->text(line.type)), std::max(weight(line.kin), 0.6F));
+      // Letters need more contrast than lines.
+      const ImU32 ink = mixed(in_.colours->type(theme_, in_.timeline->text(line.type)), theme_.text, 0.25F);
+      const ImU32 colour = faded(ink, std::max(weight(line.kin), 0.6F));
       labels_.push_back({at(x, y), width + 1, colour, theme_.plot, words});
       return true;
     }
@@ -467,7 +469,12 @@ class Plot {
       std::string words = label.empty() ? type : std::string(fitting_part(ImGui::GetFont(), label, kMaxLabelPixels));
       if (label.empty() && captioned && !(*in_.captions)[line.message].empty()) words += " " + (*in_.captions)[line.message];
       std::vector<ArrowLine>& alike = labelled[words];
-      if (std::ranges::any_of(alike, [&](const ArrowLine& other) { return share_an_end(line, other); })) continue;
+      // Before a horizon there is room to tell what each node has answered.
+      const bool by_sender = scene_.horizon_x && words != type;
+      const auto stands_for_it = [&](const ArrowLine& other) {
+        return share_an_end(line, other) && (!by_sender || other.y0 == line.y0);
+      };
+      if (std::ranges::any_of(alike, stands_for_it)) continue;
       if (arrow_label(line, words) || arrow_label(line, type)) alike.push_back(line);
     }
   }
@@ -581,6 +588,7 @@ class Plot {
         decisive(flag);
         continue;
       }
+      if (flag.kind == Flag::Kind::reached && scene_.horizon_x) continue;  // a goal of coverage is no part of a story
       const ImU32 colour = flag_colour(flag);
       const float x = std::floor(flag.x) + 0.5F;
       const bool violated = flag.kind == Flag::Kind::violated;
