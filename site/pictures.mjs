@@ -9,7 +9,8 @@ import {root, runAlways, searchAlways} from './simulate.mjs';
 
 /**
  * An entry of site/pictures.json is the arguments of `simulate view`, or a list that ends with them and begins with the commands
- * that make the run. TMP stands for a folder for their files, and a + for a blank within an argument.
+ * that make the run. TMP stands for a folder for their files, and a + for a blank within an argument. With --diagram at the end,
+ * the picture has the diagram alone.
  * @param {string | string[]} entry
  * @param {string} file
  */
@@ -18,7 +19,8 @@ async function drawOne(entry, file) {
   const commands = [entry].flat().map(line => line.split(' ').map(arg => arg.replaceAll('+', ' ').replace(/^TMP/, () => scratch)));
   try {
     for (const command of commands.slice(0, -1)) await searchAlways(...command);
-    await runAlways('view', ...commands.at(-1), '--screenshot', file);
+    const view = commands.at(-1);
+    await runAlways('view', ...view, ...(view.at(-1) === '--diagram' ? [] : ['--screenshot']), file);
   } finally {
     rmSync(scratch, {recursive: true});
   }

@@ -107,6 +107,7 @@ viz::ViewOptions options_of(const sim::Value& request) {
   out.lanes = text("lanes");
   out.actor = text("actor");
   out.follow = text("follow");
+  out.caption = text("caption");
   out.of_lab = sim::tree::flag(request, "ofLab");
   out.curves = texts_of(request, "curves");
   return out;

@@ -9,7 +9,7 @@
  * @property {Record<string, string>} view
  * @property {string} [lab] */
 
-export const VIEW_OPTIONS = ['at', 'zoom', 'panel', 'node', 'find', 'lanes', 'actor', 'follow', 'curves'];
+export const VIEW_OPTIONS = ['at', 'zoom', 'caption', 'panel', 'node', 'find', 'lanes', 'actor', 'follow', 'curves'];
 // The size of a scenario in docs/reference/limits.md. A short link could unpack to far more.
 const MAX_TEXT_BYTES = 64 << 20;
 

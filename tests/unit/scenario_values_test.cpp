@@ -235,7 +235,7 @@ TEST_CASE("the schema is JSON, defines every kind of part and mentions every fie
                                          "drift",  "latency",      "target",   "protocol", "systems",  "network",  "links",
                                          "clocks", "clients",      "faults",   "checks",   "zones",    "nemesis",  "mix",
                                          "swarm",  "swarm_config", "maybe",    "workload", "hosts",    "regions",  "limits",
-                                         "link",   "bounds",       "chain",    "tolerance"});
+                                         "link",   "bounds",       "chain",    "tolerance", "captions", "labels"});
   const std::string text = schema.to_json();
   const auto mentions = [&](const auto& fields) {
     for (const format::Field& field : fields) {
