@@ -3,7 +3,7 @@
 packages=(g++ cmake ninja-build make ccache catch2 libfmt-dev nlohmann-json3-dev libcli11-dev libzstd-dev libyaml-dev libdw-dev libseccomp-dev
           zlib1g-dev libprotozero-dev libarchive-dev libssl-dev libexpat1-dev libcapstone-dev busybox musl-tools umoci buildah podman docker-registry xz-utils
           clang clang-format-14 clang-tidy-14 libclang-rt-dev libomp-dev openmpi-bin libopenmpi-dev gfortran python3-clang
-          pkg-config libimgui-dev libglfw3-dev libgl-dev libpng-dev libgl1-mesa-dri libstb-dev fonts-dejavu-core xvfb xdotool imagemagick
+          pkg-config libimgui-dev libglfw3-dev libgl-dev libpng-dev libgl1-mesa-dri libstb-dev fonts-dejavu-core xvfb xdotool x11-utils imagemagick
           libxml2-utils shellcheck nodejs npm python3 flake8 mypy golang-go jq zstd zsh fish procps git dpkg-dev file lintian
           etcd-server python3-etcd3 redis-server python3-redis valgrind gdb libraft-dev
           postgresql python3-psycopg2 python3-flask python3-pytest patch tshark python3-grpcio spin)

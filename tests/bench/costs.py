@@ -10,6 +10,7 @@ from figures import broadcast_nodes, broadcast_seconds, seeds_per_second
 from ratios import HEADER, ratio
 from servers import EXAMPLES, seconds_and_peak, server_share, steady_load
 from timing import ROOT, WORK, NotMeasured, Row, run
+from window import idle_share, seconds_to_open
 
 BASELINE = "40c3eba1"  # release 0.3.0
 NEMESES = sorted(f"{path.parent.name}/nemesis" for path in ROOT.glob("scenarios/*/nemesis.json"))
@@ -91,6 +92,18 @@ class Costs:
         turns = self.alternate(partial(seconds, "view", "--screenshot", "storm.png"), partial(seconds, "run"))
         yield HEADER
         yield ratio("`view services/retry-storm --screenshot` to its run", "s", turns)
+
+    def window(self) -> Iterator[Row]:
+        million = [str(ROOT / "tests/bench/million-events.json"), *(["--set", "duration=10s"] if self.smoke else [])]
+
+        def screenshot_seconds() -> float:
+            return run(self.simulate, "view", *million, "--screenshot", "million.png").seconds
+
+        yield HEADER
+        turns = self.alternate(partial(seconds_to_open, self.simulate, *million), screenshot_seconds)
+        yield ratio("opening a million events in the window, to their screenshot", "s", turns)
+        turns = [(100 * idle_share(self.simulate, "raft/partition", 1 if self.smoke else 10), 1.0) for _ in range(self.turns)]
+        yield ratio("an idle window to 1 % of a core", "%", turns)
 
     def server_seeds(self) -> Iterator[Row]:
         def rate(simulate: Path, example: str, *settings: str) -> float:

@@ -39,4 +39,14 @@ inline void put_shift(bool down) {
 #endif
 }
 
+inline void put_ctrl(bool down) {
+#if IMGUI_VERSION_NUM < 18700
+  ImGui::GetIO().KeyCtrl = down;
+#elif IMGUI_VERSION_NUM < 18900
+  ImGui::GetIO().AddKeyEvent(ImGuiKey_ModCtrl, down);
+#else
+  ImGui::GetIO().AddKeyEvent(ImGuiMod_Ctrl, down);
+#endif
+}
+
 }  // namespace viz

@@ -95,6 +95,11 @@ void Pilot::hold_shift(bool down) {
   wait(1);
 }
 
+void Pilot::hold_ctrl(bool down) {
+  put_ctrl(down);
+  wait(1);
+}
+
 void Pilot::key(Key key, bool shift, bool ctrl) {
   ui.strokes.push_back({.key = key, .shift = shift, .ctrl = ctrl});
   wait();

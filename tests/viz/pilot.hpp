@@ -46,6 +46,7 @@ class Pilot {
   void drag(ImVec2 from, ImVec2 to, int button = 0);
   void wheel(ImVec2 at, float notches);
   void hold_shift(bool down);
+  void hold_ctrl(bool down);
 
   /// A key that writes no character.
   void key(Key key, bool shift = false, bool ctrl = false);

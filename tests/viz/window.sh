@@ -1,12 +1,12 @@
 #!/bin/sh
-# The real window, under Xvfb: it opens on a run, answers mouse and keys, shows something, remembers its layout and closes.
+# The real window, under Xvfb: it opens on a run, answers mouse and keys, shows something, remembers its layout and size, and closes.
 #
 #   SIMULATE=path/to/simulate window.sh
 #
-# Exits 77 where there is no Xvfb, no xdotool, no ImageMagick, or no viewer in this build.
+# Exits 77 where there is no Xvfb, no xdotool, no xprop, no ImageMagick, or no viewer in this build.
 set -eu
 
-for tool in Xvfb xdotool import convert compare; do
+for tool in Xvfb xdotool xprop import convert compare; do
   command -v "$tool" >/dev/null || { echo "SKIPPED: no $tool here"; exit 77; }
 done
 work=$(mktemp -d)
@@ -51,7 +51,7 @@ export ASAN_OPTIONS
 
 "$SIMULATE" view scenarios/raft/partition.json --seed 8 --at 3.21s >"$work/log" 2>&1 &
 viewer=$!
-seen() { xdotool search --name '^Faultline$' >"$work/id"; }
+seen() { xdotool search --onlyvisible --name '^Faultline$' >"$work/id"; }
 if ! until_true 300 seen; then
   if grep -q 'built without the viewer\|OpenGL' "$work/log"; then
     echo "SKIPPED: no window opens: $(cat "$work/log")"
@@ -100,16 +100,64 @@ key Escape
 until_true 30 differs keys closed || fail "Esc does not close the keys"
 key parenright
 until_true 30 differs closed larger || fail "the letters do not grow"
-key q
+# Without Num Lock, 6 of the keypad is the right arrow.
+key 1
+until_true 30 differs larger event || fail "1 does not show the event"
+key KP_Right
+until_true 30 differs event next || fail "the keypad does not step"
+# The X server keeps no picture of a window that is hidden.
+xdotool windowunmap --sync "$id" windowmap --sync "$id" windowfocus "$id"
+is_back() { drawn back && [ "$(changed next back)" -lt 2000 ]; }
+until_true 30 is_back || fail "it stays blank after it was hidden"
+for size in '200 90' '1 1'; do
+  # shellcheck disable=SC2086 # two words
+  xdotool windowsize "$id" $size
+  sleep 0.5
+done
+xdotool windowsize "$id" 1280 800 || fail "it does not survive a tiny size"
+until_true 30 is_back || fail "it does not follow its size"
+
 gone() { ! kill -0 "$viewer" 2>/dev/null; }
-until_true 100 gone || fail "q does not close it"
-status=0
-wait "$viewer" || status=$?
-viewer=''
-[ "$status" -eq 0 ] || fail "it exits with $status"
-[ ! -s "$work/log" ] || fail "it complains"
+quit() {
+  key q
+  until_true 100 gone || fail "q does not close it"
+  status=0
+  wait "$viewer" || status=$?
+  viewer=''
+  [ "$status" -eq 0 ] || fail "it exits with $status"
+  [ ! -s "$work/log" ] || fail "it complains"
+}
+quit
 grep -q '^theme light$' "$work/config/faultline/view.ini" || fail "it does not remember that it was light"
 grep -q '^font-percent 110$' "$work/config/faultline/view.ini" || fail "it does not remember how large its letters were"
+
+open_and_quit() { # ARGUMENT...: sets size to that of the window
+  "$SIMULATE" view "$@" >"$work/log" 2>&1 &
+  viewer=$!
+  until_true 300 seen || fail "no window opens for $*"
+  id=$(head -n 1 "$work/id")
+  until_true 60 drawn opened || fail "it stays blank for $*"
+  size=$(xdotool getwindowgeometry "$id" | sed -n 's/ *Geometry: //p')
+  xdotool windowfocus --sync "$id"
+  quit
+}
+# A run of an hour shows its progress, and reacts meanwhile.
+open_and_quit tests/bench/million-events.json --set duration=3600s
+
+xprop -root -format RESOURCE_MANAGER 8s -set RESOURCE_MANAGER 'Xft.dpi: 144'
+echo 'window 701 451' >"$work/config/faultline/view.ini"
+for start in first second; do
+  open_and_quit raft/figure-8
+  [ "$size" = 1051x676 ] || fail "at 144 dpi, its $start start has the size $size"
+done
+echo 'window 4320 2700' >"$work/config/faultline/view.ini"
+open_and_quit raft/figure-8
+[ "$size" = 1280x800 ] || fail "it has the size $size on a monitor of 1280x800"
+
+# The name of a folder of stock scenarios opens the picker with those.
+"$SIMULATE" view raft --screenshot "$work/raft.png" 2>"$work/log" || fail "it does not offer Raft's scenarios"
+"$SIMULATE" view gossip --screenshot "$work/gossip.png"
+[ "$(changed raft gossip)" -gt 2000 ] || fail "it offers the same scenarios for raft and gossip"
 
 # Without a display it says so and exits with 2.
 status=0

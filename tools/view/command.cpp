@@ -197,6 +197,11 @@ viz::Door door_of(const Registry& registry) {
   };
   door.fonts = {"/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf", "/usr/share/fonts/TTF/DejaVuSans.ttf",
                 "/usr/share/fonts/dejavu-sans-fonts/DejaVuSans.ttf"};
+  // Chinese, Japanese and Korean, where Debian, Arch and Fedora install them.
+  door.fallback_fonts = {"/usr/share/fonts/truetype/wqy/wqy-microhei.ttc", "/usr/share/fonts/opentype/noto/NotoSansCJK-Regular.ttc",
+                         "/usr/share/fonts/noto-cjk/NotoSansCJK-Regular.ttc",
+                         "/usr/share/fonts/google-noto-sans-cjk-fonts/NotoSansCJK-Regular.ttc",
+                         "/usr/share/fonts/truetype/droid/DroidSansFallbackFull.ttf"};
   return door;
 }
 
@@ -288,7 +293,8 @@ Exit view_run(const ViewArguments& arguments, const Registry& registry) {
   options.light = arguments.light;
   options.help = arguments.keys;
   std::error_code error;
-  const bool picks = arguments.path.empty() || (fs::is_directory(arguments.path, error) && !is_manifest_folder(arguments.path));
+  const std::string place = located(arguments.path);
+  const bool picks = place.empty() || (fs::is_directory(place, error) && !is_manifest_folder(place));
   if (picks && (arguments.seed || !arguments.sets.empty() || !arguments.beside.empty() || arguments.stored || arguments.today ||
                 !arguments.follow.empty())) {
     complain("--stored, --today, --follow, --seed, --set and --beside are for a run: name one, or choose one in the window");

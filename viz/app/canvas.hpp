@@ -1,12 +1,13 @@
 // Canvas: Dear ImGui without a window. It draws frames into memory.
 #pragma once
 
+#include "viz/app/detail/fonts.hpp"
 #include "viz/app/raster.hpp"
 #include "viz/panels/ui.hpp"
 
 namespace viz {
 
-/// Makes fonts for the current context. At `scale` 1, text has 16 pixels.
+/// Makes fonts for the current context, with only Latin and Greek letters. At `scale` 1, text has 16 pixels.
 Fonts make_fonts(const Door& door, float scale);
 
 /// One context, which is current while this object exists. `ui` must outlive it, and gets its fonts.
@@ -17,13 +18,14 @@ class Canvas {
   Canvas& operator=(const Canvas&) = delete;
   ~Canvas();
 
-  /// Makes a frame with the input that is in ImGui::GetIO().
+  /// Makes a frame with the input that is in ImGui::GetIO(). It has all its glyphs.
   void frame();
   /// The newest frame.
   Image image() const;
 
  private:
   Ui& ui_;
+  Glyphs glyphs_;
 };
 
 }  // namespace viz

@@ -1,5 +1,8 @@
-// The window: GLFW and OpenGL 3 around the panels. It draws after an event, and otherwise sleeps.
+// The window: GLFW and OpenGL 3 around the panels. It draws when the picture changes, and otherwise sleeps.
 #include <algorithm>
+#include <cmath>
+#include <string_view>
+#include <vector>
 
 #include <GLFW/glfw3.h>
 
@@ -11,7 +14,7 @@
 #include "imgui_impl_opengl3.h"
 #endif
 
-#include "viz/app/canvas.hpp"
+#include "viz/app/detail/fonts.hpp"
 #include "viz/app/start.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
@@ -20,11 +23,14 @@ namespace viz {
 
 namespace {
 
-constexpr double kIdle = 0.5;           // maximum seconds of sleep without an event
 constexpr double kFrame = 1.0 / 60;     // length of a frame in seconds, during an animation
-constexpr double kRunFor = 0.012;       // seconds per frame in which a run may continue
+constexpr double kRunFor = 0.012;       // seconds for which a run continues before the window looks for input
+constexpr double kWorkPerFrame = 20;    // without input, a run gets this many times the duration of a frame before the next one
+constexpr double kMaxProgressGap = 1;   // maximum seconds between two frames that show progress
+constexpr double kPoll = 0.1;           // seconds between two checks for a change that sends no event
 constexpr std::uint64_t kPiece = 2000;  // number of events between two checks of the clock
-constexpr int kSettle = 3;              // frames after an event, until new parts know their size
+constexpr int kSettle = 6;              // frames after an event, until new parts know their size
+constexpr int kMinWindow = 320;         // width and height, as for --size
 
 std::string& glfw_error() {
   static std::string text;
@@ -42,8 +48,54 @@ Key key_of(int key) {
     case GLFW_KEY_ENTER:
     case GLFW_KEY_KP_ENTER: return Key::enter;
     case GLFW_KEY_ESCAPE: return Key::escape;
+    case GLFW_KEY_PAGE_UP: return Key::page_up;
+    case GLFW_KEY_PAGE_DOWN: return Key::page_down;
     default: return Key::character;
   }
+}
+
+/// The meaning of a key of the keypad without Num Lock.
+Key keypad_key_of(int key) {
+  switch (key) {
+    case GLFW_KEY_KP_4: return Key::left;
+    case GLFW_KEY_KP_6: return Key::right;
+    case GLFW_KEY_KP_8: return Key::up;
+    case GLFW_KEY_KP_2: return Key::down;
+    case GLFW_KEY_KP_7: return Key::home;
+    case GLFW_KEY_KP_1: return Key::end;
+    case GLFW_KEY_KP_9: return Key::page_up;
+    case GLFW_KEY_KP_3: return Key::page_down;
+    default: return key_of(key);
+  }
+}
+
+/// Two frames with the same hash look the same, if they have the same fonts and background.
+std::size_t hash_of(const ImDrawData& frame) {
+  std::size_t hash = 0;
+  const auto add = [&](const void* data, std::size_t size) {
+    hash = hash * 31 + std::hash<std::string_view>()({static_cast<const char*>(data), size});
+  };
+  for (int i = 0; i < frame.CmdListsCount; ++i) {
+    const ImDrawList& list = *frame.CmdLists[i];
+    add(list.VtxBuffer.Data, static_cast<std::size_t>(list.VtxBuffer.size_in_bytes()));
+    add(list.IdxBuffer.Data, static_cast<std::size_t>(list.IdxBuffer.size_in_bytes()));
+    for (const ImDrawCmd& command : list.CmdBuffer) add(&command.ClipRect, sizeof command.ClipRect);
+  }
+  return hash;
+}
+
+struct WindowSize {
+  int width = 0;
+  int height = 0;
+};
+
+/// The size, or as much of it as the primary monitor has room for.
+WindowSize within_monitor(WindowSize size) {
+  WindowSize room;
+  GLFWmonitor* monitor = glfwGetPrimaryMonitor();
+  if (monitor != nullptr) glfwGetMonitorWorkarea(monitor, nullptr, nullptr, &room.width, &room.height);
+  if (room.width <= 0 || room.height <= 0) return size;
+  return {.width = std::min(size.width, room.width), .height = std::min(size.height, room.height)};
 }
 
 class Window {
@@ -61,8 +113,8 @@ class Window {
     if (started_) glfwTerminate();
   }
 
-  /// Opens the window. Returns the error, or an empty text.
-  std::string open() {
+  /// Opens the window. It is larger than the monitor only if `is_size_given`. Returns the error, or an empty text.
+  std::string open(bool is_size_given) {
     glfwSetErrorCallback([](int, const char* text) { glfw_error() = text; });
     started_ = glfwInit() == GLFW_TRUE;
     if (!started_) return "no display: " + glfw_error() + "; --screenshot FILE draws without one";
@@ -71,19 +123,27 @@ class Window {
     glfwWindowHint(GLFW_OPENGL_PROFILE, GLFW_OPENGL_CORE_PROFILE);
     glfwWindowHint(GLFW_OPENGL_FORWARD_COMPAT, GLFW_TRUE);
     glfwWindowHint(GLFW_SCALE_TO_MONITOR, GLFW_TRUE);
-    window_ = glfwCreateWindow(settings_.width, settings_.height, "Faultline", nullptr, nullptr);
+    glfwWindowHint(GLFW_VISIBLE, GLFW_FALSE);
+    WindowSize wanted{.width = settings_.width, .height = settings_.height};
+    if (!is_size_given) wanted = within_monitor(wanted);
+    window_ = glfwCreateWindow(wanted.width, wanted.height, "Faultline", nullptr, nullptr);
     if (window_ == nullptr) return "no window with OpenGL 3.2: " + glfw_error();
+    if (!is_size_given) {
+      // GLFW has multiplied the size by the monitor's scale.
+      const WindowSize fitting = within_monitor(size());
+      glfwSetWindowSize(window_, fitting.width, fitting.height);
+    }
+    glfwSetWindowSizeLimits(window_, kMinWindow, kMinWindow, GLFW_DONT_CARE, GLFW_DONT_CARE);
+    glfwShowWindow(window_);
     glfwMakeContextCurrent(window_);
     glfwSwapInterval(1);
-    glfwSetWindowUserPointer(window_, this);
-    glfwSetKeyCallback(window_, on_key);
-    glfwSetCharCallback(window_, on_character);
-    glfwSetWindowContentScaleCallback(window_, [](GLFWwindow* window, float, float) { self(window).ui_.rescaled = true; });
+    listen();
     ImGui::CreateContext();
     ImGuiIO& io = ImGui::GetIO();
     io.IniFilename = nullptr;
     io.LogFilename = nullptr;
-    // The backend replaces the callbacks above, and calls them itself.
+    io.ConfigInputTextCursorBlink = false;  // a blinking cursor would keep the window awake
+    // The backend replaces the callbacks of listen(), and calls them itself.
     ImGui_ImplGlfw_InitForOpenGL(window_, true);
     ImGui_ImplOpenGL3_Init("#version 150");
     rescale();
@@ -94,18 +154,9 @@ class Window {
   std::string stay(const ViewOptions& options) {
     bool begun = false;
     double last = glfwGetTime();
-    int settling = kSettle;
     while (glfwWindowShouldClose(window_) == GLFW_FALSE && !ui_.quit) {
-      const bool moving = ui_.running() || ui_.play.on || settling > 0;
-      if (moving) {
-        glfwPollEvents();
-      } else {
-        glfwWaitEventsTimeout(typing() ? kIdle / 2 : kIdle);
-      }
-      settling = happened_ ? kSettle : std::max(settling - 1, 0);
-      happened_ = false;
+      await_frame();
       const double now = glfwGetTime();
-      run_for(now + kRunFor);
       play_on(ui_, std::min(now - last, 0.1));
       last = now;
       if (!begun && !ui_.running()) {
@@ -116,43 +167,94 @@ class Window {
       if (ui_.rescaled) rescale();
       draw_frame();
     }
-    glfwGetWindowSize(window_, &settings_.width, &settings_.height);
     return {};
   }
 
-  const Settings& settings() const { return settings_; }
+  /// The settings with the window's present size, which they hold without the monitor's scale.
+  Settings settings() const {
+    // GLFW rounds down when it scales, so rounding up gives the same size at the next start.
+    const auto unscaled = [&](int length) {
+      return static_cast<int>(std::ceil(static_cast<float>(length) / monitor_scale() - 0.01F));
+    };
+    Settings out = settings_;
+    out.width = unscaled(size().width);
+    out.height = unscaled(size().height);
+    return out;
+  }
 
  private:
   static Window& self(GLFWwindow* window) { return *static_cast<Window*>(glfwGetWindowUserPointer(window)); }
-  static bool typing() { return ImGui::GetIO().WantTextInput; }
 
-  static void on_key(GLFWwindow* window, int key, int, int action, int mods) {
-    self(window).happened_ = true;
-    if (action == GLFW_RELEASE || key_of(key) == Key::character) return;
-    self(window).ui_.strokes.push_back({.key = key_of(key),
+  /// Every event that can change the picture must wake the window.
+  void listen() {
+    const auto wakes = [](GLFWwindow* window, auto...) { self(window).wake(); };
+    const auto damages = [](GLFWwindow* window, auto...) { self(window).damage(); };
+    glfwSetWindowUserPointer(window_, this);
+    glfwSetInputMode(window_, GLFW_LOCK_KEY_MODS, GLFW_TRUE);
+    glfwSetKeyCallback(window_, on_key);
+    glfwSetCharCallback(window_, on_character);
+    glfwSetMouseButtonCallback(window_, wakes);
+    glfwSetCursorPosCallback(window_, wakes);
+    glfwSetCursorEnterCallback(window_, wakes);
+    glfwSetScrollCallback(window_, wakes);
+    glfwSetWindowFocusCallback(window_, wakes);
+    glfwSetWindowCloseCallback(window_, wakes);
+    glfwSetWindowRefreshCallback(window_, damages);
+    glfwSetFramebufferSizeCallback(window_, damages);
+    glfwSetWindowContentScaleCallback(window_, [](GLFWwindow* window, float, float) {
+      self(window).ui_.rescaled = true;
+      self(window).wake();
+    });
+  }
+
+  void wake() { settling_ = kSettle; }
+
+  /// The next frame is presented even if it equals the last one.
+  void damage() {
+    presented_.reset();
+    wake();
+  }
+
+  static void on_key(GLFWwindow* window, int code, int, int action, int mods) {
+    self(window).wake();
+    if (action == GLFW_RELEASE) return;
+    if (action == GLFW_PRESS && code != GLFW_KEY_UNKNOWN) self(window).pressed_.push_back({.code = code, .mods = mods});
+    const bool may_be_digit = (mods & (GLFW_MOD_NUM_LOCK | GLFW_MOD_SHIFT)) != 0;
+    const Key key = may_be_digit ? key_of(code) : keypad_key_of(code);
+    if (key == Key::character) return;
+    self(window).ui_.strokes.push_back({.key = key,
                                         .shift = (mods & GLFW_MOD_SHIFT) != 0,
                                         .ctrl = (mods & GLFW_MOD_CONTROL) != 0,
                                         .alt = (mods & GLFW_MOD_ALT) != 0});
   }
   static void on_character(GLFWwindow* window, unsigned character) {
-    self(window).happened_ = true;
+    self(window).wake();
     self(window).ui_.strokes.push_back({.character = character});
   }
 
-  /// Adapts the size of the fonts to the monitor and the user's choice.
+  WindowSize size() const {
+    WindowSize out;
+    glfwGetWindowSize(window_, &out.width, &out.height);
+    return out;
+  }
+
+  /// The factor by which the monitor's scale enlarges the window and its letters.
+  float monitor_scale() const {
+    float scale = 1;
+    glfwGetWindowContentScale(window_, &scale, nullptr);
+    int pixels = 0;
+    glfwGetFramebufferSize(window_, &pixels, nullptr);
+    // On macOS and Wayland, the window's unit grows with the monitor's scale, so everything grows by itself.
+    const int width = size().width;
+    const float grown = width > 0 && pixels > 0 ? static_cast<float>(pixels) / static_cast<float>(width) : 1.0F;
+    return scale / grown;
+  }
+
+  /// Makes the fonts, in the size that the monitor and the user ask for.
   void rescale() {
     ui_.rescaled = false;
-    float x = 1;
-    float y = 1;
-    glfwGetWindowContentScale(window_, &x, &y);
-    int width = 0;
-    int pixels = 0;
-    int unused = 0;
-    glfwGetWindowSize(window_, &width, &unused);
-    glfwGetFramebufferSize(window_, &pixels, &unused);
-    // On macOS, the window's unit grows with the monitor's scale, so letters grow too.
-    const float grown = width > 0 ? static_cast<float>(pixels) / static_cast<float>(width) : 1.0F;
-    ui_.fonts = make_fonts(*ui_.door, ui_.font_scale * x / std::max(grown, 0.1F));
+    ui_.fonts = make_fonts(*ui_.door, ui_.font_scale * monitor_scale(), glyphs_);
+    damage();
 #if IMGUI_VERSION_NUM < 19200  // later backends renew their texture themselves
     // Not before the first frame: the backend creates its texture only then.
     if (drawn_) {
@@ -163,26 +265,87 @@ class Window {
     apply(*ui_.theme, ui_.fonts.scale);
   }
 
-  /// Continues unfinished runs until this time.
-  void run_for(double until) {
-    if (!ui_.running()) return;
-    do {
-      advance(ui_, kPiece);
-    } while (ui_.running() && glfwGetTime() < until);
+  bool is_animated() const { return settling_ > 0 || ui_.play.on || ImGui::IsAnyMouseDown(); }
+
+  /// Returns when the next frame is due.
+  void await_frame() {
+    if (ui_.running()) {
+      continue_runs();
+    } else if (is_animated()) {
+      // Some drivers do not wait for the monitor, and a frame that is not presented does not either.
+      glfwWaitEventsTimeout(std::max(frame_began_ + kFrame - glfwGetTime(), 0.0));
+    } else {
+      sleep_until_change();
+    }
   }
 
-  void draw_frame() {
-    const double began = glfwGetTime();
-    const ImVec2 mouse = ImGui::GetIO().MousePos;
+  /// Continues unfinished runs until there is input, or until it is time to show their progress. With software rendering, a
+  /// frame costs more than several slices of a run.
+  void continue_runs() {
+    const double due = glfwGetTime() + std::min(kWorkPerFrame * frame_seconds_, kMaxProgressGap);
+    do {
+      const double slice_end = glfwGetTime() + kRunFor;
+      while (ui_.running() && glfwGetTime() < slice_end) advance(ui_, kPiece);
+      glfwPollEvents();
+    } while (ui_.running() && !is_animated() && glfwGetTime() < due);
+    if (!ui_.running()) wake();
+  }
+
+  /// Sleeps until there is an event, a search for reasons has ended, or Find has waited long enough for further typing.
+  void sleep_until_change() {
+    const auto has_inquiry = [](const View& view) { return view.inquiry != nullptr; };
+    const auto has_reasons = [](const View& view) { return view.inquiry != nullptr && view.inquiry->over(); };
+    const double pause = ui_.found.wait_until - ImGui::GetTime();
+    const bool find_waits = pause > 0;
+    const bool polls = find_waits || std::ranges::any_of(ui_.views, has_inquiry);
+    while (settling_ == 0 && std::ranges::none_of(ui_.views, has_reasons)) {
+      if (find_waits && glfwGetTime() > frame_began_ + pause) break;
+      if (polls) {
+        glfwWaitEventsTimeout(kPoll);
+      } else {
+        glfwWaitEvents();
+      }
+    }
+    wake();
+  }
+
+  /// Begins a frame in which text fields see each key that was pressed since the last one.
+  void begin_frame() {
     ImGui_ImplOpenGL3_NewFrame();
     drawn_ = true;
     ImGui_ImplGlfw_NewFrame();
+#if IMGUI_VERSION_NUM < 18700
+    // This version has no queue of events, so it would miss a key that is released before the frame.
+    ImGuiIO& io = ImGui::GetIO();
+    const auto is_down = [&](int code) { return glfwGetKey(window_, code) == GLFW_PRESS; };
+    for (int code = GLFW_KEY_SPACE; code <= GLFW_KEY_LAST; ++code) io.KeysDown[code] = is_down(code);
+    io.KeyCtrl = is_down(GLFW_KEY_LEFT_CONTROL) || is_down(GLFW_KEY_RIGHT_CONTROL);
+    for (const Press& press : pressed_) {
+      io.KeysDown[press.code] = true;
+      io.KeysDownDuration[press.code] = -1;  // it is a new press, even if the last frame had one too
+      if ((press.mods & GLFW_MOD_CONTROL) != 0) io.KeyCtrl = true;
+    }
+#endif
+    pressed_.clear();
     ImGui::NewFrame();
+  }
+
+  void draw_frame() {
+    frame_began_ = glfwGetTime();
+    settling_ = std::max(settling_ - 1, 0);
+    begin_frame();
     draw(ui_);
     ImGui::Render();
-    const ImGuiIO& io = ImGui::GetIO();
-    const bool pressed = io.MouseDown[0] || io.MouseDown[1] || io.MouseWheel != 0;
-    happened_ = happened_ || pressed || io.MousePos.x != mouse.x || io.MousePos.y != mouse.y;
+    if (request_missing(glyphs_)) ui_.rescaled = true;
+    if (ui_.rescaled) wake();
+    const std::size_t hash = hash_of(*ImGui::GetDrawData());
+    if (presented_ == hash) return;
+    presented_ = hash;
+    present();
+    frame_seconds_ = glfwGetTime() - frame_began_;
+  }
+
+  void present() {
     int width = 0;
     int height = 0;
     glfwGetFramebufferSize(window_, &width, &height);
@@ -192,17 +355,24 @@ class Window {
     glClear(GL_COLOR_BUFFER_BIT);
     ImGui_ImplOpenGL3_RenderDrawData(ImGui::GetDrawData());
     glfwSwapBuffers(window_);
-    // Some drivers do not wait for the monitor, so this does.
-    const double left = kFrame - (glfwGetTime() - began);
-    if (left > 0 && (ui_.play.on || happened_)) glfwWaitEventsTimeout(left);
   }
+
+  struct Press {
+    int code = 0;
+    int mods = 0;
+  };
 
   Ui& ui_;
   Settings settings_;
+  Glyphs glyphs_;
   GLFWwindow* window_ = nullptr;
   bool started_ = false;
-  bool happened_ = true;
   bool drawn_ = false;
+  std::vector<Press> pressed_;            ///< since the last frame
+  int settling_ = 0;                      ///< frames that are still to be made
+  std::optional<std::size_t> presented_;  ///< the hash of the frame on the screen
+  double frame_began_ = 0;
+  double frame_seconds_ = 0;  ///< of the last frame that was presented
 };
 
 }  // namespace
@@ -214,7 +384,8 @@ std::string window(std::unique_ptr<Session> session, const Door& door, const Vie
   const bool remembers = !door.settings_path.empty() && door.read && door.write;
   if (remembers) settings = read_settings(door.read(door.settings_path).value_or(""));
   const Settings before = settings;
-  if (options.width != ViewOptions{}.width || options.height != ViewOptions{}.height) {
+  const bool is_size_given = options.width != ViewOptions{}.width || options.height != ViewOptions{}.height;
+  if (is_size_given) {
     settings.width = options.width;
     settings.height = options.height;
   }
@@ -222,7 +393,7 @@ std::string window(std::unique_ptr<Session> session, const Door& door, const Vie
   ui.side = settings.side;
   ui.font_scale = settings.font_scale;
   Window shown(ui, settings);
-  if (std::string error = shown.open(); !error.empty()) return error;
+  if (std::string error = shown.open(is_size_given); !error.empty()) return error;
   open_session(ui, std::move(session));
   if (std::string error = shown.stay(options); !error.empty()) return error;
   Settings after = shown.settings();

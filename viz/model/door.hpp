@@ -38,6 +38,8 @@ struct Door {
   std::vector<std::string> fonts;
   /// Keeps the text of a scenario, and replaces nothing by it. Returns a message that says how to repeat its run.
   std::function<sim::Result<std::string>(const std::string& name, const std::string& text, std::uint64_t seed)> save_scenario{};
+  /// The first of these fonts that exists supplies the letters that the main font lacks.
+  std::vector<std::string> fallback_fonts{};
 };
 
 }  // namespace viz

@@ -31,11 +31,14 @@ void draw_basics(Ui& ui, const sim::Timeline& timeline) {
   const std::uint32_t number = ui.focus.event();
   const sim::Timeline::Event& event = timeline.event(number);
   push_font(ui.fonts.bold);
-  wrapped(ui.theme->text, timeline.describe(number));
+  const std::string description = timeline.describe(number);
+  wrapped(ui.theme->text, description);
+  copyable(ui, description);
   ImGui::PopFont();
   for (const sim::Timeline::Claim& claim : timeline.claims) {
     if (claim.event != number || claim.status != "violated") continue;
     wrapped(ui.theme->bad, claim.name + " is violated here. " + sentence(timeline, claim.headline()));
+    copyable(ui, claim.message);
   }
   for (const sim::Timeline::Decisive& decisive : timeline.decisive) {
     if (decisive.event == number) wrapped(ui.theme->bad, "Decisive: the risk of the failure is " + decisive.text() + ".");
@@ -76,6 +79,7 @@ void draw_message(Ui& ui, const sim::Timeline& timeline) {
   if (why.empty()) return;
   field_name(ui, "because");
   wrapped(ui.theme->bad, why);
+  copyable(ui, why);
 }
 
 void draw_content(Ui& ui, const sim::Timeline& timeline) {
@@ -91,7 +95,9 @@ void draw_content(Ui& ui, const sim::Timeline& timeline) {
   if (!sim::tree::has(*value, "size")) return;
   field(ui, "bytes", brief(sim::tree::at(*value, "size")));
   push_font(ui.fonts.mono);
-  wrapped(ui.theme->text, sim::packets::text_of(*value));
+  const std::string payload = sim::packets::text_of(*value);
+  wrapped(ui.theme->text, payload);
+  copyable(ui, payload);
   ImGui::PopFont();
   if (!sim::packets::bytes_of(*value)) wrapped(ui.theme->unsure, "The stored run has no more of it. --today runs it again.");
 }
@@ -157,8 +163,10 @@ void draw_asides(const Ui& ui, const sim::Timeline& timeline) {
   auto row = std::lower_bound(timeline.asides.begin(), timeline.asides.end(), ui.focus.event(), below);
   if (row == timeline.asides.end() || row->event != ui.focus.event()) return;
   heading(ui, "Notes");
-  for (; row != timeline.asides.end() && row->event == ui.focus.event(); ++row)
+  for (; row != timeline.asides.end() && row->event == ui.focus.event(); ++row) {
     wrapped(ui.theme->text, (row->kind == sim::RecordKind::mark ? "mark: " : "") + row->text);
+    copyable(ui, row->text);
+  }
 }
 
 void draw_own_changes(Ui& ui, const sim::Timeline& timeline) {
@@ -192,11 +200,14 @@ void draw_strikes(Ui& ui) {
 void draw_changes(const Ui& ui, const Inspection& seen) {
   push_font(ui.fonts.mono);
   for (const sim::Difference& change : seen.changes) {
-    line(ui, ui.theme->dim, change.path.empty() ? "everything" : change.path.substr(1));
+    const std::string path = change.path.empty() ? "everything" : change.path.substr(1);
+    line(ui, ui.theme->dim, path);
+    copyable(ui, path);
     std::string words = "  ";
     if (change.left) words += brief(*change.left) + " ";
     words += change.right ? std::string(arrow(ui)) + " " + brief(*change.right) : "is gone";
     line(ui, ui.theme->text, words);
+    copyable_value(ui, change.right ? *change.right : *change.left);
   }
   ImGui::PopFont();
 }

@@ -6,7 +6,7 @@
 namespace viz {
 
 /// Keys without a character. Other keys are given by their character, so that every keyboard layout works.
-enum class Key : std::uint8_t { character, left, right, up, down, home, end, enter, escape };
+enum class Key : std::uint8_t { character, left, right, up, down, home, end, enter, escape, page_up, page_down };
 
 /// A key was pressed, or repeats because it is held.
 struct Stroke {

@@ -44,30 +44,83 @@ void clicked(Ui& ui, std::size_t branch, const Hit& hit, float x) {
   }
 }
 
+/// A part of a plot, in pixels from its left edge.
+struct Selection {
+  float left = 0;
+  float right = 0;
+};
+
+/// The instant at a place of a plot, without the digits that a pixel cannot tell apart.
+sim::Time instant_at(const Ui& ui, const Block& block, float x) {
+  const sim::Timeline& timeline = ui.session->branch(block.branch).timeline();
+  const Axis axis{ui.scale, ui.range, ui.views[block.branch].size.x};
+  const std::int64_t ns = std::clamp<std::int64_t>(axis.time_at(timeline, axis.position_at(x)).ns, 0, timeline.end.ns);
+  if (ui.scale == Scale::events) return {ns};
+  const std::int64_t pixel = floor_of(ui.range.length() / static_cast<double>(axis.width));
+  std::int64_t unit = 1;
+  while (unit <= pixel / 10) unit *= 10;
+  return {(ns + unit / 2) / unit * unit};
+}
+
+void draw_selection(const Ui& ui, const Block& block, Selection selection) {
+  const View& view = ui.views[block.branch];
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  const float top = view.origin.y + view.metrics.axis;
+  list.AddRectFilled(ImVec2(view.origin.x + selection.left, top),
+                     ImVec2(view.origin.x + selection.right, view.origin.y + view.size.y), faded(ui.theme->accent, 0.25F));
+  const std::string duration = sim::to_text(instant_at(ui, block, selection.right) - instant_at(ui, block, selection.left));
+  const ImVec2 padding(ui.em(8), ui.em(3));
+  const ImVec2 size(text_width(ui.fonts.bold, duration) + 2 * padding.x, size_of(ui.fonts.bold) + 2 * padding.y);
+  const float centred = (selection.left + selection.right - size.x) / 2;
+  const ImVec2 at(view.origin.x + std::max(std::min(centred, view.size.x - size.x), 0.0F), top);
+  list.AddRectFilled(at, ImVec2(at.x + size.x, at.y + size.y), ui.theme->accent, ui.em(4));
+  draw_text(list, ui.fonts.bold, ImVec2(at.x + padding.x, at.y + padding.y), ui.theme->on_accent, duration, size.x);
+}
+
+void say_duration(Ui& ui, const Block& block, Selection selection) {
+  const sim::Time begin = instant_at(ui, block, selection.left);
+  const sim::Time end = instant_at(ui, block, selection.right);
+  say(ui, sim::to_text(end - begin) + " from " + sim::to_text(begin) + " to " + sim::to_text(end));
+}
+
+void zoom_to_selection(Ui& ui, const Block& block, Selection selection) {
+  const Axis axis{ui.scale, ui.range, ui.views[block.branch].size.x};
+  const double middle = axis.position_at((selection.left + selection.right) / 2);
+  const Range wanted{axis.position_at(selection.left), axis.position_at(selection.right)};
+  zoom(ui, ui.range.length() / std::max(wanted.length(), 16.0), middle);
+  ui.range = moved(ui.range, middle - (ui.range.begin + ui.range.length() / 2), ui.whole());
+}
+
+/// Whether the button is released in this frame, after it was pressed in this plot.
+bool ends_drag(const View& view, ImGuiMouseButton button) {
+  const float y = ImGui::GetIO().MouseClickedPos[button].y - view.origin.y;
+  return ImGui::IsMouseReleased(button) && y >= 0 && y < view.size.y;
+}
+
 }  // namespace
 
 void pick_stretch(Ui& ui, const Block& block, float x) {
   Grip& grip = ui.grip;
   const View& view = ui.views[block.branch];
-  if (ImGui::IsMouseClicked(ImGuiMouseButton_Right) && ImGui::IsItemHovered()) {
+  const bool only_measures = ImGui::GetIO().KeyCtrl;
+  if (ImGui::IsItemClicked(ImGuiMouseButton_Right) || (only_measures && ImGui::IsItemClicked(ImGuiMouseButton_Left))) {
     grip.picking = true;
     grip.from = x;
   }
   if (!grip.picking) return;
-  const float left = std::min(grip.from, x);
-  const float right = std::max(grip.from, x);
-  const ImVec2 from(view.origin.x + left, view.origin.y + view.metrics.axis);
-  ImGui::GetWindowDrawList()->AddRectFilled(from, ImVec2(view.origin.x + right, view.origin.y + view.size.y),
-                                            faded(ui.theme->accent, 0.25F));
-  if (ImGui::IsMouseDown(ImGuiMouseButton_Right)) return;
-  grip.picking = false;
-  if (right - left < kDragFrom) return;
-  const Axis axis{ui.scale, ui.range, view.size.x};
-  const double middle = axis.position_at((left + right) / 2);
-  const Range wanted{axis.position_at(left), axis.position_at(right)};
-  const Range all = ui.whole();
-  ui.range = zoomed(ui.range, ui.range.length() / std::max(wanted.length(), 16.0), middle, all);
-  ui.range = moved(ui.range, middle - (ui.range.begin + ui.range.length() / 2), all);
+  x = std::clamp(x, 0.0F, view.size.x);
+  const Selection selection{.left = std::min(grip.from, x), .right = std::max(grip.from, x)};
+  const bool is_drag = selection.right - selection.left >= kDragFrom;
+  if (ends_drag(view, ImGuiMouseButton_Left) || ends_drag(view, ImGuiMouseButton_Right)) {
+    grip.picking = false;
+    if (!is_drag) return;
+    say_duration(ui, block, selection);
+    if (ImGui::IsMouseReleased(ImGuiMouseButton_Right) && !only_measures) zoom_to_selection(ui, block, selection);
+  } else if (ImGui::IsAnyMouseDown()) {
+    if (is_drag) draw_selection(ui, block, selection);
+  } else if (!ImGui::IsMouseReleased(ImGuiMouseButton_Left) && !ImGui::IsMouseReleased(ImGuiMouseButton_Right)) {
+    grip.picking = false;  // its plot has gone meanwhile
+  }
 }
 
 void use_pointer(Ui& ui, const Block& block, const Hit& hit) {
@@ -77,9 +130,14 @@ void use_pointer(Ui& ui, const Block& block, const Hit& hit) {
   const bool hovered = ImGui::IsItemHovered();
   Grip& grip = ui.grip;
   if (hovered) turn_wheel(ui, view, x);
-  if (ImGui::IsItemActivated()) grip = Grip{.held = true};
+  if (ImGui::IsItemActivated()) {
+    grip.held = true;
+    grip.moved = false;
+  }
   if (ImGui::IsItemActive() && grip.held) {
-    if (io.KeyShift) {
+    if (grip.picking) {
+      grip.moved = ImGui::IsMouseDragging(ImGuiMouseButton_Left, kDragFrom);
+    } else if (io.KeyShift) {
       grip.moved = true;
       ui.active = block.branch;
       seek(ui, Axis{ui.scale, ui.range, view.size.x}.position_at(x));

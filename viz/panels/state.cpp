@@ -47,10 +47,12 @@ void draw_timers(const Ui& ui, const Inspection& seen, sim::Time now) {
       words += left.ns >= 0 ? ", in " + sim::to_text(left) : ", due";
     }
     line(ui, ui.theme->text, words);
+    copyable(ui, words);
     const sim::Value* value = timer.find("value");
     if (value != nullptr && value->map() != nullptr && !value->map()->empty()) {
       push_font(ui.fonts.mono);
       line(ui, ui.theme->dim, "  " + brief(*value));
+      copyable_value(ui, *value);
       ImGui::PopFont();
     }
   }
@@ -62,6 +64,7 @@ void draw_unsynced(const Ui& ui, const sim::Value& files) {
   if (sim::tree::members(files).empty()) text(ui.theme->dim, "nothing: a power loss would keep the data of each file");
   for (const auto& [path, file] : sim::tree::members(files)) {
     wrapped(ui.theme->text, path);
+    copyable(ui, path);
     wrapped(ui.theme->unsure, "    " + sim::unsynced_text(file));
   }
 }

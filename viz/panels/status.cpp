@@ -1,6 +1,9 @@
 // The status line: the current position, the last message, and a hint for help.
+#include <algorithm>
 #include <string>
+#include <utility>
 
+#include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
 
@@ -30,9 +33,19 @@ std::string where(const Ui& ui, const sim::Timeline& timeline) {
   return out;
 }
 
+void copy_to_clipboard(Ui& ui, const std::string& words) {
+  constexpr std::size_t kMaxShown = 80;
+  ImGui::SetClipboardText(words.c_str());
+  std::string shown = abbreviated(words, kMaxShown);
+  std::ranges::replace_if(
+      shown, [](char c) { return c == '\n' || c == '\t'; }, ' ');
+  say(ui, "copied: " + shown);
+}
+
 }  // namespace
 
 void draw_status(Ui& ui) {
+  if (const auto words = std::exchange(ui.to_copy, std::nullopt)) copy_to_clipboard(ui, *words);
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const ImVec2 from = ImGui::GetWindowPos();
   const ImVec2 size = ImGui::GetWindowSize();

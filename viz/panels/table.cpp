@@ -43,8 +43,12 @@ void draw_violation(const Ui& ui, const sim::Timeline& timeline) {
   const std::string& headline = violation->headline();
   ImGui::SameLine(0, ui.em(12));
   const std::string words = violation->name + " is violated: " + headline.substr(0, headline.find('\n'));
-  if (words.size() > kMaxBytes) return line(ui, ui.theme->bad, words);
-  wrapped(ui.theme->bad, words);
+  if (words.size() > kMaxBytes) {
+    line(ui, ui.theme->bad, words);
+  } else {
+    wrapped(ui.theme->bad, words);
+  }
+  copyable(ui, violation->message);
 }
 
 ImU32 colour_of(const Theme& theme, Line::Kind kind) {
@@ -68,6 +72,11 @@ struct Columns {
   }
 };
 
+/// A right click on the item that was drawn last copies the row, with tabs between its columns.
+void copyable_row(const Ui& ui, const Line& row) {
+  copyable(ui, std::to_string(row.event) + "\t" + sim::to_text(row.at) + "\t" + row.node + "\t" + row.text);
+}
+
 /// All but its text, which begins at the cursor afterwards.
 void draw_place(Ui& ui, const Columns& columns, const std::string& id, const Line& row) {
   const auto event = static_cast<std::uint32_t>(row.event);
@@ -77,6 +86,7 @@ void draw_place(Ui& ui, const Columns& columns, const std::string& id, const Lin
     ui.views[ui.active].followed["table"] = event;  // the list stays where it is
   }
   ui.mark(id);
+  copyable_row(ui, row);
   ImGui::SameLine(0, 0);
   text(ui.theme->dim, grouped(event));
   ImGui::SameLine(columns.time);
@@ -104,6 +114,7 @@ void draw_story(Ui& ui, const Columns& columns) {
   for (auto row = lines.begin(); row != lines.end(); ++row) {
     draw_place(ui, columns, "story/" + std::to_string(row - lines.begin()), *row);
     wrapped(colour_of(*ui.theme, row->kind), row->text);
+    copyable_row(ui, *row);  // its further lines
     if (follows && row == next) ImGui::SetScrollHereY();
   }
   if (!view.story->left_out.empty()) wrapped(ui.theme->dim, "Left out: " + view.story->left_out + ".");

@@ -179,7 +179,7 @@ void draw_plot(Ui& ui, const Block& block) {
   ui.mark(id);
   Hit under;
   const ImGuiIO& io = ImGui::GetIO();
-  if (ImGui::IsItemHovered() && !ui.grip.moved)
+  if (ImGui::IsItemHovered() && !ui.grip.moved && !ui.grip.picking)
     under = hit(view.scene, io.MousePos.x - view.origin.x, io.MousePos.y - view.origin.y);
   draw_scene(*ImGui::GetWindowDrawList(), {.scene = &view.scene,
                                            .timeline = &branch.timeline(),
@@ -195,8 +195,8 @@ void draw_plot(Ui& ui, const Block& block) {
                                            .captions = &view.captions});
   draw_companion(ui, block);
   draw_bookmark_stars(ui, block);
-  use_pointer(ui, block, under);
   pick_stretch(ui, block, io.MousePos.x - view.origin.x);
+  use_pointer(ui, block, under);
   draw_scrollbar(ui, view);
   if (under.kind != Hit::Kind::nothing) draw_hover(ui, view, branch.timeline(), under);
 }

@@ -20,7 +20,8 @@ struct Block {
 void draw_names(Ui& ui, const Block& block);
 /// Dragging moves the view. A click selects. Shift and the left button move the focus.
 void use_pointer(Ui& ui, const Block& block, const Hit& hit);
-/// The right button selects a range. When it is released, the range is shown.
+/// A drag with the right button, or with Ctrl, selects a range and shows its duration. Without Ctrl, the view then zooms to it.
+/// Call it before use_pointer().
 void pick_stretch(Ui& ui, const Block& block, float x);
 
 }  // namespace viz

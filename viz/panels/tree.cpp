@@ -60,6 +60,8 @@ class Tree {
     if (below) ImGui::PushStyleColor(ImGuiCol_Text, ui_.theme->unsure);
     const bool shown = ImGui::TreeNodeEx("node", ImGuiTreeNodeFlags_SpanAvailWidth, "%s", label.c_str());
     if (below) ImGui::PopStyleColor();
+    copyable_value(ui_, value);
+    ui_.mark("tree" + path);
     ImGui::SameLine(0, 0);
     text(ui_.theme->dim, std::to_string(size) + (value.list() != nullptr ? (size == 1 ? " item" : " items")
                                                  : size == 1             ? " field"
@@ -84,14 +86,18 @@ class Tree {
     if (change != nullptr || below) shade(at);
     if (!name.empty()) {
       text(ui_.theme->dim, name);
+      copyable_value(ui_, value);
       ImGui::SameLine(0, ui_.em(10));
     }
     if (change != nullptr && change->left) {
       const std::string old = brief(*change->left, kOneLine);
       text(ui_.theme->dim, old + " " + arrow(ui_) + " ");
+      copyable_value(ui_, *change->left);
       ImGui::SameLine(0, 0);
     }
     line(ui_, ui_.theme->text, brief(value, 400) + (below ? within(path) : std::string()));
+    copyable_value(ui_, value);
+    ui_.mark("tree" + path);
   }
 
   /// The changes within a value that is on one line.
@@ -110,6 +116,7 @@ class Tree {
     shade(ImGui::GetCursorScreenPos());
     const std::string name = change.path.substr(std::min(change.path.rfind('/') + 1, change.path.size()));
     line(ui_, ui_.theme->dim, name + "  " + brief(*change.left, kOneLine) + " " + arrow(ui_) + " gone");
+    copyable_value(ui_, *change.left);
   }
 
   const Ui& ui_;
@@ -120,9 +127,7 @@ class Tree {
 
 std::string brief(const sim::Value& value, std::size_t most) {
   if (value.is_nil()) return "none";
-  std::string out = value.to_json();
-  if (out.size() > most) out = out.substr(0, most) + "...";
-  return out;
+  return abbreviated(value.to_json(), most);
 }
 
 void draw_tree(const Ui& ui, const sim::Value& value, const std::string& root, const std::vector<sim::Difference>& changes) {

@@ -185,6 +185,7 @@ struct Ui {
   Found found;
   std::string notice;  ///< the newest message of the status line
   bool notice_bad = false;
+  mutable std::optional<std::string> to_copy;  ///< right-clicked in this frame; the status line puts it into the clipboard
 
   const Theme* theme = &dark_theme();
   Fonts fonts;

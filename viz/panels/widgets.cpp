@@ -30,6 +30,23 @@ void tip(const char* text) {
   ImGui::EndTooltip();
 }
 
+void copyable(const Ui& ui, std::string_view words) {
+  if (ImGui::IsItemClicked(ImGuiMouseButton_Right)) ui.to_copy = words;
+}
+
+void copyable_value(const Ui& ui, const sim::Value& value) {
+  if (!ImGui::IsItemClicked(ImGuiMouseButton_Right)) return;
+  const bool is_plain = value.text() != nullptr && value.text()->find('\0') == std::string::npos;  // a clipboard ends at a NUL
+  ui.to_copy = is_plain ? *value.text() : value.to_json();
+}
+
+std::string abbreviated(std::string_view words, std::size_t most) {
+  if (words.size() <= most) return std::string(words);
+  const auto continues_character = [](char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) == 0x80U; };
+  while (most > 0 && continues_character(words[most])) --most;
+  return std::string(words.substr(0, most)) + "...";
+}
+
 bool icon_button(Ui& ui, const char* name, Icon icon, const char* hint, bool on) {
   const float size = ui.em(28);
   const ImVec2 at = ImGui::GetCursorScreenPos();
@@ -65,6 +82,7 @@ bool link(Ui& ui, const char* name, std::string_view words) {
   const float width = std::min(text_width(ImGui::GetFont(), words), room);
   const bool pressed = ImGui::InvisibleButton(hidden(name).c_str(), ImVec2(std::max(width, 1.0F), ImGui::GetTextLineHeight()));
   ui.mark(name);
+  copyable(ui, words);
   ImDrawList& list = *ImGui::GetWindowDrawList();
   draw_text(list, ImGui::GetFont(), at, ui.theme->accent, words, room);
   if (ImGui::IsItemHovered()) {
@@ -131,6 +149,8 @@ void field_name(const Ui& ui, const char* name) {
 void field(const Ui& ui, const char* name, std::string_view value) {
   field_name(ui, name);
   wrapped(ui.theme->text, value);
+  copyable(ui, value);
+  ui.mark(std::string("field/") + name);
 }
 
 void text(ImU32 colour, std::string_view words) {

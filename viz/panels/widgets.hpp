@@ -45,7 +45,7 @@ bool badge(Ui& ui, const char* name, std::string_view text, ImU32 colour);
 bool chip(Ui& ui, const char* name, std::string_view text, bool on, ImU32 colour);
 /// The title of a part of a panel. It is underlined over `width` pixels; 0: over the whole free width.
 void heading(const Ui& ui, const char* text, float width = 0);
-/// A name with its value, aligned with the other fields of the panel. A long value is wrapped.
+/// A name with its value, aligned with the other fields of the panel. A long value is wrapped. It is copyable.
 void field(const Ui& ui, const char* name, std::string_view value);
 /// Only the name. The next item is drawn beside it.
 void field_name(const Ui& ui, const char* name);
@@ -69,6 +69,12 @@ void draw_text(ImDrawList& list, ImFont* font, ImVec2 at, ImU32 colour, std::str
 float text_width(ImFont* font, std::string_view text);
 /// The whole characters at the start of a text that fit into the room.
 std::string_view fitting_part(ImFont* font, std::string_view text, float room);
+
+/// A right click on the item that was drawn last copies this. Of a value it copies all: a string as it is, anything else as JSON.
+void copyable(const Ui& ui, std::string_view text);
+void copyable_value(const Ui& ui, const sim::Value& value);
+/// The start of a text, with at most this many bytes and only whole characters, and "..." if there is more.
+std::string abbreviated(std::string_view text, std::size_t most);
 
 /// A tooltip for the item that was drawn last.
 void tip(const char* text);
