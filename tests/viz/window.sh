@@ -115,7 +115,7 @@ for size in '200 90' '1 1'; do
   sleep 0.5
 done
 xdotool windowsize "$id" 1280 800 || fail "it does not survive a tiny size"
-until_true 30 is_back || fail "it does not follow its size"
+until_true 30 settled resized || fail "it does not follow its size"
 
 gone() { ! kill -0 "$viewer" 2>/dev/null; }
 quit() {

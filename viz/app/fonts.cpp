@@ -4,6 +4,8 @@
 #include <cstring>
 #include <vector>
 
+#include "viz/app/detail/draw_lists.hpp"
+
 namespace viz {
 
 namespace {
@@ -162,9 +164,8 @@ Fonts make_fonts(const Door& door, float scale, Glyphs& glyphs) {
 
 bool request_missing(Glyphs& glyphs) {
   const std::size_t before = glyphs.requested.size();
-  const ImDrawData& frame = *ImGui::GetDrawData();
-  for (int i = 0; i < frame.CmdListsCount; ++i) {
-    for (const ImDrawVert& vertex : frame.CmdLists[i]->VtxBuffer) {
+  for (const ImDrawList* list : draw_lists(*ImGui::GetDrawData())) {
+    for (const ImDrawVert& vertex : list->VtxBuffer) {
       if (vertex.uv.x <= -' ') glyphs.requested.insert(static_cast<ImWchar>(-vertex.uv.x));
     }
   }

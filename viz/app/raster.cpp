@@ -6,6 +6,8 @@
 #include <array>
 #include <cstring>
 
+#include "viz/app/detail/draw_lists.hpp"
+
 namespace viz {
 
 namespace {
@@ -148,16 +150,15 @@ Image rasterise(const ImDrawData& data, const Coverage& atlas, ImU32 background)
   const std::array<std::uint8_t, 4> empty{part(0), part(1), part(2), 255};
   for (std::size_t i = 0; i < out.rgba.size(); i += 4) std::memcpy(&out.rgba[i], empty.data(), 4);
   Painter painter(out, atlas);
-  for (int n = 0; n < data.CmdListsCount; ++n) {
-    const ImDrawList& list = *data.CmdLists[n];
-    for (const ImDrawCmd& command : list.CmdBuffer) {
+  for (const ImDrawList* list : draw_lists(data)) {
+    for (const ImDrawCmd& command : list->CmdBuffer) {
       if (command.UserCallback != nullptr) continue;
       const Box clip = {
           pixel(command.ClipRect.x - data.DisplayPos.x, out.width), pixel(command.ClipRect.y - data.DisplayPos.y, out.height),
           pixel(command.ClipRect.z - data.DisplayPos.x, out.width), pixel(command.ClipRect.w - data.DisplayPos.y, out.height)};
       const auto vertex = [&](unsigned i) {
-        const ImDrawIdx index = list.IdxBuffer[static_cast<int>(command.IdxOffset + i)];
-        return painter.corner(list.VtxBuffer[static_cast<int>(command.VtxOffset + index)], data.DisplayPos);
+        const ImDrawIdx index = list->IdxBuffer[static_cast<int>(command.IdxOffset + i)];
+        return painter.corner(list->VtxBuffer[static_cast<int>(command.VtxOffset + index)], data.DisplayPos);
       };
       for (unsigned i = 0; i + 2 < command.ElemCount; i += 3) painter.triangle(vertex(i), vertex(i + 1), vertex(i + 2), clip);
     }

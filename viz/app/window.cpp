@@ -14,6 +14,7 @@
 #include "imgui_impl_opengl3.h"
 #endif
 
+#include "viz/app/detail/draw_lists.hpp"
 #include "viz/app/detail/fonts.hpp"
 #include "viz/app/start.hpp"
 #include "viz/panels/actions.hpp"
@@ -75,11 +76,10 @@ std::size_t hash_of(const ImDrawData& frame) {
   const auto add = [&](const void* data, std::size_t size) {
     hash = hash * 31 + std::hash<std::string_view>()({static_cast<const char*>(data), size});
   };
-  for (int i = 0; i < frame.CmdListsCount; ++i) {
-    const ImDrawList& list = *frame.CmdLists[i];
-    add(list.VtxBuffer.Data, static_cast<std::size_t>(list.VtxBuffer.size_in_bytes()));
-    add(list.IdxBuffer.Data, static_cast<std::size_t>(list.IdxBuffer.size_in_bytes()));
-    for (const ImDrawCmd& command : list.CmdBuffer) add(&command.ClipRect, sizeof command.ClipRect);
+  for (const ImDrawList* list : draw_lists(frame)) {
+    add(list->VtxBuffer.Data, static_cast<std::size_t>(list->VtxBuffer.size_in_bytes()));
+    add(list->IdxBuffer.Data, static_cast<std::size_t>(list->IdxBuffer.size_in_bytes()));
+    for (const ImDrawCmd& command : list->CmdBuffer) add(&command.ClipRect, sizeof command.ClipRect);
   }
   return hash;
 }
