@@ -33,6 +33,7 @@ struct Viewer {
   viz::Door door;
   viz::Ui ui;
   viz::ViewOptions options;
+  viz::Glyphs glyphs;
   Places places;
   bool started = false;  ///< the options are applied
   bool drawn = false;
@@ -116,7 +117,7 @@ viz::ViewOptions options_of(const sim::Value& request) {
 void rescale(Viewer& it, float scale) {
   it.scale = scale;
   it.ui.rescaled = false;
-  it.ui.fonts = viz::make_fonts(it.door, it.ui.font_scale * scale);
+  it.ui.fonts = viz::make_fonts(it.door, it.ui.font_scale * scale, it.glyphs);
 #if IMGUI_VERSION_NUM < 19200  // later backends renew their texture themselves
   if (it.drawn) {
     ImGui_ImplOpenGL3_DestroyFontsTexture();
@@ -144,6 +145,7 @@ void paint(Viewer& it, int width, int height) {
   ImGui::NewFrame();
   draw(it.ui);
   ImGui::Render();
+  if (viz::request_missing(it.glyphs)) it.ui.rescaled = true;
   glViewport(0, 0, width, height);
   const ImVec4 ground = ImGui::ColorConvertU32ToFloat4(it.ui.theme->background);
   glClearColor(ground.x, ground.y, ground.z, 1);
@@ -177,6 +179,12 @@ Exit open_viewer(const sim::Value& request, const sim::Registry& registry) {
   ImGui::CreateContext();
   ImGui::GetIO().IniFilename = nullptr;
   ImGui::GetIO().LogFilename = nullptr;
+  const auto copy = [](auto* /*context*/, const char* text) { send("copy", text); };
+#if IMGUI_VERSION_NUM >= 19110
+  ImGui::GetPlatformIO().Platform_SetClipboardTextFn = copy;
+#else
+  ImGui::GetIO().SetClipboardTextFn = copy;
+#endif
   map_keys();
   ImGui_ImplOpenGL3_Init("#version 300 es");
   open_session(it.ui, std::move(session));
@@ -200,7 +208,7 @@ extern "C" EMSCRIPTEN_KEEPALIVE bool viewer_frame(int width, int height, float s
     send("state", state);
     it.state = std::move(state);
   }
-  return it.ui.running() || it.ui.play.on || io.WantTextInput;
+  return it.ui.running() || it.ui.play.on || it.ui.rescaled || io.WantTextInput;
 }
 
 /// Sends the active branch as a recipe.

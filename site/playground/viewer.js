@@ -32,6 +32,7 @@ export class Viewer {
     this.process = new Process(request, files, {
       ...listeners,
       opened: () => this.#listen(),
+      copy: text => navigator.clipboard?.writeText(text),
       question: recipe => this.#inquire(recipe),
       recipe: text => this.#asked.get('recipe')(text),
       places: text => this.#asked.get('places')(text),

@@ -168,6 +168,8 @@ void take(Ui& ui, const Stroke& stroke) {
       if (ui.active < ui.views.size())
         ui.views[ui.active].scroll += (stroke.key == Key::up ? -1.0F : 1.0F) * ui.views[ui.active].metrics.lane;
       return;
+    case Key::page_down: return step_captions(ui, 1);
+    case Key::page_up: return step_captions(ui, -1);
     case Key::home: return fit(ui);
     case Key::end: return go_to_violation(ui);
     case Key::character: return take_character(ui, c);
