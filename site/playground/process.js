@@ -26,8 +26,8 @@ import {catalog, download} from './stock.js';
  * @typedef {{code: number, output: string, files: [string, Uint8Array][]}} Ended the code is -1 after stop()
  *
  * @typedef {Record<string, (data: any) => void>} Listeners by the kind of message: `progress`; of the viewer `opened`, `state`,
- * `bundle`, `recipe`, `places`, `save`, `scenario`, `pick` and `question`; the answer to a question, `reasons`; and for the
- * editor, `answer` */
+ * `bundle`, `recipe`, `places`, `save`, `scenario`, `copy`, `pick` and `question`; the answer to a question, `reasons`; and for
+ * the editor, `answer` */
 
 /** @type {Promise<{host: WebAssembly.Module, fonts: Files}> | undefined} */
 let shared;

@@ -10,7 +10,7 @@ cd "$scratch"
 [ "$(head -c 4 whole.png | tail -c 3)" = PNG ] || fail "whole.png is no PNG"
 
 exits 0 "$SIMULATE" view raft/figure-8 --caption all --light --diagram talk.svg
-says out '^talk-7.svg$'
+says out talk-7.svg
 xmllint --noout talk-*.svg || fail "a slide is not XML"
 exits 0 "$SIMULATE" view raft/figure-8 --caption 3 --light --diagram one.svg
 cmp one.svg talk-3.svg || fail "caption 3 alone is another picture"

@@ -305,7 +305,7 @@ Exit view_run(const ViewArguments& arguments, const Registry& registry) {
   if (picks && (arguments.seed || !arguments.sets.empty() || !arguments.beside.empty() || arguments.stored || arguments.today ||
                 !arguments.follow.empty() || !arguments.diagram.empty() || !arguments.caption.empty())) {
     complain(
-        "--stored, --today, --follow, --seed, --set, --beside, --diagram and --caption are for a run: name one, or choose one in "
+        "--diagram, --caption, --stored, --today, --follow, --seed, --set and --beside are for a run: name one, or choose one in "
         "the window");
     return Exit::usage;
   }

@@ -42,7 +42,7 @@ class CueFinder {
     const bool sends = cue_.kind == sim::CueKind::sends;
     std::vector<sim::Time> out;
     for (const sim::Timeline::Message& message : timeline_.messages) {
-      const bool counts = sends ? !message.again : message.event != 0;
+      const bool counts = sends ? !message.again && message.from != message.to : message.event != 0;
       if (!counts || !is_named(timeline_.text(message.type))) continue;
       const sim::Time at = sends ? message.sent : message.ended;
       if (!is_among(cue_.actors, sends ? message.from : message.to, at)) continue;
