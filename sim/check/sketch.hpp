@@ -1,6 +1,7 @@
 // Sketch: what a system shows of its state at one moment, as data. A viewer draws it, and knows no protocol.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -66,7 +67,20 @@ struct Sketch {
     }
   };
 
-  /// Logs are long, so they are asked for only at the moment that is shown.
+  /// The support that a candidate or a proposer has collected so far.
+  struct Tally {
+    NodeId node{};
+    std::string what;  ///< "votes", "promises"
+    std::vector<NodeId> from{};
+    std::size_t needed = 0;  ///< 0: no single number decides
+  };
+  /// The data of a node that has no log, in one line.
+  struct Holding {
+    NodeId node{};
+    std::string text;
+  };
+
+  /// Logs, tallies and holdings are asked for only at the moment that is shown.
   bool wants_logs = false;
 
   std::vector<Gauge> gauges{};
@@ -76,6 +90,8 @@ struct Sketch {
   std::vector<Log> logs{};
   /// A constant, if the system has rumours, orders or the like of which a user can follow one.
   const Tracking* tracking = nullptr;
+  std::vector<Tally> tallies{};
+  std::vector<Holding> holdings{};
 
   template <class Number>
   void gauge(std::string chart, std::string line, Number value) {

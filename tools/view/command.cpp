@@ -71,6 +71,7 @@ std::vector<viz::Offer> offers_in(const fs::path& folder) {
       offer.system = member(systems->list()->front(), "protocol");
     if (offer.name.empty()) offer.name = it->path().stem().string();
     offer.directed = is_directed(*document);
+    offer.to_play = viz::is_to_play(*document);
     out.push_back(std::move(offer));
   }
   std::sort(out.begin(), out.end(), [](const viz::Offer& a, const viz::Offer& b) { return a.path < b.path; });

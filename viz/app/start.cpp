@@ -6,8 +6,10 @@
 #include "sim/core/words.hpp"
 #include "viz/model/framing.hpp"
 #include "viz/model/pools.hpp"
+#include "viz/panels/acting.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/following.hpp"
+#include "viz/panels/hand_view.hpp"
 #include "viz/panels/opening.hpp"
 
 namespace viz {
@@ -300,6 +302,15 @@ std::string make_fork(Ui& ui, const std::string& wanted) {
   return {};
 }
 
+/// A run ends at its violation, so the last chance to act is the instant before it.
+void set_hand(Ui& ui, const ViewOptions& options) {
+  ui.hand.followed.reset();
+  if (!is_acting(ui)) return;
+  const sim::Timeline::Claim* violated = ui.timeline()->violation();
+  if (options.at.empty() && violated != nullptr && ui.focus.event() == violated->event) previous_instant(ui);
+  if (!options.zoom.empty()) keep_view_for_hand(ui);
+}
+
 }  // namespace
 
 std::string start(Ui& ui, const ViewOptions& options) {
@@ -309,6 +320,8 @@ std::string start(Ui& ui, const ViewOptions& options) {
   if (ui.timeline()->events.empty()) return {};
   ui.scale = options.scale.value_or(Scale::time);
   fit(ui);
+  // A cluster to play with has opened by hand, unless something else is asked for.
+  if (!options.panel.empty() || !options.follow.empty() || !options.fork.empty() || !options.curves.empty()) ui.tab = Tab::event;
   std::string error = set_focus(ui, options.at);
   if (error.empty()) error = set_lanes(ui, options.lanes);
   if (options.past) toggle_whole_past(ui);
@@ -318,6 +331,7 @@ std::string start(Ui& ui, const ViewOptions& options) {
   if (error.empty()) error = make_fork(ui, options.fork);
   if (error.empty()) error = set_panel(ui, options);
   if (error.empty()) error = set_actor(ui, options.actor);
+  set_hand(ui, options);
   read_contents(ui);
   return error;
 }

@@ -7,6 +7,7 @@
 #include "sim/core/numerals.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/fault/left_out.hpp"
+#include "viz/model/kept_decisions.hpp"
 
 namespace viz {
 
@@ -97,7 +98,7 @@ std::size_t group_for_step(Branch& branch, std::uint32_t event, const sim::Value
 
 std::unique_ptr<Branch> branch_by_hand(std::uint64_t seed, std::vector<HandEdit> edits) {
   const std::string title = "by hand, " + sim::plural(edits.size(), "action", sim::Digits::plain);
-  auto out = std::make_unique<Branch>(Wish{edits.back().scenario, seed, {}}, title);
+  auto out = std::make_unique<Branch>(Wish{edits.back().scenario, seed, edits.back().decisions}, title);
   out->edits = std::move(edits);
   return out;
 }
@@ -162,15 +163,16 @@ std::string why_not_by_hand(const Branch& branch) {
     return branch.origin.empty() ? "a trace has no scenario to run again: open its scenario"
                                  : "a stored run is not run again: --today opens today's run";
   if (!branch.wish().decisions.moves.empty()) return std::string(kCounterexampleEnds);
-  if (!branch.wish().decisions.empty())
-    return "a fork or a shrunk run has edits that a scenario cannot express: act in the original run, or fork this one in the "
-           "Event panel";
   return branch.timeline().events.empty() ? "this run has no events" : "";
 }
 
 std::uint32_t acting_event(const sim::Timeline& timeline, std::uint32_t selected) {
   assert(selected > 0 && selected <= timeline.events.size());
   return timeline.last_until(timeline.event(selected).at);
+}
+
+std::uint32_t instant_before(const sim::Timeline& timeline, std::uint32_t event) {
+  return timeline.last_until(timeline.event(event).at - sim::Duration{1});
 }
 
 sim::Time roundest_between(sim::Time after, sim::Time before) {
@@ -209,6 +211,7 @@ sim::Result<Rerun> rerun_with(Session& session, std::size_t of, std::uint32_t se
   if (std::string why = why_left_out(*loaded.scenario, from.wish().seed, edit.at); !why.empty())
     return sim::Error{"", std::move(why)};
   if (group) edit.client = index(loaded.scenario->clients[*group].members.front());
+  edit.decisions = renumbered(from.decisions_until(event), from, *loaded.scenario);
   edit.scenario = std::make_shared<const sim::Scenario>(*std::move(loaded.scenario));
   std::vector<HandEdit> edits = from.edits;
   edits.push_back(std::move(edit));

@@ -1,5 +1,6 @@
 // By hand: each action of a user is an edit of the scenario, which then runs again with the same seed. So the edited document
-// gives the same run as the viewer shows. The new run replaces the old one only if both have the same past.
+// gives the same run as the viewer shows. The new run replaces the old one only if both have the same past. A shrunk run or a
+// fork also keeps its decisions (kept_decisions.hpp).
 #pragma once
 
 #include <cstdint>
@@ -16,6 +17,8 @@ std::string why_not_by_hand(const Branch& branch);
 
 /// The event after which an action at `selected` comes: the last of the same instant, because a scenario knows only times.
 std::uint32_t acting_event(const sim::Timeline& timeline, std::uint32_t selected);
+/// The last event of the instant before that of `event`. 0: there is none.
+std::uint32_t instant_before(const sim::Timeline& timeline, std::uint32_t event);
 
 /// The earliest of the times with the fewest digits between the two. If none is between them, the one directly after `after`.
 sim::Time roundest_between(sim::Time after, sim::Time before);

@@ -19,7 +19,8 @@ struct Offer {
   std::string system;       ///< the protocol of the first system
   std::string expect;       ///< the claim that it violates on purpose; empty: none
   bool lab = false;         ///< a lab; its path is that of its folder. Labs come before most scenarios
-  bool directed = false;    ///< it chooses its operations or single messages. These come first
+  bool directed = false;    ///< it chooses its operations or single messages. These come before labs
+  bool to_play = false;     ///< is_to_play(). These come first
 };
 
 /// The viewer's access to files, which the command implements.

@@ -1,4 +1,4 @@
-// Moment: the cluster directly after one event: its logs, and who waits for whom.
+// Moment: the cluster directly after one event: its logs, votes and timers, and who waits for whom.
 #pragma once
 
 #include <cstdint>
@@ -40,11 +40,26 @@ struct Moment {
     std::uint32_t on = 0;
     bool in_cycle = false;
   };
+  /// The timer of a node that fires first.
+  struct Timer {
+    std::uint32_t node = 0;
+    std::string type;
+    sim::Time due{};
+    sim::Duration longest{};  ///< of the timers of its type, so that the shares of several nodes compare
+    /// From 0 to 1.
+    float share_left(sim::Time now) const;
+  };
   std::vector<Log> logs;
   std::vector<Wait> waits;
+  std::vector<sim::check::Sketch::Tally> tallies{};
+  std::vector<sim::check::Sketch::Holding> holdings{};
+  std::vector<Timer> timers{};
 };
+/// Without its timers.
 Moment moment_of(const sim::Run& run);
 Moment moment_of(const sim::Timeline& trace, std::uint32_t event);
+/// The next timer of each node that has one. `timeline` is that of the whole run.
+std::vector<Moment::Timer> next_timers(const sim::Run& run, const sim::Timeline& timeline);
 
 /// Sets `in_cycle` of each wait from whose end other waits lead back to its beginning.
 void mark_cycles(std::vector<Moment::Wait>& waits);

@@ -8,8 +8,11 @@
 
 namespace viz {
 
-/// The indices of the offers that contain `filter`. Those of a system of that name come first. Then directed scenarios come before
-/// labs, those before the rest by system, and planted bugs last.
+/// Whether a scenario leaves all that happens to the user: it says `"clients": []` and `"faults": []`, and has no nemesis.
+bool is_to_play(const sim::Value& scenario);
+
+/// The indices of the offers that contain `filter`. Those of a system of that name come first. Then the order is: clusters to play
+/// with, directed scenarios, labs, the rest by system, and planted bugs.
 std::vector<std::size_t> matching_offers(const std::vector<Offer>& offers, std::string_view filter);
 
 }  // namespace viz

@@ -13,6 +13,7 @@
 #include "sim/shrink/look.hpp"
 #include "sim/shrink/why.hpp"
 #include "sim/spans/recorder.hpp"
+#include "viz/model/kept_decisions.hpp"
 #include "viz/model/request_charts.hpp"
 
 namespace viz {
@@ -137,7 +138,9 @@ bool Branch::measure_on(std::uint64_t events) {
 
 const Moment& Branch::moment(std::uint32_t event) {
   assert(finished_);
-  if (event != moment_event_) moment_ = live() ? moment_of(run_until(event)) : moment_of(timeline_, event);
+  if (event == moment_event_) return moment_;
+  moment_ = live() ? moment_of(run_until(event)) : moment_of(timeline_, event);
+  if (live()) moment_.timers = next_timers(run_until(event), timeline_);
   moment_event_ = event;
   return moment_;
 }
@@ -147,6 +150,11 @@ const Pending& Branch::pending(std::uint32_t event) {
   if (event != pending_event_) pending_ = pending_of(run_until(event));
   pending_event_ = event;
   return pending_;
+}
+
+sim::Decisions Branch::decisions_until(std::uint32_t event) {
+  assert(live() && finished_);
+  return past_decisions(wish_.decisions, run_until(event).world());
 }
 
 bool Branch::blocked(std::uint32_t event, std::uint32_t from, std::uint32_t to) {

@@ -61,6 +61,8 @@ struct HandEdit {
   sim::Time at{};
   std::optional<std::uint32_t> client{};            ///< of a request
   std::shared_ptr<const sim::Scenario> scenario{};  ///< with this edit and all earlier ones
+  sim::Decisions decisions{};                       ///< what is left of those of a shrunk run or a fork
+  bool saved = false;                               ///< the run that ends with this edit
 };
 
 /// A run or one of its forks. It runs only while advance() is called.
@@ -100,6 +102,8 @@ class Branch {
   const Moment& moment(std::uint32_t event);
   /// What can be acted on directly after an event. Not for a trace.
   const Pending& pending(std::uint32_t event);
+  /// Its decisions without those that take effect after an event. Omitted faults all stay. Not for a trace.
+  sim::Decisions decisions_until(std::uint32_t event);
   /// Whether a partition stops the messages from one node to another, directly after an event. Not for a trace.
   bool blocked(std::uint32_t event, std::uint32_t from, std::uint32_t to);
   /// Writes the reasons of its failure into the timeline.

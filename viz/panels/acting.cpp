@@ -41,9 +41,52 @@ void forget_run(Ui& ui, std::size_t branch) {
   ui.log_node = kNone;
   ui.found.fresh = false;
   ui.request = 0;
+  ui.hand.zooms = true;
+}
+
+/// An earlier file may hold other work.
+std::string free_bundle_path(const Door& door, const Wish& wish) {
+  std::string stem = wish.scenario->name + "-seed" + std::to_string(wish.seed);
+  std::ranges::replace_if(
+      stem, [](char c) { return c == '/' || c == ' '; }, '-');
+  std::string path = stem + ".json";
+  for (int n = 2; door.read && door.read(path); ++n) path = stem + "-" + std::to_string(n) + ".json";
+  return path;
+}
+
+/// Returns a message for the user.
+sim::Result<std::string> write_by_hand(const Door& door, const Branch& branch) {
+  const sim::Error nowhere{"", "there is nowhere to save to"};
+  const Wish& wish = branch.wish();
+  if (wish.decisions.empty()) {
+    if (!door.save_scenario) return nowhere;
+    return door.save_scenario(wish.scenario->name, sim::tree::pretty(sim::reading::with_nemesis_by_name(*wish.scenario)),
+                              wish.seed);
+  }
+  if (!door.save) return nowhere;
+  const std::string path = free_bundle_path(door, wish);
+  if (std::string error = door.save(branch, path); !error.empty()) return sim::Error{"", std::move(error)};
+  return "Saved as the bundle " + path;
 }
 
 }  // namespace
+
+bool is_acting(const Ui& ui) {
+  if (ui.tab != Tab::hand || ui.branch() == nullptr || ui.active >= ui.views.size()) return false;
+  return ui.views[ui.active].actor.empty() && why_not_by_hand(*ui.branch()).empty();
+}
+
+std::optional<std::uint32_t> last_event_by_hand(const Ui& ui) {
+  if (!is_acting(ui)) return std::nullopt;
+  return acting_event(*ui.timeline(), hand_event(ui));
+}
+
+bool hides_verdict(const Ui& ui) {
+  const std::optional<std::uint32_t> last = last_event_by_hand(ui);
+  if (!last) return false;
+  const sim::Timeline::Claim* violated = ui.timeline()->violation();
+  return *last < (violated != nullptr ? violated->event : ui.timeline()->events.size());
+}
 
 std::uint32_t hand_event(const Ui& ui) {
   if (ui.focus.event() != 0) return ui.focus.event();
@@ -74,7 +117,7 @@ void undo(Ui& ui) {
   }
   const std::size_t parent = branch->parent;
   const std::uint32_t selected = branch->edits.back().selected;
-  close_branch(ui, ui.active);
+  discard_branch(ui, ui.active);
   select(ui, parent, selected);
 }
 
@@ -99,15 +142,31 @@ std::optional<Landing> advance_rerun(Ui& ui, std::uint64_t events) {
   return *landing;
 }
 
-void save_by_hand(Ui& ui) {
-  assert(!ui.branch()->edits.empty());
-  if (ui.hand.rerun) return refuse_action(ui, "save", {"", kStillRunning});
-  if (!ui.door->save_scenario) return refuse_action(ui, "save", {"", "there is nowhere to save to"});
-  const Wish& wish = ui.branch()->wish();
-  const auto saved =
-      ui.door->save_scenario(wish.scenario->name, sim::tree::pretty(sim::reading::with_nemesis_by_name(*wish.scenario)), wish.seed);
-  if (!saved) return refuse_action(ui, "save", saved.error());
+void next_instant(Ui& ui) {
+  ui.play.on = false;
+  const std::uint32_t event = *last_event_by_hand(ui);
+  if (event == ui.timeline()->events.size()) return say(ui, "the run ends here");
+  select(ui, ui.active, event + 1);
+}
+
+void previous_instant(Ui& ui) {
+  ui.play.on = false;
+  const std::uint32_t event = instant_before(*ui.timeline(), hand_event(ui));
+  if (event == 0) return say(ui, "the run begins here");
+  select(ui, ui.active, event);
+}
+
+bool save_by_hand(Ui& ui, std::size_t branch) {
+  Branch& edited = ui.session->branch(branch);
+  assert(!edited.edits.empty());
+  const sim::Result<std::string> saved = ui.hand.rerun ? sim::Error{"", kStillRunning} : write_by_hand(*ui.door, edited);
+  if (!saved) {
+    refuse_action(ui, "save", saved.error());
+    return false;
+  }
+  edited.edits.back().saved = true;
   tell_in_panel(ui, *saved);
+  return true;
 }
 
 }  // namespace viz

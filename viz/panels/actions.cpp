@@ -10,6 +10,7 @@
 #include "viz/panels/acting.hpp"
 #include "viz/panels/opening.hpp"
 #include "viz/panels/panels.hpp"
+#include "viz/panels/unsaved.hpp"
 #include "viz/panels/widgets.hpp"
 
 namespace viz {
@@ -89,6 +90,7 @@ void begin_view(Ui& ui, std::size_t i) {
       ui.table.rows = Table::Rows::story;
     }
     frame_first_picture(ui);
+    if (opens_by_hand(*ui.session)) begin_by_hand(ui);
     ui.steered = false;
     return;
   }
@@ -118,6 +120,8 @@ void compare(Ui& ui) {
 
 void open_session(Ui& ui, std::unique_ptr<Session> session) {
   ui.hand = HandForm();
+  ui.question.reset();
+  if (ui.tab == Tab::hand) ui.tab = Tab::event;  // that panel would hide the new run
   ui.session = std::move(session);
   ui.active = 0;
   ui.views.clear();
@@ -402,6 +406,15 @@ void fork_with_luck(Ui& ui) {
 }
 
 void close_branch(Ui& ui, std::size_t i) {
+  if (ui.session == nullptr || i >= ui.session->size()) return;
+  if (!ui.hand.rerun && is_unsaved(ui.session->branch(i))) {
+    ui.question = Question{.kind = Question::Kind::close_branch, .branch = i};
+    return;
+  }
+  discard_branch(ui, i);
+}
+
+void discard_branch(Ui& ui, std::size_t i) {
   if (ui.session == nullptr || i == 0 || i >= ui.session->size()) return;
   if (ui.hand.rerun) return say(ui, "no branch can be closed while an action by hand is running");
   ui.session->close(i);
@@ -423,7 +436,7 @@ void close_branch(Ui& ui, std::size_t i) {
 void save(Ui& ui) {
   if (ui.branch() == nullptr) return;
   if (!ui.branch()->live()) return say(ui, "a trace cannot be saved as a bundle: it has no scenario to run", true);
-  if (!ui.branch()->edits.empty()) return save_by_hand(ui);
+  if (!ui.branch()->edits.empty()) return void(save_by_hand(ui, ui.active));
   if (!ui.door->save) return say(ui, "there is nowhere to save to", true);
   const std::string path = bundle_name(ui);
   const std::string error = ui.door->save(*ui.branch(), path);
@@ -444,6 +457,14 @@ void toggle_picker(Ui& ui) {
 }
 
 void run_chosen(Ui& ui) {
+  if (has_unsaved_work(ui)) {
+    ui.question = Question{.kind = Question::Kind::open_chosen};
+    return;
+  }
+  open_chosen(ui);
+}
+
+void open_chosen(Ui& ui) {
   Picker& picker = ui.picker;
   if (picker.chosen >= ui.door->offers.size() || !ui.door->open) return;
   std::uint64_t seed = 0;

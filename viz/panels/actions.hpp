@@ -66,13 +66,18 @@ void set_light(Ui& ui, bool light);
 std::optional<std::size_t> fork(Ui& ui, const Change& change);
 /// Continues from the focus with other random choices. Their seed comes from the form, which then increases it by one.
 void fork_with_luck(Ui& ui);
+/// It asks first if the branch has unsaved work.
 void close_branch(Ui& ui, std::size_t i);
-/// Writes the active branch as a bundle, or as a scenario if it is by hand.
+/// The same without a question.
+void discard_branch(Ui& ui, std::size_t i);
+/// Writes the active branch as a bundle, or as a scenario if it is by hand and a scenario can express it.
 void save(Ui& ui);
 /// Opens the picker with the current scenario, for example for a run with another seed. Or closes it, if there is a run.
 void toggle_picker(Ui& ui);
-/// Opens the selected entry of the picker.
+/// Opens the selected entry of the picker. It asks first if there is unsaved work.
 void run_chosen(Ui& ui);
+/// The same without a question.
+void open_chosen(Ui& ui);
 
 void say(Ui& ui, std::string text, bool bad = false);
 

@@ -1,11 +1,14 @@
-// Cluster: the nodes at the cursor in a circle, with their roles, the cut routes, the messages in flight and who waits for whom.
+// Cluster: the nodes at the cursor in a circle, with their roles, timers and votes, the cut routes, the messages in flight and
+// who waits for whom.
 #include <algorithm>
 #include <cmath>
 #include <numbers>
 #include <string>
 #include <vector>
 
+#include "viz/panels/acting.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/hand_choice.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/strip.hpp"
 #include "viz/panels/widgets.hpp"
@@ -20,6 +23,7 @@ constexpr std::size_t kMaxMeshed = 12;  // between more, only cut routes are dra
 constexpr std::size_t kMaxCrossed = 9;  // between more, a route that is cut both ways only has a gap
 constexpr std::size_t kMaxFlights = 400;
 constexpr float kNameRoom = 62;  // beside the circle
+constexpr float kRing = 5;       // the room around a node, for its timer
 
 /// A lane that exists at the cursor. So the picture is folded as the lanes are.
 struct Vertex {
@@ -39,7 +43,9 @@ class Picture {
         list_(*ImGui::GetWindowDrawList()),
         event_(event),
         now_(now),
-        vertex_of_(timeline_.nodes.size(), kNone) {
+        vertex_of_(timeline_.nodes.size(), kNone),
+        is_acting_(is_acting(ui)) {
+    if (is_acting_) note_choice();
     for (const LaneGroup& group : ui.views[ui.active].lanes.groups) {
       for (const Lane& lane : group.lanes) add_vertex(lane);
     }
@@ -60,6 +66,7 @@ class Picture {
 
   void draw_caption() const {
     std::string words = grouped(flights_) + (flights_ == 1 ? " message is" : " messages are") + " in flight.";
+    if (!branch_.moment(event_).timers.empty()) words += " A ring is the time left of a node's next timer.";
     if (cut_) words += " A route with a gap or a cross is cut by a partition.";
     if (!branch_.live()) words += " A trace does not say which routes are cut.";
     if (!branch_.live() && timeline_.role_details.empty()) words += " Nor does this one say who waits for whom.";
@@ -68,6 +75,12 @@ class Picture {
   }
 
  private:
+  void note_choice() {
+    if (const std::optional<PendingProcess> process = chosen_process(ui_)) chosen_node_ = process->node;
+    const std::optional<PendingRow> row = chosen_row(ui_);
+    if (row && !row->is_timer) chosen_message_ = row->in(pending_now(ui_));
+  }
+
   void add_vertex(const Lane& lane) {
     if (!lane.shown()) return;
     std::uint32_t node = kNone;
@@ -88,8 +101,8 @@ class Picture {
     centre_ = ImVec2(from.x + size.x / 2, from.y + size.y / 2);
     left_ = from.x;
     right_ = from.x + size.x;
-    radius_ = ui_.em(vertices_.size() <= kMaxMeshed ? 11 : 6);
-    const float margin = vertices_.size() <= kMaxNamed ? ui_.em(44) : 2 * radius_;
+    radius_ = ui_.em(vertices_.size() <= kMaxMeshed ? 13 : 6);
+    const float margin = vertices_.size() <= kMaxNamed ? radius_ + ui_.em(kRing + 31) : 2 * radius_;
     const ImVec2 half(size.x / 2 - std::max(margin, ui_.em(kNameRoom)), size.y / 2 - margin);
     for (std::size_t i = 0; i < vertices_.size(); ++i) {
       const float angle = 2 * std::numbers::pi_v<float> * static_cast<float>(i) / static_cast<float>(vertices_.size());
@@ -154,12 +167,15 @@ class Picture {
     const ImVec2 head = between(vertices_[from].at, vertices_[to].at, share);
     const ImVec2 tail = between(vertices_[from].at, vertices_[to].at, share - 0.12F);
     const std::string& type = timeline_.text(message.type);
+    const bool hides_fate = is_acting_ && message.ended > now_;
     draw_arrow(list_, tail, head,
                {.colour = ui_.colours.type(*ui_.theme, type),
                 .bad = ui_.theme->bad,
                 .width = ui_.em(2.2F),
                 .scale = ui_.fonts.scale,
-                .fate = message.fate});
+                .fate = hides_fate ? sim::MessageFate::delivered : message.fate});
+    if (chosen_message_ && chosen_message_->from == message.from && chosen_message_->number == message.number)
+      list_.AddCircle(between(tail, head, 0.75F), ui_.em(10), ui_.theme->accent, 24, ui_.em(1.5F));
     const float near = ui_.em(7);
     if (!ImGui::IsWindowHovered() ||
         !ImGui::IsMouseHoveringRect(ImVec2(head.x - near, head.y - near), ImVec2(head.x + near, head.y + near)))
@@ -207,6 +223,44 @@ class Picture {
     return out;
   }
 
+  /// A ring that runs out towards the top. Returns the same in words, or "" if the node has no timer.
+  std::string draw_timer(const Vertex& vertex) {
+    const std::vector<Moment::Timer>& timers = branch_.moment(event_).timers;
+    const auto timer = std::ranges::find(timers, vertex.node, &Moment::Timer::node);
+    if (timer == timers.end() || vertex.lane->system || vertex.lane->client) return {};
+    constexpr float kTurn = 2 * std::numbers::pi_v<float>;
+    constexpr int kSegments = 40;
+    const float radius = radius_ + ui_.em(kRing - 1.5F);
+    list_.AddCircle(vertex.at, radius, faded(ui_.theme->faint, 0.35F), kSegments, ui_.em(3));
+    list_.PathArcTo(vertex.at, radius, -kTurn / 4, kTurn * (timer->share_left(now_) - 0.25F), kSegments);
+    list_.PathStroke(ui_.theme->text, 0, ui_.em(3));
+    return timer->type + " " + time_left_text(timer->due - now_);
+  }
+
+  /// Writes the number of its votes into the node. Returns them in words, or "" if the node collects none.
+  std::string draw_tally(const Vertex& vertex) {
+    const std::vector<Sketch::Tally>& tallies = branch_.moment(event_).tallies;
+    const auto tally = std::ranges::find(tallies, sim::NodeId{vertex.node}, &Sketch::Tally::node);
+    if (tally == tallies.end() || vertex.lane->system) return {};
+    ImFont* font = ui_.fonts.small;
+    const std::string count = grouped(tally->from.size()) + (tally->needed == 0 ? "" : "/" + grouped(tally->needed));
+    const ImVec2 half(text_width(font, count) / 2, size_of(font) / 2);
+    if (half.x <= radius_) {
+      // A follower with pre-votes and a candidate have different colours, so the digits get a ground of their own.
+      list_.AddCircleFilled(vertex.at, radius_ - ui_.em(2), ui_.theme->panel, 24);
+      list_.AddText(font, size_of(font), ImVec2(vertex.at.x - half.x, vertex.at.y - half.y), ui_.theme->text, count.c_str());
+    }
+    std::string words = tally->from.empty() ? "no " + tally->what : tally->what + " of";
+    for (const sim::NodeId voter : tally->from) words.append(" ").append(timeline_.nodes[index(voter)].name);
+    return words;
+  }
+
+  void mark_chosen_node(const Vertex& vertex) {
+    const float tip_x = vertex.at.x - radius_ - ui_.em(kRing + 2);
+    list_.AddTriangleFilled(ImVec2(tip_x - ui_.em(10), vertex.at.y - ui_.em(7)), ImVec2(tip_x, vertex.at.y),
+                            ImVec2(tip_x - ui_.em(10), vertex.at.y + ui_.em(7)), ui_.theme->accent);
+  }
+
   void draw_vertex(const Vertex& vertex) {
     const std::string& name = vertex.lane->name.empty() ? timeline_.nodes[vertex.node].name : vertex.lane->name;
     const std::string role = role_of(vertex);
@@ -219,7 +273,11 @@ class Picture {
     const float rounding = vertex.lane->client ? ui_.em(2) : radius_;
     list_.AddRectFilled(from, to, vertex.lane->client ? ui_.theme->bar : fill, rounding);
     list_.AddRect(from, to, edge, rounding, 0, ui_.em(fault != nullptr ? 2.5F : 1));
-    if (vertices_.size() <= kMaxNamed) draw_words(vertex, name, role.empty() && fault != nullptr ? fault->kind : role);
+    const std::string timer = draw_timer(vertex);
+    const std::string tally = draw_tally(vertex);
+    if (vertices_.size() <= kMaxNamed)
+      draw_words(vertex, tally.empty() ? name : name + ": " + tally, role.empty() && fault != nullptr ? fault->kind : role);
+    if (vertex.node == chosen_node_) mark_chosen_node(vertex);
 
     ImGui::SetCursorScreenPos(from);
     const std::string id = "cluster/" + timeline_.nodes[vertex.node].name;
@@ -227,8 +285,12 @@ class Picture {
     const bool pressed = ImGui::InvisibleButton(id.c_str(), ImVec2(2 * radius_, 2 * radius_));
     ImGui::PopID();
     ui_.mark(id);
-    tip((name + (role.empty() ? "" : ": " + role) + (fault == nullptr ? "" : "\n" + fault->text)).c_str());
-    if (ui_.tab == Tab::hand) return offer_menu(id, vertex.node, pressed);
+    std::string hint = name + (role.empty() ? "" : ": " + role);
+    for (const std::string& more : {tally, timer, fault == nullptr ? std::string() : fault->text}) {
+      if (!more.empty()) hint.append("\n").append(more);
+    }
+    tip(hint.c_str());
+    if (is_acting_) return offer_menu(id, vertex.node, pressed);
     if (!pressed) return;
     ui_.node = vertex.node;
     ui_.tab = Tab::state;
@@ -238,6 +300,7 @@ class Picture {
     if (ImGui::IsItemHovered()) ImGui::SetMouseCursor(ImGuiMouseCursor_Hand);
     if (pressed || ImGui::IsItemClicked(ImGuiMouseButton_Right)) {
       ui_.play.on = false;
+      choose_node(ui_, node);
       ImGui::OpenPopup(id.c_str());
     }
     if (!ImGui::BeginPopup(id.c_str())) return;
@@ -250,8 +313,8 @@ class Picture {
     ImFont* font = ui_.fonts.small;
     const float line = size_of(font) + ui_.em(1);
     const float lines = role.empty() ? 1 : 2;
-    const float top =
-        vertex.at.y < centre_.y - 1 ? vertex.at.y - radius_ - lines * line - ui_.em(2) : vertex.at.y + radius_ + ui_.em(2);
+    const float gap = radius_ + ui_.em(kRing + 1);
+    const float top = vertex.at.y < centre_.y - 1 ? vertex.at.y - gap - lines * line : vertex.at.y + gap;
     const float room = ui_.em(vertices_.size() <= 6 ? 190 : 2 * kNameRoom - 14);
     const auto write = [&](const std::string& words, float y, ImU32 colour) {
       const float width = std::min(text_width(font, words), room);
@@ -278,6 +341,9 @@ class Picture {
   float right_ = 0;
   float radius_ = 0;
   bool cut_ = false;
+  bool is_acting_;
+  std::uint32_t chosen_node_ = kNone;
+  std::optional<PendingEvent> chosen_message_;
 };
 
 /// Those of a cycle first.
@@ -304,7 +370,8 @@ void list_waits(Ui& ui, const Moment& moment) {
 void draw_cluster_to_act_on(Ui& ui, std::uint32_t event, float height) {
   const ImVec2 corner = ImGui::GetCursorScreenPos();
   Picture(ui, event, ui.focus.event() == 0 ? ui.timeline()->event(event).at : cursor_time(ui)).draw(height);
-  draw_text(*ImGui::GetWindowDrawList(), ui.fonts.small, corner, ui.theme->dim, "Click a node.", ui.em(100));
+  const std::string caption = "At " + clock_text(cursor_time(ui)) + "\nRings are timers.";
+  ImGui::GetWindowDrawList()->AddText(ui.fonts.small, size_of(ui.fonts.small), corner, ui.theme->dim, caption.c_str());
 }
 
 void draw_cluster(Ui& ui) {
@@ -316,17 +383,12 @@ void draw_cluster(Ui& ui) {
   if (const sim::Timeline::Claim* claim = timeline.violation(); claim != nullptr && claim->event <= event)
     line(ui, ui.theme->bad, claim->name + " is violated");
   const Moment& moment = branch->moment(event);
-  const bool more = !moment.logs.empty() || !moment.waits.empty();
+  const bool more = !moment.logs.empty() || !moment.holdings.empty() || !moment.waits.empty();
   Picture picture(ui, event, cursor_time(ui));
   picture.draw(std::max(ImGui::GetWindowHeight() * (more ? 0.46F : 0.75F), ui.em(200)));
   picture.draw_caption();
   list_waits(ui, moment);
-  for (const Moment::Log& log : moment.logs) {
-    if (ui.log.empty() || log.system.starts_with(ui.log)) draw_log_grid(ui, log);
-  }
-  if (!moment.logs.empty())
-    wrapped(ui.theme->dim,
-            "Each cell has its term, and is filled up to the commit index. A pile is several entries; S is a snapshot.");
+  draw_node_data(ui, moment);
 }
 
 }  // namespace viz

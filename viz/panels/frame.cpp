@@ -3,8 +3,11 @@
 
 #include <cmath>
 
+#include "viz/panels/acting.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/hand_view.hpp"
 #include "viz/panels/panels.hpp"
+#include "viz/panels/unsaved.hpp"
 #include "viz/panels/widgets.hpp"
 
 namespace viz {
@@ -19,6 +22,7 @@ constexpr float kCurveMenu = 84;
 constexpr float kSplitter = 6;
 constexpr float kLeastSide = 300;
 constexpr float kLeastPlot = 420;
+constexpr float kStageShare = 0.39F;  // of the height, for the picture above the lanes
 
 constexpr ImGuiWindowFlags kFixed = ImGuiWindowFlags_NoDecoration | ImGuiWindowFlags_NoMove | ImGuiWindowFlags_NoSavedSettings |
                                     ImGuiWindowFlags_NoBringToFrontOnFocus | ImGuiWindowFlags_NoNav;
@@ -124,6 +128,37 @@ float draw_table_pane(Ui& ui, ImVec2 from, ImVec2 to) {
   return top;
 }
 
+void draw_whole_run(Ui& ui, ImVec2 from, ImVec2 to) {
+  const Pane pane("timeline", from, to, ui.theme->background, ImVec2(0, 0));
+  const float legend = to.y - ui.em(kLegend);
+  const float map = legend - ui.em(kMinimap);
+  float bottom = map - ui.em(6);
+  if (ui.request == 0) {
+    bottom = draw_curves(ui, from, ImVec2(to.x, bottom));
+    bottom = draw_lifelines(ui, from, ImVec2(to.x, bottom));
+  }
+  draw_timeline(ui, from, ImVec2(to.x, bottom));
+  draw_minimap(ui, ImVec2(from.x, map), ImVec2(to.x, legend));
+  draw_legend(ui, ImVec2(from.x, legend), ImVec2(to.x - ui.em(kCurveMenu), to.y));
+  ImGui::SetCursorScreenPos(ImVec2(to.x - ui.em(kCurveMenu - 6), legend + ui.em(12)));
+  draw_curve_menu(ui);
+  ImGui::Dummy({});  // there may be no menu, and Dear ImGui 1.92 complains of a cursor that was set for nothing
+}
+
+/// Curves, lifelines and the minimap would tell what lies ahead. The cluster's picture gets their room.
+void draw_run_so_far(Ui& ui, ImVec2 from, ImVec2 to) {
+  const float lanes = from.y + std::round((to.y - from.y) * kStageShare);
+  {
+    const Pane pane("stage", from, ImVec2(to.x, lanes), ui.theme->panel, ImVec2(ui.em(12), ui.em(4)));
+    draw_hand_stage(ui);
+  }
+  const Pane pane("timeline", ImVec2(from.x, lanes), to, ui.theme->background, ImVec2(0, 0));
+  const float legend = to.y - ui.em(kLegend);
+  draw_timeline(ui, ImVec2(from.x, lanes), ImVec2(to.x, legend));
+  draw_legend(ui, ImVec2(from.x, legend), to);
+  ImGui::Dummy({});  // as in draw_whole_run()
+}
+
 void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
   if (ui.table.is_open && ui.request == 0) to.y = draw_table_pane(ui, from, to);
   if (ui.request != 0) {
@@ -135,22 +170,11 @@ void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
   const float most = (to.x - from.x) / ui.fonts.scale - kLeastPlot;
   ui.side = std::max(std::min(ui.side, most), kLeastSide);
   const float split = to.x - ui.em(ui.side);
-  {
-    const Pane pane("timeline", from, ImVec2(split - ui.em(kSplitter), to.y), ui.theme->background, ImVec2(0, 0));
-    const float right = split - ui.em(kSplitter);
-    const float legend = to.y - ui.em(kLegend);
-    const float map = legend - ui.em(kMinimap);
-    float bottom = map - ui.em(6);
-    if (ui.request == 0) {
-      bottom = draw_curves(ui, from, ImVec2(right, bottom));
-      bottom = draw_lifelines(ui, from, ImVec2(right, bottom));
-    }
-    draw_timeline(ui, from, ImVec2(right, bottom));
-    draw_minimap(ui, ImVec2(from.x, map), ImVec2(right, legend));
-    draw_legend(ui, ImVec2(from.x, legend), ImVec2(right - ui.em(kCurveMenu), to.y));
-    ImGui::SetCursorScreenPos(ImVec2(right - ui.em(kCurveMenu - 6), legend + ui.em(12)));
-    draw_curve_menu(ui);
-    ImGui::Dummy({});  // there may be no menu, and Dear ImGui 1.92 complains of a cursor that was set for nothing
+  const ImVec2 corner(split - ui.em(kSplitter), to.y);
+  if (is_acting(ui)) {
+    draw_run_so_far(ui, from, corner);
+  } else {
+    draw_whole_run(ui, from, corner);
   }
   draw_splitter(ui, ImVec2(split - ui.em(kSplitter), from.y), ImVec2(split, to.y));
   draw_side(ui, ImVec2(split, from.y), to);
@@ -161,6 +185,7 @@ void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
 void draw(Ui& ui) {
   take_strokes(ui);
   if (!ui.wanted_actor.empty()) follow_actor(ui, std::exchange(ui.wanted_actor, {}));
+  follow_hand(ui);
   push_font(ui.fonts.text);
   const ImVec2 size = ImGui::GetIO().DisplaySize;
   const float top = ui.em(kToolbar);
@@ -179,7 +204,11 @@ void draw(Ui& ui) {
     const Pane pane("status", ImVec2(0, bottom), size, ui.theme->background, ImVec2(0, 0));
     draw_status(ui);
   }
-  if (ui.help) draw_help(ui);
+  if (ui.question) {
+    draw_question(ui);
+  } else if (ui.help) {
+    draw_help(ui);
+  }
   ImGui::PopFont();
 }
 

@@ -4,7 +4,9 @@
 #include "viz/panels/acting.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/following.hpp"
+#include "viz/panels/hand_view.hpp"
 #include "viz/panels/panels.hpp"
+#include "viz/panels/unsaved.hpp"
 
 namespace viz {
 
@@ -36,10 +38,8 @@ void take_arrow(Ui& ui, const Stroke& stroke) {
 }
 
 void take_escape(Ui& ui) {
-  if (ui.help) {
-    ui.help = false;
-  } else if (ui.picker.open && ui.session != nullptr) {
-    ui.picker.open = false;
+  if (is_acting(ui)) {
+    ui.tab = Tab::event;
   } else if (ui.focus.event() == 0 && !ui.filter.followed.empty()) {
     stop_following(ui);
   } else if (ui.focus.event() == 0 && !ui.log.empty()) {
@@ -134,28 +134,45 @@ void take_character(Ui& ui, char32_t c) {
   }
 }
 
-void take(Ui& ui, const Stroke& stroke) {
+/// Letters are not taken here, because they go into the filter.
+void take_in_picker(Ui& ui, const Stroke& stroke) {
+  if (stroke.key == Key::escape && ui.session != nullptr) ui.picker.open = false;
+  if (stroke.key == Key::escape && ui.session == nullptr && ui.picker.filter.empty()) ask_to_quit(ui);
+  if (ui.picker.in_lines) return;
+  if (stroke.key == Key::up) choose_offer(ui, -1);
+  if (stroke.key == Key::down) choose_offer(ui, 1);
+  if (stroke.key == Key::enter) run_chosen(ui);
+  if (stroke.character != '?') return;
+  ui.help = true;
+  ImGui::GetIO().InputQueueCharacters.resize(0);
+}
+
+void take_in_help(Ui& ui, const Stroke& stroke) {
+  if (stroke.key == Key::escape || stroke.character == '?') ui.help = false;
+  if (stroke.character == 'q') ask_to_quit(ui);
+}
+
+/// Keys are input there. Enter goes on to the next hit, or to the next argument.
+void take_in_field(Ui& ui, const Stroke& stroke) {
+  if (stroke.key != Key::enter) return;
+  if (ui.tab == Tab::find && ui.finding) {
+    go_to_next_found(ui);
+    ui.find_typing = true;  // Enter has moved the keyboard out of the field
+  }
+  if (ui.tab == Tab::hand && ui.hand.typed_argument) {
+    ui.hand.wanted_argument = *ui.hand.typed_argument + 1;
+    ImGui::SetWindowFocus(nullptr);
+  }
+}
+
+void take_in_run(Ui& ui, const Stroke& stroke) {
+  const char32_t c = stroke.character;
   if (stroke.key == Key::escape) return take_escape(ui);
-  char32_t c = stroke.key == Key::character ? stroke.character : 0;
-  if (c >= 'A' && c <= 'Z') c = c - 'A' + 'a';
-  if (c == '?') {
-    ui.help = !ui.help;
-    return;
-  }
-  if (c == 'q') {
-    ui.quit = true;
-    return;
-  }
-  if (ui.help) return;
+  if (c == '?') return toggle(ui.help);
+  if (c == 'q') return ask_to_quit(ui);
   if (c == 'o') return toggle_picker(ui);
-  if (ui.picker.open) {
-    if (stroke.key == Key::up) choose_offer(ui, -1);
-    if (stroke.key == Key::down) choose_offer(ui, 1);
-    if (stroke.key == Key::enter) run_chosen(ui);
-    if (c == '/' || c == 'f') ui.find_typing = true;
-    if (c == 'l') set_light(ui, !ui.theme->light);
-    return;
-  }
+  follow_hand(ui);
+  if (is_acting(ui) && take_hand_key(ui, stroke)) return;
   switch (stroke.key) {
     case Key::left:
     case Key::right: return take_arrow(ui, stroke);
@@ -171,21 +188,31 @@ void take(Ui& ui, const Stroke& stroke) {
   }
 }
 
+void take(Ui& ui, Stroke stroke) {
+  if (stroke.key != Key::character) stroke.character = 0;
+  if (stroke.character >= 'A' && stroke.character <= 'Z') stroke.character += 'a' - 'A';
+  if (ui.question) return take_answer(ui, stroke);
+  if (ui.help) return take_in_help(ui, stroke);
+  if (ui.picker.open) return take_in_picker(ui, stroke);
+  if (ImGui::GetIO().WantTextInput) return take_in_field(ui, stroke);
+  take_in_run(ui, stroke);
+}
+
+/// A key that is typed ahead refers to the result of the running action. Only quitting does not wait for that.
+bool waits_for_action(const Ui& ui, const Stroke& stroke) {
+  if (!ui.hand.rerun || ui.question || ui.picker.open || ImGui::GetIO().WantTextInput) return false;
+  return stroke.character != 'q' && stroke.character != 'Q';
+}
+
 }  // namespace
 
 void take_strokes(Ui& ui) {
-  const std::vector<Stroke> strokes = std::exchange(ui.strokes, {});
-  for (const Stroke& stroke : strokes) {
-    // In a text field, keys are input. Only up, down and Enter still select in the picker.
-    const bool chooses = stroke.key == Key::up || stroke.key == Key::down || stroke.key == Key::enter;
-    const bool choosing = ui.picker.open && chooses && !ui.picker.in_lines;
-    if (ui.tab == Tab::find && ui.finding && stroke.key == Key::enter) {
-      go_to_next_found(ui);
-      ui.find_typing = true;  // Enter has moved the keyboard out of the field
-      continue;
+  for (const Stroke& stroke : std::exchange(ui.strokes, {})) {
+    if (waits_for_action(ui, stroke)) {
+      ui.strokes.push_back(stroke);
+    } else {
+      take(ui, stroke);
     }
-    if (ImGui::GetIO().WantTextInput && !choosing) continue;
-    take(ui, stroke);
   }
 }
 
@@ -210,8 +237,8 @@ const std::vector<KeyGroup>& key_groups() {
                                                  {"R", "other random choices from here on"},
                                                  {"N", "the next branch"},
                                                  {"X", "close this fork"},
-                                                 {"8  U", "act by hand; undo an action"},
-                                                 {"S", "save as a bundle; by hand, a scenario"}}},
+                                                 {"8", "act by hand; ? there shows its keys"},
+                                                 {"S  U", "save; undo an action by hand"}}},
                                                {"Seeing",
                                                 {{"+  -", "zoom in, out"},
                                                  {"0, Home", "the whole run"},

@@ -1,4 +1,4 @@
-// A replicated log as a grid: a row for each copy, with the term of each entry.
+// The data of the nodes, a row for each: a replicated log as a grid with the term of each entry, or else a line of text.
 #include <algorithm>
 #include <string>
 
@@ -58,7 +58,33 @@ void draw_indices(const Ui& ui, const LogGrid& grid, ImVec2 origin) {
   }
 }
 
+void draw_holdings(Ui& ui, const std::vector<Sketch::Holding>& holdings) {
+  constexpr std::size_t kMaxRows = 64;
+  constexpr std::size_t kMaxBytes = 600;
+  heading(ui, "What each node holds");
+  ui.mark("cluster/holdings");
+  for (std::size_t i = 0; i < std::min(holdings.size(), kMaxRows); ++i) {
+    const std::string_view held = holdings[i].text;
+    line(ui, ui.theme->dim, ui.timeline()->nodes[index(holdings[i].node)].name, ui.em(kNames - 4));
+    ImGui::SameLine(ImGui::GetCursorStartPos().x + ui.em(kNames));
+    line(ui, held.empty() ? ui.theme->dim : ui.theme->text, held.empty() ? "nothing" : held.substr(0, kMaxBytes));
+  }
+  if (holdings.size() > kMaxRows) text(ui.theme->dim, "and " + grouped(holdings.size() - kMaxRows) + " more");
+}
+
 }  // namespace
+
+void draw_node_data(Ui& ui, const Moment& moment) {
+  if (!moment.holdings.empty()) draw_holdings(ui, moment.holdings);
+  for (const Moment::Log& log : moment.logs) {
+    if (ui.log.empty() || log.system.starts_with(ui.log)) draw_log_grid(ui, log);
+  }
+  if (moment.logs.empty()) return;
+  push_font(ui.fonts.small);
+  wrapped(ui.theme->dim,
+          "Each cell has its term, and is filled up to the commit index. A pile is several entries; S is a snapshot.");
+  ImGui::PopFont();
+}
 
 void draw_log_grid(Ui& ui, const Moment::Log& log) {
   heading(ui, ("Log of " + log.system).c_str());

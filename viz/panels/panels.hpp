@@ -22,6 +22,10 @@ struct KeyGroup {
   std::vector<KeyHelp> keys;
 };
 const std::vector<KeyGroup>& key_groups();
+/// Those that hold while the user acts by hand.
+const std::vector<KeyGroup>& hand_key_groups();
+/// Handles a key of the panel By hand, with its letter in lower case. False: it is none of them.
+bool take_hand_key(Ui& ui, const Stroke& stroke);
 
 void draw_toolbar(Ui& ui);
 /// The branches one above the other, into a rectangle of the screen.
@@ -59,6 +63,8 @@ void draw_by_hand(Ui& ui);
 /// The entries of a popup with the actions at one node.
 void draw_node_menu(Ui& ui, std::uint32_t node);
 void draw_log_grid(Ui& ui, const Moment::Log& log);
+/// The logs of a moment, or what its nodes hold.
+void draw_node_data(Ui& ui, const Moment& moment);
 void draw_fork(Ui& ui);
 void draw_state(Ui& ui);
 void draw_history(Ui& ui);

@@ -14,6 +14,7 @@ namespace {
 std::vector<std::size_t> listed(const Ui& ui) { return matching_offers(ui.door->offers, ui.picker.filter); }
 
 std::string group_of(const Offer& offer) {
+  if (offer.to_play) return "clusters to play with";
   if (offer.directed) return "short stories, step by step";
   return offer.expect.empty() ? offer.system : offer.system + ": bugs planted on purpose";
 }
@@ -48,7 +49,8 @@ void draw_offer(Ui& ui, std::size_t i) {
 
 void draw_offers(Ui& ui, float width, const std::vector<std::size_t>& all) {
   ImGui::BeginGroup();
-  if (std::exchange(ui.find_typing, false)) ImGui::SetKeyboardFocusHere();
+  const bool keyboard_is_free = !ImGui::IsAnyItemActive() && !ImGui::IsAnyMouseDown() && !ui.help && !ui.question;
+  if (keyboard_is_free) ImGui::SetKeyboardFocusHere();
   const bool typed = input(ui, "picker/filter", ui.picker.filter, "filter: a system, or a word of what it teaches", width);
   if (typed) {
     const std::vector<std::size_t> now = listed(ui);
@@ -122,8 +124,8 @@ void draw_picker(Ui& ui) {
   text(ui.theme->text, "Choose a scenario");
   ImGui::PopFont();
   ImGui::SameLine(0, ui.em(12));
-  text(ui.theme->dim, grouped(ui.door->offers.size()) + " in all; / filters, up and down choose, Enter runs" +
-                          (ui.session != nullptr ? ", Esc goes back" : ""));
+  text(ui.theme->dim, grouped(ui.door->offers.size()) + " in all; type to filter, up and down choose, Enter runs, " +
+                          (ui.session != nullptr ? "Esc goes back" : "Esc quits"));
   ImGui::Dummy(ImVec2(0, ui.em(2)));
   const std::vector<std::size_t> all = listed(ui);
   if (!all.empty() && std::find(all.begin(), all.end(), ui.picker.chosen) == all.end()) ui.picker.chosen = all.front();

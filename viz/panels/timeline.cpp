@@ -7,6 +7,7 @@
 #include "sim/shrink/price.hpp"
 #include "viz/model/framing.hpp"
 #include "viz/model/pools.hpp"
+#include "viz/panels/acting.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
@@ -237,6 +238,7 @@ void draw_header(Ui& ui, const Block& block, bool& closed) {
       colour = ui.theme->unsure;
     }
   }
+  if (active && hides_verdict(ui)) verdict.clear();
   const float width = text_width(ui.fonts.small, verdict);
   draw_text(list, ui.fonts.small, ImVec2(to.x - ui.em(44) - width, y + ui.em(2)), colour, verdict, width + 1);
   if (block.branch == 0) return;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <string>
 
+#include "viz/panels/acting.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/widgets.hpp"
@@ -106,7 +107,7 @@ void draw_scales(Ui& ui) {
 /// The result of all claims in one word. A click selects the first violation.
 void draw_verdict(Ui& ui) {
   const sim::Timeline* timeline = ui.timeline();
-  if (timeline == nullptr || timeline->claims.empty()) return;
+  if (timeline == nullptr || timeline->claims.empty() || hides_verdict(ui)) return;
   const auto violated = std::count_if(timeline->claims.begin(), timeline->claims.end(),
                                       [](const sim::Timeline::Claim& claim) { return claim.status == "violated"; });
   std::string words = timeline->undecided ? "undecided" : "no claim violated";
@@ -151,7 +152,8 @@ void draw_toolbar(Ui& ui) {
   if (ui.branch() == nullptr || !ui.branch()->live()) return;
   x -= ui.em(28);
   ImGui::SetCursorPos(ImVec2(x, y));
-  const char* hint = ui.branch()->edits.empty() ? "Save this run as a bundle (S)" : "Save this run as a scenario (S)";
+  const bool as_scenario = !ui.branch()->edits.empty() && ui.branch()->wish().decisions.empty();
+  const char* hint = as_scenario ? "Save this run as a scenario (S)" : "Save this run as a bundle (S)";
   if (icon_button(ui, "toolbar/save", Icon::save, hint)) save(ui);
 }
 

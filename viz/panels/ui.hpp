@@ -114,6 +114,22 @@ struct HandForm {
   std::string filter;
   std::string message;  ///< about the last action
   bool refused = false;
+  std::size_t process = 0;     ///< the chosen node: an index into Pending::processes
+  std::int64_t row_steps = 0;  ///< the chosen message or timer, as for row_from_node()
+  enum class Reveal : std::uint8_t { nothing, process, row };
+  Reveal reveal{};                               ///< in the next frame, the lists scroll to this choice
+  std::optional<std::size_t> wanted_argument{};  ///< of the request; in the next frame, its field gets the keyboard
+  std::optional<std::size_t> typed_argument{};   ///< its field has the keyboard
+  std::optional<Bookmark> followed{};            ///< the place that the view has followed to; empty: the user was not acting
+  bool zooms = false;                            ///< in the next frame, the view zooms to that place
+};
+
+/// What the user has asked for, and which would lose work done by hand. It waits for an answer.
+struct Question {
+  enum class Kind : std::uint8_t { quit, open_chosen, close_branch };
+  Kind kind{};
+  std::size_t branch = 0;  ///< to close
+  std::string error{};     ///< of an attempt to save
 };
 
 /// A drag with the left or right button in a plot.
@@ -203,6 +219,7 @@ struct Ui {
   /// The reasons of a failure are not searched for in a run with more events.
   std::size_t max_events_to_explain = SIZE_MAX;
   Table table;
+  std::optional<Question> question{};
   /// Gives a name to the item that was drawn last.
   void mark(std::string_view name) const;
 

@@ -50,6 +50,19 @@ void draw_non_voters(const sim::check::Cluster<Node>& cluster, const std::vector
   }
 }
 
+void draw_votes(const sim::check::Cluster<Node>& cluster, sim::NodeId id, Sketch& out) {
+  if (!cluster.up(id)) return;
+  const Node& node = cluster.node(id);
+  const std::size_t voters = node.members.voters.empty() ? cluster.members().size() : node.members.voters.size();
+  // A joint configuration needs two majorities.
+  const std::size_t needed = node.members.outgoing.empty() ? voters / 2 + 1 : 0;
+  if (!node.pre_votes.empty()) {
+    out.tallies.push_back({.node = id, .what = "pre-votes", .from = node.pre_votes, .needed = needed});
+  } else if (node.role == Role::candidate) {
+    out.tallies.push_back({.node = id, .what = "votes", .from = node.votes, .needed = needed});
+  }
+}
+
 }  // namespace
 
 void draw_state(const sim::check::Cluster<Node>& cluster, Sketch& out) {
@@ -58,6 +71,7 @@ void draw_state(const sim::check::Cluster<Node>& cluster, Sketch& out) {
   draw_non_voters(cluster, servers, out);
   if (out.wants_logs) {
     for (const sim::NodeId id : servers) out.logs.push_back(sketched_log(cluster, id));
+    for (const sim::NodeId id : servers) draw_votes(cluster, id, out);
   }
 
   // A log that another system has opened leaves the charts to that system.

@@ -45,6 +45,7 @@ void draw_state(const sim::check::Cluster<Replica>& cluster, Sketch& out) {
     const Replica& replica = cluster.node(id);
     const std::uint64_t known = edits_in(replica.known);
     out.roles.push_back({.node = id, .name = known < edits ? "behind" : "up to date", .detail = short_value(replica)});
+    if (out.wants_logs) out.holdings.push_back({.node = id, .text = replica.state.value_json()});
     if (!cluster.up(id)) continue;
     if (line_for_each) out.gauge("missing edits", cluster.name(id), edits - known);
     all_missing += edits - known;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <string>
 
 #include "protocols/gossip/rumour/tracker.hpp"
 
@@ -33,6 +34,18 @@ std::size_t updates_missed(const Node& site, const NewestItems& newest) {
   return static_cast<std::size_t>(std::ranges::count_if(newest, missed));
 }
 
+/// "0=news, 3 deleted".
+std::string items_text(const Node& site) {
+  std::string out;
+  for (const Entry& entry : site.entries) {
+    const Item& item = entry.item();
+    if (!out.empty()) out += ", ";
+    out += std::to_string(item.key);
+    out += item.deleted ? " deleted" : "=" + item.value;
+  }
+  return out;
+}
+
 }  // namespace
 
 void draw_state(const sim::check::Cluster<Node>& cluster, Sketch& out) {
@@ -49,6 +62,7 @@ void draw_state(const sim::check::Cluster<Node>& cluster, Sketch& out) {
     if (!site.hot.empty()) role = "infective";
     if (missed > 0) role = "susceptible";
     out.roles.push_back({.node = id, .name = role});
+    if (out.wants_logs) out.holdings.push_back({.node = id, .text = items_text(site)});
     if (!cluster.up(id)) continue;
     informed += missed == 0 ? 1 : 0;
     infective += site.hot.empty() ? 0 : 1;
