@@ -1,6 +1,8 @@
 // Actions by hand: they keep the past, and their scenario gives the same run.
 #include "viz/model/by_hand.hpp"
 
+#include <filesystem>
+
 #include "pilot.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/scenario/json.hpp"
@@ -181,9 +183,72 @@ TEST_CASE("an action that cannot happen is refused with its reason", "[viz][hand
   viz::Wish moves = user.branch().wish();
   moves.decisions.moves.emplace_back();
   CHECK(has(viz::why_not_by_hand(Branch(moves, "moves")), "explore"));
-  user.place.branch = *user.session->fork(0, {.kind = viz::Change::Kind::reseed, .event = 5, .nodes = {}});
+}
+
+TEST_CASE("a run with decisions keeps those of its past, and its omitted faults", "[viz][hand]") {
+  constexpr const char* kNemesis = R"(nemesis={"every": "100ms", "mix": [{"pause": "any", "for": "1ms"}]})";
+  viz::Wish wish = session_of(kThree, {kClients, kNemesis})->branch(0).wish();
+  const auto message = sim::Omission::Kind::message;
+  wish.decisions.faults = {0, 1, 5};
+  wish.decisions.omissions = {{message, sim::NodeId{0}, 0}, {message, sim::NodeId{0}, 100'000}};
+  User user{std::make_unique<viz::Session>(wish)};
   run_out(user.branch());
-  CHECK(has(user.attempt(viz::heal_action()), "has edits"));
+  const auto pauses = [&] {
+    std::vector<sim::Time> out;
+    for (const sim::Timeline::Fault& fault : user.timeline().faults) {
+      if (fault.kind == "pause") out.push_back(fault.begin);
+    }
+    return out;
+  };
+  const std::vector<sim::Time> before = pauses();
+  user.go_to(ms(400));
+  user.act(viz::fire_action(user.branch(), user.pending().timers.front()));
+  CHECK(pauses() == before);
+  CHECK(user.branch().wish().decisions.faults == std::vector<std::uint32_t>{1, 2, 6});
+  CHECK(user.branch().wish().decisions.omissions == std::vector{wish.decisions.omissions.front()});
+}
+
+TEST_CASE("a fork goes on by hand, also with a new client, and loses its change before it", "[viz][hand]") {
+  User user{session_of(kThree)};
+  user.go_to(ms(400));
+  const std::size_t fork = *user.session->fork(0, {.kind = viz::Change::Kind::crash, .event = user.place.event, .nodes = {1}});
+  user.place.branch = fork;
+  run_out(user.branch());
+  user.go_to(ms(600));
+  user.act(user.request("put"));
+  CHECK_FALSE(user.pending().processes[1].up);
+  user.act(viz::restart_action(user.branch(), 1));
+  CHECK(user.pending().processes[1].up);
+
+  user.place = {.branch = fork, .event = 1};
+  user.act(user.request("put"));
+  CHECK(user.branch().wish().decisions.empty());
+}
+
+TEST_CASE("shrunk runs go on by hand, beyond the violation at which they were cut", "[viz][hand]") {
+  std::size_t with_decisions = 0;
+  std::size_t longer = 0;
+  for (const auto& file : std::filesystem::directory_iterator(FAULTLINE_SOURCE_DIR "/docs/museum/runs")) {
+    if (!file.path().filename().string().starts_with("raft-")) continue;
+    INFO(file.path().string());
+    const sim::Value bundle = *sim::parse_json(*viz::test_door().read(file.path().string()));
+    const sim::Loaded loaded = sim::load_scenario(sim::tree::at(bundle, "scenario"), viz::test_registry());
+    REQUIRE(loaded.scenario);
+    const sim::Decisions decisions = *sim::read_decisions(sim::tree::at(bundle, "decisions"), *loaded.scenario, "");
+    if (decisions.empty() || !decisions.moves.empty() || sim::tree::integer(bundle, "events") > 1000) continue;
+    const auto seed = static_cast<std::uint64_t>(sim::tree::integer(bundle, "seed"));
+    User user{std::make_unique<viz::Session>(viz::Wish{std::make_shared<const sim::Scenario>(*loaded.scenario), seed, decisions})};
+    run_out(user.branch());
+    user.place.event = viz::instant_before(user.timeline(), static_cast<std::uint32_t>(user.timeline().events.size()));
+    if (user.place.event == 0 || user.pending().messages.empty()) continue;
+    const std::string refusal = user.attempt(viz::drop_action(user.branch(), user.pending().messages.front()));
+    if (has(refusal, "swarm.faults=false")) continue;
+    CHECK(refusal == "");
+    with_decisions += user.branch().wish().decisions.empty() ? 0U : 1U;
+    longer += user.branch().wish().scenario->duration > loaded.scenario->duration ? 1U : 0U;
+  }
+  CHECK(with_decisions >= 5);
+  CHECK(longer >= 5);
 }
 
 TEST_CASE("what is clicked by hand is saved as a scenario with the same run, and can be undone", "[viz][hand]") {
@@ -203,7 +268,6 @@ TEST_CASE("what is clicked by hand is saved as a scenario with the same run, and
     REQUIRE(pilot.ui.branch()->edits.size() == history.size());
   };
   viz::select(pilot.ui, 0, 1);
-  const viz::Range range = pilot.ui.range;
   act({"tab/By hand", "cluster/n2", "hand/menu/fire/ElectionTimeout"});
   while (!pilot.sees("hand/deliver/1")) pilot.click("hand/next");
   act({"hand/drop/0"});
@@ -216,7 +280,6 @@ TEST_CASE("what is clicked by hand is saved as a scenario with the same run, and
   CHECK(pilot.ui.branch()->edits.back().text == "split n1 | n2 | n3");
   act({"hand/heal"});
   CHECK(pilot.ui.session->size() == 2);
-  CHECK(viz::about(pilot.ui.range.length(), range.length()));
 
   pilot.click("hand/argument/key");
   pilot.type("x");

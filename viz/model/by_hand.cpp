@@ -54,31 +54,50 @@ bool lasts_until_faults_stop(const sim::PlannedFault& planned) {
   return !planned.lasts && !planned.forever && std::ranges::count(lasting, planned.fault.kind) > 0;
 }
 
+/// In a longer run, the nemesis and repeated faults end when they did.
+void limit_repeated_faults(sim::Value& document, const sim::Scenario& scenario) {
+  const auto limit = [&](const std::optional<sim::Time>& until) {
+    return time_value(std::min(until.value_or(scenario.faults_stop), scenario.faults_stop));
+  };
+  if (sim::tree::has(document, "nemesis/mix")) sim::tree::put(document, "nemesis/until", limit(scenario.plan.nemesis.until));
+  for (std::size_t i = 0; i < std::min(sim::tree::items(document, "faults").size(), scenario.plan.faults.size()); ++i) {
+    const sim::PlannedFault& planned = scenario.plan.faults[i];
+    if (planned.every > sim::Duration{}) sim::tree::put(sim::tree::list_at(document, "faults")[i], "until", limit(planned.until));
+  }
+}
+
 /// No fault may begin in the quiet time, so that moves behind the old end of the run. The other faults keep their old limit where
 /// the format can say so. Where it cannot, adopt() finds that the past has changed.
 void postpone_quiet_time(sim::Value& document, const sim::Scenario& scenario) {
   const sim::Duration quiet = scenario.duration - scenario.faults_stop;
   sim::tree::put(document, "duration", time_value(scenario.duration + quiet));
   sim::tree::put(document, "quiet", to_text(quiet));
-  const auto limit = [&](const std::optional<sim::Time>& until) {
-    return time_value(std::min(until.value_or(scenario.faults_stop), scenario.faults_stop));
-  };
-  if (sim::tree::has(document, "nemesis/mix")) sim::tree::put(document, "nemesis/until", limit(scenario.plan.nemesis.until));
+  limit_repeated_faults(document, scenario);
   sim::Value::List& entries = sim::tree::list_at(document, "faults");
   for (std::size_t i = 0; i < std::min(entries.size(), scenario.plan.faults.size()); ++i) {
     const sim::PlannedFault& planned = scenario.plan.faults[i];
-    if (planned.every > sim::Duration{}) {
-      sim::tree::put(entries[i], "until", limit(planned.until));
-    } else if (lasts_until_faults_stop(planned)) {
+    if (planned.every == sim::Duration{} && lasts_until_faults_stop(planned))
       sim::tree::put(entries[i], "for", to_text(scenario.faults_stop - planned.at));
-    }
   }
 }
 
-/// Whether a run would end before the effects of an action show. A nemesis may draw other faults for a longer one.
-bool needs_more_time(const sim::Scenario& scenario, sim::Time at) {
-  if (scenario.faults_stop < scenario.duration || !scenario.plan.nemesis.mix.empty()) return false;
-  return scenario.duration - at < (scenario.duration - sim::Time{}) / 4;
+/// Whether a run would end before the effects of an action show. Shrinking cuts a run at its violation.
+bool needs_more_time(const Branch& branch, sim::Time at) {
+  const sim::Scenario& scenario = *branch.wish().scenario;
+  if (scenario.faults_stop < scenario.duration) return false;
+  const auto is_late = [&](sim::Time time) { return scenario.duration - time < (scenario.duration - sim::Time{}) / 4; };
+  const sim::Timeline::Claim* violated = branch.timeline().violation();
+  return is_late(at) || (violated != nullptr && is_late(violated->at));
+}
+
+/// Unless a nemesis would draw other faults for the longer run.
+void double_duration(sim::Value& document, const Wish& wish) {
+  const sim::Scenario& scenario = *wish.scenario;
+  sim::Value longer = document;
+  sim::tree::put(longer, "duration", to_text((scenario.duration - sim::Time{}) * 2));
+  limit_repeated_faults(longer, scenario);
+  const sim::Loaded loaded = sim::load_scenario(longer, *scenario.registry);
+  if (loaded.scenario && plans_same_faults(scenario, *loaded.scenario, wish.seed)) document = std::move(longer);
 }
 
 /// The group that gets the step. A client takes one step at a time, so that is one with all its steps behind it, or else a new one.
@@ -196,7 +215,7 @@ sim::Result<Rerun> rerun_with(Session& session, std::size_t of, std::uint32_t se
   sim::Value document = scenario.source;
   if (from.edits.empty()) retitle(document, from.wish());
   if (!action.faults.empty() && edit.at >= scenario.faults_stop) postpone_quiet_time(document, scenario);
-  if (needs_more_time(scenario, edit.at)) sim::tree::put(document, "duration", to_text((scenario.duration - sim::Time{}) * 2));
+  if (needs_more_time(from, edit.at)) double_duration(document, from.wish());
   // The place of a fault in the list names its random stream, so a new one comes last.
   for (const sim::Value& fault : action.faults) sim::tree::append(document, "faults", with_time(edit.at, fault));
   std::optional<std::size_t> group;

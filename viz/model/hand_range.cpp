@@ -12,11 +12,12 @@ double length_for_acting(const sim::Timeline& timeline, Scale scale) {
 
 Range range_for_acting(const Range& range, double position, double max_length, const Range& all) {
   const double share = (position - range.begin) / range.length();
-  const bool has_room = share >= 0.1 && share <= 0.86;
+  const bool has_room = share >= 0.05 && share <= 0.86;
   // Moving a range rounds its length.
   if (has_room && range.length() <= max_length * 1.001) return range;
   const double length = std::min(range.length(), max_length);
-  return moved({0, length}, position - length * 0.55, all);
+  const double begin = std::max(position - length * 0.55, -length * 0.1);  // nothing lies before 0
+  return moved({0, length}, begin, all);
 }
 
 }  // namespace viz

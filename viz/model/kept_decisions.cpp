@@ -79,4 +79,8 @@ sim::Decisions renumbered(sim::Decisions decisions, const Branch& before, const 
   return decisions;
 }
 
+bool plans_same_faults(const sim::Scenario& a, const sim::Scenario& b, std::uint64_t seed) {
+  return fault_identities(a, seed) == fault_identities(b, seed);
+}
+
 }  // namespace viz

@@ -183,7 +183,7 @@ void draw_process(Ui& ui, const PendingProcess& process) {
     ImGui::SameLine(0, ui.em(4));
     draw_fire(ui, *timer);
   }
-  ImGui::SameLine(ui.em(kRowMark + 96));
+  ImGui::SameLine(ui.em(kRowMark + 99));
   if (has_own_host(ui, process)) {
     const std::size_t group = ui.hand.groups[name];
     if (chip(ui, ("hand/group/" + name).c_str(), "group " + grouped(group + 1), true, ui.theme->hues[group % kHues]))

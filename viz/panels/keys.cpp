@@ -207,7 +207,8 @@ bool waits_for_action(const Ui& ui, const Stroke& stroke) {
 }  // namespace
 
 void take_strokes(Ui& ui) {
-  for (const Stroke& stroke : std::exchange(ui.strokes, {})) {
+  const std::vector<Stroke> strokes = std::exchange(ui.strokes, {});
+  for (const Stroke& stroke : strokes) {
     if (waits_for_action(ui, stroke)) {
       ui.strokes.push_back(stroke);
     } else {

@@ -10,7 +10,7 @@ void frame_first_picture(Ui& ui) {
   const sim::Timeline& timeline = ui.session->branch(0).timeline();
   ui.scale = Scale::time;
   ui.range = ui.whole();
-  if (ui.session->size() > 1) return;
+  if (ui.session->size() > 1 || opens_by_hand(*ui.session)) return;
   if (is_short(timeline)) {
     const Framing framing = frame_short_run(timeline);
     ui.scale = framing.scale;

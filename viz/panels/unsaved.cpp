@@ -20,7 +20,8 @@ std::vector<std::size_t> branches_at_stake(const Ui& ui) {
 }
 
 void carry_out_question(Ui& ui) {
-  const Question question = *std::exchange(ui.question, std::nullopt);
+  const Question question = *ui.question;
+  ui.question.reset();
   switch (question.kind) {
     case Question::Kind::quit: ui.quit = true; return;
     case Question::Kind::open_chosen: return open_chosen(ui);
