@@ -92,6 +92,17 @@ TEST_CASE("only empty lists of clients and faults make a cluster to play with, a
   CHECK(player.ui.table.is_open);
 }
 
+TEST_CASE("a shrunk run without clients and faults opens at its violation", "[viz][play]") {
+  const auto wish = viz::test_door().open("scenarios/mutants/gossip-always-listed.json", {"clients=[]", "faults=[]"}, 1);
+  REQUIRE(wish.ok());
+  REQUIRE(viz::is_to_play(wish->scenario->source));
+  viz::Pilot pilot(std::make_unique<viz::Session>(*wish));
+  pilot.finish();
+  REQUIRE(pilot.ui.timeline()->violation() != nullptr);
+  CHECK(pilot.ui.focus.event() == pilot.ui.timeline()->violation()->event);
+  CHECK_FALSE(viz::is_acting(pilot.ui));
+}
+
 TEST_CASE("a split vote takes four actions, by keys alone", "[viz][play]") {
   Player player("raft", GENERATE(1U, 2U, 3U));
   player.keys("^cvfvfvm\n");

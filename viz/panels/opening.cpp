@@ -28,8 +28,9 @@ void zoom_to_messages(Ui& ui) {
 bool opens_by_hand(const Session& session) {
   const Branch& run = session.branch(0);
   if (session.size() > 1 || !why_not_by_hand(run).empty()) return false;
-  // Shrinking may leave a failing run without clients and faults.
-  return is_to_play(run.wish().scenario->source) && run.wish().decisions.empty();
+  // Shrinking may leave a run without clients and faults, and that opens at its violation.
+  const bool fails = run.report()->violation() != nullptr;
+  return is_to_play(run.wish().scenario->source) && run.wish().decisions.empty() && !fails;
 }
 
 void begin_by_hand(Ui& ui) {
