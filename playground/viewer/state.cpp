@@ -2,6 +2,7 @@
 
 #include "playground/viewer/recipe.hpp"
 #include "tools/host/report/words.hpp"
+#include "viz/panels/unsaved.hpp"
 
 namespace playground {
 
@@ -29,6 +30,8 @@ sim::Value state_of(const viz::Ui& ui) {
   }
   Value::Map out{{"branches", std::move(branches)},
                  {"running", ui.running()},
+                 {"unsaved", viz::has_unsaved_work(ui)},
+                 {"caption", count(ui.slide ? *ui.slide + 1 : 0)},
                  {"active", count(ui.active)},
                  {"event", count(ui.focus.event())}};
   if (ui.curves.chosen) out.emplace_back("curves", Value::List(ui.curves.chosen->begin(), ui.curves.chosen->end()));

@@ -78,7 +78,7 @@ export class Bench {
   /** Shows the editor's run. Resolves when the viewer has ended: at once if the file has a mistake.
    * @param {string[]} [forks] @param {Record<string, string>} [view] */
   async view(forks = [], view = {}) {
-    this.closeViewer();
+    if (!this.closeViewer()) return {code: -1, output: '', files: []};
     this.editor.clearMistakes();
     const {seed, sets} = this.#arguments();
     const shown = {source: this.source, seed, sets};
@@ -99,13 +99,20 @@ export class Bench {
     showProgress({text: 'Starting'});
     this.#enable();
     const ended = await viewer.process.ended;
-    if (this.viewer === viewer) this.closeViewer();
+    if (this.viewer === viewer) this.#removeViewer();
     if (ended.code > 0) showOutput(forBrowser(ended.output));
     if (ended.code === 2) this.editor.showMistakes();
     return ended;
   }
 
+  /** False: the user keeps it, because of what was done by hand. */
   closeViewer() {
+    if (this.state?.unsaved && !confirm('Your actions by hand are not saved; S in the viewer saves them. Discard them?')) return false;
+    this.#removeViewer();
+    return true;
+  }
+
+  #removeViewer() {
     this.viewer?.process.stop();
     this.viewer = undefined;
     this.state = undefined;
@@ -184,6 +191,7 @@ export class Bench {
     const run = await this.#linkedRun();
     /** @type {Record<string, string>} */
     const view = this.state.event > 0 && run.forks.length === 0 ? {at: String(this.state.event)} : {};
+    if (this.state.caption > 0 && !view.at) view.caption = String(this.state.caption);
     if (this.state.curves) view.curves = this.state.curves.join(',') || 'none';
     const address = new URL(await fragmentOf({...run, view}), location.href).href;
     if (address.length > MAX_LINK_LENGTH) throw new Error('This run is too large for a link. Press S in the viewer to save it as a bundle.');

@@ -27,8 +27,8 @@ function leaveLab() {
 }
 
 async function followLink() {
+  if (!bench.closeViewer()) return undefined;
   leaveLab();
-  bench.closeViewer();
   const link = await linkOf(location.hash || '#scenario=raft/partition&seed=7');
   if (link.lab) {
     $('lab').value = link.lab;
@@ -114,6 +114,9 @@ addEventListener('drop', shown((/** @type {DragEvent} */ event) => {
   return openFile(event.dataTransfer.files[0]);
 }));
 addEventListener('hashchange', shown(followLink));
+addEventListener('beforeunload', event => {
+  if (bench.state?.unsaved) event.preventDefault();
+});
 shown(async () => {
   await listStock();
   await followLink();

@@ -4,8 +4,9 @@ import {Process} from './process.js';
 /** @typedef {{events: number, violated: string, decisive: number, verdict: string, digest: string, decisions: string,
  *            actions: number, edited: boolean}} Branch
  * A trace has no verdict, digest or decisions. `actions` counts those by hand. `edited`: they have changed its scenario.
- * @typedef {{branches: Branch[], running: boolean, active: number, event: number, curves?: string[]}} State
- * It has curves if the user chose them. */
+ * @typedef {{branches: Branch[], running: boolean, unsaved: boolean, caption: number, active: number, event: number,
+ *            curves?: string[]}} State
+ * It has curves if the user chose them. `caption` is 0 if none is shown. */
 
 // What a wheel's notch is in WheelEvent, by its deltaMode: pixels, lines or pages.
 const NOTCH = [100, 3, 1];

@@ -156,6 +156,34 @@ await test('what is done by hand goes into the editor and a link, and gives the 
   assert.equal(await editorText(page), THREE);
 });
 
+await test('captions are stepped through by one key, and a link has the one that is shown', '#scenario=raft/figure-8', async page => {
+  await page.setViewportSize({width: 1280, height: 720});
+  await stateOf(page);
+  await clickInViewer(page, 'captions');
+  for (const key of ['y', 'PageDown', 'PageDown', 'PageUp']) await page.keyboard.press(key, {delay: 200});
+  await stateOf(page, state => state.caption === 3);
+  await shoot(page, 'caption');
+  const other = await browser.open(await copiedLink(page));
+  assert.equal((await stateOf(other)).caption, 3);
+  await other.close();
+});
+
+await test('a split vote by keys is not lost without a question', '#scenario=raft/play', async page => {
+  await page.setViewportSize({width: 1280, height: 720});
+  await stateOf(page);
+  for (const key of ['ArrowUp', 'c', 'ArrowDown', 'f', 'ArrowDown', 'f', 'ArrowDown', 'm', 'Enter']) await page.press('canvas', key, {delay: 200});
+  await stateOf(page, state => state.branches[1]?.actions === 4);
+  for (let i = 0; i < 5; ++i) await page.press('canvas', 'ArrowRight', {delay: 200});
+  await shoot(page, 'play');
+  const questions = [];
+  page.on('dialog', dialog => (questions.push(dialog.message()) === 1 ? dialog.dismiss() : dialog.accept()));
+  await page.click('#run');
+  assert.match(questions[0], /not saved/);
+  assert.equal((await stateOf(page)).branches[1].actions, 4);
+  await page.click('#run');
+  await stateOf(page, state => state.branches.length === 1);
+});
+
 await test('the editor completes fields, protocols and their settings', jsonLink(THREE), async page => {
   await stateOf(page);
   const cases = [['{"$schema": "scenario.schema.json", ', '}', '"dur', 'duration', /, "duration".*}$/],

@@ -97,7 +97,9 @@ const Theme& paper_theme() {
 
 std::string draw_diagrams(Session& session, const Door& door, const ViewOptions& view, const DiagramOptions& options,
                           const std::function<void(const Picture&)>& take) {
-  Still still(&session, door, view);
+  ViewOptions without_hand = view;
+  without_hand.panel = "event";  // a cluster to play with would open by hand, and hide its run
+  Still still(&session, door, without_hand);
   if (!still.error().empty()) return still.error();
   Ui& ui = still.ui();
   ui.diagram_only = true;

@@ -19,6 +19,7 @@
 #include "viz/app/start.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
+#include "viz/panels/unsaved.hpp"
 
 namespace viz {
 
@@ -154,7 +155,7 @@ class Window {
   std::string stay(const ViewOptions& options) {
     bool begun = false;
     double last = glfwGetTime();
-    while (glfwWindowShouldClose(window_) == GLFW_FALSE && !ui_.quit) {
+    while (!ui_.quit) {
       await_frame();
       const double now = glfwGetTime();
       play_on(ui_, std::min(now - last, 0.1));
@@ -198,7 +199,10 @@ class Window {
     glfwSetCursorEnterCallback(window_, wakes);
     glfwSetScrollCallback(window_, wakes);
     glfwSetWindowFocusCallback(window_, wakes);
-    glfwSetWindowCloseCallback(window_, wakes);
+    glfwSetWindowCloseCallback(window_, [](GLFWwindow* window) {
+      ask_to_quit(self(window).ui_);
+      self(window).wake();
+    });
     glfwSetWindowRefreshCallback(window_, damages);
     glfwSetFramebufferSizeCallback(window_, damages);
     glfwSetWindowContentScaleCallback(window_, [](GLFWwindow* window, float, float) {

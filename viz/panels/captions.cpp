@@ -8,6 +8,7 @@
 #include "viz/panels/actions.hpp"
 #include "viz/panels/opening.hpp"
 #include "viz/panels/widgets.hpp"
+#include "viz/panels/acting.hpp"
 
 namespace viz {
 
@@ -69,12 +70,13 @@ void end_captions_if_left(Ui& ui) {
 
 std::optional<sim::Time> horizon_of(const Ui& ui) {
   if (ui.slide) return (*ui.views[0].slides)[*ui.slide].until;
-  return std::nullopt;
+  const std::optional<std::uint32_t> last = last_event_by_hand(ui);
+  return last ? std::optional(ui.timeline()->event(*last).at) : std::nullopt;
 }
 
 float draw_caption_offer(Ui& ui, ImVec2 from, float right) {
   const std::size_t count = slides(ui).size();
-  if (count == 0 || ui.active != 0 || ui.tab == Tab::hand) return from.y;
+  if (count == 0 || ui.active != 0) return from.y;
   ImGui::SetCursorScreenPos(ImVec2(from.x + ui.em(12), from.y));
   if (button(ui, "captions", "Tell the story (Y)", "Page Down and Page Up step too, and Esc ends it")) step_captions(ui, 1);
   const ImVec2 end = ImGui::GetItemRectMax();

@@ -15,7 +15,7 @@ void end_captions(Ui& ui);
 /// Ends them if the user has gone to another branch, beyond the caption's moment, or to a part of the window that a slide lacks.
 void end_captions_if_left(Ui& ui);
 
-/// The time after which the active branch is hidden. Empty: all of it is shown.
+/// The time after which the active branch is hidden: that of a caption, or of an action by hand. Empty: all of it is shown.
 std::optional<sim::Time> horizon_of(const Ui& ui);
 
 /// A line that offers the captions, if there are some. Returns the height at which it ends.

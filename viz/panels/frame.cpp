@@ -3,9 +3,12 @@
 
 #include <cmath>
 
+#include "viz/panels/acting.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/captions.hpp"
+#include "viz/panels/hand_view.hpp"
 #include "viz/panels/panels.hpp"
+#include "viz/panels/unsaved.hpp"
 #include "viz/panels/widgets.hpp"
 
 namespace viz {
@@ -20,6 +23,7 @@ constexpr float kCurveMenu = 84;
 constexpr float kSplitter = 6;
 constexpr float kLeastSide = 300;
 constexpr float kLeastPlot = 420;
+constexpr float kStageShare = 0.39F;  // of the height, for the picture above the lanes
 
 constexpr ImGuiWindowFlags kFixed = ImGuiWindowFlags_NoDecoration | ImGuiWindowFlags_NoMove | ImGuiWindowFlags_NoSavedSettings |
                                     ImGuiWindowFlags_NoBringToFrontOnFocus | ImGuiWindowFlags_NoNav;
@@ -96,6 +100,12 @@ void draw_side(Ui& ui, ImVec2 from, ImVec2 to) {
   draw_tab(ui);
 }
 
+/// A narrow window leaves less than Ui::side, but only while it is narrow.
+float width_of_side(const Ui& ui) {
+  const float room = ImGui::GetIO().DisplaySize.x / ui.fonts.scale - kLeastPlot;
+  return std::max(std::min(ui.side, room), kLeastSide);
+}
+
 void draw_splitter(Ui& ui, ImVec2 from, ImVec2 to) {
   const Pane pane("splitter", from, to, ui.theme->background, ImVec2(0, 0));
   ImGui::InvisibleButton("splitter", ImVec2(to.x - from.x, to.y - from.y));
@@ -105,7 +115,7 @@ void draw_splitter(Ui& ui, ImVec2 from, ImVec2 to) {
     const float x = (from.x + to.x) / 2;
     ImGui::GetWindowDrawList()->AddLine(ImVec2(x, from.y), ImVec2(x, to.y), ui.theme->accent, ui.em(2));
   }
-  if (ImGui::IsItemActive()) ui.side -= ImGui::GetIO().MouseDelta.x / ui.fonts.scale;
+  if (ImGui::IsItemActive()) ui.side = width_of_side(ui) - ImGui::GetIO().MouseDelta.x / ui.fonts.scale;
 }
 
 /// Takes the lower part of the rectangle, and returns the height at which it begins.
@@ -125,6 +135,38 @@ float draw_table_pane(Ui& ui, ImVec2 from, ImVec2 to) {
   return top;
 }
 
+void draw_whole_run(Ui& ui, ImVec2 from, ImVec2 to) {
+  const Pane pane("timeline", from, to, ui.theme->background, ImVec2(0, 0));
+  from.y = draw_caption_offer(ui, from, to.x);
+  const float legend = to.y - ui.em(kLegend);
+  const float map = legend - ui.em(kMinimap);
+  float bottom = map - ui.em(6);
+  if (ui.request == 0) {
+    bottom = draw_curves(ui, from, ImVec2(to.x, bottom));
+    bottom = draw_lifelines(ui, from, ImVec2(to.x, bottom));
+  }
+  draw_timeline(ui, from, ImVec2(to.x, bottom));
+  draw_minimap(ui, ImVec2(from.x, map), ImVec2(to.x, legend));
+  draw_legend(ui, ImVec2(from.x, legend), ImVec2(to.x - ui.em(kCurveMenu), to.y));
+  ImGui::SetCursorScreenPos(ImVec2(to.x - ui.em(kCurveMenu - 6), legend + ui.em(12)));
+  draw_curve_menu(ui);
+  ImGui::Dummy({});  // there may be no menu, and Dear ImGui 1.92 complains of a cursor that was set for nothing
+}
+
+/// Curves, lifelines and the minimap would tell what lies ahead. The cluster's picture gets their room.
+void draw_run_so_far(Ui& ui, ImVec2 from, ImVec2 to) {
+  const float lanes = from.y + std::round((to.y - from.y) * kStageShare);
+  {
+    const Pane pane("stage", from, ImVec2(to.x, lanes), ui.theme->panel, ImVec2(ui.em(12), ui.em(4)));
+    draw_hand_stage(ui);
+  }
+  const Pane pane("timeline", ImVec2(from.x, lanes), to, ui.theme->background, ImVec2(0, 0));
+  const float legend = to.y - ui.em(kLegend);
+  draw_timeline(ui, ImVec2(from.x, lanes), ImVec2(to.x, legend));
+  draw_legend(ui, ImVec2(from.x, legend), to);
+  ImGui::Dummy({});  // as in draw_whole_run()
+}
+
 void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
   if (ui.table.is_open && ui.request == 0) to.y = draw_table_pane(ui, from, to);
   if (ui.request != 0) {
@@ -133,26 +175,12 @@ void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
     draw_request(ui);
     to.y = top;
   }
-  const float most = (to.x - from.x) / ui.fonts.scale - kLeastPlot;
-  ui.side = std::max(std::min(ui.side, most), kLeastSide);
-  const float split = to.x - ui.em(ui.side);
-  {
-    const Pane pane("timeline", from, ImVec2(split - ui.em(kSplitter), to.y), ui.theme->background, ImVec2(0, 0));
-    const float right = split - ui.em(kSplitter);
-    const ImVec2 top(from.x, draw_caption_offer(ui, from, right));
-    const float legend = to.y - ui.em(kLegend);
-    const float map = legend - ui.em(kMinimap);
-    float bottom = map - ui.em(6);
-    if (ui.request == 0) {
-      bottom = draw_curves(ui, top, ImVec2(right, bottom));
-      bottom = draw_lifelines(ui, top, ImVec2(right, bottom));
-    }
-    draw_timeline(ui, top, ImVec2(right, bottom));
-    draw_minimap(ui, ImVec2(from.x, map), ImVec2(right, legend));
-    draw_legend(ui, ImVec2(from.x, legend), ImVec2(right - ui.em(kCurveMenu), to.y));
-    ImGui::SetCursorScreenPos(ImVec2(right - ui.em(kCurveMenu - 6), legend + ui.em(12)));
-    draw_curve_menu(ui);
-    ImGui::Dummy({});  // there may be no menu, and Dear ImGui 1.92 complains of a cursor that was set for nothing
+  const float split = to.x - ui.em(width_of_side(ui));
+  const ImVec2 corner(split - ui.em(kSplitter), to.y);
+  if (is_acting(ui)) {
+    draw_run_so_far(ui, from, corner);
+  } else {
+    draw_whole_run(ui, from, corner);
   }
   draw_splitter(ui, ImVec2(split - ui.em(kSplitter), from.y), ImVec2(split, to.y));
   draw_side(ui, ImVec2(split, from.y), to);
@@ -160,7 +188,7 @@ void draw_main(Ui& ui, ImVec2 from, ImVec2 to) {
 
 /// The diagram has the whole room. The panels come back when an event is selected.
 void draw_slide(Ui& ui, ImVec2 from, ImVec2 to) {
-  const float split = ui.focus.event() == 0 ? to.x : to.x - ui.em(ui.side);
+  const float split = ui.focus.event() == 0 ? to.x : to.x - ui.em(width_of_side(ui));
   {
     const Pane pane("timeline", from, ImVec2(split, to.y), ui.theme->background, ImVec2(0, 0));
     draw_diagram(ui, from, ImVec2(split, to.y));
@@ -173,6 +201,7 @@ void draw_slide(Ui& ui, ImVec2 from, ImVec2 to) {
 void draw(Ui& ui) {
   take_strokes(ui);
   if (!ui.wanted_actor.empty()) follow_actor(ui, std::exchange(ui.wanted_actor, {}));
+  follow_hand(ui);
   push_font(ui.fonts.text);
   const ImVec2 size = ImGui::GetIO().DisplaySize;
   if (ui.diagram_only) {
@@ -199,7 +228,11 @@ void draw(Ui& ui) {
     const Pane pane("status", ImVec2(0, bottom), size, ui.theme->background, ImVec2(0, 0));
     draw_status(ui);
   }
-  if (ui.help) draw_help(ui);
+  if (ui.question) {
+    draw_question(ui);
+  } else if (ui.help) {
+    draw_help(ui);
+  }
   ImGui::PopFont();
 }
 

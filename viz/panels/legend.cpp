@@ -8,6 +8,7 @@
 #include "viz/panels/panels.hpp"
 #include "viz/panels/pen.hpp"
 #include "viz/panels/widgets.hpp"
+#include "viz/panels/captions.hpp"
 
 namespace viz {
 
@@ -68,8 +69,8 @@ bool shown(const Ui& ui, const std::string& name) {
                      [&](std::uint16_t type) { return ui.timeline()->text(type) == name; });
 }
 
-/// What the legend explains. Beside the panels that is the whole run, so that it stays the same while one pans. A slide has only
-/// what it shows.
+/// What the legend explains. Beside the panels that is the whole run, so that it stays the same while one pans. A picture, and a run
+/// that hides what lies ahead, have only what they show.
 struct Signs {
   std::vector<std::string> types{};
   bool lost = true;
@@ -220,7 +221,7 @@ void draw_legend(Ui& ui, ImVec2 from, ImVec2 to) {
   if (ui.timeline() == nullptr) return;
   const float middle = (from.y + to.y) / 2;
   Row types(ui, ImVec2(from.x + ui.em(12), from.y + ui.em(2)), ImVec2(to.x, middle));
-  const Signs signs = ui.slide || ui.diagram_only ? signs_in_sight(ui) : signs_of_run(ui);
+  const Signs signs = horizon_of(ui) || ui.diagram_only ? signs_in_sight(ui) : signs_of_run(ui);
   draw_types(ui, types, signs.types);
   const char* log = "boxes: a log, by term";
   if (!ui.views[ui.active].scene.logs.empty() && types.fits(log, 0)) types.entry("legend/log", log, 0, false, [](Pen&, ImVec2) {});
