@@ -10,10 +10,12 @@
 #include "tools/lab/edition.hpp"
 #include "tools/lab/failure_screen.hpp"
 #include "tools/lab/here.hpp"
-#include "tools/lab/language.hpp"
 #include "tools/lab/program.hpp"
+#include "tools/lab/repository.hpp"
+#include "tools/lab/sources.hpp"
 #include "tools/lab/submission.hpp"
 #include "tools/lab/trial.hpp"
+#include "tools/lab/trouble.hpp"
 
 namespace sim::cli::lab {
 
@@ -21,26 +23,25 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Returns why the student's program cannot be built in that folder, or an empty text.
-std::string build_program(const Lab& lab, const fs::path& folder, const Home& home) {
+/// Returns why the student's program cannot be built from those sources, or an empty text.
+std::string build_program(const Lab& lab, const fs::path& sources, const Home& home) {
+  if (lab.kind != Kind::build) return {};
   const Waiting waiting("building your program");
-  const Limits limits{.seconds = 300};
-  return lab.language ? build_in_language(lab, folder, limits) : build(lab, folder, home, limits).text();
+  return build_solution(lab, sources, home, {.seconds = 300}).text();
 }
 
-/// Builds the student's program, if the lab has one. False: it cannot be built (reported).
-bool prepare(const Here& here) {
-  if (here.lab.kind != Kind::build) return true;
-  const std::string why = build_program(here.lab, here.folder, here.home);
-  if (why.empty()) return true;
-  print("Your program cannot be built yet:\n\n" + why);
-  return false;
+/// Whether a build or a run has ended with `failure` because of this machine (reported).
+bool is_trouble_of_machine(const Here& here, const std::string& failure) {
+  if (here.lab.kind != Kind::build) return false;
+  std::string why = lack_of_tool(here.lab);
+  if (why.empty()) why = lack_of_command(here.lab, here.folder, failure);
+  if (why.empty()) why = lack_of_resources(here.lab);
+  if (!why.empty()) complain("your program cannot be checked: " + why);
+  return !why.empty();
 }
 
 Work work_in(const fs::path& folder, const Lab& lab, const Registry& registry) {
-  std::error_code none;
-  const fs::path program = lab.kind == Kind::build ? program_in(folder) : fs::read_symlink("/proc/self/exe", none);
-  return {lab, folder, program.string(), registry};
+  return {lab, folder, judge_in(lab, folder).string(), registry};
 }
 
 Merit merit_of(const Work& work, const Standing& progress) {
@@ -57,9 +58,11 @@ Merit merit_in(const Lab& edition, const Here& here, const Registry& registry) {
   if (edition.kind != Kind::build) return merit_of(work_in(here.folder, edition, registry), here.progress);
   const TemporaryFolder copy;
   if (copy.path().empty()) return {};
-  if (!gather({.folder = here.folder, .lab = edition}, copy.path()).empty()) return {};
-  if (!build_program(edition, copy.path(), here.home).empty()) return {};
-  return merit_of(work_in(copy.path(), edition, registry), here.progress);
+  const Result<std::string> lacking = gather({.folder = here.folder, .lab = edition}, copy.path());
+  if (!lacking || !lacking->empty()) return {};
+  const Result<fs::path> sources = prepare_sources(edition, copy.path());
+  if (!sources || !build_program(edition, *sources, here.home).empty()) return {};
+  return merit_of(work_in(*sources, edition, registry), here.progress);
 }
 
 /// Makes `here.lab` the best of the editions that the folder fits, and records it. A tie is not recorded: a program that does not
@@ -139,8 +142,18 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
   }
   if (!restore_files(here->lab, here->folder, here->progress)) return Exit::usage;
   bool saved = here->save();
-  if (!prepare(*here)) return Exit::violated;
-  const Work work = work_in(here->folder, here->lab, registry);
+  if (const std::string why = add_gitignore(here->folder); !why.empty()) complain(".gitignore: cannot write it: " + why);
+  const Result<fs::path> sources = prepare_sources(here->lab, here->folder);
+  if (!sources) {
+    complain(sources.error().what);
+    return Exit::usage;
+  }
+  if (const std::string why = build_program(here->lab, *sources, here->home); !why.empty()) {
+    if (is_trouble_of_machine(*here, why)) return Exit::usage;
+    print("Your program cannot be built yet:\n\n" + why);
+    return Exit::violated;
+  }
+  const Work work = work_in(*sources, here->lab, registry);
   print(heading(here->lab));
   bool solved = true;
   std::set<std::string> assumed;
@@ -149,7 +162,8 @@ Exit lab_check(const Arguments& arguments, const Registry& registry) {
     const std::string keep = fmt::format("failures/{}.json", i + 1);
     std::error_code none;
     fs::remove(here->folder / keep, none);  // a run of an older program
-    const Verdict verdict = check_stage(work, stage, keep);
+    const Verdict verdict = check_stage(work, stage, (here->folder / keep).string());
+    if (verdict.aborted && is_trouble_of_machine(*here, verdict.failure.happened)) return Exit::usage;
     solved = verdict.solved;
     here->progress.solve(stage.name, solved);
     saved = saved && here->save();  // at once, because Ctrl-C may come in the next stage

@@ -3,6 +3,7 @@
 // Nothing that a student has written is trusted. It is built in a new folder, from the lab's own files and the files that the
 // student may change, under the rules of rules.hpp. It runs in a process of its own for each stage, with limits, and without the
 // key. A program in one of the lab's languages cannot be restricted like that, so it runs only with --allow-programs.
+// A failure that may be the machine's is tried again, and costs points only if the machine has no trouble (trouble.hpp).
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -10,6 +11,7 @@
 #include <cstdlib>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <set>
 #include <span>
 
@@ -22,12 +24,13 @@
 #include "tools/lab/commands.hpp"
 #include "tools/lab/edition.hpp"
 #include "tools/lab/key.hpp"
-#include "tools/lab/language.hpp"
 #include "tools/lab/marks.hpp"
 #include "tools/lab/program.hpp"
 #include "tools/lab/progress.hpp"
+#include "tools/lab/sources.hpp"
 #include "tools/lab/submission.hpp"
 #include "tools/lab/trial.hpp"
+#include "tools/lab/trouble.hpp"
 #include "tools/sweep/bounds.hpp"
 #include "tools/sweep/crew.hpp"
 #include "tools/sweep/spread.hpp"
@@ -69,12 +72,6 @@ std::string one_sentence(const Failure& failure) {
   return out;
 }
 
-/// The first line that says something: Go begins with the name of the package, behind a #.
-std::string first_message(std::string_view output) {
-  while (output.starts_with("# ") && output.find('\n') != std::string_view::npos) output.remove_prefix(output.find('\n') + 1);
-  return std::string(output.substr(0, output.find('\n')));
-}
-
 /// Go and other compilers keep a cache in the home folder, and an autograder or a container often has none that can be written.
 std::vector<std::string> variables_for_builds(const fs::path& spare_home) {
   const char* home = std::getenv("HOME");
@@ -93,12 +90,24 @@ std::string forget_acceptance(const fs::path& folder) {
 }
 
 Merit merit_of(const Marks& marks, const Standing& progress) {
-  Merit out{.fits_folder = marks.lab != nullptr && marks.lab->fits_folder};
+  Merit out{.fits_folder = marks.lab->fits_folder};
   for (const Mark& mark : marks.stages) {
     if (mark.solved) out.add_passed(*mark.stage, progress);
   }
   return out;
 }
+
+Marks not_graded(std::string why) {
+  Marks out;
+  out.trouble = std::move(why);
+  return out;
+}
+
+/// Marks that count only if the machine has no trouble.
+struct Attempt {
+  Marks marks;
+  std::string aborted;  ///< how the build or the stages have ended early; empty: none has
+};
 
 struct Grader {
   const GradeArguments& arguments;
@@ -108,16 +117,13 @@ struct Grader {
   Limits limits;
   std::vector<std::string> build_variables;
   const Registry& registry;
+  mutable std::mutex skeletons_mutex{};
+  mutable std::set<std::string> working_skeletons{};  // each is built at most once for a class
 
   Marks grade(const std::string& handed_in, const std::string& name) const {
     const double begun = wall_seconds();
     const auto editions = open_submission(handed_in, labs, {.lab = arguments.lab, .edition = arguments.edition});
-    Marks out;
-    if (editions) {
-      out = best_marks(*editions);
-    } else {
-      out.trouble = editions.error().what;
-    }
+    Marks out = editions ? best_marks(*editions) : not_graded(editions.error().what);
     out.name = name;
     out.seconds = wall_seconds() - begun;
     return out;
@@ -127,9 +133,11 @@ struct Grader {
   Marks best_marks(const std::vector<Submission>& editions) const {
     const Standing& progress = editions.front().progress;
     Marks best = marks_of(editions.front());
+    if (!best.lab) return best;
     const Merit of_first = merit_of(best, progress);
     for (const Submission& other : std::span(editions).subspan(1)) {
       Marks marks = marks_of(other);
+      if (!marks.lab) return marks;  // this edition may have been the best
       if (merit_of(marks, progress) <= merit_of(best, progress)) continue;
       best = std::move(marks);
       best.notes.push_back(fmt::format("its points in edition {} would be {}", editions.front().lab.edition, of_first.points));
@@ -138,53 +146,103 @@ struct Grader {
   }
 
   Marks marks_of(const Submission& submission) const {
-    Marks out;
-    out.trouble = why_not_graded(submission.lab);
-    if (!out.trouble.empty()) return out;
-    out.lab = std::make_shared<const Lab>(submission.lab);
-    out.notes = submission.notes;
-    const TemporaryFolder workshop;
-    out.trouble = prepare(submission, workshop.path());
-    bool story = true;            // one is enough: for the first stage that fails
-    std::set<std::string> noted;  // most assumptions are those of every stage
-    for (const FullStage& stage : out.lab->required()) {
-      out.stages.push_back(out.trouble.empty() ? mark(*out.lab, stage, workshop.path(), story)
-                                               : Mark{&stage, false, out.trouble, {}});
-      story = story && out.stages.back().solved;
-      for (const check::Caveat& it : out.stages.back().caveats.assumed) {
-        if (noted.insert(it.text()).second) out.notes.push_back(fmt::format("stage {}: {}", out.stages.size(), it.text()));
-      }
-    }
-    return out;
+    const Lab& lab = submission.lab;
+    if (std::string why = why_not_graded(lab); !why.empty()) return not_graded(std::move(why));
+    const Result<Attempt> attempt = try_stages(submission);
+    if (!attempt) return not_graded(attempt.error().what);
+    // The student's files are deleted by now, so they cannot be what fills the disk.
+    if (std::string why = trouble_behind(*attempt, submission); !why.empty()) return not_graded(std::move(why));
+    return attempt->marks;
+  }
+
+  /// Points are lost only on a machine that works. Empty: it does.
+  std::string trouble_behind(const Attempt& attempt, const Submission& submission) const {
+    const Lab& lab = submission.lab;
+    if (std::ranges::all_of(attempt.marks.stages, &Mark::solved)) return {};
+    if (std::string why = lack_of_resources(lab); !why.empty()) return why;
+    if (attempt.aborted.empty()) return {};
+    if (std::string why = lack_of_command(lab, submission.folder, attempt.aborted); !why.empty()) return why;
+    const std::string version = lab.folder.string() + " " + (lab.language ? lab.language->name : "");
+    const std::lock_guard lock(skeletons_mutex);
+    if (working_skeletons.contains(version)) return {};
+    std::string why = failure_of_skeleton(lab, home, limits_for_builds(), limits_for(lab));
+    if (why.empty()) working_skeletons.insert(version);
+    return why;
   }
 
   /// A reason that lies with the teacher, and must not look like a result of no points.
   std::string why_not_graded(const Lab& lab) const {
     if (std::any_of(lab.stages.begin(), lab.stages.end(), [](const FullStage& stage) { return stage.withheld; }))
       return fmt::format("this copy of the lab {} is a hand-out, without the answers: grade with the full labs", lab.name());
-    if (!lab.language) return {};
-    if (!arguments.allow_programs)
+    if (lab.language && !arguments.allow_programs)
       return "its solution is a program, which would run with all your rights: use --allow-programs, in a container";
-    const std::string tool = missing_tool(lab);
-    return tool.empty()
-               ? ""
-               : fmt::format("its language {} needs the command {}, which is not installed here", lab.language->name, tool);
+    return lack_of_tool(lab);
   }
 
-  /// Puts the files together, and builds them. Returns why nothing can be tested, or an empty text.
-  std::string prepare(const Submission& submission, const fs::path& folder) const {
-    if (folder.empty()) return "there is no room for temporary files";
-    if (std::string why = gather(submission, folder); !why.empty()) return why;
-    const Lab& lab = submission.lab;
-    if (lab.kind == Kind::hunt && arguments.strict) return forget_acceptance(folder);
-    if (lab.kind != Kind::build) return {};
-    Limits for_build = limits;
-    for_build.seconds = 300;
-    for_build.environment = true;  // compilers need it
-    for_build.variables = build_variables;
-    const Built built =
-        lab.language ? Built{.errors = build_in_language(lab, folder, for_build)} : build(lab, folder, home, for_build);
-    return built.errors.empty() ? built.broken_rule : "it cannot be built: " + first_message(built.errors);
+  /// Error: the grader's own files cannot be written.
+  Result<Attempt> try_stages(const Submission& submission) const {
+    const TemporaryFolder workshop;
+    if (workshop.path().empty()) return Error{"", "no temporary folder can be made: see TMPDIR"};
+    const Result<std::string> lacking = gather(submission, workshop.path());
+    if (!lacking) return lacking.error();
+    Attempt out;
+    out.marks.lab = std::make_shared<const Lab>(submission.lab);
+    out.marks.notes = submission.notes;
+    out.marks.trouble = *lacking;
+    const Lab& lab = *out.marks.lab;
+    if (lacking->empty()) {
+      if (lab.kind == Kind::hunt && arguments.strict) {
+        if (std::string why = forget_acceptance(workshop.path()); !why.empty()) return Error{"", std::move(why)};
+      }
+      const Result<fs::path> sources = prepare_sources(lab, workshop.path());
+      if (!sources) return sources.error();
+      build_in(*sources, out);
+      if (out.marks.trouble.empty()) mark_stages(*sources, out);
+    }
+    if (out.marks.trouble.empty()) return out;
+    for (const FullStage& stage : lab.required()) out.marks.stages.push_back({&stage, false, out.marks.trouble, {}});
+    return out;
+  }
+
+  void build_in(const fs::path& sources, Attempt& attempt) const {
+    const Lab& lab = *attempt.marks.lab;
+    Built built = build_solution(lab, sources, home, limits_for_builds());
+    if (!built.errors.empty()) built = build_solution(lab, sources, home, limits_for_builds());  // a compiler may have been killed
+    attempt.aborted = built.errors;
+    attempt.marks.trouble = built.errors.empty() ? built.broken_rule : "it cannot be built: " + first_message(built.errors);
+  }
+
+  void mark_stages(const fs::path& sources, Attempt& attempt) const {
+    Marks& marks = attempt.marks;
+    const Work work{*marks.lab, sources, judge_in(*marks.lab, sources).string(), registry};
+    bool story = true;            // one is enough: for the first stage that fails
+    std::set<std::string> noted;  // most assumptions are those of every stage
+    for (const FullStage& stage : marks.lab->required()) {
+      const Verdict verdict = verdict_of(work, stage, story);
+      if (verdict.aborted) attempt.aborted += verdict.failure.happened + "\n";
+      marks.stages.push_back(
+          {&stage, verdict.solved, verdict.solved ? "" : one_sentence(verdict.failure), verdict.failure.story, verdict.caveats});
+      story = story && verdict.solved;
+      for (const check::Caveat& it : verdict.caveats.assumed) {
+        if (noted.insert(it.text()).second) marks.notes.push_back(fmt::format("stage {}: {}", marks.stages.size(), it.text()));
+      }
+    }
+  }
+
+  /// A student's crash follows its seed, so one that does not happen again was the machine's.
+  Verdict verdict_of(const Work& work, const FullStage& stage, bool story) const {
+    Verdict first = try_stage(work, stage, key, story, "", limits_for(work.lab));
+    if (!first.aborted) return first;
+    Verdict second = try_stage(work, stage, key, false, "", limits_for(work.lab));
+    return second.aborted ? first : second;
+  }
+
+  Limits limits_for_builds() const {
+    Limits out = limits;
+    out.seconds = 300;
+    out.environment = true;  // compilers need it
+    out.variables = build_variables;
+    return out;
   }
 
   /// Without --time-limit, what passes `lab check` has time enough: a key doubles the seeds, and a program's nodes are processes.
@@ -195,14 +253,6 @@ struct Grader {
     if (!key.empty()) out.seconds *= 2;
     if (lab.language) out.seconds *= for_programs;
     return out;
-  }
-
-  Mark mark(const Lab& of, const FullStage& stage, const fs::path& folder, bool story) const {
-    std::error_code none;
-    const std::string program =
-        of.kind == Kind::build ? program_in(folder).string() : fs::read_symlink("/proc/self/exe", none).string();
-    const Verdict verdict = try_stage({of, folder, program, registry}, stage, key, story, "", limits_for(of));
-    return {&stage, verdict.solved, verdict.solved ? "" : one_sentence(verdict.failure), verdict.failure.story, verdict.caveats};
   }
 };
 

@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstdlib>
 #include <iostream>
 #include <iterator>
@@ -293,6 +294,13 @@ Loaded load_with_exact_bounds(Value document, const Registry& registry) {
   return document == scenario.source ? std::move(loaded) : load_scenario(document, registry);
 }
 
+/// A bridge (labs/bridges) throws ProgramFailure for a program that has failed. Its text is about that program, and not about C++.
+std::string crash_text(const CrashedRun& crashed) {
+  constexpr std::string_view of_program = "uncaught exception ProgramFailure: ";
+  if (crashed.text.starts_with(of_program)) return crashed.text.substr(of_program.size());
+  return fmt::format("it crashed: {}; {}", crashed.text, crashed.place);
+}
+
 class Judge {
  public:
   Judge(const Question& question, std::string token, const Registry& registry)
@@ -330,10 +338,7 @@ class Judge {
     return verdict_;
   }
   Failure crash_in(const Scenario& scenario, const CrashedRun& crashed) const {
-    Failure out{.seed = seed_,
-                .promise = kRunsToItsEnd,
-                .happened = fmt::format("it crashed: {}; {}", crashed.text, crashed.place),
-                .crashed = true};
+    Failure out{.seed = seed_, .promise = kRunsToItsEnd, .happened = crash_text(crashed), .crashed = true};
     tell_steps(out, crashed.steps, *question_);
     // A search has an order of its own, and the look for a short run changes the scenario.
     const bool plain = crashed.run.options().decisions.empty() && crashed.run.scenario().source == scenario.source &&
@@ -469,7 +474,11 @@ Verdict ask(const std::string& program, const std::string& folder, const Questio
     out = verdict_from(std::string_view(ended.out).substr(from, ended.out.find('\n', from) - from));
   }
   const bool complete = out.solved || !out.failure.promise.empty();
-  if (complete && ended.ok()) return out;
+  if (complete && ended.ok()) {
+    out.aborted = out.failure.claim.ends_with("keeps-running") || out.failure.claim.ends_with("can-be-simulated");
+    return out;
+  }
+  out.aborted = !ended.too_long && ended.signal != SIGXCPU;  // the time limits are the student's
   if (out.failure.crashed && ended.code == static_cast<int>(Exit::crashed)) return out;
   out.solved = false;
   out.failure.promise = kRunsToItsEnd;

@@ -60,7 +60,8 @@ struct Verdict {
   std::uint64_t states = 0;  ///< that searches have seen
   check::Caveats caveats{};  ///< what these could not follow, such as a clock
   std::vector<std::string>
-      unreached{};  ///< with Question::some_seeds: the required claims that are not reached, as "NAME\nPROMISE"
+      unreached{};       ///< with Question::some_seeds: the required claims that are not reached, as "NAME\nPROMISE"
+  bool aborted = false;  ///< the judge or a node's process has ended early or has not started, as on a machine in trouble
 };
 
 /// A stage is not solved.

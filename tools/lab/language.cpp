@@ -3,8 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
-#include <sstream>
+#include <vector>
 
 #include "sim/core/words.hpp"
 #include "tools/host/os/files.hpp"
@@ -12,8 +11,42 @@
 #include "tools/host/os/home.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/lab/program.hpp"
+#include "tools/lab/sources.hpp"
 
 namespace sim::cli::lab {
+
+namespace {
+
+/// Shell code that warns of a converted copy which is older than the student's file.
+std::string warning_of_old_copy(const Lab& lab, const std::filesystem::path& sources) {
+  const std::filesystem::path origin = origin_of_sources(sources);
+  if (origin == sources) return {};
+  std::string out;
+  for (const std::string& file : lab.edit) {
+    out += fmt::format("[ ! {} -nt \"$0\" ] || echo {} >&2\n", shell_quoted((origin / file).string()),
+                       shell_quoted(file + " has changed since this program was built. Build it first: simulate lab check"));
+  }
+  return out;
+}
+
+/// The files of a submission that `into` has no place for yet, by their paths from there.
+std::vector<std::filesystem::path> other_files(const std::filesystem::path& submission, const std::filesystem::path& into,
+                                               std::error_code& error) {
+  namespace fs = std::filesystem;
+  std::vector<fs::path> out;
+  for (fs::recursive_directory_iterator it(submission, error), end; !error && it != end; it.increment(error)) {
+    const fs::path inner = it->path().lexically_relative(submission);
+    std::error_code none;
+    if (inner == "build" || inner == "failures" || inner == ".git" || fs::is_regular_file(into / inner, none)) {
+      it.disable_recursion_pending();
+    } else if (fs::is_regular_file(it->symlink_status(none))) {
+      out.push_back(inner);
+    }
+  }
+  return out;
+}
+
+}  // namespace
 
 Result<Lab> in_language(Lab lab, const std::string& name) {
   const bool has_cpp = lab.kind == Kind::build && !lab.edit.empty();
@@ -33,21 +66,6 @@ Result<Lab> in_language(Lab lab, const std::string& name) {
   }
   if (names.empty()) return Error{"", fmt::format("the lab {} needs no program", lab.name())};
   return Error{"", fmt::format("the lab {} has no language \"{}\", {}", lab.name(), name, expected_one_of(name, names))};
-}
-
-std::string missing_tool(const Lab& lab) {
-  constexpr std::string_view shebang = "#!/usr/bin/env ";
-  const Language& language = *lab.language;
-  std::string tool = language.build.empty() ? "" : language.build.front();
-  if (const auto script = lab.content(language.program); tool.empty() && script && script->starts_with(shebang))
-    std::istringstream(script->substr(shebang.size())) >> tool;
-  if (tool.empty() || tool == "simulate" || tool.starts_with('-') || tool.find('/') != std::string::npos) return {};
-  const char* path = std::getenv("PATH");
-  std::istringstream folders(path == nullptr ? "/usr/bin:/bin" : path);
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    if (std::error_code none; std::filesystem::is_regular_file(std::filesystem::path(folder) / tool, none)) return {};
-  }
-  return tool;
 }
 
 Limits with_room_for_runtimes(Limits limits) {
@@ -76,33 +94,40 @@ std::string build_in_language(const Lab& lab, const std::filesystem::path& folde
     load = " --load " + shell_quoted(file.string());
   }
   const std::string script = fmt::format(
-      "#!/bin/sh\n# `simulate` for this lab. `simulate lab check` writes this file.\ncase $1 in\n"
+      "#!/bin/sh\n# `simulate` for this lab. `simulate lab check` writes this file.\n{3}case $1 in\n"
       "  list | describe | validate | schema) exec {0} \"$@\"{1} ;;\n  *) exec {0} \"$@\"{1} --allow {2} ;;\nesac\n",
-      shell_quoted(simulate), load, shell_quoted((folder / language.program).string()));
+      shell_quoted(simulate), load, shell_quoted((folder / language.program).string()), warning_of_old_copy(lab, folder));
   const std::string why = write_lab_file(program_in(folder), script);
   return why.empty() ? "" : "build/lab: " + why + "\n";
 }
 
-std::string copy_other_files(const std::filesystem::path& submission, const std::filesystem::path& into) {
-  namespace fs = std::filesystem;
+std::string excess_of_other_files(const std::filesystem::path& submission, const std::filesystem::path& into) {
   constexpr std::uintmax_t most = 64'000'000;
   std::uintmax_t bytes = 0;
   std::error_code error;
-  for (fs::recursive_directory_iterator it(submission, error), end; it != end && !error; it.increment(error)) {
-    const fs::path inner = it->path().lexically_relative(submission);
-    if (inner == "build" || inner == "failures" || inner == ".git") it.disable_recursion_pending();
-    if (!fs::is_regular_file(it->symlink_status(error)) || fs::exists(into / inner, error)) continue;
-    if ((bytes += it->file_size(error)) > most) return "its files have more than 64 MB";
-    if (std::string why = note_input(it->path().string()); !why.empty()) return why;
-    fs::create_directories((into / inner).parent_path(), error);
-    if (!fs::copy_file(it->path(), into / inner, error)) break;
+  for (const std::filesystem::path& file : other_files(submission, into, error)) {
+    const std::uintmax_t size = std::filesystem::file_size(submission / file, error);
+    if (!error) bytes += size;
+  }
+  return bytes > most ? "its files have more than 64 MB" : "";
+}
+
+std::string copy_other_files(const std::filesystem::path& submission, const std::filesystem::path& into) {
+  namespace fs = std::filesystem;
+  if (std::string why = excess_of_other_files(submission, into); !why.empty()) return why;
+  std::error_code error;
+  for (const fs::path& file : other_files(submission, into, error)) {
+    if (std::string why = note_input((submission / file).string()); !why.empty()) return why;
+    if (!error) fs::create_directories((into / file).parent_path(), error);
+    if (!error) fs::copy_file(submission / file, into / file, error);
   }
   return error ? "its files cannot be copied: " + error.message() : "";
 }
 
 std::string write_lab_file(const std::filesystem::path& file, const std::string& text) {
   using std::filesystem::perms;
-  std::string why = write_file(file.string(), text);
+  may_replace(file.string());
+  std::string why = write_bytes(file.string(), text);
   std::error_code none;
   if (why.empty() && text.starts_with("#!"))
     std::filesystem::permissions(file, perms::owner_exec | perms::group_exec | perms::others_exec,

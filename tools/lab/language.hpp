@@ -17,13 +17,15 @@ Result<Lab> in_language(Lab lab, const std::string& name);
 /// that program. Returns the reason why it cannot be built, or an empty text.
 std::string build_in_language(const Lab& lab, const std::filesystem::path& folder, const Limits& limits);
 
-/// The compiler or interpreter of the lab's language, if it is not in PATH. Empty: nothing is missing.
+/// The compiler or interpreter of the lab's language, if it is not installed. Empty: nothing is missing.
 std::string missing_tool(const Lab& lab);
 
 /// Runtimes reserve far more addresses than they use.
 Limits with_room_for_runtimes(Limits limits);
 
-/// Copies what a submission has besides the lab's files. Returns what is wrong with that, or an empty text.
+/// A sentence if what a submission has besides the files in `into` is too much to copy, or an empty text.
+std::string excess_of_other_files(const std::filesystem::path& submission, const std::filesystem::path& into);
+/// Copies those files. Returns the error, or an empty text.
 std::string copy_other_files(const std::filesystem::path& submission, const std::filesystem::path& into);
 
 /// Writes a file of a lab's folder. A script becomes executable. Returns the error, or an empty text.

@@ -42,7 +42,7 @@ Value marks_json(const Marks& marks) {
   }
   return Value::Map{{"submission", marks.name},
                     {"lab", marks.lab ? Value(marks.lab->name()) : Value()},
-                    {"points", count(marks.points())},
+                    {"points", marks.lab ? Value(count(marks.points())) : Value()},
                     {"of", count(marks.lab ? marks.lab->points() : 0)},
                     {"trouble", marks.trouble},
                     {"stages", std::move(stages)},
@@ -82,7 +82,7 @@ std::string table_text(const std::vector<Marks>& all) {
       if (!stages.empty()) stages += "  ";
       stages += mark.solved ? green("ok") : yellow("- ");
     }
-    const std::string points = marks.lab ? fmt::format("{} of {} points", marks.points(), marks.lab->points()) : "";
+    const std::string points = marks.lab ? fmt::format("{} of {} points", marks.points(), marks.lab->points()) : "not graded";
     table.rows.push_back({.cells = {bold(marks.name), stages, points}, .note = with_notes(first_reason(marks), marks)});
   }
   return table.text();
@@ -102,6 +102,8 @@ std::string junit_text(const std::vector<Marks>& all) {
 
 // Without "output_format", Gradescope takes a compiler's <...> for HTML.
 std::string gradescope_text(const Marks& marks) {
+  // An empty list of tests would add up to a score.
+  if (!marks.lab) return Value(Value::Map{{"output", marks.trouble}, {"output_format", "text"}}).to_json() + "\n";
   Value::List tests;
   for (const Mark& mark : marks.stages) {
     tests.emplace_back(Value::Map{{"name", mark.stage->title},

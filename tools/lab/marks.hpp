@@ -24,7 +24,7 @@ struct Mark {
 /// The results of one submission.
 struct Marks {
   std::string name;
-  std::shared_ptr<const Lab> lab;  ///< the marks point at its stages
+  std::shared_ptr<const Lab> lab;  ///< the marks point at its stages. nullptr: it was not graded, and has no score
   std::string trouble;             ///< nothing could be tried because of this; empty: there was no such trouble
   std::vector<std::string> notes;  ///< what the grader has assumed about the submission
   std::vector<Mark> stages;

@@ -62,14 +62,14 @@ std::string replaced_name(const Symbols& symbols) {
 
 }  // namespace
 
-std::string broken_object_rule(const std::filesystem::path& folder) {
+Result<std::string> broken_object_rule(const std::filesystem::path& folder) {
   const Result<Symbols> symbols = read_symbols((folder / "build/CMakeFiles/lab.dir/lab.cpp.o").string());
-  if (!symbols) return "its object file cannot be checked: " + symbols.error().what;
+  if (!symbols) return Error{"", "its object file cannot be checked: " + symbols.error().what};
   if (const std::string name = foreign_function(*symbols); !name.empty())
     return "it uses something that a node may not use: " + name;
   if (const std::string name = replaced_name(*symbols); !name.empty())
     return "your " + name + " would replace that of the system's library. Give it another name";
-  return {};
+  return std::string();
 }
 
 }  // namespace sim::cli::lab

@@ -12,8 +12,12 @@
 #include "tools/host/os/home.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/lab/edition.hpp"
+#include "tools/lab/language.hpp"
+#include "tools/lab/plain_text.hpp"
 #include "tools/lab/rules.hpp"
+#include "tools/lab/sources.hpp"
 #include "tools/lab/static_watch.hpp"
+#include "tools/lab/student_file.hpp"
 
 namespace sim::cli::lab {
 
@@ -45,9 +49,7 @@ std::string first_errors(const std::string& output, const fs::path& folder) {
   for (std::string line; taken < most && std::getline(lines, line);) {
     const auto has = [&](std::string_view words) { return line.find(words) != std::string::npos; };
     if (taken == 0 && !has("error") && !has("Error") && !has("ld: ")) continue;
-    for (std::size_t at = 0; (at = line.find(folder.string() + "/")) != std::string::npos;)
-      line.erase(at, folder.string().size() + 1);
-    out += line + "\n";
+    out += with_short_paths(line, folder) + "\n";
     ++taken;
   }
   if (const std::string_view sentence = explanation(output); !sentence.empty()) out += "\n" + wrapped(sentence, 80, 0) + "\n";
@@ -98,7 +100,9 @@ std::string configure(const fs::path& folder, const Home& home, const Limits& li
 std::string compile(const fs::path& folder, const Limits& limits) {
   const Ended ended = run_child({"cmake", "--build", "build"}, folder.string(), "", limits);
   if (ended.too_long) return "the compiler " + ended.words() + "\n";
-  return ended.ok() ? "" : first_errors(ended.out + ended.errors, folder);
+  if (ended.ok()) return {};
+  const std::string errors = first_errors(ended.out + ended.errors, folder);
+  return errors.empty() ? "the compiler " + ended.words() + "\n" : errors;
 }
 
 /// Makes room for the lab's version of a file, and loses nothing that a student has written. Returns the error, or an empty text.
@@ -139,8 +143,10 @@ Built build(const Lab& lab, const fs::path& folder, const Home& home, const Limi
   if (std::string why = configure(folder, home, limits); !why.empty()) return {.errors = std::move(why)};
   // The compiler comes first: the rules would misread code that has mistakes.
   if (std::string why = compile(folder, limits); !why.empty()) return {.errors = std::move(why)};
-  if (std::string why = broken_source_rule(lab, folder, home, limits); !why.empty()) return {.broken_rule = std::move(why)};
-  return {.broken_rule = broken_object_rule(folder)};
+  Result<std::string> broken = broken_source_rule(lab, folder, home, limits);
+  if (broken && broken->empty()) broken = broken_object_rule(folder);
+  if (!broken) return {.errors = broken.error().what + "\n"};
+  return {.broken_rule = *std::move(broken)};
 }
 
 std::string build(const fs::path& folder, const Home& home, const Limits& limits) {
@@ -150,6 +156,23 @@ std::string build(const fs::path& folder, const Home& home, const Limits& limits
     return why.empty() ? compile(folder, limits) : why;
   }
   return build(*lab, folder, home, limits).text();
+}
+
+Built build_solution(const Lab& lab, const fs::path& folder, const Home& home, const Limits& limits) {
+  if (lab.kind != Kind::build) return {};
+  if (!lab.language) return build(lab, folder, home, limits);
+  return {.errors = with_short_paths(build_in_language(lab, folder, limits), folder)};
+}
+
+fs::path judge_in(const Lab& lab, const fs::path& folder) {
+  std::error_code none;
+  return lab.kind == Kind::build ? program_in(folder) : fs::read_symlink("/proc/self/exe", none);
+}
+
+std::string first_message(std::string_view output) {
+  // Go begins with the name of the package, behind a #.
+  while (output.starts_with("# ") && output.find('\n') != std::string_view::npos) output.remove_prefix(output.find('\n') + 1);
+  return std::string(output.substr(0, output.find('\n')));
 }
 
 void warn_if_old() {
@@ -172,8 +195,8 @@ bool restore_files(const Lab& lab, const fs::path& folder, Standing& progress) {
     if (lab.edits(file)) continue;
     const auto original = lab.content(file);
     if (!original) continue;
-    const auto present = read_file((folder / file).string());
-    if (!present || *present != *original) {
+    const auto present = read_plain_text(folder / file);  // Git may have changed its line ends
+    if (!present || *present != plain_text(*original)) {
       std::string why = set_aside(folder, file, present, progress);
       if (why.empty()) why = write_bytes((folder / file).string(), *original);
       if (!why.empty()) {

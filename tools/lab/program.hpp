@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 
 #include "tools/host/os/child.hpp"
 #include "tools/lab/lab.hpp"
@@ -27,6 +28,14 @@ Built build(const Lab& lab, const std::filesystem::path& folder, const Home& hom
 /// The same for the lab that the folder's progress.json names; without one, there are no rules. Returns the reason why the program
 /// may not run, or an empty text.
 std::string build(const std::filesystem::path& folder, const Home& home, const Limits& limits);
+
+/// Builds a solution in any language. A lab without a program needs nothing.
+Built build_solution(const Lab& lab, const std::filesystem::path& folder, const Home& home, const Limits& limits);
+/// The program that judges the solution: that of the folder, or this one for a lab without a program.
+std::filesystem::path judge_in(const Lab& lab, const std::filesystem::path& folder);
+
+/// The first line of a compiler's output that says something.
+std::string first_message(std::string_view output);
 
 /// If this program is a student's, and a file has changed since it was built, says so on stderr.
 void warn_if_old();

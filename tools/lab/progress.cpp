@@ -15,6 +15,7 @@
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/words.hpp"
+#include "tools/lab/student_file.hpp"
 
 namespace sim::cli::lab {
 
@@ -83,7 +84,7 @@ Result<Standing> read_progress(const std::filesystem::path& folder) {
   const auto damaged = [](const Error& why) {
     return Error{"", fmt::format("{} is damaged: {}{}{}", kProgressFile, why.where, why.where.empty() ? "" : ": ", why.what)};
   };
-  const auto text = read_file((folder / kProgressFile).string());
+  const auto text = read_plain_text(folder / kProgressFile);
   if (!text) return Error{"", fmt::format("{}: cannot read it: {}", kProgressFile, text.error().what)};
   const auto document = parse_json(*text);
   if (!document) return damaged(document.error());

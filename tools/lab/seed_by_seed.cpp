@@ -71,6 +71,7 @@ const Share* add_up(const std::vector<Share>& shares, Verdict& sum) {
     sum.caveats.add(verdict.caveats);
     if (!verdict.solved) {
       sum.failure = verdict.failure;
+      sum.aborted = verdict.aborted;
       return &share;
     }
     const bool begins_case = i == 0 || shares[i - 1].whole != share.whole;

@@ -213,8 +213,8 @@ std::string look_at_files(const Lab& lab, const fs::path& folder) {
 
 }  // namespace
 
-std::string broken_source_rule(const Lab& lab, const fs::path& folder, const Home& home, const Limits& limits) {
-  const auto unchecked = [](const std::string& why) { return "its source cannot be checked: " + why; };
+Result<std::string> broken_source_rule(const Lab& lab, const fs::path& folder, const Home& home, const Limits& limits) {
+  const auto unchecked = [](const std::string& why) { return Error{"", "its source cannot be checked: " + why}; };
   const auto command = preprocessor_command(folder);
   if (!command) return unchecked(command.error().what);
   Limits in_english = limits;  // for the list of folders
@@ -234,7 +234,7 @@ std::string broken_source_rule(const Lab& lab, const fs::path& folder, const Hom
   const auto replaced = stand_ins(program, skeleton, lab, home, header_folders(ended.errors));
   if (!replaced) return replaced.error().what;
   if (std::string why = forbidden_token(program); !why.empty()) return why;
-  if (lab.edits(std::string(kMainFile))) return {};  // the claims are the student's too
+  if (lab.edits(std::string(kMainFile))) return std::string();  // the claims are the student's too
   if (std::string why = look_at_files(lab, folder); !why.empty()) return why;
   const auto untouched = preprocessed_with(*replaced, lab, *command, in_english);
   if (!untouched) return unchecked(untouched.error().what);

@@ -11,6 +11,7 @@
 #include "tools/lab/edition.hpp"
 #include "tools/lab/here.hpp"
 #include "tools/lab/language.hpp"
+#include "tools/lab/repository.hpp"
 
 namespace sim::cli::lab {
 
@@ -120,7 +121,7 @@ bool is_inside(const fs::path& inner, const fs::path& outer) {
 std::string refusal_of(const fs::path& folder, const Lab& lab, const std::optional<EarlierWork>& earlier,
                        const Arguments& arguments) {
   if (earlier && is_inside(folder, earlier->folder)) return "this folder lies within that of the part before: name one beside it";
-  if (std::error_code none; !fs::exists(folder, none) || fs::is_empty(folder, none)) return {};
+  if (std::error_code none; !fs::exists(folder, none) || is_empty_repository(folder)) return {};
   if (!has_progress(folder)) return "this folder is not empty: name another one";
   return fmt::format("this folder is not empty. Go on there, or name another folder: simulate lab start {} FOLDER{}", lab.name(),
                      labs_option(arguments));
@@ -184,11 +185,13 @@ Exit lab_start(const Arguments& arguments) {
   }
   fs::path folder = arguments.folder;
   if (folder.empty()) folder = earlier && has_progress(".") ? fs::path("..") / lab->name() : fs::path(lab->name());
-  if (const std::string why = refusal_of(folder, *lab, earlier, arguments); !why.empty()) {
-    complain(fmt::format("{}: {}", folder.string(), why));
+  if (const std::string refusal = refusal_of(folder, *lab, earlier, arguments); !refusal.empty()) {
+    complain(fmt::format("{}: {}", folder.string(), refusal));
     return Exit::usage;
   }
-  if (const std::string why = write_lab(*lab, earlier, folder); !why.empty()) {
+  std::string why = write_lab(*lab, earlier, folder);
+  if (why.empty()) why = add_gitignore(folder);
+  if (!why.empty()) {
     complain(fmt::format("{}: cannot write it: {}", folder.string(), why));
     return Exit::usage;
   }

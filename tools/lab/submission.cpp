@@ -224,7 +224,7 @@ Result<std::vector<Submission>> open_submission(const fs::path& handed_in, const
   return out;
 }
 
-std::string gather(const Submission& submission, const fs::path& into) {
+Result<std::string> gather(const Submission& submission, const fs::path& into) {
   const Lab& lab = submission.lab;
   std::vector<std::string> files = lab.files();
   if (lab.kind == Kind::hunt) files.emplace_back("progress.json");
@@ -236,9 +236,12 @@ std::string gather(const Submission& submission, const fs::path& into) {
     if (own && fs::file_size(from, error) > kMaxFileBytes) return file + " is longer than 1 MB";
     const auto text = own ? read_file(from.string()) : lab.content(file);
     const std::string why = text ? write_lab_file(into / file, *text) : text.error().what;
-    if (!why.empty()) return fmt::format("{}: {}", file, why);
+    if (!why.empty()) return Error{"", fmt::format("{} cannot be copied: {}", file, why)};
   }
-  return lab.language && lab.language->whole_folder ? copy_other_files(submission.folder, into) : "";
+  if (!lab.language || !lab.language->whole_folder) return std::string();
+  if (std::string why = excess_of_other_files(submission.folder, into); !why.empty()) return why;
+  if (std::string why = copy_other_files(submission.folder, into); !why.empty()) return Error{"", std::move(why)};
+  return std::string();
 }
 
 }  // namespace sim::cli::lab

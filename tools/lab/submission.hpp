@@ -30,7 +30,8 @@ struct Assignment {
 Result<std::vector<Submission>> open_submission(const std::filesystem::path& handed_in, const std::vector<Lab>& labs,
                                                 const Assignment& assignment);
 
-/// Puts the lab's files and the student's into a folder. Returns what is wrong with the student's ones, or an empty text.
-std::string gather(const Submission& submission, const std::filesystem::path& into);
+/// Puts the lab's files and the student's into a folder. Returns what is wrong with the student's ones, or an empty text. Error:
+/// a file cannot be read or written, which is not the student's mistake.
+Result<std::string> gather(const Submission& submission, const std::filesystem::path& into);
 
 }  // namespace sim::cli::lab

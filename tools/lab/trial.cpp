@@ -6,12 +6,13 @@
 #include <functional>
 
 #include "sim/core/random.hpp"
-#include "tools/host/os/files.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/lab/changes.hpp"
 #include "tools/lab/hunt.hpp"
 #include "tools/lab/language.hpp"
 #include "tools/lab/seed_by_seed.hpp"
+#include "tools/lab/sources.hpp"
+#include "tools/lab/student_file.hpp"
 
 namespace sim::cli::lab {
 
@@ -51,8 +52,7 @@ Verdict judged(const Work& work, const FullStage& stage, const std::string& key,
   const std::vector<std::string>& may_change = changeable_paths(work.lab, stage);
   for (const Trial& trial : stage.trials) {
     const auto original = document_of(work.lab.content(trial.scenario));
-    const auto present =
-        work.lab.edits(trial.scenario) ? document_of(read_file((work.folder / trial.scenario).string())) : original;
+    const auto present = work.lab.edits(trial.scenario) ? document_of(read_plain_text(work.folder / trial.scenario)) : original;
     if (!original || !present) {
       const Error& error = original ? present.error() : original.error();
       return wrong(trial.scenario, trial.scenario + " is a scenario", error.where + (error.where.empty() ? "" : ": ") + error.what);
@@ -66,6 +66,7 @@ Verdict judged(const Work& work, const FullStage& stage, const std::string& key,
     question.cases.push_back({trial.scenario, *present, seeds_of(work.lab, stage, trial, key), trial.fails, trial.about});
   }
   Verdict out = judge(question);
+  out.failure.happened = with_short_paths(out.failure.happened, work.folder);
   if (!out.solved || stage.accepts.empty()) return out;
   const std::string other = other_value(question.cases.front().document, may_change.front(), stage.accepts);
   if (other.empty()) return out;

@@ -3,10 +3,12 @@
 
 namespace sim::cli::lab {
 
-std::string broken_source_rule(const Lab&, const std::filesystem::path& folder, const Home&, const Limits&) {
+Result<std::string> broken_source_rule(const Lab&, const std::filesystem::path& folder, const Home&, const Limits&) {
   return broken_object_rule(folder);
 }
 
-std::string broken_object_rule(const std::filesystem::path&) { return "this lab needs a compiler, which a browser does not have"; }
+Result<std::string> broken_object_rule(const std::filesystem::path&) {
+  return Error{"", "this lab needs a compiler, which a browser does not have"};
+}
 
 }  // namespace sim::cli::lab

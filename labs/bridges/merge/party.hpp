@@ -3,18 +3,25 @@
 
 #include <cstdint>
 #include <cstdlib>
+#include <filesystem>
 #include <map>
 #include <set>
+#include <stdexcept>
 #include <string>
+#include <vector>
 
 #include "sim/scenario/json.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/programs.hpp"
-#include "tools/host/os/terminal.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
 #include "tools/programs/maelstrom/program.hpp"
 
 namespace ms = sim::maelstrom;
+
+// A merge has no Ctx, and so no claim to violate. The judge knows this name (tools/lab/judge.cpp).
+struct ProgramFailure : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
 
 // The state is JSON. It goes to the program with each call, and comes back changed.
 class Shared {
@@ -36,13 +43,28 @@ class Shared {
     if (name_.empty()) begin("a phone", 0);  // a merge comes without a Ctx, so the phone has no name before its first change
     return call(type, ",\"other\":" + other.state_);
   }
-  // Without a Ctx there is no claim to violate.
   [[noreturn]] void fail(const std::string& predicate) const {
-    sim::cli::complain(name_ + " " + predicate + (log_.empty() ? "" : ". Its last line on stderr: " + log_));
-    std::exit(EXIT_FAILURE);
+    throw ProgramFailure(name_ + " " + predicate + (log_.empty() ? "" : "\nIts last lines on stderr:" + log_));
   }
 
  private:
+  // Go and Java name the error and its place first, and Python last. All must fit into the report of a crash.
+  static std::string quotation_of(const std::vector<std::string>& lines) {
+    constexpr std::size_t kAtEachEnd = 6;
+    constexpr std::size_t kWidth = 140;
+    std::string out;
+    for (std::size_t i = 0; i < lines.size(); ++i) {
+      if (i >= kAtEachEnd && i + kAtEachEnd < lines.size()) continue;
+      out += "\n  " + ms::clipped(without_folder(lines[i]), kWidth);
+    }
+    return out;
+  }
+  static std::string without_folder(std::string line) {
+    std::error_code none;
+    const std::string folder = std::filesystem::current_path(none).string() + "/";
+    if (const std::size_t at = line.find(folder); !none && at != std::string::npos) line.erase(at, folder.size());
+    return line;
+  }
   void begin(const std::string& name, std::uint64_t seed) {
     name_ = name;
     journal_ = ms::Journal({.program = sim::cli::first_allowed_program(), .own_files = true}, seed, name);
@@ -60,7 +82,7 @@ class Shared {
     now_ += 1'000'000;
     for (const std::int64_t due = now_ + 10'000'000'000; now_ < due;) {
       const sim::guest::Step step = journal_.step({now_, now_}, std::exchange(input, {}));
-      if (!step.log.empty()) log_ = ms::clipped(step.log.back());
+      if (!step.log.empty()) log_ = quotation_of(step.log);
       if (step.has_diverged()) std::exit(static_cast<int>(sim::cli::Exit::nondeterministic));  // its context has said why
       if (!step.end.empty()) fail(step.end);
       for (const std::string& line : step.out) {
