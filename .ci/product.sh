@@ -151,6 +151,12 @@ variables_of_compose() {
     sh "$checkout/tests/cli/variables_compose.sh"
 }
 
+classroom_workflow() {
+  install_conda_packages
+  FAULTLINE_ACTIONLINT=$conda_prefix/bin/actionlint FAULTLINE_SOURCE_DIR=$checkout SIMULATE=$checkout/build/release/bin/simulate \
+    sh "$checkout/tests/labs/classroom.sh"
+}
+
 other_test_suites() {
   needs go python3
   rm -rf "$logs/suites"

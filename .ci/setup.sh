@@ -15,7 +15,7 @@ packages_of_full_tier=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user-stati
                        python3-etcd debootstrap debian-archive-keyring
                        golang-github-rabbitmq-amqp091-go-dev libpostgresql-jdbc-java python3-celery python3-pika)
 # Programs that Debian lacks. Nodes see what is below /opt.
-conda_packages=(mongodb temporalio-cli pymongo valkey-server docker-compose)
+conda_packages=(mongodb temporalio-cli pymongo valkey-server docker-compose actionlint)
 conda_prefix=/opt/faultline-servers
 
 installed() { # PACKAGE

@@ -178,16 +178,18 @@ if(TARGET simulate)
     faultline_script_test(lab.${lab} ${CMAKE_CURRENT_SOURCE_DIR}/labs/lab.sh ${lab})
     set_tests_properties(lab.${lab} PROPERTIES LABELS labs TIMEOUT 900 PROCESSORS 2)
   endforeach()
-  foreach(case IN ITEMS "ask-twice;python;4" "ask-twice;go;4" "merge;python;2" "merge;go;2" "merge;any;2" "rumours;python;4" "rumours;go;4")
+  foreach(case IN ITEMS "ask-twice;python;4" "ask-twice;go;4" "merge;python;2" "merge;go;2" "merge;any;2" "rumours;python;4" "rumours;go;4"
+                        "ask-twice;any;4" "rumours;any;4")
     list(SUBLIST case 0 2 name)
     list(JOIN name "." name)
     faultline_script_test(lab.${name} ${CMAKE_CURRENT_SOURCE_DIR}/labs/language.sh ${case})
     set_tests_properties(lab.${name} PROPERTIES LABELS labs TIMEOUT 900)
   endforeach()
+  faultline_script_test(labs.classroom ${CMAKE_CURRENT_SOURCE_DIR}/labs/classroom.sh)
   faultline_script_test(labs.guesses ${CMAKE_CURRENT_SOURCE_DIR}/labs/guesses.sh)
   faultline_script_test(labs.keys ${CMAKE_CURRENT_SOURCE_DIR}/labs/keys.sh)
   set_tests_properties(cli.lab cli.lab_crashes cli.lab_hand_out cli.lab_hunts cli.lab_rules cli.lab_screen cli.lab_statics labs.guesses
-                       PROPERTIES LABELS labs TIMEOUT 900)
+                       labs.classroom PROPERTIES LABELS labs TIMEOUT 900)
 endif()
 
 # The pages: a test for the commands of each, and one for what they must not leave out.

@@ -15,7 +15,7 @@ using namespace sim::literals;
 //   ctx.jitter(100_ms, 300_ms)        a random time between these two
 //   ctx.majority()                    the smallest number of friends that is more than half
 //   ctx.save(value)                   writes a struct to the disk. All messages of this function wait until it is there
-//   ctx.saved<Type>()                 reads it again, in start()
+//   ctx.saved<Type>()                 reads it again, in start(). At the first start, nothing is saved yet, and it gives Type{}
 // SIM_DESCRIBE lists all fields of its struct. Inbox lists all messages and timers that have a function on(...).
 
 // The number of a round. You need it from stage 2 on. `<` compares first the round, and then the owner. So two friends never have

@@ -2,6 +2,8 @@
 # lab.sh LAB [KEY]: the solution of a lab gets all points, the files as they are given out get none, and each wrong solution fails at
 # the stage that teaches its mistake.
 #
+# The solution is graded as a fresh clone whose files were saved badly (saving.sh).
+#
 # tests/labs/LAB has the files of the solution. `wrong/3-forgets.diff` changes them into a wrong solution that must fail at stage 3 and
 # solve the stages before it. The text before its first line `@@` says what is wrong. After each `@@` stands one change: lines that
 # begin with a space stay, with - go, with + come. `@@ FILE` changes another file than the first one that students edit.
@@ -14,6 +16,8 @@ root=${FAULTLINE_SOURCE_DIR:-$(cd "$here/../.." && pwd)}
 simulate=${SIMULATE:-$root/build/release/bin/simulate}
 # shellcheck source=tests/labs/screen.sh
 . "$here/screen.sh"
+# shellcheck source=tests/labs/saving.sh
+. "$here/saving.sh"
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 cd "$scratch"
@@ -36,12 +40,17 @@ for run in "$root/labs/$lab"/*-run.json; do
   done
 done
 
-# The first failure fits a screen. With a ccache, `grade` below need not compile this program again.
-if command -v ccache >/dev/null || ! grep -q '"kind": "build"' "$root/labs/$lab/lab.json"; then
+# With a ccache, `grade` below need not compile a program again.
+checks_are_cheap() { command -v ccache >/dev/null || ! grep -q '"kind": "build"' "$root/labs/$lab/lab.json"; }
+
+# The first failure fits a screen.
+if checks_are_cheap; then
   cp -R given-out checked
+  commit_all checked
   (cd checked && "$simulate" lab check --labs "$root/labs") >screen || [ $? -eq 1 ]
   sed -i 's/ --labs .*//' screen # a student needs no such option
   fits_screen screen
+  is_clean checked
 fi
 
 first=$(sed -n 's/.*"edit": \["\([^"]*\)".*/\1/p' "$root/labs/$lab/lab.json" | head -n 1)
@@ -59,6 +68,13 @@ for diff in "$here/$lab/wrong"/*.diff; do
   wrong=$((wrong + 1))
 done
 [ "$wrong" -ge 5 ] || { echo "$lab has $wrong wrong solutions, and needs five" && exit 1; }
+
+mv solution written
+hand_in_badly written solution
+if checks_are_cheap; then
+  (cd solution && "$simulate" lab check 1 --labs "$root/labs") >screen || { cat screen && exit 1; }
+  is_clean solution
+fi
 
 "$simulate" lab grade --labs "$root/labs" --lab "$lab" --key "$key" --allow-programs --json marks.json given-out solution [1-9]-* >table || {
   cat table

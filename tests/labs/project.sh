@@ -13,12 +13,15 @@ set -eu
 . "$FAULTLINE_SOURCE_DIR/tests/labs/screen.sh"
 # shellcheck source=tests/labs/change.sh
 . "$FAULTLINE_SOURCE_DIR/tests/labs/change.sh"
+# shellcheck source=tests/labs/saving.sh
+. "$FAULTLINE_SOURCE_DIR/tests/labs/saving.sh"
 part=$1 language=$2
 solutions=$FAULTLINE_SOURCE_DIR/tests/labs/project
 case $language in
   go* | ticker | rpc) needs go ;;
   *) needs python3 ;;
 esac
+needs git iconv
 needs_ptrace
 
 lab_of() { # PART
@@ -38,9 +41,17 @@ fails_and_shows_it() {
   says out confirmed
 }
 
+# Goes into a fresh clone of this folder, whose files were saved badly.
+enter_clone() {
+  hand_in_badly "$PWD" "$scratch/clone"
+  cd "$scratch/clone"
+}
+
 is_solved() {
+  enter_clone
   exits 0 "$SIMULATE" lab check
   says out 'This lab is solved'
+  is_clean .
 }
 
 right_solution() {
@@ -62,6 +73,9 @@ right_solution() {
   [ "$stage" -eq 1 ] || fail "the program of the part before solves stage 1"
   sh "$solutions/solution.sh" "$language" "$part" .
   is_solved
+  [ "$part" -eq 1 ] || return 0
+  exits 0 "$SIMULATE" lab grade . --allow-programs --gradescope "$scratch/results.json"
+  says out ' \([0-9]*\) of \1 points'
 }
 
 wrong_solutions() {
@@ -86,6 +100,7 @@ skeleton_in_cpp() {
   cd project-election
   fails_and_shows_it
   change "$solutions/election-in-c++.diff" .
+  enter_clone
   exits 0 "$SIMULATE" lab check 1
 }
 
@@ -98,6 +113,7 @@ skeleton_for_any() {
   sh "$solutions/solution.sh" python 1 .
   cp "$FAULTLINE_SOURCE_DIR/labs/project-election/python/runtime.py" .
   printf '#!/bin/sh\ncd "${0%%/*}" && exec python3 -c "import node, runtime; runtime.run(node.Node)"\n' >node
+  enter_clone
   exits 0 "$SIMULATE" lab check 1
 }
 

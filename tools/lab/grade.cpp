@@ -256,6 +256,34 @@ struct Grader {
   }
 };
 
+std::vector<Marks> grade_all(const GradeArguments& arguments, const Home& home, const std::vector<Lab>& labs,
+                             const std::string& key, const Limits& limits, const Registry& registry) {
+  const std::vector<std::string> names = names_of(arguments.submissions);
+  std::vector<Marks> all(names.size());
+  const unsigned jobs = std::min(arguments.jobs == 0 ? default_jobs() : arguments.jobs, static_cast<unsigned>(all.size()));
+  if (const std::string why = lack_of_threads(jobs + 1); !why.empty()) {
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      all[i] = not_graded(why);
+      all[i].name = names[i];
+    }
+    return all;
+  }
+  const TemporaryFolder spare_home;
+  const Grader grader{.arguments = arguments,
+                      .home = home,
+                      .labs = labs,
+                      .key = key,
+                      .limits = limits,
+                      .build_variables = variables_for_builds(spare_home.path()),
+                      .registry = registry};
+  const auto run = [&](const Ticket& ticket) {
+    all[ticket.number] = grader.grade(arguments.submissions[ticket.number], names[ticket.number]);
+    return FinishedRun{};
+  };
+  spread_runs({.count = all.size(), .threads = jobs, .run = run, .unit = "submissions"});
+  return all;
+}
+
 bool write(const std::string& path, const std::string& text) {
   const std::string why = path.empty() ? "" : write_file(path, text);
   if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
@@ -284,22 +312,7 @@ Exit lab_grade(const GradeArguments& arguments, const Registry& registry) {
       !all_writable({arguments.json, arguments.junit, arguments.gradescope}))
     return Exit::usage;
   const Limits limits{.seconds = *seconds, .memory = arguments.memory_mib << 20U, .environment = false};
-  const TemporaryFolder spare_home;
-  const Grader grader{.arguments = arguments,
-                      .home = *home,
-                      .labs = *labs,
-                      .key = *key,
-                      .limits = limits,
-                      .build_variables = variables_for_builds(spare_home.path()),
-                      .registry = registry};
-  std::vector<Marks> all(arguments.submissions.size());
-  const std::vector<std::string> names = names_of(arguments.submissions);
-  const auto run = [&](const Ticket& ticket) {
-    all[ticket.number] = grader.grade(arguments.submissions[ticket.number], names[ticket.number]);
-    return FinishedRun{};
-  };
-  spread_runs(
-      {.count = all.size(), .threads = arguments.jobs == 0 ? default_jobs() : arguments.jobs, .run = run, .unit = "submissions"});
+  const std::vector<Marks> all = grade_all(arguments, *home, *labs, *key, limits, registry);
   print(table_text(all));
   const bool written = write(arguments.json, json_text(all)) && write(arguments.junit, junit_text(all)) &&
                        (arguments.gradescope.empty() || write(arguments.gradescope, gradescope_text(all.front())));

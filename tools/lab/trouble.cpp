@@ -1,12 +1,15 @@
 #include "tools/lab/trouble.hpp"
 
 #include <fmt/format.h>
+#include <pthread.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <mutex>
 #include <string_view>
+#include <system_error>
 #include <vector>
 
 #include "tools/host/os/files.hpp"
@@ -83,6 +86,25 @@ std::string lack_of_resources(const Lab& lab) {
     if (std::string why = lack_of_space(home, megabytes); !why.empty()) return why;
   }
   return lack_of_processes(lab.language ? 128 : 8);  // each node of a program is a process, and may have threads
+}
+
+std::string lack_of_threads(unsigned count) {
+  std::mutex gate;  // keeps each thread alive until all are started
+  const auto pass = [](void* mutex) -> void* {
+    const std::lock_guard passing(*static_cast<std::mutex*>(mutex));
+    return nullptr;
+  };
+  std::unique_lock closed(gate);
+  std::vector<pthread_t> threads;
+  int error = 0;
+  while (error == 0 && threads.size() < count) {
+    pthread_t thread{};
+    error = pthread_create(&thread, nullptr, pass, &gate);
+    if (error == 0) threads.push_back(thread);
+  }
+  closed.unlock();
+  for (const pthread_t thread : threads) pthread_join(thread, nullptr);
+  return error == 0 ? "" : "a thread cannot be started: " + std::generic_category().message(error);
 }
 
 std::string failure_of_skeleton(const Lab& lab, const Home& home, const Limits& for_build, const Limits& for_run) {

@@ -22,6 +22,9 @@ std::string lack_of_command(const Lab& lab, const std::filesystem::path& folder,
 /// There is too little disk space for the lab, or too few processes can be started. It takes milliseconds.
 std::string lack_of_resources(const Lab& lab);
 
+/// So many more threads cannot be started. Ask before they are needed: the libraries end the program if one fails to start.
+std::string lack_of_threads(unsigned count);
+
 /// The lab's own skeleton, which is known to work, cannot be built or started with these limits. It takes as long as a build.
 std::string failure_of_skeleton(const Lab& lab, const Home& home, const Limits& for_build, const Limits& for_run);
 
