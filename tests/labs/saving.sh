@@ -16,11 +16,15 @@ save_as() {
   rm "$2.saved"
 }
 
-# save_badly FOLDER: saves each file as Windows PowerShell does, with a comment above a #! line, and without its run bit.
+# save_badly FOLDER: saves each file as Windows PowerShell does, and without its run bit. The student's own scripts get a comment
+# above their #! line.
 save_badly() {
+  files_of_lab=$(cat "$1/progress.json")
   for saved_file in "$1"/*; do
     [ -f "$saved_file" ] || continue
-    for saved_way in comment crlf utf-16le; do save_as "$saved_way" "$saved_file"; done
+    case $files_of_lab in *"\"${saved_file##*/} "*) ;; *) save_as comment "$saved_file" ;; esac
+    save_as crlf "$saved_file"
+    save_as utf-16le "$saved_file"
     chmod -x "$saved_file"
   done
 }
