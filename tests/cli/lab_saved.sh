@@ -61,6 +61,11 @@ sed -i '0,/def __init__.*/s//&\n        self.seen = set()/' set/party.py
 exits 1 check_in set
 says out 'File "party.py", line [0-9].*TypeError: Object of type set is not JSON serializable'
 
+# A scenario may have what `simulate run` accepts.
+exits 0 "$SIMULATE" lab start what-can-go-wrong typed
+sed '1s,^,// Anna Schmidt\n,; $s/}$/,}/' "$FAULTLINE_SOURCE_DIR/tests/labs/what-can-go-wrong/1-loss.json" >typed/1-loss.json
+(cd typed && exits 0 "$SIMULATE" lab check 1)
+
 # A clone with the line ends of Git for Windows has changed none of the lab's files.
 commit_all right
 plain_git clone -q -c core.autocrlf=true right windows

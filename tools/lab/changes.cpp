@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "sim/scenario/json.hpp"
+#include "sim/scenario/lenient_json.hpp"
 
 namespace sim::cli::lab {
 
@@ -38,7 +38,7 @@ void find_changes(const Value& before, const Value& after, const std::string& pa
 
 Result<Value> document_of(const Result<std::string>& text) {
   if (!text) return text.error();
-  return parse_json(hide_mutants(*text));
+  return parse_lenient_json(hide_mutants(*text));
 }
 
 const std::vector<std::string>& changeable_paths(const Lab& lab, const Stage& stage) {
