@@ -54,6 +54,22 @@ is_solved() {
   is_clean .
 }
 
+# In a badly saved copy of this folder, an exception at the start shows its message and its line.
+shows_exception() (
+  cp -R . "$scratch/written"
+  case $language in
+    go) file=node.go code='func init() { panic("no luck") }' ;;
+    *) file=node.py code='raise ValueError("no luck")' ;;
+  esac
+  echo "$code" >>"$scratch/written/$file"
+  line=$(wc -l <"$scratch/written/$file")
+  hand_in_badly "$scratch/written" "$scratch/raises"
+  cd "$scratch/raises"
+  exits 1 "$SIMULATE" lab check
+  says out '\(ValueError\|panic\): no luck'
+  says out " \\(File \"$file\", line \\|$file:\\)${line}[, ]"
+)
+
 right_solution() {
   if [ "$part" -eq 1 ]; then
     exits 0 "$SIMULATE" lab start project-election --language "$language"
@@ -71,6 +87,7 @@ right_solution() {
   cd "$(lab_of "$part")"
   fails_and_shows_it
   [ "$stage" -eq 1 ] || fail "the program of the part before solves stage 1"
+  [ "$part" -ne 1 ] || shows_exception
   sh "$solutions/solution.sh" "$language" "$part" .
   is_solved
   [ "$part" -eq 1 ] || return 0
