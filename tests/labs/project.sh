@@ -13,12 +13,15 @@ set -eu
 . "$FAULTLINE_SOURCE_DIR/tests/labs/screen.sh"
 # shellcheck source=tests/labs/change.sh
 . "$FAULTLINE_SOURCE_DIR/tests/labs/change.sh"
+# shellcheck source=tests/labs/saving.sh
+. "$FAULTLINE_SOURCE_DIR/tests/labs/saving.sh"
 part=$1 language=$2
 solutions=$FAULTLINE_SOURCE_DIR/tests/labs/project
 case $language in
   go* | ticker | rpc) needs go ;;
   *) needs python3 ;;
 esac
+needs git iconv
 needs_ptrace
 
 lab_of() { # PART
@@ -38,10 +41,34 @@ fails_and_shows_it() {
   says out confirmed
 }
 
+# Goes into a fresh clone of this folder, whose files were saved badly.
+enter_clone() {
+  hand_in_badly "$PWD" "$scratch/clone"
+  cd "$scratch/clone"
+}
+
 is_solved() {
+  enter_clone
   exits 0 "$SIMULATE" lab check
   says out 'This lab is solved'
+  is_clean .
 }
+
+# In a badly saved copy of this folder, an exception at the start shows its message and its line.
+shows_exception() (
+  cp -R . "$scratch/written"
+  case $language in
+    go) file=node.go code='func init() { panic("no luck") }' ;;
+    *) file=node.py code='raise ValueError("no luck")' ;;
+  esac
+  echo "$code" >>"$scratch/written/$file"
+  line=$(wc -l <"$scratch/written/$file")
+  hand_in_badly "$scratch/written" "$scratch/raises"
+  cd "$scratch/raises"
+  exits 1 "$SIMULATE" lab check
+  says out '\(ValueError\|panic\): no luck'
+  says out " \\(File \"$file\", line \\|$file:\\)${line}[, ]"
+)
 
 right_solution() {
   if [ "$part" -eq 1 ]; then
@@ -60,8 +87,12 @@ right_solution() {
   cd "$(lab_of "$part")"
   fails_and_shows_it
   [ "$stage" -eq 1 ] || fail "the program of the part before solves stage 1"
+  [ "$part" -ne 1 ] || shows_exception
   sh "$solutions/solution.sh" "$language" "$part" .
   is_solved
+  [ "$part" -eq 1 ] || return 0
+  exits 0 "$SIMULATE" lab grade . --allow-programs --gradescope "$scratch/results.json"
+  says out ' \([0-9]*\) of \1 points'
 }
 
 wrong_solutions() {
@@ -86,6 +117,7 @@ skeleton_in_cpp() {
   cd project-election
   fails_and_shows_it
   change "$solutions/election-in-c++.diff" .
+  enter_clone
   exits 0 "$SIMULATE" lab check 1
 }
 
@@ -98,6 +130,7 @@ skeleton_for_any() {
   sh "$solutions/solution.sh" python 1 .
   cp "$FAULTLINE_SOURCE_DIR/labs/project-election/python/runtime.py" .
   printf '#!/bin/sh\ncd "${0%%/*}" && exec python3 -c "import node, runtime; runtime.run(node.Node)"\n' >node
+  enter_clone
   exits 0 "$SIMULATE" lab check 1
 }
 
