@@ -28,12 +28,9 @@ sim::Value state_of(const viz::Ui& ui) {
                    {"edited", branch.live() && branch.wish().scenario != ui.session->branch(0).wish().scenario},
                    {"decisions", branch.live() ? to_value(branch.wish().decisions, *branch.wish().scenario).to_json() : ""}});
   }
-  Value::Map out{{"branches", std::move(branches)},
-                 {"running", ui.running()},
-                 {"unsaved", viz::has_unsaved_work(ui)},
-                 {"caption", count(ui.slide ? *ui.slide + 1 : 0)},
-                 {"active", count(ui.active)},
-                 {"event", count(ui.focus.event())}};
+  Value::Map out{{"branches", std::move(branches)},      {"running", ui.running()},
+                 {"unsaved", viz::has_unsaved_work(ui)}, {"caption", count(ui.slide ? *ui.slide + 1 : 0)},
+                 {"active", count(ui.active)},           {"event", count(ui.focus.event())}};
   if (ui.curves.chosen) out.emplace_back("curves", Value::List(ui.curves.chosen->begin(), ui.curves.chosen->end()));
   return out;
 }

@@ -74,9 +74,11 @@ async function listStock() {
   const {files, labs} = await catalog();
   /** @type {Map<string, HTMLOptGroupElement>} */
   const groups = new Map();
-  for (const path of files.filter(file => file.startsWith('scenarios/'))) {
+  const isToPlay = (/** @type {string} */ path) => path.endsWith('/play.json');
+  const scenarios = files.filter(file => file.startsWith('scenarios/'));
+  for (const path of [...scenarios.filter(isToPlay), ...scenarios.filter(file => !isToPlay(file))]) {
     const name = path.slice('scenarios/'.length, -'.json'.length);
-    const label = name.split('/')[0];
+    const label = isToPlay(path) ? 'to play with' : name.split('/')[0];
     if (!groups.has(label)) groups.set(label, Object.assign(document.createElement('optgroup'), {label}));
     groups.get(label).append(new Option(name, path));
   }

@@ -131,7 +131,7 @@ TEST_CASE("a caption's cue comes when a fault with that cue begins", "[viz]") {
                                       R"({"node": "any", "sends": "Vote", "fields": {"granted": true}, "skip": 1})",
                                       R"({"node": {"role": "leader"}, "sends": "AppendEntries", "to": "n3", "skip": 2})",
                                       R"({"node": "any", "gets": "Vote", "skip": 1})",
-R"({"node": "n1", "starts": true})"};
+                                      R"({"node": "n1", "starts": true})"};
   std::size_t reached = 0;
   for (const std::string& cue : cues) {
     for (std::uint64_t seed = 1; seed <= 5; ++seed) {

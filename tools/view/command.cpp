@@ -4,6 +4,7 @@
 #include "tools/host/os/terminal.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -158,7 +159,7 @@ Result<std::string> save_scenario(const std::string& name, const std::string& te
   std::error_code error;
   for (int n = 2; fs::exists(fs::symlink_status(path, error)); ++n) path = file_in("", name, fmt::format("-{}.json", n));
   if (std::string why = write_document(path, text); !why.empty()) return Error{"", std::move(why)};
-  const std::string command = run_command({.program = "simulate", .path = path, .seed = seed, .sets = {}}, "view");
+  const std::string command = run_command({.program = program_invocation_name, .path = path, .seed = seed, .sets = {}}, "view");
   print(command + "\n");  // it cannot be copied from the window
   return "Saved. To repeat the run: " + command;
 }

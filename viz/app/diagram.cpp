@@ -53,7 +53,8 @@ ImVec2 show_part(Ui& ui, const DiagramOptions::Part& part) {
   const double events = timeline.last_until(part.until) - timeline.last_until(part.from);
   const double flights = length / static_cast<double>(std::max<std::int64_t>(timeline.usual_flight.ns, 1));
   // A short run gets room for the fields on its arrows.
-  const double wanted = is_short(timeline) ? events * kPixelsPerEvent : std::min(flights * kPixelsPerFlight, events * kPixelsPerEvent);
+  const double wanted =
+      is_short(timeline) ? events * kPixelsPerEvent : std::min(flights * kPixelsPerFlight, events * kPixelsPerEvent);
   const double width = std::clamp(wanted, kMinWidth, kMaxWidth);
   const double margin = length / width * 8;  // so that the marks at its ends are whole
   ui.scale = Scale::time;

@@ -42,7 +42,7 @@ sim::Time time_of_action(Branch& branch, std::uint32_t event) {
 void retitle(sim::Value& document, const Wish& original) {
   std::string name = original.scenario->name;
   if (name.ends_with(kByHandSuffix)) name.resize(name.size() - kByHandSuffix.size());
-  for (const char* key : {"name", "description", "expect", "requires"}) sim::tree::erase(document, key);
+  for (const char* key : {"name", "description", "expect", "requires", "captions"}) sim::tree::erase(document, key);
   sim::Value::Map& members = sim::tree::map_at(document);
   members.emplace(members.begin(), "description", "Directed by hand. The times fit seed " + std::to_string(original.seed) + ".");
   members.emplace(members.begin(), "name", name.append(kByHandSuffix));

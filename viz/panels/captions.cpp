@@ -5,10 +5,10 @@
 
 #include "sim/scenario/narration.hpp"
 #include "viz/model/framing.hpp"
+#include "viz/panels/acting.hpp"
 #include "viz/panels/actions.hpp"
 #include "viz/panels/opening.hpp"
 #include "viz/panels/widgets.hpp"
-#include "viz/panels/acting.hpp"
 
 namespace viz {
 

@@ -273,8 +273,8 @@ const std::vector<KeyGroup>& key_groups() {
                                                 {{"wheel", "zoom at the pointer"},
                                                  {"drag", "pan"},
                                                  {"right drag", "measure this range, and zoom to it"},
-{"ctrl + drag", "only measure"},
-{"right click", "copy a value or a row"},
+                                                 {"ctrl + drag", "only measure"},
+                                                 {"right click", "copy a value or a row"},
                                                  {"shift + drag", "the focus follows the pointer"},
                                                  {"double click", "the whole run"},
                                                  {"ctrl + wheel", "scroll the lanes"}}}};

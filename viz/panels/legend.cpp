@@ -4,11 +4,11 @@
 #include <string>
 
 #include "sim/trace/palette.hpp"
+#include "viz/panels/captions.hpp"
 #include "viz/panels/following.hpp"
 #include "viz/panels/panels.hpp"
 #include "viz/panels/pen.hpp"
 #include "viz/panels/widgets.hpp"
-#include "viz/panels/captions.hpp"
 
 namespace viz {
 
@@ -69,8 +69,8 @@ bool shown(const Ui& ui, const std::string& name) {
                      [&](std::uint16_t type) { return ui.timeline()->text(type) == name; });
 }
 
-/// What the legend explains. Beside the panels that is the whole run, so that it stays the same while one pans. A picture, and a run
-/// that hides what lies ahead, have only what they show.
+/// What the legend explains. Beside the panels that is the whole run, so that it stays the same while one pans. A picture, and a
+/// run that hides what lies ahead, have only what they show.
 struct Signs {
   std::vector<std::string> types{};
   bool lost = true;
