@@ -1,4 +1,4 @@
-#include "viz/model/slides.hpp"
+#include "viz/model/detail/slides.hpp"
 
 #include <algorithm>
 

@@ -3,6 +3,7 @@
 #include <array>
 #include <cmath>
 
+#include "viz/panels/pen.hpp"
 #include "viz/panels/plot.hpp"
 
 namespace viz {

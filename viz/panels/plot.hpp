@@ -4,10 +4,11 @@
 #include <map>
 #include <string>
 
-#include "viz/panels/pen.hpp"
 #include "viz/panels/ui.hpp"
 
 namespace viz {
+
+class Pen;
 
 /// All inputs for drawing a scene except the scene.
 struct PlotInput {

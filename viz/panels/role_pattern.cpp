@@ -2,6 +2,7 @@
 #include <array>
 
 #include "sim/trace/palette.hpp"
+#include "viz/panels/pen.hpp"
 #include "viz/panels/plot.hpp"
 
 namespace viz {
