@@ -202,14 +202,14 @@ TEST_CASE("svg: lanes, arrows, losses, shades, ribbons, bars and claims, each wi
                       "Reply from n1 to c1, sent 0.024000s, arrived 0.026000s",
                       "Reply from n1 to c1, sent 0.024000s, arrived 0.027000s: a duplicate that the link made"});
   CHECK(lost == 2);
-  // A message that the partition stopped ends on its way. A message to a node that was down ends at that node.
+  // A message that the partition stopped ends short of its receiver. A message to a node that was down ends at that node.
   std::vector<double> lanes;
   for (const Element* lane : svg.all("line", "lane")) lanes.push_back(number(*lane, "y1"));
   const Element& cut = *svg.with("data-m", "2");
   CHECK(number(cut, "y1") == lanes[0]);
-  CHECK(number(cut, "y2") > lanes[0]);
+  CHECK(number(cut, "y2") > (lanes[1] + lanes[2]) / 2);
   CHECK(number(cut, "y2") < lanes[2]);
-  CHECK(number(cut, "x2") > number(cut, "x1"));
+  CHECK(number(cut, "x2") == number(cut, "x1"));
   CHECK(number(*svg.with("data-m", "3"), "y2") == lanes[1]);
   CHECK(has_class(*svg.with("data-m", "5"), "again"));
   CHECK(!has_class(*svg.with("data-m", "4"), "again"));

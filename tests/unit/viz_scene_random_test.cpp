@@ -27,26 +27,17 @@ double event_position(const View& view, std::uint32_t number) {
   return view.input.axis.scale == Scale::time ? static_cast<double>(view.timeline.event(number).at.ns) : number;
 }
 
-/// The beginning and end of a message on the scale. A lost one is drawn 40% of the way, which takes 40% of `latency`.
-std::pair<double, double> message_positions(const View& view, const Timeline::Message& message, double latency) {
-  const bool lost_at_once = message.fate == sim::MessageFate::loss || message.fate == sim::MessageFate::cut;
-  if (view.input.axis.scale == Scale::events) return {message.cause, message.event != 0 ? message.event : message.cause + 0.5};
-  const auto sent = static_cast<double>(message.sent.ns);
-  const auto ended = static_cast<double>(message.ended.ns);
-  return {sent, lost_at_once ? std::max(ended, sent + latency * 0.4) : ended};
+/// The beginning and end of a message on the scale. One that is lost on its way ends at the last event until then.
+std::pair<double, double> message_positions(const View& view, const Timeline::Message& message) {
+  if (view.input.axis.scale == Scale::time) return {static_cast<double>(message.sent.ns), static_cast<double>(message.ended.ns)};
+  if (message.event != 0) return {message.cause, message.event};
+  if (message.ended == message.sent) return {message.cause, message.cause};
+  const auto is_before_loss = [&](const Timeline::Event& event) { return event.at <= message.ended; };
+  return {message.cause,
+          static_cast<double>(std::count_if(view.timeline.events.begin(), view.timeline.events.end(), is_before_loss))};
 }
 
-/// The median latency of messages. The scene takes it from all messages of a short run.
-double latency_of(const Timeline& timeline) {
-  std::vector<std::int64_t> took;
-  for (const auto& message : timeline.messages) {
-    if (message.event != 0 && message.from != message.to) took.push_back((message.ended - message.sent).ns);
-  }
-  std::sort(took.begin(), took.end());
-  return took.empty() ? 0 : static_cast<double>(took[took.size() / 2]);
-}
-
-Truth truth_of(const View& view, double latency) {
+Truth truth_of(const View& view) {
   Truth out;
   const viz::Range& range = view.input.axis.range;
   const auto inside = [&](double at) { return at >= range.begin && at <= range.end; };
@@ -57,7 +48,7 @@ Truth truth_of(const View& view, double latency) {
   for (std::uint32_t m = 0; m < view.timeline.messages.size(); ++m) {
     const auto& message = view.timeline.messages[m];
     if (!view.filter.shows(view.timeline, message)) continue;
-    const auto [begin, end] = message_positions(view, message, latency);
+    const auto [begin, end] = message_positions(view, message);
     if (begin <= range.end && end >= range.begin) {
       out.messages.insert(m);
       if (message.from == message.to) ++out.own;
@@ -157,14 +148,12 @@ TEST_CASE("a scene has everything that is in sight once, and nothing else", "[vi
   for (std::uint64_t seed = 1; seed <= 8; ++seed) {
     const auto nodes = static_cast<std::uint32_t>(1 + seed);
     View view(random_timeline(seed, nodes, seed % 2 == 0 ? 1500 : 150));
-    const double latency = latency_of(view.timeline);
-    REQUIRE(view.timeline.messages.size() <= 1000);  // so the scene uses all of them to measure their latency
     sim::Rng rng(seed, "scene", 0);
     for (int i = 0; i < 60; ++i) {
       view.input.axis.scale = rng.below(2) == 0 ? Scale::time : Scale::events;
       view.show(some_range(rng, viz::whole(view.timeline, view.input.axis.scale)));
       view.filter = some_filter(rng, view.timeline);
-      const Truth truth = truth_of(view, latency);
+      const Truth truth = truth_of(view);
       for (const Detail detail : {Detail::arrows, Detail::bundles, Detail::rates}) {
         view.input.detail = detail;
         const Scene scene = view.compose();

@@ -91,13 +91,13 @@ TEST_CASE("messages by time go from when they were sent to when they ended", "[v
   CHECK(ask.y1 == kSecond);
   CHECK(ask.fate == sim::MessageFate::delivered);
   CHECK(ask.inside);
-  SECTION("one that a link lost ends part of the way, as steep as others are") {
+  SECTION("one that a link lost ends just short of its receiver, when it is lost") {
     const viz::ArrowLine& cut = scene.arrows[1];
     CHECK(cut.fate == sim::MessageFate::cut);
     CHECK(cut.x0 == 300);
-    CHECK(cut.x1 == 300 + 200 * 0.4F);  // messages here take 200
+    CHECK(cut.x1 == 300);
     CHECK(cut.y0 == kSecond);
-    CHECK(cut.y1 == Near(kSecond - 44 * 0.4F));
+    CHECK(cut.y1 == Near(kFirst + 19.5F * 0.4F));
   }
   SECTION("one that came to a node that was down reaches its lane") {
     const viz::ArrowLine& down = scene.arrows[2];
@@ -118,10 +118,10 @@ TEST_CASE("messages by events go from the column of their cause to that of their
   CHECK(scene.arrows[0].x0 == 300);
   CHECK(scene.arrows[0].x1 == 400);
   CHECK(scene.arrows[0].y1 == kSecond);
-  CHECK(scene.arrows[1].x0 == 400);  // lost: half a column after its cause
-  CHECK(scene.arrows[1].x1 == 450);
+  CHECK(scene.arrows[1].x0 == 400);  // lost at once
+  CHECK(scene.arrows[1].x1 == 400);
   CHECK(scene.arrows[2].x0 == 500);
-  CHECK(scene.arrows[2].x1 == 550);
+  CHECK(scene.arrows[2].x1 == 500);
   CHECK(scene.arrows[2].y1 == kSecond);
   REQUIRE(scene.dots.size() == 5);
   CHECK(scene.events == 5);
@@ -137,9 +137,7 @@ TEST_CASE("what begins or ends out of sight is cut, what passes by is left out",
   CHECK(scene.arrows[0].x1 == Near(1000 + viz::kOverhang));
   CHECK(scene.arrows[0].y0 > kFirst);
   CHECK(scene.arrows[0].y1 < kSecond);
-  view.show({310, 399});  // the lost one is drawn until 380
-  CHECK(view.compose().arrows.size() == 1);
-  view.show({381, 399});
+  view.show({301, 399});
   CHECK(view.compose().arrows.empty());
   CHECK(view.compose().messages == 0);
   view.show({300, 310});  // both ends are in sight
@@ -159,7 +157,7 @@ TEST_CASE("a message to a hidden lane is a stub at the other one", "[viz]") {
   CHECK(scene.arrows[0].y1 == Near(kFirst + 44 * 0.4F));
   CHECK(scene.arrows[0].x1 == Near(180));
   CHECK(scene.arrows[1].y0 == Near(kFirst + 44 * 0.4F));  // from below, and lost before it came here
-  CHECK(scene.arrows[1].y1 == Near(kFirst + 44 * 0.4F * 0.6F));
+  CHECK(scene.arrows[1].y1 == Near(kFirst + 19.5F * 0.4F));
   view.lanes.groups[0].lanes[0].hidden = true;
   scene = view.compose();
   CHECK(scene.arrows.empty());
@@ -226,12 +224,12 @@ TEST_CASE("messages between two lanes in one strip are one bundle, and the lost 
   CHECK(scene.bundles[0].x1 > scene.bundles[0].x0);
   CHECK(scene.bundles[0].x1 <= 48);
   CHECK(scene.bundles[1].lost);
-  CHECK(scene.bundles[1].y1 < (kFirst + kSecond) / 2);
+  CHECK(scene.bundles[1].y1 == Near(kSecond - 19.5F * 0.4F));
   CHECK(scene.bundles[2].count == 1);
   CHECK(scene.bundles[2].y0 == kSecond);
   CHECK(view.timeline.text(scene.bundles[2].type) == "Ack");
-  CHECK(scene.bundles[3].x0 >= 768);
-  CHECK(scene.bundles[3].x1 <= 816);
+  CHECK(scene.bundles[3].x0 == 800);
+  CHECK(scene.bundles[3].x1 == 900);
   CHECK(scene.bundles[3].disturbed == 0);
 }
 

@@ -128,7 +128,7 @@ void add_arrow(Frame& frame, std::uint32_t m) {
       line.y0 = line.y1 - (down ? stub : -stub);
     }
   }
-  if (from && to && !SceneIndex::reaches(message)) stop_short(frame, line);
+  if (to && !SceneIndex::reaches(message)) stop_short(frame, line);
   const bool in_flight = is_in_flight_at_horizon(frame, message);
   const std::optional<Segment> drawn = visible_part(frame, line, in_flight);
   if (!drawn) return;

@@ -69,7 +69,7 @@ bool shown(const Ui& ui, const std::string& name) {
                      [&](std::uint16_t type) { return ui.timeline()->text(type) == name; });
 }
 
-/// What the legend explains. Beside the panels that is the whole run, so that it stays the same while one pans. A picture, and a
+/// What the legend explains. Beside the panels that is the whole run, so that its types stay while one pans. A picture, and a
 /// run that hides what lies ahead, have only what they show.
 struct Signs {
   std::vector<std::string> types{};
@@ -87,7 +87,11 @@ void add_once(std::vector<std::string>& names, const std::string& name) {
 }
 
 Signs signs_of_run(const Ui& ui) {
-  Signs out{.roles = ui.colours.roles()};
+  const Scene& scene = ui.views[ui.active].scene;
+  // The rare signs leave their room to roles and faults.
+  Signs out{.again = std::ranges::any_of(scene.arrows, &ArrowLine::again),
+            .late = std::ranges::any_of(scene.arrows, &ArrowLine::late) || std::ranges::any_of(scene.bundles, &BundleLine::late),
+            .roles = ui.colours.roles()};
   for (const std::string& type : ui.colours.types()) {
     if (ui.colours.has_arrows(type)) out.types.push_back(type);
   }
@@ -113,9 +117,6 @@ Signs signs_in_sight(const Ui& ui) {
   out.lost = any(scene.arrows, [](const ArrowLine& line) { return line.fate != sim::MessageFate::delivered; }) ||
              any(scene.bundles, [](const BundleLine& line) { return line.lost; }) ||
              any(scene.rates, [](const RateColumn& column) { return column.lost > 0; });
-  out.again = any(scene.arrows, [](const ArrowLine& line) { return line.again; });
-  const auto is_late = [](const auto& line) { return line.late; };
-  out.late = any(scene.arrows, is_late) || any(scene.bundles, is_late);
   out.timer = any(scene.dots, [](const Dot& dot) { return dot.kind == sim::RecordKind::timer; });
   out.sync = any(scene.dots, [](const Dot& dot) { return dot.kind == sim::RecordKind::sync; });
   return out;

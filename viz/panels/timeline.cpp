@@ -188,18 +188,19 @@ void draw_plot(Ui& ui, const Block& block) {
   const ImGuiIO& io = ImGui::GetIO();
   if (ImGui::IsItemHovered() && !ui.grip.moved && !ui.grip.picking)
     under = hit(view.scene, io.MousePos.x - view.origin.x, io.MousePos.y - view.origin.y);
-  draw_scene(*ImGui::GetWindowDrawList(), {.scene = &view.scene,
-                                           .timeline = &branch.timeline(),
-                                           .theme = ui.theme,
-                                           .fonts = &ui.fonts,
-                                           .colours = &ui.colours,
-                                           .metrics = view.metrics,
-                                           .origin = view.origin,
-                                           .size = view.size,
-                                           .focused = (active ? ui.focus : view.companion).event() != 0 && ui.filter.everything(),
-                                           .hover = under,
-                                           .notes = &view.notes,
-                                           .captions = &view.captions});
+  draw_scene(*ImGui::GetWindowDrawList(),
+             {.scene = &view.scene,
+              .timeline = &branch.timeline(),
+              .theme = ui.theme,
+              .fonts = &ui.fonts,
+              .colours = &ui.colours,
+              .metrics = view.metrics,
+              .origin = view.origin,
+              .size = view.size,
+              .focused = (active ? ui.focus : view.companion).event() != 0 && ui.filter.everything() && !is_acting(ui),
+              .hover = under,
+              .notes = &view.notes,
+              .captions = &view.captions});
   draw_companion(ui, block);
   draw_bookmark_stars(ui, block);
   pick_stretch(ui, block, io.MousePos.x - view.origin.x);
