@@ -96,7 +96,7 @@ constexpr std::size_t colour_of_role(std::string_view role) {
 constexpr Palette::Rgb role_rgb(const Palette& palette, std::size_t colour) {
   if (colour < kUsualRole) return palette.roles[colour];
   if (colour == kUsualRole) return palette.usual_role;
-  constexpr std::array<Palette::Rgb, 3> further{0xb0a6f5, 0xf2a99b, 0xa6d65e};
+  constexpr std::array<Palette::Rgb, 3> further{0xb0a6f5, 0xa6d65e, 0xf2a99b};
   return further[colour - kUsualRole - 1];
 }
 

@@ -22,7 +22,7 @@ exits 0 lab start merge right --language python
 { cat "$FAULTLINE_SOURCE_DIR/tests/labs/merge/python/party.py.top" && sed -n '/You need not change/,$p' labs/merge/python/party.py; } >right/party.py
 
 mkdir class
-for way in crlf cr bom utf-16le utf-16be comment no-run-bit latin-1 no-shebang foreign-shebang; do
+for way in crlf cr bom utf-16le utf-16be comment no-run-bit latin-1 no-shebang foreign-shebang declared; do
   cp -R right "class/$way"
   file=class/$way/party.py
   case $way in
@@ -30,6 +30,7 @@ for way in crlf cr bom utf-16le utf-16be comment no-run-bit latin-1 no-shebang f
     latin-1) printf 'gr\366\337e = "M\374ller"\n' >>"$file" ;;
     no-shebang) sed -i 1d "$file" ;;
     foreign-shebang) sed -i '1s,.*,#!/opt/nowhere/bin/python3.12,' "$file" ;;
+    declared) sed -i '1s,.*,# -*- coding: utf-16 -*-,' "$file" && save_as utf-16le "$file" ;;
     *) save_as "$way" "$file" ;;
   esac
   commit_all "class/$way"
@@ -37,7 +38,13 @@ for way in crlf cr bom utf-16le utf-16be comment no-run-bit latin-1 no-shebang f
   is_clean "class/$way"
 done
 exits 0 lab grade class/* --allow-programs --json marks.json
-jq -e 'length == 10 and all(.points > 0 and .points == .of)' marks.json >/dev/null || fail "points are lost: $(cat out)"
+jq -e 'length == 11 and all(.points > 0 and .points == .of)' marks.json >/dev/null || fail "points are lost: $(cat out)"
+
+# Work in a file of another name is not graded in silence.
+cp -R right twice
+cp right/party.py 'twice/Party (1).py'
+exits 0 lab grade twice --allow-programs
+says out 'Party (1).py was not graded'
 
 # The copy follows the student's file, and an exception names its line there.
 for way in comment no-shebang; do

@@ -49,5 +49,7 @@ exits 2 "$SIMULATE" view raft/figure-8 --caption all --screenshot none.png
 exits 2 "$SIMULATE" view raft/figure-8 --caption 1 --zoom 5ms --diagram none.svg
 exits 2 "$SIMULATE" view raft/figure-8 --letters 20 --screenshot none.png
 exits 2 "$SIMULATE" view raft/figure-8 --caption all --diagram nowhere/none.svg
+exits 2 "$SIMULATE" view raft/figure-8 --caption 1 --letters 80 --diagram none.png
+says err 'only 0 of 5 lanes have room'
 exits 2 "$SIMULATE" view --diagram none.svg
 [ -z "$(find . -name 'none*')" ] || fail "a refused command has drawn a picture"

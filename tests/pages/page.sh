@@ -31,7 +31,7 @@ cat >"$scratch/view" <<END
 simulate() {
   if [ "\${1:-}" = view ]; then
     has_viewer "$program" || { : >"$scratch/no-viewer" && return 0; }
-    case " \$* " in *" --screenshot "* | *" --help "*) ;; *) set -- "\$@" --size 320x320 --screenshot "$scratch/window.png" ;; esac
+    case " \$* " in *" --screenshot "* | *" --diagram "* | *" --help "*) ;; *) set -- "\$@" --size 320x320 --screenshot "$scratch/window.png" ;; esac
   fi
   command simulate "\$@"
 }

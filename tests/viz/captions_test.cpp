@@ -165,6 +165,13 @@ TEST_CASE("a caption that the run does not reach is left out by name", "[viz]") 
   CHECK(pilot.ui.notice == "caption 3 is left out: the run ends at 0.375s");
 }
 
+TEST_CASE("a cue that came only before the previous caption says so", "[viz]") {
+  viz::Ui ui;
+  viz::open_session(ui, session_with(kFigure8, {R"(captions=[{"text": "a", "at": "50ms"},
+                                                            {"text": "b", "when": {"node": "S2", "becomes": "leader"}}])"}));
+  CHECK(viz::slides(ui)[1].missed == "its cue (becomes leader) does not come after caption 1, which is at 0.05s");
+}
+
 TEST_CASE("mistakes in captions and labels have their place", "[viz]") {
   const auto says = [](const std::string& set, const std::string& start) {
     INFO(mistake_in(set));

@@ -57,6 +57,22 @@ std::string with_shebang_first(std::string text) {
   return text;
 }
 
+/// Python believes a comment in the first two lines that names the encoding (PEP 263), so it must follow a conversion.
+std::string declared_as_utf8(std::string text) {
+  constexpr std::string_view name_letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
+  std::size_t begin = 0;
+  for (int line = 0; line < 2 && begin < text.size(); ++line) {
+    const std::size_t end = std::min(text.find('\n', begin), text.size());
+    const std::size_t key = std::min(text.find("coding:", begin), text.find("coding=", begin));
+    if (key < end && text[text.find_first_not_of(" \t", begin)] == '#') {
+      const std::size_t name = std::min(text.find_first_not_of(" \t", key + std::string_view("coding:").size()), end);
+      return text.replace(name, std::min(text.find_first_not_of(name_letters, name), end) - name, "utf-8");
+    }
+    begin = end + 1;
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string plain_text(std::string_view bytes) {
@@ -64,9 +80,11 @@ std::string plain_text(std::string_view bytes) {
   if (!decoded || is_binary(*decoded)) return std::string(bytes);
   std::string text = *decoded;
   if (text.ends_with(kEndOfFileOfDos)) text.pop_back();
+  const bool was_utf8 = exports::valid(bytes) == bytes && bytes.find('\0') == std::string_view::npos;
   if (exports::valid(text) != text)
     text = from_latin1(text.starts_with(kByteOrderMark) ? text.substr(kByteOrderMark.size()) : text);
-  return with_shebang_first(with_unix_lines(text));
+  text = with_shebang_first(with_unix_lines(text));
+  return was_utf8 ? text : declared_as_utf8(std::move(text));
 }
 
 std::string with_shebang(std::string script, std::string_view shebang) {

@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <functional>
 #include <iterator>
+#include <set>
 
+#include "sim/core/ascii.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/lab/edition.hpp"
 #include "tools/lab/language.hpp"
@@ -136,6 +138,21 @@ std::string stated_language(const Result<Standing>& progress) {
   return progress->language.empty() ? "c++" : progress->language;
 }
 
+/// Files such as "Bank.py", "bank.py.txt" or "bank (1).py", in which a student may have left the work. In the order of their names.
+std::set<std::string> namesakes_of(const fs::path& main_file, const fs::path& folder) {
+  const std::string stem = ascii::to_lower(main_file.stem().string());
+  std::set<std::string> out;
+  std::error_code error;
+  for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error)) {
+    const std::string name = it->path().filename().string();
+    const std::string lower = ascii::to_lower(name);
+    const bool has_its_stem = lower.starts_with(stem + ".") || lower.starts_with(stem + " ");
+    const bool has_its_ending = lower.ends_with(main_file.extension().string()) || lower.ends_with(".txt");
+    if (name != main_file && main_file.has_extension() && has_its_stem && has_its_ending) out.insert(name);
+  }
+  return out;
+}
+
 /// Says where the files and progress.json disagree.
 std::vector<std::string> notes_on(const fs::path& folder, const Lab& version, const Result<Standing>& progress) {
   std::vector<std::string> out;
@@ -152,6 +169,10 @@ std::vector<std::string> notes_on(const fs::path& folder, const Lab& version, co
     for (const Language& it : version.languages) files.push_back(it.edit.front());
     out.push_back(fmt::format("nor does it have the file of another language: {}", fmt::join(files, ", ")));
   }
+  std::set<std::string> namesakes;
+  if (!version.edit.empty()) namesakes = namesakes_of(version.edit.front(), folder);
+  for (const Language& language : version.languages) namesakes.merge(namesakes_of(language.edit.front(), folder));
+  for (const std::string& name : namesakes) out.push_back(name + " was not graded, because the lab reads no file of that name");
   return out;
 }
 

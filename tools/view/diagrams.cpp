@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "sim/core/words.hpp"
+#include "sim/shrink/price.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -102,8 +103,13 @@ DrawnSvg draw_part_as_svg(viz::Session& session, const viz::Door& door, const Wa
   viz::DiagramOptions::Part part{.from = wanted.from.value_or(complete_from), .until = {}, .nodes = *nodes};
   part.until = std::max(part.from, std::min(wanted.until, timeline.end));
   DrawnSvg out{.status = DrawnSvg::Status::drawn, .document = {}, .notice = limit_events(timeline, wanted.max_events, part)};
+  if (part.from > timeline.end) out.notice = fmt::format("The run ends at {}, before this part.", to_text(timeline.end));
+  const Timeline::Claim* violated = timeline.violation();
+  if (!out.notice.empty() && violated != nullptr && violated->at > part.until)
+    out.notice += fmt::format(" The violation is later, at {}.", to_text(violated->at));
   if (!out.notice.empty()) branch.notice += (branch.notice.empty() ? "" : " ") + out.notice;
-  viz::draw_diagrams(session, door, {.light = true, .why = true}, {.format = DiagramFormat::svg, .part = part},
+  const bool waits_for_risk = branch.live() && !explore::is_dear(*branch.wish().scenario);
+  viz::draw_diagrams(session, door, {.light = true, .why = waits_for_risk}, {.format = DiagramFormat::svg, .part = part},
                      [&](const viz::Picture& picture) { out.document = picture.contents; });
   return out;
 }

@@ -110,6 +110,8 @@ std::string draw_diagrams(Session& session, const Door& door, const ViewOptions&
   ui.font_scale = scale_of_letters(ui, size, options);
   Canvas canvas(ui, static_cast<int>(size.x), static_cast<int>(size.y));
 
+  canvas.frame();
+  if (ui.views[ui.active].scene.lanes.empty() && !lanes_left_out(ui).empty()) return lanes_left_out(ui);
   if (view.caption != kAllCaptions) {
     take(take_picture(ui, canvas, options.format));
     return {};

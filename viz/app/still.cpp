@@ -13,10 +13,11 @@ Still::Still(Session* session, const Door& door, const ViewOptions& options) {
   ui_.door = &door;
   ui_.theme = options.light ? &light_theme() : &dark_theme();
   if (!options.why) ui_.max_events_to_explain = kMaxEventsToExplain;
+  if (!options.caption.empty()) ui_.max_events_to_explain = 0;  // the risk would tell what lies ahead
   open_session(ui_, std::unique_ptr<Session>(session));
   error_ = start(ui_, options);
   if (!error_.empty()) return;
-  const bool unexplained = std::ranges::any_of(ui_.views, &View::inquiry_skipped);
+  const bool unexplained = options.caption.empty() && std::ranges::any_of(ui_.views, &View::inquiry_skipped);
   take_reasons(ui_, true);
   say(ui_, unexplained ? "--why adds the risk of the failure" : "");
 }

@@ -114,7 +114,10 @@ void SceneIndex::index_operations() {
 void SceneIndex::index_ailments() {
   ailments_.reserve(timeline_->ailments.size());
   for (const sim::Timeline::Ailment& ailment : timeline_->ailments) {
-    ailments_.push_back({timeline_->last_until(ailment.begin), timeline_->last_until(std::min(ailment.end, timeline_->end))});
+    const sim::Timeline::Fault& fault = timeline_->faults[ailment.fault];
+    const bool begins_with_fault = fault.begin == ailment.begin && fault.begin_event != 0;
+    const std::uint32_t begin = begins_with_fault ? fault.begin_event : timeline_->last_until(ailment.begin);
+    ailments_.push_back({begin, timeline_->last_until(std::min(ailment.end, timeline_->end))});
   }
 }
 

@@ -98,6 +98,9 @@ std::vector<Slide> slides_of(std::span<const sim::Caption> captions, const sim::
     const auto moment = moment_of(caption, previous == nullptr ? std::nullopt : std::optional(previous->until), timeline, contents);
     if (!moment) {
       slide.missed = "its cue (" + sim::cue_text(*caption.cue) + sim::skip_text(caption.cue->pattern) + ") does not come";
+      if (previous != nullptr)
+        slide.missed +=
+            " after caption " + std::to_string(previous - out.data() + 1) + ", which is at " + sim::to_text(previous->until);
       continue;
     }
     if (*moment > timeline.end) {

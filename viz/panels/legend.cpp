@@ -105,7 +105,7 @@ Signs signs_in_sight(const Ui& ui) {
   const auto any = [](const auto& all, const auto& is) { return std::any_of(all.begin(), all.end(), is); };
   Signs out = signs_of_run(ui);
   std::erase_if(out.types, [&](const std::string& type) {
-    const auto has_type = [&](const auto& line) { return timeline.text(line.type) == type; };
+    const auto has_type = [&](const auto& line) { return line.y0 != line.y1 && timeline.text(line.type) == type; };
     return !any(scene.arrows, has_type) && !any(scene.bundles, has_type);
   });
   std::erase_if(out.roles, [&](const std::string& role) {

@@ -131,6 +131,7 @@ void draw_picker(Ui& ui) {
   if (!all.empty() && std::find(all.begin(), all.end(), ui.picker.chosen) == all.end()) ui.picker.chosen = all.front();
   const float width = ImGui::GetContentRegionAvail().x;
   draw_offers(ui, width * 0.5F, all);
+  if (all.empty()) return;
   ImGui::SameLine(0, ui.em(24));
   draw_chosen(ui);
 }

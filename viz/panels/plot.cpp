@@ -224,7 +224,8 @@ class Plot {
       const bool unnamed = ribbon.label.empty() && ribbon.role != 0 && colour != theme_.usual_role && ribbon.x1 - ribbon.x0 > px(8);
       if (unnamed && is_short(*in_.timeline) && scene_.logs.empty()) {
         const std::string name(role_name(in_.timeline->text(ribbon.role)));
-        free_label(ribbon.x0, ribbon.y1 + px(1), ribbon.y0 + in_.metrics.lane / 2, colour, theme_.plot, name);
+        free_label(ribbon.x0, ribbon.y1 + px(1), ribbon.y0 + in_.metrics.lane / 2, mixed(colour, theme_.text, 0.5F), theme_.plot,
+                   name);
       }
       if (!has_letters) continue;
       const float y = ribbon.y0 + (room - size_of(font)) / 2 - px(0.5F);
@@ -407,7 +408,7 @@ class Plot {
   }
 
   /// Puts the words beside an arrow, at the first place where they cover no other label. False: there is none.
-  bool arrow_label(const ArrowLine& line, const std::string& words) {
+  bool arrow_label(const ArrowLine& line, const std::string& words, bool has_fields) {
     const float drop = std::abs(line.y1 - line.y0);
     const float height = size_of(in_.fonts->small);
     const float width = text_width(in_.fonts->small, words);
@@ -415,17 +416,34 @@ class Plot {
     for (int place = 1; place <= places; ++place) {
       const float share = std::min(static_cast<float>(place) * (height + px(2)) / drop, 1.0F);
       const float on_line = line.x0 + (line.x1 - line.x0) * share;
-      const float x = on_line + px(6) + width <= in_.size.x ? on_line + px(6) : on_line - px(6) - width;
       const float y = line.y0 + (line.y1 - line.y0) * share - height / 2;
-      if (on_cross(x, y, width)) continue;
-      if (x < 0 || on_line > in_.size.x || y < in_.metrics.axis || on_ribbon(x, y) || taken(at(x, y), width)) continue;
-      // Letters need more contrast than lines.
-      const ImU32 ink = mixed(in_.colours->type(theme_, in_.timeline->text(line.type)), theme_.text, 0.25F);
-      const ImU32 colour = faded(ink, std::max(weight(line.kin), 0.6F));
-      labels_.push_back({at(x, y), width + 1, colour, theme_.plot, words});
-      return true;
+      for (const float x : {on_line + px(6), on_line - px(6) - width}) {
+        if (x < 0 || x + width > in_.size.x || y < in_.metrics.axis) continue;
+        if (on_cross(x, y, width) || on_ribbon(x, y) || taken(at(x, y), width)) continue;
+        if (has_fields && on_arrow_with_other_fields(line, x, y, width)) continue;
+        // Letters need more contrast than lines.
+        const ImU32 ink = mixed(in_.colours->type(theme_, in_.timeline->text(line.type)), theme_.text, 0.25F);
+        labels_.push_back({at(x, y), width + 1, faded(ink, std::max(weight(line.kin), 0.6F)), theme_.plot, words});
+        return true;
+      }
     }
     return false;
+  }
+
+  /// Whether a label of `line` would seem to belong to another arrow of its colour, of which it is not true.
+  bool on_arrow_with_other_fields(const ArrowLine& line, float x, float y, float width) const {
+    const float top = y;
+    const float bottom = y + size_of(in_.fonts->small);
+    return std::ranges::any_of(scene_.arrows, [&](const ArrowLine& other) {
+      if (other.type != line.type || (*in_.captions)[other.message] == (*in_.captions)[line.message]) return false;
+      const float high = std::min(other.y0, other.y1);
+      const float low = std::max(other.y0, other.y1);
+      if (high == low || low < top || high > bottom) return false;
+      const auto x_at = [&](float height) {
+        return other.x0 + (other.x1 - other.x0) * (std::clamp(height, high, low) - other.y0) / (other.y1 - other.y0);
+      };
+      return std::max(x_at(top), x_at(bottom)) > x && std::min(x_at(top), x_at(bottom)) < x + width;
+    });
   }
 
   bool share_an_end(const ArrowLine& a, const ArrowLine& b) const {
@@ -467,7 +485,8 @@ class Plot {
       const std::string_view label = in_.timeline->label_of(in_.timeline->messages[line.message]);
       const std::string type = label.empty() ? in_.timeline->text(line.type) : std::string(label.substr(0, label.find(' ')));
       std::string words = label.empty() ? type : std::string(fitting_part(ImGui::GetFont(), label, kMaxLabelPixels));
-      if (label.empty() && captioned && !(*in_.captions)[line.message].empty()) words += " " + (*in_.captions)[line.message];
+      const std::string fields = label.empty() && captioned ? (*in_.captions)[line.message] : "";
+      if (!fields.empty()) words += " " + fields;
       std::vector<ArrowLine>& alike = labelled[words];
       // Before a horizon there is room to tell what each node has answered.
       const bool by_sender = scene_.horizon_x && words != type;
@@ -475,7 +494,10 @@ class Plot {
         return share_an_end(line, other) && (!by_sender || other.y0 == line.y0);
       };
       if (std::ranges::any_of(alike, stands_for_it)) continue;
-      if (arrow_label(line, words) || arrow_label(line, type)) alike.push_back(line);
+      bool is_placed = arrow_label(line, words, !fields.empty());
+      if (!is_placed && !fields.empty()) is_placed = arrow_label(line, fields, true);
+      if (!is_placed) is_placed = arrow_label(line, type, false);
+      if (is_placed) alike.push_back(line);
     }
   }
 
