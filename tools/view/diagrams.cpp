@@ -6,7 +6,6 @@
 #include <filesystem>
 
 #include "sim/core/words.hpp"
-#include "sim/shrink/price.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -108,8 +107,7 @@ DrawnSvg draw_part_as_svg(viz::Session& session, const viz::Door& door, const Wa
   if (!out.notice.empty() && violated != nullptr && violated->at > part.until)
     out.notice += fmt::format(" The violation is later, at {}.", to_text(violated->at));
   if (!out.notice.empty()) branch.notice += (branch.notice.empty() ? "" : " ") + out.notice;
-  const bool waits_for_risk = branch.live() && !explore::is_dear(*branch.wish().scenario);
-  viz::draw_diagrams(session, door, {.light = true, .why = waits_for_risk}, {.format = DiagramFormat::svg, .part = part},
+  viz::draw_diagrams(session, door, {.light = true}, {.format = DiagramFormat::svg, .part = part},
                      [&](const viz::Picture& picture) { out.document = picture.contents; });
   return out;
 }

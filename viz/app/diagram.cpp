@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/shrink/price.hpp"
 #include "viz/app/canvas.hpp"
 #include "viz/app/still.hpp"
 #include "viz/model/framing.hpp"
@@ -98,9 +99,11 @@ const Theme& paper_theme() {
 
 std::string draw_diagrams(Session& session, const Door& door, const ViewOptions& view, const DiagramOptions& options,
                           const std::function<void(const Picture&)>& take) {
-  ViewOptions without_hand = view;
-  without_hand.panel = "event";  // a cluster to play with would open by hand, and hide its run
-  Still still(&session, door, without_hand);
+  ViewOptions opening = view;
+  opening.panel = "event";  // a cluster to play with would open by hand, and hide its run
+  const Branch& run = session.branch(0);
+  if (options.part) opening.why = run.live() && !sim::explore::is_dear(*run.wish().scenario);
+  Still still(&session, door, opening);
   if (!still.error().empty()) return still.error();
   Ui& ui = still.ui();
   ui.diagram_only = true;

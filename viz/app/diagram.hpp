@@ -13,7 +13,8 @@ namespace viz {
 
 struct DiagramOptions {
   enum class Format : std::uint8_t { png, svg };
-  /// A span of time that is drawn as it is, with every node in a lane of its own, and nothing selected.
+  /// A span of time that is drawn as it is, with every node in a lane of its own, and nothing selected. It has the
+  /// risk of a failure, unless real programs would have to run for that.
   struct Part {
     sim::Time from{};
     sim::Time until{};
