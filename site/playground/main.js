@@ -20,6 +20,9 @@ const shown = work => async argument => {
   }
 };
 
+/** @param {string} path of a stock scenario */
+const isToPlay = path => path.endsWith('/play.json');
+
 function leaveLab() {
   $('lab').value = '';
   $('lab-panel').hidden = true;
@@ -37,6 +40,7 @@ async function followLink() {
   if (link.json === undefined) {
     const {path, text} = await stockFile(link.scenario ?? '');
     bench.load({path, content: text, stock: true}, link.seed, link.sets);
+    if (isToPlay(path) && !$('side').hidden) $('fold').click(); // the cluster's picture needs the editor's room
   } else {
     bench.load({path: 'scenario.json', content: link.json}, link.seed, link.sets);
   }
@@ -74,7 +78,6 @@ async function listStock() {
   const {files, labs} = await catalog();
   /** @type {Map<string, HTMLOptGroupElement>} */
   const groups = new Map();
-  const isToPlay = (/** @type {string} */ path) => path.endsWith('/play.json');
   const scenarios = files.filter(file => file.startsWith('scenarios/'));
   for (const path of [...scenarios.filter(isToPlay), ...scenarios.filter(file => !isToPlay(file))]) {
     const name = path.slice('scenarios/'.length, -'.json'.length);
