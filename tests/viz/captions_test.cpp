@@ -3,6 +3,7 @@
 
 #include "sim/scenario/narration.hpp"
 #include "viz/model/arrow_labels.hpp"
+#include "viz/panels/acting.hpp"
 #include "viz/panels/captions.hpp"
 
 #include "pilot.hpp"
@@ -58,6 +59,7 @@ TEST_CASE("one key steps through the captions, and ends at the whole run", "[viz
     REQUIRE(pilot.ui.slide == i);
     CHECK(pilot.ui.range.length() < whole.length() / 3);
     CHECK_FALSE(pilot.sees("tab/Event"));
+    CHECK(viz::hides_verdict(pilot.ui) == (i + 1 < count));
     pilot.type("y");
   }
   CHECK_FALSE(pilot.ui.slide);

@@ -6,6 +6,7 @@
 #include "sim/core/tree.hpp"
 #include "sim/scenario/default_nemesis.hpp"
 #include "viz/panels/actions.hpp"
+#include "viz/panels/captions.hpp"
 
 namespace viz {
 
@@ -82,10 +83,10 @@ std::optional<std::uint32_t> last_event_by_hand(const Ui& ui) {
 }
 
 bool hides_verdict(const Ui& ui) {
-  const std::optional<std::uint32_t> last = last_event_by_hand(ui);
-  if (!last) return false;
+  const std::optional<sim::Time> horizon = horizon_of(ui);
+  if (!horizon) return false;
   const sim::Timeline::Claim* violated = ui.timeline()->violation();
-  return *last < (violated != nullptr ? violated->event : ui.timeline()->events.size());
+  return ui.timeline()->last_until(*horizon) < (violated != nullptr ? violated->event : ui.timeline()->events.size());
 }
 
 std::uint32_t hand_event(const Ui& ui) {
