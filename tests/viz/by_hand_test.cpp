@@ -243,7 +243,7 @@ TEST_CASE("shrunk runs go on by hand, beyond the violation at which they were cu
     if (user.place.event == 0 || user.pending().messages.empty()) continue;
     const std::string refusal = user.attempt(viz::drop_action(user.branch(), user.pending().messages.front()));
     if (has(refusal, "swarm.faults=false")) continue;
-    CHECK(refusal == "");
+    CHECK(refusal.empty());
     with_decisions += user.branch().wish().decisions.empty() ? 0U : 1U;
     longer += user.branch().wish().scenario->duration > loaded.scenario->duration ? 1U : 0U;
   }

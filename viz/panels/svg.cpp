@@ -32,7 +32,7 @@ std::string svg_attribute(std::string_view name, float value) { return svg_attri
 /// `property` is "fill" or "stroke".
 std::string svg_colour(const std::string& property, ImU32 colour) {
   std::string hex = "#";
-  for (const unsigned shift : {IM_COL32_R_SHIFT, IM_COL32_G_SHIFT, IM_COL32_B_SHIFT}) {
+  for (const int shift : {IM_COL32_R_SHIFT, IM_COL32_G_SHIFT, IM_COL32_B_SHIFT}) {
     hex += "0123456789abcdef"[colour >> (shift + 4) & 15U];
     hex += "0123456789abcdef"[colour >> shift & 15U];
   }
