@@ -41,7 +41,8 @@ case $1 in
     ends 1 lab check
     says out 'not yet'
     cd ..
-    ends 0 lab grade merge --allow-programs
+    ends 0 lab grade merge --allow-programs --memory 67108864 # AddressSanitizer reserves 20 TiB of addresses
+    says out '0 of 11 points'
     ;;
   *) fail "there is no part $1" ;;
 esac

@@ -98,7 +98,7 @@ void add_grade(CLI::App& lab, const Shared& common, const Registry& registry, Ac
                        "Maximum time for each stage. Default: 60s, or 5min for a program, and twice that with a key")
           ->type_name("TIME");
   command->add_option("--memory", arguments->memory_mib, "Maximum memory of each program; languages other than C++ get 64 GiB more")
-      ->check(CLI::Range(64U, 1U << 20U))
+      ->check(CLI::Range(64U, 1U << 26U))
       ->type_name("MIB")
       ->capture_default_str();
   command->add_option("--jobs,-j", arguments->jobs, "Number of folders at the same time. Default: one for each core")
