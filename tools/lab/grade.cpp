@@ -223,8 +223,9 @@ struct Grader {
       marks.stages.push_back(
           {&stage, verdict.solved, verdict.solved ? "" : one_sentence(verdict.failure), verdict.failure.story, verdict.caveats});
       story = story && verdict.solved;
-      for (const check::Caveat& it : verdict.caveats.assumed) {
-        if (noted.insert(it.text()).second) marks.notes.push_back(fmt::format("stage {}: {}", marks.stages.size(), it.text()));
+      for (const check::Caveat& caveat : verdict.caveats.assumed) {
+        if (noted.insert(caveat.text()).second)
+          marks.notes.push_back(fmt::format("stage {}: {}", marks.stages.size(), caveat.text()));
       }
     }
   }

@@ -34,12 +34,12 @@ std::vector<std::filesystem::path> other_files(const std::filesystem::path& subm
                                                std::error_code& error) {
   namespace fs = std::filesystem;
   std::vector<fs::path> out;
-  for (fs::recursive_directory_iterator it(submission, error), end; !error && it != end; it.increment(error)) {
-    const fs::path inner = it->path().lexically_relative(submission);
+  for (fs::recursive_directory_iterator entry(submission, error), end; !error && entry != end; entry.increment(error)) {
+    const fs::path inner = entry->path().lexically_relative(submission);
     std::error_code none;
     if (inner == "build" || inner == "failures" || inner == ".git" || fs::is_regular_file(into / inner, none)) {
-      it.disable_recursion_pending();
-    } else if (fs::is_regular_file(it->symlink_status(none))) {
+      entry.disable_recursion_pending();
+    } else if (fs::is_regular_file(entry->symlink_status(none))) {
       out.push_back(inner);
     }
   }

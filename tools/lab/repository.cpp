@@ -30,8 +30,8 @@ std::string add_gitignore(const std::filesystem::path& folder) {
 
 bool is_empty_repository(const std::filesystem::path& folder) {
   std::error_code error;
-  for (std::filesystem::directory_iterator it(folder, error), end; !error && it != end; it.increment(error)) {
-    const std::filesystem::path name = it->path().filename();
+  for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
+    const std::filesystem::path name = entry->path().filename();
     if (name != ".git" && name != ".github" && name != ".gitignore") return false;
   }
   return !error;

@@ -69,13 +69,13 @@ SourceEntries source_entries(const Lab& lab, const fs::path& folder) {
   for (const std::string& file : lab.files()) out[file] = source_entry(lab, folder, file);
   if (!lab.language || !lab.language->whole_folder) return out;
   std::error_code error;
-  for (fs::recursive_directory_iterator it(folder, fs::directory_options::skip_permission_denied, error), end; !error && it != end;
-       it.increment(error)) {
-    const fs::path inner = it->path().lexically_relative(folder);
+  for (fs::recursive_directory_iterator entry(folder, fs::directory_options::skip_permission_denied, error), end;
+       !error && entry != end; entry.increment(error)) {
+    const fs::path inner = entry->path().lexically_relative(folder);
     if (out.contains(inner) || inner == "failures" || inner == "progress.json" || is_folder_of_tool(inner.filename().string())) {
-      it.disable_recursion_pending();
+      entry.disable_recursion_pending();
       out.try_emplace(inner);
-    } else if (std::error_code none; fs::is_directory(it->symlink_status(none))) {
+    } else if (std::error_code none; fs::is_directory(entry->symlink_status(none))) {
       out[inner] = {.type = fs::file_type::directory};
     } else {
       out[inner] = source_entry(lab, folder, inner);
@@ -97,11 +97,11 @@ bool is_up_to_date(const fs::path& copy, const SourceEntry& wanted, const fs::pa
 void remove_outdated(const fs::path& copy, const SourceEntries& entries, const fs::path& folder) {
   std::vector<fs::path> outdated;
   std::error_code error;
-  for (fs::recursive_directory_iterator it(copy, error), end; !error && it != end; it.increment(error)) {
-    const auto wanted = entries.find(it->path().lexically_relative(copy));
-    if (wanted != entries.end() && is_up_to_date(it->path(), wanted->second, folder / wanted->first)) continue;
-    outdated.push_back(it->path());
-    it.disable_recursion_pending();
+  for (fs::recursive_directory_iterator entry(copy, error), end; !error && entry != end; entry.increment(error)) {
+    const auto wanted = entries.find(entry->path().lexically_relative(copy));
+    if (wanted != entries.end() && is_up_to_date(entry->path(), wanted->second, folder / wanted->first)) continue;
+    outdated.push_back(entry->path());
+    entry.disable_recursion_pending();
   }
   for (const fs::path& path : outdated) fs::remove_all(path, error);
 }
@@ -127,7 +127,7 @@ Result<fs::path> prepare_sources(const Lab& lab, const fs::path& folder) {
   const SourceEntries entries = source_entries(lab, folder);
   const fs::path copy = folder / kCopyFolder;
   std::error_code error;
-  if (std::ranges::none_of(entries, [](const auto& it) { return it.second.converted; })) {
+  if (std::ranges::none_of(entries, [](const auto& entry) { return entry.second.converted; })) {
     fs::remove_all(copy, error);
     return folder;
   }

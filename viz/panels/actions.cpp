@@ -441,7 +441,10 @@ void discard_branch(Ui& ui, std::size_t i) {
 void save(Ui& ui) {
   if (ui.branch() == nullptr) return;
   if (!ui.branch()->live()) return say(ui, "a trace cannot be saved as a bundle: it has no scenario to run", true);
-  if (!ui.branch()->edits.empty()) return void(save_by_hand(ui, ui.active));
+  if (!ui.branch()->edits.empty()) {
+    save_by_hand(ui, ui.active);
+    return;
+  }
   if (!ui.door->save) return say(ui, "there is nowhere to save to", true);
   const std::string path = bundle_name(ui);
   const std::string error = ui.door->save(*ui.branch(), path);

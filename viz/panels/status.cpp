@@ -1,7 +1,6 @@
 // The status line: the current position, the last message, and a hint for help.
 #include <algorithm>
 #include <string>
-#include <utility>
 
 #include "viz/panels/actions.hpp"
 #include "viz/panels/panels.hpp"
@@ -45,7 +44,8 @@ void copy_to_clipboard(Ui& ui, const std::string& words) {
 }  // namespace
 
 void draw_status(Ui& ui) {
-  if (const auto words = std::exchange(ui.to_copy, std::nullopt)) copy_to_clipboard(ui, *words);
+  if (ui.to_copy) copy_to_clipboard(ui, *ui.to_copy);
+  ui.to_copy.reset();
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const ImVec2 from = ImGui::GetWindowPos();
   const ImVec2 size = ImGui::GetWindowSize();
