@@ -1,5 +1,6 @@
 // without WHAT[,WHAT...] COMMAND...: runs the command as on a machine that lacks something.
 //   ptrace, namespaces   these calls are refused, as some containers do
+//   userfaultfd          it is missing, so nothing tracks the writes to a mapping
 //   cpuid                cpuid cannot be trapped, as on most processors of AMD
 //   rdtsc, breakpoints   these traps are accepted and never delivered, as in some virtual machines
 #include <errno.h>
@@ -31,6 +32,7 @@ int main(int argc, char** argv) {
   if (argc < 3) return 125;
   if (strstr(argv[1], "ptrace")) answer(SYS_ptrace, kAnyArgument, EPERM);
   if (strstr(argv[1], "namespaces")) answer(SYS_unshare, kAnyArgument, EPERM);
+  if (strstr(argv[1], "userfaultfd")) answer(SYS_userfaultfd, kAnyArgument, ENOSYS);
   if (strstr(argv[1], "rdtsc")) answer(SYS_prctl, PR_SET_TSC, 0);
 #ifdef __x86_64__
   if (strstr(argv[1], "cpuid")) answer(SYS_arch_prctl, kSetCpuid, ENODEV);

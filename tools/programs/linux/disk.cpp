@@ -12,7 +12,9 @@
 namespace sim::kernel {
 
 Disk::Disk(std::uint64_t seed, std::string undo_dir, Inodes& inodes, Processes& processes)
-    : volume(std::move(undo_dir)), rng_(seed, "disk", 0), inodes_(inodes), processes_(processes) {}
+    : volume(std::move(undo_dir)), mapped_writes(processes), rng_(seed, "disk", 0), inodes_(inodes), processes_(processes) {
+  volume.take_mapped_writes = [this](const Fd& file) { return mapped_writes.take(file); };
+}
 
 // ---- room -----------------------------------------------------------------------------------------------------------
 
@@ -117,6 +119,7 @@ void Disk::start_sync(const Volume::Flush& flush, std::function<void(int)> done)
 // Syncs that start together end together.
 Outcome Disk::sync(Call& call, const std::vector<Volume::Flush>& flushes, long result, int fd) {
   assert(!flushes.empty());
+  if (volume.has_mapped(flushes.front(), MappedWrites::is_worth_tracking)) mapped_writes.admit(call.thread);
   const auto error = std::make_shared<std::optional<int>>();
   for (const Volume::Flush& flush : flushes) start_sync(flush, [error](int own) { *error = std::max(error->value_or(0), own); });
   const Holder holder{.process = call.process.id, .fd = fd, .file = flushes.front().file.value_or(0)};
@@ -162,6 +165,7 @@ void Disk::forget_processes() {
   running_.clear();
   waiting_.clear();
   unreported_errors_.clear();
+  mapped_writes.clear();
   volume.end_mappings();
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "tools/programs/linux/inodes.hpp"
+#include "tools/programs/linux/mapped_writes.hpp"
 #include "tools/programs/linux/volume.hpp"
 
 namespace sim::kernel {
@@ -19,6 +20,7 @@ class Disk {
   Disk(std::uint64_t seed, std::string undo_dir, Inodes& inodes, Processes& processes);
 
   Volume volume;
+  MappedWrites mapped_writes;
   bool is_full = false;
   bool lies = false;  ///< syncs return, and make nothing durable
   bool fails_syncs = false;

@@ -14,7 +14,19 @@ const std::optional<Futexes::SharedKey>& Futexes::LazyKey::of(const Thread& thre
 }
 
 void Futexes::add_waiter(Thread& thread, Futex futex, std::uint32_t value, std::uint32_t bits) {
+  remove_waiter(thread);
   waiters_[thread.number] = {.thread = &thread, .futex = futex, .value = value, .bits = bits};
+  addresses_.emplace(futex.word.address, thread.number);
+}
+
+void Futexes::remove_waiter(const Thread& thread) {
+  const auto entry = waiters_.extract(thread.number);
+  if (!entry.empty()) addresses_.erase({entry.mapped().futex.word.address, thread.number});
+}
+
+void Futexes::clear() {
+  waiters_.clear();
+  addresses_.clear();
 }
 
 bool Futexes::waits_at(Waiter& waiter, const Thread& waker, Futex futex, LazyKey& key) {
@@ -26,21 +38,32 @@ bool Futexes::waits_at(Waiter& waiter, const Thread& waker, Futex futex, LazyKey
 }
 
 void Futexes::release(const Waiter& waiter) {
-  waiter.thread->wait.reset();
-  waiter.thread->set_result(0);
+  Thread& thread = *waiter.thread;
+  sleepers_.rouse(thread);
+  thread.wait.reset();
+  thread.set_result(0);
+  remove_waiter(thread);
+}
+
+std::vector<Futexes::Waiter*> Futexes::candidates_for(Futex futex) {
+  std::vector<Waiter*> candidates;
+  if (futex.is_shared) {
+    for (auto& [number, waiter] : waiters_) candidates.push_back(&waiter);
+    return candidates;
+  }
+  const std::uint64_t address = futex.word.address;
+  for (auto entry = addresses_.lower_bound({address, 0}); entry != addresses_.end() && entry->first == address; ++entry)
+    candidates.push_back(&waiters_.at(entry->second));
+  return candidates;
 }
 
 long Futexes::wake(const Thread& waker, Futex futex, long max_waiters, std::uint32_t bits) {
   long woken = 0;
   LazyKey key;
-  for (auto entry = waiters_.begin(); entry != waiters_.end() && woken < max_waiters;) {
-    Waiter& waiter = entry->second;
-    if ((waiter.bits & bits) == 0 || !waits_at(waiter, waker, futex, key)) {
-      ++entry;
-      continue;
-    }
-    release(waiter);
-    entry = waiters_.erase(entry);
+  for (Waiter* waiter : candidates_for(futex)) {
+    if (woken == max_waiters) break;
+    if ((waiter->bits & bits) == 0 || !waits_at(*waiter, waker, futex, key)) continue;
+    release(*waiter);
     ++woken;
   }
   return woken;
@@ -48,14 +71,21 @@ long Futexes::wake(const Thread& waker, Futex futex, long max_waiters, std::uint
 
 void Futexes::thread_ended(const Thread& ended) {
   remove_waiter(ended);
-  std::erase_if(waiters_, [&](const auto& entry) {
-    const Waiter& waiter = entry.second;
-    if (waiter.thread->process != ended.process && !waiter.futex.is_shared) return false;
-    std::uint32_t value = waiter.value;
-    waiter.thread->memory().try_read(waiter.futex.word.template as<char>(), &value, sizeof value);
-    if (value != waiter.value) release(waiter);
-    return value != waiter.value;
-  });
+  std::map<const Process*, std::vector<const Waiter*>> by_process;
+  for (const auto& [number, waiter] : waiters_) {
+    if (waiter.thread->process == ended.process || waiter.futex.is_shared) by_process[waiter.thread->process].push_back(&waiter);
+  }
+  for (const auto& [process, waiters] : by_process) release_changed(waiters);
+}
+
+void Futexes::release_changed(const std::vector<const Waiter*>& waiters) {
+  std::vector<Ptr<std::uint32_t>> words;
+  words.reserve(waiters.size());
+  for (const Waiter* waiter : waiters) words.push_back(waiter->futex.word);
+  const std::vector<std::optional<std::uint32_t>> values = waiters.front()->thread->memory().try_read_words(words);
+  for (std::size_t i = 0; i < waiters.size(); ++i) {
+    if (values[i] && *values[i] != waiters[i]->value) release(*waiters[i]);
+  }
 }
 
 }  // namespace sim::kernel

@@ -3,6 +3,8 @@
 
 #include <map>
 #include <optional>
+#include <set>
+#include <vector>
 
 #include "tools/programs/linux/descriptors.hpp"
 
@@ -16,14 +18,16 @@ struct Futex {
 
 class Futexes {
  public:
+  explicit Futexes(Sleepers& sleepers) : sleepers_(sleepers) {}
+
   /// The thread waits while the word has that value. `bits` are those of FUTEX_WAIT_BITSET.
   void add_waiter(Thread& thread, Futex futex, std::uint32_t value, std::uint32_t bits);
-  void remove_waiter(const Thread& thread) { waiters_.erase(thread.number); }
+  void remove_waiter(const Thread& thread);
   /// The calls of the waiters return 0. The oldest threads come first. Returns their number.
   long wake(const Thread& waker, Futex futex, long max_waiters, std::uint32_t bits);
   /// At the end of a thread the kernel clears its id, and marks its robust mutexes. But it wakes only its own waiters.
   void thread_ended(const Thread& ended);
-  void clear() { waiters_.clear(); }
+  void clear();
 
  private:
   /// Processes may map one word at different addresses.
@@ -51,9 +55,15 @@ class Futexes {
   };
 
   static bool waits_at(Waiter& waiter, const Thread& waker, Futex futex, LazyKey& key);
-  static void release(const Waiter& waiter);
+  /// Those that may wait at it, the oldest first.
+  std::vector<Waiter*> candidates_for(Futex futex);
+  void release(const Waiter& waiter);
+  /// They are of one process.
+  void release_changed(const std::vector<const Waiter*>& waiters);
 
-  std::map<std::uint64_t, Waiter> waiters_;  // by the number of the thread
+  Sleepers& sleepers_;
+  std::map<std::uint64_t, Waiter> waiters_;                      // by the number of the thread
+  std::set<std::pair<std::uint64_t, std::uint64_t>> addresses_;  // of their words, each with that number
 };
 
 }  // namespace sim::kernel

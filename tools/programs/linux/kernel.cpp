@@ -26,6 +26,7 @@ Kernel::Kernel(Settings chosen, Console* standard_streams)
       processes(settings, static_cast<long>(kFirstVirtualId + entropy.below(kFirstVirtualId)), clock, findings, *this),
       descriptors(console),
       signals(processes, descriptors),
+      futexes(processes.sleepers()),
       timers(clock, processes, descriptors, signals),
       portability(settings, clock, findings),
       scheduler(*this) {}
@@ -89,7 +90,9 @@ void Kernel::prepare_program(Thread& thread, const Filter* filter) {
 
 Thread& Kernel::add_child_of(Thread& parent) {
   Thread& child = processes.add_child_of(parent);
-  if (child.is_main()) parent.fork_result = child.id;
+  if (!child.is_main()) return child;
+  parent.fork_result = child.id;
+  if (host != nullptr) host->disk.mapped_writes.note_fork(*parent.process);
   return child;
 }
 
@@ -101,14 +104,20 @@ void Kernel::add_vfork_child_of(Thread& parent) {
                      .then = [](Call&, WaitEnd) { return passes_at_once(); }};
 }
 
+void Kernel::forget_program_of(const Process& process) {
+  vfork_children_.erase(process.id);
+  descriptors.forget(process);
+  scheduler.spins().forget(process);
+  if (host == nullptr) return;
+  host->async_io.forget(process);
+  host->disk.mapped_writes.forget(process);
+}
+
 void Kernel::finish_exec(Thread& thread) {
   const Process& process = *thread.process;
   processes.end_siblings_of(thread);
-  vfork_children_.erase(process.id);
-  descriptors.forget(process);
   timers.process_executed(process);
-  scheduler.spins().forget(process);
-  if (host != nullptr) host->async_io.forget(process);
+  forget_program_of(process);
   while (thread.run(TracedThread::Until::syscall_exit).kind != Stop::Kind::syscall_exit) {
   }
   if (host != nullptr) host->permissions.note_exec(thread);
@@ -142,12 +151,9 @@ void Kernel::thread_ended(const Thread& thread) {
 }
 
 void Kernel::process_ended(const Process& process, int wait_status) {
-  vfork_children_.erase(process.id);
-  descriptors.forget(process);
-  scheduler.spins().forget(process);
+  forget_program_of(process);
   signals.forget(process);
   signals.note_all();
-  if (host != nullptr) host->async_io.forget(process);
   if (host != nullptr) host->traps.forget(process);
   if (on_end) on_end(process, wait_status);
 }

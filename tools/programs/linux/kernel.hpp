@@ -62,6 +62,8 @@ class Kernel final : Processes::Observer {
  private:
   bool lacks_init();
   void prepare_program(Thread& thread, const Filter* filter);
+  /// At exec, and at its end.
+  void forget_program_of(const Process& process);
   void thread_ended(const Thread& thread) override;
   void process_ended(const Process& process, int wait_status) override;
 

@@ -107,6 +107,7 @@ Thread& Processes::add_thread(pid_t tid, Process& process) {
   thread.id = is_host_ ? thread.vtid : next_id_++;
   thread.number = ++threads_born_;
   thread.process = &process;
+  sleepers_.add(thread);
   return thread;
 }
 
@@ -135,7 +136,7 @@ Thread& Processes::add_child_of(Thread& parent) {
 void Processes::end_siblings_of(Thread& thread) {
   for (Thread& other : threads_) {
     if (other.process != thread.process || &other == &thread || other.has_ended()) continue;
-    other.mark_ended();
+    end(other);
     observer_.thread_ended(other);
   }
   thread.id = thread.process->id;
@@ -143,6 +144,12 @@ void Processes::end_siblings_of(Thread& thread) {
 }
 
 // ---- ends -----------------------------------------------------------------------------------------------------------
+
+void Processes::end(Thread& thread) {
+  thread.mark_ended();
+  sleepers_.remove(thread);
+  has_unpurged_ends_ = true;
+}
 
 void Processes::on_end(Tracer::Report report) {
   const auto is_meant = [&](const Thread& thread) { return thread.tid() == report.tid && !thread.has_ended(); };
@@ -152,11 +159,11 @@ void Processes::on_end(Tracer::Report report) {
   has_unsettled_ends_ = true;
   if (WIFSIGNALED(report.status)) process.state = Process::State::exiting;
   if (!ended->is_main()) {
-    ended->mark_ended();
+    end(*ended);
     return observer_.thread_ended(*ended);
   }
   end_siblings_of(*ended);
-  ended->mark_ended();
+  end(*ended);
   process.state = Process::State::zombie;
   process.unreported_status.reset();
   observer_.thread_ended(*ended);
@@ -182,6 +189,7 @@ void Processes::note_if_reaped(Process& process) {
   assert(process.state == Process::State::zombie);
   if (syscall(SYS_pidfd_send_signal, process.handle.get(), 0, nullptr, 0) == 0) return;
   process.state = Process::State::reaped;
+  has_unpurged_ends_ = true;
   if (Process* parent = find(process.parent)) parent->cpu_time_of_children += process.cpu_time + process.cpu_time_of_children;
 }
 
@@ -212,11 +220,14 @@ void Processes::settle() {
 
 void Processes::kill_all() {
   tracer_.kill_all(std::ranges::any_of(processes_, &Process::is_alive));
+  sleepers_.clear();
   threads_.clear();
   processes_.clear();
 }
 
 void Processes::purge() {
+  if (!has_unpurged_ends_) return;
+  has_unpurged_ends_ = false;
   threads_.remove_if([](const Thread& thread) { return thread.has_ended(); });
   processes_.remove_if([](const Process& process) { return process.state == Process::State::reaped; });
 }

@@ -13,6 +13,7 @@
 #include "tools/programs/linux/credentials.hpp"
 #include "tools/programs/linux/fault_handlers.hpp"
 #include "tools/programs/linux/findings.hpp"
+#include "tools/programs/linux/sleepers.hpp"
 #include "tools/programs/linux/wait.hpp"
 
 namespace sim::kernel {
@@ -98,6 +99,7 @@ class Processes {
   Tracer& tracer() { return tracer_; }
   /// In the order of their births. Some may have ended since the last purge().
   std::list<Thread>& threads() { return threads_; }
+  Sleepers& sleepers() { return sleepers_; }
   std::list<Process>& all() { return processes_; }
   /// By an id that the guest sees, or by a `vpid`: C libraries learn those from clone. A zombie is found too.
   Process* find(long id);
@@ -130,6 +132,7 @@ class Processes {
   Thread& add_thread(pid_t tid, Process& process);
   Process& add_process(pid_t pid, const Process* parent);
   pid_t vpid_of(pid_t tid) const;
+  void end(Thread& thread);
   void on_end(Tracer::Report report);
   void reparent_children_of(const Process& process);
   void note_if_reaped(Process& process);
@@ -143,7 +146,9 @@ class Processes {
   Tracer tracer_;
   std::list<Process> processes_;
   std::list<Thread> threads_;
+  Sleepers sleepers_;
   std::uint64_t threads_born_ = 0;
+  bool has_unpurged_ends_ = false;
   bool has_unsettled_ends_ = false;
 };
 

@@ -10,6 +10,37 @@
 
 namespace sim::kernel::real_files {
 
+namespace {
+
+/// So much is read at once. To search a shorter range for holes would take longer: tmpfs looks at all pages up to the next one.
+constexpr off_t kPieceBytes = 32 * kPageBytes;
+
+std::string_view without_final_zeros(std::string_view page) {
+  static constexpr std::array<char, 64> kZeros{};
+  while (page.ends_with({kZeros.data(), kZeros.size()})) page.remove_suffix(kZeros.size());
+  return page.substr(0, page.find_last_not_of('\0') + 1);
+}
+
+/// Calls visit(page, content) for those pages that are not all zeros, in order.
+template <class Visit>
+void for_each_page(const Fd& file, ByteRange range, const Visit& visit) {
+  std::array<char, kPieceBytes> piece;  // pread fills it
+  for (const ByteRange data : data_in(file, range)) {
+    for (off_t start = data.from; start < data.to; start += kPieceBytes) {
+      const off_t wanted = std::min(kPieceBytes, (data.to - start + kPageBytes - 1) / kPageBytes * kPageBytes);
+      const ssize_t size = pread(file.get(), piece.data(), static_cast<std::size_t>(wanted), start);
+      must_succeed(size >= 0, "pread");
+      const std::string_view bytes(piece.data(), static_cast<std::size_t>(size));
+      for (off_t offset = 0; offset < size; offset += kPageBytes) {
+        const std::string_view content = without_final_zeros(bytes.substr(static_cast<std::size_t>(offset), kPageBytes));
+        if (!content.empty()) visit(start + offset, content);
+      }
+    }
+  }
+}
+
+}  // namespace
+
 void must_succeed(bool done, const char* what) {
   if (!done) throw std::system_error(errno, std::generic_category(), std::string("its disk failed in ") + what);
 }
@@ -43,20 +74,44 @@ Fd reopen(const Fd& file, int flags) {
 std::string read_page(const Fd& file, off_t page) {
   std::array<char, kPageBytes> content{};
   must_succeed(pread(file.get(), content.data(), content.size(), page) >= 0, "pread");
-  const std::string_view all(content.data(), content.size());
-  return std::string(all.substr(0, all.find_last_not_of('\0') + 1));
+  return std::string(without_final_zeros({content.data(), content.size()}));
+}
+
+std::vector<ByteRange> data_in(const Fd& file, ByteRange range) {
+  range.from = range.from / kPageBytes * kPageBytes;
+  if (range.to - range.from <= kPieceBytes) return {range};
+  std::vector<ByteRange> parts;
+  for (off_t data = lseek(file.get(), range.from, SEEK_DATA); data >= 0 && data < range.to;) {
+    const off_t hole = lseek(file.get(), data, SEEK_HOLE);
+    parts.push_back({data / kPageBytes * kPageBytes, std::min(hole, range.to)});
+    data = lseek(file.get(), hole, SEEK_DATA);
+  }
+  return parts;
 }
 
 std::map<off_t, std::string> read_pages(const Fd& file) {
   std::map<off_t, std::string> pages;
-  for (off_t data = lseek(file.get(), 0, SEEK_DATA); data >= 0;) {
-    const off_t hole = lseek(file.get(), data, SEEK_HOLE);
-    for (off_t page = data / kPageBytes * kPageBytes; page < hole; page += kPageBytes) {
-      if (std::string content = read_page(file, page); !content.empty()) pages.emplace_hint(pages.end(), page, std::move(content));
-    }
-    data = lseek(file.get(), hole, SEEK_DATA);
-  }
+  for_each_page(file, kWholeFile, [&](off_t page, std::string_view content) { pages.emplace_hint(pages.end(), page, content); });
   return pages;
+}
+
+std::map<off_t, std::string> update_pages(std::map<off_t, std::string>& pages, const Fd& file, ByteRange range) {
+  std::map<off_t, std::string> before;
+  auto known = pages.lower_bound(range.from / kPageBytes * kPageBytes);
+  const auto note_zeros_up_to = [&](off_t end) {
+    while (known != pages.end() && known->first < end) before.insert(pages.extract(known++));
+  };
+  for_each_page(file, range, [&](off_t page, std::string_view content) {
+    note_zeros_up_to(page);
+    if (known == pages.end() || known->first != page) known = pages.emplace_hint(known, page, "");
+    if (known->second != content) {
+      before[page] = std::move(known->second);
+      known->second = content;
+    }
+    ++known;
+  });
+  note_zeros_up_to(range.to);
+  return before;
 }
 
 void restore(const Fd& file, off_t page, std::string content, ByteRange range) {

@@ -18,6 +18,10 @@ Fd reopen(const Fd& file, int flags);
 std::string read_page(const Fd& file, off_t page);
 /// Those that are not all zeros.
 std::map<off_t, std::string> read_pages(const Fd& file);
+/// Makes that part of `pages` equal to the file again. Returns what those that have changed were before.
+std::map<off_t, std::string> update_pages(std::map<off_t, std::string>& pages, const Fd& file, ByteRange range);
+/// The range from the beginning of its first page on, without long holes.
+std::vector<ByteRange> data_in(const Fd& file, ByteRange range);
 /// Writes that part of a page.
 void restore(const Fd& file, off_t page, std::string content, ByteRange range);
 /// Linux gives a file no name again once it has lost its last.

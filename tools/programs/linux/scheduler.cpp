@@ -22,6 +22,9 @@ constexpr std::int64_t kHorizon = 200 * kMicrosecond;
 constexpr int kSlice = 32;
 /// On a host it also does after so many calls that are free, or that keep its turn.
 constexpr int kMaxCallsInTurn = 1024;
+/// Among more threads and files, a wait goes to the Sleepers after so many looks, which cost about as much as to go there and back.
+constexpr std::size_t kMaxWatched = 32;
+constexpr int kLooksBeforeSleep = 32;
 /// A preempted thread is held up for at most this time, and threads together for at most one part in kStallShare of all time. So
 /// latencies hardly change.
 constexpr std::int64_t kMaxStall = 4 * kMillisecond;
@@ -76,29 +79,43 @@ void Scheduler::collect_ready_threads() {
   kernel_.processes.purge();
   kernel_.signals.update();
 
+  Sleepers& sleepers = kernel_.processes.sleepers();
+  wake_ = std::min(wake_, sleepers.rouse_ready(kernel_.clock));
   watched_.clear();
-  for (const Thread& thread : kernel_.processes.threads()) {
-    if (thread.wait) watched_.insert(watched_.end(), thread.wait->files.begin(), thread.wait->files.end());
+  for (const auto& [number, thread] : sleepers.awake()) {
+    if (thread->wait) watched_.insert(watched_.end(), thread->wait->files.begin(), thread->wait->files.end());
   }
   const bool any_file_is_ready = kernel_.descriptors.poll(watched_);
 
   ready_.clear();
+  std::vector<Thread*> drowsy;
+  const bool is_crowded = kernel_.settings.is_host() && sleepers.awake().size() + watched_.size() > kMaxWatched;
   std::span<const pollfd> files = watched_;
-  for (Thread& thread : kernel_.processes.threads()) {
-    const std::span<const pollfd> own_files = files.first(thread.wait ? thread.wait->files.size() : 0);
+  for (const auto& [number, thread] : sleepers.awake()) {
+    const std::span<const pollfd> own_files = files.first(thread->wait ? thread->wait->files.size() : 0);
     files = files.subspan(own_files.size());
-    if (thread.process->state == Process::State::stopped) continue;
-    if (!thread.wait) {
-      ready_.push_back(&thread);
+    if (thread->process->state == Process::State::stopped) continue;
+    if (!thread->wait) {
+      ready_.push_back(thread);
       continue;
     }
-    Wait& wait = *thread.wait;
+    Wait& wait = *thread->wait;
     wake_ = std::min(wake_, kernel_.clock.next_look(wait.deadline));
     wait.has_ready_file = any_file_is_ready && std::ranges::any_of(own_files, &pollfd::revents);
-    if (wait.has_ready_file || kernel_.clock.left(wait.deadline) == 0 || (wait.condition && wait.condition()) ||
-        kernel_.signals.interrupts(thread))
-      ready_.push_back(&thread);
+    if (can_end_wait(*thread)) {
+      ready_.push_back(thread);
+    } else if (is_crowded && !wait.condition && wait.purpose == Wait::Purpose::call) {
+      ++wait.looks;
+      if (wait.looks > kLooksBeforeSleep) drowsy.push_back(thread);
+    }
   }
+  for (Thread* thread : drowsy) sleepers.put_to_sleep(*thread);
+}
+
+bool Scheduler::can_end_wait(Thread& thread) {
+  const Wait& wait = *thread.wait;
+  return wait.has_ready_file || kernel_.clock.left(wait.deadline) == 0 || (wait.condition && wait.condition()) ||
+         kernel_.signals.interrupts(thread);
 }
 
 void Scheduler::renew_budget() {
@@ -127,6 +144,7 @@ void Scheduler::charge(Thread& thread, std::int64_t cpu_time) {
 }
 
 void Scheduler::take_turn(Thread& thread) {
+  assert(kernel_.processes.sleepers().awake().contains(thread.number) || thread.has_ended());
   const std::int64_t began = kernel_.clock.now();
   kernel_.clock.set_cpu_times(thread.process->cpu_time, thread.cpu_time);
   try {

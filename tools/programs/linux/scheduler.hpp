@@ -50,6 +50,7 @@ class Scheduler {
 
  private:
   void collect_ready_threads();
+  bool can_end_wait(Thread& thread);
   void take_turn(Thread& thread);
   void run_slice(Thread& thread);
   Turn end_wait(Thread& thread);
@@ -72,7 +73,7 @@ class Scheduler {
   Spins spins_;
   Watchdog watchdog_;
   std::vector<Thread*> ready_;
-  std::vector<pollfd> watched_;      // the files of all waits
+  std::vector<pollfd> watched_;      // the files of the threads that are awake
   std::optional<Spins::Spin> spin_;  // at which the thread that runs has stopped
   std::int64_t wake_ = kNever;
   std::uint64_t stops_ = 0;  // of this budget

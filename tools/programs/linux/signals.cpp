@@ -85,6 +85,7 @@ void hide_times_of_child(const Thread& thread) {
 void Signals::note(Thread& thread) {
   thread.may_have_signal = true;
   if (thread.wait) thread.wait->signals_checked = false;
+  processes_.sleepers().rouse(thread);
   if (!files_.empty()) noted_.insert(thread.process->id);
 }
 
@@ -128,6 +129,7 @@ bool Signals::take_effect(Process& process, int signal) {
   if ((signal_bit(signal) & (state.blocked | state.ignored | state.caught)) != 0) return false;
   if (process.state == Process::State::running) {
     process.state = Process::State::stopped;
+    for (Thread& thread : processes_.threads()) processes_.sleepers().rouse(thread);  // its deadlines no longer count
     report_to_parent(process, W_STOPCODE(signal));
   }
   return true;

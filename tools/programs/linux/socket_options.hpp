@@ -35,7 +35,7 @@ class SocketOptions {
     std::int64_t idle;  ///< both in nanoseconds
     std::int64_t interval;
   };
-  /// Nothing without SO_KEEPALIVE. Each step asks this of each connection.
+  /// Nothing without SO_KEEPALIVE.
   const std::optional<KeepAlive>& keep_alive() const { return keep_alive_; }
 
  private:

@@ -185,6 +185,7 @@ Socket& socket_of(Call& call, int fd, const OpenFile& file) {
   Network& network = call.host().network;
   const std::shared_ptr<Socket> socket = network.sockets.of(file).shared_from_this();
   socket->holder = {.process = call.process.id, .fd = fd};
+  network.tcp.note_call_on(*socket);
   if (socket->protocol == Protocol::tcp && network.sockets.is_local(socket->peer.address)) network.settle_loopback();
   return *socket;
 }

@@ -64,6 +64,10 @@ Outcome sys_fallocate(Call& call, int fd, int mode, off_t offset, off_t length) 
 }
 
 Outcome sys_mmap(Call& call, uint64_t, size_t, int protection, int flags, int fd) {
+  if ((flags & (MAP_SHARED | MAP_ANONYMOUS)) == MAP_SHARED) {
+    const Fd file = Descriptors::copy_of(call.process, fd);
+    if (file) call.host().disk.mapped_writes.note_mapping(FileId::of(file.get()).inode);
+  }
   if ((protection & PROT_WRITE) != 0 && (flags & MAP_ANONYMOUS) == 0) {
     const OpenFile file = call.file(fd);
     if (file.kind == FileKind::volume) call.host().disk.volume.before_mapping(file.copy, file.status);

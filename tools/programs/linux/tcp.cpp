@@ -54,6 +54,9 @@ void Tcp::clear() {
   retries_.clear();
   asking_for_files_.clear();
   abortive_.clear();
+  changed_.clear();
+  maybe_abortive_.clear();
+  timers_.clear();
   listeners_.clear();
   loopback_connections_ = 0;
 }
@@ -120,7 +123,9 @@ std::optional<std::vector<Endpoint>> Tcp::take_remaining_listeners() {
 
 Tcp::Connection& Tcp::add(const std::shared_ptr<Socket>& socket, Fd far) {
   Connection& connection = connections_[socket->stream];
+  timers_.erase({connection.due, socket->stream});
   connection = {.socket = socket, .far = std::move(far), .last_heard = clock_.now()};
+  note_change(socket->stream);
   if (socket->is_within_host) ++loopback_connections_;
   watch(connection);
   return connection;
@@ -247,6 +252,9 @@ void Tcp::end(Connection& connection, int error) {
   if (socket->is_within_host) --loopback_connections_;
   socket->error = error;
   socket->state = State::ended;
+  set_timer(connection, kNever);
+  changed_.erase(socket->stream);
+  maybe_abortive_.erase(socket->stream);
   connections_.erase(socket->stream);
 }
 
@@ -265,6 +273,7 @@ void Tcp::closed_by_program(Connection& connection, bool abruptly) {
 void Tcp::collect(std::int64_t stream, std::uint32_t events) {
   const auto found = connections_.find(stream);
   if (found == connections_.end()) return;
+  note_change(stream);
   Connection& connection = found->second;
   const Socket& socket = *connection.socket;
   const bool hung_up = (events & EPOLLHUP) != 0;
@@ -290,6 +299,18 @@ void Tcp::collect(std::int64_t stream, std::uint32_t events) {
 }
 
 // ---- timers ---------------------------------------------------------------------------------------------------------
+
+void Tcp::note_change(std::int64_t stream) {
+  if (!connections_.contains(stream)) return;
+  changed_.insert(stream);
+  maybe_abortive_.insert(stream);
+}
+
+void Tcp::set_timer(Connection& connection, std::int64_t due) {
+  timers_.erase({connection.due, connection.socket->stream});
+  connection.due = due;
+  if (due != kNever) timers_.emplace(due, connection.socket->stream);
+}
 
 std::optional<std::int64_t> Tcp::keep_alive(Connection& connection) {
   const Socket& socket = *connection.socket;
@@ -331,20 +352,26 @@ std::int64_t Tcp::run_timers() {
   });
   for (const Retry& retry : due) open(retry.open, retry.attempts);
 
-  std::int64_t next = kNever;
-  for (const auto& [stream, retry] : retries_) next = std::min(next, retry.due);
+  for (const auto& [time, stream] : timers_) {
+    if (time > clock_.now()) break;
+    changed_.insert(stream);
+  }
   std::vector<Connection*> dead;
-  for (auto& [stream, connection] : connections_) {
+  for (const std::int64_t stream : changed_) {
+    Connection& connection = connections_.at(stream);
     const std::optional<std::int64_t> probe = keep_alive(connection);
     const std::optional<std::int64_t> answer = probe ? await_acknowledgement(connection) : std::nullopt;
-    if (answer) next = std::min({next, *probe, *answer});
+    if (answer) set_timer(connection, std::min(*probe, *answer));
     if (!answer) dead.push_back(&connection);
   }
+  changed_.clear();
   timeouts_ += due.size() + dead.size();
   for (Connection* connection : dead) {
     emit(*connection, Packet::reset);
     end(*connection, ETIMEDOUT);
   }
+  std::int64_t next = timers_.empty() ? kNever : timers_.begin()->first;
+  for (const auto& [stream, retry] : retries_) next = std::min(next, retry.due);
   return next;
 }
 
@@ -399,10 +426,11 @@ bool Tcp::is_abortive(Connection& connection) const {
 }
 
 std::optional<std::vector<std::int64_t>> Tcp::take_abortive() {
-  std::vector<std::int64_t> streams;
-  for (auto& [stream, connection] : connections_) {
-    if (!connection.socket->is_within_host && is_abortive(connection)) streams.push_back(stream);
-  }
+  std::erase_if(maybe_abortive_, [this](std::int64_t stream) {
+    Connection& connection = connections_.at(stream);
+    return connection.socket->is_within_host || !is_abortive(connection);
+  });
+  const std::vector<std::int64_t> streams(maybe_abortive_.begin(), maybe_abortive_.end());
   if (streams == abortive_) return std::nullopt;
   abortive_ = streams;
   return streams;
@@ -417,6 +445,7 @@ void Tcp::hand_over(Connection& connection) {
     if (taken < 0 && errno != EAGAIN) return closed_by_program(connection, true);
     inbox.erase(0, static_cast<std::size_t>(std::max<ssize_t>(taken, 0)));
     connection.may_have_unread = true;
+    note_change(connection.socket->stream);
     connection.unreported += std::max<ssize_t>(taken, 0);
   }
   if (connection.unreported >= kWindow / 4) emit(connection, Packet::window, std::exchange(connection.unreported, 0));
@@ -436,6 +465,7 @@ void Tcp::receive(const Segment& segment) {
   retries_.erase(segment.stream);  // it has given up
   const auto found = connections_.find(segment.stream);
   if (found == connections_.end()) return;
+  note_change(segment.stream);
   Connection& connection = found->second;
   Socket& socket = *connection.socket;
   connection.last_heard = clock_.now();

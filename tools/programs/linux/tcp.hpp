@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "tools/programs/linux/sockets.hpp"
 #include "tools/programs/linux/watcher.hpp"
@@ -53,6 +54,8 @@ class Tcp {
   void collect(std::int64_t stream, std::uint32_t events);
   bool has_loopback() const { return loopback_connections_ > 0; }
   bool is_loopback(std::int64_t stream) const;
+  /// A program may change its options.
+  void note_call_on(const Socket& socket) { note_change(socket.stream); }
   /// Does what is due, and returns the time of the next timer.
   std::int64_t run_timers();
   /// How often a timer has changed what a program sees.
@@ -83,6 +86,7 @@ class Tcp {
     // For TCP_USER_TIMEOUT. The engine reports no acknowledgements, so a probe follows the data, and its answer stands for one.
     std::optional<std::int64_t> unprobed_since{};
     std::optional<std::int64_t> unanswered_since{};
+    std::int64_t due = kNever;  // as in timers_
   };
   /// A connection that has found the backlog full. Its SYN would be sent again.
   struct Retry {
@@ -109,6 +113,8 @@ class Tcp {
   void watch(Connection& connection);
   void end(Connection& connection, int error);
   void closed_by_program(Connection& connection, bool abruptly);
+  void note_change(std::int64_t stream);
+  void set_timer(Connection& connection, std::int64_t due);
   /// Nothing: its time is up.
   std::optional<std::int64_t> keep_alive(Connection& connection);
   std::optional<std::int64_t> await_acknowledgement(Connection& connection);
@@ -130,6 +136,10 @@ class Tcp {
   std::map<std::int64_t, std::shared_ptr<Socket>> unaccepted_;        // by stream
   std::map<std::int64_t, std::shared_ptr<Socket>> asking_for_files_;  // by stream
   std::map<std::int64_t, Retry> retries_;                             // by stream
+  // A step looks at no other connections than these.
+  std::set<std::int64_t> changed_;                          // since run_timers()
+  std::set<std::int64_t> maybe_abortive_;                   // changed since take_abortive(), or abortive then
+  std::set<std::pair<std::int64_t, std::int64_t>> timers_;  // when one is due, and its stream
 };
 
 }  // namespace sim::kernel

@@ -69,6 +69,7 @@ void Volume::before_write(const Fd& file, const struct stat& status, ByteRange r
   Tracked& tracked = track(file, status.st_ino);
   Undo& undo = open_undo(tracked, status.st_size, now_);
   redirty(tracked.unwritten, undo.pages, range);
+  if (tracked.mapped && range.from < range.to) tracked.written.push_back(range);
   // Beyond least_size, all old pages were saved when the file was cut.
   const off_t end = std::min(range.to, undo.least_size);
   for (off_t page = range.from / kPageBytes * kPageBytes; page < end && range.from < end; page += kPageBytes) {
@@ -95,19 +96,26 @@ void Volume::before_mapping(const Fd& file, const struct stat& status) {
   next_write_back_ = std::min(next_write_back_, now_ + kCompareEvery);
 }
 
+bool Volume::has_mapped(const Flush& flush, bool (*test)(const struct stat&)) const {
+  const auto passes = [&](const auto& entry) {
+    const auto& [inode, tracked] = entry;
+    return tracked.mapped && flush.file.value_or(inode) == inode && test(status_of(tracked.file));
+  };
+  return std::ranges::any_of(tracked_, passes);
+}
+
 void Volume::compare_mapped(Tracked& tracked) {
   if (!tracked.mapped) return;
-  const Pages before = std::exchange(*tracked.mapped, read_pages(tracked.file));
+  Pages before;
+  for (const ByteRange range : take_mapped_writes(tracked.file)) before.merge(update_pages(*tracked.mapped, tracked.file, range));
+  for (const ByteRange range : tracked.written) before.merge(update_pages(*tracked.mapped, tracked.file, range));
+  tracked.written.clear();
   const std::int64_t since = std::exchange(tracked.compared_at, now_);
-  if (before == *tracked.mapped) return;
+  if (before.empty()) return;
   Undo& undo = open_undo(tracked, status_of(tracked.file).st_size, since);
-  for (const auto& [page, content] : before) {
-    const auto now = tracked.mapped->find(page);
-    if (page < undo.least_size && (now == tracked.mapped->end() || now->second != content)) undo.pages.try_emplace(page, content);
-  }
-  for (const auto& [page, content] : *tracked.mapped) {
-    if (page < undo.least_size && !before.contains(page)) undo.pages.try_emplace(page);
-  }
+  before.erase(before.lower_bound(undo.least_size), before.end());
+  undo.pages.merge(before);  // the oldest content stays
+  if (tracked.unwritten.empty()) return;
   for (const auto& [page, content] : undo.pages) redirty(tracked.unwritten, undo.pages, {page, page + kPageBytes});
 }
 

@@ -11,6 +11,8 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
+#include <limits>
 #include <map>
 #include <optional>
 #include <set>
@@ -28,6 +30,8 @@ struct ByteRange {
   off_t from = 0;
   off_t to = 0;
 };
+
+inline constexpr ByteRange kWholeFile{0, std::numeric_limits<off_t>::max()};
 
 class Volume {
  public:
@@ -60,6 +64,9 @@ class Volume {
   /// `undo_dir` is an empty folder of the same file system.
   explicit Volume(std::string undo_dir) : undo_dir_(std::move(undo_dir)) {}
 
+  /// Where that file may have changed through a mapping, since the last call.
+  std::function<std::vector<ByteRange>(const Fd& file)> take_mapped_writes = [](const Fd&) { return std::vector{kWholeFile}; };
+
   /// From now on the sync of a file does not make its own name durable. POSIX allows that; ext4, XFS and Btrfs are kinder.
   void follow_posix() { posix_ = true; }
   /// The time never decreases. Call it before any change.
@@ -71,6 +78,8 @@ class Volume {
   void note_resize(ino_t file, off_t size);
   /// From now on it may change without a call. Such changes are found by comparing.
   void before_mapping(const Fd& file, const struct stat& status);
+  /// Whether a file that this covers has been mapped, and passes the test.
+  bool has_mapped(const Flush& flush, bool (*test)(const struct stat&)) const;
   /// inotify reports the deletion of a file only when nobody holds it any more. So a copy is kept of this one.
   void note_watch(ino_t file) { watched_.insert(file); }
   /// No process is left.
@@ -113,8 +122,9 @@ class Volume {
     std::deque<Undo> undos;       // the oldest first
     std::optional<Pages> mapped;  // the content at `compared_at`
     std::int64_t compared_at = 0;
-    Pages unwritten;          // what the disk has of the pages whose writes have failed
-    ByteRange unwritten_end;  // what those writes have appended
+    std::vector<ByteRange> written;  // by calls since then
+    Pages unwritten;                 // what the disk has of the pages whose writes have failed
+    ByteRange unwritten_end;         // what those writes have appended
 
     bool is_durable() const { return undos.empty() && !mapped && unwritten.empty(); }
   };

@@ -65,6 +65,7 @@ struct Wait {
   Continuation then{};              ///< usually a call that is ready is handled again
   Purpose purpose = Purpose::call;
   bool signals_checked = false;
+  int looks = 0;                ///< of the scheduler, in which it went on
   bool has_ready_file = false;  ///< by the scheduler's last poll for all waits
 };
 

@@ -38,6 +38,25 @@ bool Memory::try_write(Ptr<char> to, const void* from, std::size_t size) const {
   return size == 0 || process_vm_writev(tid_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
 }
 
+// A call ends before the first word that is not mapped.
+std::vector<std::optional<std::uint32_t>> Memory::try_read_words(std::span<const Ptr<std::uint32_t>> addresses) const {
+  std::vector<std::optional<std::uint32_t>> words;
+  while (words.size() < addresses.size()) {
+    std::vector<std::uint32_t> values(std::min<std::size_t>(IOV_MAX, addresses.size() - words.size()));
+    std::vector<iovec> there;
+    for (const Ptr<std::uint32_t> address : addresses.subspan(words.size(), values.size()))
+      there.push_back(in_process(address.as<char>(), sizeof(std::uint32_t)));
+    const iovec here{values.data(), values.size() * sizeof(std::uint32_t)};
+    const ssize_t bytes = process_vm_readv(tid_, &here, 1, there.data(), there.size(), 0);
+    if (bytes < 0 && errno != EFAULT) break;
+    values.resize(static_cast<std::size_t>(std::max<ssize_t>(bytes, 0)) / sizeof(std::uint32_t));
+    words.insert(words.end(), values.begin(), values.end());
+    if (values.size() < there.size()) words.emplace_back();
+  }
+  words.resize(addresses.size());
+  return words;
+}
+
 std::string Memory::read_code(std::uint64_t address, std::size_t size) const {
   std::string code(size, '\0');
   try_read({address}, code.data(), size);

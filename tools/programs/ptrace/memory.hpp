@@ -6,6 +6,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -46,6 +48,8 @@ class Memory {
 
   bool try_read(Ptr<char> from, void* to, std::size_t size) const;
   bool try_write(Ptr<char> to, const void* from, std::size_t size) const;
+  /// Many at once, which is faster. Nothing: that one is not mapped.
+  std::vector<std::optional<std::uint32_t>> try_read_words(std::span<const Ptr<std::uint32_t>> addresses) const;
   /// What cannot be read is zero.
   std::string read_code(std::uint64_t address, std::size_t size) const;
   /// Also where the process itself may not write. Its thread must be stopped.
