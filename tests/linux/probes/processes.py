@@ -4,9 +4,10 @@ import mmap
 import os
 import signal
 import struct
+import threading
 import time
 
-from common import MOMENT, child, exit_code, later, libc, new_file, outcome, readable, result, syscall
+from common import MOMENT, child, connection, exit_code, later, libc, new_file, outcome, readable, result, syscall
 
 PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36
 
@@ -227,3 +228,34 @@ def terminal_of_new_session():
         return outcome(os.open, "/dev/tty", os.O_WRONLY | os.O_CREAT) != "ENXIO"
 
     yield exit_code(child(has_none))
+
+
+def _pause_parent():
+    os.kill(os.getppid(), signal.SIGSTOP)
+    time.sleep(MOMENT)
+    os.kill(os.getppid(), signal.SIGCONT)
+
+
+def a_crowd_of_threads_waits():
+    """A node sets long waits aside. Each kind must still end, also after its process was stopped."""
+    count = 40
+    pipes = [os.pipe() for _ in range(count)]
+    locks = [threading.Semaphore(0) for _ in range(count)]
+    shared = connection()
+    ended = []
+    waits = {"pipe": lambda n: os.read(pipes[n][0], 1), "lock": lambda n: locks[n].acquire(),
+             "time": lambda _: time.sleep(5 * MOMENT), "socket": lambda _: shared[0].recv(1)}
+    threads = [threading.Thread(target=lambda kind=kind, n=n: ended.append((kind, waits[kind](n))))
+               for kind in waits for n in range(count)]
+    for thread in threads:
+        thread.start()
+    for _ in range(100):
+        time.sleep(0.001)
+    yield exit_code(child(_pause_parent))
+    for (_, writer), lock in zip(pipes, locks):
+        os.write(writer, b"p")
+        lock.release()
+    shared[1].sendall(b"s" * count)
+    for thread in threads:
+        thread.join()
+    yield [(end, ended.count(end)) for end in sorted(set(ended), key=str)]

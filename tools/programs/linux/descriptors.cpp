@@ -16,6 +16,7 @@ namespace {
 
 /// That of /dev/null, /dev/zero, /dev/full and the two random devices.
 constexpr unsigned kMemoryDevices = 1;
+constexpr std::size_t kMaxKept = 256;
 
 bool poll_without_waiting(std::span<pollfd> files) {
   while (true) {
@@ -115,16 +116,34 @@ OpenFile Descriptors::get(const Process& process, int fd) {
   return file;
 }
 
+// Event loops wake themselves through such a pipe.
+bool Descriptors::has_used_both_ends(const Process& process, int fd, const OpenFile& pipe) {
+  if (pipe_uses_.size() >= kMaxKept) pipe_uses_.clear();
+  PipeUse& use = pipe_uses_[{pipe.id(), process.id}];
+  if (fd != use.reader && fd != use.writer) {
+    const int access = pipe.flags() & O_ACCMODE;
+    if (access == O_RDONLY) use.reader = fd;
+    if (access == O_WRONLY) use.writer = fd;
+  }
+  return use.reader >= 0 && use.writer >= 0;
+}
+
 // After exit or exec, the copies are closed a moment after the process's own descriptors, before anybody runs. The reader of two
-// pipes would see that in the order of its events. So a file is kept only if its other end is in this process, or if it has none.
+// pipes would see that in the order of its events. So a file is kept only if no other process waits at its other end.
+bool Descriptors::is_for_keeping(const Process& process, int fd, const OpenFile& file) {
+  if (!may_keep(fd)) return false;
+  if (file.kind == FileKind::socket || file.kind == FileKind::timer || file.kind == FileKind::signals) return true;
+  if (file.kind != FileKind::stream) return false;
+  const bool is_anonymous = (file.status.st_mode & S_IFMT) == 0;
+  return is_anonymous || (S_ISFIFO(file.status.st_mode) && has_used_both_ends(process, fd, file));
+}
+
 OpenFile Descriptors::find(const Process& process, int fd) {
-  constexpr std::size_t kMaxKept = 256;
   const std::pair key(static_cast<unsigned>(fd), process.id);
   auto entry = kept_.find(key);
   if (entry == kept_.end()) {
     OpenFile file = inspect(process, fd);
-    const bool is_anonymous = file.kind == FileKind::stream && (file.status.st_mode & S_IFMT) == 0;
-    if (!may_keep(fd) || (file.kind != FileKind::socket && !is_anonymous)) return file;
+    if (!is_for_keeping(process, fd, file)) return file;
     if (kept_.size() == kMaxKept) drop_copies();
     entry = kept_.emplace(key, Kept{std::make_shared<Fd>(std::move(file.copy)), file.status}).first;
   }

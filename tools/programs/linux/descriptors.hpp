@@ -91,7 +91,7 @@ class Descriptors {
 
   /// Empty if the process has no such descriptor.
   static Fd copy_of(const Process& process, int fd);
-  /// For reading, writing and waiting. On a host, the copy of a socket or an epoll is kept for the next call.
+  /// For reading, writing and waiting. On a host, the copy of a socket, an epoll or the like is kept for the next call.
   OpenFile find(const Process& process, int fd);
   /// With a copy of its own and the present status. It fails with EBADF.
   OpenFile get(const Process& process, int fd);
@@ -127,12 +127,21 @@ class Descriptors {
     struct stat status {};
   };
 
+  /// The descriptors by which a process has used a pipe.
+  struct PipeUse {
+    int reader = -1;
+    int writer = -1;
+  };
+
+  bool has_used_both_ends(const Process& process, int fd, const OpenFile& pipe);
+  bool is_for_keeping(const Process& process, int fd, const OpenFile& file);
   bool may_keep(int fd) const { return console_ == nullptr && static_cast<unsigned>(fd) < kKeptBelow; }
   OpenFile inspect(const Process& process, int fd);
   std::optional<FileKind>* known_kind(const Process& process, int fd);
 
   Console* console_;
-  std::map<std::pair<unsigned, long>, Kept> kept_;  // by descriptor and process
+  std::map<std::pair<unsigned, long>, Kept> kept_;        // by descriptor and process
+  std::map<std::pair<FileId, long>, PipeUse> pipe_uses_;  // by pipe and process
   std::map<dev_t, FileKind> devices_;
   std::map<FileId, FileKind> stand_ins_;
   std::map<long, std::array<std::optional<FileKind>, 3>> standard_streams_;  // by process: most calls of a program are on these

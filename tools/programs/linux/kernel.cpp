@@ -1,5 +1,7 @@
 #include "tools/programs/linux/kernel.hpp"
 
+#include <sys/syscall.h>
+
 #include <csignal>
 #include <system_error>
 
@@ -92,7 +94,7 @@ Thread& Kernel::add_child_of(Thread& parent) {
   Thread& child = processes.add_child_of(parent);
   if (!child.is_main()) return child;
   parent.fork_result = child.id;
-  if (host != nullptr) host->disk.mapped_writes.note_fork(*parent.process);
+  if (host != nullptr) host->disk.mapped_writes.distrust(*parent.process);
   return child;
 }
 
@@ -139,6 +141,11 @@ void Kernel::deliver(Thread& thread, int signal) {
     return processes.kill(*thread.process);
   }
   thread.deliver(signal);
+}
+
+void Kernel::drop_caches(const Thread& thread) {
+  if (thread.request().number == SYS_madvise) return host->disk.mapped_writes.distrust(*thread.process);
+  descriptors.before_closing(thread.request());
 }
 
 void Kernel::settle_loopback() const {

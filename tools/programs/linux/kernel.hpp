@@ -35,6 +35,8 @@ class Kernel final : Processes::Observer {
   void add_vfork_child_of(Thread& parent);
   void finish_exec(Thread& thread);
   void deliver(Thread& thread, int signal);
+  /// Before a call that stops_only_for_caches().
+  void drop_caches(const Thread& thread);
   /// Linux delivers on loopback before a call returns. Here that happens between turns, and when somebody looks.
   void settle_loopback() const;
 

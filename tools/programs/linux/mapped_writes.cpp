@@ -35,12 +35,12 @@ void MappedWrites::admit(Thread& thread) {
   if (!admitted_.contains(thread.process->id)) admitted_.emplace(thread.process->id, PageTracking::of_process_of(thread));
 }
 
-void MappedWrites::note_fork(const Process& parent) {
-  std::erase_if(watches_, [&](const auto& entry) { return std::ranges::count(entry.second.processes, parent.id) > 0; });
+void MappedWrites::distrust(const Process& process) {
+  std::erase_if(watches_, [&](const auto& entry) { return std::ranges::count(entry.second.processes, process.id) > 0; });
 }
 
 void MappedWrites::forget(const Process& process) {
-  note_fork(process);
+  distrust(process);
   admitted_.erase(process.id);
 }
 
@@ -74,7 +74,7 @@ void MappedWrites::begin_watch(const Fd& file, const struct stat& status) {
   for (const Process& process : processes_.all()) {
     if (process.is_alive()) all.push_back(process.id);
   }
-  Watch watch{.processes = {}, .views = views_in(all, FileId::of(status)), .blocks = status.st_blocks};
+  Watch watch{.processes = {}, .views = views_in(all, FileId::of(status))};
   for (const View& view : watch.views) {
     const PageTracking* const tracking = tracking_of(view);
     if (tracking == nullptr || !tracking->add({view.mapping.start, view.mapping.end})) return;
@@ -112,10 +112,8 @@ std::vector<ByteRange> MappedWrites::take(const Fd& file) {
 std::optional<std::vector<ByteRange>> MappedWrites::take_watched(const Fd& file, const struct stat& status) {
   const auto found = watches_.find(status.st_ino);
   if (found == watches_.end()) return std::nullopt;
-  Watch& watch = found->second;
-  const bool has_new_hole = status.st_blocks < watch.blocks;  // MADV_REMOVE makes one, and writes no page
-  if (has_new_hole || views_in(watch.processes, FileId::of(status)) != watch.views) return std::nullopt;
-  watch.blocks = status.st_blocks;
+  const Watch& watch = found->second;
+  if (views_in(watch.processes, FileId::of(status)) != watch.views) return std::nullopt;
   std::vector<ByteRange> written;
   for (const View& view : watch.views) {
     const std::optional<std::vector<ByteRange>> part = take_from(view, file, status.st_size);

@@ -25,9 +25,10 @@ class MappedWrites {
   /// Since the last call for that file.
   std::vector<ByteRange> take(const Fd& file);
 
-  // A mapping that comes and goes between two calls of take() leaves no trace but these.
+  /// It may be gone again before the next take().
   void note_mapping(ino_t file) { watches_.erase(file); }
-  void note_fork(const Process& parent);
+  /// Its files may change in a way that its page tables do not show: through a child, or by MADV_REMOVE.
+  void distrust(const Process& process);
 
   /// Its memory is gone.
   void forget(const Process& process);
@@ -43,7 +44,6 @@ class MappedWrites {
   struct Watch {
     std::vector<long> processes;  // that have views
     std::vector<View> views;
-    blkcnt_t blocks = 0;
   };
 
   std::vector<View> views_in(const std::vector<long>& processes, FileId file);

@@ -215,8 +215,8 @@ Stop Scheduler::next_stop(Thread& thread) {
     if (stop.kind == Stop::Kind::breakpoint) {
       spin_ = spins_.spin_of(thread);
       if (spin_) return stop;
-    } else if (stop.kind == Stop::Kind::syscall && stops_only_to_close(kernel_.settings, thread.request().number)) {
-      kernel_.descriptors.before_closing(thread.request());
+    } else if (stop.kind == Stop::Kind::syscall && stops_only_for_caches(kernel_.settings, thread.request().number)) {
+      kernel_.drop_caches(thread);
     } else if (kernel_.portability.absorbs(thread, stop)) {
       watchdog_.note_stop();
     } else if (stop.kind != Stop::Kind::interrupted && stop.kind != Stop::Kind::single_step) {

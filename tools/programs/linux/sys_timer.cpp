@@ -116,7 +116,8 @@ Outcome sys_timerfd_create(Call& call, clockid_t clock, int flags) {
 Outcome sys_timerfd_settime(Call& call, int fd, int flags, Ptr<itimerspec> wanted, Ptr<itimerspec> old) {
   if ((flags & ~(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET)) != 0) return fails(EINVAL);
   if ((flags & TFD_TIMER_CANCEL_ON_SET) != 0) call.remark_on_limit();
-  const OpenFile file = call.file(fd);
+  const OpenFile file = call.kernel.descriptors.find(call.process, fd);
+  if (file.kind == FileKind::closed) return fails(EBADF);
   const Outcome outcome = set_timer(call, file_timer(call, file), flags, wanted, old);
   call.kernel.timers.take_expirations(file);
   return outcome;

@@ -2,6 +2,7 @@
 
 #include <sys/syscall.h>
 
+#include <sys/mman.h>
 #include <algorithm>
 #include <bit>
 #include <map>
@@ -30,6 +31,8 @@ constexpr auto kFirstIsNeverKept = [] {
   return tests;
 }();
 
+constexpr std::array kMakesNoHole{ArgumentTest{.argument = 2, .value = MADV_REMOVE, .kind = ArgumentTest::Kind::differs}};
+
 Filter make_filter(const Settings& settings) {
   const bool stops_at_all_calls = settings.stops_at_all_calls();
   // Before exec nobody answers a stop, and the child must be able to end.
@@ -37,8 +40,9 @@ Filter make_filter(const Settings& settings) {
   std::vector<Filter::Exception> passing{{SYS_exit, kFailedExec}};
   for (const Syscall& syscall : all_syscalls()) {
     if (settings.preempts_at_calls && syscall.is_preemption_point) continue;
-    if (stops_only_to_close(settings, syscall.number)) {
+    if (stops_only_for_caches(settings, syscall.number)) {
       if (syscall.number == SYS_close) passing.push_back({SYS_close, kFirstIsNeverKept});
+      if (syscall.number == SYS_madvise) passing.push_back({SYS_madvise, kMakesNoHole});
       continue;
     }
     if (settings.shares_files && syscall.number == SYS_fcntl) continue;
@@ -84,11 +88,11 @@ bool is_free(const Settings& settings, long number) {
   return syscall->treatment(settings.mode).cost == Cost::free;
 }
 
-bool stops_only_to_close(const Settings& settings, long number) {
+bool stops_only_for_caches(const Settings& settings, long number) {
   if (!settings.is_host()) return false;
   if (number == SYS_close) return !settings.preempts_at_calls;
   static const std::optional<int> dup2 = number_of_syscall("dup2");
-  return number == dup2 || number == SYS_dup3 || number == SYS_close_range;
+  return number == dup2 || number == SYS_dup3 || number == SYS_close_range || number == SYS_madvise;
 }
 
 const Filter& filter_for(const Settings& settings) {

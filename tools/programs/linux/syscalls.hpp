@@ -65,8 +65,9 @@ std::string name_of_syscall(long number);
 
 /// Whether a stop at this call takes no time and ends no slice.
 bool is_free(const Settings& settings, long number);
-/// Whether this call stops only so that Descriptors can close its copies. Such a stop is no part of the run.
-bool stops_only_to_close(const Settings& settings, long number);
+/// Whether this call stops only so that something kept for speed is dropped: Kernel::drop_caches(). Such a stop is no part of the
+/// run.
+bool stops_only_for_caches(const Settings& settings, long number);
 const Filter& filter_for(const Settings& settings);
 /// It stops at exec, and nowhere else.
 const Filter& exec_filter();
