@@ -1,18 +1,21 @@
 """Where a user's CPU time goes, each beside its baseline. Runs alternate between the two sides."""
 import shutil
 import statistics
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import cached_property, partial
 from pathlib import Path
 from typing import Callable, Iterator
 
 from figures import broadcast_nodes, broadcast_seconds, seeds_per_second
+from idle import IDLE_SERVERS, idle_minute_in_node, idle_minute_natively
 from ratios import HEADER, ratio
-from servers import EXAMPLES, seconds_and_peak, server_share, steady_load
+from server_growth import server_growth
+from servers import EXAMPLES, one_system, run_of, seconds_and_peak, server_share, steady_load
 from timing import ROOT, WORK, NotMeasured, Row, run
 from window import idle_share, seconds_to_open
 
-BASELINE = "40c3eba1"  # release 0.3.0
+BASELINE = "6dc60fee"  # release 0.4.0
 NEMESES = sorted(f"{path.parent.name}/nemesis" for path in ROOT.glob("scenarios/*/nemesis.json"))
 SERVERS = ["redis/sentinel-replicas", "etcd/linearizable", "postgres/synchronous-commit"]
 
@@ -117,17 +120,54 @@ class Costs:
             turns = self.alternate(partial(rate, self.simulate, example, *shortcuts), partial(rate, self.baseline, example))
             yield ratio(f"`{example}` with `ends_when_decided` and `reuse`, to the baseline", "seeds a second", turns)
 
+    def sides(self) -> list[tuple[str, Path]]:
+        return [("this build", self.simulate), ("the baseline", self.baseline)]
+
+    def beside_baseline(self, what: str, measure: Callable[[Path], tuple[float, float]]) -> Iterator[Row]:
+        turns = [[measure(simulate) for _, simulate in self.sides()] for _ in range(self.turns)]
+        for (name, _), of_side in zip(self.sides(), zip(*turns)):
+            yield ratio(f"{what}, in {name}", "s", list(of_side))
+
     def tracer(self) -> Iterator[Row]:
         yield HEADER
         for example in SERVERS:
             scenario = steady_load(example, 5 if self.smoke else 60)
-            turns = [server_share(self.simulate, scenario) for _ in range(self.turns)]
-            yield ratio(f"`{example}`: CPU time to the programs' user time", "s", turns)
+            what = f"`{example}`: CPU time to the programs' user time"
+            yield from self.beside_baseline(what, partial(server_share, scenario=scenario))
+
+    def server_growth(self) -> Iterator[Row]:
+        return server_growth(self.simulate, self.turns, self.smoke)
+
+    def mapped(self) -> Iterator[Row]:
+        def seconds(command: str, simulate: Path) -> float:
+            scenario = one_system("commits", {"files": ["stores/commits.py", "stores/bolt"], "command": command}, seconds=10)
+            return run(*run_of(simulate, scenario)).seconds
+
+        def both(above: str, below: str, simulate: Path) -> tuple[float, float]:
+            return seconds(above, simulate), seconds(below, simulate)
+
+        shutil.copytree(ROOT / "tests/bench/stores", WORK / "stores", dirs_exist_ok=True)
+        run("env", "GO111MODULE=off", "GOPATH=/usr/share/gocode", "go", "build", "bolt.go", folder=WORK / "stores")
+        yield HEADER
+        for what, program, above, below in [("a mapped file to an unmapped one", "python3 -S commits.py plain", "mapped", "written"),
+                                            ("LMDB with `MDB_WRITEMAP` to without", "python3 commits.py lmdb", "mapped", "written"),
+                                            ("a large store of bbolt to a small one", "./bolt", "large", "small")]:
+            yield from self.beside_baseline(f"200 commits: {what}", partial(both, f"{program} {above}", f"{program} {below}"))
+
+    def idle(self) -> Iterator[Row]:
+        """One turn, since the real minute takes a minute."""
+        with ThreadPoolExecutor(len(IDLE_SERVERS)) as pool:
+            natively = list(pool.map(idle_minute_natively, IDLE_SERVERS))
+        yield HEADER
+        for server, native in zip(IDLE_SERVERS, natively):
+            for name, simulate in self.sides():
+                turn = idle_minute_in_node(simulate, server), native
+                yield ratio(f"an idle minute of {server} in {name}, to a native one", "s", [turn])
 
     def server_memory(self) -> Iterator[Row]:
         seconds = 2 if self.smoke else 30
         yield HEADER
-        for name, simulate in [("this build", self.simulate), ("the baseline", self.baseline)]:
+        for name, simulate in self.sides():
             _, longer = seconds_and_peak(simulate, steady_load(SERVERS[0], 10 * seconds))
             _, shorter = seconds_and_peak(simulate, steady_load(SERVERS[0], seconds))
             yield ratio(f"memory of {name} at ten times the duration of `{SERVERS[0]}`", "MiB", [(longer, shorter)])
@@ -137,6 +177,6 @@ class Costs:
         limit = 1 if self.smoke else 10
         yield HEADER
         for language, node in broadcast_nodes().items():
-            for name, simulate in [("this build", self.simulate), ("the baseline", self.baseline)]:
+            for name, simulate in self.sides():
                 turns = [broadcast_seconds(simulate, node, limit, "--node-count 3 --rate 1000") for _ in range(self.turns)]
                 yield ratio(f"{language} nodes at `--rate 1000` in {name}: virtual time to CPU time", "s", turns)

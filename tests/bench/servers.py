@@ -27,6 +27,14 @@ def steady_load(example: str, seconds: int) -> Path:
     return steady
 
 
+def one_system(name: str, config: dict[str, object], seconds: int, nodes: int = 1) -> Path:
+    """A scenario without faults, whose commands may end with 0."""
+    system = {"protocol": "servers", "nodes": nodes, "config": {"on_exit": "done", **config}}
+    scenario = WORK / f"{name}.json"
+    scenario.write_text(json.dumps({"name": name, "duration": f"{seconds}s", "quiet": "0s", "systems": [system]}))
+    return scenario
+
+
 def run_of(simulate: Path, scenario: Path) -> list[str]:
     return [str(simulate), "run", str(scenario), "--allow", "/bin/sh"]
 

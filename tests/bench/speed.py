@@ -3,6 +3,7 @@
 
 It needs GNU time, Go, the programs of examples/servers, and the test data.
 On Debian, the part ns3 also needs libns3-dev and libgsl-dev, explore needs spin, tracer needs linux-perf, and window needs xvfb.
+The part mapped needs python3-lmdb and golang-github-coreos-bbolt-dev, and idle needs rabbitmq-server, zookeeper and mongod.
 The part package measures what ./faultline package has made.
 A part that cannot be measured does not stop the others, and makes the exit code 1.
 """
@@ -25,7 +26,8 @@ HEADINGS = {"machine": "The machine", "seeds": "Sweeps", "runs": "Runs", "buildi
             "text": "Replicated text", "mpi": "MPI"}
 USUAL = [part for part in HEADINGS if part != "building"]
 RATIOS = ["ns3", "explore", "loop", "claims", "growth"]
-COSTS = ["sweeps", "package", "growth", "server_seeds", "tracer", "server_memory", "high_rate", "viewer", "window"]
+COSTS = ["sweeps", "package", "growth", "server_growth", "server_seeds", "tracer", "server_memory", "mapped", "idle",
+         "high_rate", "viewer", "window"]
 
 
 def markdown(rows: Iterable[Row]) -> str:
