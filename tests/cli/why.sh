@@ -14,6 +14,8 @@ fail() {
 # A vote that arrives twice and is counted twice. The decisive event is the request that reached one server twice.
 "$SIMULATE" run scenarios/mutants/raft-votes-not-voters.json --seed 1 --bundle "$scratch/bug.json" >"$scratch/out" || [ $? -eq 1 ]
 "$SIMULATE" why "$scratch/bug.json" >"$scratch/one"
+"$SIMULATE" why scenarios/mutants/raft-votes-not-voters.json --seed 1 --events 1 >"$scratch/of-seed"
+[ "$(head -n 3 "$scratch/of-seed")" = "$(head -n 3 "$scratch/one")" ] || fail "its seed has another violation: $(cat "$scratch/of-seed")"
 small=docs/museum/runs/raft-votes-not-voters.json
 "$SIMULATE" why "$small" -j 1 >"$scratch/first"
 "$SIMULATE" why "$small" -j 2 >"$scratch/two"
@@ -66,4 +68,6 @@ expect 2 'violates no claim: there is nothing to explain' "$scratch/good.json"
 expect 2 'expected a time as "30s"' "$scratch/bug.json" --time-limit soon
 expect 2 'cannot read it' "$scratch/nowhere.json"
 expect 2 'expected a bundle' scenarios/raft/partition.json
+expect 2 'violates no claim' scenarios/mutants/raft-votes-not-voters.json --seed 1 --set systems.0.mutant=
+expect 2 '--seed' "$scratch/bug.json" --set duration=1s
 expect 0 'stopped before its end' "$scratch/bug.json" --events 1

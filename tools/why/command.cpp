@@ -5,6 +5,7 @@
 #include "sim/shrink/price.hpp"
 #include "tools/explain/infection_text.hpp"
 #include "tools/explain/look_text.hpp"
+#include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/words.hpp"
@@ -172,12 +173,22 @@ std::string reasons_text(const OpenedBundle& opened, const Survey& survey, const
   return out;
 }
 
+/// A seed of a scenario, as a bundle without a stored run. Empty: the scenario has mistakes (reported on stderr).
+std::optional<OpenedBundle> open_seed(const WhyOptions& options, const Registry& registry) {
+  std::optional<Scenario> scenario = open_scenario(options.path, options.sets, registry);
+  if (!scenario) return std::nullopt;
+  Bundle bundle;
+  bundle.scenario = scenario->source;
+  bundle.seed = *options.seed;
+  return OpenedBundle{.path = options.path, .bundle = std::move(bundle), .scenario = *std::move(scenario), .decisions = {}};
+}
+
 }  // namespace
 
 Exit explain_failure(const WhyOptions& options, const Registry& registry) {
   const auto seconds = seconds_of_limit(options.time_limit);
   if (!seconds) return Exit::usage;
-  const auto opened = open_bundle(options.path, registry);
+  const auto opened = options.seed ? open_seed(options, registry) : open_bundle(options.path, registry);
   if (!opened) return Exit::usage;
   const auto whole = survey(*opened);
   if (!whole) return Exit::nondeterministic;

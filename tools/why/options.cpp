@@ -11,7 +11,15 @@ void add_why(CLI::App& app, const Registry& registry, Action& chosen) {
   auto options = std::make_shared<WhyOptions>();
   options->events = 60'000'000;
   CLI::App* command = app.add_subcommand("why", "Find the events that made a violation likely");
-  command->add_option("BUNDLE", options->path, "A bundle: a file that `simulate run --bundle` wrote")->required();
+  command->add_option("BUNDLE", options->path, "A bundle: a file that `simulate run --bundle` wrote. With `--seed`, a scenario")
+      ->required();
+  CLI::Option* seed = command->add_option("--seed", options->seed, "Explain this seed of a scenario, instead of a bundle")
+                          ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX}))
+                          ->type_name("N");
+  command->add_option("--set", options->sets, "With `--seed`: change a field of the scenario, for example systems.0.nodes=7")
+      ->type_name("PATH=VALUE")
+      ->allow_extra_args(false)
+      ->needs(seed);
   command->add_option("--events", options->events, "Maximum number of events in all continuations together")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{INT64_MAX}))
       ->type_name("N")
