@@ -7,13 +7,34 @@
 #include <utility>
 
 #include "sim/check/failure.hpp"
+#include "sim/shrink/brief.hpp"
 #include "sim/shrink/price.hpp"
+#include "sim/shrink/risks.hpp"
 
 namespace sim::explore {
 
 namespace {
 
 std::uint64_t events_of(const Run& run) { return run.world().counters().events; }
+
+/// Run::step(), unless the search is no longer wanted.
+bool step_if_wanted(Run& run, const StillWanted& wanted) {
+  constexpr std::uint64_t kEventsPerPoll = 16;  // one event of a real program can take milliseconds
+  if (wanted && events_of(run) % kEventsPerPoll == 0 && !wanted()) return false;
+  return run.step();
+}
+
+bool fails_if_wanted(Run& run, const Sought& sought, std::uint64_t most, const StillWanted& wanted) {
+  while (run.world().now() <= sought.until && events_of(run) < most && step_if_wanted(run, wanted)) {
+  }
+  if (wanted && !wanted()) return false;
+  if (!run.violated()) {
+    if (sought.kind == "history") return run.history_broken();
+    const bool at_end = sought.kind == "eventually" || sought.kind == "promise";
+    return at_end && run.report().violation() != nullptr;
+  }
+  return sought.node.empty() || run.report().violation()->node == sought.node;
+}
 
 /// The decisions that a run has followed so far. All faults that have not begun are left out.
 Decisions past_decisions(const ShrinkCase& of, const Run& run) {
@@ -44,23 +65,17 @@ Scenario long_enough(Scenario scenario, const Sought& sought) {
   return scenario;
 }
 
-bool fails(Run& run, const Sought& sought, std::uint64_t most) {
-  while (run.world().now() <= sought.until && events_of(run) < most && run.step()) {
-  }
-  if (!run.violated()) {
-    if (sought.kind == "history") return run.history_broken();
-    const bool at_end = sought.kind == "eventually" || sought.kind == "promise";
-    return at_end && run.report().violation() != nullptr;
-  }
-  return sought.node.empty() || run.report().violation()->node == sought.node;
-}
+bool fails(Run& run, const Sought& sought, std::uint64_t most) { return fails_if_wanted(run, sought, most, {}); }
 
-Futures::Futures(const ShrinkCase& of, Sought sought, std::uint64_t end)
+Futures::Futures(const ShrinkCase& of, Sought sought, std::uint64_t end) : Futures(of, std::move(sought), end, {}) {}
+
+Futures::Futures(const ShrinkCase& of, Sought sought, std::uint64_t end, StillWanted wanted)
     : of_(&of),
       scenario_(std::make_unique<const Scenario>(long_enough(of.scenario, sought))),
       sought_(std::move(sought)),
       most_(most_events(end)),
-      apart_(end / 64 + 1) {
+      apart_(std::max(end / 64 + 1, kEventsPerCopy)),
+      wanted_(std::move(wanted)) {
   known_.emplace_back(*scenario_, of.seed, Run::Options{.history = false, .decisions = of.decisions, .only = sought_.claim});
 }
 
@@ -71,7 +86,7 @@ const Run& Futures::after(std::uint64_t event) {
                                       [](std::uint64_t wanted, const Run& run) { return wanted < events_of(run); });
   const Run& nearest = *std::prev(later);
   if (!here_ || events_of(*here_) > event || events_of(*here_) < events_of(nearest)) here_.emplace(nearest);
-  while (events_of(*here_) < event && here_->step()) {
+  while (events_of(*here_) < event && step_if_wanted(*here_, wanted_)) {
     if (events_of(*here_) >= events_of(known_.back()) + apart_) known_.push_back(*here_);
   }
   return *here_;
@@ -79,19 +94,24 @@ const Run& Futures::after(std::uint64_t event) {
 
 // A world has its faults from the beginning. So this run is made again, with only those that have begun by then.
 const Run& Futures::calm_after(std::uint64_t event) {
-  if (calm_ && events_of(*calm_) == event) return *calm_;
-  calm_.emplace(*scenario_, of_->seed,
-                Run::Options{.history = false, .decisions = past_decisions(*of_, after(event)), .only = sought_.claim});
-  while (events_of(*calm_) < event && calm_->step()) {
+  constexpr std::size_t kKept = 2;  // a search goes back and forth between the moments before and after a fault
+  for (const Run& kept : calm_) {
+    if (events_of(kept) == event) return kept;
   }
-  return *calm_;
+  if (calm_.size() == kKept) calm_.erase(calm_.begin());
+  const Run::Options options{.history = false, .decisions = past_decisions(*of_, after(event)), .only = sought_.claim};
+  Run& run = calm_.emplace_back(*scenario_, of_->seed, options);
+  while (events_of(run) < event && step_if_wanted(run, wanted_)) {
+  }
+  return run;
 }
 
 Fate Futures::fate(const Future& future) {
+  if (wanted_ && !wanted_()) return {};
   Run run = sought_.calm ? calm_after(future.after) : after(future.after);
   run.world().reseed(future.luck);
   const std::uint64_t before = events_of(run);
-  const bool failed = fails(run, sought_, most_);
+  const bool failed = fails_if_wanted(run, sought_, most_, wanted_);
   return {failed, events_of(run) - before};
 }
 
@@ -138,98 +158,6 @@ constexpr Samples kDear{
 constexpr std::array<std::size_t, 8> kFewParts{0, 10, 20, 30, 35, 38, 39, kParts};
 /// If futures have at most this number of events, the full precision is quick too.
 constexpr std::uint64_t kShortFuture = 200;
-
-/// What a search may use.
-struct Budget {
-  std::uint64_t work = 0;
-  std::uint64_t price = 0;  // of each future; 0: a future costs its own events
-  bool dear = false;
-};
-
-/// The risk at the moments of one run. Every moment is tried with the same sets of random choices, numbered from 1. So a message
-/// has the same latency and loss after each moment. Two moments then differ only by the events between them.
-class Risks {
- public:
-  Risks(const std::vector<Time>& times, Sought sought, const Fates& fates, Reasons& out, Budget budget)
-      : times_(&times), sought_(std::move(sought)), fates_(&fates), out_(&out), budget_(budget) {}
-
-  const std::vector<Time>& times() const { return *times_; }
-  const Sought& sought() const { return sought_; }
-  std::uint64_t work() const { return budget_.work; }
-  bool dear() const { return budget_.dear; }
-
-  /// Tries each moment with this number of futures. False: the budget ran out, or the search was stopped.
-  bool ask(const std::vector<std::uint64_t>& moments, std::uint64_t futures) {
-    std::vector<Future> wanted;
-    for (const std::uint64_t moment : moments) {
-      for (std::uint64_t luck = known_[moment].size(); luck < futures; ++luck) wanted.push_back({moment, luck + 1});
-    }
-    std::sort(wanted.begin(), wanted.end(),
-              [](const Future& a, const Future& b) { return a.after != b.after ? a.after < b.after : a.luck < b.luck; });
-    wanted.erase(std::unique(wanted.begin(), wanted.end(),
-                             [](const Future& a, const Future& b) { return a.after == b.after && a.luck == b.luck; }),
-                 wanted.end());
-    if (wanted.empty()) return true;
-    if (out_->events >= budget_.work || (out_->futures + wanted.size()) * budget_.price > budget_.work) return false;
-    const auto answers = (*fates_)(sought_, times_->size() - 1, wanted);
-    if (!answers) return false;
-    for (std::size_t i = 0; i < wanted.size(); ++i) {
-      known_[wanted[i].after].push_back((*answers)[i].fails);
-      out_->events += (*answers)[i].events;
-    }
-    out_->futures += wanted.size();
-    return true;
-  }
-
-  Risk at(std::uint64_t moment) const {
-    const std::vector<bool>& fates = known_.at(moment);
-    return {moment, (*times_)[moment], static_cast<std::uint64_t>(std::count(fates.begin(), fates.end(), true)), fates.size()};
-  }
-
-  /// The last moment that was tried, up to this one.
-  std::uint64_t known_until(std::uint64_t moment) const { return std::prev(known_.upper_bound(moment))->first; }
-
-  /// Two neighbouring moments between which the risk seems to rise.
-  struct Gap {
-    std::uint64_t from = 0;
-    std::uint64_t to = 0;
-    std::uint64_t futures = 0;  // that both moments have
-    std::int64_t rise = 0;      // in thousandths
-    bool significant = false;   // two and a half standard deviations
-  };
-  /// All such gaps, the greatest rise first.
-  std::vector<Gap> gaps() const {
-    std::vector<Gap> out;
-    for (auto to = known_.begin(); to != known_.end(); ++to) {
-      if (to == known_.begin()) continue;
-      const auto from = std::prev(to);
-      const std::size_t both = std::min(from->second.size(), to->second.size());
-      std::int64_t worse = 0;
-      std::int64_t better = 0;
-      for (std::size_t i = 0; i < both; ++i) {
-        worse += !from->second[i] && to->second[i] ? 1 : 0;
-        better += from->second[i] && !to->second[i] ? 1 : 0;
-      }
-      const std::int64_t rise = worse - better;
-      if (rise <= 0) continue;
-      out.push_back({.from = from->first,
-                     .to = to->first,
-                     .futures = both,
-                     .rise = 1000 * rise / static_cast<std::int64_t>(both),
-                     .significant = 4 * rise * rise >= 25 * (worse + better)});
-    }
-    std::stable_sort(out.begin(), out.end(), [](const Gap& a, const Gap& b) { return a.rise > b.rise; });
-    return out;
-  }
-
- private:
-  const std::vector<Time>* times_;
-  Sought sought_;
-  const Fates* fates_;
-  Reasons* out_;
-  Budget budget_;
-  std::map<std::uint64_t, std::vector<bool>> known_;  // by moment: whether the run fails with random choices number 1, 2, ...
-};
 
 /// The moments of the curve: after the last event of each part of the time.
 std::vector<std::uint64_t> parts_of(const std::vector<Time>& times) {
@@ -369,20 +297,43 @@ bool answer(Risks risks, std::uint64_t too_often, Precision precision, Reasons& 
   return true;
 }
 
+/// A fault has begun in the last event. Calm futures have all faults of one instant or none, so its first such event stands for
+/// all.
+void add_onset(std::vector<std::uint64_t>& onsets, const std::vector<std::uint64_t>& faults, const std::vector<Time>& times) {
+  const auto first =
+      std::partition_point(faults.begin(), faults.end(), [&](std::uint64_t event) { return times[event] < times.back(); });
+  if (onsets.empty() || onsets.back() != *first) onsets.push_back(*first);
+}
+
+/// Whether so many events pay for a quick search of a run with this many. It tries some thousand futures.
+bool pays_for_search(std::uint64_t spare, std::uint64_t length) {
+  const std::uint64_t futures = length <= kShortFuture ? 10'000 : 2'000;
+  return spare / futures >= length + kEventsPerCopy;
+}
+
 }  // namespace
 
 Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work, Precision precision) {
+  return why(of, fates, Effort{.precision = precision, .work = work});
+}
+
+Result<Reasons> why(const ShrinkCase& of, const Fates& fates, const Effort& effort) {
+  const Precision precision = effort.precision;
   Reasons out;
   std::vector<Time> times{Time{}};    // time of each event
   std::vector<std::uint64_t> faults;  // events at which a fault begins or ends
-  Budget budget{.work = work, .dear = is_dear(of.scenario)};
+  std::vector<std::uint64_t> onsets;  // one for each instant at which a fault begins
+  Risks::Budget budget{.work = effort.work, .dear = is_dear(of.scenario)};
   {
     Run run(of.scenario, of.seed, {.decisions = of.decisions});
-    while (run.step()) {
+    while (step_if_wanted(run, effort.wanted)) {
       if (budget.dear && precision == Precision::quick) budget.price += cost_of_last_event(run);
-      if (run.world().last().kind == EventKind::fault) faults.push_back(times.size());
+      const Step& step = run.world().last();
+      if (step.kind == EventKind::fault) faults.push_back(times.size());
       times.push_back(run.world().now());
+      if (step.kind == EventKind::fault && !step.fault_ends) add_onset(onsets, faults, times);
     }
+    if (effort.wanted && !effort.wanted()) return out;
     const Report report = run.report();
     if (report.violation() == nullptr) return Error{"", "the run violates no claim"};
     out.violation = *report.violation();
@@ -392,19 +343,28 @@ Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work
     }
   }
   if (index(out.violation.event) < times.size()) times.resize(index(out.violation.event) + 1);
-  std::erase_if(faults, [&](std::uint64_t event) { return event + 1 >= times.size(); });
+  const auto is_too_late = [&](std::uint64_t event) { return event + 1 >= times.size(); };
+  std::erase_if(faults, is_too_late);
+  std::erase_if(onsets, is_too_late);
+  out.brief = effort.spare && !budget.dear && !pays_for_search(*effort.spare, times.size());
 
   const auto risks_of = [&](const Sought& sought) { return Risks(times, sought, fates, out, budget); };
+  const auto ask = [&](const Sought& sought, std::uint64_t too_often) {
+    if (out.brief) return answer_briefly(risks_of(sought), too_often, *effort.spare, out);
+    return answer(risks_of(sought), too_often, precision, out);
+  };
   const auto [usual, narrower, wider] = questions_about(of, out.violation);
   if (!usual.calm) {
     Sought calm = usual;
     calm.calm = true;
-    out.fault = decisive_fault(risks_of(calm), faults, budget.dear ? kDear : precision == Precision::full ? kFull : kQuick);
+    const Samples& samples = budget.dear ? kDear : precision == Precision::full ? kFull : kQuick;
+    // The fault leaves two thirds of the spare events to the other search.
+    out.fault =
+        out.brief ? fault_briefly(risks_of(calm), onsets, *effort.spare / 3, out) : decisive_fault(risks_of(calm), faults, samples);
   }
-  if (!answer(risks_of(usual), narrower ? kOften : kCertain, precision, out) && narrower)
-    answer(risks_of(*narrower), kCertain, precision, out);
+  if (!ask(usual, narrower ? kOften : kCertain) && narrower) ask(*narrower, kCertain);
   const bool by_start = !out.turns.empty() && out.turns.front().after.at == Time{};
-  if (by_start && out.complete && wider && *wider != out.sought) answer(risks_of(*wider), kCertain, precision, out);
+  if (by_start && out.complete && wider && *wider != out.sought) ask(*wider, kCertain);
   return out;
 }
 

@@ -55,11 +55,16 @@ struct Fate {
   std::uint64_t events = 0;  ///< number of events that it needed
 };
 
+/// Whether a search is still wanted. It is asked every few events. Once it has said no, it must always say no.
+using StillWanted = std::function<bool()>;
+
 /// Tries futures of one run. Each thread needs its own object, because copies of a run must stay in one thread.
 class Futures {
  public:
   /// `of` must outlive this object. Its run violates the claim at event number `end`.
   Futures(const ShrinkCase& of, Sought sought, std::uint64_t end);
+  /// After `wanted` has said no, fate() returns at once, and its result means nothing.
+  Futures(const ShrinkCase& of, Sought sought, std::uint64_t end, StillWanted wanted);
   Fate fate(const Future& future);
 
  private:
@@ -73,7 +78,8 @@ class Futures {
   std::uint64_t apart_;     // number of events between two of...
   std::vector<Run> known_;  // ...these moments, beginning with the start
   std::optional<Run> here_;
-  std::optional<Run> calm_;  // the last result of calm_after()
+  std::vector<Run> calm_;  // the last results of calm_after()
+  StillWanted wanted_;
 };
 
 /// The risk of the failure at a moment.
@@ -105,6 +111,7 @@ struct Reasons {
   bool complete = false;    ///< false: the budget ran out, or the search was stopped
   std::uint64_t futures = 0;
   std::uint64_t events = 0;  ///< number of events in all futures
+  bool brief = false;        ///< the search was a brief one (Effort::spare): there is no curve, and at most one turn
 };
 
 /// Tries many futures, in any order and in any number of threads. The answers are in the order of the question. Empty: stop the
@@ -128,6 +135,18 @@ inline constexpr std::uint64_t kQuickWork = 15'000'000;
 /// If the run is dear (price.hpp), fewer futures are tried, and in a quick search each costs as much as the whole run.
 /// Error: the case violates no claim.
 Result<Reasons> why(const ShrinkCase& of, const Fates& fates, std::uint64_t work, Precision precision = Precision::full);
+
+/// How hard a search tries.
+struct Effort {
+  Precision precision = Precision::full;
+  std::uint64_t work = 0;  ///< the budget in events
+  /// The events that the caller hardly notices. If they do not pay for a search of that precision, it is a brief one (brief.hpp).
+  /// That may exceed them to get a first answer. The search of a dear run is never brief.
+  std::optional<std::uint64_t> spare{};
+  /// For the run that finds the violation. If it says no, the result is empty and not complete.
+  StillWanted wanted{};
+};
+Result<Reasons> why(const ShrinkCase& of, const Fates& fates, const Effort& effort);
 
 /// A quick search in the current thread. It stops when `goes_on` returns false. Empty: the run violates no claim.
 std::optional<Reasons> glance(

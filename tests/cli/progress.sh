@@ -42,3 +42,10 @@ for what in duration=10h systems.0.nodes=20000; do
   kill "$shown"
   wait "$shown" || true
 done
+
+# The search for decisive events, within a continuation that takes 20 s.
+echo '{"name": "slow", "systems": [{"protocol": "buggy", "nodes": 1, "config": {"crash": "slow"}}], "duration": "1s"}' >"$scratch/slow.json"
+on_terminal "exec '$SIMULATE' sweep '$scratch/slow.json' --seeds 2 --jobs 1 --load '$FAULTLINE_BUILD_DIR/tests/buggy.so'"
+shows 'looking for decisive events: [0-9]* s'
+kill "$shown"
+wait "$shown" || true

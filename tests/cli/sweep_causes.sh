@@ -72,3 +72,10 @@ for how in throw abort exit-0 exit-2 signal; do
 done
 crashing 1 never --json
 is '.search_crashed | not'
+
+# Ctrl-C ends the search within a continuation. The report names the command for the whole search, which needs no bundle.
+swept 1 --seeds 2 --set systems.0.config.crash=ctrl-c --jobs 1
+[ ! -s err ] || fail "the search has gone on after Ctrl-C: $(cat err)"
+says out 'cut short; this does all of it: .* why two.json --seed 2 --set systems.0.config.crash=ctrl-c .* verdict violation'
+exits 0 sh -c "$(grep ' why two.json' out | sed 's/ctrl-c/never/')"
+says out 'seed 2 violation of buggy.works .* tried [0-9,]* continuations'

@@ -1,4 +1,6 @@
 // A module whose protocol has two bugs behind one claim, and fails a user's test cases. For tests/cli/baseline.sh and causes.sh.
+#include <unistd.h>
+
 #include <csignal>
 #include <cstdlib>
 #include <stdexcept>
@@ -27,16 +29,23 @@ struct Serve {
   SIM_DESCRIBE(Serve)
 };
 
+struct Spin {
+  std::uint64_t count = 0;
+  SIM_DESCRIBE(Spin, count)
+};
+
 struct Buggy {
   explicit Buggy(Bugs given) : bugs(std::move(given)) {}
   Bugs bugs;
   std::string wrong;
   SIM_DESCRIBE(Buggy, bugs, wrong)
-  using Inbox = sim::Accepts<Open, Serve>;
+  using Inbox = sim::Accepts<Open, Serve, Spin>;
 
   void start(Ctx& ctx) { ctx.set_timer(Open{}, 1_ms); }
   void on(Ctx& ctx, const Open&) {
-    if (ctx.choose("crash", 4) == 0) crash();
+    const bool is_unlucky = ctx.choose("crash", 4) == 0;
+    if (is_unlucky) crash();
+    if (is_unlucky && (bugs.crash == "ctrl-c" || bugs.crash == "slow")) return ctx.set_timer(Spin{}, 1_ns);
     if (ctx.choose("shallow", 100) < bugs.shallow) wrong = "the id is empty";
     ctx.set_timer(Serve{}, 1_ms);
   }
@@ -49,7 +58,14 @@ struct Buggy {
       ctx.tell(Assertion{.name = name, .is_evaluated = true, .message = "it is false", .is_test_case = true});
     ctx.mark("served");
   }
+  /// A run without an end. It crashes if it goes on for long after Ctrl-C.
+  void on(Ctx& ctx, const Spin& spin) const {
+    if (bugs.crash == "slow") usleep(10'000);
+    if (bugs.crash == "ctrl-c" && spin.count == 100) std::abort();
+    ctx.set_timer(Spin{spin.count + 1}, 1_ns);
+  }
   void crash() const {
+    if (bugs.crash == "ctrl-c") static_cast<void>(std::raise(SIGINT));
     if (bugs.crash == "throw") throw std::runtime_error("no such key");
     if (bugs.crash == "abort") std::abort();
     if (bugs.crash == "signal") static_cast<void>(std::raise(SIGSEGV));

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/core/digest.hpp"
 #include "sim/shrink/look.hpp"
 #include "sim/shrink/why.hpp"
 #include "tests/unit/catalog_support.hpp"
@@ -349,4 +350,73 @@ TEST_CASE("a start is not decisive if it only decides how soon the run fails", "
     CHECK(found.inevitable);
     CHECK(found.turns.empty());
   }
+}
+
+namespace {
+
+Reasons reasons_with_spare(const ShrinkCase& of, std::uint64_t spare) {
+  auto out = explore::why(of, explore::fates_of(of), {.precision = explore::Precision::quick, .work = 20'000'000, .spare = spare});
+  REQUIRE(out.ok());
+  return *std::move(out);
+}
+
+}  // namespace
+
+TEST_CASE("a brief search finds the throw of the dice with a small part of the futures", "[why]") {
+  const Scenario scenario = casino();
+  const ShrinkCase of{scenario, failing_seed(scenario), {}};
+  const Reasons quick = explore::glance(of).value();
+  const Reasons brief = reasons_with_spare(of, 0);
+  CHECK(brief.brief);
+  CHECK(brief.complete);
+  REQUIRE(brief.turns.size() == 1);
+  CHECK(brief.turns[0].event == quick.turns.at(0).event);
+  CHECK(5 * brief.futures < quick.futures);
+
+  // Spare events make its figures those of the quick search, and enough of them make it that search.
+  const Reasons exact = reasons_with_spare(of, 200'000);
+  CHECK(exact.brief);
+  CHECK(exact.turns.at(0).before.tried > brief.turns[0].before.tried);
+  CHECK(exact.turns.at(0).before.failed == quick.turns[0].before.failed);
+  CHECK(reasons_with_spare(of, 100'000'000).futures == quick.futures);
+}
+
+TEST_CASE("a brief search finds the fault that does the harm, also if another ends at that instant", "[why]") {
+  const ShrinkCase of{confidants(R"([{"at": "10ms", "for": "190ms", "pause": "n2"}, {"at": "250ms", "for": "10ms", "pause": "n1"},
+                                     {"at": "260ms", "for": "10ms", "crash": "n2"}, {"at": "400ms", "for": "10ms", "crash": "n2"}])"),
+                      1,
+                      {}};
+  const Reasons brief = reasons_with_spare(of, 0);
+  REQUIRE(brief.fault);
+  CHECK(brief.fault->after.at == Time{} + 260_ms);
+  CHECK(brief.fault->event == reasons(of).fault.value().event);
+}
+
+TEST_CASE("a brief search names no event if the risk never rises", "[why]") {
+  const Scenario scenario = casino();
+  const ShrinkCase of{scenario, failing_seed(scenario), {}};
+  std::size_t accused = 0;
+  for (std::uint64_t coin = 1; coin <= 50; ++coin) {
+    const auto tosses = [&](const explore::Sought&, std::uint64_t, std::span<const explore::Future> futures) {
+      std::vector<explore::Fate> out;
+      for (const explore::Future& future : futures) {
+        const std::string toss = std::to_string(coin) + " " + std::to_string(future.after) + " " + std::to_string(future.luck);
+        out.push_back({.fails = digest_of_text(toss) % 2 == 0, .events = 1});
+      }
+      return std::optional(std::move(out));
+    };
+    accused += explore::why(of, tosses, {.precision = explore::Precision::quick, .work = 20'000'000, .spare = 0})->turns.size();
+  }
+  CHECK(accused <= 1);  // the test of significance allows about one in a hundred
+}
+
+TEST_CASE("a future ends soon after it is no longer wanted", "[why]") {
+  const Scenario scenario = casino();
+  const ShrinkCase of{scenario, failing_seed(scenario), {}};
+  const explore::Sought sought{.claim = "gambler.solvent", .kind = "always", .node = {}, .until = scenario.duration};
+  CHECK(explore::Futures(of, sought, 300).fate({.after = 0, .luck = 1}).events > 200);
+  int polls = 0;
+  explore::Futures stopped(of, sought, 300, [&] { return ++polls < 4; });
+  CHECK(stopped.fate({.after = 0, .luck = 1}).events < 50);
+  CHECK(stopped.fate({.after = 0, .luck = 2}).events == 0);
 }

@@ -10,6 +10,7 @@
 #include "tools/host/files/unrepeatable.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/screen.hpp"
+#include "tools/host/report/together.hpp"
 #include "tools/host/report/words.hpp"
 
 namespace sim::cli {
@@ -35,6 +36,21 @@ std::string cause_warnings(const SweepReport& report, const explore::Group& grou
   return out;
 }
 
+RunCall call_of_seed(const SweepReport& report, std::uint64_t seed) {
+  return {.program = report.options.program, .path = report.options.path, .seed = seed, .sets = report.options.sets};
+}
+
+std::string decisive_lines(const SweepReport& report, std::size_t i) {
+  std::string out;
+  for (const std::string& line : report.decisive[i].lines) out += detail_lines("decisive: " + line);
+  // A story tells why real servers have failed, and needs the room.
+  if (!report.decisive[i].is_partial || report.scenario.has(&check::SystemTraits::has_real_files)) return out;
+  const bool has_one_file = taken_with(report.options.path).size() == 1;  // `why` takes no more
+  if (!has_one_file) return out + detail_lines("the search for decisive events was cut short; `why` does all of it for a bundle");
+  out += verbatim_line("the search for decisive events was cut short; this does all of it:");
+  return out + verbatim_line(run_command(call_of_seed(report, report.groups[i].cheapest.seed), "why"));
+}
+
 std::string full_cause_text(const SweepReport& report, std::size_t i) {
   const explore::Group& group = report.groups[i];
   const explore::Outcome& best = group.cheapest;
@@ -49,18 +65,14 @@ std::string full_cause_text(const SweepReport& report, std::size_t i) {
       fmt::format("cheapest: seed {}, {}{}", best.seed, plural(best.events, "event"), bundle.empty() ? "" : ", kept in"));
   if (!bundle.empty()) out += verbatim_line(bundle);
   out += cause_warnings(report, group);
-  if (i < report.decisive.size()) {
-    for (const std::string& line : report.decisive[i].lines) out += detail_lines("decisive: " + line);
-  }
+  if (i < report.decisive.size()) out += decisive_lines(report, i);
   if (report.groups.size() > 1) out += verbatim_line(command_for(report, best.seed));  // else `reproduce` says it
   return out;
 }
 
 }  // namespace
 
-std::string command_for(const SweepReport& report, std::uint64_t seed) {
-  return run_command({.program = report.options.program, .path = report.options.path, .seed = seed, .sets = report.options.sets});
-}
+std::string command_for(const SweepReport& report, std::uint64_t seed) { return run_command(call_of_seed(report, seed)); }
 
 Value first_difference_in(const SweepReport& report, const explore::Group& group) {
   const auto found = report.first_differences.find(group.cheapest.seed);

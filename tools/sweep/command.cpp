@@ -131,6 +131,18 @@ std::string printed_report(const SweepReport& report) {
   return report.options.json ? sweep_json(report) : sweep_text(report);
 }
 
+/// The events that all searches together can spend unnoticed: about as many as the seeds would have had without a failure. They do
+/// not depend on the machine, so neither does the report.
+std::uint64_t spare_events(const SweepReport& report) {
+  constexpr std::uint64_t kUnnoticed = 30'000;  // they take about as long as the start of the program
+  constexpr std::uint64_t kMostTimes = 8;       // the first moments of a run say little about its rate of events
+  const explore::Tally& tally = report.swept.tally;
+  const auto whole_ns = static_cast<std::uint64_t>(report.scenario.duration.ns);
+  const std::uint64_t mean_ns = tally.virtual_ns() / tally.seeds();
+  const std::uint64_t times = std::clamp<std::uint64_t>(whole_ns / (mean_ns + 1), 1, kMostTimes);
+  return kUnnoticed + times * tally.events();
+}
+
 /// Looks for the decisive events in the cheapest seeds of the most frequent failures, until Ctrl-C. Who limits the time of the
 /// sweep does not want to wait much longer for each of them.
 ///
@@ -139,19 +151,20 @@ std::string printed_report(const SweepReport& report) {
 void find_reasons(SweepReport& report, Exit exit, double time_limit, unsigned jobs) {
   const double seconds = time_limit > 0 ? std::clamp(time_limit, 2.0, 60.0) : 60;
   constexpr std::size_t most = 3;
-  if (report.swept.ended == Ended::interrupted) return;
+  if (report.groups.empty() || report.swept.ended == Ended::interrupted) return;
   if (!report.first_differences.empty()) return;  // the search repeats parts of a run
+  if (Interrupt::requested()) return;             // during the bundles; the next Interrupt would forget it
+  const Interrupt interrupt;
+  const std::uint64_t spare = spare_events(report) / std::min(most, report.groups.size());
   // The usual report of a crash would replace the JSON and the JUnit, and name a command that does not repeat it.
   hand_crashes_to([](const CrashedRun&) { say_of_crash("note", "the search for decisive events has varied this seed's run"); });
   for (const explore::Group& group : report.groups) {
-    // A signal may have come during the bundles or the last group, and the next search would forget it.
     if (report.decisive.size() == most || Interrupt::requested()) break;
     SweepReport after_crash = report;
     after_crash.search_crashed = true;
     const FallbackReport fallback(visible(printed_report(after_crash)), exit);
     const ShrinkCase failing{report.scenario, group.cheapest.seed, {}};
-    const auto reasons = reasons_of(failing, {.events = 5'000'000, .seconds = seconds, .jobs = jobs});
-    report.decisive.push_back(reasons ? decisive_events(failing, *reasons, 1) : Decisive());
+    report.decisive.push_back(decisive_events_within(failing, {.events = 5'000'000, .seconds = seconds, .jobs = jobs}, spare));
   }
   hand_crashes_to({});
 }

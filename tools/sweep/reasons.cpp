@@ -4,6 +4,7 @@
 
 #include <fmt/ranges.h>
 #include <algorithm>
+#include <atomic>
 #include <map>
 #include <memory>
 
@@ -21,12 +22,29 @@ namespace sim::cli {
 
 namespace {
 
-/// Tries futures in all threads, until the time is up or at Ctrl-C.
+/// Tries futures in all threads, until the time is up or at Ctrl-C. The caller has an Interrupt.
 class Oracle {
  public:
   Oracle(const ShrinkCase& of, unsigned jobs, double seconds)
       : of_(&of), futures_(jobs == 0 ? default_jobs() : jobs), begun_(wall_seconds()), until_(begun_ + seconds) {}
 
+  explore::Fates fates() {
+    return [this](const explore::Sought& sought, std::uint64_t end, std::span<const explore::Future> futures) {
+      return answer(sought, end, futures);
+    };
+  }
+
+  /// What one thread asks within a run. The main thread also shows the progress.
+  explore::StillWanted watch(bool main) {
+    return [this, main, polls = std::uint64_t{0}]() mutable {
+      constexpr std::uint64_t kPollsPerClock = 8;  // reading the clock costs as much as a small event
+      if (++polls % kPollsPerClock != 0) return !is_over_ && !Interrupt::requested();
+      if (main) show_progress();
+      return goes_on();
+    };
+  }
+
+ private:
   std::optional<std::vector<explore::Fate>> answer(const explore::Sought& sought, std::uint64_t end,
                                                    std::span<const explore::Future> wanted) {
     if (sought != sought_) {
@@ -38,34 +56,41 @@ class Oracle {
     const auto run = [&](const Ticket& ticket) {
       if (!goes_on()) return FinishedRun{.failed = true};
       std::unique_ptr<explore::Futures>& mine = futures_[ticket.thread];
-      if (!mine) mine = std::make_unique<explore::Futures>(*of_, sought, end);
+      if (!mine) mine = std::make_unique<explore::Futures>(*of_, sought, end, watch(ticket.main));
       const std::size_t first = static_cast<std::size_t>(ticket.number) * chunk;
-      for (std::size_t i = first; i < std::min(first + chunk, wanted.size()); ++i) out[i] = mine->fate(wanted[i]);
-      if (ticket.main) show(first);
+      for (std::size_t i = first; i < std::min(first + chunk, wanted.size()); ++i) {
+        out[i] = mine->fate(wanted[i]);
+        ++tried_;
+      }
       return FinishedRun{};
     };
     const std::size_t chunks = (wanted.size() + chunk - 1) / chunk;
     spread_runs({.count = chunks, .threads = static_cast<unsigned>(futures_.size()), .run = run, .stop_after = 1});
-    tried_ += wanted.size();
     return goes_on() ? std::optional(std::move(out)) : std::nullopt;
   }
 
-  double seconds() const { return wall_seconds() - begun_; }
+  bool goes_on() {
+    if (wall_seconds() >= until_) is_over_ = true;
+    return !is_over_ && !Interrupt::requested();
+  }
 
- private:
-  bool goes_on() const { return wall_seconds() < until_ && !Interrupt::requested(); }
-  void show(std::size_t more) {
-    progress_.say(fmt::format("{:.0f} s, {} continuations of the run", seconds(), grouped(tried_ + more)));
+  void show_progress() {
+    constexpr double kSecondsApart = 0.1;
+    const double now = wall_seconds();
+    if (now - shown_ < kSecondsApart) return;
+    shown_ = now;
+    progress_.say(fmt::format("looking for decisive events: {:.0f} s, {} continuations of the run", now - begun_, grouped(tried_)));
   }
 
   const ShrinkCase* of_;
   std::vector<std::unique_ptr<explore::Futures>> futures_;  // one for each thread
   explore::Sought sought_;
-  Interrupt interrupt_;
   Progress progress_;
   double begun_;
   double until_;
-  std::uint64_t tried_ = 0;
+  double shown_ = 0;
+  std::atomic<bool> is_over_{false};
+  std::atomic<std::uint64_t> tried_{0};
 };
 
 /// Records what follows from one event at a node: the fate of the messages that leave, and when its timers fire. Latencies and many
@@ -121,13 +146,25 @@ Run run_before(const ShrinkCase& of, EventId event) {
 }  // namespace
 
 Result<explore::Reasons> reasons_of(const ShrinkCase& of, const Patience& patience) {
+  const Interrupt interrupt;
   Oracle oracle(of, patience.jobs, patience.seconds);
-  return explore::why(
-      of,
-      [&](const explore::Sought& sought, std::uint64_t end, std::span<const explore::Future> futures) {
-        return oracle.answer(sought, end, futures);
-      },
-      patience.events, patience.precision);
+  return explore::why(of, oracle.fates(), patience.events, patience.precision);
+}
+
+Decisive decisive_events_within(const ShrinkCase& of, const Patience& patience, std::uint64_t spare) {
+  const auto reasons = [&] {
+    Oracle oracle(of, patience.jobs, patience.seconds);
+    const explore::Effort effort{
+        .precision = patience.precision, .work = patience.events, .spare = spare, .wanted = oracle.watch(true)};
+    return explore::why(of, oracle.fates(), effort);
+  }();
+  if (!reasons) return {};
+  if (Interrupt::requested()) return {.is_partial = true};  // to describe an event, the seed must run several times
+  const Waiting waiting("describing the decisive events");
+  Decisive out = decisive_events(of, *reasons, 1);
+  const bool may_have_missed = reasons->brief && reasons->turns.empty() && !reasons->inevitable;
+  out.is_partial = !reasons->complete || may_have_missed;
+  return out;
 }
 
 std::vector<Told> look_at(const ShrinkCase& of, const Causality& causality, const explore::Reasons& reasons, std::size_t most) {
@@ -214,8 +251,9 @@ Decisive decisive_events(const ShrinkCase& of, const explore::Reasons& reasons, 
   for (const Told& told : look_at(of, causality, reasons, most)) {
     const Value& event = told.looks.front().event;
     const auto number = static_cast<std::uint64_t>(*event.find("event")->integer());
-    out.lines.push_back(fmt::format("{} (the risk of failure rises from {} % to {} %{})", headline(run.world(), told),
-                                    told.turn.before.percent(), told.turn.after.percent(), told.condition()));
+    const std::string sample = reasons.brief ? fmt::format("; {} continuations each", told.turn.after.tried) : "";
+    out.lines.push_back(fmt::format("{} (the risk of failure rises from {} % to {} %{}{})", headline(run.world(), told),
+                                    told.turn.before.percent(), told.turn.after.percent(), told.condition(), sample));
     out.events.push_back(count(number));
     if (!reasons.turns.empty() && told.turn.event == reasons.turns.front().event) out.strongest = EventId{number};
   }

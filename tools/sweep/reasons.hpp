@@ -41,15 +41,19 @@ std::vector<Told> look_at(const ShrinkCase& of, const Causality& causality, cons
 
 /// The decisive events, for a report with another subject.
 struct Decisive {
-  std::vector<std::string> lines;  ///< "event 84 at 0.288616s: n1 gets Vote from n3; n1 is leader now (the risk ...)"
-  Value::List events;              ///< their numbers
-  EventId strongest{};             ///< the one at which the curve rose most; 0: it rose at none
+  std::vector<std::string> lines{};  ///< "event 84 at 0.288616s: n1 gets Vote from n3; n1 is leader now (the risk ...)"
+  Value::List events{};              ///< their numbers
+  EventId strongest{};               ///< the one at which the curve rose most; 0: it rose at none
+  bool is_partial = false;           ///< the search was cut short, or a brief one may have missed an event
 
   /// The lines behind the label "decisive", in 80 columns; empty if there are none.
   std::string text() const;
 };
 /// The same events as look_at() gives. Empty if none is known.
 Decisive decisive_events(const ShrinkCase& of, const explore::Reasons& reasons, std::size_t most = SIZE_MAX);
+
+/// Searches, and describes the decisive fault and one other event. `spare` is explore::Effort::spare. The caller has an Interrupt.
+Decisive decisive_events_within(const ShrinkCase& of, const Patience& patience, std::uint64_t spare);
 
 /// The same if no single event was decisive: "no event: nearly every run fails", or "no single event: from 29 % at 5.26s to 100 %
 /// at 5.48s, in small steps".
