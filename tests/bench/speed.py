@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Iterable
 
 from costs import BASELINE, Costs
+from failing import Failing
 from figures import Figures
 from ratios import Ratios
 from timing import ROOT, WORK, NotMeasured, Row
@@ -44,7 +45,7 @@ def update_page(heading: str, table: str) -> None:
 def read_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./faultline speed", description=__doc__)
     parser.add_argument("parts", nargs="*", metavar="PART",
-                        help=f"default: {', '.join(USUAL)}. Only on request: building; the ratios {', '.join(RATIOS)}; "
+                        help=f"default: {', '.join(USUAL)}. Only on request: building; failing; the ratios {', '.join(RATIOS)}; "
                              f"and costs, which stands for {', '.join(COSTS)}")
     parser.add_argument("--cold-build", action="store_true", help="add the part building: the demo in a clone, without ccache")
     parser.add_argument("--turns", type=int, default=3, help="repetitions of each sweep and ratio; default: 3")
@@ -58,7 +59,7 @@ def read_options() -> argparse.Namespace:
     options = parser.parse_args()
     if options.turns < 1:
         parser.error("--turns: expected at least 1")
-    known = dict.fromkeys([*HEADINGS, *RATIOS, "costs", *COSTS])
+    known = dict.fromkeys([*HEADINGS, *RATIOS, "costs", *COSTS, "failing"])
     for part in options.parts:
         if part not in known:
             parser.error(f"there is no part {part}, expected one of {', '.join(known)}")
@@ -76,7 +77,9 @@ def main() -> int:
     status = 0
     for part in (options.parts or USUAL) + (["building"] if options.cold_build else []):
         print(f"speed: measuring {part}", file=sys.stderr)
-        source = figures if part in HEADINGS else ratios if part in RATIOS else costs
+        source: object = figures if part in HEADINGS else ratios if part in RATIOS else costs
+        if part == "failing":
+            source = Failing(costs)
         try:
             table = markdown(getattr(source, part)())
         except NotMeasured as reason:
