@@ -25,8 +25,10 @@ constexpr std::array<Threshold, 7> kThresholds{{{.percent = 67},
                                                 {.percent = 40, .margin = 300}}};
 
 constexpr std::uint64_t kMostPerMoment = 128;  // futures; as in a quick search
-constexpr std::uint64_t kGreatRise =
-    50;  // points; such an event explains the failure, and no other is likely to raise the risk more
+/// An event that raises the risk by so many points explains the failure, and no other is likely to raise it more.
+constexpr std::uint64_t kGreatRise = 50;
+/// So many more events are spare while nothing explains the failure. An answer is worth a tenth of a second.
+constexpr std::uint64_t kForAnyAnswer = 150'000;
 
 std::uint64_t points_of(const std::optional<Turn>& turn) {
   return turn ? turn->after.percent() - std::min(turn->before.percent(), turn->after.percent()) : 0;
@@ -39,7 +41,8 @@ class BriefSearch {
 
   /// The budget ran out, or the search was stopped.
   bool is_cut_short() const { return is_cut_short_; }
-  bool has_spare() const { return spent_->events + spent_->futures * kEventsPerCopy < spare_; }
+  bool has_spare() const { return spent_->events + spent_->futures * kEventsPerCopy < spare_ + extra_; }
+  void set_extra_spare(std::uint64_t events) { extra_ = events; }
   /// From now on, it tries futures only while it has spare events. No answer after that finds anything.
   void keep_to_spare() { keeps_to_spare_ = true; }
   /// Forgets the probes. Neighbouring moments share their random choices, so they would mislead the next search in the same way.
@@ -121,6 +124,7 @@ class BriefSearch {
   Risks probes_;  // they choose the candidates, so they cannot also confirm them
   Risks risks_;
   std::uint64_t spare_;
+  std::uint64_t extra_ = 0;
   const Reasons* spent_;
   bool keeps_to_spare_ = false;
   bool is_cut_short_ = false;
@@ -138,7 +142,10 @@ std::optional<Turn> greatest_crossing(BriefSearch& search) {
     ++tried;
     const std::optional<std::uint64_t> event = search.crossing(threshold);
     const std::optional<Turn> turn = event ? search.confirm(*event) : std::nullopt;
-    if (points_of(turn) > points_of(best)) best = turn;
+    // Random choices at the start of a node are not a useful answer, unless they explain the failure.
+    const bool is_weak_birth = turn && turn->after.at == Time{} && points_of(turn) < kGreatRise;
+    if (!is_weak_birth && points_of(turn) > points_of(best)) best = turn;
+    if (best) search.set_extra_spare(0);
     search.change_luck();
   }
   return best;
@@ -148,20 +155,25 @@ std::optional<Turn> greatest_crossing(BriefSearch& search) {
 
 bool answer_briefly(Risks risks, std::uint64_t too_often, std::uint64_t spare, Reasons& out) {
   constexpr std::uint64_t kNearlyAll = 90;  // percent
+  const bool is_last_question = too_often >= kNearlyAll;
   out.sought = risks.sought();
   out.turns.clear();
   BriefSearch search(std::move(risks), spare, out);
   if (points_of(out.fault) >= kGreatRise) search.keep_to_spare();
   const auto percent = static_cast<std::int64_t>(too_often);
   bool is_too_often = search.starts_above({.percent = percent, .margin = 80}) == true;
-  // A report is silent about a failure that seems inevitable, so that deserves a closer look.
-  if (is_too_often && search.has_spare()) is_too_often = search.starts_above({.percent = percent, .margin = 160}) == true;
-  out.inevitable = is_too_often && too_often >= kNearlyAll;
+  // This decides which failures count, or that nothing is searched at all, so it deserves a closer look.
+  const std::int64_t wide_margin = is_last_question ? 160 : 300;
+  if (search.has_spare()) is_too_often = search.starts_above({.percent = percent, .margin = wide_margin}) == true;
+  out.inevitable = is_too_often && is_last_question;
+  if (!out.fault) search.set_extra_spare(kForAnyAnswer);
   std::optional<Turn> turn = is_too_often ? std::nullopt : greatest_crossing(search);
   out.complete = !search.is_cut_short();
   if (turn) turn = search.refined(*turn);
   if (turn) out.turns.push_back(*turn);
-  return !is_too_often;
+  // If the start was misjudged, the narrower question may still have an answer.
+  const bool tries_narrower = !turn && !is_last_question && search.has_spare();
+  return !is_too_often && !tries_narrower;
 }
 
 std::optional<Turn> fault_briefly(Risks risks, const std::vector<std::uint64_t>& onsets, std::uint64_t spare,

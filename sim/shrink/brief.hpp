@@ -17,7 +17,7 @@ namespace sim::explore {
 
 /// Writes at most one turn into `out`, which must be where `risks` counts its futures. While the futures so far have fewer than
 /// `spare` events, it looks for a greater rise, and measures more exactly. It exceeds them for a first answer, unless `out` has a
-/// fault that explains the failure. False: the risk at the start is at least `too_often` percent, so nothing more was measured.
+/// fault that explains the failure. False: there is no turn, and the risk at the start may be `too_often` percent or more.
 bool answer_briefly(Risks risks, std::uint64_t too_often, std::uint64_t spare, Reasons& out);
 
 /// The last fault before which few calm futures fail, if it raises their risk. `onsets` are the events at which faults begin.

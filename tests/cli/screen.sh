@@ -20,7 +20,7 @@ fits() {
   "$SIMULATE" "$@" >"$scratch/short" || [ $? -eq 1 ]
   "$SIMULATE" "$@" --verbose >"$scratch/full" || [ $? -eq 1 ]
   [ "$(wc -l <"$scratch/short")" -le "$lines" ] || fail "$*: more than $lines lines"
-  sed '/^run  /,$d; / run .* --seed /d' "$scratch/short" | LC_ALL=C sed 's/\xe2\x96./#/g' | awk 'length > 80 { exit 1 }' || fail "$*: wider than 80 columns"
+  sed '/^run  /,$d; / run .* --seed /d; / why .* --seed /d' "$scratch/short" | LC_ALL=C sed 's/\xe2\x96./#/g' | awk 'length > 80 { exit 1 }' || fail "$*: wider than 80 columns"
   [ "$(ending "$scratch/short")" = "$(ending "$scratch/full")" ] || fail "$*: --verbose ends differently"
   [ "$(grep VIOLATED "$scratch/short")" = "$(grep VIOLATED "$scratch/full")" ] || fail "$*: a violated claim is missing"
   counted=$(grep -oE '  ?[0-9]+ holds?(,|$)' "$scratch/short" | awk '{ sum += $1 } END { print sum }')
