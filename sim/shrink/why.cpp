@@ -365,6 +365,7 @@ Result<Reasons> why(const ShrinkCase& of, const Fates& fates, const Effort& effo
   if (!ask(usual, narrower ? kOften : kCertain) && narrower) ask(*narrower, kCertain);
   const bool by_start = !out.turns.empty() && out.turns.front().after.at == Time{};
   if (by_start && out.complete && wider && *wider != out.sought) ask(*wider, kCertain);
+  if (by_start && out.brief && out.turns.empty()) out.complete = false;  // it has stopped at the start, and may have missed more
   return out;
 }
 

@@ -2,6 +2,7 @@
 import json
 import statistics
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 from typing import Iterator
 
@@ -34,13 +35,13 @@ def mutant_case(name: str, kind: str) -> Case:
     return Case(name, kind, scenario, [f"systems.{i}.mutant=" for i, system in enumerate(systems) if system.get("mutant")])
 
 
+@cache
 def module_for(simulate: Path, source: Path) -> Path:
     """A module fits only the program whose headers it was compiled with: those of an installation, or of a build tree."""
     prefix = simulate.parents[1]
     module = WORK / f"{source.stem}{str(prefix).replace('/', '-')}.so"
-    if not module.exists() or module.stat().st_mtime < simulate.stat().st_mtime:
-        folders = [prefix / "include/faultline", prefix / "include", prefix.parent.parent]
-        run("g++", "-std=c++20", "-O1", "-shared", "-fPIC", *(f"-I{folder}" for folder in folders), source, "-o", module)
+    folders = [prefix / "include/faultline", prefix / "include", prefix.parent.parent]
+    run("g++", "-std=c++20", "-O1", "-shared", "-fPIC", *(f"-I{folder}" for folder in folders), source, "-o", module)
     return module
 
 
