@@ -11,11 +11,12 @@ from timing import ROOT, WORK, NotMeasured, Row, run
 
 # For each kind of claim, runs that fail after few events and after many.
 MUTANTS = [("queue-expired-receipt-deletes", "always"), ("chain-dead-found-late", "always"), ("paxos-stale-promise", "always"),
-           ("raft-votes-not-voters", "always"), ("raft-probe-with-each-read", "always"),
+           ("raft-votes-not-voters", "always"), ("ranges-lease-not-awaited", "always"),
            ("election-announced-forever", "eventually"), ("election-refusal-ignored", "eventually"),
            ("isr-change-sent-once", "eventually"),
            ("chain-read-unconfirmed", "history"), ("raft-lease-over-transfer", "history")]
 SEEDS = [10, 100]
+ONLY_FEW_SEEDS = ["isr-change-sent-once"]  # a hundred of its seeds would double the time of this part
 COLUMNS = ["red to green", "red, s", "decisive events"]
 LOCK = ROOT / "examples/protocol"
 
@@ -91,6 +92,8 @@ class Failing:
         for seeds in SEEDS[:1] if self.costs.smoke else SEEDS:
             rows = []
             for case in cases[:1] if self.costs.smoke else cases:
+                if seeds > SEEDS[0] and case.name in ONLY_FEW_SEEDS:
+                    continue
                 # The baseline's red sweeps take most of the time, so it gets one turn.
                 sides = [measure(self.costs.simulate, case, seeds, self.costs.turns), measure(self.costs.baseline, case, seeds, 1)]
                 rows.append(sides)
