@@ -3,6 +3,7 @@
 
 It needs GNU time, Go, the programs of examples/servers, and the test data.
 On Debian, the part ns3 also needs libns3-dev and libgsl-dev, explore needs spin, tracer needs linux-perf, and window needs xvfb.
+The part simgrid needs libsimgrid-dev.
 The part package measures what ./faultline package has made.
 A part that cannot be measured does not stop the others, and makes the exit code 1.
 """
@@ -15,6 +16,7 @@ from typing import Iterable
 from costs import BASELINE, Costs
 from figures import Figures
 from ratios import Ratios
+from simgrid import SimGrid
 from timing import ROOT, WORK, NotMeasured, Row
 
 PAGE = ROOT / "docs/project/figures-speed.md"
@@ -44,7 +46,7 @@ def update_page(heading: str, table: str) -> None:
 def read_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./faultline speed", description=__doc__)
     parser.add_argument("parts", nargs="*", metavar="PART",
-                        help=f"default: {', '.join(USUAL)}. Only on request: building; the ratios {', '.join(RATIOS)}; "
+                        help=f"default: {', '.join(USUAL)}. Only on request: building; simgrid; the ratios {', '.join(RATIOS)}; "
                              f"and costs, which stands for {', '.join(COSTS)}")
     parser.add_argument("--cold-build", action="store_true", help="add the part building: the demo in a clone, without ccache")
     parser.add_argument("--turns", type=int, default=3, help="repetitions of each sweep and ratio; default: 3")
@@ -58,7 +60,7 @@ def read_options() -> argparse.Namespace:
     options = parser.parse_args()
     if options.turns < 1:
         parser.error("--turns: expected at least 1")
-    known = dict.fromkeys([*HEADINGS, *RATIOS, "costs", *COSTS])
+    known = dict.fromkeys([*HEADINGS, *RATIOS, "simgrid", "costs", *COSTS])
     for part in options.parts:
         if part not in known:
             parser.error(f"there is no part {part}, expected one of {', '.join(known)}")
@@ -76,7 +78,9 @@ def main() -> int:
     status = 0
     for part in (options.parts or USUAL) + (["building"] if options.cold_build else []):
         print(f"speed: measuring {part}", file=sys.stderr)
-        source = figures if part in HEADINGS else ratios if part in RATIOS else costs
+        source: object = figures if part in HEADINGS else ratios if part in RATIOS else costs
+        if part == "simgrid":
+            source = SimGrid(costs)
         try:
             table = markdown(getattr(source, part)())
         except NotMeasured as reason:
