@@ -12,6 +12,15 @@ namespace {
 constexpr std::uint64_t kMostQueuedBytes = std::uint64_t{4} << 30U;
 constexpr std::size_t kMostPosted = 1'000'000;
 
+/// Enough for a usual frame without its data.
+constexpr std::size_t kRoomOfFrame = 192;
+
+std::size_t room_for(const Frame& frame) {
+  std::size_t room = kRoomOfFrame;
+  for (const Bytes& piece : frame.pieces) room += sizeof(std::uint64_t) + piece.size();
+  return room;
+}
+
 bool polls(Mode mode) { return mode == Mode::poll_all || mode == Mode::poll_any; }
 
 std::uint32_t flags_of(const Config& config) {
@@ -84,7 +93,11 @@ void Node::resume(sim::Ctx& ctx) {
   if (state == State::waiting || state == State::polling) totals.waited = totals.waited + (now - wait_.since);
   if (!posted_.empty() && posted_.back().mode == Mode::glance) posted_.pop_back();
   std::string replies;
-  replies.reserve(done_.size() * 256 + 256);
+  std::size_t room = kRoomOfFrame;
+  for (const Done& done : done_) {
+    if (done.at <= now) room += room_for(done.frame);
+  }
+  replies.reserve(room);
   std::erase_if(done_, [&](const Done& done) {
     if (done.at <= now) encode(replies, done.frame);
     return done.at <= now;

@@ -10,6 +10,7 @@ namespace {
 
 /// The bytes of all journals of a run. A rank that has used up its share keeps none, so memory does not grow with a long run.
 constexpr std::uint64_t kJournalBytes = std::uint64_t{128} << 20U;
+constexpr std::uint64_t kJournalBlockBytes = std::uint64_t{32} << 10U;
 
 /// What must be equal when a program is repeated: all that the run's digest can depend on.
 std::uint64_t shape_of(const std::vector<Frame>& frames) {
@@ -28,20 +29,33 @@ std::uint64_t shape_of(const std::vector<Frame>& frames) {
 struct Guest::Live {
   std::unique_ptr<Process> process;
   std::uint64_t steps = 0;
-  std::string journal{};  // for each step: the replies, and the shape of the calls that followed
+  // For each step: the replies, and the shape of the calls that followed. It has blocks, so that it grows without being copied.
+  std::vector<std::string> journal{};
+  std::uint64_t journal_bytes = 0;
   bool too_long = false;
 
   std::vector<Frame> step(std::string_view replies, std::uint32_t ranks) {
     std::vector<Frame> frames = process->exchange(replies);
     ++steps;
-    too_long = too_long || journal.size() + replies.size() > kJournalBytes / ranks;
+    too_long = too_long || journal_bytes + replies.size() > kJournalBytes / ranks;
     if (too_long) {
-      std::string().swap(journal);
+      journal.clear();
     } else {
-      wire::put(journal, replies);
-      wire::put(journal, std::array{shape_of(frames)});
+      record(replies, shape_of(frames));
     }
     return frames;
+  }
+
+  void record(std::string_view replies, std::uint64_t shape) {
+    const std::size_t bytes = replies.size() + 3 * sizeof shape;  // with the two lengths
+    if (journal.empty() || journal.back().size() + bytes > journal.back().capacity()) {
+      const auto usual = static_cast<std::size_t>(std::min(journal_bytes, kJournalBlockBytes));
+      // A block for a few large steps could stay half empty.
+      journal.emplace_back().reserve(bytes > usual / 8 ? bytes : usual);
+    }
+    wire::put(journal.back(), replies);
+    wire::put(journal.back(), std::array{shape});
+    journal_bytes += bytes;
   }
 };
 
@@ -70,10 +84,12 @@ std::vector<Frame> Guest::exchange(const Config& config, std::uint32_t rank, std
       cannot_repeat(who + " has received too much for its journal, so this run can only go forward: use a smaller problem", false);
     live_ = std::make_shared<Live>(Live{config.program.empty() ? start_pattern(config, rank, ranks) : start_program(config, rank)});
     source_ = live_->process->source();
-    for (std::string_view journal = ahead ? std::string_view(ahead->journal) : ""; live_->steps < steps_;) {
+    std::string_view block;
+    for (std::size_t next_block = 0; live_->steps < steps_;) {
+      if (block.empty() && ahead && next_block < ahead->journal.size()) block = ahead->journal[next_block++];
       std::string given;
       std::vector<std::uint64_t> shape;
-      const bool read = wire::take(journal, given) && wire::take(journal, shape);
+      const bool read = wire::take(block, given) && wire::take(block, shape);
       if (!read || shape_of(live_->step(given, ranks)) != shape.front())
         cannot_repeat(who + " makes other calls when it gets the same messages again: it depends on something outside the run",
                       true);

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "protocols/compute/mpi/vector_clock.hpp"
@@ -20,6 +21,9 @@ namespace protocols::mpi {
 /// A rank's process finds its socket by this variable, and a program names this library if `simulate cc` has linked it.
 inline constexpr const char* kSocketVariable = "FAULTLINE_MPI_SOCKET";
 inline constexpr std::string_view kRuntimeLibrary = "libfaultline-mpi.so";
+
+/// A batch crosses the socket as its length and its bytes, in packets of at most this size. A shorter read would lose the rest.
+inline constexpr std::size_t kLargestPacket = 1 << 16;
 
 /// MPI_ANY_SOURCE and MPI_ANY_TAG.
 inline constexpr std::uint32_t kAny = ~std::uint32_t{0};
@@ -179,6 +183,18 @@ struct Frame : Head {
   VectorClock clock{};
 };
 
+/// The piece of a Verb::wait for a common reduction. It lets the launcher answer Verb::fold, so that the rank need not wake.
+/// Only the launcher sees it.
+struct FoldOffer {
+  enum class Op : std::uint8_t { max, min, sum };
+  enum class Element : std::uint8_t { int32, uint32, int64, uint64, float32, float64 };
+
+  std::uint32_t request = 0;
+  Op op{};
+  Element element{};
+  bool may_round = false;  ///< the rank rounds to nearest, and could not tell that one more result was inexact
+};
+
 /// Stands for " at ring.c:12" in a finding. Only the simulator reads the debug information.
 inline std::string site_mark(std::uint64_t site) { return '\1' + std::to_string(site) + '\2'; }
 
@@ -215,8 +231,14 @@ bool take(std::string_view& in, Range& range) {
   std::uint64_t count = 0;
   if (!take_bytes(in, &count, sizeof count) || count > in.size() / sizeof range[0]) return false;
   if (count == 0) return true;
-  range.resize(count);
-  return take_bytes(in, range.data(), count * sizeof range[0]);
+  if constexpr (std::is_same_v<Range, std::string>) {
+    range.assign(in.data(), count);  // resize() would first fill a large message with zeros
+    in.remove_prefix(count);
+    return true;
+  } else {
+    range.resize(count);
+    return take_bytes(in, range.data(), count * sizeof range[0]);
+  }
 }
 
 }  // namespace wire

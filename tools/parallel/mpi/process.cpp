@@ -25,6 +25,7 @@
 #include "tools/host/os/terminal.hpp"
 #include "tools/parallel/mpi/binary.hpp"
 #include "tools/parallel/mpi/debug_source.hpp"
+#include "tools/parallel/mpi/folds.hpp"
 #include "tools/parallel/mpi/thread_races.hpp"
 
 namespace protocols::mpi {
@@ -32,6 +33,7 @@ namespace protocols::mpi {
 namespace {
 
 constexpr std::uint64_t kLargestBatch = std::uint64_t{16} << 30U;  // a larger length is damage
+constexpr std::size_t kLargestKeptInbox = 16 << 20;
 constexpr std::int64_t kTicksPerSecond = 4;
 constexpr const char* kTooManyFiles = "there are too many open files: raise `ulimit -n`";
 
@@ -158,17 +160,32 @@ class Child final : public Process {
 
   std::vector<Frame> exchange(std::string_view replies) override {
     if (last_) return {*last_};
+    if (std::optional<Frame> folded = folds_.answer(replies)) {
+      only_computed_ = false;
+      std::vector<Frame> frames;
+      frames.push_back(*std::move(folded));
+      return frames;
+    }
+    return run_until_blocked(replies);
+  }
+
+ private:
+  std::vector<Frame> run_until_blocked(std::string_view replies) {
     watch_ = {.first_used = only_computed_ ? watch_.first_used : std::nullopt};
     // Such exchanges may come too often for the socket's timeout.
     if (only_computed_) watch_processor();
+    // Ranks run one at a time, so they share the memory for their batches, and it stays in the cache.
+    thread_local std::string inbox;
     std::vector<Frame> frames;
-    std::string batch;
-    wire::put(batch, replies);
-    if ((!watch_.stopped && !send_all(batch)) || !receive(batch)) {
+    const bool sent = watch_.stopped || send_batch(replies);
+    const std::optional<std::string_view> batch = sent ? receive_batch(inbox) : std::nullopt;
+    if (!batch) {
       frames = {last_frame()};
-    } else if (!decode(std::string_view(batch).substr(sizeof(std::uint64_t)), frames) || !blocks_once(frames)) {
+    } else if (!decode(*batch, frames) || !blocks_once(frames)) {
       frames = {failure("has overwritten the memory of the MPI library")};
     }
+    if (inbox.size() > kLargestKeptInbox) std::string().swap(inbox);
+    folds_.take_offer(frames.back());
     std::erase_if(frames, [&](const Frame& frame) {
       if (frame.verb == Verb::stack) program_.source.add_stack(frame.site, frame.numbers);
       return frame.verb == Verb::stack;
@@ -189,14 +206,14 @@ class Child final : public Process {
     return frames;
   }
 
- private:
   /// Returns the reason for a failure.
   std::string spawn(const Part& part, const std::string& text) {
     const Descriptor input = memory_file(std::ssize(text), text);
     outputs_ = {memory_file(most_output_), memory_file(most_output_)};
     std::array<int, 2> ends{-1, -1};
     std::array<int, 2> line{-1, -1};
-    const bool made = socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == 0 && pipe2(line.data(), O_CLOEXEC) == 0;
+    // On a stream socket, each read would wake the other side, which waits for its answer, for nothing.
+    const bool made = socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) == 0 && pipe2(line.data(), O_CLOEXEC) == 0;
     socket_ = Descriptor(ends[0]);
     lifeline_ = Descriptor(line[1]);
     const Descriptor their_socket(ends[1]);
@@ -206,6 +223,11 @@ class Child final : public Process {
     const timeval tick{.tv_sec = 0, .tv_usec = 1'000'000 / kTicksPerSecond};
     for (const int option : {SO_RCVTIMEO, SO_SNDTIMEO}) {
       if (setsockopt(*socket_, SOL_SOCKET, option, &tick, sizeof tick) != 0) return std::strerror(errno);
+    }
+    // A packet must fit into its sender's buffer, whatever the system's default is.
+    const int room = 16 * kLargestPacket;
+    for (const int end : ends) {
+      if (setsockopt(end, SOL_SOCKET, SO_SNDBUF, &room, sizeof room) != 0) return std::strerror(errno);
     }
     sim::cli::Spawn plan = plan_of(part);
     plan.descriptors = {*input, *outputs_[0], *outputs_[1], *their_socket, *their_line};
@@ -237,26 +259,46 @@ class Child final : public Process {
     return !frames.empty() && std::find_if(frames.begin(), frames.end(), blocks) == frames.end() - 1;
   }
 
-  bool send_all(std::string_view bytes) {
-    while (!bytes.empty()) {
-      const ssize_t sent = send(*socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-      if (sent < 0 && !may_try_again()) return false;
-      if (sent > 0) bytes.remove_prefix(static_cast<std::size_t>(sent));
+  bool send_packet(std::string_view head, std::string_view body) {
+    assert(head.size() + body.size() <= kLargestPacket);
+    std::array parts{iovec{.iov_base = const_cast<char*>(head.data()), .iov_len = head.size()},
+                     iovec{.iov_base = const_cast<char*>(body.data()), .iov_len = body.size()}};
+    msghdr packet{};
+    packet.msg_iov = parts.data();
+    packet.msg_iovlen = parts.size();
+    while (sendmsg(*socket_, &packet, MSG_NOSIGNAL) < 0) {
+      if (!may_try_again()) return false;
     }
     return true;
   }
 
-  bool receive(std::string& batch) {
-    std::array<char, 65'536> piece;  // NOLINT(cppcoreguidelines-pro-type-member-init): each exchange would pay for the zeros
-    std::uint64_t length = 0;
-    for (batch.clear(); batch.size() < sizeof length + length;) {
-      const ssize_t got = read(*socket_, piece.data(), piece.size());
-      if (got == 0 || (got < 0 && !may_try_again())) return false;
-      if (got > 0) batch.append(piece.data(), static_cast<std::size_t>(got));
-      if (batch.size() >= sizeof length) std::memcpy(&length, batch.data(), sizeof length);
-      if (length > kLargestBatch) return false;
+  bool send_batch(std::string_view rest) {
+    const std::uint64_t length = rest.size();
+    std::string_view head(reinterpret_cast<const char*>(&length), sizeof length);
+    while (!head.empty() || !rest.empty()) {
+      const std::string_view body = rest.substr(0, kLargestPacket - head.size());
+      if (!send_packet(head, body)) return false;
+      head = {};
+      rest.remove_prefix(body.size());
     }
     return true;
+  }
+
+  /// The batch lies in `inbox`. That grows with what has come, because the length may be damaged.
+  std::optional<std::string_view> receive_batch(std::string& inbox) {
+    std::uint64_t length = 0;
+    std::size_t filled = 0;
+    while (filled < sizeof length + length) {
+      if (inbox.size() < filled + kLargestPacket) inbox.resize(filled + kLargestPacket);
+      const ssize_t got = recv(*socket_, inbox.data() + filled, kLargestPacket, 0);
+      // The rank has ended with replies unread. This is reported once, ahead of its last words.
+      if (got < 0 && errno == ECONNRESET) continue;
+      if (got == 0 || (got < 0 && !may_try_again())) return std::nullopt;
+      if (got > 0) filled += static_cast<std::size_t>(got);
+      if (filled >= sizeof length) std::memcpy(&length, inbox.data(), sizeof length);
+      if (length > kLargestBatch) return std::nullopt;
+    }
+    return std::string_view(inbox).substr(sizeof length, filled - sizeof length);
   }
 
   // The limit counts the rank's processor time, so a busy machine accuses nobody. A rank that uses none is blocked. Then SIGXCPU
@@ -339,6 +381,7 @@ class Child final : public Process {
 
   const Known& program_;
   ThreadRaces races_;
+  Folds folds_;
   sim::Duration limit_;
   bool counts_work_;
   bool only_computed_ = false;  // the last exchange has only let the time of its work pass, so the limit goes on counting

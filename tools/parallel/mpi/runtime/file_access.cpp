@@ -104,7 +104,7 @@ Pending transfer_together(const Transfer& call) {
   Pending request = start_barrier(*file_of(call.file).comm);
   request->reads = alone->reads;
   request->writes = alone->writes;
-  request->transferred = alone->result;
+  request->transferred = std::make_unique<Frame>(*alone->result);
   return request;
 }
 

@@ -27,7 +27,7 @@ bool folding = false;
 /// If the simulator is gone, so is the reason to run.
 void send_bytes(std::string_view rest) {
   while (!rest.empty()) {
-    const ssize_t sent = ::send(self().socket, rest.data(), rest.size(), MSG_NOSIGNAL);
+    const ssize_t sent = ::send(self().socket, rest.data(), std::min(rest.size(), kLargestPacket), MSG_NOSIGNAL);
     if (sent < 0 && errno != EINTR) _exit(1);
     if (sent > 0) rest.remove_prefix(sent);
   }
@@ -47,18 +47,37 @@ void send_batch(std::string& batch) {
   batch.resize(kLength);
 }
 
+/// Memory for the node's batches. It is not cleared, so a rank with short batches pays for a single page.
+class Inbox {
+ public:
+  char* data() { return bytes_.get(); }
+  /// Keeps the first `filled` bytes.
+  void make_room(std::size_t room, std::size_t filled) {
+    if (room <= room_) return;
+    auto larger = std::make_unique_for_overwrite<char[]>(room);
+    std::copy_n(bytes_.get(), filled, larger.get());
+    bytes_ = std::move(larger);
+    room_ = room;
+  }
+
+ private:
+  std::unique_ptr<char[]> bytes_;
+  std::size_t room_ = 0;
+};
+
 std::vector<Frame> receive_batch() {
-  static auto& inbox = *new std::string(4096, '\0');
+  Inbox& inbox = the<Inbox>();
   std::uint64_t length = 0;
   for (std::size_t got = 0; got < kLength + length;) {
-    const ssize_t more = ::read(self().socket, inbox.data() + got, inbox.size() - got);
+    const std::size_t room = std::max<std::size_t>(kLength + length, kLargestPacket);
+    inbox.make_room(room, got);
+    const ssize_t more = ::read(self().socket, inbox.data() + got, room - got);
     if (more == 0 || (more < 0 && errno != EINTR)) _exit(1);
     got += std::max<ssize_t>(more, 0);
     if (got >= kLength) std::memcpy(&length, inbox.data(), kLength);
-    if (inbox.size() < kLength + length) inbox.resize(kLength + length);
   }
   std::vector<Frame> frames;
-  if (!decode(std::string_view(inbox).substr(kLength, length), frames) || frames.empty()) _exit(1);
+  if (!decode({inbox.data() + kLength, length}, frames) || frames.empty()) _exit(1);
   return frames;
 }
 

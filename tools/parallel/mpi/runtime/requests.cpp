@@ -1,6 +1,7 @@
 // The life of a request.
 #include "tools/parallel/mpi/runtime/requests.hpp"
 
+#include "tools/parallel/mpi/runtime/fold_offer.hpp"
 #include "tools/parallel/mpi/runtime/threads.hpp"
 
 // mpi.h sets it in each program. In one that was built against an earlier mpi.h, MPI_STATUS_IGNORE is the null pointer.
@@ -161,7 +162,9 @@ void await(std::span<const Pending> list, Mode mode) {
   wait.text = remark_on_threads();
   wait.numbers.reserve(list.size());
   for (const Pending& request : list) {
-    if (open(request)) wait.numbers.push_back(request->frame.request);
+    if (!open(request)) continue;
+    wait.numbers.push_back(request->frame.request);
+    if (request->reduction && wait.pieces.empty()) offer_fold(wait, request->frame.request, *request->reduction);
   }
   block(wait);
 }

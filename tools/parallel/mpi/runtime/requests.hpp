@@ -21,8 +21,8 @@ struct Request {
   std::optional<Reduction> reduction{};
   bool to_nobody = false;  ///< MPI_PROC_NULL
   bool persistent = false;
-  bool unanswered = false;             ///< a question that is complete once it has left
-  std::optional<Frame> transferred{};  ///< of a collective call on a file: the data and the count, in place of the result's
+  bool unanswered = false;               ///< a question that is complete once it has left
+  std::unique_ptr<Frame> transferred{};  ///< of a collective call on a file: the data and the count, in place of the result's
 
   bool active = false;
   bool abandoned = false;  ///< nobody will wait for it

@@ -36,6 +36,25 @@ void each_part(const Buffer& buffer, MPI_Aint bytes, F f) {
   }
 }
 
+/// Each step of a digest waits for the one before. The processor runs those of four digests side by side.
+void add_in_lanes(sim::Digest& digest, std::string_view bytes) {
+  constexpr std::size_t kLanes = 4;
+  constexpr std::size_t kRow = kLanes * sizeof(std::uint64_t);
+  if (bytes.size() >= 4 * kRow) {
+    std::array<sim::Digest, kLanes> lanes;
+    for (; bytes.size() >= kRow; bytes.remove_prefix(kRow)) {
+#pragma GCC unroll 4
+      for (std::size_t lane = 0; lane < kLanes; ++lane) {
+        std::uint64_t word = 0;
+        std::memcpy(&word, bytes.data() + lane * sizeof word, sizeof word);
+        lanes[lane].add(word);
+      }
+    }
+    for (const sim::Digest& lane : lanes) digest.add(lane.value());
+  }
+  digest.add(bytes);
+}
+
 }  // namespace
 
 void Type::append(const Type& part, MPI_Aint offset, MPI_Aint count) {
@@ -114,7 +133,7 @@ void Buffer::unpack(std::string_view data) const {
 
 std::uint64_t Buffer::checksum() const {
   sim::Digest digest;
-  each_part(*this, bytes(), [&](const char* part, MPI_Aint size) { digest.add(std::string_view(part, size)); });
+  each_part(*this, bytes(), [&](const char* part, MPI_Aint size) { add_in_lanes(digest, std::string_view(part, size)); });
   return digest.value();
 }
 
