@@ -19,6 +19,19 @@ exits 0 mpirun -n 13 --library open-mpi --seeds 1..2 ./right
 exits 0 mpirun -n 3 ./right with-clocks
 exits 0 mpirun -n 5 --set network.loss=3% --set network.duplicate=3% --set 'network.latency={"uniform": ["1us", "1ms"]}' --seeds 1..3 ./right
 
+# The launcher folds common reductions, and a program cannot tell.
+cases=$FAULTLINE_SOURCE_DIR/tests/mpi/cases
+exits 0 "$SIMULATE" cc "$cases/fold_environment.c" -o fold_environment -lm
+exits 0 mpirun -n 2 --seeds 1..3 ./fold_environment
+
+# A rank shares one core with the simulator, unless its program may ask for its cores.
+exits 0 "$SIMULATE" cc "$cases/cores.c" -o cores
+exits 0 mpirun -n 1 ./cores
+[ -n "${LD_PRELOAD:-}" ] || grep -q '^Cpus_allowed_list:.[0-9]*$' out || fail "a rank should have one core: $(cat out)"
+exits 0 "$SIMULATE" cc -DASKS "$cases/cores.c" -o cores
+exits 0 mpirun -n 1 ./cores
+[ "$(cat out)" = "$(grep Cpus_allowed_list /proc/self/status)" ] || fail "a rank that asks should have all cores: $(cat out)"
+
 # The closed forms of Thakur, Rabenseifner and Gropp, with 10 us and 1 ns a byte.
 takes() { # MICROSECONDS RANKS CALL BYTES OPTION...
   time=$1 ranks=$2 call=$3 bytes=$4

@@ -71,6 +71,13 @@ bool Node::fits(const Envelope& wants, const Envelope& message) const {
 void Node::arrive(sim::Ctx& ctx, const Packet& message) {
   const auto first =
       std::find_if(posted_.begin(), posted_.end(), [&](const Receive& r) { return fits(r.wants, message.envelope); });
+  // The usual case has no choice in it, so the message need not pass through the queue.
+  const bool awaited = first != posted_.end() && first->mode == Mode::plain && first->wants.source != kAny;
+  if (awaited && holding_ == 0 && unexpected_.empty()) {
+    consume(ctx, *first, message);
+    posted_.erase(first);
+    return;
+  }
   unexpected_.push_back(message);
   unexpected_bytes_ += message.wire_bytes();
   if (first != posted_.end())
@@ -126,20 +133,25 @@ bool Node::try_match(sim::Ctx& ctx, std::size_t at) {
     probed_ = message.envelope;
     deliver(ctx, receive.request, message, false);
   } else {
-    if (message.envelope == probed_) probed_.reset();
-    const bool eager = message.sort == Sort::eager;
-    if (message.send != 0) {
-      Packet matched{.sort = eager ? Sort::matched : Sort::clear_to_send, .send = message.send, .receive = receive.request};
-      // Only a synchronous send tells its program that the receive has begun.
-      if (message.mode == Mode::synchronous) matched.call.clock = receive.call.clock;
-      transmit(ctx, sender, std::move(matched));
-    }
-    if (eager) deliver(ctx, receive.request, message, true);
+    consume(ctx, receive, message);
     unexpected_bytes_ -= message.wire_bytes();
     unexpected_.erase(unexpected_.begin() + static_cast<std::ptrdiff_t>(*chosen));
   }
   posted_.erase(posted_.begin() + static_cast<std::ptrdiff_t>(at));
   return true;
+}
+
+// A receive that is no probe takes a message. The caller removes both from their queues.
+void Node::consume(sim::Ctx& ctx, const Receive& receive, const Packet& message) {
+  if (message.envelope == probed_) probed_.reset();
+  const bool eager = message.sort == Sort::eager;
+  if (message.send != 0) {
+    Packet matched{.sort = eager ? Sort::matched : Sort::clear_to_send, .send = message.send, .receive = receive.request};
+    // Only a synchronous send tells its program that the receive has begun.
+    if (message.mode == Mode::synchronous) matched.call.clock = receive.call.clock;
+    transmit(ctx, message.envelope.source, std::move(matched));
+  }
+  if (eager) deliver(ctx, receive.request, message, true);
 }
 
 void Node::match_all(sim::Ctx& ctx) {

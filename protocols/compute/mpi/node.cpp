@@ -210,7 +210,7 @@ void Node::begin_wait(sim::Ctx& ctx, Frame& frame) {
   for (const Done& done : done_) count_complete(ctx, done.frame.request, done.at);
 }
 
-void Node::complete(sim::Ctx& ctx, Frame frame, sim::Time at) {
+void Node::complete(sim::Ctx& ctx, Frame&& frame, sim::Time at) {
   frame.verb = Verb::done;
   count_complete(ctx, frame.request, at);
   done_.push_back({at, std::move(frame)});

@@ -154,7 +154,7 @@ class Node {
   bool well_formed(const Frame& frame) const;
   void begin_wait(sim::Ctx& ctx, Frame& frame);
   void end(sim::Ctx& ctx, const Frame& exit);
-  void complete(sim::Ctx& ctx, Frame frame, sim::Time at);
+  void complete(sim::Ctx& ctx, Frame&& frame, sim::Time at);
   void count_complete(sim::Ctx& ctx, std::uint32_t request, sim::Time at);
   void wake_at(sim::Ctx& ctx, sim::Time at);
   sim::Duration hesitation(sim::Ctx& ctx) const;
@@ -173,6 +173,7 @@ class Node {
   bool fits(const Envelope& wants, const Envelope& message) const;
   std::vector<std::size_t> candidates(std::size_t receive) const;
   bool try_match(sim::Ctx& ctx, std::size_t receive);
+  void consume(sim::Ctx& ctx, const Receive& receive, const Packet& message);
   void match_all(sim::Ctx& ctx);
 
   // collectives.cpp
@@ -191,7 +192,7 @@ class Node {
   std::string near_miss(const Envelope& wants) const;
 
   // transport.cpp: each packet arrives once and in order.
-  sim::Time transmit(sim::Ctx& ctx, std::uint32_t to, Packet packet);
+  sim::Time transmit(sim::Ctx& ctx, std::uint32_t to, Packet&& packet);
   void accept(sim::Ctx& ctx, const Packet& packet);
   void expect_resend(sim::Ctx& ctx);
 

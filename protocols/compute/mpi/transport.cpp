@@ -14,7 +14,7 @@ sim::Duration time_of(std::uint64_t bytes, std::uint64_t per_second) {
 }
 
 // Returns when the packet has left its sender.
-sim::Time Node::transmit(sim::Ctx& ctx, std::uint32_t to, Packet packet) {
+sim::Time Node::transmit(sim::Ctx& ctx, std::uint32_t to, Packet&& packet) {
   Link& link = links_[to];
   const std::uint64_t bytes = packet.wire_bytes();
   const bool has_data = !packet.pieces.empty();

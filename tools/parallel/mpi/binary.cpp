@@ -3,6 +3,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 
 #include "protocols/compute/mpi/wire.hpp"
@@ -10,6 +12,25 @@
 #include "tools/host/symbols/symbols.hpp"
 
 namespace sim::cli::mpi {
+
+namespace {
+
+/// A library that starts no thread by itself, as a BLAS does.
+bool is_basic_library(const std::string& library) {
+  constexpr std::array<std::string_view, 6> kBasic{
+      protocols::mpi::kRuntimeLibrary, "libc.so", "libm.so", "libstdc++.so", "libgcc_s.so", "ld-linux"};
+  return std::any_of(kBasic.begin(), kBasic.end(), [&](std::string_view basic) { return library.starts_with(basic); });
+}
+
+bool may_use_cores(const Symbols& symbols) {
+  if (!std::all_of(symbols.libraries.begin(), symbols.libraries.end(), is_basic_library)) return true;
+  const bool threads = symbols.imports({"pthread_create", "thrd_create", "_ZNSt6thread", "clone"});
+  const bool processes = symbols.imports({"fork", "_Fork", "vfork", "exec", "posix_spawn", "system", "popen"});
+  const bool asks = symbols.imports({"sched_", "pthread_getaffinity", "pthread_setaffinity", "getcpu", "get_nprocs", "sysconf"});
+  return threads || processes || asks || symbols.imports({"dlopen", "dlmopen", "dlsym", "syscall"});
+}
+
+}  // namespace
 
 std::string runtime_folder() { return (home_folder() / "lib/faultline").string(); }
 
@@ -28,6 +49,7 @@ Binary examine(const std::string& path) {
   Binary out{.sanitized = symbols->has("__asan_init"), .reads_input = symbols->reads_input()};
   out.reads_clock = symbols->imports({"MPI_Wtime", "omp_get_wtime", "clock", "gettimeofday", "_ZNSt6chrono"});
   out.opens_files = symbols->opens_files();
+  out.may_use_cores = may_use_cores(*symbols);
   // A program with its own main() may lie anywhere. Its ranks use the runtime that they were linked with.
   if (home_is_build_tree())
     out.refusal = provide(std::filesystem::path(runtime_folder()) / kRuntimeLibrary, "faultline_mpi_runtime", "the MPI runtime");

@@ -11,6 +11,7 @@ struct Binary {
   bool reads_input = false;  ///< it names a function that reads the standard input
   bool reads_clock = false;
   bool opens_files = false;
+  bool may_use_cores = false;  ///< it may start threads or processes, or ask for its cores
 };
 
 /// It also makes sure that the runtime is there.

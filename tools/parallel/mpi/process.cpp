@@ -26,6 +26,7 @@
 #include "tools/parallel/mpi/binary.hpp"
 #include "tools/parallel/mpi/debug_source.hpp"
 #include "tools/parallel/mpi/folds.hpp"
+#include "tools/parallel/mpi/shared_core.hpp"
 #include "tools/parallel/mpi/thread_races.hpp"
 
 namespace protocols::mpi {
@@ -103,6 +104,12 @@ std::vector<std::string> rank_environment(const std::vector<std::string>& added)
   return out;
 }
 
+/// Whether a rank gets libraries that its file does not name.
+bool preloads(const std::vector<std::string>& environment) {
+  const auto is_preload = [](const std::string& variable) { return variable.starts_with("LD_PRELOAD="); };
+  return std::any_of(environment.begin(), environment.end(), is_preload);
+}
+
 /// Config::wrong() has checked the text.
 std::string decoded(const std::string& base64) {
   auto bytes = sim::from_base64(base64);
@@ -177,8 +184,10 @@ class Child final : public Process {
     // Ranks run one at a time, so they share the memory for their batches, and it stays in the cache.
     thread_local std::string inbox;
     std::vector<Frame> frames;
+    if (core_) core_->enter();
     const bool sent = watch_.stopped || send_batch(replies);
     const std::optional<std::string_view> batch = sent ? receive_batch(inbox) : std::nullopt;
+    if (core_) core_->leave();
     if (!batch) {
       frames = {last_frame()};
     } else if (!decode(*batch, frames) || !blocks_once(frames)) {
@@ -234,6 +243,7 @@ class Child final : public Process {
     const sim::cli::Spawned child = sim::cli::spawn(plan);
     if (!child) return child.error == EMFILE ? kTooManyFiles : child.why();
     pid_ = child.pid;
+    if (!program_.binary.may_use_cores && !preloads(*plan.environment)) core_.emplace(pid_);
     // When the other end of this pipe closes, the kernel kills the rank and all that it has started, however the simulator ends.
     const bool tied = fcntl(*their_line, F_SETOWN, -pid_) == 0 && fcntl(*their_line, F_SETSIG, SIGKILL) == 0 &&
                       fcntl(*their_line, F_SETFL, O_ASYNC) == 0;
@@ -305,6 +315,7 @@ class Child final : public Process {
   // asks it where it is.
   bool may_try_again() {
     if (errno != EAGAIN) return errno == EINTR;
+    if (core_) core_->release_rank();
     if (watch_.stopped) return ++watch_.idle_ticks < 5 * kTicksPerSecond;
     return watch_processor();
   }
@@ -382,6 +393,7 @@ class Child final : public Process {
   const Known& program_;
   ThreadRaces races_;
   Folds folds_;
+  std::optional<SharedCore> core_;  // only if the program could not tell
   sim::Duration limit_;
   bool counts_work_;
   bool only_computed_ = false;  // the last exchange has only let the time of its work pass, so the limit goes on counting

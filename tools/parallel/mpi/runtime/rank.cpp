@@ -65,7 +65,7 @@ class Inbox {
   std::size_t room_ = 0;
 };
 
-std::vector<Frame> receive_batch() {
+void receive_batch(std::vector<Frame>& frames) {
   Inbox& inbox = the<Inbox>();
   std::uint64_t length = 0;
   for (std::size_t got = 0; got < kLength + length;) {
@@ -76,15 +76,16 @@ std::vector<Frame> receive_batch() {
     got += std::max<ssize_t>(more, 0);
     if (got >= kLength) std::memcpy(&length, inbox.data(), kLength);
   }
-  std::vector<Frame> frames;
+  frames.clear();
   if (!decode({inbox.data() + kLength, length}, frames) || frames.empty()) _exit(1);
-  return frames;
 }
 
 void await_node() {
   Rank& me = self();
-  std::vector<Frame> frames = receive_batch();
-  for (; frames.back().verb != Verb::resume; frames = receive_batch()) {
+  // To allocate so large a block would make malloc() sort its free lists in each call.
+  std::vector<Frame>& spare = the<std::vector<Frame>>();
+  std::vector<Frame> frames = std::exchange(spare, {});
+  for (receive_batch(frames); frames.back().verb != Verb::resume; receive_batch(frames)) {
     const Frame& ask = frames.back();
     Frame answer{{.verb = Verb::folded}};
     folding = true;
@@ -111,6 +112,8 @@ void await_node() {
   if (!go.numbers.empty()) me.part = static_cast<int>(go.numbers[0]);
   frames.pop_back();
   for (Frame& done : frames) complete(std::move(done));
+  frames.clear();
+  spare = std::move(frames);
 }
 
 [[noreturn]] void last_words(const Frame& frame) {

@@ -109,7 +109,7 @@ std::int64_t read_clock();
 
 /// What the node asks of requests.cpp and questions.cpp.
 void serve(const Frame& question);
-void complete(Frame done);
+void complete(Frame&& done);
 Bytes fold_for(std::uint32_t request, std::string_view left, std::string_view right);
 
 [[noreturn]] void wrong(int code, const std::string& what, long long value, const std::string& rule);

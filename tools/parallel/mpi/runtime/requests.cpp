@@ -185,7 +185,7 @@ bool Poll::has(bool succeeded) const {
   return false;
 }
 
-void complete(Frame done) {
+void complete(Frame&& done) {
   const auto it = the<AtNode>().find(done.request);
   if (it == the<AtNode>().end()) return;
   Request& request = *it->second;
