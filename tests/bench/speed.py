@@ -4,7 +4,7 @@
 It needs GNU time, Go, the programs of examples/servers, and the test data.
 On Debian, the part ns3 also needs libns3-dev and libgsl-dev, explore needs spin, tracer needs linux-perf, and window needs xvfb.
 The part mapped needs python3-lmdb and golang-github-coreos-bbolt-dev, and idle needs rabbitmq-server, zookeeper and mongod.
-The part package measures what ./faultline package has made.
+The part simgrid needs libsimgrid-dev, and package measures what ./faultline package has made.
 A part that cannot be measured does not stop the others, and makes the exit code 1.
 """
 import argparse
@@ -17,6 +17,7 @@ from costs import BASELINE, Costs
 from failing import Failing
 from figures import Figures
 from ratios import Ratios
+from simgrid import SimGrid
 from timing import ROOT, WORK, NotMeasured, Row
 
 PAGE = ROOT / "docs/project/figures-speed.md"
@@ -47,8 +48,8 @@ def update_page(heading: str, table: str) -> None:
 def read_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./faultline speed", description=__doc__)
     parser.add_argument("parts", nargs="*", metavar="PART",
-                        help=f"default: {', '.join(USUAL)}. Only on request: building; failing; the ratios {', '.join(RATIOS)}; "
-                             f"and costs, which stands for {', '.join(COSTS)}")
+                        help=f"default: {', '.join(USUAL)}. Only on request: building, failing, simgrid; "
+                             f"the ratios {', '.join(RATIOS)}; and costs, which stands for {', '.join(COSTS)}")
     parser.add_argument("--cold-build", action="store_true", help="add the part building: the demo in a clone, without ccache")
     parser.add_argument("--turns", type=int, default=3, help="repetitions of each sweep and ratio; default: 3")
     parser.add_argument("--build", type=Path, default=ROOT / "build/release", help="the build to measure")
@@ -61,7 +62,7 @@ def read_options() -> argparse.Namespace:
     options = parser.parse_args()
     if options.turns < 1:
         parser.error("--turns: expected at least 1")
-    known = dict.fromkeys([*HEADINGS, *RATIOS, "costs", *COSTS, "failing"])
+    known = dict.fromkeys([*HEADINGS, *RATIOS, "costs", *COSTS, "failing", "simgrid"])
     for part in options.parts:
         if part not in known:
             parser.error(f"there is no part {part}, expected one of {', '.join(known)}")
@@ -76,12 +77,11 @@ def main() -> int:
     figures = Figures(programs, options.release and options.release.resolve(), options.turns, options.smoke)
     ratios = Ratios(programs, options.turns)
     costs = Costs(figures.simulate, figures.release, options.turns, options.smoke)
+    sources = [figures, ratios, costs, Failing(costs), SimGrid(costs)]
     status = 0
     for part in (options.parts or USUAL) + (["building"] if options.cold_build else []):
         print(f"speed: measuring {part}", file=sys.stderr)
-        source: object = figures if part in HEADINGS else ratios if part in RATIOS else costs
-        if part == "failing":
-            source = Failing(costs)
+        source = next(source for source in sources if hasattr(source, part))
         try:
             table = markdown(getattr(source, part)())
         except NotMeasured as reason:
