@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "protocols/eventual/crdt/any.hpp"
+#include "sim/core/cow_log.hpp"
 #include "sim/core/describe.hpp"
 
 namespace protocols::crdt {
@@ -117,7 +118,9 @@ struct Saved {
   std::map<ReplicaId, std::uint64_t> joined;  ///< delta: for each sender, the last of its deltas joined
   VersionVector base;                         ///< op: the edits that are no longer in `ops`
   std::vector<LoggedOp> ops;                  ///< op: the others, in the order in which they were applied
-  SIM_DESCRIBE(Saved, id, known, state, sequence, joined, base, ops)
+  /// op: the beginning of a long log, which `ops` continues. Successive records share it, so a save does not copy the log.
+  sim::CowLog<LoggedOp> older_ops{};
+  SIM_DESCRIBE(Saved, id, known, state, sequence, joined, base, ops, older_ops)
 };
 
 /// By client: its latest EditRequest, of which the network may deliver another copy.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <list>
 #include <map>
 #include <set>
 #include <utility>
@@ -51,7 +52,7 @@ class ModelOf<PnCounter> : public SumModel<PnCounter> {};
 template <>
 class ModelOf<LwwRegister> {
  public:
-  void add(const Edited& made) { waiting_.push_back(made); }
+  void add(const Edited& made) { waiting_[made.dot.replica].push_back({++arrivals_, made}); }
   Wrong check(const LwwRegister& state) {
     while (place_one()) {
     }
@@ -61,32 +62,46 @@ class ModelOf<LwwRegister> {
   }
 
  private:
-  /// Gives a timestamp to one write whose past is complete: all writes in it have theirs.
-  bool place_one() {
-    for (auto at = waiting_.begin(); at != waiting_.end(); ++at) {
-      sim::Time seen{};
-      const bool ready = std::all_of(at->past.counts.begin(), at->past.counts.end(), [&](const auto& c) {
-        const std::vector<sim::Time>& own = newest_[c.first];
-        if (own.size() < c.second) return false;
-        seen = std::max(seen, own[c.second - 1]);
-        return true;
-      });
-      if (!ready) continue;
-      const sim::Time stamp = std::max(at->at, seen + sim::Duration{1});
-      std::vector<sim::Time>& own = newest_[at->dot.replica];
-      own.push_back(own.empty() ? stamp : std::max(own.back(), stamp));
-      if (stamp > greatest_) also_.clear();
-      if (stamp >= greatest_) {
-        greatest_ = stamp;
-        expected_ = at->edit.as<WriteEdit>().value;
-        also_.insert(expected_);
-      }
-      waiting_.erase(at);
-      return true;
+  struct Waiting {
+    std::uint64_t arrival = 0;
+    Edited made;
+  };
+  /// The greatest timestamp in the past of a write. Empty if some write in it has none yet.
+  std::optional<sim::Time> seen_by(const Edited& made) {
+    sim::Time seen{};
+    for (const auto& [writer, n] : made.past.counts) {
+      const std::vector<sim::Time>& own = newest_[writer];
+      if (own.size() < n) return std::nullopt;
+      seen = std::max(seen, own[n - 1]);
     }
-    return false;
+    return seen;
   }
-  std::vector<Edited> waiting_;
+  /// Gives a timestamp to the earliest write whose past is complete. Only the first waiting write of a replica can be that.
+  bool place_one() {
+    const Waiting* next = nullptr;
+    for (const auto& [writer, writes] : waiting_) {
+      const Waiting& first = writes.front();
+      if (seen_by(first.made) && (next == nullptr || first.arrival < next->arrival)) next = &first;
+    }
+    if (next == nullptr) return false;
+    const ReplicaId writer = next->made.dot.replica;
+    place(next->made);
+    waiting_[writer].pop_front();
+    if (waiting_[writer].empty()) waiting_.erase(writer);
+    return true;
+  }
+  void place(const Edited& made) {
+    const sim::Time stamp = std::max(made.at, *seen_by(made) + sim::Duration{1});
+    std::vector<sim::Time>& own = newest_[made.dot.replica];
+    own.push_back(own.empty() ? stamp : std::max(own.back(), stamp));
+    if (stamp < greatest_) return;
+    if (stamp > greatest_) also_.clear();
+    greatest_ = stamp;
+    expected_ = made.edit.as<WriteEdit>().value;
+    also_.insert(expected_);
+  }
+  std::map<ReplicaId, std::list<Waiting>> waiting_;
+  std::uint64_t arrivals_ = 0;
   std::map<ReplicaId, std::vector<sim::Time>> newest_;  // the greatest timestamp among the first n writes of a replica
   sim::Time greatest_{};
   std::string expected_;

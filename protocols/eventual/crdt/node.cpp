@@ -3,11 +3,44 @@
 #include <algorithm>
 #include <cstdint>
 #include <limits>
+#include <span>
 #include <utility>
 
 #include "sim/check/bugs.hpp"
 
 namespace protocols::crdt {
+
+namespace {
+
+constexpr std::size_t kOpsPerBlock = 64;
+
+/// The whole blocks of `ops`. They are shared with the last saved record, unless one of their operations was forgotten since.
+sim::CowLog<LoggedOp> whole_blocks(const sim::Ctx& ctx, const std::vector<LoggedOp>& ops) {
+  const std::size_t count = ops.size() - ops.size() % kOpsPerBlock;
+  if (count == 0) return {};
+  sim::CowLog<LoggedOp> blocks = ctx.saved<Saved>().older_ops;
+  // Operations are only appended or removed. So if the last one has kept its place, all have.
+  const bool in_place = !blocks.empty() && blocks.size() <= count && blocks.at(blocks.last()) == ops[blocks.size() - 1];
+  if (!in_place) blocks = {};
+  while (blocks.size() < count) blocks.append(ops[blocks.size()]);
+  return blocks;
+}
+
+/// The place before which a peer lacks nothing. A peer that is only a little behind lacks the newest operations, so they are
+/// counted from the end, and a long log is not read.
+std::size_t start_of_answer(const Replica& replica, const VersionVector& has) {
+  std::uint64_t lacking = 0;
+  for (const auto& [writer, count] : replica.known.counts) lacking += count - std::min(count, has.of(writer));
+  if (lacking > replica.config.ops_per_message) return 0;
+  std::size_t start = replica.ops.size();
+  while (start > 0 && lacking > 0) {
+    --start;
+    if (!has.has(replica.ops[start].dot)) --lacking;
+  }
+  return start;
+}
+
+}  // namespace
 
 Replica::Replica(AnyCrdt empty, const Config& settings, Mutant bug) : state(std::move(empty)), config(settings), mutant(bug) {}
 
@@ -22,7 +55,8 @@ void Replica::start(sim::Ctx& ctx) {
     sequence = saved.sequence;
     joined = std::move(saved.joined);
     base = std::move(saved.base);
-    ops = std::move(saved.ops);
+    for (std::uint64_t i = 1; i <= saved.older_ops.last(); ++i) ops.push_back(saved.older_ops.at(i));
+    ops.insert(ops.end(), saved.ops.begin(), saved.ops.end());
     user = {id, known.of(id)};
   } else {
     take_new_id(ctx);
@@ -53,7 +87,11 @@ void Replica::take_new_id(sim::Ctx& ctx) {
   peers.clear();
 }
 
-void Replica::persist(sim::Ctx& ctx) const { ctx.save(Saved{id, known, state, sequence, joined, base, ops}); }
+void Replica::persist(sim::Ctx& ctx) const {
+  Saved saved{id, known, state, sequence, joined, base, {}, whole_blocks(ctx, ops)};
+  saved.ops.assign(ops.begin() + static_cast<std::ptrdiff_t>(saved.older_ops.size()), ops.end());
+  ctx.save(std::move(saved));
+}
 
 /// Others know more of this replica's edits than it does. So its disk has lost some, and their ids are taken.
 void Replica::notice_own_loss(sim::Ctx& ctx, const VersionVector& elsewhere) {
@@ -175,6 +213,7 @@ void Replica::on(sim::Ctx& ctx, sim::NodeId /*from*/, const StateMessage& messag
   if (config.style == Style::op) {
     base.join(message.known);
     drop_covered();
+    drop_known_waiting();
     deliver_waiting(ctx);
   }
   persist(ctx);
@@ -193,7 +232,10 @@ void Replica::on(sim::Ctx& ctx, sim::NodeId from, const Have& have) {
     return;
   }
   Ops reply{id, known, {}};
-  for (const LoggedOp& op : ops) {
+  std::size_t start = start_of_answer(*this, have.known);
+  BUG(known_sent_again) start = 0;
+  BUG(overwrites) start = 0;  // its log has operations that it no longer knows
+  for (const LoggedOp& op : std::span(ops).subspan(start)) {
     bool lacks = !have.known.has(op.dot);
     BUG(known_sent_again) lacks = op.dot.n >= have.known.of(op.dot.replica);
     if (!lacks) continue;
@@ -264,12 +306,19 @@ void Replica::forget_stable(const sim::Ctx& ctx) {
     BUG(unstable_forgotten) counts = counts && p != ctx.peers().back();
     if (counts) stable.meet(heard[p]);
   }
+  // While a peer is away, nothing becomes stable and the log grows. It is not searched in vain.
+  bool covers_more = !stable.within(base);
+  BUG(overwrites) covers_more = true;  // it applies covered operations again
   base.join(stable);
-  drop_covered();
+  if (covers_more) drop_covered();
+  drop_known_waiting();
 }
 
 void Replica::drop_covered() {
   ops.erase(std::remove_if(ops.begin(), ops.end(), [&](const LoggedOp& op) { return base.has(op.dot); }), ops.end());
+}
+
+void Replica::drop_known_waiting() {
   waiting.erase(std::remove_if(waiting.begin(), waiting.end(), [&](const LoggedOp& op) { return known.has(op.dot); }),
                 waiting.end());
 }

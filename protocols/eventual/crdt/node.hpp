@@ -126,6 +126,7 @@ struct Replica {
   void drop_orphans(const ReplicaId& sender);
   void forget_stable(const sim::Ctx& ctx);
   void drop_covered();
+  void drop_known_waiting();
   void send_state(sim::Ctx& ctx, sim::NodeId to) const;
 
   // delta

@@ -1,10 +1,13 @@
-// The claims of the text against slow and obviously right ones.
+// The claims of the text and of the LWW register against slow and obviously right ones.
 #include <algorithm>
 #include <cstdint>
 #include <numeric>
+#include <string>
 #include <vector>
 
+#include "protocols/eventual/crdt/models.hpp"
 #include "protocols/eventual/crdt/text_claims.hpp"
+#include "protocols/eventual/crdt/types/lww_register.hpp"
 #include "sim/core/random.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/unit/catalog_support.hpp"
@@ -71,5 +74,40 @@ TEST_CASE("crdt: seeds that once violated a claim hold", "[crdt]") {
     sim::Run run(all_types, seed);
     run.finish();
     CHECK(run.report().verdict() == "ok");
+  }
+}
+
+TEST_CASE("crdt claims: the model of the LWW register accepts just the writes with the greatest timestamp", "[crdt]") {
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    sim::Rng rng(seed);
+    std::vector<VersionVector> known(3);
+    std::vector<Edited> writes;
+    std::vector<sim::Time> stamps;
+    for (int i = 0; i < 40; ++i) {
+      const auto site = static_cast<std::uint32_t>(rng.below(known.size()));
+      if (rng.below(3) == 0) known[site].join(known[rng.below(known.size())]);
+      const ReplicaId writer{sim::NodeId{site}, 1};
+      const sim::Time clock{static_cast<std::int64_t>(rng.below(20))};
+      sim::Time stamp = std::max(clock, sim::Time{1});
+      for (std::size_t earlier = 0; earlier < writes.size(); ++earlier) {
+        if (known[site].has(writes[earlier].dot)) stamp = std::max(stamp, stamps[earlier] + sim::Duration{1});
+      }
+      stamps.push_back(stamp);
+      writes.push_back({{writer, known[site].of(writer) + 1}, known[site], WriteEdit{std::to_string(i)}, clock});
+      known[site].raise(writer, writes.back().dot.n);
+    }
+    // As after a partition: all writes come at once, writer by writer, and so before those that they depend on.
+    std::vector<const Edited*> news;
+    for (const Edited& write : writes) news.push_back(&write);
+    std::sort(news.begin(), news.end(), [](const Edited* a, const Edited* b) { return a->dot < b->dot; });
+    Model model = model_of<LwwRegister>();
+    model(news, empty<LwwRegister>());
+    const sim::Time greatest = *std::max_element(stamps.begin(), stamps.end());
+    for (std::size_t i = 0; i < writes.size(); ++i) {
+      INFO("seed " << seed << ", write " << i);
+      AnyCrdt shown = empty<LwwRegister>();
+      shown.apply(LwwRegister{std::to_string(i), sim::Time{1}, {}});
+      REQUIRE(model({}, shown).has_value() == (stamps[i] != greatest));
+    }
   }
 }

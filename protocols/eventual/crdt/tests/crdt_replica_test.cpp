@@ -1,5 +1,6 @@
 // Replicas in the three styles of replication, one handler at a time: Shapiro et al. (INRIA RR-7506, 2.2) for states and
 // operations, Almeida, Shoker, Baquero (Delta state replicated data types, 2018, Algorithm 2) for deltas.
+#include <algorithm>
 #include <set>
 #include <string>
 #include <vector>
@@ -188,6 +189,33 @@ TEST_CASE("crdt replica: operations that all have are forgotten, and who lacks t
   REQUIRE(state);
   fresh.gets(kA, *state);
   CHECK(fresh.value() == Words{"x", "z"});
+}
+
+TEST_CASE("crdt replica: a long log survives a restart, also after parts of it were forgotten", "[crdt]") {
+  Site<GSet> a(0, Style::op);
+  Site<GSet> b(1, Style::op);
+  sim::Rng rng(1);
+  std::size_t longest = 0;
+  for (int round = 0; round < 40; ++round) {
+    for (std::uint64_t edits = rng.below(100); edits > 0; --edits) {
+      b.edit(adding("b"));
+      a.gets(kB, *b.said<Ops>(kA));
+      a.edit(adding("a"));
+    }
+    // The peers confirm any number of edits of each writer, so operations also go from the middle of the log.
+    VersionVector confirmed;
+    for (const auto& [writer, count] : a.replica.known.counts) confirmed.raise(writer, rng.below(count + 1));
+    a.gets(kB, Have{b.replica.id, confirmed});
+    a.gets(kC, Have{{kC, 1}, confirmed});
+    a.gossips_with(kB);
+    a.edit(adding("a"));
+    const std::vector<LoggedOp> log = a.replica.ops;
+    REQUIRE(std::ranges::none_of(log, [&](const LoggedOp& op) { return confirmed.has(op.dot); }));
+    longest = std::max(longest, log.size());
+    a.restarts();
+    REQUIRE(a.replica.ops == log);
+  }
+  CHECK(longest > 256);
 }
 
 TEST_CASE("crdt algorithm 2: an interval behind a gap is refused, and comes again from the acknowledgement on", "[crdt]") {

@@ -30,7 +30,9 @@ struct DotContext {
   }
   void join(const DotContext& other) {
     vector.join(other.vector);
-    cloud.insert(other.cloud.begin(), other.cloud.end());
+    for (const Dot& dot : other.cloud) {
+      if (!vector.has(dot)) cloud.insert(cloud.end(), dot);
+    }
     compact();
   }
 
@@ -40,7 +42,7 @@ struct DotContext {
     for (auto dot = cloud.begin(); dot != cloud.end();) {
       const std::uint64_t known = vector.of(dot->replica);
       if (dot->n > known + 1) {
-        ++dot;
+        dot = cloud.upper_bound({dot->replica, UINT64_MAX});  // the other dots of this replica are behind the gap too
         continue;
       }
       vector.raise(dot->replica, dot->n);

@@ -105,6 +105,7 @@ void Sequence::each_item(F&& f) const {
 
 std::vector<TextItem> Sequence::items() const {
   std::vector<TextItem> out;
+  out.reserve(runs());
   each_item([&](const TextItem& item) { out.push_back(item); });
   return out;
 }
