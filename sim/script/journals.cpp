@@ -1,6 +1,5 @@
 #include "sim/script/journals.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace sim::detail {
@@ -23,8 +22,14 @@ void ScriptJournals::forget(Ctx& ctx, std::uint64_t script) {
   auto log = open(ctx);
   log.append({script, true, {}, {}});
   begun_.erase(script);
-  std::uint64_t oldest = log.last() + 1;
-  for (const auto& [other, place] : begun_) oldest = std::min(oldest, place);
+  // Thousands of scripts may run, but few records lie before the oldest one: a longer stretch is compacted.
+  const auto begins_a_running_script = [&](std::uint64_t place) {
+    if (!log.at(place).program) return false;
+    const auto begun = begun_.find(log.at(place).script);
+    return begun != begun_.end() && begun->second == place;
+  };
+  std::uint64_t oldest = log.first();
+  while (oldest <= log.last() && !begins_a_running_script(oldest)) ++oldest;
   if (oldest - log.first() >= worthwhile || begun_.empty()) log.compact(oldest);
 }
 

@@ -135,14 +135,25 @@ Violation pivot_is_final(const Cluster& cluster, sim::NodeId changed) {
   return {};
 }
 
+void RefusedForReason::note_begun(const Cluster& cluster, sim::NodeId changed) {
+  const auto& sagas = cluster.node(changed).sagas;
+  const bool has_resumed = std::exchange(has_resumed_.of(cluster, changed), true);
+  if (!has_resumed || cluster.exhaustive()) {
+    for (const auto& [order, saga] : sagas.running()) begun_.try_emplace(order, cluster.now());
+    return;
+  }
+  for (const Advanced& told : cluster.told<Advanced>()) {
+    if (sagas.contains(told.order)) begun_.try_emplace(told.order, cluster.now());
+  }
+}
+
 // A clock may run a little faster than the true time.
 Violation RefusedForReason::operator()(const Cluster& cluster, sim::NodeId changed) {
   if (cluster.other<Node>(changed) == nullptr || !cluster.up(changed)) return {};
   const Node& node = cluster.node(changed);
-  // A saga begins when a client asks for it. There can be hundreds, so answers of services are not worth a look.
-  if (const sim::NodeId from = cluster.happening().from; from != changed && cluster.other<Service>(from) == nullptr) {
-    for (const auto& [order, saga] : node.sagas.running()) begun_.try_emplace(order, cluster.now());
-  }
+  // A saga begins when a client asks for it.
+  const sim::NodeId from = cluster.happening().from;
+  if (from != changed && cluster.other<Service>(from) == nullptr) note_begun(cluster, changed);
   const OrderId order = node.last_finished;
   if (order == 0 || std::exchange(seen_.of(cluster, changed), order) == order) return {};
   const auto begun = begun_.find(order);
@@ -164,6 +175,32 @@ Violation StepsEndInTime::operator()(const Cluster& cluster, sim::NodeId changed
   return {};
 }
 
+void StepsEndInTime::note_step(Seen& seen, const Node& node, OrderId order, sim::Time now) {
+  const auto saga = node.sagas.running().find(order);
+  if (saga == node.sagas.running().end() || saga->second.state().stage != Stage::holding) {
+    seen.steps.erase(order);
+    return;
+  }
+  const std::uint32_t step = saga->second.state().steps;
+  Begun& begun = seen.steps.try_emplace(order, Begun{step, now}).first->second;
+  if (begun.step != step) begun = {step, now};
+  seen.due = std::min(seen.due, begun.at + time_allowed(node.config));
+}
+
+// Sagas pile up while a service is away, so only the saga of this event is read.
+void StepsEndInTime::note_steps(const Cluster& cluster, sim::NodeId id, Seen& seen) {
+  const Node& node = cluster.node(id);
+  const sim::Time now = cluster.steady_clock(id);
+  const std::optional<sim::Time> noted = std::exchange(seen.noted, now);
+  // A program that asks only every kEvery misses what is told in between.
+  if (noted && now - *noted < kEvery / 2 && !cluster.exhaustive()) {
+    for (const Advanced& told : cluster.told<Advanced>()) note_step(seen, node, told.order, now);
+    return;
+  }
+  std::erase_if(seen.steps, [&](const auto& step) { return !node.sagas.contains(step.first); });
+  for (const auto& [order, saga] : node.sagas.running()) note_step(seen, node, order, now);
+}
+
 Violation StepsEndInTime::look_at(const Cluster& cluster, sim::NodeId id, bool has_changed) {
   const Node& node = cluster.node(id);
   Seen& seen = seen_.of(cluster, id);
@@ -171,14 +208,11 @@ Violation StepsEndInTime::look_at(const Cluster& cluster, sim::NodeId id, bool h
   const sim::Time now = cluster.steady_clock(id);
   if (!cluster.in_touch(id, id)) seen.stood_still = now;
   if (!cluster.up(id)) return {};
-  if (!has_changed && now <= seen.due) return {};
+  if (has_changed || !seen.noted) note_steps(cluster, id, seen);
+  if (now <= seen.due && !cluster.exhaustive()) return {};
   seen.due = sim::Time::max();
-  const sim::Duration most = node.config.timeout * node.config.attempts + kSoon;
-  std::erase_if(seen.steps, [&](const auto& it) { return !node.sagas.contains(it.first); });
-  for (const auto& [order, saga] : node.sagas.running()) {
-    if (saga.state().stage != Stage::holding) continue;
-    Begun& begun = seen.steps.try_emplace(order, Begun{saga.state().steps, now}).first->second;
-    if (begun.step != saga.state().steps) begun = {saga.state().steps, now};
+  const sim::Duration most = time_allowed(node.config);
+  for (const auto& [order, begun] : seen.steps) {
     const sim::Time due = std::max(begun.at, seen.stood_still) + most;
     seen.due = std::min(seen.due, due);
     if (now <= due) continue;

@@ -60,8 +60,10 @@ class RefusedForReason {
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:
+  void note_begun(const Cluster& cluster, sim::NodeId changed);
   std::map<OrderId, sim::Time> begun_;
-  sim::check::PerLife<OrderId> seen_;  // the last order that it finished
+  sim::check::PerLife<bool> has_resumed_;  // begun_ has the sagas that it has recovered from its disk
+  sim::check::PerLife<OrderId> seen_;      // the last order that it finished
 };
 
 /// A step counts as failed when all its attempts have waited for `timeout`. Until then it holds the goods of the steps before it.
@@ -79,9 +81,13 @@ class StepsEndInTime {
   };
   struct Seen {
     sim::Time stood_still{};
-    std::map<OrderId, Begun> steps;
-    sim::Time due{};  // no step can be late before this
+    std::map<OrderId, Begun> steps;  // of the sagas that wait for a Hold
+    std::optional<sim::Time> noted;  // when `steps` was last brought up to date
+    sim::Time due{};                 // no step can be late before this
   };
+  static sim::Duration time_allowed(const Config& config) { return config.timeout * config.attempts + kSoon; }
+  static void note_step(Seen& seen, const Node& node, OrderId order, sim::Time now);
+  static void note_steps(const Cluster& cluster, sim::NodeId id, Seen& seen);
   Violation look_at(const Cluster& cluster, sim::NodeId id, bool has_changed);
   sim::check::PerLife<Seen> seen_;
 };

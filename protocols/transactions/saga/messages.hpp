@@ -50,6 +50,11 @@ struct Repeated {
   bool must_succeed = false;  ///< it is a Release or a Settle
   SIM_DESCRIBE(Repeated, order, must_succeed)
 };
+/// What claims are told: this saga may have begun, gone on or ended. The others of its orchestrator are as they were.
+struct Advanced {
+  OrderId order = 0;
+  SIM_DESCRIBE(Advanced, order)
+};
 
 /// A step after the pivot: the amount is sold.
 struct Settle {

@@ -38,7 +38,18 @@ void Node::on(sim::Ctx& ctx, sim::NodeId from, const sim::Call<Place>& call) {
       return sim::answer(ctx, from, call, {.unavailable = true});  // a scenario without that service takes no orders
     purchase.services.push_back(members[order % members.size()]);
   }
+  ctx.tell(Advanced{order});
   finish(ctx, sagas.begin(ctx, order, std::move(purchase)));
+}
+
+void Node::on(sim::Ctx& ctx, sim::NodeId from, const sim::Answer& answer) {
+  ctx.tell(Advanced{answer.id.script});
+  finish(ctx, sagas.on(ctx, from, answer));
+}
+
+void Node::on(sim::Ctx& ctx, const sim::Wake& wake) {
+  ctx.tell(Advanced{wake.id.script});
+  finish(ctx, sagas.on(ctx, wake));
 }
 
 void Node::finish(sim::Ctx& ctx, const std::optional<sim::Ended<Purchase>>& ended) {

@@ -50,8 +50,8 @@ struct Node {
   using Inbox = sim::Accepts<sim::Call<Place>, sim::Answer, sim::Wake>;
   void start(sim::Ctx& ctx);
   void on(sim::Ctx& ctx, sim::NodeId from, const sim::Call<Place>& call);
-  void on(sim::Ctx& ctx, sim::NodeId from, const sim::Answer& answer) { finish(ctx, sagas.on(ctx, from, answer)); }
-  void on(sim::Ctx& ctx, const sim::Wake& wake) { finish(ctx, sagas.on(ctx, wake)); }
+  void on(sim::Ctx& ctx, sim::NodeId from, const sim::Answer& answer);
+  void on(sim::Ctx& ctx, const sim::Wake& wake);
 
  private:
   void finish(sim::Ctx& ctx, const std::optional<sim::Ended<Purchase>>& ended);

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "sim/node/fixture.hpp"
 #include "sim/scenario/json.hpp"
@@ -183,6 +184,32 @@ TEST_CASE("an order stays approved if the orchestrator and the stock lose power 
     }
   }
   CHECK(runs > 200);
+}
+
+TEST_CASE("claims that look only at the saga of an event judge a backlog as those that look at all") {
+  const std::string faults = R"(faults=[{"at": "1s", "for": "6s", "partition": "payment"},
+      {"every": "2s", "for": "300ms", "crash": "orders"}, {"every": "3s", "for": "200ms", "crash": "orders", "in_save": true},
+      {"every": "2s", "for": "400ms", "pause": "orders"}])";
+  const auto violation = [](const sim::Scenario& backlog, std::uint64_t seed, bool asks_all) {
+    sim::Run run(backlog, seed, {.asks_all = asks_all});
+    run.finish();
+    const sim::Report report = run.report();
+    return report.violation() == nullptr ? "" : report.violation()->message + " in run " + std::to_string(report.digest);
+  };
+  for (const std::string mutant : {"", "gives-up-early", "waits-too-long"}) {
+    std::vector<std::string> settings{faults, "duration=12s", "quiet=4s",
+                                      R"(checks=["saga.refused-for-reason", "saga.steps-end-in-time"])"};
+    if (!mutant.empty()) settings.push_back("systems.0.mutant=" + mutant);
+    const sim::Scenario backlog = catalog_support::scenario("saga/orders.json", settings);
+    std::size_t violations = 0;
+    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+      INFO(mutant << " seed " << seed);
+      const std::string found = violation(backlog, seed, false);
+      CHECK(found == violation(backlog, seed, true));
+      if (!found.empty()) ++violations;
+    }
+    CHECK((violations > 0) == !mutant.empty());
+  }
 }
 
 TEST_CASE("of five steps that each succeed in 95 of 100 cases 77.4% of all orders go through, after 4.52 steps on average") {
