@@ -16,6 +16,7 @@ void Effects::add(const Consumers& cluster, const Node& broker, std::uint32_t pa
   for (const Record& r : batch.records.as<Records>()->all) {
     if (!r.value) continue;
     Count& count = counts_[*r.value];
+    if (changed_) changed_->push_back(*r.value);
     if (input) count = {.input = true, .results = count.results, .partition = partition, .offset = batch.base_offset + r.delta};
     if (!result || ++count.results != 2) continue;
     ++twice_;
@@ -27,7 +28,8 @@ std::optional<std::int64_t> Effects::look(const Consumers& cluster, sim::NodeId 
   again_.reset();
   for (const Received& told : cluster.told<Received>()) {
     if (std::ranges::count(cluster.members(), changed) == 0) continue;
-    begins_.try_emplace(told.partition, told.asked == Consume::kLatest ? told.result.next : 0);
+    const bool is_first = begins_.try_emplace(told.partition, told.asked == Consume::kLatest ? told.result.next : 0).second;
+    if (is_first) changed_.reset();
   }
   ledger_.look(cluster, changed,
                [&](std::uint32_t partition, const Batch& batch) { add(cluster, *cluster.other<Node>(changed), partition, batch); });
@@ -62,11 +64,22 @@ sim::check::Violation NoEffectTwice::operator()(const Consumers& cluster, sim::N
   return "the record with the value " + std::to_string(*value) + " was worked on twice: two results count";
 }
 
-sim::check::Violation NothingLost::operator()(const Consumers&, sim::NodeId) {
-  if (!goal_) goal_ = effects_.missing();
-  std::erase_if(*goal_, [&](std::int64_t value) { return effects_.has_result(value) || effects_.before_the_group(value); });
+sim::check::Violation NothingLost::operator()(const Consumers& cluster, sim::NodeId) {
+  if (!goal_) {
+    const std::vector<std::int64_t> missing = effects_.missing();
+    goal_.emplace(missing.begin(), missing.end());
+  }
+  const auto is_done = [&](std::int64_t value) { return effects_.has_result(value) || effects_.before_the_group(value); };
+  const auto changed = effects_.take_changed();
+  if (changed && !cluster.exhaustive()) {
+    for (const std::int64_t value : *changed) {
+      if (is_done(value)) goal_->erase(value);
+    }
+  } else {
+    std::erase_if(*goal_, is_done);
+  }
   if (goal_->empty()) return {};
-  return std::to_string(goal_->size()) + " records have no result, the first has the value " + std::to_string(goal_->front());
+  return std::to_string(goal_->size()) + " records have no result, the first has the value " + std::to_string(*goal_->begin());
 }
 
 std::int64_t repeated(const Consumers& cluster) {

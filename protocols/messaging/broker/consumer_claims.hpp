@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "protocols/messaging/broker/consumer.hpp"
@@ -30,6 +32,8 @@ class Effects {
   bool has_result(std::int64_t input) const { return counts_.at(input).results != 0; }
   /// Whether an input was there before the group began to read at the end of its partition (auto_offset_reset).
   bool before_the_group(std::int64_t input) const;
+  /// The values of which has_result() or before_the_group() may have changed since the last call. Empty: any, as at the first call.
+  std::optional<std::vector<std::int64_t>> take_changed() { return std::exchange(changed_, std::vector<std::int64_t>()); }
   std::int64_t twice() const { return twice_; }
 
  private:
@@ -47,6 +51,7 @@ class Effects {
   std::map<std::uint32_t, std::uint64_t> begins_;  // by partition: the first offset that a member was to read
   std::int64_t twice_ = 0;
   std::optional<std::int64_t> again_;  // the last value that got a second result
+  std::optional<std::vector<std::int64_t>> changed_;
 };
 
 /// No input has two results.
@@ -66,7 +71,7 @@ class NothingLost {
 
  private:
   Effects effects_;
-  std::optional<std::vector<std::int64_t>> goal_;
+  std::optional<std::set<std::int64_t>> goal_;
 };
 
 /// If none of its partitions has news, a consumer waits for fetch_wait before it asks again. A new generation of the group ends the

@@ -125,7 +125,9 @@ Violation AcceptedOrdersEnd::operator()(const Cluster& cluster, sim::NodeId) {
 void OutcomesAreTold::see(const Cluster& cluster, sim::NodeId changed) {
   diaries_.read(cluster, changed, [&](const Entry& entry) {
     if (entry.event == Event::accepted) open_.of(cluster, changed).insert(entry.number);
-    if (entry.event == Event::paid || entry.event == Event::refused) open_.of(cluster, changed).erase(entry.number);
+    if (entry.event != Event::paid && entry.event != Event::refused) return;
+    open_.of(cluster, changed).erase(entry.number);
+    if (due_ && !cluster.exhaustive()) due_->erase(entry.number);
   });
 }
 
@@ -136,8 +138,12 @@ Violation OutcomesAreTold::operator()(const Cluster& cluster, sim::NodeId) {
       for (const Number order : open_.of(cluster, id)) due_->emplace(order, id);
     }
   }
-  std::erase_if(*due_,
-                [&](const auto& due) { return !cluster.up(due.second) || !open_.of(cluster, due.second).contains(due.first); });
+  const auto is_over = [&](const auto& due) {
+    return !cluster.up(due.second) || !open_.of(cluster, due.second).contains(due.first);
+  };
+  if (cluster.exhaustive()) std::erase_if(*due_, is_over);
+  // see() takes out what was told. The orders of a customer that has crashed go when they are first, so no event reads them all.
+  while (!due_->empty() && is_over(*due_->begin())) due_->erase(due_->begin());
   if (due_->empty()) return {};
   const auto& [order, customer] = *due_->begin();
   return cluster.name(customer) + " does not hear what became of " + order_text(order);
