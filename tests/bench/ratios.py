@@ -96,16 +96,3 @@ class Ratios:
                 raise NotMeasured(f"SPIN has not searched all states\n{spin.output}")
             turns.append((ours.seconds, spin.seconds))
         return ratio(f"`explore --liveness`, time to SPIN: {json.loads(ours.output)['states']:,} states", "s", turns)
-
-    def growth(self) -> Iterator[Row]:
-        def costs(*scenarios: str) -> dict[str, tuple[float, float]]:
-            lines = run(self.programs / "bench_growth", "--json", "--runs", 1, *scenarios, folder=ROOT).output.splitlines()
-            return {row["scenario"]: (row["seconds_longer"], row["seconds"]) for row in map(json.loads, lines)}
-
-        # The worst of many single runs is mostly noise, so the worst three are measured again.
-        first = costs()
-        suspects = sorted(first, key=lambda name: first[name][0] / first[name][1])[-3:]
-        turns = [costs(*suspects) for _ in range(self.turns)]
-        worst = max(suspects, key=lambda name: statistics.median(turn[name][0] / turn[name][1] for turn in turns))
-        yield HEADER
-        yield ratio(f"ten times the duration, worst: `{worst}`", "s", [turn[worst] for turn in turns])

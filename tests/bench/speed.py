@@ -14,6 +14,7 @@ from typing import Iterable
 
 from costs import BASELINE, Costs
 from figures import Figures
+from growth import Growth
 from ratios import Ratios
 from timing import ROOT, WORK, NotMeasured, Row
 
@@ -50,8 +51,10 @@ def read_options() -> argparse.Namespace:
     parser.add_argument("--turns", type=int, default=3, help="repetitions of each sweep and ratio; default: 3")
     parser.add_argument("--build", type=Path, default=ROOT / "build/release", help="the build to measure")
     parser.add_argument("--release", type=Path,
-                        help="another simulate, which the part seeds measures too. It is also the baseline of the costs, "
-                             f"for which commit {BASELINE} is built otherwise")
+                        help="another simulate, which the parts seeds and growth measure too. It is also the baseline of the "
+                             f"costs, for which commit {BASELINE} is built otherwise")
+    parser.add_argument("--only", action="append", default=[], metavar="SYSTEM",
+                        help="the part growth measures only the cases with this in their name. You can repeat this option")
     purpose = parser.add_mutually_exclusive_group()
     purpose.add_argument("--update", action="store_true", help="also write the tables into the page, except those of ratios")
     purpose.add_argument("--smoke", action="store_true", help="shorten the long loads, to test this script")
@@ -73,12 +76,13 @@ def main() -> int:
     figures = Figures(programs, options.release and options.release.resolve(), options.turns, options.smoke)
     ratios = Ratios(programs, options.turns)
     costs = Costs(figures.simulate, figures.release, options.turns, options.smoke)
+    growth = Growth(figures.simulate, figures.release, options.turns, options.smoke, options.only)
     status = 0
     for part in (options.parts or USUAL) + (["building"] if options.cold_build else []):
         print(f"speed: measuring {part}", file=sys.stderr)
         source = figures if part in HEADINGS else ratios if part in RATIOS else costs
         try:
-            table = markdown(getattr(source, part)())
+            table = markdown(getattr(growth if part == "growth" else source, part)())
         except NotMeasured as reason:
             print(f"speed: {part} was not measured: {reason}", file=sys.stderr)
             status = 1
@@ -86,6 +90,9 @@ def main() -> int:
         print(f"## {HEADINGS.get(part, part)}\n\n{table}", flush=True)
         if options.update and part in HEADINGS:
             update_page(HEADINGS[part], table)
+    for flaw in growth.flaws:
+        print(f"speed: growth was not measured for {flaw}", file=sys.stderr)
+        status = 1
     return status
 
 
