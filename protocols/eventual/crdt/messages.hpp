@@ -119,6 +119,7 @@ struct Saved {
   VersionVector base;                         ///< op: the edits that are no longer in `ops`
   std::vector<LoggedOp> ops;                  ///< op: the others, in the order in which they were applied
   /// op: the beginning of a long log, which `ops` continues. Successive records share it, so a save does not copy the log.
+  /// Its operations that `base` has are forgotten.
   sim::CowLog<LoggedOp> older_ops{};
   SIM_DESCRIBE(Saved, id, known, state, sequence, joined, base, ops, older_ops)
 };

@@ -14,16 +14,20 @@ namespace {
 
 constexpr std::size_t kOpsPerBlock = 64;
 
-/// The whole blocks of `ops`. They are shared with the last saved record, unless one of their operations was forgotten since.
-sim::CowLog<LoggedOp> whole_blocks(const sim::Ctx& ctx, const std::vector<LoggedOp>& ops) {
-  const std::size_t count = ops.size() - ops.size() % kOpsPerBlock;
-  if (count == 0) return {};
-  sim::CowLog<LoggedOp> blocks = ctx.saved<Saved>().older_ops;
-  // Operations are only appended or removed. So if the last one has kept its place, all have.
-  const bool in_place = !blocks.empty() && blocks.size() <= count && blocks.at(blocks.last()) == ops[blocks.size() - 1];
-  if (!in_place) blocks = {};
-  while (blocks.size() < count) blocks.append(ops[blocks.size()]);
-  return blocks;
+/// Puts the whole blocks of a long log into `older_ops`, and returns how many of `ops` they hold. It continues the blocks of the
+/// last saved record, unless most of their operations are forgotten.
+std::size_t share_blocks(const sim::Ctx& ctx, const std::vector<LoggedOp>& ops, sim::CowLog<LoggedOp>& older_ops) {
+  if (ops.size() < kOpsPerBlock) return 0;
+  older_ops = ctx.saved<Saved>().older_ops;
+  std::size_t held = older_ops.empty() ? 0 : ops.size();
+  while (held > 0 && ops[held - 1].dot != older_ops.at(older_ops.last()).dot) --held;
+  if (older_ops.size() > 2 * held) {
+    older_ops = {};
+    held = 0;
+  }
+  const std::size_t end = ops.size() - (ops.size() - held) % kOpsPerBlock;
+  for (; held < end; ++held) older_ops.append(ops[held]);
+  return held;
 }
 
 /// The place before which a peer lacks nothing. A peer that is only a little behind lacks the newest operations, so they are
@@ -55,7 +59,9 @@ void Replica::start(sim::Ctx& ctx) {
     sequence = saved.sequence;
     joined = std::move(saved.joined);
     base = std::move(saved.base);
-    for (std::uint64_t i = 1; i <= saved.older_ops.last(); ++i) ops.push_back(saved.older_ops.at(i));
+    for (std::uint64_t i = 1; i <= saved.older_ops.last(); ++i) {
+      if (!base.has(saved.older_ops.at(i).dot)) ops.push_back(saved.older_ops.at(i));
+    }
     ops.insert(ops.end(), saved.ops.begin(), saved.ops.end());
     user = {id, known.of(id)};
   } else {
@@ -88,8 +94,10 @@ void Replica::take_new_id(sim::Ctx& ctx) {
 }
 
 void Replica::persist(sim::Ctx& ctx) const {
-  Saved saved{id, known, state, sequence, joined, base, {}, whole_blocks(ctx, ops)};
-  saved.ops.assign(ops.begin() + static_cast<std::ptrdiff_t>(saved.older_ops.size()), ops.end());
+  Saved saved{id, known, state, sequence, joined, base, {}, {}};
+  std::size_t shared = 0;
+  UNLESS_BUG(overwrites) shared = share_blocks(ctx, ops, saved.older_ops);  // it logs operations twice
+  saved.ops.assign(ops.begin() + static_cast<std::ptrdiff_t>(shared), ops.end());
   ctx.save(std::move(saved));
 }
 
