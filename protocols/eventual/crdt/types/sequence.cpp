@@ -79,20 +79,31 @@ std::string Sequence::text() const {
 /// Calls f with each run of the list, joined with the runs that continue it.
 template <class F>
 void Sequence::each_item(F&& f) const {
+  // Each item has three ids. A table of all is cheaper than three searches for each item.
+  std::vector<std::uint32_t> batch_by_serial(text_.size());
+  for (std::uint32_t batch = 0; batch < batches_.size(); ++batch) {
+    const std::size_t end = batch + 1 < batches_.size() ? batches_[batch + 1].serial : text_.size();
+    for (std::size_t serial = batches_[batch].serial; serial < end; ++serial) batch_by_serial[serial] = batch;
+  }
+  const auto id_of = [&](Serial serial) {
+    if (serial == kNone) return Dot{};
+    const Batch& batch = batches_[batch_by_serial[serial]];
+    return Dot{agents_[batch.agent].id, std::uint64_t{batch.n} + (serial - batch.serial)};
+  };
   TextItem whole;
   Serial last = kNone;
   Serial right = kNone;
   for (std::uint32_t block = 0; block < blocks_.size(); block = order_.next(block)) {
     for (std::uint32_t i = 0; i < blocks_[block].size; ++i) {
       const Run& run = blocks_[block].runs[i];
-      const Dot first = dot(run.first);
+      const Dot first = id_of(run.first);
       const Dot next{whole.run.first.replica, whole.run.first.n + whole.run.text.size()};
       if (last == kNone || run.left != last || run.right != right || first != next || whole.erased != run.erased()) {
         if (last != kNone) f(whole);
         whole.run.first = first;
         whole.run.text.clear();
-        whole.run.left = dot(run.left);
-        whole.run.right = dot(run.right);
+        whole.run.left = id_of(run.left);
+        whole.run.right = id_of(run.right);
         whole.erased = run.erased();
       }
       whole.run.text.append(text_, run.first, run.length());
