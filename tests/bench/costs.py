@@ -149,9 +149,10 @@ class Costs:
         shutil.copytree(ROOT / "tests/bench/stores", WORK / "stores", dirs_exist_ok=True)
         run("env", "GO111MODULE=off", "GOPATH=/usr/share/gocode", "go", "build", "bolt.go", folder=WORK / "stores")
         yield HEADER
-        for what, program, above, below in [("a mapped file to an unmapped one", "python3 -S commits.py plain", "mapped", "written"),
-                                            ("LMDB with `MDB_WRITEMAP` to without", "python3 commits.py lmdb", "mapped", "written"),
-                                            ("a large store of bbolt to a small one", "./bolt", "large", "small")]:
+        stores = [("a mapped file to an unmapped one", "python3 -S commits.py plain", "mapped", "written"),
+                  ("LMDB with `MDB_WRITEMAP` to without", "python3 commits.py lmdb", "mapped", "written"),
+                  ("a large store of bbolt to a small one", "./bolt", "large", "small")]
+        for what, program, above, below in stores:
             yield from self.beside_baseline(f"200 commits: {what}", partial(both, f"{program} {above}", f"{program} {below}"))
 
     def idle(self) -> Iterator[Row]:
