@@ -48,8 +48,6 @@ def crdt(kind: str, style: str, has_elements: bool, seconds: int = 60) -> Case:
 
 
 ONE_NODE = {"partition": "any"}
-# This claim accuses a node at the end of a long partition, before it has had a turn to compare its data.
-LONG_PARTITION_OF_DYNAMO = {"skip": ["dynamo.compares-with-all"]}
 
 CASES = [
     Case("clocks/chat", ONE_NODE, NO_CLIENTS, NO_KEYS),
@@ -86,7 +84,7 @@ CASES = [
     crdt("g-set", "delta", has_elements=True, seconds=8),
     crdt("2p-set", "delta", has_elements=True, seconds=8),
     crdt("text", "delta", has_elements=False, seconds=8),
-    Case("dynamo/sessions", ONE_NODE, settings=LONG_PARTITION_OF_DYNAMO),
+    Case("dynamo/sessions", ONE_NODE),
     Case("gossip/nemesis", ONE_NODE, load=("clients.*.operations",)),
     Case("swim/churn", ONE_NODE, NO_CLIENTS, NO_KEYS),
     Case("saga/orders", {"partition": "payment"}, keys=(*KEYS, "systems.*.config.accounts"), load=("systems.*.config.balance",)),
@@ -102,7 +100,7 @@ CASES = [
     Case("outbox/crashes", {"partition": "queue"}, keys=NO_KEYS, settings={"clients.0.count": 1}),
     Case("rate-limit/leased-tokens", {"partition": "store"}, keys=NO_KEYS, settings={"clients.0.count": 1}),
     Case("storefront/store-away", cut_off("store"), load=("systems.*.config.balance",)),
-    Case("storefront/three-regions", {"partition": "europe"}, settings=LONG_PARTITION_OF_DYNAMO),
+    Case("storefront/three-regions", {"partition": "europe"}),
     Case("lock-service/tokens", cut_off("locks"), ("systems.1.nodes",), ("systems.1.config.files",),
          settings={"systems.1.config.files": 2}),
     Case("balancer/nemesis", cut_off("web"), keys=NO_KEYS),
@@ -115,7 +113,7 @@ CASES = [
     Case("cloud/shuffle-sharding", cut_off("web"), keys=NO_KEYS, load=("clients.*.until",),
          settings={"systems.0.config.service_time": "2ms", "clients.1.count": 1}),
     Case("cluster-autoscaler/pending-pods", {"partition": "b"}, NO_CLIENTS, NO_KEYS),
-    # The job goes on for longer after the outage than mpi.finishes waits.
+    # The larger job needs ten times as long after its outage, but the bound of mpi.finishes is fixed.
     Case("mpi/workers", {"partition": "n2"}, NO_CLIENTS, NO_KEYS, load=("systems.0.config.rounds",),
          settings={"systems.0.config": {"pattern": "halo", "work": "2ms", "rounds": 1500}, "network.loss": "0%",
                    "skip": ["mpi.finishes"]}),

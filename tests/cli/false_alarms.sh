@@ -112,4 +112,13 @@ holds 10000025..10000025 broker/late-workers --set clients.0.count=1
 
 # ---- A chain of which most servers return at once.
 holds 1..5 chain/failures --set systems.0.nodes=6
+
+# ---- A host has many turns to compare its data while another is cut off.
+set -- dynamo/sessions --set 'faults=[{"at":"1s","for":"20s","partition":"n1"}]' --set duration=27s --set clients.0.think=200ms \
+  --set systems.0.config.repair_interval=200ms
+holds 1..5 "$@"
+violates dynamo.compares-with-all "$@" --set systems.0.mutant=same-partner
+
+# ---- This alarm was true: a worker waited again for sends that had ended during its work.
+holds 1..20 mpi/workers --set systems.0.config.work=1ms
 exit 0

@@ -27,6 +27,7 @@ class PatternProcess final : public Process {
     std::sort(replies.begin(), replies.end(), [](const Frame& a, const Frame& b) { return a.request < b.request; });
     for (const Frame& reply : replies) {
       if (!reply.pieces.empty()) check(reply);
+      if (reply.verb == Verb::done) std::erase(open_, reply.request);  // a later wait for it would never end
     }
     go_on();
     return std::exchange(out_, {});

@@ -311,6 +311,10 @@ Violation ComparesWithAll::operator()(const Cluster& cluster, sim::NodeId change
   for (const ComparesWith& told : cluster.told<ComparesWith>()) {
     Host& host = hosts_.of(cluster, changed);
     host.last[told.other] = ++host.turn;
+    // Turns count only while the two can talk.
+    for (const sim::NodeId id : cluster.members()) {
+      if (id != changed && id != told.other && !cluster.in_touch(changed, id)) ++host.last[id];
+    }
     const std::uint64_t most = kRounds * cluster.members().size();
     if (host.turn < most) continue;
     const Node& node = cluster.node(changed);

@@ -121,7 +121,7 @@ class ComparesWithAll {
   static constexpr std::uint64_t kRounds = 8;
   struct Host {
     std::uint64_t turn = 0;
-    std::map<sim::NodeId, std::uint64_t> last;  // by other host: the turn of the last comparison
+    std::map<sim::NodeId, std::uint64_t> last;  // by other host: the turn of the last comparison, plus those out of touch
   };
   sim::check::PerLife<Host> hosts_;
 };
