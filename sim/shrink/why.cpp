@@ -366,6 +366,10 @@ Result<Reasons> why(const ShrinkCase& of, const Fates& fates, const Effort& effo
   const bool by_start = !out.turns.empty() && out.turns.front().after.at == Time{};
   if (by_start && out.complete && wider && *wider != out.sought) ask(*wider, kCertain);
   if (by_start && out.brief && out.turns.empty()) out.complete = false;  // it has stopped at the start, and may have missed more
+  // The whole search of a short run takes a moment, and is better than no answer.
+  const bool has_answer = out.fault || !out.turns.empty() || out.inevitable;
+  if (out.brief && !has_answer && times.size() <= kShortFuture)
+    return why(of, fates, Effort{.precision = precision, .work = effort.work, .wanted = effort.wanted});
   return out;
 }
 

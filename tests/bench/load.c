@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -143,6 +144,12 @@ static void* wait_for_pipe(void* argument) {
   return NULL;
 }
 
+static void* wait_for_flock(void* argument) {
+  const int file = (int)call(open("lock", O_RDONLY));
+  call(flock(file, LOCK_SH));
+  return argument;
+}
+
 static void ring_of(void* (*work)(void*)) {
   struct Thread* const threads = calloc((size_t)size, sizeof *threads);
   for (long i = 0; i < size; ++i) {
@@ -162,13 +169,21 @@ static void ring_of(void* (*work)(void*)) {
 static void locking_threads(void) { ring_of(wait_for_semaphore); }
 static void reading_threads(void) { ring_of(wait_for_pipe); }
 
+static void threads_beside_flock(void) {
+  const int file = (int)call(open("lock", O_RDONLY | O_CREAT, 0600));
+  call(flock(file, LOCK_EX));
+  pthread_t unjoined;
+  for (long i = 0; i < size; ++i) call(-pthread_create(&unjoined, NULL, wait_for_flock, NULL));
+  locking_threads();
+}
+
 int main(int argc, char** argv) {
   static const struct {
     const char* name;
     void (*run)(void);
   } kinds[] = {{"written-file", written_file}, {"mapped-file", mapped_file},         {"output", output},
                {"synced-log", synced_log},     {"locking-threads", locking_threads}, {"reading-threads", reading_threads},
-               {"connections", connections}};
+               {"connections", connections},   {"flock-threads", threads_beside_flock}};
   if (argc != 3) return 2;
   struct rlimit files;
   call(getrlimit(RLIMIT_NOFILE, &files));

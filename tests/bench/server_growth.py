@@ -32,7 +32,8 @@ LOADS = [Load("pages of a file that is written", "written-file", 2048),
          Load("connections", "connections", 100, nodes=2),
          Load("connections of containers", "connections", 100, nodes=2, behaviour="docker"),
          Load("threads that wait for locks", "locking-threads", 100),
-         Load("threads that wait for files", "reading-threads", 100)]
+         Load("threads that wait for files", "reading-threads", 100),
+         Load("threads that wait in `flock`", "flock-threads", 5)]
 
 
 @dataclass
@@ -61,7 +62,7 @@ def server_growth(simulate: Path, turns: int, smoke: bool) -> Iterator[Row]:
     yield "ten times the", "size", "µs a call", "growth", "peak in MiB", "bytes a call", "growth"
     growing = []
     for load in LOADS:
-        size = load.size // TIMES if smoke else load.size
+        size = max(1, load.size // TIMES) if smoke else load.size
         empty = cost_of(simulate, load.scenario(0), turns)
         times, peaks, shares = [], [], []
         for each in (size, TIMES * size):

@@ -14,10 +14,11 @@ enum { kPage = 4096, kPages = 1024, kBytes = kPage * kPages, kReadWrite = PROT_R
 
 static int file;
 static char* pages;
+static int to_worker[2];
 
 static long any_page(void) { return random() % kPages * kPage; }
 static void store_in(char* mapping) { mapping[any_page() + random() % kPage] = (char)random(); }
-static char* map(int protection) { return mmap(NULL, kBytes, protection, MAP_SHARED, file, 0); }
+static char* map(int protection) { return mmap(NULL, kBytes, protection, MAP_SHARED_VALIDATE, file, 0); }
 static void check(int has_worked) {
   if (!has_worked) abort();
 }
@@ -65,6 +66,50 @@ static void move_mapping(void) {
   store();
 }
 
+static void store_in_duplicate(void) {
+  char* const duplicate = mremap(pages, 0, kBytes, MREMAP_MAYMOVE);
+  store_in(duplicate);
+  munmap(duplicate, kBytes);
+}
+
+static void store_in_brief_extension(void) {
+  check(mremap(pages, kBytes, kPage, 0) == pages);
+  sync_all();
+  check(mremap(pages, kPage, kBytes, 0) == pages);
+  store();
+  check(mremap(pages, kBytes, kPage, 0) == pages);
+  sync_all();
+  check(mremap(pages, kPage, kBytes, 0) == pages);
+}
+
+static void store_in_window(void) {
+  char* const window = mmap(NULL, kPage, kReadWrite, MAP_SHARED, file, any_page());
+  *window = (char)random();
+  munmap(window, kPage);
+}
+
+static void store_after_vfork(void) {
+  char* const byte = pages + any_page();
+  if (vfork() == 0) {
+    ++*byte;
+    _exit(0);
+  }
+  wait(NULL);
+}
+
+// It never syncs.
+static void start_worker(void) {
+  check(pipe(to_worker) == 0);
+  if (fork() != 0) return;
+  for (long page = 0; read(to_worker[0], &page, sizeof page) == sizeof page;) ++pages[page];
+  abort();
+}
+
+static void store_in_worker(void) {
+  const long page = any_page();
+  check(write(to_worker[1], &page, sizeof page) == sizeof page);
+}
+
 static void store_and_protect(void) {
   store();
   check(mprotect(pages, kBytes, PROT_READ) == 0);
@@ -83,9 +128,11 @@ static void print_sum(void) {
 }
 
 int main(void) {
-  void (*const usual[])(void) = {store, store, clear_page, write_by_call, let_kernel_store, sync_all, sync_part, store_and_drop};
-  void (*const rare[])(void) = {store_in_child, store_in_brief_mapping, store_and_map_again, move_mapping, store_and_protect,
-                                punch_hole,     remove_page,            cut_and_extend};
+  void (*const usual[])(void) = {store,    store_in_worker, clear_page, write_by_call, let_kernel_store,
+                                 sync_all, sync_part,       store_and_drop};
+  void (*const rare[])(void) = {store_in_child,    store_in_brief_mapping,   store_and_map_again, move_mapping, store_in_duplicate,
+                                store_and_protect, store_in_brief_extension, store_in_window,     punch_hole,   store_after_vfork,
+                                remove_page,       cut_and_extend};
   unsigned seed = 0;
   check(getrandom(&seed, sizeof seed, 0) == sizeof seed);
   srandom(seed);
@@ -95,10 +142,11 @@ int main(void) {
   check(ftruncate(file, kBytes) == 0);
   pages = map(kReadWrite);
   if (is_new) memset(pages, 'x', kBytes / 2);
+  start_worker();
   sync_all();
   while (1) {
     const long choice = random();
-    if (random() % 8 == 0) {
+    if (random() % 5 == 0) {
       rare[(size_t)choice % (sizeof rare / sizeof *rare)]();
     } else {
       usual[(size_t)choice % (sizeof usual / sizeof *usual)]();

@@ -40,7 +40,10 @@ std::optional<std::uint64_t> first_fit(const TracedThread& thread, std::uint64_t
 long map_anew(TracedThread& thread, const Request& request) {
   const auto [hint, length, protection, flags, descriptor, offset] = request.arguments;
   if ((flags & ~kPlainFlags) != 0) return thread.execute(request);
-  const Request fixed = request.with(3, flags | MAP_FIXED_NOREPLACE);
+  // MAP_SHARED_VALIDATE accepts all plain flags, and refuses the one that is added here.
+  const bool validates = (flags & (MAP_TYPE | MAP_ANONYMOUS)) == MAP_SHARED_VALIDATE;
+  const std::uint64_t unvalidated = validates ? (flags & ~std::uint64_t{MAP_TYPE}) | MAP_SHARED : flags;
+  const Request fixed = request.with(3, unvalidated | MAP_FIXED_NOREPLACE);
   if (hint != 0) {
     const long result = thread.execute(fixed.with(0, hint - hint % whole_pages(1)));
     if (result >= 0) return result;

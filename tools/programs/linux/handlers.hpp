@@ -128,7 +128,7 @@ Outcome sys_fsync(Call&, int fd);
 Outcome sys_sync(Call&);
 Outcome sys_syncfs(Call&, int fd);
 Outcome sys_fallocate(Call&, int fd, int mode, off_t offset, off_t length);
-Outcome sys_mmap(Call&, uint64_t address, size_t length, int protection, int flags, int fd);
+Outcome sys_mmap(Call&, uint64_t address, size_t length, int protection, int flags, int fd, off_t offset);
 Outcome sys_msync(Call&, uint64_t address, size_t length, int flags);
 Outcome sys_inotify_add_watch(Call&, int fd, PathArgument path, uint32_t mask);
 

@@ -94,7 +94,7 @@ Thread& Kernel::add_child_of(Thread& parent) {
   Thread& child = processes.add_child_of(parent);
   if (!child.is_main()) return child;
   parent.fork_result = child.id;
-  if (host != nullptr) host->disk.mapped_writes.distrust(*parent.process);
+  if (host != nullptr) host->disk.mapped_writes.note_fork(*parent.process, *child.process);
   return child;
 }
 
@@ -144,8 +144,11 @@ void Kernel::deliver(Thread& thread, int signal) {
 }
 
 void Kernel::drop_caches(const Thread& thread) {
-  if (thread.request().number == SYS_madvise) return host->disk.mapped_writes.distrust(*thread.process);
-  descriptors.before_closing(thread.request());
+  switch (thread.request().number) {
+    case SYS_madvise: return host->disk.mapped_writes.note_removal();
+    case SYS_mremap: return host->disk.mapped_writes.note_mremap(thread);
+    default: return descriptors.before_closing(thread.request());
+  }
 }
 
 void Kernel::settle_loopback() const {

@@ -1,11 +1,12 @@
 // MappedWrites: where a file may have changed through its mappings. That spares Volume a comparison of the whole file.
 //
-// The answer may be too wide, and is never too narrow, so no run depends on it. It is the whole file where the kernel tracks no
-// pages, and whenever the mappings are no longer those that were tracked.
+// The answer may be too wide, and is never too narrow, so no run depends on it. The kernel tracks the pages of a mapping that
+// stays. One that has come or gone counts as written all over. Where the kernel tracks nothing, the answer is the whole file.
 #pragma once
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "tools/programs/linux/mappings.hpp"
@@ -20,18 +21,22 @@ class MappedWrites {
 
   /// To compare a smaller file takes less time than to find its mappings.
   static bool is_worth_tracking(const struct stat& status);
-  /// From now on its process can be tracked. The thread stands at a call, which may count as made afterwards.
+  /// From now on its process can be tracked, and so can those that take() has missed. The thread stands at a call, which may count
+  /// as made afterwards.
   void admit(Thread& thread);
   /// Since the last call for that file.
   std::vector<ByteRange> take(const Fd& file);
 
-  /// It may be gone again before the next take().
-  void note_mapping(ino_t file) { watches_.erase(file); }
-  /// Its files may change in a way that its page tables do not show: through a child, or by MADV_REMOVE.
-  void distrust(const Process& process);
+  // Each way in which a mapping comes must be noted, since it may be gone again before the next take().
+  void note_mmap(const Process& process, ino_t file, ByteRange range);
+  /// The thread stands before the call.
+  void note_mremap(const Thread& thread);
+  void note_fork(const Process& parent, const Process& child);
+  /// MADV_REMOVE changes a file, and writes no page.
+  void note_removal() { watches_.clear(); }
 
   /// Its memory is gone.
-  void forget(const Process& process);
+  void forget(const Process& process) { admitted_.erase(process.id); }
   void clear();
 
  private:
@@ -39,21 +44,24 @@ class MappedWrites {
   struct View {
     long process = 0;
     Mapping mapping;
-    friend bool operator==(const View&, const View&) = default;
+
+    bool begins_like(const View& other) const;
+    ByteRange range() const;
   };
   struct Watch {
-    std::vector<long> processes;  // that have views
-    std::vector<View> views;
+    std::set<long> processes{};  // that may have views
+    std::vector<View> views{};   // at the last take()
+    std::vector<ByteRange> noted{};
   };
 
-  std::vector<View> views_in(const std::vector<long>& processes, FileId file);
-  const PageTracking* tracking_of(const View& view) const;
-  void begin_watch(const Fd& file, const struct stat& status);
-  std::optional<std::vector<ByteRange>> take_watched(const Fd& file, const struct stat& status);
-  std::optional<std::vector<ByteRange>> take_from(const View& view, const Fd& file, off_t size) const;
+  std::optional<std::vector<View>> views_in(const std::set<long>& processes, FileId file);
+  const PageTracking* tracking_of(long process);
+  /// Nothing: some view cannot be tracked.
+  std::optional<std::vector<ByteRange>> renew(Watch& watch, const Fd& file, const struct stat& status);
 
   Processes& processes_;
   std::map<long, std::optional<PageTracking>> admitted_;  // by process
+  std::set<long> missed_;                                 // processes that have a view, and were not admitted
   std::map<ino_t, Watch> watches_;
 };
 

@@ -17,7 +17,6 @@ struct Mapping {
   FileId file{};
   std::string path;
 
-  friend bool operator==(const Mapping&, const Mapping&) = default;
   bool is_shared() const { return permissions.ends_with('s'); }
   /// The vDSO, its data, and the like. Each kernel has others.
   bool is_of_kernel() const { return path.starts_with("[v") || path == "[uprobes]"; }

@@ -148,7 +148,7 @@ void Processes::end_siblings_of(Thread& thread) {
 void Processes::end(Thread& thread) {
   thread.mark_ended();
   sleepers_.remove(thread);
-  has_unpurged_ends_ = true;
+  note_change();
 }
 
 void Processes::on_end(Tracer::Report report) {
@@ -189,7 +189,7 @@ void Processes::note_if_reaped(Process& process) {
   assert(process.state == Process::State::zombie);
   if (syscall(SYS_pidfd_send_signal, process.handle.get(), 0, nullptr, 0) == 0) return;
   process.state = Process::State::reaped;
-  has_unpurged_ends_ = true;
+  note_change();
   if (Process* parent = find(process.parent)) parent->cpu_time_of_children += process.cpu_time + process.cpu_time_of_children;
 }
 
@@ -226,8 +226,8 @@ void Processes::kill_all() {
 }
 
 void Processes::purge() {
-  if (!has_unpurged_ends_) return;
-  has_unpurged_ends_ = false;
+  if (purged_changes_ == changes_) return;
+  purged_changes_ = changes_;
   threads_.remove_if([](const Thread& thread) { return thread.has_ended(); });
   processes_.remove_if([](const Process& process) { return process.state == Process::State::reaped; });
 }

@@ -124,6 +124,9 @@ class Processes {
   void kill_all();
   /// Waits for the ends that have begun, and for those that follow from them.
   void settle();
+  /// It grows whenever a thread ends, a process is reaped, or a parent has something new to learn.
+  std::uint64_t changes() const { return changes_; }
+  void note_change() { ++changes_; }
   /// Forgets the children that are no longer zombies.
   void note_reaped_children(Process& parent);
   void purge();
@@ -148,7 +151,8 @@ class Processes {
   std::list<Thread> threads_;
   Sleepers sleepers_;
   std::uint64_t threads_born_ = 0;
-  bool has_unpurged_ends_ = false;
+  std::uint64_t changes_ = 0;
+  std::uint64_t purged_changes_ = 0;
   bool has_unsettled_ends_ = false;
 };
 

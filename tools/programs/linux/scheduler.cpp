@@ -217,6 +217,7 @@ Stop Scheduler::next_stop(Thread& thread) {
       if (spin_) return stop;
     } else if (stop.kind == Stop::Kind::syscall && stops_only_for_caches(kernel_.settings, thread.request().number)) {
       kernel_.drop_caches(thread);
+      kernel_.portability.absorbs(thread, stop);  // it places a large mremap
     } else if (kernel_.portability.absorbs(thread, stop)) {
       watchdog_.note_stop();
     } else if (stop.kind != Stop::Kind::interrupted && stop.kind != Stop::Kind::single_step) {

@@ -137,6 +137,7 @@ bool Signals::take_effect(Process& process, int signal) {
 
 void Signals::report_to_parent(Process& process, int wait_status) {
   process.unreported_status = wait_status;
+  processes_.note_change();
   if (Process* parent = processes_.find(process.parent)) send(*parent, SIGCHLD);
 }
 

@@ -63,10 +63,13 @@ Outcome sys_fallocate(Call& call, int fd, int mode, off_t offset, off_t length) 
   return returns(host.disk.resize(file.copy, file.status, range.to, [&] { return result_or_errno(ftruncate(file.fd, range.to)); }));
 }
 
-Outcome sys_mmap(Call& call, uint64_t, size_t, int protection, int flags, int fd) {
+Outcome sys_mmap(Call& call, uint64_t, size_t length, int protection, int flags, int fd, off_t offset) {
   if ((flags & (MAP_SHARED | MAP_ANONYMOUS)) == MAP_SHARED) {
     const Fd file = Descriptors::copy_of(call.process, fd);
-    if (file) call.host().disk.mapped_writes.note_mapping(FileId::of(file.get()).inode);
+    const bool is_possible = file && offset >= 0 && length <= static_cast<size_t>(kWholeFile.to - offset);
+    if (is_possible)
+      call.host().disk.mapped_writes.note_mmap(call.process, FileId::of(file.get()).inode,
+                                               {offset, offset + static_cast<off_t>(length)});
   }
   if ((protection & PROT_WRITE) != 0 && (flags & MAP_ANONYMOUS) == 0) {
     const OpenFile file = call.file(fd);

@@ -52,9 +52,12 @@ std::variant<Process*, Outcome> await_child(Call& call, const Awaited& awaited) 
   const Search search = search_children(processes, call.process, awaited);
   if (search.changed != nullptr) return search.changed;
   if (!search.has_children) return fails(ECHILD);
-  Wait wait{.condition = [&processes, &parent = call.process, awaited] {
+  Wait wait{.condition = [&processes, &parent = call.process, awaited, searched = processes.changes()]() mutable {
+    if (searched == processes.changes() && awaited.by != Awaited::By::group) return false;  // a child may leave its group
     const Search again = search_children(processes, parent, awaited);
-    return again.changed != nullptr || !again.has_children;
+    if (again.changed != nullptr || !again.has_children) return true;
+    searched = processes.changes();
+    return false;
   }};
   if ((awaited.options & WNOHANG) == 0) return call.block(std::move(wait));
   return call.kernel.scheduler.count_poll(call.thread, std::move(wait)).value_or(returns(0));

@@ -91,8 +91,9 @@ bool is_free(const Settings& settings, long number) {
 bool stops_only_for_caches(const Settings& settings, long number) {
   if (!settings.is_host()) return false;
   if (number == SYS_close) return !settings.preempts_at_calls;
+  if (number == SYS_madvise || number == SYS_mremap) return true;
   static const std::optional<int> dup2 = number_of_syscall("dup2");
-  return number == dup2 || number == SYS_dup3 || number == SYS_close_range || number == SYS_madvise;
+  return number == dup2 || number == SYS_dup3 || number == SYS_close_range;
 }
 
 const Filter& filter_for(const Settings& settings) {

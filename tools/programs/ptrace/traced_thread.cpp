@@ -199,6 +199,17 @@ void TracedThread::repeat_syscall() {
   place_ = Place::elsewhere;
 }
 
+void TracedThread::stand_before_syscall() {
+  if (is_before_syscall()) return;
+  // The thread passes through user mode, where no handler may begin.
+  const SignalSet blocked = blocked_signals();
+  block_signals(~SignalSet{0});
+  repeat_syscall();
+  while (run(Until::next_stop).kind != Stop::Kind::syscall) {
+  }
+  block_signals(blocked);
+}
+
 void TracedThread::replace_request(const Request& request) {
   assert(is_before_syscall());
   place_request(request, change_registers());

@@ -122,6 +122,8 @@ class TracedThread {
   long end_by_signal();
   /// It will make its call once more.
   void repeat_syscall();
+  /// After execute(): it stands before its own call again, which has had no effect.
+  void stand_before_syscall();
   /// The kernel makes this call in place of the thread's, and the arguments stay changed. For a call that does not return.
   void replace_request(const Request& request);
   /// Makes a call that must not wait, and returns its result. The thread's own call then counts as made, and its registers stay.
