@@ -95,6 +95,12 @@ exits 1 mpirun --set 'faults=[{"at": "50us", "for": "1s", "crash": "r2"}]' ./hal
 says err 'rank 2 was lost'
 exits 1 mpirun --set 'faults=[{"at": "50us", "crash": "r2"}]' ./halo
 says err 'rank 2'
+exits 0 "$SIMULATE" cc "$FAULTLINE_SOURCE_DIR/tests/mpi/cases/silent_send.c" -o silent
+for fault in '"at": "2ms", "for": "1s"' '"at": "2ms"'; do
+  exits 1 mpirun -n 2 --set "faults=[{$fault, \"crash\": \"r0\"}]" ./silent
+  says err 'rank 0 was lost'
+done
+exits 0 mpirun -n 2 --set 'faults=[{"at": "10s", "for": "1s", "crash": "r0"}]' ./silent
 
 exits 0 mpirun --bundle good.json ./halo
 jq -r .scenario.duration good.json | grep -q '^[0-9.]*[un]s$' || fail "the bundle of a short job should end with it"

@@ -173,7 +173,7 @@ Violation CollectivesMatch::operator()(const Job& job, sim::NodeId) {
 
 Violation Keeps::operator()(const Job& job, sim::NodeId changed) const {
   const Node& node = job.node(changed);
-  if (promise == Promise::ranks_survive && job.incarnation(changed) > 0 && node.state != State::finished)
+  if (promise == Promise::ranks_survive && job.incarnation(changed) > 0 && node.has_run_program())
     return named(node.rank) + " was lost with its process, and MPI cannot go on without it";
   for (const Found& found : job.told<Found>()) {
     if (found.promise == promise) return found.text;

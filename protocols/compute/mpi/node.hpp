@@ -86,6 +86,8 @@ class Node {
   bool has_packet_in_flight_to(const Node& peer) const;
   const Queue<Packet>& unexpected() const { return unexpected_; }
   bool finalized() const { return finalized_; }
+  /// In this life of its host.
+  bool has_run_program() const { return guest_.steps() > 0; }
 
   std::uint32_t rank = 0;
   State state = State::starting;

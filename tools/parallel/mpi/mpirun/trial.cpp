@@ -35,11 +35,20 @@ std::optional<DifferingLines> first_difference(const std::vector<std::string>& a
   return std::nullopt;
 }
 
+std::optional<std::string> loss_of_host(const Run& run, NodeId rank) {
+  if (!run.world().up(rank)) return "is down, and MPI cannot go on without it";
+  if (run.world().incarnation(rank) > 0) return "was lost with its process, and MPI cannot go on without it";
+  return std::nullopt;
+}
+
 /// All ranks have ended well, so one that has not called MPI_Finalize has not called MPI_Init either.
 void judge_use_of_mpi(const Run& run, Trial& trial) {
   const std::vector<NodeId>& members = run.scenario().systems.front().members;
-  const auto used_mpi = [&](NodeId id) { return run.world().node(id).as<protocols::mpi::Node>()->finalized(); };
-  const auto outsider = std::find_if_not(members.begin(), members.end(), used_mpi);
+  const auto node = [&](NodeId id) { return run.world().node(id).as<protocols::mpi::Node>(); };
+  const auto used_mpi = [&](NodeId id) { return node(id)->finalized(); };
+  // A host that has restarted after the end of its rank knows nothing of its calls.
+  const auto shunned_mpi = [&](NodeId id) { return node(id)->has_run_program() && !used_mpi(id); };
+  const auto outsider = std::find_if(members.begin(), members.end(), shunned_mpi);
   if (outsider == members.end()) return;
   const bool some_do = std::any_of(members.begin(), members.end(), used_mpi);
   trial.claim = "mpi.ranks-succeed";
@@ -61,11 +70,10 @@ void judge(const Run& run, Trial& trial) {
   const std::vector<NodeId>& members = run.scenario().systems.front().members;
   for (std::size_t rank = 0; rank < members.size() && trial.exit != Exit::violated; ++rank) {
     if (run.world().node(members[rank]).as<protocols::mpi::Node>()->state == protocols::mpi::State::finished) continue;
-    const bool down = !run.world().up(members[rank]);
+    const std::optional<std::string> loss = loss_of_host(run, members[rank]);
     trial.claim = "mpi.finishes";
-    trial.message = fmt::format("rank {} {}", rank,
-                                down ? "is down, and MPI cannot go on without it" : "has not ended within the scenario's duration");
-    trial.exit = down ? Exit::violated : Exit::undecided;
+    trial.message = fmt::format("rank {} {}", rank, loss.value_or("has not ended within the scenario's duration"));
+    trial.exit = loss ? Exit::violated : Exit::undecided;
   }
   if (trial.exit == Exit::ok) judge_use_of_mpi(run, trial);
   if (const check::Caveat* open = trial.report.caveats.undecided(); open != nullptr && trial.exit == Exit::ok) {
