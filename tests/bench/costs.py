@@ -11,7 +11,7 @@ from figures import broadcast_nodes, broadcast_seconds, seeds_per_second
 from idle import IDLE_SERVERS, idle_minute_in_node, idle_minute_natively
 from ratios import HEADER, ratio
 from server_growth import server_growth
-from servers import EXAMPLES, one_system, run_of, seconds_and_peak, server_share, steady_load
+from servers import one_system, plain_copy, run_of, seconds_and_peak, server_share, steady_load
 from timing import ROOT, WORK, NotMeasured, Row, run
 from window import idle_share, seconds_to_open
 
@@ -110,7 +110,7 @@ class Costs:
 
     def server_seeds(self) -> Iterator[Row]:
         def rate(simulate: Path, example: str, *settings: str) -> float:
-            return seeds_per_second(simulate, str(EXAMPLES / f"{example}.json"), 1 if self.smoke else 5, *settings, allow="/bin/sh")
+            return seeds_per_second(simulate, str(plain_copy(example)), 1 if self.smoke else 5, *settings, allow="/bin/sh")
 
         yield HEADER
         for example in SERVERS:

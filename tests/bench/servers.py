@@ -12,10 +12,20 @@ EXAMPLES = ROOT / "examples/servers"
 OF_FAULTLINE = ("simulate", "faultline-machi")  # Linux cuts a name after 15 bytes
 
 
+def plain_copy(example: str) -> Path:
+    """Without `behaviour`, which the baseline does not know."""
+    shutil.copytree(EXAMPLES, WORK / "servers", dirs_exist_ok=True)
+    copy = WORK / f"servers/{example}.json"
+    scenario = json.loads(copy.read_text())
+    for system in scenario["systems"]:
+        system["config"].pop("behaviour", None)
+    copy.write_text(json.dumps(scenario))
+    return copy
+
+
 def steady_load(example: str, seconds: int) -> Path:
     """A copy of the example without faults, with 20 operations a second until its end."""
-    shutil.copytree(EXAMPLES, WORK / "servers", dirs_exist_ok=True)
-    source = WORK / f"servers/{example}.json"
+    source = plain_copy(example)
     if example.startswith("nats/"):
         run("env", "GO111MODULE=off", "GOPATH=/usr/share/gocode", "go", "build", "client.go", folder=source.parent)
     scenario = json.loads(source.read_text())
