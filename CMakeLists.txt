@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(faultline VERSION 0.4.0 LANGUAGES CXX
+project(faultline VERSION 0.5.0 LANGUAGES CXX
         DESCRIPTION "A deterministic distributed-systems simulator")
 
 option(FAULTLINE_QUICK "Compile quickly, as the presets do: Release is -O1 and the engine -O2, whatever the flags of the build type" OFF)

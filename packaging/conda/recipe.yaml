@@ -1,7 +1,7 @@
 # rattler-build build --recipe packaging/conda --channel conda-forge --output-dir build/conda-package
 package:
   name: faultline
-  version: 0.4.0
+  version: 0.5.0
 
 source:
   path: ../..

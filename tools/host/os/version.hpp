@@ -5,7 +5,7 @@
 
 namespace sim::cli {
 
-inline constexpr std::string_view kVersion = "0.4.0";
+inline constexpr std::string_view kVersion = "0.5.0";
 
 /// The commit from which it was built, or an empty text if git did not know. The build writes this function.
 std::string_view built_commit();
