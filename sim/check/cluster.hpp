@@ -127,6 +127,10 @@ class Cluster {
     const Time time = view_->timestamp();
     if (changed_->referee != nullptr && changed_->referee->wants_backlog(time)) changed_->referee->note_backlog(time, count());
   }
+  /// The same for work whose amount is unknown: some is being done now. Work without an end leaves the claim undecided.
+  void report_progress() const {
+    if (changed_->referee != nullptr) changed_->referee->note_progress(view_->timestamp());
+  }
   /// For the claim of Spec::leads_to(): all that the system owed before this time is done. Its bound counts from there.
   void report_owed_since(Time since) const {
     if (changed_->referee != nullptr) changed_->referee->note_owed_since(since);

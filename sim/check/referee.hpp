@@ -48,6 +48,8 @@ class Referee {
   /// See Cluster::report_backlog().
   virtual bool wants_backlog(Time /*now*/) const { return false; }
   virtual void note_backlog(Time /*now*/, std::uint64_t /*backlog*/) {}
+  /// See Cluster::report_progress().
+  virtual void note_progress(Time /*now*/) {}
   /// See Cluster::report_owed_since().
   virtual void note_owed_since(Time /*since*/) {}
 

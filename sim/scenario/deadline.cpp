@@ -195,7 +195,7 @@ Timing Deadline::judge(const View& view, Time until, Duration waited, Duration u
 
 bool Deadline::is_past_limit(const View& view, Time until, Duration waited, Duration usual, std::int64_t factor) const {
   if (is_exact()) return waited >= bound(usual);
-  const Duration idle = backlog_ ? std::min(waited, until - backlog_->shrank_at) : waited;
+  const Duration idle = std::min(waited, until - progressed_at_);
   // Settings stretch a longer bound less, so neither limit is always the later one.
   return judge(view, until, idle, usual) == Timing::missed && judge(view, until, idle, usual * factor) == Timing::missed;
 }
@@ -203,7 +203,7 @@ bool Deadline::is_past_limit(const View& view, Time until, Duration waited, Dura
 bool Deadline::is_stuck(const View& view, Time until, Duration waited, Duration usual, std::int64_t factor) const {
   if (has_patience_ && !is_exact()) {
     if (!patient_since_) return false;
-    const Time idle_since = std::max({*patient_since_, until - waited, backlog_ ? backlog_->shrank_at : Time{}});
+    const Time idle_since = std::max({*patient_since_, until - waited, progressed_at_});
     if (until - idle_since < scaled(usual, kPatience, 1)) return false;
   }
   return is_past_limit(view, until, waited, usual, factor);
@@ -220,7 +220,11 @@ void Deadline::note_backlog(Time now, std::uint64_t backlog) {
   backlog_->counted_at = now;
   if (backlog >= backlog_->least) return;
   backlog_->least = backlog;
-  backlog_->shrank_at = now;
+  note_progress(now);
+}
+
+void Deadline::note_progress(Time now) {
+  if (is_patient_) progressed_at_ = now;
 }
 
 std::optional<Time> Deadline::take_owed_since() { return std::exchange(owed_since_, std::nullopt); }

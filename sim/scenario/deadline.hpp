@@ -86,6 +86,7 @@ class Deadline final : public check::Referee {
   bool is_patient() const override { return is_patient_; }
   bool wants_backlog(Time now) const override;
   void note_backlog(Time now, std::uint64_t backlog) override;
+  void note_progress(Time now) override;
   void note_owed_since(Time since) override { owed_since_ = since; }
 
  private:
@@ -97,7 +98,6 @@ class Deadline final : public check::Referee {
   struct Backlog {
     std::uint64_t least = 0;
     Time counted_at{};
-    Time shrank_at{};
   };
   const Limit& limit_for(Duration usual) const;
   HeldBack held_back(const View& view, Time from, Time until) const;
@@ -115,6 +115,7 @@ class Deadline final : public check::Referee {
   std::optional<Time> owed_since_;
   std::optional<Time> patient_since_;
   std::optional<Backlog> backlog_;
+  Time progressed_at_{};
   std::vector<std::uint32_t> groups_;  // in order; empty: all
   bool is_patient_ = false;
   bool has_patience_ = false;

@@ -113,10 +113,8 @@ CASES = [
     Case("cloud/shuffle-sharding", cut_off("web"), keys=NO_KEYS, load=("clients.*.until",),
          settings={"systems.0.config.service_time": "2ms", "clients.1.count": 1}),
     Case("cluster-autoscaler/pending-pods", {"partition": "b"}, NO_CLIENTS, NO_KEYS),
-    # The larger job needs ten times as long after its outage, but the bound of mpi.finishes is fixed.
     Case("mpi/workers", {"partition": "n2"}, NO_CLIENTS, NO_KEYS, load=("systems.0.config.rounds",),
-         settings={"systems.0.config": {"pattern": "halo", "work": "2ms", "rounds": 1500}, "network.loss": "0%",
-                   "skip": ["mpi.finishes"]}),
+         settings={"systems.0.config": {"pattern": "halo", "work": "2ms", "rounds": 1500}, "network.loss": "0%"}),
     Case("openmp/stealing", DoesNotApply("its threads share one machine"), NO_CLIENTS, NO_KEYS, load=("systems.0.config.loops",),
          settings={"systems.0.config.loops": 10}),
     Case("actors/nemesis", ONE_NODE, ("systems.0.config.size",), ("systems.0.config.actors",),

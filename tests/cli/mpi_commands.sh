@@ -81,6 +81,16 @@ refuses 'expected COLLECTIVE=NAME' --algorithm ring ./halo
 refuses 'expected A..B' --seeds 9..1 ./halo
 refuses 'output-repeats' --ignore output-repeat ./halo
 
+# A job that outlasts its scenario is slow, and one that can never end is stuck. A stated bound is exact.
+long_job() { "$SIMULATE" run mpi/workers --set 'systems.0.config={"pattern": "halo", "work": "20s", "rounds": 20}' --set network.loss=0% "$@"; }
+exits 0 long_job
+says out 'slow'
+exits 1 long_job --set 'within={"mpi.finishes": "3s"}'
+exits 1 long_job --strict
+exits 1 long_job --set 'faults=[{"at": "1s", "for": "forever", "pause": "n2"}]'
+says out 'violation of mpi.finishes'
+exits 3 long_job --set systems.0.config.work=10000h
+
 # A scenario runs its program only if the command line allows it. Loss and a partition change the time, and not the result.
 exits 0 mpirun --json ./halo
 result=$(jq -r '.output[0]' out)
@@ -93,6 +103,8 @@ exits 0 mpirun --scenario "$examples/lossy.json" --json --seeds 1..5 ./halo
 [ "$(jq '.measures["mpi.time-us"] > 1000000' out)" = true ] || fail "the partition has not delayed the job"
 exits 1 mpirun --set 'faults=[{"at": "50us", "for": "1s", "crash": "r2"}]' ./halo
 says err 'rank 2 was lost'
+exits 3 mpirun --verbose --set duration=20us ./halo
+! grep -q 'every claim holds' err || fail "a job that has not ended has two verdicts"
 exits 1 mpirun --set 'faults=[{"at": "50us", "crash": "r2"}]' ./halo
 says err 'rank 2'
 exits 0 "$SIMULATE" cc "$FAULTLINE_SOURCE_DIR/tests/mpi/cases/silent_send.c" -o silent

@@ -101,17 +101,28 @@ Violation messages_received(const Job& job) {
   return {};
 }
 
-Violation finishes(const Job& job, sim::NodeId) {
+Violation Finishes::operator()(const Job& job, sim::NodeId) {
   const auto members = job.members();
-  for (const bool only_down : {true, false}) {
-    for (std::size_t rank = 0; rank < members.size(); ++rank) {
-      const Node& node = job.node(members[rank]);
-      if (node.state == State::finished || (only_down && job.up(members[rank]))) continue;
-      return named(rank) + (only_down ? " is down" : " " + node.obstacle().text);
-    }
+  std::optional<std::size_t> unfinished;
+  std::uint64_t messages = 0;
+  bool is_busy = false;
+  for (std::size_t rank = 0; rank < members.size(); ++rank) {
+    const sim::NodeId id = members[rank];
+    const Node& node = job.node(id);
+    messages += node.totals.messages;
+    if (node.state == State::finished) continue;
+    if (!job.up(id)) return named(rank) + " is down";
+    if (!unfinished) unfinished = rank;
+    const bool needs_only_time = node.state == State::computing || node.state == State::sleeping;
+    if (needs_only_time && job.view().connected(id, id)) is_busy = true;
   }
-  return {};
+  if (!unfinished) return {};
+  if (is_busy || messages > messages_) job.report_progress();
+  messages_ = messages;
+  return named(*unfinished) + " " + job.node(members[*unfinished]).obstacle().text;
 }
+
+Violation finishes(const Job& job, sim::NodeId changed) { return Finishes{}(job, changed); }
 
 void CollectivesMatch::note_place(const Open& open, const Entered& call) {
   std::vector<bool>& callers = callers_[call.call.site];

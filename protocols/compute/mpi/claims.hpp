@@ -22,7 +22,17 @@ class AtRest {
 
 sim::check::Violation no_deadlock(const Job& job);
 sim::check::Violation messages_received(const Job& job);
+/// For programs written against a release. Finishes replaces it.
 sim::check::Violation finishes(const Job& job, sim::NodeId);
+
+/// All ranks end. A job that still computes or sends may only be longer than its scenario, so it is not stuck.
+class Finishes {
+ public:
+  sim::check::Violation operator()(const Job& job, sim::NodeId changed);
+
+ private:
+  std::uint64_t messages_ = 0;  // at the last look
+};
 
 /// All members of a communicator make the same collective calls in the same order, with arguments that fit.
 class CollectivesMatch {

@@ -107,7 +107,7 @@ void add_claims(sim::check::Spec<Node>& s) {
   keeps(Promise::results_right, "every MPIX_Check holds; a pattern receives what a serial program would compute, in order");
   s.always("no-deadlock", "while some rank has not ended, some rank can go on", AtRest(no_deadlock));
   s.always("messages-received", "every message is received before the job ends", AtRest(messages_received));
-  s.eventually("finishes", "all ranks end", finishes, sim::check::patiently(2000_ms));
+  s.eventually("finishes", "all ranks end", Finishes{}, sim::check::patiently(2000_ms));
 }
 
 // A job ends with the loss of any rank.

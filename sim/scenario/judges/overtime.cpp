@@ -37,6 +37,13 @@ Overtime::Overtime(const Run& run)
       patient_until_(work() + (affords_patience(run) ? kPatientEvents : 0)),
       last_event_(work() + std::max(kMinEvents, world_.counters().events * kMaxEventsFactor)) {}
 
+bool Overtime::step(Time limit) {
+  if (spent()) return false;
+  if (world_.step(limit)) return true;
+  ++idle_steps_;
+  return false;
+}
+
 // As in a run, a node that gives up for a reason that is not the protocol's leaves the claim undecided.
 std::optional<GaveUp> Overtime::gave_up() const {
   for (const Payload& told : world_.told()) {

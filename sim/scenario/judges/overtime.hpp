@@ -43,11 +43,11 @@ class Overtime {
 
   const World& world() const { return world_; }
   /// As World::step(). It also returns false when the copy is spent().
-  bool step(Time limit) { return !spent() && world_.step(limit); }
+  bool step(Time limit);
   /// Whether the copy has had all events that mere patience gets.
   bool is_out_of_patience() const { return work() >= patient_until_; }
   /// Whether it has had so many events that a user would not wait for more, or one of its nodes cannot go on.
-  bool spent() const { return work() >= last_event_ || (!world_.told().empty() && gave_up()); }
+  bool spent() const { return work() + idle_steps_ >= last_event_ || (!world_.told().empty() && gave_up()); }
   /// What a claim is then.
   Undecided undecided() const;
   /// No client does anything from now on.
@@ -66,6 +66,7 @@ class Overtime {
   World world_;
   std::uint64_t patient_until_;
   std::uint64_t last_event_;
+  std::uint64_t idle_steps_ = 0;  // a claim can report progress while no event comes
 };
 
 /// How the overtime of one claim has ended.

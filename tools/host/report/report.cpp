@@ -256,6 +256,13 @@ Value fault_json(const ListedFault& fault) {
   return out;
 }
 
+std::string run_lines(const Report& report, double wall) {
+  const double virtual_seconds = static_cast<double>(report.virtual_time.ns) / 1e9;
+  return fmt::format("run        digest {}, {} events\n", hex(report.digest), grouped(report.counters.events)) +
+         fmt::format("           {:.3f} virtual seconds in {:.3f} of wall clock: {}x\n", virtual_seconds, wall,
+                     grouped(static_cast<std::uint64_t>(virtual_seconds / std::max(wall, 1e-9))));
+}
+
 }  // namespace
 
 std::vector<ListedFault> listed_faults(const Scenario& scenario, const Report& report) {
@@ -353,11 +360,7 @@ std::string claim_line(const Scenario& scenario, const ClaimReport& claim) {
 }
 
 std::string closing_lines(const Scenario& scenario, const Report& report, double wall) {
-  const double virtual_seconds = static_cast<double>(report.virtual_time.ns) / 1e9;
-  return fmt::format("run        digest {}, {} events\n", hex(report.digest), grouped(report.counters.events)) +
-         fmt::format("           {:.3f} virtual seconds in {:.3f} of wall clock: {}x\n", virtual_seconds, wall,
-                     grouped(static_cast<std::uint64_t>(virtual_seconds / std::max(wall, 1e-9)))) +
-         verdict_text(scenario, report);
+  return run_lines(report, wall) + verdict_text(scenario, report);
 }
 
 bool is_remarks(const MeasureReport& measure) { return measure.name.substr(measure.name.rfind('.') + 1) == check::kRemarks; }
@@ -415,15 +418,19 @@ std::string failed_share_text(const Unpromised& unpromised) {
   return "; " + yellow(fmt::format("{}% of {} failed", share, seen ? "requests" : "attempts"));
 }
 
-std::string report_text(const Scenario& scenario, const Report& report, double wall) {
-  if (std::string advice = refusal_text(report.remarks); !advice.empty() && report.violation() == nullptr) return advice;
+std::string report_without_verdict(const Scenario& scenario, const Report& report, double wall) {
   std::string out = fmt::format("{}  seed {}\n", bold(scenario.name), report.seed);
   if (!scenario.description.empty()) out += wrapped(scenario.description, 80, 0) + "\n";
   out += "\n" + cluster_text(scenario) + choices_text(report) + faults_text(scenario, report);
   for (const std::string& line : step_lines(report)) out += line;
   out += traffic_text(scenario, report) + services_text(report) + measures_text(report) + "claims\n";
   for (const ClaimReport& claim : report.claims) out += claim_line(scenario, claim);
-  return out + caveats_text(caveats_in(scenario, report)) + closing_lines(scenario, report, wall);
+  return out + caveats_text(caveats_in(scenario, report)) + run_lines(report, wall);
+}
+
+std::string report_text(const Scenario& scenario, const Report& report, double wall) {
+  if (std::string advice = refusal_text(report.remarks); !advice.empty() && report.violation() == nullptr) return advice;
+  return report_without_verdict(scenario, report, wall) + verdict_text(scenario, report);
 }
 
 std::string report_json(const Scenario& scenario, const Report& report, double wall) {

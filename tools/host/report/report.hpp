@@ -31,6 +31,8 @@ std::string failed_share_text(const Unpromised& unpromised);
 Value unpromised_json(const Unpromised& unpromised);
 /// The full report, for `--verbose`.
 std::string report_text(const Scenario& scenario, const Report& report, double wall);
+/// The same for a command that judges more than the claims, and gives the verdict itself.
+std::string report_without_verdict(const Scenario& scenario, const Report& report, double wall);
 /// The report as one JSON object.
 std::string report_json(const Scenario& scenario, const Report& report, double wall);
 /// The report as JUnit XML, with a test for each claim. `command` repeats the run.

@@ -268,7 +268,8 @@ class Launcher {
 
   void say(const Trial& trial) const {
     if (in_line_) complain("");
-    if (options_.verbose) std::fputs(visible(report_text(scenario_, trial.report, wall_seconds() - begun_)).c_str(), stderr);
+    if (options_.verbose)
+      std::fputs(visible(report_without_verdict(scenario_, trial.report, wall_seconds() - begun_)).c_str(), stderr);
     if (trial.exit == Exit::ok) {
       complain(fmt::format("job        {} ranks, seed {}: {} us, {} messages, {} bytes{}", ranks_, trial.report.seed,
                            measure(trial, ".time-us"), measure(trial, ".messages"), measure(trial, ".bytes"),
