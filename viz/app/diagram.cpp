@@ -102,8 +102,10 @@ std::string draw_diagrams(Session& session, const Door& door, const ViewOptions&
   ViewOptions opening = view;
   opening.panel = "event";  // a cluster to play with would open by hand, and hide its run
   const Branch& run = session.branch(0);
-  if (options.part) opening.why = run.live() && !sim::explore::is_dear(*run.wish().scenario);
-  Still still(&session, door, opening);
+  // Real programs make even a few events slow.
+  const bool is_cheap = run.live() && !sim::explore::is_dear(*run.wish().scenario);
+  if (options.part) opening.why = is_cheap;
+  Still still(&session, door, opening, is_cheap ? kMaxEventsToExplain : 0);
   if (!still.error().empty()) return still.error();
   Ui& ui = still.ui();
   ui.diagram_only = true;

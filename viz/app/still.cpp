@@ -7,12 +7,10 @@
 
 namespace viz {
 
-Still::Still(Session* session, const Door& door, const ViewOptions& options) {
-  // The search for reasons repeats a run hundreds of times. A window shows the run meanwhile, but a picture would have to wait.
-  constexpr std::size_t kMaxEventsToExplain = 5000;
+Still::Still(Session* session, const Door& door, const ViewOptions& options, std::size_t max_events_to_explain) {
   ui_.door = &door;
   ui_.theme = options.light ? &light_theme() : &dark_theme();
-  if (!options.why) ui_.max_events_to_explain = kMaxEventsToExplain;
+  if (!options.why) ui_.max_events_to_explain = max_events_to_explain;
   if (!options.caption.empty()) ui_.max_events_to_explain = 0;  // the risk would tell what lies ahead
   open_session(ui_, std::unique_ptr<Session>(session));
   error_ = start(ui_, options);

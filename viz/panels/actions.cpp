@@ -4,7 +4,6 @@
 #include <charconv>
 #include <string>
 
-#include "sim/shrink/price.hpp"
 #include "sim/trace/packets.hpp"
 #include "viz/model/actors.hpp"
 #include "viz/model/pools.hpp"
@@ -79,10 +78,7 @@ void begin_view(Ui& ui, std::size_t i) {
   });
   if (unexplained) judge(ui, i);
   if (branch.live() && branch.report()->violation() != nullptr && timeline.events.size() < kLongest) {
-    // Real programs make even a few events slow.
-    const bool is_limited = ui.max_events_to_explain != SIZE_MAX;
-    ui.views[i].inquiry_skipped =
-        timeline.events.size() > ui.max_events_to_explain || (is_limited && sim::explore::is_dear(*branch.wish().scenario));
+    ui.views[i].inquiry_skipped = timeline.events.size() > ui.max_events_to_explain;
     if (!ui.views[i].inquiry_skipped) ui.views[i].inquiry = std::make_unique<Inquiry>(branch.wish());
   }
   if (ui.session->branch(0).measured()) ui.session->branch(i).measure();
