@@ -257,11 +257,13 @@ HeldBack World::held_back_in(std::uint32_t group, Time from, Time until) const {
   return group < stage_.holds_by_group.size() ? stage_.holds_by_group[group].between(from, until) : HeldBack{};
 }
 
+Duration World::queueing_delay(NodeId id) const { return slot(id).line ? slot(id).line->backlog(now()) : Duration{}; }
+
 Passage World::passage(NodeId from, NodeId to) const {
   const Topology& topology = stage_.topology;
   const Link& link = topology.network().link(from, to);
-  Duration takes = link.latency.usual() + topology.network().backlog(from, to, now()) + topology.host_of(to).fsync.usual();
-  if (slot(to).line) takes = takes + slot(to).line->backlog(now());
+  const Duration on_link = link.latency.usual() + topology.network().backlog(from, to, now());
+  const Duration takes = on_link + queueing_delay(to) + topology.host_of(to).fsync.usual();
   return {.proxied = topology.intercepts() && !topology.together(from, to) && topology.next_hop(from, from, to) != to,
           .lossy = link.loss > Ratio{} || link.corrupt > Ratio{},
           .takes = takes};

@@ -157,6 +157,7 @@ class World final : public View, private Starter {
   bool connected(NodeId a, NodeId b) const override;
   HeldBack held_back_in(std::uint32_t group, Time from, Time until) const override;
   Passage passage(NodeId from, NodeId to) const override;
+  Duration queueing_delay(NodeId id) const override;
   HeldBack held_back(Time from, Time until) const override { return stage_.holds.between(from, until); }
   std::uint32_t incarnation(NodeId id) const override { return slot(id).incarnation; }
   /// The last five values for one node, in one call.

@@ -78,6 +78,8 @@ class View {
   virtual Time steady_clock(NodeId) const { return now(); }
   /// The way from the first node to the second.
   virtual Passage passage(NodeId, NodeId) const { return {}; }
+  /// How long an event that comes now waits at a node whose events take time, its own handling included.
+  virtual Duration queueing_delay(NodeId) const { return {}; }
   /// What the network and the disks have held back between two times.
   virtual HeldBack held_back(Time, Time) const { return {}; }
   /// The same for the nodes of one group of the directory.

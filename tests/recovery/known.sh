@@ -22,11 +22,22 @@ is_stuck leaders-flap 'no leader can commit'
 is_stuck livelock 'no leader can commit'
 is_stuck noop-missing 'no leader can commit'
 is_stuck no-writes 'no [a-z]* succeeds'
-# The coordinator's retries keep the services too busy to answer in time.
-is_stuck busy-saga 'no call succeeds'
 is_stuck diverged 'differs from .* in key'
 is_stuck gossip-without-repair 'differs from'
 is_stuck crdt-sent-once 'differs from'
 is_stuck swim-stays-apart 'for dead'
 is_stuck swim-misses-crash 'for alive'
 is_stuck saga-without-service 'a saga does not end'
+
+# The orders of a busy saga take longer than its clients wait. That is no fault of the saga, and no success either.
+exits 3 "$SIMULATE" run "$cases/busy-saga.json"
+says out give_up_after
+exits 0 "$SIMULATE" run "$cases/busy-saga.json" --set clients.0.give_up_after=30s
+exits 1 "$SIMULATE" run "$cases/busy-saga.json" --set clients.0.give_up_after=30s --set systems.0.mutant=waits-too-long \
+  --set systems.0.cost=1ms --set 'faults=[{"at": "200ms", "crash": "payment"}]'
+says out 'violation of saga.steps-end-in-time'
+
+# Edition 1 of the nemesis leaves any fault outside a majority, also one that the system does not tolerate.
+exits 1 "$SIMULATE" run isr/failover --seed 4 --set nemesis=default
+says out '"core": "majority"'
+exits 0 "$SIMULATE" run isr/failover --seed 4 --set nemesis=default --set core=tolerated

@@ -208,10 +208,12 @@ Violation StepsEndInTime::look_at(const Cluster& cluster, sim::NodeId id, bool h
   const sim::Time now = cluster.steady_clock(id);
   if (!cluster.in_touch(id, id)) seen.stood_still = now;
   if (!cluster.up(id)) return {};
+  if (cluster.view().connected(id, id)) seen.longest_queueing = std::max(seen.longest_queueing, cluster.view().queueing_delay(id));
   if (has_changed || !seen.noted) note_steps(cluster, id, seen);
   if (now <= seen.due && !cluster.exhaustive()) return {};
   seen.due = sim::Time::max();
-  const sim::Duration most = time_allowed(node.config);
+  // The timer of each attempt waits behind the orchestrator's other events.
+  const sim::Duration most = time_allowed(node.config) + seen.longest_queueing * node.config.attempts;
   for (const auto& [order, begun] : seen.steps) {
     const sim::Time due = std::max(begun.at, seen.stood_still) + most;
     seen.due = std::min(seen.due, due);

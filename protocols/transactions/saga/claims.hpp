@@ -81,6 +81,7 @@ class StepsEndInTime {
   };
   struct Seen {
     sim::Time stood_still{};
+    sim::Duration longest_queueing{};
     std::map<OrderId, Begun> steps;  // of the sagas that wait for a Hold
     std::optional<sim::Time> noted;  // when `steps` was last brought up to date
     sim::Time due{};                 // no step can be late before this
