@@ -76,9 +76,14 @@ void spare_settings_of_core(Scenario& scenario, const std::vector<FaultModel>& m
   }
 }
 
-/// The fault model governs the core too.
-void restrict_core(Scenario& scenario) {
+/// The fault model governs the core too. Edition 1 must keep its runs, and so can only say that it does not.
+void restrict_core(Scenario& scenario, Edition edition) {
   if (tree::text(scenario.source, "core") != "majority") return;
+  if (edition == Edition::first) {
+    note_left_out(scenario, R"(whether the faults that "core": "majority" leaves for good are tolerated, so a correct system can )"
+                            R"(stay stuck; "core": "tolerated" leaves only those that are)");
+    return;
+  }
   tree::put(scenario.source, "core", "tolerated");
   note_left_out(scenario, R"("core": "majority": with edition 2 of the nemesis, only tolerated faults stay)");
 }
@@ -168,7 +173,7 @@ Value nemesis_for_real_servers(Scenario& scenario, Edition edition) {
 }  // namespace
 
 std::optional<Value> nemesis_of_edition(Edition edition, Scenario& scenario, std::vector<Error>& errors) {
-  if (edition == Edition::second) restrict_core(scenario);
+  restrict_core(scenario, edition);
   const auto states_tolerance = [](const Value& system) { return tree::has(system, "tolerates"); };
   if (edition == Edition::first && std::ranges::any_of(tree::items(scenario.source, "systems"), states_tolerance))
     note_left_out(scenario, R"(the lasting faults and twins of "tolerates": they need edition 2 of the nemesis)");
