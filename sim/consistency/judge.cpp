@@ -226,6 +226,19 @@ std::string explain(const History& history, const std::vector<std::size_t>& core
     if (op.returned < culprit.invoked && (before == none || op.returned > history.operations[before].returned)) before = i;
     if (op.invoked > culprit.returned && (after == none || op.returned < history.operations[after].returned)) after = i;
   }
+  // The write whose value a read returned does not contradict it. Then an operation that overlaps the read does.
+  const auto is_origin = [&](std::size_t i) {
+    const Operation& op = history.operations[i];
+    return is_read(culprit) && !is_read(op) && op.input == culprit.output;
+  };
+  if (before != none && is_origin(before)) {
+    before = none;
+    for (const std::size_t i : core) {
+      const Operation& op = history.operations[i];
+      if (op.outcome != Outcome::ok || op.returned >= culprit.returned || is_origin(i)) continue;
+      if (before == none || op.returned > history.operations[before].returned) before = i;
+    }
+  }
   const auto told = [&](std::size_t i) {
     return named(history.operations[i]) + " had " + ended(history.operations[i]) + when(history, i);
   };
@@ -242,8 +255,7 @@ std::string explain(const History& history, const std::vector<std::size_t>& core
   // The write whose value the read returned is not mentioned separately.
   std::size_t untold = 0;
   for (const std::size_t i : core) {
-    const bool origin = is_read(culprit) && history.operations[i].input == culprit.output;
-    if (i != failing && i != before && i != after && !origin) ++untold;
+    if (i != failing && i != before && i != after && !is_origin(i)) ++untold;
   }
   if (untold > 0 || (before == none && after == none)) {
     out += "; no order explains these " + std::to_string(core.size()) + " operations: " + places(history, core);

@@ -8,6 +8,15 @@ namespace sim {
 
 namespace {
 
+/// The first few, so that the verdict of a large cluster fits the screen.
+std::string few_of(const std::vector<std::string>& items, std::string_view separator) {
+  constexpr std::size_t kMaxListed = 8;
+  std::string out;
+  for (std::size_t i = 0; i < std::min(items.size(), kMaxListed); ++i) out.append(i == 0 ? "" : separator).append(items[i]);
+  if (items.size() > kMaxListed) out += " and " + std::to_string(items.size() - kMaxListed) + " more";
+  return out;
+}
+
 bool of_network(FaultKind kind) { return kind == FaultKind::partition || kind == FaultKind::clog || kind == FaultKind::link; }
 
 /// The effect of this fault on a node, in one word.
@@ -79,14 +88,11 @@ class Patients {
   bool is_affected(NodeId id) const { return !of_[index(id)].empty(); }
   /// "n3 (down), n4 (cut off, disk full)", or empty.
   std::string text() const {
-    std::string out;
+    std::vector<std::string> nodes;
     for (std::uint32_t i = 0; i < of_.size(); ++i) {
-      if (of_[i].empty()) continue;
-      out += (out.empty() ? "" : ", ") + world_->directory().node_names[i] + " (";
-      for (std::size_t k = 0; k < of_[i].size(); ++k) out += std::string(k == 0 ? "" : ", ") + std::string(of_[i][k]);
-      out += ")";
+      if (!of_[i].empty()) nodes.push_back(world_->directory().node_names[i] + " (" + few_of(of_[i], ", ") + ")");
     }
-    return out;
+    return few_of(nodes, ", ");
   }
 
  private:
@@ -117,11 +123,11 @@ std::vector<NodeId> core_of(const World& world) {
 
 template <class Wanted>
 std::string names_of(const World& world, const std::vector<NodeId>& nodes, Wanted&& wanted) {
-  std::string out;
+  std::vector<std::string> names;
   for (const NodeId id : nodes) {
-    if (wanted(id)) out += (out.empty() ? "" : " ") + world.directory().node_names[index(id)];
+    if (wanted(id)) names.push_back(world.directory().node_names[index(id)]);
   }
-  return out;
+  return few_of(names, " ");
 }
 
 }  // namespace

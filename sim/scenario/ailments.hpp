@@ -13,7 +13,7 @@ namespace sim {
 /// system. Example: "still affected: n3 (down), n4 (cut off); healthy: 3 of 5 of store, a majority is 3". A healthy node has
 /// never lost its disk, and no fault affects it. Faults that do not reach into its core do not count.
 std::string ailments_text(const World& world, const Scenario& scenario);
-/// The nodes that it names as affected.
+/// All nodes that it counts as affected.
 std::vector<NodeId> ailing_nodes(const World& world);
 
 }  // namespace sim

@@ -51,7 +51,7 @@ reports 1 '.violation == "gossip.convergence" and .virtual_seconds == 10' silent
 reports 0 'claim("gossip.convergence").status == "not-judged"' silent.json --set quiet=0s
 exits 1 "$SIMULATE" sweep silent.json --seeds 1..20 --set duration=70s --set quiet=60s --set clients.0.keys=1 --out bugs
 says out 'violation in 20 of 20'
-says out 'of key 0 n[0-9] has'
+says out 'differ in key 0'
 bundle=$(find bugs -name '*.json' | head -n 1)
 exits 1 "$SIMULATE" replay "$bundle"
 exits 0 "$SIMULATE" shrink "$bundle" --out small.json

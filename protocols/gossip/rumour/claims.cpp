@@ -226,7 +226,8 @@ Violation Convergence::operator()(const Cluster& cluster, sim::NodeId) {
     if (entry->item().deleted) return cluster.name(id) + " has a deletion (" + text(cluster, entry->item().stamp) + ")";
     return cluster.name(id) + " has \"" + entry->item().value + "\"";
   };
-  message_ = "of key " + std::to_string(difference_->key) + " " + shown(difference_->a) + " and " + shown(difference_->b);
+  message_ = "the sites differ in key " + std::to_string(difference_->key) + ": " + shown(difference_->a) + " and " +
+             shown(difference_->b);
   return message_;
 }
 

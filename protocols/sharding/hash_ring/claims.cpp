@@ -36,8 +36,8 @@ Violation OneOwner::operator()(const Cluster& cluster, sim::NodeId changed) {
     Last& last = slots_[served.slot];
     const bool stale = last.served && (served.moves < last.moves || (served.moves == last.moves && last.host != changed));
     if (stale) {
-      return cluster.name(changed) + " serves slot " + number(served.slot) + " after " + number(served.moves) + " moves, but " +
-             cluster.name(last.host) + " has served it after " + number(last.moves);
+      return cluster.name(changed) + " serves slot " + number(served.slot) + " as its owner after move " + number(served.moves) +
+             ", but " + cluster.name(last.host) + " has served it as its owner after move " + number(last.moves);
     }
     last = {served.moves, changed, true};
   }
