@@ -45,7 +45,8 @@ def options(simulate, command):
     for usage, description in re.findall(entry, output(simulate, *command.split(), "--help"), re.MULTILINE):
         # The description begins on the same line only if the usage ends before its column.
         left, right = usage[:DESCRIPTION_COLUMN - 2], usage[DESCRIPTION_COLUMN - 2:]
-        if left.endswith(" ") and not re.match(r"Excludes:|Needs:|REQUIRED|\.\.\.|in \[|-|\[|\d+\]|$", right):
+        is_in_parentheses = left.count("(") > left.count(")")
+        if left.endswith(" ") and not is_in_parentheses and not re.match(r"Excludes:|Needs:|REQUIRED|\.\.\.|in \[|-|\[|\d+\]|$", right):
             usage, description = left, right + description
         usage = re.sub(r" (Excludes|Needs):.*| REQUIRED| \.\.\.|\{(true|false)\}", "", usage).strip()
         names, _, value = usage.partition(" ")

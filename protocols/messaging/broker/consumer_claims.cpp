@@ -61,7 +61,7 @@ bool Effects::before_the_group(std::int64_t input) const {
 sim::check::Violation NoEffectTwice::operator()(const Consumers& cluster, sim::NodeId changed) {
   const auto value = effects_.look(cluster, changed);
   if (!value) return {};
-  return "the record with the value " + std::to_string(*value) + " was worked on twice: two results count";
+  return "the record with the value " + std::to_string(*value) + " was processed twice, and both results took effect";
 }
 
 sim::check::Violation NothingLost::operator()(const Consumers& cluster, sim::NodeId) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/core/numerals.hpp"
+
 namespace protocols::serverless {
 
 namespace {
@@ -87,8 +89,7 @@ Violation EventsRun::step(const Cluster& cluster, const Progress& progress, cons
   const bool switched_off = progress.step == Step::refused && c.reserved_concurrency == 0;
   if (!owed.succeeded && !used_up && !too_old && !switched_off) {
     return event_text(cluster, id) + (progress.step == Step::finished ? " is taken for done" : " is a dead letter") + ", but " +
-           name_of(cluster, progress.function) + " has not succeeded with it, and has failed " + std::to_string(owed.failures) +
-           " times";
+           name_of(cluster, progress.function) + " has not succeeded with it, and has failed " + sim::plural(owed.failures, "time");
   }
   owed_.erase(at);
   return {};

@@ -52,7 +52,7 @@ Violation OnlyAvailableHosts::see(const Deed& deed, const Pool& pool, const Name
   }
   if (roster.update(deed) || deed.did != Did::sent || roster.available(deed.host) || roster.panics(pool, deed.host)) return {};
   return "sends a request of " + names(deed.tag.caller) + " to " + host_name(pool, deed.host, names) + ", which is " +
-         sim::enum_name(roster.standings[deed.host]) + ", and there is no reason to panic";
+         sim::enum_name(roster.standings[deed.host]) + ", and the pool is not in panic mode";
 }
 
 Violation RefusedOnlyWithoutHosts::see(const Deed& deed, const Pool& pool, const Names& names) {

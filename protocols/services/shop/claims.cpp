@@ -57,11 +57,11 @@ Violation CartIsComplete::operator()(const Cluster& cluster, sim::NodeId changed
     const Articles missing = entry.event == Event::shown ? cart.put & ~cart.taken & ~entry.articles : 0;
     if (missing != 0)
       out = cluster.name(changed) + " has put something into cart " + std::to_string(entry.number) +
-            ", was told so, and does not find it there: " + text_of(missing);
+            ", was told so, and does not find it there: articles " + text_of(missing);
     const Articles foreign = entry.event == Event::shown ? entry.articles & ~cart.wanted : 0;
     if (foreign != 0)
       out = cluster.name(changed) + " finds something in cart " + std::to_string(entry.number) +
-            " that it never put there: " + text_of(foreign);
+            " that it never put there: articles " + text_of(foreign);
     const bool step_by_step = !cart.at_once && cart.open == 0 && cart.writes <= cart.changes;
     const Articles back = entry.event == Event::shown && step_by_step ? entry.articles & cart.out : 0;
     if (back != 0)

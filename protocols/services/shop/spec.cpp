@@ -44,7 +44,8 @@ Spec<Node> spec() {
   s.clients<Customer>("shopping", "fill a cart, order what is in it, and ask for the outcome");
   s.watches_all();
   s.always("cart-is-complete",
-           "a customer finds every article in the cart that it was told is there, and no other, nor one that it has taken out",
+           "a customer finds every article in the cart that it was told is there, and no other. Without concurrent writes, one "
+           "that it has taken out stays out",
            CartIsComplete{}, at_nodes<Customer>() | when_told<dynamo::Issued>());
   s.always("looking-writes-nothing", "a cart is written only if its customer changes it", LookingWritesNothing{},
            at_nodes<Customer>() | when_told<dynamo::Issued>());
