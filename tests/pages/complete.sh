@@ -66,6 +66,19 @@ while read -r name; do
   grep -qF "\`$name\`" "$docs/systems/$page" || fail "systems/$page does not name the protocol $name"
 done <"$scratch/protocols"
 
+# Each system's page says what is checked, by claims that exist, and shows a failure there. page.sh runs its command.
+while read -r name; do simulate describe "$name" --verbose; done <"$scratch/protocols" >"$scratch/described"
+for page in "$docs"/systems/*.md; do
+  name=systems/$(basename "$page")
+  [ "$name" != systems/index.md ] || continue
+  awk '/^## / { inside = $0 == "## What is checked" } inside' "$page" >"$scratch/checked"
+  grep -q '# exit 1$' "$scratch/checked" || fail "$name has no section \"What is checked\" with a command that fails"
+  # shellcheck disable=SC2016 # the backticks are Markdown's
+  sed -n 's/^[-|] `\([a-z0-9-]*\.[a-z0-9-]*\)`.*/\1/p' "$scratch/checked" | while read -r claim; do
+    grep -qE -e "^  $claim( |\$)" "$scratch/described" || fail "$name names $claim, which no protocol claims"
+  done
+done
+
 # The smallest run of each mutant still shows it.
 for scenario in "$root"/scenarios/mutants/*.json; do
   name=$(basename "$scenario" .json)
