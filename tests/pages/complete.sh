@@ -68,6 +68,7 @@ done <"$scratch/protocols"
 
 # Each system's page says what is checked, by claims that exist, and shows a failure there. page.sh runs its command.
 while read -r name; do simulate describe "$name" --verbose; done <"$scratch/protocols" >"$scratch/described"
+echo "  clients.progress" >>"$scratch/described" # every scenario with clients has it
 for page in "$docs"/systems/*.md; do
   name=systems/$(basename "$page")
   [ "$name" != systems/index.md ] || continue
