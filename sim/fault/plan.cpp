@@ -282,7 +282,7 @@ class Expander {
       std::size_t i = 0;
       while (draw >= mix[i]->weight) draw -= mix[i++]->weight;
       add_one(*mix[i], at, own);
-      room_ends = at + mix[i]->gap.sample(own);
+      room_ends = at + mix[i]->room.sample(own);
     });
     if (!any && left_out_ != nullptr) left_out_->push_back({nemesis.from, "the nemesis", std::string(kNoTime)});
   }

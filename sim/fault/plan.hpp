@@ -57,11 +57,12 @@ struct PlannedFault {
   std::optional<Ratio> grace{};        ///< the grace of each occurrence is this share of the time that it lasts
   bool in_every_seed = false;          ///< in a nemesis: its swarm never leaves it out
   std::optional<Latency> after_cue{};  ///< each occurrence draws Cue::after from this
+  Latency room{};                      ///< in a nemesis: for so long after it begins, no other fault is chosen by weight
 
   // A chain is a fault with the links that follow each of its occurrences.
   std::vector<PlannedFault> links{};
   bool is_link = false;
-  Latency gap{};             ///< of a link: the time since the beginning of the fault before it. In a mix: its room
+  Latency gap{};             ///< of a link: the time since the beginning of the fault before it
   bool follows_end = false;  ///< of a link: `gap` counts from the end of that fault
   bool hits_same = false;    ///< of a link: it has the target of that fault
 };

@@ -22,7 +22,7 @@ std::optional<PlannedFault> read_mix_entry(const Value& value, const std::string
     entry.wrong("weight", R"(a fault with "at" or "every" is not chosen by weight)");
   entry.read("weight", planned.weight);
   if (planned.weight == 0 || planned.weight > 1'000'000) entry.wrong("weight", "expected from 1 to 1000000");
-  entry.read("room", planned.gap);
+  entry.read("room", planned.room);
   if (planned.has_own_times && entry.find("room") != nullptr) entry.wrong("room", "it is for a fault that is chosen by weight");
   bool is_in_swarm = true;
   entry.read("swarm", is_in_swarm);
