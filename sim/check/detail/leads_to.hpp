@@ -2,8 +2,8 @@
 #pragma once
 
 #include <algorithm>
+#include <iterator>
 #include <map>
-#include <ranges>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -44,7 +44,9 @@ class LeadsTo {
   }
 
  private:
-  using Key = std::ranges::range_value_t<std::invoke_result_t<Requested&, const Cluster<N>&, NodeId>>;
+  using Keys = std::invoke_result_t<Requested&, const Cluster<N>&, NodeId>;
+  // This is std::ranges::range_value_t. Its header would slow down the compilation of every spec.
+  using Key = std::iter_value_t<decltype(std::ranges::begin(std::declval<Keys&>()))>;
 
   void forget_answered(const Cluster<N>& cluster) {
     std::erase_if(open_, [&](const auto& request) { return is_answered_(cluster, request.first); });
