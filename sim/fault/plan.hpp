@@ -23,6 +23,8 @@ struct Pick {
   std::string role;                        ///< the node with this role when the fault begins
 
   bool empty() const { return nodes.empty() && role.empty() && zones.empty(); }
+  /// Whether each occurrence draws some of `nodes`.
+  bool is_drawn() const { return share != Share::number || (random > 0 && random < nodes.size()); }
 };
 
 /// The order in which a fault affects several nodes.
@@ -65,6 +67,10 @@ struct PlannedFault {
   Latency gap{};             ///< of a link: the time since the beginning of the fault before it
   bool follows_end = false;  ///< of a link: `gap` counts from the end of that fault
   bool hits_same = false;    ///< of a link: it has the target of that fault
+
+  bool changes_members() const {
+    return fault.kind == FaultKind::spawn || fault.kind == FaultKind::retire || fault.kind == FaultKind::replace;
+  }
 };
 
 /// A mix of faults. At random times, one of them is chosen by weight.

@@ -174,8 +174,7 @@ Value nemesis_for_real_servers(Scenario& scenario, Edition edition) {
 
 std::optional<Value> nemesis_of_edition(Edition edition, Scenario& scenario, std::vector<Error>& errors) {
   restrict_core(scenario, edition);
-  const auto states_tolerance = [](const Value& system) { return tree::has(system, "tolerates"); };
-  if (edition == Edition::first && std::ranges::any_of(tree::items(scenario.source, "systems"), states_tolerance))
+  if (edition == Edition::first && states_tolerance(scenario.source))
     note_left_out(scenario, R"(the lasting faults and twins of "tolerates": they need edition 2 of the nemesis)");
   if (std::ranges::any_of(scenario.systems, is_real_server)) return nemesis_for_real_servers(scenario, edition);
   return nemesis_for_protocols(scenario, edition, errors);

@@ -79,8 +79,7 @@ bool hits_outer_links(const PlannedFault& planned, const Scenario& scenario) {
   const auto stays_within = [&](const SystemPlan& system) {
     const auto is_member = [&](NodeId id) { return std::ranges::binary_search(system.members, id); };
     if (!std::ranges::all_of(target.nodes, is_member) || !std::ranges::all_of(planned.others.nodes, is_member)) return false;
-    const bool is_drawn = target.share != Pick::Share::number || (target.random > 0 && target.random < target.nodes.size());
-    const bool is_whole = !is_drawn && planned.shape == Shape::together && target.nodes.size() == system.members.size();
+    const bool is_whole = !target.is_drawn() && planned.shape == Shape::together && target.nodes.size() == system.members.size();
     return !is_whole || !planned.others.empty();
   };
   return std::ranges::none_of(scenario.systems, stays_within);

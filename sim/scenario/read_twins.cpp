@@ -9,11 +9,6 @@ namespace sim::reading {
 
 namespace {
 
-bool changes_members(const PlannedFault* planned) {
-  const FaultKind kind = planned->fault.kind;
-  return kind == FaultKind::spawn || kind == FaultKind::retire || kind == FaultKind::replace;
-}
-
 std::string path_of_entry(const FaultPlan& plan, const PlannedFault& planned) {
   const std::size_t entry = planned.fault.entry - 1;
   if (entry < plan.faults.size()) return "/faults/" + std::to_string(entry);
@@ -38,7 +33,8 @@ std::string why_no_twins(const Scenario& scenario, const SystemPlan& system) {
   if (protocol.launches != nullptr) return "its nodes start other nodes";
   const auto is_proxy = [](const SystemPlan& other) { return other.protocol->intercepts; };
   if (std::ranges::any_of(scenario.systems, is_proxy)) return "the scenario has proxies";
-  if (std::ranges::any_of(scenario.plan.entries(), changes_members)) return "a fault changes the members of a system";
+  if (std::ranges::any_of(scenario.plan.entries(), &PlannedFault::changes_members))
+    return "a fault changes the members of a system";
   for (const NodeId id : system.members) {
     const std::string name = twin_name(scenario.name_of(id));
     if (scenario.find_node(name)) return "the name \"" + name + "\" is taken";
@@ -57,8 +53,7 @@ void read_twin(const Object& object, const Scenario& scenario, PlannedFault& pla
     return object.wrong("twin", R"(expected nodes of one system: by their names, or {"random": N})");
   if (const std::string why = why_no_twins(scenario, *system); !why.empty())
     object.wrong("twin", system->name + " cannot have twins: " + why);
-  const bool is_drawn = target.share != Pick::Share::number || (target.random > 0 && target.random < target.nodes.size());
-  if (!is_drawn && target.nodes.size() == system->members.size())
+  if (!target.is_drawn() && target.nodes.size() == system->members.size())
     object.wrong("twin", "it leaves no honest node for claims to judge");
   if (object.find("when") != nullptr) object.wrong("when", "it does not apply to a twin");
   if (object.find("shape") != nullptr && (planned.shape != Shape::bridge || object.find("step") == nullptr))
@@ -75,7 +70,7 @@ void check_twins(const Scenario& scenario, Errors& errors) {
   }
   for (const PlannedFault* planned : entries) {
     const auto report = [&](std::string what) { errors.push_back({path_of_entry(scenario.plan, *planned), std::move(what)}); };
-    if (!originals.empty() && changes_members(planned)) report("the members cannot change in a scenario with twins");
+    if (!originals.empty() && planned->changes_members()) report("the members cannot change in a scenario with twins");
     for (const Pick* side : {&planned->target, &planned->others}) {
       for (const NodeId id : side->nodes) {
         const std::optional<NodeId> original = original_of(id);

@@ -187,12 +187,8 @@ bool atlas_protects(const Scenario& scenario, const SystemPlan& system) {
 bool has_own_nodes(const Scenario& scenario, const SystemPlan& system) {
   const auto is_shared = [&](const HostPlan& host) { return host.nodes.size() > 1 && runs_on(system, host); };
   const auto has_sidecars = [](const SystemPlan& other) { return !other.beside.empty(); };
-  const auto changes_members = [](const PlannedFault* planned) {
-    const FaultKind kind = planned->fault.kind;
-    return kind == FaultKind::spawn || kind == FaultKind::retire || kind == FaultKind::replace;
-  };
   return std::ranges::none_of(scenario.hosts, is_shared) && std::ranges::none_of(scenario.systems, has_sidecars) &&
-         std::ranges::none_of(scenario.plan.entries(), changes_members);
+         std::ranges::none_of(scenario.plan.entries(), &PlannedFault::changes_members);
 }
 
 LastingTolerance lasting_tolerance(const Scenario& scenario, std::size_t number) {
@@ -277,6 +273,10 @@ bool tolerates_lasting_faults(const Scenario& scenario) {
     if (!tolerates_lasting_faults(scenario, i)) return false;
   }
   return true;
+}
+
+bool states_tolerance(const Value& document) {
+  return std::ranges::any_of(tree::items(document, "systems"), [](const Value& system) { return tree::has(system, "tolerates"); });
 }
 
 void check_stated_tolerance(const Object& system, std::size_t nodes) {

@@ -15,6 +15,8 @@ std::vector<check::FaultTolerance> tolerances_of(const Scenario& scenario);
 std::vector<LastingTolerance> lasting_tolerances_of(const Scenario& scenario);
 /// Whether each system tolerates the nodes that the plan may stop for good, cut off for good, or make liars.
 bool tolerates_lasting_faults(const Scenario& scenario);
+/// Whether any system of a scenario has the member "tolerates".
+bool states_tolerance(const Value& document);
 /// Reports mistakes in the member "tolerates" of a system with so many nodes.
 void check_stated_tolerance(const Object& system, std::size_t nodes);
 

@@ -291,9 +291,7 @@ std::optional<Scenario> ShrinkSearch::load(const Value& document) const {
   const auto count_of = [](const SystemPlan& system) { return system.members.size(); };
   const bool has_lost_nodes = !std::ranges::equal(scenario->systems, before.systems, {}, count_of, count_of);
   // What a scenario says that a system tolerates, it says of that many nodes.
-  const auto states_tolerance = [](const Value& system) { return tree::has(system, "tolerates"); };
-  if (has_lost_nodes && (options_->keeps_nodes || std::ranges::any_of(tree::items(document, "systems"), states_tolerance)))
-    return std::nullopt;
+  if (has_lost_nodes && (options_->keeps_nodes || reading::states_tolerance(document))) return std::nullopt;
   // Beyond its fault model, a correct system fails too.
   if (!reading::tolerates_lasting_faults(*scenario) && reading::tolerates_lasting_faults(before)) return std::nullopt;
   return scenario;
