@@ -206,6 +206,23 @@ std::size_t build_world(const Scenario& scenario, const Decisions& decisions, Wo
   return planned_faults;
 }
 
+Decisions past_decisions(Decisions decisions, const World& world) {
+  const auto is_sent = [&](NodeId node, std::uint64_t number) {
+    return index(node) < world.size() && number < world.messages_sent(node);
+  };
+  const auto has_fired = [&](NodeId node, std::uint64_t number) {
+    return index(node) < world.size() && number < world.timers_fired(node);
+  };
+  std::erase_if(decisions.omissions, [&](const Omission& omission) {
+    if (omission.kind == Omission::Kind::message) return !is_sent(omission.node, omission.number);
+    return !has_fired(omission.node, omission.number);
+  });
+  std::erase_if(decisions.delays, [&](const Delay& delay) { return !is_sent(delay.node, delay.number); });
+  std::erase_if(decisions.interventions,
+                [&](const Intervention& intervention) { return intervention.after > EventId{world.counters().events}; });
+  return decisions;
+}
+
 Time intervene_in(World& world, const Intervention& intervention, Time end_of_run) {
   if (intervention.kind == Intervention::Kind::reseed) {
     world.reseed(intervention.seed);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/check/failure.hpp"
+#include "sim/scenario/build.hpp"
 #include "sim/shrink/brief.hpp"
 #include "sim/shrink/price.hpp"
 #include "sim/shrink/risks.hpp"
@@ -37,16 +38,9 @@ bool fails_if_wanted(Run& run, const Sought& sought, std::uint64_t most, const S
 }
 
 /// The decisions that a run has followed so far. All faults that have not begun are left out.
-Decisions past_decisions(const ShrinkCase& of, const Run& run) {
-  Decisions all = of.decisions;
+Decisions calm_decisions(const ShrinkCase& of, const Run& run) {
   const World& world = run.world();
-  const auto to_come = [&](Omission::Kind kind, NodeId node, std::uint64_t number) {
-    return index(node) >= world.size() ||
-           number >= (kind == Omission::Kind::message ? world.messages_sent(node) : world.timers_fired(node));
-  };
-  std::erase_if(all.omissions, [&](const Omission& it) { return to_come(it.kind, it.node, it.number); });
-  std::erase_if(all.delays, [&](const Delay& it) { return to_come(Omission::Kind::message, it.node, it.number); });
-  std::erase_if(all.interventions, [&](const Intervention& it) { return index(it.after) > events_of(run); });
+  Decisions all = past_decisions(of.decisions, world);
   const Scenario& scenario = run.scenario();
   const std::vector<Occurrence> planned = expand(scenario.plan, of.seed, scenario.faults_stop, scenario.node_names).occurrences;
   const std::vector<std::uint32_t> omitted = std::exchange(all.faults, {});
@@ -99,7 +93,7 @@ const Run& Futures::calm_after(std::uint64_t event) {
     if (events_of(kept) == event) return kept;
   }
   if (calm_.size() == kKept) calm_.erase(calm_.begin());
-  const Run::Options options{.history = false, .decisions = past_decisions(*of_, after(event)), .only = sought_.claim};
+  const Run::Options options{.history = false, .decisions = calm_decisions(*of_, after(event)), .only = sought_.claim};
   Run& run = calm_.emplace_back(*scenario_, of_->seed, options);
   while (events_of(run) < event && step_if_wanted(run, wanted_)) {
   }

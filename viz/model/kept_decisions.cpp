@@ -56,23 +56,6 @@ void make_room_for_client(sim::Decisions& decisions, const Branch& before) {
 
 }  // namespace
 
-sim::Decisions past_decisions(sim::Decisions decisions, const sim::World& world) {
-  const auto is_sent = [&](sim::NodeId node, std::uint64_t number) {
-    return index(node) < world.size() && number < world.messages_sent(node);
-  };
-  const auto has_fired = [&](sim::NodeId node, std::uint64_t number) {
-    return index(node) < world.size() && number < world.timers_fired(node);
-  };
-  std::erase_if(decisions.omissions, [&](const sim::Omission& omission) {
-    if (omission.kind == sim::Omission::Kind::message) return !is_sent(omission.node, omission.number);
-    return !has_fired(omission.node, omission.number);
-  });
-  std::erase_if(decisions.delays, [&](const sim::Delay& delay) { return !is_sent(delay.node, delay.number); });
-  std::erase_if(decisions.interventions,
-                [&](const sim::Intervention& intervention) { return intervention.after > sim::EventId{world.counters().events}; });
-  return decisions;
-}
-
 sim::Decisions renumbered(sim::Decisions decisions, const Branch& before, const sim::Scenario& edited) {
   if (!decisions.faults.empty()) decisions.faults = renumbered_faults(decisions.faults, before.wish(), edited);
   if (edited.node_names.size() > before.wish().scenario->node_names.size()) make_room_for_client(decisions, before);

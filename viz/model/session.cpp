@@ -8,12 +8,12 @@
 
 #include "sim/consistency/question.hpp"
 #include "sim/core/utf8.hpp"
+#include "sim/scenario/build.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
 #include "sim/shrink/look.hpp"
 #include "sim/shrink/why.hpp"
 #include "sim/spans/recorder.hpp"
-#include "viz/model/kept_decisions.hpp"
 #include "viz/model/request_charts.hpp"
 
 namespace viz {
@@ -154,7 +154,7 @@ const Pending& Branch::pending(std::uint32_t event) {
 
 sim::Decisions Branch::decisions_until(std::uint32_t event) {
   assert(live() && finished_);
-  return past_decisions(wish_.decisions, run_until(event).world());
+  return sim::past_decisions(wish_.decisions, run_until(event).world());
 }
 
 bool Branch::blocked(std::uint32_t event, std::uint32_t from, std::uint32_t to) {
