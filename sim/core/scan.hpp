@@ -46,6 +46,14 @@ inline std::string_view trimmed(std::string_view text, std::string_view unwanted
   return text.substr(0, text.find_last_not_of(unwanted) + 1);
 }
 
+/// Whether it is a later byte of a letter in UTF-8.
+constexpr bool continues_letter(char c) { return (static_cast<unsigned char>(c) & 0xc0U) == 0x80U; }
+/// At most the first `size` bytes, with only whole letters.
+inline std::string_view beginning(std::string_view text, std::size_t size) {
+  while (size > 0 && size < text.size() && continues_letter(text[size])) --size;
+  return text.substr(0, size);
+}
+
 /// Removes the first `size` characters, or all, and returns them.
 inline std::string_view take(std::string_view& text, std::size_t size) {
   const std::string_view taken = text.substr(0, size);

@@ -8,7 +8,7 @@ namespace sim::story {
 
 namespace {
 
-bool begins_letter(char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; }
+bool begins_letter(char c) { return !scan::continues_letter(c); }
 
 std::size_t letters_in(std::string_view text) { return static_cast<std::size_t>(std::ranges::count_if(text, begins_letter)); }
 

@@ -26,13 +26,10 @@ constexpr std::size_t kMaxErrorMessageBytes = 200;
 /// Errors are wrapped, so the end of a long message says as much as its beginning.
 std::string without_middle(std::string text, std::size_t max_bytes, std::string_view gap = " ... ") {
   if (text.size() <= max_bytes) return text;
-  const auto continues_letter = [&](std::size_t at) {
-    return at < text.size() && (static_cast<unsigned char>(text[at]) & 0xc0U) == 0x80U;
-  };
-  std::size_t from = (max_bytes - gap.size()) / 2;
-  std::size_t to = text.size() - from;
-  while (from > 0 && continues_letter(from)) --from;
-  while (continues_letter(to)) ++to;
+  const std::size_t half = (max_bytes - gap.size()) / 2;
+  const std::size_t from = scan::beginning(text, half).size();
+  std::size_t to = text.size() - half;
+  while (to < text.size() && scan::continues_letter(text[to])) ++to;
   return text.replace(from, to - from, gap);
 }
 

@@ -24,12 +24,6 @@ Value* packet_in(Value& line) {
   return nullptr;
 }
 
-std::string beginning_of(std::string_view text, std::size_t size) {
-  const auto continues_letter = [&] { return size < text.size() && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80U; };
-  while (size > 0 && continues_letter()) --size;
-  return std::string(text.substr(0, size));
-}
-
 std::string label_of_data(const Value& packet) {
   if (tree::has(packet, "label")) return tree::text(packet, "label");
   // Releases up to 0.4.0 stored no labels. Two dots were most likely the end of a line.
@@ -37,7 +31,7 @@ std::string label_of_data(const Value& packet) {
   constexpr std::size_t kMaxLabel = 48;
   const std::string data = tree::text(packet, "data");
   const std::string_view line = scan::before(data, "..");
-  return beginning_of(line.size() < kMinLine ? data : line, kMaxLabel);
+  return std::string(scan::beginning(line.size() < kMinLine ? data : line, kMaxLabel));
 }
 
 std::string label_of_segment(const Value& segment) {
@@ -71,7 +65,7 @@ void reduce(std::string& line, Detail detail) {
     tree::put(*packet, "label", tree::text(*packet, "command"));
     tree::erase(*packet, "data");
   } else {
-    tree::put(*packet, "data", beginning_of(tree::text(*packet, "data"), kBeginningBytes));
+    tree::put(*packet, "data", std::string(scan::beginning(tree::text(*packet, "data"), kBeginningBytes)));
   }
   tree::erase(*packet, "command");
   tree::erase(*packet, "bytes");

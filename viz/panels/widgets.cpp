@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 #include "sim/core/numerals.hpp"
+#include "sim/core/scan.hpp"
 #include "viz/panels/pen.hpp"
 
 namespace viz {
@@ -43,9 +44,7 @@ void copyable_value(const Ui& ui, const sim::Value& value) {
 
 std::string abbreviated(std::string_view words, std::size_t most) {
   if (words.size() <= most) return std::string(words);
-  const auto continues_character = [](char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) == 0x80U; };
-  while (most > 0 && continues_character(words[most])) --most;
-  return std::string(words.substr(0, most)) + "...";
+  return std::string(sim::scan::beginning(words, most)) + "...";
 }
 
 bool icon_button(Ui& ui, const char* name, Icon icon, const char* hint, bool on) {
