@@ -1,5 +1,7 @@
 #include "sim/explain/clues.hpp"
 
+#include <vector>
+
 #include "sim/core/scan.hpp"
 
 namespace sim::story {
@@ -33,6 +35,10 @@ std::vector<std::string_view> parts_of_name(std::string_view name) {
 }
 
 }  // namespace
+
+Clues::Clues(const Timeline& timeline) {
+  for (const Timeline::Node& node : timeline.nodes) node_names_.insert(node.name);
+}
 
 void Clues::add(std::string_view text) {
   const std::string shortened = without_long_quotations(text);

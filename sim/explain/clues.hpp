@@ -5,16 +5,16 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "sim/core/value.hpp"
+#include "sim/trace/timeline.hpp"
 
 namespace sim::story {
 
 class Clues {
  public:
   /// Names of nodes are no clues, since most lines have one.
-  explicit Clues(const std::vector<std::string>& node_names = {}) : node_names_(node_names.begin(), node_names.end()) {}
+  explicit Clues(const Timeline& timeline);
 
   void add(std::string_view text);
 

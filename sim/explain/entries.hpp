@@ -30,6 +30,8 @@ struct Entry {
   std::uint32_t node = Timeline::kNone;  ///< none for a fault. Of a lost message, its sender
   std::uint32_t item = 0;
   EntryKind kind{};
+
+  bool is_operation() const { return kind == EntryKind::response || kind == EntryKind::invocation; }
 };
 
 /// In the order of time.

@@ -253,8 +253,7 @@ class Weigher {
   /// Whether its own place and values matter, even if others say the same.
   bool stands_alone(std::size_t i) const {
     const Entry& entry = entries_[i];
-    const bool is_operation = entry.kind == EntryKind::response || entry.kind == EntryKind::invocation;
-    if (is_operation && std::ranges::count(scene_.conflicts, entry.item) > 0) return true;
+    if (entry.is_operation() && std::ranges::count(scene_.conflicts, entry.item) > 0) return true;
     const bool is_of_server = entry.node != Timeline::kNone && timeline_.nodes[entry.node].has_packets;
     const bool stands_out = is_of_server && (entry.kind == EntryKind::role || points_for_clues(i) > 0);
     return entry.kind == EntryKind::fault || entry.kind == EntryKind::disk_loss || facts_[i].is_on_way || stands_out ||

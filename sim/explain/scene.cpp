@@ -109,13 +109,11 @@ const Timeline::Claim* first_violated(const Timeline& timeline) {
 }
 
 Scene scene_of(const Timeline& timeline, std::span<const Entry> entries) {
-  std::vector<std::string> names;
-  for (const Timeline::Node& node : timeline.nodes) names.push_back(node.name);
   Scene scene{.violation = first_violated(timeline),
               .last_event = static_cast<std::uint32_t>(timeline.events.size()),
               .is_stall = false,
-              .is_named = std::vector<bool>(names.size()),
-              .clues = Clues(names),
+              .is_named = std::vector<bool>(timeline.nodes.size()),
+              .clues = Clues(timeline),
               .conflicts = {},
               .faults = {},
               .moments = {}};

@@ -135,8 +135,7 @@ class Teller::Draft {
   /// The violation names two operations in words, and more by their numbers.
   std::string conflict_text(const Entry& entry) const {
     const std::vector<std::uint32_t>& conflicts = teller_.scene_.conflicts;
-    const bool is_operation = entry.kind == EntryKind::response || entry.kind == EntryKind::invocation;
-    if (!is_operation || is_told_by_other_end(entry) || conflicts.size() <= 2) return {};
+    if (!entry.is_operation() || is_told_by_other_end(entry) || conflicts.size() <= 2) return {};
     const auto place = static_cast<std::size_t>(std::ranges::find(conflicts, entry.item) - conflicts.begin());
     if (place == conflicts.size()) return {};
     return " (operation " + std::to_string(teller_.scene_.violation->conflicts[place].number) + ")";

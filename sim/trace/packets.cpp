@@ -16,6 +16,10 @@ namespace {
 constexpr std::string_view kPacketBegins = R"({"from_port":)";
 constexpr std::string_view kBytesMember = R"(,"bytes":")";
 
+constexpr const char* kFinLabel = "end of the connection (FIN)";
+constexpr const char* kResetLabel = "reset of the connection (RST)";
+constexpr const char* kRefusedLabel = "connection refused";
+
 /// The packet in a line of a trace. That of a lost message lies within a segment of the engine. nullptr: there is none.
 Value* packet_in(Value& line) {
   for (const char* path : {"value", "value/what"}) {
@@ -37,8 +41,8 @@ std::string label_of_data(const Value& packet) {
 std::string label_of_segment(const Value& segment) {
   const std::string flag = tree::text(segment, "flag");
   if (flag == "syn") return "attempt to connect (SYN)";
-  if (flag == "fin") return "end of the connection (FIN)";
-  if (flag == "rst") return "reset of the connection (RST)";
+  if (flag == "fin") return kFinLabel;
+  if (flag == "rst") return kResetLabel;
   return label_of_data(tree::at(segment, "what"));
 }
 
@@ -95,9 +99,9 @@ bool is_same_line(std::string_view stored, std::string_view today) {
 }
 
 std::string label_of(std::string_view type, std::string_view value) {
-  if (type == "fin" || type == "HalfClosed") return "end of the connection (FIN)";
-  if (type == "reset") return "reset of the connection (RST)";
-  if (type == "refuse") return "connection refused";
+  if (type == "fin" || type == "HalfClosed") return kFinLabel;
+  if (type == "reset") return kResetLabel;
+  if (type == "refuse") return kRefusedLabel;
   if (type == "echo") return "ping";
   if (type == "echo_reply") return "answer to a ping";
   if (!scan::is_one_of(type, {"data", "datagram", "open", "Segment", "Disconnected"})) return {};
@@ -110,9 +114,9 @@ std::string label_of(std::string_view type, std::string_view value) {
   if (type == "Segment") return label_of_segment(*parsed);
   if (type != "Disconnected") return label_of_data(*parsed);
   const std::string why = tree::text(*parsed, "why");
-  if (why == "refused") return "connection refused";
+  if (why == "refused") return kRefusedLabel;
   if (why == "timed_out") return "connection timed out";
-  return why == "closed" ? "end of the connection (FIN)" : "reset of the connection (RST)";
+  return why == "closed" ? kFinLabel : kResetLabel;
 }
 
 std::optional<std::string> bytes_of(const Value& packet) {

@@ -29,13 +29,7 @@ Timeline::Story story_of(const Branch& branch) {
 }
 
 struct Journal::State {
-  explicit State(const Timeline& of) : timeline(of), entries(sim::story::entries_of(of)), clues(names_in(of)), field_words(clues) {}
-
-  static std::vector<std::string> names_in(const Timeline& timeline) {
-    std::vector<std::string> names;
-    for (const Timeline::Node& node : timeline.nodes) names.push_back(node.name);
-    return names;
-  }
+  explicit State(const Timeline& of) : timeline(of), entries(sim::story::entries_of(of)), clues(of), field_words(clues) {}
 
   std::string text_of(const Entry& entry) const {
     std::string_view fields = sim::story::fields_of(timeline, entry);

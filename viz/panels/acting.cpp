@@ -79,8 +79,10 @@ bool is_acting(const Ui& ui) {
 
 std::optional<std::uint32_t> last_event_by_hand(const Ui& ui) {
   if (!is_acting(ui)) return std::nullopt;
-  return acting_event(*ui.timeline(), hand_event(ui));
+  return event_acted_on(ui);
 }
+
+std::uint32_t event_acted_on(const Ui& ui) { return acting_event(*ui.timeline(), hand_event(ui)); }
 
 bool hides_verdict(const Ui& ui) {
   const std::optional<sim::Time> horizon = horizon_of(ui);

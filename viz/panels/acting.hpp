@@ -13,6 +13,8 @@ std::optional<std::uint32_t> last_event_by_hand(const Ui& ui);
 bool hides_verdict(const Ui& ui);
 /// The event at which the user acts: the selected one, or without one the last before the visible range. The run must have events.
 std::uint32_t hand_event(const Ui& ui);
+/// Its acting_event(), after which an action takes effect.
+std::uint32_t event_acted_on(const Ui& ui);
 /// Begins the run with that action. The old run stays on the screen until the new one is over.
 void act(Ui& ui, const HandAction& action);
 /// Takes back the last action of the active branch.

@@ -16,7 +16,6 @@ namespace {
 constexpr std::size_t kMaxHandRows = 24;  // of each list; the filter finds the others
 constexpr float kRowMark = 10;            // the room before a row, for the mark of the chosen one
 
-std::uint32_t event_acted_on(const Ui& ui) { return acting_event(*ui.timeline(), hand_event(ui)); }
 const std::string& node_name(const Ui& ui, std::uint32_t node) { return ui.timeline()->nodes[node].name; }
 
 /// Shows the rows of a list that pass the filter, as far as there is room. The chosen row is always shown.

@@ -6,7 +6,7 @@
 
 namespace viz {
 
-const Pending& pending_now(const Ui& ui) { return ui.branch()->pending(acting_event(*ui.timeline(), hand_event(ui))); }
+const Pending& pending_now(const Ui& ui) { return ui.branch()->pending(event_acted_on(ui)); }
 
 std::optional<PendingProcess> chosen_process(const Ui& ui) {
   const std::vector<PendingProcess>& processes = pending_now(ui).processes;
