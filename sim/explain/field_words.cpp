@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <array>
-#include <vector>
+#include <set>
 
 #include "sim/core/numerals.hpp"
 #include "sim/core/scan.hpp"

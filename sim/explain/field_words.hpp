@@ -5,8 +5,8 @@
 
 #include <cstddef>
 #include <map>
-#include <set>
 #include <string>
+#include <vector>
 
 #include "sim/core/value.hpp"
 #include "sim/explain/clues.hpp"

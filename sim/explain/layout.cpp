@@ -28,14 +28,15 @@ std::string blanks_beside(std::string_view text, std::size_t width) {
   return std::string(width - std::min(width, letters_in(text)), ' ');
 }
 
-}  // namespace
-
+/// "4.1257s".
 std::string time_text(Time at) {
   constexpr std::int64_t kUnit = 100'000;
   constexpr std::int64_t kUnitsInSecond = 10'000;
   const std::int64_t units = (at.ns + kUnit / 2) / kUnit;
   return std::to_string(units / kUnitsInSecond) + "." + std::to_string(kUnitsInSecond + units % kUnitsInSecond).substr(1) + "s";
 }
+
+}  // namespace
 
 std::vector<Row> rows_of(const Timeline::Story& story, std::size_t columns) {
   constexpr std::size_t kMinTextWidth = 30;

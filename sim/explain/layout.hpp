@@ -24,7 +24,4 @@ std::vector<Row> rows_of(const Timeline::Story& story, std::size_t columns);
 /// The same as one text.
 std::string text_of(const Timeline::Story& story, std::size_t columns);
 
-/// "4.1257s".
-std::string time_text(Time at);
-
 }  // namespace sim::story

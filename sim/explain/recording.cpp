@@ -1,7 +1,5 @@
 #include "sim/explain/recording.hpp"
 
-#include <algorithm>
-
 #include "sim/check/failure.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
 

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
+#include <string>
 
 #include "sim/core/numerals.hpp"
 #include "sim/core/scan.hpp"

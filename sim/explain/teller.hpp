@@ -3,10 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
-#include <set>
 #include <span>
-#include <string>
 #include <vector>
 
 #include "sim/explain/layout.hpp"

@@ -3,9 +3,7 @@
 // Each packet stands at the time of its arrival, so a lost one appears only when TCP has sent it again. The simulator has no
 // headers, so these are made up: node n has the address 10.0.0.n, and sequence numbers count the bytes that have arrived.
 #include <algorithm>
-#include <array>
 #include <map>
-#include <optional>
 #include <tuple>
 
 #include "sim/core/numerals.hpp"

@@ -1,6 +1,7 @@
 #include "sim/fault/tolerated_core.hpp"
 
 #include <algorithm>
+#include <vector>
 
 #include "sim/fault/shuffle.hpp"
 

@@ -5,7 +5,6 @@
 
 #include <set>
 #include <span>
-#include <vector>
 
 #include "sim/fault/plan.hpp"
 

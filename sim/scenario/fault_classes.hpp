@@ -1,7 +1,6 @@
 // The classes of a fault, and the choice among them by the members "without" and "only" of a nemesis.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "sim/check/tolerance.hpp"

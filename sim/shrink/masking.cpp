@@ -3,7 +3,6 @@
 #include "sim/shrink/masking.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "sim/core/ascii.hpp"
 #include "sim/core/scan.hpp"

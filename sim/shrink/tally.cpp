@@ -30,12 +30,7 @@ std::vector<Group> most_frequent_first(const std::map<GroupKey, Group>& groups) 
   return out;
 }
 
-}  // namespace
-
-GroupKey group_key(const Outcome& failure) {
-  return {.claim = exports::valid(failure.claim), .cause = exports::valid(failure.cause)};
-}
-
+/// The claims that a seed violates beside Outcome::claim, such as the other failed cases of a test. `claims` are claims_of().
 std::set<std::string> further_violations(const Outcome& failure, const std::vector<ClaimName>& claims) {
   std::set<std::string> out;
   for (std::size_t i = 0; i < claims.size(); ++i) {
@@ -46,6 +41,12 @@ std::set<std::string> further_violations(const Outcome& failure, const std::vect
   }
   out.erase(exports::valid(failure.claim));
   return out;
+}
+
+}  // namespace
+
+GroupKey group_key(const Outcome& failure) {
+  return {.claim = exports::valid(failure.claim), .cause = exports::valid(failure.cause)};
 }
 
 Group group_of_one(Outcome failure, const std::vector<ClaimName>& claims) {

@@ -57,10 +57,7 @@ struct GroupKey {
 };
 GroupKey group_key(const Outcome& failure);
 
-/// The claims that a seed violates beside Outcome::claim, such as the other failed cases of a test. `claims` are claims_of().
-std::set<std::string> further_violations(const Outcome& failure, const std::vector<ClaimName>& claims);
-
-/// The failures that a user has accepted, each with its further_violations().
+/// The failures that a user has accepted, each with the claims that it violates beside Outcome::claim.
 struct KnownFailures {
   std::map<GroupKey, std::set<std::string>> accepted{};
 
@@ -75,7 +72,7 @@ struct Group {
   std::uint64_t seeds = 0;
   std::uint64_t first = 0;       ///< the lowest of these seeds
   Outcome cheapest;              ///< the outcome with the fewest events; if there are several, the lowest seed
-  std::set<std::string> also{};  ///< further_violations() of any of these seeds
+  std::set<std::string> also{};  ///< the further claims that any of these seeds violates
 
   GroupKey key() const { return {claim, cause}; }
 };

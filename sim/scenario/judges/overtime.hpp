@@ -5,7 +5,6 @@
 #include <memory>
 #include <optional>
 #include <span>
-#include <string>
 
 #include "sim/check/finding.hpp"
 #include "sim/check/system_info.hpp"

@@ -3,8 +3,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <string>
-#include <vector>
 
 #include "sim/trace/timeline.hpp"
 #include "viz/model/focus.hpp"
