@@ -224,12 +224,7 @@ std::vector<std::size_t> order_of_the_others(const Checked& checked, const check
 bool write_files(const CheckOptions& options, const std::string& path, const Checked& checked) {
   if (options.witness.empty() && options.svg.empty() && options.html.empty()) return true;
   const check::History history = check::to_history(checked.recorded);
-  const auto write = [](const std::string& to, const std::string& text) {
-    if (to.empty()) return true;
-    const std::string problem = write_file(to, text);
-    if (!problem.empty()) complain(fmt::format("{}: cannot write it: {}", to, problem));
-    return problem.empty();
-  };
+  const auto write = [](const std::string& to, const std::string& text) { return to.empty() || write_output(to, text); };
   bool good = true;
   if (!options.witness.empty()) {
     if (checked.judgement.order.empty() && checked.judgement.verdict == check::Verdict::valid &&

@@ -17,12 +17,6 @@ namespace sim::drill {
 
 namespace {
 
-bool write_output(const std::string& path, std::string_view text) {
-  const std::string why = cli::write_file(path, text);
-  if (!why.empty()) cli::complain(fmt::format("{}: cannot write it: {}", path, why));
-  return why.empty();
-}
-
 /// The options that write to standard output.
 std::vector<std::string> printing_options(const cli::DrillOptions& options) {
   std::vector<std::string> out;
@@ -116,7 +110,7 @@ std::optional<std::vector<BaselineEntry>> write_baseline(const cli::DrillOptions
   }
   if (loses_comments(options))
     cli::complain(fmt::format("{0}: its comments are replaced too. With --baseline {0} they stay", options.write_baseline));
-  if (!write_output(options.write_baseline, baseline_file_text(renewed))) return std::nullopt;
+  if (!cli::write_output(options.write_baseline, baseline_file_text(renewed))) return std::nullopt;
   for (const std::string& sentence : dropped_comments(renewed))
     cli::complain(fmt::format("{}: {}", options.write_baseline, sentence));
   return std::move(renewed.entries);
@@ -130,12 +124,12 @@ bool write_patch(const cli::DrillOptions& options, const Drilled& drilled, Drill
   // The objects of an earlier drill must not stay beside the patch of this one.
   std::error_code none;
   const bool has_resources = patch.added > 0 || std::filesystem::exists(resources, none);
-  return write_output(options.patch, patch.patches) && (!has_resources || write_output(resources, patch.resources));
+  return cli::write_output(options.patch, patch.patches) && (!has_resources || cli::write_output(resources, patch.resources));
 }
 
 bool write_reports(const cli::DrillOptions& options, const DrillReport& report) {
-  const bool junit = options.junit.empty() || write_output(options.junit, drill_junit(report));
-  const bool sarif = options.sarif.empty() || write_output(options.sarif, drill_sarif(report));
+  const bool junit = options.junit.empty() || cli::write_output(options.junit, drill_junit(report));
+  const bool sarif = options.sarif.empty() || cli::write_output(options.sarif, drill_sarif(report));
   return junit && sarif;
 }
 

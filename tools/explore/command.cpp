@@ -11,7 +11,6 @@
 #include "tools/explore/searches.hpp"
 #include "tools/host/files/bundle.hpp"
 #include "tools/host/files/scenario_file.hpp"
-#include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
@@ -173,20 +172,19 @@ Exit report_counterexample(const ExploreOptions& options, const Exploration& it)
   Run run(found.scenario, options.seed, {.decisions = found.decisions});
   const std::string story = story_text(run, kLines);
   const Report report = run.report();
-  const std::string why = write_file(options.bundle, bundle_of(found.scenario, report, found.decisions));
-  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", options.bundle, why));
+  const bool is_kept = write_output(options.bundle, bundle_of(found.scenario, report, found.decisions));
   if (options.bundle == "-") return Exit::violated;
   if (options.json) {
-    print(exploration_json(it, Value(report.violation()->message), why.empty() ? Value(options.bundle) : Value()));
+    print(exploration_json(it, Value(report.violation()->message), is_kept ? Value(options.bundle) : Value()));
   } else {
     print(bold(it.scenario.name) + "\n" + scope_text(it) + size_text(it) + "\n" + story + "\n" + caveats_text(it.searched.caveats) +
           "verdict    " + violation_text(*report.violation()) +
           (found.is_lasso() ? ""
                             : fmt::format("shortest   no run of fewer than {} steps violates a claim\n", it.searched.tally.depth)) +
           (it.reduced ? fmt::format("           with --timers {} --skip-idle, which was tried first\n", it.bounds.timers) : "") +
-          (why.empty() ? "reproduce  " + replay_command(options.program, options.bundle) + "\n" : ""));
+          (is_kept ? "reproduce  " + replay_command(options.program, options.bundle) + "\n" : ""));
   }
-  return why.empty() ? Exit::violated : Exit::usage;
+  return is_kept ? Exit::violated : Exit::usage;
 }
 
 }  // namespace

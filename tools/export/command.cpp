@@ -267,10 +267,7 @@ Exit export_run(const ExportArguments& arguments, const Registry& registry) {
                       : arguments.to == kStory ? write_story(*source, arguments.most, *file)
                                                : write_trace(*source, *file);
   if (result != Exit::ok) return result;
-  if (const std::string why = file->commit(); !why.empty()) {
-    complain(fmt::format("{}: cannot write it: {}", arguments.out, why));
-    return Exit::usage;
-  }
+  if (!check_write(arguments.out, file->commit())) return Exit::usage;
   // The run that was asked for is lost, and today's stands in its place.
   const bool another = source->bundle && !source->bundle->bundle.digest.empty() && !source->notice.empty() && !arguments.today;
   return another ? Exit::nondeterministic : Exit::ok;

@@ -119,11 +119,7 @@ bool can_run(const std::string& text, const Registry& registry) {
   return errors.empty();
 }
 
-bool write_scenario(const std::string& path, const std::string& text) {
-  const std::string why = write_document(path, text);
-  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
-  return why.empty();
-}
+bool write_scenario(const std::string& path, const std::string& text) { return check_write(path, write_document(path, text)); }
 
 /// Traces among the files give the figures of the images.
 Converted convert_peeked(std::vector<Peeked>& files, const ImportOptions& options, const Registry& registry) {

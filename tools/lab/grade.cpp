@@ -16,7 +16,6 @@
 #include <span>
 
 #include "tools/host/os/exit.hpp"
-#include "tools/host/os/files.hpp"
 #include "tools/host/os/guard.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -285,11 +284,7 @@ std::vector<Marks> grade_all(const GradeArguments& arguments, const Home& home, 
   return all;
 }
 
-bool write(const std::string& path, const std::string& text) {
-  const std::string why = path.empty() ? "" : write_file(path, text);
-  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
-  return why.empty();
-}
+bool write(const std::string& path, const std::string& text) { return path.empty() || write_output(path, text); }
 
 bool usable(const GradeArguments& arguments, const std::vector<Lab>& labs) {
   if (!arguments.gradescope.empty() && arguments.submissions.size() != 1) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/core/words.hpp"
+#include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/table.hpp"
 #include "tools/host/report/words.hpp"
@@ -191,10 +192,7 @@ Exit lab_start(const Arguments& arguments) {
   }
   std::string why = write_lab(*lab, earlier, folder);
   if (why.empty()) why = add_gitignore(folder);
-  if (!why.empty()) {
-    complain(fmt::format("{}: cannot write it: {}", folder.string(), why));
-    return Exit::usage;
-  }
+  if (!check_write(folder.string(), why)) return Exit::usage;
   print(welcome(*lab, earlier, folder, arguments));
   return Exit::ok;
 }

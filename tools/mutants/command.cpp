@@ -13,7 +13,6 @@
 #include "tools/host/files/bundle.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/exit.hpp"
-#include "tools/host/os/files.hpp"
 #include "tools/host/os/guard.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/outputs.hpp"
@@ -273,10 +272,7 @@ bool keep_all(const std::vector<Mutant>& mutants, const std::string& folder) {
       continue;
     }
     const std::string path = file_in(folder, m.scenario.name, ".json");
-    const std::string why = write_file(path, m.bundle());
-    if (why.empty()) continue;
-    complain(fmt::format("{}: cannot write it: {}", path, why));
-    return false;
+    if (!write_output(path, m.bundle())) return false;
   }
   return good;
 }

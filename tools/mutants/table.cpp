@@ -9,6 +9,7 @@
 
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/guard.hpp"
+#include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
 
 namespace sim::cli {
@@ -109,10 +110,7 @@ bool MutantTable::names(const std::string& scenario) const {
 }
 
 bool MutantTable::write(const MutantRows& fresh) const {
-  const std::string why =
-      write_file(path_, path_.ends_with(".tsv") ? merged_tsv(table_, fresh) : before_ + markdown_of(fresh) + after_);
-  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path_, why));
-  return why.empty();
+  return write_output(path_, path_.ends_with(".tsv") ? merged_tsv(table_, fresh) : before_ + markdown_of(fresh) + after_);
 }
 
 }  // namespace sim::cli

@@ -35,8 +35,7 @@ struct Done {
 Done run_and_write(const Scenario& scenario, const RunOptions& options) {
   Done out;
   const auto tell = [&](const std::string& path, const std::string& why) {
-    if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
-    out.written = out.written && why.empty();
+    if (!check_write(path, why)) out.written = false;
   };
   Run run = prepared([&] { return Run(scenario, options.seed, {.measures = true}); });
   std::optional<OutputFile> trace_file;

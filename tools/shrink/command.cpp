@@ -17,7 +17,6 @@
 #include "tools/host/files/bundle.hpp"
 #include "tools/host/files/crash_report.hpp"
 #include "tools/host/os/exit.hpp"
-#include "tools/host/os/files.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -196,11 +195,9 @@ Exit shrink_bundle(const ShrinkArguments& arguments, const Registry& registry) {
   finish(run);
   run.world().watch(nullptr);
   const Report report = run.report();
-  const std::string why = write_file(*out, bundle_at(*out, it.scenario, report, it.decisions));
-  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", *out, why));
-  const Exit exit = why.empty() ? Exit::ok : Exit::usage;
+  const bool kept = write_output(*out, bundle_at(*out, it.scenario, report, it.decisions));
+  const Exit exit = kept ? Exit::ok : Exit::usage;
   if (*out == "-") return exit;  // the bundle itself is the output
-  const bool kept = why.empty();
   if (arguments.json) {
     print(shrunk_json(*opened, *shrunk, report, kept ? Value(*out) : Value(), wall));
     return exit;

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "tools/host/os/files.hpp"
 #include "tools/host/os/heard.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/outputs.hpp"
@@ -34,7 +33,7 @@ bool note_turn(Soaked& one, const explore::Tally& tally) {
     if (!one.causes.insert(group.key()).second) continue;
     const std::string path = fmt::format("{}/seed-{}.json", one.folder, group.cheapest.seed);
     const CheckedBundle bundle = failure_bundle_at(path, one.scenario, group.cheapest, {tally.seeds(), group.seeds});
-    if (!soak_writes(path, bundle.text)) return false;
+    if (!write_output(path, bundle.text)) return false;
     complain(fmt::format("{}: seed {} violates {}; kept in {}", one.path, group.cheapest.seed, group.claim, path));
     complain("  " + group.cause);
     if (!bundle.repeats()) complain(path + ": " + bundle.warning());

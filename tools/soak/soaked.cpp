@@ -53,15 +53,9 @@ std::optional<std::vector<Soaked>> open_soaked(const SoakOptions& options, const
   return std::nullopt;
 }
 
-bool soak_writes(const std::string& path, const std::string& text) {
-  const std::string why = write_file(path, text);
-  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
-  return why.empty();
-}
-
 bool save_next_seed(const Soaked& one) {
   may_replace(one.next_file);  // every turn renews it
-  return soak_writes(one.next_file, fmt::format("{}\n", one.next));
+  return write_output(one.next_file, fmt::format("{}\n", one.next));
 }
 
 verdicts::Remarks remarks_of_soak(const std::vector<Soaked>& all) {

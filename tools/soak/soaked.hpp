@@ -34,8 +34,6 @@ struct Soaked {
 /// Empty: the mistake was reported on stderr.
 std::optional<std::vector<Soaked>> open_soaked(const SoakOptions& options, const Registry& registry);
 
-/// These two report on stderr if they cannot write the file.
-bool soak_writes(const std::string& path, const std::string& text);
 bool save_next_seed(const Soaked& one);
 
 /// Those of all scenarios.

@@ -10,7 +10,6 @@
 #include "sim/core/random.hpp"
 #include "tools/host/files/scenario_document.hpp"
 #include "tools/host/files/unrepeatable.hpp"
-#include "tools/host/os/files.hpp"
 #include "tools/host/os/heard.hpp"
 #include "tools/host/os/interrupt.hpp"
 #include "tools/host/os/outputs.hpp"
@@ -95,7 +94,7 @@ bool note_violation(const Trial& trial, const ClaimReport& violation, const std:
   const std::string path = fmt::format("{}/varied-{}.json", soaked.folder, trial.seed);
   const CheckedBundle bundle = checked_bundle_at(path, *trial.scenario, *trial.report, std::nullopt);
   if (!bundle.repeats()) complain(path + ": " + bundle.warning());
-  return soak_writes(path, bundle.text);
+  return write_output(path, bundle.text);
 }
 
 /// False: a file could not be written.

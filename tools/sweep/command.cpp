@@ -97,11 +97,10 @@ Exit keep_bundle(SweepReport& report, const explore::Group& group) {
   const CheckedBundle bundle = failure_bundle_at(path, report.scenario, cheapest, frequency);
   if (!bundle.repeats()) report.first_differences[cheapest.seed] = bundle.first_difference;
   add_story(report, cheapest.seed, bundle.text);
-  const std::string why = write_file(path, bundle.text);
-  report.bundles.push_back(why.empty() ? path : "");
-  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
+  const bool is_kept = write_output(path, bundle.text);
+  report.bundles.push_back(is_kept ? path : "");
   if (!bundle.repeats()) return Exit::nondeterministic;
-  return why.empty() ? Exit::ok : Exit::usage;
+  return is_kept ? Exit::ok : Exit::usage;
 }
 
 /// Saves a bundle of each group, until Ctrl-C. Returns the worst result of keep_bundle().
@@ -170,10 +169,7 @@ void find_reasons(SweepReport& report, Exit exit, double time_limit, unsigned jo
 }
 
 Exit write_junit(const SweepReport& report) {
-  const std::string why = write_file(report.options.junit, sweep_junit(report));
-  if (why.empty()) return Exit::ok;
-  complain(fmt::format("{}: cannot write it: {}", report.options.junit, why));
-  return Exit::usage;
+  return write_output(report.options.junit, sweep_junit(report)) ? Exit::ok : Exit::usage;
 }
 
 Exit exit_of_verdict(const SweepReport& report) {

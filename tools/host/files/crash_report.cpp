@@ -16,6 +16,7 @@
 #include "tools/host/files/bundle.hpp"
 #include "tools/host/os/crash.hpp"
 #include "tools/host/os/files.hpp"
+#include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/os/version.hpp"
 #include "tools/host/report/junit.hpp"
@@ -186,8 +187,7 @@ void write_crash_junit(const std::string& suite, const std::string& text, const 
   const std::string& path = crash_settings().junit;
   if (path.empty()) return;
   const JunitCase crash{.name = "no crash", .result = JunitCase::Result::error, .message = text, .story = story};
-  const std::string why = write_file(path, junit_xml({{.name = suite, .cases = {crash}}}, {}));
-  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
+  write_output(path, junit_xml({{.name = suite, .cases = {crash}}}, {}));
 }
 
 class RunSite final : public CrashSite {

@@ -1,8 +1,9 @@
-// Outputs: the checks of the files that a command will write, before its work begins.
+// Outputs: the files that a command writes. What fails is reported on stderr.
 #pragma once
 
 #include <initializer_list>
 #include <string>
+#include <string_view>
 
 namespace sim::cli {
 
@@ -11,5 +12,10 @@ namespace sim::cli {
 bool all_writable(std::initializer_list<std::string> paths);
 /// Whether files can be written into that folder. It is created if necessary. Errors are reported on stderr.
 bool make_folder(const std::string& path);
+
+/// Whether `why_not`, the result of a function of files.hpp, is empty. If not, it is reported for that path.
+bool check_write(const std::string& path, const std::string& why_not);
+/// As write_file(). False: it has failed, which is reported.
+bool write_output(const std::string& path, std::string_view text);
 
 }  // namespace sim::cli

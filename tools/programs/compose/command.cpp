@@ -102,9 +102,8 @@ std::optional<std::string> keep_scenario(Value scenario, const std::string& reci
     }
     std::string why = write_document(path, text);
     if (why.empty()) why = write_file(stamp, stamp_of(text));
-    if (why.empty()) return path;
-    complain(fmt::format("{}: cannot write it: {}", path, why));
-    return std::nullopt;
+    if (!check_write(path, why)) return std::nullopt;
+    return path;
   }
 }
 
@@ -120,10 +119,7 @@ std::string plan_text(const servers::compose::Plan& plan, const std::string& pat
 std::optional<std::vector<Cell>> shown_round(Preparation& prepared, const RoundInput& input) {
   const servers::compose::RoundTable table(prepared.plan);
   const std::string path = input.sweep.out + "/round.txt";
-  if (const std::string why = write_file(path, table.heading()); !why.empty()) {
-    complain(fmt::format("{}: cannot write it: {}", path, why));
-    return std::nullopt;
-  }
+  if (!write_output(path, table.heading())) return std::nullopt;
   std::ofstream file(path, std::ios::app);
   if (prints_text(input.sweep)) print(bold(table.heading()));
   std::string above;
@@ -143,9 +139,8 @@ Exit end_after_round(const Prelude& prelude, const SweepOptions& sweep, const Re
   caveats.add_not_checked({.what = "the seeds", .why = "they follow a round without a violation, or --seeds"});
   caveats.add(caveats_in(*scenario));
   print(caveats_text(caveats) + fmt::format("verdict    {} {}\n", red("violation"), prelude.violation));
-  const std::string why = sweep.junit.empty() ? "" : write_file(sweep.junit, junit_xml(prelude.suites, caveats));
-  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", sweep.junit, why));
-  return why.empty() ? Exit::violated : Exit::usage;
+  const bool has_junit = sweep.junit.empty() || write_output(sweep.junit, junit_xml(prelude.suites, caveats));
+  return has_junit ? Exit::violated : Exit::usage;
 }
 
 bool wants_faults(const TestOptions& options) {

@@ -10,7 +10,6 @@
 #include "sim/core/tree.hpp"
 #include "tools/explain/telling.hpp"
 #include "tools/host/files/scenario_file.hpp"
-#include "tools/host/os/files.hpp"
 #include "tools/host/os/heard.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
@@ -202,13 +201,6 @@ bool has_met_limit(const Report& report) {
   });
 }
 
-/// False: it cannot be written, which is reported.
-bool write_output(const std::string& path, const std::string& text) {
-  const std::string why = cli::write_file(path, text);
-  if (!why.empty()) cli::complain(fmt::format("{}: cannot write it: {}", path, why));
-  return why.empty();
-}
-
 struct KeptViolation {
   std::string path;
   cli::CheckedBundle bundle;
@@ -219,7 +211,7 @@ struct KeptViolation {
 
   /// False: it cannot be written, which is reported.
   bool write() const {
-    if (!write_output(path, bundle.text)) return false;
+    if (!cli::write_output(path, bundle.text)) return false;
     cli::complain("the run is kept in " + path);
     if (!bundle.repeats()) cli::complain(bundle.warning());
     return true;
@@ -342,7 +334,7 @@ cli::Exit judge_rehearsal(const Plan& plan, const Rehearsal& rehearsal, cli::Swe
     cli::print(sweep.json ? cli::report_json(scenario, report, wall) + "\n"
                           : cli::summary_text(scenario, report, wall, last_lines));
   if (!advice.empty()) cli::complain(advice);
-  const bool has_junit = sweep.junit.empty() || write_output(sweep.junit, cli::report_junit(scenario, report, command));
+  const bool has_junit = sweep.junit.empty() || cli::write_output(sweep.junit, cli::report_junit(scenario, report, command));
   const bool has_bundle = !kept || kept->write();
   return has_junit && has_bundle ? cli::exit_of(report) : cli::Exit::usage;
 }

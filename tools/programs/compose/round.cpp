@@ -7,7 +7,6 @@
 
 #include "sim/core/tree.hpp"
 #include "tools/host/files/bundle.hpp"
-#include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/running.hpp"
@@ -171,9 +170,7 @@ class Round {
     cell.bundle = cli::failure_bundle_path(input_->sweep.out, stem, seed);
     const std::string bundle = cli::bundle_at(cell.bundle, trial->scenario, trial->report);
     cell.told = cli::story_in_bundle(bundle);
-    const std::string why = cli::write_file(cell.bundle, bundle);
-    if (!why.empty()) cli::complain(fmt::format("{}: cannot write it: {}", cell.bundle, why));
-    return why.empty();
+    return cli::write_output(cell.bundle, bundle);
   }
 
   const RoundInput* input_;

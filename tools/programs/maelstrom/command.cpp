@@ -75,15 +75,11 @@ std::string new_store_folder(const std::string& workload) {
 
 bool write_results(const std::string& folder, const Scenario& scenario, const MaelstromResults& results, const Value& figures,
                    const std::string& bundle) {
-  const auto write = [](const std::string& path, const std::string& text) {
-    const std::string why = write_file(path, text);
-    if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
-    return why.empty();
-  };
-  bool written = make_folder(folder + "/node-logs") && write(folder + "/history.edn", history_edn(results)) &&
-                 write(folder + "/history.txt", history_txt(results)) && write(folder + "/results.edn", results_edn(figures)) &&
-                 write(folder + "/scenario.json", scenario.source.to_json() + "\n") && write(folder + "/" + kBundleFile, bundle);
-  for (const auto& [node, log] : results.logs) written = written && write(file_in(folder + "/node-logs", node, ".log"), log);
+  bool written =
+      make_folder(folder + "/node-logs") && write_output(folder + "/history.edn", history_edn(results)) &&
+      write_output(folder + "/history.txt", history_txt(results)) && write_output(folder + "/results.edn", results_edn(figures)) &&
+      write_output(folder + "/scenario.json", scenario.source.to_json() + "\n") && write_output(folder + "/" + kBundleFile, bundle);
+  for (const auto& [node, log] : results.logs) written = written && write_output(file_in(folder + "/node-logs", node, ".log"), log);
   return written;
 }
 

@@ -65,9 +65,7 @@ bool plan_written_baseline(const SweepOptions& options) {
   const bool is_renewed = std::filesystem::equivalent(options.baseline, options.write_baseline, none);
   if (!is_renewed && !(old_text && read_known_file(*old_text))) return all_writable({options.write_baseline});
   may_replace(options.write_baseline);
-  const std::string why = why_unwritable(options.write_baseline);
-  if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", options.write_baseline, why));
-  return why.empty();
+  return check_write(options.write_baseline, why_unwritable(options.write_baseline));
 }
 
 std::vector<explore::Group> all_causes(const Baseline& baseline, const explore::Tally& tally) {
@@ -147,10 +145,8 @@ Exit write_baseline(Baseline& baseline, const SweepOptions& options, const Scena
   const std::string text = known_file_text(renewed);
   const auto readable = read_known_file(text);
   may_replace(path);  // open_baseline() has checked what it is
-  if (const std::string why = readable ? write_file(path, text) : readable.error().what; !why.empty()) {
-    complain(fmt::format("{}: cannot write it: {}", path, why));
-    return Exit::usage;
-  }
+  const std::string why = readable ? write_file(path, text) : readable.error().what;
+  if (!check_write(path, why)) return Exit::usage;
   baseline.is_written = true;
   if (replaces_notes) complain(fmt::format("{0}: its reasons and comments are replaced too. With --baseline {0} they stay", path));
   for (const explore::GroupKey& key : dropped) {

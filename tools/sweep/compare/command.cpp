@@ -7,7 +7,6 @@
 #include "tools/host/files/scenario_document.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/exit.hpp"
-#include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/caveats.hpp"
@@ -144,9 +143,7 @@ Exit compare(const Source& source, const SweepBounds& bounds, unsigned jobs, Ran
   bool written = true;
   const auto write = [&](const std::string& path, const std::string& text) {
     if (path.empty()) return;
-    const std::string why = write_file(path, text);
-    if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", path, why));
-    written = written && why.empty();
+    if (!write_output(path, text)) written = false;
   };
   write(options.csv, grid_csv(report));
   write(options.svg, grid_svg(report));
