@@ -45,7 +45,7 @@ std::string names_lines(std::string_view label, const std::vector<std::string>& 
     text += (shown == 0 ? "" : ", ") + names[shown];
   if (shown < names.size()) text += fmt::format(", and {} more", names.size() - shown);
   if (text.empty()) return {};
-  return fmt::format("{:<{}}{}\n", label, kLabelColumns, wrapped(text, kScreenColumns, kLabelColumns, kLabelColumns));
+  return labelled_lines(label, text);
 }
 
 template <class Item>

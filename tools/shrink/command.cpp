@@ -75,10 +75,6 @@ std::optional<std::string> place_of(const ShrinkArguments& arguments) {
   return all_writable({out}) ? std::optional(out) : std::nullopt;
 }
 
-std::string labelled_lines(std::string_view label, const std::string& text) {
-  return fmt::format("{:<{}}{}\n", label, kLabelColumns, wrapped(text, kScreenColumns, kLabelColumns, kLabelColumns));
-}
-
 std::string size_text(const RunSize& size) {
   std::string text = fmt::format("{}, {}", plural(size.events, "event"), plural(size.faults, "fault"));
   if (size.clients > 0) text += ", " + plural(size.clients, "client");

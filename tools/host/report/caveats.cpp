@@ -58,8 +58,7 @@ std::string refusal_text(std::span<const verdicts::Remark> remarks) {
   const std::string advice = refusal_in(remarks);
   if (advice.empty()) return {};
   note_refusal_reported();
-  return "verdict    " + yellow("undecided") + ": nothing has run\n" + std::string(kLabelColumns, ' ') +
-         wrapped("The servers " + advice, kScreenColumns, kLabelColumns, kLabelColumns) + "\n";
+  return "verdict    " + yellow("undecided") + ": nothing has run\n" + labelled_lines("", "The servers " + advice);
 }
 
 Exit exit_with(const check::Caveats& caveats, Exit exit) {

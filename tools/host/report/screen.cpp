@@ -54,6 +54,10 @@ std::string counts_text(const std::vector<ClaimCounts::As>& results) {
 
 std::size_t lines_in(std::string_view text) { return static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n')); }
 
+std::string labelled_lines(std::string_view label, std::string_view text) {
+  return fmt::format("{:<{}}{}\n", label, kLabelColumns, wrapped(text, kScreenColumns, kLabelColumns, kLabelColumns));
+}
+
 std::string fitted(const std::vector<ScreenPart>& parts) {
   std::vector<std::size_t> shown;
   shown.reserve(parts.size());

@@ -21,6 +21,8 @@ struct ScreenPart {
 };
 
 std::size_t lines_in(std::string_view text);
+/// A label without colours, and a text that is wrapped beside it.
+std::string labelled_lines(std::string_view label, std::string_view text);
 
 /// The parts in their order. They take turns in getting more items, until the screen is full.
 std::string fitted(const std::vector<ScreenPart>& parts);

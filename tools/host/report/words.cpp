@@ -52,6 +52,8 @@ std::vector<std::string> taken_with(const std::string& path) {
   return !paths_together().empty() && paths_together().front() == path ? paths_together() : std::vector{path};
 }
 
+Value text_or_null(const std::string& text) { return text.empty() ? Value() : Value(text); }
+
 std::string json_report(Value::Map members) {
   members.emplace_back("format", Value(kRunFormat));
   return Value(std::move(members)).to_json() + "\n";

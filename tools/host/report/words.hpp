@@ -20,6 +20,8 @@ struct RunCall {
 
 /// A number of things, for JSON.
 Value count(std::uint64_t n);
+/// For JSON: an empty text is null.
+Value text_or_null(const std::string& text);
 /// What `--json` prints: one line with these members, and the number of its format.
 std::string json_report(Value::Map members);
 /// A digest in its printed form: 16 hexadecimal digits.

@@ -10,16 +10,17 @@
 #include "sim/core/words.hpp"
 #include "sim/explain/layout.hpp"
 #include "tools/host/os/terminal.hpp"
+#include "tools/host/report/screen.hpp"
 #include "tools/host/report/words.hpp"
 
 namespace sim::servers::compose {
 
 namespace {
 
+using cli::kLabelColumns;
+using cli::kScreenColumns;
 using Result = Cell::Result;
 
-constexpr std::size_t kWidth = 80;
-constexpr std::size_t kLabelWidth = 11;
 constexpr std::size_t kResultWidth = 12;
 
 /// To a tenth.
@@ -73,16 +74,15 @@ Value cell_json(const Cell& cell) {
     suffered.emplace_back(Value::Map{
         {"service", suffering.service}, {"what", suffering.what}, {"seconds", seconds_of(suffering.ended - suffering.began)}});
   }
-  const auto if_any = [](const std::string& text) { return text.empty() ? Value() : Value(text); };
   return Value::Map{{"fault", enum_name(cell.fault.mishap)},
                     {"service", cell.fault.service->name},
                     {"seconds", seconds_of(cell.fault.lasts)},
                     {"result", kResults.at(static_cast<std::size_t>(cell.result))},
                     {"suffered", std::move(suffered)},
-                    {"why", if_any(cell.verdict)},
-                    {"claim", if_any(cell.cause ? cell.cause->claim : "")},
-                    {"message", if_any(cell.cause ? cell.cause->cheapest.message : "")},
-                    {"bundle", if_any(cell.bundle)}};
+                    {"why", cli::text_or_null(cell.verdict)},
+                    {"claim", cli::text_or_null(cell.cause ? cell.cause->claim : "")},
+                    {"message", cli::text_or_null(cell.cause ? cell.cause->cheapest.message : "")},
+                    {"bundle", cli::text_or_null(cell.bundle)}};
 }
 
 cli::JunitCase junit_case(const Cell& cell, const std::string& program) {
@@ -115,7 +115,7 @@ std::string RoundTable::row(const Cell& cell, const std::string& above, bool has
   for (const std::string& line : story_of(cell, above)) {
     out += out.empty() ? fmt::format("{:<{}}{}", cell.fault.text(), width_, has_colour ? colour(word) : word)
                        : std::string(indent, ' ');
-    out += cli::wrapped(line, std::max(kWidth, indent + kWidth / 2), indent + 2, indent) + "\n";
+    out += cli::wrapped(line, std::max(kScreenColumns, indent + kScreenColumns / 2), indent + 2, indent) + "\n";
   }
   return out;
 }
@@ -129,11 +129,13 @@ std::string causes_text(const std::vector<Cell>& cells, const std::string& progr
     for (const Cell& other : cells) {
       if (other.cause && other.cause->key() == cell.cause->key()) faults.push_back(other.fault.text());
     }
-    const auto indented = [](const std::string& text) { return cli::wrapped(text, kWidth, kLabelWidth, kLabelWidth) + "\n"; };
-    const std::string margin(kLabelWidth, ' ');
+    const auto indented = [](const std::string& text) {
+      return cli::wrapped(text, kScreenColumns, kLabelColumns, kLabelColumns) + "\n";
+    };
+    const std::string margin(kLabelColumns, ' ');
     out += cli::red("VIOLATED") + "   " + indented(fmt::format("{}, after {}", cell.cause->claim, fmt::join(faults, ", ")));
     const std::string& message = cell.told ? cell.told->headline : cell.cause->cheapest.message;
-    out += margin + cli::wrapped_message(message, kWidth - kLabelWidth, kLabelWidth) + "\n";
+    out += margin + cli::wrapped_message(message, kScreenColumns - kLabelColumns, kLabelColumns) + "\n";
     if (cell.told) out += cli::story_rows(cell.told->story);
     if (const std::string advice = advice_on(cell.fault); !advice.empty()) out += "advice     " + indented(advice);
     out += "replay     " + cli::replay_command(program, cell.bundle) + "\n\n";

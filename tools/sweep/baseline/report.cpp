@@ -56,8 +56,6 @@ std::string unseen_text(const SweepReport& report) {
   return out;
 }
 
-Value text_or_null(const std::string& text) { return text.empty() ? Value() : Value(text); }
-
 Value::Map entry_members(const Baseline& baseline, const explore::GroupKey& key) {
   return {{"claim", key.claim}, {"cause", key.cause}, {"reason", text_or_null(reason_for(baseline, key))}};
 }
