@@ -1,6 +1,6 @@
 // The functions of the vDSO. 0x921 has a bit for each clock that shows the wall time: 0, 5, 8 and 11. The clocks 2 and 3, and those
 // below 0, show CPU time. The offsets are those of ClockPage::Data.
-#include "tools/host/os/processor/processor.hpp"
+#include "tools/host/os/processor/vdso_labels.hpp"
 
 asm(R"(
   .pushsection .rodata
@@ -57,23 +57,8 @@ faultline_vdso_end:
   .popsection
 )");
 
-extern "C" {
-[[gnu::visibility("hidden")]] extern const char faultline_vdso_clock_gettime[];
-[[gnu::visibility("hidden")]] extern const char faultline_vdso_gettimeofday[];
-[[gnu::visibility("hidden")]] extern const char faultline_vdso_end[];
-}
-
 namespace sim::processor {
 
-Vdso vdso() {
-  const auto offset_of = [](const char* label) {
-    return reinterpret_cast<std::uintptr_t>(label) - reinterpret_cast<std::uintptr_t>(faultline_vdso_clock_gettime);
-  };
-  return {.code = {faultline_vdso_clock_gettime, offset_of(faultline_vdso_end)},
-          .gettimeofday_offset = offset_of(faultline_vdso_gettimeofday),
-          .prefix = "__vdso_",
-          .version = "LINUX_2.6",
-          .hash_of_version = 0x3ae75f6};
-}
+Vdso vdso() { return with_assembled_code({.prefix = "__vdso_", .version = "LINUX_2.6", .hash_of_version = 0x3ae75f6}); }
 
 }  // namespace sim::processor
