@@ -8,6 +8,7 @@
 #include "tools/host/os/terminal.hpp"
 #include "tools/programs/compose/defaults.hpp"
 #include "tools/programs/compose/image_finder.hpp"
+#include "tools/programs/compose/start_order.hpp"
 #include "tools/programs/compose/survey.hpp"
 
 namespace sim::servers::compose {

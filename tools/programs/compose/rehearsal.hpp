@@ -1,4 +1,4 @@
-// The runs without faults that come before a sweep.
+// The run without faults that comes before a sweep, and what its failure means.
 #pragma once
 
 #include <cstdint>
@@ -10,10 +10,6 @@
 #include "tools/sweep/baseline/baseline.hpp"
 
 namespace sim::servers::compose {
-
-/// Starts the services, but not the test. Nothing: the plan's scenario has a mistake, which is reported.
-std::optional<Observed> observe_start(const Plan& plan, const cli::SweepOptions& sweep, std::uint64_t seed,
-                                      const Registry& registry);
 
 /// The first seed without the nemesis.
 struct Rehearsal {
