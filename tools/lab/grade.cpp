@@ -181,7 +181,7 @@ struct Grader {
   /// Error: the grader's own files cannot be written.
   Result<Attempt> try_stages(const Submission& submission) const {
     const TemporaryFolder workshop;
-    if (workshop.path().empty()) return Error{"", "no temporary folder can be made: see TMPDIR"};
+    if (workshop.path().empty()) return Error{"", kNoTemporaryFolder};
     const Result<std::string> lacking = gather(submission, workshop.path());
     if (!lacking) return lacking.error();
     Attempt out;

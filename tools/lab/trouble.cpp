@@ -76,7 +76,7 @@ std::string lack_of_resources(const Lab& lab) {
   const bool builds = lab.kind == Kind::build;
   const std::uintmax_t megabytes = builds ? 64 : 1;
   const TemporaryFolder temporary;
-  if (temporary.path().empty()) return "no temporary folder can be made: see TMPDIR";
+  if (temporary.path().empty()) return kNoTemporaryFolder;
   if (std::string why = lack_of_space(temporary.path().parent_path(), megabytes); !why.empty()) return why;
   // Only a write shows a quota.
   if (const std::string why = write_bytes((temporary.path() / "probe").string(), std::string(kMegabyte, ' ')); !why.empty())
@@ -110,7 +110,7 @@ std::string lack_of_threads(unsigned count) {
 std::string failure_of_skeleton(const Lab& lab, const Home& home, const Limits& for_build, const Limits& for_run) {
   const TemporaryFolder temporary;
   const fs::path& folder = temporary.path();
-  if (folder.empty()) return "no temporary folder can be made: see TMPDIR";
+  if (folder.empty()) return kNoTemporaryFolder;
   for (const std::string& file : lab.files()) {
     const auto text = lab.content(file);
     if (const std::string why = text ? write_lab_file(folder / file, *text) : text.error().what; !why.empty())

@@ -12,6 +12,8 @@
 
 namespace sim::cli::lab {
 
+inline constexpr const char* kNoTemporaryFolder = "no temporary folder can be made: see TMPDIR";
+
 /// The compiler or interpreter of the lab is not installed.
 std::string lack_of_tool(const Lab& lab);
 

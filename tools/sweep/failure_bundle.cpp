@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 
+#include "sim/core/ascii.hpp"
 #include "sim/core/digest.hpp"
 #include "sim/core/utf8.hpp"
 #include "tools/host/os/guard.hpp"
@@ -34,8 +34,7 @@ bool is_portable(char c) { return c > ' ' && c <= '~' && std::string_view(R"("*:
 bool begins_with_device(std::string name) {
   const std::size_t dot = name.find('.');
   if (dot == std::string::npos) return false;  // the seed follows
-  name.resize(dot);
-  std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  name = ascii::to_lower(name.substr(0, dot));
   if (name.starts_with("com") || name.starts_with("lpt")) return name.size() == 4 && name.back() >= '0' && name.back() <= '9';
   return name == "con" || name == "prn" || name == "aux" || name == "nul" || name == "conin$" || name == "conout$";
 }

@@ -6,6 +6,7 @@
 
 #include "sim/core/tree.hpp"
 #include "tools/programs/compose/selection.hpp"
+#include "tools/programs/servers/networks.hpp"
 
 namespace sim::servers::compose {
 
@@ -98,7 +99,6 @@ void add_networks(const ServiceInput& input, Service& service) {
 
 /// False: that mode is not simulated.
 bool add_network_mode(const ServiceInput& input, Service& service) {
-  constexpr std::string_view kSidecarOf = "service:";
   const std::string mode = input.draft.definition["network_mode"].text().value_or("");
   const std::string owner = mode.starts_with(kSidecarOf) ? mode.substr(kSidecarOf.size()) : "";
   if (mode == "none") {

@@ -25,7 +25,8 @@ PlainFault fault_at(const Plan& plan, const PlannedService& service) {
   PlainFault fault{.service = &service};
   for (const PlannedService& other : plan.services) {
     if (other.is_job) continue;
-    const bool shares_network = &other == &service || config_of(plan, other).network_mode == "service:" + service.system;
+    const bool shares_network =
+        &other == &service || config_of(plan, other).network_mode == std::string(kSidecarOf) + service.system;
     (shares_network ? fault.side : fault.others).push_back(other.system);
   }
   return fault;

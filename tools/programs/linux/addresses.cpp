@@ -17,11 +17,6 @@ namespace {
 constexpr std::uint64_t kPlainFlags = MAP_TYPE | MAP_ANONYMOUS | MAP_DENYWRITE | MAP_EXECUTABLE | MAP_LOCKED | MAP_NORESERVE |
                                       MAP_POPULATE | MAP_NONBLOCK | MAP_STACK;
 
-std::uint64_t whole_pages(std::uint64_t bytes) {
-  const auto page = static_cast<std::uint64_t>(getpagesize());
-  return (bytes + page - 1) / page * page;
-}
-
 bool is_stack(const Mapping& mapping) { return mapping.path == "[stack]"; }
 
 /// The gap below the stack is for its growth. Nothing: there is no room.

@@ -11,12 +11,6 @@ namespace sim::kernel {
 
 namespace {
 
-/// Those of this machine, which may be larger than kPageBytes.
-off_t rounded_up_to_pages(off_t bytes) {
-  static const off_t page = sysconf(_SC_PAGESIZE);
-  return (bytes + page - 1) / page * page;
-}
-
 ByteRange bytes_at(const Mapping& mapping, AddressRange pages) {
   return {static_cast<off_t>(mapping.offset + pages.start - mapping.start),
           static_cast<off_t>(mapping.offset + pages.end - mapping.start)};
@@ -24,7 +18,7 @@ ByteRange bytes_at(const Mapping& mapping, AddressRange pages) {
 
 AddressRange pages_with(const Mapping& mapping, ByteRange bytes) {
   return {mapping.start + static_cast<std::uint64_t>(bytes.from) - mapping.offset,
-          mapping.start + static_cast<std::uint64_t>(rounded_up_to_pages(bytes.to)) - mapping.offset};
+          mapping.start + whole_pages(static_cast<std::uint64_t>(bytes.to)) - mapping.offset};
 }
 
 /// It protects them again. Holes stay unprotected, since a database may map a terabyte of them.

@@ -1,6 +1,7 @@
 #include "tools/programs/linux/mappings.hpp"
 
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
 #include <array>
 #include <cinttypes>
@@ -8,6 +9,11 @@
 #include <sstream>
 
 namespace sim::kernel {
+
+std::uint64_t whole_pages(std::uint64_t bytes) {
+  const auto page = static_cast<std::uint64_t>(getpagesize());
+  return (bytes + page - 1) / page * page;
+}
 
 std::vector<Mapping> parse_mappings(const std::string& maps) {
   std::vector<Mapping> mappings;

@@ -22,6 +22,9 @@ struct Mapping {
   bool is_of_kernel() const { return path.starts_with("[v") || path == "[uprobes]"; }
 };
 
+/// Rounded up to the pages of this machine, which may be larger than kPageBytes.
+std::uint64_t whole_pages(std::uint64_t bytes);
+
 std::vector<Mapping> parse_mappings(const std::string& maps);
 /// Without those of the kernel. Neighbours that look alike are one: kernels differ in the unseen flags that keep them apart.
 std::vector<Mapping> as_on_every_kernel(const std::vector<Mapping>& mappings);

@@ -16,7 +16,6 @@ namespace {
 
 using kernel::Subnet;
 
-constexpr std::string_view kSidecarOf = "service:";
 /// That of docker0, which is outside of the scenario.
 constexpr const char* kHostGateway = "172.17.0.1";
 

@@ -19,6 +19,9 @@ namespace sim::servers {
 using own_kernel::Bridge;
 using own_kernel::Port;
 
+/// In Config::network_mode, as in Compose, before the name of the owner of the network.
+inline constexpr std::string_view kSidecarOf = "service:";
+
 /// An entry of Config::networks.
 struct Membership {
   std::string network{};
