@@ -7,7 +7,6 @@
 #include <tuple>
 #include <vector>
 
-#include "sim/core/numerals.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/scenario/lenient_json.hpp"
 #include "tools/host/files/scenario_file.hpp"

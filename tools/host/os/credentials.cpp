@@ -27,6 +27,25 @@ bool is_ascii_alnum(char c) { return scan::is_digit(c) || scan::is_lower(c) || s
 
 bool is_in_token(char c) { return is_ascii_alnum(c) || c == '_' || c == '-' || c == '+'; }
 
+/// Whether it looks like a generated key, and not like a word, a number or a name.
+// In a generated key, letters and digits follow each other at random. About every second character then begins a new run of one
+// kind, where a name in camel case has every fifth at most.
+bool looks_generated(std::string_view token) {
+  constexpr std::size_t kMinBytes = 16;
+  if (token.size() < kMinBytes) return false;
+  if (scan::starts_with_any(token, {"AKIA", "ASIA", "ghp_", "gho_", "ghs_", "github_pat_", "glpat-", "xoxb-", "xoxp-", "sk_live_",
+                                    "sk_test_", "whsec_", "npm_", "AIza"}))
+    return true;
+  std::size_t changes = 0;
+  for (std::size_t i = 1; i < token.size(); ++i) {
+    const char before = token[i - 1];
+    const char here = token[i];
+    if (!is_ascii_alnum(before) || !is_ascii_alnum(here)) continue;
+    if (scan::is_digit(before) != scan::is_digit(here) || (scan::is_lower(before) && scan::is_upper(here))) ++changes;
+  }
+  return changes * 4 >= token.size();
+}
+
 /// "dbPassword", "DB_PASSWORD" and "db.password2" all give "db" and "password".
 std::vector<std::string> words_of_name(std::string_view name) {
   std::vector<std::string> words(1);
@@ -263,24 +282,6 @@ std::optional<Span> marked_at(std::string_view text, std::size_t at) {
   }
   if (!span || span->end <= span->begin || is_placeholder(text.substr(span->begin, span->end - span->begin))) return std::nullopt;
   return span;
-}
-
-// In a generated key, letters and digits follow each other at random. About every second character then begins a new run of one
-// kind, where a name in camel case has every fifth at most.
-bool looks_generated(std::string_view token) {
-  constexpr std::size_t kMinBytes = 16;
-  if (token.size() < kMinBytes) return false;
-  if (scan::starts_with_any(token, {"AKIA", "ASIA", "ghp_", "gho_", "ghs_", "github_pat_", "glpat-", "xoxb-", "xoxp-", "sk_live_",
-                                    "sk_test_", "whsec_", "npm_", "AIza"}))
-    return true;
-  std::size_t changes = 0;
-  for (std::size_t i = 1; i < token.size(); ++i) {
-    const char before = token[i - 1];
-    const char here = token[i];
-    if (!is_ascii_alnum(before) || !is_ascii_alnum(here)) continue;
-    if (scan::is_digit(before) != scan::is_digit(here) || (scan::is_lower(before) && scan::is_upper(here))) ++changes;
-  }
-  return changes * 4 >= token.size();
 }
 
 std::vector<std::string> in_secret(std::string_view value) {

@@ -22,9 +22,6 @@ constexpr bool is_mark(char c) { return c == ':' || c == '=' || c == '\'' || c =
 /// text before the mark.
 std::optional<Span> marked_at(std::string_view text, std::size_t at);
 
-/// Whether it looks like a generated key, and not like a word, a number or a name.
-bool looks_generated(std::string_view token);
-
 /// The credentials in the value of a variable: all of it, or parts such as the password in a connection string.
 std::vector<std::string> in_variable(std::string_view name, std::string_view value);
 

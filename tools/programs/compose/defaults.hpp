@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <span>
 #include <string>
-#include <vector>
 
 #include "sim/core/time.hpp"
 #include "sim/core/value.hpp"

@@ -10,7 +10,6 @@
 #include "sim/core/tree.hpp"
 #include "sim/scenario/json.hpp"
 #include "tools/host/files/scenario_file.hpp"
-#include "tools/host/os/files.hpp"
 #include "tools/host/os/outputs.hpp"
 
 namespace sim::servers::compose {

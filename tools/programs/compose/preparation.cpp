@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/check/failure.hpp"
 #include "sim/core/tree.hpp"
 #include "tools/host/files/scenario_document.hpp"
 #include "tools/host/os/terminal.hpp"

@@ -13,7 +13,6 @@
 #include "tools/host/os/heard.hpp"
 #include "tools/host/os/outputs.hpp"
 #include "tools/host/os/terminal.hpp"
-#include "tools/host/report/junit.hpp"
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/running.hpp"
 #include "tools/host/report/words.hpp"

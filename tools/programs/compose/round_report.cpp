@@ -7,7 +7,6 @@
 #include <array>
 #include <set>
 
-#include "sim/core/words.hpp"
 #include "sim/explain/layout.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/screen.hpp"

@@ -4,8 +4,6 @@
 // The stops that this takes are no part of the run. They cost no virtual time and end no slice, since not every machine has them.
 #pragma once
 
-#include <vector>
-
 #include "tools/programs/linux/processes.hpp"
 #include "tools/programs/linux/stand_ins.hpp"
 #include "tools/programs/ptrace/image.hpp"

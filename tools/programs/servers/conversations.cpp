@@ -30,6 +30,21 @@ bool is_steady(const Conversations::Activity& activity, const Partner& partner, 
   return true;
 }
 
+/// The first word of a command in a text protocol such as those of Redis, SQL, HTTP and NATS. Empty: there is none.
+std::string command_in(std::string_view data) {
+  constexpr std::size_t kMaxHeaderBytes = 16;
+  constexpr std::size_t kMinLetters = 3;
+  constexpr std::size_t kMaxLetters = 20;
+  for (std::size_t begin = 0; begin < std::min(data.size(), kMaxHeaderBytes); ++begin) {
+    std::size_t end = begin;
+    while (end < data.size() && is_letter(data[end])) ++end;
+    if (end - begin < kMinLetters) continue;
+    const bool is_word = end - begin <= kMaxLetters && end < data.size() && (data[end] == ' ' || data[end] == '\r');
+    return is_word ? std::string(data.substr(begin, end - begin)) : "";
+  }
+  return {};
+}
+
 }  // namespace
 
 Duration Partner::max_silence() const { return std::max(Duration{15_s}, every * 3); }
@@ -62,20 +77,6 @@ std::optional<Partner> partner_in(const std::string& entry) {
     }
   }
   return partner.topic.port != 0 && partner.every > Duration{} ? std::optional(partner) : std::nullopt;
-}
-
-std::string command_in(std::string_view data) {
-  constexpr std::size_t kMaxHeaderBytes = 16;
-  constexpr std::size_t kMinLetters = 3;
-  constexpr std::size_t kMaxLetters = 20;
-  for (std::size_t begin = 0; begin < std::min(data.size(), kMaxHeaderBytes); ++begin) {
-    std::size_t end = begin;
-    while (end < data.size() && is_letter(data[end])) ++end;
-    if (end - begin < kMinLetters) continue;
-    const bool is_word = end - begin <= kMaxLetters && end < data.size() && (data[end] == ' ' || data[end] == '\r');
-    return is_word ? std::string(data.substr(begin, end - begin)) : "";
-  }
-  return {};
 }
 
 bool subscribes(std::string_view data) {

@@ -70,8 +70,6 @@ class Conversations {
   std::map<Topic, Activity> activities_;
 };
 
-/// The first word of a command in a text protocol such as those of Redis, SQL, HTTP and NATS. Empty: there is none.
-std::string command_in(std::string_view data);
 /// Whether it has SUBSCRIBE or PSUBSCRIBE of Redis, or LISTEN of PostgreSQL.
 bool subscribes(std::string_view data);
 

@@ -98,6 +98,13 @@ bool has_address(const Port& port, std::uint32_t address) { return std::ranges::
 
 NodeId owner_of(const Port& port) { return port.owner.value_or(port.node); }
 
+/// Whether packets reach it. A sidecar loses its network for good when the container that owns that goes down.
+bool is_plugged(const Bridge& bridge, const Port& port) {
+  if (!port.is_up || !port.owner) return port.is_up;
+  const Port* const owner = bridge.port_of(*port.owner);
+  return owner != nullptr && owner->is_up && owner->starts == port.starts_of_owner;
+}
+
 }  // namespace
 
 std::string address_text(std::uint32_t address) {
@@ -153,12 +160,6 @@ bool can_move(const Config& config) {
 }
 
 // ---- the bridge -----------------------------------------------------------------------------------------------------
-
-bool is_plugged(const Bridge& bridge, const Port& port) {
-  if (!port.is_up || !port.owner) return port.is_up;
-  const Port* const owner = bridge.port_of(*port.owner);
-  return owner != nullptr && owner->is_up && owner->starts == port.starts_of_owner;
-}
 
 std::vector<const Port*> sharers_of(const Bridge& bridge, const Port& port) {
   std::vector<const Port*> sharers;

@@ -40,8 +40,6 @@ std::string wrong_network_references(const check::Surroundings& around);
 /// Whether it can come back at another address.
 bool can_move(const Config& config);
 
-/// Whether packets reach it. A sidecar loses its network for good when the container that owns that goes down.
-bool is_plugged(const Bridge& bridge, const Port& port);
 /// The other containers that have the same interfaces now.
 std::vector<const Port*> sharers_of(const Bridge& bridge, const Port& port);
 /// The container that gets a packet. Nothing: none has that address now.

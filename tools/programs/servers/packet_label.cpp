@@ -8,7 +8,6 @@
 #include <optional>
 #include <vector>
 
-#include "sim/core/ascii.hpp"
 #include "sim/core/numerals.hpp"
 #include "sim/core/scan.hpp"
 #include "sim/core/utf8.hpp"
