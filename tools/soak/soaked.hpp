@@ -34,6 +34,7 @@ struct Soaked {
 /// Empty: the mistake was reported on stderr.
 std::optional<std::vector<Soaked>> open_soaked(const SoakOptions& options, const Registry& registry);
 
+/// It reports on stderr if it cannot write the file.
 bool save_next_seed(const Soaked& one);
 
 /// Those of all scenarios.

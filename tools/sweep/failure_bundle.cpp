@@ -31,10 +31,10 @@ Report report_of(const explore::Outcome& outcome) {
 bool is_portable(char c) { return c > ' ' && c <= '~' && std::string_view(R"("*:<>?|)").find(c) == std::string_view::npos; }
 
 /// Windows takes "aux.json" for the device AUX.
-bool begins_with_device(std::string name) {
-  const std::size_t dot = name.find('.');
+bool begins_with_device(std::string_view file) {
+  const std::size_t dot = file.find('.');
   if (dot == std::string::npos) return false;  // the seed follows
-  name = ascii::to_lower(name.substr(0, dot));
+  const std::string name = ascii::to_lower(file.substr(0, dot));
   if (name.starts_with("com") || name.starts_with("lpt")) return name.size() == 4 && name.back() >= '0' && name.back() <= '9';
   return name == "con" || name == "prn" || name == "aux" || name == "nul" || name == "conin$" || name == "conout$";
 }

@@ -28,8 +28,8 @@ bool is_ascii_alnum(char c) { return scan::is_digit(c) || scan::is_lower(c) || s
 bool is_in_token(char c) { return is_ascii_alnum(c) || c == '_' || c == '-' || c == '+'; }
 
 /// Whether it looks like a generated key, and not like a word, a number or a name.
-// In a generated key, letters and digits follow each other at random. About every second character then begins a new run of one
-// kind, where a name in camel case has every fifth at most.
+/// In a generated key, letters and digits follow each other at random. About every second character then begins a new run of one
+/// kind, where a name in camel case has every fifth at most.
 bool looks_generated(std::string_view token) {
   constexpr std::size_t kMinBytes = 16;
   if (token.size() < kMinBytes) return false;
