@@ -79,6 +79,10 @@ while read -r name code call; do
 done <calls
 
 # Unlike those of traced programs, these runs do not depend on the machine's libraries.
+if [ "$group" = others ] && [ -f stored/bundles/steps.json ]; then
+  exits 0 "$SIMULATE" replay stored/bundles/steps.json --until 1s --stop-early --json
+  says out '"digest_confirmed":false,"matching_events":[1-9]'
+fi
 [ "$group" != programs ] || exits 0 "$SIMULATE" replay stored/program-bundles/mpi-sum.json --allow ./sum
 
 # The elements and attributes of XML, the keywords of EDN, or the members of JSON.

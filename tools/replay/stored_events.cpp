@@ -4,6 +4,8 @@
 #include <array>
 #include <charconv>
 
+#include "sim/core/parse_json.hpp"
+#include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/scenario/trace_line.hpp"
 #include "sim/trace/jsonl.hpp"
@@ -31,6 +33,17 @@ bool begins_with_kind_of_event(std::string_view rest) {
   constexpr std::array<std::string_view, 5> kKinds{R"(,"kind":"deliver")", R"(,"kind":"timer")", R"(,"kind":"sync")",
                                                    R"(,"kind":"start")", R"(,"kind":"fault")"};
   return std::ranges::any_of(kKinds, [&](std::string_view kind) { return rest.starts_with(kind); });
+}
+
+/// A later release may add members to a line.
+bool has_all_members_of(std::string_view stored, std::string_view today) {
+  const Result<Value> stored_line = parse_json(stored);
+  const Result<Value> todays_line = parse_json(today);
+  if (!stored_line || !todays_line) return false;
+  return std::ranges::all_of(tree::members(*stored_line), [&](const auto& member) {
+    const Value* const found = todays_line->find(member.first);
+    return found != nullptr && *found == member.second;
+  });
 }
 
 }  // namespace
@@ -70,7 +83,9 @@ void StoredEvents::compare(const Record& event, std::span<const std::string> nam
   if (expected_.empty() || expected_.front().event != index(event.event)) return;
   std::string line;
   append_line(line, event, names);
-  if (!packets::is_same_line(expected_.front().text, exports::valid(line))) return;
+  const std::string_view stored = expected_.front().text;
+  const std::string today(exports::valid(line));
+  if (!packets::is_same_line(stored, today) && !has_all_members_of(stored, today)) return;
   expected_.pop_front();
   ++matches_;
 }
