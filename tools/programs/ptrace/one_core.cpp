@@ -85,6 +85,8 @@ void OneCore::enter() {
   allow_cpuid(false);
 }
 
+// To keep the trap between steps would save 5 to 10 % in some virtual machines. But a library that executes cpuid with its signals
+// blocked would then kill the process.
 void OneCore::leave() {
   entered_ = false;
   allow_cpuid(true);

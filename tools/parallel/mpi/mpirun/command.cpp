@@ -352,8 +352,7 @@ class Launcher {
     options_.json ? print(json_of(trial)) : say(trial);
     if (unwritten_) return complain("the program's output could not be written"), Exit::usage;
     if (options_.bundle.empty()) return trial.exit;
-    const std::string why = write_file(options_.bundle, bundle_text(trial));
-    if (!why.empty()) return complain(fmt::format("{}: cannot write it: {}", options_.bundle, why)), Exit::usage;
+    if (!write_output(options_.bundle, bundle_text(trial))) return Exit::usage;
     std::string view = fmt::format("{} view {} --allow {}", shell_quoted(options_.simulate), shell_path(options_.bundle),
                                    shell_path(options_.program));
     for (const MpirunPart& part : options_.parts) view += " --allow " + shell_path(part.program);
@@ -398,7 +397,7 @@ Exit lead_mpi_program(const MpirunOptions& options, const Registry& registry, Ra
   const auto scenario = seeds ? mpi::scenario_of(options, registry) : std::nullopt;
   if (!scenario || !all_writable({options.bundle, options.out})) return Exit::usage;
   const std::string why = options.out.empty() ? "" : write_document(options.out, scenario->source.to_json() + "\n");
-  if (!why.empty()) return complain(fmt::format("{}: cannot write it: {}", options.out, why)), Exit::usage;
+  if (!check_write(options.out, why)) return Exit::usage;
   return Launcher(options, registry, *scenario, *seeds).run(machines);
 }
 

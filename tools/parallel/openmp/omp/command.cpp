@@ -144,10 +144,8 @@ Exit run_one(const OmpOptions& options, omp::Binary& binary, const omp::Setup& s
   Exit exit = exit_with(caveats, run->finding ? Exit::violated : Exit::ok);
   if (!options.trace.empty()) {
     if (run->states_cut) complain(fmt::format("{}: it has only the first {} events", options.trace, grouped(omp::kMostStates)));
-    const std::string why =
-        write_file(options.trace, omp::trace_text(*run, binary, std::filesystem::path(options.program).filename().string()));
-    if (!why.empty()) complain(fmt::format("{}: cannot write it: {}", options.trace, why));
-    if (!why.empty()) exit = Exit::usage;
+    const std::string trace = omp::trace_text(*run, binary, std::filesystem::path(options.program).filename().string());
+    if (!write_output(options.trace, trace)) exit = Exit::usage;
   }
   if (options.json) {
     print(omp_json(options, caveats, {omp::run_json(*run, binary)}));
