@@ -51,11 +51,11 @@ says err 'begin after the first start'
 
 # writes_as SCENARIO OPTION...: `test` writes the faults and times of a scenario that a release wrote.
 writes_as() {
-  released_plan=$(jq -S '{nemesis, duration, quiet, within, clients}' "$1")
+  released_plan=$(jq -S '{nemesis, duration, quiet, within, clients, stored_packets}' "$1")
   shift
   exits 0 "$SIMULATE" test --dry-run --json "$@"
   written=$(last | jq -r .scenario)
-  [ "$(jq -S '{nemesis, duration, quiet, within, clients}' "$written")" = "$released_plan" ] || fail "test $* writes: $(cat "$written")"
+  [ "$(jq -S '{nemesis, duration, quiet, within, clients, stored_packets}' "$written")" = "$released_plan" ] || fail "test $* writes: $(cat "$written")"
 }
 writes_as as-0.3.0.json --defaults 0.3.0
 writes_as "$released/40c3eba1/inputs/real-scenario.json" "$released/40c3eba1/inputs/real-compose.yaml" --defaults 0.3

@@ -224,7 +224,7 @@ std::string sent_requests_text(const SweepReport& report) {
   const auto is_http = [](const ClientPlan& group) { return group.kind->name == "http"; };
   const std::uint64_t sent = report.swept.tally.requests();
   if (!report.scenario.has(&check::SystemTraits::has_foreign_clients)) return {};
-  if (sent == 0) return "           " + yellow("Faultline sent no request") + "\n";
+  if (sent == 0) return "           " + yellow("Faultline sent no request in these seeds") + "\n";
   return std::ranges::any_of(report.scenario.clients, is_http) ? "           Faultline sent " + plural(sent, "request") + "\n" : "";
 }
 

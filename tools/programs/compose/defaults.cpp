@@ -56,7 +56,8 @@ Defaults defaults_of(const cli::TestOptions& options) {
           .retries_jobs = true,
           .reads_assertions = true,
           .is_docker = is_0_5,
-          .surveys = is_0_5};
+          .surveys = is_0_5,
+          .stores_only_labels = is_0_5};
 }
 
 }  // namespace sim::servers::compose

@@ -23,9 +23,10 @@ struct Defaults {
   bool has_todays_date = false;
   bool reuses_disks = false;
   bool retries_jobs = false;
-  bool reads_assertions = false;  ///< and the cases of a test runner
-  bool is_docker = false;         ///< containers have that behaviour
-  bool surveys = false;           ///< one run shows the start, the answers and the talk, and the round follows
+  bool reads_assertions = false;    ///< and the cases of a test runner
+  bool is_docker = false;           ///< containers have that behaviour
+  bool surveys = false;             ///< one run shows the start, the answers and the talk, and the round follows
+  bool stores_only_labels = false;  ///< of packets
 };
 
 Defaults defaults_of(const cli::TestOptions& options);

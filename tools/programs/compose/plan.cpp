@@ -95,7 +95,8 @@ class Planner {
     find_images(finder);
     if (!errors().empty()) return {.errors = errors()};
     tree::put(out_.scenario, "name", name);
-    tree::put(out_.scenario, "stored_packets", options_->store_packets ? "bytes" : "labels");
+    if (defaults_.stores_only_labels) tree::put(out_.scenario, "stored_packets", "labels");
+    if (options_->store_packets) tree::put(out_.scenario, "stored_packets", "bytes");
     read_services();
     fit_start_period();
     for (const Draft& draft : project_->services) {
