@@ -43,6 +43,12 @@ class Weigher {
       turning_points_.push_back(timeline.faults[suspect].end);
     }
     std::ranges::sort(turning_points_);
+    for (const Entry& entry : entries) {
+      const Timeline::Message* message = message_of(timeline, entry);
+      if (message == nullptr) continue;
+      std::uint32_t& last = last_on_link_[{message->from, message->to}];
+      last = std::max(last, entry.item);
+    }
   }
 
   std::vector<Passage> weigh(FieldWords& words) {
@@ -221,13 +227,20 @@ class Weigher {
     return points + points_for_clues(i);
   }
 
+  /// A message without fields says nothing about a stall, unless it is lost and nothing follows it on its link.
+  bool is_heartbeat(std::size_t i) const {
+    if (!scene_.is_stall || !facts_[i].is_bare) return false;
+    if (entries_[i].kind != EntryKind::lost) return facts_[i].is_routine;
+    const Timeline::Message& message = timeline_.messages[entries_[i].item];
+    return last_on_link_.at({message.from, message.to}) != entries_[i].item;
+  }
+
   int points_of(std::size_t i) const {
     const Entry& entry = entries_[i];
     const bool is_event = entry.kind <= EntryKind::fault;
     if (entry.kind == EntryKind::message && is_answer_of_server(i)) return points_on_way(i);
     if (is_event && decisive_.contains(entry.event)) return Passage::kEssential + 20;
-    const bool is_heartbeat = scene_.is_stall && facts_[i].is_bare && (facts_[i].is_routine || entry.kind == EntryKind::lost);
-    if (is_heartbeat) return 0;
+    if (is_heartbeat(i)) return 0;
     switch (entry.kind) {
       case EntryKind::fault: return points_of_fault(entry);
       case EntryKind::disk_loss: return points_of_disk_loss(entry);
@@ -306,9 +319,10 @@ class Weigher {
   const Scene& scene_;
   std::vector<const Timeline::Operation*> conflicts_;
   std::set<std::uint32_t> decisive_;
-  std::vector<Facts> facts_;          // by entry
-  std::vector<int> log_points_;       // the same
-  std::vector<Time> turning_points_;  // ascending
+  std::vector<Facts> facts_;                                                       // by entry
+  std::vector<int> log_points_;                                                    // the same
+  std::vector<Time> turning_points_;                                               // ascending
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> last_on_link_;  // by sender and receiver: a message
 };
 
 }  // namespace

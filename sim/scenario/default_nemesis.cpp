@@ -136,6 +136,8 @@ std::optional<Value> nemesis_for_protocols(Scenario& scenario, Edition edition, 
   for (const FaultModel& model : models)
     append_lasting(untolerated.emplace_back(beyond(model.passing, scenario.faults_stop - Time{})), model.lasting, scenario);
   note_untolerated(scenario, untolerated);
+  if (edition == Edition::first && !tree::has(scenario.source, "core") && !states_tolerance(scenario.source))
+    note_left_out(scenario, "crashes and partitions that last for good: they need edition 2 of the nemesis");
   add_swarm_of_settings(scenario, models);
   add_core(scenario, nemesis);
   if (tree::text(scenario.source, "core") == "tolerated") spare_settings_of_core(scenario, models);

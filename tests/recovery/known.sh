@@ -37,6 +37,8 @@ exits 1 "$SIMULATE" run "$cases/busy-saga.json" --set clients.0.give_up_after=30
   --set systems.0.cost=1ms --set 'faults=[{"at": "200ms", "crash": "payment"}]'
 says out 'violation of saga.steps-end-in-time'
 
+exits 0 "$SIMULATE" run raft/partition --set nemesis=default
+says out 'partitions that last for good'
 # Edition 1 of the nemesis leaves any fault outside a majority, also one that the system does not tolerate.
 exits 1 "$SIMULATE" run isr/failover --seed 4 --set nemesis=default
 says out '"core": "majority"'
