@@ -80,8 +80,8 @@ void spare_settings_of_core(Scenario& scenario, const std::vector<FaultModel>& m
 void restrict_core(Scenario& scenario, Edition edition) {
   if (tree::text(scenario.source, "core") != "majority") return;
   if (edition == Edition::first) {
-    note_left_out(scenario, R"(whether the faults that "core": "majority" leaves for good are tolerated, so a correct system can )"
-                            R"(stay stuck; "core": "tolerated" leaves only those that are)");
+    note_left_out(scenario, R"(whether the system tolerates the faults that "core": "majority" leaves for good. They can keep a )"
+                            R"(correct system stuck; "core": "tolerated" leaves only tolerated ones)");
     return;
   }
   tree::put(scenario.source, "core", "tolerated");

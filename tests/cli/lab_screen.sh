@@ -24,6 +24,13 @@ says out 'A short run with this mistake:'
 says out 'its [a-z]* to [a-z]* is lost'
 says out 'links that lose [0-9]*% of the messages'
 says out 'story build/lab export failures/1.json --to story'
+# A receipt has no fields, and yet its loss is the cause.
+for seed in 1 2 3 4 5 6; do
+  exits 1 build/lab run 1-lost-messages.json --seed "$seed" --bundle lost.json
+  exits 1 build/lab replay lost.json
+  cat ../out
+done >../stories
+says stories 'its receipt to [a-z]* is lost'
 
 # Of a traceback, the error and the innermost line of the student stay.
 cp bank.py skeleton

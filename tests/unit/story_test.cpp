@@ -11,7 +11,9 @@ using Kind = Timeline::Story::Line::Kind;
 
 /// The first of these messages in so many bytes.
 std::string told(const std::vector<std::string>& messages, std::size_t max_bytes, const std::string& violation = {}) {
-  sim::story::Clues clues({"n1", "n2"});
+  Timeline timeline;
+  for (const char* name : {"n1", "n2"}) timeline.nodes.emplace_back().name = name;
+  sim::story::Clues clues(timeline);
   clues.add(violation);
   sim::story::FieldWords words(clues);
   for (const std::string& json : messages) words.see("Vote", *sim::parse_json(json));

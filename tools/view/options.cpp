@@ -75,9 +75,10 @@ void add_view(CLI::App& app, const Registry& registry, Action& chosen) {
           "--follow", options->follow,
           "Show one rumour, edit or order alone. n2.5: the fifth of n2. next: that\nof the selected event, or else the next")
       ->type_name("NAME");
-  command->add_flag("--why", options->why,
-                    "For a picture: wait for the risk of the failure even if the run has\nmore than 5,000 events. With --diagram: "
-                    "or real programs");
+  command->add_flag(
+      "--why", options->why,
+      "For a picture: wait for the risk of the failure even if the run has\nmore than 5,000 events, or a --diagram has "
+      "real programs");
   command
       ->add_option("--lanes", options->lanes,
                    "One lane for each of: workloads, machines, systems, hosts, or all\nprocesses; or the name of a replicated log, "
