@@ -240,7 +240,7 @@ foreach(bench IN LISTS benches)
   add_test(NAME bench.${stem} COMMAND bench_${stem} --smoke WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(bench.${stem} PROPERTIES TIMEOUT 60 LABELS bench)
 endforeach()
-add_test(NAME bench.growth COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/bench/growth_test.py $<TARGET_FILE:simulate>)
+faultline_script_test(bench.growth ${CMAKE_CURRENT_SOURCE_DIR}/bench/growth_test.sh)
 set_tests_properties(bench.growth PROPERTIES TIMEOUT 120 LABELS bench)
 
 # tests/fuzz/*.cpp: a fuzzer each, where libFuzzer is (the preset asan); CI lets each run for a while.

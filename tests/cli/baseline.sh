@@ -10,8 +10,6 @@ cd "$scratch"
 seeds=--seeds=1..40
 no_deep=--set=systems.0.config.deep=0
 no_shallow=--set=systems.0.config.shallow=0
-has() { grep -q -e "$2" "$1" || fail "\"$2\" is missing in: $(cat "$1")"; }
-lacks() { ! grep -q -e "$2" "$1" || fail "\"$2\" is in: $(cat "$1")"; }
 
 swept 1 $seeds --json
 is '.baseline == null and (.groups | length) == 2'
@@ -27,9 +25,9 @@ exits 1 "$SIMULATE" replay accepted/*.json --load ./buggy.so
 [ "$(jq -c '[.format, .scenario, .known[].claim]' known.json)" = '[1,"two","buggy.works"]' ] || fail "the file: $(cat known.json)"
 swept 0 $seeds $no_deep --baseline known.json --junit report.xml --out none --verbose
 says out "known buggy.works always: fails in $shallow seeds"
-lacks out 'VIOLATED\|^reproduce\|decisive'
-has report.xml "name=\"buggy.works\"><skipped message=\"a known failure, in $shallow of 40 seeds"
-lacks report.xml '<failure\|<error'
+file_lacks out 'VIOLATED\|^reproduce\|decisive'
+file_has report.xml "name=\"buggy.works\"><skipped message=\"a known failure, in $shallow of 40 seeds"
+file_lacks report.xml '<failure\|<error'
 [ -z "$(ls none)" ] || fail "a known cause has got a bundle"
 
 # The deep one fails the sweep, and all that is told is about it.
@@ -45,7 +43,7 @@ is ".seeds == $first_deep and .baseline.seeds > 0"
 # If the known causes use up all seeds, nothing else was tried. Nor can a required claim fail because of them.
 swept 3 $seeds --set systems.0.config.shallow=100 --baseline known.json --junit report.xml
 says out 'verdict undecided: no seed is left; known failures used up 40 seeds'
-has report.xml '<error message="each seed has ended at one"'
+file_has report.xml '<error message="each seed has ended at one"'
 swept 3 $seeds --set systems.0.config.shallow=100 --set 'requires=["buggy.served"]' --baseline known.json
 
 # A known failure is not the one that a scenario expects.
@@ -67,15 +65,15 @@ sed -i 's|starts"}|starts", "reason": "ticket <7>"}|; /empty/s|$| // since March
 cp known.json both.json
 swept 0 $seeds $no_shallow --baseline known.json --junit report.xml
 says out 'reason: ticket <7> unseen 1 known cause no longer occurs in these seeds buggy.works .*the id is empty'
-has report.xml 'name="unseen" value="buggy.works: .*the id is empty'
-has report.xml 'ticket &lt;7&gt;'
+file_has report.xml 'name="unseen" value="buggy.works: .*the id is empty'
+file_has report.xml 'ticket &lt;7&gt;'
 swept 0 $seeds --baseline known.json --write-baseline known.json
 cmp known.json both.json || fail "a renewal has changed the file"
 swept 0 $seeds $no_shallow --baseline known.json --write-baseline known.json --json
 is '.baseline | .complete and .written == "known.json" and (.unseen | length) == 1 and .known[0].reason == "ticket <7>"'
 says err 'dropped a cause of buggy.works, with its comment: // since March'
-has known.json '^# ours'
-lacks known.json empty
+file_has known.json '^# ours'
+file_lacks known.json empty
 swept 0 $seeds --write-baseline known.json
 says err 'reasons and comments are replaced too'
 
@@ -97,8 +95,8 @@ cmp known.json both.json || fail "an incomplete sweep has changed the file"
 # A known test case hides no other one that fails in the same seed.
 cases() { echo "--set=systems.0.config={\"shallow\":0,\"deep\":0,\"cases\":[$1]}"; }
 swept 3 --seeds 1..2 "$(cases '"a","b"')" --write-baseline cases.json --junit report.xml
-has cases.json '"also": \["case.b"\]'
-lacks report.xml '<failure'
+file_has cases.json '"also": \["case.b"\]'
+file_lacks report.xml '<failure'
 swept 3 --seeds 1..2 "$(cases '"a"')" --baseline cases.json
 swept 1 --seeds 1..2 "$(cases '"a","b","c"')" --baseline cases.json
 says out 'also violated: case.b, case.c'

@@ -7,8 +7,6 @@ needs jq
 cd "$scratch"
 
 is() { jq -e "$1" "${2:-out}" >/dev/null || fail "not $1 in: $(cat "${2:-out}")"; }
-has() { grep -q -e "$2" "$1" || fail "\"$2\" is missing in: $(cat "$1")"; }
-lacks() { ! grep -q -e "$2" "$1" || fail "\"$2\" is in: $(cat "$1")"; }
 # drill CODE ARGUMENT...
 drill() {
   code=$1
@@ -66,20 +64,20 @@ END
 slow='images=[{"image": "example.com/till", "start": "70s"}]'
 drill 1 shop.yaml --set "$slow" --set load=5 --patch fixes.yaml
 says out 'fixes.yaml: list it under .patches.'
-has fixes.yaml '^  namespace: shop$'
-has fixes.yaml '- name: logs$'
-has fixes.yaml '- name: "on"$'
-has fixes.yaml 'path: "/live?deep=no"$'
-has fixes.yaml 'value: "1"$'
-lacks fixes.yaml 'hunter2\|removed\|postStart\|successThreshold'
+file_has fixes.yaml '^  namespace: shop$'
+file_has fixes.yaml '- name: logs$'
+file_has fixes.yaml '- name: "on"$'
+file_has fixes.yaml 'path: "/live?deep=no"$'
+file_has fixes.yaml 'value: "1"$'
+file_lacks fixes.yaml 'hunter2\|removed\|postStart\|successThreshold'
 
 cp "$FAULTLINE_SOURCE_DIR/scenarios/manifests/web.yaml" .
 drill 1 web.yaml --patch web-fixes.yaml --sarif web.sarif --json
 cp out web.json
-has web-fixes.yaml 'maxUnavailable: 1$'
-has web-fixes.resources.yaml '^kind: PodDisruptionBudget$'
+file_has web-fixes.yaml 'maxUnavailable: 1$'
+file_has web-fixes.resources.yaml '^kind: PodDisruptionBudget$'
 # The Deployment goes to whichever namespace it is applied in.
-lacks web-fixes.resources.yaml 'namespace'
+file_lacks web-fixes.resources.yaml 'namespace'
 
 kustomized() { # FILE PATCH [RESOURCES]
   printf 'resources: [%s]\npatches: [{path: %s}]\n' "$1${3:+, $3}" "$2" >kustomization.yaml
@@ -90,7 +88,7 @@ if command -v kustomize >/dev/null || command -v kubectl >/dev/null; then
   drill 0 patched.yaml --strict
   kustomized shop.yaml fixes.yaml
   [ "$(grep -o 'example.com/[a-z]*' patched.yaml | tr '\n' ' ')" = 'example.com/logs example.com/till ' ] || fail "$(cat patched.yaml)"
-  has patched.yaml 'warm-up'
+  file_has patched.yaml 'warm-up'
   drill 0 patched.yaml --set "$slow" --trial start --strict
 else
   leave_out "no kustomize here"
@@ -100,7 +98,7 @@ fi
 exits 0 "$SIMULATE" import shop.yaml --set "$slow" --out stored.json
 drill 1 stored.json --trial start --patch stored.yaml
 says err 'left out liveness-kills-starting of Deployment shop/till'
-lacks stored.yaml 'startupProbe:'
+file_lacks stored.yaml 'startupProbe:'
 
 # For a compose file it is an override file.
 printf 'services:\n  web: {image: web, ports: ["80:80"]}\n' >compose.yaml
@@ -124,9 +122,9 @@ done
 { app one && app two; } >bare.yaml
 drill 0 bare.yaml --trial rollout --junit bare.xml
 says out '1\. warning no-pre-stop.* Deployment [a-z]* (bare.* Deployment [a-z]* (bare.*no errors and 1 warning in'
-lacks bare.xml '<failure'
+file_lacks bare.xml '<failure'
 drill 1 bare.yaml --trial rollout --strict --junit bare.xml
-has bare.xml '<failure message="warning no-pre-stop'
+file_has bare.xml '<failure message="warning no-pre-stop'
 
 # ---- Annotations
 accept=faultline.dev/accept
@@ -134,8 +132,8 @@ accept=faultline.dev/accept
 drill 1 'one {x}.yaml' --trial rollout --strict --json --patch one.yaml --sarif one.sarif
 is '(.findings | map(.object)) == ["Deployment two"] and (.accepted | map([.object, .by])) == [["Deployment one", "annotation"]]'
 is '.accepted_without_effect | map([.rule, .is_rule]) == [["no-prestop", false], ["single-replica", true]]'
-has one.yaml 'name: two'
-lacks one.yaml 'name: one'
+file_has one.yaml 'name: two'
+file_lacks one.yaml 'name: one'
 is '.runs[0].results | map(.suppressions | map(.kind)) == [[], ["inSource"]] and
     all(.locations[0].physicalLocation.artifactLocation.uri == "one%20%7Bx%7D.yaml")' one.sarif
 # On the pod template, and through a pipe.
@@ -175,8 +173,8 @@ drill 0 known.yaml --trial rollout --baseline commented.json --write-baseline co
 diff "$commented" commented.json || fail "a renewed baseline is another one"
 drill 0 mended.yaml --baseline commented.json --write-baseline commented.json
 says err 'dropped service-without-pods of Service lost, with its comment: // It moves to another cluster.*# until May'
-has commented.json '"no-pre-stop", .* // agreed$'
-lacks commented.json 'It moves'
+file_has commented.json '"no-pre-stop", .* // agreed$'
+file_lacks commented.json 'It moves'
 
 refused() { # TEXT PATTERN
   printf '%s\n' "$1" >bad.json
@@ -209,9 +207,9 @@ sed "s/name: web$/name: $long/; s/^metadata:/&\n  namespace: $long/" web.yaml >l
 COLUMNS=80 drill 1 long.yaml --set 'images=[{"start": "3s"}]'
 says out 'a change of endpoints reaches the nodes after up to 1s'
 [ "$(awk 'length > 80' out)" = '' ] || fail "too wide: $(awk 'length > 80' out)"
-lacks out 'roll-out\|cure\|machine'
+file_lacks out 'roll-out\|cure\|machine'
 awk '/^   see /{ sub(/^   see/, ""); on = 1 } on { print } on && !/\\$/ { exit }' out >see.sh
-has see.sh '\\$'
+file_has see.sh '\\$'
 exits 0 sh see.sh
 
 # Comments in a baseline that is replaced unread are not lost in silence.
@@ -221,5 +219,5 @@ says err 'its comments are replaced too'
 echo '{"format": 2, "accepted": []}' >newer.json
 exits 2 "$SIMULATE" drill web.yaml --trial start --write-baseline newer.json
 says err 'newer.json: not replaced: this baseline has format 2'
-has newer.json '"format": 2'
+file_has newer.json '"format": 2'
 finish

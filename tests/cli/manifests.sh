@@ -8,7 +8,6 @@ cd "$scratch"
 web=$FAULTLINE_SOURCE_DIR/scenarios/manifests/web.yaml
 made=$FAULTLINE_SOURCE_DIR/scenarios/manifests/well-made.yaml
 
-is() { jq -e "$1" out >/dev/null || fail "not $1 in: $(cut -c1-3000 out)"; }
 workload='.measures["kubernetes.workloads"]["deployment/web"]'
 control='.scenario.systems[0].config'
 

@@ -6,7 +6,6 @@ set -eu
 needs jq
 cd "$scratch"
 
-is() { jq -e "$1" out >/dev/null || fail "not $1 in: $(cut -c1-3000 out)"; }
 lacks() { ! grep -q -e "$1" out || fail "\"$1\" in: $(cat out)"; }
 rolling=services/rolling-restart
 # promised CODE SCENARIO PROMISE ARGUMENT...

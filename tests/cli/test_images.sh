@@ -10,15 +10,7 @@ pack() { # CONFIG [OPTION...]
   image "$scratch/i.tar" "$@" --busybox
 }
 
-# tested CODE [OPTION...]: in a fresh folder of results. Each service of compose.yaml gets the packed image.
-tested() {
-  code=$1
-  shift
-  rm -rf faultline-test
-  services=$(sed -n 's/^  \([a-z]*\):.*/\1/p' compose.yaml)
-  for service in $services; do set -- "$@" --image "$service=$scratch/i.tar"; done
-  exits "$code" "$SIMULATE" test --jobs 1 --no-traffic "$@"
-}
+tested() { tested_with_image "$@" --no-traffic; }
 calm() { tested "$@" --seeds 1 --set nemesis.until=0s; }
 
 setting() { # SERVICE NAME JSON

@@ -7,14 +7,6 @@ needs python3 busybox
 needs_namespaces
 image "$scratch/i.tar" '{"Cmd": ["httpd", "-f", "-p", "80", "-h", "/www"]}' --busybox --text /www/index.html=ok
 
-tested() { # CODE [OPTION...]
-  code=$1
-  shift
-  rm -rf faultline-test
-  services=$(sed -n 's/^  \([a-z]*\):.*/\1/p' compose.yaml)
-  for service in $services; do set -- "$@" --image "$service=$scratch/i.tar"; done
-  exits "$code" "$SIMULATE" test --jobs 1 "$@"
-}
 row() { grep -q -E "^$1" faultline-test/round.txt || fail "no row \"$1\" in: $(cat faultline-test/round.txt)"; }
 
 # with_worker SCRIPT: in it, `consume` reads from the broker until the connection ends.
@@ -31,7 +23,7 @@ END
 
 # ---- a worker that stays up, and never connects again
 with_worker 'consume; while :; do sleep 1000; done'
-tested 1 --junit junit.xml
+tested_with_image 1 --junit junit.xml
 row 'kill broker +VIOLATED +never back: worker-1 no longer talks'
 row 'pause broker +ok +worker: silent towards broker for 1[0-9]\.[0-9]s'
 row 'kill worker +ok +nobody'
@@ -45,21 +37,21 @@ python3 -c 'import json, sys
 [fault] = json.load(open(sys.argv[1]))["scenario"]["faults"]
 assert fault["stop"] == "broker" and fault["new_address"], fault' "$bundle"
 
-tested 1 --json --seeds 1
+tested_with_image 1 --json --seeds 1
 python3 -c 'import json
 report = json.load(open("out"))
 bad = [row["fault"] for row in report["round"] if row["result"] == "violated"]
 assert (report["verdict"], report["seeds"], bad) == ("violation", 1, ["kill", "stop", "move"]), report'
 
-tested 0 --no-nemesis --seeds 1
+tested_with_image 0 --no-nemesis --seeds 1
 [ ! -e faultline-test/round.txt ] || fail "--no-nemesis has a round"
 
 # ---- a back-off is slow, and only --patience makes it stuck
 with_worker 'while :; do consume; sleep 100; done'
-tested 0 --seeds 1
+tested_with_image 0 --seeds 1
 row 'kill broker +ok +worker: silent towards broker for 10[0-9]\.[0-9]s'
-tested 1 --patience 30s
-tested 2 --patience soon
+tested_with_image 1 --patience 30s
+tested_with_image 2 --patience soon
 says err 'expected a duration'
 
 # ---- a periodic job and a migration are right; an idle client is not judged
@@ -69,7 +61,7 @@ services:
   migrate: {image: x, command: [sh, -c, "sleep 20; wget -qO- db"]}
   report: {image: x, restart: always, command: [sh, -c, "sleep 1; wget -qO- db"]}
 END
-tested 0 --seeds 1
+tested_with_image 0 --seeds 1
 says out 'migrate is a job'
 row 'kill db +not judged +report'
 says out 'dependencies that no request has reached (--request): db'
@@ -89,7 +81,7 @@ services:
     volumes: [./www:/www]
     healthcheck: {test: "wget -qO- http://localhost/health", interval: 3s}
 END
-tested 1 --patience 20s
+tested_with_image 1 --patience 20s
 [ "$(sed -n 's/^request *web=GET :80\([^ ]*\).*/\1/p' out | sort | xargs)" = '/ /health /linked /listed' ] || fail "$(cat out)"
 says out 'fails GET :80/listed with status 404'
 row 'pause web +ok'
@@ -101,7 +93,7 @@ services:
   front: {image: x, init: true, network_mode: "service:app"}
   idle: {image: x, init: true, command: sleep 99999}
 END
-tested 1 --request app=/ --patience 20s
+tested_with_image 1 --request app=/ --patience 20s
 row 'kill app +VIOLATED' # as under Docker, a sidecar does not get the new network of a container that has started again
 row 'kill front +ok +app: a refused connection'
 row 'kill idle +not judged +idle runs'
@@ -109,8 +101,8 @@ row 'kill idle +not judged +idle runs'
 # ---- an outside name, and its mock
 echo 'services:
   web: {image: x, restart: "no", command: [sh, -c, "sleep 1; wget -qO- http://keys.example.test/ && exec httpd -f -p 80"]}' >compose.yaml
-tested 3 --no-nemesis --seeds 1
+tested_with_image 3 --no-nemesis --seeds 1
 [ "$(head -c 17 out)" = keys.example.test ] || fail "the report should begin with the name: $(cat out)"
 echo '  mock: {image: x, networks: {default: {aliases: [keys.example.test]}}}' >>compose.yaml
-tested 0 --no-nemesis --seeds 1
+tested_with_image 0 --no-nemesis --seeds 1
 finish

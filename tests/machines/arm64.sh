@@ -1,6 +1,7 @@
 #!/bin/sh
 # arm64.sh BUILD WORK: builds Faultline for arm64, and runs real programs with it under QEMU. on_arm64.sh has the tests.
 # It needs root. WORK keeps the packages and the build for the next time. BUILD, for this machine, is not used.
+# PARTS chooses among the tests, and then KERNEL names a package of Debian and CPU a model of QEMU.
 set -eu
 source=$(cd "$(dirname "$0")/../.." && pwd)
 mkdir -p "$2"
@@ -10,7 +11,7 @@ work=$(realpath "$2")
 
 make_root arm64 libfmt-dev libzstd-dev libyaml-dev libdw-dev libseccomp-dev zlib1g-dev libarchive-dev libssl-dev libexpat1-dev \
   nlohmann-json3-dev libcli11-dev libc-bin busybox perl-base procps python3 python3-redis redis-server etcd-server python3-etcd3
-build=${BUILD_FOR_ARM64:-$work/build-arm64}
+build=$work/build-arm64
 # Without optimisation: most of the emulation's time is the kernel's and the programs'.
 [ -f "$build/build.ninja" ] || cmake -S "$source" -B "$build" -G Ninja -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 \
   -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++ -DCMAKE_SYSROOT="$work/root-arm64" -DCMAKE_FIND_ROOT_PATH_MODE_PROGRAM=NEVER \

@@ -1,6 +1,7 @@
 #!/bin/sh
 # x86_64.sh BUILD WORK: bundles that this machine has made are confirmed on other kernels and processors, under QEMU.
 # Both sides have the same files, those of Debian's packages. It needs root. WORK keeps the packages for the next time.
+# KERNELS names other packages of Debian, and CPUS other models of QEMU.
 set -eu
 source=$(cd "$(dirname "$0")/../.." && pwd)
 mkdir -p "$2"

@@ -46,7 +46,8 @@ def options(simulate, command):
         # The description begins on the same line only if the usage ends before its column.
         left, right = usage[:DESCRIPTION_COLUMN - 2], usage[DESCRIPTION_COLUMN - 2:]
         is_in_parentheses = left.count("(") > left.count(")")
-        if left.endswith(" ") and not is_in_parentheses and not re.match(r"Excludes:|Needs:|REQUIRED|\.\.\.|in \[|-|\[|\d+\]|$", right):
+        goes_on = is_in_parentheses or re.match(r"Excludes:|Needs:|REQUIRED|\.\.\.|in \[|-|\[|\d+\]|$", right)
+        if left.endswith(" ") and not goes_on:
             usage, description = left, right + description
         usage = re.sub(r" (Excludes|Needs):.*| REQUIRED| \.\.\.|\{(true|false)\}", "", usage).strip()
         names, _, value = usage.partition(" ")

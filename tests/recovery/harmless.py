@@ -12,11 +12,12 @@ import copy
 import json
 import os
 import re
-import subprocess
 import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+
+from compare import run
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]
@@ -72,10 +73,6 @@ CHANGES = {
     "short-quiet": lambda scenario: set_quiet(scenario, 0.5),
     "long-quiet": lambda scenario: set_quiet(scenario, 90),
 }
-
-
-def run(*command):
-    return subprocess.run([str(word) for word in command], capture_output=True, text=True, check=False)
 
 
 def claims_about_time(simulate):

@@ -42,3 +42,13 @@ image() {
   shift 2
   python3 -B "$FAULTLINE_SOURCE_DIR/tests/images/pack.py" "$archive" --config "$configuration" "$@" >/dev/null
 }
+
+# tested_with_image CODE [OPTION...]: in a fresh folder of results. Each service of compose.yaml gets the image i.tar.
+tested_with_image() {
+  code=$1
+  shift
+  rm -rf faultline-test
+  services=$(sed -n 's/^  \([a-z]*\):.*/\1/p' compose.yaml)
+  for service in $services; do set -- "$@" --image "$service=$scratch/i.tar"; done
+  exits "$code" "$SIMULATE" test --jobs 1 "$@"
+}

@@ -12,4 +12,3 @@ swept() {
 }
 
 # is FILTER: holds for the JSON that the last command has printed.
-is() { jq -e "$1" "${scratch:?}/out" >/dev/null || fail "not $1 in: $(cat "$scratch/out")"; }

@@ -1,6 +1,5 @@
 # shellcheck shell=sh disable=SC2154 # the test sets $data
 # What the tests on real manifests share. They work in $scratch. Read this file with `.`, after script.sh.
-is() { jq -e "$1" out >/dev/null || fail "not $1 in: $(cut -c1-3000 out)"; }
 workloads='.measures["kubernetes.workloads"]'
 
 # runs FILE PODS CPU MEMORY READY CALLS WORDS...

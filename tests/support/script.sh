@@ -23,3 +23,10 @@ exits() {
 says() {
   tr -s ' \n' ' ' <"$scratch/$1" | grep -q -e "$2" || fail "\"$2\" is missing in: $(tail -n 20 "$scratch/$1")"
 }
+
+# is FILTER: jq finds that true of the last command's output.
+is() { jq -e "$1" "$scratch/out" >/dev/null || fail "not $1 in: $(cut -c1-3000 "$scratch/out")"; }
+
+# file_has FILE PATTERN, file_lacks FILE PATTERN
+file_has() { grep -q -e "$2" "$1" || fail "\"$2\" is missing in: $(cat "$1")"; }
+file_lacks() { ! grep -q -e "$2" "$1" || fail "\"$2\" is in: $(cat "$1")"; }

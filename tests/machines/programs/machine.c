@@ -46,7 +46,10 @@ int main(int argc, char** argv) {
   printf(", grown: %p\n", realloc(block, 16 * kMebibyte - 24));
   printf("large mappings: %p", mmap(NULL, 4 * kMebibyte, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
   printf(", %p\n", mmap(NULL, 3 * kMebibyte, PROT_READ, MAP_SHARED, open(argv[0], O_RDONLY), 0));
-  printf("features: %lx %lx, a stack for signals: %ld\n", getauxval(AT_HWCAP), getauxval(AT_HWCAP2), sysconf(_SC_SIGSTKSZ));
+  printf("features: %lx %lx\n", getauxval(AT_HWCAP), getauxval(AT_HWCAP2));
+#ifdef _SC_SIGSTKSZ  // since glibc 2.34
+  printf("a stack for signals: %ld\n", sysconf(_SC_SIGSTKSZ));
+#endif
 
   const int faults[] = {SIGILL, SIGTRAP, SIGSEGV};
   for (int i = 0; i < 3; ++i) signal(faults[i], handle);
