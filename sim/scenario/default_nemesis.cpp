@@ -4,6 +4,7 @@
 #include <cassert>
 #include <map>
 
+#include "sim/core/scan.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/scenario/fault_classes.hpp"
 #include "sim/scenario/final_reads.hpp"
@@ -16,7 +17,12 @@ namespace {
 
 using check::FaultClass;
 
+// The name of an edition stands for these lines of "not checked" too.
 constexpr std::string_view kNotTolerated = "faults not tolerated by ";
+constexpr std::string_view kNoFaultLasts = "crashes and partitions that last for good: they need edition 2 of the nemesis";
+constexpr std::string_view kAnyFaultLasts =
+    R"(whether the system tolerates the faults that "core": "majority" leaves for good. They can keep a correct system stuck; )"
+    R"("core": "tolerated" leaves only tolerated ones)";
 
 void append_listed(std::string& list, const std::string& item) { list.append(list.empty() ? "" : ", ").append(item); }
 
@@ -80,8 +86,7 @@ void spare_settings_of_core(Scenario& scenario, const std::vector<FaultModel>& m
 void restrict_core(Scenario& scenario, Edition edition) {
   if (tree::text(scenario.source, "core") != "majority") return;
   if (edition == Edition::first) {
-    note_left_out(scenario, R"(whether the system tolerates the faults that "core": "majority" leaves for good. They can keep a )"
-                            R"(correct system stuck; "core": "tolerated" leaves only tolerated ones)");
+    note_left_out(scenario, std::string(kAnyFaultLasts));
     return;
   }
   tree::put(scenario.source, "core", "tolerated");
@@ -137,7 +142,7 @@ std::optional<Value> nemesis_for_protocols(Scenario& scenario, Edition edition, 
     append_lasting(untolerated.emplace_back(beyond(model.passing, scenario.faults_stop - Time{})), model.lasting, scenario);
   note_untolerated(scenario, untolerated);
   if (edition == Edition::first && !tree::has(scenario.source, "core") && !states_tolerance(scenario.source))
-    note_left_out(scenario, "crashes and partitions that last for good: they need edition 2 of the nemesis");
+    note_left_out(scenario, std::string(kNoFaultLasts));
   add_swarm_of_settings(scenario, models);
   add_core(scenario, nemesis);
   if (tree::text(scenario.source, "core") == "tolerated") spare_settings_of_core(scenario, models);
@@ -210,7 +215,9 @@ Value with_nemesis_by_name(const Scenario& scenario) {
   Value named = scenario.source;
   tree::put(named, "nemesis", "default");
   Value::List& notes = tree::list_at(named, "not_simulated");
-  std::erase_if(notes, [](const Value& line) { return tree::text(line, "").starts_with(kNotTolerated); });
+  std::erase_if(notes, [](const Value& line) {
+    return scan::starts_with_any(tree::text(line, ""), {kNotTolerated, kNoFaultLasts, kAnyFaultLasts});
+  });
   if (notes.empty()) tree::erase(named, "not_simulated");
   Value without_swarm = named;
   tree::erase(without_swarm, "swarm");

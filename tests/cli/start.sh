@@ -16,5 +16,5 @@ headers=$(readelf -W -h -l -d "$SIMULATE")
 for wanted in 'Type: *DYN' GNU_RELRO BIND_NOW; do
   printf '%s\n' "$headers" | grep -q "$wanted" || { echo "start: readelf does not show $wanted"; exit 1; }
 done
-"$SIMULATE" --version | grep -qE '^simulate 0\.4\.0( \(commit [0-9a-f]+\))?$' || { "$SIMULATE" --version; exit 1; }
+"$SIMULATE" --version | grep -qE '^simulate 0\.5\.0( \(commit [0-9a-f]+\))?$' || { "$SIMULATE" --version; exit 1; }
 echo "start: $(printf '%s\n' "$libraries" | wc -l) libraries"
