@@ -175,6 +175,16 @@ Violation StepsEndInTime::operator()(const Cluster& cluster, sim::NodeId changed
   return {};
 }
 
+void StepsEndInTime::note_queueing(Seen& seen, Queueing now) {
+  while (!seen.peaks.empty() && seen.peaks.back().delay <= now.delay) seen.peaks.pop_back();
+  seen.peaks.push_back(now);
+}
+
+sim::Duration StepsEndInTime::longest_queueing(const Seen& seen, sim::Time since) {
+  const auto first = std::partition_point(seen.peaks.begin(), seen.peaks.end(), [&](const Queueing& it) { return it.at < since; });
+  return first == seen.peaks.end() ? sim::Duration{} : first->delay;
+}
+
 void StepsEndInTime::note_step(Seen& seen, const Node& node, OrderId order, sim::Time now) {
   const auto saga = node.sagas.running().find(order);
   if (saga == node.sagas.running().end() || saga->second.state().stage != Stage::holding) {
@@ -208,18 +218,19 @@ Violation StepsEndInTime::look_at(const Cluster& cluster, sim::NodeId id, bool h
   const sim::Time now = cluster.steady_clock(id);
   if (!cluster.in_touch(id, id)) seen.stood_still = now;
   if (!cluster.up(id)) return {};
-  if (cluster.view().connected(id, id)) seen.longest_queueing = std::max(seen.longest_queueing, cluster.view().queueing_delay(id));
+  if (cluster.view().connected(id, id)) note_queueing(seen, {now, cluster.view().queueing_delay(id)});
   if (has_changed || !seen.noted) note_steps(cluster, id, seen);
   if (now <= seen.due && !cluster.exhaustive()) return {};
   seen.due = sim::Time::max();
-  // The timer of each attempt waits behind the orchestrator's other events.
-  const sim::Duration most = time_allowed(node.config) + seen.longest_queueing * node.config.attempts;
   for (const auto& [order, begun] : seen.steps) {
-    const sim::Time due = std::max(begun.at, seen.stood_still) + most;
+    // The timer of each attempt waits behind the orchestrator's other events.
+    const sim::Duration queued = longest_queueing(seen, begun.at) * node.config.attempts;
+    const sim::Time due = std::max(begun.at, seen.stood_still) + time_allowed(node.config) + queued;
     seen.due = std::min(seen.due, due);
     if (now <= due) continue;
     return cluster.name(id) + " still waits for step " + std::to_string(begun.step) + " of " + order_text(cluster, order) +
-           " after " + to_text(now - begun.at) + ", but its attempts take " + to_text(most - kSoon);
+           " after " + to_text(now - begun.at) + ", but its attempts take " + to_text(time_allowed(node.config) - kSoon) +
+           (queued == sim::Duration{} ? "" : ", and its queue explains at most " + to_text(queued) + " more");
   }
   return {};
 }

@@ -79,14 +79,20 @@ class StepsEndInTime {
     std::uint32_t step = 0;
     sim::Time at{};  // by the orchestrator's clock
   };
+  struct Queueing {
+    sim::Time at{};
+    sim::Duration delay{};
+  };
   struct Seen {
     sim::Time stood_still{};
-    sim::Duration longest_queueing{};
+    std::vector<Queueing> peaks;     // the delays in the orchestrator's queue that no later one has reached
     std::map<OrderId, Begun> steps;  // of the sagas that wait for a Hold
     std::optional<sim::Time> noted;  // when `steps` was last brought up to date
     sim::Time due{};                 // no step can be late before this
   };
   static sim::Duration time_allowed(const Config& config) { return config.timeout * config.attempts + kSoon; }
+  static void note_queueing(Seen& seen, Queueing now);
+  static sim::Duration longest_queueing(const Seen& seen, sim::Time since);
   static void note_step(Seen& seen, const Node& node, OrderId order, sim::Time now);
   static void note_steps(const Cluster& cluster, sim::NodeId id, Seen& seen);
   Violation look_at(const Cluster& cluster, sim::NodeId id, bool has_changed);
