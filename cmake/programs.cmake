@@ -5,6 +5,8 @@ faultline_library(tools_programs_ptrace FOLDER tools/programs/ptrace EXCEPTIONS 
 target_include_directories(tools_programs_ptrace SYSTEM PRIVATE ${FAULTLINE_SECCOMP_HEADERS})
 faultline_library(tools_programs_linux FOLDER tools/programs/linux EXCEPTIONS LIBRARIES fmt::fmt ${libc_parts}
                   SEES sim/core tools/host/os tools/host/symbols tools/programs/ptrace)
+# With the headers of glibc 2.28, <sys/mount.h> cannot follow <linux/aio_abi.h>.
+set_source_files_properties(tools/programs/linux/pid_namespace.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 set(linux sim/core tools/host/os tools/programs/ptrace tools/programs/linux)
 faultline_library(tools_programs_rootfs FOLDER tools/programs/rootfs EXCEPTIONS SEES ${linux})
 set(not_built "")

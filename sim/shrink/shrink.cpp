@@ -417,7 +417,8 @@ Result<Shrunk> shrink(ShrinkCase failing, const Registry& registry, const Shrink
   out.smallest = search.current();
   out.after = search.size();
   out.runs = search.runs();
-  out.complete = !search.stopped();
+  // A stage that ends with the budget asks for no further run, and so is not stopped.
+  out.complete = !search.stopped() && search.runs() < options.runs;
   return out;
 }
 

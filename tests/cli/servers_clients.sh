@@ -39,6 +39,14 @@ ran 0 --set 'skip=["clients.progress"]'
 says out 'no put of the history succeeded'
 exits 3 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2 --set 'skip=["clients.progress"]'
 
+# A misspelt "value" looks like a lost write, so the report names it. A repeated request is no such member.
+sed -i 's/"value": null/"key": "0", "val": "v1"/' reader.sh
+ran 1
+says out 'answered a get with "val" and no "value"'
+sed -i 's/, "val": "v1"//' reader.sh
+ran 1
+file_lacks "$scratch/out" 'answered a get'
+
 # With shared keys, a slow client follows a fast one to its fresh keys.
 scenario 1 '"command": "sleep 99", "client": "if [ $NODE = c1 ]; then sh probe.py 0 0.1; else sh probe.py 0 1.5; fi"' \
   "\"clients\": [{$puts, \"count\": 2, \"writes_per_key\": 4}], \"duration\": \"3s\", \"quiet\": \"0s\""

@@ -29,6 +29,19 @@ logged 'reuses the disk'
 serves 1 'python3 -S listeners.py close' '"port": 7000, "reuse": "first-start"'
 says err 'repeats its first start in each run'
 
+# A listener on loopback makes a server ready, and serves no client. Python also tries an option of IPv6, which Linux refuses too.
+echo 'while read -r line; do echo "{\"type\": \"info\"}"; done' >probe.py
+unserved() { # ADDRESS
+  scenario 1 "\"command\": \"python3 -m http.server 7000 --bind $1\", \"port\": 7000, \"client\": \"sh probe.py\"" \
+    '"clients": [{"workload": "register", "think": "1s"}], "duration": "25s", "quiet": "24s"'
+  ran 1
+  says out 'its server is n1'
+}
+unserved 127.0.0.1
+says out 'which listens only on loopback'
+unserved 0.0.0.0
+file_lacks "$scratch/out" 'loopback\|refused or hidden'
+
 exits 1 "$SIMULATE" test --seeds 1..6
 says out 'does not listen on port 7000'
 finish

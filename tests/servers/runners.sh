@@ -37,6 +37,8 @@ case $1 in
     needs_modules pytest
     lists 'python3 -m pytest' test_cart.TestCart::test_fails
     lists 'PYTHONPATH=. python3 -m pytest -qs --junitxml=own.xml' test_cart.TestCart::test_fails
+    exits 0 "$SIMULATE" test --run 'tests=python3 -m pytest -k skipped' --exit-code-from tests --no-nemesis --seeds 1 --jobs 1
+    says out 'tests-1 skipped each of its test cases'
     ;;
   node)
     needs node

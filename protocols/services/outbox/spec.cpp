@@ -84,8 +84,8 @@ class CommittedIsPublished {
       if (!cluster.up(member) || next > rows.last() || cluster.steady_clock(member) - rows.at(next).at < 1_s) continue;
       if (!seen.owed) seen.owed = rows.last();
       if (next > *seen.owed) continue;
-      return cluster.name(member) + " committed row " + std::to_string(next) + " at " + to_text(rows.at(next).at) +
-             ", and its event is not in the queue";
+      return "the queue lacks the event of row " + std::to_string(next) + ", which " + cluster.name(member) + " committed at " +
+             to_text(rows.at(next).at);
     }
     for (auto& [member, seen] : seen_) seen.owed.reset();
     return {};

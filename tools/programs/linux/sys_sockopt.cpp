@@ -67,7 +67,8 @@ bool is_about_groups(int level, int name) {
          (level == IPPROTO_IPV6 && std::ranges::count(kOfV6, name) > 0);
 }
 
-Outcome unknown_option(Call& call, int level, int name, int error) {
+Outcome unknown_option(Call& call, const Socket& socket, int level, int name, int error) {
+  if (level == IPPROTO_IPV6 && !socket.options.has_level(level)) return fails(error);  // so does Linux, for a socket of IPv4
   call.kernel.findings.note_missing("the socket option " + std::to_string(name) + " of the level " + std::to_string(level));
   return fails(error);
 }
@@ -83,7 +84,7 @@ Outcome sys_getsockopt(Call& call, int fd, int level, int name, Ptr<char> value,
   if (room < 0) return fails(EINVAL);
   std::optional<std::string> bytes = state_option(socket, file, level, name);
   if (!bytes && socket.options.knows(level, name)) bytes = socket.options.get(level, name);
-  if (!bytes) return unknown_option(call, level, name, socket.options.has_level(level) ? ENOPROTOOPT : EOPNOTSUPP);
+  if (!bytes) return unknown_option(call, socket, level, name, socket.options.has_level(level) ? ENOPROTOOPT : EOPNOTSUPP);
   bytes->resize(std::min(bytes->size(), static_cast<size_t>(room)));
   call.memory.write_bytes(value, *bytes);
   call.memory.write(size, static_cast<socklen_t>(bytes->size()));
@@ -100,7 +101,7 @@ Outcome sys_setsockopt(Call& call, int fd, int level, int name, Ptr<char> value,
     call.kernel.findings.remark("joins a multicast group, which is not simulated");
     return returns(0);
   }
-  if (!socket.options.knows(level, name)) return unknown_option(call, level, name, ENOPROTOOPT);
+  if (!socket.options.knows(level, name)) return unknown_option(call, socket, level, name, ENOPROTOOPT);
   if (level == IPPROTO_IPV6 && name == IPV6_V6ONLY && socket.own.port != 0) return fails(EINVAL);
   // The resolver of glibc sets it at each lookup, and a container never gets an error for it to show.
   const bool is_of_resolver = call.kernel.settings.docker && level == IPPROTO_IP && name == IP_RECVERR;

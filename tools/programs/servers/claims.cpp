@@ -32,6 +32,13 @@ verdicts::Finding http_returns(const Servers& servers, const std::vector<NodeId>
                              " of the quiet time, and they ended sooner"};
 }
 
+/// Such a server is ready, and no client can reach it.
+bool listens_only_on_loopback(const Server& server) {
+  const auto is_of_port = [&](kernel::Endpoint at) { return at.port == server.config().port; };
+  const auto is_for_others = [&](kernel::Endpoint at) { return is_of_port(at) && !at.address.is_loopback(); };
+  return std::ranges::any_of(server.listeners(), is_of_port) && std::ranges::none_of(server.listeners(), is_for_others);
+}
+
 verdicts::Finding service_returns(const Servers& servers, NodeId) {
   const std::vector<NodeId> clients = clients_of(servers);
   bool evidence = std::ranges::any_of(clients, [&](NodeId id) { return !servers.other<Client>(id)->has_steps(); });
@@ -63,8 +70,9 @@ verdicts::Finding service_returns(const Servers& servers, NodeId) {
     const std::span<const NodeId> all = servers.members("clients");
     const NodeId server =
         servers.members()[static_cast<std::size_t>(std::ranges::find(all, id) - all.begin()) % servers.members().size()];
-    return with_first_clause(servers.node(server).failure(FailureKind::not_served, servers.name(id) + " " + lacks),
-                             "its server is " + servers.name(server));
+    std::string clause = "its server is " + servers.name(server);
+    if (listens_only_on_loopback(servers.node(server))) clause += ", which listens only on loopback";
+    return with_first_clause(servers.node(server).failure(FailureKind::not_served, servers.name(id) + " " + lacks), clause);
   }
   if (const auto senders = clients_of<HttpClient>(servers); !senders.empty()) return http_returns(servers, senders);
   if (evidence) return verdicts::Holds{};

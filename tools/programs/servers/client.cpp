@@ -17,6 +17,15 @@ using check::Outcome;
 /// A driver may fail at once, without any message.
 constexpr Duration kPauseAfterFailure = 50_ms;
 
+/// A member that may have been meant as the value of an answer without one. Some clients repeat their request in the answer.
+std::optional<std::string> stand_in_for_value(const Value& answer, const Value& request) {
+  if (answer.find("value") != nullptr) return std::nullopt;
+  for (const auto& [name, member] : *answer.map()) {
+    if (name != "type" && request.find(name) == nullptr) return name;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 void Client::on(Ctx& ctx, const check::Roster& roster) {
@@ -146,6 +155,9 @@ void Client::take_answer(Ctx& ctx, const std::string& line) {
   if (const std::string wrong = type == "ok" ? operations_.wrong(value) : ""; !wrong.empty())
     return fail(ctx, kSpeaksTheProtocol, answered + "a \"value\" that is " + wrong);
   if (type != "ok") ctx.note(last_answer_);
+  const bool has_read = type == "ok" && tree::text(operations_.request(), "f") == "get";
+  if (const auto other = has_read ? stand_in_for_value(*answer, operations_.request()) : std::nullopt)
+    remark(ctx, fmt::format(R"(answered a get with "{}" and no "value", which counts as null)", guest::clipped(masked(*other))));
   complete(ctx, type == "ok" ? Outcome::ok : type == "fail" ? Outcome::fail : Outcome::info, value);
 }
 

@@ -43,6 +43,8 @@ Duration longest_grace(const Ctx& ctx, const check::Roster& roster, const std::v
   return longest;
 }
 
+bool is_skipped(const guest::TestCase& test) { return test.result == guest::TestResult::skipped; }
+
 /// A parent fails with its subtest, which has the message, and so comes first.
 std::vector<guest::TestCase> failures_among(std::vector<guest::TestCase> cases) {
   std::erase_if(cases, [](const guest::TestCase& test) { return test.result != guest::TestResult::failed; });
@@ -94,8 +96,8 @@ void Host::end_faults_of(Ctx& ctx, Task task) {
 // The exit code is the verdict, since a script may have run a failed case again.
 void Host::take(Ctx& ctx, const guest::event::TestCases& ended) {
   failed_cases_ = failures_among(ended.cases);
+  if (!ended.cases.empty() && std::ranges::all_of(ended.cases, is_skipped)) remark(ctx, "skipped each of its test cases");
   for (const guest::TestCase& test : ended.cases) {
-    const bool is_skipped = test.result == guest::TestResult::skipped;
     const bool is_excused = test.result == guest::TestResult::failed && ended.wait_status == 0;
     std::string message = test.message.empty() ? enum_name(test.result) : guest::clipped(masked(test.message), kMaxCaseMessage);
     if (is_excused) {
@@ -103,7 +105,7 @@ void Host::take(Ctx& ctx, const guest::event::TestCases& ended) {
       remark(ctx, "exited with 0, though " + masked(test.name) + " failed");
     }
     check::programs::Assertion assertion{.name = masked(test.name),
-                                         .is_evaluated = !is_skipped && !is_excused,
+                                         .is_evaluated = !is_skipped(test) && !is_excused,
                                          .condition = test.result == guest::TestResult::passed,
                                          .message = std::move(message),
                                          .is_test_case = true};
