@@ -36,6 +36,7 @@ exits 0 "$SIMULATE" run "$cases/busy-saga.json" --set clients.0.give_up_after=30
 exits 1 "$SIMULATE" run "$cases/busy-saga.json" --set clients.0.give_up_after=30s --set systems.0.mutant=waits-too-long \
   --set systems.0.cost=1ms --set 'faults=[{"at": "200ms", "crash": "payment"}]'
 says out 'violation of saga.steps-end-in-time'
+says out 'its attempts take 300ms, and its queue explains at most'
 
 exits 0 "$SIMULATE" run raft/partition --set nemesis=default
 says out 'partitions that last for good'
