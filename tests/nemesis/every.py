@@ -42,7 +42,7 @@ def result(simulate, name, seed, nemesis, given_up):
     if code == 0:
         return "holds"
     if code in (1, 3) and "run.ends" not in claim:
-        if scenario.get("expect", "").startswith("violation") or claim == "clients.steps" or (name, claim) in given_up:
+        if scenario.get("expect", "").startswith("violation") or claim == "clients.steps" or (name, claim, code) in given_up:
             return "explained"
         if code == 3 and all(group.get("operations") == 1 for group in scenario.get("clients", [{}])):
             return "explained"  # a fault has hit the only operation
@@ -61,7 +61,7 @@ def main():
     parser.add_argument("--edition", type=int, choices=(1, 2), default=1)
     options = parser.parse_args()
     rows = [line.split("\t") for line in (HERE / "given-up.tsv").read_text().splitlines() if not line.startswith("#")]
-    given_up = {(name, claim) for name, claims, _ in rows for claim in claims.split()}
+    given_up = {(name, claim, int(code)) for name, claims, codes, _ in rows for claim in claims.split() for code in codes.split()}
     names = [f"{path.parent.name}/{path.stem}" for path in sorted(SCENARIOS.glob("*/*.json")) if path.parent.name != "mutants"]
     cases = [(name, seed) for seed in range(options.first_seed, options.last_seed + 1) for name in names]
     with ThreadPoolExecutor(os.cpu_count()) as pool:
