@@ -181,8 +181,8 @@ void StepsEndInTime::note_queueing(Seen& seen, Queueing now) {
 }
 
 sim::Duration StepsEndInTime::longest_queueing(const Seen& seen, sim::Time since) {
-  const auto first = std::partition_point(seen.peaks.begin(), seen.peaks.end(), [&](const Queueing& it) { return it.at < since; });
-  return first == seen.peaks.end() ? sim::Duration{} : first->delay;
+  const auto highest_peak = std::ranges::lower_bound(seen.peaks, since, {}, &Queueing::at);
+  return highest_peak == seen.peaks.end() ? sim::Duration{} : highest_peak->delay;
 }
 
 void StepsEndInTime::note_step(Seen& seen, const Node& node, OrderId order, sim::Time now) {
