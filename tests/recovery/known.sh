@@ -38,6 +38,13 @@ exits 1 "$SIMULATE" run "$cases/busy-saga.json" --set clients.0.give_up_after=30
 says out 'violation of saga.steps-end-in-time'
 says out 'its attempts take 300ms, and its queue explains at most'
 
+# A burst sets off a storm of retries, in which no order ends. The services do answer them, seconds later.
+burst='clients=[{"count": 100, "operations": 1, "give_up_after": "30s"}, {"count": 2, "from": "8s", "give_up_after": "30s"}]'
+exits 1 "$SIMULATE" run "$cases/busy-saga.json" --set systems.0.cost=1ms --set "$burst"
+says out 'violation of clients.progress'
+exits 1 "$SIMULATE" run mutants/saga-service-repeated-unanswered --set systems.1.cost=20ms --set systems.2.cost=20ms
+says out 'violation of saga.repeated-is-answered'
+
 exits 0 "$SIMULATE" run raft/partition --set nemesis=default
 says out 'partitions that last for good'
 # Edition 1 of the nemesis leaves any fault outside a majority, also one that the system does not tolerate.

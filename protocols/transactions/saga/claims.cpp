@@ -235,8 +235,17 @@ Violation StepsEndInTime::look_at(const Cluster& cluster, sim::NodeId id, bool h
   return {};
 }
 
+void RepeatedIsAnswered::note_queueing(const Cluster& cluster, sim::NodeId id) {
+  if (waits_.empty()) return;
+  const sim::Duration delay = cluster.view().queueing_delay(id);
+  if (delay == sim::Duration{}) return;
+  for (auto& [event, waits] : waits_) {
+    if (waits.orchestrator == id) waits.at_orchestrator = std::max(waits.at_orchestrator, delay);
+    if (waits.service == id) waits.at_service = std::max(waits.at_service, delay);
+  }
+}
+
 Violation RepeatedIsAnswered::operator()(const Cluster& cluster, sim::NodeId changed) {
-  constexpr sim::Duration kLate{1'000'000'000};
   const sim::Happening now = cluster.happening();
   if (restarts_.noticed(cluster, changed)) {
     for (auto& [event, waits] : waits_) waits.restarted = waits.restarted || waits.orchestrator == changed;
@@ -247,9 +256,10 @@ Violation RepeatedIsAnswered::operator()(const Cluster& cluster, sim::NodeId cha
   }
   for (const Repeated& told : cluster.told<Repeated>()) {
     if (!told.must_succeed && cluster.other<Node>(now.from) != nullptr && cluster.in_touch(changed, now.from))
-      waits_.emplace(now.event, Waits{cluster.now(), now.from});
+      waits_.emplace(now.event, Waits{.since = cluster.now(), .orchestrator = now.from, .service = changed});
   }
-  for (; !waits_.empty() && cluster.now() - waits_.begin()->second.since > kLate; waits_.erase(waits_.begin())) {
+  note_queueing(cluster, changed);
+  for (; !waits_.empty() && cluster.now() > waits_.begin()->second.due(); waits_.erase(waits_.begin())) {
     const Waits& old = waits_.begin()->second;
     if (old.restarted || old.since - last_missed_ < kLate / 10) continue;
     last_missed_ = old.since;

@@ -107,11 +107,19 @@ class RepeatedIsAnswered {
 
  private:
   static constexpr std::size_t kMany = 10;
+  static constexpr sim::Duration kLate{1'000'000'000};
   struct Waits {
     sim::Time since{};
     sim::NodeId orchestrator{};
-    bool restarted = false;  // the orchestrator, since then
+    sim::NodeId service{};
+    bool restarted = false;           // the orchestrator, since then
+    sim::Duration at_orchestrator{};  // the longest delays in their queues, since then
+    sim::Duration at_service{};
+
+    // An answer waits for the sync that is under way and for the next one, and the end of each waits in the service's queue.
+    sim::Time due() const { return since + kLate + at_service * 2 + at_orchestrator; }
   };
+  void note_queueing(const Cluster& cluster, sim::NodeId id);
   std::map<sim::EventId, Waits> waits_;  // by the event at which a command came again: those without an answer yet
   std::size_t missed_ = 0;               // in a row
   sim::Time last_missed_{};
