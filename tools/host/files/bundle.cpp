@@ -56,7 +56,14 @@ bool runs_programs(const Scenario& scenario) {
 /// The protocol of a lab starts a program that no scenario names.
 bool may_start_programs(const Scenario& scenario) { return runs_programs(scenario) || !all_allowed_programs().empty(); }
 
-Value host_of(const Scenario& scenario) { return this_host(context_or_default(scenario.program_context)->former_machine); }
+/// Real servers have an environment of their own, and an `admit` that checks it.
+bool inherits_variables(const SystemPlan& system) { return system.protocol->admit == admit_programs; }
+
+Value host_of(const Scenario& scenario) {
+  Value host = this_host(context_or_default(scenario.program_context)->former_machine);
+  if (std::ranges::any_of(scenario.systems, inherits_variables)) tree::put(host, "variables", digests_of_inherited_variables());
+  return host;
+}
 
 /// Programs under the tracer make other system calls on another processor. Those of MPI and OpenMP are not traced.
 std::optional<Error> other_processor(const Bundle& bundle, const Registry& registry) {

@@ -7,9 +7,12 @@
 #include <algorithm>
 #include <array>
 #include <fstream>
+#include <set>
 
+#include "sim/core/digest.hpp"
 #include "sim/core/tree.hpp"
 #include "tools/host/os/cpu_traps.hpp"
+#include "tools/host/os/inherited.hpp"
 #include "tools/host/os/processor/processor.hpp"
 
 namespace sim::cli {
@@ -48,7 +51,26 @@ std::string cpu_info(std::string_view key) {
   return {};
 }
 
+/// The names that only one of the two has, or for which they have different digests.
+std::set<std::string> changed_variables(const Value& stored, const Value& current) {
+  std::set<std::string> out;
+  for (const Value* const variables : {&stored, &current}) {
+    for (const auto& [name, digest] : tree::members(*variables)) {
+      if (tree::at(stored, name) != tree::at(current, name)) out.insert(name);
+    }
+  }
+  return out;
+}
+
 }  // namespace
+
+// A value can be a token, such as NODE_AUTH_TOKEN. 16 bits tell that it has changed, and too little to find it.
+Value digests_of_inherited_variables() {
+  Value::Map out;
+  for (const auto& [name, value] : inherited_variables())
+    out.emplace_back(name, fmt::format("{:04x}", digest_of_text(value) & 0xFFFFU));
+  return out;
+}
 
 Value this_host(const std::optional<FormerMachine>& former) {
   utsname system{};
@@ -92,6 +114,10 @@ std::vector<std::string> changes_of_host(const Value& stored, const Value& curre
     const Value& now = tree::at(current, fact.member);
     if (!then.is_nil() && then != now)
       out.push_back(fmt::format("{} differs: {} then, {} now; {}", fact.name, then.to_json(), now.to_json(), fact.effect));
+  }
+  if (tree::has(stored, "variables")) {
+    for (const std::string& name : changed_variables(tree::at(stored, "variables"), tree::at(current, "variables")))
+      out.push_back(fmt::format("the environment variable {} is not as it was then; the nodes inherit it", name));
   }
   for (const std::string& assumption : missing_cpu_traps()) out.push_back("this run has assumed that " + assumption);
   return out;

@@ -12,6 +12,8 @@ namespace sim::cli {
 
 /// The revision of the simulated system calls, and what the tracer cannot hide of this machine.
 Value this_host(const std::optional<FormerMachine>& former);
+/// The member `variables` of a host, for programs that inherit some.
+Value digests_of_inherited_variables();
 
 /// Of a stored run. `is_released`: a release up to 0.4 has stored it, perhaps without a host.
 std::optional<FormerMachine> former_machine_of(const Value& stored, bool is_released);

@@ -4,29 +4,18 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include <algorithm>
-#include <array>
 #include <cerrno>
 #include <filesystem>
 #include <map>
 #include <mutex>
 #include <system_error>
 
+#include "tools/host/os/inherited.hpp"
 #include "tools/host/os/spawn.hpp"
 
 namespace sim::guest {
 
 namespace {
-
-bool is_for_runtimes(std::string_view name) {
-  constexpr std::array<std::string_view, 10> names{"PATH",   "HOME",   "USER",    "TMPDIR",  "LD_LIBRARY_PATH",
-                                                   "GOPATH", "GOROOT", "GOCACHE", "GODEBUG", "CLASSPATH"};
-  constexpr std::array<std::string_view, 15> prefixes{"PYTHON", "PYENV_", "VIRTUAL_ENV", "CONDA_PREFIX", "NODE_",
-                                                      "NVM_",   "JAVA_",  "RUBY",        "RBENV_",       "GEM_",
-                                                      "RUST",   "CARGO_", "DOTNET_",     "ASDF_",        "ERL_"};
-  return std::find(names.begin(), names.end(), name) != names.end() ||
-         std::any_of(prefixes.begin(), prefixes.end(), [&](std::string_view prefix) { return name.starts_with(prefix); });
-}
 
 void prepare_this_process() {
   // Each guest needs several descriptors, and a sweep has a cluster in each thread.
@@ -49,12 +38,7 @@ cli::Spawn plan_of(const Command& command) {
   std::map<std::string, std::string> variables{
       {"LANG", "C.UTF-8"}, {"TZ", "UTC"}, {"PYTHONDONTWRITEBYTECODE", "1"}, {"TOKIO_WORKER_THREADS", "4"}};
   if (!command.diagnostics) variables["DOTNET_EnableDiagnostics"] = "0";
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string_view text = *entry;
-    const std::string name(text.substr(0, text.find('=')));
-    const bool asked = std::find(command.variables.begin(), command.variables.end(), name) != command.variables.end();
-    if (name.size() < text.size() && (asked || is_for_runtimes(name))) variables[name] = text.substr(name.size() + 1);
-  }
+  for (const auto& [name, value] : cli::inherited_variables(command.variables)) variables[name] = value;
   out.environment.emplace();
   for (const auto& [name, value] : variables) out.environment->push_back(std::string(name).append("=").append(value));
   return out;
