@@ -18,33 +18,34 @@ GO = "os os/exec os/signal net syscall time sync".split()
 
 
 def prepare(suite, folder):
-    """Returns the variables that run_tests.py needs."""
+    """Fills the folder with what run_tests.py needs."""
     os.makedirs(folder)
     shutil.copy(f"{HERE}/run_tests.py", folder)
     if suite not in GO:
-        return []
+        return
     source = subprocess.check_output(["go", "env", "GOROOT"], text=True).strip() + f"/src/{suite}"
     shutil.copytree(source, folder, dirs_exist_ok=True)
     subprocess.run(["go", "test", "-c", "-vet=off", "-tags=timetzdata", "-o", f"{folder}/tests", suite], check=True)
-    listed = subprocess.check_output([sys.executable, f"{HERE}/../natively.py", "./tests", "-test.list=^Test"], cwd=folder,
-                                     text=True)
-    return ["TESTS=" + " ".join(listed.split())]
+    # Not in a variable: there a name such as TestStd0xParseError looks like a generated key, which a log masks.
+    with open(f"{folder}/tests.txt", "w") as listed:
+        subprocess.run([sys.executable, f"{HERE}/../natively.py", "./tests", "-test.list=^Test"], cwd=folder, stdout=listed,
+                       check=True)
 
 
 def results_in(path):
     return {name: result for result, name in re.findall(r"^RESULT (\w+) (\S+)$", open(path, errors="replace").read(), re.M)}
 
 
-def on_linux(folder, variables, line):
+def on_linux(folder, line):
     shutil.copytree(f"{folder}/files", f"{folder}/native", symlinks=True)
     with open(f"{folder}/on-linux", "w") as out:
-        subprocess.run([sys.executable, f"{HERE}/../natively.py", "env", *variables, "sh", "-c", line], cwd=f"{folder}/native",
+        subprocess.run([sys.executable, f"{HERE}/../natively.py", "sh", "-c", line], cwd=f"{folder}/native",
                        stdin=subprocess.DEVNULL, stdout=out, stderr=out)
     return results_in(f"{folder}/on-linux")
 
 
-def in_node(simulate, folder, variables, line):
-    config = {"files": ["files"], "env": variables, "command": f"cd files && {line}", "on_exit": "done", "cpu_seconds": 30}
+def in_node(simulate, folder, line):
+    config = {"files": ["files"], "command": f"cd files && {line}", "on_exit": "done", "cpu_seconds": 30}
     with open(f"{folder}/scenario.json", "w") as file:
         json.dump({"name": "suite", "duration": "9h", "quiet": "9h", "within": {"servers.service-returns": "9h"},
                    "systems": [{"protocol": "servers", "nodes": 1, "config": config}]}, file)
@@ -66,10 +67,9 @@ def main():
         for entry in asked:
             suite, _, pattern = entry.partition(":")
             folder = os.path.abspath(suite.replace("/", "-"))
-            variables = prepare(suite, f"{folder}/files")
+            prepare(suite, f"{folder}/files")
             line = f"python3 run_tests.py {suite} '{pattern}'"
-            runs.append((suite, native.submit(on_linux, folder, variables, line),
-                         nodes.submit(in_node, simulate, folder, variables, line)))
+            runs.append((suite, native.submit(on_linux, folder, line), nodes.submit(in_node, simulate, folder, line)))
     unexplained = 0
     totals = {"CPython": [0, 0], "Go": [0, 0]}
     for suite, linux, node in runs:

@@ -64,7 +64,7 @@ def cpython(module, pattern):
 
 
 def go(package, pattern):
-    """The folder has the package's sources, and its tests as the program `tests`."""
+    """The folder has the package's sources, its tests as the program `tests`, and their names in tests.txt."""
     def run(name):
         reader, writer = os.pipe()
         if os.fork() == 0:
@@ -77,9 +77,10 @@ def go(package, pattern):
         print(said if code else "", flush=True)
         return FAILED if code else PASSED if f"--- PASS: {name} " in said else SKIPPED
 
+    built = open("tests.txt").read().split()
     for path in sorted(glob.glob("*_test.go")):
         for name, body in re.findall(r"^func (Test\w+)\(t \*testing\.T\)(.*?)^}", open(path).read(), re.M | re.S):
-            if re.search(pattern, name) and name in os.environ["TESTS"].split() and not OUTSIDE.search(body):
+            if re.search(pattern, name) and name in built and not OUTSIDE.search(body):
                 in_process(f"{package}.{name}", lambda: run(name))
 
 
