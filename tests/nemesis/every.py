@@ -2,12 +2,14 @@
 """Sweeps every stock scenario under an edition of the nemesis. Each must end, and hold unless the scenario itself explains why not.
 
 A failure is explained if the scenario is meant to fail or expects certain results of its steps, if the seed holds without the
-scenario's own faults and bounds, or if given-up.tsv says why it does not promise the claim.
+scenario's own faults and bounds, or if given-up.tsv says why it does not promise the claim. An undecided seed is also explained if
+it holds with one open request for each client, and a quiet time.
 """
 
 import argparse
 import json
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -18,6 +20,7 @@ HERE = Path(__file__).parent
 SCENARIOS = HERE.parents[1] / "scenarios"
 OWN_FAULTS_AND_BOUNDS = ("faults", "core", "within", "promises", "requires")
 MAX_SECONDS = 600
+QUIET_SECONDS = 10
 
 
 def run(simulate, scenario, seed):
@@ -36,6 +39,16 @@ def run(simulate, scenario, seed):
     return done.returncode, report.get("violation") or " ".join(report.get("undecided_by") or [])
 
 
+def decidable(scenario):
+    """Faults can leave more requests open than a checker can order. Without a quiet time, they can let none succeed."""
+    out = dict(scenario)
+    if "clients" in scenario:
+        out["clients"] = [group | {"in_flight": 1} if "interval" in group else group for group in scenario["clients"]]
+    if scenario.get("quiet") == "0s" and (seconds := re.fullmatch(r"(\d+)s", scenario["duration"])):
+        out |= {"duration": f"{int(seconds[1]) + QUIET_SECONDS}s", "quiet": f"{QUIET_SECONDS}s"}
+    return out
+
+
 def result(simulate, name, seed, nemesis, given_up):
     scenario = json.loads((SCENARIOS / f"{name}.json").read_text()) | {"nemesis": nemesis}
     code, claim = run(simulate, scenario, seed)
@@ -48,6 +61,8 @@ def result(simulate, name, seed, nemesis, given_up):
             return "explained"  # a fault has hit the only operation
         bare = {key: value for key, value in scenario.items() if key not in OWN_FAULTS_AND_BOUNDS}
         if bare != scenario and run(simulate, bare, seed)[0] == 0:
+            return "explained"
+        if code == 3 and run(simulate, decidable(scenario), seed)[0] == 0:
             return "explained"
     print(f"simulate run {name} --seed {seed} --set 'nemesis={json.dumps(nemesis)}': exit {code}, {claim}", flush=True)
     return "failed"
