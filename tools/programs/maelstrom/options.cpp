@@ -47,7 +47,7 @@ void add_flags_of_maelstrom(CLI::App& test, MaelstromOptions& o) {
 }
 
 void add_own_flags(CLI::App& test, MaelstromOptions& o) {
-  CLI::Option* seed = test.add_option("--seed", o.seed, "In virtual time, a seed repeats its run with the same files")
+  CLI::Option* seed = test.add_option("--seed", o.seed, "In virtual time, a seed repeats its run with the same files and variables")
                           ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{INT64_MAX} / 2).description(""))
                           ->type_name("N")
                           ->capture_default_str();
