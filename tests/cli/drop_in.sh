@@ -16,7 +16,7 @@ cd "$scratch"
 exits 0 cmake -S "$project" -B b
 exits 0 cmake --build b
 exits 0 ctest --test-dir b -E wrong
-says out '0 tests failed out of 4'
+says out '100% tests passed.* out of 4'
 exits 8 env FAULTLINE_MPIRUN='--seed 7' ctest --test-dir b -R wrong --output-on-failure
 says out '2 tests failed out of 2'
 says out 'no-deadlock, seed 7 .*MPI_Ssend at ranks.c:16'

@@ -14,7 +14,7 @@ exits 0 "$cmake" -S . -B build -G Ninja -DCMAKE_CXX_COMPILER="$cxx" -DCMAKE_PREF
   -DCMAKE_BUILD_TYPE=RelWithDebInfo
 exits 0 "$cmake" --build build
 exits 0 "$cmake" --build build --target test
-says out '0 tests failed out of 2'
+says out '100% tests passed.* out of 2'
 
 store() { "$SIMULATE" "$@" --load build/libstore.so; }
 exits 0 store run faults.json --verify

@@ -15,6 +15,8 @@ write_programs() {
   cp "$from/show.sh" "$from/machine.py" "$from/machine.mjs" .
   cc -O1 -pthread "$from/machine.c" -o in-c
   cc -O1 -pthread -s -static-pie "$from/machine.c" -o static
+  # conda-forge's gcc adds an RPATH, with which glibc starts no static PIE, in a node or on Linux.
+  ./static >/dev/null 2>&1 || cc -O1 -pthread -s -static "$from/machine.c" -o static
   CGO_ENABLED=0 GOCACHE=${GOCACHE:-$PWD/go-cache} go build -ldflags '-s -w' -o in-go "$from/machine.go"
   python3 -B "$source/tests/images/pack.py" image.tar --config '{"WorkingDir": "/node"}' --dir /node --busybox \
     --copy static=/bin/static >/dev/null

@@ -28,6 +28,10 @@ constexpr std::string_view kFortranLink =
     "-Wl,--wrap=_gfortran_st_write,--wrap=_gfortran_st_write_done,--wrap=_gfortran_st_read,--wrap=_gfortran_st_read_done "
     "-lgfortran -lm";
 
+/// environment.yml has no gfortran, so the system's may be run with conda-forge's linker. That looks for the libraries which the
+/// runtime needs in its own sysroot, and finds none or the wrong ones. The loader finds them.
+constexpr std::string_view kLeaveLibrariesToLoader = "-Wl,--allow-shlib-undefined";
+
 struct Compilers {
   const char* usual;
   const char* gnu;
@@ -123,7 +127,10 @@ class Build {
     // A program without MPI must keep the clocks of the OpenMP runtime.
     if (request_.mpi && needs.mpi && !add_runtime(command, "mpi")) return static_cast<int>(Exit::usage);
     if (!add_runtime(command, "omp")) return static_cast<int>(Exit::usage);
-    if (needs.fortran) add_words(command, kFortranLink);
+    if (needs.fortran) {
+      add_words(command, kFortranLink);
+      add_words(command, kLeaveLibrariesToLoader);
+    }
     return calls_.call(command);
   }
 
