@@ -3,7 +3,7 @@
 set -eu
 # shellcheck source=tests/servers/common.sh
 . "$FAULTLINE_SOURCE_DIR/tests/servers/common.sh"
-needs cc jq
+needs cc jq python3
 needs_namespaces
 cp "$FAULTLINE_SOURCE_DIR"/tests/causes/servers/* .
 for program in two-reasons masked; do cc -w -o "$program" "$program.c"; done

@@ -70,6 +70,8 @@ for first in 1 2 3; do
   crashes sweep throws.json --seeds "$first..20" --jobs 8 --set systems.0.config.where=slowly
   says err "seed $first, event"
 done
+crashes sweep throws.json --seeds 1..20 --jobs 8 --set systems.0.config.where=slowly --set systems.0.config.how=exit
+says err 'exit(0) was called.* seed 1, event'
 
 # No output is left half written, and a script gets an object.
 crashes run throws.json --seed 2 --trace trace.jsonl --json

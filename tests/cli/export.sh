@@ -50,7 +50,8 @@ for format in $formats; do
   files='bug.json bug.jsonl bug.jsonl.zst'
   case $format in
     html | svg | perfetto)
-      says "$scratch/run.$format" 'class="risk"\|>risk of the failure<\|decisive: [0-9]* % before it'
+      # Without DejaVu, the letters are wider, and the label is cut.
+      says "$scratch/run.$format" 'class="risk"\|>risk of the fa\(ilure\|\.\.\.\)<\|decisive: [0-9]* % before it'
       files=
       [ "$format" != html ] || files=bug.json # the search for the reasons takes a second
       exports "$bug" --seed 2 --to "$format" --out "$scratch/sound"

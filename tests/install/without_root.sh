@@ -27,6 +27,6 @@ exits 0 in_root nobody "$cache; ./faultline demo"
 says out 'digest 202cff4315316a8f'
 status=0
 in_root nobody "$cache; ./faultline test" >"$scratch/tests" 2>&1 || status=$?
-[ "$status" -eq 0 ] || fail "$(tail -n 150 "$scratch/tests")"
+[ "$status" -eq 0 ] || fail "$(grep -v -i skipped "$scratch/tests" | tail -n 150)"
 # So many tests are skipped because this machine has no Python, no server and no data.
 echo "as nobody: $(tail -n 1 "$scratch/tests")"

@@ -1,6 +1,7 @@
 #include "tools/host/os/crash.hpp"
 
 #include <cxxabi.h>
+#include <dlfcn.h>
 #include <fmt/format.h>
 #include <pthread.h>
 #include <sys/mman.h>
@@ -285,4 +286,13 @@ extern "C" [[gnu::weak]] void __assert_fail(const char* condition, const char* f
   report_crash({text.view()});
   say_of_crash("crash", text.view());
   std::abort();
+}
+
+// Since 2.41, glibc's exit() admits only one thread. If that waited in there for its turn to report, it would keep out the thread
+// of a lower seed. ExitWatch has the calls that do not come through here, such as that of err().
+extern "C" [[gnu::weak]] void exit(int code) noexcept {
+  sim::cli::report_exit(code, nullptr);
+  const auto next = reinterpret_cast<void (*)(int)>(dlsym(RTLD_NEXT, "exit"));
+  next(code);
+  std::abort();  // not reached
 }
