@@ -30,7 +30,7 @@ ENV LANG=C.UTF-8 FAULTLINE_FILES=/usr/share/faultline
 RUN --mount=type=bind,from=build,source=/faultline/build/package,target=/package \
     apt-get -q update \
     && DEBIAN_FRONTEND=noninteractive apt-get -q -y install --no-install-recommends /package/faultline_*.deb \
-       g++ cmake ninja-build libfmt-dev nlohmann-json3-dev libcli11-dev libzstd-dev fonts-dejavu-core python3 \
+       g++ cmake make ninja-build libfmt-dev nlohmann-json3-dev libcli11-dev libzstd-dev fonts-dejavu-core python3 \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /work
 CMD ["bash"]

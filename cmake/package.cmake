@@ -39,7 +39,7 @@ if(FAULTLINE_HAS_CAPSTONE)
 endif()
 # For labs, and for programs with their own protocols, whose `view` links the viewer's libraries.
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS
-    "g++, cmake, ninja-build, libfmt-dev, nlohmann-json3-dev, libcli11-dev, libzstd-dev, fonts-dejavu-core, \
+    "g++, cmake, make, ninja-build, libfmt-dev, nlohmann-json3-dev, libcli11-dev, libzstd-dev, fonts-dejavu-core, \
 pkg-config, libimgui-dev, libglfw3-dev, libgl-dev, libstb-dev")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "openmpi-bin, python3, nodejs")
 if(FAULTLINE_BUNDLE)

@@ -37,7 +37,7 @@ kind throw-struct 'uncaught exception sim::Duration'
 kind length 'uncaught exception std::length_error'
 kind assert "assertion .g_zero == 1' failed at .*crashing.cpp:[0-9]*, in .*crash("
 kind abort 'abort() was called'
-kind exit 'exit(0) was called'
+for function in exit quick_exit _Exit _exit; do kind $function "$function(0) was called"; done
 if grep -q '^FAULTLINE_SANITIZE:STRING=.' "$FAULTLINE_BUILD_DIR/CMakeCache.txt"; then
   leave_out "a sanitizer reports signals itself"
 else

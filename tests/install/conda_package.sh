@@ -10,7 +10,7 @@ stored=$FAULTLINE_SOURCE_DIR/tests/released/6dc60fee
 
 exits 0 "$1" build --recipe "$FAULTLINE_SOURCE_DIR/packaging/conda" --channel conda-forge --output-dir channel --package-format conda:3
 exits 0 micromamba create --yes --prefix "$scratch/prefix" --override-channels --channel "$scratch/channel" --channel conda-forge \
-  faultline gxx cmake ninja
+  faultline gxx cmake make ninja
 ls -l channel/linux-64/faultline-*.conda
 export PATH="$scratch/prefix/bin:$PATH" XDG_CACHE_HOME="$scratch/cache"
 

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "sim/core/tree.hpp"
+#include "tools/host/os/ending.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/heard.hpp"
 #include "tools/host/os/programs.hpp"
@@ -105,7 +106,7 @@ void Dispatcher::collect_letters() {
     if (!worker.unanswered) worker.silent_seconds += Ranks::kNapMicroseconds / 1e6;
     if (worker.silent_seconds < kMaxSilentSeconds) continue;
     complain(fmt::format("rank {} has not answered for a minute. Its runs are lost, so there is no verdict", rank));
-    std::_Exit(static_cast<int>(Exit::undecided));  // to leave in order, MPI would wait for that rank
+    exit_now(static_cast<int>(Exit::undecided));  // to leave in order, MPI would wait for that rank
   }
 }
 

@@ -42,6 +42,7 @@ enum class CrashRole : std::uint8_t { works, reports, repeats };
 thread_local CrashRole t_crash_role = CrashRole::works;
 thread_local const std::function<bool()>* t_crash_due = nullptr;  // see CrashOrder
 thread_local std::uintptr_t t_stack_end = 0;                      // the lowest address of this thread's stack; 0: not known
+thread_local pid_t t_process = 0;                                 // a child of fork() has another
 
 /// A handler of a stack overflow needs another stack. The kernel provides its pages only when they are used.
 class SignalStack {
@@ -189,6 +190,18 @@ void report_exit(int code, void* /*unused*/) {
   report_crash({FixedText("exit({}) was called", code).view()});
 }
 
+/// For the functions that end a process without the handlers of exit(). They are the right end for a child of fork().
+void report_quick_exit(std::string_view function, int code) {
+  if (t_process == getpid()) report_crash({FixedText("{}({}) was called", function, code).view()});
+}
+
+/// Calls the C library's function of that name, which this file hides.
+[[noreturn]] void exit_by_next(const char* function, int code) {
+  const auto next = reinterpret_cast<void (*)(int)>(dlsym(RTLD_NEXT, function));
+  if (next != nullptr) next(code);
+  end_process(code);
+}
+
 /// exit() first destroys the objects of its thread, which do not learn its code. Then it calls each registered function once, the
 /// newest first. So each thread that calls it gets one of its own, before any static object is destroyed.
 struct ExitWatch {
@@ -203,6 +216,7 @@ void detail::prepare_thread() {
   static thread_local const SignalStack stack;
   static thread_local const ExitWatch watch;
   t_stack_end = end_of_stack();
+  t_process = getpid();
   t_guarded.prepared = true;
 }
 
@@ -292,7 +306,21 @@ extern "C" [[gnu::weak]] void __assert_fail(const char* condition, const char* f
 // of a lower seed. ExitWatch has the calls that do not come through here, such as that of err().
 extern "C" [[gnu::weak]] void exit(int code) noexcept {
   sim::cli::report_exit(code, nullptr);
-  const auto next = reinterpret_cast<void (*)(int)>(dlsym(RTLD_NEXT, "exit"));
-  next(code);
-  std::abort();  // not reached
+  sim::cli::exit_by_next("exit", code);
+}
+
+extern "C" [[gnu::weak]] void quick_exit(int code) noexcept {
+  sim::cli::report_quick_exit("quick_exit", code);
+  sim::cli::exit_by_next("quick_exit", code);
+}
+
+// A signal handler may call these two, and may not call dlsym().
+extern "C" [[gnu::weak]] void _exit(int code) {
+  sim::cli::report_quick_exit("_exit", code);
+  sim::cli::end_process(code);
+}
+
+extern "C" [[gnu::weak]] void _Exit(int code) noexcept {
+  sim::cli::report_quick_exit("_Exit", code);
+  sim::cli::end_process(code);
 }

@@ -1,6 +1,7 @@
 #include "tools/host/os/ending.hpp"
 
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <array>
@@ -141,9 +142,13 @@ void end_now(int signal) {
   std::raise(signal);  // so that the parent process sees the signal that ended this one
 }
 
+void end_process(int code) {
+  while (true) syscall(SYS_exit_group, code);
+}
+
 void exit_now(int code) {
   remove_unfinished();
-  _exit(code);
+  end_process(code);
 }
 
 void remember_unfinished(const char* path) {

@@ -24,6 +24,8 @@ void offer_ending_to(bool (*take)(int signal));
 void end_now(int signal);
 /// The same with an exit code. No destructor runs, so a signal handler may call it.
 [[noreturn]] void exit_now(int code);
+/// What _exit() does. A call of that within a run counts as a crash of the protocol.
+[[noreturn]] void end_process(int code);
 
 /// While it exists, this thread runs that seed. A crash outside of guarded() then names the seed, and ends the program by its
 /// signal. There is at most one in each thread.

@@ -19,6 +19,7 @@
 
 #include "protocols/compute/mpi/program.hpp"
 #include "sim/core/base64.hpp"
+#include "tools/host/os/ending.hpp"
 #include "tools/host/os/exit.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/spawn.hpp"
@@ -413,7 +414,7 @@ std::unique_ptr<Process> start_child(const Config& config, std::uint32_t rank) {
 
 void give_up(const std::string& why, bool differs) {
   sim::cli::complain(why);
-  std::_Exit(static_cast<int>(differs ? sim::cli::Exit::nondeterministic : sim::cli::Exit::undecided));
+  sim::cli::exit_now(static_cast<int>(differs ? sim::cli::Exit::nondeterministic : sim::cli::Exit::undecided));
 }
 
 constexpr Launcher kLauncher{.start = start_child, .give_up = give_up};
