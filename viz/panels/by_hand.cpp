@@ -146,7 +146,7 @@ void draw_request_form(Ui& ui) {
     ImGui::AlignTextToFramePadding();
     text(ui.theme->dim, argument.name);
     ImGui::SameLine(0, ui.em(4));
-    if (wanted == i) ImGui::SetKeyboardFocusHere();
+    if (wanted == i) focus_next_field();
     input(ui, ("hand/argument/" + argument.name).c_str(), form->texts[i], "", width);
     if (ImGui::IsItemActive()) ui.hand.typed_argument = i;
     tip(argument.doc.c_str());

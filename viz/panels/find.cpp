@@ -26,7 +26,7 @@ void toggle(std::vector<T>& all, T one) {
 
 void draw_words(Ui& ui) {
   const bool focus = std::exchange(ui.find_typing, false);
-  if (focus) ImGui::SetKeyboardFocusHere();
+  if (focus) focus_next_field();
   const float clear = ui.filter.everything() ? 0 : ui.em(64);
   if (input(ui, "find/text", ui.filter.text, "term 2, or leader, or -PING to hide", ImGui::GetContentRegionAvail().x - clear)) {
     ui.found.fresh = false;

@@ -50,7 +50,7 @@ void draw_offer(Ui& ui, std::size_t i) {
 void draw_offers(Ui& ui, float width, const std::vector<std::size_t>& all) {
   ImGui::BeginGroup();
   const bool keyboard_is_free = !ImGui::IsAnyItemActive() && !ImGui::IsAnyMouseDown() && !ui.help && !ui.question;
-  if (keyboard_is_free) ImGui::SetKeyboardFocusHere();
+  if (keyboard_is_free) focus_next_field();
   const bool typed = input(ui, "picker/filter", ui.picker.filter, "filter: a system, or a word of what it teaches", width);
   if (typed) {
     const std::vector<std::size_t> now = listed(ui);

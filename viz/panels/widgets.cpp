@@ -180,6 +180,13 @@ void line(const Ui& ui, ImU32 colour, std::string_view words, float width) {
   ImGui::EndTooltip();
 }
 
+void focus_next_field() {
+#if IMGUI_VERSION_NUM == 19010  // this one, of Debian 13, moves the keyboard only within the focused window
+  ImGui::SetWindowFocus();
+#endif
+  ImGui::SetKeyboardFocusHere();
+}
+
 bool input(Ui& ui, const char* name, std::string& words, const char* hint, float width) {
   ImGui::SetNextItemWidth(width);
   const bool changed = ImGui::InputTextWithHint(hidden(name).c_str(), hint, words.data(), words.capacity() + 1,

@@ -53,6 +53,8 @@ void text(ImU32 colour, std::string_view text);
 void wrapped(ImU32 colour, std::string_view text);
 /// One line. If it is too long, it is cut with "...", and the whole text is shown on hover.
 void line(const Ui& ui, ImU32 colour, std::string_view text, float width = 0);
+/// Gives the keyboard to the text field that is drawn next.
+void focus_next_field();
 /// A text field. Dear ImGui's own version for std::string is not available everywhere.
 bool input(Ui& ui, const char* name, std::string& text, const char* hint, float width);
 bool input_lines(Ui& ui, const char* name, std::string& text, ImVec2 size);
