@@ -118,12 +118,21 @@ fi
 chmod -R a+rX "$scratch"
 as_stranger='setpriv --reuid 61234 --regid 61234 --clear-groups'
 if $as_stranger "$SIMULATE" --version >/dev/null 2>&1; then
-  for most in 1 2 3 4 5; do
+  for most in 1 2 3; do
     # shellcheck disable=SC2086 # words
     has_no_score '' compiled $as_stranger prlimit --nproc="$most"
   done
   # shellcheck disable=SC2086 # words
   scores 1 compiled $as_stranger prlimit --nproc=200
+  cp out with-plenty
+  # How many suffice depends on the shell. With fewer there is no score, and never another one.
+  for most in 4 5 6 7; do
+    if $as_stranger prlimit --nproc="$most" "$SIMULATE" lab grade compiled --labs labs --allow-programs >out 2>err; then
+      diff with-plenty out || fail "$most processes give another result"
+    else
+      says out 'not graded'
+    fi
+  done
 else
   leave_out "a limit of processes needs root, and a build that others can read"
 fi

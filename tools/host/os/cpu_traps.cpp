@@ -86,10 +86,12 @@ bool breakpoint_traps() {
 
 CpuTraps tried_traps() {
   if (!processor::kIdentity.is_traced) return {};
-  const CpuTraps traps{.counter = TrialChild(read_counter).stops_with(SIGSEGV),
-                       .cpuid = TrialChild(ask_processor).stops_with(SIGSEGV),
-                       .breakpoint = breakpoint_traps(),
-                       .single_step = TrialChild(reach_breakpoint).stops_with(SIGTRAP, PTRACE_SINGLESTEP)};
+  // One child at a time: under a limit of processes, a failed fork() would pass for a missing trap.
+  CpuTraps traps;
+  traps.counter = TrialChild(read_counter).stops_with(SIGSEGV);
+  traps.cpuid = TrialChild(ask_processor).stops_with(SIGSEGV);
+  traps.breakpoint = breakpoint_traps();
+  traps.single_step = TrialChild(reach_breakpoint).stops_with(SIGTRAP, PTRACE_SINGLESTEP);
   if (traps.lets_queries_pass()) processor::has_decoder();  // a machine has other files later
   return traps;
 }
