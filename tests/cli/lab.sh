@@ -83,7 +83,7 @@ marks() { # NAME POINTS REASON
   tr -s ' \n' ' ' <out | grep -qE "$1 .{0,40} $2 of 10 points.{0,300}$3" || fail "$1 should have $2 points, with: $3; but: $(cat out)"
 }
 marks exits 5 'exit\(0\) was called'
-marks prints 5 'stopped with exit code 0'
+marks prints 5 'crashed: _Exit\(0\) was called'
 marks loops 5 '(did not end in time|too much CPU time)'
 marks eats 5 '(memory|bad_alloc|crashed)'
 marks crashes 5 'crashed: abort\(\) was called'
