@@ -41,6 +41,15 @@ TEST_CASE("a text loses its credentials, and keeps its words", "[secrets]") {
   CHECK(secrets.starred("Authorization: Bearer x\r\nHost: a") == "Authorization: ********\r\nHost: a");
 }
 
+TEST_CASE("a credential is hidden before the password of a URL", "[secrets]") {
+  sim::cli::Secrets secrets;
+  secrets.hide("TOKEN", "apricot-1");
+  secrets.hide("PW", "plum-2");
+  CHECK(secrets.masked("https://apricot-1:x-oauth-basic@git/x.git") == "https://${TOKEN}:***@git/x.git");
+  CHECK(secrets.masked("s3://apricot-1:plum-2@store") == "s3://${TOKEN}:${PW}@store");
+  CHECK(secrets.starred("s3://apricot-1:plum@store") == "s3://*********:****@store");
+}
+
 TEST_CASE("a credential is found as Python prints it", "[secrets]") {
   sim::cli::Secrets secrets;
   secrets.hide("PW", "it's\\\xc3\xa4\"x");

@@ -122,22 +122,36 @@ Secrets::Hit Secrets::end_after_dots(std::string_view text, std::size_t at) cons
   return longest;
 }
 
-// In their order. They do not overlap, though credentials may: the later one then keeps only its rest.
-std::vector<Secrets::Hit> Secrets::hits_in(std::string_view text) const {
+// By their beginnings.
+std::vector<Secrets::Hit> Secrets::overlapping_hits_in(std::string_view text) const {
   std::vector<Hit> hits;
-  const auto add = [&](Hit hit) {
-    const std::size_t covered = hits.empty() ? 0 : hits.back().end;
-    const bool names_form = !hits.empty() && hits.back().mask == nullptr && hits.back().begin == hit.begin && covered == hit.end;
-    if (names_form) hits.back().mask = hit.mask;
-    hit.begin = std::max(hit.begin, covered);
-    if (hit.begin < hit.end) hits.push_back(hit);
+  std::size_t reached = 0;
+  const auto add = [&](const Hit& hit) {
+    if (hit.begin == hit.end) return;
+    hits.push_back(hit);
+    reached = std::max(reached, hit.end);
   };
   for (std::size_t at = 0; at + 1 < text.size(); ++at) {
     if (first_pairs_[pair_at(text, at)]) add(hidden_at(text, at));
     const bool follows_dots = at >= kDots.size() && text[at - 1] == '.' && text[at] != '.' && text.substr(0, at).ends_with(kDots);
     if (follows_dots) add(end_after_dots(text, at));
-    if (!credentials::is_mark(text[at]) || (!hits.empty() && at < hits.back().end)) continue;
+    if (!credentials::is_mark(text[at]) || at < reached) continue;
     if (const auto span = credentials::marked_at(text, at)) add({.begin = span->begin, .end = span->end});
+  }
+  // A form is found at its mark, so before a hidden credential that stands between the two, such as the user of a URL.
+  std::ranges::stable_sort(hits, {}, &Hit::begin);
+  return hits;
+}
+
+// In their order. They do not overlap, though credentials may: the later one then keeps only its rest.
+std::vector<Secrets::Hit> Secrets::hits_in(std::string_view text) const {
+  std::vector<Hit> hits;
+  for (Hit hit : overlapping_hits_in(text)) {
+    const std::size_t covered = hits.empty() ? 0 : hits.back().end;
+    const bool names_form = !hits.empty() && hits.back().mask == nullptr && hits.back().begin == hit.begin && covered == hit.end;
+    if (names_form) hits.back().mask = hit.mask;
+    hit.begin = std::max(hit.begin, covered);
+    if (hit.begin < hit.end) hits.push_back(hit);
   }
   return hits;
 }

@@ -54,6 +54,7 @@ class Secrets {
   void add_mask(const std::string& name, const std::string& text);
   Hit hidden_at(std::string_view text, std::size_t at) const;
   Hit end_after_dots(std::string_view text, std::size_t at) const;
+  std::vector<Hit> overlapping_hits_in(std::string_view text) const;
   std::vector<Hit> hits_in(std::string_view text) const;
 
   mutable std::shared_mutex mutex_;
