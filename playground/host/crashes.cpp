@@ -11,6 +11,7 @@ namespace sim::cli {
 
 void remember_unfinished(const char* /*path*/) {}
 void forget_unfinished(const char* /*path*/) {}
+void exit_now(int code) { std::_Exit(code); }
 
 RunningSeed::RunningSeed(std::uint64_t /*seed*/) {}
 RunningSeed::~RunningSeed() = default;
