@@ -19,6 +19,12 @@ share/faultline/LICENSE, and on Debian systems also in
 /usr/share/common-licenses/Apache-2.0.
 ]])
 install(FILES ${manual}/copyright ${manual}/changelog.gz DESTINATION share/doc/faultline COMPONENT engine)
+# Debian wants a package to declare its static programs.
+file(CONFIGURE OUTPUT ${manual}/overrides CONTENT [=[
+# It is process 1 in users' container images, which need not have a C library.
+faultline: statically-linked-binary [usr/lib/faultline/faultline-init]
+]=])
+install(FILES ${manual}/overrides DESTINATION share/lintian/overrides RENAME faultline COMPONENT engine)
 
 set(CPACK_GENERATOR DEB TGZ)
 set(CPACK_STRIP_FILES ON)  # modules are bound by their dynamic symbols, and the stamp is data
