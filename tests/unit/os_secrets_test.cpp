@@ -25,8 +25,13 @@ TEST_CASE("a variable has a credential by its form", "[secrets]") {
   CHECK(has(in_variable("CONNECTION", "Server=db;Password=apricot"), "apricot"));
   CHECK(has(in_variable("STRIPE", "sk_live_4eC39HqLyjWDarjtT1zdp7dc"), "sk_live_4eC39HqLyjWDarjtT1zdp7dc"));
   CHECK(has(in_variable("GIT_URL", "https://apricot@git/x.git"), "apricot"));
+  CHECK(has(in_variable("PAY_URL", "https://apricot:@pay/v1"), "apricot"));
+  CHECK(has(in_variable("NATS_URL", "nats://apricot@nats:4222"), "apricot"));
   CHECK(has(in_variable("API_KEYS", "apricot,bilberry"), "bilberry"));
   CHECK(in_variable("GIT_SHA", "6dc60fee9a1b3c5d7e9f0a2b4c6d8e0f1a3b5c7d").empty());
+  CHECK(in_variable("DATABASE", "postgres://reporting:@db/app").empty());
+  CHECK(in_variable("ALERTS", "mailto:alerts@example.test").empty());
+  CHECK(!has(in_variable("IMAGE", "redis:alpine@sha256:3f786850e387550fdab836ed7e6dc881de23001b"), "alpine"));
   CHECK(in_variable("API", "http://api:8080/users/@me").empty());
 }
 

@@ -102,6 +102,11 @@ bool is_placeholder(std::string_view value) {
   return scan::starts_with_any(value, {"$", "%s", "?", "<", "[", "{"}) || value.find_first_not_of("*xX.") == scan::kNowhere;
 }
 
+/// `before` ends with the scheme of a URL. With these, a user without a password is a token.
+bool takes_token_as_user(std::string_view before) {
+  return before.ends_with("http") || before.ends_with("https") || before.ends_with("nats");
+}
+
 /// `at` is the colon of "://".
 std::optional<Span> password_of_url(std::string_view text, std::size_t at) {
   const std::size_t begin = at + 3;
@@ -109,9 +114,9 @@ std::optional<Span> password_of_url(std::string_view text, std::size_t at) {
   authority = scan::take_while(authority, [](char c) { return static_cast<unsigned char>(c) > ' ' && c != '"'; });
   const std::size_t colon = authority.find_first_of(":/");
   const std::size_t first_at = authority.find('@');
-  // Without a password, the user of a web address is a token.
-  const bool is_of_web = text.substr(0, at).ends_with("http") || text.substr(0, at).ends_with("https");
-  if (is_of_web && first_at < colon) return Span{.begin = begin, .end = begin + first_at};
+  const bool lacks_password = first_at < colon || (colon != scan::kNowhere && authority.substr(colon).starts_with(":@"));
+  if (lacks_password && takes_token_as_user(text.substr(0, at)))
+    return Span{.begin = begin, .end = begin + std::min(colon, first_at)};
   if (first_at == scan::kNowhere || colon > first_at || authority[colon] != ':') return std::nullopt;
   std::string_view after_port = authority.substr(colon + 1);
   const bool has_port = !scan::take_while(after_port, scan::is_digit).empty();
@@ -228,6 +233,8 @@ std::string percent_decoded(std::string_view text) {
 std::string_view password_without_scheme(std::string_view value) {
   const std::size_t at = value.rfind('@');
   if (at == scan::kNowhere || scan::contains_any(value, {"://", " "})) return {};
+  // An address such as mailto:name@host has the same form, and so has an image with its tag and digest.
+  if (scan::starts_with_any(value, {"mailto:", "sip:", "sips:"}) || value.substr(at).starts_with("@sha256:")) return {};
   const std::size_t separator = value.substr(0, at).find_first_of(scan::contains(value.substr(0, at), "thin:") ? "/" : ":");
   return separator == scan::kNowhere ? std::string_view() : value.substr(separator + 1, at - separator - 1);
 }
