@@ -65,6 +65,16 @@ says err 'std::runtime_error: no such key.* seed 1, event 3 at 1.000000s: timer 
 exits 134 "$SIMULATE" run throws.json --set systems.0.config.where=constructor --load ./crashing.so
 says err '^crash uncaught exception std::runtime_error: no such key'
 
+# Wherever a protocol exits with 0, that is no success.
+for function in exit quick_exit _Exit _exit; do
+  exits 5 env CRASH_WHILE_LOADING=$function "$SIMULATE" sweep throws.json --seeds 1..2 --load ./crashing.so
+  says err "^crash $function(0) was called where in no event of a run"
+  for where in constructor thread; do
+    crashes run throws.json --set systems.0.config.where=$where --set systems.0.config.how=$function
+    says err "^crash $function(0) was called where in no event of a run"
+  done
+done
+
 # The lowest seed is reported, although others crash sooner.
 for first in 1 2 3; do
   crashes sweep throws.json --seeds "$first..20" --jobs 8 --set systems.0.config.where=slowly

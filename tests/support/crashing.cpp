@@ -75,6 +75,7 @@ struct Crashing {
   }
   void start(Ctx& ctx) {
     if (ctx.self() != ctx.peers().front()) return at("start");
+    if (plan.where == "thread") std::thread(crash, plan.how).join();
     ctx.send(ctx.peers()[1], Ask{});
     ctx.send(ctx.peers()[1], Grant{});
     if (plan.where == "timer" || plan.where == "slowly") ctx.set_timer(Tick{}, 1_s);
@@ -125,6 +126,8 @@ struct Flaky {
 }  // namespace
 
 FAULTLINE_MODULE(catalog) {
+  if (const char* how = std::getenv("CRASH_WHILE_LOADING"); how != nullptr) crash(how);
+
   sim::check::Spec<Crashing> crashing("crashing", "crashes");
   crashing.config<Plan>({{"how", "the kind of the crash"}, {"where", "its place"}});
   crashing.always("good", "it holds", [](const Cluster<Crashing>& all, NodeId id) -> Violation {

@@ -13,6 +13,7 @@
 #include "tools/completion/command.hpp"
 #include "tools/host/files/program_files.hpp"
 #include "tools/host/options.hpp"
+#include "tools/host/os/crash.hpp"
 #include "tools/host/os/ending.hpp"
 #include "tools/host/os/guard.hpp"
 #include "tools/host/os/heard.hpp"
@@ -288,6 +289,7 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
     print(app.help());
     return static_cast<int>(argc > 1 ? Exit::usage : Exit::ok);
   }
+  const RunningCommand running;
   if (!app.got_subcommand("check") && !program.prepare(modules)) return static_cast<int>(Exit::usage);  // it needs no protocols
   repeat_with_modules(modules);
   launched_call().modules = modules;

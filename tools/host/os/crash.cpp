@@ -37,6 +37,7 @@ constexpr unsigned kReportSeconds = 10;
 /// The crash that is being reported. Only the first thread that sets it reports.
 std::atomic<const Crash*> g_reported{nullptr};
 std::atomic<const FallbackReport*> g_fallback{nullptr};
+std::atomic<pid_t> g_command_process{0};  // see RunningCommand
 
 enum class CrashRole : std::uint8_t { works, reports, repeats };
 thread_local CrashRole t_crash_role = CrashRole::works;
@@ -195,6 +196,15 @@ void report_quick_exit(std::string_view function, int code) {
   if (t_process == getpid()) report_crash({FixedText("{}({}) was called", function, code).view()});
 }
 
+/// Returns the code to exit with, for a call that no site has reported.
+int without_early_success(std::string_view function, int code) {
+  constexpr int kSeenByParent = 0xFF;
+  if ((code & kSeenByParent) != 0 || g_command_process.load() != getpid()) return code;
+  say_of_crash("crash", FixedText("{}({}) was called", function, code).view());
+  say_of_crash("where", "in no event of a run: look at the code that loads a module or builds a node, and at your own threads");
+  return static_cast<int>(Exit::crashed);
+}
+
 /// Calls the C library's function of that name, which this file hides.
 [[noreturn]] void exit_by_next(const char* function, int code) {
   const auto next = reinterpret_cast<void (*)(int)>(dlsym(RTLD_NEXT, function));
@@ -263,6 +273,9 @@ CrashOrder::~CrashOrder() {
   if (t_crash_due == &due_) t_crash_due = nullptr;
 }
 
+RunningCommand::RunningCommand() { g_command_process = getpid(); }
+RunningCommand::~RunningCommand() { g_command_process = 0; }
+
 FallbackReport::FallbackReport(std::string text, Exit exit) : text_(std::move(text)), exit_(exit) {
   assert(g_fallback.load() == nullptr);
   g_fallback = this;
@@ -306,21 +319,21 @@ extern "C" [[gnu::weak]] void __assert_fail(const char* condition, const char* f
 // of a lower seed. ExitWatch has the calls that do not come through here, such as that of err().
 extern "C" [[gnu::weak]] void exit(int code) noexcept {
   sim::cli::report_exit(code, nullptr);
-  sim::cli::exit_by_next("exit", code);
+  sim::cli::exit_by_next("exit", sim::cli::without_early_success("exit", code));
 }
 
 extern "C" [[gnu::weak]] void quick_exit(int code) noexcept {
   sim::cli::report_quick_exit("quick_exit", code);
-  sim::cli::exit_by_next("quick_exit", code);
+  sim::cli::exit_by_next("quick_exit", sim::cli::without_early_success("quick_exit", code));
 }
 
 // A signal handler may call these two, and may not call dlsym().
 extern "C" [[gnu::weak]] void _exit(int code) {
   sim::cli::report_quick_exit("_exit", code);
-  sim::cli::end_process(code);
+  sim::cli::end_process(sim::cli::without_early_success("_exit", code));
 }
 
 extern "C" [[gnu::weak]] void _Exit(int code) noexcept {
   sim::cli::report_quick_exit("_Exit", code);
-  sim::cli::end_process(code);
+  sim::cli::end_process(sim::cli::without_early_success("_Exit", code));
 }

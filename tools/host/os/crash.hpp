@@ -76,6 +76,16 @@ class CrashOrder {
   std::function<bool()> due_;
 };
 
+/// A command succeeds only by returning. So while this exists, exit(0) and its like end the process with Exit::crashed, also
+/// outside of guarded(). Other codes pass, since nobody takes them for success.
+class RunningCommand {
+ public:
+  RunningCommand();
+  RunningCommand(const RunningCommand&) = delete;
+  RunningCommand& operator=(const RunningCommand&) = delete;
+  ~RunningCommand();
+};
+
 /// For optional work after a command has its result. While it exists, a crash of any thread, also outside of guarded(), ends the
 /// program with this text on stdout and this exit code. The text is ready beforehand, since a crash may break the heap.
 class FallbackReport {
