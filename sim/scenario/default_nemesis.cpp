@@ -20,6 +20,8 @@ using check::FaultClass;
 // The name of an edition stands for these lines of "not checked" too.
 constexpr std::string_view kNotTolerated = "faults not tolerated by ";
 constexpr std::string_view kNoFaultLasts = "crashes and partitions that last for good: they need edition 2 of the nemesis";
+constexpr std::string_view kNoClusterMix = "faults that aim at a leader and its successors: they need edition 2 of the nemesis";
+constexpr std::string_view kNoFinalReads = R"(replicas that no client has read: they need "final_reads", or edition 2)";
 constexpr std::string_view kAnyFaultLasts =
     R"(whether the system tolerates the faults that "core": "majority" leaves for good. They can keep a correct system stuck; )"
     R"("core": "tolerated" leaves only tolerated ones)";
@@ -154,6 +156,16 @@ bool is_real_server(const SystemPlan& system) {
   return system.protocol->traits.has_real_files && !system.members.empty() && !is_job;
 }
 
+bool can_add_final_reads(const Scenario& scenario) {
+  return !tree::has(scenario.source, "final_reads") && !final_readers(scenario).empty();
+}
+
+/// Edition 1 treats a cluster as so many single servers, and so misses most bugs of replication.
+void note_untested_replication(Scenario& scenario) {
+  note_left_out(scenario, std::string(kNoClusterMix));
+  if (can_add_final_reads(scenario)) note_left_out(scenario, std::string(kNoFinalReads));
+}
+
 Value nemesis_for_real_servers(Scenario& scenario, Edition edition) {
   const std::vector<LastingTolerance> lasting = lasting_faults_to_add(scenario, edition);
   std::vector<Servers> systems;
@@ -168,12 +180,12 @@ Value nemesis_for_real_servers(Scenario& scenario, Edition edition) {
     append_lasting(untolerated[i], lasting[i], scenario);
   }
   note_untolerated(scenario, untolerated);
+  if (edition == Edition::first && std::ranges::any_of(systems, &Servers::is_cluster)) note_untested_replication(scenario);
   const Duration stop = scenario.faults_stop - Time{};
   const ServerTiming timing{.begin = std::min(2_s, stop / 10), .stop = stop, .latency = scenario.network.latency.usual()};
   Value nemesis = nemesis_for_servers(systems, timing, edition);
   add_core(scenario, nemesis);
-  if (edition == Edition::second && !tree::has(scenario.source, "final_reads") && !final_readers(scenario).empty())
-    tree::put(scenario.source, "final_reads", true);
+  if (edition == Edition::second && can_add_final_reads(scenario)) tree::put(scenario.source, "final_reads", true);
   return nemesis;
 }
 
@@ -216,7 +228,8 @@ Value with_nemesis_by_name(const Scenario& scenario) {
   tree::put(named, "nemesis", "default");
   Value::List& notes = tree::list_at(named, "not_simulated");
   std::erase_if(notes, [](const Value& line) {
-    return scan::starts_with_any(tree::text(line, ""), {kNotTolerated, kNoFaultLasts, kAnyFaultLasts});
+    return scan::starts_with_any(tree::text(line, ""),
+                                 {kNotTolerated, kNoFaultLasts, kNoClusterMix, kNoFinalReads, kAnyFaultLasts});
   });
   if (notes.empty()) tree::erase(named, "not_simulated");
   Value without_swarm = named;

@@ -324,7 +324,7 @@ std::vector<std::string> roles_of_servers(const Value& config) {
 Value nemesis_for_servers(std::span<const Servers> systems, const ServerTiming& timing, Edition edition) {
   Value::List entries = server_mix(systems);
   for (const Servers& system : systems) {
-    if (edition == Edition::first || system.nodes < 2) continue;
+    if (edition == Edition::first || !system.is_cluster()) continue;
     const Value::List more = cluster_mix(system, timing);
     entries.insert(entries.end(), more.begin(), more.end());
   }

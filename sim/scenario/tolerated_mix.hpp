@@ -27,6 +27,8 @@ struct Servers {
   std::size_t nodes = 1;
   std::vector<std::string> roles{};
   LastingTolerance lasting{};
+
+  bool is_cluster() const { return nodes >= 2; }
 };
 
 /// The roles that the settings of real servers declare.

@@ -62,6 +62,14 @@ jq 'del(.final_reads) | .nemesis = {"edition": 2, "only": ["partition"]}' s.json
 exits 0 "$SIMULATE" run edition.json --allow /bin/sh --bundle bundle.json
 jq -e '.scenario | .final_reads and any(.nemesis.mix[]; .then and .partition.role == "leader") and all(.nemesis.mix[]; .partition)' \
   bundle.json >/dev/null || fail "edition 2 is: $(jq -c .scenario bundle.json)"
+if grep -q 'they need' out; then fail "edition 2 misses nothing of its own: $(cat out)"; fi
+
+# Edition 1 has neither, and says so.
+exits 0 "$SIMULATE" run edition.json --allow /bin/sh --set nemesis.edition=1
+says out 'faults that aim at a leader and its successors: they need edition 2'
+says out 'replicas that no client has read'
+exits 0 "$SIMULATE" run edition.json --allow /bin/sh --set nemesis.edition=1 --set final_reads=true
+if grep -q 'no client has read' out; then fail "the replicas have been read: $(cat out)"; fi
 
 exits 2 "$SIMULATE" run s.json --allow /bin/sh --set 'clients=[]'
 says err 'it needs clients of real servers'

@@ -357,6 +357,8 @@ class Planner {
     Value nemesis = defaults_.nemesis(targets_, count_nodes(), kFaultsBegin + start_period_, edition);
     for (const auto& [key, classes] : tree::members(fault_selection_)) tree::slot(nemesis, key) = classes;
     tree::put(out_.scenario, "nemesis", std::move(nemesis));
+    if (edition == reading::Edition::first && std::ranges::any_of(targets_, &reading::Servers::is_cluster))
+      tree::append(out_.scenario, "not_simulated", "faults that aim at a leader among replicas (--nemesis-edition 2)");
   }
 
   // The entry scripts of PostgreSQL and MariaDB do not survive a crash while they create a database, and leave files unsynced. That
