@@ -74,6 +74,10 @@ for function in exit quick_exit _Exit _exit; do
     says err "^crash $function(0) was called where in no event of a run"
   done
 done
+exits 5 env CRASH_WHILE_LOADING=errx "$SIMULATE" run throws.json --load ./crashing.so
+says err 'it gives up crash exit(0) was called where in no event of a run'
+exits 5 env CRASH_WHILE_LOADING=pthread_exit "$SIMULATE" run throws.json --load ./crashing.so
+says err '^crash the main thread was ended, as by pthread_exit() where in no event of a run'
 
 # The lowest seed is reported, although others crash sooner.
 for first in 1 2 3; do

@@ -1,4 +1,6 @@
 // A module whose protocols crash in every way and place, or fail at a given rate. For tests/cli/crashes.sh and after.sh.
+#include <err.h>
+#include <pthread.h>
 #include <unistd.h>
 
 #include <cassert>
@@ -40,6 +42,8 @@ void crash(const std::string& how) {
   if (how == "quick_exit") std::quick_exit(0);
   if (how == "_Exit") std::_Exit(0);
   if (how == "_exit") _exit(0);
+  if (how == "errx") errx(0, "it gives up");
+  if (how == "pthread_exit") pthread_exit(nullptr);
   if (how == "dereference") *g_nowhere = 1;
   if (how == "recurse") g_zero = recurse(0);
   if (how == "divide") g_zero = static_cast<int>(how.size()) / g_zero;

@@ -289,26 +289,27 @@ int run_arguments(int argc, char** argv, const Registry& registry, const Program
     print(app.help());
     return static_cast<int>(argc > 1 ? Exit::usage : Exit::ok);
   }
-  const RunningCommand running;
-  if (!app.got_subcommand("check") && !program.prepare(modules)) return static_cast<int>(Exit::usage);  // it needs no protocols
-  repeat_with_modules(modules);
-  launched_call().modules = modules;
-  warn_unless_aware_of_ranks(app);
-  if (app.got_subcommand("validate")) allow_all_programs();
-  for (const char* name : {"shrink", "why", "export", "view", "lab"}) {
-    if (app.got_subcommand(name)) remember_steps_of_programs();
-  }
-  for (const std::string& path : programs) {
-    allow_program(path);
-    repeat_with_program(path);
-  }
-  guard_files(app, modules, programs);
-  if (const std::vector<std::string> mistakes = registry.mistakes(); !mistakes.empty()) {
-    for (const std::string& mistake : mistakes) complain(mistake);
-    return static_cast<int>(Exit::usage);
-  }
-  set_color(color == "always" ? Color::always : color == "never" ? Color::never : Color::automatic);
-  return static_cast<int>(final_exit(chosen()));
+  return run_to_its_end([&] {
+    if (!app.got_subcommand("check") && !program.prepare(modules)) return static_cast<int>(Exit::usage);  // it needs no protocols
+    repeat_with_modules(modules);
+    launched_call().modules = modules;
+    warn_unless_aware_of_ranks(app);
+    if (app.got_subcommand("validate")) allow_all_programs();
+    for (const char* name : {"shrink", "why", "export", "view", "lab"}) {
+      if (app.got_subcommand(name)) remember_steps_of_programs();
+    }
+    for (const std::string& path : programs) {
+      allow_program(path);
+      repeat_with_program(path);
+    }
+    guard_files(app, modules, programs);
+    if (const std::vector<std::string> mistakes = registry.mistakes(); !mistakes.empty()) {
+      for (const std::string& mistake : mistakes) complain(mistake);
+      return static_cast<int>(Exit::usage);
+    }
+    set_color(color == "always" ? Color::always : color == "never" ? Color::never : Color::automatic);
+    return static_cast<int>(final_exit(chosen()));
+  });
 }
 
 }  // namespace sim::cli

@@ -37,7 +37,7 @@ constexpr unsigned kReportSeconds = 10;
 /// The crash that is being reported. Only the first thread that sets it reports.
 std::atomic<const Crash*> g_reported{nullptr};
 std::atomic<const FallbackReport*> g_fallback{nullptr};
-std::atomic<pid_t> g_command_process{0};  // see RunningCommand
+std::atomic<pid_t> g_command_process{0};  // see run_to_its_end()
 
 enum class CrashRole : std::uint8_t { works, reports, repeats };
 thread_local CrashRole t_crash_role = CrashRole::works;
@@ -196,14 +196,50 @@ void report_quick_exit(std::string_view function, int code) {
   if (t_process == getpid()) report_crash({FixedText("{}({}) was called", function, code).view()});
 }
 
+bool is_early_success(int code) {
+  constexpr int kSeenByParent = 0xFF;
+  return (code & kSeenByParent) == 0 && g_command_process.load() == getpid();
+}
+
+void say_of_early_end(std::string_view text) {
+  say_of_crash("crash", text);
+  say_of_crash("where", "in no event of a run: look at the code that loads a module or builds a node, and at your own threads");
+}
+
 /// Returns the code to exit with, for a call that no site has reported.
 int without_early_success(std::string_view function, int code) {
-  constexpr int kSeenByParent = 0xFF;
-  if ((code & kSeenByParent) != 0 || g_command_process.load() != getpid()) return code;
-  say_of_crash("crash", FixedText("{}({}) was called", function, code).view());
-  say_of_crash("where", "in no event of a run: look at the code that loads a module or builds a node, and at your own threads");
+  if (!is_early_success(code)) return code;
+  say_of_early_end(FixedText("{}({}) was called", function, code).view());
   return static_cast<int>(Exit::crashed);
 }
+
+/// For on_exit(): the C library's own calls of exit(), such as that of err(), do not come through this file's function.
+void refuse_early_success(int code, void* /*unused*/) {
+  if (!is_early_success(code)) return;
+  std::fflush(nullptr);  // as exit() would
+  exit_now(without_early_success("exit", code));
+}
+
+/// pthread_exit() destroys the objects of its thread as an exception does, but none is then in flight.
+class RunningCommand {
+ public:
+  RunningCommand() { g_command_process = getpid(); }
+  RunningCommand(const RunningCommand&) = delete;
+  RunningCommand& operator=(const RunningCommand&) = delete;
+  ~RunningCommand() {
+    const bool thread_ends = !has_returned_ && std::uncaught_exceptions() == 0;
+    if (thread_ends && is_early_success(0)) {
+      say_of_early_end("the main thread was ended, as by pthread_exit()");
+      exit_now(static_cast<int>(Exit::crashed));
+    }
+    g_command_process = 0;
+  }
+
+  void note_return() { has_returned_ = true; }
+
+ private:
+  bool has_returned_ = false;
+};
 
 /// Calls the C library's function of that name, which this file hides.
 [[noreturn]] void exit_by_next(const char* function, int code) {
@@ -273,8 +309,13 @@ CrashOrder::~CrashOrder() {
   if (t_crash_due == &due_) t_crash_due = nullptr;
 }
 
-RunningCommand::RunningCommand() { g_command_process = getpid(); }
-RunningCommand::~RunningCommand() { g_command_process = 0; }
+int run_to_its_end(const std::function<int()>& command) {
+  on_exit(refuse_early_success, nullptr);
+  RunningCommand running;
+  const int code = command();
+  running.note_return();
+  return code;
+}
 
 FallbackReport::FallbackReport(std::string text, Exit exit) : text_(std::move(text)), exit_(exit) {
   assert(g_fallback.load() == nullptr);
