@@ -27,6 +27,8 @@ tested 0 --no-round --nemesis-edition 2 --without-faults power-loss,preemption
 is 'any(.nemesis.mix[]; .then) and ([.nemesis.mix | .. | objects | .crash, .preempt] | any | not)'
 says out 'faults that the nemesis is without: power-loss, preemption'
 if grep -q 'aim at a leader' out; then fail "edition 2 has those faults: $(cat out)"; fi
+tested 0 --no-nemesis
+if grep -q 'nemesis-edition' out; then fail "that advice would be refused: $(cat out)"; fi
 tested 0 --only-faults kill
 is 'all(.nemesis.mix[]; .kill or .stop)'
 

@@ -341,7 +341,7 @@ class Planner {
   }
 
   void read_fault_options() {
-    if (options_->nemesis_edition != 1 && options_->defaults == "0.3")
+    if (options_->nemesis_edition != 1 && !has_editions())
       errors().push_back({"--nemesis-edition", "the faults of --defaults 0.3 have no editions"});
     const auto select = [&](const char* key, const std::vector<std::string>& classes) {
       if (!classes.empty()) tree::put(fault_selection_, key, Value::List(classes.begin(), classes.end()));
@@ -357,8 +357,6 @@ class Planner {
     Value nemesis = defaults_.nemesis(targets_, count_nodes(), kFaultsBegin + start_period_, edition);
     for (const auto& [key, classes] : tree::members(fault_selection_)) tree::slot(nemesis, key) = classes;
     tree::put(out_.scenario, "nemesis", std::move(nemesis));
-    if (edition == reading::Edition::first && std::ranges::any_of(targets_, &reading::Servers::is_cluster))
-      tree::append(out_.scenario, "not_simulated", "faults that aim at a leader among replicas (--nemesis-edition 2)");
   }
 
   // The entry scripts of PostgreSQL and MariaDB do not survive a crash while they create a database, and leave files unsynced. That
@@ -467,6 +465,13 @@ class Planner {
     return names;
   }
 
+  bool has_editions() const { return options_->defaults != "0.3"; }
+
+  bool would_edition_2_add_faults() const {
+    const bool has_edition_1 = !options_->no_nemesis && has_editions() && options_->nemesis_edition == 1;
+    return has_edition_1 && std::ranges::any_of(targets_, &reading::Servers::is_cluster);
+  }
+
   void add_caveats() {
     const auto leave_out = [&](std::string text) { tree::append(out_.scenario, "not_simulated", std::move(text)); };
     assume("a container that a fault ends is started again");
@@ -475,6 +480,7 @@ class Planner {
       leave_out("the data: no test writes or reads any (--exit-code-from)");
     if (!defaults_.reads_assertions) leave_out("assertions and the cases of tests (--defaults " + options_->defaults + ")");
     if (options_->no_nemesis) leave_out("faults that no test asks for (--no-nemesis)");
+    if (would_edition_2_add_faults()) leave_out("faults that aim at a leader among replicas (--nemesis-edition 2)");
     if (const std::set<std::string> names = unreached_dependencies(); is_surveyed() && !names.empty())
       leave_out("dependencies that no request has reached (--request): " + with_commas(names));
     if (!left_out_.empty()) leave_out("services that do not run: " + with_commas(left_out_));
