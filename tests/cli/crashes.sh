@@ -78,6 +78,12 @@ exits 5 env CRASH_WHILE_LOADING=errx "$SIMULATE" run throws.json --load ./crashi
 says err 'it gives up crash exit(0) was called where in no event of a run'
 exits 5 env CRASH_WHILE_LOADING=pthread_exit "$SIMULATE" run throws.json --load ./crashing.so
 says err '^crash the main thread was ended, as by pthread_exit() where in no event of a run'
+# Nor does such an exit hide a failure afterwards.
+for function in exit _exit errx; do
+  exits 5 env CRASH_WHILE_UNLOADING=$function "$SIMULATE" run missing.json --load ./crashing.so
+done
+# The exit of a child is its own. LeakSanitizer would take the parent's memory for the child's leaks.
+exits 0 env ASAN_OPTIONS=detect_leaks=0 "$SIMULATE" run throws.json --seed 2 --set systems.0.config.how=child-exits --load ./crashing.so
 
 # The lowest seed is reported, although others crash sooner.
 for first in 1 2 3; do

@@ -1,6 +1,7 @@
 // A module whose protocols crash in every way and place, or fail at a given rate. For tests/cli/crashes.sh and after.sh.
 #include <err.h>
 #include <pthread.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cassert>
@@ -30,7 +31,15 @@ int recurse(int depth) {
   return g_zero != 0 ? 0 : recurse(depth + 1) + frame[0];
 }
 
+void let_child_exit() {
+  const pid_t child = fork();
+  if (child == 0) std::exit(0);
+  int status = -1;
+  if (waitpid(child, &status, 0) != child || status != 0) std::abort();
+}
+
 void crash(const std::string& how) {
+  if (how == "child-exits") let_child_exit();
   if (how == "throw") throw std::runtime_error("no such key \x1b[2J");
   if (how == "throw-text") throw "a plain text";
   if (how == "throw-struct") throw sim::Duration{};
@@ -48,6 +57,12 @@ void crash(const std::string& how) {
   if (how == "recurse") g_zero = recurse(0);
   if (how == "divide") g_zero = static_cast<int>(how.size()) / g_zero;
 }
+
+struct Unloading {
+  ~Unloading() {
+    if (const char* how = std::getenv("CRASH_WHILE_UNLOADING"); how != nullptr) crash(how);
+  }
+} const g_unloading;
 
 struct Plan {
   std::string how = "throw";

@@ -6,6 +6,7 @@
 #include "tools/host/files/crash_report.hpp"
 #include "tools/host/files/manifest_files.hpp"
 #include "tools/host/modules/loader.hpp"
+#include "tools/host/os/crash.hpp"
 #include "tools/host/os/terminal.hpp"
 
 int main(int argc, char** argv) {
@@ -34,5 +35,7 @@ int main(int argc, char** argv) {
     sim::cli::never_build_modules();
     registry.fall_back_on(sim::cli::stock_shelf());
   };
-  return sim::cli::run_arguments(argc, argv, registry, {.prepare = prepare, .prepare_completion = prepare_completion});
+  const int code = sim::cli::run_arguments(argc, argv, registry, {.prepare = prepare, .prepare_completion = prepare_completion});
+  if (code != 0) sim::cli::forbid_success();
+  return code;
 }

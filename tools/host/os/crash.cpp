@@ -186,6 +186,8 @@ FixedText exception_text() {
 /// A protocol that calls exit(0) would look as if every claim held. The host's own code within a run ends the program only with
 /// the two codes that pass here, and says why.
 void report_exit(int code, void* /*unused*/) {
+  const bool is_child_of_fork = t_process != 0 && t_process != getpid();
+  if (is_child_of_fork) return;
   const bool may_be_of_host = code == static_cast<int>(Exit::usage) || code == static_cast<int>(Exit::nondeterministic);
   if (may_be_of_host && g_fallback.load() == nullptr) return;
   report_crash({FixedText("exit({}) was called", code).view()});
@@ -316,6 +318,8 @@ int run_to_its_end(const std::function<int()>& command) {
   running.note_return();
   return code;
 }
+
+void forbid_success() { g_command_process = getpid(); }
 
 FallbackReport::FallbackReport(std::string text, Exit exit) : text_(std::move(text)), exit_(exit) {
   assert(g_fallback.load() == nullptr);

@@ -79,6 +79,8 @@ class CrashOrder {
 /// Returns the exit code that `command` returns. A command succeeds only in that way: exit(0), pthread_exit() and their like end
 /// the process with Exit::crashed, also outside of guarded(). Other codes pass, since nobody takes them for success.
 int run_to_its_end(const std::function<int()>& command);
+/// For a program that ends with the code of a failed command: the same holds from now on, and so for its static destructors.
+void forbid_success();
 
 /// For optional work after a command has its result. While it exists, a crash of any thread, also outside of guarded(), ends the
 /// program with this text on stdout and this exit code. The text is ready beforehand, since a crash may break the heap.
