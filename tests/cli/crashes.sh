@@ -82,8 +82,16 @@ says err '^crash the main thread was ended, as by pthread_exit() where in no eve
 for function in exit _exit errx; do
   exits 5 env CRASH_WHILE_UNLOADING=$function "$SIMULATE" run missing.json --load ./crashing.so
 done
-# The exit of a child is its own. LeakSanitizer would take the parent's memory for the child's leaks.
-exits 0 env ASAN_OPTIONS=detect_leaks=0 "$SIMULATE" run throws.json --seed 2 --set systems.0.config.how=child-exits --load ./crashing.so
+
+# The end of a child is its own. LeakSanitizer would take the parent's memory for the child's leaks.
+survives() { exits 0 env ASAN_OPTIONS=detect_leaks=0 "$SIMULATE" "$@" --load ./crashing.so; }
+for how in exit throw assert abort; do
+  survives run throws.json --seed 2 --set systems.0.config.how=child-$how --trace child-$how.jsonl --json
+  [ -s child-$how.jsonl ] || fail "the child has removed the trace"
+  [ "$(grep -c '"verdict"' out)" -eq 1 ] || fail "the child has a verdict: $(cat out)"
+  survives sweep throws.json --seeds 1..20 --jobs 3 --set systems.0.config.how=child-$how
+  if grep -q 'seed [0-9]' err; then fail "the child blames a seed: $(cat err)"; fi
+done
 
 # The lowest seed is reported, although others crash sooner.
 for first in 1 2 3; do

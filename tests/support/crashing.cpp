@@ -31,15 +31,21 @@ int recurse(int depth) {
   return g_zero != 0 ? 0 : recurse(depth + 1) + frame[0];
 }
 
-void let_child_exit() {
+void crash(const std::string& how);
+
+/// The parent goes on only if it sees the child's own end: an exit with 0, or else a signal.
+void crash_in_child(const std::string& how) {
   const pid_t child = fork();
-  if (child == 0) std::exit(0);
+  if (child == 0) crash(how);
   int status = -1;
-  if (waitpid(child, &status, 0) != child || status != 0) std::abort();
+  if (waitpid(child, &status, 0) != child) std::abort();
+  const bool is_as_expected = how == "exit" ? status == 0 : WIFSIGNALED(status);
+  if (!is_as_expected) std::abort();
 }
 
 void crash(const std::string& how) {
-  if (how == "child-exits") let_child_exit();
+  constexpr std::string_view in_child = "child-";
+  if (how.starts_with(in_child)) crash_in_child(how.substr(in_child.size()));
   if (how == "throw") throw std::runtime_error("no such key \x1b[2J");
   if (how == "throw-text") throw "a plain text";
   if (how == "throw-struct") throw sim::Duration{};

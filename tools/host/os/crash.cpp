@@ -129,8 +129,10 @@ void begin_report(const Crash& crash) {
   say_of_crash("crash", crash.text);
 }
 
-/// Returns if the thread is not guarded.
+/// Returns if the thread is not guarded, and in a child of fork(): how that ends is for the code that waits for it to judge.
 void report_crash(const Crash& crash) {
+  const bool is_child_of_fork = t_process != 0 && t_process != getpid();
+  if (is_child_of_fork) return;
   const CrashSite* site = detail::t_guarded.site;
   const CrashRole role = t_crash_role;
   if (role == CrashRole::works && !is_crash_reported()) return;
@@ -141,6 +143,12 @@ void report_crash(const Crash& crash) {
   site->report(*g_reported.load());
   std::fflush(stdout);  // what the protocol has printed
   end_report();
+}
+
+[[noreturn]] void abort_with(const Crash& crash) {
+  report_crash(crash);
+  say_of_crash("crash", crash.text);
+  std::abort();
 }
 
 FixedText signal_text(const siginfo_t& signal) {
@@ -186,8 +194,6 @@ FixedText exception_text() {
 /// A protocol that calls exit(0) would look as if every claim held. The host's own code within a run ends the program only with
 /// the two codes that pass here, and says why.
 void report_exit(int code, void* /*unused*/) {
-  const bool is_child_of_fork = t_process != 0 && t_process != getpid();
-  if (is_child_of_fork) return;
   const bool may_be_of_host = code == static_cast<int>(Exit::usage) || code == static_cast<int>(Exit::nondeterministic);
   if (may_be_of_host && g_fallback.load() == nullptr) return;
   report_crash({FixedText("exit({}) was called", code).view()});
@@ -268,10 +274,7 @@ void detail::prepare_thread() {
   t_guarded.prepared = true;
 }
 
-void detail::end_by_exception() {
-  report_crash({exception_text().view()});
-  std::abort();  // not reached: guarded() has set a site
-}
+void detail::end_by_exception() { abort_with({exception_text().view()}); }
 
 void say_of_crash(std::string_view label, std::string_view text) {
   std::array<char, 1024> line{};
@@ -355,9 +358,7 @@ void report_termination() {
 extern "C" [[gnu::weak]] void __assert_fail(const char* condition, const char* file, unsigned line, const char* function) noexcept {
   using namespace sim::cli;
   const FixedText text("assertion `{}' failed at {}:{}, in {}", condition, file, line, function == nullptr ? "?" : function);
-  report_crash({text.view()});
-  say_of_crash("crash", text.view());
-  std::abort();
+  abort_with({text.view()});
 }
 
 // Since 2.41, glibc's exit() admits only one thread. If that waited in there for its turn to report, it would keep out the thread

@@ -1,5 +1,6 @@
 #include "tools/host/os/ending.hpp"
 
+#include <pthread.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -41,6 +42,12 @@ void remove_unfinished() {
   for (auto& slot : g_unfinished) {
     if (const char* path = slot.exchange(nullptr); path != nullptr) unlink(path);
   }
+}
+
+/// The files and the seed are the parent's, however a child of fork() ends.
+void disown_in_child() {
+  for (auto& slot : g_unfinished) slot.store(nullptr);
+  t_seed.reset();
 }
 
 void end_by(int signal) {
@@ -110,6 +117,7 @@ void prepare_ending() {
   std::set_terminate(on_terminate);
   limit_memory();
   std::atexit(remove_unfinished);
+  pthread_atfork(nullptr, nullptr, disown_in_child);
   std::signal(SIGCHLD, SIG_DFL);            // if the caller has it ignored, the kernel would keep no child's exit status
   std::signal(SIGXFSZ, SIG_IGN);            // a file that grows too large then gives a write error, which is reported
   const auto is_default = [](int signal) {  // if nohup has set SIGHUP to be ignored, it stays ignored
