@@ -1,10 +1,11 @@
-cmake_minimum_required(VERSION 3.25)
+# Written for CMake 4.4. The lower bound is Debian 12's, where `./faultline demo` has to work with the distribution's packages.
+cmake_minimum_required(VERSION 3.25...4.4)
 project(faultline VERSION 0.5.0 LANGUAGES CXX
         DESCRIPTION "A deterministic distributed-systems simulator")
 
 option(FAULTLINE_QUICK "Compile quickly, as the presets do: Release is -O1 and the engine -O2, whatever the flags of the build type" OFF)
-# The presets with Clang 14 and g++ 12 are what CI builds. Only there do warnings stop the build by default: those of a newer
-# compiler, or of other flags, must not keep anyone from trying the simulator, nor break a package or a project that uses it.
+# Warnings stop the build by default only in the presets with Debian 12's compilers. Those of another compiler, library or flag must
+# not keep anyone from trying the simulator, nor break a package or a project that uses it. CI asks for it with g++ 16 too.
 set(werror_default OFF)
 if(FAULTLINE_QUICK AND (
    (CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13) OR

@@ -1,6 +1,8 @@
 # docker build --tag faultline .    makes the image for users: docs/start/install.md says how to run it.
 # The targets `develop` and `ci` have no Faultline, but what a mounted checkout needs.
 ARG BASE=debian:12
+# CI lints JavaScript with a newer Node.js than Debian has.
+ARG NODE=node:26-bookworm-slim
 
 FROM ${BASE} AS develop
 ENV LANG=C.UTF-8
@@ -13,7 +15,10 @@ RUN sh /setup/faultline install-deps \
     && rm -rf /setup /var/lib/apt/lists/*
 WORKDIR /faultline
 
+FROM ${NODE} AS node
+
 FROM develop AS ci
+COPY --from=node /usr/local/ /usr/local/
 COPY .ci/ /setup/.ci/
 RUN bash /setup/.ci/run tools && rm -rf /setup /var/lib/apt/lists/*
 CMD ["bash", ".ci/run"]

@@ -35,7 +35,7 @@ javascript_clean() {
     needs_npm
     mkdir -p build/lint
     cp .ci/lint/* build/lint
-    npm install --prefix build/lint --no-audit --no-fund --no-package-lock
+    npm install --prefix build/lint --engine-strict --no-audit --no-fund --no-package-lock
   fi
   local IFS=$'\n'
   # Each by itself, since scripts of different pages share no names.
@@ -43,7 +43,7 @@ javascript_clean() {
     build/lint/node_modules/.bin/eslint --config build/lint/eslint.config.mjs "$file"
     [[ $file != tests/* && $file != .ci/* ]] || continue
     # Of the files that it imports, nothing is asked.
-    build/lint/node_modules/.bin/tsc --noEmit --allowJs --checkJs --skipLibCheck --target es2022 --module nodenext \
+    build/lint/node_modules/.bin/tsc --noEmit --allowJs --checkJs --strict false --skipLibCheck --target esnext --module nodenext \
       --typeRoots build/lint/node_modules/@types --types node "$file" >"$logs/tsc" || true
     if grep -A 3 -E "^(error|$file\()" "$logs/tsc"; then return 1; fi
   done

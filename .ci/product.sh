@@ -28,16 +28,17 @@ have_tests() {
   done
 }
 
-# The two commands of the README.
+# The two commands of the README. Between them, warnings become errors.
 as_a_reader() {
   cd "$checkout" || return
   ./faultline demo
+  cmake -B build/release -DFAULTLINE_WERROR=ON >/dev/null
   ./faultline test
 }
 
 instructions() {
   needs valgrind jq
-  [[ $(uname -m) == x86_64 && $(g++ -dumpversion) == 12 ]] || skip "the counts are recorded for g++ 12 on x86-64"
+  [[ $(uname -m) == x86_64 && $(g++ -dumpversion | cut -d . -f 1) == 16 ]] || skip "the counts are recorded for g++ 16 on x86-64"
   sh "$checkout/tests/bench/instructions.sh" "$checkout/build/release/bin/simulate"
 }
 

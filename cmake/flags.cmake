@@ -1,5 +1,6 @@
 # How everything is compiled.
-set(CMAKE_CXX_STANDARD 20)
+# The installed headers stay C++20, which the programs of users are compiled as: faultline_common asks no more of them.
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)

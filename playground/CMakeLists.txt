@@ -2,7 +2,7 @@
 #   faultline.js, faultline.wasm    the engine, the host's files and reports, and the viewer
 #   modules/tool_commands.wasm      run, sweep, shrink, check and lab
 #   modules/NAME.wasm               a folder of protocols/
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25...4.4)
 project(playground LANGUAGES C CXX)
 set(FAULTLINE_SOURCES "" CACHE PATH "The folder with the sources of imgui and libzstd")
 set(FAULTLINE_HEADERS "" CACHE PATH "The folder with the headers of fmt, and none of this machine's C library")
@@ -22,7 +22,7 @@ target_compile_options(sim_history PRIVATE "SHELL:-include ${PROJECT_SOURCE_DIR}
 set(root ${faultline_SOURCE_DIR})
 set(out ${PROJECT_BINARY_DIR}/out)
 file(MAKE_DIRECTORY ${out}/modules)
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 add_compile_options(-ffile-prefix-map=${root}=. -ffp-contract=off "$<$<COMPILE_LANGUAGE:CXX>:-fno-rtti;-fvisibility-inlines-hidden>")
 

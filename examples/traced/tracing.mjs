@@ -5,10 +5,13 @@ import {createRequire} from 'node:module';
 
 // The instrumentation hooks require(), not import.
 const load = createRequire(import.meta.url);
+const {context, propagation} = load('@opentelemetry/api');
+const {AsyncLocalStorageContextManager} = load('@opentelemetry/context-async-hooks');
+const {W3CTraceContextPropagator} = load('@opentelemetry/core');
 const {HttpInstrumentation} = load('@opentelemetry/instrumentation-http');
 const {ProtobufTraceSerializer} = load('@opentelemetry/otlp-transformer');
 const {resourceFromAttributes} = load('@opentelemetry/resources');
-const {BatchSpanProcessor, NodeTracerProvider} = load('@opentelemetry/sdk-trace-node');
+const {BatchSpanProcessor, TracerProvider} = load('@opentelemetry/sdk-trace');
 
 /** Returns the instrumented module `http`, and a function that writes the last spans. */
 export function trace(service, file) {
@@ -23,11 +26,12 @@ export function trace(service, file) {
     },
     async shutdown() {},
   };
-  const provider = new NodeTracerProvider({
+  const provider = new TracerProvider({
     resource: resourceFromAttributes({'service.name': service}),
-    spanProcessors: [new BatchSpanProcessor(exporter, {maxExportBatchSize: 64})],
+    spanProcessors: [new BatchSpanProcessor({exporter, maxExportBatchSize: 64})],
   });
-  provider.register();
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  propagation.setGlobalPropagator(new W3CTraceContextPropagator());
   new HttpInstrumentation().setTracerProvider(provider);
   return {http: load('node:http'), flush: () => provider.shutdown()};
 }

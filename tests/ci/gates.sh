@@ -15,7 +15,7 @@ closes() {
 closes 0 '1 passed, 0 failed' 'gate a true'
 closes 1 '1 passed, 1 failed' 'gate a needs no-such-program; gate b true'
 closes 1 '5 passed, 2 failed' 'gate a echo "5 passed, 0 failed, 2 skipped"'
-closes 0 '0 passed, 0 failed, 1 skipped' 'gate instructions skip "the counts are recorded for g++ 12 on x86-64"'
+closes 0 '0 passed, 0 failed, 1 skipped' 'gate instructions skip "the counts are recorded for g++ 16 on x86-64"'
 closes 1 '0 passed, 1 failed' 'gate instructions needs no-such-program'
 allowed='skipped: cli.maelstrom_dotnet: no dotnet here'
 closes 0 '5 passed, 0 failed, 1 skipped' "gate a printf '%s\\n' '$allowed' '5 passed, 0 failed, 1 skipped'"

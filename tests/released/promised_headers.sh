@@ -1,11 +1,12 @@
 #!/bin/sh
-# promised_headers.sh CMAKE: whatever is installed becomes a promise. So an installation has the headers of the releases and those that
-# api.md makes public, and any other only in a folder detail. It has each header that a page offers.
+# promised_headers.sh CMAKE CXX: whatever is installed becomes a promise. So an installation has the headers of the releases and those
+# that api.md makes public, and any other only in a folder detail. It has each header that a page offers, and all of them are C++20.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
 cmake=$1
+cxx=$2
 source=$FAULTLINE_SOURCE_DIR
 cd "$scratch"
 LC_ALL=C
@@ -24,6 +25,10 @@ exits 0 "$cmake" --install "$FAULTLINE_BUILD_DIR" --prefix "$scratch/prefix"
 none "promised headers are not installed" "$(comm -23 promised installed)"
 none "private headers are installed outside of a folder detail" "$(comm -13 promised installed | sed '\,/detail/,d')"
 none "headers in a folder detail are promised" "$(sed -n '\,/detail/,p' promised)"
+
+# The build reads them only as C++23.
+sed 's/.*/#include <&>/' promised >all.cpp
+exits 0 "$cxx" -std=c++20 -pedantic-errors -fsyntax-only -I prefix/include/faultline all.cpp
 
 # The other pages are about the sources, and about headers that the first release had.
 (cd "$source" && find README.md docs labs -name '*.md' ! -path 'docs/project/*' ! -name hacking.md ! -name compatibility.md \

@@ -17,9 +17,9 @@ struct Element {
   std::string title;  // of its child <title>
 };
 
-const std::string& attribute(const Element& e, const std::string& name) {
+const std::string& attribute(const Element& e, std::string_view name) {
   static const std::string none;
-  const auto at = e.attributes.find(name);
+  const auto at = e.attributes.find(std::string(name));
   return at == e.attributes.end() ? none : at->second;
 }
 bool has_class(const Element& e, const std::string& wanted) {

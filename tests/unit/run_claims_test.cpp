@@ -25,7 +25,7 @@ Ran ran(const std::vector<std::string>& sets, std::uint64_t seed = 1) {
   return out;
 }
 
-const ClaimReport& claim(const Report& report, const std::string& name) {
+const ClaimReport& claim(const Report& report, std::string_view name) {
   for (const ClaimReport& c : report.claims) {
     if (c.name == name) return c;
   }
