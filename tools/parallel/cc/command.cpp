@@ -76,6 +76,10 @@ int refuse(const std::string& why) {
 
 void append(Words& command, const Words& words) { command.insert(command.end(), words.begin(), words.end()); }
 
+bool has(const Request& request, Argument::Kind kind) {
+  return std::any_of(request.arguments.begin(), request.arguments.end(), [&](const Argument& it) { return it.kind == kind; });
+}
+
 Words instrumentation(const Request& request, bool fortran) {
   if (!request.instrumented) return {};
   // Not the folder of mpi.h, which a plain compiler must not find.
@@ -99,13 +103,11 @@ class Build {
   }
 
   int compile() {
-    const auto has = [&](Argument::Kind kind) {
-      return std::any_of(request_.arguments.begin(), request_.arguments.end(), [&](const Argument& it) { return it.kind == kind; });
-    };
     Words command = whole_command();
     // The link reads the objects' names to choose the runtimes, and an object for -flto shows none.
     command.emplace_back("-fno-lto");
-    append(command, instrumentation(request_, has(Argument::Kind::fortran_source) && !has(Argument::Kind::source)));
+    const bool only_fortran = has(request_, Argument::Kind::fortran_source) && !has(request_, Argument::Kind::source);
+    append(command, instrumentation(request_, only_fortran));
     return calls_.call(command);
   }
 
@@ -206,6 +208,9 @@ int run_wrapper(const Wrapper& wrapper, Words words) {
   const Needs needs = request.links ? needs_of(request) : Needs{};
   request.mpi = request.mpi || needs.mpi_runtime;
   const bool openmp = request.instrumented || needs.openmp;
+  // A gcc need not come with Fortran. gfortran, which may be of another version, also compiles C, and finds its own library.
+  const bool fortran = needs.fortran || has(request, Argument::Kind::fortran_source);
+  if (compiler.empty() && openmp && fortran && wrapper.language == Wrapper::Language::c) compiler = {"gfortran"};
   if (compiler.empty()) compiler = default_compiler(wrapper, openmp);
   if (!openmp && !request.mpi) {
     append(compiler, words);
