@@ -56,11 +56,6 @@ def installed_packages():
     return {name: Package(version, depends) for status, name, version, depends in rows if status == "installed"}
 
 
-def libraries(binary):
-    listing = subprocess.run(["ldd", binary], capture_output=True, text=True).stdout
-    return [entry for library in re.findall(r"\s(/(?:usr/)?lib\S+) \(0x", listing) for entry in pack.copy(library)]
-
-
 def tree(source, path=None, without=(), **fields):
     """Like pack.copy, but with the libraries of each binary, and with the times, on which Python's bytecode cache depends."""
     source = Path(source)
@@ -72,7 +67,7 @@ def tree(source, path=None, without=(), **fields):
         return [pack.folder(path, status.st_mode & 0o777, **fields), *entries]
     data = source.read_bytes()
     entry = pack.file(path, data, status.st_mode & 0o777, mtime=int(status.st_mtime), **fields)
-    return [entry, *libraries(source)] if data.startswith(b"\x7fELF") else [entry]
+    return [entry, *pack.libraries(source)] if data.startswith(b"\x7fELF") else [entry]
 
 
 def base():

@@ -57,13 +57,22 @@ def copy(source, path=None, **fields):
     return [folder(path or ".", **fields)] + [one for child in children for one in copy(child, f"{path}/{child.name}", **fields)]
 
 
+def libraries(binary):
+    """The entries of its libraries. An image has no ld.so.cache, so those outside the default folders go to /usr/lib."""
+    listing = subprocess.run(["ldd", binary], capture_output=True, text=True).stdout
+    entries = []
+    for library in re.findall(r"(/\S+) \(0x", listing):
+        path = library if library.startswith(("/lib", "/usr/lib")) else "/usr/lib/" + os.path.basename(library)
+        entries += copy(library, path)
+    return entries
+
+
 def program(name, path=None):
     """The entries of a local program, by default in /bin, and of its libraries."""
     source = shutil.which(name)
     if source is None:
         raise FileNotFoundError(name)
-    libraries = re.findall(r"(/\S+) \(0x", subprocess.run(["ldd", source], capture_output=True, text=True).stdout)
-    return copy(source, path or "bin/" + os.path.basename(name)) + [one for library in libraries for one in copy(library)]
+    return copy(source, path or "bin/" + os.path.basename(name)) + libraries(source)
 
 
 def busybox():
