@@ -26,8 +26,8 @@ none "promised headers are not installed" "$(comm -23 promised installed)"
 none "private headers are installed outside of a folder detail" "$(comm -13 promised installed | sed '\,/detail/,d')"
 none "headers in a folder detail are promised" "$(sed -n '\,/detail/,p' promised)"
 
-# The build reads them only as C++23.
-sed 's/.*/#include <&>/' promised >all.cpp
+# The build reads them only as C++23. Those of the viewer's window need Dear ImGui, and declarations.sh reads them.
+grep -v -E '^viz/(app|panels)/' promised | sed 's/.*/#include <&>/' >all.cpp
 exits 0 "$cxx" -std=c++20 -pedantic-errors -fsyntax-only -I prefix/include/faultline all.cpp
 
 # The other pages are about the sources, and about headers that the first release had.
