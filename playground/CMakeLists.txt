@@ -23,6 +23,7 @@ set(root ${faultline_SOURCE_DIR})
 set(out ${PROJECT_BINARY_DIR}/out)
 file(MAKE_DIRECTORY ${out}/modules)
 set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and conda-forge's Emscripten has no scanner
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 add_compile_options(-ffile-prefix-map=${root}=. -ffp-contract=off "$<$<COMPILE_LANGUAGE:CXX>:-fno-rtti;-fvisibility-inlines-hidden>")
 
