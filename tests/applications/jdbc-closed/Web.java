@@ -13,7 +13,9 @@ import java.util.concurrent.Executors;
 /** The mistake: it keeps its one connection for ever, also after the driver has closed it. */
 public class Web {
   private static final boolean FIXED = System.getenv("FIXED") != null;
-  private static final String DATABASE = "jdbc:postgresql://db/postgres?user=postgres&sslmode=disable&connectTimeout=2";
+  // Without socketTimeout, it waits for ever if the database goes away between a request and its answer, and the FIN is lost.
+  private static final String DATABASE =
+      "jdbc:postgresql://db/postgres?user=postgres&sslmode=disable&connectTimeout=2" + (FIXED ? "&socketTimeout=10" : "");
   private static final String OPENAPI = """
       {"openapi": "3.0.3", "info": {"title": "Orders", "version": "1"},
        "paths": {"/orders/count": {"get": {"responses": {"200": {"description": "The number of orders"}}}}}}
