@@ -1,6 +1,10 @@
 # How everything is compiled.
 # The installed headers stay C++20, which the programs of users are compiled as: faultline_common asks no more of them.
 set(CMAKE_CXX_STANDARD 23)
+# As C++23, clang 14 takes libstdc++'s branches for constant evaluation at run time too.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
+  set(CMAKE_CXX_STANDARD 20)
+endif()
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
