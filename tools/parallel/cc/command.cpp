@@ -77,7 +77,8 @@ int refuse(const std::string& why) {
 void append(Words& command, const Words& words) { command.insert(command.end(), words.begin(), words.end()); }
 
 bool has(const Request& request, Argument::Kind kind) {
-  return std::any_of(request.arguments.begin(), request.arguments.end(), [&](const Argument& it) { return it.kind == kind; });
+  return std::any_of(request.arguments.begin(), request.arguments.end(),
+                     [&](const Argument& argument) { return argument.kind == kind; });
 }
 
 Words instrumentation(const Request& request, bool fortran) {
