@@ -107,12 +107,19 @@ if [ -n "$has_fortran" ]; then
   exits 0 gfortran -Werror -fopenmp "$project/right.f90" -o right
   exits 0 "$SIMULATE" omp ./right --cpu-limit 5s
   says out 'thread 2.* total 3'
-  for compiler in gfortran "$SIMULATE cc"; do
+  for compiler in gfortran "$SIMULATE cc" "$SIMULATE c++"; do
     # shellcheck disable=SC2086 # its words
     exits 0 $compiler -fopenmp "$project/racy_sum.f90" -o racy
     exits 1 "$SIMULATE" omp ./racy
     says out 'racy_sum.f90:6'
   done
+  # C stays with gcc and its newest standard, also beside the gfortran of an older one.
+  version=$(gcc -dumpversion | cut -d . -f 1)
+  standard=c17
+  [ "$version" -lt 14 ] || standard=c23
+  echo "_Static_assert(__GNUC__ == $version, \"another gcc\");" >version.c
+  exits 0 "$SIMULATE" cc -std=$standard -fopenmp version.c "$project/right.f90" -o mixed
+  exits 0 "$SIMULATE" omp ./mixed --cpu-limit 5s
 else
   leave_out "no gfortran here"
 fi

@@ -95,26 +95,37 @@ Words instrumentation(const Request& request, bool fortran) {
   return out;
 }
 
+/// Such as -std=c23 and -std=gnu++20. Fortran's are -std=f2018, -std=gnu and -std=legacy.
+bool is_standard_of_c(const Argument& argument) {
+  return argument.is("-std=") && !argument.is("-std=f") && !among(argument.words.front(), {"-std=gnu", "-std=legacy"});
+}
+
+bool is_source_of_c(const Argument& argument) { return argument.kind == Argument::Kind::source; }
+
+/// A gcc need not come with Fortran, and the gfortran beside it may be of another version.
+struct Drivers {
+  Words usual;
+  Words for_fortran;
+  Words for_link_with_fortran;
+};
+
 /// A call that uses one of the runtimes.
 class Build {
  public:
-  Build(Words compiler, Request request) : compiler_(std::move(compiler)), request_(std::move(request)) {
-    append(compiler_, common_flags());
-    if (request_.mpi) compiler_.push_back("-I" + include_folder().string());
-  }
+  Build(Drivers drivers, Request request) : drivers_(std::move(drivers)), request_(std::move(request)) {}
 
   int compile() {
-    Words command = whole_command();
+    const bool fortran = has(request_, Argument::Kind::fortran_source);
+    Words command = command_of(fortran ? drivers_.for_fortran : drivers_.usual, request_.arguments);
     // The link reads the objects' names to choose the runtimes, and an object for -flto shows none.
     command.emplace_back("-fno-lto");
-    const bool only_fortran = has(request_, Argument::Kind::fortran_source) && !has(request_, Argument::Kind::source);
-    append(command, instrumentation(request_, only_fortran));
+    append(command, instrumentation(request_, fortran && !has(request_, Argument::Kind::source)));
     return calls_.call(command);
   }
 
   int link_mpi(const Needs& needs) {
     if (!needs.other_mpi.empty()) return refuse(needs.other_mpi);
-    Words command = whole_command();
+    Words command = command_of(drivers_.usual, request_.arguments);
     return add_runtime(command, "mpi") ? calls_.call(command) : static_cast<int>(Exit::usage);
   }
 
@@ -125,7 +136,7 @@ class Build {
     if (const int code = compile_sources(folder.path()); code != 0) return code;
     const Needs needs = needs_of(request_);
     if (request_.mpi && !needs.other_mpi.empty()) return refuse(needs.other_mpi);
-    Words command = whole_command();
+    Words command = command_of(needs.fortran ? drivers_.for_link_with_fortran : drivers_.usual, request_.arguments);
     add_words(command, openmp_link_flags());
     // A program without MPI must keep the clocks of the OpenMP runtime.
     if (request_.mpi && needs.mpi && !add_runtime(command, "mpi")) return static_cast<int>(Exit::usage);
@@ -138,26 +149,31 @@ class Build {
   }
 
  private:
-  Words whole_command() const {
-    Words out = compiler_;
-    for (const Argument& it : request_.arguments) append(out, it.words);
+  Words command_of(const Words& driver, const std::vector<Argument>& arguments) const {
+    Words out = driver;
+    append(out, common_flags());
+    if (request_.mpi) out.push_back("-I" + include_folder().string());
+    // An older gfortran refuses a standard of C that it does not know.
+    const bool is_without_c = driver != drivers_.usual && std::none_of(arguments.begin(), arguments.end(), is_source_of_c);
+    for (const Argument& argument : arguments) {
+      if (!is_without_c || !is_standard_of_c(argument)) append(out, argument.words);
+    }
     return out;
   }
 
   /// Puts an object in the place of each source of the request.
   int compile_sources(const std::filesystem::path& folder) {
     std::erase_if(request_.arguments, [](const Argument& it) { return it.is("-x"); });
-    Words options = compiler_;
-    for (const Argument& it : request_.arguments) {
-      if (it.kind == Argument::Kind::option && !it.is("-o")) append(options, it.words);
-    }
+    std::vector<Argument> options = request_.arguments;
+    std::erase_if(options, [](const Argument& it) { return it.kind != Argument::Kind::option || it.is("-o"); });
     int objects = 0;
     for (Argument& it : request_.arguments) {
       if (!it.is_source()) continue;
       const std::string object = (folder / fmt::format("{}.o", ++objects)).string();
-      Words command = options;
+      const bool fortran = it.kind == Argument::Kind::fortran_source;
+      Words command = command_of(fortran ? drivers_.for_fortran : drivers_.usual, options);
       append(command, dependency_flags());
-      append(command, instrumentation(request_, it.kind == Argument::Kind::fortran_source));
+      append(command, instrumentation(request_, fortran));
       append(command, {"-c", "-x", it.language, it.words.front(), "-o", object});
       if (const int code = calls_.call(command); code != 0) return code;
       it = {.words = {object}, .kind = Argument::Kind::linker_input};
@@ -184,7 +200,7 @@ class Build {
   }
 
   CompilerCalls calls_;
-  Words compiler_;
+  Drivers drivers_;
   Request request_;
 };
 
@@ -209,9 +225,7 @@ int run_wrapper(const Wrapper& wrapper, Words words) {
   const Needs needs = request.links ? needs_of(request) : Needs{};
   request.mpi = request.mpi || needs.mpi_runtime;
   const bool openmp = request.instrumented || needs.openmp;
-  // A gcc need not come with Fortran. gfortran, which may be of another version, also compiles C, and finds its own library.
-  const bool fortran = needs.fortran || has(request, Argument::Kind::fortran_source);
-  if (compiler.empty() && openmp && fortran && wrapper.language == Wrapper::Language::c) compiler = {"gfortran"};
+  const bool may_use_gfortran = compiler.empty() && openmp;
   if (compiler.empty()) compiler = default_compiler(wrapper, openmp);
   if (!openmp && !request.mpi) {
     append(compiler, words);
@@ -225,7 +239,11 @@ int run_wrapper(const Wrapper& wrapper, Words words) {
   if (request.links && request.has({"-static", "-static-pie"}))
     return refuse("-static: Faultline's runtimes for MPI and OpenMP are shared libraries. Link without it");
 
-  Build build(std::move(compiler), request);
+  Drivers drivers{.usual = compiler, .for_fortran = compiler, .for_link_with_fortran = compiler};
+  if (may_use_gfortran) drivers.for_fortran = {"gfortran"};
+  // gfortran finds its own library, but not that of C++.
+  if (wrapper.language == Wrapper::Language::c) drivers.for_link_with_fortran = drivers.for_fortran;
+  Build build(std::move(drivers), request);
   if (!request.links) return build.compile();
   return openmp ? build.link_openmp() : build.link_mpi(needs);
 }
