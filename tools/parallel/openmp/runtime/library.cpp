@@ -67,6 +67,7 @@ OMP_ENTRY int omp_get_num_procs() { return static_cast<int>(settings.threads != 
 OMP_ENTRY int omp_get_thread_limit() { return kMostThreads; }
 OMP_ENTRY int omp_in_parallel() { return own_team().active_level > 0 ? 1 : 0; }
 OMP_ENTRY int omp_in_final() { return me->task->final ? 1 : 0; }
+OMP_ENTRY int omp_in_explicit_task() { return me->task->parent != nullptr ? 1 : 0; }
 OMP_ENTRY void omp_set_dynamic(int on) { controls().dynamic = on != 0; }
 OMP_ENTRY int omp_get_dynamic() { return controls().dynamic ? 1 : 0; }
 

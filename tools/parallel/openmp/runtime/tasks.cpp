@@ -34,9 +34,9 @@ using TaskPointer = std::shared_ptr<Task>;
 void run_body(Task& task) {
   Task* const outer = std::exchange(me->task, &task);
   task.thread = me;
-  call_body(task.body, task.data);
+  if (task.body != nullptr) call_body(task.body, task.data);
   std::free(task.data);
-  task.users.clear();
+  task.dependences.clear();
   me->task = outer;
 }
 
@@ -116,27 +116,13 @@ void wait_until(std::uintptr_t pc, const Done& done) {
 }
 
 /// The siblings that a task with these dependences comes after. Unless `task` is empty, later siblings may come after it.
-/// `mutexinoutset` counts as `inout`, which is one of the orders that it allows.
 std::vector<TaskPointer> predecessors(void* const* depend, const TaskPointer& task) {
-  const auto number = [&](std::size_t i) { return reinterpret_cast<std::size_t>(depend[i]); };
-  const bool plain = number(0) != 0;
-  const std::size_t count = number(plain ? 0 : 1);
-  const std::size_t writes = plain ? number(1) : number(2) + number(3);
-  const std::size_t direct = plain ? count : writes + number(4);
+  Dependences& siblings = me->task->dependences;
   std::vector<TaskPointer> out;
-  for (std::size_t i = 0; i < count; ++i) {
-    const void* address = depend[(plain ? 2 : 5) + i];
-    bool writing = i < writes;
-    if (i >= direct) {  // a depobj: an address and a kind, of which 1 is `in`
-      const auto* object = static_cast<const void* const*>(address);
-      address = object[0];
-      writing = reinterpret_cast<std::size_t>(object[1]) != 1;
-    }
-    Task::Users& users = me->task->users[address];
-    if (users.writer) out.push_back(users.writer);
-    if (writing) out.insert(out.end(), users.readers.begin(), users.readers.end());
-    if (task && writing) users = {.writer = task, .readers = {}};
-    if (task && !writing) users.readers.push_back(task);
+  for (const Dependence& dependence : read_dependences(depend)) {
+    const std::vector<TaskPointer> before = siblings.predecessors(dependence);
+    out.insert(out.end(), before.begin(), before.end());
+    if (task) siblings.add(dependence, task);
   }
   std::erase(out, task);
   return out;
@@ -303,9 +289,15 @@ OMP_ENTRY void GOMP_taskwait() {
   Task& task = *me->task;
   wait_until(OMP_CALLER, [&] { return task.children == 0; });
   actor().acquire(task.children_ended);
-  task.users.clear();
+  task.dependences.clear();
 }
 OMP_ENTRY void GOMP_taskwait_depend(void** depend) { wait_for_all(OMP_CALLER, predecessors(depend, nullptr)); }
+/// It stands for a task without a body.
+OMP_ENTRY void GOMP_taskwait_depend_nowait(void** depend) {
+  const Recipe empty{
+      .pc = OMP_CALLER, .body = nullptr, .data = nullptr, .copy = nullptr, .size = 0, .alignment = 1, .flags = kDepend};
+  submit(new_task(empty), true, depend);
+}
 OMP_ENTRY void GOMP_taskyield() { take_turn(); }
 OMP_ENTRY void GOMP_taskgroup_start() { begin_group(); }
 OMP_ENTRY void GOMP_taskgroup_end() { end_group(OMP_CALLER); }

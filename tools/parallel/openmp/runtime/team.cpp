@@ -107,7 +107,7 @@ void run_implicit_task(Region& region, std::uint32_t number) {
   barrier(reinterpret_cast<std::uintptr_t>(region.body) + 1, true);
   me->frames_top = outer_frames;
   if (number != 0) discount_if_idle(begun);
-  task->users.clear();
+  task->dependences.clear();
   const std::int64_t busy = me->busy + me->overhead - before;
   region.busiest = std::max(region.busiest, busy);
   region.busy += busy;

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "protocols/compute/openmp/dealer.hpp"
+#include "tools/parallel/openmp/runtime/dependences.hpp"
 #include "tools/parallel/openmp/runtime/threads.hpp"
 
 namespace omp {
@@ -40,12 +41,6 @@ struct Group {
 };
 
 struct Task : std::enable_shared_from_this<Task> {
-  /// The children that a new one with a dependence on some address may have to wait for.
-  struct Users {
-    std::shared_ptr<Task> writer;
-    std::vector<std::shared_ptr<Task>> readers;
-  };
-
   Actor own;
   Actor* actor = &own;  ///< an undeferred task is a part of its parent's strand
   Controls controls;
@@ -61,7 +56,7 @@ struct Task : std::enable_shared_from_this<Task> {
   Clock children_ended;
   std::uint64_t awaited = 0;  ///< tasks that it depends on, and that have not ended
   std::vector<std::shared_ptr<Task>> successors;
-  std::map<const void*, Users> users;
+  Dependences dependences;  ///< of its children
 };
 
 struct Share;
@@ -128,5 +123,6 @@ int try_lock(const void* address, std::uintptr_t pc, const void* nesting_owner =
 void unlock(const void* address, std::uintptr_t pc);
 /// Whether the running thread has the lock.
 bool holds_lock(const void* address);
+bool is_held_by_another(const void* address);
 
 }  // namespace omp
