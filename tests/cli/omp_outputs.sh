@@ -53,6 +53,18 @@ exits 0 "$SIMULATE" cc -fopenmp halves.c -o halves
 exits 1 sweep ./halves
 says out 'where seed 1 prints'
 
+if [ "$(g++ -dumpversion | cut -d . -f 1)" -ge 16 ]; then
+  exits 0 "$SIMULATE" c++ -std=c++23 -fopenmp "$cases/print.cxx" -o print
+  for beside in nobody printf cout; do
+    passes ./print $beside
+    [ "$(grep -c -x 'line [0-9]* of 24' out)" -eq 24 ] || fail "$beside: lines are lost: $(cat out)"
+    ! grep 'calls of libraries' out || fail "a known function is listed"
+    differs ./print $beside result
+  done
+else
+  leave_out "gcc is older than version 16"
+fi
+
 if available gfortran; then
   exits 0 "$FAULTLINE_BUILD_DIR/lib/faultline/bin/gfortran" -fopenmp "$cases/pieces.f90" -o fortran
   passes ./fortran

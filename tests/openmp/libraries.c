@@ -23,6 +23,10 @@ static void races(void) {
   char word[32] = "";
   int number = 0, *block = calloc(400, sizeof *block);
   long sum = 0;
+  CASE("unlocked") {
+#pragma omp parallel
+    putc_unlocked('x', stdout);  // unlocked
+  }
   CASE("strtok") {
 #pragma omp parallel for reduction(+ : sum)
     for (int i = 0; i < 8; i++)

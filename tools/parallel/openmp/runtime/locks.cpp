@@ -130,6 +130,12 @@ int try_lock(const void* address, std::uintptr_t pc, const void* nesting_owner) 
 
 bool holds_lock(const void* address) { return lock_at(address).holder == me; }
 
+bool is_held_by_another(const void* address) {
+  if (locks == nullptr) return false;
+  const auto found = locks->by_address.find(address);
+  return found != locks->by_address.end() && found->second.holder != nullptr && found->second.holder != me;
+}
+
 void unlock(const void* address, std::uintptr_t pc) {
   Lock& it = lock_at(address);
   compute(settings.access_cost);

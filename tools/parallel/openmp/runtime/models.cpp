@@ -14,6 +14,7 @@
 #include "tools/parallel/openmp/runtime/imports.hpp"
 #include "tools/parallel/openmp/runtime/memory.hpp"
 #include "tools/parallel/openmp/runtime/pieces.hpp"
+#include "tools/parallel/openmp/runtime/posix.hpp"
 #include "tools/parallel/openmp/runtime/team.hpp"
 
 namespace omp {
@@ -76,9 +77,19 @@ void splits(const Call& call, const char* text) {
 }
 
 /// A FILE has a lock of its own, so a use only reads it. It races with fclose.
-void uses_file(const Call& call, const void* file) { reads(call, file, 1); }
+void uses_file(const Call& call, const void* file) {
+  await_file(file, call.pc);
+  reads(call, file, 1);
+}
 void prints_to(const Call& call, const void* file) {
   uses_file(call, file);
+  note_output();
+}
+
+/// These functions leave the lock to their caller. Their inline forms write the same member.
+void prints_unlocked(const Call& call, const void* file) {
+  reads(call, file, 1);
+  writes(call, &static_cast<const std::FILE*>(file)->_IO_write_ptr, sizeof(char*));
   note_output();
 }
 
@@ -102,6 +113,9 @@ void uses_stream(const Call& call, const char* stream, unsigned kind) {
   const std::type_info* type = (*reinterpret_cast<const std::type_info* const* const*>(buffer))[-1];
   const std::string_view name = type == nullptr ? "" : type->name();
   const bool in_memory = name.find("15basic_stringbuf") != std::string_view::npos;
+  // Such a buffer passes each call on to the FILE in its first member.
+  if (name.find("18stdio_sync_filebuf") != std::string_view::npos)
+    await_file(*reinterpret_cast<const void* const*>(buffer + 1), call.pc);
   if (!in_memory && kind == kWrite) note_output();
   if (name.find("13stdio_filebuf") != std::string_view::npos) note_output_to_own_buffer();
   if (in_memory || name.starts_with("St13basic_filebuf")) uses_buffer(call, buffer, kind);
@@ -183,6 +197,10 @@ constexpr std::array kModels {
       OMP_MODEL("fputs", reads_text(call, a); prints_to(call, b)), OMP_MODEL("putchar", prints_to(call, stdout)),
       OMP_MODEL("putc fputc", prints_to(call, b)),
       OMP_MODEL("fwrite", reads(call, a, number_at(call, 1) * number_at(call, 2)); prints_to(call, d)),
+      OMP_MODEL("putc_unlocked fputc_unlocked", prints_unlocked(call, b)),
+      OMP_MODEL("fflush_unlocked __overflow", if (a != nullptr) prints_unlocked(call, a)),
+      OMP_MODEL("fwrite_unlocked", reads(call, a, number_at(call, 1) * number_at(call, 2)); prints_unlocked(call, d)),
+      OMP_MODEL("__fwritable __flbf __fbufsize", reads(call, a, 1)),
       OMP_MODEL("write pwrite pwrite64", reads(call, b, number_at(call, 2));
                 note_unbuffered_output(static_cast<int>(number_at(call, 0)))),
       OMP_MODEL("getline", reads_line(call, c)), OMP_MODEL("getdelim __getdelim", reads_line(call, d)),

@@ -1,26 +1,29 @@
 // The synchronisation of POSIX and C11, and so that of C++, which libstdc++ builds from these functions and from futexes.
 // All threads of the program run on one real thread, so none may wait in the kernel. These take their place (imports.hpp).
+#include "tools/parallel/openmp/runtime/posix.hpp"
+
 #include <linux/futex.h>
 #include <pthread.h>
 #include <semaphore.h>
+#include <stdio_ext.h>
 #include <sys/syscall.h>
 #include <threads.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <climits>
+#include <cstdio>
 #include <mutex>
 
 #include "tools/parallel/openmp/runtime/imports.hpp"
 #include "tools/parallel/openmp/runtime/library.hpp"
 #include "tools/parallel/openmp/runtime/memory.hpp"
+#include "tools/parallel/openmp/runtime/pieces.hpp"
 #include "tools/parallel/openmp/runtime/team.hpp"
 
 namespace omp {
 
 namespace {
-
-constexpr std::int64_t kForever = -1;
 
 /// The state of anything but a mutex.
 struct Object {
@@ -113,24 +116,6 @@ bool wait_for_condition(const void* condition, const void* mutex, std::uintptr_t
   return signalled;
 }
 
-/// Returns how many threads it has signalled. The seed chooses them.
-int send_signal(const void* address, int most) {
-  Object& object = visit(address);
-  std::vector<const Thread*>& queue = object.unsignalled;
-  int count = 0;
-  for (; count < most && !queue.empty(); ++count) queue.erase(queue.begin() + static_cast<std::ptrdiff_t>(choose(queue.size())));
-  wake_all(object);
-  return count;
-}
-
-/// 0, or the error. The atomic accesses around a futex do the ordering.
-int wait_for_futex(const unsigned* word, unsigned expected, std::uintptr_t pc, std::int64_t timeout) {
-  Object& object = visit(word);
-  if (*word != expected) return EAGAIN;
-  object.unsignalled.push_back(me);
-  return await_signal(object, pc, timeout) ? 0 : ETIMEDOUT;
-}
-
 long futex(const unsigned* word, int operation, unsigned value, const timespec* time, std::uintptr_t pc) {
   const int command = operation & FUTEX_CMD_MASK;
   if (command == FUTEX_WAKE || command == FUTEX_WAKE_BITSET)
@@ -195,6 +180,27 @@ int zero_or(int error, bool succeeded) { return succeeded ? 0 : error; }
 
 }  // namespace
 
+int send_signal(const void* address, int most) {
+  Object& object = visit(address);
+  std::vector<const Thread*>& queue = object.unsignalled;
+  int count = 0;
+  for (; count < most && !queue.empty(); ++count) queue.erase(queue.begin() + static_cast<std::ptrdiff_t>(choose(queue.size())));
+  wake_all(object);
+  return count;
+}
+
+int wait_for_futex(const unsigned* word, unsigned expected, std::uintptr_t pc, std::int64_t timeout) {
+  Object& object = visit(word);
+  if (*word != expected) return EAGAIN;
+  object.unsignalled.push_back(me);
+  return await_signal(object, pc, timeout) ? 0 : ETIMEDOUT;
+}
+
+void await_file(const void* file, std::uintptr_t pc) {
+  if (!is_held_by_another(file)) return;
+  await(object_at(file), Doing::lock, pc, kForever, [&] { return !is_held_by_another(file); });
+}
+
 // NAME with its two forms that have a deadline. `call` uses `timeout`.
 #define OMP_TIMED(plain, timed, clocked, call, ...)                                        \
   OMP_ENTRY int __wrap_##plain(__VA_ARGS__) {                                              \
@@ -240,9 +246,16 @@ OMP_ENTRY int __wrap_pthread_spin_trylock(const void* it) {
 }
 OMP_UNLOCKS(pthread_spin_unlock)
 
-OMP_ENTRY void __wrap_flockfile(const void* it) { lock(it, OMP_CALLER, me); }
+// Whoever holds the lock may write straight into the buffer, as std::print does.
+OMP_ENTRY void __wrap_flockfile(std::FILE* it) {
+  lock(it, OMP_CALLER, me);
+  if (__fwritable(it) != 0) note_output();
+}
 OMP_ENTRY int __wrap_ftrylockfile(const void* it) { return zero_or(EBUSY, try_lock(it, OMP_CALLER, me) > 0); }
-OMP_UNLOCKS(funlockfile)
+OMP_ENTRY void __wrap_funlockfile(const void* it) {
+  unlock(it, OMP_CALLER);
+  wake_all(object_at(it));
+}
 
 OMP_TIMED(pthread_rwlock_rdlock, pthread_rwlock_timedrdlock, pthread_rwlock_clockrdlock,
           zero_or(ETIMEDOUT, lock_shared(it, false, OMP_CALLER, timeout)), const void* it)
@@ -323,7 +336,7 @@ OMP_ENTRY int __wrap_cnd_timedwait(const void* it, const void* mutex, const time
 OMP_SIGNALS(cnd_signal, 1)
 OMP_SIGNALS(cnd_broadcast, INT_MAX)
 
-// ---- std::condition_variable and std::future wait inside of libstdc++. Latches, barriers, semaphores and atomics call syscall().
+// ---- std::condition_variable and std::future wait inside of libstdc++. Before g++ 16, atomics call syscall() (atomic_wait.cpp).
 OMP_ENTRY void __wrap__ZNSt18condition_variable4waitERSt11unique_lockISt5mutexE(const void* it,
                                                                                 std::unique_lock<std::mutex>& held) {
   wait_for_condition(it, held.mutex(), OMP_CALLER, kForever);

@@ -10,6 +10,7 @@
 #include "tools/parallel/openmp/runtime/imports.hpp"
 #include "tools/parallel/openmp/runtime/memory.hpp"
 #include "tools/parallel/openmp/runtime/pieces.hpp"
+#include "tools/parallel/openmp/runtime/posix.hpp"
 #include "tools/parallel/openmp/runtime/team.hpp"
 
 namespace omp {
@@ -87,7 +88,10 @@ void check_scanned(const char* format, va_list arguments, int count, std::uintpt
 }
 
 /// A use of a FILE races only with fclose.
-void check_open(const std::FILE* file, std::uintptr_t pc) { check(file, 1, kRead, pc); }
+void check_open(const std::FILE* file, std::uintptr_t pc) {
+  await_file(file, pc);
+  check(file, 1, kRead, pc);
+}
 
 int print_to_file(std::FILE* file, const char* format, va_list arguments, std::uintptr_t pc) {
   check_open(file, pc);
