@@ -41,11 +41,19 @@ download() {
   extract "$1" "$2"
 }
 
+# A g++ from outside Debian builds programs that do not start with Debian's C++ library.
+copy_libraries_of_compiler() { # FOLDER
+  for library in libstdc++.so.6 libgcc_s.so.1 libgomp.so.1; do
+    cp --remove-destination "$(g++ -print-file-name=$library)" "$1"
+  done
+}
+
 # make_root ARCHITECTURE PACKAGE...: the folder $work/root-ARCHITECTURE, and a disk with the same files.
 make_root() {
   architecture=$1 root=$work/root-$1
   shift
-  [ "$(cat "$root.packages" 2>/dev/null)" != "$*" ] || return 0
+  contents="$* $(g++ -dumpfullversion)"
+  [ "$(cat "$root.packages" 2>/dev/null)" != "$contents" ] || return 0
   rm -rf "$root" "$root.disk"
   for folder in bin sbin lib lib64; do
     mkdir -p "$root/usr/$folder"
@@ -54,6 +62,7 @@ make_root() {
   debian "$architecture" apt-get -qq -y install --download-only --no-install-recommends base-files dash bash coreutils grep sed mawk \
     diffutils findutils util-linux mount tar jq libgomp1 libfmt9 libzstd1 libyaml-0-2 libdw1 libseccomp2 libarchive13 libssl3 "$@"
   extract "$architecture" "$root"
+  [ "$architecture" != amd64 ] || copy_libraries_of_compiler "$root/usr/lib/x86_64-linux-gnu"
   mkdir -p "$root/job" "$root/opt"
   ln -s mawk "$root/usr/bin/awk"
   echo 'root:x:0:0:root:/root:/bin/sh' >"$root/etc/passwd"
@@ -61,7 +70,7 @@ make_root() {
   # Without its bytecode, each start of Python would compile what it imports.
   python3 -m compileall -q -s "$root" -p / "$root/usr/lib/python3.11" "$root/usr/lib/python3" >/dev/null 2>&1 || true
   mke2fs -q -t ext4 -d "$root" "$root.disk" 4G >/dev/null
-  echo "$*" >"$root.packages"
+  echo "$contents" >"$root.packages"
 }
 
 # make_kernel ARCHITECTURE METAPACKAGE: its vmlinuz and an initrd, in $work/METAPACKAGE.

@@ -1,6 +1,6 @@
 #!/bin/sh
 # x86_64.sh BUILD WORK: bundles that this machine has made are confirmed on other kernels and processors, under QEMU.
-# Both sides have the same files: Debian's packages, and the libraries of g++. It needs root. WORK keeps the packages for the next time.
+# Both sides have the same files: Debian's packages, and g++'s libraries. It needs root. WORK keeps the packages for the next time.
 # KERNELS names other packages of Debian, and CPUS other models of QEMU.
 set -eu
 source=$(cd "$(dirname "$0")/../.." && pwd)
@@ -11,16 +11,8 @@ build=$(realpath "$1") work=$(realpath "$2")
 # shellcheck source=tests/machines/programs.sh
 . "$source/tests/machines/programs.sh"
 
-# A compiler from outside Debian has a newer C++ library than the root. The programs look beside their modules first.
-add_libraries_of_compiler() {
-  for library in libstdc++.so.6 libgcc_s.so.1 libgomp.so.1; do
-    cp "$(g++ -print-file-name=$library)" "$job/opt/faultline/lib/faultline"
-  done
-}
-
 make_root amd64 libcapstone4 python3 nodejs
 make_job "$build"
-add_libraries_of_compiler
 cd "$job/job"
 GOCACHE=$work/go-cache write_programs
 
