@@ -120,6 +120,9 @@ if [ -n "$has_fortran" ]; then
   echo "_Static_assert(__GNUC__ == $version, \"another gcc\");" >version.c
   exits 0 "$SIMULATE" cc -std=$standard -fopenmp version.c "$project/right.f90" -o mixed
   exits 0 "$SIMULATE" omp ./mixed --cpu-limit 5s
+  exits 0 "$SIMULATE" cc -std=$standard -Werror -fopenmp -c version.c "$project/right.f90"
+  exits 0 "$SIMULATE" cc version.o right.o -o mixed
+  exits 0 "$SIMULATE" omp ./mixed --cpu-limit 5s
 else
   leave_out "no gfortran here"
 fi

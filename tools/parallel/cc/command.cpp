@@ -81,6 +81,12 @@ bool has(const Request& request, Argument::Kind kind) {
                      [&](const Argument& argument) { return argument.kind == kind; });
 }
 
+std::vector<Argument> without(const Request& request, Argument::Kind kind) {
+  std::vector<Argument> out = request.arguments;
+  std::erase_if(out, [&](const Argument& argument) { return argument.kind == kind; });
+  return out;
+}
+
 Words instrumentation(const Request& request, bool fortran) {
   if (!request.instrumented) return {};
   // Not the folder of mpi.h, which a plain compiler must not find.
@@ -100,8 +106,6 @@ bool is_standard_of_c(const Argument& argument) {
   return argument.is("-std=") && !argument.is("-std=f") && !among(argument.words.front(), {"-std=gnu", "-std=legacy"});
 }
 
-bool is_source_of_c(const Argument& argument) { return argument.kind == Argument::Kind::source; }
-
 /// A gcc need not come with Fortran, and the gfortran beside it may be of another version.
 struct Drivers {
   Words usual;
@@ -115,12 +119,12 @@ class Build {
   Build(Drivers drivers, Request request) : drivers_(std::move(drivers)), request_(std::move(request)) {}
 
   int compile() {
-    const bool fortran = has(request_, Argument::Kind::fortran_source);
-    Words command = command_of(fortran ? drivers_.for_fortran : drivers_.usual, request_.arguments);
-    // The link reads the objects' names to choose the runtimes, and an object for -flto shows none.
-    command.emplace_back("-fno-lto");
-    append(command, instrumentation(request_, fortran && !has(request_, Argument::Kind::source)));
-    return calls_.call(command);
+    const bool has_c = has(request_, Argument::Kind::source);
+    const bool has_fortran = has(request_, Argument::Kind::fortran_source);
+    // The compiler itself refuses -o for several files.
+    if (!has_c || !has_fortran || !request_.output().empty()) return compile(request_.arguments, has_fortran && !has_c);
+    if (const int code = compile(without(request_, Argument::Kind::fortran_source), false); code != 0) return code;
+    return compile(without(request_, Argument::Kind::source), true);
   }
 
   int link_mpi(const Needs& needs) {
@@ -153,12 +157,20 @@ class Build {
     Words out = driver;
     append(out, common_flags());
     if (request_.mpi) out.push_back("-I" + include_folder().string());
-    // An older gfortran refuses a standard of C that it does not know.
-    const bool is_without_c = driver != drivers_.usual && std::none_of(arguments.begin(), arguments.end(), is_source_of_c);
     for (const Argument& argument : arguments) {
-      if (!is_without_c || !is_standard_of_c(argument)) append(out, argument.words);
+      // gfortran gets no C, and an older one refuses a standard that it does not know.
+      if (driver != drivers_.usual && is_standard_of_c(argument)) continue;
+      append(out, argument.words);
     }
     return out;
+  }
+
+  int compile(const std::vector<Argument>& arguments, bool fortran) {
+    Words command = command_of(fortran ? drivers_.for_fortran : drivers_.usual, arguments);
+    // The link reads the objects' names to choose the runtimes, and an object for -flto shows none.
+    command.emplace_back("-fno-lto");
+    append(command, instrumentation(request_, fortran));
+    return calls_.call(command);
   }
 
   /// Puts an object in the place of each source of the request.
