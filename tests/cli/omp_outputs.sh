@@ -53,6 +53,25 @@ exits 0 "$SIMULATE" cc -fopenmp halves.c -o halves
 exits 1 sweep ./halves
 says out 'where seed 1 prints'
 
+# An address as a decimal number differs between seeds, but is no result.
+cat >address.c <<'END'
+#include <omp.h>
+#include <stdio.h>
+int main(void) {
+  char* last = NULL;
+#pragma omp parallel
+  {
+    char own;
+#pragma omp critical
+    last = &own;
+  }
+  printf("%lu\n", (unsigned long)last);
+}
+END
+exits 0 "$SIMULATE" cc -fopenmp address.c -o address
+exits 0 sweep ./address
+says out 'two runs of one seed print different things'
+
 if [ "$(g++ -dumpversion | cut -d . -f 1)" -ge 16 ]; then
   exits 0 "$SIMULATE" c++ -std=c++23 -fopenmp "$cases/print.cxx" -o print
   for beside in nobody printf cout; do
@@ -61,6 +80,8 @@ if [ "$(g++ -dumpversion | cut -d . -f 1)" -ge 16 ]; then
     ! grep 'calls of libraries' out || fail "a known function is listed"
     differs ./print $beside result
   done
+  exits 1 sweep ./print stream
+  says out 'data race'
 else
   leave_out "gcc is older than version 16"
 fi

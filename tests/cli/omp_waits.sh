@@ -20,3 +20,12 @@ exits 1 omp ./waits relaxed
 says out 'data race on item'
 exits 1 omp ./waits never
 says out deadlock
+
+# A barrier sorts its threads by the hash of an address.
+if setarch -R true 2>/dev/null; then
+  omp ./waits completion --json >first
+  for _ in 1 2 3 4 5; do omp ./waits completion --json | cmp -s - first || fail "a seed does not repeat"; done
+else
+  leave_out "address randomisation cannot be switched off here"
+fi
+finish

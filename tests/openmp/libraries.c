@@ -25,7 +25,10 @@ static void races(void) {
   long sum = 0;
   CASE("unlocked") {
 #pragma omp parallel
-    putc_unlocked('x', stdout);  // unlocked
+    if (omp_get_thread_num() == 0)
+      putc_unlocked('x', stdout);  // unlocked
+    else
+      putchar('y');  // unlocked
   }
   CASE("strtok") {
 #pragma omp parallel for reduction(+ : sum)

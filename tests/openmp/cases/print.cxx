@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <iostream>
 #include <print>
+#include <sstream>
 #include <string>
 
 /// Other threads run while it is formatted.
@@ -23,12 +24,15 @@ constexpr bool std::enable_nonlocking_formatter_optimization<Slow> = true;
 
 int main(int argc, char** argv) {
   const std::string beside = argv[1];
+  std::ostringstream stream;
   int result = 0;
 #pragma omp parallel
   {
 #pragma omp for schedule(dynamic)
     for (int i = 0; i < 24; ++i) {
-      if (i % 2 == 0 || beside == "nobody") {
+      if (beside == "stream") {
+        std::println(stream, "{}", i);
+      } else if (i % 2 == 0 || beside == "nobody") {
         std::println("line {} of 24", Slow{i});
       } else if (beside == "printf") {
         std::printf("line %d of 24\n", i);

@@ -51,6 +51,11 @@ int main(int, char** argv) {
   if (how == "barrier") hand_over(meet, meet);
   if (how == "semaphore") hand_over(release, [&] { semaphore.acquire(); });
   if (how == "in-time") hand_over(release, [&] { std::printf("got %d\n", semaphore.try_acquire_for(1h)); });
+  if (how == "completion") {
+    std::barrier of_four(4, []() noexcept { std::printf("%d ", omp_get_thread_num()); });
+#pragma omp parallel num_threads(4)
+    for (int phase = 0; phase < 8; ++phase) of_four.arrive_and_wait();
+  }
   if (how == "timeout") {
     const bool got = semaphore.try_acquire_for(0s) || semaphore.try_acquire_for(1h);
     std::printf("got %d after %.0f s\n", got, omp_get_wtime());

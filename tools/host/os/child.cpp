@@ -150,6 +150,7 @@ Spawn plan_of(const std::vector<std::string>& command, const std::string& folder
             .folder = folder,
             .family = Spawn::Family::session,  // a process group is not enough: ninja gives each compiler its own
             .dies_with_thread = true,
+            .fixed_addresses = limits.fixed_addresses,
             .limits = {{.resource = RLIMIT_CPU, .soft = seconds, .hard = seconds + 1},  // SIGXCPU, and a second later SIGKILL
                        {.resource = RLIMIT_AS, .soft = limits.memory, .hard = limits.memory},
                        {.resource = RLIMIT_FSIZE, .soft = limits.file_size, .hard = limits.file_size},

@@ -17,6 +17,7 @@ struct Limits {
   bool environment = true;               ///< false: it gets only PATH
   std::vector<std::string> variables{};  ///< "NAME=value": it gets these too
   bool loads_modules = false;            ///< it may be `simulate`. What it lacks is built outside these limits, and it starts again
+  bool fixed_addresses = false;          ///< no address randomisation, where the system allows that
 };
 
 /// How a child has ended.

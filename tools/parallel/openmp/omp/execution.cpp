@@ -70,7 +70,8 @@ Value execute(const Value& order, std::uint64_t number) {
       .file_size = 256'000'000,
       .variables = {fmt::format("FAULTLINE_OMP={} {} {} {}", seed, team, tree::text(order, "settings"), log_path),
                     "FAULTLINE_OMP_MODE=" + tree::text(order, "mode"),
-                    "GFORTRAN_UNBUFFERED_PRECONNECTED=y"}};  // so that the runtime sees where each statement prints
+                    "GFORTRAN_UNBUFFERED_PRECONNECTED=y"},  // so that the runtime sees where each statement prints
+      .fixed_addresses = tree::flag(order, "fixed_addresses")};
   Value out = record_of(cli::lab::run_child(command, ".", tree::text(order, "input"), limits), log_path);
   tree::put(out, "seed", cli::number_value(seed));
   tree::put(out, "team", team);
@@ -86,6 +87,7 @@ Value execution_order(const std::string& program, const Setup& setup, std::uint6
                     {"first_seed", cli::number_value(first_seed)},
                     {"threads", std::int64_t{setup.threads}},
                     {"cpu_limit", setup.cpu_limit.ns},
+                    {"fixed_addresses", setup.fixed_addresses},
                     {"settings", settings_text(setup)},
                     {"mode", mode_text(setup)}};
 }

@@ -30,6 +30,7 @@ struct Setup {
   bool chunks = false;
   bool first_race = false;                  ///< it ends the run
   bool counted_clock = false;               ///< clocks show the same in all seeds
+  bool fixed_addresses = true;              ///< a schedule can depend on them: std::barrier hashes that of the thread
   std::vector<std::string> suppressions{};  ///< of races: a variable, or FILE:LINE
 };
 

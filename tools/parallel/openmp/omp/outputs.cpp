@@ -30,7 +30,7 @@ struct Comparison {
   std::string second{};
 };
 
-/// The loader moves the stack and the heap in each run.
+/// Which stack or block a thread gets depends on the schedule.
 bool is_address(std::string_view number) { return number.size() == 14 && (number.starts_with("0x5") || number.starts_with("0x7")); }
 
 bool is_real(std::string_view number) { return !number.starts_with("0x") && number.find_first_of(".eE") != std::string_view::npos; }
@@ -199,8 +199,9 @@ void add_seed_caveats(check::Caveats& all, check::Caveats seed) {
   all.add(seed);
 }
 
-std::optional<Printout> Outputs::output_of(std::uint64_t seed, bool counted_clock) {
-  setup_.counted_clock = counted_clock;
+std::optional<Printout> Outputs::output_of(std::uint64_t seed, Rerun how) {
+  setup_.counted_clock = how.counted_clock;
+  setup_.fixed_addresses = !how.random_addresses;
   const Result<Outcome> again = run(binary_, setup_, seed);
   if (!again || again->finding) return std::nullopt;
   return Printout(*again);
@@ -219,8 +220,8 @@ void Outputs::judge(Outcome& run) {
   Comparison it = compare_outputs(first.output, output);
   const bool timed = it.likeness == Likeness::different && run.reads_clock;
   if (timed) {
-    if (!first.untimed) first.untimed = output_of(first.seed, true);
-    std::optional<Printout> untimed = first.untimed ? output_of(run.seed, true) : std::nullopt;
+    if (!first.untimed) first.untimed = output_of(first.seed, {.counted_clock = true});
+    std::optional<Printout> untimed = first.untimed ? output_of(run.seed, {.counted_clock = true}) : std::nullopt;
     if (!untimed) return give_up("the program reads a clock, and fails with one that is the same in all seeds");
     output = *std::move(untimed);
     it = compare_outputs(*first.untimed, output);
@@ -231,7 +232,7 @@ void Outputs::judge(Outcome& run) {
   if (may_be_mixed_lines(expected, output))
     return give_up("lines differ, but threads may only have printed into each other's lines, with calls that were not all seen");
   if (!first.repeats) {
-    const std::optional<Printout> again = output_of(first.seed, timed);
+    const std::optional<Printout> again = output_of(first.seed, {.counted_clock = timed, .random_addresses = true});
     first.repeats = again && compare_in_order(expected.text, again->text).likeness == Likeness::equal;
   }
   if (!*first.repeats) return give_up("two runs of one seed print different things, such as a process id or a random number");

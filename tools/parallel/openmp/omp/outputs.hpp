@@ -39,8 +39,14 @@ class Outputs {
     std::optional<bool> repeats;      ///< whether this seed always prints the same
   };
 
+  /// How a seed is run again, to see what its output depends on.
+  struct Rerun {
+    bool counted_clock = false;
+    bool random_addresses = false;
+  };
+
   /// Empty: that run has failed.
-  std::optional<Printout> output_of(std::uint64_t seed, bool counted_clock);
+  std::optional<Printout> output_of(std::uint64_t seed, Rerun how);
 
   Binary& binary_;
   Setup setup_;

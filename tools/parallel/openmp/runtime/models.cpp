@@ -86,10 +86,10 @@ void prints_to(const Call& call, const void* file) {
   note_output();
 }
 
-/// These functions leave the lock to their caller. Their inline forms write the same member.
+/// These functions leave the lock to their caller. Without it, they race with every other use.
 void prints_unlocked(const Call& call, const void* file) {
-  reads(call, file, 1);
-  writes(call, &static_cast<const std::FILE*>(file)->_IO_write_ptr, sizeof(char*));
+  check(file, 1, holds_lock(file) ? kRead : kWrite, call.pc);
+  writes(call, &static_cast<const std::FILE*>(file)->_IO_write_ptr, sizeof(char*));  // as their inline forms do
   note_output();
 }
 
@@ -206,6 +206,8 @@ constexpr std::array kModels {
       OMP_MODEL("getline", reads_line(call, c)), OMP_MODEL("getdelim __getdelim", reads_line(call, d)),
 
       OMP_MODEL("_ZSt16__ostream_insertIc* _ZNSo5writeE*", moves_stream(call); reads(call, b, number_at(call, 2))),
+      // Inline functions, such as std::print, make a sentry and then call the buffer.
+      OMP_MODEL("_ZNS[io]6sentryC[12]E*", uses_stream(call, b, kWrite)),
       OMP_MODEL("_ZStlsIcS*basic_ostream*__cxx1112basic_stringI*", moves_stream(call); reads(call, length_of(b), 1)),
       OMP_MODEL("_ZStlsISt11char_traitsIcEERSt13basic_ostream*PKc", moves_stream(call); reads_text(call, b)),
       OMP_MODEL("_ZSt7getlineI* _ZStrsI*basic_istream*__cxx1112basic_stringI*", moves_stream(call); writes(call, length_of(b), 1)),
@@ -248,7 +250,7 @@ constexpr std::string_view kHarmless =
     "isalnum isalpha isdigit islower isupper isspace ispunct isprint isxdigit tolower toupper abs labs llabs ldexp ldexp[fl] "
     "sched_yield sched_getcpu pthread_self getpid MPI_* MPIX_* PMPI_* _gfortran_runtime_error* "
     "__cxa_[!d]* __gxx_personality_v0 __dynamic_cast __once_proxy _ZSt*__throw_* _ZNSaI* _ZNSt6chrono* "
-    "_ZNKSt9basic_iosI* _ZNKSt5ctypeI* _ZSt9use_facetI* "
+    "_ZNSo6sentryD* _ZNKSt9basic_iosI* _ZNKSt5ctypeI* _ZSt9use_facetI* "
     // The last owner destroys an exception, and libstdc++ counts the owners with atomics that are not seen.
     "_ZNSt*_errorD* _ZNKSt*4whatEv _ZNSt9exceptionD* _ZNSt15__exception_ptr* _ZNSt13__future_base*";
 
