@@ -26,9 +26,9 @@ struct WaitArguments {
 
 /// std::__detail::__wait_result_type. Without a value, the program loads the atomic again, and that load does the ordering.
 struct WaitResult {
-  std::uint64_t value = 0;
-  bool has_value : 1 = false;
-  bool timeout : 1 = false;
+  std::uint64_t value;
+  bool has_value : 1;
+  bool timeout : 1;
 };
 
 namespace {
@@ -44,7 +44,7 @@ WaitResult wait_for_change(const WaitArguments& arguments, std::uintptr_t pc, st
   if ((arguments.flags & WaitArguments::kSpinOnly) != 0) timeout = 0;
   const int error =
       wait_for_futex(static_cast<const unsigned*>(arguments.object), static_cast<unsigned>(arguments.old), pc, timeout);
-  return {.timeout = error == ETIMEDOUT};
+  return {.value = 0, .has_value = false, .timeout = error == ETIMEDOUT};
 }
 
 }  // namespace
