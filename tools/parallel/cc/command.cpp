@@ -177,7 +177,7 @@ class Build {
   int compile_sources(const std::filesystem::path& folder) {
     std::erase_if(request_.arguments, [](const Argument& it) { return it.is("-x"); });
     std::vector<Argument> options = request_.arguments;
-    std::erase_if(options, [](const Argument& it) { return it.kind != Argument::Kind::option || it.is("-o"); });
+    std::erase_if(options, [](const Argument& argument) { return argument.kind != Argument::Kind::option || argument.is("-o"); });
     int objects = 0;
     for (Argument& it : request_.arguments) {
       if (!it.is_source()) continue;
