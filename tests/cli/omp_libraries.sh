@@ -9,7 +9,7 @@ tests=$FAULTLINE_SOURCE_DIR/tests/openmp
 cases=$tests/cases
 cd "$scratch"
 
-for name in lost_update processor_time spinning two_races uneven_barriers wrong_name; do
+for name in inline_stdio lost_update processor_time spinning two_races uneven_barriers wrong_name; do
   exits 0 "$SIMULATE" cc -O2 -fopenmp "$cases/$name.c" -o $name
 done
 exits 0 "$SIMULATE" cc -fopenmp "$tests/libraries.c" -o libraries -lm
@@ -55,6 +55,12 @@ found libraries.c clock 'data race on now'
 found libraries.c lgamma 'data race on the state of lgamma'
 found libraries.c fclose 'data race'
 found libraries.c unlocked 'data race'
+for call in put get; do
+  exits 1 omp ./inline_stdio $call nothing --threads 4
+  says out 'data race .* inline_stdio.c'
+  exits 0 omp ./inline_stdio $call lock --threads 4 --seeds 1..10
+  exits 0 omp ./inline_stdio $call try --threads 4 --seeds 1..10
+done
 found libraries.c mutex 'data race on mutex'
 found libraries.c copied 'data race on shared'
 found standard.cxx list 'data race on list'

@@ -76,11 +76,7 @@ void splits(const Call& call, const char* text) {
   if (*end != '\0') writes(call, end, 1);
 }
 
-/// A FILE has a lock of its own, so a use only reads it. It races with fclose.
-void uses_file(const Call& call, const void* file) {
-  await_file(file, call.pc);
-  reads(call, file, 1);
-}
+void uses_file(const Call& call, const void* file) { use_file(file, call.pc); }
 void prints_to(const Call& call, const void* file) {
   uses_file(call, file);
   note_output();
@@ -115,7 +111,7 @@ void uses_stream(const Call& call, const char* stream, unsigned kind) {
   const bool in_memory = name.find("15basic_stringbuf") != std::string_view::npos;
   // Such a buffer passes each call on to the FILE in its first member.
   if (name.find("18stdio_sync_filebuf") != std::string_view::npos)
-    await_file(*reinterpret_cast<const void* const*>(buffer + 1), call.pc);
+    use_file(*reinterpret_cast<const void* const*>(buffer + 1), call.pc);
   if (!in_memory && kind == kWrite) note_output();
   if (name.find("13stdio_filebuf") != std::string_view::npos) note_output_to_own_buffer();
   if (in_memory || name.starts_with("St13basic_filebuf")) uses_buffer(call, buffer, kind);

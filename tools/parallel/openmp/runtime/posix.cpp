@@ -12,6 +12,7 @@
 
 #include <cerrno>
 #include <climits>
+#include <cstddef>
 #include <cstdio>
 #include <mutex>
 
@@ -178,6 +179,26 @@ void run_once(int* state, void (*function)(), std::uintptr_t pc) {
 
 int zero_or(int error, bool succeeded) { return succeeded ? 0 : error; }
 
+// ---- The inline forms of putc_unlocked and getc_unlocked write the position of their FILE. Between flockfile and funlockfile,
+// such writes count as one read, as any other call under that lock does. So the lock need not order a thread's other accesses.
+
+const void* position_of(const void* file) { return &static_cast<const std::FILE*>(file)->_IO_read_ptr; }
+constexpr std::size_t kPositionBytes = offsetof(std::FILE, _IO_buf_base) - offsetof(std::FILE, _IO_read_ptr);
+
+void forget_position(const void* file) {
+  if (active_teams > 0) detector->shadow.forget(reinterpret_cast<std::uintptr_t>(position_of(file)), kPositionBytes);
+}
+
+void begin_guarded_use(const void* file, std::uintptr_t pc) {
+  check(position_of(file), kPositionBytes, kRead, pc);
+  forget_position(file);
+}
+
+void end_guarded_use(const void* file, std::uintptr_t pc) {
+  forget_position(file);
+  check(position_of(file), kPositionBytes, kRead, pc);
+}
+
 }  // namespace
 
 int send_signal(const void* address, int most) {
@@ -196,9 +217,11 @@ int wait_for_futex(const unsigned* word, unsigned expected, std::uintptr_t pc, s
   return await_signal(object, pc, timeout) ? 0 : ETIMEDOUT;
 }
 
-void await_file(const void* file, std::uintptr_t pc) {
-  if (!is_held_by_another(file)) return;
-  await(object_at(file), Doing::lock, pc, kForever, [&] { return !is_held_by_another(file); });
+void use_file(const void* file, std::uintptr_t pc) {
+  if (file == nullptr) return;  // fflush(NULL)
+  if (is_held_by_another(file)) await(object_at(file), Doing::lock, pc, kForever, [&] { return !is_held_by_another(file); });
+  check(file, 1, kRead, pc);
+  check(position_of(file), kPositionBytes, kRead, pc);
 }
 
 // NAME with its two forms that have a deadline. `call` uses `timeout`.
@@ -249,10 +272,16 @@ OMP_UNLOCKS(pthread_spin_unlock)
 // Whoever holds the lock may write straight into the buffer, as std::print does.
 OMP_ENTRY void __wrap_flockfile(std::FILE* it) {
   lock(it, OMP_CALLER, me);
+  begin_guarded_use(it, OMP_CALLER);
   if (__fwritable(it) != 0) note_output();
 }
-OMP_ENTRY int __wrap_ftrylockfile(const void* it) { return zero_or(EBUSY, try_lock(it, OMP_CALLER, me) > 0); }
+OMP_ENTRY int __wrap_ftrylockfile(const void* it) {
+  if (try_lock(it, OMP_CALLER, me) <= 0) return EBUSY;
+  begin_guarded_use(it, OMP_CALLER);
+  return 0;
+}
 OMP_ENTRY void __wrap_funlockfile(const void* it) {
+  end_guarded_use(it, OMP_CALLER);
   unlock(it, OMP_CALLER);
   wake_all(object_at(it));
 }

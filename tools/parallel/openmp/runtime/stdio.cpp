@@ -87,14 +87,8 @@ void check_scanned(const char* format, va_list arguments, int count, std::uintpt
   }
 }
 
-/// A use of a FILE races only with fclose.
-void check_open(const std::FILE* file, std::uintptr_t pc) {
-  await_file(file, pc);
-  check(file, 1, kRead, pc);
-}
-
 int print_to_file(std::FILE* file, const char* format, va_list arguments, std::uintptr_t pc) {
-  check_open(file, pc);
+  use_file(file, pc);
   note_output();
   check_printed(format, arguments, pc);
   return std::vfprintf(file, format, arguments);
@@ -113,7 +107,7 @@ int scan(const char* text, std::FILE* file, const char* format, va_list argument
   va_list again;
   va_copy(again, arguments);
   if (text != nullptr) check(text, std::strlen(text) + 1, kRead, pc);
-  if (text == nullptr) check_open(file, pc);
+  if (text == nullptr) use_file(file, pc);
   const int count = text != nullptr ? std::vsscanf(text, format, arguments) : std::vfscanf(file, format, arguments);
   check_scanned(format, again, count, pc);
   va_end(again);
@@ -150,13 +144,13 @@ OMP_SCANNERS(__isoc99_)
 OMP_SCANNERS(__isoc23_)
 
 OMP_ENTRY char* __wrap_fgets(char* to, int room, std::FILE* file) {
-  check_open(file, OMP_CALLER);
+  use_file(file, OMP_CALLER);
   char* const line = std::fgets(to, room, file);
   if (line != nullptr) check(line, std::strlen(line) + 1, kWrite, OMP_CALLER);
   return line;
 }
 OMP_ENTRY std::size_t __wrap_fread(void* to, std::size_t size, std::size_t count, std::FILE* file) {
-  check_open(file, OMP_CALLER);
+  use_file(file, OMP_CALLER);
   const std::size_t got = std::fread(to, size, count, file);
   check(to, got * size, kWrite, OMP_CALLER);
   return got;
