@@ -9,7 +9,7 @@ tests=$FAULTLINE_SOURCE_DIR/tests/openmp
 cases=$tests/cases
 cd "$scratch"
 
-for name in inline_stdio lost_update processor_time spinning two_races uneven_barriers wrong_name; do
+for name in file_locks inline_stdio lost_update processor_time spinning two_races uneven_barriers wrong_name; do
   exits 0 "$SIMULATE" cc -O2 -fopenmp "$cases/$name.c" -o $name
 done
 exits 0 "$SIMULATE" cc -fopenmp "$tests/libraries.c" -o libraries -lm
@@ -61,6 +61,15 @@ for call in put get; do
   exits 0 omp ./inline_stdio $call lock --threads 4 --seeds 1..10
   exits 0 omp ./inline_stdio $call try --threads 4 --seeds 1..10
 done
+for case in flush_beside by_caller printing; do
+  exits 1 omp ./file_locks $case --threads 2
+  says out 'data race'
+done
+for case in flush_blocked close_blocked; do
+  exits 1 omp ./file_locks $case --threads 2
+  says out 'deadlock'
+done
+for case in close_waits call_waits own_files; do exits 0 omp ./file_locks $case --threads 2 --seeds 1..10; done
 found libraries.c mutex 'data race on mutex'
 found libraries.c copied 'data race on shared'
 found standard.cxx list 'data race on list'

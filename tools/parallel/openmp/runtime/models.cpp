@@ -11,10 +11,10 @@
 #include <string_view>
 #include <typeinfo>
 
+#include "tools/parallel/openmp/runtime/files.hpp"
 #include "tools/parallel/openmp/runtime/imports.hpp"
 #include "tools/parallel/openmp/runtime/memory.hpp"
 #include "tools/parallel/openmp/runtime/pieces.hpp"
-#include "tools/parallel/openmp/runtime/posix.hpp"
 #include "tools/parallel/openmp/runtime/team.hpp"
 
 namespace omp {
@@ -82,10 +82,8 @@ void prints_to(const Call& call, const void* file) {
   note_output();
 }
 
-/// These functions leave the lock to their caller. Without it, they race with every other use.
 void prints_unlocked(const Call& call, const void* file) {
-  check(file, 1, holds_lock(file) ? kRead : kWrite, call.pc);
-  writes(call, &static_cast<const std::FILE*>(file)->_IO_write_ptr, sizeof(char*));  // as their inline forms do
+  use_unlocked_file(file, call.pc);
   note_output();
 }
 
@@ -186,14 +184,19 @@ constexpr std::array kModels {
       OMP_MODEL("pthread_*attr_get* sem_getvalue", reads(call, a, 1); writes(call, b, 1)),
 
       OMP_MODEL("fopen fopen64", reads_text(call, a); reads_text(call, b)),
-      OMP_MODEL("fclose", writes(call, a, 1); expect_free(a, call.pc)),
-      OMP_MODEL("fflush feof ferror fgetc getc", uses_file(call, a)), OMP_MODEL("getchar", uses_file(call, stdin)),
+      OMP_MODEL("fclose", close_file(a, call.pc); expect_free(a, call.pc)),
+      OMP_MODEL("fflush", a == nullptr ? flush_all_files(call.pc) : uses_file(call, a)),
+      OMP_MODEL("feof ferror fgetc getc", uses_file(call, a)), OMP_MODEL("getchar", uses_file(call, stdin)),
       OMP_MODEL("puts", reads_text(call, a); prints_to(call, stdout)),
       OMP_MODEL("perror", reads_text(call, a); prints_to(call, stderr)),
       OMP_MODEL("fputs", reads_text(call, a); prints_to(call, b)), OMP_MODEL("putchar", prints_to(call, stdout)),
       OMP_MODEL("putc fputc", prints_to(call, b)),
       OMP_MODEL("fwrite", reads(call, a, number_at(call, 1) * number_at(call, 2)); prints_to(call, d)),
       OMP_MODEL("putc_unlocked fputc_unlocked", prints_unlocked(call, b)),
+      OMP_MODEL("putchar_unlocked", prints_unlocked(call, stdout)),
+      OMP_MODEL("fputs_unlocked", reads_text(call, a); prints_unlocked(call, b)),
+      OMP_MODEL("getc_unlocked fgetc_unlocked __uflow", use_unlocked_file(a, call.pc)),
+      OMP_MODEL("getchar_unlocked", use_unlocked_file(stdin, call.pc)),
       OMP_MODEL("fflush_unlocked __overflow", if (a != nullptr) prints_unlocked(call, a)),
       OMP_MODEL("fwrite_unlocked", reads(call, a, number_at(call, 1) * number_at(call, 2)); prints_unlocked(call, d)),
       OMP_MODEL("__fwritable __flbf __fbufsize", reads(call, a, 1)),

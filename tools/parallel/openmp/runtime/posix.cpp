@@ -5,21 +5,17 @@
 #include <linux/futex.h>
 #include <pthread.h>
 #include <semaphore.h>
-#include <stdio_ext.h>
 #include <sys/syscall.h>
 #include <threads.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <climits>
-#include <cstddef>
-#include <cstdio>
 #include <mutex>
 
 #include "tools/parallel/openmp/runtime/imports.hpp"
 #include "tools/parallel/openmp/runtime/library.hpp"
 #include "tools/parallel/openmp/runtime/memory.hpp"
-#include "tools/parallel/openmp/runtime/pieces.hpp"
 #include "tools/parallel/openmp/runtime/team.hpp"
 
 namespace omp {
@@ -179,26 +175,6 @@ void run_once(int* state, void (*function)(), std::uintptr_t pc) {
 
 int zero_or(int error, bool succeeded) { return succeeded ? 0 : error; }
 
-// ---- The inline forms of putc_unlocked and getc_unlocked write the position of their FILE. Between flockfile and funlockfile,
-// such writes count as one read, as any other call under that lock does. So the lock need not order a thread's other accesses.
-
-const void* position_of(const void* file) { return &static_cast<const std::FILE*>(file)->_IO_read_ptr; }
-constexpr std::size_t kPositionBytes = offsetof(std::FILE, _IO_buf_base) - offsetof(std::FILE, _IO_read_ptr);
-
-void forget_position(const void* file) {
-  if (active_teams > 0) detector->shadow.forget(reinterpret_cast<std::uintptr_t>(position_of(file)), kPositionBytes);
-}
-
-void begin_guarded_use(const void* file, std::uintptr_t pc) {
-  check(position_of(file), kPositionBytes, kRead, pc);
-  forget_position(file);
-}
-
-void end_guarded_use(const void* file, std::uintptr_t pc) {
-  forget_position(file);
-  check(position_of(file), kPositionBytes, kRead, pc);
-}
-
 }  // namespace
 
 int send_signal(const void* address, int most) {
@@ -215,13 +191,6 @@ int wait_for_futex(const unsigned* word, unsigned expected, std::uintptr_t pc, s
   if (*word != expected) return EAGAIN;
   object.unsignalled.push_back(me);
   return await_signal(object, pc, timeout) ? 0 : ETIMEDOUT;
-}
-
-void use_file(const void* file, std::uintptr_t pc) {
-  if (file == nullptr) return;  // fflush(NULL)
-  if (is_held_by_another(file)) await(object_at(file), Doing::lock, pc, kForever, [&] { return !is_held_by_another(file); });
-  check(file, 1, kRead, pc);
-  check(position_of(file), kPositionBytes, kRead, pc);
 }
 
 // NAME with its two forms that have a deadline. `call` uses `timeout`.
@@ -268,23 +237,6 @@ OMP_ENTRY int __wrap_pthread_spin_trylock(const void* it) {
   return zero_or(EBUSY, try_lock(in_use(it, OMP_CALLER), OMP_CALLER) > 0);
 }
 OMP_UNLOCKS(pthread_spin_unlock)
-
-// Whoever holds the lock may write straight into the buffer, as std::print does.
-OMP_ENTRY void __wrap_flockfile(std::FILE* it) {
-  lock(it, OMP_CALLER, me);
-  begin_guarded_use(it, OMP_CALLER);
-  if (__fwritable(it) != 0) note_output();
-}
-OMP_ENTRY int __wrap_ftrylockfile(const void* it) {
-  if (try_lock(it, OMP_CALLER, me) <= 0) return EBUSY;
-  begin_guarded_use(it, OMP_CALLER);
-  return 0;
-}
-OMP_ENTRY void __wrap_funlockfile(const void* it) {
-  end_guarded_use(it, OMP_CALLER);
-  unlock(it, OMP_CALLER);
-  wake_all(object_at(it));
-}
 
 OMP_TIMED(pthread_rwlock_rdlock, pthread_rwlock_timedrdlock, pthread_rwlock_clockrdlock,
           zero_or(ETIMEDOUT, lock_shared(it, false, OMP_CALLER, timeout)), const void* it)

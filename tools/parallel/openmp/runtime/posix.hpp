@@ -13,8 +13,4 @@ int wait_for_futex(const unsigned* word, unsigned expected, std::uintptr_t pc, s
 /// FUTEX_WAKE. Returns how many threads it has signalled. The seed chooses them.
 int send_signal(const void* address, int most);
 
-/// A call that takes the lock of this FILE. It waits while another thread holds that with flockfile(). It only reads, so it races
-/// with fclose and with calls that ignore the lock.
-void use_file(const void* file, std::uintptr_t pc);
-
 }  // namespace omp

@@ -7,10 +7,10 @@
 #include <cstring>
 #include <string_view>
 
+#include "tools/parallel/openmp/runtime/files.hpp"
 #include "tools/parallel/openmp/runtime/imports.hpp"
 #include "tools/parallel/openmp/runtime/memory.hpp"
 #include "tools/parallel/openmp/runtime/pieces.hpp"
-#include "tools/parallel/openmp/runtime/posix.hpp"
 #include "tools/parallel/openmp/runtime/team.hpp"
 
 namespace omp {
