@@ -53,14 +53,14 @@ bool is_locked_by_caller(const void* file) { return __fsetlocking(as_file(file),
 
 /// A call that comes after a flockfile in every schedule also comes after its funlockfile.
 void await_lock(const void* file, std::uintptr_t pc) {
-  FileLock& it = lock_of(file);
+  FileLock& file_lock = lock_of(file);
   const Doing before = me->doing;
   while (is_held_by_another(file)) {
-    it.blocked.push_back(me);
+    file_lock.blocked.push_back(me);
     block(Doing::lock, pc);
     show(before);
   }
-  for (const auto& [slot, section] : it.sections) {
+  for (const auto& [slot, section] : file_lock.sections) {
     if (actor().clock.at(slot) >= section.begun) actor().acquire(section.ended);
   }
 }
@@ -123,12 +123,12 @@ OMP_ENTRY int __wrap_ftrylockfile(const void* file) {
 }
 
 OMP_ENTRY void __wrap_funlockfile(const void* file) {
-  FileLock& it = lock_of(file);
+  FileLock& file_lock = lock_of(file);
   forget_position(file);
   check_position(file, kRead, OMP_CALLER);
-  if (const auto own = it.sections.find(actor().slot); own != it.sections.end()) actor().release(own->second.ended);
+  if (const auto own = file_lock.sections.find(actor().slot); own != file_lock.sections.end()) actor().release(own->second.ended);
   unlock(file, OMP_CALLER);
-  for (Thread* thread : std::exchange(it.blocked, {})) wake(*thread);
+  for (Thread* thread : std::exchange(file_lock.blocked, {})) wake(*thread);
 }
 
 }  // namespace omp
