@@ -61,7 +61,7 @@ for call in put get; do
   exits 0 omp ./inline_stdio $call lock --threads 4 --seeds 1..10
   exits 0 omp ./inline_stdio $call try --threads 4 --seeds 1..10
 done
-for case in flush_beside by_caller printing; do
+for case in flush_beside by_caller too_late printing; do
   exits 1 omp ./file_locks $case --threads 2
   says out 'data race'
 done

@@ -13,6 +13,15 @@ int item;
 static void wrong(int first) {
   CASE("flush_beside") first ? putc_unlocked('x', file) : fflush(NULL);
   CASE("by_caller") fprintf(file, "%d", first);
+  CASE("too_late") {
+    if (first) {
+      fputs("text", file);
+    } else {
+      flockfile(file);
+      funlockfile(file);
+      fflush_unlocked(file);
+    }
+  }
   CASE("printing") {
     if (first) {
       flockfile(file);

@@ -88,7 +88,8 @@ void use_file(const void* file, std::uintptr_t pc) {
 }
 
 void use_unlocked_file(const void* file, std::uintptr_t pc) {
-  check(file, 1, kRead, pc);
+  // A flockfile forgets who has read the position, but not who has read this byte.
+  check(file, 1, holds_lock(file) ? kRead : kWrite, pc);
   check_position(file, kWrite, pc);
 }
 
