@@ -61,7 +61,7 @@ for call in put get; do
   exits 0 omp ./inline_stdio $call lock --threads 4 --seeds 1..10
   exits 0 omp ./inline_stdio $call try --threads 4 --seeds 1..10
 done
-for case in flush_beside by_caller too_late printing; do
+for case in flush_beside end_beside seek_beside by_caller too_late too_late_for_flush printing; do
   exits 1 omp ./file_locks $case --threads 2
   says out 'data race'
 done
@@ -69,7 +69,7 @@ for case in flush_blocked close_blocked; do
   exits 1 omp ./file_locks $case --threads 2
   says out 'deadlock'
 done
-for case in close_waits call_waits own_files; do exits 0 omp ./file_locks $case --threads 2 --seeds 1..10; done
+for case in close_waits call_waits own_files nested; do exits 0 omp ./file_locks $case --threads 2 --seeds 1..10; done
 found libraries.c mutex 'data race on mutex'
 found libraries.c copied 'data race on shared'
 found standard.cxx list 'data race on list'

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdio_ext.h>
 #include <string.h>
+#include <unistd.h>
 
 #define CASE(name) if (strcmp(which, name) == 0)
 
@@ -13,15 +14,16 @@ int item;
 static void wrong(int first) {
   CASE("flush_beside") first ? putc_unlocked('x', file) : fflush(NULL);
   CASE("by_caller") fprintf(file, "%d", first);
-  CASE("too_late") {
-    if (first) {
-      fputs("text", file);
-    } else {
-      flockfile(file);
-      funlockfile(file);
-      fflush_unlocked(file);
-    }
+  CASE("end_beside") first ? (item = feof_unlocked(file)) : getc(file);
+  CASE("seek_beside") first ? putc_unlocked('x', file) : fseek(file, 0, SEEK_SET);
+  if (strstr(which, "too_late") != NULL && !first) {
+    usleep(100);
+    flockfile(file);
+    funlockfile(file);
+    putc_unlocked('x', file);
   }
+  CASE("too_late") if (first) fputs("text", file);
+  CASE("too_late_for_flush") if (first) fflush(NULL);
   CASE("printing") {
     if (first) {
       flockfile(file);
@@ -47,6 +49,14 @@ static void right(int first) {
     fflush(NULL);
     fclose(own);
   }
+  CASE("nested") {
+    fputs("text", file);
+    flockfile(file);
+    flockfile(file);
+    funlockfile(file);
+    if (!ferror_unlocked(file)) putc_unlocked('x', file);
+    funlockfile(file);
+  }
   if (strstr(which, "waits") == NULL) return;
   if (first) flockfile(file);
 #pragma omp barrier
@@ -64,6 +74,8 @@ static void right(int first) {
 int main(int argc, char** argv) {
   which = argv[argc - 1];
   file = fopen("/dev/null", "w");
+  // With a buffer, the inline putc_unlocked calls nothing.
+  fputs("text", file);
   CASE("by_caller") __fsetlocking(file, FSETLOCKING_BYCALLER);
 #pragma omp parallel num_threads(2)
   {

@@ -1,10 +1,11 @@
-// The lock of a FILE must not order all its users, or printing would hide the program's races. So the accesses to a FILE's position
-// stand for it: a call under the lock reads the position, and a call without it writes, as the inline putc_unlocked really does.
-// All that happens between flockfile and funlockfile counts as one read.
+// The lock of a FILE must not order all its users, or printing would hide the program's races. So an access to a FILE counts as
+// atomic under its lock, and as plain without it. A call writes the FILE's flags and its position, which the inline forms of
+// feof_unlocked and putc_unlocked really touch.
 #include "tools/parallel/openmp/runtime/files.hpp"
 
 #include <stdio_ext.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstddef>
 #include <cstdio>
@@ -41,6 +42,8 @@ std::FILE* as_file(const void* file) { return static_cast<std::FILE*>(const_cast
 
 constexpr std::size_t kPositionBytes = offsetof(std::FILE, _IO_buf_base) - offsetof(std::FILE, _IO_read_ptr);
 
+void check_flags(const void* file, unsigned kind, std::uintptr_t pc) { check(&as_file(file)->_flags, 1, kind, pc); }
+
 void check_position(const void* file, unsigned kind, std::uintptr_t pc) {
   check(&as_file(file)->_IO_read_ptr, kPositionBytes, kind, pc);
 }
@@ -74,8 +77,8 @@ const std::FILE* file_held_by_another() {
 void begin_section(const void* file, std::uintptr_t pc) {
   const Actor& by = actor();
   lock_of(file).sections[by.slot] = {.begun = by.clock.at(by.slot), .ended = {}};
-  check_position(file, kRead, pc);
-  forget_position(file);
+  me->locked_files.push_back(file);
+  check_flags(file, kAtomic + kRead, pc);
 }
 
 }  // namespace
@@ -83,13 +86,12 @@ void begin_section(const void* file, std::uintptr_t pc) {
 void use_file(const void* file, std::uintptr_t pc) {
   if (is_locked_by_caller(file)) return use_unlocked_file(file, pc);
   await_lock(file, pc);
-  check(file, 1, kRead, pc);
-  check_position(file, kRead, pc);
+  check_flags(file, kAtomic + kWrite, pc);
+  check_position(file, kAtomic + kWrite, pc);
 }
 
 void use_unlocked_file(const void* file, std::uintptr_t pc) {
-  // A flockfile forgets who has read the position, but not who has read this byte.
-  check(file, 1, holds_lock(file) ? kRead : kWrite, pc);
+  check_flags(file, kWrite, pc);
   check_position(file, kWrite, pc);
 }
 
@@ -98,15 +100,23 @@ void flush_all_files(std::uintptr_t pc) {
   while (const std::FILE* held = file_held_by_another()) await_lock(held, pc);
   for (std::FILE* file = _IO_iter_begin(); file != nullptr; file = file->_chain) {
     await_lock(file, pc);
-    if (__fwritable(file) != 0) check_position(file, kRead, pc);
+    if (__fwritable(file) != 0) check_position(file, kAtomic + kWrite, pc);
   }
 }
 
 void close_file(const void* file, std::uintptr_t pc) {
   use_file(file, pc);
   forget_position(file);  // fflush(NULL) may run beside fclose
-  check(file, 1, kWrite, pc);
+  std::erase(me->locked_files, file);
+  check_flags(file, kWrite, pc);
   lock_of(file).sections.clear();
+}
+
+bool is_in_locked_file(std::uintptr_t address) {
+  return std::ranges::any_of(me->locked_files, [&](const void* file) {
+    const auto begin = reinterpret_cast<std::uintptr_t>(file);
+    return address >= begin && address < begin + sizeof(std::FILE);
+  });
 }
 
 // Whoever holds the lock may write straight into the buffer, as std::print does.
@@ -125,10 +135,9 @@ OMP_ENTRY int __wrap_ftrylockfile(const void* file) {
 
 OMP_ENTRY void __wrap_funlockfile(const void* file) {
   FileLock& file_lock = lock_of(file);
-  forget_position(file);
-  check_position(file, kRead, OMP_CALLER);
   if (const auto own = file_lock.sections.find(actor().slot); own != file_lock.sections.end()) actor().release(own->second.ended);
   unlock(file, OMP_CALLER);
+  if (!holds_lock(file)) std::erase(me->locked_files, file);
   for (Thread* thread : std::exchange(file_lock.blocked, {})) wake(*thread);
 }
 

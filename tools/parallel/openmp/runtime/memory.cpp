@@ -5,6 +5,7 @@
 
 #include <cstring>
 
+#include "tools/parallel/openmp/runtime/files.hpp"
 #include "tools/parallel/openmp/runtime/hybrid.hpp"
 #include "tools/parallel/openmp/runtime/imports.hpp"
 #include "tools/parallel/openmp/runtime/team.hpp"
@@ -44,7 +45,7 @@ template <unsigned size, unsigned kind>
   if (active_teams == 0) return;
   Thread& thread = *me;
   const Actor& by = *thread.task->actor;
-  if (in_library || thread.calls.empty() || needs_binding(thread, by, address)) [[unlikely]]
+  if (in_library || thread.calls.empty() || !thread.locked_files.empty() || needs_binding(thread, by, address)) [[unlikely]]
     return touch_slowly(pointer, size, kind, pc);
   const Access access{.pc = pc, .thread = thread.id, .callers = thread.calls.back().callers, .kind = kind};
   if (access.callers == 0 || !detector->shadow.add_quickly(by, address, size, access)) return touch_slowly(pointer, size, kind, pc);
@@ -131,6 +132,7 @@ void check_for_races(const void* pointer, std::size_t size, unsigned kind, std::
   const Actor& by = actor();
   if (needs_binding(thread, by, address)) bind();
   note_progress(thread, address, kind);
+  if (is_in_locked_file(address)) kind |= kAtomic;
   const std::uint32_t known = thread.calls.empty() ? 0 : thread.calls.back().callers;
   const Access access{.pc = pc, .thread = thread.id, .callers = known != 0 ? known : site_of(pc).callers, .kind = kind};
   const auto report = [&](const Race& race) { report_race(race, access); };

@@ -72,6 +72,8 @@ struct Thread {
 
   const void* entering = nullptr;  ///< the body of a region or task that it has called, until that says that it is instrumented
 
+  std::vector<const void*> locked_files;  ///< those that it holds with flockfile
+
   std::vector<Site> calls;  ///< its stack; `callers` is each entry's own place in the call tree, or 0 if it has none yet
   std::uintptr_t stack_top = 0;
   std::uintptr_t stack_used = 0;  ///< no lower address of its stack is in the shadow
