@@ -65,11 +65,16 @@ for case in flush_beside end_beside seek_beside by_caller too_late too_late_for_
   exits 1 omp ./file_locks $case --threads 2
   says out 'data race'
 done
-for case in flush_blocked close_blocked; do
+for case in flush_blocked close_blocked leaked; do
   exits 1 omp ./file_locks $case --threads 2
   says out 'deadlock'
 done
-for case in close_waits call_waits own_files nested; do exits 0 omp ./file_locks $case --threads 2 --seeds 1..10; done
+for case in close_waits call_waits own_files nested; do
+  exits 0 omp ./file_locks $case --threads 2 --seeds 1..10
+  if grep -q fmemopen "$scratch/out"; then fail "$case has no FILE in memory"; fi
+done
+exits 0 omp ./file_locks in_memory --threads 2
+says out 'not checked: .* the memory of a FILE from fmemopen'
 found libraries.c mutex 'data race on mutex'
 found libraries.c copied 'data race on shared'
 found standard.cxx list 'data race on list'

@@ -24,6 +24,7 @@ static void wrong(int first) {
   }
   CASE("too_late") if (first) fputs("text", file);
   CASE("too_late_for_flush") if (first) fflush(NULL);
+  CASE("leaked") if (!first) flockfile(file);
   CASE("printing") {
     if (first) {
       flockfile(file);
@@ -49,6 +50,7 @@ static void right(int first) {
     fflush(NULL);
     fclose(own);
   }
+  CASE("in_memory") fputs("text", file);
   CASE("nested") {
     fputs("text", file);
     flockfile(file);
@@ -74,6 +76,7 @@ static void right(int first) {
 int main(int argc, char** argv) {
   which = argv[argc - 1];
   file = fopen("/dev/null", "w");
+  CASE("in_memory") file = fmemopen(NULL, 100, "w");
   // With a buffer, the inline putc_unlocked calls nothing.
   fputs("text", file);
   CASE("by_caller") __fsetlocking(file, FSETLOCKING_BYCALLER);
@@ -82,4 +85,5 @@ int main(int argc, char** argv) {
     wrong(omp_get_thread_num() == 0);
     right(omp_get_thread_num() == 0);
   }
+  CASE("leaked") fputs("text", file);
 }

@@ -18,6 +18,12 @@
 /// The head of glibc's list of open files. No header declares it.
 extern "C" std::FILE* _IO_iter_begin();  // NOLINT(bugprone-reserved-identifier)
 
+/// How many FILEs are locked by other threads than the first. Such a lock can outlast its region, so the stubs of imports.hpp then
+/// run models in serial code too.
+extern "C" {
+[[gnu::used]] int faultline_files_of_workers = 0;
+}
+
 namespace omp {
 
 namespace {
@@ -54,6 +60,15 @@ void forget_position(const void* file) {
 
 bool is_locked_by_caller(const void* file) { return __fsetlocking(as_file(file), FSETLOCKING_QUERY) == FSETLOCKING_BYCALLER; }
 
+void note_memory_stream(const void* file) {
+  static bool said = false;
+  if (said || active_teams == 0) return;
+  const int error = errno;
+  said = fileno(as_file(file)) < 0;
+  errno = error;
+  if (said) log_not_checked("unseen", "the memory of a FILE from fmemopen or open_memstream", "its accesses there are not seen");
+}
+
 /// A call that comes after a flockfile in every schedule also comes after its funlockfile.
 void await_lock(const void* file, std::uintptr_t pc) {
   FileLock& file_lock = lock_of(file);
@@ -78,7 +93,13 @@ void begin_section(const void* file, std::uintptr_t pc) {
   const Actor& by = actor();
   lock_of(file).sections[by.slot] = {.begun = by.clock.at(by.slot), .ended = {}};
   me->locked_files.push_back(file);
+  if (me->id != 0) ++faultline_files_of_workers;
   check_flags(file, kAtomic + kRead, pc);
+}
+
+void end_section(const void* file) {
+  const bool was_locked = std::erase(me->locked_files, file) > 0;
+  if (was_locked && me->id != 0) --faultline_files_of_workers;
 }
 
 }  // namespace
@@ -86,11 +107,13 @@ void begin_section(const void* file, std::uintptr_t pc) {
 void use_file(const void* file, std::uintptr_t pc) {
   if (is_locked_by_caller(file)) return use_unlocked_file(file, pc);
   await_lock(file, pc);
+  note_memory_stream(file);
   check_flags(file, kAtomic + kWrite, pc);
   check_position(file, kAtomic + kWrite, pc);
 }
 
 void use_unlocked_file(const void* file, std::uintptr_t pc) {
+  note_memory_stream(file);
   check_flags(file, kWrite, pc);
   check_position(file, kWrite, pc);
 }
@@ -107,7 +130,7 @@ void flush_all_files(std::uintptr_t pc) {
 void close_file(const void* file, std::uintptr_t pc) {
   use_file(file, pc);
   forget_position(file);  // fflush(NULL) may run beside fclose
-  std::erase(me->locked_files, file);
+  end_section(file);
   check_flags(file, kWrite, pc);
   lock_of(file).sections.clear();
 }
@@ -137,7 +160,7 @@ OMP_ENTRY void __wrap_funlockfile(const void* file) {
   FileLock& file_lock = lock_of(file);
   if (const auto own = file_lock.sections.find(actor().slot); own != file_lock.sections.end()) actor().release(own->second.ended);
   unlock(file, OMP_CALLER);
-  if (!holds_lock(file)) std::erase(me->locked_files, file);
+  if (!holds_lock(file)) end_section(file);
   for (Thread* thread : std::exchange(file_lock.blocked, {})) wake(*thread);
 }
 

@@ -9,6 +9,7 @@ extern "C" [[gnu::visibility("hidden")]] char faultline_stubs[];
 
 // r11 is the one register that a call may lose on its way. A stub jumps, so the function sees the program's own stack. Around a
 // model, the frame has the eight vector registers, rax, a Call, and r11.
+// In serial code, a model runs only while a worker holds a FILE, and no call is noted.
 __asm__(R"(
   .pushsection .text
   .p2align 4
@@ -25,7 +26,13 @@ faultline_stubs:
 faultline_pass:
   .cfi_startproc
   cmpl $0, faultline_active_teams(%rip)
+  jne 0f
+  cmpl $0, faultline_files_of_workers(%rip)
   je 1f
+  cmpq $0, 8(%r11)
+  jne 2f
+  jmp 1f
+0:
   cmpq $0, 8(%r11)
   jne 2f
   cmpb $0, 24(%r11)
