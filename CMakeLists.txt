@@ -1,15 +1,12 @@
-# Written for CMake 4.4. The lower bound is Debian 12's, where `./faultline demo` has to work with the distribution's packages.
-cmake_minimum_required(VERSION 3.25...4.4)
+cmake_minimum_required(VERSION 4.4)
 project(faultline VERSION 0.5.0 LANGUAGES CXX
         DESCRIPTION "A deterministic distributed-systems simulator")
 
 option(FAULTLINE_QUICK "Compile quickly, as the presets do: Release is -O1 and the engine -O2, whatever the flags of the build type" OFF)
-# Warnings stop the build by default only in the presets with Debian 12's compilers. Those of another compiler, library or flag must
-# not keep anyone from trying the simulator, nor break a package or a project that uses it. CI asks for it with g++ 16 too.
+# Warnings stop the build of the presets, so that a developer, the demo and CI compile the same objects. Those of a later compiler or
+# of other flags must not keep anyone from trying the simulator, nor break a package or a project that uses it.
 set(werror_default OFF)
-if(FAULTLINE_QUICK AND (
-   (CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13) OR
-   (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)))
+if(FAULTLINE_QUICK AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 16|Clang 22)\\.")
   set(werror_default ON)
 endif()
 option(FAULTLINE_WERROR "Warnings are errors" ${werror_default})
@@ -36,6 +33,7 @@ if(NOT DEFINED FAULTLINE_TOOLS)
 endif()
 
 include(GNUInstallDirs)
+include(cmake/compiler.cmake)
 include(cmake/flags.cmake)
 include(cmake/dependencies.cmake)
 include(cmake/libraries.cmake)

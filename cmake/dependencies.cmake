@@ -61,10 +61,6 @@ macro(faultline_wants found name loss)
   endif()
 endmacro()
 
-if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 12) OR
-   (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14))
-  list(APPEND lacking "g++ 12 or clang 14, or newer; this is ${CMAKE_CXX_COMPILER_VERSION}")
-endif()
 faultline_package(nlohmann_json 3.11 "nlohmann-json3-dev, json-devel")
 if(NOT FAULTLINE_COMMAND)
   faultline_stop_if_lacking()

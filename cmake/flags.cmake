@@ -1,10 +1,5 @@
 # How everything is compiled.
-# The installed headers stay C++20, which the programs of users are compiled as: faultline_common asks no more of them.
 set(CMAKE_CXX_STANDARD 23)
-# As C++23, clang 14 takes libstdc++'s branches for constant evaluation at run time too.
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
-  set(CMAKE_CXX_STANDARD 20)
-endif()
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
@@ -54,8 +49,6 @@ if(FAULTLINE_SANITIZE)
   add_compile_options(-fsanitize=${FAULTLINE_SANITIZE} -fno-sanitize=vptr -fno-sanitize-recover=all)
   # AddressSanitizer reports what these three would, as soon as the memory is touched. They cost a quarter of the build.
   add_compile_options(-fno-sanitize=null,alignment,object-size)
-  # clang 14 cannot compile its check of called functions in some coroutines ("difference across sections").
-  add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fno-sanitize=function>)
   add_link_options(-fsanitize=${FAULTLINE_SANITIZE})
 endif()
 
@@ -82,9 +75,7 @@ endfunction()
 
 function(faultline_warnings target)
   target_compile_options(${target} PRIVATE -Wall -Wextra -Wconversion -Wshadow $<$<BOOL:${FAULTLINE_WERROR}>:-Werror>)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-    # g++ 12 reports its own std::variant and std::string (GCC bugs 80635, 105651). Clang's warnings, the sanitizers and the
-    # determinism gate's pattern-filled variables look for the real ones.
-    target_compile_options(${target} PRIVATE -Wno-maybe-uninitialized -Wno-restrict)
-  endif()
+  # These three are guesses of the optimiser, which differ between processors and between releases of one compiler.
+  target_compile_options(${target} PRIVATE
+                         "$<$<CXX_COMPILER_ID:GNU>:-Wno-error=array-bounds;-Wno-error=stringop-overflow;-Wno-error=stringop-overread>")
 endfunction()

@@ -1,13 +1,13 @@
 # Runs at installation, with `source`, `binary`, `destination` and `component` set. Whatever is installed becomes a promise. So it
 # installs only the headers that api.md names or a release had. These may include others only from a folder `detail`,
 # which the promise leaves out.
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 
 file(STRINGS ${source}/cmake/released-headers.txt open REGEX "^[^#]")
 file(READ ${source}/docs/reference/api.md page)
 string(REGEX MATCHALL "`(sim|protocols|tools|viz)/[a-z0-9_/]+\\.hpp`" public "${page}")
 list(TRANSFORM public REPLACE "`" "")
-list(APPEND open ${public})
+list(APPEND open ${public} sim/core/standard.hpp)
 foreach(header IN LISTS open)
   set(promised_${header} TRUE)
 endforeach()

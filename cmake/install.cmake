@@ -49,7 +49,7 @@ endif()
 configure_package_config_file(cmake/faultlineConfig.cmake.in faultlineConfig.cmake INSTALL_DESTINATION ${package_dir})
 # What was written against a release works with every later one.
 write_basic_package_version_file(faultlineConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
-install(FILES ${PROJECT_BINARY_DIR}/faultlineConfig.cmake ${PROJECT_BINARY_DIR}/faultlineConfigVersion.cmake
+install(FILES ${PROJECT_BINARY_DIR}/faultlineConfig.cmake ${PROJECT_BINARY_DIR}/faultlineConfigVersion.cmake cmake/compiler.cmake
         DESTINATION ${package_dir} COMPONENT engine)
 if(FAULTLINE_BUNDLE)
   configure_file(cmake/bundled.cmake.in bundled.cmake @ONLY)

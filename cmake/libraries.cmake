@@ -8,7 +8,7 @@ function(faultline_common target)
   faultline_warnings(${target})
   target_include_directories(${target} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
                              $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/faultline>)
-  target_compile_features(${target} PUBLIC cxx_std_20)
+  target_compile_features(${target} PUBLIC cxx_std_23)
   # A fused multiply-add rounds once where two instructions round twice: the same seed would differ between processors.
   target_compile_options(${target} PUBLIC -ffp-contract=off)
   if(NOT EXCEPTIONS IN_LIST ARGN)
@@ -16,9 +16,6 @@ function(faultline_common target)
   endif()
   # A clang++ that writes no times of files into precompiled headers lets ccache keep them for the next checkout.
   target_compile_options(${target} PRIVATE "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
-  # Of such headers g++ 12 tells its false warnings of std::string (GCC bug 105651), which it keeps to itself otherwise.
-  target_compile_options(${target} PRIVATE
-                         "$<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-stringop-overflow;-Wno-stringop-overread>")
 endfunction()
 
 # faultline_headers(NAME [EXCEPTIONS] HEADER...): headers that nearly every file of some libraries begins with are read once.

@@ -96,7 +96,7 @@ target_link_libraries(faultline INTERFACE protocols_catalog protocols engine)
 add_library(faultline_module INTERFACE)
 add_library(faultline::module ALIAS faultline_module)
 set_target_properties(faultline_module PROPERTIES EXPORT_NAME module)
-target_compile_features(faultline_module INTERFACE cxx_std_20)
+target_compile_features(faultline_module INTERFACE cxx_std_23)
 target_compile_options(faultline_module INTERFACE -ffp-contract=off)
 target_include_directories(faultline_module INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
                            $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/faultline>)

@@ -214,13 +214,6 @@ if(TARGET simulate)
   set_tests_properties(pages.control pages.museum pages.tables pages.complete PROPERTIES LABELS pages)
 endif()
 
-# Plain language in the lessons of the labs.
-add_executable(language language.cpp)
-target_compile_features(language PRIVATE cxx_std_20)
-faultline_warnings(language)
-add_test(NAME language COMMAND language labs WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-add_test(NAME language.control COMMAND language --control)
-
 if(FAULTLINE_VIEW)
   add_subdirectory(viz)
 else()
@@ -300,7 +293,6 @@ endif()
 
 # The includes obey the arrows, and the test that says so would notice.
 add_executable(arrows arrows.cpp)
-target_compile_features(arrows PRIVATE cxx_std_20)
 faultline_warnings(arrows)
 add_test(NAME arrows COMMAND arrows ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/arrows.txt)
 add_test(NAME arrows.control COMMAND arrows --control ${PROJECT_BINARY_DIR}/arrows.txt)

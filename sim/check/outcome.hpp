@@ -3,6 +3,8 @@
 
 #include <cstdint>
 
+#include "sim/core/standard.hpp"
+
 namespace sim::check {
 
 /// The end of an operation, as far as its client knows.

@@ -2,6 +2,8 @@
 // all containers in them. These two macros make it do so only once.
 #pragma once
 
+#include "sim/core/standard.hpp"
+
 // NOLINTBEGIN(bugprone-macro-parentheses): the argument is the name of a type
 
 /// In the public part of a class: declares its copies, its moves and its destructor. The class is then no aggregate.

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/core/standard.hpp"
+
 namespace sim {
 
 /// Elements with indices from 0. A copy of the table increments one counter per element, and copies no element. The first change

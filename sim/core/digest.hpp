@@ -8,6 +8,8 @@
 #include <string_view>
 #include <type_traits>
 
+#include "sim/core/standard.hpp"
+
 namespace sim {
 
 /// Folds a 128-bit product to 64 bits: the mixing step of wyhash (Wang Yi), about 1 ns.

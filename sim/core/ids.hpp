@@ -3,6 +3,8 @@
 
 #include <cstdint>
 
+#include "sim/core/standard.hpp"
+
 namespace sim {
 
 /// A node of the world. Every server, client and service is a node. Numbers start at 0, in the order of the scenario; nodes that

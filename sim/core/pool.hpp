@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "sim/core/standard.hpp"
+
 namespace sim {
 
 /// Its owners are the worlds that use it and the blocks in use. It is deleted with the last of them. For one thread only.

@@ -7,6 +7,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "sim/core/standard.hpp"
+
 namespace sim {
 
 /// A part of a scenario is in the runs of all threads. Its type says so: `static constexpr bool kSharedByThreads = true`.

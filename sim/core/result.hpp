@@ -2,9 +2,12 @@
 #pragma once
 
 #include <cassert>
+#include <expected>
 #include <optional>
 #include <string>
 #include <utility>
+
+#include "sim/core/standard.hpp"
 
 namespace sim {
 
@@ -16,39 +19,52 @@ struct Error {
   friend bool operator==(const Error&, const Error&) = default;
 };
 
-/// Either a value or the Error that explains why there is none. Reading the wrong one is a bug of the caller; it asserts.
+/// Either a value or the Error that explains why there is none: a std::expected to which both convert. Reading the wrong one is a
+/// bug of the caller. It asserts, where std::expected would throw or be undefined.
 template <class T>
-class [[nodiscard]] Result {
- public:
-  Result(T value) : value_(std::move(value)) {}      // NOLINT(google-explicit-constructor)
-  Result(Error error) : error_(std::move(error)) {}  // NOLINT(google-explicit-constructor)
+class [[nodiscard]] Result : public std::expected<T, Error> {
+  using Expected = std::expected<T, Error>;
 
-  bool ok() const { return value_.has_value(); }
-  explicit operator bool() const { return ok(); }
+ public:
+  Result(T value) : Expected(std::in_place, std::move(value)) {}      // NOLINT(google-explicit-constructor)
+  Result(Error error) : Expected(std::unexpect, std::move(error)) {}  // NOLINT(google-explicit-constructor)
+
+  bool ok() const { return this->has_value(); }
 
   const T& value() const& {
     assert(ok());
-    return *value_;
+    return Expected::operator*();
   }
   T& value() & {
     assert(ok());
-    return *value_;
+    return Expected::operator*();
   }
   T&& value() && { return std::move(value()); }
   const T& operator*() const& { return value(); }
   T& operator*() & { return value(); }
-  T&& operator*() && { return std::move(*this).value(); }
+  T&& operator*() && { return std::move(value()); }
   const T* operator->() const { return &value(); }
   T* operator->() { return &value(); }
 
   const Error& error() const {
     assert(!ok());
-    return error_;
+    return Expected::error();
   }
+};
 
- private:
-  std::optional<T> value_;  // a std::variant of both would cost the compiler three times as many functions
-  Error error_;
+/// Of a function that can fail, and has no value to return: `return {};` is its success.
+template <>
+class [[nodiscard]] Result<void> : public std::expected<void, Error> {
+ public:
+  Result() = default;
+  Result(Error error) : expected(std::unexpect, std::move(error)) {}  // NOLINT(google-explicit-constructor)
+
+  bool ok() const { return has_value(); }
+
+  const Error& error() const {
+    assert(!ok());
+    return expected::error();
+  }
 };
 
 }  // namespace sim

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/core/standard.hpp"
+
 namespace sim {
 
 /// The known word with the smallest edit distance to `word` (Damerau-Levenshtein with adjacent transpositions). Empty if none is

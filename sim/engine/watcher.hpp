@@ -1,6 +1,8 @@
 // Watcher: a pointer to an observer of one world. Copies of the world have no observer.
 #pragma once
 
+#include "sim/core/standard.hpp"
+
 namespace sim {
 
 /// Copying gives a null pointer; moving keeps it.

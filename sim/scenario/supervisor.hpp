@@ -4,6 +4,8 @@
 
 #include <cstdint>
 
+#include "sim/core/standard.hpp"
+
 namespace sim {
 
 class Run;

@@ -19,6 +19,8 @@
 #include <variant>
 #include <vector>
 
+#include "sim/core/standard.hpp"
+
 namespace sim {
 
 template <class T = void>

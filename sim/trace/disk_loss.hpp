@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "sim/core/standard.hpp"
+
 namespace sim {
 
 enum class DiskLoss : std::uint8_t { power_loss, failed_sync };

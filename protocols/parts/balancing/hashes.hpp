@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "sim/core/standard.hpp"
+
 namespace protocols::balancing {
 
 /// XXH64 of Yann Collet's specification, the same on every processor.

@@ -42,7 +42,7 @@ std::string read_json(void* into, const sim::Value& from) {
 }  // namespace protocols::container
 
 namespace sim::check::detail {
-namespace box = protocols::container;  // NOLINT(misc-unused-alias-decls): clang-tidy 14 misses the uses below
+namespace box = protocols::container;
 template <>
 inline constexpr SettingType kSettingType<std::vector<box::Layer>>{nullptr, box::read_list<box::Layer>, nullptr};
 template <>

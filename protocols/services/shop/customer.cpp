@@ -79,7 +79,7 @@ sim::Task<> change(Visit& visit, Fill fill, dynamo::Mark& known, std::uint64_t d
 /// Fills a cart. Returns what the page shows in the end; empty if the customer has lost its patience.
 sim::Task<std::optional<Articles>> fill_cart(Visit& visit, Number number) {
   sim::Proc& p = visit.p;
-  Fill next{.cart = number, .put = 0, .take = 0, .known = {}};  // a variable, because g++ 12 destroys such an argument twice
+  Fill next{.cart = number, .put = 0, .take = 0, .known = {}};
   Articles last = 0;
   for (std::uint64_t left = 1 + p.choose("changes", kChanges); left > 0; --left) {
     co_await p.sleep(visit.workload.think);

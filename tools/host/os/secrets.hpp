@@ -13,6 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/core/standard.hpp"
+
 namespace sim::dotenv {
 struct Environment;  // tools/host/files/variables.hpp
 }

@@ -7,7 +7,7 @@
 
 namespace protocols::crdt {
 
-// Small functions are inline here: otherwise g++ 12 passes a Place through memory, which takes longer than the search.
+// Small functions are inline here: a call would pass a Place through memory, which takes longer than the search.
 
 // ---- who typed what --------------------------------------------------------------------------------------------------
 
