@@ -63,7 +63,7 @@ wrong '{"journal": "db"}' 'db'
 needs c++
 # shellcheck disable=SC2016 # backticks of Markdown
 sed -n '/^```cpp/,/^```$/p' "$FAULTLINE_SOURCE_DIR/docs/systems/actors.md" | grep -v '^```' >divide.cpp
-c++ -std=c++20 -shared -fPIC -I "$FAULTLINE_SOURCE_DIR" -I "$FAULTLINE_BUILD_DIR/include" divide.cpp -o divide.so
+c++ -std=c++23 -shared -fPIC -I "$FAULTLINE_SOURCE_DIR" -I "$FAULTLINE_BUILD_DIR/include" divide.cpp -o divide.so
 echo '{"name": "divide", "systems": [{"protocol": "divide", "nodes": 1}], "duration": "10s"}' >divide.json
 exits 0 "$SIMULATE" run divide.json --load ./divide.so --verbose
 says out 'divide.result 42 .* 1 restarts'

@@ -6,7 +6,7 @@ set -eu
 needs c++ cc spin
 cd "$scratch"
 models=$FAULTLINE_SOURCE_DIR/examples/liveness
-c++ -std=c++20 -shared -fPIC -I "$FAULTLINE_SOURCE_DIR" -I "$FAULTLINE_BUILD_DIR/include" "$models/models.cpp" -o models.so
+c++ -std=c++23 -shared -fPIC -I "$FAULTLINE_SOURCE_DIR" -I "$FAULTLINE_BUILD_DIR/include" "$models/models.cpp" -o models.so
 
 # explored CODE PROTOCOL NODES WRONG [OPTION...]
 explored() {

@@ -63,7 +63,7 @@ finds store race-free 'rank 0 writes in a store @'
 finds load race-free 'rank 0 reads in a load @'
 finds early buffers-untouched 'loads @ from the receive buffer of MPI_Get @'
 
-exits 0 c++ -std=c++20 -I "$FAULTLINE_SOURCE_DIR" "$sources/shadow.cpp" -o shadow
+exits 0 c++ -std=c++23 -I "$FAULTLINE_SOURCE_DIR" "$sources/shadow.cpp" -o shadow
 exits 0 ./shadow
 says out '^8 accesses before a race'
 

@@ -6,7 +6,7 @@ set -eu
 needs c++ jq
 cd "$scratch"
 cp "$FAULTLINE_SOURCE_DIR"/examples/twins/* .
-c++ -std=c++20 -shared -fPIC -I "$FAULTLINE_SOURCE_DIR" -I "$FAULTLINE_BUILD_DIR/include" hotstuff.cpp -o hotstuff.so
+c++ -std=c++23 -shared -fPIC -I "$FAULTLINE_SOURCE_DIR" -I "$FAULTLINE_BUILD_DIR/include" hotstuff.cpp -o hotstuff.so
 
 swept() { # CODE SCENARIO [OPTION...]
   code=$1

@@ -1,6 +1,6 @@
 #!/bin/sh
 # promised_headers.sh CMAKE CXX: whatever is installed becomes a promise. So an installation has the headers of the releases and those
-# that api.md makes public, and any other only in a folder detail. It has each header that a page offers, and all of them are C++20.
+# that api.md makes public, and any other only in a folder detail. It has each header that a page offers, and all of them are C++23.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
@@ -28,7 +28,7 @@ none "headers in a folder detail are promised" "$(sed -n '\,/detail/,p' promised
 
 # The build reads them only as C++23. Those of the viewer's window need Dear ImGui, and declarations.sh reads them.
 grep -v -E '^viz/(app|panels)/' promised | sed 's/.*/#include <&>/' >all.cpp
-exits 0 "$cxx" -std=c++20 -pedantic-errors -fsyntax-only -I prefix/include/faultline all.cpp
+exits 0 "$cxx" -std=c++23 -pedantic-errors -fsyntax-only -I prefix/include/faultline all.cpp
 
 # The other pages are about the sources, and about headers that the first release had.
 (cd "$source" && find README.md docs labs -name '*.md' ! -path 'docs/project/*' ! -name hacking.md ! -name compatibility.md \
